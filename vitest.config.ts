@@ -1,6 +1,6 @@
 import { configDefaults, defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
-import { templatesForVite } from './build/vite-plugin.mjs';
+import { createViteTemplatePlugin } from './build/vite-plugin.mjs';
 
 const real = 'test/**/*.real.test.ts';
 const live = 'test/nodes/live/*.test.ts';
@@ -37,7 +37,7 @@ export default defineConfig({
     projects: [
       {
         // `npm test`: needs only Node and a shell.
-        plugins: [templatesForVite()],
+        plugins: [createViteTemplatePlugin()],
         test: {
           ...common,
           name: 'logic',
@@ -49,7 +49,7 @@ export default defineConfig({
       },
       {
         // `npm run test:real`: tests with Keepalived, Pacemaker and others. A call of pcs takes half a second.
-        plugins: [templatesForVite()],
+        plugins: [createViteTemplatePlugin()],
         test: {
           ...common,
           name: 'real',
@@ -67,7 +67,7 @@ export default defineConfig({
       },
       {
         // `npm run test:cluster`: the scripts on test nodes.
-        plugins: [templatesForVite()],
+        plugins: [createViteTemplatePlugin()],
         test: {
           ...common,
           name: 'cluster',

@@ -5,8 +5,8 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, transform } from 'esbuild';
-import { templatesForEsbuild } from './esbuild-plugin.mjs';
-import { licencesOf } from './package/licences.mjs';
+import { createEsbuildTemplatePlugin } from './esbuild-plugin.mjs';
+import { collectBundledLicences } from './package/licences.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
@@ -23,7 +23,7 @@ export async function buildPage(folder) {
     charset: 'utf8',
     jsx: 'automatic',
     jsxImportSource: 'preact',
-    plugins: [templatesForEsbuild()],
+    plugins: [createEsbuildTemplatePlugin()],
     legalComments: 'none',
     metafile: true,
     logLevel: 'warning',
@@ -32,13 +32,13 @@ export async function buildPage(folder) {
   // The bundled script is embedded in an HTML page, where `<!--` would begin a comment. So that string is escaped.
   const script = outputFiles[0].text.replaceAll('<!--', '\\x3c!--');
   const { code: style } = await transform(source('page.css'), { loader: 'css', minify: true });
-  const licences = licencesOf([metafile], root);
+  const licences = collectBundledLicences([metafile], root);
   // `</script` in the script, or `-->` in a licence, would end the surrounding HTML element or comment too early.
   if (/<\/script/i.test(script) || licences.includes('-->')) throw new Error('the page would end too early');
-  const sumOf = (text) => createHash('sha256').update(text).digest('base64');
+  const sumScores = (text) => createHash('sha256').update(text).digest('base64');
   const parts = {
-    'SCRIPT-SUM': sumOf(script),
-    'STYLE-SUM': sumOf(style),
+    'SCRIPT-SUM': sumScores(script),
+    'STYLE-SUM': sumScores(style),
     LICENCES: licences,
     SCRIPT: script,
     STYLE: style,

@@ -6,8 +6,8 @@ import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { buildPage } from './build-page.mjs';
-import { templatesForEsbuild } from './esbuild-plugin.mjs';
-import { licencesOf } from './package/licences.mjs';
+import { createEsbuildTemplatePlugin } from './esbuild-plugin.mjs';
+import { collectBundledLicences } from './package/licences.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const folder = resolve(root, process.argv[2] ?? 'dist');
@@ -18,7 +18,7 @@ const common = {
   bundle: true,
   minify: true,
   target: 'node18',
-  plugins: [templatesForEsbuild()],
+  plugins: [createEsbuildTemplatePlugin()],
   legalComments: 'none',
   metafile: true,
   logLevel: 'warning',
@@ -44,7 +44,7 @@ const program = await build({
     '@noble/hashes/sha2.js': './src/cli/node-sha256.ts',
   },
 });
-escapeToAscii(join(folder, 'program.cjs'));
+escapeNonAsciiCharacters(join(folder, 'program.cjs'));
 await build({
   ...commonJs,
   entryPoints: ['src/cli/kp2pcm.ts'],
@@ -59,7 +59,7 @@ await writeCodeCache();
  * Escapes the non-ASCII characters that esbuild leaves in the regular expressions of a bundle. The bundle must be pure
  * ASCII, because src/cli/load-program.ts reads it as Latin-1.
  */
-function escapeToAscii(path) {
+function escapeNonAsciiCharacters(path) {
   const text = readFileSync(path, 'utf8');
   const escaped = text.replace(
     /[^\0-\x7f]/g,
@@ -98,4 +98,4 @@ for (const { metafile } of [program, library]) {
 
 const page = await buildPage(folder);
 const metafiles = [program.metafile, library.metafile, page];
-writeFileSync(join(folder, 'LICENSES.txt'), licencesOf(metafiles, root));
+writeFileSync(join(folder, 'LICENSES.txt'), collectBundledLicences(metafiles, root));

@@ -1,21 +1,21 @@
 import { dirname, resolve } from 'node:path';
-import { checksumModule, templateModule, textModule } from './precompile.mjs';
+import { generateChecksumModule, generateRawTextModule, generateTemplateModule } from './precompile.mjs';
 
 /**
  * Returns the esbuild plugin that lets the sources import Handlebars templates. The plugin also supports Vite's syntax
  * `FILE?raw`, which imports the text of any file.
  */
-export function templatesForEsbuild() {
+export function createEsbuildTemplatePlugin() {
   return {
     name: 'kp2pcm-templates',
     setup(build) {
       build.onLoad({ filter: /\.hbs$/, namespace: 'file' }, ({ path }) => ({
-        contents: templateModule(path),
+        contents: generateTemplateModule(path),
         loader: 'js',
         resolveDir: dirname(path),
       }));
       build.onLoad({ filter: /\.checksum$/ }, ({ path }) => ({
-        contents: checksumModule(path),
+        contents: generateChecksumModule(path),
         loader: 'js',
       }));
       build.onResolve({ filter: /\?raw$/ }, ({ path, resolveDir }) => ({
@@ -23,7 +23,7 @@ export function templatesForEsbuild() {
         namespace: 'raw-text',
       }));
       build.onLoad({ filter: /.*/, namespace: 'raw-text' }, ({ path }) => ({
-        contents: textModule(path),
+        contents: generateRawTextModule(path),
         loader: 'js',
       }));
     },

@@ -35,5 +35,5 @@ declare module '*/build-page.mjs' {
 }
 
 declare module '*/esbuild-plugin.mjs' {
-  export function templatesForEsbuild(): import('esbuild').Plugin;
+  export function createEsbuildTemplatePlugin(): import('esbuild').Plugin;
 }

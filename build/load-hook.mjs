@@ -1,13 +1,13 @@
 import { extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { checksumModule, templateModule, textModule } from './precompile.mjs';
+import { generateChecksumModule, generateRawTextModule, generateTemplateModule } from './precompile.mjs';
 
-const modulesByExtension = { '.hbs': templateModule, '.checksum': checksumModule };
+const modulesByExtension = { '.hbs': generateTemplateModule, '.checksum': generateChecksumModule };
 
 /** The module hook with which Node can import templates, .checksum files and `FILE?raw`. register.mjs installs it. */
 export async function load(url, context, nextLoad) {
   const { pathname, search } = new URL(url);
-  const moduleOf = search === '?raw' ? textModule : modulesByExtension[extname(pathname)];
+  const moduleOf = search === '?raw' ? generateRawTextModule : modulesByExtension[extname(pathname)];
   if (!moduleOf) return nextLoad(url, context);
   return { format: 'module', source: moduleOf(fileURLToPath(url)), shortCircuit: true };
 }

@@ -22,7 +22,7 @@ const options = {
 };
 
 /** Returns the ES module for an import of `FILE?raw`. It exports the unchanged text of the file. */
-export function textModule(path) {
+export function generateRawTextModule(path) {
   return `export default ${JSON.stringify(readFileSync(path, 'utf8'))};\n`;
 }
 
@@ -30,9 +30,9 @@ export function textModule(path) {
  * Returns the ES module for an import of a template. Its default export is `{ main, partials }`: the precompiled
  * template, and the modules of the partials that it includes, by name.
  */
-export function templateModule(path) {
+export function generateTemplateModule(path) {
   const ast = Handlebars.parse(readFileSync(path, 'utf8'), { srcName: basename(path) });
-  const partials = partialNames(ast);
+  const partials = listIncludedPartials(ast);
   const folder = basename(dirname(path)) === 'partials' ? './' : './partials/';
   const imports = partials.map((partial, i) => `import p${i} from '${folder}${partial}.hbs';\n`).join('');
   const entries = partials.map((partial, i) => `${JSON.stringify(partial)}: p${i}`).join(', ');
@@ -64,12 +64,12 @@ export function computeScriptCodeChecksum(directory) {
  * @param {string} path
  * @returns {string}
  */
-export function checksumModule(path) {
+export function generateChecksumModule(path) {
   return `export default ${JSON.stringify(computeScriptCodeChecksum(join(dirname(path), '../templates')))};\n`;
 }
 
 /** Returns the sorted names of the partials that a template includes, without duplicates. */
-function partialNames(ast) {
+function listIncludedPartials(ast) {
   const names = new Set();
   const visitor = new Handlebars.Visitor();
   visitor.PartialStatement = ({ name }) => {

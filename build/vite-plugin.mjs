@@ -1,7 +1,7 @@
-import { checksumModule, templateModule } from './precompile.mjs';
+import { generateChecksumModule, generateTemplateModule } from './precompile.mjs';
 
 /** Returns the Vite plugin that lets tests import Handlebars templates. Vite supports `FILE?raw` without a plugin. */
-export function templatesForVite() {
+export function createViteTemplatePlugin() {
   return {
     name: 'kp2pcm-templates',
     enforce: 'pre',
@@ -10,8 +10,8 @@ export function templatesForVite() {
       defineCacheKey(({ id }) => (id.endsWith('.checksum') ? false : undefined));
     },
     load(id) {
-      if (id.endsWith('.checksum')) return checksumModule(id);
-      return id.endsWith('.hbs') ? templateModule(id) : undefined;
+      if (id.endsWith('.checksum')) return generateChecksumModule(id);
+      return id.endsWith('.hbs') ? generateTemplateModule(id) : undefined;
     },
   };
 }

@@ -10,16 +10,16 @@ import {
   type Word,
 } from './ast/nodes.ts';
 import { parserFindings } from './reader/findings.ts';
-import { type LogicalText, sourceSpanOf } from './reader/logical-text.ts';
+import { getSourceSpan, type LogicalText } from './reader/logical-text.ts';
 import {
   type Diagnostic,
   type Finding,
   findingsPerStage,
+  joinSpans,
   type ReportDetails,
   type Reported,
   report,
   type Span,
-  spanBetween,
 } from './source/diagnostic.ts';
 
 /**
@@ -30,20 +30,20 @@ function buildStatements(node: CstNode, logical: LogicalText): Statement[] {
   const found: { line: number; statement: Statement }[] = [];
   for (const child of getChildNodes(node, 'directive')) {
     found.push({
-      line: lineIndexOf(getChildTokens(child, 'Word')),
+      line: getFirstTokenLineIndex(getChildTokens(child, 'Word')),
       statement: buildDirective(child, logical),
     });
   }
   for (const child of getChildNodes(node, 'block')) {
     const statement: Statement = { kind: 'stray-block', block: buildBlock(child, logical) };
-    found.push({ line: lineIndexOf(getChildTokens(child, 'LeftBrace')), statement });
+    found.push({ line: getFirstTokenLineIndex(getChildTokens(child, 'LeftBrace')), statement });
   }
   // Unmatched closing braces occur only at the top level. The closing brace in a block belongs to that block.
   if (node.name === 'configuration') {
     for (const token of getChildTokens(node, 'RightBrace')) {
       found.push({
-        line: lineIndexOf([token]),
-        statement: { kind: 'stray-close', span: spanOf(token, logical) },
+        line: getFirstTokenLineIndex([token]),
+        statement: { kind: 'stray-close', span: getTokenSourceSpan(token, logical) },
       });
     }
   }
@@ -56,15 +56,15 @@ function buildDirective(node: CstNode, logical: LogicalText): Directive {
   const words = all.filter((token) => token !== open).map((token) => buildWord(token, logical));
   const block = getChildNodes(node, 'block')[0];
   // A line that starts with an unclosed quote has no words. Keepalived reads an empty keyword there.
-  const [first = buildEmptyWord(open, logical), ...rest] = words;
+  const [first = buildEmptyWordForUnclosedQuote(open, logical), ...rest] = words;
   const last = rest.at(-1) ?? first;
   return {
     kind: 'directive',
     words: [first, ...rest],
-    text: logical.lines[lineIndexOf(all)]?.text ?? '',
-    ...(open && { unterminatedQuote: spanOf(open, logical) }),
+    text: logical.lines[getFirstTokenLineIndex(all)]?.text ?? '',
+    ...(open && { unterminatedQuote: getTokenSourceSpan(open, logical) }),
     span:
-      first === last || first.span.file !== last.span.file ? first.span : spanBetween(first.span, last.span),
+      first === last || first.span.file !== last.span.file ? first.span : joinSpans(first.span, last.span),
     ...(block && { block: buildBlock(block, logical) }),
   };
 }
@@ -74,37 +74,41 @@ function buildBlock(node: CstNode, logical: LogicalText): Block {
   const [close] = getChildTokens(node, 'RightBrace');
   if (!open) throw new Error('a block without a brace');
   return {
-    open: spanOf(open, logical),
-    ...(close && { close: spanOf(close, logical) }),
+    open: getTokenSourceSpan(open, logical),
+    ...(close && { close: getTokenSourceSpan(close, logical) }),
     statements: buildStatements(node, logical),
   };
 }
 
 function buildWord(token: IToken, logical: LogicalText): Word {
   const quoted = isQuoted(token.image);
-  return { value: quoted ? token.image.slice(1, -1) : token.image, quoted, span: spanOf(token, logical) };
+  return {
+    value: quoted ? token.image.slice(1, -1) : token.image,
+    quoted,
+    span: getTokenSourceSpan(token, logical),
+  };
 }
 
 function isQuoted(image: string): boolean {
   return image.length > 1 && image.startsWith('"') && image.endsWith('"');
 }
 
-function buildEmptyWord(open: IToken | undefined, logical: LogicalText): Word {
+function buildEmptyWordForUnclosedQuote(open: IToken | undefined, logical: LogicalText): Word {
   if (!open) throw new Error('a line without a word');
-  return { value: '', quoted: true, span: spanOf(open, logical) };
+  return { value: '', quoted: true, span: getTokenSourceSpan(open, logical) };
 }
 
-function spanOf(token: IToken, logical: LogicalText): Span {
+function getTokenSourceSpan(token: IToken, logical: LogicalText): Span {
   // The token of a brace includes the following line feed, which must not be part of the span.
   const length = token.image.endsWith('\n') ? 1 : token.image.length;
-  const line = logical.lines[lineIndexOf([token])];
+  const line = logical.lines[getFirstTokenLineIndex([token])];
   if (!line) throw new Error('a token outside the logical text');
   const start = (token.startColumn ?? 1) - 1;
-  return sourceSpanOf(line, start, start + length);
+  return getSourceSpan(line, start, start + length);
 }
 
 /** Returns the zero-based number of the line in the parser's input on which the first of the tokens starts. */
-function lineIndexOf([token]: readonly IToken[]): number {
+function getFirstTokenLineIndex([token]: readonly IToken[]): number {
   return (token?.startLine ?? 1) - 1;
 }
 

@@ -45,7 +45,7 @@ const lineReaderLinePattern = /^(?:@|~(?:SEQ|LST)|\$\w+=|include[rmwba]?(?:\s|$)
  */
 function printStatement(statement: Statement, indent: string, escapes: boolean): string[] {
   if (statement.kind === 'stray-close') return ['}'];
-  const head = statement.kind === 'directive' ? printDirectiveHead(statement, escapes) : ['{'];
+  const head = statement.kind === 'directive' ? printDirectiveUpToOpeningBrace(statement, escapes) : ['{'];
   const { block } = statement;
   if (!block) return head;
   const inside = block.statements.flatMap((inner) => printStatement(inner, indent, escapes));
@@ -53,7 +53,7 @@ function printStatement(statement: Statement, indent: string, escapes: boolean):
 }
 
 /** Returns the lines of a directive up to and including the opening brace of its block. */
-function printDirectiveHead({ text, block }: Directive, escapes: boolean): string[] {
+function printDirectiveUpToOpeningBrace({ text, block }: Directive, escapes: boolean): string[] {
   const line = escapeCommentSigns(text, escapes);
   if (!block) return [line];
   return needsBraceOnOwnLine(text) ? [line, '{'] : [`${line} {`];

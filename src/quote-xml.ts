@@ -32,10 +32,10 @@ function toCharacterReference(character: string): string {
 
 /** Returns the text as an XML comment. */
 export function toXmlComment(text: string): string {
-  return `<!-- ${separateHyphens(text)} -->`;
+  return `<!-- ${escapeHyphensForXmlComment(text)} -->`;
 }
 
 /** Makes a text safe for an XML comment, which may neither contain two hyphens in a row nor end with a hyphen. */
-export function separateHyphens(text: string): string {
+export function escapeHyphensForXmlComment(text: string): string {
   return text.replace(/-(?=-)/g, '- ').replace(/-$/, '- .');
 }

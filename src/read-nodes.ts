@@ -1,35 +1,35 @@
 import { parse } from '../grammar/parse.ts';
 import { doubtfulIncludes, missingIncludes, readerFindings } from '../grammar/reader/findings.ts';
-import { resolveInNodeTree } from '../grammar/reader/paths.ts';
-import { type NodeText, readNode } from '../grammar/reader/read-node.ts';
+import { mapNodePathToLocalCopy } from '../grammar/reader/paths.ts';
+import { type NodeText, preprocessNodeConfiguration } from '../grammar/reader/read-node.ts';
 import { type Diagnostic, findingsPerStage, report, sortDiagnostics } from '../grammar/source/diagnostic.ts';
 import type { FileTree } from '../grammar/source/file-tree.ts';
 import { defaultRelease } from '../grammar/source/release.ts';
 import { detectTemplateOrPastedText } from './keepalived/mistakes/foreign-text.ts';
 import type { NodeConfiguration } from './keepalived/node-configuration.ts';
-import { hasCommandPassword } from './keepalived/secrets.ts';
-import { guessScriptServices } from './keepalived/services/script-services.ts';
-import { findChecksStoppedByNotify } from './keepalived/services/stopped-checks.ts';
-import { readStorage } from './keepalived/services/storage-commands.ts';
+import { commandContainsPassword } from './keepalived/secrets.ts';
+import { guessServicesCheckedByScripts } from './keepalived/services/script-services.ts';
+import { findChecksOfServicesStoppedByNotify } from './keepalived/services/stopped-checks.ts';
+import { readMountsAndNfsExports } from './keepalived/services/storage-commands.ts';
 import { findScriptsActingOnKeepalived, type ReadScript } from './keepalived/tracking/keepalived-calls.ts';
 import { understand } from './keepalived/understand.ts';
 import {
   mergeRedundantMessages,
-  reportUnmatchedConditions,
+  reportConditionsMatchingNoNode,
 } from './keepalived/words/one-mistake-one-message.ts';
-import { maskSources } from './shown-source.ts';
+import { maskPasswordsInSources } from './shown-source.ts';
 import type { NodeInput, TranslateInput } from './translation.ts';
 
 /** Reads and parses the files of each node, and returns each node's configuration with the messages about it. */
-export function readNodes({ nodes, files, options }: TranslateInput) {
+export function readNodeConfigurations({ nodes, files, options }: TranslateInput) {
   const release = options.keepalived ?? defaultRelease;
   const alone = nodes.map((node) => {
     const { name, path, named, absoluteIncludes } = node;
     const includes = absoluteIncludes && { absoluteIncludes };
-    const reading = readNode({ path, configId: name, files, release, ...includes });
+    const reading = preprocessNodeConfiguration({ path, configId: name, files, release, ...includes });
     const { value: text } = reading;
     // The messages from reading the node's files. If one of them is an error, the configuration text is incomplete.
-    const unread = limitMessages(reading.diagnostics);
+    const unread = limitWarningsAndNotes(reading.diagnostics);
     // None of the node's files could be read.
     if (text.sources.size === 0) return { name, path, text, unread, diagnostics: [] };
     const hasMessage = (codes: ReadonlySet<string>) =>
@@ -49,11 +49,14 @@ export function readNodes({ nodes, files, options }: TranslateInput) {
     const configuration: NodeConfiguration = {
       ...value,
       actingScripts: findScriptsActingOnKeepalived(value, read),
-      stoppedChecks: findChecksStoppedByNotify(value, read),
-      scriptServices: guessScriptServices(value, read),
-      storage: readStorage(value, read),
+      stoppedChecks: findChecksOfServicesStoppedByNotify(value, read),
+      scriptServices: guessServicesCheckedByScripts(value, read),
+      storage: readMountsAndNfsExports(value, read),
     };
-    const diagnostics = [...limitMessages(ast.diagnostics), ...limitMessages(understood.diagnostics)];
+    const diagnostics = [
+      ...limitWarningsAndNotes(ast.diagnostics),
+      ...limitWarningsAndNotes(understood.diagnostics),
+    ];
     return { name, path, text, unread, configuration, diagnostics };
   });
   const shared = reportSharedIncludes(alone);
@@ -72,12 +75,12 @@ export function readNodes({ nodes, files, options }: TranslateInput) {
     diagnostics: [
       ...unread,
       ...readings.flatMap(({ diagnostics }) => diagnostics),
-      ...reportUnmatchedConditions(
+      ...reportConditionsMatchingNoNode(
         nodes.map(({ name }) => name),
         readerLines.flat(),
       ),
     ],
-    sources: maskSources(
+    sources: maskPasswordsInSources(
       readings.map(({ text }) => text),
       configurations,
     ),
@@ -91,8 +94,8 @@ export function readNodes({ nodes, files, options }: TranslateInput) {
 function createScriptReader({ path, absoluteIncludes }: NodeInput, files: FileTree): ReadScript {
   return (script) => {
     if (absoluteIncludes === 'this-machine') return undefined;
-    const name = absoluteIncludes === 'own-tree' ? resolveInNodeTree(path, script) : script;
-    const content = readIfPossible(files, name);
+    const name = absoluteIncludes === 'own-tree' ? mapNodePathToLocalCopy(path, script) : script;
+    const content = tryReadFile(files, name);
     return content?.kind === 'text' && content.link === undefined ? { name, text: content.text } : undefined;
   };
 }
@@ -101,7 +104,7 @@ function createScriptReader({ path, absoluteIncludes }: NodeInput, files: FileTr
  * Reads a file, or returns undefined if reading throws. A program that uses kp2pcm as a library may supply a FileTree
  * that throws for anything but configuration files.
  */
-function readIfPossible(files: FileTree, name: string) {
+function tryReadFile(files: FileTree, name: string) {
   try {
     return files.read(name);
   } catch {
@@ -135,7 +138,7 @@ function reportSharedIncludes(nodes: readonly Reading[]): Diagnostic | [] {
 }
 
 /** Keeps all errors, but limits the number of warnings and notes. */
-function limitMessages(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
+function limitWarningsAndNotes(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
   let others = 0;
   return diagnostics.filter(({ severity }) => severity === 'error' || ++others <= findingsPerStage);
 }
@@ -143,11 +146,11 @@ function limitMessages(diagnostics: readonly Diagnostic[]): readonly Diagnostic[
 /** Drops the suggested correction from a message if the corrected line would reveal a password in a command. */
 function dropSuggestionWithPassword(diagnostic: Diagnostic): Diagnostic {
   const { suggestion, ...others } = diagnostic;
-  return suggestion && hasCommandPassword(suggestion.text) ? others : diagnostic;
+  return suggestion && commandContainsPassword(suggestion.text) ? others : diagnostic;
 }
 
 /** Sorts messages by source position. Drops duplicates, and messages that a more specific one supersedes. */
-export function sortAndDeduplicate(diagnostics: readonly Diagnostic[]): Diagnostic[] {
+export function sortAndDeduplicateDiagnostics(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   const sorted = mergeRedundantMessages(sortDiagnostics(diagnostics)).map(dropSuggestionWithPassword);
   return [...new Map(sorted.map((diagnostic) => [JSON.stringify(diagnostic), diagnostic])).values()];
 }

@@ -17,7 +17,7 @@ export const shownCharacters = 2000;
  * Returns the source files in the form that messages may quote. Passwords are masked after their keyword, in variable
  * definitions and in commands.
  */
-export function maskSources(
+export function maskPasswordsInSources(
   texts: readonly NodeText[],
   configurations: readonly NodeConfiguration[],
 ): ShownSource[] {

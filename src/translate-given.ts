@@ -1,14 +1,19 @@
 import { missingIncludes, parserFindings, readerFindings } from '../grammar/reader/findings.ts';
-import { codesOf, type Diagnostic, report, sortDiagnostics } from '../grammar/source/diagnostic.ts';
+import {
+  collectMessageCodes,
+  type Diagnostic,
+  report,
+  sortDiagnostics,
+} from '../grammar/source/diagnostic.ts';
 import { clusterFindings } from './cluster/findings.ts';
-import { applyAcceptedEntries } from './companion/accepted.ts';
+import { downgradeAcceptedWarnings } from './companion/accepted.ts';
 import type { Companion } from './companion/companion.ts';
 import { useFindings } from './diagnostics/catalogue.ts';
 import { keepalivedFindings } from './keepalived/findings.ts';
 import { mistakeFindings } from './keepalived/mistakes/findings.ts';
 import { isNodeName } from './node-name.ts';
 import { quoteText } from './shell/quote-text.ts';
-import { isAboutSeveralClusters, putSeveralClustersFirst } from './survey/several-clusters.ts';
+import { isSeveralClustersWarning, moveSeveralClustersWarningToFront } from './survey/several-clusters.ts';
 import { translate } from './translate.ts';
 import type { NodeInput, ShownSource, TranslateInput, Translation } from './translation.ts';
 
@@ -44,13 +49,13 @@ export function translateGiven(
     const errors = translation.diagnostics.filter(({ severity }) => severity === 'error');
     return { diagnostics: sortDiagnostics([...errors, ...read.diagnostics]), sources };
   }
-  const reported = applyAcceptedEntries(
+  const reported = downgradeAcceptedWarnings(
     translation.diagnostics,
     (translation.plan && read.companion.accepted) ?? [],
   );
   return {
     ...translation,
-    diagnostics: putSeveralClustersFirst(sortDiagnostics([...reported, ...read.diagnostics])),
+    diagnostics: moveSeveralClustersWarningToFront(sortDiagnostics([...reported, ...read.diagnostics])),
     sources,
   };
 }
@@ -83,7 +88,7 @@ function rejectNodesWithoutInstance(
   const lost = translation.diagnostics.filter(({ code, at }) => missingIncludes.has(code) && !named.has(at));
   // Besides the errors, keep only the warnings about missing includes and about several clusters. The other messages
   // describe a plan that will not be written.
-  const several = translation.diagnostics.filter(isAboutSeveralClusters);
+  const several = translation.diagnostics.filter(isSeveralClustersWarning);
   return { ...refused, diagnostics: [...several, ...sortDiagnostics([...problems, ...lost])] };
 }
 
@@ -91,7 +96,7 @@ function rejectNodesWithoutInstance(
  * Codes of messages that indicate a damaged file: a missing include, unbalanced braces, a merge conflict, or a block
  * that Keepalived skips.
  */
-const damagedFileCodes = codesOf(
+const damagedFileCodes = collectMessageCodes(
   readerFindings.includeNotRead,
   readerFindings.includeMatchesNothing,
   readerFindings.includeLoop,
@@ -128,10 +133,10 @@ function isFileIntact(
  */
 function addCauseOfMissingInstance(translation: Translation, [first]: readonly NodeInput[]): Translation {
   if (!first) return translation;
-  const mistake = findInstanceLineMistake(first.path, translation);
+  const mistake = findMalformedVrrpInstanceLine(first.path, translation);
   const detail = explainMissingInstance(first.path, translation);
   const addCause = (error: Diagnostic) =>
-    mistake ? mergeErrorWithMistake(error, mistake) : { ...error, ...(detail && { detail }) };
+    mistake ? mergeErrorWithCausingWarning(error, mistake) : { ...error, ...(detail && { detail }) };
   const diagnostics = translation.diagnostics
     .filter((reported) => reported !== mistake)
     .map((reported) =>
@@ -145,7 +150,7 @@ function findMissingIncludes(path: string, diagnostics: readonly Diagnostic[]): 
 }
 
 /** Returns the warning about a line that was meant to open a vrrp_instance, if there is one. */
-function findInstanceLineMistake(
+function findMalformedVrrpInstanceLine(
   path: string,
   { sources, diagnostics }: Translation,
 ): Diagnostic | undefined {
@@ -162,7 +167,7 @@ function findInstanceLineMistake(
  * Merges the error "no vrrp_instance" with the warning about the mistake that caused the error. The result is an error
  * that begins with the text of the warning.
  */
-function mergeErrorWithMistake(error: Diagnostic, mistake: Diagnostic): Diagnostic {
+function mergeErrorWithCausingWarning(error: Diagnostic, mistake: Diagnostic): Diagnostic {
   const detail = [mistake.detail, `${error.summary}.`].filter((text) => text !== undefined).join(' ');
   return { ...mistake, code: error.code, severity: error.severity, detail };
 }
@@ -192,8 +197,8 @@ function reportNodeWithoutInstance({ name, path }: NodeInput, translation: Trans
     notes: lost.map(({ summary, at }) => ({ text: summary, ...(at && { at }) })),
     help: `${remedy}; if ${name} is not meant to hold VIPs, add --bystander ${name}`,
   });
-  const mistake = findInstanceLineMistake(path, translation);
-  return mistake ? mergeErrorWithMistake(error, mistake) : error;
+  const mistake = findMalformedVrrpInstanceLine(path, translation);
+  return mistake ? mergeErrorWithCausingWarning(error, mistake) : error;
 }
 
 /** Reports node names that are not valid or that are used twice. */

@@ -1,10 +1,10 @@
 import { parserFindings } from '../grammar/reader/findings.ts';
 import { type Diagnostic, hasErrors } from '../grammar/source/diagnostic.ts';
-import { buildElectionGroups, reportChecksWithoutFailover } from './cluster/election-groups.ts';
-import { joinConfigurations } from './cluster/join.ts';
-import { isAccepted } from './companion/accepted.ts';
-import { completePlan } from './emit/commands.ts';
-import { draftCompanion } from './emit/companion-draft.ts';
+import { buildVrrpElectionModels, reportChecksThatNeverCauseFailover } from './cluster/election-groups.ts';
+import { mergeNodeConfigurations } from './cluster/join.ts';
+import { isAcceptedWarning } from './companion/accepted.ts';
+import { addIdAndCommandsToPlan } from './emit/commands.ts';
+import { draftKp2pcmYaml } from './emit/companion-draft.ts';
 import { buildConfigDocument, type ConfigDocument } from './emit/config-document.ts';
 import { reportUnsupportedByPlainScripts } from './emit/plain/refusals.ts';
 import type { ElectionGroup } from './keepalived/election.ts';
@@ -14,12 +14,12 @@ import { buildPlan } from './mapping/build-plan.ts';
 import { pacemakerFindings } from './mapping/findings.ts';
 import { findIneffectiveNopreemptLines } from './mapping/model/scores.ts';
 import { reportChecksThatFailOnStandby } from './mapping/services/standby-checks.ts';
-import { listExistingProblems, mergeDuplicateProblems } from './plan/failover-faults.ts';
-import { lineOf } from './plan/plan.ts';
-import { readNodes, sortAndDeduplicate } from './read-nodes.ts';
+import { listExistingKeepalivedProblems, mergeDuplicateKeepalivedProblems } from './plan/failover-faults.ts';
+import { formatFileAndLine } from './plan/plan.ts';
+import { readNodeConfigurations, sortAndDeduplicateDiagnostics } from './read-nodes.ts';
 import { reportSeveralClusters } from './survey/several-clusters.ts';
 import type { TranslateInput, Translation } from './translation.ts';
-import { applyAnnouncedDeviations } from './verify/deviations.ts';
+import { adaptElectionToPacemakerBehaviour } from './verify/deviations.ts';
 
 /**
  * Runs the whole translation: it reads and parses the files of each node, joins them into a cluster, and builds the
@@ -28,36 +28,38 @@ import { applyAnnouncedDeviations } from './verify/deviations.ts';
  */
 export function translate(input: TranslateInput): Translation {
   const { nodes, options } = input;
-  const { configurations, readerLines, unread, diagnostics, sources } = readNodes(input);
+  const { configurations, readerLines, unread, diagnostics, sources } = readNodeConfigurations(input);
   // If a file was read only in part, report only the read errors. Other messages about that file would be misleading.
-  if (hasErrors(unread)) return { diagnostics: sortAndDeduplicate(unread), sources };
-  const cluster = joinConfigurations(nodes, configurations);
+  if (hasErrors(unread)) return { diagnostics: sortAndDeduplicateDiagnostics(unread), sources };
+  const cluster = mergeNodeConfigurations(nodes, configurations);
   // If the hosts look like several clusters, that warning is listed first, because it explains most other messages.
   const several = reportSeveralClusters(nodes, configurations);
   const planned = buildPlan(cluster.value, readerLines, options);
   const body = planned.value;
   const ofTheCluster = [...cluster.diagnostics, ...planned.diagnostics];
   if (body && !hasErrors([...diagnostics, ...ofTheCluster])) {
-    const elections = buildElectionGroups(cluster.value);
+    const elections = buildVrrpElectionModels(cluster.value);
     const idle = findIneffectiveNopreemptLines(cluster.value);
     const isPlain = options.plain ?? options.earlierPlan?.plain;
-    const plan = completePlan(isPlain ? { ...body, plain: true } : body, options.pcs);
+    const plan = addIdAndCommandsToPlan(isPlain ? { ...body, plain: true } : body, options.pcs);
     const refusals = isPlain ? reportUnsupportedByPlainScripts(plan, ofTheCluster) : [];
-    if (refusals.length > 0) return { diagnostics: sortAndDeduplicate(refusals), sources };
+    if (refusals.length > 0) return { diagnostics: sortAndDeduplicateDiagnostics(refusals), sources };
     const translation = { plan, diagnostics: ofTheCluster };
-    const toPacemakerElection = (group: ElectionGroup) => applyAnnouncedDeviations(group, translation);
+    const toPacemakerElection = (group: ElectionGroup) =>
+      adaptElectionToPacemakerBehaviour(group, translation);
     const all = [
       ...diagnostics.filter(
-        ({ code, at }) => code !== keepalivedFindings.nopreemptCleared.code || !at || !idle.has(lineOf(at)),
+        ({ code, at }) =>
+          code !== keepalivedFindings.nopreemptCleared.code || !at || !idle.has(formatFileAndLine(at)),
       ),
       ...ofTheCluster,
-      ...reportChecksWithoutFailover(cluster.value, elections, toPacemakerElection),
+      ...reportChecksThatNeverCauseFailover(cluster.value, elections, toPacemakerElection),
       ...reportChecksThatFailOnStandby(elections, toPacemakerElection),
     ];
-    const diagnosed = [...several, ...mergeDuplicateProblems(sortAndDeduplicate(all))];
+    const diagnosed = [...several, ...mergeDuplicateKeepalivedProblems(sortAndDeduplicateDiagnostics(all))];
     // Warnings that the user has accepted in kp2pcm.yaml are not listed as existing problems.
-    const faults = listExistingProblems(
-      diagnosed.filter((said) => !isAccepted(said, options.companion?.accepted)),
+    const faults = listExistingKeepalivedProblems(
+      diagnosed.filter((said) => !isAcceptedWarning(said, options.companion?.accepted)),
     );
     const signed = faults.length > 0 ? { ...plan, faults } : plan;
     return { plan: signed, elections, diagnostics: diagnosed, sources };
@@ -67,7 +69,10 @@ export function translate(input: TranslateInput): Translation {
   return {
     diagnostics: [
       ...several,
-      ...sortAndDeduplicate([...diagnostics, ...moveErrorsToCause(errors, diagnostics)]),
+      ...sortAndDeduplicateDiagnostics([
+        ...diagnostics,
+        ...pointNoVipsErrorAtMisplacedBrace(errors, diagnostics),
+      ]),
     ],
     sources,
   };
@@ -84,13 +89,13 @@ export interface Description extends Pick<Translation, 'diagnostics' | 'sources'
  * vrrp_instance.
  */
 export function describeNodes(input: TranslateInput): Description {
-  const { readings, unread, diagnostics, sources } = readNodes(input);
-  if (hasErrors(unread)) return { diagnostics: sortAndDeduplicate(unread), sources };
-  const all = sortAndDeduplicate(diagnostics);
+  const { readings, unread, diagnostics, sources } = readNodeConfigurations(input);
+  if (hasErrors(unread)) return { diagnostics: sortAndDeduplicateDiagnostics(unread), sources };
+  const all = sortAndDeduplicateDiagnostics(diagnostics);
   if (hasErrors(all)) return { diagnostics: all, sources };
   const described = readings.flatMap(({ configuration, ...said }) =>
     configuration
-      ? { configuration, diagnostics: sortAndDeduplicate([...said.unread, ...said.diagnostics]) }
+      ? { configuration, diagnostics: sortAndDeduplicateDiagnostics([...said.unread, ...said.diagnostics]) }
       : [],
   );
   return { document: buildConfigDocument(described), diagnostics: all, sources };
@@ -100,7 +105,10 @@ export function describeNodes(input: TranslateInput): Description {
  * Makes the error "no VIPs" point at the misplaced brace or block that caused it. If the cause is a surplus closing
  * brace, which has its own message, the error is dropped.
  */
-function moveErrorsToCause(errors: readonly Diagnostic[], said: readonly Diagnostic[]): Diagnostic[] {
+function pointNoVipsErrorAtMisplacedBrace(
+  errors: readonly Diagnostic[],
+  said: readonly Diagnostic[],
+): Diagnostic[] {
   const isStrayBrace = ({ code }: Diagnostic) => code === parserFindings.strayClose.code;
   const cause = said.find((diagnostic) => causes.has(diagnostic.code) || isStrayBrace(diagnostic));
   return errors.flatMap((error) => {
@@ -119,15 +127,16 @@ export interface Draft extends Pick<Translation, 'diagnostics' | 'sources'> {
 
 /** Reads the configurations and returns a draft of kp2pcm.yaml for their cluster. */
 export function initCompanion(input: TranslateInput): Draft {
-  const { configurations, readerLines, unread, diagnostics, sources } = readNodes(input);
-  if (hasErrors(unread)) return { diagnostics: sortAndDeduplicate(unread).filter(isError), sources };
-  const cluster = joinConfigurations(input.nodes, configurations);
+  const { configurations, readerLines, unread, diagnostics, sources } = readNodeConfigurations(input);
+  if (hasErrors(unread))
+    return { diagnostics: sortAndDeduplicateDiagnostics(unread).filter(isError), sources };
+  const cluster = mergeNodeConfigurations(input.nodes, configurations);
   // `kp2pcm init` only drafts kp2pcm.yaml, so it reports the errors in keepalived.conf but not the warnings.
-  const errors = sortAndDeduplicate([...diagnostics, ...cluster.diagnostics]).filter(isError);
+  const errors = sortAndDeduplicateDiagnostics([...diagnostics, ...cluster.diagnostics]).filter(isError);
   if (errors.length > 0) return { diagnostics: errors, sources };
   const { value: plan } = buildPlan(cluster.value, readerLines, input.options);
   return {
-    text: draftCompanion(cluster.value, plan?.cluster),
+    text: draftKp2pcmYaml(cluster.value, plan?.cluster),
     diagnostics: reportSeveralClusters(input.nodes, configurations),
     sources,
   };

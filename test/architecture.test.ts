@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { groupedBy } from '../grammar/source/grouped.ts';
+import { groupByKey } from '../grammar/source/grouped.ts';
 import { filesOf, importsOf, root } from './source-files.ts';
 
 const product = [...filesOf('grammar', '.ts'), ...filesOf('src', '.ts'), ...filesOf('src', '.tsx')];
@@ -156,7 +156,7 @@ describe('the areas of the source', () => {
   });
 
   it('have no files that import each other, not even for types', () => {
-    const importsByFile = groupedBy(imports, ({ from }) => from);
+    const importsByFile = groupByKey(imports, ({ from }) => from);
     const done = new Set<string>();
     const circles: string[] = [];
     const visit = (path: string, way: readonly string[]): void => {

@@ -1,5 +1,5 @@
 import { series } from '../../grammar/source/release.ts';
-import { commandForms, commandNames, emitted, optionsOf } from '../../src/cli/parse-arguments.ts';
+import { commandForms, commandNames, emitted, listCommandOptions } from '../../src/cli/parse-arguments.ts';
 import { quoteText } from '../../src/shell/quote-text.ts';
 
 /** The values to complete for options that have a custom parser. Commander has no list of choices for such options. */
@@ -11,7 +11,7 @@ const ownWords: Readonly<Record<string, readonly string[]>> = {
 const forms = commandNames.map((name) => ({
   name,
   does: commandForms[name].does,
-  options: optionsOf(name).map(describeOption),
+  options: listCommandOptions(name).map(parseOptionForCompletion),
 }));
 const commands = forms.filter(({ name }) => name !== 'translate');
 const names = commands.map(({ name }) => name);
@@ -20,7 +20,7 @@ const names = commands.map(({ name }) => name);
  * Splits an option for completion. For example, `-o, --output <dir>` has the names `-o` and `--output` and the value
  * `dir`.
  */
-function describeOption({ flags, meaning, takes }: ReturnType<typeof optionsOf>[number]) {
+function parseOptionForCompletion({ flags, meaning, takes }: ReturnType<typeof listCommandOptions>[number]) {
   const [, listed = '', value = ''] = /^(.*?)(?: <(.*)>)?$/.exec(flags) ?? [];
   const spelled = listed.split(', ');
   const words = typeof takes === 'object' ? takes : (ownWords[spelled.at(-1) ?? ''] ?? []);
@@ -31,12 +31,12 @@ function describeOption({ flags, meaning, takes }: ReturnType<typeof optionsOf>[
 /**
  * Returns shell code that finds the subcommand, such as `diff`, in the words typed so far. The default is `translate`.
  */
-const findCommand = (line: string) => `local word command=translate
+const renderSubcommandDetection = (line: string) => `local word command=translate
   for word in ${line}; do
     case $word in ${names.join(' | ')}) command=$word ;; esac
   done`;
 
-export function bashCompletion(): string {
+export function renderBashCompletion(): string {
   const values = forms.flatMap(({ name, options }) =>
     options
       .filter(({ value }) => value !== '')
@@ -50,7 +50,7 @@ export function bashCompletion(): string {
       `    ${name}:*:-*) words='${options.flatMap((option) => option.names).join(' ')}' ;;`,
   );
   return `_kp2pcm() {
-  ${findCommand('"${COMP_WORDS[@]:1:COMP_CWORD-1}"')}
+  ${renderSubcommandDetection('"${COMP_WORDS[@]:1:COMP_CWORD-1}"')}
   local words=
   case $command:$3:$2 in
 ${[...values, ...flags].join('\n')}
@@ -62,7 +62,7 @@ complete -o default -F _kp2pcm kp2pcm
 `;
 }
 
-export function zshCompletion(): string {
+export function renderZshCompletion(): string {
   const cases = forms.map(({ name, options }) => {
     const specs = options.flatMap(({ names: spelled, meaning, value, words }) => {
       const action = words.length > 0 ? `(${words.join(' ')})` : /file|dir/.test(value) ? '_files' : ' ';
@@ -82,7 +82,7 @@ _kp2pcm_words() {
   _files
 }
 _kp2pcm() {
-  ${findCommand('"${(@)words[2,CURRENT-1]}"')}
+  ${renderSubcommandDetection('"${(@)words[2,CURRENT-1]}"')}
   local options
   case $command in
 ${cases.join('\n')}
@@ -93,7 +93,7 @@ _kp2pcm "$@"
 `;
 }
 
-export function fishCompletion(): string {
+export function renderFishCompletion(): string {
   const seen = '__fish_seen_subcommand_from';
   const lines = forms.flatMap(({ name, options }) => {
     const when = quoteText(name === 'translate' ? `not ${seen} ${names.join(' ')}` : `${seen} ${name}`);

@@ -8,7 +8,7 @@ import { join } from 'node:path';
  * @param {string} root
  * @returns {string}
  */
-export function licencesOf(metafiles, root) {
+export function collectBundledLicences(metafiles, root) {
   const inputs = metafiles.flatMap(({ outputs }) =>
     Object.values(outputs).flatMap((output) => Object.keys(output.inputs)),
   );

@@ -7,8 +7,8 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { version } from '../../src/version.ts';
-import { bashCompletion, fishCompletion, zshCompletion } from './completions.ts';
-import { manPage } from './man-page.ts';
+import { renderBashCompletion, renderFishCompletion, renderZshCompletion } from './completions.ts';
+import { renderManPage } from './man-page.ts';
 import { type Processor, writeExecutable } from './node-program.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
@@ -33,7 +33,7 @@ kp2pcm: embedded-library
 /**
  * Fills a directory with the files that a Linux package installs under /usr. They come from the unpacked npm package.
  */
-function fillUsr(usr: string, npmPackage: string, processor: Processor, scratch: string): void {
+function populateUsrDirectory(usr: string, npmPackage: string, processor: Processor, scratch: string): void {
   const write = (path: string, text: string | Uint8Array) => {
     mkdirSync(dirname(join(usr, path)), { recursive: true });
     writeFileSync(join(usr, path), text);
@@ -42,10 +42,10 @@ function fillUsr(usr: string, npmPackage: string, processor: Processor, scratch:
   cpSync(npmPackage, documents, { recursive: true });
   const read = (path: string) => readFileSync(join(npmPackage, path), 'utf8');
   for (const path of ['dist', 'LICENSE', 'package.json']) rmSync(join(documents, path), { recursive: true });
-  write('share/man/man1/kp2pcm.1.gz', gzipSync(manPage(), { level: 9 }));
-  write('share/bash-completion/completions/kp2pcm', bashCompletion());
-  write('share/zsh/vendor-completions/_kp2pcm', zshCompletion());
-  write('share/fish/vendor_completions.d/kp2pcm.fish', fishCompletion());
+  write('share/man/man1/kp2pcm.1.gz', gzipSync(renderManPage(), { level: 9 }));
+  write('share/bash-completion/completions/kp2pcm', renderBashCompletion());
+  write('share/zsh/vendor-completions/_kp2pcm', renderZshCompletion());
+  write('share/fish/vendor_completions.d/kp2pcm.fish', renderFishCompletion());
   mkdirSync(join(usr, 'bin'));
   const nodeLicence = writeExecutable(join(usr, 'bin/kp2pcm'), join(npmPackage, 'dist'), processor, scratch);
   write('share/doc/kp2pcm/third-party.txt', [read('dist/LICENSES.txt'), nodeLicence].join('\n'));
@@ -98,7 +98,7 @@ try {
   for (const processor of ['x64', 'arm64'] as const) {
     if (chosen.length > 0 && !chosen.includes(processor)) continue;
     const tree = join(scratch, `tree-${processor}`);
-    fillUsr(join(tree, 'usr'), join(scratch, 'package'), processor, scratch);
+    populateUsrDirectory(join(tree, 'usr'), join(scratch, 'package'), processor, scratch);
     writeArchive(tree, processor);
     writeDeb(tree, processor);
   }

@@ -2,17 +2,17 @@ import { commandNames, parseArguments } from '../../src/cli/parse-arguments.ts';
 import { version } from '../../src/version.ts';
 
 /** Returns the man page of kp2pcm. It consists of the `--help` text of the program and of each subcommand. */
-export function manPage(): string {
+export function renderManPage(): string {
   const commands = commandNames.filter((name) => name !== 'translate');
   return [
     `.TH KP2PCM 1 "" "kp2pcm ${version}"`,
     '.SH NAME',
     'kp2pcm \\- translate keepalived.conf into a Pacemaker migration',
     '.SH SYNOPSIS',
-    ...formatHelp(helpOf(), '.SH'),
+    ...convertHelpToRoff(getHelpText(), '.SH'),
     ...commands.flatMap((name) => [
       `.SH KP2PCM ${name.toUpperCase()}`,
-      ...formatHelp(readCommandHelp(name), '.SS'),
+      ...convertHelpToRoff(readCommandHelp(name), '.SS'),
     ]),
     '.SH SEE ALSO',
     'The documents in share/doc/kp2pcm, first README.md.',
@@ -22,26 +22,26 @@ export function manPage(): string {
 
 /** Returns the help of a subcommand. The Input and Cluster options are replaced by a reference to the main help. */
 function readCommandHelp(name: string): string {
-  return helpOf(name).replace(/^Input:\n[\s\S]*/m, 'The Input and Cluster options above apply too.\n');
+  return getHelpText(name).replace(/^Input:\n[\s\S]*/m, 'The Input and Cluster options above apply too.\n');
 }
 
-function formatItem(term: string, meaning: string): string[] {
+function formatRoffListItem(term: string, meaning: string): string[] {
   return ['.TP', `\\fB${escapeRoff(term)}\\fR`, escapeRoff(meaning)];
 }
 
-function helpOf(...command: string[]): string {
+function getHelpText(...command: string[]): string {
   const parsed = parseArguments([...command, '--help']);
   if (parsed.kind !== 'show') throw new Error(`no help: ${command}`);
   return parsed.text;
 }
 
 /** Converts a `--help` text into lines of roff, the markup language of man pages. */
-function formatHelp(help: string, heading: '.SH' | '.SS'): string[] {
+function convertHelpToRoff(help: string, heading: '.SH' | '.SS'): string[] {
   return help.split('\n').flatMap((line) => {
     const [, title] = /^(\S.*):$/.exec(line) ?? [];
     if (title) return `${heading} ${title === 'Exit codes' ? 'EXIT STATUS' : escapeRoff(title)}`;
     const [, term, meaning = ''] = /^ {2}(\S.*?)(?: {2,}(.*))?$/.exec(line) ?? [];
-    if (term) return formatItem(term, meaning);
+    if (term) return formatRoffListItem(term, meaning);
     if (line === '') return [];
     return line.startsWith(' ')
       ? escapeRoff(line.trim())

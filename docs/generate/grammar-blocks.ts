@@ -1,7 +1,7 @@
 import type { ISerializedGast } from 'chevrotain';
 import type { Statement } from '../../grammar/ast/nodes.ts';
 import { createLexer, KeepalivedParser, parse } from '../../grammar/parse.ts';
-import { readNode } from '../../grammar/reader/read-node.ts';
+import { preprocessNodeConfiguration } from '../../grammar/reader/read-node.ts';
 import type { Span } from '../../grammar/source/diagnostic.ts';
 import type { Blocks } from './marked-blocks.ts';
 
@@ -41,7 +41,7 @@ function read(text: string) {
     read: () => ({ kind: 'text', text, encoding: 'utf-8' }) as const,
     match: () => [],
   };
-  return readNode({ path: 'lb1.conf', configId: 'lb1', files });
+  return preprocessNodeConfiguration({ path: 'lb1.conf', configId: 'lb1', files });
 }
 
 function toCodeBlock(text: string): string {

@@ -5,17 +5,20 @@ import {
   trackWeights,
 } from '../../grammar/directives/entries.ts';
 import {
-  describeEntryOption,
-  describeMissingValue,
-  describeRange,
-  describeSyntax,
+  describeEffectOfMissingValue,
+  describeKeywordSyntax,
+  describeListEntryOption,
+  describeValidRange,
   listKeywordsWithPaths,
   type PlacedKeyword,
   rootTable,
 } from '../../grammar/directives/index.ts';
 import type { DirectiveSpec, DirectiveTable, EntryKind } from '../../grammar/directives/spec.ts';
-import { groupedBy } from '../../grammar/source/grouped.ts';
-import { defaultOutcomeOf, listPossibleOutcomes } from '../../src/mapping/default-outcomes/index.ts';
+import { groupByKey } from '../../grammar/source/grouped.ts';
+import {
+  getDefaultOutcomeForKeyword,
+  listPossibleOutcomes,
+} from '../../src/mapping/default-outcomes/index.ts';
 import { type Blocks, markdownTable } from './marked-blocks.ts';
 
 /** Returns the tables of docs/keywords.md: one for each block, in the order of the grammar, and one for each kind of list entry. */
@@ -47,8 +50,8 @@ function linkTo(heading: string): string {
 
 function keywordTable(table: DirectiveTable, block: readonly string[]): string {
   const rows = table.map((spec) => [
-    `\`${describeSyntax(spec)}\``,
-    escapeMarkdown(describeRange(spec) ?? ''),
+    `\`${describeKeywordSyntax(spec)}\``,
+    escapeMarkdown(describeValidRange(spec) ?? ''),
     escapeMarkdown(spec.default ?? ''),
     describeReleases(spec),
     `${escapeMarkdown(spec.meaning)}${describeAlias(spec)}${describeRepetition(spec)}${formatMissingValueRemark(spec)}${describeWeights(spec)}${spec.children ? '' : notesOf(spec)}`,
@@ -75,7 +78,8 @@ function describeRepetition({ body, repeat }: DirectiveSpec): string {
 
 /** Returns a remark if Keepalived ignores the keyword without its value. For most keywords it exits instead. */
 function formatMissingValueRemark(spec: DirectiveSpec): string {
-  const ignored = spec.body === 'nothing' && spec.minArgs === 0 && describeMissingValue(spec) !== undefined;
+  const ignored =
+    spec.body === 'nothing' && spec.minArgs === 0 && describeEffectOfMissingValue(spec) !== undefined;
   return ignored ? ' *Ignored without a value.*' : '';
 }
 
@@ -99,7 +103,7 @@ function entrySection(kind: EntryKind, shape: EntryShape, all: readonly PlacedKe
   const lists = all.filter(({ spec }) => spec.entry === kind).map(({ path }) => `\`${path.join('/')}\``);
   const rows = shape.tokens.map((token) => [
     `\`${token.shape}\``,
-    escapeMarkdown(describeEntryOption(token)),
+    escapeMarkdown(describeListEntryOption(token)),
   ]);
   return [
     `### ${kind.charAt(0).toUpperCase()}${kind.slice(1).replaceAll('-', ' ')}`,
@@ -120,12 +124,12 @@ function outcomeCell(path: readonly string[]): string {
 
 /** Returns the note for a keyword, which has the reason and the workaround of its default outcome. */
 function noteOf(path: readonly string[]): string {
-  const { reason, wayOut } = defaultOutcomeOf(path);
+  const { reason, wayOut } = getDefaultOutcomeForKeyword(path);
   return wayOut === undefined ? reason : `${reason} **Workaround:** ${wayOut}`;
 }
 
 /** The keywords that share each note. A note is named after its first keyword, so that adding a note changes no other row. */
-const notes = groupedBy(
+const notes = groupByKey(
   listKeywordsWithPaths().map(({ path }) => path),
   noteOf,
 );

@@ -87,7 +87,7 @@ interface OpenBlock {
  * not explain the unbalanced braces.
  */
 export function findMissingClosingBraces(statements: readonly Statement[]): readonly MissingClose[] {
-  if (!statements.some(isUnclosed)) return [];
+  if (!statements.some(hasUnclosedBlock)) return [];
   const found: MissingClose[] = [];
   const stack: OpenBlock[] = [{ table: rootTable }];
   let last: Directive | undefined;
@@ -136,12 +136,12 @@ export function findBlockClosedTooEarly(
   return undefined;
 }
 
-function isUnclosed(statement: Statement): boolean {
+function hasUnclosedBlock(statement: Statement): boolean {
   return statement.kind !== 'stray-close' && statement.block !== undefined && !statement.block.close;
 }
 
 /** Returns all directives of a configuration, including those in nested blocks. */
-export function directivesOf(statements: readonly Statement[]): Directive[] {
+export function listAllDirectives(statements: readonly Statement[]): Directive[] {
   return [...iterateLinesAndBraces(statements)].filter((line) => typeof line !== 'string');
 }
 

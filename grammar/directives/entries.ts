@@ -1,4 +1,4 @@
-import { type EntryKind, parseNamedCells, splitAtFirst, splitTableRows } from './spec.ts';
+import { type EntryKind, parseNamedCells, splitAtFirstSeparator, splitTableRows } from './spec.ts';
 
 /** An option word of a list entry, such as `dev` in an entry of virtual_ipaddress. */
 export interface EntryToken {
@@ -24,9 +24,14 @@ export interface EntryShape {
 /** Parses a table with one row for each option, such as `dev|oif <IFNAME>: the interface | since: 2.0.0`. */
 function parseOptionTable([text = '']: TemplateStringsArray): readonly EntryToken[] {
   return splitTableRows(text).map((row) => {
-    const [shape, rest = ''] = splitAtFirst(row, ': ');
+    const [shape, rest = ''] = splitAtFirstSeparator(row, ': ');
     const [meaning = '', ...facts] = rest.split(' | ');
-    return { words: splitAtFirst(shape, ' ')[0].split('|'), shape, meaning, ...parseNamedCells(facts) };
+    return {
+      words: splitAtFirstSeparator(shape, ' ')[0].split('|'),
+      shape,
+      meaning,
+      ...parseNamedCells(facts),
+    };
   });
 }
 
@@ -211,7 +216,7 @@ IOCTL: read the link state from the interface flags
 /**
  * Looks up an option of a list entry, such as `dev` in a route, by any of its spellings. Returns undefined if unknown.
  */
-export function findToken(shape: EntryShape, word: string): EntryToken | undefined {
+export function findListEntryOption(shape: EntryShape, word: string): EntryToken | undefined {
   return shape.tokens.find(({ words }) => words.includes(word));
 }
 

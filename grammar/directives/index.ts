@@ -1,5 +1,5 @@
-import { entryIn } from '../source/grouped.ts';
-import { isAtLeast, type Release } from '../source/release.ts';
+import { getOwnProperty } from '../source/grouped.ts';
+import { isReleaseAtLeast, type Release } from '../source/release.ts';
 import type { EntryToken } from './entries.ts';
 import { rootTable } from './root.ts';
 import type { DirectiveSpec, DirectiveTable } from './spec.ts';
@@ -31,16 +31,18 @@ export function isSupportedByRelease(
   release: Release,
   { since, until }: { readonly since?: string; readonly until?: Release },
 ): boolean {
-  if (until !== undefined && release !== until && isAtLeast(release, until)) return false;
-  const first = firstReleaseOf(since);
-  return first === undefined ? since === undefined || since.startsWith('<=') : isAtLeast(release, first);
+  if (until !== undefined && release !== until && isReleaseAtLeast(release, until)) return false;
+  const first = parseFirstSupportedRelease(since);
+  return first === undefined
+    ? since === undefined || since.startsWith('<=')
+    : isReleaseAtLeast(release, first);
 }
 
 /**
  * Returns the first Keepalived release that supports a keyword, given the `since` field of the keyword table. Returns
  * undefined if the field is only a bound, such as `<=1.2.1` or `>2.4.3`.
  */
-export function firstReleaseOf(since: string | undefined): Release | undefined {
+export function parseFirstSupportedRelease(since: string | undefined): Release | undefined {
   return since === undefined || /^[<>]/.test(since) ? undefined : (since as Release);
 }
 
@@ -48,7 +50,7 @@ export function firstReleaseOf(since: string | undefined): Release | undefined {
  * Returns the lowest and highest number that Keepalived accepts for a keyword, in the keyword's unit. If the table row
  * has no limits, the limits of a 32-bit integer apply.
  */
-export function limitsOf({ type, limits }: DirectiveSpec): readonly [low: number, high: number] {
+export function getNumericLimits({ type, limits }: DirectiveSpec): readonly [low: number, high: number] {
   const [least, greatest] = type === 'int' ? [-2_147_483_648, 2_147_483_647] : [0, 4_294_967_295];
   const [low = least, high = greatest] = limits ?? [];
   return [low, high];
@@ -121,7 +123,7 @@ export function findEquivalentKeyword(
  * differ by only one edit.
  */
 export function suggestKeyword(word: string, table: DirectiveTable, release?: Release): string | undefined {
-  const meant = entryIn(misprintedKeywords, word);
+  const meant = getOwnProperty(misprintedKeywords, word);
   if (meant !== undefined && lookUpKeyword(table, meant, release)) return meant;
   const known = table.filter((spec) => release === undefined || isSupportedByRelease(release, spec));
   return findNearestKeyword(word, known)?.keyword;
@@ -152,7 +154,7 @@ export function findBlocksWithKeyword(word: string, release?: Release) {
 }
 
 /** Returns the name that a misspelt word most likely stands for, or undefined if there is no clear match. */
-export function similarWord(word: string, names: readonly string[]): string | undefined {
+export function findSimilarName(word: string, names: readonly string[]): string | undefined {
   const limit = Math.min(2, Math.floor(word.length / 3));
   const removeDigits = (text: string) => normaliseCaseAndDashes(text).replace(/\d+/g, '');
   // Names that differ only in their digits, such as chk1 and chk2, do not count as misspellings of each other.
@@ -217,21 +219,21 @@ function computeEditDistance(a: string, b: string, limit: number): number {
 }
 
 /** Describes the syntax of a keyword in the style of a manual page: `vrrp_instance <NAME> { … }`. */
-export function describeSyntax({ keyword, args, body }: DirectiveSpec): string {
+export function describeKeywordSyntax({ keyword, args, body }: DirectiveSpec): string {
   return [keyword, args, body === 'nothing' ? undefined : '{ … }']
     .filter((part) => part !== undefined)
     .join(' ');
 }
 
 /** Describes the valid values of a keyword, such as `1..255`. Returns undefined if there are no limits. */
-export function describeRange({ limits, range }: DirectiveSpec): string | undefined {
+export function describeValidRange({ limits, range }: DirectiveSpec): string | undefined {
   const numbers =
     limits && (limits[1] === undefined ? `at least ${limits[0]}` : `${limits[0]}..${limits[1]}`);
   return [numbers, range].filter((part) => part !== undefined).join('; ') || undefined;
 }
 
 /** Describes what Keepalived does if the keyword appears twice. */
-export function describeRepetition({ repeat, body }: DirectiveSpec): string {
+export function describeEffectOfRepeatedKeyword({ repeat, body }: DirectiveSpec): string {
   if (repeat === 'adds-up') return body === 'block' ? 'each block is used' : 'all of them are used';
   return repeat === 'last-wins'
     ? 'the last one is used'
@@ -239,13 +241,13 @@ export function describeRepetition({ repeat, body }: DirectiveSpec): string {
 }
 
 /** Describes what Keepalived does if the keyword has no value. Returns undefined if no value is needed. */
-export function describeMissingValue({ args, minArgs }: DirectiveSpec): string | undefined {
+export function describeEffectOfMissingValue({ args, minArgs }: DirectiveSpec): string | undefined {
   if (minArgs > 0) return 'Keepalived exits';
   return args?.startsWith('<') ? 'Keepalived logs the line and ignores it' : undefined;
 }
 
 /** Describes which releases of Keepalived support a keyword. */
-export function describeReleases({ since, until }: Pick<DirectiveSpec, 'since' | 'until'>): string {
+export function describeSupportingReleases({ since, until }: Pick<DirectiveSpec, 'since' | 'until'>): string {
   const from = since.startsWith('<=')
     ? `${since.slice(2)} or before`
     : since.startsWith('>')
@@ -255,7 +257,7 @@ export function describeReleases({ since, until }: Pick<DirectiveSpec, 'since' |
 }
 
 /** Describes an option of a list entry: its meaning, its default and the release that introduced it. */
-export function describeEntryOption({ meaning, default: standard, since }: EntryToken): string {
+export function describeListEntryOption({ meaning, default: standard, since }: EntryToken): string {
   const facts = [standard && `default: ${standard}`, since && `since ${since}`].filter(Boolean);
   return facts.length === 0 ? meaning : `${meaning} (${facts.join('; ')})`;
 }

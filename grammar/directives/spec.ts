@@ -119,8 +119,8 @@ export function parseKeywordTable(
   return splitTableRows(String.raw({ raw: strings }, ...tables.keys())).flatMap((row) => {
     const [head = '', kind = '', since = '', meaning = '', ...cells] = row.split(' | ');
     if (kind === '') return tables[Number(head)] ?? [];
-    const [keyword, args = defaultsByType[kind]?.args] = splitAtFirst(head, ' ');
-    const [body, entry] = splitAtFirst(kind, ' of ');
+    const [keyword, args = defaultsByType[kind]?.args] = splitAtFirstSeparator(head, ' ');
+    const [body, entry] = splitAtFirstSeparator(kind, ' of ');
     const hasBraces = body === 'block' || body === 'entries' || body === 'words';
     const { children, ...facts } = parseNamedCells(cells);
     return {
@@ -148,7 +148,7 @@ export function splitTableRows(text: string): string[] {
 /** Parses the named cells of a table row, such as `limits: 1..255` and `deprecated`, into an object. */
 export function parseNamedCells(cells: readonly string[]): Record<string, unknown> {
   const facts = cells.map((cell) => {
-    const [name, value = ''] = splitAtFirst(cell, ': ');
+    const [name, value = ''] = splitAtFirstSeparator(cell, ': ');
     if (name === 'deprecated') return [name, true];
     if (name === 'minArgs') return [name, Number(value)];
     return [name, name === 'limits' ? value.split('..').filter(Boolean).map(Number) : value];
@@ -156,7 +156,7 @@ export function parseNamedCells(cells: readonly string[]): Record<string, unknow
   return Object.fromEntries(facts);
 }
 
-export function splitAtFirst(text: string, separator: string): [before: string, after?: string] {
+export function splitAtFirstSeparator(text: string, separator: string): [before: string, after?: string] {
   const at = text.indexOf(separator);
   return at < 0 ? [text] : [text.slice(0, at), text.slice(at + separator.length)];
 }

@@ -1,14 +1,14 @@
 import { type Diagnostic, report, type Span } from '../source/diagnostic.ts';
-import { entryIn } from '../source/grouped.ts';
-import { isAtLeast, type Release } from '../source/release.ts';
+import { getOwnProperty } from '../source/grouped.ts';
+import { isReleaseAtLeast, type Release } from '../source/release.ts';
 import { readerFindings } from './findings.ts';
 import {
   concatMappedTexts,
-  createExpandedText,
+  getSourceSpan,
   limits,
   type MappedText,
+  mapGeneratedTextToSource,
   sliceMappedText,
-  sourceSpanOf,
 } from './logical-text.ts';
 
 interface DefinitionScope {
@@ -55,14 +55,14 @@ export function expandDefinitions(line: MappedText, scope: DefinitionScope): Sub
     if (!match) break;
     const start = searchFrom + match.index;
     const end = start + match[0].length;
-    const at = sourceSpanOf(current, start, end);
+    const at = getSourceSpan(current, start, end);
     if (count >= limits.substitutionsPerLine || current.text.length > limits.expandedLineCharacters) {
       const limit =
         count >= limits.substitutionsPerLine
           ? `${limits.substitutionsPerLine} definitions are substituted`
           : `${limits.expandedLineCharacters} characters result from definitions`;
       diagnostics.push(
-        reportSelfReference(line.text, scope.definitions, at) ?? reportLineTooLarge(limit, at),
+        reportRecursiveDefinition(line.text, scope.definitions, at) ?? reportLineTooLarge(limit, at),
       );
       return { line: sliceMappedText(current, 0, 0), following: [], diagnostics };
     }
@@ -76,15 +76,22 @@ export function expandDefinitions(line: MappedText, scope: DefinitionScope): Sub
     }
     const [first = '', ...rest] = replacement;
     const head = sliceMappedText(current, 0, start);
-    current = concatMappedTexts([head, createExpandedText(first, at), sliceMappedText(current, end)]);
+    current = concatMappedTexts([head, mapGeneratedTextToSource(first, at), sliceMappedText(current, end)]);
     if (rest.length > 0)
-      return { line: current, following: rest.map((text) => createExpandedText(text, at)), diagnostics };
+      return {
+        line: current,
+        following: rest.map((text) => mapGeneratedTextToSource(text, at)),
+        diagnostics,
+      };
     searchFrom = start;
   }
   const missed = unrecognisedUse.exec(current.text);
   if (missed?.[1] !== undefined && scope.definitions.has(missed[1])) {
     diagnostics.push(
-      reportNotSubstituted(missed[1], sourceSpanOf(current, missed.index, missed.index + missed[0].length)),
+      reportUnexpandedDefinition(
+        missed[1],
+        getSourceSpan(current, missed.index, missed.index + missed[0].length),
+      ),
     );
   }
   return { line: current, following: [], diagnostics };
@@ -111,8 +118,8 @@ function resolveDefinition(
 ): readonly string[] | undefined {
   const defined = scope.definitions.get(name);
   if (defined) return defined;
-  const [since, read] = entryIn(standardNames, name) ?? [];
-  if (since === undefined || !read || !isAtLeast(scope.release, since)) return undefined;
+  const [since, read] = getOwnProperty(standardNames, name) ?? [];
+  if (since === undefined || !read || !isReleaseAtLeast(scope.release, since)) return undefined;
   const value = read(scope, parameters);
   if (name === '_RANDOM')
     diagnostics.push(
@@ -135,7 +142,7 @@ function resolveDefinition(
 }
 
 /** Returns an error if the line uses a `$NAME` definition that refers to itself, and undefined otherwise. */
-export function reportSelfReference(
+export function reportRecursiveDefinition(
   line: string,
   definitions: DefinitionScope['definitions'],
   at: Span,
@@ -190,7 +197,7 @@ function reportUndefinedDefinition(use: string, at: Span): Diagnostic {
   });
 }
 
-function reportNotSubstituted(name: string, at: Span): Diagnostic {
+function reportUnexpandedDefinition(name: string, at: Span): Diagnostic {
   return report(readerFindings.definitionNotSubstituted, {
     summary: `$${name} is not substituted here`,
     detail: `Keepalived replaces $${name} only before a space, a comma, a ) or the end of the line. Here the text stays unchanged.`,
@@ -203,7 +210,7 @@ function reportNotSubstituted(name: string, at: Span): Diagnostic {
 /** The variables and values for one round (iteration) of a `~SEQ` or `~LST` loop. */
 export type Round = readonly { readonly name: string; readonly value: string }[];
 
-export function isSequence(line: string): boolean {
+export function isSeqOrLstLoop(line: string): boolean {
   return /^~(?:SEQ|LST)/.test(line);
 }
 
@@ -211,7 +218,7 @@ export function isSequence(line: string): boolean {
  * Parses the loop header of a `~SEQ(VAR, …)`, `~SEQx(VAR, …)` or `~LST(VAR, …)` line. Returns the rounds of the loop
  * and the offset of the text to repeat. If Keepalived would drop the line, returns the reason as a string.
  */
-export function parseSequence(line: string) {
+export function parseSeqOrLstLoop(line: string) {
   const head = /^~(SEQx?|LST)[ \t]*\(/.exec(line);
   if (!head) return 'not a sequence';
   const close = line.indexOf(')', head[0].length);
@@ -219,7 +226,7 @@ export function parseSequence(line: string) {
   const parameters = line.slice(head[0].length, close);
   const textStart = close + 1 + (/^[ \t]*/.exec(line.slice(close + 1))?.[0].length ?? 0);
   const rounds =
-    head[1] === 'LST' ? expandValueList(parameters) : expandNumberSequence(parameters, head[1] === 'SEQx');
+    head[1] === 'LST' ? expandLstValues(parameters) : expandNumberSequence(parameters, head[1] === 'SEQx');
   return typeof rounds === 'string' ? rounds : { rounds, textStart };
 }
 
@@ -245,8 +252,8 @@ function expandNumberSequence(parameters: string, hexadecimal: boolean): Round[]
   return rounds;
 }
 
-function expandValueList(parameters: string): Round[] | string {
-  const items = splitListItems(parameters);
+function expandLstValues(parameters: string): Round[] | string {
+  const items = splitLstParameters(parameters);
   const [names, ...values] = items?.map(splitBracedGroup) ?? [];
   if (!names || values.length === 0) return 'names and values must follow, with commas between them';
   const rounds: Round[] = [];
@@ -263,7 +270,7 @@ function expandValueList(parameters: string): Round[] | string {
  * Splits the parameters of `~LST` at the commas outside braces. Items may be empty. Returns undefined if a brace is
  * misplaced.
  */
-function splitListItems(parameters: string): string[] | undefined {
+function splitLstParameters(parameters: string): string[] | undefined {
   const items: string[] = [];
   let rest = parameters;
   for (;;) {

@@ -1,15 +1,15 @@
 import { type Diagnostic, report, type Span } from '../source/diagnostic.ts';
 import type { FileContent } from '../source/file-tree.ts';
-import { isAtLeast, type Release, toKeepalivedOptionValue } from '../source/release.ts';
+import { isReleaseAtLeast, type Release, toKeepalivedOptionValue } from '../source/release.ts';
 import { readerFindings } from './findings.ts';
 import {
   concatMappedTexts,
-  createExpandedText,
-  createVerbatimText,
+  getSourceSpan,
   limits,
   type MappedText,
+  mapGeneratedTextToSource,
+  mapVerbatimTextToSource,
   sliceMappedText,
-  sourceSpanOf,
 } from './logical-text.ts';
 
 /**
@@ -21,14 +21,14 @@ import {
  */
 export function stripComment(line: MappedText, release: Release) {
   const { text } = line;
-  if (!isAtLeast(release, '1.2.20')) return { line: stripCommentInOldReleases(line) };
+  if (!isReleaseAtLeast(release, '1.2.20')) return { line: stripCommentInOldReleases(line) };
   // Most lines have no comment sign and no backslash, so they only need to be trimmed.
   if (!/[#!\\]/.test(text)) return { line: trimBlanks(line) };
-  const escapes = isAtLeast(release, '2.0.0');
+  const escapes = isReleaseAtLeast(release, '2.0.0');
   const kept: MappedText[] = [];
   let [from, comment, quoted, continued] = [0, -1, false, false];
   for (const { 0: sign, index } of text.matchAll(escapes ? /\\.?|["#!]/gs : /["#!]/g)) {
-    if (sign === '\\') continued = comment < 0 || !isAtLeast(release, '2.4.0');
+    if (sign === '\\') continued = comment < 0 || !isReleaseAtLeast(release, '2.4.0');
     else if (comment >= 0) continue;
     else if (sign === '"') quoted = !quoted;
     else if (!quoted && (sign === '#' || sign === '!')) comment = index;
@@ -39,19 +39,19 @@ export function stripComment(line: MappedText, release: Release) {
   }
   const end = comment >= 0 ? comment : continued ? text.length - 1 : text.length;
   const body = trimBlanks(concatMappedTexts([...kept, sliceMappedText(line, from, end)]));
-  const buildBackslash = () => createExpandedText('\\', sourceSpanOf(line, text.length - 1));
+  const buildBackslash = () => mapGeneratedTextToSource('\\', getSourceSpan(line, text.length - 1));
   return {
     line: continued ? concatMappedTexts([body, buildBackslash()]) : body,
-    remark: comment < 0 ? undefined : reportTruncatingComment(line, comment),
+    remark: comment < 0 ? undefined : reportValueCutOffByComment(line, comment),
   };
 }
 
 /** Returns a warning if a comment sign cuts off a password or a word, and undefined for an ordinary comment. */
-function reportTruncatingComment(line: MappedText, comment: number): Diagnostic | undefined {
+function reportValueCutOffByComment(line: MappedText, comment: number): Diagnostic | undefined {
   const [before, after] = [line.text.slice(0, comment), line.text.slice(comment + 1)];
   const startsWord = /(?:^|[ \t])$/.test(before);
   if (startsWord && /^(?:[ \t]|$)/.test(after)) return undefined;
-  const [sign, at] = [line.text[comment], sourceSpanOf(line, comment, comment + 1)];
+  const [sign, at] = [line.text[comment], getSourceSpan(line, comment, comment + 1)];
   if (/^[^"#!]*\bauth_pass[ \t]+[^" \t#!\\]*$/.test(before))
     return report(readerFindings.passwordCut, {
       summary: `'${sign}' starts a comment: ${startsWord ? 'there is no password' : 'the password ends before it'}`,
@@ -74,8 +74,8 @@ function reportTruncatingComment(line: MappedText, comment: number): Diagnostic 
 function trimBlanks(line: MappedText): MappedText {
   const { text } = line;
   let [start, end] = [0, text.length];
-  while (start < end && isBlank(text.charCodeAt(start))) start++;
-  while (end > start && isBlank(text.charCodeAt(end - 1))) end--;
+  while (start < end && isSpaceOrTab(text.charCodeAt(start))) start++;
+  while (end > start && isSpaceOrTab(text.charCodeAt(end - 1))) end--;
   return sliceMappedText(line, start, end);
 }
 
@@ -85,7 +85,7 @@ function stripCommentInOldReleases(line: MappedText): MappedText {
   return trimBlanks(comment ? sliceMappedText(line, 0, comment.index + comment[0].length - 1) : line);
 }
 
-const isBlank = (code: number) => code === 0x20 || code === 0x09;
+const isSpaceOrTab = (code: number) => code === 0x20 || code === 0x09;
 
 /** The result of splitting a line at a brace. */
 interface BracedLine {
@@ -135,8 +135,11 @@ export function splitBracesInOldReleases(line: MappedText): BracedLine {
   // Keepalived before 1.4 reads a } at the end of a line as an ordinary word. The } is quoted, so that kp2pcm's parser
   // does the same.
   if (!/(?:^|[ \t])\}$/.test(text)) return { lines: [line] };
-  const at = sourceSpanOf(line, text.length - 1);
-  const kept = concatMappedTexts([sliceMappedText(line, 0, text.length - 1), createExpandedText('"}"', at)]);
+  const at = getSourceSpan(line, text.length - 1);
+  const kept = concatMappedTexts([
+    sliceMappedText(line, 0, text.length - 1),
+    mapGeneratedTextToSource('"}"', at),
+  ]);
   return { lines: [kept], odd: { form: 'closingBrace', at: line } };
 }
 
@@ -166,8 +169,9 @@ export function createLineCursor(name: string, content: FileContent & { kind: 't
       const taken = countCharactersThatFit(unread, bytes);
       rest = taken < unread.length ? { text: unread.slice(taken), column: column + taken } : undefined;
       const [piece = '', afterNul] = unread.slice(0, taken).split('\0', 2);
-      const isDropped = (rest !== undefined || afterNul !== undefined) && dropsBadLines(release);
-      if (!isDropped) return createVerbatimText(piece.replace(/\r+$/, ''), name, line, column);
+      const isDropped =
+        (rest !== undefined || afterNul !== undefined) && releaseDropsOverlongOrNulLines(release);
+      if (!isDropped) return mapVerbatimTextToSource(piece.replace(/\r+$/, ''), name, line, column);
     }
     return undefined;
   };
@@ -188,13 +192,13 @@ export function countCharactersThatFit(text: string, most: number): number {
 }
 
 /** True if the Keepalived release drops lines that are too long or contain a NUL byte. Releases since 2.4 do so. */
-export function dropsBadLines(release: Release): boolean {
-  return isAtLeast(release, '2.4.0');
+export function releaseDropsOverlongOrNulLines(release: Release): boolean {
+  return isReleaseAtLeast(release, '2.4.0');
 }
 
 /** Returns how many bytes of a line Keepalived reads at a time. */
 export function getLineBufferSize(release: Release): number {
-  return dropsBadLines(release) ? limits.lineBytes : limits.lineBytes + 1;
+  return releaseDropsOverlongOrNulLines(release) ? limits.lineBytes : limits.lineBytes + 1;
 }
 
 const unknownWord = 'This release treats the line as an unknown keyword and ignores it.';
@@ -241,8 +245,8 @@ const forms = {
 export type FormName = keyof typeof forms;
 
 /** True if the Keepalived release supports a syntax feature, such as `@id` conditions or `~SEQ` loops. */
-export function supportsSyntax(release: Release, form: FormName): boolean {
-  return isAtLeast(release, forms[form].since);
+export function releaseSupportsSyntax(release: Release, form: FormName): boolean {
+  return isReleaseAtLeast(release, forms[form].since);
 }
 
 export function reportUnsupportedSyntax(release: Release, form: FormName, at: Span): Diagnostic {

@@ -1,7 +1,7 @@
 import { type Diagnostic, report, type Span } from '../source/diagnostic.ts';
 import type { FileContent } from '../source/file-tree.ts';
 import type { Release } from '../source/release.ts';
-import { countCharactersThatFit, dropsBadLines, getLineBufferSize } from './file-lines.ts';
+import { countCharactersThatFit, getLineBufferSize, releaseDropsOverlongOrNulLines } from './file-lines.ts';
 import { readerFindings } from './findings.ts';
 
 type Text = FileContent & { kind: 'text' };
@@ -11,7 +11,7 @@ export function checkFileContent(name: string, content: Text, release: Release):
   const { text } = content;
   const remarks = content.encoding === 'latin1' ? [reportNonUtf8Bytes(name, content)] : [];
   if (text.startsWith('\uFEFF')) {
-    const at = spanAtOffset(name, text, 0);
+    const at = convertOffsetToSpan(name, text, 0);
     remarks.push(
       report(readerFindings.byteOrderMark, {
         summary: `${name} starts with a byte order mark`,
@@ -22,10 +22,10 @@ export function checkFileContent(name: string, content: Text, release: Release):
       }),
     );
   }
-  const drops = dropsBadLines(release);
+  const drops = releaseDropsOverlongOrNulLines(release);
   const long = findFirstLongLine(text, getLineBufferSize(release));
   if (long !== undefined) {
-    const at = spanAtOffset(name, text, long);
+    const at = convertOffsetToSpan(name, text, long);
     remarks.push(
       report(drops ? readerFindings.lineDropped : readerFindings.lineTooLong, {
         summary: `line ${at.line} of ${name} is longer than Keepalived's buffer`,
@@ -39,7 +39,7 @@ export function checkFileContent(name: string, content: Text, release: Release):
   }
   const nul = text.indexOf('\0');
   if (nul >= 0) {
-    const at = spanAtOffset(name, text, nul);
+    const at = convertOffsetToSpan(name, text, nul);
     remarks.push(
       report(readerFindings.nulByte, {
         summary: `line ${at.line} of ${name} contains a NUL byte`,
@@ -53,7 +53,7 @@ export function checkFileContent(name: string, content: Text, release: Release):
 }
 
 /** Returns the line and column of the character at an offset in a file. */
-function spanAtOffset(file: string, text: string, offset: number): Span {
+function convertOffsetToSpan(file: string, text: string, offset: number): Span {
   const before = text.slice(0, offset).split('\n');
   const [line, column] = [before.length, (before.at(-1)?.length ?? 0) + 1];
   return { file, line, column, endLine: line, endColumn: column + 1 };
@@ -67,7 +67,7 @@ function reportNonUtf8Bytes(name: string, { text, foreignAt = [] }: Text): Diagn
   const inValue = foreignAt.find(
     (offset) => !/[#!]/.test(text.slice(text.lastIndexOf('\n', offset) + 1, offset)),
   );
-  const at = spanAtOffset(name, text, inValue ?? foreignAt[0] ?? 0);
+  const at = convertOffsetToSpan(name, text, inValue ?? foreignAt[0] ?? 0);
   if (inValue === undefined)
     return report(readerFindings.notUtf8, {
       summary: `${name} is not entirely UTF-8; the other bytes are read as Latin-1`,

@@ -1,7 +1,7 @@
-import { codesOf, defineFindings } from '../source/diagnostic.ts';
+import { collectMessageCodes, defineMessageTypes } from '../source/diagnostic.ts';
 
 /** The messages about reading files and about includes, `$NAME` definitions, loops and comments. */
-export const readerFindings = defineFindings({
+export const readerFindings = defineMessageTypes({
   unreadableFile: `KP001 error: the configuration file cannot be read
     The main file is missing, is a directory, is not text, has no read permission, or is too large to be a configuration. Keepalived would not start with this file either. Give the path of a keepalived.conf.`,
   notUtf8: `KP002 note: the file is not entirely UTF-8
@@ -59,7 +59,10 @@ export const readerFindings = defineFindings({
 });
 
 /** The codes of the messages that report a missing included file. */
-export const missingIncludes = codesOf(readerFindings.includeNotRead, readerFindings.includeMatchesNothing);
+export const missingIncludes = collectMessageCodes(
+  readerFindings.includeNotRead,
+  readerFindings.includeMatchesNothing,
+);
 
 /** The codes of the messages that report an included file that is missing or may belong to another node. */
 export const doubtfulIncludes: ReadonlySet<string> = new Set([
@@ -69,7 +72,7 @@ export const doubtfulIncludes: ReadonlySet<string> = new Set([
 ]);
 
 /** The messages of the parser, which are about unbalanced braces and quotes. */
-export const parserFindings = defineFindings({
+export const parserFindings = defineMessageTypes({
   strayClose: `KP040 error: there is an extra }
     Keepalived ignores a } that closes nothing, and continues. However, an extra } usually means that a block was closed too early, so that the lines after it belong to another block or to no block. kp2pcm does not guess what was intended. Remove the } or add the missing {.`,
   unclosedBlock: `KP041 warning: a block is not closed

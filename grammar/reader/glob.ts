@@ -1,5 +1,5 @@
 import { compareText } from '../source/diagnostic.ts';
-import { entryIn } from '../source/grouped.ts';
+import { getOwnProperty } from '../source/grouped.ts';
 import { expandBraces } from './definitions.ts';
 
 /**
@@ -17,17 +17,17 @@ interface Directories {
  * Returns the paths that match a glob(7) pattern with braces, in the order of glibc's GLOB_BRACE. The alternatives in
  * braces keep their order, and the matches of each alternative are sorted. A wildcard does not match a leading dot.
  */
-export function globPaths(pattern: string, directories: Directories): string[] {
-  return expandBraces(pattern).flatMap((alternative) => matchPath(alternative, directories));
+export function findPathsMatchingGlob(pattern: string, directories: Directories): string[] {
+  return expandBraces(pattern).flatMap((alternative) => matchGlobWithoutBraces(alternative, directories));
 }
 
-function matchPath(pattern: string, directories: Directories): string[] {
+function matchGlobWithoutBraces(pattern: string, directories: Directories): string[] {
   const absolute = pattern.startsWith('/');
   const segments = pattern.split('/').filter((segment) => segment !== '');
   let found = [absolute ? '/' : ''];
   segments.forEach((segment, index) => {
     const last = index === segments.length - 1;
-    const matches = createSegmentMatcher(segment);
+    const matches = createPathSegmentMatcher(segment);
     found = found.flatMap((directory) => {
       if (typeof matches === 'string') {
         const path = joinPath(directory, matches);
@@ -52,7 +52,7 @@ function joinPath(directory: string, name: string): string {
  * Returns a predicate that tests file names against one segment of a glob pattern. A segment without a wildcard is
  * returned as a plain string instead.
  */
-function createSegmentMatcher(segment: string): string | ((name: string) => boolean) {
+function createPathSegmentMatcher(segment: string): string | ((name: string) => boolean) {
   if (!/[*?[]/.test(segment)) return segment.replace(/\\(.)/g, '$1');
   const pattern = globToRegExp(segment);
   const dotted = /^\\?\./.test(segment);
@@ -71,7 +71,7 @@ function globToRegExp(segment: string): RegExp {
     if (sign === '*') parts.push('');
     else if (sign === '?') parts.push(`${parts.pop()}.`);
     else if (set === undefined) parts.push(parts.pop() + escapeCharacter(quoted ?? sign));
-    else parts.push(`${parts.pop()}[${negation && '^'}${translateCharacterSet(set)}]`);
+    else parts.push(`${parts.pop()}[${negation && '^'}${convertCharacterSetToRegExp(set)}]`);
   }
   const [first = '', ...others] = parts;
   const last = others.length > 0 ? `.*${others.pop()}` : '';
@@ -86,9 +86,9 @@ const classes: Readonly<Record<string, string>> = {
   ...{ space: '\\s', punct: '!-/:-@[-`{-~', xdigit: '0-9A-Fa-f' },
 };
 
-function translateCharacterSet(set: string): string {
+function convertCharacterSetToRegExp(set: string): string {
   return set.replace(/\[:([a-z]+):\]|(.)-(.)|(.)/gsu, (_, name, from, to, single) => {
-    if (name !== undefined) return entryIn(classes, name) ?? '';
+    if (name !== undefined) return getOwnProperty(classes, name) ?? '';
     if (single !== undefined) return escapeCharacter(single);
     return from <= to ? `${escapeCharacter(from)}-${escapeCharacter(to)}` : '';
   });

@@ -5,14 +5,19 @@ import {
   type FileTree,
   type Unreadable,
 } from '../source/file-tree.ts';
-import { entryIn } from '../source/grouped.ts';
-import { isAtLeast, type Release } from '../source/release.ts';
+import { getOwnProperty } from '../source/grouped.ts';
+import { isReleaseAtLeast, type Release } from '../source/release.ts';
 import { expandBraces } from './definitions.ts';
-import { createLineCursor, type FileCursor, reportUnsupportedSyntax, supportsSyntax } from './file-lines.ts';
+import {
+  createLineCursor,
+  type FileCursor,
+  releaseSupportsSyntax,
+  reportUnsupportedSyntax,
+} from './file-lines.ts';
 import { checkFileContent } from './file-remarks.ts';
 import { readerFindings } from './findings.ts';
 import { limits } from './logical-text.ts';
-import { directoryOf, resolveInNodeTree, resolvePath } from './paths.ts';
+import { getParentDirectory, mapNodePathToLocalCopy, resolvePath } from './paths.ts';
 
 const reasons: Record<Unreadable, string> = {
   missing: 'does not exist',
@@ -37,7 +42,7 @@ function describeUnreadableFile({ kind, mode, form, link }: Unread): string {
  * Returns advice on how to get a readable copy of a file that kp2pcm cannot read. Returns undefined if Keepalived could
  * not read the file either.
  */
-function suggestRemedy({ kind, form, link }: Unread): string | undefined {
+function suggestFixForUnreadableFile({ kind, form, link }: Unread): string | undefined {
   if (link !== undefined)
     return 'copy the files, not the links (scp -r, rsync -aL); remove a link that is also broken on the node';
   if (form) return describeBinaryFormat(form).remedy;
@@ -69,13 +74,17 @@ export function openMainFile(
     diagnostics: [report(readerFindings.unreadableFile, { summary, help })],
   });
   if (content.kind !== 'text')
-    return refuseFile(`${name} ${describeUnreadableFile(content)}`, content.remedy ?? suggestRemedy(content));
+    return refuseFile(
+      `${name} ${describeUnreadableFile(content)}`,
+      content.remedy ?? suggestFixForUnreadableFile(content),
+    );
   if (isLargeNonConfigurationFile(content.text))
     return refuseFile(
       `${name} is not a configuration: it has ${content.text.length} characters, and its beginning contains no keyword`,
       'give the keepalived.conf of the node',
     );
-  const elsewhere = content.link === undefined ? [] : [reportLocalFileRead(content.link, undefined, name)];
+  const elsewhere =
+    content.link === undefined ? [] : [reportFileReadFromLocalMachine(content.link, undefined, name)];
   const diagnostics = [...elsewhere, ...checkFileContent(name, content, release)];
   return { value: createLineCursor(name, content, release), diagnostics };
 }
@@ -123,18 +132,20 @@ export function openInclude(request: IncludeRequest): Reported<readonly FileCurs
   const { at, files, open, release } = request;
   const [, keyword = 'include', pattern = ''] = includeLine.exec(request.text) ?? [];
   const isOwn = request.absoluteIncludes === 'own-tree' && pattern.startsWith('/');
-  const path = isOwn ? resolveInNodeTree(request.path, pattern) : resolvePath(request.directory, pattern);
+  const path = isOwn
+    ? mapNodePathToLocalCopy(request.path, pattern)
+    : resolvePath(request.directory, pattern);
   const isElsewhere = request.absoluteIncludes === 'this-machine' && pattern.startsWith('/');
   const wildcard = /[*?[{]/.test(pattern);
   // Before 1.3.8, braces are ordinary characters in an include pattern.
-  const glob = supportsSyntax(release, 'includeBraces') ? path : path.replace(/[{}]/g, '\\$&');
+  const glob = releaseSupportsSyntax(release, 'includeBraces') ? path : path.replace(/[{}]/g, '\\$&');
   const paths = wildcard ? files.match(glob) : [path];
   const diagnostics: Diagnostic[] = [];
   const lack = wildcard ? classifyGlobFailure(glob, paths, files) : undefined;
-  if (lack && (paths.length === 0 || isFatalForInclude(keyword, lack)))
+  if (lack && (paths.length === 0 || isFatalIncludeProblem(keyword, lack)))
     diagnostics.push(reportNoMatchingFile(keyword, pattern, lack, at));
   if (isElsewhere && paths.some((found) => files.read(found).kind !== 'missing'))
-    diagnostics.push(reportLocalFileRead(pattern, at));
+    diagnostics.push(reportFileReadFromLocalMachine(pattern, at));
   if (glob !== path) diagnostics.push(reportUnsupportedSyntax(release, 'includeBraces', at));
   const cursors: FileCursor[] = [];
   for (const found of paths) {
@@ -145,7 +156,8 @@ export function openInclude(request: IncludeRequest): Reported<readonly FileCurs
     const content = files.read(found);
     if (content.kind === 'text') {
       cursors.push(createLineCursor(found, content, release));
-      if (content.link !== undefined) diagnostics.push(reportLocalFileRead(content.link, at, found));
+      if (content.link !== undefined)
+        diagnostics.push(reportFileReadFromLocalMachine(content.link, at, found));
       diagnostics.push(...checkFileContent(found, content, release));
     } else diagnostics.push(reportUnreadableInclude(keyword, found, content, at));
   }
@@ -168,7 +180,7 @@ function classifyGlobFailure(
   const alternatives = expandBraces(pattern);
   const isMissingPath = (path: string): boolean => {
     const wild = path.search(/[*?[]/);
-    const sure = wild < 0 ? path : directoryOf(path.slice(0, wild));
+    const sure = wild < 0 ? path : getParentDirectory(path.slice(0, wild));
     return sure !== '' && files.read(sure).kind === 'missing';
   };
   if (alternatives.length > 1 && alternatives.some(isMissingPath)) return 'alternative';
@@ -184,13 +196,13 @@ function classifyGlobFailure(
  * - includew: also a pattern without matches
  * - includeb: also a missing alternative in braces
  */
-function isFatalForInclude(keyword: string, kind: Unreadable | GlobFailure): boolean {
+function isFatalIncludeProblem(keyword: string, kind: Unreadable | GlobFailure): boolean {
   const letters = { alternative: /[ba]$/, 'no-match': /[wa]$/, missing: /[mwa]$/ } as const;
-  return (entryIn<RegExp>(letters, kind) ?? /[rmwba]$/).test(keyword);
+  return (getOwnProperty<RegExp>(letters, kind) ?? /[rmwba]$/).test(keyword);
 }
 
 function reportNoMatchingFile(keyword: string, pattern: string, lack: GlobFailure, at: Span): Diagnostic {
-  const isStrict = isFatalForInclude(keyword, lack);
+  const isStrict = isFatalIncludeProblem(keyword, lack);
   const isPart = isStrict && lack === 'alternative';
   const summary = isPart ? `an alternative of ${pattern} does not exist` : `no file matches ${pattern}`;
   if (isStrict) return reportStrictIncludeFailure(keyword, summary, at);
@@ -209,7 +221,7 @@ function reportStrictIncludeFailure(keyword: string, summary: string, at: Span):
 const copyTheTree =
   "copy the node's whole /etc/keepalived to NODE/etc/keepalived, copy other included files to their paths below NODE, and give the directories: kp2pcm lb1/ lb2/";
 
-function reportLocalFileRead(pattern: string, at: Span | undefined, link?: string): Diagnostic {
+function reportFileReadFromLocalMachine(pattern: string, at: Span | undefined, link?: string): Diagnostic {
   return report(readerFindings.includeFromThisMachine, {
     summary: `${pattern} is read on the machine where kp2pcm runs`,
     detail: 'Another node may have other files there.',
@@ -221,9 +233,9 @@ function reportLocalFileRead(pattern: string, at: Span | undefined, link?: strin
 
 function reportUnreadableInclude(keyword: string, path: string, content: Unread, at: Span): Diagnostic {
   const summary = `the included file ${path} ${describeUnreadableFile(content)}`;
-  const help = suggestRemedy(content);
+  const help = suggestFixForUnreadableFile(content);
   if (help !== undefined) return report(readerFindings.includeForbidden, { summary, at, help });
-  if (isFatalForInclude(keyword, content.kind)) return reportStrictIncludeFailure(keyword, summary, at);
+  if (isFatalIncludeProblem(keyword, content.kind)) return reportStrictIncludeFailure(keyword, summary, at);
   return report(readerFindings.includeNotRead, {
     summary,
     detail:
@@ -258,8 +270,8 @@ export function includedFiles(files: FileTree, paths: readonly string[]): Readon
     const lines = content.kind === 'text' ? content.text.split('\n').map((line) => line.trim()) : [];
     return lines.filter(isInclude).flatMap((line) => {
       const pattern = line.replace(/^\S+\s+/, '');
-      const inside = pattern.startsWith('/') ? files.match(resolveInNodeTree(path, pattern)) : [];
-      return [...inside, ...files.match(resolvePath(directoryOf(path), pattern))];
+      const inside = pattern.startsWith('/') ? files.match(mapNodePathToLocalCopy(path, pattern)) : [];
+      return [...inside, ...files.match(resolvePath(getParentDirectory(path), pattern))];
     });
   });
   return new Set(found);
@@ -273,7 +285,7 @@ export function includedFiles(files: FileTree, paths: readonly string[]): Readon
  * Measured with 2.2.4, 2.2.7 and 2.2.8. Release 2.1.5 makes no copy and reads the file once.
  */
 export function readsInlineIncludeTwice(release: Release): boolean {
-  return isAtLeast(release, '2.2.0') && !isAtLeast(release, '2.3.0');
+  return isReleaseAtLeast(release, '2.2.0') && !isReleaseAtLeast(release, '2.3.0');
 }
 
 export function reportIncludeReadTwice(
@@ -281,22 +293,23 @@ export function reportIncludeReadTwice(
   texts: readonly string[],
   at: Span,
 ): Diagnostic | undefined {
-  if (!isAtLeast(release, '2.2.0')) return undefined;
+  if (!isReleaseAtLeast(release, '2.2.0')) return undefined;
   // Keepalived crashes if a file that it reads twice has a line that starts with #. Its child processes mistake such a
   // line for an internal marker.
   const crashes = texts.some((text) => /^#/m.test(text));
   return report(readerFindings.includeReadTwice, {
     summary: 'an include that is not first on its line is read twice',
-    detail: `${describeDoubleReading(release)}${crashes ? ' A # at the start of a line of the file makes Keepalived crash.' : ''}`,
+    detail: `${describeEffectOfIncludeReadTwice(release)}${crashes ? ' A # at the start of a line of the file makes Keepalived crash.' : ''}`,
     at,
     help: 'put the include on a line of its own',
   });
 }
 
-function describeDoubleReading(release: Release): string {
+function describeEffectOfIncludeReadTwice(release: Release): string {
   if (readsInlineIncludeTwice(release))
     return 'Keepalived gets every address, route and rule in the file twice.';
-  if (isAtLeast(release, '2.4.0')) return 'From 2.3.3 on Keepalived drops the second of two equal addresses.';
+  if (isReleaseAtLeast(release, '2.4.0'))
+    return 'From 2.3.3 on Keepalived drops the second of two equal addresses.';
   return 'Keepalived 2.3.3 and 2.3.4 never finish reading such a configuration.';
 }
 
@@ -305,10 +318,10 @@ function describeDoubleReading(release: Release): string {
  * Releases since 2.1 do so, and read those files in reverse order.
  */
 export function defersIncludesUntilLoopEnds(release: Release): boolean {
-  return isAtLeast(release, '2.1.0');
+  return isReleaseAtLeast(release, '2.1.0');
 }
 
-export function reportReversedIncludes(at: Span): Diagnostic {
+export function reportIncludesReadInReverseOrder(at: Span): Diagnostic {
   return report(readerFindings.filesInReverse, {
     summary: 'the files of this include are read in reverse order',
     detail:

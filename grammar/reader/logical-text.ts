@@ -19,7 +19,12 @@ export interface MappedText {
 }
 
 /** Creates a text with source positions from characters that appear unchanged in a file at `line` and `column`. */
-export function createVerbatimText(text: string, file: string, line: number, column: number): MappedText {
+export function mapVerbatimTextToSource(
+  text: string,
+  file: string,
+  line: number,
+  column: number,
+): MappedText {
   const place = { file, line, column, endLine: line, endColumn: column + text.length };
   return { text, runs: [{ start: 0, place, verbatim: true }] };
 }
@@ -28,7 +33,7 @@ export function createVerbatimText(text: string, file: string, line: number, col
  * Creates a text with source positions from generated characters, such as the value of a `$NAME` definition. All
  * characters get the same source position.
  */
-export function createExpandedText(text: string, place: Span): MappedText {
+export function mapGeneratedTextToSource(text: string, place: Span): MappedText {
   return { text, runs: [{ start: 0, place, verbatim: false }] };
 }
 
@@ -37,7 +42,7 @@ export function sliceMappedText(mapped: MappedText, from: number, to = mapped.te
   const [only] = mapped.runs;
   // Fast path: nearly every line is one unchanged piece of a file, so no loop over its pieces is needed.
   if (only && mapped.runs.length === 1) {
-    const place = advanceRunStart(only, from);
+    const place = advanceSourceColumn(only, from);
     return { text: mapped.text.slice(from, to), runs: [{ start: 0, place, verbatim: only.verbatim }] };
   }
   const runs: Run[] = [];
@@ -47,7 +52,7 @@ export function sliceMappedText(mapped: MappedText, from: number, to = mapped.te
     const skipped = Math.max(0, from - run.start);
     runs.push({
       start: Math.max(0, run.start - from),
-      place: advanceRunStart(run, skipped),
+      place: advanceSourceColumn(run, skipped),
       verbatim: run.verbatim,
     });
   });
@@ -67,21 +72,21 @@ export function concatMappedTexts(parts: readonly MappedText[]): MappedText {
 }
 
 /** Returns the range in the source file from which a line, or its characters from `from` to `to`, came. */
-export function sourceSpanOf(mapped: MappedText, from = 0, to = mapped.text.length): Span {
+export function getSourceSpan(mapped: MappedText, from = 0, to = mapped.text.length): Span {
   const [run] = mapped.runs;
   if (mapped.runs.length === 1 && run?.verbatim) {
     const { file, line, column, endLine } = run.place;
     const [start, end] = [column + from, column + Math.max(from, to - 1) + 1];
     return { file, line, column: start, endLine, endColumn: end };
   }
-  const first = sourceSpanAtOffset(mapped, from, false);
-  const last = sourceSpanAtOffset(mapped, Math.max(from, to - 1), true);
+  const first = getSourceSpanAtOffset(mapped, from, false);
+  const last = getSourceSpanAtOffset(mapped, Math.max(from, to - 1), true);
   // After `$NAME` substitution, a range can end in another file or before its start. Only the start is used then.
   if (first.file !== last.file || last.endLine < first.line) return first;
   return { ...first, endLine: last.endLine, endColumn: Math.max(last.endColumn, first.column) };
 }
 
-function sourceSpanAtOffset(mapped: MappedText, offset: number, atEnd: boolean): Span {
+function getSourceSpanAtOffset(mapped: MappedText, offset: number, atEnd: boolean): Span {
   let found = mapped.runs[0];
   for (const run of mapped.runs) {
     if (run.start > offset) break;
@@ -93,7 +98,7 @@ function sourceSpanAtOffset(mapped: MappedText, offset: number, atEnd: boolean):
   return { ...found.place, column, endColumn: column + (atEnd ? 1 : 0) };
 }
 
-function advanceRunStart(run: Run, characters: number): Span {
+function advanceSourceColumn(run: Run, characters: number): Span {
   if (!run.verbatim || characters === 0) return run.place;
   const { file, line, column, endLine, endColumn } = run.place;
   return { file, line, column: column + characters, endLine, endColumn };

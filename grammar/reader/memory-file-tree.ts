@@ -1,5 +1,5 @@
 import type { FileContent, FileTree } from '../source/file-tree.ts';
-import { globPaths } from './glob.ts';
+import { findPathsMatchingGlob } from './glob.ts';
 
 /** Creates a file tree from file contents that are already in memory, keyed by path. */
 export function memoryFileTree(files: ReadonlyMap<string, FileContent>): FileTree {
@@ -16,7 +16,7 @@ export function memoryFileTree(files: ReadonlyMap<string, FileContent>): FileTre
   return {
     read: (path) => files.get(path) ?? { kind: isDirectory(path) ? 'directory' : 'missing' },
     match: (pattern) =>
-      globPaths(pattern, {
+      findPathsMatchingGlob(pattern, {
         list: (directory) => [...(directories.get(directory) ?? [])],
         exists: (path) => files.has(path) || isDirectory(path),
         isDirectory,

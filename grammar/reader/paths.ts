@@ -1,6 +1,6 @@
 // These functions for POSIX paths replace Node's path module, so that keepalived.conf can also be read in a browser.
 
-export function directoryOf(path: string): string {
+export function getParentDirectory(path: string): string {
   const slash = path.lastIndexOf('/');
   if (slash < 0) return '';
   return slash === 0 ? '/' : path.slice(0, slash);
@@ -24,9 +24,9 @@ export function resolvePath(directory: string, path: string): string {
  * local copy of the files, and assumes that the node keeps the main file in /etc/keepalived.
  */
 export function resolveDirectoryOnHost(mainPath: string, path: string): string {
-  const directory = directoryOf(path);
+  const directory = getParentDirectory(path);
   if (directory.startsWith('/')) return directory;
-  const base = splitPath(directoryOf(mainPath));
+  const base = splitPath(getParentDirectory(mainPath));
   const parts = splitPath(directory);
   const differs = base.findIndex((part, index) => part !== parts[index]);
   const shared = differs < 0 ? base.length : differs;
@@ -38,11 +38,11 @@ export function resolveDirectoryOnHost(mainPath: string, path: string): string {
  * Maps an absolute path on a node to the path in the local copy of the node's files. The directory of the main file
  * stands for /etc/keepalived.
  */
-export function resolveInNodeTree(mainPath: string, absolute: string): string {
+export function mapNodePathToLocalCopy(mainPath: string, absolute: string): string {
   const parts = splitPath(resolvePath('/', absolute).slice(1));
   const shared = parts[0] !== 'etc' ? 0 : parts[1] !== 'keepalived' ? 1 : 2;
   return resolvePath(
-    directoryOf(mainPath),
+    getParentDirectory(mainPath),
     [...Array(2 - shared).fill('..'), ...parts.slice(shared)].join('/'),
   );
 }

@@ -6,23 +6,23 @@ import {
   report,
   type Span,
 } from '../source/diagnostic.ts';
-import { defaultRelease, isAtLeast, type Release } from '../source/release.ts';
+import { defaultRelease, isReleaseAtLeast, type Release } from '../source/release.ts';
 import {
   expandDefinitions,
-  isSequence,
+  isSeqOrLstLoop,
   parseDefinition,
-  parseSequence,
+  parseSeqOrLstLoop,
   type Round,
-  reportSelfReference,
+  reportRecursiveDefinition,
 } from './definitions.ts';
 import {
   type FileCursor,
   type FormName,
+  releaseSupportsSyntax,
   reportUnsupportedSyntax,
   splitAtFirstBrace,
   splitBracesInOldReleases,
   stripComment,
-  supportsSyntax,
 } from './file-lines.ts';
 import { readerFindings } from './findings.ts';
 import {
@@ -33,17 +33,17 @@ import {
   type ReadRequest,
   readsInlineIncludeTwice,
   reportIncludeReadTwice,
-  reportReversedIncludes,
+  reportIncludesReadInReverseOrder,
 } from './includes.ts';
 import {
+  getSourceSpan,
   type LogicalText,
   limits,
   type MappedText,
   type ReaderLine,
   sliceMappedText,
-  sourceSpanOf,
 } from './logical-text.ts';
-import { directoryOf, resolveDirectoryOnHost } from './paths.ts';
+import { getParentDirectory, resolveDirectoryOnHost } from './paths.ts';
 
 /** The configuration of one node after includes, `@id` conditions, definitions and loops have been processed. */
 export interface NodeText {
@@ -94,7 +94,7 @@ export const readByParentOnly = new Set([
  * The function returns a result for any input. If the text exceeds a size or nesting limit, the result has an error
  * diagnostic.
  */
-export function readNode(request: ReadRequest): Reported<NodeText> {
+export function preprocessNodeConfiguration(request: ReadRequest): Reported<NodeText> {
   return new LineReader(request).readAllLines();
 }
 
@@ -128,7 +128,7 @@ class LineReader {
   readAllLines(): Reported<NodeText> {
     const main = openMainFile(this.request.path, this.request.files, this.release);
     this.diagnostics.push(...main.diagnostics);
-    if (main.value) this.pushFiles([main.value], false);
+    if (main.value) this.queueFilesForReading([main.value], false);
     for (let line = this.readNextLine(); line !== undefined; line = this.readNextLine())
       this.processLine(line);
     this.finishMultilineDefinition();
@@ -144,7 +144,7 @@ class LineReader {
    * Schedules opened files for reading. Before Keepalived 2.1, they are read at once. Later releases first finish the
    * pending lines of a loop or multi-line definition.
    */
-  private pushFiles(cursors: readonly FileCursor[], besideCopy: boolean): void {
+  private queueFilesForReading(cursors: readonly FileCursor[], besideCopy: boolean): void {
     const isReadLater = (supply: LineSource) => 'cursor' in supply && (besideCopy || !supply.besideCopy);
     for (const cursor of [...cursors].reverse()) {
       this.sources.set(cursor.name, cursor.text);
@@ -182,7 +182,7 @@ class LineReader {
     this.file = file;
     const root = this.depth === 0 ? (/^[^ \t{]*/.exec(line.text)?.[0] ?? '') : this.rootKeyword;
     // Since 2.2, Keepalived's parent process strips the comments, and its child processes strip them a second time.
-    const isOnce = !isAtLeast(this.release, '2.2.0') || readByParentOnly.has(root);
+    const isOnce = !isReleaseAtLeast(this.release, '2.2.0') || readByParentOnly.has(root);
     const stripped = isOnce ? line : stripComment(line, this.release).line;
     this.includeAsItStood = isInclude(stripped.text);
     return stripped;
@@ -190,20 +190,21 @@ class LineReader {
 
   private processLine(line: MappedText): void {
     if (this.recording) {
-      this.appendToDefinition(line);
+      this.appendToMultilineDefinition(line);
       return;
     }
     let current = line;
     // Process the line again as long as `$NAME` substitution changes it. Since Keepalived 2.4, the substituted text is
     // no longer checked for an `@id` condition, a definition or a loop.
     for (let round = 0; round < limits.nestedIncludes; round++) {
-      if (round === 0 || !isAtLeast(this.release, '2.4.0')) {
-        const conditional = this.applyCondition(current);
+      if (round === 0 || !isReleaseAtLeast(this.release, '2.4.0')) {
+        const conditional = this.applyConfigIdCondition(current);
         if (!conditional) return;
         current = conditional;
-        if (current.text === '' || this.consumeDefinition(current) || this.consumeSequence(current)) return;
+        if (current.text === '' || this.consumeDefinition(current) || this.consumeSeqOrLstLoop(current))
+          return;
       }
-      if (!current.text.includes('$') || !supportsSyntax(this.release, 'definition')) break;
+      if (!current.text.includes('$') || !releaseSupportsSyntax(this.release, 'definition')) break;
       const {
         line: expanded,
         following,
@@ -222,7 +223,7 @@ class LineReader {
       if (!changed || current.text === '') break;
     }
     if (current.text === '' || this.consumeInclude(current)) return;
-    this.emitLineAndBraces(current);
+    this.emitLineSplitAtBraces(current);
   }
 
   private buildDefinitionScope() {
@@ -244,14 +245,14 @@ class LineReader {
   }
 
   /** Removes the `@id` condition from a line. Returns undefined if the condition is false for this node. */
-  private applyCondition(line: MappedText): MappedText | undefined {
+  private applyConfigIdCondition(line: MappedText): MappedText | undefined {
     const match = /^@(\^?)([^ \t]*)[ \t]*/.exec(line.text);
     if (!match || !this.checkSyntaxSupport('condition', line)) return line;
     const isKnown = match[1] !== '^' || this.checkSyntaxSupport('exclusion', line);
     const effective = (match[2] === this.request.configId) !== (match[1] === '^');
     const rest = sliceMappedText(line, match[0].length);
     if (isKnown && effective && rest.text !== '') return rest;
-    this.recordConsumedLine('condition', `@${match[1]}${match[2]}`, false, line);
+    this.recordPreprocessorLine('condition', `@${match[1]}${match[2]}`, false, line);
     return undefined;
   }
 
@@ -259,14 +260,14 @@ class LineReader {
     const definition = parseDefinition(line.text);
     if (!definition || !this.checkSyntaxSupport('definition', line)) return false;
     const { name, value } = definition;
-    this.recordConsumedLine('definition', `$${name}`, true, line);
+    this.recordPreprocessorLine('definition', `$${name}`, true, line);
     if (value.endsWith('\\')) this.recording = { name, lines: [value.slice(0, -1).trim()] };
     else this.definitions.set(name, [value]);
     return true;
   }
 
   /** Adds a line to the current multi-line definition. A line without a final backslash ends the definition. */
-  private appendToDefinition(line: MappedText): void {
+  private appendToMultilineDefinition(line: MappedText): void {
     const { text } = line;
     const continues = text.endsWith('\\');
     this.recording?.lines.push((continues ? text.slice(0, -1) : text).trim());
@@ -283,8 +284,8 @@ class LineReader {
     this.recording = undefined;
   }
 
-  private consumeSequence(line: MappedText): boolean {
-    if (!isSequence(line.text)) return false;
+  private consumeSeqOrLstLoop(line: MappedText): boolean {
+    if (!isSeqOrLstLoop(line.text)) return false;
     if (!this.checkSyntaxSupport(line.text.startsWith('~LST') ? 'list' : 'sequence', line)) return false;
     const close = line.text.indexOf(')') + 1;
     const substituted = expandDefinitions(sliceMappedText(line, 0, close), this.buildDefinitionScope());
@@ -294,9 +295,9 @@ class LineReader {
       return true;
     }
     const head = substituted.line.text;
-    const parsed = parseSequence(head + line.text.slice(close));
+    const parsed = parseSeqOrLstLoop(head + line.text.slice(close));
     if (typeof parsed === 'string') {
-      const span = this.recordConsumedLine('sequence', '~SEQ', false, line);
+      const span = this.recordPreprocessorLine('sequence', '~SEQ', false, line);
       const detail = 'Keepalived logs the line and drops it.';
       this.diagnostics.push(report(readerFindings.badSequence, { summary: parsed, detail, at: span }));
       return true;
@@ -310,18 +311,18 @@ class LineReader {
   private consumeInclude(line: MappedText): boolean {
     if (!isInclude(line.text)) return false;
     if (!/^include[ \t]/.test(line.text) && !this.checkSyntaxSupport('strictInclude', line)) return false;
-    const at = sourceSpanOf(line);
-    const [directory, open] = [directoryOf(this.getCurrentFileName()), this.file?.open ?? []];
+    const at = getSourceSpan(line);
+    const [directory, open] = [getParentDirectory(this.getCurrentFileName()), this.file?.open ?? []];
     const openFiles = () =>
       openInclude({ ...this.request, release: this.release, text: line.text, at, directory, open });
     const included = openFiles();
     this.diagnostics.push(...included.diagnostics);
-    this.recordConsumedLine('include', line.text, included.value.length > 0, line);
-    const isTwice = included.value.length > 0 && this.isReadTwice(included.value, at);
+    this.recordPreprocessorLine('include', line.text, included.value.length > 0, line);
+    const isTwice = included.value.length > 0 && this.isIncludeReadTwice(included.value, at);
     const again = isTwice ? openFiles().value : [];
     const isQueued = this.supplies.some((supply) => 'queue' in supply && supply.queue.length > 0);
     if (included.value.length > 0 && defersIncludesUntilLoopEnds(this.release) && isQueued)
-      this.reportOnce(reportReversedIncludes(at));
+      this.reportOnce(reportIncludesReadInReverseOrder(at));
     if (this.opened + included.value.length + again.length > limits.includedFiles)
       this.stopAtSizeLimit(
         line,
@@ -329,8 +330,8 @@ class LineReader {
         'check the pattern, and whether a file is included many times',
       );
     else {
-      this.pushFiles(included.value, this.file?.besideCopy ?? false);
-      this.pushFiles(again, true);
+      this.queueFilesForReading(included.value, this.file?.besideCopy ?? false);
+      this.queueFilesForReading(again, true);
     }
     return true;
   }
@@ -339,7 +340,7 @@ class LineReader {
    * True if Keepalived reads the files of an include line twice, which happens if `include` is not the first word of
    * the line. It never happens in blocks that only Keepalived's parent process reads, such as global_defs.
    */
-  private isReadTwice(cursors: readonly FileCursor[], at: Span): boolean {
+  private isIncludeReadTwice(cursors: readonly FileCursor[], at: Span): boolean {
     if (this.includeAsItStood || this.file?.besideCopy) return false;
     if (this.depth > 0 && readByParentOnly.has(this.rootKeyword)) return false;
     const texts = cursors.map((cursor) => cursor.text);
@@ -358,23 +359,23 @@ class LineReader {
    * Passes the text before a line's first brace, and then the brace, to the parser as separate lines. The text after
    * the brace is queued as a new input line.
    */
-  private emitLineAndBraces(line: MappedText): void {
-    const cut = supportsSyntax(this.release, 'oneLineBlock')
+  private emitLineSplitAtBraces(line: MappedText): void {
+    const cut = releaseSupportsSyntax(this.release, 'oneLineBlock')
       ? splitAtFirstBrace(line)
       : splitBracesInOldReleases(line);
-    for (const piece of cut.lines) this.appendLogicalLine(piece);
+    for (const piece of cut.lines) this.appendPreprocessedLine(piece);
     if (cut.odd) this.checkSyntaxSupport(cut.odd.form, cut.odd.at);
     if (cut.rest) this.supplies.push({ queue: [{ line: cut.rest }] });
   }
 
   /** True if the release supports a syntax feature. If it does not, the first use of the feature is reported. */
   private checkSyntaxSupport(form: FormName, line: MappedText): boolean {
-    const isTaken = supportsSyntax(this.release, form);
-    if (!isTaken) this.reportOnce(reportUnsupportedSyntax(this.release, form, sourceSpanOf(line)), form);
+    const isTaken = releaseSupportsSyntax(this.release, form);
+    if (!isTaken) this.reportOnce(reportUnsupportedSyntax(this.release, form, getSourceSpan(line)), form);
     return isTaken;
   }
 
-  private appendLogicalLine(line: MappedText): void {
+  private appendPreprocessedLine(line: MappedText): void {
     // Form feeds and similar characters separate words, so a line that contains nothing else is blank.
     if (/^[ \t\f\v\r]*$/.test(line.text)) return;
     if (line.text === '{') this.depth++;
@@ -383,7 +384,7 @@ class LineReader {
     this.output.push(line);
     this.characters += line.text.length + 1;
     if (this.depth > limits.nestedBlocks)
-      this.stopAtLine(readerFindings.nestedTooDeep, line, {
+      this.stopWithErrorAtLine(readerFindings.nestedTooDeep, line, {
         summary: `more than ${limits.nestedBlocks} blocks are open here`,
         help: 'check the braces above this line',
       });
@@ -404,7 +405,7 @@ class LineReader {
     const isTooDeep = this.supplies.length - this.opened > limits.nestedExpansions;
     if (!isTooDeep && this.expandedLines <= limits.expandedLines) return;
     // If a self-referencing `$NAME` definition caused the excess of lines, report that instead of the size limit.
-    const cycle = reportSelfReference(line.text, this.definitions, sourceSpanOf(line));
+    const cycle = reportRecursiveDefinition(line.text, this.definitions, getSourceSpan(line));
     if (cycle) this.stopWithError(cycle);
     this.stopAtSizeLimit(
       line,
@@ -417,13 +418,13 @@ class LineReader {
 
   private stopAtSizeLimit(line: MappedText, what: string, help: string): void {
     const summary = `the configuration becomes too large here: more than ${what}`;
-    this.stopAtLine(readerFindings.expansionTooLarge, line, { summary, help });
+    this.stopWithErrorAtLine(readerFindings.expansionTooLarge, line, { summary, help });
     // Discard the lines read so far. They are an incomplete configuration, and would take seconds to parse.
     this.output.length = 0;
   }
 
-  private stopAtLine(finding: Finding, line: MappedText, details: ReportDetails): void {
-    this.stopWithError(report(finding, { at: sourceSpanOf(line), ...details }));
+  private stopWithErrorAtLine(finding: Finding, line: MappedText, details: ReportDetails): void {
+    this.stopWithError(report(finding, { at: getSourceSpan(line), ...details }));
   }
 
   private stopWithError(error: Diagnostic): void {
@@ -431,13 +432,13 @@ class LineReader {
     this.stopped = true;
   }
 
-  private recordConsumedLine(
+  private recordPreprocessorLine(
     kind: ReaderLine['kind'],
     label: string,
     effective: boolean,
     line: MappedText,
   ): Span {
-    const span = sourceSpanOf(line);
+    const span = getSourceSpan(line);
     this.readerLines.push({ kind, label, effective, span });
     return span;
   }

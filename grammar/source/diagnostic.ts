@@ -10,7 +10,7 @@ export interface Span {
   readonly endColumn: number;
 }
 
-export function positionKeyOf({ file, line, column }: Pick<Span, 'file' | 'line' | 'column'>): string {
+export function formatPositionKey({ file, line, column }: Pick<Span, 'file' | 'line' | 'column'>): string {
   return `${file}:${line}:${column}`;
 }
 
@@ -20,7 +20,7 @@ function compareSpans(a: Span, b: Span): number {
 }
 
 /** Returns the span from the start of `first` to the end of `last`. Both must be in the same file. */
-export function spanBetween(first: Span, last: Span): Span {
+export function joinSpans(first: Span, last: Span): Span {
   const { file, line, column } = first;
   return { file, line, column, endLine: last.endLine, endColumn: last.endColumn };
 }
@@ -53,7 +53,7 @@ export interface Finding {
  * Keepalived failover.
  * @throws SyntaxError if a definition has another form
  */
-export function defineFindings<Name extends string>(
+export function defineMessageTypes<Name extends string>(
   texts: Readonly<Record<Name, string>>,
 ): Record<Name, Finding> {
   const entries = Object.entries<string>(texts).map(([name, text]) => {
@@ -65,7 +65,7 @@ export function defineFindings<Name extends string>(
   return Object.fromEntries(entries);
 }
 
-export function codesOf(...some: readonly Finding[]): ReadonlySet<string> {
+export function collectMessageCodes(...some: readonly Finding[]): ReadonlySet<string> {
   return new Set(some.map(({ code }) => code));
 }
 

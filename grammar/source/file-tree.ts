@@ -150,7 +150,7 @@ function isBinary(bytes: Uint8Array): boolean {
   return nuls * 10 > bytes.length;
 }
 
-const suggestConversion = (encoding: string) =>
+const suggestConversionToUtf8 = (encoding: string) =>
   `save it as UTF-8 in an editor, or convert it: iconv -f ${encoding} -t UTF-8 FILE > NEWFILE`;
 
 /** The binary formats that users may give by mistake. Each has a name for messages, and advice on how to convert it. */
@@ -160,11 +160,11 @@ const forms = {
     name: 'damaged UTF-16, or UTF-16 with lines in another encoding',
     remedy: 'copy it again with scp, which does not change the encoding',
   },
-  'UTF-16LE': { name: 'UTF-16', remedy: suggestConversion('UTF-16LE') },
-  'UTF-16BE': { name: 'UTF-16', remedy: suggestConversion('UTF-16BE') },
-  'UTF-32': { name: 'UTF-32', remedy: suggestConversion('UTF-32') },
-  'UTF-32LE': { name: 'UTF-32', remedy: suggestConversion('UTF-32LE') },
-  'UTF-32BE': { name: 'UTF-32', remedy: suggestConversion('UTF-32BE') },
+  'UTF-16LE': { name: 'UTF-16', remedy: suggestConversionToUtf8('UTF-16LE') },
+  'UTF-16BE': { name: 'UTF-16', remedy: suggestConversionToUtf8('UTF-16BE') },
+  'UTF-32': { name: 'UTF-32', remedy: suggestConversionToUtf8('UTF-32') },
+  'UTF-32LE': { name: 'UTF-32', remedy: suggestConversionToUtf8('UTF-32LE') },
+  'UTF-32BE': { name: 'UTF-32', remedy: suggestConversionToUtf8('UTF-32BE') },
   gzip: { name: 'compressed with gzip', remedy: 'unpack it: gunzip < FILE > NEWFILE' },
   bzip2: { name: 'compressed with bzip2', remedy: 'unpack it: bunzip2 < FILE > NEWFILE' },
   xz: { name: 'compressed with xz', remedy: 'unpack it: unxz < FILE > NEWFILE' },

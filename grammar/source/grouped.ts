@@ -1,5 +1,5 @@
 /** Groups items by a key. The groups, and the items in each group, keep their original order. */
-export function groupedBy<Item, Key>(
+export function groupByKey<Item, Key>(
   items: Iterable<Item>,
   keyOf: (item: Item) => Key,
 ): Map<Key, [Item, ...Item[]]> {
@@ -16,6 +16,9 @@ export function groupedBy<Item, Key>(
  * Looks up a user-supplied key in an object, ignoring inherited properties. A plain `table[word]` would also find
  * `constructor`, `__proto__` and `toString`.
  */
-export function entryIn<Value>(table: Readonly<Record<string, Value>>, word: string): Value | undefined {
+export function getOwnProperty<Value>(
+  table: Readonly<Record<string, Value>>,
+  word: string,
+): Value | undefined {
   return Object.hasOwn(table, word) ? table[word] : undefined;
 }

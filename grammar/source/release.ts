@@ -35,11 +35,11 @@ export function releaseNamed(text: string): Release | undefined {
 export function toKeepalivedOptionValue(version: Release): string | undefined {
   const name = series.find((candidate) => version.startsWith(`${candidate}.`));
   if (name === undefined) return undefined;
-  return isAtLeast(lastOfSeries[name], version) ? name : version;
+  return isReleaseAtLeast(lastOfSeries[name], version) ? name : version;
 }
 
 /** True if `release` is the same as `version` or newer. */
-export function isAtLeast(release: Release, version: Release): boolean {
+export function isReleaseAtLeast(release: Release, version: Release): boolean {
   return toSortableNumber(release) >= toSortableNumber(version);
 }
 
@@ -77,8 +77,8 @@ export function findEquivalentReleases(release: Release): {
   readonly from: Release;
   readonly before?: Release;
 } {
-  const from = changedReleases.findLast((change) => isAtLeast(release, change)) ?? '0.0.0';
-  const before = changedReleases.find((change) => !isAtLeast(release, change));
+  const from = changedReleases.findLast((change) => isReleaseAtLeast(release, change)) ?? '0.0.0';
+  const before = changedReleases.find((change) => !isReleaseAtLeast(release, change));
   return { from, ...(before && { before }) };
 }
 

@@ -3,19 +3,19 @@ import { isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
 import { useFindings } from '../diagnostics/catalogue.ts';
 import { comparePlans } from '../diff/compare-plans.ts';
-import { hasOtherConfiguration } from '../diff/configuration-changes.ts';
+import { haveDifferentKeepalivedConfigs } from '../diff/configuration-changes.ts';
 import { isSameBuild } from '../diff/script-changes.ts';
 import { type BuildIdentity, describeBuild, thisBuild } from '../emit/build-identity.ts';
 import { checksumsName } from '../emit/scripts.ts';
 import type { Plan } from '../plan/plan.ts';
 import { quoteText } from '../shell/quote-text.ts';
 import { describeFileDamage, readNormalizedText } from './disk-file-tree.ts';
-import { ifReadable } from './if-readable.ts';
+import { tryReadOrUndefined } from './if-readable.ts';
 import { shellPipe, splitNodeArgument } from './inputs.ts';
 import { getOptionHelp, type Options, parseArguments } from './parse-arguments.ts';
 import { type CommandResult, failWithUsageError, type Session } from './session.ts';
 import { type TranslationRequest, translateFiles } from './translate-files.ts';
-import { findAlteredFiles } from './write-bundle.ts';
+import { findFilesFailingChecksum } from './write-bundle.ts';
 
 /** The options that are not recorded in an output directory, because they do not affect the generated files. */
 export const unrecordedOptions: ReadonlySet<string> = new Set<keyof Options>([
@@ -36,10 +36,14 @@ export const unrecordedOptions: ReadonlySet<string> = new Set<keyof Options>([
  */
 export function listArgumentsToRecord({ words, options, io }: Session): string[] | undefined {
   const isPassing = words.map(splitNodeArgument).some(({ file }) => file === '-' || shellPipe.test(file));
-  return isPassing ? undefined : toArgumentList(words, options, io.cwd);
+  return isPassing ? undefined : formatCommandLineArguments(words, options, io.cwd);
 }
 
-export function toArgumentList(words: readonly string[], options: Options, cwd: string): string[] {
+export function formatCommandLineArguments(
+  words: readonly string[],
+  options: Options,
+  cwd: string,
+): string[] {
   const flags = Object.entries(options).flatMap(([name, value]) => {
     if (unrecordedOptions.has(name) || value === undefined) return [];
     const flag = name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
@@ -61,7 +65,7 @@ function toRelativePath(file: string, cwd: string): string {
 }
 
 export function readChecksumsText(directory: string): string {
-  return ifReadable(() => readNormalizedText(join(directory, checksumsName))) ?? '';
+  return tryReadOrUndefined(() => readNormalizedText(join(directory, checksumsName))) ?? '';
 }
 
 /**
@@ -75,7 +79,7 @@ function readChecksumsHeader(directory: string) {
 }
 
 /** Returns the version and template checksum of the kp2pcm that wrote an output directory, if they are recorded. */
-export function readBuild(directory: string): BuildIdentity | undefined {
+export function readRecordedKp2pcmVersion(directory: string): BuildIdentity | undefined {
   const { writtenBy: version } = readChecksumsHeader(directory);
   const scriptCode = /^# script code ([0-9a-f]+)$/m.exec(readChecksumsText(directory))?.[1];
   return version === undefined ? undefined : { version, ...(scriptCode !== undefined && { scriptCode }) };
@@ -128,7 +132,7 @@ export function restoreRecordedArguments(session: Session, directory: string): S
 function parseRecordedArguments(
   text: string,
 ): Pick<Session, 'words' | 'options'> | { readonly problem: string } {
-  const words = ifReadable((): unknown => JSON.parse(text));
+  const words = tryReadOrUndefined((): unknown => JSON.parse(text));
   if (!Array.isArray(words) || !words.every((word) => typeof word === 'string'))
     return { problem: 'it has no list of arguments' };
   // A recorded argument is always a file name, even if a later release has added a command of that name.
@@ -153,7 +157,7 @@ export async function reportOmittedOptions(plan: Plan, directory: string, sessio
     if (session.options[name as keyof Options] !== undefined) continue;
     const former = await translateFiles({ ...session, options: { ...session.options, [name]: value } });
     if ('exitCode' in former || comparePlans(former.plan, plan).length === 0) continue;
-    const [flag = ''] = toArgumentList([], { [name]: value }, session.io.cwd);
+    const [flag = ''] = formatCommandLineArguments([], { [name]: value }, session.io.cwd);
     messages.push(
       report(useFindings.optionLeftOut, {
         summary: `'${session.options.output}' was last written with ${flag}, but this time without it`,
@@ -179,8 +183,8 @@ export function explainOutdatedDirectory(
   const regenerate = 'write the directory again with kp2pcm regenerate, and review the difference';
   const addReason = (summary: string, help = regenerate) =>
     messages.push(report(useFindings.bundleDiffers, { summary, help }));
-  const build = readBuild(directory);
-  const altered = findAlteredFiles(directory).join(', ');
+  const build = readRecordedKp2pcmVersion(directory);
+  const altered = findFilesFailingChecksum(directory).join(', ');
   if (altered !== '')
     addReason(`edited or missing in '${output}': ${altered}`, 'restore the file, or use --overwrite');
   const changed = `the configuration or an option has changed since '${output}' was written`;
@@ -190,7 +194,7 @@ export function explainOutdatedDirectory(
   }
   // A different build of kp2pcm may translate the same configuration into a different plan. So a difference between the
   // plans does not prove that the configuration has changed.
-  const hasChanged = stored !== undefined && hasOtherConfiguration(stored, plan);
+  const hasChanged = stored !== undefined && haveDifferentKeepalivedConfigs(stored, plan);
   if (hasChanged) addReason(changed);
   const describe = (one: BuildIdentity): string =>
     build?.version === thisBuild.version ? describeBuild(one) : one.version;

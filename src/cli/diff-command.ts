@@ -18,10 +18,11 @@ export async function runDiff(session: Session): Promise<CommandResult> {
   const { io, options } = session;
   const { cwd } = io;
   const [old = '', next = ''] = session.words;
-  const [before, after] = [resolveDiffSide(old, cwd), resolveDiffSide(next, cwd)];
+  const [before, after] = [resolveDiffArgument(old, cwd), resolveDiffArgument(next, cwd)];
   const given = [before, after].map((side) => findExplicitNodeName(side, session));
   const areFiles = before.files[0] === old && after.files[0] === next;
-  if (areFiles && !given.includes(undefined) && given[0] !== given[1]) return reportDifferentNodes(old, next);
+  if (areFiles && !given.includes(undefined) && given[0] !== given[1])
+    return reportFilesOfDifferentNodes(old, next);
   // If OLD and NEW are single files, give both the same node name, even if their directories are called old/ and new/.
   const [onlyName = assumedNodeName] = [
     ...given,
@@ -31,12 +32,22 @@ export async function runDiff(session: Session): Promise<CommandResult> {
   ].filter((name) => name !== undefined);
   const nodesOf = ({ files }: DiffSide) =>
     resolveInputs({ words: files, cwd, nodes: options.nodes, onlyName }).value.nodes;
-  const aliases = buildFileAliases(nodesOf(before), nodesOf(after));
-  const first = await loadSide(before, { ...session, words: before.files, onlyName, aliases });
+  const aliases = mapOldFileNamesToNew(nodesOf(before), nodesOf(after));
+  const first = await loadOrTranslateDiffArgument(before, {
+    ...session,
+    words: before.files,
+    onlyName,
+    aliases,
+  });
   if ('exitCode' in first) return first;
-  const second = await loadSide(after, { ...session, words: after.files, onlyName, earlierPlan: first.plan });
+  const second = await loadOrTranslateDiffArgument(after, {
+    ...session,
+    words: after.files,
+    onlyName,
+    earlierPlan: first.plan,
+  });
   if ('exitCode' in second) return second;
-  return compareAndRender(first, second, session);
+  return renderOutputComparison(first, second, session);
 }
 
 /** If the OLD or NEW argument of `diff` is a single file with an explicit node name, returns that name. */
@@ -45,14 +56,14 @@ function findExplicitNodeName({ files }: DiffSide, { io, options }: Session): st
   return node?.named && more.length === 0 ? node.name : undefined;
 }
 
-function reportDifferentNodes(old: string, next: string): CommandResult {
+function reportFilesOfDifferentNodes(old: string, next: string): CommandResult {
   return failWithUsageError(useFindings.notComparable, {
     summary: `${old} and ${next} belong to different nodes, but diff compares an old and a new version of one cluster`,
     help: 'give the files of all nodes on both sides: kp2pcm diff OLD/ NEW/, or kp2pcm diff lb1=OLD1,lb2=OLD2 lb1=NEW1,lb2=NEW2',
   });
 }
 
-export function compareAndRender(
+export function renderOutputComparison(
   before: Compared,
   after: Compared,
   { options: { format, texts }, colours }: Session,
@@ -83,7 +94,7 @@ interface DiffSide {
  * Interprets an argument of `diff` as an output directory, a directory of configurations, a list NODE=FILE,NODE=FILE,
  * or a file.
  */
-function resolveDiffSide(word: string, cwd: string): DiffSide {
+function resolveDiffArgument(word: string, cwd: string): DiffSide {
   const path = resolve(cwd, word);
   const status = word === '-' ? undefined : statIfExists(path);
   if (!status?.isDirectory()) return { word, files: status ? [word] : word.split(',') };
@@ -106,7 +117,10 @@ function resolveDiffSide(word: string, cwd: string): DiffSide {
  * Maps the name of each node's old configuration file to the name of its new file, if both are in the same directory.
  * Without these aliases, `diff old.conf new.conf` would report every generated line that mentions a file name.
  */
-function buildFileAliases(before: readonly NodeInput[], after: readonly NodeInput[]): Map<string, string> {
+function mapOldFileNamesToNew(
+  before: readonly NodeInput[],
+  after: readonly NodeInput[],
+): Map<string, string> {
   const aliases = new Map<string, string>();
   for (const { name, path } of before) {
     const alias = after.find((node) => node.name === name)?.path;
@@ -116,7 +130,10 @@ function buildFileAliases(before: readonly NodeInput[], after: readonly NodeInpu
   return new Set(aliases.values()).size === aliases.size ? aliases : new Map();
 }
 
-async function loadSide(side: DiffSide, request: TranslationRequest): Promise<Compared | CommandResult> {
+async function loadOrTranslateDiffArgument(
+  side: DiffSide,
+  request: TranslationRequest,
+): Promise<Compared | CommandResult> {
   const { word, files, problem } = side;
   if (problem !== undefined)
     return failWithUsageError(useFindings.notComparable, { summary: `'${word}' ${problem}` });
@@ -134,7 +151,7 @@ async function loadSide(side: DiffSide, request: TranslationRequest): Promise<Co
   // The old files were translated under the names of the new files. Translate them again under their real names, so
   // that the error messages name the right file.
   const { aliases, ...own } = request;
-  if (aliases) return loadSide(side, own);
+  if (aliases) return loadOrTranslateDiffArgument(side, own);
   const summary = `'${word}' cannot be translated, so there is nothing to compare`;
   const diagnostics = [...(translated.diagnostics ?? []), report(useFindings.notComparable, { summary })];
   return { ...translated, diagnostics };

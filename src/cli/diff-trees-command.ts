@@ -3,19 +3,19 @@ import { compareText } from '../../grammar/source/diagnostic.ts';
 import type { Compared } from '../diff/compare-bundles.ts';
 import { diffArtefacts } from '../diff/compare-plans.ts';
 import { type ClusterComparison, compareDirectory, type DirectoryPair } from '../diff/compare-trees.ts';
-import { renderTreesAsMarkdown, renderTreesAsText } from '../diff/render-trees.ts';
+import { renderRecursiveDiffAsMarkdown, renderRecursiveDiffAsText } from '../diff/render-trees.ts';
 import { emitArtefacts } from '../emit/artefacts.ts';
 import { thisBuild } from '../emit/build-identity.ts';
-import { visibleJson } from '../shell/quote-text.ts';
+import { formatTerminalSafeJson } from '../shell/quote-text.ts';
 import { explainOutdatedDirectory } from './bundle-origin.ts';
 import {
   findOutputDirectories,
   formatRelativePath,
+  rejectNonDirectoryArguments,
   reportNoOutputDirectory,
-  requireDirectories,
-  restoreSession,
+  restoreRecordedCommand,
 } from './output-directories.ts';
-import { addEarlierPlan, loadOutputDirectory } from './read-bundle.ts';
+import { addPlanFromOutputDirectory, loadOutputDirectory } from './read-bundle.ts';
 import { type CommandResult, exitCodes, type Session } from './session.ts';
 import { translateFiles } from './translate-files.ts';
 
@@ -25,7 +25,7 @@ import { translateFiles } from './translate-files.ts';
  */
 export async function runTreeDiff(session: Session): Promise<CommandResult> {
   const { words, io, options, colours } = session;
-  const refusal = requireDirectories(words, io.cwd);
+  const refusal = rejectNonDirectoryArguments(words, io.cwd);
   if (refusal) return refusal;
   const [oldTop = '', newTop = ''] = words.map((word) => resolve(io.cwd, word));
   // The OLD directory tree may be inside the NEW one, or the reverse. So each search skips the other tree.
@@ -58,10 +58,10 @@ export async function runTreeDiff(session: Session): Promise<CommandResult> {
     exitCode: clusters.length === 0 ? exitCodes.done : exitCodes.different,
     output:
       options.format === 'json'
-        ? visibleJson({ format: 'kp2pcm.tree-diff/1', ...trees })
+        ? formatTerminalSafeJson({ format: 'kp2pcm.tree-diff/1', ...trees })
         : options.format === 'markdown'
-          ? renderTreesAsMarkdown(trees, options)
-          : renderTreesAsText(trees, options, colours),
+          ? renderRecursiveDiffAsMarkdown(trees, options)
+          : renderRecursiveDiffAsText(trees, options, colours),
   };
 }
 
@@ -72,8 +72,9 @@ async function regenerateInMemory(
   session: Session,
 ): Promise<Pick<DirectoryPair, 'regenerated' | 'problem'>> {
   const path = join(session.io.cwd, directory);
-  const restored = await restoreSession(path, session);
-  const translated = 'exitCode' in restored ? restored : await translateFiles(addEarlierPlan(restored, path));
+  const restored = await restoreRecordedCommand(path, session);
+  const translated =
+    'exitCode' in restored ? restored : await translateFiles(addPlanFromOutputDirectory(restored, path));
   if ('exitCode' in translated) {
     const error = translated.diagnostics?.find(({ severity }) => severity === 'error');
     return { problem: error ? `${error.summary} (${error.code})` : 'the translation has failed' };

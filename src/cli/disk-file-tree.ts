@@ -10,11 +10,11 @@ import {
   statSync,
 } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
-import { globPaths } from '../../grammar/reader/glob.ts';
-import { resolveInNodeTree } from '../../grammar/reader/paths.ts';
+import { findPathsMatchingGlob } from '../../grammar/reader/glob.ts';
+import { mapNodePathToLocalCopy } from '../../grammar/reader/paths.ts';
 import { compareText } from '../../grammar/source/diagnostic.ts';
 import { decodeText, type FileContent, type FileTree } from '../../grammar/source/file-tree.ts';
-import { ifReadable } from './if-readable.ts';
+import { tryReadOrUndefined } from './if-readable.ts';
 
 /** The result of resolving the symbolic links in a path. */
 interface Followed {
@@ -32,22 +32,22 @@ const mostLinks = 40;
  * @param copied the directories that contain the given files
  * @param trees the directories that are copies of a node's /etc/keepalived
  */
-export function createLinkResolver(
+export function createSymlinkResolver(
   copied: readonly string[],
   trees: readonly string[],
 ): (path: string) => Followed {
-  const nodes = trees.map((directory) => ({ directory, top: findCopyRoot(directory) }));
+  const nodes = trees.map((directory) => ({ directory, top: findRootOfCopiedNodeFiles(directory) }));
   nodes.sort((one, other) => other.top.length - one.top.length);
-  const isCopied = (path: string) => copied.some((directory) => isBelow(path, directory));
+  const isCopied = (path: string) => copied.some((directory) => isInsideDirectory(path, directory));
   return (start) => {
     let links = 0;
     const resolveLinks = (path: string): Followed => {
-      const node = nodes.find(({ top }) => isBelow(path, top));
+      const node = nodes.find(({ top }) => isInsideDirectory(path, top));
       if (!node && !isCopied(path)) return { path };
       const parent = resolveLinks(dirname(path));
       const here = join(parent.path, basename(path));
       // readlinkSync throws if the path is not a symbolic link.
-      const target = links < mostLinks ? ifReadable(() => readlinkSync(here)) : undefined;
+      const target = links < mostLinks ? tryReadOrUndefined(() => readlinkSync(here)) : undefined;
       if (target === undefined) return { ...parent, path: here };
       links++;
       if (!isAbsolute(target)) {
@@ -55,12 +55,12 @@ export function createLinkResolver(
         const isLost = node?.top !== '/' && links < mostLinks && !existsSync(near.path);
         return isLost ? { link: target, ...near } : near;
       }
-      const place = node && resolveInNodeTree(`${node.directory}/keepalived.conf`, target);
-      const inTree = place && (isBelow(place, node.top) ? place : join(node.top, target));
+      const place = node && mapNodePathToLocalCopy(`${node.directory}/keepalived.conf`, target);
+      const inTree = place && (isInsideDirectory(place, node.top) ? place : join(node.top, target));
       const own = inTree === undefined ? undefined : resolveLinks(inTree);
       if (own && (inTree === target || existsSync(own.path))) return own;
       // An absolute link to another input file must have been created on this machine, so it is followed unchanged.
-      if (isCopied(target) && !copied.some((directory) => isBelow('/etc/keepalived', directory)))
+      if (isCopied(target) && !copied.some((directory) => isInsideDirectory('/etc/keepalived', directory)))
         return resolveLinks(target);
       return { path: own?.path ?? target, link: target };
     };
@@ -69,12 +69,12 @@ export function createLinkResolver(
 }
 
 /** Returns the directory that corresponds to `/` in the copy of a node's files. */
-export function findCopyRoot(configuration: string): string {
+export function findRootOfCopiedNodeFiles(configuration: string): string {
   const [, end = ''] = /((?:\/etc)?\/keepalived)$/.exec(configuration.split(sep).join('/')) ?? [];
   return configuration.slice(0, configuration.length - end.length) || '/';
 }
 
-function isBelow(path: string, directory: string): boolean {
+function isInsideDirectory(path: string, directory: string): boolean {
   const way = relative(directory, path);
   return way !== '' && !isAbsolute(way) && way.split(sep)[0] !== '..';
 }
@@ -107,7 +107,7 @@ interface DiskFileTreeOptions {
 /** Returns a file tree that reads from the disk. Each file is read only once, so that all nodes see the same text. */
 export function createDiskFileTree(options: DiskFileTreeOptions): FileTree {
   const { root, directories = new Map<string, string>(), trees = [], given } = options;
-  const follow = createLinkResolver(directories.size > 0 ? [...directories.values()] : [root], trees);
+  const follow = createSymlinkResolver(directories.size > 0 ? [...directories.values()] : [root], trees);
   const locate = (path: string) => {
     const directory = [...directories].find(([name]) => path === name || path.startsWith(`${name}/`));
     return follow(directory ? join(directory[1], path.slice(directory[0].length)) : resolve(root, path));
@@ -131,7 +131,7 @@ export function createDiskFileTree(options: DiskFileTreeOptions): FileTree {
     },
     match(pattern) {
       const closed: string[] = [];
-      const found = globPaths(pattern, {
+      const found = findPathsMatchingGlob(pattern, {
         list(directory) {
           const { path, link } = locate(directory);
           try {
@@ -218,17 +218,17 @@ function classifyReadError(error: unknown, path: string): FileContent {
  * accessible.
  */
 export function statIfExists(path: string): Stats | undefined {
-  return ifReadable(() => statSync(path));
+  return tryReadOrUndefined(() => statSync(path));
 }
 
 /** Returns the sorted names of the entries in a directory, or undefined if the directory cannot be read. */
 export function listDirectory(directory: string): string[] | undefined {
-  return ifReadable(() => readdirSync(directory).sort(compareText));
+  return tryReadOrUndefined(() => readdirSync(directory).sort(compareText));
 }
 
 /** Returns the sorted names of a directory's subdirectories, except hidden ones, node_modules and symbolic links. */
 export function listSubdirectories(directory: string): string[] {
-  const entries = ifReadable(() => readdirSync(directory, { withFileTypes: true })) ?? [];
+  const entries = tryReadOrUndefined(() => readdirSync(directory, { withFileTypes: true })) ?? [];
   return entries
     .filter((entry) => entry.isDirectory() && !entry.name.startsWith('.') && entry.name !== 'node_modules')
     .map(({ name }) => name)

@@ -1,12 +1,12 @@
 import { catalogue, useFindings } from '../diagnostics/catalogue.ts';
 import { wrapText } from '../emit/escaped-text.ts';
 import {
+  findBlocksAcceptingOption,
   findKeywords,
-  findListsWithOption,
   renderKeywordPages,
   renderOptionPages,
   suggestKeywords,
-  suggestOption,
+  suggestOptionWithDash,
 } from '../emit/keyword-page.ts';
 import { type CommandResult, failWithUsageError, type Session, toCommandResult } from './session.ts';
 
@@ -46,7 +46,7 @@ function explainCode(word: string): CommandResult {
 function explainKeyword(word: string): CommandResult {
   const found = findKeywords(word);
   if (found.length > 0) return toCommandResult(renderKeywordPages(found));
-  const lists = findListsWithOption(word);
+  const lists = findBlocksAcceptingOption(word);
   if (lists.length > 0) return toCommandResult(renderOptionPages(word, lists));
   const [, form] = lineForms.find(([pattern]) => pattern.test(word)) ?? [];
   const [summary, help] = form
@@ -59,7 +59,7 @@ function explainKeyword(word: string): CommandResult {
 }
 
 function suggestSimilarWord(word: string): string {
-  const option = suggestOption(word);
+  const option = suggestOptionWithDash(word);
   if (option !== undefined) return `did you mean ${option}? kp2pcm explain -- ${option} explains it`;
   const near = suggestKeywords(word).slice(0, 3);
   return near.length > 0

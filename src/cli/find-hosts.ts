@@ -15,20 +15,20 @@ export function findHosts(words: readonly string[], cwd: string): HostFile[] {
   const hosts = words.flatMap((word): HostFile[] => {
     const { name, file: path } = splitNodeArgument(word);
     if (name !== undefined) return [{ name, path }];
-    if (statIfExists(resolve(cwd, path))?.isDirectory()) return findHostsIn(path, cwd);
-    return [{ name: nameHostOfFile(resolve(cwd, path)), path }];
+    if (statIfExists(resolve(cwd, path))?.isDirectory()) return findHostsInDirectory(path, cwd);
+    return [{ name: deriveHostNameFromPath(resolve(cwd, path)), path }];
   });
   return [...new Map(hosts.map((host) => [`${host.name}=${resolve(cwd, host.path)}`, host])).values()];
 }
 
-function nameHostOfFile(absolutePath: string): string {
+function deriveHostNameFromPath(absolutePath: string): string {
   return nodeNameOfFile(absolutePath) ?? nodeNameOfDirectory(absolutePath) ?? assumedNodeName;
 }
 
-function findHostsIn(directory: string, cwd: string): HostFile[] {
+function findHostsInDirectory(directory: string, cwd: string): HostFile[] {
   const absolute = resolve(cwd, directory);
   const main = findKeepalivedConf(absolute);
-  if (main !== undefined) return [{ name: nameHostOfFile(main), path: directory }];
+  if (main !== undefined) return [{ name: deriveHostNameFromPath(main), path: directory }];
   // A directory that contains etc/keepalived belongs to one host. Its other files are includes, not further hosts.
   if (statIfExists(join(absolute, 'etc/keepalived'))?.isDirectory())
     return [{ name: basename(absolute), path: join(directory, 'etc/keepalived/keepalived.conf') }];
@@ -40,10 +40,10 @@ function findHostsIn(directory: string, cwd: string): HostFile[] {
   );
   return [
     ...findHostFiles(absolute).map((name) => ({
-      name: nameHostOfFile(join(absolute, name)),
+      name: deriveHostNameFromPath(join(absolute, name)),
       path: join(directory, name),
     })),
-    ...subdirectories.flatMap((name) => findHostsIn(join(directory, name), cwd)),
+    ...subdirectories.flatMap((name) => findHostsInDirectory(join(directory, name), cwd)),
   ];
 }
 

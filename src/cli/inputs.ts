@@ -1,5 +1,5 @@
 import { dirname, join, posix, relative, resolve, sep } from 'node:path';
-import { similarWord } from '../../grammar/directives/index.ts';
+import { findSimilarName } from '../../grammar/directives/index.ts';
 import type { AbsoluteIncludes } from '../../grammar/reader/includes.ts';
 import { type Diagnostic, type Reported, report } from '../../grammar/source/diagnostic.ts';
 import { describeBinaryFormat, type FileContent, type Unreadable } from '../../grammar/source/file-tree.ts';
@@ -9,7 +9,12 @@ import { assumedNodeName, isNodeName, nodeNameOfDirectory, nodeNameOfFile } from
 import { quoteText } from '../shell/quote-text.ts';
 import { checkNodeNames } from '../translate-given.ts';
 import type { NodeInput } from '../translation.ts';
-import { createLinkResolver, findCopyRoot, listDirectory, statIfExists } from './disk-file-tree.ts';
+import {
+  createSymlinkResolver,
+  findRootOfCopiedNodeFiles,
+  listDirectory,
+  statIfExists,
+} from './disk-file-tree.ts';
 import type { Session } from './session.ts';
 
 /** The file name under which standard input appears in messages and in generated files. */
@@ -60,12 +65,14 @@ export function resolveInputs(request: InputRequest): Reported<Inputs> {
   const places = given.flatMap(({ place }) => place ?? []);
   const root = places.length === 0 ? cwd : findCommonDirectory(places);
   const directories =
-    root === '/' ? nameDirectories(places.map((place) => posix.dirname(place))) : new Map<string, string>();
-  const getTreePath = (file: Given) => toTreePath(file, root, directories);
+    root === '/'
+      ? assignShortDirectoryNames(places.map((place) => posix.dirname(place)))
+      : new Map<string, string>();
+  const getTreePath = (file: Given) => getInputFileDisplayPath(file, root, directories);
   const [lone] = given.length === 1 && given[0]?.name === undefined ? given : [];
   const nameless = lone ? [] : given.filter((file) => deriveNodeName(file) === undefined);
   const nodes = (nameless.length > 0 ? [] : given).flatMap((file) =>
-    createNodeInputs(file, getTreePath(file), file === lone, request),
+    listNodesUsingFile(file, getTreePath(file), file === lone, request),
   );
   const diagnostics = [
     // An empty argument, or NAME= without a file, usually comes from an unset shell variable.
@@ -120,7 +127,7 @@ export function findKeepalivedConf(directory: string): string | undefined {
     join(directory, path, 'keepalived.conf'),
   );
   return candidates.find((candidate) => {
-    const { path, link } = createLinkResolver([directory], [dirname(candidate)])(candidate);
+    const { path, link } = createSymlinkResolver([directory], [dirname(candidate)])(candidate);
     return link !== undefined || statIfExists(path)?.isFile();
   });
 }
@@ -130,7 +137,10 @@ export function findKeepalivedConf(directory: string): string | undefined {
  * the only input is a keepalived.conf outside etc/keepalived, they refer to this machine, because such a file may be
  * stored anywhere.
  */
-function chooseIncludeLookup({ place = '', isDirectory }: Given, isOnly: boolean): AbsoluteIncludes {
+function chooseRootForAbsoluteIncludes(
+  { place = '', isDirectory }: Given,
+  isOnly: boolean,
+): AbsoluteIncludes {
   const isTree = isDirectory || /\/etc\/keepalived\/[^/]+$/.test(place);
   return isTree || (!isOnly && place.endsWith('/keepalived.conf')) ? 'own-tree' : 'this-machine';
 }
@@ -149,7 +159,7 @@ function findCommonDirectory(paths: readonly string[]): string {
 }
 
 /** Names each directory by the shortest unique ending of its path, so that no output contains a full path. */
-function nameDirectories(directories: readonly string[]): Map<string, string> {
+function assignShortDirectoryNames(directories: readonly string[]): Map<string, string> {
   const distinct = [...new Set(directories)];
   const getPathEnding = (directory: string, length: number) => directory.split('/').slice(-length).join('/');
   return new Map(
@@ -166,7 +176,7 @@ function nameDirectories(directories: readonly string[]): Map<string, string> {
   );
 }
 
-function toTreePath(
+function getInputFileDisplayPath(
   { name, path, place }: Given,
   root: string,
   directories: ReadonlyMap<string, string>,
@@ -182,13 +192,13 @@ function toTreePath(
 /**
  * Returns the nodes that use a configuration file. Several nodes can share a file only if it is the only input file.
  */
-function createNodeInputs(
+function listNodesUsingFile(
   file: Given,
   path: string,
   isOnly: boolean,
   { nodes = [], onlyName }: InputRequest,
 ): NodeInput[] {
-  const input = { path, absoluteIncludes: chooseIncludeLookup(file, isOnly) };
+  const input = { path, absoluteIncludes: chooseRootForAbsoluteIncludes(file, isOnly) };
   const names = isOnly ? nodes : [deriveNodeName(file) ?? assumedNodeName];
   if (names.length > 0) return names.map((name) => ({ ...input, name, named: true }));
   const derivedName =
@@ -206,7 +216,7 @@ export const companionName = 'kp2pcm.yaml';
  * @param root the common directory of all configurations
  * @returns the file's absolute path, its name in generated files, and the result of parsing it
  */
-export async function readCompanionFile(
+export async function readKp2pcmYaml(
   { options: { companion: companionOption }, io, readOnce }: Session,
   root: string,
 ) {
@@ -239,14 +249,14 @@ export async function readCompanionFile(
  * Warns about files that are probably meant as kp2pcm.yaml but are not read, because they are in the wrong directory or
  * have a name such as `kp2pcm.yml`.
  */
-export function reportUnreadYamlFiles(
+export function reportMisnamedOrMisplacedYaml(
   configurations: readonly string[],
   root: string,
   cwd: string,
 ): Diagnostic[] {
   const around = configurations
     .map((path) => dirname(path))
-    .flatMap((directory) => [directory, findCopyRoot(directory)]);
+    .flatMap((directory) => [directory, findRootOfCopiedNodeFiles(directory)]);
   const directories = [...new Set([root, cwd, ...around])].filter(
     (directory) => dirname(directory) !== directory,
   );
@@ -273,7 +283,7 @@ export function reportUnreadYamlFiles(
 function resemblesKp2pcmYaml(name: string): boolean {
   const [, stem = ''] = /^([a-z\d]+)[^.]*(?:\.(?:ya?ml|json|txt))+(?:\.\w+)?~?$/i.exec(name) ?? [];
   // findSimilarName treats names with different digits as unrelated, so the digits are removed before the comparison.
-  return similarWord(stem.replace(/\d/g, ''), ['kppcm']) !== undefined;
+  return findSimilarName(stem.replace(/\d/g, ''), ['kppcm']) !== undefined;
 }
 
 /** Returns the name of a file for generated output, which must not contain absolute paths of this machine. */

@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { Script } from 'node:vm';
-import { ifReadable } from './if-readable.ts';
+import { tryReadOrUndefined } from './if-readable.ts';
 
 /** The exports of src/cli/program.ts. */
 type Program = typeof import('./program.ts');
@@ -24,7 +24,7 @@ export function loadProgram(directory: string): { readonly program: Program; rea
   const filename = join(directory, programName);
   // The bundled program is pure ASCII, and Latin-1 is the fastest way to decode it.
   const source = readFileSync(filename, 'latin1');
-  const cachedData = ifReadable(() => readFileSync(join(directory, codeCacheName)));
+  const cachedData = tryReadOrUndefined(() => readFileSync(join(directory, codeCacheName)));
   const script = new Script(source, { filename, ...(cachedData && { cachedData }) });
   const module = { exports: {} as Program };
   script.runInThisContext()(createRequire(filename), module, module.exports);

@@ -4,16 +4,16 @@ import type { Diagnostic, Span } from '../../grammar/source/diagnostic.ts';
 import { useFindings } from '../diagnostics/catalogue.ts';
 import { isOutputDirectoryWithoutChecksums } from '../earlier-releases/directories-without-checksums.ts';
 import { checksumsName } from '../emit/scripts.ts';
-import { contentsOf } from '../plan/contents.ts';
+import { getPlanResourceIndex } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 import { quoteText } from '../shell/quote-text.ts';
 import { readRecordedArguments } from './bundle-origin.ts';
 import { listSubdirectories, statIfExists } from './disk-file-tree.ts';
 import { splitNodeArgument } from './inputs.ts';
-import { addEarlierPlan } from './read-bundle.ts';
+import { addPlanFromOutputDirectory } from './read-bundle.ts';
 import { type CommandResult, failWithUsageError, type Session } from './session.ts';
 import { translateFiles } from './translate-files.ts';
-import { hasOwnPlan } from './write-bundle.ts';
+import { hasKp2pcmPlanFile } from './write-bundle.ts';
 
 /**
  * Returns the absolute paths of all output directories in a tree.
@@ -23,7 +23,7 @@ import { hasOwnPlan } from './write-bundle.ts';
 export function findOutputDirectories(top: string, excluded?: string): string[] {
   const hasFile = (name: string): boolean => existsSync(join(top, name));
   const isOutput =
-    hasFile(checksumsName) || isOutputDirectoryWithoutChecksums(hasFile, () => hasOwnPlan(top));
+    hasFile(checksumsName) || isOutputDirectoryWithoutChecksums(hasFile, () => hasKp2pcmPlanFile(top));
   const below = listSubdirectories(top)
     .map((name) => join(top, name))
     .filter((path) => path !== excluded);
@@ -31,7 +31,10 @@ export function findOutputDirectories(top: string, excluded?: string): string[] 
 }
 
 /** Returns a usage error for the first argument that is not a directory, or undefined if all are directories. */
-export function requireDirectories(words: readonly string[], cwd: string): CommandResult | undefined {
+export function rejectNonDirectoryArguments(
+  words: readonly string[],
+  cwd: string,
+): CommandResult | undefined {
   const wrong = words.find((word) => word === '' || !statIfExists(resolve(cwd, word))?.isDirectory());
   return wrong === undefined
     ? undefined
@@ -54,14 +57,17 @@ export function formatRelativePath(from: string, path: string): string {
  * Reconstructs the command that wrote an output directory: its input files, options and working directory. The working
  * directory is not recorded, so this function searches for a directory in which all recorded files exist.
  */
-export async function restoreSession(directory: string, session: Session): Promise<Session | CommandResult> {
+export async function restoreRecordedCommand(
+  directory: string,
+  session: Session,
+): Promise<Session | CommandResult> {
   const shown = formatRelativePath(session.io.cwd, directory);
   const help = `write it again with its files: kp2pcm -o ${quoteText(shown)} lb1.conf lb2.conf`;
   const found = readRecordedArguments(directory, shown);
   if ('problem' in found)
     return failWithUsageError(useFindings.notRemembered, { summary: found.problem, help });
   const files = found.words.map((word) => splitNodeArgument(word).file);
-  const places = [...listParents(directory), session.io.cwd];
+  const places = [...listDirectoriesUpToGitRoot(directory), session.io.cwd];
   const locate = (cwd: string): string[] => files.map((file) => resolve(cwd, file));
   const complete = places.filter((cwd) => locate(cwd).every((path) => existsSync(path)));
   const distinct = [...new Map(complete.map((cwd) => [locate(cwd).join('\0'), cwd])).values()];
@@ -78,7 +84,7 @@ export async function restoreSession(directory: string, session: Session): Promi
       help,
     });
   const [chosen, ...others] =
-    candidates.length > 1 ? await keepSessionsOfStoredCluster(candidates, directory) : candidates;
+    candidates.length > 1 ? await keepCandidatesSharingVipWithPlan(candidates, directory) : candidates;
   if (chosen && others.length === 0) return chosen;
   return failWithUsageError(useFindings.notRemembered, {
     summary: `'${shown}' was written from ${files.join(', ')}, and these files exist in ${distinct.map((cwd) => `'${formatRelativePath(session.io.cwd, cwd)}'`).join(' and in ')}`,
@@ -87,23 +93,24 @@ export async function restoreSession(directory: string, session: Session): Promi
 }
 
 /** Returns the directory and those above it, up to the top of its Git repository. */
-function listParents(directory: string): string[] {
+function listDirectoriesUpToGitRoot(directory: string): string[] {
   const isTop = dirname(directory) === directory || existsSync(join(directory, '.git'));
-  return isTop ? [directory] : [directory, ...listParents(dirname(directory))];
+  return isTop ? [directory] : [directory, ...listDirectoriesUpToGitRoot(dirname(directory))];
 }
 
 /**
  * Narrows down the possible working directories of a recorded command when several clusters use the same file names. A
  * candidate is kept if its configuration files share a VIP with the plan.json in the output directory.
  */
-async function keepSessionsOfStoredCluster(
+async function keepCandidatesSharingVipWithPlan(
   candidates: readonly Session[],
   directory: string,
 ): Promise<Session[]> {
-  const listVips = (plan: Plan): string[] => contentsOf(plan).addresses.map(({ address }) => address);
+  const listVips = (plan: Plan): string[] =>
+    getPlanResourceIndex(plan).addresses.map(({ address }) => address);
   const kept: Session[] = [];
   for (const candidate of candidates) {
-    const request = addEarlierPlan(candidate, directory);
+    const request = addPlanFromOutputDirectory(candidate, directory);
     const translated = await translateFiles(request);
     const stored = new Set(request.earlierPlan ? listVips(request.earlierPlan) : []);
     // If the configuration files cannot be translated, their VIPs are unknown. They might be the right files, so keep
@@ -120,7 +127,7 @@ async function keepSessionsOfStoredCluster(
  * output directory as a prefix.
  * @param restored the reconstructed command that produced the messages
  */
-export function relocateMessages(
+export function makeMessagePathsRelativeToCwd(
   { diagnostics = [], sources = [], pathOf = (file) => file }: Omit<CommandResult, 'exitCode'>,
   restored: Session,
   cwd: string,

@@ -66,8 +66,8 @@ const output: OptionRows = {
   '--check': 'with -o: write nothing, and exit with 1 if the directory is out of date',
   '--texts': 'with --check: also show the changed lines of each file',
   '--emit <name>': [
-    `print one file to standard output: ${listChoices(Object.keys(emitted))} (default: migrate)`,
-    parseEmitName,
+    `print one file to standard output: ${joinChoicesWithOr(Object.keys(emitted))} (default: migrate)`,
+    parseEmitOptionValue,
   ],
 };
 
@@ -99,7 +99,7 @@ const cluster: OptionRows = {
     parseClusterName,
   ],
   '--quorum <policy>': [
-    `the no-quorum-policy of Pacemaker: ${listChoices(quorumPolicies)} (default: ignore for two nodes without fencing, otherwise stop)`,
+    `the no-quorum-policy of Pacemaker: ${joinChoicesWithOr(quorumPolicies)} (default: ignore for two nodes without fencing, otherwise stop)`,
     quorumPolicies,
   ],
   '--fencing <kind>': [
@@ -108,7 +108,7 @@ const cluster: OptionRows = {
   ],
   '--manage-services': 'let Pacemaker run the services that track scripts check or notify scripts start',
   '--lvs <checker>': [
-    `the health checker for virtual servers: ${listChoices(lvsKeepers)} (default: keepalived)`,
+    `the health checker for virtual servers: ${joinChoicesWithOr(lvsKeepers)} (default: keepalived)`,
     lvsKeepers,
   ],
   '--addresses <form>': [
@@ -120,21 +120,21 @@ const cluster: OptionRows = {
     vmacKeepings,
   ],
   '--pcs <version>': [
-    `the pcs version to write commands for: ${listChoices(pcsDialects)} (default: portable)`,
+    `the pcs version to write commands for: ${joinChoicesWithOr(pcsDialects)} (default: portable)`,
     pcsDialects,
   ],
 };
 
 const messages: OptionRows = {
   '--fail-on <severity>': [
-    `exit with 1 if a message has at least this severity: ${listChoices(severities)} (default: only errors fail the command)`,
+    `exit with 1 if a message has at least this severity: ${joinChoicesWithOr(severities)} (default: only errors fail the command)`,
     severities,
   ],
   '--diagnostics <format>': [
-    `the format of messages: ${listChoices(diagnosticsFormats)} (default: human)`,
+    `the format of messages: ${joinChoicesWithOr(diagnosticsFormats)} (default: human)`,
     diagnosticsFormats,
   ],
-  '--color <when>': [`when to use colours: ${listChoices(colorModes)} (default: auto)`, colorModes],
+  '--color <when>': [`when to use colours: ${joinChoicesWithOr(colorModes)} (default: auto)`, colorModes],
 };
 
 const strict: OptionRows = {
@@ -154,12 +154,12 @@ const scenarios: OptionRows = {
 
 function createFormatOption(formats: readonly string[]): OptionRows {
   return {
-    '--format <format>': [`the format of the result: ${listChoices(formats)} (default: text)`, formats],
+    '--format <format>': [`the format of the result: ${joinChoicesWithOr(formats)} (default: text)`, formats],
   };
 }
 
 /** Joins the choices of an option as `a, b or c`. */
-function listChoices(choices: readonly string[]): string {
+function joinChoicesWithOr(choices: readonly string[]): string {
   return `${choices.slice(0, -1).join(', ')} or ${choices.at(-1)}`;
 }
 
@@ -265,7 +265,7 @@ export const commandForms = {
 export const commandNames = Object.keys(commandForms) as Invocation['command'][];
 
 /** Returns the options of a command, in the order of the help. */
-export function optionsOf(command: Invocation['command']) {
+export function listCommandOptions(command: Invocation['command']) {
   return Object.entries<OptionRows>(commandForms[command].options).flatMap(([heading, rows]) =>
     Object.entries(rows).map(([flags, row]) => {
       const [meaning, takes] = typeof row === 'string' ? [row] : row;
@@ -276,10 +276,10 @@ export function optionsOf(command: Invocation['command']) {
 
 /** Returns the help text of a translation option, given its long flag. */
 export function getOptionHelp(flag: string): string {
-  return optionsOf('translate').find(({ flags }) => flags.split(' ')[0] === flag)?.meaning ?? '';
+  return listCommandOptions('translate').find(({ flags }) => flags.split(' ')[0] === flag)?.meaning ?? '';
 }
 
-function parseEmitName(word: string): Options['emit'] {
+function parseEmitOptionValue(word: string): Options['emit'] {
   const found = Object.entries(emitted).find((names) => names.includes(word));
   return found?.[1] ?? rejectOptionValue(`Allowed choices are ${Object.keys(emitted).join(', ')}.`);
 }
@@ -419,7 +419,7 @@ function configureCommand(command: Command, name: Invocation['command']): void {
   const { does, takes } = commandForms[name];
   command.description(does);
   for (const [argument, meaning] of Object.entries(takes)) command.argument(argument, meaning);
-  for (const { heading, flags, meaning, takes: value } of optionsOf(name)) {
+  for (const { heading, flags, meaning, takes: value } of listCommandOptions(name)) {
     const option = new Option(flags, meaning);
     if (typeof value === 'function') option.argParser(value);
     else if (value) option.choices(value);
@@ -463,11 +463,11 @@ function findOptionConflict({ command, words, options }: Invocation): string | u
  * Commander itself accepts every translation option that comes before the subcommand.
  */
 function findUnsupportedOption(command: Invocation['command'], options: Options): string | undefined {
-  const own = optionsOf(command).filter(({ heading }) => heading === 'Options:');
+  const own = listCommandOptions(command).filter(({ heading }) => heading === 'Options:');
   const allowed = [...own.map(({ flags }) => flags), ...Object.keys(messages)].map((flags) =>
     new Option(flags).attributeName(),
   );
-  const foreign = optionsOf('translate')
+  const foreign = listCommandOptions('translate')
     .map(({ flags }) => new Option(flags))
     .find((option) => option.attributeName() in options && !allowed.includes(option.attributeName()));
   if (foreign)

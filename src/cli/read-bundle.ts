@@ -3,30 +3,30 @@ import { join, resolve } from 'node:path';
 import { useFindings } from '../diagnostics/catalogue.ts';
 import type { Compared } from '../diff/compare-bundles.ts';
 import type { ComparedArtefact } from '../diff/compare-plans.ts';
-import { addMissingLists } from '../earlier-releases/stored-plans.ts';
+import { addMissingPlanListFields } from '../earlier-releases/stored-plans.ts';
 import { type Plan, planFormat } from '../plan/plan.ts';
 import { artefactNames } from '../translation.ts';
-import { readBuild } from './bundle-origin.ts';
+import { readRecordedKp2pcmVersion } from './bundle-origin.ts';
 import { describeFileDamage, readNormalizedText } from './disk-file-tree.ts';
-import { ifReadable } from './if-readable.ts';
+import { tryReadOrUndefined } from './if-readable.ts';
 import { type CommandResult, failWithUsageError, type Session } from './session.ts';
 import type { TranslationRequest } from './translate-files.ts';
-import { findAlteredFiles } from './write-bundle.ts';
+import { findFilesFailingChecksum } from './write-bundle.ts';
 
 /**
  * Adds the plan.json of an existing output directory to a translation request. The new plan then keeps the previous
  * --agents profile, cluster name and Corosync token timeout.
  */
-export function addEarlierPlan(session: Session, directory: string): TranslationRequest {
-  return { ...session, earlierPlan: ifReadable(() => readOutputDirectory(directory).plan) };
+export function addPlanFromOutputDirectory(session: Session, directory: string): TranslationRequest {
+  return { ...session, earlierPlan: tryReadOrUndefined(() => readOutputDirectory(directory).plan) };
 }
 
 /** Reads an output directory that the command line names, or returns a usage error if it cannot be read. */
 export function loadOutputDirectory(directory: string, { io }: Session): OutputDirectory | CommandResult {
   try {
     const path = resolve(io.cwd, directory);
-    const edited = findAlteredFiles(path).map((name) => join(directory, name));
-    const build = readBuild(path);
+    const edited = findFilesFailingChecksum(path).map((name) => join(directory, name));
+    const build = readRecordedKp2pcmVersion(path);
     return { ...readOutputDirectory(path), ...(build && { build }), ...(edited.length > 0 && { edited }) };
   } catch (error) {
     const detail = error instanceof Error ? error.message : String(error);
@@ -65,13 +65,13 @@ export function readOutputDirectory(directory: string): OutputDirectory {
 
 /** Parses plan.json. Only the format version and the presence of the required lists are checked, not their contents. */
 function parsePlan(text: string): Pick<OutputDirectory, 'plan' | 'planProblem'> {
-  const plan = ifReadable((): Plan | null => JSON.parse(text));
+  const plan = tryReadOrUndefined((): Plan | null => JSON.parse(text));
   if (plan === undefined) return { planProblem: describeFileDamage(text) ?? 'it is not JSON' };
   if (plan?.format !== planFormat) return { planProblem: `its format is not ${planFormat}` };
   const names = 'nodes instances properties resources constraints files manualSteps fates commands';
   const isList = (list: unknown) => Array.isArray(list) && list.every((element) => element instanceof Object);
   const hasLists = names.split(' ').every((name) => isList(plan[name as keyof Plan]));
   return hasLists && typeof plan.cluster?.origins?.token?.why === 'string'
-    ? { plan: addMissingLists(plan) }
+    ? { plan: addMissingPlanListFields(plan) }
     : { planProblem: 'parts of it are missing' };
 }

@@ -1,17 +1,17 @@
 import { resolve } from 'node:path';
-import { visibleLine } from '../shell/quote-text.ts';
+import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { readChecksumsText } from './bundle-origin.ts';
 import {
   findOutputDirectories,
   formatRelativePath,
-  relocateMessages,
+  makeMessagePathsRelativeToCwd,
+  rejectNonDirectoryArguments,
   reportNoOutputDirectory,
-  requireDirectories,
-  restoreSession,
+  restoreRecordedCommand,
 } from './output-directories.ts';
 import { type CommandResult, exitCodes, type Session } from './session.ts';
 import { runTranslate } from './translate-commands.ts';
-import { findAlteredFiles } from './write-bundle.ts';
+import { findFilesFailingChecksum } from './write-bundle.ts';
 
 const outcomes = ['up to date', 'regenerated', 'out of date', 'failed'] as const;
 
@@ -26,7 +26,7 @@ interface DirectoryResult extends CommandResult {
 export async function runRegenerate(session: Session): Promise<CommandResult> {
   const { cwd } = session.io;
   const words = session.words.length > 0 ? session.words : ['.'];
-  const refusal = requireDirectories(words, cwd);
+  const refusal = rejectNonDirectoryArguments(words, cwd);
   if (refusal) return refusal;
   const directories = [...new Set(words.flatMap((word) => findOutputDirectories(resolve(cwd, word))))];
   if (directories.length === 0) return reportNoOutputDirectory(words);
@@ -37,7 +37,7 @@ export async function runRegenerate(session: Session): Promise<CommandResult> {
     const result = await regenerateDirectory(directory, session);
     results.push(result);
     if (result.outcome === 'up to date') continue;
-    lines.push(`${visibleLine(formatRelativePath(cwd, directory))}: ${result.outcome}\n`);
+    lines.push(`${escapeToSingleLine(formatRelativePath(cwd, directory))}: ${result.outcome}\n`);
     lines.push((result.output ?? '').replace(/^(?=.)/gm, '  '));
   }
   return {
@@ -49,14 +49,14 @@ export async function runRegenerate(session: Session): Promise<CommandResult> {
 }
 
 async function regenerateDirectory(directory: string, session: Session): Promise<DirectoryResult> {
-  const restored = await restoreSession(directory, session);
+  const restored = await restoreRecordedCommand(directory, session);
   if ('exitCode' in restored) return { ...restored, outcome: 'failed' };
-  const readState = (): string => readChecksumsText(directory) + findAlteredFiles(directory).join();
+  const readState = (): string => readChecksumsText(directory) + findFilesFailingChecksum(directory).join();
   const { check } = session.options;
   const formerState = check ? undefined : readState();
   const result = await runTranslate(restored);
   const { exitCode, output = '' } = result;
-  const messages = relocateMessages(result, restored, session.io.cwd);
+  const messages = makeMessagePathsRelativeToCwd(result, restored, session.io.cwd);
   if (exitCode === exitCodes.done) {
     const outcome = check || readState() === formerState ? 'up to date' : 'regenerated';
     return { ...messages, exitCode, outcome };

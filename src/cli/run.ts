@@ -2,9 +2,9 @@ import { resolve } from 'node:path';
 import type { Severity } from '../../grammar/source/diagnostic.ts';
 import type { FileContent } from '../../grammar/source/file-tree.ts';
 import { catalogue, useFindings } from '../diagnostics/catalogue.ts';
-import { renderGithub, renderJson, renderSarif } from '../diagnostics/render-for-programs.ts';
+import { renderGithubAnnotations, renderJson, renderSarif } from '../diagnostics/render-for-programs.ts';
 import { noColours, renderHuman, terminalColours } from '../diagnostics/render-human.ts';
-import { visibleText } from '../shell/quote-text.ts';
+import { escapeInvisibleCharacters } from '../shell/quote-text.ts';
 import { version } from '../version.ts';
 import { runDiff } from './diff-command.ts';
 import { runTreeDiff } from './diff-trees-command.ts';
@@ -45,7 +45,7 @@ const commands = {
  */
 export async function runCli(argv: readonly string[], io: CliIo): Promise<number> {
   try {
-    const parsed = parseArguments(argv, (word) => isConfiguration(resolve(io.cwd, word)));
+    const parsed = parseArguments(argv, (word) => isConfigurationPath(resolve(io.cwd, word)));
     if (parsed.kind === 'show') {
       io.stdout.write(parsed.text);
       return exitCodes.done;
@@ -83,7 +83,7 @@ export async function runCli(argv: readonly string[], io: CliIo): Promise<number
     const { message, stack = '' } = error instanceof Error ? error : { message: String(error) };
     const trace = io.env['KP2PCM_DEBUG'] === undefined || stack === '' ? '' : `${stack}\n`;
     const what = 'this is a bug in kp2pcm (please report it with a configuration that shows it)';
-    io.stderr.write(visibleText(`${what}: ${message}\n${trace}`));
+    io.stderr.write(escapeInvisibleCharacters(`${what}: ${message}\n${trace}`));
     return exitCodes.bug;
   }
 }
@@ -92,7 +92,7 @@ export async function runCli(argv: readonly string[], io: CliIo): Promise<number
  * True if a path is a configuration file or a directory with a keepalived.conf. An empty file does not count: in
  * `kp2pcm survey DIR > survey`, the file that the shell creates must not hide the command `survey`.
  */
-function isConfiguration(path: string): boolean {
+function isConfigurationPath(path: string): boolean {
   const status = statIfExists(path);
   if (status?.isDirectory()) return findKeepalivedConf(path) !== undefined;
   return status !== undefined && (status.size > 0 || !status.isFile());
@@ -130,7 +130,7 @@ function renderDiagnostics(
     case 'json':
       return renderJson(diagnostics);
     case 'github':
-      return renderGithub(diagnostics, pathOf);
+      return renderGithubAnnotations(diagnostics, pathOf);
     case 'sarif':
       return renderSarif(diagnostics, { version, findings: catalogue, pathOf, mainFile: sources[0]?.name });
     case 'human':

@@ -1,6 +1,6 @@
 import { fstatSync, ftruncateSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { ifReadable } from './if-readable.ts';
+import { tryReadOrUndefined } from './if-readable.ts';
 import { runCli } from './run.ts';
 import { exitCodes } from './session.ts';
 
@@ -13,7 +13,7 @@ function exitOnWriteError(error: NodeJS.ErrnoException): never {
   process.exit(exitCodes.wrongUse);
 }
 
-const createTextSink = (stream: NodeJS.WriteStream & { readonly fd: number }) => ({
+const createOutputWriter = (stream: NodeJS.WriteStream & { readonly fd: number }) => ({
   write: (text: string) =>
     void (fstatSync(stream.fd).isFile() ? writeAllOrNothing(stream, text) : stream.write(text)),
   isTTY: stream.isTTY ?? false,
@@ -36,7 +36,7 @@ function writeAllOrNothing(stream: NodeJS.WriteStream & { readonly fd: number },
 
 /** Reads the browser page kp2pcm.html, which the npm package installs next to the program. */
 function readInstalledPage(): string | undefined {
-  return ifReadable(() =>
+  return tryReadOrUndefined(() =>
     readFileSync(join(dirname(realpathSync(process.argv[1] ?? '')), 'kp2pcm.html'), 'utf8'),
   );
 }
@@ -51,8 +51,8 @@ export function start(page: () => string | undefined = readInstalledPage): void 
   process.stderr.on('error', () => {});
   // Only set the exit code. Calling process.exit would discard output that a pipe has not yet consumed.
   void runCli(process.argv.slice(2), {
-    stdout: createTextSink(process.stdout),
-    stderr: createTextSink(process.stderr),
+    stdout: createOutputWriter(process.stdout),
+    stderr: createOutputWriter(process.stderr),
     // Standard input is opened only on demand, because opening it takes 2 ms.
     get stdin() {
       return process.stdin;

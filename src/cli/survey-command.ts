@@ -2,16 +2,20 @@ import { join } from 'node:path';
 import { useFindings } from '../diagnostics/catalogue.ts';
 import { renderSurvey } from '../survey/render-survey.ts';
 import {
-  describeGroup,
   findClusters,
-  readHost,
+  readHostConfiguration,
   type SkippedHost,
   type SurveyedCluster,
   type SurveyedHost,
+  summarizeHostGroupAsCluster,
 } from '../survey/survey.ts';
-import { createCommandWriter, type HostFile, toArgument } from '../survey/translation-command.ts';
+import {
+  createCommandLineBuilder,
+  formatHostArgument,
+  type HostFile,
+} from '../survey/translation-command.ts';
 import type { Translation } from '../translation.ts';
-import { toArgumentList } from './bundle-origin.ts';
+import { formatCommandLineArguments } from './bundle-origin.ts';
 import { statIfExists } from './disk-file-tree.ts';
 import { findHosts } from './find-hosts.ts';
 import { companionName, resolveInputs } from './inputs.ts';
@@ -34,24 +38,26 @@ export async function runSurvey(given: Session): Promise<CommandResult> {
       notes: skipped.slice(0, 10).map(({ path, reason }) => ({ text: `${path}: ${reason}` })),
       help: 'give a directory with HOST/etc/keepalived/keepalived.conf or HOST.conf for each host',
     });
-  const writeCommand = createCommandWriter(toArgumentList([], options, cwd));
+  const writeCommand = createCommandLineBuilder(formatCommandLineArguments([], options, cwd));
   const clusters: SurveyedCluster[] = [];
   for (const group of groups) {
     const members = group.hosts.map(({ file }) => file);
     const translation = group.status === 'ambiguous' ? undefined : await translateHosts(members, session);
-    clusters.push(describeGroup(group, translation && { ...translation, command: writeCommand(members) }));
+    clusters.push(
+      summarizeHostGroupAsCluster(group, translation && { ...translation, command: writeCommand(members) }),
+    );
   }
   return toCommandResult(renderSurvey({ format: 'kp2pcm.survey/1', clusters, skipped }, format));
 }
 
 async function readHostFile(file: HostFile, session: Session): Promise<SurveyedHost | SkippedHost> {
-  const given = await openInputFiles({ ...session, words: [toArgument(file)] });
+  const given = await openInputFiles({ ...session, words: [formatHostArgument(file)] });
   if ('exitCode' in given) return { ...file, reason: given.diagnostics?.[0]?.summary ?? 'it cannot be read' };
   // Resolve the absolute includes of HOST/keepalived.conf inside the directory HOST, as a translation would.
   const nodes = given.input.nodes.map((node) =>
     node.path === 'keepalived.conf' ? { ...node, absoluteIncludes: 'own-tree' as const } : node,
   );
-  return readHost(file, { ...given.input, nodes });
+  return readHostConfiguration(file, { ...given.input, nodes });
 }
 
 /** Translates the hosts of one cluster, with the same arguments as the kp2pcm command that the survey suggests. */
@@ -59,7 +65,7 @@ async function translateHosts(
   hosts: readonly HostFile[],
   session: Session,
 ): Promise<Pick<Translation, 'plan' | 'diagnostics'>> {
-  const words = hosts.map(toArgument);
+  const words = hosts.map(formatHostArgument);
   const { root } = resolveInputs({ words, cwd: session.io.cwd }).value;
   // If there is no kp2pcm.yaml, act as if --no-companion were given. Otherwise the translation of each cluster would
   // scan the directory of all hosts for a misspelt kp2pcm.yaml.

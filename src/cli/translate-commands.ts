@@ -7,10 +7,14 @@ import { emitArtefacts } from '../emit/artefacts.ts';
 import { thisBuild } from '../emit/build-identity.ts';
 import { emitConfig } from '../emit/config-document.ts';
 import { renderGitAttributes } from '../emit/git-attributes.ts';
-import { countOutcomes, groupOutcomesByReason, summariseOutcomes } from '../emit/report-outcomes.ts';
-import { checksumOf } from '../emit/scripts.ts';
+import {
+  countDirectivesByOutcome,
+  formatDirectiveCounts,
+  groupDirectivesByReason,
+} from '../emit/report-outcomes.ts';
+import { computeSha256 } from '../emit/scripts.ts';
 import { emitTarget } from '../emit/target.ts';
-import { isAboutMisreadLine } from '../keepalived/not-as-written.ts';
+import { reportsIgnoredOrMisreadLine } from '../keepalived/not-as-written.ts';
 import type { Plan } from '../plan/plan.ts';
 import { describeNodes, initCompanion } from '../translate.ts';
 import { type Artefact, artefactNames, targetNames } from '../translation.ts';
@@ -20,8 +24,8 @@ import {
   reportOmittedOptions,
   restoreRecordedArguments,
 } from './bundle-origin.ts';
-import { compareAndRender } from './diff-command.ts';
-import { addEarlierPlan, loadOutputDirectory, readOutputDirectory } from './read-bundle.ts';
+import { renderOutputComparison } from './diff-command.ts';
+import { addPlanFromOutputDirectory, loadOutputDirectory, readOutputDirectory } from './read-bundle.ts';
 import {
   type CommandResult,
   exitCodes,
@@ -40,14 +44,14 @@ export async function runTranslate(given: Session): Promise<CommandResult> {
   const session = isRemembered ? restoreRecordedArguments(given, directory) : given;
   if ('exitCode' in session) return session;
   if (emit === 'config')
-    return runWithInput(session, (input) => {
+    return runCommandOnInputFiles(session, (input) => {
       const { document, ...said } = describeNodes(input);
       return { ...said, ...(document && { text: emitConfig(document) }) };
     });
-  const request = directory === undefined ? session : addEarlierPlan(session, directory);
+  const request = directory === undefined ? session : addPlanFromOutputDirectory(session, directory);
   const finish =
     directory === undefined ? printSelectedFile : check ? checkOutputDirectory : replaceOutputDirectory;
-  const result = await runWithPlan(request, finish);
+  const result = await runCommandOnTranslatedPlan(request, finish);
   // Hide messages that need no action from the terminal output, unless --strict or --fail-on is given. With those
   // options, any message may be the reason for the exit code.
   const { diagnostics: format = 'human', strict, failOn } = given.options;
@@ -60,24 +64,24 @@ export async function runTranslate(given: Session): Promise<CommandResult> {
  * need manual work or are unknown.
  */
 export function runCheck(session: Session): Promise<CommandResult> {
-  return runWithPlan(session, (plan) => {
+  return runCommandOnTranslatedPlan(session, (plan) => {
     const named = (['approximate', 'manual', 'unknown'] as const).flatMap((kind) =>
-      groupOutcomesByReason(plan.fates, kind).map(({ directives, moreCount }) => {
+      groupDirectivesByReason(plan.fates, kind).map(({ directives, moreCount }) => {
         const more = moreCount > 0 ? ` and ${moreCount} more` : '';
         return `${kind}: ${directives.map(({ path, places }) => `${path} (${places})`).join(', ')}${more}\n`;
       }),
     );
-    return toCommandResult([`${summariseOutcomes(plan)}\n`, ...named].join(''));
+    return toCommandResult([`${formatDirectiveCounts(plan)}\n`, ...named].join(''));
   });
 }
 
 /** Runs `kp2pcm init FILES…`, which prints a draft of kp2pcm.yaml. */
 export function runInit(session: Session): Promise<CommandResult> {
-  return runWithInput(session, initCompanion);
+  return runCommandOnInputFiles(session, initCompanion);
 }
 
 /** Opens the input files and passes them to `show`, which produces the output. */
-async function runWithInput(session: Session, show: typeof initCompanion): Promise<CommandResult> {
+async function runCommandOnInputFiles(session: Session, show: typeof initCompanion): Promise<CommandResult> {
   const given = await openInputFiles(session);
   if ('exitCode' in given) return given;
   const { text, diagnostics, sources } = show(given.input);
@@ -85,7 +89,7 @@ async function runWithInput(session: Session, show: typeof initCompanion): Promi
 }
 
 /** Translates the input files, and passes the plan to `finish`, which produces the output. */
-async function runWithPlan(
+async function runCommandOnTranslatedPlan(
   session: TranslationRequest,
   finish: (plan: Plan, session: TranslationRequest) => CommandResult | Promise<CommandResult>,
 ): Promise<CommandResult> {
@@ -107,12 +111,12 @@ async function runWithPlan(
 
 /** For `--strict`: returns one message that counts everything that is not translated exactly. */
 function reportInexactTranslation(plan: Plan, said: readonly Diagnostic[]): Diagnostic[] {
-  const fates = countOutcomes(plan);
+  const fates = countDirectivesByOutcome(plan);
   const counts = [
     [fates.get('approximate') ?? 0, 'approximate'],
     [fates.get('manual') ?? 0, 'to be done manually'],
     [fates.get('unknown') ?? 0, 'unknown'],
-    [said.filter(isAboutMisreadLine).length, 'not used as written'],
+    [said.filter(reportsIgnoredOrMisreadLine).length, 'not used as written'],
     [
       said.filter(({ code }) => doubtfulIncludes.has(code)).length,
       'with included files that are missing or uncertain',
@@ -155,10 +159,10 @@ async function replaceOutputDirectory(plan: Plan, session: TranslationRequest): 
   switch (result.kind) {
     case 'written': {
       const names = artefacts.map(({ name }) => name).join(', ');
-      const remark = `Written to ${output}: ${names}\n${summariseOutcomes(plan)}\nNext: read ${join(output, 'MIGRATION.md')}\n`;
+      const remark = `Written to ${output}: ${names}\n${formatDirectiveCounts(plan)}\nNext: read ${join(output, 'MIGRATION.md')}\n`;
       return {
         exitCode: exitCodes.done,
-        diagnostics: [...result.copies.map(reportKeptCopy), ...missed],
+        diagnostics: [...result.copies.map(reportBackupOfReplacedFile), ...missed],
         remark,
       };
     }
@@ -182,7 +186,7 @@ async function replaceOutputDirectory(plan: Plan, session: TranslationRequest): 
   }
 }
 
-function reportKeptCopy(copy: string): Diagnostic {
+function reportBackupOfReplacedFile(copy: string): Diagnostic {
   const summary = `${copy} is a copy of the replaced file, which may have been edited`;
   return report(useFindings.copyKept, {
     summary,
@@ -200,7 +204,8 @@ function reportEditedFile(
   former: readonly Artefact[],
   next: readonly Artefact[],
 ): Diagnostic {
-  const isOriginal = (artefact: Artefact) => artefact.name === name && checksumOf(artefact.text) === checksum;
+  const isOriginal = (artefact: Artefact) =>
+    artefact.name === name && computeSha256(artefact.text) === checksum;
   const original = former.find(isOriginal) ?? next.find((artefact) => artefact.name === name);
   return report(useFindings.editedFile, {
     summary: `'${name}' in '${directory}' was edited: ${describeChangedLines(text, original?.text ?? '')}`,
@@ -215,7 +220,7 @@ function checkOutputDirectory(plan: Plan, session: Session): CommandResult {
   const committed = loadOutputDirectory(output, session);
   if ('exitCode' in committed) return committed;
   const artefacts = emitArtefacts(plan, undefined, pcs);
-  if (hasWindowsLineEnds(committed.artefacts, artefacts))
+  if (differsOnlyInWindowsLineEndings(committed.artefacts, artefacts))
     return {
       exitCode: exitCodes.different,
       diagnostics: [
@@ -226,7 +231,7 @@ function checkOutputDirectory(plan: Plan, session: Session): CommandResult {
         }),
       ],
     };
-  const result = compareAndRender(committed, { plan, artefacts, build: thisBuild }, session);
+  const result = renderOutputComparison(committed, { plan, artefacts, build: thisBuild }, session);
   if (result.exitCode === exitCodes.done) return { exitCode: exitCodes.done };
   const directory = resolve(session.io.cwd, output);
   // If the generated files differ only in an executable bit, do not blame the kp2pcm version or the configuration.
@@ -238,7 +243,10 @@ function checkOutputDirectory(plan: Plan, session: Session): CommandResult {
 }
 
 /** True if Windows line endings are the only difference between the stored and the new files. */
-function hasWindowsLineEnds(committed: readonly ComparedArtefact[], written: readonly Artefact[]): boolean {
+function differsOnlyInWindowsLineEndings(
+  committed: readonly ComparedArtefact[],
+  written: readonly Artefact[],
+): boolean {
   const texts = new Map(committed.map(({ name, text }) => [name, text]));
   return (
     written.some(({ name, text }) => texts.get(name) !== text) &&

@@ -1,12 +1,12 @@
 import { basename, dirname, join, posix, relative, resolve, sep } from 'node:path';
-import { similarWord } from '../../grammar/directives/index.ts';
+import { findSimilarName } from '../../grammar/directives/index.ts';
 import { hasErrors } from '../../grammar/source/diagnostic.ts';
 import type { Plan } from '../plan/plan.ts';
 import { quoteText } from '../shell/quote-text.ts';
 import { translateGiven } from '../translate-given.ts';
 import type { TranslateInput, Translation } from '../translation.ts';
 import { createDiskFileTree, type GivenFile, listDirectory, statIfExists } from './disk-file-tree.ts';
-import { readCompanionFile, reportUnreadYamlFiles, resolveInputs } from './inputs.ts';
+import { readKp2pcmYaml, reportMisnamedOrMisplacedYaml, resolveInputs } from './inputs.ts';
 import { commandNames } from './parse-arguments.ts';
 import { type CommandResult, exitCodes, type Session } from './session.ts';
 
@@ -96,8 +96,9 @@ function suggestIntendedPath(path: string, cwd: string): string | undefined {
   const wanted = basename(path).toLowerCase();
   const near =
     names.find((name) => [wanted, `${wanted}.conf`].includes(name.toLowerCase())) ??
-    similarWord(basename(path), names);
-  const meant = near === undefined ? similarWord(basename(path), commandNames) : posix.join(directory, near);
+    findSimilarName(basename(path), names);
+  const meant =
+    near === undefined ? findSimilarName(basename(path), commandNames) : posix.join(directory, near);
   return meant === undefined ? undefined : `did you mean ${meant}?`;
 }
 
@@ -108,8 +109,9 @@ export async function translateFiles(request: TranslationRequest): Promise<Trans
   const { input, root, configurations } = given;
   const { cwd } = request.io;
   const { companion: companionOption, bystander } = request.options;
-  const passedOver = companionOption === undefined ? reportUnreadYamlFiles(configurations, root, cwd) : [];
-  const read = await readCompanionFile(request, root);
+  const passedOver =
+    companionOption === undefined ? reportMisnamedOrMisplacedYaml(configurations, root, cwd) : [];
+  const read = await readKp2pcmYaml(request, root);
   const translation = translateGiven(input, { read, bystander });
   const { plan, elections = [], sources } = translation;
   const diagnostics = [...translation.diagnostics, ...passedOver];

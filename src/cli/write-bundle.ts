@@ -17,11 +17,11 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { mayBeEditedWithoutChecksum } from '../earlier-releases/directories-without-checksums.ts';
-import { gitAttributesName, isOwnGitAttributes } from '../emit/git-attributes.ts';
-import { checksumOf, checksumsFile, checksumsName } from '../emit/scripts.ts';
+import { gitAttributesName, isUnmodifiedGitAttributes } from '../emit/git-attributes.ts';
+import { checksumsFile, checksumsName, computeSha256 } from '../emit/scripts.ts';
 import { planFormat } from '../plan/plan.ts';
 import type { Artefact, ArtefactName } from '../translation.ts';
-import { ifReadable } from './if-readable.ts';
+import { tryReadOrUndefined } from './if-readable.ts';
 
 /** The result of writing an output directory. Unless the kind is `written`, the directory is unchanged. */
 type WriteResult =
@@ -57,7 +57,7 @@ export function writeOutputDirectory(
   let staging: string | undefined;
   try {
     created = makeDirectory(directory);
-    const foreign = findForeignFile(directory, artefacts);
+    const foreign = findFileNotWrittenByKp2pcm(directory, artefacts);
     if (foreign !== undefined) return { kind: 'foreign', name: foreign };
     const edited = findEditedFiles(directory, artefacts);
     const surely = edited.filter(({ checksum }) => checksum !== undefined);
@@ -86,7 +86,8 @@ function mayWriteGitAttributes(directory: string): boolean {
   const path = join(directory, gitAttributesName);
   const entry = lstatIfExists(path);
   return (
-    entry === undefined || (entry.isFile() && isOwnGitAttributes(ifReadable(() => readTextFile(path)) ?? ''))
+    entry === undefined ||
+    (entry.isFile() && isUnmodifiedGitAttributes(tryReadOrUndefined(() => readTextFile(path)) ?? ''))
   );
 }
 
@@ -105,8 +106,8 @@ function makeDirectory(directory: string): string | undefined {
  * Returns the name of the first file that would be overwritten although kp2pcm did not write it. Names such as
  * backup.sh are common, so existing files count as kp2pcm's only if the directory has a plan.json from kp2pcm.
  */
-function findForeignFile(directory: string, artefacts: readonly Artefact[]): string | undefined {
-  const own = hasOwnPlan(directory);
+function findFileNotWrittenByKp2pcm(directory: string, artefacts: readonly Artefact[]): string | undefined {
+  const own = hasKp2pcmPlanFile(directory);
   return artefacts.find(({ name }) => {
     const stats = lstatIfExists(join(directory, name));
     return stats !== undefined && !(own && (stats.isFile() || stats.isSymbolicLink()));
@@ -114,10 +115,10 @@ function findForeignFile(directory: string, artefacts: readonly Artefact[]): str
 }
 
 /** True if the directory has a plan.json that kp2pcm wrote. */
-export function hasOwnPlan(directory: string): boolean {
+export function hasKp2pcmPlanFile(directory: string): boolean {
   // Search plan.json for its "format" field instead of parsing it, because an editor or a merge conflict may have
   // damaged the JSON.
-  const plan = ifReadable(() => readFileSync(join(directory, 'plan.json'), 'utf8')) ?? '';
+  const plan = tryReadOrUndefined(() => readFileSync(join(directory, 'plan.json'), 'utf8')) ?? '';
   const [, format] = /"format":\s*"([^"]+\/)/.exec(plan.replaceAll('\0', '')) ?? [];
   return format === planFormat.replace(/\d+$/, '');
 }
@@ -222,15 +223,15 @@ export interface EditedFile {
 
 /** Returns the checksum of each generated file from kp2pcm.sha256. The map is empty if kp2pcm 0.1.0 wrote the files. */
 function readChecksums(directory: string): Map<string, string> {
-  const written = ifReadable(() => readTextFile(join(directory, checksumsName))) ?? '';
+  const written = tryReadOrUndefined(() => readTextFile(join(directory, checksumsName))) ?? '';
   const lines = written.matchAll(/^([0-9a-f]{64}) [ *](.+)$/gm);
   return new Map([...lines].map(([, checksum = '', name = '']) => [name, checksum]));
 }
 
 /** Returns the names of the generated files that are missing or no longer match their checksums. */
-export function findAlteredFiles(directory: string): string[] {
+export function findFilesFailingChecksum(directory: string): string[] {
   const isAsWritten = ([name, checksum]: [string, string]) =>
-    ifReadable(() => checksumOf(readTextFile(join(directory, name)))) === checksum;
+    tryReadOrUndefined(() => computeSha256(readTextFile(join(directory, name)))) === checksum;
   return [...readChecksums(directory)].filter((entry) => !isAsWritten(entry)).map(([name]) => name);
 }
 
@@ -244,7 +245,7 @@ function findEditedFiles(directory: string, artefacts: readonly Artefact[]): Edi
     if (!lstatIfExists(join(directory, name))) return [];
     const text = readTextFile(join(directory, name));
     const checksum = checksums.get(name);
-    if (text === next || checksumOf(text) === checksum) return [];
+    if (text === next || computeSha256(text) === checksum) return [];
     if (checksum === undefined) return mayBeEditedWithoutChecksum(name) ? [{ name, text }] : [];
     return [{ name, text, checksum }];
   });

@@ -1,33 +1,37 @@
 import {
   type Diagnostic,
+  formatPositionKey,
   type Note,
-  positionKeyOf,
   report,
   type Span,
 } from '../../grammar/source/diagnostic.ts';
 import type { Release } from '../../grammar/source/release.ts';
-import { comparesAdvertAddresses, ownerYieldsToOtherOwner, startsAsMaster } from '../keepalived/election.ts';
+import {
+  dropsAdvertsWithOtherVips,
+  startsAsMaster,
+  yieldsWhenBothHavePriority255,
+} from '../keepalived/election.ts';
 import { ownerPriority } from '../keepalived/instances/vrrp-instance.ts';
 import type { NodeConfiguration, TrackLists, VrrpInstance } from '../keepalived/node-configuration.ts';
 import {
-  argumentOf,
-  argumentSpan,
   type BoundDirective,
-  childrenNamed,
-  walkBound,
+  findLinesByKeyword,
+  getArgumentPosition,
+  getKeywordArgument,
+  walkDirectiveTree,
 } from '../keepalived/words/bound-directive.ts';
 import type { Setting } from '../keepalived/words/reading-log.ts';
 import { nodeNameOfDirectory, nodeNameOfFile } from '../node-name.ts';
-import { describeSharedSourceEffect } from './cluster-nodes.ts';
+import { describeEffectOfSharedSourceAddress } from './cluster-nodes.ts';
 import type { FailoverCluster, FailoverGroup, FailoverInstance, Member } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
-import { findHealthyPriorities, type HealthyPriority } from './healthy-priorities.ts';
-import { createSeparationTest } from './host-groups.ts';
+import { computePrioritiesWhenChecksSucceed, type HealthyPriority } from './healthy-priorities.ts';
+import { createDifferentClustersTest } from './host-groups.ts';
 
 export const splitBrainIsFixed = 'The migration fixes this: Pacemaker runs the VIPs on one node only.';
 
 /** Returns the source position of a line in one node's vrrp_instance, or of the whole block if the line is absent. */
-export function locateMemberLine({ configured }: Member, line?: BoundDirective): Span {
+export function locateLineInInstance({ configured }: Member, line?: BoundDirective): Span {
   return (line ?? configured.directive).directive.span;
 }
 
@@ -39,28 +43,31 @@ export function joinNodeNames(members: readonly Member[], between = ', '): strin
  * Returns the source positions for a message about several nodes. The first node's line is the main position, and each
  * other node gets a note.
  */
-export function locateOnEachNode(
+export function locateLineOnEachNode(
   members: readonly Member[],
   describe: (member: Member) => string,
   line: (instance: VrrpInstance) => BoundDirective | undefined,
 ): Pick<Diagnostic, 'at' | 'notes'> {
   const [first, ...notes] = members.map((member) => ({
     text: describe(member),
-    at: locateMemberLine(member, line(member.configured)),
+    at: locateLineInInstance(member, line(member.configured)),
   }));
   return { ...(first && { at: first.at }), notes };
 }
 
-function reportDifferentNames({ name, members }: FailoverInstance): Diagnostic | undefined {
+function reportDifferentInstanceNames({ name, members }: FailoverInstance): Diagnostic | undefined {
   const other = members.find(({ configured }) => configured.name !== name);
   const first = members.find(({ configured }) => configured.name === name);
   if (!other || !first) return undefined;
   return report(clusterFindings.namesDiffer, {
     summary: `${name} of ${first.node} is called ${other.configured.name} on ${other.node}`,
     detail: `Keepalived does not compare the names, so this is still one instance. The resource group in Pacemaker is called ${name}.`,
-    at: argumentSpan(first.configured.directive),
+    at: getArgumentPosition(first.configured.directive),
     notes: [
-      { text: `${other.node}: ${other.configured.name}`, at: argumentSpan(other.configured.directive) },
+      {
+        text: `${other.node}: ${other.configured.name}`,
+        at: getArgumentPosition(other.configured.directive),
+      },
     ],
     help: 'if they are two instances, give them different VIPs and virtual_router_ids',
   });
@@ -69,13 +76,13 @@ function reportDifferentNames({ name, members }: FailoverInstance): Diagnostic |
 /**
  * Reports nodes with different VRRP versions. Keepalived 2.2.7 then logs `wrong version`, and both nodes hold the VIPs.
  */
-function reportDifferentVersions({ name, members }: FailoverInstance): Diagnostic | undefined {
+function reportDifferentVrrpVersions({ name, members }: FailoverInstance): Diagnostic | undefined {
   if (new Set(members.map(({ configured }) => configured.version.value)).size < 2) return undefined;
   return report(clusterFindings.versionsDiffer, {
     summary: `${name} has VRRP version 2 on one node and 3 on another`,
     detail: 'Each node drops the adverts of the other, so both become master (split brain).',
     after: splitBrainIsFixed,
-    ...locateOnEachNode(
+    ...locateLineOnEachNode(
       members,
       ({ node, configured }) => `${node}: version ${configured.version.value}`,
       ({ version }) => version.from,
@@ -91,15 +98,18 @@ function reportDifferentVersions({ name, members }: FailoverInstance): Diagnosti
  */
 function readEffectiveAuthentication(member: Member, configurations: readonly NodeConfiguration[]) {
   const { node, configured } = member;
-  const blocks = childrenNamed(configured.directive, 'authentication');
-  const findLastLine = (keyword: string) => blocks.flatMap((block) => childrenNamed(block, keyword)).at(-1);
+  const blocks = findLinesByKeyword(configured.directive, 'authentication');
+  const findLastLine = (keyword: string) =>
+    blocks.flatMap((block) => findLinesByKeyword(block, keyword)).at(-1);
   const [type, pass] = [findLastLine('auth_type'), findLastLine('auth_pass')];
-  const kind = type ? argumentOf(type) : '';
-  const at = locateMemberLine(member, pass ?? blocks[0]);
+  const kind = type ? getKeywordArgument(type) : '';
+  const at = locateLineInInstance(member, pass ?? blocks[0]);
   const isKnown = (kind === 'PASS' || kind === 'AH') && configured.version.value === 2;
   if (!pass || !isKnown || configured.strict.value) return { node, type: 'none', password: '', at };
   const passwords = configurations.find((configuration) => configuration.node === node)?.passwords;
-  const bytes = new TextEncoder().encode(passwords?.get(positionKeyOf(argumentSpan(pass))) ?? '').slice(0, 8);
+  const bytes = new TextEncoder()
+    .encode(passwords?.get(formatPositionKey(getArgumentPosition(pass))) ?? '')
+    .slice(0, 8);
   return { node, type: kind, password: bytes.join(' '), at };
 }
 
@@ -135,7 +145,7 @@ function reportDifferentAuthentication(
 /**
  * Reports track_script entries that only some nodes have. The other nodes keep the VIPs even if their service is down.
  */
-function reportPartlyTrackedScripts({ name, members }: FailoverInstance): Diagnostic[] {
+function reportScriptsTrackedOnSomeNodesOnly({ name, members }: FailoverInstance): Diagnostic[] {
   const scripts = new Set(
     members.flatMap(({ configured }) => configured.trackScripts.map((trackScript) => trackScript.name)),
   );
@@ -151,7 +161,7 @@ function reportPartlyTrackedScripts({ name, members }: FailoverInstance): Diagno
       at: entry.from.directive.span,
       notes: without.map((member) => ({
         text: `${member.node} does not track it`,
-        at: locateMemberLine(member),
+        at: locateLineInInstance(member),
       })),
       help: 'track it on all nodes, unless they are meant to differ',
     });
@@ -178,7 +188,9 @@ function reportIneffectiveNopreempt(
   if (!isLacking && able.some(hasNopreempt)) return undefined;
   // Do not report nopreempt as missing if the line is there and is only overridden by `state MASTER`.
   const hasIneffectiveSetting = (member: Member) =>
-    isLacking ? childrenNamed(member.configured.directive, 'nopreempt').length === 0 : hasNopreempt(member);
+    isLacking
+      ? findLinesByKeyword(member.configured.directive, 'nopreempt').length === 0
+      : hasNopreempt(member);
   const idle = members.filter((member) => !able.includes(member) && hasIneffectiveSetting(member));
   const [first] = idle;
   if (!first) return undefined;
@@ -187,8 +199,8 @@ function reportIneffectiveNopreempt(
     return report(clusterFindings.nopreemptNotOnLowerNode, {
       summary: `nopreempt of ${name} is missing on ${nodes}`,
       detail: `This has no effect as long as no other node has a lower priority than ${first.node}.`,
-      at: locateMemberLine(highest, highest.configured.preempts.from),
-      notes: idle.map((member) => ({ text: `${member.node} lacks it`, at: locateMemberLine(member) })),
+      at: locateLineInInstance(highest, highest.configured.preempts.from),
+      notes: idle.map((member) => ({ text: `${member.node} lacks it`, at: locateLineInInstance(member) })),
       help: `write nopreempt on ${nodes} too, so that the behaviour stays the same if the priorities change`,
     });
   const line = first.configured.preempts.from;
@@ -201,7 +213,7 @@ function reportIneffectiveNopreempt(
       notes: [
         {
           text: `${highest.node} has the higher priority`,
-          at: locateMemberLine(highest, highest.configured.priority.from),
+          at: locateLineInInstance(highest, highest.configured.priority.from),
         },
       ],
       help: `to prevent the failback, write nopreempt and state BACKUP on ${highest.node}`,
@@ -216,7 +228,10 @@ interface Ranking {
 }
 
 /** True if an instance or its sync group has a track_* entry with a weight, so that the node's priority can change. */
-function tracksWithWeight({ node, configured }: Member, syncGroups: FailoverGroup['syncGroups']): boolean {
+function hasWeightedTrackEntry(
+  { node, configured }: Member,
+  syncGroups: FailoverGroup['syncGroups'],
+): boolean {
   const ownGroups = syncGroups.filter((group) => group.node === node).map((group) => group.configured);
   const entriesOf = ({ trackScripts, trackInterfaces, trackProcesses, trackFiles, trackBfds }: TrackLists) =>
     [trackScripts, trackInterfaces, trackProcesses, trackFiles, trackBfds].flat();
@@ -226,10 +241,10 @@ function tracksWithWeight({ node, configured }: Member, syncGroups: FailoverGrou
 /**
  * Reports configuration files that were probably given for the wrong node: swapped files, or one file for two nodes.
  */
-export function reportMisassignedFiles(configurations: readonly NodeConfiguration[]): Diagnostic[] {
+export function reportConfigsGivenForWrongNode(configurations: readonly NodeConfiguration[]): Diagnostic[] {
   return [
-    reportSwappedFiles(configurations),
-    ...findCopiedFiles(configurations).map(reportCopiedFile),
+    reportConfigsSwappedBetweenNodes(configurations),
+    ...findDuplicateConfigs(configurations).map(reportDuplicateConfig),
   ].flat();
 }
 
@@ -242,18 +257,20 @@ interface Copy {
 }
 
 /** Returns the nodes that were given a copy of another node's configuration. */
-export function copiedNodes(configurations: readonly NodeConfiguration[]): ReadonlySet<string> {
-  return new Set(findCopiedFiles(configurations).map(({ copy }) => copy.node));
+export function findNodesWithDuplicateConfig(
+  configurations: readonly NodeConfiguration[],
+): ReadonlySet<string> {
+  return new Set(findDuplicateConfigs(configurations).map(({ copy }) => copy.node));
 }
 
 /**
  * Returns the cluster without the nodes that were given a copy of another node's configuration file. Further messages
  * about these nodes would only be consequences of that mistake.
  */
-export function removeNodesWithCopiedFile(
+export function removeNodesWithDuplicateConfig(
   cluster: FailoverCluster,
 ): Pick<FailoverCluster, 'configurations' | 'groups'> {
-  const left = copiedNodes(cluster.configurations);
+  const left = findNodesWithDuplicateConfig(cluster.configurations);
   if (left.size === 0) return cluster;
   const isOwn = ({ node }: { readonly node: string }) => !left.has(node);
   const groups = cluster.groups.map((group) => ({
@@ -267,16 +284,19 @@ export function removeNodesWithCopiedFile(
  * Finds pairs of nodes that were given the same configuration file. Two separate files with identical directives count
  * only if they set a source address for adverts, because two nodes cannot share that address.
  */
-function findCopiedFiles(configurations: readonly NodeConfiguration[]): Copy[] {
+function findDuplicateConfigs(configurations: readonly NodeConfiguration[]): Copy[] {
   return configurations.flatMap((copy, index) => {
     const of = configurations
       .slice(0, index)
-      .find((other) => (other.file === copy.file || hasOwnAddress(copy)) && isSameText(other, copy));
+      .find(
+        (other) =>
+          (other.file === copy.file || hasAdvertSourceAddress(copy)) && haveSameDirectives(other, copy),
+      );
     return of ? { of, copy } : [];
   });
 }
 
-function hasOwnAddress({ instances }: NodeConfiguration): boolean {
+function hasAdvertSourceAddress({ instances }: NodeConfiguration): boolean {
   return instances.some(({ sourceAddress }) => sourceAddress.value);
 }
 
@@ -284,20 +304,20 @@ function hasOwnAddress({ instances }: NodeConfiguration): boolean {
  * True if two nodes have the same directives. Even a shared file can give each node different directives, because of
  * `@id` conditions.
  */
-function isSameText(one: NodeConfiguration, other: NodeConfiguration): boolean {
+function haveSameDirectives(one: NodeConfiguration, other: NodeConfiguration): boolean {
   const joinPriorities = ({ instances }: NodeConfiguration) =>
     instances.map(({ priority }) => priority.value).join();
   if (one.instances.length === 0 || joinPriorities(one) !== joinPriorities(other)) return false;
   const serializeDirectives = ({ directives }: NodeConfiguration) =>
-    JSON.stringify([...walkBound(directives)].map(({ path, directive }) => [path, directive.text]));
+    JSON.stringify([...walkDirectiveTree(directives)].map(({ path, directive }) => [path, directive.text]));
   return serializeDirectives(one) === serializeDirectives(other);
 }
 
-function reportCopiedFile({ of, copy }: Copy): Diagnostic {
+function reportDuplicateConfig({ of, copy }: Copy): Diagnostic {
   const nodes = `${of.node} and ${copy.node}`;
   const sending = copy.instances.find(({ sourceAddress }) => sourceAddress.value);
   const today = sending
-    ? ` If the nodes really use the same file, both send their adverts from ${sending.sourceAddress.value?.text}. ${describeSharedSourceEffect(sending, copy.release)}`
+    ? ` If the nodes really use the same file, both send their adverts from ${sending.sourceAddress.value?.text}. ${describeEffectOfSharedSourceAddress(sending, copy.release)}`
     : '';
   return report(clusterFindings.sameFile, {
     summary:
@@ -310,19 +330,19 @@ function reportCopiedFile({ of, copy }: Copy): Diagnostic {
 }
 
 /** Reports nodes whose file seems to belong to another node, judging by the file name or by router_id. */
-function reportSwappedFiles(configurations: readonly NodeConfiguration[]): Diagnostic | [] {
-  const byFile = findForeignNodeNames(
+function reportConfigsSwappedBetweenNodes(configurations: readonly NodeConfiguration[]): Diagnostic | [] {
+  const byFile = findConfigsNamingAnotherNode(
     configurations,
     ({ file }) => nodeNameOfFile(file) ?? nodeNameOfDirectory(`/${file}`),
   );
-  const byRouterId = findForeignNodeNames(configurations, ({ directives }) => {
-    const line = routerIdOf(directives);
-    return line && argumentOf(line);
+  const byRouterId = findConfigsNamingAnotherNode(configurations, ({ directives }) => {
+    const line = findRouterIdDirective(directives);
+    return line && getKeywordArgument(line);
   });
   const found = byFile.length > 0 ? byFile : byRouterId;
   if (found.length === 0) return [];
   const notes = byRouterId.flatMap(({ configuration, told }): Note | [] => {
-    const at = routerIdOf(configuration.directives)?.directive.span;
+    const at = findRouterIdDirective(configuration.directives)?.directive.span;
     return at ? { text: `router_id ${told}, in the file of ${configuration.node}`, at } : [];
   });
   const pairs = found.map(({ configuration: { node, file }, told }) =>
@@ -337,16 +357,16 @@ function reportSwappedFiles(configurations: readonly NodeConfiguration[]): Diagn
   });
 }
 
-function routerIdOf(directives: NodeConfiguration['directives']) {
-  const blocks = childrenNamed({ children: directives }, 'global_defs');
-  return blocks.flatMap((block) => childrenNamed(block, 'router_id')).at(-1);
+function findRouterIdDirective(directives: NodeConfiguration['directives']) {
+  const blocks = findLinesByKeyword({ children: directives }, 'global_defs');
+  return blocks.flatMap((block) => findLinesByKeyword(block, 'router_id')).at(-1);
 }
 
 /**
  * Finds configurations whose file name or router_id is the name of a different node. A name that occurs in several
  * configurations is ignored, because those files are probably copies of each other and not swapped.
  */
-function findForeignNodeNames(
+function findConfigsNamingAnotherNode(
   configurations: readonly NodeConfiguration[],
   nameIn: (configuration: NodeConfiguration) => string | undefined,
 ) {
@@ -370,17 +390,17 @@ function isSameHost(one: string, other: string): boolean {
 }
 
 /** Reports every inconsistency between the nodes' configurations of the same instance. */
-export function checkAcrossNodes(cluster: FailoverCluster): Diagnostic[] {
-  const { configurations, groups } = removeNodesWithCopiedFile(cluster);
+export function checkConsistencyAcrossNodes(cluster: FailoverCluster): Diagnostic[] {
+  const { configurations, groups } = removeNodesWithDuplicateConfig(cluster);
   const [first, second] = configurations;
   if (!first || !second) return [];
   // All nodes are assumed to run the same Keepalived release.
   const { release } = first;
   const active = configurations.filter(({ instances }) => instances.length > 0);
-  const priorityOf = findHealthyPriorities(cluster);
-  const areSeparate = createSeparationTest(cluster.configurations);
+  const priorityOf = computePrioritiesWhenChecksSucceed(cluster);
+  const areSeparate = createDifferentClustersTest(cluster.configurations);
   const ofGroups = groups.flatMap(({ name, instances, syncGroups }) => {
-    const ranking = { priorityOf, hasWeight: (member: Member) => tracksWithWeight(member, syncGroups) };
+    const ranking = { priorityOf, hasWeight: (member: Member) => hasWeightedTrackEntry(member, syncGroups) };
     const nodes = new Set(instances.flatMap(({ members }) => members.map(({ node }) => node)));
     // An instance is not reported as missing on hosts that belong to another cluster.
     const without = active
@@ -392,15 +412,15 @@ export function checkAcrossNodes(cluster: FailoverCluster): Diagnostic[] {
         reportDifferentRouterIds(instance),
         reportDifferentVipLists(instance, false, release),
         reportDifferentVipLists(instance, true, release),
-        ...reportDifferentPrefixes(instance),
+        ...reportDifferentPrefixLengths(instance),
         reportEqualPriorities(instance, release, ranking),
         reportMisleadingMasterState(instance, ranking),
-        reportDifferentIntervals(instance),
+        reportDifferentAdvertIntervals(instance),
         reportMissingInstance(instance, without),
-        reportDifferentNames(instance),
-        reportDifferentVersions(instance),
+        reportDifferentInstanceNames(instance),
+        reportDifferentVrrpVersions(instance),
         reportDifferentAuthentication(instance, configurations),
-        ...reportPartlyTrackedScripts(instance),
+        ...reportScriptsTrackedOnSomeNodesOnly(instance),
         reportIneffectiveNopreempt(instance, ranking),
       ].filter((found) => found !== undefined),
     );
@@ -472,20 +492,20 @@ function reportDifferentVipLists(
   });
   const counts = excluded
     ? 'Adverts do not contain excluded VIPs, so each node uses its own list.'
-    : comparesAdvertAddresses(release)
+    : dropsAdvertsWithOtherVips(release)
       ? 'A node ignores adverts whose VIPs differ from its own, so both nodes become master (split brain).'
       : 'One node is master, and holds only the VIPs in its own list.';
   return report(clusterFindings.addressesDiffer, {
     summary: `${name} has different ${excluded ? 'excluded VIPs' : 'VIPs'} on its nodes: ${lacks.join('; ')}`,
     detail: `${counts} Pacemaker runs the VIPs of all lists.`,
     after:
-      !excluded && comparesAdvertAddresses(release)
+      !excluded && dropsAdvertsWithOtherVips(release)
         ? 'After the migration, only one node holds them.'
         : undefined,
     at: shown.first.from.directive.span,
     notes: shown.without.map((member) => ({
       text: `the VIPs of ${member.node} are listed here`,
-      at: locateMemberLine(
+      at: locateLineInInstance(
         member,
         member.configured.addresses.find((address) => address.excluded === excluded)?.from,
       ),
@@ -494,7 +514,7 @@ function reportDifferentVipLists(
   });
 }
 
-function reportDifferentPrefixes({ addresses }: FailoverInstance): Diagnostic[] {
+function reportDifferentPrefixLengths({ addresses }: FailoverInstance): Diagnostic[] {
   return addresses.flatMap(({ first, entries }) => {
     const differing = entries.filter(({ configured }) => configured.prefixLength !== first.prefixLength);
     const node = entries.find(({ configured }) => configured === first)?.node;
@@ -513,7 +533,7 @@ function reportDifferentPrefixes({ addresses }: FailoverInstance): Diagnostic[] 
 }
 
 /** Returns the nodes of a VRRP instance that have the highest priority while all checks succeed. */
-function findHighestPriorityMembers(
+function findHighestPriorityNodes(
   members: readonly Member[],
   priorityOf: HealthyPriority,
 ): readonly Member[] {
@@ -525,7 +545,7 @@ function findHighestPriorityMembers(
  * Returns a sentence that gives each node's priority including the weights of its checks. Returns an empty string if
  * the weights change no priority.
  */
-function explainWeights(members: readonly Member[], priorityOf: HealthyPriority): string {
+function describePrioritiesWithWeights(members: readonly Member[], priorityOf: HealthyPriority): string {
   if (members.every((member) => priorityOf(member) === member.configured.priority.value)) return '';
   const priorities = members.map((member) => `${priorityOf(member)} on ${member.node}`);
   return `While all checks succeed, their weights make the priority ${priorities.join(' and ')}. `;
@@ -537,24 +557,30 @@ function reportEqualPriorities(
   ranking: Ranking,
 ): Diagnostic | undefined {
   const { priorityOf } = ranking;
-  const top = findHighestPriorityMembers(members, priorityOf);
+  const top = findHighestPriorityNodes(members, priorityOf);
   const [first, second] = top;
   if (!first || !second) return undefined;
   const written = first.configured.priority.value;
   const isWrittenAlike = top.every(({ configured }) => configured.priority.value === written);
   return report(clusterFindings.equalPriorities, {
     summary: `${name} has priority ${isWrittenAlike ? written : priorityOf(first)} on ${joinNodeNames(top, ' and ')}`,
-    detail: `${isWrittenAlike ? '' : explainWeights(top, priorityOf)}${describeTakeoverAtStart(top, release, ranking)}. If no node is active yet, Pacemaker chooses one.`,
+    detail: `${isWrittenAlike ? '' : describePrioritiesWithWeights(top, priorityOf)}${describeTakeoverWhenKeepalivedStarts(top, release, ranking)}. If no node is active yet, Pacemaker chooses one.`,
     ...locateSettingOnEachNode(top, 'priority', ({ priority }) => priority),
     help: 'give the preferred node a higher priority',
   });
 }
 
 /** Describes what happens to the VIPs when Keepalived starts on one of several nodes with equal priority. */
-function describeTakeoverAtStart(equal: readonly Member[], release: Release, { hasWeight }: Ranking): string {
+function describeTakeoverWhenKeepalivedStarts(
+  equal: readonly Member[],
+  release: Release,
+  { hasWeight }: Ranking,
+): string {
   const isOwner = equal.some(({ configured }) => configured.priority.value === ownerPriority);
   if (equal.some(({ configured }) => startsAsMaster(configured, release))) {
-    const from = ownerYieldsToOtherOwner(release) ? 'the other node' : 'a node with a lower source address';
+    const from = yieldsWhenBothHavePriority255(release)
+      ? 'the other node'
+      : 'a node with a lower source address';
     return `With ${isOwner ? 'priority 255 and ' : ''}state MASTER, a node on which Keepalived starts takes over the VIPs from ${from}. Pacemaker leaves them on the active node`;
   }
   const until = !isOwner && equal.some(hasWeight) ? ' until a weight changes a priority' : '';
@@ -566,7 +592,7 @@ function reportMisleadingMasterState(
   { priorityOf }: Ranking,
 ): Diagnostic | undefined {
   const all = members.filter(({ configured }) => configured.state.value === 'MASTER');
-  const [[master, other], [top]] = [all, findHighestPriorityMembers(members, priorityOf)];
+  const [[master, other], [top]] = [all, findHighestPriorityNodes(members, priorityOf)];
   if (other)
     return report(clusterFindings.severalMasters, {
       summary: `${name} is MASTER on ${joinNodeNames(all, ' and ')}`,
@@ -578,7 +604,7 @@ function reportMisleadingMasterState(
   if (!master || !top || priorityOf(master) === priorityOf(top)) return undefined;
   return report(clusterFindings.masterNotHighest, {
     summary: `${name} is MASTER on ${master.node}, but ${top.node} has the higher priority`,
-    detail: `${explainWeights([master, top], priorityOf)}${
+    detail: `${describePrioritiesWithWeights([master, top], priorityOf)}${
       top.configured.preempts.value
         ? 'The node with the highest priority takes over the VIPs. The translation follows the priorities.'
         : `Because of nopreempt, ${top.node} does not take the VIPs back when it recovers. The translation does the same, and otherwise follows the priorities.`
@@ -588,7 +614,7 @@ function reportMisleadingMasterState(
   });
 }
 
-function reportDifferentIntervals({ name, members }: FailoverInstance): Diagnostic | undefined {
+function reportDifferentAdvertIntervals({ name, members }: FailoverInstance): Diagnostic | undefined {
   const values = new Set(members.map(({ configured }) => configured.advertIntervalMs.value / 1000));
   if (values.size < 2 || members.some(({ configured }) => configured.version.value === 3)) return undefined;
   return report(clusterFindings.intervalsDiffer, {
@@ -627,7 +653,7 @@ function locateSettingOnEachNode(
   keyword: string,
   pick: (instance: VrrpInstance) => Setting<unknown>,
 ) {
-  return locateOnEachNode(
+  return locateLineOnEachNode(
     members,
     ({ node, configured }) => `${keyword} of ${node} is ${String(pick(configured).value)}`,
     (instance) => pick(instance).from,

@@ -1,9 +1,9 @@
 import { type Diagnostic, type Reported, report } from '../../grammar/source/diagnostic.ts';
-import { groupedBy } from '../../grammar/source/grouped.ts';
-import { isAtLeast, type Release } from '../../grammar/source/release.ts';
+import { groupByKey } from '../../grammar/source/grouped.ts';
+import { isReleaseAtLeast, type Release } from '../../grammar/source/release.ts';
 import { ownerPriority } from '../keepalived/instances/vrrp-instance.ts';
 import type { NodeConfiguration, VirtualAddress, VrrpInstance } from '../keepalived/node-configuration.ts';
-import { addressKey, type IpAddress, isLinkLocal } from '../keepalived/words/ip-address.ts';
+import { type IpAddress, isLinkLocal, toIpAddressKey } from '../keepalived/words/ip-address.ts';
 import type { NodeInput } from '../translation.ts';
 import type { ClusterNode, FailoverInstance, Member } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
@@ -16,9 +16,9 @@ export function buildClusterNodes(
 ): Reported<ClusterNode[]> {
   const names = inputs.map(({ name }) => name);
   const moving = indexVips(instances);
-  const isFixed = (address?: IpAddress) => !address || !moving.has(addressKey(address));
-  const links = chooseLinks(
-    rankLinks(instances, names).filter((row) => row.every(isFixed)),
+  const isFixed = (address?: IpAddress) => !address || !moving.has(toIpAddressKey(address));
+  const links = chooseCorosyncLinks(
+    rankCorosyncLinks(instances, names).filter((row) => row.every(isFixed)),
     names.length,
   );
   const given = inputs.map(({ name, named, path }, index): ClusterNode => {
@@ -27,7 +27,7 @@ export function buildClusterNodes(
   });
   const [only] = configurations;
   if (inputs.length > 1 || !only) return { value: given, diagnostics: [] };
-  return addAssumedPeers(given, only);
+  return addPlaceholderPeerNodes(given, only);
 }
 
 /**
@@ -35,16 +35,19 @@ export function buildClusterNodes(
  * peers, their addresses are taken from a single instance, because other instances may list the peers in a different
  * order.
  */
-function addAssumedPeers(given: readonly ClusterNode[], only: NodeConfiguration): Reported<ClusterNode[]> {
+function addPlaceholderPeerNodes(
+  given: readonly ClusterNode[],
+  only: NodeConfiguration,
+): Reported<ClusterNode[]> {
   const all = only.instances.map((instance) => [
     instance.sourceAddress.value,
-    ...listOtherPeers(instance).map(({ address }) => address),
+    ...listUnicastPeersExceptSelf(instance).map(({ address }) => address),
   ]);
   const count = Math.max(1, ...all.map((row) => row.length - 1));
   const rows = all.filter((row) => row.length === count + 1);
   const sources = only.instances.map(({ sourceAddress }) => [sourceAddress.value, undefined]);
   const known = count === 1 ? [...rows, ...sources] : rows.slice(0, 1);
-  const [own = [], ...others] = chooseLinks(known, count + 1);
+  const [own = [], ...others] = chooseCorosyncLinks(known, count + 1);
   // The placeholder peers are called node2, node3 and so on. A name that the real node already has is skipped.
   const names = Array.from({ length: count + 1 }, (_, index) => `node${index + 2}`);
   const assumed = names
@@ -73,15 +76,18 @@ function reportUnknownPeers(configuration: NodeConfiguration, assumed: readonly 
  * Returns the unicast peers of an instance without the node's own address. Some configurations list all nodes on every
  * node.
  */
-export function listOtherPeers({ sourceAddress, unicastPeers }: VrrpInstance): VrrpInstance['unicastPeers'] {
-  const own = sourceAddress.value && addressKey(sourceAddress.value);
-  return unicastPeers.filter(({ address }) => addressKey(address) !== own);
+export function listUnicastPeersExceptSelf({
+  sourceAddress,
+  unicastPeers,
+}: VrrpInstance): VrrpInstance['unicastPeers'] {
+  const own = sourceAddress.value && toIpAddressKey(sourceAddress.value);
+  return unicastPeers.filter(({ address }) => toIpAddressKey(address) !== own);
 }
 
 /** Returns all VIPs of the instances in a map, keyed by the normalised IP address. */
 export function indexVips(instances: readonly FailoverInstance[]): ReadonlyMap<string, VirtualAddress> {
   const all = instances.flatMap(({ addresses }) => addresses.map(({ first }) => first));
-  return new Map(all.map((source) => [addressKey(source.address), source]));
+  return new Map(all.map((source) => [toIpAddressKey(source.address), source]));
 }
 
 /** The maximum number of Corosync links. pcs 0.11.5 rejects a ninth address for a node. */
@@ -96,7 +102,7 @@ type Link = readonly (IpAddress | undefined)[];
  * Returns the candidate Corosync links, one for each VRRP instance, best first. If there are more than Corosync allows,
  * the first link of every network interface is ranked before the others.
  */
-function rankLinks(instances: readonly FailoverInstance[], nodes: readonly string[]): Link[] {
+function rankCorosyncLinks(instances: readonly FailoverInstance[], nodes: readonly string[]): Link[] {
   const candidates = instances
     .map((instance) => ({
       row: listSourceAddresses(nodes, instance),
@@ -104,8 +110,8 @@ function rankLinks(instances: readonly FailoverInstance[], nodes: readonly strin
     }))
     .filter(({ row }) => row.every((address) => address !== undefined));
   const rows = candidates.map(({ row }) => row);
-  if (new Set(rows.map(([address]) => address && addressKey(address))).size <= mostLinks) return rows;
-  const firstOfEach = [...groupedBy(candidates, ({ nic }) => nic).values()].map(([{ row }]) => row);
+  if (new Set(rows.map(([address]) => address && toIpAddressKey(address))).size <= mostLinks) return rows;
+  const firstOfEach = [...groupByKey(candidates, ({ nic }) => nic).values()].map(([{ row }]) => row);
   return [...firstOfEach, ...rows];
 }
 
@@ -115,12 +121,12 @@ function rankLinks(instances: readonly FailoverInstance[], nodes: readonly strin
  * which Corosync rejects. If no link is usable, no node gets an address.
  * @param rows the candidate links, best first
  */
-function chooseLinks(rows: readonly Link[], nodes: number): string[][] {
+function chooseCorosyncLinks(rows: readonly Link[], nodes: number): string[][] {
   const links: Link[] = [];
   const taken = new Set<string>();
   for (const row of rows) {
     const link = row.flatMap((address) => address ?? []);
-    const keys = new Set(link.map(addressKey));
+    const keys = new Set(link.map(toIpAddressKey));
     const families = new Set(link.map(({ family }) => family));
     const isWhole = keys.size === row.length && families.size === 1;
     if (!isWhole || [...keys].some((key) => taken.has(key)) || links.length === mostLinks) continue;
@@ -137,7 +143,9 @@ function chooseLinks(rows: readonly Link[], nodes: number): string[][] {
 function listSourceAddresses(nodes: readonly string[], { members }: FailoverInstance): Link {
   return nodes.map((name) => {
     const member = members.find(({ node }) => node === name);
-    return member && (member.configured.sourceAddress.value ?? inferSourceFromPeers(member, members));
+    return (
+      member && (member.configured.sourceAddress.value ?? inferSourceAddressFromUnicastPeers(member, members))
+    );
   });
 }
 
@@ -145,19 +153,22 @@ function listSourceAddresses(nodes: readonly string[], { members }: FailoverInst
  * Infers the advert source address of a node that does not configure one. The result is the one address that all other
  * nodes list in unicast_peer and that this node does not list.
  */
-function inferSourceFromPeers(member: Member, members: readonly Member[]): IpAddress | undefined {
-  const [first, ...others] = members.filter((other) => other !== member).map(peersOf);
-  const own = peersOf(member);
+function inferSourceAddressFromUnicastPeers(
+  member: Member,
+  members: readonly Member[],
+): IpAddress | undefined {
+  const [first, ...others] = members.filter((other) => other !== member).map(indexUnicastPeers);
+  const own = indexUnicastPeers(member);
   const sources = members.flatMap(({ configured }) => configured.sourceAddress.value ?? []);
-  const configuredKeys = new Set(sources.map(addressKey));
+  const configuredKeys = new Set(sources.map(toIpAddressKey));
   const shared = [...(first ?? [])].filter(
     ([key]) => !own.has(key) && !configuredKeys.has(key) && others.every((peers) => peers.has(key)),
   );
   return shared.length === 1 ? shared[0]?.[1] : undefined;
 }
 
-function peersOf({ configured: { unicastPeers } }: Member): Map<string, IpAddress> {
-  return new Map(unicastPeers.map(({ address }) => [addressKey(address), address]));
+function indexUnicastPeers({ configured: { unicastPeers } }: Member): Map<string, IpAddress> {
+  return new Map(unicastPeers.map(({ address }) => [toIpAddressKey(address), address]));
 }
 
 /** One node's vrrp_instance, with the source address that it configures for its adverts. */
@@ -176,7 +187,7 @@ interface WrongSource {
  * Finds, for each instance, the advert source addresses that are VIPs or that several nodes use. A shared address is
  * returned with all its nodes, because the configurations do not show which node really has the address.
  */
-export function findUnusableSources(
+export function findUnusableSourceAddresses(
   instances: readonly FailoverInstance[],
   configurations: readonly NodeConfiguration[],
 ): ReadonlyMap<FailoverInstance, readonly [WrongSource, ...WrongSource[]]> {
@@ -185,7 +196,9 @@ export function findUnusableSources(
   const owners = new Map<string, Claim>();
   const found = new Map<FailoverInstance, [WrongSource, ...WrongSource[]]>();
   for (const instance of instances) {
-    const bySource = groupedBy(listConfiguredSources(instance), ({ source }) => addressKey(source));
+    const bySource = groupByKey(listConfiguredSourceAddresses(instance), ({ source }) =>
+      toIpAddressKey(source),
+    );
     const [first, ...others] = [...bySource].flatMap(([key, claims]): WrongSource | [] => {
       const [claim] = claims;
       const needing = claims.filter(({ configured }) => release && bindsToSourceAddress(configured, release));
@@ -205,7 +218,7 @@ export function findUnusableSources(
   return found;
 }
 
-function listConfiguredSources({ name, members }: FailoverInstance): Claim[] {
+function listConfiguredSourceAddresses({ name, members }: FailoverInstance): Claim[] {
   return members.flatMap((member) => {
     const { value: source } = member.configured.sourceAddress;
     return source ? { ...member, instance: name, source } : [];
@@ -217,32 +230,32 @@ function listConfiguredSources({ name, members }: FailoverInstance): Claim[] {
  * a unicast instance to that address.
  */
 function bindsToSourceAddress({ unicastPeers }: VrrpInstance, release: Release): boolean {
-  return unicastPeers.length > 0 && isAtLeast(release, '2.1.0');
+  return unicastPeers.length > 0 && isReleaseAtLeast(release, '2.1.0');
 }
 
 /**
  * Describes what Keepalived does if several nodes configure the same advert source address (observed with 2.2.7). The
  * node that really has the address ignores the others, because Linux drops packets from a local address.
  */
-export function describeSharedSourceEffect(configured: VrrpInstance, release: Release): string {
+export function describeEffectOfSharedSourceAddress(configured: VrrpInstance, release: Release): string {
   return bindsToSourceAddress(configured, release)
     ? 'Only one node can have this address. On the other nodes, Keepalived stays in FAULT today and never takes over.'
     : 'Only one node can have this address, and that node drops adverts that come from it. So today several nodes can be master.';
 }
 
 /** Reports all unusable source addresses of an instance in a single message. */
-export function reportUnusableSource(
+export function reportUnusableSourceAddresses(
   [{ claims, isVirtual }, ...others]: readonly [WrongSource, ...WrongSource[]],
   release: Release,
 ): Diagnostic {
   const [first] = claims;
   const all = [claims, ...others.map((other) => other.claims)].flat();
-  const whose = [...groupedBy(claims, ({ instance }) => instance)].map(
+  const whose = [...groupByKey(claims, ({ instance }) => instance)].map(
     ([instance, some]) => `${instance} on ${some.map(({ node }) => node).join(' and ')}`,
   );
   const today = isVirtual
     ? 'A node has this address only while it is master. So today Keepalived stays in FAULT there and never takes over.'
-    : describeSharedSourceEffect(first.configured, release);
+    : describeEffectOfSharedSourceAddress(first.configured, release);
   return report(clusterFindings.wrongSource, {
     summary: `${first.source.text} is ${isVirtual ? 'a virtual address, and ' : ''}the source address of ${whose.join(' and ')}`,
     detail: today,

@@ -1,23 +1,23 @@
 import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
-import { groupedBy } from '../../grammar/source/grouped.ts';
+import { groupByKey } from '../../grammar/source/grouped.ts';
 import type { Release } from '../../grammar/source/release.ts';
 import {
   after,
+  assumeAllServicesRunning,
   type Conditions,
   type Contender,
-  comparesAdvertAddresses,
   computeMasterDownTimeMs,
-  countedObjects,
+  dropsAdvertsWithOtherVips,
   type ElectionGroup,
   type ElectionMember,
-  ownerYieldsToOtherOwner,
+  listEffectiveTrackedObjects,
+  mapTrackedObjects,
   settle,
   startsAsMaster,
   type TrackedKind,
   type TrackedObject,
   usualConditions,
-  withAllServices,
-  withTracked,
+  yieldsWhenBothHavePriority255,
 } from '../keepalived/election.ts';
 import { ownerPriority } from '../keepalived/instances/vrrp-instance.ts';
 import type {
@@ -27,12 +27,12 @@ import type {
   TrackLists,
   VrrpInstance,
 } from '../keepalived/node-configuration.ts';
-import { type Idiom, idiomOf } from '../keepalived/services/service-idioms.ts';
+import { type Idiom, recogniseServiceOrPingCheck } from '../keepalived/services/service-idioms.ts';
 import type { BoundDirective } from '../keepalived/words/bound-directive.ts';
-import { addressKey } from '../keepalived/words/ip-address.ts';
+import { toIpAddressKey } from '../keepalived/words/ip-address.ts';
 import type { FailoverCluster, FailoverGroup } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
-import { classifyInterfaces } from './link-model.ts';
+import { listTrackedAndUntrackedInterfaces } from './link-model.ts';
 
 /** A block, such as vrrp_script, that defines a check for a track_* list. */
 interface Definition {
@@ -48,17 +48,21 @@ interface Definition {
 /** The blocks, such as vrrp_script, that a node's track_* lists can refer to, by kind of check and by name. */
 type Definitions = Readonly<Record<TrackedKind, ReadonlyMap<string, readonly Definition[]>>>;
 
-const groupByName = (definitions: readonly Definition[]) => groupedBy(definitions, ({ name }) => name);
+const groupByName = (definitions: readonly Definition[]) => groupByKey(definitions, ({ name }) => name);
 
 /** Builds the model of the VRRP election for each failover group of the cluster. */
-export function buildElectionGroups({ groups, configurations }: FailoverCluster): ElectionGroup[] {
+export function buildVrrpElectionModels({ groups, configurations }: FailoverCluster): ElectionGroup[] {
   // In Pacemaker, one resource runs a vrrp_script on all nodes. So the vrrp_script blocks of all nodes are grouped by
   // name.
   const script = groupByName(
     configurations.flatMap(({ scripts, actingScripts = [] }) =>
       scripts.map((defined) => {
         const call = actingScripts.find(({ check }) => check === defined.name)?.call;
-        return { ...defined, stop: call?.verb === 'stop' ? call : undefined, idiom: idiomOf(defined) };
+        return {
+          ...defined,
+          stop: call?.verb === 'stop' ? call : undefined,
+          idiom: recogniseServiceOrPingCheck(defined),
+        };
       }),
     ),
   );
@@ -76,7 +80,10 @@ export function buildElectionGroups({ groups, configurations }: FailoverCluster)
       script,
       file: groupByName(configuration.trackFiles),
       process: groupByName(
-        configuration.trackProcesses.map((defined) => ({ ...defined, idiom: idiomOf(defined) })),
+        configuration.trackProcesses.map((defined) => ({
+          ...defined,
+          idiom: recogniseServiceOrPingCheck(defined),
+        })),
       ),
       bfd: groupByName(
         configuration.bfdInstances.map((bfdInstance) => ({
@@ -89,7 +96,7 @@ export function buildElectionGroups({ groups, configurations }: FailoverCluster)
   }));
   return groups.map((group) => ({
     name: group.name,
-    contenders: nodes.flatMap((node) => buildContenders(group, node)),
+    contenders: nodes.flatMap((node) => buildElectionCandidatesOfNode(group, node)),
   }));
 }
 
@@ -106,7 +113,7 @@ interface ElectingNode {
  * Returns the candidates with which one node takes part in a VRRP election. Each sync group on the node is one
  * candidate, followed by one for each instance outside a sync group.
  */
-function buildContenders(group: FailoverGroup, electing: ElectingNode): Contender[] {
+function buildElectionCandidatesOfNode(group: FailoverGroup, electing: ElectingNode): Contender[] {
   const { node, syncGroups, definitions } = electing;
   const own = group.instances.flatMap(({ name, members }) =>
     members
@@ -114,8 +121,8 @@ function buildContenders(group: FailoverGroup, electing: ElectingNode): Contende
       .map(({ configured }) => ({ instance: name, configured, syncGroup: syncGroups.get(configured.name) })),
   );
   const buildMembers = (some: typeof own) =>
-    some.map(({ instance, configured }) => buildElectionMember(instance, configured, electing));
-  const tied = groupedBy(own, ({ syncGroup }) => syncGroup);
+    some.map(({ instance, configured }) => buildInstanceElectionSettings(instance, configured, electing));
+  const tied = groupByKey(own, ({ syncGroup }) => syncGroup);
   const contenders: Contender[] = [
     ...[...tied].flatMap(([syncGroup, some]) => {
       if (!syncGroup) return [];
@@ -127,14 +134,19 @@ function buildContenders(group: FailoverGroup, electing: ElectingNode): Contende
     }),
     ...(tied.get(undefined) ?? []).map((instance) => ({ node, members: buildMembers([instance]) })),
   ];
-  return contenders.map((contender) => markStoppedChecks(contender, electing.stoppedChecks));
+  return contenders.map((contender) =>
+    markChecksOfServicesStoppedByNotify(contender, electing.stoppedChecks),
+  );
 }
 
 /**
  * Marks each tracked check that tests a service which a notify script stops. If several notify scripts stop the
  * service, a script of the same instance or sync group is preferred.
  */
-function markStoppedChecks(contender: Contender, stoppedChecks: readonly StoppedCheck[]): Contender {
+function markChecksOfServicesStoppedByNotify(
+  contender: Contender,
+  stoppedChecks: readonly StoppedCheck[],
+): Contender {
   if (stoppedChecks.length === 0) return contender;
   const { members, syncGroup } = contender;
   const blocks = new Set([...members, ...(syncGroup ? [syncGroup] : [])].map(({ from: [block] }) => block));
@@ -161,7 +173,7 @@ function markStoppedChecks(contender: Contender, stoppedChecks: readonly Stopped
   };
 }
 
-function buildElectionMember(
+function buildInstanceElectionSettings(
   instance: string,
   vrrp: VrrpInstance,
   { release, definitions }: ElectingNode,
@@ -169,7 +181,7 @@ function buildElectionMember(
   const { priority, preempts, sourceAddress, virtualRouterId, advertIntervalMs } = vrrp;
   const settings = [priority, preempts, virtualRouterId, advertIntervalMs, vrrp.version];
   const lines = [vrrp.directive, ...[...settings, ...vrrp.addresses].map(({ from }) => from)];
-  const { tracked: watched, untracked } = classifyInterfaces(vrrp, release);
+  const { tracked: watched, untracked } = listTrackedAndUntrackedInterfaces(vrrp, release);
   // Drop a track_interface entry if Keepalived monitors that interface anyway. Its failure then always causes FAULT,
   // whatever the weight. The exception is the instance's own interface up to Keepalived 1.4, where both the weight and
   // FAULT apply.
@@ -181,15 +193,16 @@ function buildElectionMember(
     priority: priority.value,
     preempts: preempts.value,
     ...(startsAsMaster(vrrp, release) && { takesAtStart: true }),
-    ...(priority.value === ownerPriority && ownerYieldsToOtherOwner(release) && { givesWayToOwner: true }),
+    ...(priority.value === ownerPriority &&
+      yieldsWhenBothHavePriority255(release) && { givesWayToOwner: true }),
     preemptDelayMs: vrrp.preemptDelayMs.value,
     version: vrrp.version.value,
     advertIntervalMs: advertIntervalMs.value,
     downTimerAdverts: vrrp.downTimerAdverts.value,
     virtualRouterId: virtualRouterId.value,
-    advertised: (comparesAdvertAddresses(release) ? vrrp.addresses : [])
+    advertised: (dropsAdvertsWithOtherVips(release) ? vrrp.addresses : [])
       .filter(({ excluded }) => !excluded)
-      .map(({ address }) => addressKey(address))
+      .map(({ address }) => toIpAddressKey(address))
       .sort(),
     ...(sourceAddress.value && { sourceAddress: sourceAddress.value.value }),
     tracked: [...watched, ...entries],
@@ -242,7 +255,7 @@ const highestWeight = 253;
  * @param inPacemaker converts the model of a VRRP election into a model of the migrated cluster. A check that causes a
  * failover only after the migration is not reported here, because another message covers it.
  */
-export function reportChecksWithoutFailover(
+export function reportChecksThatNeverCauseFailover(
   { nodes }: FailoverCluster,
   elections: readonly ElectionGroup[],
   inPacemaker: (group: ElectionGroup) => ElectionGroup,
@@ -251,12 +264,14 @@ export function reportChecksWithoutFailover(
   if (nodes.length < 2 || nodes.some(({ file }) => file === undefined)) return [];
   // Assume that the checked services run on all nodes. A separate message covers checks that fail on all backup nodes.
   return elections.flatMap((group) =>
-    reportIneffectiveChecks(withAllServices(group), () => withAllServices(inPacemaker(group))),
+    reportIneffectiveChecks(assumeAllServicesRunning(group), () =>
+      assumeAllServicesRunning(inPacemaker(group)),
+    ),
   );
 }
 
 function reportIneffectiveChecks(group: ElectionGroup, inPacemaker: () => ElectionGroup): Diagnostic[] {
-  const counted = group.contenders.map(listWeightedObjects);
+  const counted = group.contenders.map(listWeightedChecks);
   // Skip instances with track_file or with `reverse`. A tracked file can contain any number, and with `reverse` a
   // failure can raise the priority.
   if (counted.flat().some(({ kind, reverse }) => kind === 'file' || reverse)) return [];
@@ -273,24 +288,24 @@ function reportIneffectiveChecks(group: ElectionGroup, inPacemaker: () => Electi
     .map((object) => reportIneffectiveCheck(group, first, object));
 }
 
-const isSameObject = (one: TrackedObject, other: TrackedObject) =>
+const isSameTrackedObject = (one: TrackedObject, other: TrackedObject) =>
   one.kind === other.kind && one.name === other.name;
 
 /**
  * Returns the weighted checks of one node's instance or sync group, without duplicates. Checks on a node with priority
  * 255 are included, although Keepalived ignores their weights.
  */
-function listWeightedObjects(contender: Contender): TrackedObject[] {
+function listWeightedChecks(contender: Contender): TrackedObject[] {
   const members = contender.members.map((member) => ({
     ...member,
     priority: Math.min(member.priority, ownerPriority - 1),
   }));
-  const all = members.flatMap((member) => countedObjects({ ...contender, members }, member));
+  const all = members.flatMap((member) => listEffectiveTrackedObjects({ ...contender, members }, member));
   return all.filter(
     (object, index) =>
       object.weight !== 0 &&
       !object.isNeverUp &&
-      all.findIndex((other) => isSameObject(object, other)) === index,
+      all.findIndex((other) => isSameTrackedObject(object, other)) === index,
   );
 }
 
@@ -300,7 +315,7 @@ function listWeightedObjects(contender: Contender): TrackedObject[] {
 function canCauseFailover(group: ElectionGroup, index: number, object: TrackedObject): boolean {
   const contender = group.contenders[index];
   if (!contender) return false;
-  const others = listWeightedObjects(contender).filter((other) => !isSameObject(object, other));
+  const others = listWeightedChecks(contender).filter((other) => !isSameTrackedObject(object, other));
   if (others.length >= triedWeights) return true;
   const fail = (conditions: Conditions, failed: TrackedObject) =>
     after(conditions, { kind: 'fails', node: contender.node, object: failed });
@@ -328,19 +343,23 @@ function losesMasterRole(group: ElectionGroup, index: number, conditions: Condit
 function reportIneffectiveCheck(group: ElectionGroup, index: number, object: TrackedObject): Diagnostic {
   const { name, kind, from } = object;
   const node = group.contenders[index]?.node;
-  const enough = describeSufficientWeight(group, index, object);
+  const enough = describeWeightNeededForFailover(group, index, object);
   return report(clusterFindings.checkMovesNothing, {
     summary: `${keywords[kind]} ${name} never moves ${group.name} away from ${node}`,
-    detail: `The VIPs stay on that node when the check fails: ${explainMissingFailover(group, index, object)}.`,
+    detail: `The VIPs stay on that node when the check fails: ${explainWhyCheckCausesNoFailover(group, index, object)}.`,
     at: from[0],
     help: `to cause a failover, give the check ${enough}weight 0; with weight 0, a node releases the VIPs while the check fails`,
   });
 }
 
-function explainMissingFailover({ contenders }: ElectionGroup, index: number, object: TrackedObject): string {
+function explainWhyCheckCausesNoFailover(
+  { contenders }: ElectionGroup,
+  index: number,
+  object: TrackedObject,
+): string {
   const isOwners = contenders[index]?.members.some(
     ({ priority, tracked }) =>
-      priority === ownerPriority && tracked.some((candidate) => isSameObject(candidate, object)),
+      priority === ownerPriority && tracked.some((candidate) => isSameTrackedObject(candidate, object)),
   );
   if (isOwners) return 'Keepalived ignores weights on a node with priority 255';
   const others = contenders.filter((_, place) => place !== index);
@@ -353,13 +372,15 @@ function explainMissingFailover({ contenders }: ElectionGroup, index: number, ob
  * Describes which weights would make a failed check cause a failover, such as "a weight below -50". Weights with the
  * same sign as the current one are preferred. Returns an empty string if no weight is enough.
  */
-function describeSufficientWeight(group: ElectionGroup, index: number, object: TrackedObject): string {
+function describeWeightNeededForFailover(group: ElectionGroup, index: number, object: TrackedObject): string {
   const node = group.contenders[index]?.node ?? '';
   const failed = after(usualConditions, { kind: 'fails', node, object });
   const isEnough = (weight: number) => {
     // Try the weight on all nodes that track the check, as if it were set in the block that defines the check.
-    const changed = withTracked(group, (tracked) =>
-      tracked.map((candidate) => (isSameObject(candidate, object) ? { ...candidate, weight } : candidate)),
+    const changed = mapTrackedObjects(group, (tracked) =>
+      tracked.map((candidate) =>
+        isSameTrackedObject(candidate, object) ? { ...candidate, weight } : candidate,
+      ),
     );
     return !losesMasterRole(changed, index, usualConditions) && losesMasterRole(changed, index, failed);
   };

@@ -58,11 +58,11 @@ export interface FailoverAddress {
 }
 
 /** Returns the vrrp_instance blocks of a failover group from all nodes, each with the name of its node. */
-export function membersOf({ instances }: Pick<FailoverGroup, 'instances'>): Member[] {
+export function listInstanceConfigsWithNodeNames({ instances }: Pick<FailoverGroup, 'instances'>): Member[] {
   return instances.flatMap(({ members }) => members);
 }
 
 /** Returns the vrrp_instance blocks of a failover group from all nodes, without the node names. */
-export function configuredIn(group: Pick<FailoverGroup, 'instances'>): VrrpInstance[] {
-  return membersOf(group).map(({ configured }) => configured);
+export function listInstanceConfigsOfAllNodes(group: Pick<FailoverGroup, 'instances'>): VrrpInstance[] {
+  return listInstanceConfigsWithNodeNames(group).map(({ configured }) => configured);
 }

@@ -1,7 +1,7 @@
-import { defineFindings } from '../../grammar/source/diagnostic.ts';
+import { defineMessageTypes } from '../../grammar/source/diagnostic.ts';
 
 /** The messages that result from comparing the configurations of several nodes. */
-export const clusterFindings = defineFindings({
+export const clusterFindings = defineMessageTypes({
   nothingToMove: `KP201 error: there is no vrrp_instance
     kp2pcm migrates virtual IP addresses (VIPs) from VRRP to Pacemaker. This configuration has no vrrp_instance that Keepalived runs, so there is nothing to migrate. A pure LVS director, for example, can keep using Keepalived.`,
   peersUnknown: `KP202 warning: only one node’s configuration is known

@@ -1,5 +1,5 @@
 import { effectivePriority, usualConditions } from '../keepalived/election.ts';
-import { buildElectionGroups } from './election-groups.ts';
+import { buildVrrpElectionModels } from './election-groups.ts';
 import type { FailoverCluster, Member } from './failover-cluster.ts';
 
 /** Returns the priority that a VRRP instance advertises on one node while all its checks succeed. */
@@ -9,8 +9,8 @@ export type HealthyPriority = (member: Member) => number;
  * Computes the priority of each VRRP instance on each node while all checks succeed. That is the configured `priority`
  * plus the weights that successful checks add.
  */
-export function findHealthyPriorities(cluster: FailoverCluster): HealthyPriority {
-  const entries = buildElectionGroups(cluster).flatMap((group) =>
+export function computePrioritiesWhenChecksSucceed(cluster: FailoverCluster): HealthyPriority {
+  const entries = buildVrrpElectionModels(cluster).flatMap((group) =>
     group.contenders.flatMap((contender) =>
       contender.members.map((member) => {
         const [instanceLine] = member.from;

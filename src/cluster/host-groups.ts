@@ -1,6 +1,6 @@
-import { groupedBy } from '../../grammar/source/grouped.ts';
+import { groupByKey } from '../../grammar/source/grouped.ts';
 import type { NodeConfiguration, VrrpInstance } from '../keepalived/node-configuration.ts';
-import { addressKey, type IpAddress, isLinkLocal } from '../keepalived/words/ip-address.ts';
+import { type IpAddress, isLinkLocal, toIpAddressKey } from '../keepalived/words/ip-address.ts';
 
 type Host = Pick<NodeConfiguration, 'instances'>;
 
@@ -9,12 +9,12 @@ type Host = Pick<NodeConfiguration, 'instances'>;
  * because of a typo, joins the group with which it would exchange adverts, provided there is only one such group.
  * @returns the groups in the order of their first hosts, without hosts that have no vrrp_instance
  */
-export function groupHosts<T extends Host>(hosts: readonly T[]): T[][] {
+export function groupHostsIntoClusters<T extends Host>(hosts: readonly T[]): T[][] {
   const active = hosts.filter(({ instances }) => instances.length > 0);
   const sets = new DisjointSets<T>();
-  for (const sharing of indexHosts(active, listVipKeys).values()) sets.merge(sharing);
+  for (const sharing of indexHostsByInstanceKeys(active, listVipKeys).values()) sets.merge(sharing);
   const hasPartner = new Set(sets.partition(active).flatMap((group) => (group.length > 1 ? group : [])));
-  for (const electing of indexHosts(active, listElectionKeys).values()) {
+  for (const electing of indexHostsByInstanceKeys(active, listVrrpElectionKeys).values()) {
     // Two groups of hosts are never merged if each is already connected by a shared VIP, because many unrelated
     // clusters use the same virtual_router_id.
     const established = new Set(
@@ -31,10 +31,10 @@ export function groupHosts<T extends Host>(hosts: readonly T[]): T[][] {
  * Returns a function that tests whether two nodes are certainly in different clusters. That requires that each of the
  * two forms a cluster with some other node. A node that matches no other node may simply have a mistyped VIP.
  */
-export function createSeparationTest(
+export function createDifferentClustersTest(
   configurations: readonly NodeConfiguration[],
 ): (one: string, other: string) => boolean {
-  const groups = groupHosts(configurations).filter((group) => group.length > 1);
+  const groups = groupHostsIntoClusters(configurations).filter((group) => group.length > 1);
   const groupOf = new Map(groups.flatMap((group) => group.map(({ node }) => [node, group] as const)));
   return (one, other) => groupOf.has(one) && groupOf.has(other) && groupOf.get(one) !== groupOf.get(other);
 }
@@ -43,7 +43,7 @@ export function createSeparationTest(
  * Returns the VIPs of an instance that can identify a cluster. Link-local and loopback addresses are left out, because
  * every network can use them.
  */
-export function listIdentifyingVips({ addresses }: VrrpInstance): IpAddress[] {
+export function listVipsThatIdentifyCluster({ addresses }: VrrpInstance): IpAddress[] {
   const isLoopback = ({ family, value }: IpAddress): boolean => family === 'ipv4' && value >> 24n === 127n;
   return addresses
     .map(({ address }) => address)
@@ -54,25 +54,25 @@ export function listIdentifyingVips({ addresses }: VrrpInstance): IpAddress[] {
  * Returns the source address and the unicast peers of an instance as one sorted string, which is equal on all nodes of
  * a cluster. Returns undefined if the instance has no unicast_src_ip or no peers.
  */
-export function identifyUnicastMembers({ sourceAddress, unicastPeers }: VrrpInstance): string | undefined {
+export function formatUnicastAddressSet({ sourceAddress, unicastPeers }: VrrpInstance): string | undefined {
   if (!sourceAddress.value || unicastPeers.length === 0) return undefined;
   const members = [sourceAddress.value, ...unicastPeers.map(({ address }) => address)];
-  return [...new Set(members.map(addressKey))].sort().join(' ');
+  return [...new Set(members.map(toIpAddressKey))].sort().join(' ');
 }
 
 function listVipKeys(instance: VrrpInstance): string[] {
-  return listIdentifyingVips(instance).map(addressKey);
+  return listVipsThatIdentifyCluster(instance).map(toIpAddressKey);
 }
 
 /**
  * Returns lookup keys for a VRRP instance, such as its virtual_router_id with its network. Instances that share a key
  * probably take part in the same election.
  */
-function listElectionKeys(instance: VrrpInstance): string[] {
+function listVrrpElectionKeys(instance: VrrpInstance): string[] {
   const election = `${instance.family} ${instance.virtualRouterId.value}`;
-  const members = identifyUnicastMembers(instance);
+  const members = formatUnicastAddressSet(instance);
   // Many VIPs have no prefix length, so the network is assumed to be a /24 for IPv4 and a /64 for IPv6.
-  const networks = listIdentifyingVips(instance).map(
+  const networks = listVipsThatIdentifyCluster(instance).map(
     ({ family, value }) => value >> (family === 'ipv4' ? 8n : 64n),
   );
   return [
@@ -82,12 +82,12 @@ function listElectionKeys(instance: VrrpInstance): string[] {
   ];
 }
 
-function indexHosts<T extends Host>(
+function indexHostsByInstanceKeys<T extends Host>(
   hosts: readonly T[],
   listKeys: (instance: VrrpInstance) => readonly string[],
 ): Map<string, T[]> {
   const entries = hosts.flatMap((host) => host.instances.flatMap(listKeys).map((key) => ({ key, host })));
-  const grouped = groupedBy(entries, ({ key }) => key);
+  const grouped = groupByKey(entries, ({ key }) => key);
   return new Map([...grouped].map(([key, found]) => [key, found.map(({ host }) => host)]));
 }
 
@@ -112,6 +112,6 @@ class DisjointSets<T> {
   }
 
   partition(items: readonly T[]): T[][] {
-    return [...groupedBy(items, (item) => this.find(item)).values()];
+    return [...groupByKey(items, (item) => this.find(item)).values()];
   }
 }

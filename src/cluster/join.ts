@@ -1,11 +1,11 @@
 import { compareText, type Diagnostic, type Reported, report } from '../../grammar/source/diagnostic.ts';
-import { groupedBy } from '../../grammar/source/grouped.ts';
-import { isUnassignable } from '../keepalived/instances/virtual-address.ts';
+import { groupByKey } from '../../grammar/source/grouped.ts';
+import { isAddressRejectedByKernel } from '../keepalived/instances/virtual-address.ts';
 import { reportScriptsTrackedNowhere } from '../keepalived/mistakes/scripts.ts';
 import type { NodeConfiguration, VirtualAddress, VrrpInstance } from '../keepalived/node-configuration.ts';
-import { addressKey } from '../keepalived/words/ip-address.ts';
+import { toIpAddressKey } from '../keepalived/words/ip-address.ts';
 import type { NodeInput } from '../translation.ts';
-import { checkAcrossNodes, reportMisassignedFiles } from './across-nodes.ts';
+import { checkConsistencyAcrossNodes, reportConfigsGivenForWrongNode } from './across-nodes.ts';
 import { buildClusterNodes } from './cluster-nodes.ts';
 import type {
   FailoverAddress,
@@ -15,24 +15,24 @@ import type {
   MemberOf,
 } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
-import { createSeparationTest } from './host-groups.ts';
-import { checkAdverts } from './unicast-peers.ts';
+import { createDifferentClustersTest } from './host-groups.ts';
+import { checkAdvertsReachAllNodes } from './unicast-peers.ts';
 
 /** Merges the configurations of all nodes into one model of the cluster, and reports where the nodes disagree. */
-export function joinConfigurations(
+export function mergeNodeConfigurations(
   inputs: readonly NodeInput[],
   configurations: readonly NodeConfiguration[],
 ): Reported<FailoverCluster> {
-  const instances = joinInstances(configurations);
+  const instances = matchInstancesAcrossNodes(configurations);
   const nodes = buildClusterNodes(inputs, configurations, instances);
   const grouped = groupBySyncGroup(instances, configurations);
   const value: FailoverCluster = { nodes: nodes.value, configurations, groups: grouped.value };
   const diagnostics = [
     ...nodes.diagnostics,
     ...grouped.diagnostics,
-    ...reportMisassignedFiles(configurations),
-    ...checkAcrossNodes(value),
-    ...checkAdverts(value),
+    ...reportConfigsGivenForWrongNode(configurations),
+    ...checkConsistencyAcrossNodes(value),
+    ...checkAdvertsReachAllNodes(value),
     ...reportScriptsTrackedNowhere(configurations),
   ];
   if (instances.length === 0) {
@@ -71,7 +71,7 @@ function groupBySyncGroup(
         .filter((member) => member.node === node)
         .map(({ configured }) => ({ name: configured.name, instance, place })),
     );
-    const named = groupedBy(own, ({ name }) => name);
+    const named = groupByKey(own, ({ name }) => name);
     for (const configured of syncGroups) {
       const found = configured.members.flatMap((name) => named.get(name) ?? []);
       const inOrder = found.sort((a, b) => a.place - b.place).map(({ instance }) => instance);
@@ -116,15 +116,15 @@ type Members = MemberOf<VrrpInstance>[];
  * Instances that share a VIP are matched even if their virtual_router_ids differ, because Pacemaker cannot run one VIP
  * twice. That mistake is reported separately.
  */
-function joinInstances(configurations: readonly NodeConfiguration[]): FailoverInstance[] {
-  const areSeparate = createSeparationTest(configurations);
+function matchInstancesAcrossNodes(configurations: readonly NodeConfiguration[]): FailoverInstance[] {
+  const areSeparate = createDifferentClustersTest(configurations);
   const drafts = new Set<Members>();
   const index = new Map<string, Set<Members>>();
   for (const [place, { node, instances }] of configurations.entries()) {
     // Nodes of different clusters are never matched, because unrelated clusters often use the same virtual_router_id.
     const isExcluded = (other: string): boolean => other === node || areSeparate(node, other);
     for (const instance of instances) {
-      const keys = listMatchKeys(instance);
+      const keys = listInstanceLookupKeys(instance);
       // No match is searched for on the first node, because an instance can only match an instance of an earlier node.
       const draft = (place === 0 ? undefined : findMatchingInstance(index, isExcluded, keys)) ?? [];
       drafts.add(draft);
@@ -136,19 +136,19 @@ function joinInstances(configurations: readonly NodeConfiguration[]): FailoverIn
     const [first] = members;
     if (!first) return [];
     const virtualRouterId = first.configured.virtualRouterId.value;
-    const entries = joinAddresses(members);
-    const addresses = entries.filter((entry) => !isUnassignable(entry.first));
-    const unassignable = entries.filter((entry) => isUnassignable(entry.first));
+    const entries = mergeVipsAcrossNodes(members);
+    const addresses = entries.filter((entry) => !isAddressRejectedByKernel(entry.first));
+    const unassignable = entries.filter((entry) => isAddressRejectedByKernel(entry.first));
     return { name: chooseInstanceName(members), virtualRouterId, members, addresses, unassignable };
   });
 }
 
 /** Returns the keys under which the same instance may be found on another node, the most reliable key first. */
-function listMatchKeys(instance: VrrpInstance): string[] {
+function listInstanceLookupKeys(instance: VrrpInstance): string[] {
   const election = `${instance.family} ${instance.virtualRouterId.value}`;
   const addresses = instance.addresses
-    .filter((entry) => !isUnassignable(entry))
-    .map(({ address }) => addressKey(address));
+    .filter((entry) => !isAddressRejectedByKernel(entry))
+    .map(({ address }) => toIpAddressKey(address));
   return [
     `${election} interface ${instance.interface.value ?? ''} name ${instance.name}`,
     ...addresses.map((key) => `${election} address ${key}`),
@@ -177,7 +177,7 @@ function findMatchingInstance(
 
 /** Returns the name that most nodes use for an instance. A tie is broken alphabetically. */
 function chooseInstanceName(members: Members): string {
-  const named = [...groupedBy(members, ({ configured }) => configured.name)];
+  const named = [...groupByKey(members, ({ configured }) => configured.name)];
   const [[name] = ['']] = named.sort(
     ([a, some], [b, more]) => more.length - some.length || compareText(a, b),
   );
@@ -189,12 +189,12 @@ function chooseInstanceName(members: Members): string {
  * one interface counts once. The same VIP on a second interface counts separately, and is matched across nodes by
  * position, because interface names may differ.
  */
-function joinAddresses(members: Members): FailoverAddress[] {
+function mergeVipsAcrossNodes(members: Members): FailoverAddress[] {
   const keys = new Map<MemberOf<VirtualAddress>, string>();
   for (const { node, configured } of members) {
     const interfaces = new Map<string, string[]>();
     for (const address of configured.addresses) {
-      const text = addressKey(address.address);
+      const text = toIpAddressKey(address.address);
       const device = address.device ?? configured.interface.value ?? '';
       const devices = interfaces.get(text) ?? [];
       if (!devices.includes(device)) devices.push(device);
@@ -202,6 +202,6 @@ function joinAddresses(members: Members): FailoverAddress[] {
       keys.set({ node, configured: address }, `${text} ${devices.indexOf(device)}`);
     }
   }
-  const joined = groupedBy(keys.keys(), (entry) => keys.get(entry));
+  const joined = groupByKey(keys.keys(), (entry) => keys.get(entry));
   return [...joined.values()].map((entries) => ({ first: entries[0].configured, entries }));
 }

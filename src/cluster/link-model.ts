@@ -1,4 +1,4 @@
-import { isAtLeast, type Release } from '../../grammar/source/release.ts';
+import { isReleaseAtLeast, type Release } from '../../grammar/source/release.ts';
 import type { TrackedObject } from '../keepalived/election.ts';
 import type { VrrpInstance } from '../keepalived/node-configuration.ts';
 import type { BoundDirective } from '../keepalived/words/bound-directive.ts';
@@ -9,7 +9,7 @@ import type { BoundDirective } from '../keepalived/words/bound-directive.ts';
  * This function follows vrrp_complete_instance in Keepalived's vrrp.c step by step. It deliberately shares no code with
  * src/mapping, so that `verify` can detect mistakes there.
  */
-export function classifyInterfaces(
+export function listTrackedAndUntrackedInterfaces(
   instance: VrrpInstance,
   release: Release,
 ): { readonly tracked: TrackedObject[]; readonly untracked: string[] } {
@@ -23,7 +23,7 @@ export function classifyInterfaces(
   const { value: primary, from: primaryLine = instance.directive } = instance.interface;
   const tracksPrimary = instance.tracksOwnInterface.value;
   addInterface(primary, tracksPrimary, primaryLine);
-  const exemptsPrimary = !tracksPrimary && isAtLeast(release, '2.0.20');
+  const exemptsPrimary = !tracksPrimary && isReleaseAtLeast(release, '2.0.20');
   for (const { device = primary, noTrack, from } of instance.addresses) {
     const isOnPrimary = device === primary || device === instance.virtualInterface?.name;
     addInterface(device, !noTrack && !(isOnPrimary && exemptsPrimary), from);

@@ -1,9 +1,9 @@
 import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
-import { groupedBy } from '../../grammar/source/grouped.ts';
+import { groupByKey } from '../../grammar/source/grouped.ts';
 import type { NodeConfiguration, VrrpInstance } from '../keepalived/node-configuration.ts';
 import type { BoundDirective } from '../keepalived/words/bound-directive.ts';
-import { addressKey, isLinkLocal } from '../keepalived/words/ip-address.ts';
-import { listOtherPeers } from './cluster-nodes.ts';
+import { isLinkLocal, toIpAddressKey } from '../keepalived/words/ip-address.ts';
+import { listUnicastPeersExceptSelf } from './cluster-nodes.ts';
 import { clusterFindings } from './findings.ts';
 
 /** An address that a configuration uses as the node's own, either as source address or as VIP. */
@@ -19,20 +19,20 @@ interface OwnAddress {
  * @param reported instances whose source address another message already covers
  * @param fixed the VIPs of instances with priority 255, which their node has permanently
  */
-export function findOwnPeers(
+export function reportPeersThatAreLocalAddresses(
   { instances }: NodeConfiguration,
   reported: ReadonlySet<VrrpInstance>,
   fixed: ReadonlySet<string>,
 ): Diagnostic[] {
   const unreported = instances.filter((instance) => !reported.has(instance));
-  const ownAddresses = groupedBy(
-    unreported.flatMap((instance) => listOwnAddresses(instance, fixed)),
+  const ownAddresses = groupByKey(
+    unreported.flatMap((instance) => listSourceAddressAndVips(instance, fixed)),
     ({ key }) => key,
   );
   const conflicts = unreported.flatMap((instance) => {
-    const peers = listOtherPeers(instance);
+    const peers = listUnicastPeersExceptSelf(instance);
     const found = peers.flatMap((peer) => {
-      const [own] = ownAddresses.get(addressKey(peer.address)) ?? [];
+      const [own] = ownAddresses.get(toIpAddressKey(peer.address)) ?? [];
       // A link-local address is never a conflict, because two nodes may use the same one on different links.
       return own && !isLinkLocal(peer.address) ? [{ instance, peer, own }] : [];
     });
@@ -64,17 +64,17 @@ export function findOwnPeers(
     );
 }
 
-function listOwnAddresses(instance: VrrpInstance, fixed: ReadonlySet<string>): OwnAddress[] {
+function listSourceAddressAndVips(instance: VrrpInstance, fixed: ReadonlySet<string>): OwnAddress[] {
   const { value: source, from } = instance.sourceAddress;
   const sources: OwnAddress[] =
-    source && from ? [{ key: addressKey(source), role: 'the source address', instance, from }] : [];
+    source && from ? [{ key: toIpAddressKey(source), role: 'the source address', instance, from }] : [];
   return [
     ...sources,
     ...instance.addresses
-      .filter(({ address }) => !fixed.has(addressKey(address)))
+      .filter(({ address }) => !fixed.has(toIpAddressKey(address)))
       .map(
         (vip): OwnAddress => ({
-          key: addressKey(vip.address),
+          key: toIpAddressKey(vip.address),
           role: 'a VIP',
           instance,
           from: vip.from,

@@ -1,44 +1,52 @@
 import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
-import { groupedBy } from '../../grammar/source/grouped.ts';
+import { groupByKey } from '../../grammar/source/grouped.ts';
 import { ownerPriority } from '../keepalived/instances/vrrp-instance.ts';
 import type { NodeConfiguration, VrrpInstance } from '../keepalived/node-configuration.ts';
-import { addressKey } from '../keepalived/words/ip-address.ts';
+import { toIpAddressKey } from '../keepalived/words/ip-address.ts';
 import {
   joinNodeNames,
-  locateMemberLine,
-  locateOnEachNode,
-  removeNodesWithCopiedFile,
+  locateLineInInstance,
+  locateLineOnEachNode,
+  removeNodesWithDuplicateConfig,
   splitBrainIsFixed,
 } from './across-nodes.ts';
-import { findUnusableSources, listOtherPeers, reportUnusableSource } from './cluster-nodes.ts';
 import {
-  configuredIn,
+  findUnusableSourceAddresses,
+  listUnicastPeersExceptSelf,
+  reportUnusableSourceAddresses,
+} from './cluster-nodes.ts';
+import {
   type FailoverCluster,
   type FailoverInstance,
+  listInstanceConfigsOfAllNodes,
   type Member,
 } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
-import { findOwnPeers } from './own-peers.ts';
+import { reportPeersThatAreLocalAddresses } from './own-peers.ts';
 
 /** Reports nodes that cannot send adverts, or whose adverts do not reach all other nodes. */
-export function checkAdverts(cluster: FailoverCluster): Diagnostic[] {
-  const { configurations, groups } = removeNodesWithCopiedFile(cluster);
+export function checkAdvertsReachAllNodes(cluster: FailoverCluster): Diagnostic[] {
+  const { configurations, groups } = removeNodesWithDuplicateConfig(cluster);
   const [first] = configurations;
   if (!first) return [];
   const instances = groups.flatMap((group) => group.instances);
-  const wrong = findUnusableSources(instances, configurations);
-  const unsure = new Set(configuredIn({ instances: [...wrong.keys()] }));
+  const wrong = findUnusableSourceAddresses(instances, configurations);
+  const unsure = new Set(listInstanceConfigsOfAllNodes({ instances: [...wrong.keys()] }));
   const isWhole = configurations.length > 1 && configurations.length === cluster.configurations.length;
   // A node with priority 255 (the VRRP address owner) has its VIPs permanently, so its peers may send adverts to them.
-  const owners = configuredIn({ instances }).filter(({ priority }) => priority.value === ownerPriority);
+  const owners = listInstanceConfigsOfAllNodes({ instances }).filter(
+    ({ priority }) => priority.value === ownerPriority,
+  );
   const fixed = new Set(
-    owners.flatMap(({ addresses }) => addresses.map(({ address }) => addressKey(address))),
+    owners.flatMap(({ addresses }) => addresses.map(({ address }) => toIpAddressKey(address))),
   );
   return [
-    ...configurations.flatMap((configuration) => findOwnPeers(configuration, unsure, fixed)),
-    ...[...wrong.values()].map((sources) => reportUnusableSource(sources, first.release)),
+    ...configurations.flatMap((configuration) =>
+      reportPeersThatAreLocalAddresses(configuration, unsure, fixed),
+    ),
+    ...[...wrong.values()].map((sources) => reportUnusableSourceAddresses(sources, first.release)),
     ...instances.filter((instance) => !wrong.has(instance)).flatMap(reportLostAdverts),
-    ...(isWhole ? reportPeersWithoutFile(configurations, unsure) : []),
+    ...(isWhole ? reportPeersWithoutConfigFile(configurations, unsure) : []),
   ];
 }
 
@@ -56,7 +64,7 @@ function reportLostAdverts({ name, members }: FailoverInstance): Diagnostic | []
     detail:
       'The other nodes use the multicast group and do not receive the unicast adverts, so several nodes become master (split brain).',
     after: splitBrainIsFixed,
-    ...locateOnEachNode(
+    ...locateLineOnEachNode(
       members,
       (member) => `${member.node}: ${isUnicast(member) ? 'unicast' : 'multicast'}`,
       ({ unicastPeers }) => unicastPeers[0]?.from,
@@ -69,11 +77,11 @@ function reportLostAdverts({ name, members }: FailoverInstance): Diagnostic | []
 function reportUnlistedPeers(name: string, members: readonly Member[]): Diagnostic | [] {
   const gaps = members.flatMap((sender) => {
     const { configured, node } = sender;
-    const others = listOtherPeers(configured);
-    const listed = new Set(others.map(({ address }) => addressKey(address)));
+    const others = listUnicastPeersExceptSelf(configured);
+    const listed = new Set(others.map(({ address }) => toIpAddressKey(address)));
     const lacking = members.filter(({ configured: { sourceAddress } }) => {
       const source = sourceAddress.value;
-      return source && configured.sourceAddress.value !== source && !listed.has(addressKey(source));
+      return source && configured.sourceAddress.value !== source && !listed.has(toIpAddressKey(source));
     });
     if (lacking.length === 0 && others.length > 0) return [];
     const itself = others.length < configured.unicastPeers.length ? 'lists itself' : '';
@@ -84,7 +92,7 @@ function reportUnlistedPeers(name: string, members: readonly Member[]): Diagnost
   const [first, ...more] = gaps;
   if (!first) return reportTooFewPeerAddresses(name, members);
   const locatePeerList = (member: Member) =>
-    locateMemberLine(member, member.configured.unicastPeers[0]?.from);
+    locateLineInInstance(member, member.configured.unicastPeers[0]?.from);
   return report(clusterFindings.transportDiffers, {
     summary: `unicast_peer of ${name} is not complete: ${gaps.map(({ text }) => text).join('; ')}`,
     detail: noAdverts,
@@ -93,7 +101,7 @@ function reportUnlistedPeers(name: string, members: readonly Member[]): Diagnost
     notes: [
       ...first.lacking.map((other) => ({
         text: `the address of ${other.node} is here`,
-        at: locateMemberLine(other, other.configured.sourceAddress.from),
+        at: locateLineInInstance(other, other.configured.sourceAddress.from),
       })),
       ...more.map(({ sender }) => ({
         text: `the peers of ${sender.node} are here`,
@@ -113,13 +121,13 @@ function reportTooFewPeerAddresses(name: string, members: readonly Member[]): Di
     ...unicastPeers.map(({ address }) => address),
     ...(sourceAddress.value ? [sourceAddress.value] : []),
   ]);
-  const texts = new Map(known.map((address) => [addressKey(address), address.text]));
+  const texts = new Map(known.map((address) => [toIpAddressKey(address), address.text]));
   if (texts.size >= members.length) return [];
   return report(clusterFindings.transportDiffers, {
     summary: `unicast_peer of ${name} has only ${[...texts.values()].join(', ')} on ${joinNodeNames(members, ' and ')}: one node lists itself, and another node is in no list`,
     detail: noAdverts,
     after: splitBrainIsFixed,
-    ...locateOnEachNode(
+    ...locateLineOnEachNode(
       members,
       ({ node }) => `the peers of ${node} are here`,
       ({ unicastPeers }) => unicastPeers[0]?.from,
@@ -136,7 +144,7 @@ const listAll = 'list the addresses of all other nodes in unicast_peer on every 
  * Reports unicast peers that are not the source address of any given node. The test runs only if all source addresses
  * are known.
  */
-function reportPeersWithoutFile(
+function reportPeersWithoutConfigFile(
   configurations: readonly NodeConfiguration[],
   unsure: ReadonlySet<VrrpInstance>,
 ): Diagnostic[] {
@@ -145,12 +153,12 @@ function reportPeersWithoutFile(
   );
   const sources = all.flatMap(({ instance }) => instance.sourceAddress.value ?? []);
   if (sources.length < all.length) return [];
-  const known = new Set(sources.map(addressKey));
+  const known = new Set(sources.map(toIpAddressKey));
   const missing = all
     .filter(({ instance }) => !unsure.has(instance))
     .flatMap(({ node, instance }) => instance.unicastPeers.map((peer) => ({ node, ...peer })))
-    .filter(({ address }) => !known.has(addressKey(address)));
-  return [...groupedBy(missing, ({ address }) => addressKey(address)).values()].map(
+    .filter(({ address }) => !known.has(toIpAddressKey(address)));
+  return [...groupByKey(missing, ({ address }) => toIpAddressKey(address)).values()].map(
     ([{ node, address, from }]) =>
       report(clusterFindings.peerNotGiven, {
         summary: `the unicast peer ${address.text} of ${node} is not among the given nodes`,

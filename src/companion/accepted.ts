@@ -1,5 +1,5 @@
 import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
-import { restoreEarlierSummary } from '../earlier-releases/warning-lines/index.ts';
+import { restoreEarlierWarningText } from '../earlier-releases/warning-lines/index.ts';
 import type { AcceptedMessage } from './companion.ts';
 import { companionFindings } from './findings.ts';
 
@@ -7,7 +7,7 @@ import { companionFindings } from './findings.ts';
  * Turns each warning that is listed under `accepted` in kp2pcm.yaml into a note with the user's reason. Also reports
  * `accepted` entries that match no warning.
  */
-export function applyAcceptedEntries(
+export function downgradeAcceptedWarnings(
   diagnostics: readonly Diagnostic[],
   accepted: readonly AcceptedMessage[],
 ): Diagnostic[] {
@@ -20,11 +20,14 @@ export function applyAcceptedEntries(
   const idle = accepted.filter(
     (entry) => !diagnostics.some((diagnostic) => matchesWarning(entry, diagnostic)),
   );
-  return [...noted, ...idle.map(reportUnusedEntry)];
+  return [...noted, ...idle.map(reportUnmatchedAcceptedWarning)];
 }
 
 /** True if one of the `accepted` entries of kp2pcm.yaml matches the message. */
-export function isAccepted(diagnostic: Diagnostic, accepted: readonly AcceptedMessage[] = []): boolean {
+export function isAcceptedWarning(
+  diagnostic: Diagnostic,
+  accepted: readonly AcceptedMessage[] = [],
+): boolean {
   return accepted.some((entry) => matchesWarning(entry, diagnostic));
 }
 
@@ -33,10 +36,13 @@ function matchesWarning(
   { code, severity, summary }: Diagnostic,
 ): boolean {
   if (severity !== 'warning' || code !== message.value) return false;
-  return summary.includes(about) || restoreEarlierSummary(code, summary).includes(about);
+  return summary.includes(about) || restoreEarlierWarningText(code, summary).includes(about);
 }
 
-function reportUnusedEntry({ message: { value: code, at }, about }: AcceptedMessage): Diagnostic {
+function reportUnmatchedAcceptedWarning({
+  message: { value: code, at },
+  about,
+}: AcceptedMessage): Diagnostic {
   const which = about === undefined ? '' : ` about '${about}'`;
   return report(companionFindings.acceptsNothing, {
     summary: `there is no warning ${code}${which} to accept`,

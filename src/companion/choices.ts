@@ -11,7 +11,7 @@ export type QuorumPolicy = (typeof quorumPolicies)[number];
  * find their settings themselves.
  * @param presets the parameter values that kp2pcm sets by default
  */
-const defineFenceKind = (
+const defineFencingDeviceType = (
   agent: string,
   what: string,
   needs: readonly string[] = [],
@@ -20,22 +20,24 @@ const defineFenceKind = (
 
 /** The built-in kinds of fencing device. Parameter names follow fence-agents 4.3 and later (`ip`, not `ipaddr`). */
 export const fenceKinds = {
-  ipmi: defineFenceKind('fence_ipmilan', 'IPMI 2.0, also iLO, iDRAC and XCC', ['ip'], { lanplus: '1' }),
-  xvm: defineFenceKind('fence_xvm', 'a libvirt virtual machine, through fence_virtd on its host'),
-  virsh: defineFenceKind('fence_virsh', 'a libvirt virtual machine, through ssh to its host', [
+  ipmi: defineFencingDeviceType('fence_ipmilan', 'IPMI 2.0, also iLO, iDRAC and XCC', ['ip'], {
+    lanplus: '1',
+  }),
+  xvm: defineFencingDeviceType('fence_xvm', 'a libvirt virtual machine, through fence_virtd on its host'),
+  virsh: defineFencingDeviceType('fence_virsh', 'a libvirt virtual machine, through ssh to its host', [
     'ip',
     'username',
   ]),
-  vmware: defineFenceKind(
+  vmware: defineFencingDeviceType(
     'fence_vmware_rest',
     'a VMware virtual machine, through the REST interface of vCenter',
     ['ip', 'username'],
     { ssl: '1' },
   ),
-  aws: defineFenceKind('fence_aws', 'an Amazon EC2 instance'),
-  azure: defineFenceKind('fence_azure_arm', 'an Azure virtual machine'),
-  gce: defineFenceKind('fence_gce', 'a Google Compute Engine instance'),
-  sbd: defineFenceKind('fence_sbd', 'a shared disk, and a watchdog on each node'),
+  aws: defineFencingDeviceType('fence_aws', 'an Amazon EC2 instance'),
+  azure: defineFencingDeviceType('fence_azure_arm', 'an Azure virtual machine'),
+  gce: defineFencingDeviceType('fence_gce', 'a Google Compute Engine instance'),
+  sbd: defineFencingDeviceType('fence_sbd', 'a shared disk, and a watchdog on each node'),
 };
 
 export type FenceKind = keyof typeof fenceKinds;

@@ -3,13 +3,14 @@ import { type FenceKind, fenceKinds } from './choices.ts';
 import { parameters } from './parameters.ts';
 import {
   acceptItemOrList,
-  chooseShapeByKind,
-  entriesShape,
-  enumShape,
+  chooseShapeByYamlType,
+  defineEnumShape,
+  defineFixedKeyMappingShape,
+  defineFreeKeyMappingShape,
+  defineListShape,
+  defineNameToObjectMappingShape,
+  defineStringShape,
   type Located,
-  listShape,
-  mappingShape,
-  namedObjectsShape,
   nodeName,
   optionalField,
   optionalListField,
@@ -17,11 +18,10 @@ import {
   requiredField,
   resourceName,
   type Shape,
-  stringShape,
   time,
-  withConversion,
-  withLocation,
+  withResultConverter,
   withSchemaName,
+  withSourcePosition,
 } from './shape.ts';
 
 export type CompanionFencing =
@@ -54,23 +54,25 @@ export interface FenceLevels {
  * Validates the name by which a fencing device knows a node. The name must not contain spaces, semicolons or colons,
  * because Pacemaker splits pcmk_host_map at these characters.
  */
-const plug = stringShape({
+const plug = defineStringShape({
   takes: 'a name without spaces, `;`, `:` and `\\`',
   pattern: /^[^\s;:\\]+$/,
   numbers: true,
 });
 
-const fencedNodes = chooseShapeByKind<readonly FencedNode[]>({
-  ...acceptItemOrList(withConversion(withLocation(stringShape(nodeName)), (node): FencedNode => ({ node }))),
-  mapping: entriesShape(nodeName, plug, (node, name) => ({ node, plug: name })),
+const fencedNodes = chooseShapeByYamlType<readonly FencedNode[]>({
+  ...acceptItemOrList(
+    withResultConverter(withSourcePosition(defineStringShape(nodeName)), (node): FencedNode => ({ node })),
+  ),
+  mapping: defineFreeKeyMappingShape(nodeName, plug, (node, name) => ({ node, plug: name })),
 });
 
-const device = mappingShape(
+const device = defineFixedKeyMappingShape(
   {
-    kind: optionalField(enumShape(Object.keys(fenceKinds) as FenceKind[]), 'A common kind of device.'),
+    kind: optionalField(defineEnumShape(Object.keys(fenceKinds) as FenceKind[]), 'A common kind of device.'),
     agent: optionalField(
-      withLocation(
-        stringShape({ takes: 'the name of a fence agent', pattern: /^[A-Za-z0-9_][A-Za-z0-9_/:-]*$/ }),
+      withSourcePosition(
+        defineStringShape({ takes: 'the name of a fence agent', pattern: /^[A-Za-z0-9_][A-Za-z0-9_/:-]*$/ }),
       ),
       'The name of any other fence agent, such as `fence_apc_snmp`.',
     ),
@@ -83,7 +85,7 @@ const device = mappingShape(
       "The agent's parameters. Give a password as a reference to a secret.",
     ),
     delay: optionalField(
-      withLocation(time),
+      withSourcePosition(time),
       'How long this device waits before it fences. If two nodes lose contact, the node whose device has the delay keeps running.',
     ),
     monitor: optionalField(
@@ -94,13 +96,17 @@ const device = mappingShape(
   { oneOf: [['kind', 'agent']] },
 );
 
-const level = chooseShapeByKind(acceptItemOrList(withLocation(stringShape(resourceName))));
+const level = chooseShapeByYamlType(acceptItemOrList(withSourcePosition(defineStringShape(resourceName))));
 
-const levels = entriesShape(nodeName, listShape(level), (node, all): FenceLevels => ({ node, levels: all }));
+const levels = defineFreeKeyMappingShape(
+  nodeName,
+  defineListShape(level),
+  (node, all): FenceLevels => ({ node, levels: all }),
+);
 
-const settings = mappingShape({
+const settings = defineFixedKeyMappingShape({
   devices: requiredField(
-    namedObjectsShape(resourceName, withSchemaName('device', 'A fencing device', device)),
+    defineNameToObjectMappingShape(resourceName, withSchemaName('device', 'A fencing device', device)),
     'The fencing devices. Each key is a name of your choice.',
   ),
   levels: optionalListField(
@@ -110,9 +116,9 @@ const settings = mappingShape({
 });
 
 /** The schema of the `fencing` key of kp2pcm.yaml, which is either `none` or a mapping with the fencing devices. */
-export const fencing: Shape<CompanionFencing> = chooseShapeByKind<CompanionFencing>({
-  scalar: withConversion(enumShape(['none']), (_, { at }) => ({ kind: 'none', at })),
-  mapping: withConversion(withSchemaName('fencing', 'Fencing', settings), (read, { at }) => ({
+export const fencing: Shape<CompanionFencing> = chooseShapeByYamlType<CompanionFencing>({
+  scalar: withResultConverter(defineEnumShape(['none']), (_, { at }) => ({ kind: 'none', at })),
+  mapping: withResultConverter(withSchemaName('fencing', 'Fencing', settings), (read, { at }) => ({
     kind: 'devices',
     at,
     ...read,

@@ -1,7 +1,7 @@
-import { defineFindings } from '../../grammar/source/diagnostic.ts';
+import { defineMessageTypes } from '../../grammar/source/diagnostic.ts';
 
 /** The messages about kp2pcm.yaml. docs/companion.md describes the file. */
-export const companionFindings = defineFindings({
+export const companionFindings = defineMessageTypes({
   unreadable: `KP430 error: kp2pcm.yaml cannot be read
     kp2pcm cannot read the file given with --companion, or the kp2pcm.yaml next to the configuration files. The file is missing, is a directory, is not readable by your user, is not text in a supported encoding, or is larger than 256 kB.`,
   notYaml: `KP431 error: kp2pcm.yaml is not valid YAML

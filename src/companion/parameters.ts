@@ -2,16 +2,16 @@ import type { Span } from '../../grammar/source/diagnostic.ts';
 import { companionFindings } from './findings.ts';
 import {
   anyText,
-  chooseShapeByKind,
-  entriesShape,
+  chooseShapeByYamlType,
+  defineFixedKeyMappingShape,
+  defineFreeKeyMappingShape,
+  defineStringShape,
   type Located,
-  mappingShape,
   optionalField,
   parameterName,
   path,
   type Shape,
-  stringShape,
-  withConversion,
+  withResultConverter,
   withSchemaName,
 } from './shape.ts';
 
@@ -40,15 +40,15 @@ export const secretName =
 const secretReference: Shape<SecretReference> = withSchemaName(
   'secretReference',
   'A reference to a secret',
-  withConversion(
-    mappingShape(
+  withResultConverter(
+    defineFixedKeyMappingShape(
       {
         file: optionalField(
           path,
           'A file on the node where you run the script. Its first line is the secret.',
         ),
         environment: optionalField(
-          stringShape({ takes: 'the name of a variable', pattern: /^[A-Za-z_][A-Za-z0-9_]*$/ }),
+          defineStringShape({ takes: 'the name of a variable', pattern: /^[A-Za-z_][A-Za-z0-9_]*$/ }),
           'An environment variable that contains the secret when you run the script.',
         ),
       },
@@ -79,15 +79,20 @@ const onlyReference: Shape<Value> = {
   },
 };
 
-function toParameter({ value: name, at }: Located<string>, value: Value): Parameter {
+function toAgentParameter({ value: name, at }: Located<string>, value: Value): Parameter {
   return { name, value, at };
 }
 
-const textOrReference = chooseShapeByKind<Value>({ scalar: anyText, mapping: secretReference });
+const textOrReference = chooseShapeByYamlType<Value>({ scalar: anyText, mapping: secretReference });
 const secrets = { pattern: secretName, shape: onlyReference };
 
 /** The schema of an agent's parameters. A secret must be given as the name of a file or an environment variable. */
-export const parameters = entriesShape(parameterName, textOrReference, toParameter, secrets);
+export const parameters = defineFreeKeyMappingShape(
+  parameterName,
+  textOrReference,
+  toAgentParameter,
+  secrets,
+);
 
 /** The schema of a resource's meta attributes, which never hold secrets. */
-export const metaAttributes = entriesShape(parameterName, anyText, toParameter);
+export const metaAttributes = defineFreeKeyMappingShape(parameterName, anyText, toAgentParameter);

@@ -14,7 +14,7 @@ import {
   type YAMLError,
 } from 'yaml';
 import { type Diagnostic, type Reported, report, type Span } from '../../grammar/source/diagnostic.ts';
-import { groupedBy } from '../../grammar/source/grouped.ts';
+import { groupByKey } from '../../grammar/source/grouped.ts';
 import { companionFindings } from './findings.ts';
 import type { YamlEntry, YamlValue } from './shape.ts';
 import { shownCompanion } from './shown-companion.ts';
@@ -28,7 +28,7 @@ const doubleQuotes = /[“”„‟«»]/g;
 const singleQuotes = /[‘’‚‛‹›]/g;
 
 /** True if an unquoted text contains a typographic space or begins with a typographic quote. */
-export function isTypographic(text: string): boolean {
+export function hasTypographicQuoteOrSpace(text: string): boolean {
   return text.search(blanks) >= 0 || /^[“”„‟«»‘’‚‛‹›]/.test(text);
 }
 
@@ -76,7 +76,7 @@ export function readYaml(text: string, file: string): Reported<YamlValue | undef
     prettyErrors: false,
     uniqueKeys: false,
   });
-  const place = createSpanLookup(file, lines, text);
+  const place = createOffsetToPositionConverter(file, lines, text);
   const textLines = text.split(/\r\n?|\n/);
   const wrong = document.errors.map((error) => {
     const found = reportSyntaxError(error, document, place);
@@ -90,7 +90,7 @@ export function readYaml(text: string, file: string): Reported<YamlValue | undef
   if (!contents || (isScalar(contents) && contents.type === 'PLAIN' && contents.source === ''))
     return { value: undefined, diagnostics: [] };
   const converted = new Conversion(place, text);
-  const value = converted.convertNode(contents);
+  const value = converted.convertNodeToYamlValue(contents);
   return { value, diagnostics: converted.diagnostics };
 }
 
@@ -143,12 +143,12 @@ function mayBeNestedTooDeeply(text: string): boolean {
 }
 
 function keepFirstMessagePerLine(diagnostics: readonly Diagnostic[]): Diagnostic[] {
-  return [...groupedBy(diagnostics, ({ at }) => at?.line).values()].map(([first]) => first);
+  return [...groupByKey(diagnostics, ({ at }) => at?.line).values()].map(([first]) => first);
 }
 
 type PlaceOf = (start: number, end: number) => Span;
 
-function createSpanLookup(file: string, lines: LineCounter, text: string): PlaceOf {
+function createOffsetToPositionConverter(file: string, lines: LineCounter, text: string): PlaceOf {
   return (start, end) => {
     const from = lines.linePos(Math.min(start, text.length));
     const to = lines.linePos(Math.min(Math.max(end, start), text.length));
@@ -173,14 +173,14 @@ class Conversion {
     this.text = text;
   }
 
-  convertNode(node: ParsedNode | null, fallback?: Span): YamlValue | undefined {
+  convertNodeToYamlValue(node: ParsedNode | null, fallback?: Span): YamlValue | undefined {
     if (++this.values > maxValues) {
       if (this.values > maxValues + 1) return undefined;
-      const at = node ? this.spanOf(node) : undefined;
+      const at = node ? this.getSourcePosition(node) : undefined;
       return this.reportError(at, 'aliases expand to too many values', 'write the values without aliases');
     }
     if (!node) return fallback && { kind: 'scalar', text: '', plain: true, at: fallback };
-    const at = this.spanOf(node);
+    const at = this.getSourcePosition(node);
     if (isAlias(node)) return this.resolveAlias(node.source, at);
     if (node.anchor !== undefined) this.anchors.set(node.anchor, node);
     if (node.tag !== undefined && !/^tag:yaml\.org,2002:(?:str|seq|map)$/.test(node.tag))
@@ -191,19 +191,19 @@ class Conversion {
       return { kind: 'scalar', text: `${value ?? ''}`, plain: type === 'PLAIN', at };
     }
     this.open.add(node);
-    const made = this.convertCollection(node, at);
+    const made = this.convertListOrMapping(node, at);
     this.open.delete(node);
     return made;
   }
 
-  private convertCollection(node: Exclude<ParsedNode, Alias | Scalar>, at: Span): YamlValue {
+  private convertListOrMapping(node: Exclude<ParsedNode, Alias | Scalar>, at: Span): YamlValue {
     if (isSeq<ParsedNode>(node)) {
-      const items = node.items.flatMap((item) => this.convertNode(item, at) ?? []);
+      const items = node.items.flatMap((item) => this.convertNodeToYamlValue(item, at) ?? []);
       return { kind: 'list', items, at };
     }
     const entries = new Map<string, YamlEntry>();
     for (const { key, value } of node.items) {
-      const entry = this.convertEntry(key, value);
+      const entry = this.convertKeyValuePair(key, value);
       if (!entry) continue;
       const first = entries.get(entry.key);
       if (!first) {
@@ -222,19 +222,19 @@ class Conversion {
     return { kind: 'mapping', entries: [...entries.values()], at };
   }
 
-  private convertEntry(key: ParsedNode, value: ParsedNode | null): YamlEntry | undefined {
-    const keyAt = this.spanOf(key);
+  private convertKeyValuePair(key: ParsedNode, value: ParsedNode | null): YamlEntry | undefined {
+    const keyAt = this.getSourcePosition(key);
     if (!isScalar(key)) return this.reportError(keyAt, 'a key must be a string', 'write a word and a colon');
     const name = `${key.value ?? ''}`;
     this.checkTypographicCharacters(key, keyAt);
     if (name === '<<' && key.type === 'PLAIN')
       return this.reportError(keyAt, 'merge keys (<<) are not supported', 'write the keys here');
-    const read = this.convertNode(value, keyAt);
+    const read = this.convertNodeToYamlValue(value, keyAt);
     return read && { key: name, keyAt, value: read };
   }
 
   private checkTypographicCharacters({ type, value }: Scalar, at: Span): void {
-    if (type === 'PLAIN' && isTypographic(`${value ?? ''}`))
+    if (type === 'PLAIN' && hasTypographicQuoteOrSpace(`${value ?? ''}`))
       this.diagnostics.push(reportTypographicCharacter(at, this.text));
   }
 
@@ -252,7 +252,7 @@ class Conversion {
         `'*${name}' is inside the value that it refers to`,
         'write the value instead of the alias',
       );
-    return this.convertNode(node, at);
+    return this.convertNodeToYamlValue(node, at);
   }
 
   private reportError(at: Span | undefined, summary: string, help: string): undefined {
@@ -260,7 +260,7 @@ class Conversion {
     return undefined;
   }
 
-  private spanOf({ range }: ParsedNode): Span {
+  private getSourcePosition({ range }: ParsedNode): Span {
     const [start, end] = range ?? [0, 0, 0];
     return this.place(start, end);
   }

@@ -1,16 +1,17 @@
 import { metaAttributes, type Parameter, parameters } from './parameters.ts';
 import {
   acceptItemOrList,
-  chooseShapeByKind,
-  entriesShape,
-  enumShape,
+  chooseShapeByYamlType,
+  defineEnumShape,
+  defineFixedKeyMappingShape,
+  defineFreeKeyMappingShape,
+  defineIntegerShape,
+  defineListShape,
+  defineNameToObjectMappingShape,
+  defineStringShape,
   instanceName,
-  integerShape,
   type Located,
   line,
-  listShape,
-  mappingShape,
-  namedObjectsShape,
   optionalField,
   optionalListField,
   path,
@@ -18,11 +19,10 @@ import {
   requiredField,
   resourceName,
   type Shape,
-  stringShape,
   time,
-  withConversion,
-  withLocation,
+  withResultConverter,
   withSchemaName,
+  withSourcePosition,
   yes,
 } from './shape.ts';
 
@@ -86,7 +86,7 @@ export interface ServiceOperation {
 const filesystem = withSchemaName(
   'filesystem',
   'A file system',
-  mappingShape({
+  defineFixedKeyMappingShape({
     device: requiredField(line, 'The block device, or another source that mount(8) accepts.'),
     directory: requiredField(path, 'The mount point.'),
     type: requiredField(line, 'The type of the file system.'),
@@ -97,12 +97,14 @@ const filesystem = withSchemaName(
 const nfsExport = withSchemaName(
   'export',
   'An export',
-  mappingShape({
+  defineFixedKeyMappingShape({
     directory: requiredField(path, 'The exported directory.'),
     clients: requiredField(line, 'The clients that may mount it, as in exports(5): `10.0.0.0/24`, `*`.'),
     options: optionalField(line, 'Options of exports(5).'),
     fsid: optionalField(
-      withLocation(stringShape({ takes: 'a number or a UUID', pattern: /^[0-9A-Fa-f-]+$/, numbers: true })),
+      withSourcePosition(
+        defineStringShape({ takes: 'a number or a UUID', pattern: /^[0-9A-Fa-f-]+$/, numbers: true }),
+      ),
       'The ID by which clients recognise the export. It is the same on all nodes. The default is a unique number, usually the position in the list.',
     ),
   }),
@@ -111,7 +113,7 @@ const nfsExport = withSchemaName(
 const nfs = withSchemaName(
   'nfs',
   'An NFS server',
-  mappingShape({
+  defineFixedKeyMappingShape({
     filesystem: optionalField(
       filesystem,
       'The file system to mount before the server starts. Omit this key if the data is on every node.',
@@ -120,14 +122,14 @@ const nfs = withSchemaName(
       path,
       'The directory in which the server stores the locks of its clients. The default is `nfsinfo` in the directory of the file system.',
     ),
-    exports: requiredField(listShape(nfsExport), 'The exports, in this order.'),
+    exports: requiredField(defineListShape(nfsExport), 'The exports, in this order.'),
   }),
 );
 
 const ganesha = withSchemaName(
   'ganesha',
   'An NFS-Ganesha server',
-  mappingShape({
+  defineFixedKeyMappingShape({
     filesystem: optionalField(
       filesystem,
       'The file system to mount before the VIPs start. Omit this key if the data is on every node.',
@@ -142,7 +144,7 @@ const ganesha = withSchemaName(
 const nginx = withSchemaName(
   'nginx',
   'An nginx server',
-  mappingShape({
+  defineFixedKeyMappingShape({
     configuration: optionalField(path, 'The configuration file. The default is /etc/nginx/nginx.conf.'),
     status: optionalField(line, 'The URL of a status page, which is checked every 30 s.'),
     program: optionalField(path, 'The nginx executable. The default is /usr/sbin/nginx.'),
@@ -152,52 +154,55 @@ const nginx = withSchemaName(
 const operation = withSchemaName(
   'operation',
   'An operation',
-  mappingShape({
+  defineFixedKeyMappingShape({
     interval: optionalField(time, 'How often a monitor operation runs.'),
     timeout: optionalField(time, 'How long the operation may take.'),
     'on-fail': optionalField(
-      enumShape(['ignore', 'block', 'stop', 'restart', 'standby', 'fence']),
+      defineEnumShape(['ignore', 'block', 'stop', 'restart', 'standby', 'fence']),
       'What the cluster does if the operation fails.',
     ),
     'check-level': optionalField(
-      integerShape(0, 100),
+      defineIntegerShape(0, 100),
       'How thorough the monitor is (OCF_CHECK_LEVEL), if the agent has several levels.',
     ),
   }),
 );
 
-const defineOperationShape = (name: ServiceOperation['name']): Shape<ServiceOperation> =>
-  withConversion(operation, ({ 'on-fail': onFail, 'check-level': checkLevel, ...times }) => ({
+const defineOperationSchema = (name: ServiceOperation['name']): Shape<ServiceOperation> =>
+  withResultConverter(operation, ({ 'on-fail': onFail, 'check-level': checkLevel, ...times }) => ({
     name,
     ...times,
     ...(onFail && { onFail }),
     ...(checkLevel !== undefined && { checkLevel }),
   }));
 
-const { scalar: oneMonitor, list: monitors } = acceptItemOrList(defineOperationShape('monitor'));
+const { scalar: oneMonitor, list: monitors } = acceptItemOrList(defineOperationSchema('monitor'));
 
 /** The schema of the `operations` key of a service in kp2pcm.yaml. */
 const operations: Shape<readonly ServiceOperation[]> = withSchemaName(
   'operations',
   'The operations',
-  withConversion(
-    mappingShape({
+  withResultConverter(
+    defineFixedKeyMappingShape({
       monitor: optionalListField(
-        chooseShapeByKind({ mapping: oneMonitor, list: monitors }),
+        chooseShapeByYamlType({ mapping: oneMonitor, list: monitors }),
         'One monitor operation, or a list of several with different intervals.',
       ),
-      start: optionalField(defineOperationShape('start'), 'The start operation.'),
-      stop: optionalField(defineOperationShape('stop'), 'The stop operation.'),
+      start: optionalField(defineOperationSchema('start'), 'The start operation.'),
+      stop: optionalField(defineOperationSchema('stop'), 'The stop operation.'),
     }),
     ({ monitor, start, stop }) => [...monitor, ...(start ? [start] : []), ...(stop ? [stop] : [])],
   ),
 );
 
-const instance = withLocation(stringShape(instanceName));
-const weight = integerShape(1, 253, 'INFINITY');
-const neededAlways = withConversion(instance, (name): NeededBy => ({ instance: name, score: 'INFINITY' }));
+const instance = withSourcePosition(defineStringShape(instanceName));
+const weight = defineIntegerShape(1, 253, 'INFINITY');
+const neededAlways = withResultConverter(
+  instance,
+  (name): NeededBy => ({ instance: name, score: 'INFINITY' }),
+);
 
-const shape = mappingShape(
+const shape = defineFixedKeyMappingShape(
   {
     follows: optionalField(
       instance,
@@ -205,8 +210,8 @@ const shape = mappingShape(
     ),
     clone: optionalField(yes, 'The service runs on every node.'),
     agent: optionalField(
-      withLocation(
-        stringShape({
+      withSourcePosition(
+        defineStringShape({
           takes: 'an agent such as ocf:heartbeat:apache or systemd:httpd',
           pattern: /^[A-Za-z0-9_]+:[A-Za-z0-9_.@:-]+$/,
         }),
@@ -224,17 +229,21 @@ const shape = mappingShape(
       'An NFS-Ganesha server, which starts after the VIPs and stops before them. Its exports are defined in /etc/ganesha/ganesha.conf.',
     ),
     start: optionalField(
-      enumShape(['before', 'after']),
+      defineEnumShape(['before', 'after']),
       'Whether the service starts before or after the VIPs. The default is `before` for a file system and `after` for other services.',
     ),
     after: optionalListField(
-      chooseShapeByKind(acceptItemOrList(instance)),
+      chooseShapeByYamlType(acceptItemOrList(instance)),
       'Clones and instances that start before this clone if they start at the same time.',
     ),
     'needed-by': optionalListField(
-      chooseShapeByKind({
+      chooseShapeByYamlType({
         ...acceptItemOrList(neededAlways),
-        mapping: entriesShape(instanceName, weight, (name, score): NeededBy => ({ instance: name, score })),
+        mapping: defineFreeKeyMappingShape(
+          instanceName,
+          weight,
+          (name, score): NeededBy => ({ instance: name, score }),
+        ),
       }),
       'Instances that may run only on nodes where this clone runs. Alternatively, map each instance to a weight, which is added to the score of every node where the clone runs.',
     ),
@@ -262,7 +271,7 @@ const shape = mappingShape(
   },
 );
 
-const service = withConversion(shape, (read): Omit<Service, 'name'> | undefined => {
+const service = withResultConverter(shape, (read): Omit<Service, 'name'> | undefined => {
   const { agent, nginx: web, filesystem: disk, nfs: server, ganesha: user } = read;
   const { follows, start, after, 'needed-by': neededBy } = read;
   const what: ServiceKind | undefined =
@@ -278,7 +287,7 @@ const service = withConversion(shape, (read): Omit<Service, 'name'> | undefined 
 });
 
 /** The schema of the `services` key of kp2pcm.yaml, which maps user-chosen names to services. */
-export const services: Shape<readonly Service[]> = namedObjectsShape(
+export const services: Shape<readonly Service[]> = defineNameToObjectMappingShape(
   resourceName,
   withSchemaName('service', 'A service', service),
 );

@@ -1,4 +1,4 @@
-import { similarWord } from '../../grammar/directives/index.ts';
+import { findSimilarName } from '../../grammar/directives/index.ts';
 import {
   compareText,
   type Diagnostic,
@@ -92,7 +92,7 @@ export class Reading {
     this.said = said;
   }
 
-  enterKey(key: string): Reading {
+  descendIntoYamlKey(key: string): Reading {
     return new Reading(this.path === '' ? key : `${this.path}.${key}`, this.said);
   }
 
@@ -102,7 +102,7 @@ export class Reading {
   }
 
   /** Calls `read` and returns its result. Returns undefined if `read` reported a validation error. */
-  readIfValid<T>(read: () => T): T | undefined {
+  readUnlessErrorReported<T>(read: () => T): T | undefined {
     const before = this.said.length;
     const value = read();
     return this.said.length === before ? value : undefined;
@@ -125,8 +125,8 @@ export class Reading {
 }
 
 /** Wraps a shape so that its result includes the location of the value in the file. */
-export function withLocation<T>(shape: Shape<T>): Shape<Located<T>> {
-  return withConversion(shape, (value, { at }) => ({ value, at }));
+export function withSourcePosition<T>(shape: Shape<T>): Shape<Located<T>> {
+  return withResultConverter(shape, (value, { at }) => ({ value, at }));
 }
 
 /**
@@ -142,7 +142,7 @@ export function withSchemaName<T>(name: string, title: string, shape: Shape<T>):
 }
 
 /** Wraps a shape so that its result is converted by `make` after reading. */
-export function withConversion<T, U>(
+export function withResultConverter<T, U>(
   shape: Shape<T>,
   make: (read: T, value: YamlValue) => U | undefined,
 ): Shape<U> {
@@ -165,10 +165,10 @@ interface Pattern {
 }
 
 /** Returns the shape of a string that must match a pattern. */
-export function stringShape({ takes, pattern, numbers }: Pattern): Shape<string> {
+export function defineStringShape({ takes, pattern, numbers }: Pattern): Shape<string> {
   const written: JsonSchema = { type: 'string', pattern: pattern.source };
   const schema = numbers ? { anyOf: [written, { type: 'integer', minimum: 0 }] } : written;
-  return scalarShape(takes, schema, (value, reading) => {
+  return defineScalarShape(takes, schema, (value, reading) => {
     const type = detectScalarType(value);
     if (type === 'nothing') return reading.reportWrongType(value, takes);
     if (!pattern.test(value.text)) return reportInvalidValue(value, takes, reading);
@@ -185,20 +185,20 @@ export function stringShape({ takes, pattern, numbers }: Pattern): Shape<string>
  * The shape of any non-empty scalar, returned as its original text. It is used for agent parameters, which are always
  * strings.
  */
-export const anyText: Shape<string> = scalarShape(
+export const anyText: Shape<string> = defineScalarShape(
   'a single value',
   { type: ['string', 'number', 'boolean'] },
   (value, reading) =>
     detectScalarType(value) === 'nothing' ? reading.reportWrongType(value, 'a single value') : value.text,
 );
 
-export function enumShape<const T extends string>(words: readonly T[]): Shape<T> {
+export function defineEnumShape<const T extends string>(words: readonly T[]): Shape<T> {
   const takes = `one of ${words.join(', ')}`;
-  return scalarShape(takes, { enum: words }, (value, reading) => {
+  return defineScalarShape(takes, { enum: words }, (value, reading) => {
     const found = words.find((word) => word === value.text);
     if (found !== undefined) return found;
     if (detectScalarType(value) === 'nothing') return reading.reportWrongType(value, takes);
-    const near = similarWord(value.text, words);
+    const near = findSimilarName(value.text, words);
     return reportInvalidValue(
       value,
       takes,
@@ -209,14 +209,14 @@ export function enumShape<const T extends string>(words: readonly T[]): Shape<T>
 }
 
 /** The shape of a flag that accepts only `true`. To turn the flag off, the user omits the key. */
-export const yes: Shape<true> = scalarShape('true', { const: true }, (value, reading) =>
+export const yes: Shape<true> = defineScalarShape('true', { const: true }, (value, reading) =>
   detectScalarType(value) === 'flag' && /^true$/i.test(value.text)
     ? true
     : reportInvalidValue(value, 'true', reading),
 );
 
 /** Returns the shape of an integer in a range. If `word` is given, such as INFINITY, that word is accepted too. */
-export function integerShape<const Word extends string = never>(
+export function defineIntegerShape<const Word extends string = never>(
   minimum: number,
   maximum: number,
   word?: Word,
@@ -224,7 +224,7 @@ export function integerShape<const Word extends string = never>(
   const number = `a whole number from ${minimum} to ${maximum}`;
   const schema = { type: 'integer', minimum, maximum };
   const takes = word === undefined ? number : `${number}, or ${word}`;
-  return scalarShape(
+  return defineScalarShape(
     takes,
     word === undefined ? schema : { anyOf: [{ const: word }, schema] },
     (value, reading) => {
@@ -235,7 +235,7 @@ export function integerShape<const Word extends string = never>(
   );
 }
 
-function scalarShape<T>(
+function defineScalarShape<T>(
   takes: string,
   schema: JsonSchema,
   read: (value: YamlScalar, reading: Reading) => T | undefined,
@@ -283,19 +283,19 @@ export const nodeName = {
 export const instanceName = { takes: 'the name of an instance', pattern: /^\S(?:[\s\S]*\S)?$/ };
 
 /** The shape of a duration in Pacemaker's units. A number without a unit means seconds. */
-export const time = stringShape({
+export const time = defineStringShape({
   takes: 'a time such as 10s, 500ms or 2min',
   pattern: /^\d{1,9}(?:us|ms|s|sec|m|min|h|hr)?$/,
   numbers: true,
 });
 
-export const path = stringShape({ takes: 'an absolute path', pattern: /^\/[^\r\n]*$/ });
+export const path = defineStringShape({ takes: 'an absolute path', pattern: /^\/[^\r\n]*$/ });
 
 /** The shape of a non-empty string without line breaks. */
-export const line = stringShape({ takes: 'a single line of text', pattern: /^[^\r\n]+$/ });
+export const line = defineStringShape({ takes: 'a single line of text', pattern: /^[^\r\n]+$/ });
 
 /** Returns the shape of a list that has at least one item. */
-export function listShape<T>(item: Shape<T>): Shape<readonly T[]> {
+export function defineListShape<T>(item: Shape<T>): Shape<readonly T[]> {
   const takes = 'a list';
   return {
     takes,
@@ -309,9 +309,9 @@ export function listShape<T>(item: Shape<T>): Shape<readonly T[]> {
           at: value.at,
           help: 'remove the key, or add an item',
         });
-      return reading.readIfValid(() =>
+      return reading.readUnlessErrorReported(() =>
         value.items
-          .map((entry, index) => item.read(entry, reading.enterKey(`${index + 1}`)))
+          .map((entry, index) => item.read(entry, reading.descendIntoYamlKey(`${index + 1}`)))
           .filter((read) => read !== undefined),
       );
     },
@@ -323,7 +323,7 @@ export function listShape<T>(item: Shape<T>): Shape<readonly T[]> {
  * `shape`, or `special.shape` if its key matches `special.pattern`. The result is a list, whose items `entryOf` builds
  * from each key and value.
  */
-export function entriesShape<T, Entry>(
+export function defineFreeKeyMappingShape<T, Entry>(
   name: Pattern,
   shape: Shape<T>,
   entryOf: (name: Located<string>, value: T) => Entry,
@@ -350,10 +350,12 @@ export function entriesShape<T, Entry>(
             at,
           });
         const own = special?.pattern.test(key) ? special.shape : shape;
-        const read = own.read(inner, reading.enterKey(key));
+        const read = own.read(inner, reading.descendIntoYamlKey(key));
         return read === undefined ? undefined : entryOf({ value: key, at }, read);
       };
-      return reading.readIfValid(() => value.entries.map(readEntry).filter((read) => read !== undefined));
+      return reading.readUnlessErrorReported(() =>
+        value.entries.map(readEntry).filter((read) => read !== undefined),
+      );
     },
   };
 }
@@ -362,11 +364,11 @@ export function entriesShape<T, Entry>(
  * Returns the shape of a mapping from user-chosen names to objects. Each resulting object gets its key as the field
  * `name`.
  */
-export function namedObjectsShape<T>(
+export function defineNameToObjectMappingShape<T>(
   name: Pattern,
   shape: Shape<T>,
 ): Shape<readonly ({ name: Located<string> } & T)[]> {
-  return entriesShape(name, shape, (key, value) => ({ name: key, ...value }));
+  return defineFreeKeyMappingShape(name, shape, (key, value) => ({ name: key, ...value }));
 }
 
 /** The definition of one predefined key of a YAML mapping, such as `cluster.name`. */
@@ -410,7 +412,10 @@ interface KeyRules {
 }
 
 /** Returns the shape of a mapping with fixed keys, each of which has its own shape. */
-export function mappingShape<const F extends Fields>(fields: F, rules: KeyRules = {}): Shape<ReadFields<F>> {
+export function defineFixedKeyMappingShape<const F extends Fields>(
+  fields: F,
+  rules: KeyRules = {},
+): Shape<ReadFields<F>> {
   const takes = 'a mapping';
   const known = Object.entries(fields);
   return {
@@ -419,11 +424,11 @@ export function mappingShape<const F extends Fields>(fields: F, rules: KeyRules 
     parts: Object.assign({}, ...known.map(([, { shape }]) => shape.parts)),
     read(value, reading) {
       if (value.kind !== 'mapping') return reading.reportWrongType(value, takes);
-      return reading.readIfValid(() => {
-        checkKeys(value, Object.keys(fields), rules, reading);
+      return reading.readUnlessErrorReported(() => {
+        reportUnknownAndConflictingKeys(value, Object.keys(fields), rules, reading);
         const read = known.map(([key, { shape, sure, otherwise }]) => {
           const entry = value.entries.find((candidate) => candidate.key === key);
-          if (entry) return [key, shape.read(entry.value, reading.enterKey(key))] as const;
+          if (entry) return [key, shape.read(entry.value, reading.descendIntoYamlKey(key))] as const;
           if (sure && !otherwise)
             reading.report(companionFindings.keysDoNotFit, {
               summary: `${reading.path || 'the file'} lacks the required key '${key}'`,
@@ -438,10 +443,15 @@ export function mappingShape<const F extends Fields>(fields: F, rules: KeyRules 
   };
 }
 
-function checkKeys(value: YamlMapping, known: readonly string[], rules: KeyRules, reading: Reading): void {
+function reportUnknownAndConflictingKeys(
+  value: YamlMapping,
+  known: readonly string[],
+  rules: KeyRules,
+  reading: Reading,
+): void {
   const place = reading.path === '' ? 'kp2pcm.yaml' : reading.path;
   for (const { key, keyAt: at } of value.entries.filter((entry) => !known.includes(entry.key))) {
-    const near = similarWord(key, known);
+    const near = findSimilarName(key, known);
     reading.report(companionFindings.unknownKey, {
       summary: `unknown key '${key}' in ${place}`,
       at,
@@ -491,7 +501,7 @@ function buildMappingSchema(
 /**
  * Returns a shape that picks one of the given shapes, depending on whether the value is a scalar, a list or a mapping.
  */
-export function chooseShapeByKind<T>(shapes: {
+export function chooseShapeByYamlType<T>(shapes: {
   readonly scalar?: Shape<T>;
   readonly list?: Shape<T>;
   readonly mapping?: Shape<T>;
@@ -511,5 +521,8 @@ export function chooseShapeByKind<T>(shapes: {
 
 /** Returns the alternatives for `chooseShapeByYamlType` that accept either a single item or a list of items. */
 export function acceptItemOrList<T>(item: Shape<T>) {
-  return { scalar: withConversion(item, (single): readonly T[] => [single]), list: listShape(item) };
+  return {
+    scalar: withResultConverter(item, (single): readonly T[] => [single]),
+    list: defineListShape(item),
+  };
 }

@@ -1,5 +1,5 @@
 import { parserFindings, readerFindings } from '../../grammar/reader/findings.ts';
-import { compareText, defineFindings, type Finding } from '../../grammar/source/diagnostic.ts';
+import { compareText, defineMessageTypes, type Finding } from '../../grammar/source/diagnostic.ts';
 import { clusterFindings } from '../cluster/findings.ts';
 import { companionFindings } from '../companion/findings.ts';
 import { retiredFindings } from '../earlier-releases/findings.ts';
@@ -11,7 +11,7 @@ import { storageFindings } from '../mapping/services/storage-findings.ts';
 import { verifyFindings } from '../verify/findings.ts';
 
 /** Messages about the command line, and about the files to write or compare. */
-export const useFindings = defineFindings({
+export const useFindings = defineMessageTypes({
   wrongUse: `KP401 error: the command line is not valid
     An option or an argument is unknown or missing, or it cannot be combined with another one. Nothing was read or written. kp2pcm --help lists all options.`,
   sameNodeName: `KP402 error: two files are given for one node

@@ -5,7 +5,7 @@ import {
   type Severity,
   type Span,
 } from '../../grammar/source/diagnostic.ts';
-import { visibleJson, visibleText } from '../shell/quote-text.ts';
+import { escapeInvisibleCharacters, formatTerminalSafeJson } from '../shell/quote-text.ts';
 
 const commandOf: Record<Severity, string> = { error: 'error', warning: 'warning', note: 'notice' };
 
@@ -19,7 +19,7 @@ const shownOfKind = 10;
  * Renders each diagnostic as a GitHub workflow command, which GitHub shows as an annotation in the pull request.
  * @param pathOf converts the name of a source file to its path in the repository
  */
-export function renderGithub(
+export function renderGithubAnnotations(
   diagnostics: readonly Diagnostic[],
   pathOf: (file: string) => string = (file) => file,
 ): string {
@@ -42,8 +42,10 @@ export function renderGithub(
     ]
       .filter((part) => part !== undefined)
       .join('\n');
-    const written = properties.map(([name, value]) => `${name}=${escapeProperty(`${value}`)}`).join(',');
-    return `::${commandOf[severity]} ${written}::${escapeData(message)}\n`;
+    const written = properties
+      .map(([name, value]) => `${name}=${escapeGithubCommandProperty(`${value}`)}`)
+      .join(',');
+    return `::${commandOf[severity]} ${written}::${escapeGithubCommandMessage(message)}\n`;
   });
   return commands.join('');
 }
@@ -52,12 +54,12 @@ export function renderGithub(
  * Escapes the message of a GitHub workflow command. An unescaped line feed would end the command and let the remaining
  * text start another one.
  */
-function escapeData(text: string): string {
-  return visibleText(text.replaceAll('\r', '')).replaceAll('%', '%25').replaceAll('\n', '%0A');
+function escapeGithubCommandMessage(text: string): string {
+  return escapeInvisibleCharacters(text.replaceAll('\r', '')).replaceAll('%', '%25').replaceAll('\n', '%0A');
 }
 
-function escapeProperty(text: string): string {
-  return escapeData(text).replaceAll(':', '%3A').replaceAll(',', '%2C');
+function escapeGithubCommandProperty(text: string): string {
+  return escapeGithubCommandMessage(text).replaceAll(':', '%3A').replaceAll(',', '%2C');
 }
 
 /**
@@ -69,7 +71,11 @@ export const diagnosticsFormat = 'kp2pcm.diagnostics/1';
 /** Renders all diagnostics as one JSON document, in the given order. No diagnostic is merged or left out. */
 export function renderJson(diagnostics: readonly Diagnostic[]): string {
   const counts = countSeverities(diagnostics);
-  return visibleJson({ format: diagnosticsFormat, counts, diagnostics: diagnostics.map(toJsonDiagnostic) });
+  return formatTerminalSafeJson({
+    format: diagnosticsFormat,
+    counts,
+    diagnostics: diagnostics.map(toJsonDiagnostic),
+  });
 }
 
 export function countSeverities(diagnostics: readonly Diagnostic[]): Record<Severity, number> {
@@ -128,7 +134,7 @@ export function renderSarif(
     ruleIndex: codes.indexOf(diagnostic.code),
     ...toSarifResult(diagnostic, pathOf, mainFile),
   }));
-  return visibleJson({
+  return formatTerminalSafeJson({
     $schema: 'https://json.schemastore.org/sarif-2.1.0.json',
     version: '2.1.0',
     runs: [{ tool: { driver: { name: 'kp2pcm', version, rules } }, columnKind: 'utf16CodeUnits', results }],

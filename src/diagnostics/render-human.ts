@@ -1,6 +1,6 @@
 import type { Diagnostic, Severity, Span } from '../../grammar/source/diagnostic.ts';
-import { groupedBy } from '../../grammar/source/grouped.ts';
-import { visibleLine, visibleText } from '../shell/quote-text.ts';
+import { groupByKey } from '../../grammar/source/grouped.ts';
+import { escapeInvisibleCharacters, escapeToSingleLine } from '../shell/quote-text.ts';
 import type { ShownSource } from '../translation.ts';
 import { countSeverities } from './render-for-programs.ts';
 
@@ -68,7 +68,7 @@ export function renderCodeFrame(
   if (target === undefined) return [];
   const frame: FrameLine[] = [];
   for (let line = Math.max(1, at.line - context); line < at.line; line++) {
-    const text = truncateToColumns(expandForTerminal(lines[line - 1] ?? ''), frameColumns);
+    const text = truncateToColumns(expandTabsAndEscapeControls(lines[line - 1] ?? ''), frameColumns);
     if (text.trim() !== '' || frame.length > 0) frame.push({ gutter: `${line}`, text });
   }
   const lastColumn =
@@ -87,11 +87,12 @@ function findEndOfWord(line: string, { column, endColumn }: Span): number {
 }
 
 /** Prepares a source line for the terminal: tabs become spaces, and invisible characters are escaped. */
-function expandForTerminal(line: string): string {
+function expandTabsAndEscapeControls(line: string): string {
   let drawn = '';
   let columns = 0;
   for (const character of line.replace(/\r$/, '')) {
-    const shown = character === '\t' ? ' '.repeat(tabStop - (columns % tabStop)) : visibleLine(character);
+    const shown =
+      character === '\t' ? ' '.repeat(tabStop - (columns % tabStop)) : escapeToSingleLine(character);
     drawn += shown;
     columns += displayWidth(shown);
   }
@@ -99,11 +100,11 @@ function expandForTerminal(line: string): string {
 }
 
 function underlineSpan(line: string, column: number, endColumn: number): [text: string, underline: string] {
-  const before = expandForTerminal(line.slice(0, column - 1));
-  const whole = expandForTerminal(line);
+  const before = expandTabsAndEscapeControls(line.slice(0, column - 1));
+  const whole = expandTabsAndEscapeControls(line);
   const start = displayWidth(before);
   const end = Math.max(
-    displayWidth(expandForTerminal(line.slice(0, Math.max(column, endColumn - 1)))),
+    displayWidth(expandTabsAndEscapeControls(line.slice(0, Math.max(column, endColumn - 1)))),
     start + 1,
   );
   // In a long line, skip the beginning so that the marked position stays visible. An ellipsis marks the omitted text.
@@ -164,7 +165,7 @@ const mostPlaces = 10;
 
 /** Merges messages that have the same text at several positions into one message that lists the other positions. */
 function mergeRepeatedMessages(diagnostics: readonly Diagnostic[]): Diagnostic[] {
-  return [...groupedBy(diagnostics, getMergeKey).values()].map(([first, ...others]) => {
+  return [...groupByKey(diagnostics, getDuplicateMessageKey).values()].map(([first, ...others]) => {
     if (others.length === 0) return first;
     const places = others.flatMap(({ at }) => (at ? `${at.file}:${at.line}` : []));
     const more = places.length > mostPlaces ? ` and ${places.length - mostPlaces} more` : '';
@@ -176,7 +177,7 @@ function mergeRepeatedMessages(diagnostics: readonly Diagnostic[]): Diagnostic[]
 }
 
 /** Returns the key by which equal messages are merged. Errors are never merged, because each one must be fixed. */
-function getMergeKey(diagnostic: Diagnostic): unknown {
+function getDuplicateMessageKey(diagnostic: Diagnostic): unknown {
   const { at, severity, suggestion, notes, ...words } = diagnostic;
   return severity === 'error' || !at || notes.length > 0
     ? diagnostic
@@ -213,14 +214,14 @@ export function renderHuman(all: readonly Diagnostic[], options: HumanOptions = 
   const diagnostics = mergeRepeatedMessages(all);
   const sources = new Map((options.sources ?? []).map((source) => [source.name, source.lines]));
   const drawing: Drawing = { sources, colours: options.colours ?? noColours };
-  const kinds = [...groupedBy(diagnostics, ({ severity, code }) => `${severity} ${code}`).values()];
+  const kinds = [...groupByKey(diagnostics, ({ severity, code }) => `${severity} ${code}`).values()];
   const rests = kinds.map((kind) => kind.slice(shownInFull[kind[0].severity]));
   const later = new Set(rests.flat());
   const blocks = [
     ...diagnostics
       .filter((diagnostic) => !later.has(diagnostic))
       .map((diagnostic) => renderMessage(diagnostic, drawing)),
-    ...rests.flatMap((rest) => renderRemainingMessages(rest, drawing)),
+    ...rests.flatMap((rest) => renderRepeatedMessagesBriefly(rest, drawing)),
     renderMessageCounts(diagnostics),
   ];
   return `${blocks.join('\n\n')}\n`;
@@ -241,11 +242,11 @@ function renderMessage(diagnostic: Diagnostic, drawing: Drawing): string {
 }
 
 function renderHeadline({ severity, code }: Diagnostic, summary: string, colours: Colours): string {
-  return `${colours.severity(severity, `${severity}[${code}]`)}: ${colours.bold(visibleLine(summary))}`;
+  return `${colours.severity(severity, `${severity}[${code}]`)}: ${colours.bold(escapeToSingleLine(summary))}`;
 }
 
 function formatPosition({ file, line, column }: Span): string {
-  return `${visibleLine(file)}:${line}:${column}`;
+  return `${escapeToSingleLine(file)}:${line}:${column}`;
 }
 
 function renderSourceExcerpt(at: Span, { sources, colours }: Drawing, context?: number): string[] {
@@ -279,18 +280,18 @@ function renderSuggestion(suggestion: { at: Span; text: string }, { sources, col
 
 /** Indents a text below the first line of a message, and keeps its line breaks. */
 function renderParagraph(text: string, label = ''): string[] {
-  const [first = '', ...others] = visibleText(text).replaceAll('\t', '  ').split('\n');
+  const [first = '', ...others] = escapeInvisibleCharacters(text).replaceAll('\t', '  ').split('\n');
   const indent = margin + ' '.repeat(label.length);
   return [`${margin}${label}${first}`, ...others.map((line) => (indent + line).trimEnd())];
 }
 
-function renderRemainingMessages(rest: readonly Diagnostic[], { colours }: Drawing): string | [] {
+function renderRepeatedMessagesBriefly(rest: readonly Diagnostic[], { colours }: Drawing): string | [] {
   const [first] = rest;
   if (!first) return [];
   const shown = rest.slice(0, listed[first.severity]);
   const lines = shown.map(
     ({ at, summary, help, suggestion }) =>
-      `${margin}${at ? `${formatPosition(at)}: ` : ''}${visibleLine(suggestion && help ? `${summary}; ${help}` : summary)}`,
+      `${margin}${at ? `${formatPosition(at)}: ` : ''}${escapeToSingleLine(suggestion && help ? `${summary}; ${help}` : summary)}`,
   );
   if (shown.length < rest.length) lines.push(`${margin}and ${rest.length - shown.length} more`);
   return [renderHeadline(first, `${rest.length} more of this kind`, colours), ...lines].join('\n');

@@ -1,15 +1,15 @@
-import { groupedBy } from '../../grammar/source/grouped.ts';
-import { contentsOf, listAgent, listMemberPrimitives, migratingAgent } from '../plan/contents.ts';
+import { groupByKey } from '../../grammar/source/grouped.ts';
+import { getPlanResourceIndex, listAgent, listMemberPrimitives, migratingAgent } from '../plan/contents.ts';
 import type { Plan, PlanAddress, PlanInstance, Primitive } from '../plan/plan.ts';
-import { visibleLine } from '../shell/quote-text.ts';
+import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { findPreferredNode } from '../verify/placement-model.ts';
 
 /**
  * Returns the earlier plan with its groups renamed to their names in the later plan. Like migrate.sh, this matches
  * groups by their VIPs, because instances can be renamed or can swap names.
  */
-export function applyLaterGroupNames(before: Plan, after: Plan): Plan {
-  const names = matchGroupNames(before, after);
+export function renameGroupsAsInNewPlan(before: Plan, after: Plan): Plan {
+  const names = mapOldToNewGroupNames(before, after);
   if ([...names].every(([old, fresh]) => old === fresh)) return before;
   const naming = ['id', 'group', 'resource'];
   return JSON.parse(JSON.stringify(before), (field, value) =>
@@ -18,7 +18,7 @@ export function applyLaterGroupNames(before: Plan, after: Plan): Plan {
 }
 
 /** Maps the name of each group in the earlier plan to its name in the later plan. */
-export function matchGroupNames(before: Plan, after: Plan): ReadonlyMap<string, string> {
+export function mapOldToNewGroupNames(before: Plan, after: Plan): ReadonlyMap<string, string> {
   const later = new Set(after.instances.map(({ group }) => group));
   const holders = groupByAddress(listVips(after));
   const pairs = before.instances.flatMap(({ group: old, addresses }) => {
@@ -55,14 +55,14 @@ interface Member {
  * migrate.sh. Each VIP that changes gets a line, and one last line lists the unchanged VIPs.
  */
 export function describeVipChanges(earlier: Plan, after: Plan): string[] {
-  const before = applyLaterGroupNames(earlier, after);
+  const before = renameGroupsAsInNewPlan(earlier, after);
   const [old, fresh] = [listVips(before), listVips(after)];
-  const formerOnes = matchEarlierVips(fresh, old);
+  const formerOnes = matchNewVipsToOldVips(fresh, old);
   const kept = new Set([...formerOnes.values()].map(({ address }) => address));
   const nodes = new Map(
     after.instances.map((instance) => {
       const formers = instance.addresses.flatMap((address) => formerOnes.get(address) ?? []);
-      return [instance, findPreferredNode(after, instance, findMajorityHolder(instance, formers))];
+      return [instance, findPreferredNode(after, instance, findNodeWithMostVips(instance, formers))];
     }),
   );
   const staying: string[] = [];
@@ -80,7 +80,7 @@ export function describeVipChanges(earlier: Plan, after: Plan): string[] {
       return `${formatVipName(member)} is removed${node === undefined ? '' : ` from ${node}`}`;
     });
   const stay = staying.length === 0 ? [] : [`stay where they are, without downtime: ${staying.join(' ')}`];
-  return [...changed, ...removed, ...stay].map(visibleLine);
+  return [...changed, ...removed, ...stay].map(escapeToSingleLine);
 }
 
 function listVips(plan: Plan): Member[] {
@@ -89,7 +89,7 @@ function listVips(plan: Plan): Member[] {
   );
 }
 
-const groupByAddress = (members: readonly Member[]) => groupedBy(members, ({ address }) => address.address);
+const groupByAddress = (members: readonly Member[]) => groupByKey(members, ({ address }) => address.address);
 
 /**
  * Returns the name of a VIP as migrate.sh prints it. A VIP that is unique only per interface gets `%interface`
@@ -103,7 +103,7 @@ function formatVipName({ address: { address, interfaces, byInterface } }: Member
  * Matches each VIP of the new plan with the same VIP in the earlier plan. If a VIP is on several interfaces, the
  * interface must match too.
  */
-function matchEarlierVips(fresh: readonly Member[], old: readonly Member[]): Map<PlanAddress, Member> {
+function matchNewVipsToOldVips(fresh: readonly Member[], old: readonly Member[]): Map<PlanAddress, Member> {
   const [news, olds] = [groupByAddress(fresh), groupByAddress(old)];
   const joinInterfaces = ({ address: { interfaces } }: Member) => Object.values(interfaces).join(' ');
   return new Map(
@@ -123,13 +123,13 @@ function matchEarlierVips(fresh: readonly Member[], old: readonly Member[]): Map
  * Returns the node that holds most of a resource group's VIPs under the old plan. migrate.sh starts the group on that
  * node.
  */
-function findMajorityHolder({ group }: PlanInstance, formers: readonly Member[]): string | undefined {
+function findNodeWithMostVips({ group }: PlanInstance, formers: readonly Member[]): string | undefined {
   // If two nodes hold equally many VIPs, prefer the node that ran the resource group of the same name in the old plan.
   const sorted = [...formers].sort(
     (a, b) => Number(b.instance.group === group) - Number(a.instance.group === group),
   );
   const votes = sorted.flatMap(({ plan, instance }) => findPreferredNode(plan, instance) ?? []);
-  return [...groupedBy(votes, (node) => node).values()].sort((a, b) => b.length - a.length)[0]?.[0];
+  return [...groupByKey(votes, (node) => node).values()].sort((a, b) => b.length - a.length)[0]?.[0];
 }
 
 /** Describes what happens to a VIP that is in both the old and the new plan. Returns undefined if nothing changes. */
@@ -143,7 +143,7 @@ function describeVipChange(former: Member, now: Member, later: string | undefine
     const isLost = node !== undefined && !now.instance.nodes.some((holder) => holder.node === node);
     const lost = isLost && `${node} is no longer a node of ${group}`;
     const why = regrouped || lost || `${later} has the highest score for ${group}`;
-    const isMigrating = contentsOf(now.plan).migrating.has(now.address.resource);
+    const isMigrating = getPlanResourceIndex(now.plan).migrating.has(now.address.resource);
     const cost = isMigrating ? 'without downtime' : 'with a short downtime';
     return node === undefined
       ? `${name} moves to ${later}, ${cost}${isMigrating ? '' : ' if it was on another node'}: ${why}`
@@ -154,7 +154,7 @@ function describeVipChange(former: Member, now: Member, later: string | undefine
   const place = formatInterfaceAndPrefix(now, node);
   if (formatInterfaceAndPrefix(former, node) !== place)
     return `${name}${on} becomes ${place}, with a short downtime${more}`;
-  const why = explainRestart(former, now, node);
+  const why = explainVipRestart(former, now, node);
   if (why !== undefined) return `${name} restarts${on}, with a short downtime: ${why}${more}`;
   return (more && `${name} stays${on}, without downtime${more}`) || undefined;
 }
@@ -168,7 +168,7 @@ function formatInterfaceAndPrefix({ address: { interfaces, prefixLength } }: Mem
  * has changed parameters. Changes to other VIPs never cause a restart, because migrate.sh moves changed VIPs to the end
  * of the group.
  */
-function explainRestart(former: Member, now: Member, node: string | undefined): string | undefined {
+function explainVipRestart(former: Member, now: Member, node: string | undefined): string | undefined {
   const { resource } = now.address;
   // If the new plan manages the VIP with another Pacemaker resource, that resource takes over the VIP without a
   // restart.
@@ -192,7 +192,7 @@ function explainRestart(former: Member, now: Member, node: string | undefined): 
 }
 
 function getParametersOnNode(plan: Plan, id: string, node?: string): Primitive['attributes'] | undefined {
-  const resource = contentsOf(plan).primitive(id);
+  const resource = getPlanResourceIndex(plan).primitive(id);
   const own = resource?.attributesOnNodes?.find((onNode) => onNode.node === node)?.attributes;
   return resource && { agent: resource.agent, ...resource.attributes, ...own };
 }

@@ -1,4 +1,4 @@
-import { escapeLiteralText } from '../emit/render.ts';
+import { escapeMarkdownIncludingBackticks } from '../emit/render.ts';
 
 /**
  * The size limit for a pull request comment. GitHub accepts 65,536 characters, which leaves room for text that a
@@ -10,9 +10,11 @@ export const commentCharacters = 60_000;
  * Quotes a text for one line of a GitHub or GitLab comment. `@name` is put in a code span, because both services would
  * otherwise notify that user, even if the `@` is escaped.
  */
-export function quoteForComment(text: string): string {
+export function escapeForPullRequestComment(text: string): string {
   const parts = text.split(/((?<![A-Za-z0-9])@[\w@./-]*\w)/);
-  return parts.map((part, index) => (index % 2 === 1 ? `\`${part}\`` : escapeLiteralText(part))).join('');
+  return parts
+    .map((part, index) => (index % 2 === 1 ? `\`${part}\`` : escapeMarkdownIncludingBackticks(part)))
+    .join('');
 }
 
 /** Returns the first lines that together have at most this number of characters. */

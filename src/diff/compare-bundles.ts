@@ -1,9 +1,9 @@
 import type { Plan } from '../plan/plan.ts';
 import { describeVipChanges } from './address-changes.ts';
 import { comparePlans, diffArtefacts, listChangedCommands } from './compare-plans.ts';
-import { describeFaultChanges } from './fault-changes.ts';
+import { describeNewAndFixedConfigProblems } from './fault-changes.ts';
 import type { ComparedCluster, Comparison } from './render.ts';
-import { adoptLaterWording, describeRewordedSteps } from './rewording.ts';
+import { copyNewWordingIntoOldPlan, describeRewordedManualSteps } from './rewording.ts';
 import { describeCodeChanges, isSameBuild, type WrittenFiles } from './script-changes.ts';
 import { describeNewInexactDirectives, summarizeChanges } from './summary.ts';
 
@@ -17,16 +17,18 @@ export function compareBundles(before: Compared, after: Compared): Comparison {
   const edited = [...(before.edited ?? []), ...(after.edited ?? [])];
   const mayBeReworded = !isSameBuild(before.build, after.build);
   const earlier =
-    before.plan && after.plan && mayBeReworded ? adoptLaterWording(before.plan, after.plan) : before.plan;
+    before.plan && after.plan && mayBeReworded
+      ? copyNewWordingIntoOldPlan(before.plan, after.plan)
+      : before.plan;
   const meaning = earlier && after.plan && describePlanChanges(earlier, after.plan);
   const artefacts = diffArtefacts(before.artefacts, after.artefacts);
   const code = [
     ...(artefacts.length > 0 ? describeCodeChanges(before, after, meaning?.changes ?? []) : []),
-    ...(before.plan && earlier ? describeRewordedSteps(before.plan, earlier) : []),
+    ...(before.plan && earlier ? describeRewordedManualSteps(before.plan, earlier) : []),
   ];
   const plan = after.plan ?? before.plan;
   return {
-    ...(plan && { cluster: identifyCluster(plan) }),
+    ...(plan && { cluster: getClusterNameAndNodes(plan) }),
     summary: [],
     commands: [],
     ...meaning,
@@ -36,14 +38,14 @@ export function compareBundles(before: Compared, after: Compared): Comparison {
   };
 }
 
-export function identifyCluster({ cluster, nodes }: Plan): ComparedCluster {
+export function getClusterNameAndNodes({ cluster, nodes }: Plan): ComparedCluster {
   return { name: cluster.name, nodes: nodes.map(({ name }) => name) };
 }
 
 function describePlanChanges(before: Plan, after: Plan) {
   const changes = comparePlans(before, after);
   const losses = describeNewInexactDirectives(before, after);
-  const faults = describeFaultChanges(before, after);
+  const faults = describeNewAndFixedConfigProblems(before, after);
   return {
     summary: summarizeChanges(before, after, changes),
     moves: describeVipChanges(before, after),

@@ -1,6 +1,6 @@
 import { createTwoFilesPatch, diffArrays, FILE_HEADERS_ONLY } from 'diff';
 import type { Constraint, Plan, Resource } from '../plan/plan.ts';
-import { quoteText, visibleLine } from '../shell/quote-text.ts';
+import { escapeToSingleLine, quoteText } from '../shell/quote-text.ts';
 
 /** The categories in which two plans are compared, such as `node`, `resource` and `constraint`. */
 export type PlanArea = keyof ReturnType<typeof flattenPlan>;
@@ -38,11 +38,11 @@ export function comparePlans(before: Plan, after: Plan): PlanChange[] {
   const oldItems = flattenPlan(before);
   const newItems = flattenPlan(after);
   return (Object.keys(oldItems) as PlanArea[]).flatMap((area) =>
-    compareItems(area, oldItems[area], newItems[area]),
+    comparePlanElements(area, oldItems[area], newItems[area]),
   );
 }
 
-function compareItems(area: PlanArea, before: readonly Item[], after: readonly Item[]): PlanChange[] {
+function comparePlanElements(area: PlanArea, before: readonly Item[], after: readonly Item[]): PlanChange[] {
   const indexByKey = (items: readonly Item[]) => new Map(items.map((entry) => [entry.key, entry]));
   const [old, fresh] = [indexByKey(before), indexByKey(after)];
   return [...new Map([...old, ...fresh])].flatMap(([key, { name }]): PlanChange[] => {
@@ -69,41 +69,52 @@ function flattenPlan(plan: Plan) {
   const times = { 'totem token': `${tokenMs} ms`, 'expected failover': `${failoverMs} ms` };
   return {
     node: plan.nodes.map(({ name: node, addresses, variable = '' }) =>
-      createItem(node, dropEmptyValues({ addresses: addresses.join(' '), variable })),
+      createComparableElement(node, dropEmptyValues({ addresses: addresses.join(' '), variable })),
     ),
-    cluster: [createItem('settings', { name, ...times, 'quorum policy': quorumPolicy, fencing })],
-    property: plan.properties.map(({ name: property, value }) => createItem(property, { value })),
-    resource: plan.resources.map((resource) => createItem(resource.id, flattenResource(resource))),
+    cluster: [
+      createComparableElement('settings', { name, ...times, 'quorum policy': quorumPolicy, fencing }),
+    ],
+    property: plan.properties.map(({ name: property, value }) =>
+      createComparableElement(property, { value }),
+    ),
+    resource: plan.resources.map((resource) =>
+      createComparableElement(resource.id, flattenResource(resource)),
+    ),
     constraint: makeKeysUnique([
       ...plan.constraints.map(flattenConstraint),
       ...plan.colocations.map(({ resource, with: other, score }) =>
-        createItem(`${resource} with ${other}`, { score: `${score}` }),
+        createComparableElement(`${resource} with ${other}`, { score: `${score}` }),
       ),
       ...(plan.followed ?? []).map(({ group, resource }) =>
-        createItem(`${group} where ${resource} is promoted`, {}),
+        createComparableElement(`${group} where ${resource} is promoted`, {}),
       ),
       ...plan.orders.map(({ first, second, action, secondAction, strength, symmetrical }) => {
         const then = secondAction === undefined ? second : `${secondAction} ${second}`;
-        return createItem(`${action} ${first} then ${then}`, { strength, symmetrical: `${symmetrical}` });
+        return createComparableElement(`${action} ${first} then ${then}`, {
+          strength,
+          symmetrical: `${symmetrical}`,
+        });
       }),
     ]),
     'fencing level': plan.fencingLevels.map(({ id, node, level, devices }) =>
-      createItem(`${node}, level ${level}`, { devices: devices.join(' ') }, id),
+      createComparableElement(`${node}, level ${level}`, { devices: devices.join(' ') }, id),
     ),
     alert: plan.alerts.map(({ id, path, options, recipients }) => {
       const fields = { path, recipients: recipients.map(({ value }) => value).join(' ') };
-      return createItem(id, dropEmptyValues({ ...fields, ...prefixKeys('option ', options) }));
+      return createComparableElement(id, dropEmptyValues({ ...fields, ...prefixKeys('option ', options) }));
     }),
     file: plan.files.map(({ path, mode, content, node }) =>
-      createItem(node === undefined ? path : `${path} on ${node}`, { mode, content }),
+      createComparableElement(node === undefined ? path : `${path} on ${node}`, { mode, content }),
     ),
     'manual step': makeKeysUnique(
-      plan.manualSteps.map(({ title, instruction, when }) => createItem(title, { when, instruction })),
+      plan.manualSteps.map(({ title, instruction, when }) =>
+        createComparableElement(title, { when, instruction }),
+      ),
     ),
   };
 }
 
-function createItem(name: string, fields: Item['fields'], key = name): Item {
+function createComparableElement(name: string, fields: Item['fields'], key = name): Item {
   return { key, name, fields };
 }
 
@@ -139,18 +150,18 @@ function flattenResource(resource: Resource): Item['fields'] {
  */
 function flattenConstraint(constraint: Constraint): Item {
   const { kind, resource, node } = constraint;
-  if (kind === 'avoids') return createItem(`${resource} avoids ${node}`, {});
+  if (kind === 'avoids') return createComparableElement(`${resource} avoids ${node}`, {});
   const score = kind === 'score-attribute' ? `the value of ${constraint.attribute}` : `${constraint.score}`;
-  if (kind === 'prefers') return createItem(`${resource} prefers ${node}`, { score });
+  if (kind === 'prefers') return createComparableElement(`${resource} prefers ${node}`, { score });
   const there = node === undefined ? '' : ` on ${node}`;
   if (kind === 'unreported')
-    return createItem(`${resource} while a check has not reported${there}`, {
+    return createComparableElement(`${resource} while a check has not reported${there}`, {
       score,
       checks: constraint.attributes.join(', '),
     });
   const name = `${resource} scored by ${constraint.attribute}${there}`;
-  if (kind === 'score-attribute') return createItem(name, { score });
-  return createItem(name, { score, when: `${constraint.operation} ${constraint.value}` });
+  if (kind === 'score-attribute') return createComparableElement(name, { score });
+  return createComparableElement(name, { score, when: `${constraint.operation} ${constraint.value}` });
 }
 
 function prefixKeys(prefix: string, record: Readonly<Record<string, string>>): Record<string, string> {
@@ -170,7 +181,7 @@ const comparedCommands = 2000;
 /** Returns the shell commands that only one of two plans has, prefixed with `- ` or `+ `. */
 export function listChangedCommands(before: Plan, after: Plan): string[] {
   const [old, fresh] = [before, after].map(({ commands }) =>
-    commands.map(({ argv }) => visibleLine(argv.map(quoteText).join(' '))),
+    commands.map(({ argv }) => escapeToSingleLine(argv.map(quoteText).join(' '))),
   ) as [string[], string[]];
   const parts = diffArrays(old, fresh, { maxEditLength: comparedCommands }) ?? [
     { value: old, removed: true, added: false },
@@ -276,7 +287,7 @@ function describeModeChange(
 }
 
 function computeHunks(before: string, after: string): string | undefined {
-  if (before === '' || after === '') return diffWholeFile(before, after);
+  if (before === '' || after === '') return diffAddedOrRemovedFile(before, after);
   const options = { context: contextLines, headerOptions: FILE_HEADERS_ONLY, maxEditLength: comparedLines };
   const patch = createTwoFilesPatch('a', 'b', before, after, undefined, undefined, options);
   // Drop jsdiff's file headers. The caller writes its own, because jsdiff does not support /dev/null.
@@ -284,7 +295,7 @@ function computeHunks(before: string, after: string): string | undefined {
 }
 
 /** Returns the diff of an added or removed file, which needs no line-by-line comparison. */
-function diffWholeFile(before: string, after: string): string {
+function diffAddedOrRemovedFile(before: string, after: string): string {
   const [sign, text] = before === '' ? ['+', after] : ['-', before];
   const lines = text.split('\n');
   const complete = lines.at(-1) === '';

@@ -1,8 +1,8 @@
 import { joinWithAnd } from '../emit/report-instances.ts';
-import { contentsOf } from '../plan/contents.ts';
+import { getPlanResourceIndex } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
-import { visibleLine } from '../shell/quote-text.ts';
-import { type Compared, compareBundles, identifyCluster } from './compare-bundles.ts';
+import { escapeToSingleLine } from '../shell/quote-text.ts';
+import { type Compared, compareBundles, getClusterNameAndNodes } from './compare-bundles.ts';
 import type { Comparison } from './render.ts';
 
 /**
@@ -42,20 +42,20 @@ export function compareDirectory(pair: DirectoryPair): ClusterComparison | undef
   const { directory, before, after: stored, regenerated, problem } = pair;
   if (!stored) {
     const summary = ['The output directory was removed. This changes nothing on a running cluster.'];
-    return { directory, kind: 'removed', ...describeOneSide(before, summary) };
+    return { directory, kind: 'removed', ...describeAddedOrRemovedDirectory(before, summary) };
   }
   const after = regenerated ? { ...regenerated.files, edited: stored.edited ?? [] } : stored;
   const state = problem !== undefined ? 'cannot-regenerate' : regenerated ? 'out-of-date' : 'up-to-date';
   const comparison = before
     ? compareBundles(before, after)
-    : describeOneSide(after, describeNewCluster(after));
+    : describeAddedOrRemovedDirectory(after, describeNewCluster(after));
   const { artefacts, changes = [] } = comparison;
   if (before && state === 'up-to-date' && artefacts.length + changes.length === 0) return undefined;
-  const notices = listNotices(pair).map(visibleLine);
+  const notices = listOutdatedDirectoryWarnings(pair).map(escapeToSingleLine);
   return { directory, kind: before ? 'changed' : 'added', state, ...comparison, notices };
 }
 
-function listNotices({ regenerated, problem }: DirectoryPair): string[] {
+function listOutdatedDirectoryWarnings({ regenerated, problem }: DirectoryPair): string[] {
   if (problem !== undefined)
     return [
       `The output directory cannot be regenerated, so the effect of its configuration is not known: ${problem}.`,
@@ -67,10 +67,10 @@ function listNotices({ regenerated, problem }: DirectoryPair): string[] {
   ];
 }
 
-function describeOneSide(side: Compared | undefined, summary: readonly string[]): Comparison {
+function describeAddedOrRemovedDirectory(side: Compared | undefined, summary: readonly string[]): Comparison {
   return {
-    ...(side?.plan && { cluster: identifyCluster(side.plan) }),
-    summary: summary.map(visibleLine),
+    ...(side?.plan && { cluster: getClusterNameAndNodes(side.plan) }),
+    summary: summary.map(escapeToSingleLine),
     commands: [],
     artefacts: [],
     ...(side?.edited?.length && { edited: side.edited }),
@@ -79,11 +79,11 @@ function describeOneSide(side: Compared | undefined, summary: readonly string[])
 
 function describeNewCluster({ plan }: Compared): string[] {
   const first = 'The output directory is new. Read its MIGRATION.md.';
-  return plan ? [first, ...describePlan(plan)] : [first];
+  return plan ? [first, ...summarizeVipsAndManualSteps(plan)] : [first];
 }
 
-function describePlan(plan: Plan): string[] {
-  const vips = [...new Set(contentsOf(plan).addresses.map(({ address }) => address))];
+function summarizeVipsAndManualSteps(plan: Plan): string[] {
+  const vips = [...new Set(getPlanResourceIndex(plan).addresses.map(({ address }) => address))];
   const faults = (plan.faults ?? []).map(({ summary }) => `Existing problem: ${summary}.`);
   const steps = plan.manualSteps.map(({ title }) => title.replace(/\.$/, ''));
   return [

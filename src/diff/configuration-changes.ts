@@ -5,11 +5,11 @@ import type { Plan } from '../plan/plan.ts';
  * release, so only directive paths, instance names, priorities and states are compared. Changes to other values go
  * unnoticed.
  */
-export function hasOtherConfiguration(before: Plan, after: Plan): boolean {
-  return listCopiedFacts(before) !== listCopiedFacts(after);
+export function haveDifferentKeepalivedConfigs(before: Plan, after: Plan): boolean {
+  return serializeDirectivesAndPriorities(before) !== serializeDirectivesAndPriorities(after);
 }
 
-function listCopiedFacts({ fates, instances }: Plan): string {
+function serializeDirectivesAndPriorities({ fates, instances }: Plan): string {
   const directives = fates.map(({ file, path }) => `${file} ${path}`);
   const members = instances.flatMap(({ instances: names, nodes }) =>
     nodes.map(({ node, priority, state }) => `${names.join()} ${node} ${priority} ${state}`),

@@ -1,8 +1,8 @@
 import type { Plan } from '../plan/plan.ts';
-import { visibleLine } from '../shell/quote-text.ts';
+import { escapeToSingleLine } from '../shell/quote-text.ts';
 
 /** Returns a sentence for each problem in the Keepalived configuration that only the old or only the new plan has. */
-export function describeFaultChanges(before: Plan, after: Plan): string[] {
+export function describeNewAndFixedConfigProblems(before: Plan, after: Plan): string[] {
   const listProblemsOnlyIn = (plan: Plan, other: Plan) => {
     const known = new Set(other.faults?.map(({ summary }) => summary));
     return (plan.faults ?? []).map(({ summary }) => summary).filter((summary) => !known.has(summary));
@@ -12,5 +12,5 @@ export function describeFaultChanges(before: Plan, after: Plan): string[] {
       (summary) => `New problem in the Keepalived configuration: ${summary}.`,
     ),
     ...listProblemsOnlyIn(before, after).map((summary) => `No longer reported as a problem: ${summary}.`),
-  ].map(visibleLine);
+  ].map(escapeToSingleLine);
 }

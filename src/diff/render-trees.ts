@@ -1,8 +1,8 @@
 import type { Colours } from '../diagnostics/render-human.ts';
-import { visibleLine } from '../shell/quote-text.ts';
-import { commentCharacters, quoteForComment, takeLinesThatFit } from './comment-text.ts';
+import { escapeToSingleLine } from '../shell/quote-text.ts';
+import { commentCharacters, escapeForPullRequestComment, takeLinesThatFit } from './comment-text.ts';
 import type { ClusterComparison, TreeComparison } from './compare-trees.ts';
-import { describeCluster, type RenderOptions, renderMarkdownBody, renderText } from './render.ts';
+import { formatClusterNameWithNodes, type RenderOptions, renderMarkdownBody, renderText } from './render.ts';
 
 /** An invisible marker at the start of the pull request comment. A CI job uses it to find its earlier comment. */
 const commentMarker = '<!-- kp2pcm -->';
@@ -14,24 +14,29 @@ const tableCharacters = 20_000;
 const leastSectionCharacters = 1000;
 
 /** Renders the comparison of two trees of output directories for a terminal or a log. */
-export function renderTreesAsText(trees: TreeComparison, options: RenderOptions, colours: Colours): string {
+export function renderRecursiveDiffAsText(
+  trees: TreeComparison,
+  options: RenderOptions,
+  colours: Colours,
+): string {
   const sections = trees.clusters.map(
-    (cluster) => `${colours.bold(visibleLine(titleOf(cluster)))}\n${renderText(cluster, options, colours)}`,
+    (cluster) =>
+      `${colours.bold(escapeToSingleLine(formatClusterHeading(cluster)))}\n${renderText(cluster, options, colours)}`,
   );
-  return [`${summarizeTrees(trees)}\n`, ...sections].join('\n');
+  return [`${summarizeChangedClusterCount(trees)}\n`, ...sections].join('\n');
 }
 
 /**
  * Renders the comparison of two trees of output directories as one pull request comment: a summary, a table, and a
  * section for each changed cluster.
  */
-export function renderTreesAsMarkdown(trees: TreeComparison, options: RenderOptions): string {
-  const head = `${commentMarker}\n### What changes in the Pacemaker migration\n\n${summarizeTrees(trees)}\n`;
-  const parts = [head, ...(trees.clusters.length > 1 ? [renderTable(trees.clusters)] : [])];
+export function renderRecursiveDiffAsMarkdown(trees: TreeComparison, options: RenderOptions): string {
+  const head = `${commentMarker}\n### What changes in the Pacemaker migration\n\n${summarizeChangedClusterCount(trees)}\n`;
+  const parts = [head, ...(trees.clusters.length > 1 ? [renderChangedClustersTable(trees.clusters)] : [])];
   let room = commentCharacters - parts.join('\n').length;
   const shown = trees.clusters.slice(0, Math.floor(room / leastSectionCharacters));
   for (const [index, cluster] of shown.entries()) {
-    const heading = `#### ${quoteForComment(visibleLine(titleOf(cluster)).slice(0, 300))}\n\n`;
+    const heading = `#### ${escapeForPullRequestComment(escapeToSingleLine(formatClusterHeading(cluster)).slice(0, 300))}\n\n`;
     // The remaining characters of the comment are divided among the remaining clusters, so a cluster can use the space
     // that earlier ones did not need.
     const share = room / (shown.length - index) - heading.length;
@@ -45,11 +50,13 @@ export function renderTreesAsMarkdown(trees: TreeComparison, options: RenderOpti
   return parts.join('\n');
 }
 
-function titleOf({ cluster, directory }: ClusterComparison): string {
-  return cluster ? `Cluster ${describeCluster(cluster)} in ${directory}` : `Directory ${directory}`;
+function formatClusterHeading({ cluster, directory }: ClusterComparison): string {
+  return cluster
+    ? `Cluster ${formatClusterNameWithNodes(cluster)} in ${directory}`
+    : `Directory ${directory}`;
 }
 
-function summarizeTrees({ clusters, unchanged }: TreeComparison): string {
+function summarizeChangedClusterCount({ clusters, unchanged }: TreeComparison): string {
   const total = clusters.length + unchanged.length;
   const ofAll = `${total} cluster${total === 1 ? '' : 's'}`;
   if (clusters.length === 0) return `No difference in ${ofAll}.`;
@@ -59,21 +66,21 @@ function summarizeTrees({ clusters, unchanged }: TreeComparison): string {
   return `${clusters.length} of ${ofAll} ${clusters.length === 1 ? 'has' : 'have'} changes.${warning}`;
 }
 
-function renderTable(clusters: readonly ClusterComparison[]): string {
+function renderChangedClustersTable(clusters: readonly ClusterComparison[]): string {
   const rows = clusters.map((comparison) => {
     const cells = [
       comparison.cluster?.name ?? '',
       comparison.directory,
-      listChangedAreas(comparison).join(', '),
+      listKindsOfChange(comparison).join(', '),
     ];
-    return `| ${cells.map((cell) => quoteForComment(visibleLine(cell))).join(' | ')} |`;
+    return `| ${cells.map((cell) => escapeForPullRequestComment(escapeToSingleLine(cell))).join(' | ')} |`;
   });
   const shown = takeLinesThatFit(rows, tableCharacters);
   const more = shown.length < rows.length ? [`| and ${rows.length - shown.length} more | | |`] : [];
   return `${['| Cluster | Directory | What changes |', '|---|---|---|', ...shown, ...more].join('\n')}\n`;
 }
 
-function listChangedAreas(comparison: ClusterComparison): string[] {
+function listKindsOfChange(comparison: ClusterComparison): string[] {
   const { kind, state, changes = [], code = [], edited = [], artefacts } = comparison;
   const areas = [
     ...(kind === 'added' ? ['new'] : kind === 'removed' ? ['removed'] : []),

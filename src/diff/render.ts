@@ -1,6 +1,10 @@
 import { type Colours, noColours } from '../diagnostics/render-human.ts';
-import { visibleJson, visibleLine, visibleText } from '../shell/quote-text.ts';
-import { commentCharacters, quoteForComment, takeLinesThatFit } from './comment-text.ts';
+import {
+  escapeInvisibleCharacters,
+  escapeToSingleLine,
+  formatTerminalSafeJson,
+} from '../shell/quote-text.ts';
+import { commentCharacters, escapeForPullRequestComment, takeLinesThatFit } from './comment-text.ts';
 import type { ArtefactDiff, PlanChange } from './compare-plans.ts';
 
 export interface ComparedCluster {
@@ -65,7 +69,7 @@ function listSummarySentences(
 }
 
 /** Returns the sentences about what happens to each VIP. The list is empty if the two plans do not differ. */
-function listVipLines({ changes = [], moves = [] }: Comparison): readonly string[] {
+function listVipChangeSentences({ changes = [], moves = [] }: Comparison): readonly string[] {
   return changes.length > 0 ? moves : [];
 }
 
@@ -82,11 +86,11 @@ export function renderText(
   colours: Colours = noColours,
 ): string {
   const { commands, artefacts, notices = [] } = comparison;
-  const paintLines = (lines: readonly string[]) => lines.map((line) => paintLine(line, colours));
+  const paintLines = (lines: readonly string[]) => lines.map((line) => colourDiffLine(line, colours));
   const patches = (options.texts ? artefacts : []).map(({ patch }) =>
-    paintLines(visibleText(patch).replace(/\n$/, '').split('\n')),
+    paintLines(escapeInvisibleCharacters(patch).replace(/\n$/, '').split('\n')),
   );
-  const addresses = listVipLines(comparison).map((line) => `  ${line}`);
+  const addresses = listVipChangeSentences(comparison).map((line) => `  ${line}`);
   const head = addresses.length > 0 ? [aboutAddresses, ...addresses] : [];
   return [notices, head, listSummarySentences(comparison, options), paintLines(commands), ...patches]
     .filter((lines) => lines.length > 0)
@@ -94,7 +98,7 @@ export function renderText(
     .join('\n');
 }
 
-function paintLine(line: string, colours: Colours): string {
+function colourDiffLine(line: string, colours: Colours): string {
   if (/^(---|\+\+\+) /.test(line)) return colours.bold(line);
   if (line.startsWith('@@')) return colours.faint(line);
   if (line.startsWith('+')) return colours.added(line);
@@ -103,7 +107,7 @@ function paintLine(line: string, colours: Colours): string {
 
 /** Renders a comparison as JSON, which always includes every detail. */
 export function renderJson(comparison: Comparison): string {
-  return visibleJson(comparison);
+  return formatTerminalSafeJson(comparison);
 }
 
 const sentenceCharacters = 1000;
@@ -117,14 +121,16 @@ const reservedCharacters = 200;
  * Formats a cluster as `name (node1, node2)`. The name alone is ambiguous, because earlier kp2pcm releases called every
  * cluster "keepalived" by default.
  */
-export function describeCluster({ name, nodes }: ComparedCluster): string {
+export function formatClusterNameWithNodes({ name, nodes }: ComparedCluster): string {
   return `${name} (${nodes.join(', ')})`;
 }
 
 /** Renders a comparison as a comment for a pull request. */
 export function renderMarkdown(comparison: Comparison, options: RenderOptions = {}): string {
   const { cluster } = comparison;
-  const name = cluster && quoteForComment(truncateSentence(visibleLine(describeCluster(cluster))));
+  const name =
+    cluster &&
+    escapeForPullRequestComment(truncateSentence(escapeToSingleLine(formatClusterNameWithNodes(cluster))));
   const heading = `### What changes in the Pacemaker migration${name ? ` of the cluster ${name}` : ''}\n\n`;
   return heading + renderMarkdownBody(comparison, options, commentCharacters - heading.length);
 }
@@ -139,7 +145,7 @@ export function renderMarkdownBody(
   characters: number,
 ): string {
   const { commands, artefacts } = comparison;
-  const items = renderListItems(comparison, options, characters - reservedCharacters);
+  const items = renderSummaryBulletList(comparison, options, characters - reservedCharacters);
   const listed = takeLinesThatFit(
     commands,
     Math.min((characters * 2) / 3, characters - reservedCharacters - items.length),
@@ -162,8 +168,8 @@ export function renderMarkdownBody(
   return parts.join('\n');
 }
 
-function renderListItems(comparison: Comparison, options: RenderOptions, characters: number): string {
-  const toItem = (sentence: string): string => `- ${quoteForComment(truncateSentence(sentence))}`;
+function renderSummaryBulletList(comparison: Comparison, options: RenderOptions, characters: number): string {
+  const toItem = (sentence: string): string => `- ${escapeForPullRequestComment(truncateSentence(sentence))}`;
   const keepFirstItems = (items: readonly string[], room: number, indent = ''): readonly string[] => {
     const shown = takeLinesThatFit(items, room);
     return shown.length < items.length
@@ -171,7 +177,7 @@ function renderListItems(comparison: Comparison, options: RenderOptions, charact
       : shown;
   };
   const notices = keepFirstItems((comparison.notices ?? []).map(toItem), characters);
-  const addresses = listVipLines(comparison).map((line) => `  ${toItem(line)}`);
+  const addresses = listVipChangeSentences(comparison).map((line) => `  ${toItem(line)}`);
   const head = [
     ...notices,
     ...(addresses.length > 0
@@ -190,7 +196,7 @@ function truncateSentence(sentence: string): string {
 }
 
 function renderCollapsedBlock(title: string, text: string): string {
-  const visible = visibleText(text);
+  const visible = escapeInvisibleCharacters(text);
   // The code fence is longer than any run of backticks in the text, so that the text cannot close it.
   const longestRun = Math.max(2, ...(visible.match(/`+/g) ?? []).map((run) => run.length));
   const fence = '`'.repeat(longestRun + 1);

@@ -1,25 +1,25 @@
 // Two versions of kp2pcm can describe the same cluster in different words. plan.json has no IDs for manual steps and
 // existing problems, so across versions they are matched by the directives that they refer to.
-import { groupedBy } from '../../grammar/source/grouped.ts';
+import { groupByKey } from '../../grammar/source/grouped.ts';
 import { joinWithAnd } from '../emit/report-instances.ts';
-import { lineOf, type Place, type Plan } from '../plan/plan.ts';
-import { visibleLine } from '../shell/quote-text.ts';
+import { formatFileAndLine, type Place, type Plan } from '../plan/plan.ts';
+import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { removeComments } from './script-changes.ts';
 
 /** Returns the earlier plan in the wording of the later one, so that a comparison finds only changes in meaning. */
-export function adoptLaterWording(before: Plan, after: Plan): Plan {
-  const [identifyOld, identifyNew] = [createDirectiveIdentifier(before), createDirectiveIdentifier(after)];
+export function copyNewWordingIntoOldPlan(before: Plan, after: Plan): Plan {
+  const [identifyOld, identifyNew] = [createDirectivePathLookup(before), createDirectivePathLookup(after)];
   const toOutcomeKey = ({ file, path, fate }: Plan['fates'][number]): string =>
     JSON.stringify([file, path, fate]);
   const earlierOutcomes = new Set(before.fates.map(toOutcomeKey));
   return {
     ...before,
     fates: [...before.fates, ...after.fates.filter((outcome) => earlierOutcomes.has(toOutcomeKey(outcome)))],
-    manualSteps: replaceMatchingItems(
+    manualSteps: replaceOldItemsByKey(
       before.manualSteps.map((item) => ({ item, key: `${item.when} ${identifyOld(item.from)}` })),
       after.manualSteps.map((item) => ({ item, key: `${item.when} ${identifyNew(item.from)}` })),
     ),
-    faults: replaceMatchingItems(
+    faults: replaceOldItemsByKey(
       (before.faults ?? []).map((item) => ({ item, key: identifyOld(item.from) })),
       (after.faults ?? []).map((item) => ({ item, key: identifyNew(item.from) })),
     ),
@@ -35,24 +35,28 @@ export function adoptLaterWording(before: Plan, after: Plan): Plan {
  * Returns a sentence that names the manual steps that the newer kp2pcm words differently. The user should read them
  * again, because a new text may also ask for something new.
  */
-export function describeRewordedSteps(before: Plan, reworded: Plan): string[] {
+export function describeRewordedManualSteps(before: Plan, reworded: Plan): string[] {
   const titles = reworded.manualSteps.flatMap(({ title, instruction }, index) => {
     const original = before.manualSteps[index];
     return original?.title === title && original.instruction === instruction ? [] : `“${title}”`;
   });
   if (titles.length === 0) return [];
   const steps = titles.length === 1 ? 'manual step' : 'manual steps';
-  return [visibleLine(`The text of the ${steps} ${joinWithAnd(titles)} has changed. See MIGRATION.md.`)];
+  return [
+    escapeToSingleLine(`The text of the ${steps} ${joinWithAnd(titles)} has changed. See MIGRATION.md.`),
+  ];
 }
 
 /**
  * Returns a function that converts source positions to a key made of file names and directive paths. The key has no
  * line numbers, so it stays the same when lines move.
  */
-function createDirectiveIdentifier({ fates }: Plan): (places: readonly Place[]) => string {
-  const paths = new Map(fates.map((outcome) => [lineOf(outcome), `${outcome.file} ${outcome.path}`]));
+function createDirectivePathLookup({ fates }: Plan): (places: readonly Place[]) => string {
+  const paths = new Map(
+    fates.map((outcome) => [formatFileAndLine(outcome), `${outcome.file} ${outcome.path}`]),
+  );
   return (places) =>
-    [...new Set(places.map((place) => paths.get(lineOf(place)) ?? place.file))].sort().join();
+    [...new Set(places.map((place) => paths.get(formatFileAndLine(place)) ?? place.file))].sort().join();
 }
 
 interface KeyedItem<T> {
@@ -65,9 +69,9 @@ interface KeyedItem<T> {
  * share a key are paired in order. If the two plans have different numbers of items for a key, those items are not
  * replaced.
  */
-function replaceMatchingItems<T>(earlier: readonly KeyedItem<T>[], later: readonly KeyedItem<T>[]): T[] {
-  const earlierByKey = groupedBy(earlier, ({ key }) => key);
-  const laterByKey = groupedBy(later, ({ key }) => key);
+function replaceOldItemsByKey<T>(earlier: readonly KeyedItem<T>[], later: readonly KeyedItem<T>[]): T[] {
+  const earlierByKey = groupByKey(earlier, ({ key }) => key);
+  const laterByKey = groupByKey(later, ({ key }) => key);
   return earlier.map((entry) => {
     const siblings: readonly KeyedItem<T>[] = earlierByKey.get(entry.key) ?? [];
     const candidates: readonly KeyedItem<T>[] = laterByKey.get(entry.key) ?? [];

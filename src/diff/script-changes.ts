@@ -29,7 +29,7 @@ export function describeCodeChanges(
   const scripts = pairChangedScripts(before, after);
   // If the plan has changed, compare only the part of each script that does not depend on the plan. The plan's changes
   // are reported separately.
-  const compared = changes.length > 0 ? extractFixedPart : (text: string) => text;
+  const compared = changes.length > 0 ? extractPlanIndependentCode : (text: string) => text;
   const changed = scripts
     .filter((script) => removeComments(compared(script.before)) !== removeComments(compared(script.after)))
     .map(({ name }) => name);
@@ -38,7 +38,7 @@ export function describeCodeChanges(
     return area === 'file' && kind === 'changed' && agent !== undefined ? agent : [];
   });
   return [
-    ...describeOtherBuild(before, after, scripts),
+    ...describeKp2pcmVersionChange(before, after, scripts),
     ...(changed.length > 0 ? [`Script code has changed in ${joinWithAnd(changed)}.`] : []),
     ...(agents.length > 0
       ? [`The code of the agent${agents.length > 1 ? 's' : ''} ${joinWithAnd(agents)} has changed.`]
@@ -51,7 +51,7 @@ export function isSameBuild(one: BuildIdentity | undefined, other: BuildIdentity
   return one?.version === other?.version && one?.scriptCode === other?.scriptCode;
 }
 
-function describeOtherBuild(
+function describeKp2pcmVersionChange(
   before: WrittenFiles,
   after: WrittenFiles,
   scripts: readonly ScriptPair[],
@@ -82,7 +82,7 @@ function pairChangedScripts(before: WrittenFiles, after: WrittenFiles): ScriptPa
 }
 
 /** Returns the part of a script that does not depend on the plan. It is empty for a script without such a part. */
-function extractFixedPart(script: string): string {
+function extractPlanIndependentCode(script: string): string {
   const start = script.search(/^# Below this line nothing depends on the plan/m);
   return start < 0 ? '' : script.slice(start);
 }

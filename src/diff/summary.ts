@@ -1,15 +1,15 @@
-import { entryIn } from '../../grammar/source/grouped.ts';
-import { reportChecks } from '../emit/report-checks.ts';
+import { getOwnProperty } from '../../grammar/source/grouped.ts';
+import { buildHealthCheckTableRows } from '../emit/report-checks.ts';
 import { joinWithAnd } from '../emit/report-instances.ts';
 import { explainQuorum } from '../emit/report-quorum.ts';
 import type { ClusterEvent, TrackedObject } from '../keepalived/election.ts';
-import { contentsOf } from '../plan/contents.ts';
+import { getPlanResourceIndex } from '../plan/contents.ts';
 import { attributePrefixes } from '../plan/element-ids.ts';
 import { formatSeconds } from '../plan/failover-time.ts';
 import type { Fate, FateKind, Plan, PlanInstance, Primitive } from '../plan/plan.ts';
-import { visibleLine } from '../shell/quote-text.ts';
+import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { findPreferredNode, PlacementModel } from '../verify/placement-model.ts';
-import { applyLaterGroupNames, matchGroupNames } from './address-changes.ts';
+import { mapOldToNewGroupNames, renameGroupsAsInNewPlan } from './address-changes.ts';
 import type { PlanChange } from './compare-plans.ts';
 
 /** The effect on a group when its active node fails, or when a check fails on that node. */
@@ -33,7 +33,7 @@ const kinds: Readonly<Record<string, TrackedObject['kind']>> = {
 
 /** Computes where each group moves if its active node fails, or if a check fails on that node. */
 function simulateFailovers(plan: Plan): Failover[] {
-  const { locations, setting, byId } = contentsOf(plan);
+  const { locations, setting, byId } = getPlanResourceIndex(plan);
   const following = new Set(plan.followed?.map(({ group }) => group));
   return plan.instances.flatMap(({ group: id }) => {
     if (following.has(id)) return [];
@@ -52,7 +52,7 @@ function simulateFailovers(plan: Plan): Failover[] {
 
 function simulateGroupFailovers(plan: Plan, group: string, checks: readonly Primitive[]): Failover[] {
   const objects = checks.flatMap((check) => {
-    const object = toTrackedObject(check);
+    const object = convertCheckResourceToTrackedObject(check);
     return object ? [{ check: check.id, object }] : [];
   });
   const tracked = objects.map(({ object }) => object);
@@ -78,8 +78,12 @@ function simulateGroupFailovers(plan: Plan, group: string, checks: readonly Prim
  * Returns the Keepalived script, process, interface or BFD session that a Pacemaker resource checks, so that the
  * simulation can make it fail.
  */
-function toTrackedObject({ agent, attributes, origin }: Primitive): TrackedObject | undefined {
-  const kind = attributes['interface'] === undefined ? entryIn(kinds, agent) : 'interface';
+function convertCheckResourceToTrackedObject({
+  agent,
+  attributes,
+  origin,
+}: Primitive): TrackedObject | undefined {
+  const kind = attributes['interface'] === undefined ? getOwnProperty(kinds, agent) : 'interface';
   if (!kind) return undefined;
   const name =
     attributes['interface'] ?? (attributes['name'] ?? '').slice(attributePrefixes[kind].length + 1);
@@ -116,7 +120,7 @@ const mostSentences = 10;
  */
 export function summarizeChanges(before: Plan, after: Plan, changes: readonly PlanChange[]): string[] {
   if (changes.length === 0) return [];
-  const former = applyLaterGroupNames(before, after);
+  const former = renameGroupsAsInNewPlan(before, after);
   const checks = describeChangedChecks(former, after);
   const [oldTime, time] = [before, after].map(({ cluster }) => formatSeconds(cluster.failoverMs));
   const failover = `If a node fails, its VIPs are up on another node after about ${time}`;
@@ -128,19 +132,19 @@ export function summarizeChanges(before: Plan, after: Plan, changes: readonly Pl
     ...checks,
     ...(oldTime === time ? [] : [`${failover} instead of ${oldTime}.`]),
     ...describeChangedSettings(before, after),
-    ...describeOtherChanges(before, after, changes),
+    ...describeRemainingPlanChanges(before, after, changes),
   ];
   const same = [
-    ...describeAssumedNodes(after),
+    ...describeNodesWithoutConfigFile(after),
     ...(checks.length === 0 ? ['The checks stay the same.'] : []),
-    ...explainUnreportedScores(before, after),
+    ...explainPendingCheckScoreChange(before, after),
     ...(oldTime === time ? [`${failover}, as before.`] : []),
   ];
   const shown = [...changed, ...same].slice(0, mostSentences);
   const left = changed.length - mostSentences + 1;
   if (left > 1)
     shown.splice(-1, 1, `${left} more changes are not shown. Use --format json to see all of them.`);
-  return shown.map(visibleLine);
+  return shown.map(escapeToSingleLine);
 }
 
 /** Describes new directives that are not translated exactly, each with the reason. */
@@ -154,7 +158,7 @@ export function describeNewInexactDirectives(before: Plan, after: Plan): string[
   return [
     ...newLosses.slice(0, mostLosses),
     ...(more > 0 ? [`${more} more directives are not translated exactly.`] : []),
-  ].map(visibleLine);
+  ].map(escapeToSingleLine);
 }
 
 const mostLosses = 3;
@@ -166,7 +170,7 @@ function subtractNames(some: readonly string[], others: readonly string[]): stri
 }
 
 /** Returns a sentence about the names in singular or plural, or no sentence if the list is empty. */
-function makeSentenceIfAny(names: readonly string[], singular: string, several: string): string[] {
+function formatSentenceAboutNames(names: readonly string[], singular: string, several: string): string[] {
   return names.length === 0 ? [] : [`${joinWithAnd(names)} ${names.length === 1 ? singular : several}.`];
 }
 
@@ -174,12 +178,12 @@ function describeChangedNodes(before: Plan, after: Plan): string[] {
   const namesOf = ({ nodes }: Plan) => nodes.map(({ name }) => name);
   const [old, fresh] = [namesOf(before), namesOf(after)];
   return [
-    ...makeSentenceIfAny(
+    ...formatSentenceAboutNames(
       subtractNames(fresh, old),
       'is a new node of the cluster',
       'are new nodes of the cluster',
     ),
-    ...makeSentenceIfAny(
+    ...formatSentenceAboutNames(
       subtractNames(old, fresh),
       'is no longer a node of the cluster',
       'are no longer nodes of the cluster',
@@ -191,15 +195,15 @@ function describeChangedNodes(before: Plan, after: Plan): string[] {
  * Returns a sentence that names the peers whose names and priorities kp2pcm had to assume, because their
  * keepalived.conf was not given.
  */
-function describeAssumedNodes({ nodes }: Plan): string[] {
+function describeNodesWithoutConfigFile({ nodes }: Plan): string[] {
   const assumed = nodes.filter(({ file }) => file === undefined).map(({ name }) => name);
   const why =
     "only one node's configuration is given, and the names and priorities of its peers are not known";
-  return makeSentenceIfAny(assumed, `is assumed: ${why}`, `are assumed: ${why}`);
+  return formatSentenceAboutNames(assumed, `is assumed: ${why}`, `are assumed: ${why}`);
 }
 
 function describeRenamedGroups(before: Plan, after: Plan): string[] {
-  const names = matchGroupNames(before, after);
+  const names = mapOldToNewGroupNames(before, after);
   return before.instances.flatMap(({ group }) => {
     const fresh = names.get(group) ?? group;
     const isRenamed = fresh !== group && after.instances.some((instance) => instance.group === fresh);
@@ -252,8 +256,8 @@ function describeChangedPriorities(now: PlanInstance, former: PlanInstance, stay
 }
 
 function describeChangedChecks(before: Plan, after: Plan): string[] {
-  const formerOnes = new Map(reportChecks(before).map((check) => [check.id, check]));
-  const now = reportChecks(after);
+  const formerOnes = new Map(buildHealthCheckTableRows(before).map((check) => [check.id, check]));
+  const now = buildHealthCheckTableRows(after);
   const removed = [...formerOnes.keys()].filter((name) => !now.some(({ id }) => id === name));
   return [
     ...now.flatMap(({ id, what, timing, effects }) => {
@@ -268,7 +272,7 @@ function describeChangedChecks(before: Plan, after: Plan): string[] {
           : [`${id} now has a different effect: ${effect}.`]),
       ];
     }),
-    ...makeSentenceIfAny(removed, 'is no longer checked', 'are no longer checked'),
+    ...formatSentenceAboutNames(removed, 'is no longer checked', 'are no longer checked'),
   ];
 }
 
@@ -276,7 +280,7 @@ function describeChangedChecks(before: Plan, after: Plan): string[] {
  * Returns an explanation if the score of a constraint for checks without a result (ID suffix `-unreported`) has
  * changed. That score is derived from the other scores, so its change would puzzle a reader of the diff.
  */
-function explainUnreportedScores(before: Plan, after: Plan): string[] {
+function explainPendingCheckScoreChange(before: Plan, after: Plan): string[] {
   const getUnreportedScores = ({ constraints }: Plan) =>
     new Map(
       constraints.flatMap((constraint) =>
@@ -308,15 +312,15 @@ const areas: readonly PlanChange['area'][] = ['resource', 'file', 'alert', 'fenc
 const ownPlace = ['ip', 'addresses', 'cidr_netmask', 'nic'];
 
 /** Lists the changed resources, files, alerts, fencing levels and manual steps that the rest of the summary omits. */
-function describeOtherChanges(before: Plan, after: Plan, changes: readonly PlanChange[]): string[] {
+function describeRemainingPlanChanges(before: Plan, after: Plan, changes: readonly PlanChange[]): string[] {
   const described = new Set(
     [before, after].flatMap((plan) => [
-      ...reportChecks(plan).flatMap(({ id }) => [id, `${id}-clone`]),
+      ...buildHealthCheckTableRows(plan).flatMap(({ id }) => [id, `${id}-clone`]),
       ...plan.instances.map(({ group }) => group),
     ]),
   );
   const addresses = new Set(
-    [before, after].flatMap((plan) => contentsOf(plan).addresses.map(({ resource }) => resource)),
+    [before, after].flatMap((plan) => getPlanResourceIndex(plan).addresses.map(({ resource }) => resource)),
   );
   const isAlreadyDescribed = ({ kind, name, fields }: PlanChange) =>
     described.has(name) ||

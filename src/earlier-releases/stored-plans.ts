@@ -7,7 +7,7 @@
 export const profileOfEarlierPlans = 'fast';
 
 /** Returns a copy of a stored plan with an empty list for each list field that earlier releases did not write. */
-export function addMissingLists<StoredPlan extends object>(plan: StoredPlan): StoredPlan {
+export function addMissingPlanListFields<StoredPlan extends object>(plan: StoredPlan): StoredPlan {
   return { secrets: [], colocations: [], orders: [], fencingLevels: [], alerts: [], ...plan };
 }
 
@@ -15,6 +15,6 @@ export function addMissingLists<StoredPlan extends object>(plan: StoredPlan): St
  * True for the resource agents that earlier releases notified of changes through kp2pcm's background process, the
  * watcher. Today these agents poll instead.
  */
-export function wasReportedByWatcher(agent: string): boolean {
+export function usedWatcherInEarlierReleases(agent: string): boolean {
   return agent === 'ocf:kp2pcm:track-file' || agent === 'ocf:kp2pcm:track-process';
 }

@@ -1,11 +1,11 @@
-import { contentsOf } from '../plan/contents.ts';
-import { computeLinkTimers } from '../plan/failover-time.ts';
+import { getPlanResourceIndex } from '../plan/contents.ts';
+import { computeKnetLinkTimers } from '../plan/failover-time.ts';
 import type { Constraint, Origin, Plan, Primitive, Property } from '../plan/plan.ts';
-import { formatRuleCondition, scoreOptionOf } from './cib.ts';
-import { formatReasonWithSource } from './command-words.ts';
+import { formatRuleCondition, getConstraintScoreOption } from './cib.ts';
+import { formatReasonWithConfigLines } from './command-words.ts';
 import { countCorosyncLinks } from './commands.ts';
 import { quoteForAnsible } from './escaped-text.ts';
-import { needsForce } from './forced-property.ts';
+import { needsPcsForceOption } from './forced-property.ts';
 import { renderHeaderComment } from './target-head.ts';
 
 const how = [
@@ -28,13 +28,15 @@ type Values = Readonly<Record<string, string>>;
 /** Renders ha_cluster.yml, which describes the cluster as variables for the Ansible role ha_cluster. */
 export function renderAnsibleVariables(plan: Plan): string {
   const names = plan.nodes.map(({ name }) => name).join(', ');
-  const isIncomplete = contentsOf(plan).primitives.some(({ attributesOnNodes }) => attributesOnNodes);
+  const isIncomplete = getPlanResourceIndex(plan).primitives.some(
+    ({ attributesOnNodes }) => attributesOnNodes,
+  );
   const head = renderHeaderComment(plan, [
     ...how,
     ...(isIncomplete
       ? ['NOT COMPLETE: the role does not support parameters that differ between nodes. See LEFT OUT below.']
       : []),
-    ...plan.properties.filter(needsForce).map(explainRefusedProperty),
+    ...plan.properties.filter(needsPcsForceOption).map(explainOmittedClusterProperty),
     `Run the play on the nodes of the cluster: ${names}.`,
   ]);
   const variables = Object.entries(buildRoleVariables(plan))
@@ -47,7 +49,7 @@ export function renderAnsibleVariables(plan: Plan): string {
  * Explains why a cluster property is left out of ha_cluster.yml. The Ansible role runs `pcs property set` without
  * --force, and pcs would reject the value.
  */
-function explainRefusedProperty({ name, value, origin }: Property): string {
+function explainOmittedClusterProperty({ name, value, origin }: Property): string {
   return `LEFT OUT: the property ${name}, because pcs rejects its value when the role sets it. Purpose of the property: ${origin.why}. After each run of the role, run this command on one node: pcs property set --force ${name}=${value}`;
 }
 
@@ -55,21 +57,21 @@ const cloudAgent = /^stonith:fence_(?:aws|azure_arm|gce)$/;
 
 function buildRoleVariables(plan: Plan): Fields {
   const { cluster, properties, constraints, colocations, orders, fencingLevels, alerts } = plan;
-  const { primitives, groups, clones } = contentsOf(plan);
-  const accepted = properties.filter((property) => !needsForce(property));
+  const { primitives, groups, clones } = getPlanResourceIndex(plan);
+  const accepted = properties.filter((property) => !needsPcsForceOption(property));
   const linkCount = Math.max(1, countCorosyncLinks(plan.nodes));
-  const timers = toNameValuePairs(computeLinkTimers(cluster.tokenMs, linkCount));
+  const timers = toNameValuePairs(computeKnetLinkTimers(cluster.tokenMs, linkCount));
   return {
     cluster_name: cluster.name,
     // By default, the Ansible role does not install the fence agents for cloud providers.
     ...(primitives.some(({ agent }) => cloudAgent.test(agent)) && { install_cloud_agents: 'true' }),
-    node_options: buildNodeOptions(plan),
+    node_options: buildNodeAddressOptions(plan),
     transport: { type: 'knet', links: Array.from({ length: linkCount }, () => timers) },
     totem: { options: toNameValuePairs({ token: `${cluster.tokenMs}`, token_coefficient: '0' }) },
     cluster_properties: toAttributeSets(Object.fromEntries(accepted.map(({ name, value }) => [name, value]))),
-    resource_primitives: primitives.map(convertPrimitive),
+    resource_primitives: primitives.map(convertPrimitiveToRoleVariables),
     resource_groups: groups.map(({ id, members, meta, origin }) =>
-      addOriginComment(origin, {
+      addSourceLinesComment(origin, {
         id,
         resource_ids: [...members],
         meta_attrs: toAttributeSets(meta),
@@ -77,11 +79,11 @@ function buildRoleVariables(plan: Plan): Fields {
     ),
     // No clone ID is given, because the plan already uses the default ID of pcs, which is RESOURCE-clone.
     resource_clones: clones.map(({ of, meta, origin }) =>
-      addOriginComment(origin, { resource_id: of, meta_attrs: toAttributeSets(meta) }),
+      addSourceLinesComment(origin, { resource_id: of, meta_attrs: toAttributeSets(meta) }),
     ),
-    constraints_location: constraints.map(convertLocationConstraint),
+    constraints_location: constraints.map(convertLocationToRoleVariables),
     constraints_colocation: colocations.map(({ id, resource, with: leader, score, origin }) =>
-      addOriginComment(origin, {
+      addSourceLinesComment(origin, {
         resource_follower: { id: resource },
         resource_leader: { id: leader },
         id,
@@ -90,7 +92,7 @@ function buildRoleVariables(plan: Plan): Fields {
     ),
     constraints_order: orders.map((order) => {
       const { id, first, second, action, secondAction = action, strength, symmetrical, origin } = order;
-      return addOriginComment(origin, {
+      return addSourceLinesComment(origin, {
         resource_first: { id: first, action },
         resource_then: { id: second, action: secondAction },
         id,
@@ -98,14 +100,14 @@ function buildRoleVariables(plan: Plan): Fields {
       });
     }),
     stonith_levels: fencingLevels.map(({ level, node, devices, origin }) =>
-      addOriginComment(origin, {
+      addSourceLinesComment(origin, {
         level: `${level}`,
         target: node,
         resource_ids: [...devices],
       }),
     ),
     alerts: alerts.map(({ id, path, options, recipients, origin }) =>
-      addOriginComment(origin, {
+      addSourceLinesComment(origin, {
         id,
         // The Ansible role fails if an alert has no description, although its documentation calls the field optional.
         description: id,
@@ -121,15 +123,15 @@ function buildRoleVariables(plan: Plan): Fields {
   };
 }
 
-function addOriginComment(origin: Origin, fields: Fields): Fields {
-  return { '#': formatReasonWithSource(origin), ...fields };
+function addSourceLinesComment(origin: Origin, fields: Fields): Fields {
+  return { '#': formatReasonWithConfigLines(origin), ...fields };
 }
 
 /**
  * Returns ha_cluster_node_options, with the Corosync addresses of each node. If any node has no known address, the list
  * is empty and the Ansible role uses the node names.
  */
-function buildNodeOptions({ nodes }: Plan): Fields[] {
+function buildNodeAddressOptions({ nodes }: Plan): Fields[] {
   const links = countCorosyncLinks(nodes);
   if (links === 0) return [];
   return nodes.map(({ name, addresses, variable }) => ({
@@ -144,7 +146,7 @@ function buildNodeOptions({ nodes }: Plan): Fields[] {
  * Converts a primitive resource into an item of ha_cluster_resource_primitives. The Ansible role takes missing
  * operations from the agent's metadata, just as pcs does.
  */
-function convertPrimitive(resource: Primitive): Fields {
+function convertPrimitiveToRoleVariables(resource: Primitive): Fields {
   const { id, agent, attributes: own, attributesOnNodes: [first] = [], operations, meta, origin } = resource;
   // The Ansible role has only one set of parameters per resource. A parameter that differs between nodes is omitted,
   // because any single value would be wrong on some node.
@@ -155,7 +157,7 @@ function convertPrimitive(resource: Primitive): Fields {
     ? `. LEFT OUT, because the role does not support parameters that differ between nodes: ${Object.keys(first.attributes).join(', ')}`
     : '';
   return {
-    '#': `${formatReasonWithSource(origin)}${leftOut}`,
+    '#': `${formatReasonWithConfigLines(origin)}${leftOut}`,
     id,
     agent,
     instance_attrs: toAttributeSets(shared),
@@ -164,13 +166,13 @@ function convertPrimitive(resource: Primitive): Fields {
   };
 }
 
-function convertLocationConstraint(constraint: Constraint): Fields {
+function convertLocationToRoleVariables(constraint: Constraint): Fields {
   const { id, resource, kind, node, origin } = constraint;
-  return addOriginComment(origin, {
+  return addSourceLinesComment(origin, {
     resource: { id: resource },
     ...(kind === 'prefers' || kind === 'avoids' ? { node } : { rule: formatRuleCondition(constraint) }),
     id,
-    options: toNameValuePairs(scoreOptionOf(constraint)),
+    options: toNameValuePairs(getConstraintScoreOption(constraint)),
   });
 }
 

@@ -1,7 +1,7 @@
 import type { Plan } from '../plan/plan.ts';
 import type { Artefact, ArtefactName, PcsDialect } from '../translation.ts';
 import { emitPlainScripts } from './plain/scripts.ts';
-import { emitPlan, emitReport } from './report.ts';
+import { renderMigrationReport, renderPlanJson } from './report.ts';
 import { scriptNames } from './script-parts.ts';
 import { emitScripts } from './scripts.ts';
 
@@ -16,7 +16,7 @@ export function emitArtefacts(plan: Plan, names?: readonly ArtefactName[], pcs?:
   const emit = plan.plain ? emitPlainScripts : emitScripts;
   return [
     ...(scripts.length > 0 ? emit(plan, scripts, pcs) : []),
-    ...(wanted('MIGRATION.md') ? [emitReport(plan)] : []),
-    ...(wanted('plan.json') ? [emitPlan(plan)] : []),
+    ...(wanted('MIGRATION.md') ? [renderMigrationReport(plan)] : []),
+    ...(wanted('plan.json') ? [renderPlanJson(plan)] : []),
   ];
 }

@@ -20,12 +20,12 @@ export const lastLines = 'collect_node_functions\nmain "$@"\n';
  * Puts a `# === title ===` heading above a section of a generated script. templates/scripts/write-scripts.sh finds the
  * sections by these headings.
  */
-export function formatSection(title: string, text: string): string {
+export function formatScriptSection(title: string, text: string): string {
   return `${`# === ${title} `.padEnd(lineWidth, '=')}\n${text}`;
 }
 
-export function formatPart(name: PartName): string {
-  return formatSection(name, scriptParts[name]);
+export function formatLibraryFileAsSection(name: PartName): string {
+  return formatScriptSection(name, scriptParts[name]);
 }
 
 /**
@@ -33,7 +33,10 @@ export function formatPart(name: PartName): string {
  * text that migrate.sh lacks, and copies the shared text from migrate.sh itself at run time.
  * @param shared the parts that migrate.sh contains
  */
-export function embedScript({ name, page, parts }: Script, shared: readonly PartName[]): string {
+export function renderFunctionThatPrintsScript(
+  { name, page, parts }: Script,
+  shared: readonly PartName[],
+): string {
   const sharedFrom = page.indexOf('\n# Written by kp2pcm ') + 1;
   const sharedTo = page.lastIndexOf('\n# Below this line') + 1;
   const lineNumber = page.split('\nCLUSTER_NAME=').length;
@@ -46,23 +49,23 @@ export function embedScript({ name, page, parts }: Script, shared: readonly Part
     else if (Array.isArray(last) && Array.isArray(piece)) last.push(...piece);
     else pieces.push(piece);
   };
-  for (const part of parts) appendPiece(shared.includes(part) ? [part] : formatPart(part));
+  for (const part of parts) appendPiece(shared.includes(part) ? [part] : formatLibraryFileAsSection(part));
   appendPiece(lastLines);
   const commands = [
-    renderPrintTextCommand(page.slice(0, sharedFrom)),
-    `  print_shared_page ${lineNumber}\n`,
+    renderHereDocumentCommand(page.slice(0, sharedFrom)),
+    `  print_shared_script_header ${lineNumber}\n`,
     ...pieces.map((piece) =>
-      typeof piece === 'string' ? renderPrintTextCommand(piece) : renderPrintPartsCommand(piece),
+      typeof piece === 'string' ? renderHereDocumentCommand(piece) : renderCopySectionsCommand(piece),
     ),
   ];
   const body = `print_${name.replace('.sh', '')}_script() {\n${commands.join('')}}\n`;
-  return formatSection(`text of ${name}`, body);
+  return formatScriptSection(`text of ${name}`, body);
 }
 
-function renderPrintTextCommand(text: string): string {
+function renderHereDocumentCommand(text: string): string {
   return `  cat <<'KP2PCM_END_OF_FILE'\n${text}KP2PCM_END_OF_FILE\n`;
 }
 
-function renderPrintPartsCommand(names: readonly PartName[]): string {
-  return `  print_parts ${names.join(' ')}\n`;
+function renderCopySectionsCommand(names: readonly PartName[]): string {
+  return `  print_script_sections ${names.join(' ')}\n`;
 }

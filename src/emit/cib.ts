@@ -1,5 +1,5 @@
 import { toCurrentAgentName } from '../earlier-releases/agent-names.ts';
-import { ableToMigrate, contentsOf, listMemberPrimitives } from '../plan/contents.ts';
+import { ableToMigrate, getPlanResourceIndex, listMemberPrimitives } from '../plan/contents.ts';
 import type {
   Alert,
   AttributeRule,
@@ -11,16 +11,16 @@ import type {
   Resource,
 } from '../plan/plan.ts';
 import { quoteXml, toXmlComment } from '../quote-xml.ts';
-import { visibleLine } from '../shell/quote-text.ts';
-import { formatReasonWithSource } from './command-words.ts';
+import { escapeToSingleLine } from '../shell/quote-text.ts';
+import { formatReasonWithConfigLines } from './command-words.ts';
 import { renderHeaderComment } from './target-head.ts';
-import { explainToken } from './target-token.ts';
+import { explainCorosyncTokenSetup } from './target-token.ts';
 
 /**
  * Returns the score option of a location constraint: either `score` with a fixed value, or `score-attribute` with an
  * attribute name.
  */
-export function scoreOptionOf(constraint: Constraint): Readonly<Record<string, string>> {
+export function getConstraintScoreOption(constraint: Constraint): Readonly<Record<string, string>> {
   if (constraint.kind === 'score-attribute') return { 'score-attribute': constraint.attribute };
   return { score: constraint.kind === 'avoids' ? '-INFINITY' : `${constraint.score}` };
 }
@@ -29,7 +29,7 @@ export function scoreOptionOf(constraint: Constraint): Readonly<Record<string, s
  * Returns the comparisons of a location rule, which are joined by "or". A comparison without a value tests whether the
  * attribute is defined.
  */
-function comparisonsOf(
+function listRuleExpressions(
   rule: AttributeRule,
 ): { readonly attribute: string; readonly operation: string; readonly value?: string }[] {
   if (rule.kind === 'unreported')
@@ -41,7 +41,7 @@ function comparisonsOf(
 
 /** Returns the condition of a location rule as pcs arguments, without the `#uname eq NODE` test of a per-node rule. */
 export function buildRuleCondition(rule: AttributeRule): string[] {
-  const compared = comparisonsOf(rule);
+  const compared = listRuleExpressions(rule);
   const words = compared.flatMap(({ attribute, operation, value }) =>
     value === undefined ? ['or', operation, attribute] : ['or', attribute, operation, value],
   );
@@ -110,16 +110,18 @@ const how = [
 
 /** Renders cib.xml, which contains the same configuration that the plan's pcs commands create. */
 export function renderCibXml(plan: Plan): string {
-  const head = renderHeaderComment(plan, [...how, explainToken(plan)]).map((line) => `     ${line}`);
+  const head = renderHeaderComment(plan, [...how, explainCorosyncTokenSetup(plan)]).map(
+    (line) => `     ${line}`,
+  );
   // Each node gets a status entry. Otherwise crm_verify assumes that the node must be fenced, and prints a warning.
   const states = plan.nodes.flatMap(({ name }, index) =>
-    renderElement('node_state', { id: `${index + 1}`, uname: name, in_ccm: 'true', crmd: 'online' }),
+    renderXmlElement('node_state', { id: `${index + 1}`, uname: name, in_ccm: 'true', crmd: 'online' }),
   );
   return [
     '<?xml version="1.0" encoding="utf-8"?>',
     toXmlComment(head.join('\n').trim()),
     `<cib crm_feature_set="${featureSet}" validate-with="${schema}" epoch="1" num_updates="0" admin_epoch="0">`,
-    ...indentLines([...renderConfigurationXml(plan), ...renderElement('status', {}, states)]),
+    ...indentLines([...renderConfigurationXml(plan), ...renderXmlElement('status', {}, states)]),
     '</cib>',
     '',
   ].join('\n');
@@ -133,24 +135,29 @@ export function renderConfigurationXml(plan: Plan): string[] {
   const { properties, fencingLevels, alerts } = plan;
   const settings = Object.fromEntries(properties.map(({ name, value }) => [name, value]));
   const options = 'cib-bootstrap-options';
-  const resources = contentsOf(plan).outermost.flatMap((resource) => renderResourceXml(resource, plan));
+  const resources = getPlanResourceIndex(plan).outermost.flatMap((resource) =>
+    renderResourceXml(resource, plan),
+  );
   const topology = fencingLevels.flatMap(({ id, node, level, devices, origin }) => [
-    renderOriginComment(origin),
-    ...renderElement('fencing-level', { id, target: node, index: `${level}`, devices: devices.join(',') }),
+    renderSourceLinesComment(origin),
+    ...renderXmlElement('fencing-level', { id, target: node, index: `${level}`, devices: devices.join(',') }),
   ]);
-  const alerting = alerts.flatMap((alert) => [renderOriginComment(alert.origin), ...renderAlertXml(alert)]);
-  return renderElement('configuration', {}, [
-    ...renderElement('crm_config', {}, [
-      ...properties.map(({ name, origin }) => toXmlComment(visibleLine(`${name}: ${origin.why}`))),
+  const alerting = alerts.flatMap((alert) => [
+    renderSourceLinesComment(alert.origin),
+    ...renderAlertXml(alert),
+  ]);
+  return renderXmlElement('configuration', {}, [
+    ...renderXmlElement('crm_config', {}, [
+      ...properties.map(({ name, origin }) => toXmlComment(escapeToSingleLine(`${name}: ${origin.why}`))),
       ...renderElementUnlessEmpty('cluster_property_set', renderNameValuePairsXml(options, settings), {
         id: options,
       }),
     ]),
-    ...renderElement('nodes', {}, renderNodesXml(plan)),
-    ...renderElement('resources', {}, resources),
-    ...renderElement('constraints', {}, [
+    ...renderXmlElement('nodes', {}, renderNodesXml(plan)),
+    ...renderXmlElement('resources', {}, resources),
+    ...renderXmlElement('constraints', {}, [
       ...plan.constraints.flatMap((constraint) => [
-        renderOriginComment(constraint.origin),
+        renderSourceLinesComment(constraint.origin),
         ...renderLocationXml(constraint),
       ]),
       ...renderColocationsAndOrdersXml(plan),
@@ -163,19 +170,20 @@ export function renderConfigurationXml(plan: Plan): string[] {
 function renderNodesXml({ nodes }: Plan): string[] {
   return nodes.flatMap(({ name, file, variable }, index) => {
     const whose = file === undefined ? 'a node that the given files only mention' : `the node of ${file}`;
-    const assumed = variable === undefined ? [] : [toXmlComment(visibleLine(`NAME ASSUMED: ${whose}`))];
-    return [...assumed, ...renderElement('node', { id: `${index + 1}`, uname: name })];
+    const assumed =
+      variable === undefined ? [] : [toXmlComment(escapeToSingleLine(`NAME ASSUMED: ${whose}`))];
+    return [...assumed, ...renderXmlElement('node', { id: `${index + 1}`, uname: name })];
   });
 }
 
 function renderResourceXml(resource: Resource, plan: Plan): string[] {
   if (resource.kind === 'primitive')
-    return [renderOriginComment(resource.origin), ...renderPrimitiveXml(resource)];
+    return [renderSourceLinesComment(resource.origin), ...renderPrimitiveXml(resource)];
   const { kind, id, meta, origin } = resource;
   const members = listMemberPrimitives(plan, id).flatMap((member) => renderResourceXml(member, plan));
   return [
-    renderOriginComment(origin),
-    ...renderElement(kind, { id }, [...members, ...renderAttributeSetXml('meta_attributes', id, meta)]),
+    renderSourceLinesComment(origin),
+    ...renderXmlElement(kind, { id }, [...members, ...renderAttributeSetXml('meta_attributes', id, meta)]),
   ];
 }
 
@@ -185,7 +193,7 @@ export function renderPrimitiveXml(primitive: Primitive): string[] {
   const operations = listOperationsWithDefaults(primitive).flatMap((operation) =>
     renderOperationXml(id, operation),
   );
-  return renderElement('primitive', { id, ...splitAgentName(agent) }, [
+  return renderXmlElement('primitive', { id, ...splitAgentName(agent) }, [
     ...renderAttributeSetXml('instance_attributes', id, attributes),
     ...attributesOnNodes.map(({ node, attributes: own }, index) =>
       renderPerNodeParametersXml(id, index, own).join(quoteXml(node).slice(1, -1)),
@@ -202,13 +210,13 @@ export function renderPrimitiveXml(primitive: Primitive): string[] {
 export function renderPerNodeParametersXml(resource: string, index: number, values: Values): string[] {
   const id = `${resource}-on-node-${index + 1}`;
   const onNode = { id: `${id}-expr`, attribute: '#uname', operation: 'eq', value: '@' };
-  const rule = renderElement(
+  const rule = renderXmlElement(
     'rule',
     { id: `${id}-rule`, score: 'INFINITY' },
-    renderElement('expression', onNode),
+    renderXmlElement('expression', onNode),
   );
   const text = joinIntoOneLine(
-    renderElement('instance_attributes', { id, score: '1' }, [
+    renderXmlElement('instance_attributes', { id, score: '1' }, [
       ...rule,
       ...renderNameValuePairsXml(id, values),
     ]),
@@ -230,15 +238,15 @@ function renderOperationXml(resource: string, { name, options }: Operation): str
   // OCF_CHECK_LEVEL is a parameter for the agent, so it goes into instance_attributes and not onto the op element.
   const { OCF_CHECK_LEVEL: depth, ...own } = options;
   const told = depth === undefined ? {} : { OCF_CHECK_LEVEL: depth };
-  return renderElement('op', { id, name, ...own }, renderAttributeSetXml('instance_attributes', id, told));
+  return renderXmlElement('op', { id, name, ...own }, renderAttributeSetXml('instance_attributes', id, told));
 }
 
 /** Returns the XML lines of a location constraint, in the same form as pcs writes it. */
 export function renderLocationXml(constraint: Constraint): string[] {
   const { id, resource: rsc, kind, node } = constraint;
   return kind === 'prefers' || kind === 'avoids'
-    ? renderElement('rsc_location', { id, rsc, node, ...scoreOptionOf(constraint) })
-    : renderElement('rsc_location', { id, rsc }, renderRuleXml(constraint));
+    ? renderXmlElement('rsc_location', { id, rsc, node, ...getConstraintScoreOption(constraint) })
+    : renderXmlElement('rsc_location', { id, rsc }, renderRuleXml(constraint));
 }
 
 /**
@@ -248,54 +256,54 @@ export function renderLocationXml(constraint: Constraint): string[] {
 function renderRuleXml(constraint: AttributeRule): string[] {
   const { id, node } = constraint;
   const rule = `${id}-rule`;
-  const compared = comparisonsOf(constraint);
+  const compared = listRuleExpressions(constraint);
   const isNested = node !== undefined && compared.length > 1;
   const inner = isNested ? `${rule}-rule` : rule;
   const expressions = compared.flatMap((comparison, place) =>
-    renderElement('expression', { id: `${inner}-expr${place === 0 ? '' : `-${place}`}`, ...comparison }),
+    renderXmlElement('expression', { id: `${inner}-expr${place === 0 ? '' : `-${place}`}`, ...comparison }),
   );
   const onNode = { id: `${rule}-expr${isNested ? '' : '-1'}`, attribute: '#uname', operation: 'eq' };
   const all = node === undefined && compared.length > 1 ? 'or' : 'and';
-  return renderElement('rule', { id: rule, 'boolean-op': all, ...scoreOptionOf(constraint) }, [
+  return renderXmlElement('rule', { id: rule, 'boolean-op': all, ...getConstraintScoreOption(constraint) }, [
     ...(isNested
-      ? renderElement('rule', { id: inner, 'boolean-op': 'or', score: '0' }, expressions)
+      ? renderXmlElement('rule', { id: inner, 'boolean-op': 'or', score: '0' }, expressions)
       : expressions),
-    ...(node === undefined ? [] : renderElement('expression', { ...onNode, value: node })),
+    ...(node === undefined ? [] : renderXmlElement('expression', { ...onNode, value: node })),
   ]);
 }
 
 function renderColocationsAndOrdersXml({ colocations, orders }: Plan): string[] {
   return [
     ...colocations.flatMap(({ id, resource, with: other, score, origin }) => [
-      renderOriginComment(origin),
-      ...renderElement('rsc_colocation', { id, rsc: resource, 'with-rsc': other, score: `${score}` }),
+      renderSourceLinesComment(origin),
+      ...renderXmlElement('rsc_colocation', { id, rsc: resource, 'with-rsc': other, score: `${score}` }),
     ]),
     ...orders.flatMap((order) => {
       const { id, first, second, action, secondAction = action, strength, symmetrical, origin } = order;
       // biome-ignore lint/suspicious/noThenProperty: an attribute of the element
       const before = { id, first, 'first-action': action, then: second, 'then-action': secondAction };
       const after = { kind: strength, ...(!symmetrical && { symmetrical: 'false' }) };
-      return [renderOriginComment(origin), ...renderElement('rsc_order', { ...before, ...after })];
+      return [renderSourceLinesComment(origin), ...renderXmlElement('rsc_order', { ...before, ...after })];
     }),
   ];
 }
 
 /** Returns the XML lines of an alert. */
 export function renderAlertXml({ id, path, options, recipients }: Alert): string[] {
-  return renderElement('alert', { id, path }, [
+  return renderXmlElement('alert', { id, path }, [
     ...renderAttributeSetXml('instance_attributes', id, options),
-    ...recipients.flatMap((recipient) => renderElement('recipient', { ...recipient })),
+    ...recipients.flatMap((recipient) => renderXmlElement('recipient', { ...recipient })),
   ]);
 }
 
 type Values = Readonly<Record<string, string>>;
 
 /** Returns an XML comment that says why a CIB element exists and which lines of keepalived.conf it comes from. */
-function renderOriginComment(origin: Origin): string {
-  return toXmlComment(formatReasonWithSource(origin));
+function renderSourceLinesComment(origin: Origin): string {
+  return toXmlComment(formatReasonWithConfigLines(origin));
 }
 
-function renderElement(name: string, values: Values, inside: readonly string[] = []): string[] {
+function renderXmlElement(name: string, values: Values, inside: readonly string[] = []): string[] {
   const attributes = Object.entries(values).map(([attribute, value]) => ` ${attribute}=${quoteXml(value)}`);
   const head = `<${name}${attributes.join('')}`;
   return inside.length === 0 ? [`${head}/>`] : [`${head}>`, ...indentLines(inside), `</${name}>`];
@@ -311,12 +319,12 @@ function renderAttributeSetXml(list: string, owner: string, values: Values): str
 }
 
 function renderElementUnlessEmpty(name: string, inside: readonly string[], values: Values = {}): string[] {
-  return inside.length === 0 ? [] : renderElement(name, values, inside);
+  return inside.length === 0 ? [] : renderXmlElement(name, values, inside);
 }
 
 function renderNameValuePairsXml(id: string, values: Values): string[] {
   return Object.entries(values).flatMap(([name, value]) =>
-    renderElement('nvpair', { id: `${id}-${name}`, name, value }),
+    renderXmlElement('nvpair', { id: `${id}-${name}`, name, value }),
   );
 }
 

@@ -1,5 +1,5 @@
 import type { Command, PlanNode } from '../plan/plan.ts';
-import { quoteText, visibleLine } from '../shell/quote-text.ts';
+import { escapeToSingleLine, quoteText } from '../shell/quote-text.ts';
 import { formatSourceLines } from './report-outcomes.ts';
 
 /**
@@ -30,7 +30,7 @@ export interface ScriptCommand extends Omit<Command, 'argv'> {
 }
 
 /** Returns the arguments of a command, with each shell variable replaced by its default value. */
-export function argvOf(words: readonly CommandWord[]): string[] {
+export function expandVariablesToDefaults(words: readonly CommandWord[]): string[] {
   return words.map((word) =>
     typeof word === 'string' ? word : (word.prefix ?? '') + word.value + word.suffix,
   );
@@ -42,7 +42,7 @@ export function argvOf(words: readonly CommandWord[]): string[] {
  */
 export type NodeWord = (name: string, suffix?: string, prefix?: string) => CommandWord;
 
-export function createNodeArgumentBuilder(nodes: readonly PlanNode[]): NodeWord {
+export function createNodeNameArgumentBuilder(nodes: readonly PlanNode[]): NodeWord {
   const variables = new Map(nodes.map(({ name, variable }) => [name, variable]));
   return (name, suffix = '', prefix = '') => {
     const variable = variables.get(name);
@@ -76,8 +76,8 @@ export function hasLiteralShellCharacters(words: readonly CommandWord[]): boolea
 /**
  * Formats the reason for a command or resource, and the configuration lines it comes from, as a one-line comment text.
  */
-export function formatReasonWithSource({ why, from }: Pick<ScriptCommand, 'why' | 'from'>): string {
-  return visibleLine(from.length > 0 ? `${why} (${formatSourceLines(from)})` : why);
+export function formatReasonWithConfigLines({ why, from }: Pick<ScriptCommand, 'why' | 'from'>): string {
+  return escapeToSingleLine(from.length > 0 ? `${why} (${formatSourceLines(from)})` : why);
 }
 
 /** The maximum length of one line of a generated command. */

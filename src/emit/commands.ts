@@ -1,6 +1,6 @@
-import { groupedBy } from '../../grammar/source/grouped.ts';
-import { contentsOf, listMemberPrimitives } from '../plan/contents.ts';
-import { computeLinkTimers } from '../plan/failover-time.ts';
+import { groupByKey } from '../../grammar/source/grouped.ts';
+import { getPlanResourceIndex, listMemberPrimitives } from '../plan/contents.ts';
+import { computeKnetLinkTimers } from '../plan/failover-time.ts';
 import {
   type AttributeRule,
   type Constraint,
@@ -14,16 +14,16 @@ import {
 } from '../plan/plan.ts';
 import { quoteXml } from '../quote-xml.ts';
 import type { PcsDialect } from '../translation.ts';
-import { buildRuleCondition, renderPerNodeParametersXml, scoreOptionOf } from './cib.ts';
+import { buildRuleCondition, getConstraintScoreOption, renderPerNodeParametersXml } from './cib.ts';
 import {
-  argvOf,
   type CommandWord,
-  createNodeArgumentBuilder,
+  createNodeNameArgumentBuilder,
+  expandVariablesToDefaults,
   type NodeWord,
   type ScriptCommand,
 } from './command-words.ts';
-import { needsForce } from './forced-property.ts';
-import { buildFollowConstraints } from './target-head.ts';
+import { needsPcsForceOption } from './forced-property.ts';
+import { buildConstraintsWithPromotedResource } from './target-head.ts';
 
 /**
  * Computes the plan ID as a hash of what a rollback depends on: the nodes, resources, VIPs and load balancers. Changing
@@ -66,19 +66,19 @@ function toHexadecimal(value: number): string {
  * resource group or clone form a block with a heading. The generated scripts apply the configuration commands to a CIB
  * file, by inserting `-f FILE` after `pcs`.
  */
-export function layOutCommands(plan: PlanBody, pcs: PcsDialect = 'portable'): ScriptCommand[] {
-  const word = createNodeArgumentBuilder(plan.nodes);
-  const { outermost, byId } = contentsOf(plan);
+export function buildOrderedPcsCommands(plan: PlanBody, pcs: PcsDialect = 'portable'): ScriptCommand[] {
+  const word = createNodeNameArgumentBuilder(plan.nodes);
+  const { outermost, byId } = getPlanResourceIndex(plan);
   const locations = groupConstraintsByResource(plan);
   return [
     ...buildClusterSetupCommands(plan, word),
-    ...buildPropertyCommands(plan).flatMap((command) => addHeading([command])),
+    ...buildPropertyCommands(plan).flatMap((command) => addHeadingToFirstCommand([command])),
     ...outermost.flatMap((resource) => {
       const primitives = listMemberPrimitives(plan, resource.id).flatMap((member) => [
-        buildCreateCommand(member, canCloneOnCreate(resource, member)),
+        buildResourceCreateCommand(member, canCloneInCreateCommand(resource, member)),
         ...buildPerNodeParameterCommands(member, word),
       ]);
-      return addHeading(
+      return addHeadingToFirstCommand(
         [
           ...primitives,
           ...(primitives.some(({ words }) => words.at(-1) === 'clone')
@@ -93,7 +93,7 @@ export function layOutCommands(plan: PlanBody, pcs: PcsDialect = 'portable'): Sc
     ...plan.fencingLevels.map(({ node, level, devices, origin }) =>
       buildPcsCommand(['stonith', 'level', 'add', `${level}`, word(node), ...devices], origin),
     ),
-    ...addHeading([
+    ...addHeadingToFirstCommand([
       ...plan.colocations.map(({ id, resource, with: other, score, origin }) => {
         const words = ['colocation', 'add', resource, 'with', other, `score=${score}`, `id=${id}`];
         return buildPcsCommand(['constraint', ...words], origin);
@@ -105,11 +105,13 @@ export function layOutCommands(plan: PlanBody, pcs: PcsDialect = 'portable'): Sc
         return buildPcsCommand(['constraint', ...words], origin);
       }),
       ...(plan.followed ?? []).flatMap((followed) =>
-        buildFollowConstraints(followed, plan).map((words) => buildPcsCommand(words, followed.origin)),
+        buildConstraintsWithPromotedResource(followed, plan).map((words) =>
+          buildPcsCommand(words, followed.origin),
+        ),
       ),
     ]),
     ...plan.alerts.flatMap(({ id, path, options, recipients, origin }) =>
-      addHeading([
+      addHeadingToFirstCommand([
         buildPcsCommand(
           ['alert', 'create', `path=${path}`, `id=${id}`, ...formatOptionalClause('options', options)],
           origin,
@@ -127,7 +129,10 @@ export function layOutCommands(plan: PlanBody, pcs: PcsDialect = 'portable'): Sc
  * Attaches a heading comment to the first command of a block. By default, the heading is the explanation (`why`) of
  * that command.
  */
-function addHeading([first, ...rest]: readonly ScriptCommand[], heading = first?.why): ScriptCommand[] {
+function addHeadingToFirstCommand(
+  [first, ...rest]: readonly ScriptCommand[],
+  heading = first?.why,
+): ScriptCommand[] {
   return first ? [{ ...first, ...(heading !== undefined && { heading }) }, ...rest] : [];
 }
 
@@ -137,9 +142,9 @@ function addHeading([first, ...rest]: readonly ScriptCommand[], heading = first?
  * node attribute.
  */
 function groupConstraintsByResource(plan: PlanBody): ReadonlyMap<string, Constraint[]> {
-  const { outermost, setting, clones } = contentsOf(plan);
+  const { outermost, setting, clones } = getPlanResourceIndex(plan);
   const places = new Map(outermost.map(({ id }, index) => [id, index]));
-  return groupedBy(plan.constraints, (constraint) => {
+  return groupByKey(plan.constraints, (constraint) => {
     const agent = 'attribute' in constraint ? setting.get(constraint.attribute)?.at(-1)?.id : undefined;
     const around = clones.find(({ of }) => of === agent)?.id ?? agent ?? constraint.resource;
     return (places.get(around) ?? -1) > (places.get(constraint.resource) ?? 0) ? around : constraint.resource;
@@ -151,23 +156,24 @@ function groupConstraintsByResource(plan: PlanBody): ReadonlyMap<string, Constra
  * takes half a second.
  */
 function buildPropertyCommands({ properties }: PlanBody): ScriptCommand[] {
-  return [properties.filter((one) => !needsForce(one)), properties.filter(needsForce)].flatMap(
-    (some, forced) => {
-      if (some.length === 0) return [];
-      const words = some.map(({ name, value }) => `${name}=${value}`);
-      const why = some.map(({ origin }) => origin.why).join('; ');
-      const from = some.flatMap(({ origin }) => origin.from);
-      return [buildPcsCommand(['property', 'set', ...(forced ? ['--force'] : []), ...words], { why, from })];
-    },
-  );
+  return [
+    properties.filter((one) => !needsPcsForceOption(one)),
+    properties.filter(needsPcsForceOption),
+  ].flatMap((some, forced) => {
+    if (some.length === 0) return [];
+    const words = some.map(({ name, value }) => `${name}=${value}`);
+    const why = some.map(({ origin }) => origin.why).join('; ');
+    const from = some.flatMap(({ origin }) => origin.from);
+    return [buildPcsCommand(['property', 'set', ...(forced ? ['--force'] : []), ...words], { why, from })];
+  });
 }
 
 /**
  * True if the command that creates a primitive can also clone it. A clone with meta attributes needs a separate
  * command, because newer versions of pcs warn otherwise.
  */
-function canCloneOnCreate(around: Resource, { attributesOnNodes: own }: Primitive): boolean {
-  return around.kind === 'clone' && !hasEntries(around.meta) && !own;
+function canCloneInCreateCommand(around: Resource, { attributesOnNodes: own }: Primitive): boolean {
+  return around.kind === 'clone' && !hasNameValuePairs(around.meta) && !own;
 }
 
 /** Returns the commands that put existing primitives into a group or a clone. */
@@ -181,17 +187,17 @@ function buildGroupOrCloneCommands(resource: Resource): ScriptCommand[] {
     ];
   return [
     buildPcsCommand(['resource', 'group', 'add', id, ...resource.members], origin),
-    ...(hasEntries(meta)
+    ...(hasNameValuePairs(meta)
       ? [buildPcsCommand(['resource', 'meta', id, ...formatAssignments(meta)], origin)]
       : []),
   ];
 }
 
 /** Completes a plan by adding its format version, its ID and its commands. */
-export function completePlan(body: PlanBody, pcs?: PcsDialect): Plan {
-  const commands = layOutCommands(body, pcs).map(({ step, words, why, from }) => ({
+export function addIdAndCommandsToPlan(body: PlanBody, pcs?: PcsDialect): Plan {
+  const commands = buildOrderedPcsCommands(body, pcs).map(({ step, words, why, from }) => ({
     step,
-    argv: argvOf(words),
+    argv: expandVariablesToDefaults(words),
     why,
     from,
   }));
@@ -206,7 +212,7 @@ function buildPcsCommand(words: readonly CommandWord[], { why, from }: Reason): 
   return { step: 'configure', words: ['pcs', ...words], why, from };
 }
 
-function hasEntries(values: Values): boolean {
+function hasNameValuePairs(values: Values): boolean {
   return Object.keys(values).length > 0;
 }
 
@@ -215,7 +221,7 @@ function formatAssignments(values: Values): string[] {
 }
 
 function formatOptionalClause(keyword: string, values: Values): string[] {
-  return hasEntries(values) ? [keyword, ...formatAssignments(values)] : [];
+  return hasNameValuePairs(values) ? [keyword, ...formatAssignments(values)] : [];
 }
 
 /**
@@ -228,18 +234,18 @@ export function countCorosyncLinks(nodes: readonly PlanNode[]): number {
 }
 
 /** Returns the `addr=` arguments that give pcs the link addresses of a node. */
-function buildLinkArguments({ addresses }: PlanNode, links: number): string[] {
+function buildCorosyncAddressArguments({ addresses }: PlanNode, links: number): string[] {
   return addresses.slice(0, links).map((address) => `addr=${address}`);
 }
 
 function buildClusterSetupCommands({ cluster, nodes }: PlanBody, word: NodeWord): ScriptCommand[] {
   const links = countCorosyncLinks(nodes);
   const buildNodeArguments = (count: number) =>
-    nodes.flatMap((node) => [word(node.name), ...buildLinkArguments(node, count)]);
+    nodes.flatMap((node) => [word(node.name), ...buildCorosyncAddressArguments(node, count)]);
   const name = { variable: 'CLUSTER_NAME', value: cluster.name, suffix: '' };
   const token = { variable: 'TOKEN', value: `${cluster.tokenMs}`, suffix: '', prefix: 'token=' };
   const { name: named, token: timing } = cluster.origins;
-  const timers = formatAssignments(computeLinkTimers(cluster.tokenMs, links));
+  const timers = formatAssignments(computeKnetLinkTimers(cluster.tokenMs, links));
   const ofEachLink = Array.from({ length: Math.max(1, links) }, () => ['link', ...timers]);
   const transport = ['transport', 'knet', ...ofEachLink.flat()];
   const totem = ['totem', token, 'token_coefficient=0'];
@@ -269,7 +275,7 @@ function buildClusterSetupCommands({ cluster, nodes }: PlanBody, word: NodeWord)
   ];
 }
 
-function buildCreateCommand(
+function buildResourceCreateCommand(
   { id, agent, attributes, operations, meta, origin }: Primitive,
   isCloned: boolean,
 ): ScriptCommand {
@@ -304,7 +310,7 @@ function buildLocationCommands(constraints: readonly Constraint[], word: NodeWor
   const buildLocationCommand = (resource: string, words: readonly CommandWord[], origin: Reason) =>
     buildPcsCommand(['constraint', 'location', resource, ...words], origin);
   // All `prefers` constraints of a resource go into one pcs command, so that the node priorities appear side by side.
-  const preferences = groupedBy(
+  const preferences = groupByKey(
     constraints.filter((constraint) => constraint.kind === 'prefers'),
     ({ resource }) => resource,
   );
@@ -337,7 +343,7 @@ function buildRuleArguments(rule: AttributeRule, word: NodeWord, pcs: PcsDialect
     'rule',
     `id=${rule.id}-rule`,
     `constraint-id=${rule.id}`,
-    ...formatAssignments(scoreOptionOf(rule)),
+    ...formatAssignments(getConstraintScoreOption(rule)),
   ];
   const compared = buildRuleCondition(rule);
   if (rule.node === undefined) return [...head, ...(pcs === '0.12' ? [compared.join(' ')] : compared)];

@@ -1,31 +1,31 @@
-import { groupedBy } from '../../grammar/source/grouped.ts';
+import { groupByKey } from '../../grammar/source/grouped.ts';
 import type { FailoverCluster, FailoverGroup } from '../cluster/failover-cluster.ts';
 import type { ScriptService, VrrpScript } from '../keepalived/node-configuration.ts';
-import { findCheckedUnit } from '../keepalived/services/script-services.ts';
+import { findSystemdUnitCheckedByCommand } from '../keepalived/services/script-services.ts';
 import {
-  findInShellText,
+  findCommandInShellCode,
+  guessSystemdUnitOfProcess,
+  parseSingleServiceAction,
   type ServiceCall,
-  serviceCallOf,
-  unitOfProcess,
 } from '../keepalived/services/service-idioms.ts';
 import { nfsServerUnits } from '../keepalived/services/storage-commands.ts';
 import type { TrackedProcess } from '../keepalived/tracking/tracked-objects.ts';
 import type { BoundDirective } from '../keepalived/words/bound-directive.ts';
-import { type FoundStorage, findStorage } from '../mapping/model/found-storage.ts';
-import { buildMovingGroups, type MovingGroup } from '../mapping/model/moving-group.ts';
+import { type FoundStorage, findStorageManagedByScripts } from '../mapping/model/found-storage.ts';
+import { type MovingGroup, mapInstancesToResourceGroups } from '../mapping/model/moving-group.ts';
 import {
+  buildTrackedObjectKey,
   hasSameWeightOnAllNodes,
   listNotifyScriptFiles,
   listNotifyScripts,
-  sumWeightsToScore,
-  trackedObjectKey,
+  sumWeightsToColocationScore,
 } from '../mapping/model/settled-services.ts';
-import { type TrackEffect, trackingOf } from '../mapping/model/tracking.ts';
+import { getEffectiveTracking, type TrackEffect } from '../mapping/model/tracking.ts';
 import { ElementIds } from '../plan/element-ids.ts';
-import { type ClusterSettings, lineOf } from '../plan/plan.ts';
-import { visibleLine } from '../shell/quote-text.ts';
+import { type ClusterSettings, formatFileAndLine } from '../plan/plan.ts';
+import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { quoteYaml, wrapText } from './escaped-text.ts';
-import { proposeStorage } from './storage-draft.ts';
+import { proposeDiskAndNfsServices } from './storage-draft.ts';
 
 /** A configuration line that starts or checks a systemd unit. */
 interface Mention {
@@ -50,7 +50,7 @@ interface Mention {
 }
 
 /** Maps each systemd unit to the checks and notify scripts that mention it, ordered by group and then by line. */
-function findMentionedServices(
+function findServicesUsedByScripts(
   cluster: FailoverCluster,
   groups: readonly MovingGroup[],
 ): Map<string, Mention[]> {
@@ -58,14 +58,14 @@ function findMentionedServices(
     ...findCheckedServices(group, cluster),
     ...findStartedServices(group),
   ]);
-  return groupedBy(all, ({ unit }) => unit);
+  return groupByKey(all, ({ unit }) => unit);
 }
 
 function findCheckedServices(group: MovingGroup, { configurations }: FailoverCluster): Mention[] {
-  const { effects } = trackingOf(group.source);
-  const tracked = groupedBy(
+  const { effects } = getEffectiveTracking(group.source);
+  const tracked = groupByKey(
     (['script', 'process'] as const).flatMap((kind) => effects.filter((effect) => effect.kind === kind)),
-    trackedObjectKey,
+    buildTrackedObjectKey,
   );
   return [...tracked.values()].flatMap((own): Mention[] => {
     const [{ kind, name }] = own;
@@ -75,7 +75,9 @@ function findCheckedServices(group: MovingGroup, { configurations }: FailoverClu
         const objects: readonly (VrrpScript | TrackedProcess)[] =
           kind === 'script' ? scripts : trackProcesses;
         const guess = scriptServices.find(({ script }) => kind === 'script' && script === name);
-        return objects.flatMap((object) => (object.name === name ? findServiceOfCheck(object, guess) : []));
+        return objects.flatMap((object) =>
+          object.name === name ? findServiceTestedByCheck(object, guess) : [],
+        );
       });
     // A check with `reverse` favours nodes where the service is down, so no service is suggested for it.
     if (!asked || own.some(({ reverse }) => reverse)) return [];
@@ -85,24 +87,35 @@ function findCheckedServices(group: MovingGroup, { configurations }: FailoverClu
 }
 
 /** Finds the service that a check tests. `isWhole` in the result is true if the check tests nothing else. */
-function findServiceOfCheck(check: VrrpScript | TrackedProcess, guess: ScriptService | undefined) {
-  const whole = guess?.unit ?? findCheckedUnit(check);
+function findServiceTestedByCheck(check: VrrpScript | TrackedProcess, guess: ScriptService | undefined) {
+  const whole = guess?.unit ?? findSystemdUnitCheckedByCommand(check);
   const text = check.argv.join(' ');
   const unit =
-    whole ?? ('quorum' in check ? undefined : findInShellText(text, (argv) => findCheckedUnit({ argv })));
+    whole ??
+    ('quorum' in check
+      ? undefined
+      : findCommandInShellCode(text, (argv) => findSystemdUnitCheckedByCommand({ argv })));
   if (unit === undefined) return [];
-  return [{ unit: unitOfProcess(unit), isWhole: whole !== undefined, text, from: check.directive, guess }];
+  return [
+    {
+      unit: guessSystemdUnitOfProcess(unit),
+      isWhole: whole !== undefined,
+      text,
+      from: check.directive,
+      guess,
+    },
+  ];
 }
 
 function parseStartCommand(argv: readonly string[]): ServiceCall | undefined {
-  const call = serviceCallOf(argv);
+  const call = parseSingleServiceAction(argv);
   return call?.verb === 'start' ? call : undefined;
 }
 
 function findStartedServices(group: MovingGroup): Mention[] {
   return listNotifyScripts(group).flatMap(({ script: { event, argv, from }, call }): Mention[] => {
     const text = argv.join(' ');
-    const starts = call?.verb === 'start' ? call : findInShellText(text, parseStartCommand);
+    const starts = call?.verb === 'start' ? call : findCommandInShellCode(text, parseStartCommand);
     if (event !== 'master' || !starts) return [];
     return [
       { unit: starts.unit, group, role: call ? 'started' : 'started besides', effects: [], text, from },
@@ -117,26 +130,26 @@ const width = 100;
  * found in scripts are suggested in commented-out lines, so the unedited draft does not change the translation.
  * @param settings the cluster settings of the plan, which are suggested unchanged; absent if there is no plan
  */
-export function draftCompanion(cluster: FailoverCluster, settings?: ClusterSettings): string {
+export function draftKp2pcmYaml(cluster: FailoverCluster, settings?: ClusterSettings): string {
   const sources = cluster.configurations.map(({ file }) => file).join(', ');
-  const groups = buildMovingGroups(cluster, new ElementIds(), {}).filter(
+  const groups = mapInstancesToResourceGroups(cluster, new ElementIds(), {}).filter(
     ({ addresses }) => addresses.length > 0,
   );
-  const mentioned = findMentionedServices(cluster, groups);
+  const mentioned = findServicesUsedByScripts(cluster, groups);
   const storage = groups.map((group) => ({
     instance: group.source.name,
-    found: findStorage(group, cluster),
+    found: findStorageManagedByScripts(group, cluster),
   }));
   const sections = [
-    formatExplanation(
+    formatExplanatoryYamlComment(
       `kp2pcm.yaml: migration settings that keepalived.conf cannot express. Generated by kp2pcm init from ${sources}.`,
       'All settings are optional. Lines that begin with a single # are suggestions. To use one, delete the # and the space after it. docs/companion.md describes all keys.',
     ),
     [
-      ...formatExplanation(
+      ...formatExplanatoryYamlComment(
         'The name of the cluster, and the token timeout, after which an unresponsive node is considered failed. You can add the key "quorum" to set what a partition without quorum does. Its default depends on the number of nodes and on fencing.',
       ),
-      ...formatSuggestion([
+      ...commentOutYamlLines([
         'cluster:',
         `  name: ${quoteYaml(settings?.name ?? 'keepalived')}`,
         ...(settings ? [`  token: ${settings.tokenMs}ms`] : []),
@@ -151,12 +164,12 @@ export function draftCompanion(cluster: FailoverCluster, settings?: ClusterSetti
   return `${sections.map((lines) => lines.join('\n')).join('\n\n')}\n`;
 }
 
-function formatExplanation(...paragraphs: readonly (string | false | undefined)[]): string[] {
-  const lines = paragraphs.flatMap((text) => (text ? wrapText(visibleLine(text), width) : []));
+function formatExplanatoryYamlComment(...paragraphs: readonly (string | false | undefined)[]): string[] {
+  const lines = paragraphs.flatMap((text) => (text ? wrapText(escapeToSingleLine(text), width) : []));
   return lines.map((line) => `## ${line}`);
 }
 
-function formatSuggestion(lines: readonly string[]): string[] {
+function commentOutYamlLines(lines: readonly string[]): string[] {
   return lines.map((line) => `# ${line}`);
 }
 
@@ -171,8 +184,8 @@ function draftNodesSection({ nodes }: FailoverCluster): string[] {
     return [`  ${quoteYaml(name)}:`, `    addresses: [${shown.map(quoteYaml).join(', ')}]`];
   });
   return [
-    ...formatExplanation(head),
-    ...(isKnown ? ['nodes:', ...lines] : formatSuggestion(['nodes:', ...lines])),
+    ...formatExplanatoryYamlComment(head),
+    ...(isKnown ? ['nodes:', ...lines] : commentOutYamlLines(['nodes:', ...lines])),
   ];
 }
 
@@ -187,10 +200,10 @@ function draftFencingSection({ nodes }: FailoverCluster): string[] {
     `        password: { file: /root/ipmi-${index + 1} }`,
   ]);
   return [
-    ...formatExplanation(
+    ...formatExplanatoryYamlComment(
       'Fencing devices, which isolate a node that stops responding. Keepalived has no fencing, but fencing is required if the nodes share disks. The other kinds of device are xvm, virsh, vmware, aws, azure, gce, sbd. If you decide against fencing, write "fencing: none".',
     ),
-    ...formatSuggestion(['fencing:', '  devices:', ...devices]),
+    ...commentOutYamlLines(['fencing:', '  devices:', ...devices]),
   ];
 }
 
@@ -198,13 +211,13 @@ function draftChecksSection(mentioned: ReadonlyMap<string, readonly Mention[]>):
   const guesses = [...mentioned.values()].flat().flatMap(({ guess }) => guess ?? []);
   if (guesses.length === 0) return [];
   return [
-    ...formatExplanation(
+    ...formatExplanatoryYamlComment(
       'These track scripts appear to check only whether a service is running. Read each script to confirm that. If you enable these lines and Pacemaker manages the service (under "services" below, or with --manage-services), Pacemaker monitors the service itself and no longer runs the script.',
     ),
-    ...formatSuggestion(['checks:']),
-    ...[...groupedBy(guesses, ({ script }) => script)].flatMap(([script, [{ file, unit }]]) => [
-      ...formatExplanation(file),
-      ...formatSuggestion([`  ${quoteYaml(script)}:`, `    service: ${quoteYaml(unit)}`]),
+    ...commentOutYamlLines(['checks:']),
+    ...[...groupByKey(guesses, ({ script }) => script)].flatMap(([script, [{ file, unit }]]) => [
+      ...formatExplanatoryYamlComment(file),
+      ...commentOutYamlLines([`  ${quoteYaml(script)}:`, `    service: ${quoteYaml(unit)}`]),
     ]),
   ];
 }
@@ -224,31 +237,36 @@ function draftServicesSection(
   const [server, ...otherServers] = storage.filter(({ found }) => found.nfsLine);
   const isMovingServer = server !== undefined && otherServers.length === 0;
   const stored = storage.flatMap((own) =>
-    proposeStorage(own.instance, own.found, isMovingServer && own === server),
+    proposeDiskAndNfsServices(own.instance, own.found, isMovingServer && own === server),
   );
   if (mentioned.size + stored.length === 0) {
     return [
-      ...formatExplanation('Services that move with the VIPs of an instance, or that run on every node.'),
-      ...formatSuggestion([
+      ...formatExplanatoryYamlComment(
+        'Services that move with the VIPs of an instance, or that run on every node.',
+      ),
+      ...commentOutYamlLines([
         'services:',
-        `  ${reserveUniqueName('web', taken)}:`,
+        `  ${reserveUniqueServiceName('web', taken)}:`,
         `    follows: ${quoteYaml(moving?.name ?? 'VI_1')}`,
         '    nginx: {}',
       ]),
     ];
   }
   return [
-    ...formatExplanation(
+    ...formatExplanatoryYamlComment(
       'Services that your scripts check or start. Without these lines, the cluster runs your scripts as Keepalived did. If you enable the lines, Pacemaker starts, monitors and stops the services. A notify script that only starts or stops such a service is then no longer run. A check that only tests such a service is replaced by "needed-by", with the same weight.',
     ),
-    ...formatSuggestion(['services:']),
+    ...commentOutYamlLines(['services:']),
     ...stored.flatMap(({ name, remarks, lines }) => [
-      ...formatExplanation(...remarks),
-      ...formatSuggestion([`  ${reserveUniqueName(name, taken)}:`, ...lines.map((line) => `    ${line}`)]),
+      ...formatExplanatoryYamlComment(...remarks),
+      ...commentOutYamlLines([
+        `  ${reserveUniqueServiceName(name, taken)}:`,
+        ...lines.map((line) => `    ${line}`),
+      ]),
     ]),
     ...[...mentioned]
       .filter(([unit]) => !isMovingServer || !nfsServerUnits.includes(unit))
-      .flatMap(([unit, mentions]) => draftServiceEntry(unit, mentions, taken)),
+      .flatMap(([unit, mentions]) => draftSystemdServiceYaml(unit, mentions, taken)),
   ];
 }
 
@@ -265,22 +283,22 @@ function draftDrbdSection(storage: readonly GroupStorage[]): string[] {
   });
   if (lines.length === 0) return [];
   return [
-    ...formatExplanation(
+    ...formatExplanatoryYamlComment(
       'The notify scripts use DRBD. Create a promotable DRBD resource in the cluster, as docs/nfs.md describes. If you enable these lines, the instance runs on the node where that resource is promoted, and the disk is mounted after the promotion.',
     ),
-    ...formatSuggestion(['instances:', ...lines]),
+    ...commentOutYamlLines(['instances:', ...lines]),
   ];
 }
 
 /** Returns a service name that no instance or other service uses yet, and marks it as taken. */
-function reserveUniqueName(wanted: string, taken: Set<string>): string {
+function reserveUniqueServiceName(wanted: string, taken: Set<string>): string {
   let id = wanted;
   for (let number = 2; taken.has(id.toLowerCase()); number++) id = `${wanted}-${number}`;
   taken.add(id.toLowerCase());
   return id;
 }
 
-function draftServiceEntry(unit: string, mentions: readonly Mention[], taken: Set<string>): string[] {
+function draftSystemdServiceYaml(unit: string, mentions: readonly Mention[], taken: Set<string>): string[] {
   const filterByRole = (...roles: Mention['role'][]) => mentions.filter(({ role }) => roles.includes(role));
   const starting = new Set(filterByRole('started', 'started besides').map(({ group }) => group.source.name));
   const [follows] = starting.size === 1 ? starting : [];
@@ -289,16 +307,16 @@ function draftServiceEntry(unit: string, mentions: readonly Mention[], taken: Se
   const hiding = mentions.find(
     ({ group }) => starting.size === 0 && listNotifyScriptFiles(group).length > 0,
   )?.group;
-  const needed = [...groupedBy(filterByRole('counted'), ({ group }) => group)].map(
+  const needed = [...groupByKey(filterByRole('counted'), ({ group }) => group)].map(
     ([{ source }, own]) =>
-      `      ${quoteYaml(source.name)}: ${sumWeightsToScore(own.flatMap(({ effects }) => effects))}`,
+      `      ${quoteYaml(source.name)}: ${sumWeightsToColocationScore(own.flatMap(({ effects }) => effects))}`,
   );
-  const commands = [...groupedBy(mentions, ({ text }) => text).values()];
+  const commands = [...groupByKey(mentions, ({ text }) => text).values()];
   // The name of the systemd unit is converted into a valid Pacemaker resource ID.
   const name = unit.replace(/[^A-Za-z0-9_.-]/g, '-').replace(/^(?![A-Za-z_])/, 's-');
   return [
-    ...formatExplanation(
-      ...commands.map(([{ text, from }]) => `${lineOf(from.directive.span)}: ${text}`),
+    ...formatExplanatoryYamlComment(
+      ...commands.map(([{ text, from }]) => `${formatFileAndLine(from.directive.span)}: ${text}`),
       filterByRole('asked besides').length > 0 &&
         'A check tests more than this service, or its weight differs between nodes. That check is kept.',
       (starting.size > 1 || filterByRole('started besides').length > 0) &&
@@ -309,8 +327,8 @@ function draftServiceEntry(unit: string, mentions: readonly Mention[], taken: Se
       hiding &&
         `${listNotifyScriptFiles(hiding).join(' and ')} might start and stop this service when the VIPs of ${hiding.source.name} move. If so, remove those commands from the script, and replace "clone" and "needed-by" below with follows: ${quoteYaml(hiding.source.name)}.`,
     ),
-    ...formatSuggestion([
-      `  ${reserveUniqueName(name.slice(0, 50), taken)}:`,
+    ...commentOutYamlLines([
+      `  ${reserveUniqueServiceName(name.slice(0, 50), taken)}:`,
       `    agent: ${quoteYaml(`systemd:${unit}`)}`,
       ...(follows === undefined
         ? ['    clone: true', ...(needed.length > 0 ? ['    needed-by:', ...needed] : [])]

@@ -3,7 +3,7 @@ import { toJsonDiagnostic } from '../diagnostics/render-for-programs.ts';
 import {
   formatMacAddress,
   type MadeInterface,
-  virtualInterfacesOf,
+  mapInstancesToVirtualInterfaces,
 } from '../keepalived/instances/interfaces.ts';
 import type { Checker } from '../keepalived/lvs/checker.ts';
 import type { VirtualServer } from '../keepalived/lvs/virtual-server.ts';
@@ -28,7 +28,7 @@ import type { BfdInstance } from '../keepalived/tracking/tracked-objects.ts';
 import { formatIpAddress, type IpAddress, type Network } from '../keepalived/words/ip-address.ts';
 import type { Setting } from '../keepalived/words/reading-log.ts';
 import { listEffectiveTrackEntries } from '../mapping/model/tracking.ts';
-import { visibleJson } from '../shell/quote-text.ts';
+import { formatTerminalSafeJson } from '../shell/quote-text.ts';
 
 /**
  * The JSON type of a value: undefined becomes null, an IP address becomes a string, and everything else is unchanged.
@@ -36,7 +36,7 @@ import { visibleJson } from '../shell/quote-text.ts';
 type Shown<T> = T extends undefined ? null : T extends IpAddress ? string : T;
 
 /** Copies the named fields of an object in the given order, and converts each value to its JSON form. */
-function pickFields<T extends object, Field extends keyof T>(thing: T, ...fields: readonly Field[]) {
+function copyFieldsAsJson<T extends object, Field extends keyof T>(thing: T, ...fields: readonly Field[]) {
   const entries = fields.map((field) => [field, toJsonValue(thing[field])]);
   return Object.fromEntries(entries) as { -readonly [F in Field]-?: Shown<T[F]> };
 }
@@ -45,7 +45,7 @@ function pickFields<T extends object, Field extends keyof T>(thing: T, ...fields
  * Copies the named settings of a parsed block, such as an instance's priority, to JSON. Only each value is kept,
  * without the directive that set it.
  */
-function pickSettingValues<Field extends string, T extends Readonly<Record<Field, Setting<unknown>>>>(
+function copySettingValuesAsJson<Field extends string, T extends Readonly<Record<Field, Setting<unknown>>>>(
   thing: T,
   ...fields: readonly Field[]
 ) {
@@ -81,20 +81,20 @@ function userToJson(user: ScriptUser | undefined) {
 function routeToJson(route: Route) {
   const { metrics, expiresSeconds } = route;
   return {
-    ...pickFields(route, 'family', 'type', 'placement'),
+    ...copyFieldsAsJson(route, 'family', 'type', 'placement'),
     destination: formatNetwork(route.destination),
     sourceSelector: formatNetwork(route.sourceSelector),
-    ...pickFields(route, 'preferredSource', 'gateway', 'device', 'table', 'vrf'),
-    ...pickFields(route, 'tos', 'protocol', 'scope', 'metric', 'onLink'),
+    ...copyFieldsAsJson(route, 'preferredSource', 'gateway', 'device', 'table', 'vrf'),
+    ...copyFieldsAsJson(route, 'tos', 'protocol', 'scope', 'metric', 'onLink'),
     realms: route.realms ?? [],
     expiresMs: expiresSeconds === undefined ? null : expiresSeconds * 1000,
-    ...pickFields(route, 'preference', 'ttlPropagate'),
+    ...copyFieldsAsJson(route, 'preference', 'ttlPropagate'),
     metrics: {
-      ...pickFields(metrics, 'mtu', 'advmss', 'reordering', 'cwnd', 'ssthresh', 'congctl'),
+      ...copyFieldsAsJson(metrics, 'mtu', 'advmss', 'reordering', 'cwnd', 'ssthresh', 'congctl'),
       rttMs: metrics.rtt ?? null,
       rttvarMs: metrics.rttvar ?? null,
       rtoMinMs: metrics.rtoMin ?? null,
-      ...pickFields(
+      ...copyFieldsAsJson(
         metrics,
         'hoplimit',
         'window',
@@ -107,11 +107,11 @@ function routeToJson(route: Route) {
     },
     encapsulation: encapsulationToJson(route.encapsulation),
     nexthops: route.nexthops.map((nexthop) => ({
-      ...pickFields(nexthop, 'gateway', 'device', 'weight', 'onLink'),
+      ...copyFieldsAsJson(nexthop, 'gateway', 'device', 'weight', 'onLink'),
       realms: nexthop.realms ?? [],
       encapsulation: encapsulationToJson(nexthop.encapsulation),
     })),
-    ...pickFields(route, 'tracked', 'trackGroup'),
+    ...copyFieldsAsJson(route, 'tracked', 'trackGroup'),
   };
 }
 
@@ -120,29 +120,29 @@ function encapsulationToJson(encapsulation: Encapsulation | undefined) {
   const { type: kind } = encapsulation;
   if (kind === 'mpls') return { kind, labels: encapsulation.labels };
   if (kind === 'ila') return { kind, locator: encapsulation.locator ?? null };
-  return { kind, ...pickFields(encapsulation, 'id', 'destination', 'source', 'tos', 'ttl', 'flags') };
+  return { kind, ...copyFieldsAsJson(encapsulation, 'id', 'destination', 'source', 'tos', 'ttl', 'flags') };
 }
 
 function ruleToJson(rule: RoutingRule) {
   const { action, fwmark } = rule;
   return {
-    ...pickFields(rule, 'family', 'preference', 'inverted'),
+    ...copyFieldsAsJson(rule, 'family', 'preference', 'inverted'),
     source: formatNetwork(rule.source),
     destination: formatNetwork(rule.destination),
-    ...pickFields(rule, 'tos'),
+    ...copyFieldsAsJson(rule, 'tos'),
     fwmark: fwmark?.value ?? null,
     fwmarkMask: fwmark?.mask ?? null,
-    ...pickFields(rule, 'incomingInterface', 'outgoingInterface'),
+    ...copyFieldsAsJson(rule, 'incomingInterface', 'outgoingInterface'),
     userIds: rangeToJson(rule.userIds),
-    ...pickFields(rule, 'transport'),
+    ...copyFieldsAsJson(rule, 'transport'),
     sourcePorts: rangeToJson(rule.sourcePorts),
     destinationPorts: rangeToJson(rule.destinationPorts),
-    ...pickFields(rule, 'tunnelId'),
+    ...copyFieldsAsJson(rule, 'tunnelId'),
     action: action.kind,
     table: action.kind === 'table' ? action.table : null,
     gotoPreference: action.kind === 'goto' ? action.preference : null,
     realms: rule.realms ?? [],
-    ...pickFields(rule, 'suppressPrefixLength', 'suppressGroup', 'protocol', 'tracked', 'trackGroup'),
+    ...copyFieldsAsJson(rule, 'suppressPrefixLength', 'suppressGroup', 'protocol', 'tracked', 'trackGroup'),
   };
 }
 
@@ -159,20 +159,20 @@ export function virtualServerToJson(server: VirtualServer) {
     port: service.kind === 'address' ? service.port : null,
     fwmark: service.kind === 'fwmark' ? service.mark : null,
     group: service.kind === 'group' ? serverGroupToJson(service.group) : null,
-    ...pickFields(server, 'families', 'protocol', 'scheduler', 'schedulerFlags', 'onePacket'),
-    ...forwardingToJson(server.forwarding),
+    ...copyFieldsAsJson(server, 'families', 'protocol', 'scheduler', 'schedulerFlags', 'onePacket'),
+    ...lvsForwardingToJson(server.forwarding),
     persistenceTimeoutMs: server.persistenceTimeoutS * 1000,
-    ...pickFields(server, 'persistenceGranularity', 'persistenceEngine'),
+    ...copyFieldsAsJson(server, 'persistenceGranularity', 'persistenceEngine'),
     checkDefaults: checkDefaultsToJson(server),
-    ...pickFields(server, 'inhibitOnFailure', 'omega', 'haSuspend', 'quorum', 'hysteresis'),
+    ...copyFieldsAsJson(server, 'inhibitOnFailure', 'omega', 'haSuspend', 'quorum', 'hysteresis'),
     quorumUp: quorumUp ? commandToJson(quorumUp) : null,
     quorumDown: quorumDown ? commandToJson(quorumDown) : null,
-    ...pickFields(server, 'smtpAlert', 'virtualHost', 'snmpName'),
+    ...copyFieldsAsJson(server, 'smtpAlert', 'virtualHost', 'snmpName'),
     sorryServer: sorryServer
       ? {
-          ...pickFields(sorryServer, 'address', 'port'),
-          ...forwardingToJson(sorryServer.forwarding),
-          ...pickFields(sorryServer, 'inhibitOnFailure'),
+          ...copyFieldsAsJson(sorryServer, 'address', 'port'),
+          ...lvsForwardingToJson(sorryServer.forwarding),
+          ...copyFieldsAsJson(sorryServer, 'inhibitOnFailure'),
         }
       : null,
     realServers: server.realServers.map(realServerToJson),
@@ -182,18 +182,18 @@ export function virtualServerToJson(server: VirtualServer) {
 function serverGroupToJson({ name, ranges, marks }: VirtualServerGroup) {
   return {
     name,
-    addresses: ranges.map((range) => pickFields(range, 'first', 'last', 'port')),
-    fwmarks: marks.map((mark) => ({ fwmark: mark.mark, ...pickFields(mark, 'family') })),
+    addresses: ranges.map((range) => copyFieldsAsJson(range, 'first', 'last', 'port')),
+    fwmarks: marks.map((mark) => ({ fwmark: mark.mark, ...copyFieldsAsJson(mark, 'family') })),
   };
 }
 
-function forwardingToJson(forwarding: Forwarding | undefined) {
+function lvsForwardingToJson(forwarding: Forwarding | undefined) {
   const { method = null, tunnel } = forwarding ?? {};
   return { method, tunnel: method === 'TUN' && tunnel ? tunnel : null };
 }
 
 function checkDefaultsToJson(server: CheckDefaults) {
-  return pickFields(
+  return copyFieldsAsJson(
     server,
     'delayLoopMs',
     'connectTimeoutMs',
@@ -207,12 +207,12 @@ function checkDefaultsToJson(server: CheckDefaults) {
 function realServerToJson(server: VirtualServer['realServers'][number]) {
   const { notifyUp, notifyDown } = server;
   return {
-    ...pickFields(server, 'address', 'port', 'weight'),
-    ...forwardingToJson(server.forwarding),
-    ...pickFields(server, 'upperThreshold', 'lowerThreshold', 'inhibitOnFailure'),
+    ...copyFieldsAsJson(server, 'address', 'port', 'weight'),
+    ...lvsForwardingToJson(server.forwarding),
+    ...copyFieldsAsJson(server, 'upperThreshold', 'lowerThreshold', 'inhibitOnFailure'),
     notifyUp: notifyUp ? commandToJson(notifyUp) : null,
     notifyDown: notifyDown ? commandToJson(notifyDown) : null,
-    ...pickFields(server, 'smtpAlert', 'virtualHost', 'snmpName'),
+    ...copyFieldsAsJson(server, 'smtpAlert', 'virtualHost', 'snmpName'),
     checkDefaults: checkDefaultsToJson(server),
     checkers: server.checkers.map(checkerToJson),
   };
@@ -229,27 +229,31 @@ function checkerToJson(checker: Checker) {
       return { ...networkCheckerToJson(checker) };
     case 'UDP_CHECK': {
       const { reply } = checker;
-      const pattern = reply ? pickFields(reply, 'pattern', 'minLength', 'maxLength') : null;
-      return { ...networkCheckerToJson(checker), ...pickFields(checker, 'payload'), reply: pattern };
+      const pattern = reply ? copyFieldsAsJson(reply, 'pattern', 'minLength', 'maxLength') : null;
+      return { ...networkCheckerToJson(checker), ...copyFieldsAsJson(checker, 'payload'), reply: pattern };
     }
     case 'HTTP_GET':
     case 'SSL_GET': {
-      const settings = pickFields(checker, 'httpProtocol', 'virtualHost', 'enableSni', 'fastRecovery');
+      const settings = copyFieldsAsJson(checker, 'httpProtocol', 'virtualHost', 'enableSni', 'fastRecovery');
       return { ...networkCheckerToJson(checker), ...settings, urls: checker.urls.map(urlToJson) };
     }
     case 'SMTP_CHECK':
-      return { ...networkCheckerToJson(checker), ...pickFields(checker, 'heloName') };
+      return { ...networkCheckerToJson(checker), ...copyFieldsAsJson(checker, 'heloName') };
     case 'DNS_CHECK':
-      return { ...networkCheckerToJson(checker), ...pickFields(checker, 'recordType', 'name') };
+      return { ...networkCheckerToJson(checker), ...copyFieldsAsJson(checker, 'recordType', 'name') };
     case 'MISC_CHECK': {
       const { argv, user, group } = commandToJson(checker);
-      const settings = { argv, ...pickFields(checker, 'timeoutMs', 'dynamic'), user, group };
-      return { ...pickFields(checker, 'kind', 'alpha'), repetition: checkTimingToJson(checker), ...settings };
+      const settings = { argv, ...copyFieldsAsJson(checker, 'timeoutMs', 'dynamic'), user, group };
+      return {
+        ...copyFieldsAsJson(checker, 'kind', 'alpha'),
+        repetition: checkTimingToJson(checker),
+        ...settings,
+      };
     }
     case 'FILE_CHECK':
-      return { ...pickFields(checker, 'kind', 'alpha', 'trackFile', 'weight', 'reverse') };
+      return { ...copyFieldsAsJson(checker, 'kind', 'alpha', 'trackFile', 'weight', 'reverse') };
     case 'BFD_CHECK':
-      return { ...pickFields(checker, 'kind', 'alpha', 'bfdInstance') };
+      return { ...copyFieldsAsJson(checker, 'kind', 'alpha', 'bfdInstance') };
   }
 }
 
@@ -263,22 +267,29 @@ function networkCheckerToJson<Kind extends Connecting['kind']>(
     kind: checker.kind as Kind,
     alpha: checker.alpha,
     connection: {
-      ...pickFields(to, 'address', 'port', 'bindAddress', 'bindPort', 'bindInterface'),
-      ...pickFields(to, 'connectTimeoutMs', 'firewallMark'),
+      ...copyFieldsAsJson(to, 'address', 'port', 'bindAddress', 'bindPort', 'bindInterface'),
+      ...copyFieldsAsJson(to, 'connectTimeoutMs', 'firewallMark'),
     },
     repetition: checkTimingToJson(checker),
   };
 }
 
 function checkTimingToJson(checker: Extract<Checker, { readonly retry: number }>) {
-  return pickFields(checker, 'delayLoopMs', 'warmupMs', 'retry', 'delayBeforeRetryMs', 'logAllFailures');
+  return copyFieldsAsJson(
+    checker,
+    'delayLoopMs',
+    'warmupMs',
+    'retry',
+    'delayBeforeRetryMs',
+    'logAllFailures',
+  );
 }
 
 function urlToJson(url: Extract<Checker, { readonly kind: 'HTTP_GET' | 'SSL_GET' }>['urls'][number]) {
   const { regex } = url;
   return {
-    ...pickFields(url, 'path', 'digest', 'statusCodes', 'virtualHost'),
-    regex: regex ? pickFields(regex, 'pattern', 'options', 'noMatch', 'minOffset', 'maxOffset') : null,
+    ...copyFieldsAsJson(url, 'path', 'digest', 'statusCodes', 'virtualHost'),
+    regex: regex ? copyFieldsAsJson(regex, 'pattern', 'options', 'noMatch', 'minOffset', 'maxOffset') : null,
   };
 }
 
@@ -297,22 +308,29 @@ function instanceToJson(
     interface: device,
     virtualInterface: virtualInterface
       ? {
-          ...pickFields(virtualInterface, 'kind', 'name'),
+          ...copyFieldsAsJson(virtualInterface, 'kind', 'name'),
           device: made?.name ?? null,
           mac: virtualInterface.mac ? formatMacAddress(virtualInterface.mac, virtualRouterId.value) : null,
-          ...pickFields(virtualInterface, 'address', 'prefixLength', 'mode', 'sendsFromBase'),
+          ...copyFieldsAsJson(virtualInterface, 'address', 'prefixLength', 'mode', 'sendsFromBase'),
         }
       : null,
-    ...pickSettingValues(instance, 'usesVmacForAddresses', 'virtualRouterId', 'version'),
+    ...copySettingValuesAsJson(instance, 'usesVmacForAddresses', 'virtualRouterId', 'version'),
     family: instance.family,
-    ...pickSettingValues(instance, 'state', 'priority', 'advertIntervalMs', 'downTimerAdverts', 'strict'),
+    ...copySettingValuesAsJson(
+      instance,
+      'state',
+      'priority',
+      'advertIntervalMs',
+      'downTimerAdverts',
+      'strict',
+    ),
     preempt: instance.preempts.value,
-    ...pickSettingValues(instance, 'preemptDelayMs', 'accepts', 'promotesSecondaries'),
-    ...pickSettingValues(instance, 'sourceAddress', 'multicastGroup'),
+    ...copySettingValuesAsJson(instance, 'preemptDelayMs', 'accepts', 'promotesSecondaries'),
+    ...copySettingValuesAsJson(instance, 'sourceAddress', 'multicastGroup'),
     unicastPeers: instance.unicastPeers.map(({ address }) => formatAddress(address)),
     addresses: instance.addresses.map((held) => ({
       ...addressToJson(held, device),
-      ...pickFields(held, 'usesVmac', 'excluded'),
+      ...copyFieldsAsJson(held, 'usesVmac', 'excluded'),
     })),
     virtualRoutes: instance.virtualRoutes.map(routeToJson),
     virtualRules: instance.virtualRules.map(ruleToJson),
@@ -330,35 +348,35 @@ function instanceToJson(
     ...trackListsToJson({ ...instance, ...listEffectiveTrackEntries(instance, group) }),
     syncGroup: group?.name ?? null,
     notifyScripts: instance.notifyScripts.map(notifyScriptToJson),
-    ...pickSettingValues(instance, 'notifiesDeleted', 'notifiesPriorityChanges', 'smtpAlert'),
+    ...copySettingValuesAsJson(instance, 'notifiesDeleted', 'notifiesPriorityChanges', 'smtpAlert'),
   };
 }
 
 function syncGroupToJson(group: SyncGroup) {
   return {
-    ...pickFields(group, 'name', 'members'),
-    ...pickSettingValues(group, 'countsMemberWeights'),
+    ...copyFieldsAsJson(group, 'name', 'members'),
+    ...copySettingValuesAsJson(group, 'countsMemberWeights'),
     ...trackListsToJson(group),
     notifyScripts: group.notifyScripts.map(notifyScriptToJson),
-    ...pickSettingValues(group, 'smtpAlert'),
+    ...copySettingValuesAsJson(group, 'smtpAlert'),
   };
 }
 
 /** Converts the fields that virtual and static addresses have in common to JSON. */
 function addressToJson(held: VirtualAddress, defaultInterface: string | null) {
   return {
-    ...pickFields(held, 'address', 'prefixLength'),
+    ...copyFieldsAsJson(held, 'address', 'prefixLength'),
     device: held.device ?? defaultInterface,
-    ...pickFields(held, 'label', 'broadcast'),
+    ...copyFieldsAsJson(held, 'label', 'broadcast'),
     scope: held.scope ?? 'global',
-    ...pickFields(held, 'preferredLft', 'noPrefixRoute', 'noTrack'),
+    ...copyFieldsAsJson(held, 'preferredLft', 'noPrefixRoute', 'noTrack'),
     otherOptions: held.unusual,
   };
 }
 
 function trackListsToJson(lists: TrackLists) {
   const trackEntriesToJson = (list: keyof TrackLists) =>
-    lists[list].map((entry) => pickFields(entry, 'name', 'weight', 'reverse'));
+    lists[list].map((entry) => copyFieldsAsJson(entry, 'name', 'weight', 'reverse'));
   return {
     trackScripts: trackEntriesToJson('trackScripts'),
     trackInterfaces: trackEntriesToJson('trackInterfaces'),
@@ -400,34 +418,34 @@ export function buildConfigDocument(nodes: readonly DescribedNode[]): ConfigDocu
 
 /** Formats the output of `--emit config` as JSON with a final newline. */
 export function emitConfig(document: ConfigDocument): string {
-  return visibleJson(document);
+  return formatTerminalSafeJson(document);
 }
 
 function nodeToJson({ configuration, diagnostics }: DescribedNode) {
   const { instances, syncGroups, globals } = configuration;
-  const made = virtualInterfacesOf(configuration);
+  const made = mapInstancesToVirtualInterfaces(configuration);
   return {
     name: configuration.node,
     file: configuration.file,
     instances: instances.map((instance) => instanceToJson(instance, syncGroups, made.get(instance))),
     scripts: configuration.scripts.map((script) => {
       const { argv, ...user } = commandToJson(script);
-      const timing = pickFields(script, 'intervalMs', 'timeoutMs', 'rise', 'fall', 'weight', 'reverse');
+      const timing = copyFieldsAsJson(script, 'intervalMs', 'timeoutMs', 'rise', 'fall', 'weight', 'reverse');
       return { name: script.name, argv, ...timing, ...user };
     }),
     trackFiles: configuration.trackFiles.map((file) =>
-      pickFields(file, 'name', 'path', 'weight', 'reverse', 'initial'),
+      copyFieldsAsJson(file, 'name', 'path', 'weight', 'reverse', 'initial'),
     ),
     trackProcesses: configuration.trackProcesses.map((tracked) => ({
-      ...pickFields(tracked, 'name', 'argv', 'argumentMatch', 'fullCommand', 'quorum', 'quorumMax'),
-      ...pickFields(tracked, 'weight', 'reverse', 'terminateDelayMs', 'forkDelayMs'),
+      ...copyFieldsAsJson(tracked, 'name', 'argv', 'argumentMatch', 'fullCommand', 'quorum', 'quorumMax'),
+      ...copyFieldsAsJson(tracked, 'weight', 'reverse', 'terminateDelayMs', 'forkDelayMs'),
     })),
     bfdInstances: configuration.bfdInstances.map(bfdInstanceToJson),
     syncGroups: syncGroups.map(syncGroupToJson),
-    trackGroups: configuration.trackGroups.map((group) => pickFields(group, 'name', 'members')),
+    trackGroups: configuration.trackGroups.map((group) => copyFieldsAsJson(group, 'name', 'members')),
     staticAddresses: configuration.staticAddresses.map((held) => ({
       ...addressToJson(held, globals.defaultInterface.value),
-      ...pickFields(held, 'trackGroup'),
+      ...copyFieldsAsJson(held, 'trackGroup'),
     })),
     staticRoutes: configuration.staticRoutes.map(routeToJson),
     staticRules: configuration.staticRules.map(ruleToJson),
@@ -447,13 +465,22 @@ function fifoToJson({ path, user, script }: GlobalDefinitions['notifyFifo']) {
 function bfdInstanceToJson(bfd: BfdInstance) {
   const { informs, session } = bfd;
   return {
-    ...pickFields(bfd, 'name', 'weight', 'reverse'),
+    ...copyFieldsAsJson(bfd, 'name', 'weight', 'reverse'),
     informsVrrp: informs.vrrp,
     informsChecker: informs.checker,
     session: session
       ? {
-          ...pickFields(session, 'neighbor', 'source', 'minRxMs', 'minTxMs', 'idleTxMs', 'multiplier', 'ttl'),
-          ...pickFields(session, 'maxHops', 'passive'),
+          ...copyFieldsAsJson(
+            session,
+            'neighbor',
+            'source',
+            'minRxMs',
+            'minTxMs',
+            'idleTxMs',
+            'multiplier',
+            'ttl',
+          ),
+          ...copyFieldsAsJson(session, 'maxHops', 'passive'),
         }
       : null,
   };

@@ -1,19 +1,19 @@
-import { groupedBy } from '../../grammar/source/grouped.ts';
+import { groupByKey } from '../../grammar/source/grouped.ts';
 import type { Constraint, FencingLevel, Origin, Plan, Primitive, Resource } from '../plan/plan.ts';
-import { escapeSpacesInValues, separateHyphens } from '../quote-xml.ts';
+import { escapeHyphensForXmlComment, escapeSpacesInValues } from '../quote-xml.ts';
 import { quoteText } from '../shell/quote-text.ts';
 import {
   formatRuleCondition,
+  getConstraintScoreOption,
   joinIntoOneLine,
   listOperationsWithDefaults,
   renderAlertXml,
   renderLocationXml,
   renderPrimitiveXml,
-  scoreOptionOf,
 } from './cib.ts';
-import { formatReasonWithSource } from './command-words.ts';
+import { formatReasonWithConfigLines } from './command-words.ts';
 import { renderHeaderComment } from './target-head.ts';
-import { explainToken } from './target-token.ts';
+import { explainCorosyncTokenSetup } from './target-token.ts';
 
 // The instructions for the header comment of configure.crm. They avoid two hyphens in a row, because crmsh turns
 // comments into XML comments.
@@ -30,7 +30,7 @@ export function renderCrmshConfiguration(plan: Plan): string {
   const { properties, resources, constraints, colocations, orders, fencingLevels, alerts } = plan;
   const settings = properties.map(({ name, value }) => `${name}=${quoteCrmsh(value)}`);
   const addOriginComment = ({ origin }: { readonly origin: Origin }, ...lines: string[]) => [
-    formatComment(formatReasonWithSource(origin)),
+    formatComment(formatReasonWithConfigLines(origin)),
     ...lines,
   ];
   const blocks = [
@@ -55,7 +55,7 @@ export function renderCrmshConfiguration(plan: Plan): string {
     // Alerts are written as XML, because the alert syntax of crmsh cannot set the IDs of recipients.
     ...alerts.map((alert) => addOriginComment(alert, renderXmlStatement(renderAlertXml(alert)))),
   ];
-  const head = renderHeaderComment(plan, [...how, explainToken(plan)]).map(formatComment);
+  const head = renderHeaderComment(plan, [...how, explainCorosyncTokenSetup(plan)]).map(formatComment);
   return `${[head, ...blocks].map((lines) => lines.join('\n')).join('\n\n')}\n`;
 }
 
@@ -69,7 +69,7 @@ function renderResource(resource: Resource): string[] {
 function renderPrimitive(resource: Primitive): string[] {
   const { id, agent, attributes, attributesOnNodes = [], meta } = resource;
   const values = [{ attributes }, ...attributesOnNodes].flatMap((given) => Object.values(given.attributes));
-  if (!values.every(isCrmshWord)) return [renderXmlStatement(renderPrimitiveXml(resource))];
+  if (!values.every(canWriteInCrmshSyntax)) return [renderXmlStatement(renderPrimitiveXml(resource))];
   return formatStatement([
     `primitive ${id} ${agent}`,
     formatClause('params', attributes),
@@ -83,7 +83,7 @@ function renderPrimitive(resource: Primitive): string[] {
 
 function renderLocationConstraint(constraint: Constraint): string {
   const { id, resource, kind, node } = constraint;
-  const [score] = Object.values(scoreOptionOf(constraint));
+  const [score] = Object.values(getConstraintScoreOption(constraint));
   if (kind === 'prefers' || kind === 'avoids') return `location ${id} ${resource} ${score}: ${node}`;
   // crmsh has no syntax for the condition "(A or B) and #uname eq NODE", so such a location rule is written as XML.
   if (kind === 'unreported' && node !== undefined && constraint.attributes.length > 1)
@@ -98,12 +98,12 @@ function renderXmlStatement(lines: readonly string[]): string {
 
 /** Returns the fencing_topology statement for all nodes. The devices of one level are separated by commas. */
 function renderFencingTopology(levels: readonly FencingLevel[]): string[] {
-  const parts = [...groupedBy(levels, ({ node }) => node)].map(([node, own]) => {
+  const parts = [...groupByKey(levels, ({ node }) => node)].map(([node, own]) => {
     const tried = own.sort((a, b) => a.level - b.level).map(({ devices }) => devices.join(','));
     return [`${node}:`, ...tried].join(' ');
   });
   return [
-    ...levels.map(({ origin }) => formatComment(formatReasonWithSource(origin))),
+    ...levels.map(({ origin }) => formatComment(formatReasonWithConfigLines(origin))),
     ...formatStatement(['fencing_topology', ...parts]),
   ];
 }
@@ -126,14 +126,14 @@ function formatClause(keyword: string, values: Readonly<Record<string, string>>)
  * trailing backslash gets a dot after it, because it would otherwise continue the line.
  */
 function formatComment(text: string): string {
-  return `# ${separateHyphens(text)}`.replace(/\\$/, '\\ .').trimEnd();
+  return `# ${escapeHyphensForXmlComment(text)}`.replace(/\\$/, '\\ .').trimEnd();
 }
 
 /**
  * True if crmsh can store a parameter value unchanged. crmsh 4.4 loses a backslash before a closing quote. In a value
  * with non-ASCII characters, it also drops everything after a double quote, because it parses the value as XML.
  */
-export function isCrmshText(text: string): boolean {
+export function canCrmshStoreUnchanged(text: string): boolean {
   if (/^[ -~]*$/.test(text)) return !/\\$|\\"/.test(text);
   return /^[^"&<>\\\p{C}\p{Zl}\p{Zp}]*$/u.test(text);
 }
@@ -142,12 +142,12 @@ export function isCrmshText(text: string): boolean {
  * True if a value can be written in crmsh's own syntax instead of as XML. That excludes non-ASCII characters, which
  * crmsh would turn into XML character references.
  */
-function isCrmshWord(text: string): boolean {
-  return isCrmshText(text) && /^[ -~]*$/.test(text);
+function canWriteInCrmshSyntax(text: string): boolean {
+  return canCrmshStoreUnchanged(text) && /^[ -~]*$/.test(text);
 }
 
 /** Quotes a text as one word for crmsh, which splits lines like a shell but does not expand anything. */
 function quoteCrmsh(text: string): string {
-  if (!isCrmshWord(text)) throw new RangeError('a word for crmsh holds what crmsh does not keep');
+  if (!canWriteInCrmshSyntax(text)) throw new RangeError('a word for crmsh holds what crmsh does not keep');
   return quoteText(text);
 }

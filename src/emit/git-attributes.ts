@@ -22,6 +22,6 @@ export function renderGitAttributes(isPlain: boolean): string {
 }
 
 /** True if kp2pcm wrote this .gitattributes and nobody has changed it. */
-export function isOwnGitAttributes(text: string): boolean {
+export function isUnmodifiedGitAttributes(text: string): boolean {
   return [true, false].some((isPlain) => renderGitAttributes(isPlain) === text);
 }

@@ -1,5 +1,5 @@
 import type { Plan } from '../plan/plan.ts';
-import { visibleLine } from '../shell/quote-text.ts';
+import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { wrapText } from './escaped-text.ts';
 import { renderTemplate } from './render.ts';
 
@@ -17,10 +17,10 @@ export function renderInstallFilesScript({ files, nodes, sources, planId }: Plan
       : []),
   ];
   return renderTemplate('install-files.sh', {
-    head: paragraphs.flatMap((text) => wrapText(visibleLine(text), 100, '  ')),
+    head: paragraphs.flatMap((text) => wrapText(escapeToSingleLine(text), 100, '  ')),
     nodes: differsByNode ? names : [],
     nodeList: names.join(' or '),
-    files: files.map(({ node = null, ...file }) => ({ ...file, node, why: visibleLine(file.why) })),
+    files: files.map(({ node = null, ...file }) => ({ ...file, node, why: escapeToSingleLine(file.why) })),
     hasUnits: files.some(({ path }) => path.startsWith('/etc/systemd/')),
   });
 }

@@ -1,17 +1,17 @@
 import {
   type EntryShape,
   entryShapes,
-  findToken,
+  findListEntryOption,
   isTrackKeyword,
   trackWeights,
 } from '../../grammar/directives/entries.ts';
 import {
-  describeEntryOption,
-  describeMissingValue,
-  describeRange,
-  describeReleases,
-  describeRepetition,
-  describeSyntax,
+  describeEffectOfMissingValue,
+  describeEffectOfRepeatedKeyword,
+  describeKeywordSyntax,
+  describeListEntryOption,
+  describeSupportingReleases,
+  describeValidRange,
   findBlocksWithKeyword,
   listKeywordsWithPaths,
   lookUpKeyword,
@@ -20,8 +20,8 @@ import {
   suggestKeyword,
 } from '../../grammar/directives/index.ts';
 import type { DirectiveSpec, DirectiveTable } from '../../grammar/directives/spec.ts';
-import { groupedBy } from '../../grammar/source/grouped.ts';
-import { defaultOutcomeOf, listPossibleOutcomes } from '../mapping/default-outcomes/index.ts';
+import { groupByKey } from '../../grammar/source/grouped.ts';
+import { getDefaultOutcomeForKeyword, listPossibleOutcomes } from '../mapping/default-outcomes/index.ts';
 import { wrapText } from './escaped-text.ts';
 
 const columns = 92;
@@ -33,12 +33,12 @@ const columns = 92;
 export function renderKeywordPages(placed: readonly PlacedKeyword[]): string {
   const pages = placed.map(({ path, spec }) => {
     const known = [
-      ...renderKeywordFacts(spec, findEnclosingTable(path)),
+      ...renderKeywordRangeAndDefaults(spec, findKeywordsOfParentBlock(path)),
       ...describeBlockContents(spec),
-      ...describePacemakerOutcome(path, spec),
+      ...describeTranslationToPacemaker(path, spec),
     ];
     return {
-      head: wrapText(describeSyntax(spec), columns, '  ').join('\n'),
+      head: wrapText(describeKeywordSyntax(spec), columns, '  ').join('\n'),
       body: [...wrapText(spec.meaning, columns), '', ...known].join('\n'),
       block: path.slice(0, -1).join('/'),
     };
@@ -54,12 +54,12 @@ export function renderKeywordPages(placed: readonly PlacedKeyword[]): string {
  */
 export function renderOptionPages(word: string, lists: readonly PlacedKeyword[]): string {
   const pages = lists.flatMap(({ path, spec }) => {
-    const found = spec.entry && findToken(entryShapes[spec.entry], word);
+    const found = spec.entry && findListEntryOption(entryShapes[spec.entry], word);
     if (!found) return [];
     return [
       {
         head: found.shape,
-        body: wrapText(describeEntryOption(found), columns).join('\n'),
+        body: wrapText(describeListEntryOption(found), columns).join('\n'),
         block: path.join('/'),
       },
     ];
@@ -71,7 +71,7 @@ function mergeIdenticalPages(
   pages: readonly { readonly head: string; readonly body: string; readonly block: string }[],
   whereOf: (blocks: readonly string[]) => string,
 ): string {
-  return [...groupedBy(pages, ({ head, body }) => `${head}\n${body}`).values()]
+  return [...groupByKey(pages, ({ head, body }) => `${head}\n${body}`).values()]
     .map((same) => {
       const [{ head, body }] = same;
       return [head, ...wrapAndIndent(whereOf(same.map(({ block }) => block))), '', body, ''].join('\n');
@@ -83,18 +83,18 @@ function wrapAndIndent(text: string, indent = ''): string[] {
   return wrapText(text, columns - 2, indent).map((line) => `  ${line}`);
 }
 
-function renderKeywordFacts(spec: DirectiveSpec, siblings: DirectiveTable): string[] {
+function renderKeywordRangeAndDefaults(spec: DirectiveSpec, siblings: DirectiveTable): string[] {
   const spellings = siblings.filter(({ aliasOf }) => aliasOf === spec.keyword).map(({ keyword }) => keyword);
   const weights =
     spec.entry === 'track' && isTrackKeyword(spec.keyword) ? trackWeights[spec.keyword] : undefined;
   const rows: readonly (readonly [string, string | undefined])[] = [
     ['Kind', spec.body === 'nothing' ? spec.type : undefined],
-    ['Range', describeRange(spec)],
+    ['Range', describeValidRange(spec)],
     ['Weights', weights && `${weights.min}..${weights.max}`],
     ['Default', spec.default],
-    ['No value', describeMissingValue(spec)],
-    ['Repeated', describeRepetition(spec)],
-    ['Releases', describeReleases(spec)],
+    ['No value', describeEffectOfMissingValue(spec)],
+    ['Repeated', describeEffectOfRepeatedKeyword(spec)],
+    ['Releases', describeSupportingReleases(spec)],
     ['Same as', spec.aliasOf],
     ['Aliases', spellings.join(', ') || undefined],
     ['Status', spec.deprecated && 'deprecated'],
@@ -110,15 +110,15 @@ function renderKeywordFacts(spec: DirectiveSpec, siblings: DirectiveTable): stri
  */
 function describeBlockContents({ children, entry, body }: DirectiveSpec): string[] {
   if (children) return ['', 'Contains:', ...wrapAndIndent(children.map(({ keyword }) => keyword).join(' '))];
-  if (entry) return ['', ...describeEntrySyntax(entryShapes[entry])];
+  if (entry) return ['', ...describeBlockLineSyntax(entryShapes[entry])];
   return body === 'words' ? ['', 'Contains a list of words. Line breaks between them do not matter.'] : [];
 }
 
-function describeEntrySyntax({ form, tokens, unknownWord, notes }: EntryShape): string[] {
+function describeBlockLineSyntax({ form, tokens, unknownWord, notes }: EntryShape): string[] {
   const other = tokens.length === 0 ? [] : [`Any other word ${unknownWord}.`];
   return [
     ...wrapText(`Each line: ${form}`, columns, '  '),
-    ...tokens.flatMap((token) => wrapAndIndent(`${token.shape}: ${describeEntryOption(token)}`, '    ')),
+    ...tokens.flatMap((token) => wrapAndIndent(`${token.shape}: ${describeListEntryOption(token)}`, '    ')),
     ...other,
     ...(notes === undefined
       ? []
@@ -126,9 +126,9 @@ function describeEntrySyntax({ form, tokens, unknownWord, notes }: EntryShape): 
   ];
 }
 
-function describePacemakerOutcome(path: readonly string[], { until }: DirectiveSpec): string[] {
+function describeTranslationToPacemaker(path: readonly string[], { until }: DirectiveSpec): string[] {
   if (until !== undefined) return [];
-  const { reason, wayOut } = defaultOutcomeOf(path);
+  const { reason, wayOut } = getDefaultOutcomeForKeyword(path);
   const words = wayOut === undefined ? [reason] : [reason, `Workaround: ${wayOut}`];
   const ends = listPossibleOutcomes(path)
     .join(', ')
@@ -142,13 +142,15 @@ export function findKeywords(word: string): PlacedKeyword[] {
 }
 
 /** Finds the keepalived.conf blocks whose lines accept an option. For example, virtual_ipaddress accepts `brd`. */
-export function findListsWithOption(word: string): PlacedKeyword[] {
-  return listKeywordsWithPaths().filter(({ spec }) => spec.entry && findToken(entryShapes[spec.entry], word));
+export function findBlocksAcceptingOption(word: string): PlacedKeyword[] {
+  return listKeywordsWithPaths().filter(
+    ({ spec }) => spec.entry && findListEntryOption(entryShapes[spec.entry], word),
+  );
 }
 
 /** Suggests an option that needs a leading dash, such as `-nodad`, if the user typed it without the dash. */
-export function suggestOption(word: string): string | undefined {
-  return findListsWithOption(`-${word}`).length > 0 ? `-${word}` : undefined;
+export function suggestOptionWithDash(word: string): string | undefined {
+  return findBlocksAcceptingOption(`-${word}`).length > 0 ? `-${word}` : undefined;
 }
 
 /** Suggests the paths of keywords that resemble an unknown word. The list is empty if no keyword is similar. */
@@ -156,7 +158,7 @@ export function suggestKeywords(word: string): readonly string[] {
   const parts = word.split('/');
   const last = parts.at(-1) ?? '';
   if (last === '') return [];
-  const inBlock = suggestKeyword(last, parts.length > 1 ? findEnclosingTable(parts) : []);
+  const inBlock = suggestKeyword(last, parts.length > 1 ? findKeywordsOfParentBlock(parts) : []);
   if (inBlock !== undefined) return [[...parts.slice(0, -1), inBlock].join('/')];
   const homes = findBlocksWithKeyword(last);
   if (homes.length > 0)
@@ -173,7 +175,7 @@ export function suggestKeywords(word: string): readonly string[] {
  * Returns the keywords that are valid next to the given one. For the path `vrrp_instance/priority`, these are all
  * keywords of vrrp_instance.
  */
-function findEnclosingTable(path: readonly string[]): DirectiveTable {
+function findKeywordsOfParentBlock(path: readonly string[]): DirectiveTable {
   return path
     .slice(0, -1)
     .reduce<DirectiveTable>((table, keyword) => lookUpKeyword(table, keyword)?.children ?? [], rootTable);

@@ -56,11 +56,11 @@ export function renderTemplate(name: TemplateName, view: object): string {
 const handlebars = Handlebars.create();
 handlebars.registerHelper({
   sh: quoteShellWord,
-  comment: checkCommentLine,
-  md: escapeSentence,
-  literal: escapeLiteralText,
-  fenced: checkFencedLine,
-  verbatim: checkHereDocument,
+  comment: assertSingleLineComment,
+  md: escapeMarkdownKeepingCodeSpans,
+  literal: escapeMarkdownIncludingBackticks,
+  fenced: assertSafeInMarkdownCodeBlock,
+  verbatim: assertSafeInHereDocument,
 });
 
 function registerPartials(partials: (typeof migrate)['partials']): void {
@@ -87,7 +87,7 @@ function isCommandWord(value: unknown): value is CommandWord {
  * The template helper `{{comment text}}` writes the rest of a `#` line. It rejects line breaks, because a second line
  * would run as code.
  */
-function checkCommentLine(text: unknown): string {
+function assertSingleLineComment(text: unknown): string {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is refused
   if (typeof text !== 'string' || /[\u0000-\u0008\u000a-\u001f\u007f\u2028\u2029]/.test(text)) {
     throw new TypeError(`not one line for a comment: ${JSON.stringify(text)}`);
@@ -100,7 +100,7 @@ function checkCommentLine(text: unknown): string {
  * table cell. Text between two backticks stays a code span, unless it contains a bar or the backticks are inside a
  * word.
  */
-function escapeSentence(text: unknown): string {
+function escapeMarkdownKeepingCodeSpans(text: unknown): string {
   const parts = collapseWhitespace(text).split(/((?<![\p{L}\p{N}\\`])`[^`|]+`(?![\p{L}\p{N}`]))/u);
   return parts.map((part, index) => (index % 2 === 1 ? part : escapeMarkdown(part))).join('');
 }
@@ -109,7 +109,7 @@ function escapeSentence(text: unknown): string {
  * The template helper `{{literal text}}` escapes text from the configuration as a single line of Markdown. Its
  * backticks are escaped too.
  */
-export function escapeLiteralText(text: unknown): string {
+export function escapeMarkdownIncludingBackticks(text: unknown): string {
   return escapeMarkdown(collapseWhitespace(text));
 }
 
@@ -134,7 +134,7 @@ function escapeMarkdown(text: string): string {
  * The template helper `{{fenced text}}` writes one line of a fenced Markdown block. It rejects text that would end the
  * block.
  */
-function checkFencedLine(text: unknown): string {
+function assertSafeInMarkdownCodeBlock(text: unknown): string {
   if (typeof text !== 'string' || /\n|^\s*(?:```|~~~)/.test(text)) {
     throw new TypeError(`not one line for a fenced block: ${JSON.stringify(text)}`);
   }
@@ -145,7 +145,7 @@ function checkFencedLine(text: unknown): string {
  * The template helper `{{verbatim text "END"}}` writes whole lines into a here-document with a quoted delimiter, where
  * the shell expands nothing.
  */
-function checkHereDocument(text: unknown, delimiter: unknown): string {
+function assertSafeInHereDocument(text: unknown, delimiter: unknown): string {
   if (typeof text !== 'string' || typeof delimiter !== 'string') throw new TypeError('not a text');
   if (text.includes('\0')) throw new RangeError('a here-document cannot hold a NUL character');
   if (!text.endsWith('\n')) throw new RangeError('the last line of a here-document needs its end');

@@ -1,5 +1,5 @@
-import { entryIn, groupedBy } from '../../grammar/source/grouped.ts';
-import { wasReportedByWatcher } from '../earlier-releases/stored-plans.ts';
+import { getOwnProperty, groupByKey } from '../../grammar/source/grouped.ts';
+import { usedWatcherInEarlierReleases } from '../earlier-releases/stored-plans.ts';
 import type { Plan, Primitive } from '../plan/plan.ts';
 
 /**
@@ -28,13 +28,16 @@ const watched: Readonly<Record<string, (attributes: Primitive['attributes']) => 
  * Returns one table row for each health check of the plan. A health check is a resource that sets a node attribute, and
  * its effects are the location rules that read that attribute.
  */
-export function reportChecks({ resources, constraints }: Pick<Plan, 'resources' | 'constraints'>) {
-  const rules = groupedBy(
+export function buildHealthCheckTableRows({
+  resources,
+  constraints,
+}: Pick<Plan, 'resources' | 'constraints'>) {
+  const rules = groupByKey(
     constraints.filter((constraint) => constraint.kind === 'rule' || constraint.kind === 'score-attribute'),
     ({ attribute }) => attribute,
   );
   return resources.flatMap((resource) => {
-    const what = resource.kind === 'primitive' && entryIn(watched, resource.agent);
+    const what = resource.kind === 'primitive' && getOwnProperty(watched, resource.agent);
     if (!what) return [];
     const { id, attributes } = resource;
     const own = rules.get(attributes['name'] ?? '') ?? [];
@@ -52,7 +55,7 @@ function describeCheckTiming({ agent, operations, attributes }: Primitive): stri
   const monitor = operations.find(({ name }) => name === 'monitor');
   const formatThreshold = (name: string, times = '1') => (times === '1' ? '' : `, ${name} ${times}`);
   const { interval, command, fall, rise } = attributes;
-  const mayUseWatcher = agent === 'ocf:kp2pcm:track' || wasReportedByWatcher(agent);
+  const mayUseWatcher = agent === 'ocf:kp2pcm:track' || usedWatcherInEarlierReleases(agent);
   // A monitor interval of 30 s means that kp2pcm's background process (the watcher) reports each change immediately.
   if (mayUseWatcher && command === undefined && monitor?.options['interval'] === '30s')
     return 'on every change';

@@ -1,4 +1,4 @@
-import { contentsOf, listMemberPrimitives, profileOf } from '../plan/contents.ts';
+import { getPlanResourceIndex, listMemberPrimitives, profileOf } from '../plan/contents.ts';
 import { formatSeconds, pauseFactor } from '../plan/failover-time.ts';
 import type { Plan } from '../plan/plan.ts';
 import { joinWithAnd } from './report-instances.ts';
@@ -7,9 +7,9 @@ import { joinWithAnd } from './report-instances.ts';
  * Returns the data for the "Downtime" section of MIGRATION.md. The table that compares Pacemaker with Keepalived is
  * empty for a plan that was written before kp2pcm 0.3.0.
  */
-export function reportDowntime(plan: Plan) {
+export function buildDowntimeSection(plan: Plan) {
   const { tokenMs, failoverMs, fencing, downtime } = plan.cluster;
-  const { primitives, migrating } = contentsOf(plan);
+  const { primitives, migrating } = getPlanResourceIndex(plan);
   const names = {
     keepalived: 'Keepalived',
     standard: '`--agents standard`',
@@ -30,7 +30,7 @@ export function reportDowntime(plan: Plan) {
     nodeFailure: formatSeconds(failoverMs),
     pause: formatSeconds(Math.floor((tokenMs * pauseFactor) / 100) * 100),
     isFenced: fencing === 'devices',
-    awaited: joinWithAnd(listResourcesBeforeVips(plan)),
+    awaited: joinWithAnd(listResourcesStartedBeforeVips(plan)),
     migrates: migrating.size > 0,
     hasVirtualMac: primitives.some(({ agent }) => agent === 'ocf:kp2pcm:vmac'),
   };
@@ -40,8 +40,8 @@ export function reportDowntime(plan: Plan) {
  * Lists the resources that a VIP must wait for: services that start before it in its group, and databases that must be
  * promoted first.
  */
-function listResourcesBeforeVips(plan: Plan): string[] {
-  const { services } = contentsOf(plan);
+function listResourcesStartedBeforeVips(plan: Plan): string[] {
+  const { services } = getPlanResourceIndex(plan);
   const before = plan.instances.flatMap(({ group, addresses }) => {
     const members = listMemberPrimitives(plan, group);
     const first = members.findIndex(({ id }) => id === addresses[0]?.resource);

@@ -1,8 +1,8 @@
-import { entryIn, groupedBy } from '../../grammar/source/grouped.ts';
+import { getOwnProperty, groupByKey } from '../../grammar/source/grouped.ts';
 import { checkerUnit } from '../mapping/checker-unit.ts';
-import { contentsOf, profileOf } from '../plan/contents.ts';
-import { computeLinkTimers } from '../plan/failover-time.ts';
-import { type CheckOffer, lineOf, type Plan, type Primitive } from '../plan/plan.ts';
+import { getPlanResourceIndex, profileOf } from '../plan/contents.ts';
+import { computeKnetLinkTimers } from '../plan/failover-time.ts';
+import { type CheckOffer, formatFileAndLine, type Plan, type Primitive } from '../plan/plan.ts';
 import { countCorosyncLinks } from './commands.ts';
 import { joinWithAnd } from './report-instances.ts';
 
@@ -65,32 +65,39 @@ const fastUses: Readonly<Record<string, string>> = {
   'track-interface': 'monitors links',
 };
 
-function describeAgentUse(plan: Plan, { origin }: Primitive, offer: CheckOffer | undefined) {
-  const fastUse = profileOf(plan) === 'fast' ? entryIn(fastUses, origin.rule) : undefined;
+function describeAgentPurposeAndAlternative(
+  plan: Plan,
+  { origin }: Primitive,
+  offer: CheckOffer | undefined,
+) {
+  const fastUse = profileOf(plan) === 'fast' ? getOwnProperty(fastUses, origin.rule) : undefined;
   if (fastUse) return { does: fastUse, without: 'Run kp2pcm with `--agents standard`.' };
-  const [does, without] = entryIn(agentUses, origin.rule) ?? [origin.why, 'Remove the directive.'];
+  const [does, without] = getOwnProperty(agentUses, origin.rule) ?? [origin.why, 'Remove the directive.'];
   return { does, without: offer ? 'Run kp2pcm with `--manage-services`.' : without };
 }
 
 /** Lists the kp2pcm resource agents that the plan uses, each with the configuration lines that need it. */
-function reportOwnAgents(plan: Plan) {
+function listUsedKp2pcmAgents(plan: Plan) {
   const offers = new Map(plan.offers?.map((offer) => [offer.check, offer]));
-  const paths = new Map(plan.fates.map((fate) => [lineOf(fate), fate.path]));
-  const uses = contentsOf(plan)
+  const paths = new Map(plan.fates.map((fate) => [formatFileAndLine(fate), fate.path]));
+  const uses = getPlanResourceIndex(plan)
     .primitives.filter(({ agent }) => agent.startsWith('ocf:kp2pcm:'))
-    .map((resource) => ({ resource, ...describeAgentUse(plan, resource, offers.get(resource.id)) }));
+    .map((resource) => ({
+      resource,
+      ...describeAgentPurposeAndAlternative(plan, resource, offers.get(resource.id)),
+    }));
   const fifoLines = uses.flatMap(({ resource: { origin } }) =>
     origin.rule === 'notify-fifo' ? origin.from : [],
   );
-  const rows = groupedBy(uses, ({ resource, does, without }) => `${resource.agent} ${does} ${without}`);
+  const rows = groupByKey(uses, ({ resource, does, without }) => `${resource.agent} ${does} ${without}`);
   return [...rows.values()].map((alike) => {
     const [{ resource, does, without }] = alike;
     const own = alike.flatMap((use) => use.resource.origin.from);
     // For an instance without notify scripts, the notify agent only writes to a FIFO. The report then cites the
     // configuration lines that define the FIFO.
-    const places = (own.length > 0 ? own : fifoLines).map(lineOf);
+    const places = (own.length > 0 ? own : fifoLines).map(formatFileAndLine);
     // All nodes usually have the same directive, so the report cites only the first file and line of each directive.
-    const directives = groupedBy(places, (place) => paths.get(place) ?? place);
+    const directives = groupByKey(places, (place) => paths.get(place) ?? place);
     const lines = [...directives].map(([path, [first]]) => (path === first ? first : `${path} (${first})`));
     return { agent: resource.agent, does, without, lines: joinWithAnd(lines) };
   });
@@ -98,7 +105,7 @@ function reportOwnAgents(plan: Plan) {
 
 /** Lists the processes that run permanently on the nodes in addition to Corosync, Pacemaker and pcsd. */
 function listBackgroundProcesses(plan: Plan): string[] {
-  const { primitives } = contentsOf(plan);
+  const { primitives } = getPlanResourceIndex(plan);
   const hasReader = primitives.some(
     ({ agent, attributes }) => agent === 'ocf:kp2pcm:fifo' && 'script' in attributes,
   );
@@ -117,15 +124,15 @@ function listBackgroundProcesses(plan: Plan): string[] {
 }
 
 /** Returns the data for the "What changes on the nodes" section of the report. */
-export function reportChangesOnNodes(plan: Plan) {
+export function buildNodeChangesSection(plan: Plan) {
   const { cluster, nodes, properties, scripts = [] } = plan;
   const formatSetting = ([name, value]: readonly string[]) => `\`${name}=${value}\``;
   const timers = properties.filter(({ name }) => name === 'transition-delay' || name === 'dc-deadtime');
   return {
-    ownAgents: reportOwnAgents(plan),
+    ownAgents: listUsedKp2pcmAgents(plan),
     residents: listBackgroundProcesses(plan).join('; '),
     tokenMs: `${cluster.tokenMs}`,
-    linkTimers: Object.entries(computeLinkTimers(cluster.tokenMs, countCorosyncLinks(nodes)))
+    linkTimers: Object.entries(computeKnetLinkTimers(cluster.tokenMs, countCorosyncLinks(nodes)))
       .map(formatSetting)
       .join(', '),
     pacemakerTimers: timers.map(({ name, value }) => formatSetting([name, value])).join(', '),

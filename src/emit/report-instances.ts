@@ -1,23 +1,23 @@
-import { groupedBy } from '../../grammar/source/grouped.ts';
+import { groupByKey } from '../../grammar/source/grouped.ts';
 import { displayWidth } from '../diagnostics/render-human.ts';
-import { contentsOf, listMemberPrimitives } from '../plan/contents.ts';
+import { getPlanResourceIndex, listMemberPrimitives } from '../plan/contents.ts';
 import type { Plan, PlanAddress, PlanInstance, PlanInstanceNode, Primitive } from '../plan/plan.ts';
-import { visibleLine } from '../shell/quote-text.ts';
+import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { findPreferredNode, findPreferredNodes, rankHealthyNodes } from '../verify/placement-model.ts';
 
 /**
  * Returns the data for the "VRRP instances" section of the report: where each instance or sync group runs, and its
  * VIPs.
  */
-export function reportInstances(plan: Plan) {
+export function buildVrrpInstancesSection(plan: Plan) {
   const { instances, followed = [] } = plan;
   const resources = new Map(followed.map(({ group, resource }) => [group, resource]));
   return instances.map((instance) => ({
     group: instance.group,
-    keepalived: describeVrrpNames(instance),
+    keepalived: describeInstanceNamesAndVrids(instance),
     placement: resources.has(instance.group)
       ? `the node where ${resources.get(instance.group)} is promoted`
-      : describePlacement(plan, instance),
+      : describeActiveAndStandbyNodes(plan, instance),
     addresses: instance.addresses.map((held) => ({
       address: `${held.address}/${held.prefixLength}`,
       interfaces: describeInterfaces(held),
@@ -29,7 +29,7 @@ export function reportInstances(plan: Plan) {
  * Describes where a group runs, such as `lb1 (priority 150). It fails over to lb2 (priority 100). It fails back when
  * lb1 recovers`.
  */
-function describePlacement(plan: Plan, instance: PlanInstance): string {
+function describeActiveAndStandbyNodes(plan: Plan, instance: PlanInstance): string {
   const names = plan.nodes.map(({ name }) => name);
   const holders = findPreferredNodes(plan, instance);
   const [first, ...others] = rankHealthyNodes(plan, instance);
@@ -72,7 +72,12 @@ function describeFailback({ preempts, nodes }: PlanInstance, holders: readonly s
 }
 
 /** Describes the Keepalived origin of a resource group, such as `sync group of VI_1, VI_2; VRID 51, 52`. */
-function describeVrrpNames({ group, instances, syncGroup, virtualRouterIds }: PlanInstance): string {
+function describeInstanceNamesAndVrids({
+  group,
+  instances,
+  syncGroup,
+  virtualRouterIds,
+}: PlanInstance): string {
   const name = syncGroup ?? instances.join(', ');
   return [
     ...(name === group ? [] : [name]),
@@ -90,11 +95,11 @@ function describeInterfaces({ interfaces }: PlanAddress): string {
 }
 
 /** Explains how the scores in the cluster drawing are calculated, such as `Keepalived's priority + 1000`. */
-export function describeScores({ instances }: Pick<Plan, 'instances'>): string {
+export function describeScoreFormula({ instances }: Pick<Plan, 'instances'>): string {
   const known = instances.flatMap(({ group, nodes }) =>
     nodes.flatMap(({ score, priority }) => (priority === undefined ? [] : { group, by: score - priority })),
   );
-  const raised = groupedBy(known, ({ by }) => by);
+  const raised = groupByKey(known, ({ by }) => by);
   if ([...raised.keys()].some((by) => by < 0 || by % 1000 !== 0)) return "derived from Keepalived's priority";
   const groups = [...raised].flatMap(([by, all]) => {
     const names = [...new Set(all.map(({ group }) => group))];
@@ -108,7 +113,7 @@ export function describeScores({ instances }: Pick<Plan, 'instances'>): string {
  * rollback.sh keeps the other VIPs up with a temporary copy while Keepalived starts.
  */
 export function listVipsDownDuringRollback(plan: Plan): string {
-  const silent = contentsOf(plan).addresses.flatMap(({ address, byInterface }) =>
+  const silent = getPlanResourceIndex(plan).addresses.flatMap(({ address, byInterface }) =>
     byInterface ? address : [],
   );
   return joinWithAnd([...new Set(silent)]);
@@ -167,7 +172,7 @@ const drawnAddresses = 6;
  * services and the fencing devices of that node.
  */
 export function drawCluster(plan: Plan): string[] {
-  const { clones, services, fenceDevices } = contentsOf(plan);
+  const { clones, services, fenceDevices } = getPlanResourceIndex(plan);
   const everywhere = clones.flatMap(({ of }) =>
     services.filter(({ id }) => id === of).map((service) => `o ${describeService(service)}`),
   );
@@ -179,15 +184,15 @@ export function drawCluster(plan: Plan): string[] {
     return [
       [name, ...addresses.slice(0, 1)].join('  '),
       devices.length === 0 ? '' : `X ${devices.join(', ')}`,
-      ...drawn.flatMap((instance) => drawGroup(instance, name, plan)),
+      ...drawn.flatMap((instance) => drawResourceGroupOnNode(instance, name, plan)),
       ...everywhere,
     ];
   });
-  const widths = boxes.flat().map((line) => displayWidth(visibleLine(line)));
+  const widths = boxes.flat().map((line) => displayWidth(escapeToSingleLine(line)));
   const width = Math.min(boxColumns, Math.max(12, ...widths));
   const perRow = Math.max(1, Math.floor((pageColumns + 2) / (width + 6)));
   const rows = Array.from({ length: Math.ceil(boxes.length / perRow) }, (_, row) =>
-    drawRow(boxes.slice(row * perRow, (row + 1) * perRow), width),
+    drawNodeBoxesSideBySide(boxes.slice(row * perRow, (row + 1) * perRow), width),
   );
   const more = plan.instances.length - drawn.length;
   return [
@@ -197,7 +202,7 @@ export function drawCluster(plan: Plan): string[] {
 }
 
 /** Returns the legend of the cluster drawing: each symbol that the drawing uses, with its meaning. */
-export function buildLegend(drawing: readonly string[]) {
+export function buildClusterDrawingLegend(drawing: readonly string[]) {
   const meanings = {
     '*': 'the active node in normal operation',
     '?': 'nodes with equal scores, one of which is active',
@@ -213,7 +218,7 @@ export function buildLegend(drawing: readonly string[]) {
  * Returns the lines that show one resource group in one node's box of the cluster drawing. The box of the active node
  * lists the group's VIPs and services. Other boxes get blank lines instead, so that all boxes line up.
  */
-function drawGroup(instance: PlanInstance, node: string, plan: Plan): string[] {
+function drawResourceGroupOnNode(instance: PlanInstance, node: string, plan: Plan): string[] {
   const inside = drawGroupMembers(instance, plan);
   const score = instance.nodes.find((holder) => holder.node === node)?.score;
   const title = score === undefined ? '' : `${instance.group}  ${score}`;
@@ -224,7 +229,7 @@ function drawGroup(instance: PlanInstance, node: string, plan: Plan): string[] {
 
 /** Returns one line for each VIP and service of a resource group, in start order. */
 function drawGroupMembers({ group, addresses }: PlanInstance, plan: Plan): string[] {
-  const held = groupedBy(addresses, ({ resource }) => resource);
+  const held = groupByKey(addresses, ({ resource }) => resource);
   const lines = listMemberPrimitives(plan, group).flatMap(
     (member) =>
       held.get(member.id)?.map(({ address, prefixLength }) => `    ${address}/${prefixLength}`) ??
@@ -246,7 +251,7 @@ function listFencedNodes({
 }
 
 /** Draws the boxes of several nodes side by side. Each box is given as `[title, caption below the box, ...content]`. */
-function drawRow(boxes: readonly (readonly string[])[], width: number): string[] {
+function drawNodeBoxesSideBySide(boxes: readonly (readonly string[])[], width: number): string[] {
   const joinBoxes = (draw: (box: readonly string[]) => string) => boxes.map(draw).join('  ').trimEnd();
   const edge = joinBoxes(() => `+${'-'.repeat(width + 2)}+`);
   const height = Math.max(...boxes.map(({ length }) => length));
@@ -264,7 +269,7 @@ function drawRow(boxes: readonly (readonly string[])[], width: number): string[]
 }
 
 function padOrTruncate(text = '', width: number): string {
-  let shown = visibleLine(text);
+  let shown = escapeToSingleLine(text);
   if (displayWidth(shown) > width) {
     while (displayWidth(shown) > width - 1) shown = shown.slice(0, -1);
     shown += '~';

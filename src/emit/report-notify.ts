@@ -1,5 +1,5 @@
-import { groupedBy } from '../../grammar/source/grouped.ts';
-import { contentsOf } from '../plan/contents.ts';
+import { groupByKey } from '../../grammar/source/grouped.ts';
+import { getPlanResourceIndex } from '../plan/contents.ts';
 import type { Fate, Plan, Primitive } from '../plan/plan.ts';
 
 /** For each notify event, the report's description of when the script runs. */
@@ -19,13 +19,15 @@ const times: Readonly<Record<string, string>> = {
  */
 export function reportNotifyScripts(plan: Plan) {
   const nodes = plan.nodes.filter(({ file }) => file !== undefined).map(({ name }) => name);
-  return contentsOf(plan).notifiers.flatMap(({ group, agent }) =>
+  return getPlanResourceIndex(plan).notifiers.flatMap(({ group, agent }) =>
     Object.entries(times).flatMap(([event, when]) =>
-      [...groupedBy(nodes, (node) => describeNotifyCommand(event, node, agent))].flatMap(([command, own]) => {
-        const [name = group] = readQuotedWordsForNode(agent.attributes['name'], own[0]);
-        const of = own.length === nodes.length ? name : `${name} on ${own.join(', ')}`;
-        return command === '' ? [] : [{ of, when, command }];
-      }),
+      [...groupByKey(nodes, (node) => describeNotifyCommand(event, node, agent))].flatMap(
+        ([command, own]) => {
+          const [name = group] = splitAgentParameterForNode(agent.attributes['name'], own[0]);
+          const of = own.length === nodes.length ? name : `${name} on ${own.join(', ')}`;
+          return command === '' ? [] : [{ of, when, command }];
+        },
+      ),
     ),
   );
 }
@@ -34,10 +36,10 @@ export function reportNotifyScripts(plan: Plan) {
  * Returns an example command line for the first generic `notify` script, which runs at every state change. Returns ''
  * if the plan has no such script.
  */
-export function buildExampleCommand(plan: Plan): string {
-  for (const { agent } of contentsOf(plan).notifiers) {
+export function buildExampleNotifyCommand(plan: Plan): string {
+  for (const { agent } of getPlanResourceIndex(plan).notifiers) {
     const readParameter = (parameter: string) =>
-      readQuotedWordsForNode(agent.attributes[parameter], plan.nodes[0]?.name);
+      splitAgentParameterForNode(agent.attributes[parameter], plan.nodes[0]?.name);
     if (readParameter('notify').length === 0) continue;
     const { type = 'INSTANCE' } = agent.attributes;
     // A sync group has no priority, so its scripts get 0 as the priority argument.
@@ -58,10 +60,10 @@ export function reportMissingNotifyScripts(plan: Plan) {
   const nodes = plan.nodes.filter(({ file }) => file !== undefined).map(({ name }) => name);
   const formatScriptNames = (events: readonly string[]) =>
     events
-      .map(toNotifyParameter)
+      .map(getNotifyParameterName)
       .join(', ')
       .replace(/, (?=\w+$)/, ' and ');
-  const { notifiers, locations } = contentsOf(plan);
+  const { notifiers, locations } = getPlanResourceIndex(plan);
   return notifiers.flatMap(({ group, agent }) => {
     const bans = (locations.get(group) ?? []).filter(({ kind }) => kind === 'avoids');
     const members = nodes.filter((name) => !bans.some(({ node }) => node === name));
@@ -74,8 +76,8 @@ export function reportMissingNotifyScripts(plan: Plan) {
         lacks: formatScriptNames(releasingEvents.filter((event) => !hasScript(node, event))),
       }))
       .filter(({ lacks }) => lacks !== '');
-    return [...groupedBy(incomplete, ({ lacks }) => lacks)].map(([lacks, alike]) => {
-      const [name = group] = readQuotedWordsForNode(agent.attributes['name'], alike[0].node);
+    return [...groupByKey(incomplete, ({ lacks }) => lacks)].map(([lacks, alike]) => {
+      const [name = group] = splitAgentParameterForNode(agent.attributes['name'], alike[0].node);
       const on = alike.length === members.length ? '' : ` on ${alike.map(({ node }) => node).join(', ')}`;
       return { of: `${name}${on}`, lacks };
     });
@@ -83,7 +85,7 @@ export function reportMissingNotifyScripts(plan: Plan) {
 }
 
 /** True if the translated directive is a notify script, such as `notify` or notify_master. */
-export function isNotifyScriptOutcome({ path }: Pick<Fate, 'path'>): boolean {
+export function isNotifyScriptDirective({ path }: Pick<Fate, 'path'>): boolean {
   return /\/notify(?:_(?:master|backup|fault|stop|deleted))?$/.test(path);
 }
 
@@ -92,22 +94,22 @@ export function isNotifyScriptOutcome({ path }: Pick<Fate, 'path'>): boolean {
  * Example: `/etc/up.sh 'two words' INSTANCE VI_1 STATE PRIORITY (as root)`.
  */
 function describeNotifyCommand(event: string, node: string, { attributes }: Primitive): string {
-  const parameter = toNotifyParameter(event);
-  const command = readQuotedWordsForNode(attributes[parameter], node);
+  const parameter = getNotifyParameterName(event);
+  const command = splitAgentParameterForNode(attributes[parameter], node);
   if (command.length === 0) return '';
-  const [user] = readQuotedWordsForNode(attributes[`${parameter}_user`] ?? attributes['user'], node);
+  const [user] = splitAgentParameterForNode(attributes[`${parameter}_user`] ?? attributes['user'], node);
   const told =
     event === 'any'
       ? [
           attributes['type'] ?? 'INSTANCE',
-          ...readQuotedWordsForNode(attributes['name'], node),
+          ...splitAgentParameterForNode(attributes['name'], node),
           'STATE PRIORITY',
         ]
       : [];
   return [...command, ...told, ...(user === undefined ? [] : [`(as ${user})`])].join(' ');
 }
 
-const toNotifyParameter = (event: string) => (event === 'any' ? 'notify' : `notify_${event}`);
+const getNotifyParameterName = (event: string) => (event === 'any' ? 'notify' : `notify_${event}`);
 
 /** Returns the notify script that a resource of the notify agent runs on the given node, for each state change. */
 export function listNotifyCommands(node: string, agent: Primitive) {
@@ -123,23 +125,23 @@ export function listNotifyCommands(node: string, agent: Primitive) {
  * commands that kp2pcm recognises.
  */
 function parseNotifyCommand(node: string, event: string, { attributes }: Primitive): string[] {
-  const words = (attributes[toNotifyParameter(event)] ?? '').matchAll(/'([^']*)'|(\S+)/g);
+  const words = (attributes[getNotifyParameterName(event)] ?? '').matchAll(/'([^']*)'|(\S+)/g);
   const plain = [...words].map(([, quoted, word = '']) => quoted ?? word);
-  return selectWordsForNode(plain, node);
+  return selectParameterValueForNode(plain, node);
 }
 
 /**
  * Splits an agent parameter into words and returns the words that apply to a node. The words keep their shell quotes.
  */
-function readQuotedWordsForNode(text = '', node = ''): string[] {
-  return selectWordsForNode(text.match(/(?:'[^']*'|"[^"]*"|\\.|[^\s'"\\])+/g) ?? [], node);
+function splitAgentParameterForNode(text = '', node = ''): string[] {
+  return selectParameterValueForNode(text.match(/(?:'[^']*'|"[^"]*"|\\.|[^\s'"\\])+/g) ?? [], node);
 }
 
 /**
  * Selects one node's value from a parameter of the notify agent. The parameter has the form `DEFAULT… @node1 WORDS…
  * @node2 WORDS…`. A literal leading `@` is written as `@@`.
  */
-function selectWordsForNode(words: readonly string[], node: string): string[] {
+function selectParameterValueForNode(words: readonly string[], node: string): string[] {
   const own = words.slice(words.indexOf(`@${node}`) + 1);
   const next = own.findIndex((word) => /^@(?!@)/.test(word));
   return (next < 0 ? own : own.slice(0, next)).map((word) => word.replace(/^(['"]?)@@/, '$1@'));

@@ -1,26 +1,26 @@
-import { positionKeyOf } from '../../grammar/source/diagnostic.ts';
-import { groupedBy } from '../../grammar/source/grouped.ts';
+import { formatPositionKey } from '../../grammar/source/diagnostic.ts';
+import { groupByKey } from '../../grammar/source/grouped.ts';
 import {
   type Constraint,
   type Fate,
   type FateKind,
   fateKinds,
-  lineOf,
+  formatFileAndLine,
   type Origin,
   type Place,
   type Plan,
 } from '../plan/plan.ts';
 
 /** Counts the directives per translation outcome, such as exact or manual. Outcomes that do not occur are omitted. */
-export function countOutcomes({ fates }: Pick<Plan, 'fates'>): ReadonlyMap<FateKind, number> {
+export function countDirectivesByOutcome({ fates }: Pick<Plan, 'fates'>): ReadonlyMap<FateKind, number> {
   const counts = fateKinds.map((kind) => [kind, fates.filter(({ fate }) => fate === kind).length] as const);
   return new Map(counts.filter(([, count]) => count > 0));
 }
 
 /** Summarises the outcomes in one line, such as `41 directives: 30 exact, 2 approximate, 9 not-needed`. */
-export function summariseOutcomes(plan: Pick<Plan, 'fates'>): string {
+export function formatDirectiveCounts(plan: Pick<Plan, 'fates'>): string {
   const total = plan.fates.length;
-  const parts = [...countOutcomes(plan)].map(([kind, count]) => `${count} ${kind}`);
+  const parts = [...countDirectivesByOutcome(plan)].map(([kind, count]) => `${count} ${kind}`);
   return `${total} directive${total === 1 ? '' : 's'}${parts.length > 0 ? `: ${parts.join(', ')}` : ''}`;
 }
 
@@ -31,12 +31,12 @@ const listedDirectives = 6;
  * Selects the directives that have the given outcome, and groups them by reason and workaround. Each directive path is
  * listed once, in the order of the plan.
  */
-export function groupOutcomesByReason(fates: readonly Fate[], kind: FateKind) {
+export function groupDirectivesByReason(fates: readonly Fate[], kind: FateKind) {
   const own = fates.filter(({ fate }) => fate === kind);
-  const groups = groupedBy(own, ({ reason, wayOut }) => JSON.stringify([reason, wayOut]));
+  const groups = groupByKey(own, ({ reason, wayOut }) => JSON.stringify([reason, wayOut]));
   return [...groups.values()].map((members) => {
     const [{ reason, wayOut = '' }] = members;
-    const directives = [...groupedBy(members, ({ path }) => path)].map(([path, places]) => ({
+    const directives = [...groupByKey(members, ({ path }) => path)].map(([path, places]) => ({
       path,
       places: formatSourceFiles(places),
     }));
@@ -62,17 +62,17 @@ export function isMissingInclude({ rule, fate, path }: Fate): boolean {
  * Returns the directives that must be migrated by hand and that none of the plan's manual steps mentions. MIGRATION.md
  * lists the other ones with their step.
  */
-export function findManualOutcomesWithoutStep({
+export function findManualDirectivesWithoutInstructions({
   fates,
   manualSteps,
 }: Pick<Plan, 'fates' | 'manualSteps'>): Fate[] {
-  const told = new Set(manualSteps.flatMap(({ from }) => from.map(lineOf)));
-  return fates.filter((fate) => fate.fate === 'manual' && !told.has(lineOf(fate)));
+  const told = new Set(manualSteps.flatMap(({ from }) => from.map(formatFileAndLine)));
+  return fates.filter((fate) => fate.fate === 'manual' && !told.has(formatFileAndLine(fate)));
 }
 
 /** Formats source locations without duplicates, such as `lb1.conf:3, lb2.conf:4`. */
 export function formatSourceLines(places: readonly Place[]): string {
-  const named = [...new Set(places.map(lineOf))];
+  const named = [...new Set(places.map(formatFileAndLine))];
   const more = named.length - listedDirectives;
   return named.slice(0, listedDirectives).join(', ') + (more > 0 ? ` and ${more} more` : '');
 }
@@ -81,22 +81,27 @@ export function formatSourceLines(places: readonly Place[]): string {
  * Returns the resources, constraints and cluster settings that only approximate Keepalived's behaviour, grouped by
  * reason. Those whose directives MIGRATION.md already lists as approximate are omitted.
  */
-export function reportApproximations(plan: Plan) {
+export function listApproximatedResourcesAndSettings(plan: Plan) {
   const told = new Set(
-    plan.fates.flatMap((fate) => (fate.fate === 'approximate' ? [positionKeyOf(fate)] : [])),
+    plan.fates.flatMap((fate) => (fate.fate === 'approximate' ? [formatPositionKey(fate)] : [])),
   );
   const isAlreadyListed = ({ from }: Origin) =>
-    from.length > 0 && from.every((place) => told.has(positionKeyOf(place)));
-  const found = listElementOrigins(plan).filter(
+    from.length > 0 && from.every((place) => told.has(formatPositionKey(place)));
+  const found = listPlanElementsWithSourceLines(plan).filter(
     ([, origin]) => origin.fidelity === 'approximate' && !isAlreadyListed(origin),
   );
-  return [...groupedBy(found, ([, { why }]) => why)].map(([why, all]) => ({
+  return [...groupByKey(found, ([, { why }]) => why)].map(([why, all]) => ({
     why,
     elements: all.map(([name, { from }]) => ({ name, places: formatSourceFiles(from) })),
   }));
 }
 
-function listElementOrigins({ cluster, properties, resources, constraints }: Plan): [string, Origin][] {
+function listPlanElementsWithSourceLines({
+  cluster,
+  properties,
+  resources,
+  constraints,
+}: Plan): [string, Origin][] {
   const { name, token, quorum, fencing } = cluster.origins;
   return [
     ['cluster name', name],

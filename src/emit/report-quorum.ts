@@ -9,7 +9,7 @@ export function explainQuorum(
   nodeCount: number,
 ) {
   const isLinked = cluster.unlinkedInterfaces === undefined;
-  const { partition, singleNodeStart } = explainPolicy(
+  const { partition, singleNodeStart } = explainNoQuorumPolicy(
     cluster,
     nodeCount,
     isLinked ? ', as with Keepalived' : '',
@@ -23,7 +23,7 @@ export function explainQuorum(
  * Returns the sentences of MIGRATION.md about what no-quorum-policy does in a partition and when a single node starts.
  * @param comparison text that is appended to a sentence if Keepalived behaved the same way in a partition
  */
-function explainPolicy(
+function explainNoQuorumPolicy(
   { quorumPolicy, fencing }: Pick<ClusterSettings, 'quorumPolicy' | 'fencing'>,
   nodeCount: number,
   comparison: string,
@@ -36,8 +36,8 @@ function explainPolicy(
           : `If the nodes lose contact, every partition activates all VIPs (split brain)${comparison}. When contact is restored, each VIP stays on only one node.`,
       singleNodeStart: 'A node that starts alone activates the VIPs, as with Keepalived.',
     };
-  const majority = majorityOf(nodeCount);
-  const stop = explainStopPolicy(nodeCount, fencing, comparison);
+  const majority = countNodesNeededForQuorum(nodeCount);
+  const stop = explainNoQuorumPolicyStop(nodeCount, fencing, comparison);
   const partitions = {
     stop,
     freeze:
@@ -66,7 +66,7 @@ export function describeMajorityRequirement(
   nodeCount: number,
 ): string {
   if (nodeCount < 3 || !['stop', 'demote'].includes(quorumPolicy)) return '';
-  const majority = majorityOf(nodeCount);
+  const majority = countNodesNeededForQuorum(nodeCount);
   const advice =
     fencing === 'devices'
       ? 'Keep this rule: without it, nodes that lose contact could all fence each other.'
@@ -74,14 +74,14 @@ export function describeMajorityRequirement(
   return `If fewer than ${majority} of the ${nodeCount} nodes are up, all VIPs are down. With Keepalived, one node was enough. ${advice}`;
 }
 
-const majorityOf = (nodeCount: number) => Math.floor(nodeCount / 2) + 1;
+const countNodesNeededForQuorum = (nodeCount: number) => Math.floor(nodeCount / 2) + 1;
 
-function explainStopPolicy(
+function explainNoQuorumPolicyStop(
   nodeCount: number,
   fencing: ClusterSettings['fencing'],
   comparison: string,
 ): string {
-  const majority = majorityOf(nodeCount);
+  const majority = countNodesNeededForQuorum(nodeCount);
   if (nodeCount === 2)
     return fencing === 'devices'
       ? 'If the nodes lose contact, both keep quorum (two_node), and each tries to fence the other. The node that fences first keeps running and holds the VIPs. A delay on a fencing device decides this race. With Keepalived, both nodes held the VIPs.'

@@ -1,51 +1,51 @@
-import { groupedBy } from '../../grammar/source/grouped.ts';
+import { groupByKey } from '../../grammar/source/grouped.ts';
 import { checkerSecretFile } from '../keepalived/lvs/checker-file.ts';
-import { unitsOfAgent } from '../keepalived/services/service-idioms.ts';
+import { listServiceNamesOfResourceAgent } from '../keepalived/services/service-idioms.ts';
 import { checkerFilePath, checkerUnit } from '../mapping/checker-unit.ts';
 import { ldirectordFilePath } from '../mapping/lvs/ldirectord.ts';
-import { findServicesOfNotifyScripts } from '../mapping/model/settled-services.ts';
+import { findServicesControlledByNotifyScripts } from '../mapping/model/settled-services.ts';
 import { isCustomScriptRunAsRoot } from '../mapping/needed-scripts.ts';
 import { buildDefaultClusterName } from '../plan/cluster-name.ts';
-import { contentsOf } from '../plan/contents.ts';
+import { getPlanResourceIndex } from '../plan/contents.ts';
 import type { Fate, ManualStep, Plan } from '../plan/plan.ts';
-import { visibleJson, visibleLine } from '../shell/quote-text.ts';
+import { escapeToSingleLine, formatTerminalSafeJson } from '../shell/quote-text.ts';
 import type { Artefact } from '../translation.ts';
 import { findPreferredNode } from '../verify/placement-model.ts';
-import { reportPlainScripts } from './plain/report.ts';
+import { buildPlainScriptsReportData } from './plain/report.ts';
 import { renderTemplate } from './render.ts';
-import { reportChecks } from './report-checks.ts';
-import { reportDowntime } from './report-downtime.ts';
-import { reportChangesOnNodes } from './report-installed.ts';
+import { buildHealthCheckTableRows } from './report-checks.ts';
+import { buildDowntimeSection } from './report-downtime.ts';
+import { buildNodeChangesSection } from './report-installed.ts';
 import {
-  buildLegend,
+  buildClusterDrawingLegend,
+  buildVrrpInstancesSection,
   describeClusterLayout,
-  describeScores,
+  describeScoreFormula,
   drawCluster,
   joinWithAnd,
   listVipsDownDuringRollback,
-  reportInstances,
 } from './report-instances.ts';
 import {
-  buildExampleCommand,
-  isNotifyScriptOutcome,
+  buildExampleNotifyCommand,
+  isNotifyScriptDirective,
   listNotifyCommands,
   reportMissingNotifyScripts,
   reportNotifyScripts,
 } from './report-notify.ts';
 import {
-  findManualOutcomesWithoutStep,
+  findManualDirectivesWithoutInstructions,
+  formatDirectiveCounts,
   formatSourceFiles,
-  groupOutcomesByReason,
+  groupDirectivesByReason,
   isMissingInclude,
-  reportApproximations,
-  summariseOutcomes,
+  listApproximatedResourcesAndSettings,
 } from './report-outcomes.ts';
 import { describeMajorityRequirement, explainQuorum } from './report-quorum.ts';
 import { listAgentRequirements } from './script-needs.ts';
 import { isAgentFile } from './script-page.ts';
 
 /** Returns the data for the "Load balancing" section of the report, or null if no node has virtual servers. */
-function reportBalancing({ balancers = [], fates, instances }: Plan) {
+function buildLoadBalancingSection({ balancers = [], fates, instances }: Plan) {
   const [first] = balancers;
   if (!first) return null;
   const isKept = first.keeper === 'keepalived';
@@ -70,8 +70,8 @@ function describeSecretSources({ secrets }: Plan): string {
  * Lists the packages that templates/scripts/packages.sh installs, by their Debian names, plus the names that differ on
  * RHEL.
  */
-function describePackages(plan: Plan): string {
-  const needed = listAgentRequirements(contentsOf(plan).primitives.map(({ agent }) => agent));
+function describeRequiredPackages(plan: Plan): string {
+  const needed = listAgentRequirements(getPlanResourceIndex(plan).primitives.map(({ agent }) => agent));
   const listExtraPackages = (system: string) => needed.find(([call]) => call === system)?.slice(1) ?? [];
   const debian = [
     ...['pacemaker', 'corosync', 'pcs', 'resource-agents'],
@@ -100,7 +100,7 @@ function describeCorosyncAddresses(nodes: Plan['nodes']): string {
  * Returns the node that normally holds the most VIPs. The administrator should run the migration scripts there, so that
  * they handle those VIPs without SSH.
  */
-function chooseNodeForScripts(plan: Plan): string {
+function chooseNodeToRunMigrationOn(plan: Plan): string {
   const { nodes, instances } = plan;
   const countVips = (name: string) =>
     instances.reduce(
@@ -115,14 +115,14 @@ function chooseNodeForScripts(plan: Plan): string {
  * Lists the services that notify scripts start today, and that Pacemaker would manage with --manage-services. Each
  * service comes with the ID of the resource that runs those notify scripts.
  */
-function reportServiceOffers(plan: Plan) {
-  const { primitives, primitive, notifiers } = contentsOf(plan);
+function listServicesThatCouldReplaceNotifyScripts(plan: Plan) {
+  const { primitives, primitive, notifiers } = getPlanResourceIndex(plan);
   const configured = plan.nodes.filter(({ file }) => file !== undefined);
   const owners = notifiers.map(({ group, agent }) => ({
     group,
     nodes: configured.map(({ name }) => listNotifyCommands(name, agent)),
   }));
-  const run = new Set(primitives.flatMap(({ agent }) => unitsOfAgent(agent)));
+  const run = new Set(primitives.flatMap(({ agent }) => listServiceNamesOfResourceAgent(agent)));
   // --manage-services keeps the notify scripts of a group if the group also keeps a mandatory track script or tracked
   // process, because that check may depend on the service that the notify scripts start.
   const offered = new Set(plan.offers?.map(({ check }) => primitive(check)?.attributes['name']));
@@ -134,16 +134,16 @@ function reportServiceOffers(plan: Plan) {
       ? rule.resource
       : [],
   );
-  return findServicesOfNotifyScripts(owners, run).flatMap(({ unit, group, scripts: [first] }) =>
+  return findServicesControlledByNotifyScripts(owners, run).flatMap(({ unit, group, scripts: [first] }) =>
     first && !waiting.includes(group) ? [{ id: first.id, group, unit }] : [],
   );
 }
 
 /** Renders MIGRATION.md, the report that an administrator reviews before running the scripts. */
-export function emitReport(plan: Plan): Artefact {
+export function renderMigrationReport(plan: Plan): Artefact {
   const text = renderTemplate(
     'MIGRATION.md',
-    prepareStringsForDisplay(createExamplePathReplacer(plan), buildReportView(plan)),
+    replaceAndEscapeNestedStrings(createExamplePathReplacer(plan), buildReportTemplateData(plan)),
   );
   // An omitted section of MIGRATION.md leaves extra blank lines, which are collapsed here. That cannot change a quoted
   // configuration value, because line feeds in values have already been escaped.
@@ -151,31 +151,31 @@ export function emitReport(plan: Plan): Artefact {
 }
 
 /** Renders plan.json, the machine-readable form of the whole plan. */
-export function emitPlan(plan: Plan): Artefact {
-  return { name: 'plan.json', text: visibleJson(plan), executable: false };
+export function renderPlanJson(plan: Plan): Artefact {
+  return { name: 'plan.json', text: formatTerminalSafeJson(plan), executable: false };
 }
 
 /** Builds the data for MIGRATION.md.hbs and its partials. Every field is always present, even if it is empty. */
-function buildReportView(plan: Plan) {
+function buildReportTemplateData(plan: Plan) {
   const { cluster, nodes, fates, files } = plan;
   const notifyScripts = reportNotifyScripts(plan);
   const drawing = drawCluster(plan);
-  const belongsInNotifySection = (fate: Fate) => notifyScripts.length > 0 && isNotifyScriptOutcome(fate);
+  const belongsInNotifySection = (fate: Fate) => notifyScripts.length > 0 && isNotifyScriptDirective(fate);
   const withoutScripts = fates.filter((fate) => !belongsInNotifySection(fate));
-  const differs = groupOutcomesByReason(withoutScripts, 'approximate');
-  const approximations = reportApproximations(plan);
+  const differs = groupDirectivesByReason(withoutScripts, 'approximate');
+  const approximations = listApproximatedResourcesAndSettings(plan);
   const others = fates.filter((fate) => !isMissingInclude(fate));
   return {
     planId: plan.planId,
     sources: plan.sources.join(', '),
     clusterName: cluster.name,
     isNamedByDefault: cluster.name === buildDefaultClusterName(plan.nodes),
-    missingIncludes: [...groupedBy(fates.filter(isMissingInclude), ({ path }) => path)].map(
+    missingIncludes: [...groupByKey(fates.filter(isMissingInclude), ({ path }) => path)].map(
       ([path, places]) => ({ path, places: formatSourceFiles(places) }),
     ),
-    packages: describePackages(plan),
+    packages: describeRequiredPackages(plan),
     reach: describeCorosyncAddresses(nodes),
-    runsOn: chooseNodeForScripts(plan),
+    runsOn: chooseNodeToRunMigrationOn(plan),
     secretSources: describeSecretSources(plan),
     assumedNodes: nodes.flatMap(({ name, variable }) => (variable === undefined ? [] : [{ name, variable }])),
     /**
@@ -183,25 +183,25 @@ function buildReportView(plan: Plan) {
      */
     shape: describeClusterLayout(plan),
     drawing,
-    signs: buildLegend(drawing),
-    scores: describeScores(plan),
+    signs: buildClusterDrawingLegend(drawing),
+    scores: describeScoreFormula(plan),
     silent: listVipsDownDuringRollback(plan),
-    downtime: reportDowntime(plan),
-    installed: reportChangesOnNodes(plan),
-    plain: reportPlainScripts(plan),
-    ...reportDecisions(plan),
-    instances: reportInstances(plan),
-    checks: reportChecks(plan),
+    downtime: buildDowntimeSection(plan),
+    installed: buildNodeChangesSection(plan),
+    plain: buildPlainScriptsReportData(plan),
+    ...listDecisionsForAdministrator(plan),
+    instances: buildVrrpInstancesSection(plan),
+    checks: buildHealthCheckTableRows(plan),
     notifyScripts,
-    exampleCall: buildExampleCommand(plan),
-    notifyDiffers: groupOutcomesByReason(fates.filter(belongsInNotifySection), 'approximate'),
-    balancing: reportBalancing(plan),
+    exampleCall: buildExampleNotifyCommand(plan),
+    notifyDiffers: groupDirectivesByReason(fates.filter(belongsInNotifySection), 'approximate'),
+    balancing: buildLoadBalancingSection(plan),
     differs,
     approximations,
     hasDifferences: differs.length + approximations.length > 0,
-    unknown: groupOutcomesByReason(others, 'unknown'),
-    ignored: groupOutcomesByReason(others, 'ignored'),
-    fates: summariseOutcomes(plan),
+    unknown: groupDirectivesByReason(others, 'unknown'),
+    ignored: groupDirectivesByReason(others, 'ignored'),
+    fates: formatDirectiveCounts(plan),
     ...reportQuorumAndFencing(plan),
     files: files
       .filter((file) => !isAgentFile(file))
@@ -210,12 +210,12 @@ function buildReportView(plan: Plan) {
 }
 
 /** Collects the decisions and manual tasks that the report lists for the administrator. */
-function reportDecisions(plan: Plan) {
+function listDecisionsForAdministrator(plan: Plan) {
   const listManualSteps = (when: ManualStep['when']) =>
     plan.manualSteps
       .filter((step) => step.when === when)
       .map(({ title, instruction, from }) => ({ title, instruction, places: formatSourceFiles(from) }));
-  const manual = groupOutcomesByReason(findManualOutcomesWithoutStep(plan), 'manual');
+  const manual = groupDirectivesByReason(findManualDirectivesWithoutInstructions(plan), 'manual');
   const stepsAfter = listManualSteps('after');
   /** The checks and notify scripts that --manage-services would replace, each with its replacement. */
   const offers = [
@@ -223,7 +223,10 @@ function reportDecisions(plan: Plan) {
       id: check,
       what: host === undefined ? agent : `${agent} of ${host}`,
     })),
-    ...reportServiceOffers(plan).map(({ id, unit, group }) => ({ id, what: `systemd:${unit} in ${group}` })),
+    ...listServicesThatCouldReplaceNotifyScripts(plan).map(({ id, unit, group }) => ({
+      id,
+      what: `systemd:${unit} in ${group}`,
+    })),
   ];
   const minority = describeMajorityRequirement(plan.cluster, plan.nodes.length);
   const unstopped = reportMissingNotifyScripts(plan);
@@ -256,7 +259,7 @@ function reportQuorumAndFencing(plan: Plan) {
     quorumPolicy: cluster.quorumPolicy,
     quorum: explainQuorum(cluster, nodes.length),
     fencingOff: cluster.fencing === 'none',
-    devices: contentsOf(plan).fenceDevices.map(({ id, origin }) => ({ id, why: origin.why })),
+    devices: getPlanResourceIndex(plan).fenceDevices.map(({ id, origin }) => ({ id, why: origin.why })),
     levels: fencingLevels.map(({ node, level, devices }) => ({ node, level, devices: devices.join(', ') })),
     secrets,
   };
@@ -276,11 +279,11 @@ function createExamplePathReplacer({ scripts = [] }: Plan): (text: string) => st
  * Applies a text replacement to every string in the data for MIGRATION.md, and escapes control characters, because the
  * report is also read in terminals.
  */
-function prepareStringsForDisplay<T>(named: (text: string) => string, value: T): T {
-  if (typeof value === 'string') return visibleLine(named(value)) as T;
-  if (Array.isArray(value)) return value.map((item) => prepareStringsForDisplay(named, item)) as T;
+function replaceAndEscapeNestedStrings<T>(named: (text: string) => string, value: T): T {
+  if (typeof value === 'string') return escapeToSingleLine(named(value)) as T;
+  if (Array.isArray(value)) return value.map((item) => replaceAndEscapeNestedStrings(named, item)) as T;
   if (typeof value !== 'object' || value === null) return value;
   return Object.fromEntries(
-    Object.entries(value).map(([name, field]) => [name, prepareStringsForDisplay(named, field)]),
+    Object.entries(value).map(([name, field]) => [name, replaceAndEscapeNestedStrings(named, field)]),
   ) as T;
 }

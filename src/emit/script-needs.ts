@@ -1,8 +1,8 @@
-import { groupedBy } from '../../grammar/source/grouped.ts';
+import { groupByKey } from '../../grammar/source/grouped.ts';
 import { findEquivalentReleases } from '../../grammar/source/release.ts';
-import { contentsOf } from '../plan/contents.ts';
+import { getPlanResourceIndex } from '../plan/contents.ts';
 import type { AttributeRule, Plan } from '../plan/plan.ts';
-import { type CommandWord, createNodeArgumentBuilder } from './command-words.ts';
+import { type CommandWord, createNodeNameArgumentBuilder } from './command-words.ts';
 
 /**
  * The programs that a resource agent needs, and the extra packages that provide them on Debian and on Fedora or RHEL.
@@ -41,7 +41,7 @@ const requirements: Readonly<Record<string, Requirement>> = {
  */
 const packagedAlone = /^stonith:fence_(aws|azure_arm|gce|virsh)$/;
 
-function lookUpRequirement(agent: string): Requirement {
+function lookUpAgentProgramsAndPackages(agent: string): Requirement {
   const [, device] = /^stonith:(fence_.*)$/.exec(agent) ?? [];
   const [, alone = 'all'] = packagedAlone.exec(agent) ?? [];
   const fencing = { debian: 'fence-agents', fedora: `fence-agents-${alone.replaceAll('_', '-')}` };
@@ -54,7 +54,7 @@ function lookUpRequirement(agent: string): Requirement {
  * Lists the programs and packages that the given agents need, as calls of shell functions in templates/scripts/plan.sh.
  */
 export function listAgentRequirements(agents: readonly string[]): string[][] {
-  const all = [...new Set(agents)].sort().map(lookUpRequirement);
+  const all = [...new Set(agents)].sort().map(lookUpAgentProgramsAndPackages);
   const listPackages = (system: 'debian' | 'fedora') =>
     all.flatMap((requirement) => requirement[system]?.split(' ') ?? []);
   const calls = {
@@ -69,16 +69,22 @@ export function listAgentRequirements(agents: readonly string[]): string[][] {
 
 /**
  * Lists the health checks and cloned services that decide where the resource groups run. Each item is a call of the
- * shell function tracks_health in templates/scripts/plan.sh.
+ * shell function declare_health_check in templates/scripts/plan.sh.
  */
-export function listPlacementDependencies(plan: Plan): string[][] {
-  const { setting, clones } = contentsOf(plan);
+export function listChecksThatAffectPlacement(plan: Plan): string[][] {
+  const { setting, clones } = getPlanResourceIndex(plan);
   const attributes = plan.constraints.flatMap((rule) => {
     const agent = 'attribute' in rule ? setting.get(rule.attribute)?.at(-1) : undefined;
     if (!agent || !('attribute' in rule) || agent.agent === 'ocf:kp2pcm:preempt-delay') return [];
     const isNeeded = rule.kind === 'rule' ? rule.score === '-INFINITY' : agent.attributes['weight'] === '0';
     return [
-      { name: rule.attribute, agent: agent.id, bad: findUnhealthyValue(rule), by: rule.resource, isNeeded },
+      {
+        name: rule.attribute,
+        agent: agent.id,
+        bad: findAttributeValueOfFailedCheck(rule),
+        by: rule.resource,
+        isNeeded,
+      },
     ];
   });
   const services = plan.colocations.flatMap(({ resource: by, with: other, score }) => {
@@ -87,11 +93,11 @@ export function listPlacementDependencies(plan: Plan): string[][] {
       ? []
       : [{ name, agent: name, bad: '', by, isNeeded: typeof score === 'string' }];
   });
-  const grouped = groupedBy([...attributes, ...services], ({ name }) => name);
+  const grouped = groupByKey([...attributes, ...services], ({ name }) => name);
   return [...grouped.values()].map((all) => {
     const [{ name, agent, bad }] = all;
     const needing = all.flatMap(({ by, isNeeded }) => (isNeeded ? [by] : []));
-    return ['tracks_health', name, agent, bad, ...new Set(needing)];
+    return ['declare_health_check', name, agent, bad, ...new Set(needing)];
   });
 }
 
@@ -99,7 +105,7 @@ export function listPlacementDependencies(plan: Plan): string[][] {
  * Returns the value of a node attribute that means "the check has failed" for a location rule. The agent of a check
  * sets the attribute either to 0 or 1, or directly to a score.
  */
-function findUnhealthyValue(rule: Exclude<AttributeRule, { kind: 'unreported' }>): string {
+function findAttributeValueOfFailedCheck(rule: Exclude<AttributeRule, { kind: 'unreported' }>): string {
   if (rule.kind === 'score-attribute') return '-INFINITY';
   const compared = rule.operation === 'lt' ? '0' : rule.value;
   if (rule.score === '-INFINITY' || rule.score < 0) return compared;
@@ -107,16 +113,16 @@ function findUnhealthyValue(rule: Exclude<AttributeRule, { kind: 'unreported' }>
 }
 
 /**
- * Returns a call of the shell function delays_failback for each resource group with a preempt_delay. If the nodes have
+ * Returns a call of the shell function declare_preempt_delay for each resource group with a preempt_delay. If the nodes have
  * different delays, the call has the longest.
  */
 function listFailbackDelays(plan: Plan): string[][] {
   return plan.constraints.flatMap((rule) => {
-    const agents = (rule.kind === 'rule' && contentsOf(plan).setting.get(rule.attribute)) || [];
+    const agents = (rule.kind === 'rule' && getPlanResourceIndex(plan).setting.get(rule.attribute)) || [];
     const delays = agents.flatMap(({ agent, attributes }) =>
       agent === 'ocf:kp2pcm:preempt-delay' ? Number(attributes['delay']) : [],
     );
-    return delays.length > 0 ? [['delays_failback', rule.resource, `${Math.max(...delays)}`]] : [];
+    return delays.length > 0 ? [['declare_preempt_delay', rule.resource, `${Math.max(...delays)}`]] : [];
   });
 }
 
@@ -124,12 +130,12 @@ function listFailbackDelays(plan: Plan): string[][] {
  * Lists what the generated scripts must know besides the pcs commands, such as required files, packages and secrets.
  * Each item is a call of a shell function in templates/scripts/plan.sh.
  */
-export function listPlanFacts(plan: Plan): CommandWord[][] {
+export function listShellCallsDescribingPlan(plan: Plan): CommandWord[][] {
   const { release, scripts = [], secrets, balancers = [], nodes } = plan;
-  const { addresses, primitives } = contentsOf(plan);
-  const word = createNodeArgumentBuilder(nodes);
+  const { addresses, primitives } = getPlanResourceIndex(plan);
+  const word = createNodeNameArgumentBuilder(nodes);
   const alike = release && findEquivalentReleases(release);
-  const wanted = groupedBy(scripts, ({ user = '', group = '', access, path }) =>
+  const wanted = groupByKey(scripts, ({ user = '', group = '', access, path }) =>
     JSON.stringify([user, group, access, path]),
   );
   const files = [...wanted.values()].flat();
@@ -142,7 +148,7 @@ export function listPlanFacts(plan: Plan): CommandWord[][] {
     ...(release && alike
       ? [
           [
-            'parsed_as_keepalived',
+            'declare_keepalived_release',
             release,
             'from',
             alike.from,
@@ -156,13 +162,21 @@ export function listPlanFacts(plan: Plan): CommandWord[][] {
       ...(group === '' ? [] : [group]),
     ]),
     ...listAgentRequirements(primitives.map(({ agent }) => agent)),
-    ...listPlacementDependencies(plan),
+    ...listChecksThatAffectPlacement(plan),
     ...listFailbackDelays(plan),
-    ...(checked.length > 0 ? [['replaces_checks', ...checked]] : []),
-    ...(notified.length > 0 ? [['replaces_notify_scripts', ...notified]] : []),
-    ...addresses.flatMap(({ resource, leaves }) => (leaves ? [['leaves_interface', resource, leaves]] : [])),
+    ...(checked.length > 0 ? [['declare_units_replacing_checks', ...checked]] : []),
+    ...(notified.length > 0 ? [['declare_units_replacing_notify_scripts', ...notified]] : []),
+    ...addresses.flatMap(({ resource, leaves }) =>
+      leaves ? [['declare_vip_moves_to_base_interface', resource, leaves]] : [],
+    ),
     ...(balancers.length > 0
-      ? [['balances_load', balancers[0]?.keeper ?? '', ...balancers.map(({ node }) => word(node))]]
+      ? [
+          [
+            'declare_load_balancer_nodes',
+            balancers[0]?.keeper ?? '',
+            ...balancers.map(({ node }) => word(node)),
+          ],
+        ]
       : []),
     ...secrets.map(({ placeholder, kind, source }) => ['needs_secret', placeholder, kind, source]),
   ];

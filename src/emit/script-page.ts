@@ -2,18 +2,18 @@ import { agentText } from '../../templates/agents/index.ts';
 import { profileOf } from '../plan/contents.ts';
 import { formatSeconds } from '../plan/failover-time.ts';
 import type { Plan, PlanFile } from '../plan/plan.ts';
-import { quoteText, visibleLine } from '../shell/quote-text.ts';
+import { escapeToSingleLine, quoteText } from '../shell/quote-text.ts';
 import type { PcsDialect } from '../translation.ts';
 import {
-  createNodeArgumentBuilder,
+  createNodeNameArgumentBuilder,
   hasLiteralShellCharacters,
   type ScriptCommand,
   wrapCommand,
 } from './command-words.ts';
-import { layOutCommands } from './commands.ts';
+import { buildOrderedPcsCommands } from './commands.ts';
 import { wrapText } from './escaped-text.ts';
 import { explainQuorum } from './report-quorum.ts';
-import { listPlanFacts } from './script-needs.ts';
+import { listShellCallsDescribingPlan } from './script-needs.ts';
 
 const width = 112;
 
@@ -21,20 +21,22 @@ const width = 112;
  * Builds the template data for the top of each generated script (its "first page"), which contains everything that is
  * specific to this cluster.
  */
-export function buildFirstPageView(plan: Plan, pcs: PcsDialect) {
+export function buildScriptHeaderTemplateData(plan: Plan, pcs: PcsDialect) {
   const { nodes, cluster, files, instances, planId } = plan;
-  const word = createNodeArgumentBuilder(nodes);
-  const commands = layOutCommands(plan, pcs);
-  const needs = listPlanFacts(plan);
+  const word = createNodeNameArgumentBuilder(nodes);
+  const commands = buildOrderedPcsCommands(plan, pcs);
+  const needs = listShellCallsDescribingPlan(plan);
   const takeoverMs = Math.max(0, ...instances.map(({ failoverMs }) => failoverMs));
   return {
     planId,
-    sources: visibleLine(plan.sources.join(', ')),
-    decisions: listNotesForAdministrator(plan).map((text) => wrapText(visibleLine(`- ${text}`), width, '  ')),
+    sources: escapeToSingleLine(plan.sources.join(', ')),
+    decisions: listNotesForAdministrator(plan).map((text) =>
+      wrapText(escapeToSingleLine(`- ${text}`), width, '  '),
+    ),
     installs: describeInstalledFiles(files),
-    scores: wrapText(visibleLine(explainScores(plan)), width),
-    variables: listNodeVariables(plan),
-    assumed: listAssumedNodes(plan),
+    scores: wrapText(escapeToSingleLine(explainLocationScores(plan)), width),
+    variables: listNodeNameShellVariables(plan),
+    assumed: listHintsForGuessedNodeNames(plan),
     nodes: nodes.map(({ name }) => word(name)),
     profile: profileOf(plan),
     clusterName: cluster.name,
@@ -43,8 +45,8 @@ export function buildFirstPageView(plan: Plan, pcs: PcsDialect) {
     takeoverS: `${Math.ceil(takeoverMs / 1000)}`,
     /** The pcs version whose syntax the commands use, or null if the commands work with all supported versions. */
     pcs: pcs === 'portable' ? null : pcs,
-    clusterCommands: layOutCommandBlocks(commands.filter(({ step }) => step === 'cluster')),
-    planCommands: layOutCommandBlocks(commands.filter(({ step }) => step === 'configure')),
+    clusterCommands: wrapCommandsAndHeadings(commands.filter(({ step }) => step === 'cluster')),
+    planCommands: wrapCommandsAndHeadings(commands.filter(({ step }) => step === 'configure')),
     needs: needs.map(wrapCommand),
     literal: hasLiteralShellCharacters([...commands.flatMap(({ words }) => words), ...needs.flat()]),
     /** The files to install on the nodes, except for resource agents, which migrate.sh embeds further down. */
@@ -54,7 +56,7 @@ export function buildFirstPageView(plan: Plan, pcs: PcsDialect) {
         ...file,
         /** The only node on which the file is installed, or null if it is installed on all nodes. */
         node: node === undefined ? null : word(node),
-        why: visibleLine(file.why),
+        why: escapeToSingleLine(file.why),
       })),
   };
 }
@@ -67,10 +69,10 @@ export function isAgentFile({ content }: Pick<PlanFile, 'content'>): boolean {
  * Lays out commands for a template: the arguments are split into lines, and each block of commands gets its heading as
  * a comment.
  */
-export function layOutCommandBlocks(commands: readonly ScriptCommand[]) {
+export function wrapCommandsAndHeadings(commands: readonly ScriptCommand[]) {
   return commands.map(({ heading, words }, index) => ({
     isFirst: index === 0,
-    comments: heading === undefined ? [] : wrapText(visibleLine(heading), width - 2),
+    comments: heading === undefined ? [] : wrapText(escapeToSingleLine(heading), width - 2),
     lines: wrapCommand(words),
   }));
 }
@@ -79,7 +81,7 @@ export function layOutCommandBlocks(commands: readonly ScriptCommand[]) {
  * Returns the shell variables for the node names that kp2pcm had to guess. The user can edit them at the top of each
  * generated script.
  */
-export function listNodeVariables({ nodes }: Plan) {
+export function listNodeNameShellVariables({ nodes }: Plan) {
   // The variable assignments are padded to equal length, because shfmt aligns the trailing comments of adjacent lines.
   const lengthOf = (name: string, variable?: string) =>
     variable ? `${variable}${quoteText(name)}`.length : 0;
@@ -93,7 +95,7 @@ export function listNodeVariables({ nodes }: Plan) {
         name: variable,
         value: name,
         padding: ' '.repeat(longest - lengthOf(name, variable)),
-        comment: visibleLine(`assumed: the output of uname -n on ${whose}${known}`),
+        comment: escapeToSingleLine(`assumed: the output of uname -n on ${whose}${known}`),
       },
     ];
   });
@@ -103,7 +105,7 @@ export function listNodeVariables({ nodes }: Plan) {
  * For each node whose name kp2pcm had to guess, returns its shell variable and its address or VRRP priority.
  * templates/scripts/assumed-names.sh uses these to identify the real node.
  */
-function listAssumedNodes({ nodes, instances }: Plan): string[] {
+function listHintsForGuessedNodeNames({ nodes, instances }: Plan): string[] {
   const [first] = instances;
   const [instance = ''] = first?.instances ?? [];
   return nodes.flatMap(({ name, variable, addresses: [address] }) => {
@@ -127,7 +129,7 @@ function describeInstalledFiles(files: readonly PlanFile[]): string {
  * Returns the script comment that explains how location scores are derived from Keepalived's priorities, based on the
  * first resource group. The text does not change when a priority changes.
  */
-function explainScores({ instances }: Plan): string {
+function explainLocationScores({ instances }: Plan): string {
   const rule = 'The node with the highest total score runs the group.';
   const start = 'A score in "prefers NODE=SCORE" is the priority of that node in keepalived.conf';
   const known = (instances[0]?.nodes ?? []).flatMap(({ score, priority }) =>

@@ -1,6 +1,6 @@
 import type { PartName } from '../../templates/scripts/index.ts';
 import { toCurrentAgentName } from '../earlier-releases/agent-names.ts';
-import { contentsOf } from '../plan/contents.ts';
+import { getPlanResourceIndex } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 
 export const scriptNames = ['migrate.sh', 'backup.sh', 'rollback.sh', 'check.sh'] as const;
@@ -22,17 +22,17 @@ const changing: readonly ScriptName[] = ['migrate.sh', 'rollback.sh'];
 const checking: readonly ScriptName[] = ['migrate.sh', 'check.sh'];
 
 const usesAgent = (pattern: RegExp) => (plan: Plan) =>
-  contentsOf(plan).primitives.some(({ agent }) => pattern.test(agent));
+  getPlanResourceIndex(plan).primitives.some(({ agent }) => pattern.test(agent));
 
 /** True if Keepalived runs any user script, even one that the migration replaces or drops. */
-const hasScripts = ({ scripts = [], fates }: Plan) =>
+const runsUserScripts = ({ scripts = [], fates }: Plan) =>
   scripts.length > 0 ||
   fates.some(({ path }) => /\/(?:\w*script|notify\w*|misc_path|quorum_(?:up|down))$/.test(path));
 
 /** True if Keepalived has notify scripts that the cluster runs, or that a managed service replaces. */
 const hasNotifyScripts = (plan: Plan) =>
   plan.fates.some(({ rule }) => rule === 'covered-script') ||
-  contentsOf(plan).primitives.some(
+  getPlanResourceIndex(plan).primitives.some(
     ({ agent, origin }) => agent === 'ocf:kp2pcm:notify' || origin.rule === 'notified-service',
   );
 
@@ -40,11 +40,11 @@ const hasNotifyScripts = (plan: Plan) =>
  * True if the plan has so many pcs commands that migrate.sh should run them all in one pcs process. Each start of pcs
  * takes about half a second.
  */
-const hasManyCommands = ({ commands }: Plan) =>
+const shouldBatchPcsCommands = ({ commands }: Plan) =>
   commands.filter(({ step }) => step === 'configure').length > 10;
 
-const usesOwnVipAgent = (plan: Plan) =>
-  contentsOf(plan).primitives.some(({ agent }) =>
+const usesKp2pcmVipAgent = (plan: Plan) =>
+  getPlanResourceIndex(plan).primitives.some(({ agent }) =>
     /^ocf:kp2pcm:(?:vip|address|addresses)$/.test(toCurrentAgentName(agent)),
   );
 
@@ -70,7 +70,7 @@ const parts: readonly Part[] = [
   {
     name: 'ipv4-vips',
     in: checking,
-    when: (plan) => contentsOf(plan).addresses.some(({ family }) => family === 'ipv4'),
+    when: (plan) => getPlanResourceIndex(plan).addresses.some(({ family }) => family === 'ipv4'),
   },
   { name: 'assumed-names', in: all, when: ({ nodes }) => nodes.some(({ variable }) => variable) },
   { name: 'corosync-restart', in: changing },
@@ -81,7 +81,7 @@ const parts: readonly Part[] = [
   { name: 'cluster', in: ['migrate.sh'] },
   { name: 'configure', in: ['migrate.sh'] },
   { name: 'merge-plans', in: ['migrate.sh'] },
-  { name: 'run-commands', in: ['migrate.sh'], when: hasManyCommands },
+  { name: 'run-commands', in: ['migrate.sh'], when: shouldBatchPcsCommands },
   { name: 'change', in: ['migrate.sh'] },
   { name: 'cutover', in: ['migrate.sh'] },
   { name: 'leave-cluster', in: ['rollback.sh'] },
@@ -93,10 +93,10 @@ const parts: readonly Part[] = [
   {
     name: 'node-parameters',
     in: running,
-    when: (plan) => contentsOf(plan).primitives.some(({ attributesOnNodes }) => attributesOnNodes),
+    when: (plan) => getPlanResourceIndex(plan).primitives.some(({ attributesOnNodes }) => attributesOnNodes),
   },
-  { name: 'daemons', in: changing, when: hasScripts },
-  { name: 'try-scripts', in: ['migrate.sh'], when: hasScripts },
+  { name: 'daemons', in: changing, when: runsUserScripts },
+  { name: 'try-scripts', in: ['migrate.sh'], when: runsUserScripts },
   {
     name: 'groups-without-vip',
     in: checking,
@@ -111,14 +111,14 @@ const parts: readonly Part[] = [
   {
     name: 'allow-migrate',
     in: ['migrate.sh'],
-    when: (plan) => contentsOf(plan).primitives.some(({ meta }) => 'allow-migrate' in meta),
+    when: (plan) => getPlanResourceIndex(plan).primitives.some(({ meta }) => 'allow-migrate' in meta),
   },
   {
     name: 'ipv6-vips',
     in: ['migrate.sh'],
-    when: (plan) => contentsOf(plan).primitives.some(({ attributes }) => 'nodad' in attributes),
+    when: (plan) => getPlanResourceIndex(plan).primitives.some(({ attributes }) => 'nodad' in attributes),
   },
-  { name: 'address-lists', in: running, when: usesOwnVipAgent },
+  { name: 'address-lists', in: running, when: usesKp2pcmVipAgent },
   { name: 'routes', in: changing, when: usesAgent(/^ocf:(?:heartbeat:Route|kp2pcm:ip-route)$/) },
   { name: 'preempt-delay', in: ['check.sh'], when: usesAgent(/^ocf:kp2pcm:preempt-delay$/) },
   { name: 'fencing', in: ['migrate.sh'], when: ({ cluster }) => cluster.fencing !== 'none' },
@@ -134,13 +134,14 @@ const parts: readonly Part[] = [
   { name: 'nfs-cutover', in: ['migrate.sh'], when: hasNfsServer },
   { name: 'nfs-rollback', in: ['rollback.sh'], when: hasNfsServer },
   { name: 'follow-database', in: changing, when: ({ followed = [] }) => followed.length > 0 },
-  { name: 'mounts', in: checking, when: (plan) => contentsOf(plan).hasMounts },
+  { name: 'mounts', in: checking, when: (plan) => getPlanResourceIndex(plan).hasMounts },
   { name: 'adopt-states', in: ['migrate.sh'], when: usesAgent(/^ocf:kp2pcm:notify$/) },
   {
     name: 'virtual-interfaces',
     in: ['migrate.sh'],
     when: (plan) =>
-      contentsOf(plan).addresses.some(({ leaves }) => leaves) || usesAgent(/^ocf:kp2pcm:vmac$/)(plan),
+      getPlanResourceIndex(plan).addresses.some(({ leaves }) => leaves) ||
+      usesAgent(/^ocf:kp2pcm:vmac$/)(plan),
   },
   { name: 'balancers', in: running, when: ({ balancers: some = [] }) => some.length > 0 },
   {
@@ -151,7 +152,7 @@ const parts: readonly Part[] = [
 ];
 
 /** Returns the names of the files in templates/scripts that a generated script needs for the given plan, in order. */
-export function selectScriptParts(plan: Plan, script: ScriptName): PartName[] {
+export function selectLibraryFilesForScript(plan: Plan, script: ScriptName): PartName[] {
   return parts
     .filter((part) => part.in.includes(script) && (part.when?.(plan) ?? true))
     .map(({ name }) => name);

@@ -2,14 +2,20 @@ import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import type { PartName } from '../../templates/scripts/index.ts';
 import type { Plan, PlanFile } from '../plan/plan.ts';
-import { visibleJson } from '../shell/quote-text.ts';
+import { formatTerminalSafeJson } from '../shell/quote-text.ts';
 import type { Artefact, PcsDialect } from '../translation.ts';
 import { describeBuild, thisBuild } from './build-identity.ts';
-import { embedScript, formatPart, formatSection, lastLines, type Script } from './carried-scripts.ts';
+import {
+  formatLibraryFileAsSection,
+  formatScriptSection,
+  lastLines,
+  renderFunctionThatPrintsScript,
+  type Script,
+} from './carried-scripts.ts';
 import { wrapText } from './escaped-text.ts';
 import { renderTemplate } from './render.ts';
-import { buildFirstPageView, isAgentFile } from './script-page.ts';
-import { type ScriptName, scriptNames, selectScriptParts } from './script-parts.ts';
+import { buildScriptHeaderTemplateData, isAgentFile } from './script-page.ts';
+import { type ScriptName, scriptNames, selectLibraryFilesForScript } from './script-parts.ts';
 
 /**
  * The name of the checksum file in the output directory. `sha256sum -c kp2pcm.sha256` shows which generated files were
@@ -18,7 +24,7 @@ import { type ScriptName, scriptNames, selectScriptParts } from './script-parts.
 export const checksumsName = 'kp2pcm.sha256';
 
 /** Returns the SHA-256 checksum of a text in hexadecimal, as sha256sum prints it. */
-export function checksumOf(text: string): string {
+export function computeSha256(text: string): string {
   return bytesToHex(sha256(utf8ToBytes(text)));
 }
 
@@ -28,8 +34,8 @@ export function checksumOf(text: string): string {
  * @param given the command line arguments; absent if the input files cannot be read again
  */
 export function checksumsFile(artefacts: readonly Artefact[], given?: readonly string[]): string {
-  const words = given === undefined ? '' : ` ${visibleJson(given).replace(/\n */g, '')}`;
-  const sums = artefacts.map(({ name, text }) => `${checksumOf(text)}  ${name}\n`);
+  const words = given === undefined ? '' : ` ${formatTerminalSafeJson(given).replace(/\n */g, '')}`;
+  const sums = artefacts.map(({ name, text }) => `${computeSha256(text)}  ${name}\n`);
   return `# kp2pcm ${thisBuild.version}${words}\n# script code ${thisBuild.scriptCode}\n${sums.join('')}`;
 }
 
@@ -39,17 +45,18 @@ export function emitScripts(
   names: readonly ScriptName[] = scriptNames,
   pcs: PcsDialect = 'portable',
 ): Artefact[] {
-  const page = buildFirstPageView(plan, pcs);
+  const page = buildScriptHeaderTemplateData(plan, pcs);
   const carried = (['rollback.sh', 'check.sh'] as const).filter(
     (name) => names.includes(name) || names.includes('migrate.sh'),
   );
   const laidOut = new Map<ScriptName, Script>(
-    carried.map((name) => [name, layOutScript(name, page, selectScriptParts(plan, name))]),
+    carried.map((name) => [name, assembleShellScript(name, page, selectLibraryFilesForScript(plan, name))]),
   );
   return names.map((name) => {
-    const parts = selectScriptParts(plan, name);
-    const more = name === 'migrate.sh' ? listSectionsOfMigrate(plan, parts, [...laidOut.values()]) : [];
-    const script = laidOut.get(name) ?? layOutScript(name, page, parts, more);
+    const parts = selectLibraryFilesForScript(plan, name);
+    const more =
+      name === 'migrate.sh' ? renderEmbeddedAgentsAndScripts(plan, parts, [...laidOut.values()]) : [];
+    const script = laidOut.get(name) ?? assembleShellScript(name, page, parts, more);
     return { name, text: script.page + script.fixed, executable: true };
   });
 }
@@ -60,13 +67,15 @@ interface Section {
   readonly text: string;
 }
 
-function layOutScript(
+function assembleShellScript(
   name: ScriptName,
-  page: ReturnType<typeof buildFirstPageView>,
+  page: ReturnType<typeof buildScriptHeaderTemplateData>,
   parts: readonly PartName[],
   more: readonly Section[] = [],
 ): Script {
-  const fixed = [...parts.map(formatPart), ...more.map(({ text }) => text), lastLines].join('');
+  const fixed = [...parts.map(formatLibraryFileAsSection), ...more.map(({ text }) => text), lastLines].join(
+    '',
+  );
   const titles = [...parts, ...more.flatMap((section) => section.titles)];
   const view = {
     ...page,
@@ -81,14 +90,21 @@ function layOutScript(
  * Returns the sections that only migrate.sh has: the embedded resource agents, and the embedded rollback.sh and
  * check.sh.
  */
-function listSectionsOfMigrate(plan: Plan, parts: readonly PartName[], others: readonly Script[]): Section[] {
+function renderEmbeddedAgentsAndScripts(
+  plan: Plan,
+  parts: readonly PartName[],
+  others: readonly Script[],
+): Section[] {
   const agents = plan.files.filter(isAgentFile);
   const titles = agents.map(({ path }) => `agent ${path.split('/').at(-1)}`);
   return [
     ...(agents.length > 0
-      ? [{ titles, text: formatSection('agents', renderInstallAgentsFunction(agents)) }]
+      ? [{ titles, text: formatScriptSection('agents', renderInstallAgentsFunction(agents)) }]
       : []),
-    ...others.map((script) => ({ titles: [`text of ${script.name}`], text: embedScript(script, parts) })),
+    ...others.map((script) => ({
+      titles: [`text of ${script.name}`],
+      text: renderFunctionThatPrintsScript(script, parts),
+    })),
   ];
 }
 
@@ -108,7 +124,7 @@ const sums = new Map<string, string>();
  * script code.
  */
 function computeCachedChecksum(text: string): string {
-  const sum = sums.get(text) ?? checksumOf(text);
+  const sum = sums.get(text) ?? computeSha256(text);
   sums.set(text, sum);
   return sum;
 }

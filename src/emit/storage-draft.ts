@@ -17,17 +17,23 @@ export interface StorageProposal {
  *
  * @param hasServer true if this group gets the NFS server. Only one group can, because a node has only one server.
  */
-export function proposeStorage(instance: string, found: FoundStorage, hasServer: boolean): StorageProposal[] {
+export function proposeDiskAndNfsServices(
+  instance: string,
+  found: FoundStorage,
+  hasServer: boolean,
+): StorageProposal[] {
   const follows = `follows: ${quoteYaml(instance)}`;
-  const exportedDisk = found.disks.find((disk) => found.exports.some((entry) => isOnDisk(entry, disk)));
+  const exportedDisk = found.disks.find((disk) =>
+    found.exports.some((entry) => isExportUnderMountPoint(entry, disk)),
+  );
   const serverDisk = hasServer ? (exportedDisk ?? found.disks[0]) : undefined;
   // Disks that are separate services are listed before the NFS server, so that they are mounted before it exports them.
   const disks = found.disks
     .filter((disk) => disk !== serverDisk)
     .map((disk) => ({
       name: 'disk',
-      remarks: describeExampleValues(disk),
-      lines: [follows, ...describeDisk(disk)],
+      remarks: warnAboutExampleMountValues(disk),
+      lines: [follows, ...draftFilesystemYaml(disk)],
     }));
   if (!hasServer) return disks;
   const exports = [
@@ -40,7 +46,7 @@ export function proposeStorage(instance: string, found: FoundStorage, hasServer:
   };
   const remarks = [
     ...(serverDisk
-      ? describeExampleValues(serverDisk)
+      ? warnAboutExampleMountValues(serverDisk)
       : ['No notify script mounts a disk. If the data is on a shared disk, add the key filesystem.']),
     ...(exports.length > 0
       ? describeNewFsids(exports)
@@ -49,21 +55,24 @@ export function proposeStorage(instance: string, found: FoundStorage, hasServer:
         ]),
   ];
   const block = [
-    ...(serverDisk ? describeDisk(serverDisk) : []),
+    ...(serverDisk ? draftFilesystemYaml(serverDisk) : []),
     'exports:',
-    ...indent(describeExports(exports.length > 0 ? exports : [example])),
+    ...indent(draftNfsExportsYaml(exports.length > 0 ? exports : [example])),
   ];
   return [...disks, { name: 'nfs', remarks, lines: [follows, 'nfs:', ...indent(block)] }];
 }
 
 const indent = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
 
-function isOnDisk({ directory }: ExportEntry, { directory: mountPoint }: Partial<MountEntry>): boolean {
+function isExportUnderMountPoint(
+  { directory }: ExportEntry,
+  { directory: mountPoint }: Partial<MountEntry>,
+): boolean {
   return isSamePath(directory, mountPoint) || directory.startsWith(`${mountPoint?.replace(/\/+$/, '')}/`);
 }
 
 /** Drops the values of a mount that kp2pcm.yaml cannot use: shell variables, the type `auto` and relative directories. */
-function keepKnownValues({ device, directory, type }: Partial<MountEntry>) {
+function dropUnusableMountValues({ device, directory, type }: Partial<MountEntry>) {
   const keep = (value: string | undefined) => (value === 'auto' || value?.includes('$') ? undefined : value);
   return {
     device: keep(device),
@@ -72,8 +81,8 @@ function keepKnownValues({ device, directory, type }: Partial<MountEntry>) {
   };
 }
 
-function describeExampleValues(disk: Partial<MountEntry>): string[] {
-  const unknown = Object.entries(keepKnownValues(disk)).flatMap(([key, value]) =>
+function warnAboutExampleMountValues(disk: Partial<MountEntry>): string[] {
+  const unknown = Object.entries(dropUnusableMountValues(disk)).flatMap(([key, value]) =>
     value === undefined ? key : [],
   );
   if (unknown.length === 0) return [];
@@ -85,8 +94,8 @@ function describeExampleValues(disk: Partial<MountEntry>): string[] {
 /** The mount options that have a meaning only in /etc/fstab. */
 const bootOptions = /^(?:defaults|auto|noauto|nofail|_netdev|x-.*)$/;
 
-function describeDisk(disk: Partial<MountEntry>): string[] {
-  const { device = '/dev/vg0/data', directory = '/srv/data', type = 'ext4' } = keepKnownValues(disk);
+function draftFilesystemYaml(disk: Partial<MountEntry>): string[] {
+  const { device = '/dev/vg0/data', directory = '/srv/data', type = 'ext4' } = dropUnusableMountValues(disk);
   const options = (disk.options?.split(',') ?? []).filter((option) => !bootOptions.test(option)).join(',');
   const values = Object.entries({ device, directory, type, options }).filter(([, value]) => value !== '');
   return ['filesystem:', ...indent(values.map(([key, value]) => `${key}: ${quoteYaml(value)}`))];
@@ -107,7 +116,7 @@ function describeNewFsids(exports: readonly ExportEntry[]): string[] {
  * Returns the NFS exports as lines for kp2pcm.yaml. A directory keeps its fsid, or gets an unused number if it has
  * none.
  */
-function describeExports(exports: readonly ExportEntry[]): string[] {
+function draftNfsExportsYaml(exports: readonly ExportEntry[]): string[] {
   const fsids = new Map<string, string>();
   for (const { directory, options } of exports) {
     const [, given] = /(?:^|,)fsid=([^,]+)/.exec(options) ?? [];

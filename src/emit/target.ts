@@ -1,22 +1,22 @@
 import { type Diagnostic, type Reported, report } from '../../grammar/source/diagnostic.ts';
-import { spanOfPlace } from '../mapping/contribution.ts';
+import { convertPositionToSpan } from '../mapping/contribution.ts';
 import { pacemakerFindings } from '../mapping/findings.ts';
-import { contentsOf } from '../plan/contents.ts';
+import { getPlanResourceIndex } from '../plan/contents.ts';
 import type { Plan, Primitive } from '../plan/plan.ts';
 import { isXmlText } from '../quote-xml.ts';
-import { visibleLine } from '../shell/quote-text.ts';
+import { escapeToSingleLine } from '../shell/quote-text.ts';
 import type { PcsDialect, TargetName } from '../translation.ts';
 import { renderAnsibleVariables } from './ansible.ts';
 import { renderCibXml } from './cib.ts';
 import { hasLiteralShellCharacters } from './command-words.ts';
-import { layOutCommands } from './commands.ts';
-import { isCrmshText, renderCrmshConfiguration } from './crmsh.ts';
+import { buildOrderedPcsCommands } from './commands.ts';
+import { canCrmshStoreUnchanged, renderCrmshConfiguration } from './crmsh.ts';
 import { renderInstallFilesScript } from './install-files.ts';
 import { renderTemplate } from './render.ts';
-import { layOutCommandBlocks, listNodeVariables } from './script-page.ts';
+import { listNodeNameShellVariables, wrapCommandsAndHeadings } from './script-page.ts';
 import { insertSecretVariables, listSecretVariables } from './secret-variables.ts';
 import { renderHeaderComment } from './target-head.ts';
-import { explainToken } from './target-token.ts';
+import { explainCorosyncTokenSetup } from './target-token.ts';
 
 const how = [
   'Paste these commands into a root shell on one node of an existing cluster, or run this file there with bash -e. To configure the cluster while Keepalived still holds the VIPs, run pcs property set maintenance-mode=true first.',
@@ -28,20 +28,20 @@ const how = [
  * files or variables.
  */
 function renderConfigureScript(plan: Plan, pcs: PcsDialect = 'portable'): string {
-  const commands = layOutCommands(plan, pcs)
+  const commands = buildOrderedPcsCommands(plan, pcs)
     .filter(({ step }) => step === 'configure')
     .map((command) => ({ ...command, words: insertSecretVariables(plan, command.words) }));
   return renderTemplate('configure.sh', {
     // The header comment of configure.sh needs no instructions about secrets, because that script reads them itself.
     head: renderHeaderComment(
       { ...plan, secrets: [] },
-      [...how, explainToken(plan)],
+      [...how, explainCorosyncTokenSetup(plan)],
       'Set each variable below to the output of uname -n on that node.',
     ),
-    variables: listNodeVariables(plan),
+    variables: listNodeNameShellVariables(plan),
     secrets: listSecretVariables(plan),
     literal: hasLiteralShellCharacters(commands.flatMap(({ words }) => words)),
-    planCommands: layOutCommandBlocks(commands),
+    planCommands: wrapCommandsAndHeadings(commands),
   });
 }
 
@@ -63,17 +63,17 @@ export function emitTarget(plan: Plan, name: TargetName, pcs?: PcsDialect): Repo
   const write = writers[name];
   // install-files.sh contains no resource parameters, so there are no values to check.
   if (name === 'install-files.sh') return { value: write(plan), diagnostics: [] };
-  const holds = name === 'configure.crm' ? isCrmshText : isXmlText;
-  const { primitives } = contentsOf(plan);
+  const holds = name === 'configure.crm' ? canCrmshStoreUnchanged : isXmlText;
+  const { primitives } = getPlanResourceIndex(plan);
   const refused = primitives.flatMap(({ id, attributes, attributesOnNodes = [], origin }) =>
     [{ attributes }, ...attributesOnNodes]
       .flatMap((own) => Object.entries(own.attributes))
       .filter(([, value]) => !holds(value))
       .map(([attribute]) =>
         report(pacemakerFindings.targetCannotHold, {
-          summary: `${name} cannot represent the parameter ${attribute} of ${visibleLine(id)}`,
+          summary: `${name} cannot represent the parameter ${attribute} of ${escapeToSingleLine(id)}`,
           detail: 'The value contains characters that this format would change or drop.',
-          at: spanOfPlace(origin.from[0]),
+          at: convertPositionToSpan(origin.from[0]),
           help: `${name === 'configure.crm' ? 'use --emit cib, or ' : ''}move the command into a separate script file`,
         }),
       ),
@@ -98,7 +98,7 @@ function reportOmittedNodeParameters({
     report(pacemakerFindings.roleHasOneValue, {
       summary: `ha_cluster.yml leaves out ${Object.keys(first.attributes).join(', ')} of ${id}`,
       detail: `The value differs between nodes, and the role supports only one value for all nodes. ${without}`,
-      at: spanOfPlace(origin.from[0]),
+      at: convertPositionToSpan(origin.from[0]),
       help: `${isAddress ? 'make sure that each node has a route to the VIP on the right interface, or ' : ''}use --emit cib`,
     }),
   ];

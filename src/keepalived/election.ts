@@ -1,5 +1,5 @@
 import type { Span } from '../../grammar/source/diagnostic.ts';
-import { isAtLeast, type Release } from '../../grammar/source/release.ts';
+import { isReleaseAtLeast, type Release } from '../../grammar/source/release.ts';
 import { ownerPriority } from './instances/vrrp-instance.ts';
 import type { VrrpInstance } from './node-configuration.ts';
 
@@ -7,7 +7,7 @@ import type { VrrpInstance } from './node-configuration.ts';
 export type ObjectName = Pick<TrackedObject, 'kind' | 'name'>;
 
 /** Returns a map key for a tracked script, interface, process, file or BFD session on a particular node. */
-export function objectKey(node: string, { kind, name }: ObjectName): string {
+export function buildTrackedObjectMapKey(node: string, { kind, name }: ObjectName): string {
   return `${node} ${kind} ${name}`;
 }
 
@@ -42,7 +42,7 @@ export function getTrackedObjectState(
   node: string,
   object: ObjectName,
 ): number {
-  const key = objectKey(node, object);
+  const key = buildTrackedObjectMapKey(node, object);
   return stopped?.has(key) ? 0 : (unusual.get(key) ?? (object.kind === 'file' ? 0 : 1));
 }
 
@@ -50,7 +50,7 @@ export function after(conditions: Conditions, event: ClusterEvent): Conditions {
   const away = new Set(conditions.away);
   const unusual = new Map(conditions.unusual);
   if ('object' in event) {
-    const key = objectKey(event.node, event.object);
+    const key = buildTrackedObjectMapKey(event.node, event.object);
     const value = event.kind === 'writes' ? event.value : 0;
     if (event.kind === 'recovers' || (event.kind === 'writes' && value === 0)) unusual.delete(key);
     else unusual.set(key, value);
@@ -62,7 +62,7 @@ export function after(conditions: Conditions, event: ClusterEvent): Conditions {
 /** True if the event would change the state of a node or check. For example, a node that is down cannot fail again. */
 export function happens({ away, unusual }: Conditions, event: ClusterEvent): boolean {
   if (!('object' in event)) return (event.kind === 'returns') === away.has(event.node);
-  const key = objectKey(event.node, event.object);
+  const key = buildTrackedObjectMapKey(event.node, event.object);
   if (event.kind === 'writes') return (unusual.get(key) ?? 0) !== event.value;
   return (event.kind === 'fails') !== unusual.has(key);
 }
@@ -173,7 +173,7 @@ export interface ElectionGroup {
  * Returns a copy of the election group in which `change` has replaced the list of checks of each instance and sync
  * group.
  */
-export function withTracked(
+export function mapTrackedObjects(
   group: ElectionGroup,
   change: (tracked: readonly TrackedObject[]) => readonly TrackedObject[],
 ): ElectionGroup {
@@ -196,7 +196,10 @@ const isAddressOwner = ({ priority }: ElectionMember): boolean => priority === o
  * weight 0.
  * - The checks of the sync group apply to every member. They get weight 0 if any member has priority 255.
  */
-export function countedObjects(contender: Contender, member: ElectionMember): readonly TrackedObject[] {
+export function listEffectiveTrackedObjects(
+  contender: Contender,
+  member: ElectionMember,
+): readonly TrackedObject[] {
   const { syncGroup, members } = contender;
   const weightsCount = !syncGroup || syncGroup.countsMemberWeights;
   const own = member.tracked.flatMap((object): TrackedObject[] => {
@@ -214,7 +217,7 @@ export function countedObjects(contender: Contender, member: ElectionMember): re
 }
 
 /** Returns the effect of one check or tracked file on an instance: a change of priority, or `fault`. */
-export function priorityAdjustmentOf(
+export function computePriorityAdjustment(
   { kind, weight, reverse }: Pick<TrackedObject, 'kind' | 'weight' | 'reverse'>,
   state: number,
 ): number | 'fault' {
@@ -230,8 +233,8 @@ export function priorityAdjustmentOf(
 }
 
 function listPriorityAdjustments(contender: Contender, member: ElectionMember, conditions: Conditions) {
-  return countedObjects(contender, member).map((object) =>
-    priorityAdjustmentOf(
+  return listEffectiveTrackedObjects(contender, member).map((object) =>
+    computePriorityAdjustment(
       object,
       object.isNeverUp ? 0 : getTrackedObjectState(conditions, contender.node, object),
     ),
@@ -249,7 +252,7 @@ export function isInFault(contender: Contender, conditions: Conditions): boolean
 }
 
 /** Returns the configured priority of an instance, followed by the current adjustments from its tracked objects. */
-export function listPriorityTerms(
+export function listPriorityAndAppliedWeights(
   contender: Contender,
   member: ElectionMember,
   conditions: Conditions,
@@ -266,7 +269,10 @@ export function effectivePriority(
   conditions: Conditions,
 ): number {
   if (isAddressOwner(member)) return ownerPriority;
-  const total = listPriorityTerms(contender, member, conditions).reduce((sum, term) => sum + term, 0);
+  const total = listPriorityAndAppliedWeights(contender, member, conditions).reduce(
+    (sum, term) => sum + term,
+    0,
+  );
   return clamps === false ? total : Math.max(1, Math.min(254, total));
 }
 
@@ -274,8 +280,8 @@ export function effectivePriority(
  * True if this Keepalived release drops an advert whose VIPs differ from those of the receiving instance. Since 2.3.3,
  * Keepalived only logs the difference (see vrrp_check_packet).
  */
-export function comparesAdvertAddresses(release: Release): boolean {
-  return !isAtLeast(release, '2.3.3');
+export function dropsAdvertsWithOtherVips(release: Release): boolean {
+  return !isReleaseAtLeast(release, '2.3.3');
 }
 
 /**
@@ -286,7 +292,9 @@ export function startsAsMaster(
   { state, priority }: Pick<VrrpInstance, 'state' | 'priority'>,
   release: Release,
 ): boolean {
-  return state.value === 'MASTER' && (priority.value === ownerPriority || !isAtLeast(release, '2.0.0'));
+  return (
+    state.value === 'MASTER' && (priority.value === ownerPriority || !isReleaseAtLeast(release, '2.0.0'))
+  );
 }
 
 /**
@@ -294,8 +302,8 @@ export function startsAsMaster(
  * 255 (tested with 2.2.7). Before 2.0.0 and since 2.3.3, the higher source address wins, as for any equal priorities
  * (see vrrp_state_master_rx).
  */
-export function ownerYieldsToOtherOwner(release: Release): boolean {
-  return isAtLeast(release, '2.0.0') && !isAtLeast(release, '2.3.3');
+export function yieldsWhenBothHavePriority255(release: Release): boolean {
+  return isReleaseAtLeast(release, '2.0.0') && !isReleaseAtLeast(release, '2.3.3');
 }
 
 /** A check of a service that is stopped by the notify scripts of the same instance or sync group. */
@@ -310,7 +318,7 @@ export function listTrackedObjects({ members, syncGroup }: Contender): readonly 
 }
 
 /** Returns the checks that certainly test a service which a notify script of the same instance or sync group stops. */
-function findSelfStoppedChecks(contender: Contender): SelfStoppedCheck[] {
+function findChecksBrokenByNotifyScripts(contender: Contender): SelfStoppedCheck[] {
   return listTrackedObjects(contender).filter(
     (object): object is SelfStoppedCheck => object.stopped?.isOwn === true && !object.stopped.isGuess,
   );
@@ -319,13 +327,13 @@ function findSelfStoppedChecks(contender: Contender): SelfStoppedCheck[] {
 /**
  * Returns a copy of the election group in which notify scripts stop no services, so every service runs on every node.
  */
-export function withAllServices(group: ElectionGroup): ElectionGroup {
-  return withTracked(group, (tracked) => tracked.map(({ stopped: _, ...object }) => object));
+export function assumeAllServicesRunning(group: ElectionGroup): ElectionGroup {
+  return mapTrackedObjects(group, (tracked) => tracked.map(({ stopped: _, ...object }) => object));
 }
 
 /** True if an instance or sync group checks a service that its own notify scripts stop, on any node. */
-export function stopsServices({ contenders }: ElectionGroup): boolean {
-  return contenders.some((contender) => findSelfStoppedChecks(contender).length > 0);
+export function notifyScriptsStopCheckedService({ contenders }: ElectionGroup): boolean {
+  return contenders.some((contender) => findChecksBrokenByNotifyScripts(contender).length > 0);
 }
 
 /**
@@ -342,9 +350,9 @@ export function findChecksOfStoppedServices(
   const stopped = new Set(conditions.stopped);
   for (const [index, contender] of group.contenders.entries()) {
     const isFaulty = isInFault(contender, conditions);
-    for (const object of findSelfStoppedChecks(contender)) {
+    for (const object of findChecksBrokenByNotifyScripts(contender)) {
       const { state, isNoticedFirst } = object.stopped;
-      const key = objectKey(contender.node, object);
+      const key = buildTrackedObjectMapKey(contender.node, object);
       if (masters.includes(index)) stopped.delete(key);
       else if ((state === 'backup' && (isNoticedFirst || !when)) || (state === 'fault' && isFaulty))
         stopped.add(key);
@@ -364,7 +372,7 @@ export function areSetsEqual(
  * Returns the checks whose service is still stopped after an event. A service counts as started again when its check
  * has recovered or its node has come back.
  */
-export function filterStillStoppedChecks(
+export function filterChecksOfStillStoppedServices(
   stopped: ReadonlySet<string> = new Set(),
   before: Conditions,
   now: Conditions,
@@ -383,7 +391,7 @@ export function filterStillStoppedChecks(
  * script of this group, or of another group, has stopped the service that the check tests.
  * @param own - The checks whose service the group's own notify scripts had stopped before the event.
  */
-export function computeGroupConditions(
+export function addStoppedServicesToConditions(
   { contenders }: ElectionGroup,
   own: ReadonlySet<string> | undefined,
   now: Conditions,
@@ -392,11 +400,11 @@ export function computeGroupConditions(
   if (!now.stopped && !own) return now;
   const others = contenders.flatMap((contender) =>
     listTrackedObjects(contender).flatMap((object) =>
-      object.stopped?.isOwn === false ? objectKey(contender.node, object) : [],
+      object.stopped?.isOwn === false ? buildTrackedObjectMapKey(contender.node, object) : [],
     ),
   );
   const ofOthers = others.filter((key) => now.stopped?.has(key));
-  return { ...now, stopped: new Set([...filterStillStoppedChecks(own, before, now), ...ofOthers]) };
+  return { ...now, stopped: new Set([...filterChecksOfStillStoppedServices(own, before, now), ...ofOthers]) };
 }
 
 /** The settings of an instance that determine its VRRP timers. */
@@ -449,7 +457,7 @@ export function settle(
   before: Masters,
   options: SettleOptions = {},
 ): readonly Settled[] {
-  if (!stopsServices(group)) return runElection(group, conditions, before, options);
+  if (!notifyScriptsStopCheckedService(group)) return runElection(group, conditions, before, options);
   const ready = { ...conditions, stopped: findChecksOfStoppedServices(group, conditions, before, 'at once') };
   return runElection(group, ready, before, options).flatMap((end) => {
     const stopped = findChecksOfStoppedServices(group, ready, end.masters);
@@ -494,7 +502,7 @@ function runElection(
 }
 
 /** Returns the sorted names of the nodes that are master of at least one instance in the group. */
-export function activeNodesIn({ contenders }: ElectionGroup, masters: Masters): readonly string[] {
+export function listMasterNodes({ contenders }: ElectionGroup, masters: Masters): readonly string[] {
   return [...new Set(masters.flatMap((index) => contenders[index]?.node ?? []))].sort();
 }
 

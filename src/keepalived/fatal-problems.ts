@@ -4,14 +4,19 @@ import {
   iterateLinesAndBraces,
   type Statement,
 } from '../../grammar/ast/nodes.ts';
-import { lookUpKeyword, rootTable, similarWord } from '../../grammar/directives/index.ts';
+import { findSimilarName, lookUpKeyword, rootTable } from '../../grammar/directives/index.ts';
 import { type Diagnostic, report, type Span } from '../../grammar/source/diagnostic.ts';
-import { groupedBy } from '../../grammar/source/grouped.ts';
-import { isAtLeast, type Release } from '../../grammar/source/release.ts';
+import { groupByKey } from '../../grammar/source/grouped.ts';
+import { isReleaseAtLeast, type Release } from '../../grammar/source/release.ts';
 import { keepalivedFindings } from './findings.ts';
 import type { GlobalDefinitions, VrrpInstance } from './node-configuration.ts';
-import { argumentOf, argumentSpan, type BoundDirective, childrenNamed } from './words/bound-directive.ts';
-import { addressKey, isLinkLocal } from './words/ip-address.ts';
+import {
+  type BoundDirective,
+  findLinesByKeyword,
+  getArgumentPosition,
+  getKeywordArgument,
+} from './words/bound-directive.ts';
+import { isLinkLocal, toIpAddressKey } from './words/ip-address.ts';
 import { isValidInterfaceName } from './words/reading-log.ts';
 
 /** Reports the instance settings that make Keepalived exit. */
@@ -21,7 +26,7 @@ export function findFatalProblems(
   release: Release,
   isAssumed: boolean,
 ): Diagnostic[] {
-  const twins = [...groupedBy(instances, routerIdScopeOf).values()].flatMap((space) =>
+  const twins = [...groupByKey(instances, buildRouterIdConflictKey).values()].flatMap((space) =>
     space.flatMap((instance, index) => {
       const twin = space.find(
         (earlier, place) => place < index && haveConflictingRouterIds(earlier, instance),
@@ -32,8 +37,8 @@ export function findFatalProblems(
   const others = instances.flatMap((instance) => [
     checkVirtualRouterId(instance),
     checkInstanceInterface(instance, release, isAssumed),
-    checkRequiredAddress(instance, release),
-    dynamicInterfaces.value ? [] : checkAddressDevices(instance),
+    checkInstanceHasRequiredVip(instance, release),
+    dynamicInterfaces.value ? [] : checkVipDevOptions(instance),
     checkUnicastInStrictMode(instance, release),
   ]);
   return [...others.flat(), ...twins];
@@ -42,13 +47,13 @@ export function findFatalProblems(
 /**
  * True if the vrrp_instance has this keyword without a value. `reportMissingValue` has already reported such a line.
  */
-function lacksValue({ directive }: VrrpInstance, keyword: string): boolean {
+function hasKeywordWithoutValue({ directive }: VrrpInstance, keyword: string): boolean {
   return directive.children.some(
     ({ directive: line }) => line.words[0].value === keyword && line.words.length === 1,
   );
 }
 
-function findLastLine({ directive }: VrrpInstance, keyword: string): BoundDirective | undefined {
+function findLastLineWithKeyword({ directive }: VrrpInstance, keyword: string): BoundDirective | undefined {
   return directive.children.findLast((child) => child.directive.words[0].value === keyword);
 }
 
@@ -56,28 +61,29 @@ function findLastLine({ directive }: VrrpInstance, keyword: string): BoundDirect
  * Returns the source position at which an error about a keyword's value is shown. If the vrrp_instance lacks the
  * keyword, the position is that of a misspelling of the keyword, or else the first line of the vrrp_instance.
  */
-function findValueSpan(instance: VrrpInstance, keyword: string): Span {
-  const given = findLastLine(instance, keyword);
-  if (given) return argumentSpan(given);
+function findPositionOfKeywordValue(instance: VrrpInstance, keyword: string): Span {
+  const given = findLastLineWithKeyword(instance, keyword);
+  if (given) return getArgumentPosition(given);
   const misspelt = instance.directive.children.find(
     ({ verdict, directive: { words } }) =>
-      verdict?.kind === 'unknown' && similarWord(words[0].value, [keyword]) !== undefined,
+      verdict?.kind === 'unknown' && findSimilarName(words[0].value, [keyword]) !== undefined,
   );
   return misspelt?.directive.words[0].span ?? instance.directive.directive.span;
 }
 
 function checkVirtualRouterId(instance: VrrpInstance): Diagnostic | [] {
-  if (instance.virtualRouterId.value !== 0 || lacksValue(instance, 'virtual_router_id')) return [];
+  if (instance.virtualRouterId.value !== 0 || hasKeywordWithoutValue(instance, 'virtual_router_id'))
+    return [];
   return report(keepalivedFindings.fatalValue, {
     summary: `vrrp_instance ${instance.name} has no valid virtual_router_id`,
     detail: 'Keepalived exits. The nodes of an instance need this ID to find each other.',
-    at: findValueSpan(instance, 'virtual_router_id'),
+    at: findPositionOfKeywordValue(instance, 'virtual_router_id'),
     help: 'give it a virtual_router_id from 1 to 255, the same on every node',
   });
 }
 
 /** Reports a VIP whose `dev` option cannot name an interface on any host, such as the alias eth0:1. */
-function checkAddressDevices({ addresses }: VrrpInstance): Diagnostic | [] {
+function checkVipDevOptions({ addresses }: VrrpInstance): Diagnostic | [] {
   const found = addresses.find(({ device }) => device !== undefined && !isValidInterfaceName(device));
   const { words } = found?.from.directive ?? { words: [] };
   const device = words.find((_, index) => words[index - 1]?.value === 'dev');
@@ -97,8 +103,11 @@ function checkAddressDevices({ addresses }: VrrpInstance): Diagnostic | [] {
  * True if this Keepalived release requires an `interface` line even in a unicast instance. That applies to all releases
  * up to 2.0, and to 2.2.5 to 2.2.7 (see chk_min_cfg in Keepalived's source).
  */
-function alwaysNeedsInterface(release: Release): boolean {
-  return !isAtLeast(release, '2.1.0') || (isAtLeast(release, '2.2.5') && !isAtLeast(release, '2.2.8'));
+function releaseAlwaysRequiresInterface(release: Release): boolean {
+  return (
+    !isReleaseAtLeast(release, '2.1.0') ||
+    (isReleaseAtLeast(release, '2.2.5') && !isReleaseAtLeast(release, '2.2.8'))
+  );
 }
 
 /** Warns about a unicast instance without an interface, which only some releases of Keepalived can run. */
@@ -109,7 +118,7 @@ function checkUnicastWithoutInterface(
 ): Diagnostic | [] {
   const source = instance.sourceAddress.value;
   const isLocal = source !== undefined && isLinkLocal(source);
-  const isSure = alwaysNeedsInterface(release) || isLocal;
+  const isSure = releaseAlwaysRequiresInterface(release) || isLocal;
   if (!isSure && !isAssumed) return [];
   return report(keepalivedFindings.notRunToday, {
     summary: `keepalived ${isSure ? release : '2.2.5 to 2.2.7 (Debian 12)'} does not run vrrp_instance ${instance.name} without an interface`,
@@ -125,12 +134,12 @@ function checkInstanceInterface(
   release: Release,
   isAssumed: boolean,
 ): Diagnostic | [] {
-  if (instance.interface.value !== undefined || lacksValue(instance, 'interface')) return [];
+  if (instance.interface.value !== undefined || hasKeywordWithoutValue(instance, 'interface')) return [];
   const isUnicast = instance.unicastPeers.length > 0;
   if (isUnicast && instance.sourceAddress.value)
     return checkUnicastWithoutInterface(instance, release, isAssumed);
-  const given = findLastLine(instance, 'interface');
-  const detail = alwaysNeedsInterface(release)
+  const given = findLastLineWithKeyword(instance, 'interface');
+  const detail = releaseAlwaysRequiresInterface(release)
     ? `Keepalived exits: in ${release} every instance needs an interface.`
     : isUnicast
       ? 'Keepalived exits: without an interface a unicast instance needs unicast_src_ip.'
@@ -138,24 +147,27 @@ function checkInstanceInterface(
   return report(keepalivedFindings.fatalValue, {
     summary: `vrrp_instance ${instance.name} has no interface${given ? ' that it can run on' : ''}`,
     detail,
-    at: findValueSpan(instance, 'interface'),
+    at: findPositionOfKeywordValue(instance, 'interface'),
     help: given ? 'give the name of a network interface' : 'add: interface NAME',
     // The interface name may end in a colon, because it was copied from the output of `ip`.
-    suggestion: given && { at: argumentSpan(given), text: /^([^:/\s]+):$/.exec(argumentOf(given))?.[1] },
+    suggestion: given && {
+      at: getArgumentPosition(given),
+      text: /^([^:/\s]+):$/.exec(getKeywordArgument(given))?.[1],
+    },
   });
 }
 
-function checkRequiredAddress(instance: VrrpInstance, release: Release): Diagnostic | [] {
+function checkInstanceHasRequiredVip(instance: VrrpInstance, release: Release): Diagnostic | [] {
   if (instance.addresses.some(({ excluded }) => !excluded)) return [];
   // Strict mode requires a VIP even if no_virtual_ipaddress is set (tested with 2.2.8, 2.3.4 and 2.4.3).
-  const mayLackOne = childrenNamed(instance.directive, 'no_virtual_ipaddress').length > 0;
+  const mayLackOne = findLinesByKeyword(instance.directive, 'no_virtual_ipaddress').length > 0;
   if (mayLackOne && !instance.strict.value) return [];
   const needed =
     instance.version.value === 3
       ? 'VRRP version 3'
       : instance.strict.value
         ? 'strict mode'
-        : instance.family === 'ipv6' && !isAtLeast(release, '2.2.8')
+        : instance.family === 'ipv6' && !isReleaseAtLeast(release, '2.2.8')
           ? 'IPv6'
           : undefined;
   if (needed === undefined) return [];
@@ -173,7 +185,7 @@ function checkRequiredAddress(instance: VrrpInstance, release: Release): Diagnos
  */
 function checkUnicastInStrictMode(instance: VrrpInstance, release: Release): Diagnostic | [] {
   const [peer] = instance.unicastPeers;
-  const checksTooEarly = isAtLeast(release, '2.2.5') && !isAtLeast(release, '2.4.0');
+  const checksTooEarly = isReleaseAtLeast(release, '2.2.5') && !isReleaseAtLeast(release, '2.4.0');
   if (!peer || !instance.strict.value || checksTooEarly || instance.interface.value === undefined) return [];
   return report(keepalivedFindings.fatalValue, {
     summary: `vrrp_instance ${instance.name} uses strict mode and has unicast peers`,
@@ -187,9 +199,9 @@ function checkUnicastInStrictMode(instance: VrrpInstance, release: Release): Dia
  * Returns a key for grouping the instances whose virtual router IDs can conflict. A unicast instance never conflicts
  * with a multicast instance. Two multicast instances conflict only on the same interface and multicast group.
  */
-function routerIdScopeOf(instance: VrrpInstance): string {
+function buildRouterIdConflictKey(instance: VrrpInstance): string {
   const { family, virtualRouterId, unicastPeers, multicastGroup } = instance;
-  const group = multicastGroup.value ? addressKey(multicastGroup.value) : '';
+  const group = multicastGroup.value ? toIpAddressKey(multicastGroup.value) : '';
   const place = unicastPeers.length > 0 ? 'unicast' : `${instance.interface.value} ${group}`;
   return `${virtualRouterId.value} ${family} ${place}`;
 }
@@ -203,13 +215,13 @@ function haveConflictingRouterIds(one: VrrpInstance, other: VrrpInstance): boole
   if (one.unicastPeers.length === 0) return true;
   const [first, second] = [one.interface.value, other.interface.value];
   if (first !== undefined && second !== undefined && first !== second) return false;
-  if (sourceAddressKeyOf(one) !== sourceAddressKeyOf(other)) return false;
-  const peers = new Set(one.unicastPeers.map(({ address }) => addressKey(address)));
-  return other.unicastPeers.some(({ address }) => peers.has(addressKey(address)));
+  if (buildSourceAddressKey(one) !== buildSourceAddressKey(other)) return false;
+  const peers = new Set(one.unicastPeers.map(({ address }) => toIpAddressKey(address)));
+  return other.unicastPeers.some(({ address }) => peers.has(toIpAddressKey(address)));
 }
 
-function sourceAddressKeyOf({ sourceAddress }: VrrpInstance): string {
-  return sourceAddress.value ? addressKey(sourceAddress.value) : 'the interface’s own';
+function buildSourceAddressKey({ sourceAddress }: VrrpInstance): string {
+  return sourceAddress.value ? toIpAddressKey(sourceAddress.value) : 'the interface’s own';
 }
 
 function reportDuplicateRouterId(instance: VrrpInstance, twin: VrrpInstance): Diagnostic {

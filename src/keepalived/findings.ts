@@ -1,7 +1,7 @@
-import { defineFindings } from '../../grammar/source/diagnostic.ts';
+import { defineMessageTypes } from '../../grammar/source/diagnostic.ts';
 
 /** The messages about how Keepalived interprets the configuration of one node. */
-export const keepalivedFindings = defineFindings({
+export const keepalivedFindings = defineMessageTypes({
   unknownKeyword: `KP101 warning: Keepalived does not know this keyword here
     Keepalived ignores a line with an unknown keyword. Since 1.2.20, it also logs the keyword. Each keyword is valid only inside its own block. kp2pcm does not translate the line.`,
   blockClosesParent: `KP102 warning: an unknown block closes the surrounding block

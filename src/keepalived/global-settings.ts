@@ -1,13 +1,13 @@
-import { isAtLeast, type Release } from '../../grammar/source/release.ts';
+import { isReleaseAtLeast, type Release } from '../../grammar/source/release.ts';
 import { readGarpSettings } from './instances/announcement.ts';
-import { readScriptCall, readUser, type ScriptUser } from './tracking/vrrp-script.ts';
+import { parseScriptLine, readScriptUserAndGroup, type ScriptUser } from './tracking/vrrp-script.ts';
 import { readUmask } from './umask.ts';
 import {
-  argumentOf,
-  argumentsOf,
   type BlockContent,
   type BoundDirective,
-  childrenNamed,
+  findLinesByKeyword,
+  getKeywordArgument,
+  getKeywordArguments,
 } from './words/bound-directive.ts';
 import {
   type Family,
@@ -26,18 +26,18 @@ import {
 } from './words/reading-log.ts';
 
 /** The settings in global_defs that affect VRRP. */
-export type GlobalDefinitions = ReturnType<typeof readGlobals>;
+export type GlobalDefinitions = ReturnType<typeof readGlobalDefs>;
 
 /** Reads the global_defs blocks, which Keepalived merges. */
-export function readGlobals(blocks: readonly BoundDirective[], log: ReadingLog) {
+export function readGlobalDefs(blocks: readonly BoundDirective[], log: ReadingLog) {
   const globals = {
-    children: childrenNamed({ children: blocks }, 'global_defs').flatMap(({ children }) => children),
+    children: findLinesByKeyword({ children: blocks }, 'global_defs').flatMap(({ children }) => children),
   };
   const readFlag = (keyword: string) => log.readFlagSetting(globals, keyword);
   const readBooleanSetting = (keyword: string) => log.readLastSetting(globals, keyword, false, readBoolean);
   // Up to 2.2, Keepalived ignores the boolean after vrrp_strict and vrrp_skip_check_adv_addr. For example, `vrrp_strict
   // off` turns strict mode on.
-  const boolFrom23 = isAtLeast(log.release, '2.3.0') ? readBooleanSetting : readFlag;
+  const boolFrom23 = isReleaseAtLeast(log.release, '2.3.0') ? readBooleanSetting : readFlag;
   const [alertOfAll, alertOfVrrp] = [readBooleanSetting('smtp_alert'), readBooleanSetting('smtp_alert_vrrp')];
   const readInterval = (keyword: string) => log.readLastSetting(globals, keyword, 0, readSecondsAsMs);
   const vmacPrefix = findFirstLineWithValue(globals, 'vmac_prefix', log);
@@ -51,7 +51,7 @@ export function readGlobals(blocks: readonly BoundDirective[], log: ReadingLog) 
     readBooleanSetting(keyword);
   for (const keyword of ['vrrp_garp_interval', 'vrrp_gna_interval']) readInterval(keyword);
   boolFrom23('vrrp_skip_check_adv_addr');
-  const scriptUser = log.readLastSetting(globals, 'script_user', { user: 'root' }, readUser);
+  const scriptUser = log.readLastSetting(globals, 'script_user', { user: 'root' }, readScriptUserAndGroup);
   return {
     announcement: readGarpSettings(globals, log),
     multicastGroups: {
@@ -66,25 +66,25 @@ export function readGlobals(blocks: readonly BoundDirective[], log: ReadingLog) 
     dynamicInterfaces: readFlag('dynamic_interfaces'),
     /** The interface for static addresses that have no `dev` option. */
     defaultInterface: log.readLastSetting(globals, 'default_interface', 'eth0', (line) => {
-      const name = argumentOf(line);
+      const name = getKeywordArgument(line);
       return name === '' ? { problem: 'no name is given' } : { value: name };
     }),
     startupDelayMs: readInterval('vrrp_startup_delay'),
     /** The time after the system boot before VRRP starts. The keyword exists since 2.4. */
     delayAfterBootMs: readInterval('vrrp_delay_after_boot'),
-    vmacPrefix: { value: vmacPrefix ? argumentOf(vmacPrefix) : 'vrrp', from: vmacPrefix },
-    notifyFifo: readFifo(globals, 'notify_fifo', log),
-    vrrpNotifyFifo: readFifo(globals, 'vrrp_notify_fifo', log),
+    vmacPrefix: { value: vmacPrefix ? getKeywordArgument(vmacPrefix) : 'vrrp', from: vmacPrefix },
+    notifyFifo: readNotifyFifo(globals, 'notify_fifo', log),
+    vrrpNotifyFifo: readNotifyFifo(globals, 'vrrp_notify_fifo', log),
     umask: readUmask(globals, log),
-    startupScript: readScriptWithTimeout(globals, 'startup_script', log),
-    shutdownScript: readScriptWithTimeout(globals, 'shutdown_script', log),
+    startupScript: readStartupOrShutdownScript(globals, 'startup_script', log),
+    shutdownScript: readStartupOrShutdownScript(globals, 'shutdown_script', log),
     vrrpVersion: { ...version, value: version.value === 3 ? 3 : 2 } as Setting<2 | 3>,
     downTimerAdverts: log.readLastSetting(globals, 'vrrp_down_timer_adverts', 3, readLenientInteger),
     /** The default user for scripts. Releases up to 1.2 run all scripts as root. */
     scriptUser:
-      scriptUser.from || !isAtLeast(log.release, '1.3.0')
+      scriptUser.from || !isReleaseAtLeast(log.release, '1.3.0')
         ? scriptUser
-        : findScriptSecurityUser(globals.children, log.release),
+        : findUserImposedByScriptSecurity(globals.children, log.release),
   };
 }
 
@@ -94,7 +94,7 @@ function findFirstLineWithValue(
   keyword: string,
   log: ReadingLog,
 ): BoundDirective | undefined {
-  const lines = childrenNamed(globals, keyword).filter(({ directive }) => directive.words.length > 1);
+  const lines = findLinesByKeyword(globals, keyword).filter(({ directive }) => directive.words.length > 1);
   return log.readFirstSetting({ children: lines }, keyword, (line) => ({ value: line }));
 }
 
@@ -107,7 +107,7 @@ function readMulticastGroup(
 ): Setting<IpAddress> {
   const standard = parseIpAddress(fallback) ?? { family, value: 0n, text: fallback };
   return log.readLastSetting(globals, keyword, standard, (line): Reading<IpAddress> => {
-    const value = parseAddressIgnoringSuffix(argumentOf(line));
+    const value = parseAddressIgnoringSuffix(getKeywordArgument(line));
     if (value?.family === family && isMulticast(value, 'any')) return { value };
     return { problem: `not a multicast address of ${family}` };
   });
@@ -124,17 +124,19 @@ const needsUser = /notify_fifo(?:_script)?$|^(?:startup|shutdown)_script$/;
  * the account is missing, Keepalived then drops the scripts instead of running them as root (tested with 2.2.7).
  * Returns undefined if a line before enable_script_security has already made Keepalived choose its default user.
  */
-function findScriptSecurityUser(
+function findUserImposedByScriptSecurity(
   lines: readonly BoundDirective[],
   release: Release,
 ): Setting<ScriptUser> | undefined {
   const from = lines.find(({ directive }) => {
     const keyword = directive.words[0].value;
     if (keyword === 'enable_script_security') return true;
-    return needsUser.test(keyword) && readScriptCall(directive.text, release).rest.length === 0;
+    return needsUser.test(keyword) && parseScriptLine(directive.text, release).rest.length === 0;
   });
   const isSecure = from?.directive.words[0].value === 'enable_script_security';
-  return isSecure && isAtLeast(release, '1.3.6') ? { value: { user: 'keepalived_script' }, from } : undefined;
+  return isSecure && isReleaseAtLeast(release, '1.3.6')
+    ? { value: { user: 'keepalived_script' }, from }
+    : undefined;
 }
 
 /**
@@ -148,35 +150,35 @@ function resolveScriptUser(
 ): { readonly user?: ScriptUser } {
   if (user !== undefined) return { user: group === undefined ? { user } : { user, group } };
   const before = globals.children.slice(0, globals.children.indexOf(line));
-  const last = childrenNamed({ children: before }, 'script_user')
-    .map(readUser)
+  const last = findLinesByKeyword({ children: before }, 'script_user')
+    .map(readScriptUserAndGroup)
     .findLast((read) => 'value' in read);
   return last ? { user: last.value } : {};
 }
 
-function readScript(globals: BlockContent, keyword: string, log: ReadingLog) {
+function readGlobalDefsScript(globals: BlockContent, keyword: string, log: ReadingLog) {
   const from = findFirstLineWithValue(globals, keyword, log);
   if (!from) return undefined;
-  const { argv, rest } = readScriptCall(from.directive.text, log.release);
+  const { argv, rest } = parseScriptLine(from.directive.text, log.release);
   const before = globals.children.slice(0, globals.children.indexOf(from));
-  const user = findScriptSecurityUser(before, log.release)?.value;
+  const user = findUserImposedByScriptSecurity(before, log.release)?.value;
   if (argv.length > 0)
     return { argv, from, ...(user && { user }), ...resolveScriptUser(rest, from, globals) };
-  log.markIgnored(from, 'Keepalived cannot split the command into words, and ignores the script.');
+  log.markDirectiveIgnored(from, 'Keepalived cannot split the command into words, and ignores the script.');
   return undefined;
 }
 
-function readScriptWithTimeout(globals: BlockContent, keyword: string, log: ReadingLog) {
+function readStartupOrShutdownScript(globals: BlockContent, keyword: string, log: ReadingLog) {
   const timeout = log.readLastSetting(globals, `${keyword}_timeout`, 10, readLenientInteger);
-  const script = readScript(globals, keyword, log);
+  const script = readGlobalDefsScript(globals, keyword, log);
   return script && { ...script, timeoutSeconds: timeout.value };
 }
 
 /** Reads the path of a notify FIFO, to which Keepalived writes state changes, and the script that reads the FIFO. */
-function readFifo(globals: BlockContent, keyword: string, log: ReadingLog) {
+function readNotifyFifo(globals: BlockContent, keyword: string, log: ReadingLog) {
   const line = findFirstLineWithValue(globals, keyword, log);
-  const script = readScript(globals, `${keyword}_script`, log);
-  const [path, ...user] = line ? argumentsOf(line) : [];
+  const script = readGlobalDefsScript(globals, `${keyword}_script`, log);
+  const [path, ...user] = line ? getKeywordArguments(line) : [];
   return {
     ...(path !== undefined && { path }),
     ...(line && resolveScriptUser(user, line, globals)),

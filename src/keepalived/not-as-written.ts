@@ -1,10 +1,10 @@
 import { parserFindings, readerFindings } from '../../grammar/reader/findings.ts';
-import { codesOf, type Diagnostic } from '../../grammar/source/diagnostic.ts';
+import { collectMessageCodes, type Diagnostic } from '../../grammar/source/diagnostic.ts';
 import { keepalivedFindings } from './findings.ts';
 import { mistakeFindings } from './mistakes/findings.ts';
 
 /** The codes of the messages about text that Keepalived ignores, or reads differently than it is written. */
-const refused = codesOf(
+const refused = collectMessageCodes(
   readerFindings.definitionNotSubstituted,
   readerFindings.undefinedDefinition,
   readerFindings.badSequence,
@@ -41,7 +41,7 @@ const refused = codesOf(
 );
 
 /** True if the message is about a line that Keepalived does not use as written. */
-export function isAboutMisreadLine({ code, suggestion }: Diagnostic): boolean {
+export function reportsIgnoredOrMisreadLine({ code, suggestion }: Diagnostic): boolean {
   // The message code prefixNotMeant is used both for a netmask, which Keepalived refuses, and for a missing prefix
   // length, which Keepalived accepts. Only the message about a netmask has a suggestion.
   return refused.has(code) || (code === mistakeFindings.prefixNotMeant.code && suggestion !== undefined);

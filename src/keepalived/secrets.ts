@@ -1,5 +1,5 @@
 import { type ConfigurationAst, type Directive, mapDirectives, type Word } from '../../grammar/ast/nodes.ts';
-import { positionKeyOf } from '../../grammar/source/diagnostic.ts';
+import { formatPositionKey } from '../../grammar/source/diagnostic.ts';
 
 /** The text that replaces every password, so that no later stage can print one. */
 export const maskedSecret = '********';
@@ -21,12 +21,16 @@ export function maskSecrets(ast: ConfigurationAst) {
     // password keyword is masked too.
     const last = words.at(-1)?.value ?? '';
     const inside = secretKeyword.test(block) || secretKeyword.test(last) ? last : words[0].value;
-    return [maskDirective(directive, block, passwords), inside];
+    return [maskPasswordsInDirective(directive, block, passwords), inside];
   });
   return { ast: { ...ast, statements }, secrets: [...new Set(passwords.values())], passwords };
 }
 
-function maskDirective(directive: Directive, block: string, secrets: Map<string, string>): Directive {
+function maskPasswordsInDirective(
+  directive: Directive,
+  block: string,
+  secrets: Map<string, string>,
+): Directive {
   const { words } = directive;
   const keyword = words.findIndex(
     ({ value, quoted }, index) =>
@@ -35,7 +39,7 @@ function maskDirective(directive: Directive, block: string, secrets: Map<string,
   const from = secretKeyword.test(block) ? 0 : keyword < 0 ? words.length : keyword + 1;
   if (from >= words.length) return directive;
   const masked = words.map((word, index) => {
-    if (index >= from) secrets.set(positionKeyOf(word.span), word.value);
+    if (index >= from) secrets.set(formatPositionKey(word.span), word.value);
     return index < from ? word : { ...word, value: maskedSecret };
   });
   const text = masked.map(({ value, quoted }) => (quoted ? `"${value}"` : value)).join(' ');
@@ -77,6 +81,6 @@ export function maskCommandPasswords(line: string): string {
   return passwordPatterns.reduce((text, place) => text.replace(place, `$1${maskedSecret}`), line);
 }
 
-export function hasCommandPassword(text: string): boolean {
+export function commandContainsPassword(text: string): boolean {
   return maskCommandPasswords(text) !== text;
 }

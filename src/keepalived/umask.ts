@@ -1,6 +1,6 @@
-import { entryIn } from '../../grammar/source/grouped.ts';
-import { isAtLeast, type Release } from '../../grammar/source/release.ts';
-import { argumentsOf, type BlockContent, type BoundDirective } from './words/bound-directive.ts';
+import { getOwnProperty } from '../../grammar/source/grouped.ts';
+import { isReleaseAtLeast, type Release } from '../../grammar/source/release.ts';
+import { type BlockContent, type BoundDirective, getKeywordArguments } from './words/bound-directive.ts';
 import type { Reading, ReadingLog, Setting } from './words/reading-log.ts';
 
 /** The default umask of Keepalived since 2.0.11. The resource agents use the same default. */
@@ -8,13 +8,13 @@ export const usualUmask = 0o177;
 
 /** Reads the umask of the Keepalived process, which its scripts inherit. */
 export function readUmask(globals: BlockContent, log: ReadingLog): Setting<number> {
-  return log.readLastSetting(globals, 'umask', defaultUmaskOf(log.release), readUmaskLine);
+  return log.readLastSetting(globals, 'umask', getDefaultUmaskOfRelease(log.release), readUmaskLine);
 }
 
 /** Returns the default umask of a release, according to keepalived/core/main.c. */
-function defaultUmaskOf(release: Release): number {
-  if (isAtLeast(release, '2.0.11')) return usualUmask;
-  return isAtLeast(release, '2.0.9') ? 0o022 : 0;
+function getDefaultUmaskOfRelease(release: Release): number {
+  if (isReleaseAtLeast(release, '2.0.11')) return usualUmask;
+  return isReleaseAtLeast(release, '2.0.9') ? 0o022 : 0;
 }
 
 const bitsByName: Readonly<Record<string, number>> = {
@@ -31,7 +31,7 @@ const bitsByName: Readonly<Record<string, number>> = {
 
 /** Parses a umask line like umask_handler in global_parser.c. Numbers follow C syntax, so `22` is decimal. */
 function readUmaskLine(line: BoundDirective): Reading<number> {
-  const words = argumentsOf(line);
+  const words = getKeywordArguments(line);
   const [first = ''] = words;
   if (/^\d/.test(first)) {
     const isNumber = words.length === 1 && /^(?:0[0-7]*|0x[\da-f]+|[1-9]\d*)$/i.test(first);
@@ -40,7 +40,7 @@ function readUmaskLine(line: BoundDirective): Reading<number> {
   }
   let value = 0;
   for (const name of words.join(' ').split('|')) {
-    const bit = entryIn(bitsByName, name.trim());
+    const bit = getOwnProperty(bitsByName, name.trim());
     if (bit === undefined) return { problem: 'it is not a list of bits such as IWGRP | IWOTH' };
     value |= bit;
   }

@@ -2,15 +2,19 @@ import type { ConfigurationAst } from '../../grammar/ast/nodes.ts';
 import type { Diagnostic, Reported } from '../../grammar/source/diagnostic.ts';
 import { defaultRelease, type Release } from '../../grammar/source/release.ts';
 import { checkVrrpProcessStarts, findFatalProblems } from './fatal-problems.ts';
-import { readGlobals } from './global-settings.ts';
+import { readGlobalDefs } from './global-settings.ts';
 import {
   checkDontTrackPrimary,
   checkInterfaceSettings,
   findMiscopiedInterfaceNames,
 } from './instances/interfaces.ts';
-import { applySyncGroupSettings, finaliseSyncGroups, readSyncGroup } from './instances/sync-group.ts';
+import {
+  applyKeepalivedRulesToSyncGroups,
+  applySyncGroupSettings,
+  readSyncGroup,
+} from './instances/sync-group.ts';
 import { readVrrpInstance } from './instances/vrrp-instance.ts';
-import { readLvs } from './lvs/lvs-configuration.ts';
+import { readLvsConfiguration } from './lvs/lvs-configuration.ts';
 import { findCommonMistakes } from './mistakes/index.ts';
 import { findUntrackedScripts } from './mistakes/scripts.ts';
 import type { NodeConfiguration, SyncGroup, VrrpInstance } from './node-configuration.ts';
@@ -18,7 +22,7 @@ import { StaticReader } from './routing/static-entries.ts';
 import { maskSecrets } from './secrets.ts';
 import { Definitions } from './tracking/tracked-objects.ts';
 import { bindDirectives } from './words/bind.ts';
-import { type BoundDirective, walkBound } from './words/bound-directive.ts';
+import { type BoundDirective, walkDirectiveTree } from './words/bound-directive.ts';
 import { removeFollowUpMessages } from './words/one-mistake-one-message.ts';
 import { ReadingLog } from './words/reading-log.ts';
 import { applyOldQuoteRules } from './words/words-before-quotes.ts';
@@ -40,7 +44,7 @@ export function understand(
   const bound = bindDirectives(shown, release);
   const log = new ReadingLog(release);
   const blocks = bound.value.filter((block) => block.kind === 'keyword' && !block.verdict);
-  const globals = readGlobals(blocks, log);
+  const globals = readGlobalDefs(blocks, log);
   const preferences = { ipv4: 16_384, ipv6: 16_384 };
   const definitions = new Definitions(bound.value, globals, log);
   const statics = new StaticReader({ log, preferences });
@@ -51,8 +55,8 @@ export function understand(
   // is defined above it.
   for (const block of blocks) {
     const keyword = block.directive.words[0].value;
-    definitions.readTopLevelBlock(block);
-    statics.readTopLevelBlock(block);
+    definitions.readTrackableBlock(block);
+    statics.readStaticOrTrackGroupBlock(block);
     if (keyword === 'vrrp_instance') {
       const context = { globals, definitions, preferences, interfacesTaken, log };
       const instance = readVrrpInstance(block, context);
@@ -76,9 +80,9 @@ export function understand(
     trackProcesses: [...definitions.trackProcesses.values()],
     bfdInstances: definitions.bfdInstances,
     ...statics.finaliseEntries(new Set(instances.map(({ name }) => name))),
-    ...readLvs(blocks, globals.scriptUser?.value, definitions, log),
+    ...readLvsConfiguration(blocks, globals.scriptUser?.value, definitions, log),
     instances: applySyncGroupSettings(instances, syncGroups, globals, log),
-    syncGroups: finaliseSyncGroups(syncGroups, instances, log),
+    syncGroups: applyKeepalivedRulesToSyncGroups(syncGroups, instances, log),
     ignored: collectIgnoredDirectives(bound.value, log),
     secrets,
     passwords,
@@ -115,11 +119,11 @@ function collectIgnoredDirectives(
   log: ReadingLog,
 ): Map<BoundDirective, string> {
   const ignored = new Map(log.ignored);
-  for (const bound of walkBound(directives)) {
+  for (const bound of walkDirectiveTree(directives)) {
     if (bound.verdict?.kind === 'ignored') ignored.set(bound, bound.verdict.reason);
     const reason = ignored.get(bound);
     if (reason === undefined) continue;
-    for (const child of walkBound(bound.children)) {
+    for (const child of walkDirectiveTree(bound.children)) {
       if (!ignored.has(child) && child.verdict?.kind !== 'unknown')
         ignored.set(child, `Keepalived ignores the surrounding block: ${reason}`);
     }

@@ -1,12 +1,12 @@
 import type { ReaderLine } from '../../grammar/reader/logical-text.ts';
 import { type Diagnostic, type Reported, report } from '../../grammar/source/diagnostic.ts';
-import { groupedBy } from '../../grammar/source/grouped.ts';
+import { groupByKey } from '../../grammar/source/grouped.ts';
 import { defaultRelease } from '../../grammar/source/release.ts';
 import type { FailoverCluster } from '../cluster/failover-cluster.ts';
 import type { Companion } from '../companion/companion.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
-import { hasCommandPassword } from '../keepalived/secrets.ts';
-import { walkBound } from '../keepalived/words/bound-directive.ts';
+import { commandContainsPassword } from '../keepalived/secrets.ts';
+import { walkDirectiveTree } from '../keepalived/words/bound-directive.ts';
 import { ElementIds, makeRuleIdsUnique } from '../plan/element-ids.ts';
 import type {
   CheckOffer,
@@ -22,31 +22,34 @@ import type {
 import type { TranslateOptions } from '../translation.ts';
 import { enableLiveMigration } from './addresses/migration.ts';
 import { mergeAddressResources } from './addresses/virtual-address.ts';
-import { reportUnstorableValues } from './carried-values.ts';
+import { reportValuesNotStorableInCib } from './carried-values.ts';
 import { computeKeepalivedFailoverMs } from './cluster-settings/failure-detection.ts';
 import { checkNodeAddresses } from './cluster-settings/transport.ts';
 import {
   type Contribution,
+  convertPositionToSpan,
   listAgentFilesForResources,
   memberPlaces,
   reportManualStep,
-  spanOfPlace,
 } from './contribution.ts';
-import { pickExampleNames } from './default-outcomes/index.ts';
+import { pickNamesForExampleCommands } from './default-outcomes/index.ts';
 import { pacemakerFindings } from './findings.ts';
-import { buildMovingGroups, type MovingGroup } from './model/moving-group.ts';
+import { type MovingGroup, mapInstancesToResourceGroups } from './model/moving-group.ts';
 import { reportUnitsWithoutProcess } from './model/placed-service.ts';
 import { computeNodeScores, decideStickiness } from './model/scores.ts';
-import { findCheckOffers, settleServices } from './model/settled-services.ts';
-import { findNeededScripts } from './needed-scripts.ts';
+import {
+  findChecksReplaceableByAgents,
+  replaceScriptsWithClusterServices,
+} from './model/settled-services.ts';
+import { findScriptFilesRequiredOnNodes } from './needed-scripts.ts';
 import { decideOutcomes, defaultRuleName } from './outcomes.ts';
-import { chooseProfile } from './profile.ts';
+import { chooseAgentProfile } from './profile.ts';
 import type { Rule, RuleContext } from './rule.ts';
 import { firstStageRules, secondStageRules } from './rules.ts';
-import { checkLinks, checkServices } from './services/companion-checks.ts';
-import { checkNames } from './services/companion-names.ts';
-import { attachFollowedResource } from './services/service.ts';
-import { buildChecks } from './tracking/check-kinds.ts';
+import { checkCorosyncLinkAddresses, validateServiceDefinitions } from './services/companion-checks.ts';
+import { reportUnknownAndDuplicateNames } from './services/companion-names.ts';
+import { attachPromotableCloneToFollow } from './services/service.ts';
+import { collectChecksForTrackedObjects } from './tracking/check-kinds.ts';
 
 /** The warning about passwords in script commands shows the first such command and at most this many others. */
 const shownLines = 10;
@@ -57,12 +60,12 @@ const shownLines = 10;
  */
 function reportCommandPasswords(configurations: readonly NodeConfiguration[]): Diagnostic[] {
   const [first, ...others] = configurations.flatMap(({ directives, ignored }) =>
-    [...walkBound(directives)].filter(
+    [...walkDirectiveTree(directives)].filter(
       (line) =>
         line.spec?.type === 'script' &&
         !line.verdict &&
         !ignored.has(line) &&
-        hasCommandPassword(line.directive.text),
+        commandContainsPassword(line.directive.text),
     ),
   );
   if (!first) return [];
@@ -92,8 +95,8 @@ export function buildPlan(
   options: TranslateOptions,
 ): Reported<PlanBody | undefined> {
   const ids = new ElementIds();
-  const named = buildMovingGroups(cluster, ids, options).map((group) =>
-    attachFollowedResource(mergeAddressResources(group, ids), options.companion),
+  const named = mapInstancesToResourceGroups(cluster, ids, options).map((group) =>
+    attachPromotableCloneToFollow(mergeAddressResources(group, ids), options.companion),
   );
   const groups = named.filter(
     ({ addresses, heldElsewhere }) => addresses.length > 0 || heldElsewhere.length === 0,
@@ -101,26 +104,30 @@ export function buildPlan(
   const emptied = named.filter((group) => !groups.includes(group));
   if (groups.length === 0)
     return { value: undefined, diagnostics: cluster.groups.length === 0 ? [] : [reportNoVips(cluster)] };
-  const found = buildChecks(cluster, groups, ids, chooseProfile(options));
+  const found = collectChecksForTrackedObjects(cluster, groups, ids, chooseAgentProfile(options));
   const { manageServices, companion } = options;
   const surroundings = { cluster, groups, companion };
-  const { checks, services } = settleServices(found, surroundings, manageServices ? ids : undefined);
-  const offers = manageServices ? [] : findCheckOffers(found, surroundings);
+  const { checks, services } = replaceScriptsWithClusterServices(
+    found,
+    surroundings,
+    manageServices ? ids : undefined,
+  );
+  const offers = manageServices ? [] : findChecksReplaceableByAgents(found, surroundings);
   const context: RuleContext = { cluster, options, groups, emptied, checks, services, ids };
-  const firstStage = applyRules(firstStageRules, context);
-  const constraints = collectList(firstStage, 'constraints');
-  const made = [...firstStage, ...applyRules(secondStageRules, { ...context, constraints })];
+  const firstStage = applyTranslationRules(firstStageRules, context);
+  const constraints = concatenateListFromRuleResults(firstStage, 'constraints');
+  const made = [...firstStage, ...applyTranslationRules(secondStageRules, { ...context, constraints })];
   const value = assemblePlan(context, made, readerLines.flat(), offers);
   return {
     value,
     diagnostics: [
-      ...collectList(made, 'diagnostics'),
-      ...(companion ? checkCompanionFile(companion, context, value) : []),
+      ...concatenateListFromRuleResults(made, 'diagnostics'),
+      ...(companion ? validateKp2pcmYaml(companion, context, value) : []),
       ...reportCommandPasswords(cluster.configurations),
-      ...reportUnstorableValues(value),
+      ...reportValuesNotStorableInCib(value),
       ...reportUnitsWithoutProcess(value),
-      ...createDefaultManualSteps(value.fates).map(({ title, instruction, from: [first] }) =>
-        reportManualStep(title.replace('Carry over ', ''), instruction, spanOfPlace(first)),
+      ...createManualStepsForUntranslatedLines(value.fates).map(({ title, instruction, from: [first] }) =>
+        reportManualStep(title.replace('Carry over ', ''), instruction, convertPositionToSpan(first)),
       ),
     ],
   };
@@ -129,7 +136,7 @@ export function buildPlan(
 /** The part of the migration plan that one translation rule produced, with the name of that rule. */
 type RuleResult = Contribution & { readonly rule: string };
 
-function applyRules<Context extends RuleContext>(
+function applyTranslationRules<Context extends RuleContext>(
   rules: readonly Rule<Context>[],
   context: Context,
 ): RuleResult[] {
@@ -143,65 +150,68 @@ function assemblePlan(
   offers: readonly CheckOffer[],
 ): PlanBody {
   const { cluster, options, groups } = context;
-  const { resources, orders } = enableLiveMigration(completeGroups(made), groups);
-  const instances = groups.map(buildPlanInstance);
+  const { resources, orders } = enableLiveMigration(addGroupMembersAndCloneInterleave(made), groups);
+  const instances = groups.map(summariseResourceGroupForPlan);
   const outcomesByRule = made.flatMap(({ outcomes = [], rule }) =>
     outcomes.map((outcome) => ({ ...outcome, rule })),
   );
-  const names = pickExampleNames({ instances, resources });
+  const names = pickNamesForExampleCommands({ instances, resources });
   const outcomes = decideOutcomes(cluster.configurations, readerLines, outcomesByRule, names);
-  const balancers = collectList(made, 'balancers');
-  const followed = collectList(made, 'followed');
-  const scripts = findNeededScripts(context);
+  const balancers = concatenateListFromRuleResults(made, 'balancers');
+  const followed = concatenateListFromRuleResults(made, 'followed');
+  const scripts = findScriptFilesRequiredOnNodes(context);
   const files = new Set(cluster.configurations.map(({ file }) => file));
   return {
     sources: [...files, ...(options.companion ? [options.companion.file] : [])],
     release: options.keepalived ?? defaultRelease,
-    agents: chooseProfile(options),
+    agents: chooseAgentProfile(options),
     nodes: buildPlanNodes(cluster, options),
     cluster: mergeClusterSettings(made),
     instances,
-    properties: collectList(made, 'properties'),
+    properties: concatenateListFromRuleResults(made, 'properties'),
     resources,
-    constraints: makeRuleIdsUnique(collectList(made, 'constraints'), resources),
-    colocations: collectList(made, 'colocations'),
-    orders: [...collectList(made, 'orders'), ...orders],
+    constraints: makeRuleIdsUnique(concatenateListFromRuleResults(made, 'constraints'), resources),
+    colocations: concatenateListFromRuleResults(made, 'colocations'),
+    orders: [...concatenateListFromRuleResults(made, 'orders'), ...orders],
     ...(followed.length > 0 && { followed }),
-    fencingLevels: collectList(made, 'fencingLevels'),
-    alerts: collectList(made, 'alerts'),
+    fencingLevels: concatenateListFromRuleResults(made, 'fencingLevels'),
+    alerts: concatenateListFromRuleResults(made, 'alerts'),
     ...(balancers.length > 0 && { balancers }),
     ...(offers.length > 0 && { offers }),
-    secrets: collectList(made, 'secrets'),
+    secrets: concatenateListFromRuleResults(made, 'secrets'),
     ...(scripts.length > 0 && { scripts }),
-    files: collectFiles(made),
-    manualSteps: [...collectList(made, 'manualSteps'), ...createDefaultManualSteps(outcomes)],
+    files: collectFilesToInstall(made),
+    manualSteps: [
+      ...concatenateListFromRuleResults(made, 'manualSteps'),
+      ...createManualStepsForUntranslatedLines(outcomes),
+    ],
     fates: outcomes,
   };
 }
 
 /** Concatenates the lists with this name, such as `resources`, from the results of all translation rules. */
-function collectList<Name extends Exclude<keyof Contribution, 'cluster'>>(
+function concatenateListFromRuleResults<Name extends Exclude<keyof Contribution, 'cluster'>>(
   made: readonly Contribution[],
   name: Name,
 ) {
   return made.flatMap((part): readonly NonNullable<Contribution[Name]>[number][] => part[name] ?? []);
 }
 
-function checkCompanionFile(
+function validateKp2pcmYaml(
   companion: Companion,
   { cluster, groups }: RuleContext,
   plan: PlanBody,
 ): Diagnostic[] {
   return [
-    ...checkNames(companion, groups, plan),
+    ...reportUnknownAndDuplicateNames(companion, groups, plan),
     ...checkNodeAddresses(companion, cluster),
-    ...checkLinks(companion, plan.nodes),
-    ...checkServices(companion, groups),
+    ...checkCorosyncLinkAddresses(companion, plan.nodes),
+    ...validateServiceDefinitions(companion, groups),
   ];
 }
 
 /** Lists the files to install on the nodes, without duplicates. */
-function collectFiles(made: readonly Contribution[]): PlanFile[] {
+function collectFilesToInstall(made: readonly Contribution[]): PlanFile[] {
   const files = made.flatMap(({ resources = [], files: own = [] }) => [
     ...listAgentFilesForResources(resources),
     ...own,
@@ -249,16 +259,16 @@ function mergeClusterSettings(made: readonly Contribution[]): ClusterSettings {
  * Also sets interleave on clones that appear in colocation or order constraints. Without interleave, restarting a clone
  * on one node would restart its dependent resources on all nodes.
  */
-function completeGroups(made: readonly Contribution[]): Resource[] {
-  const groupMeta = groupedBy(collectList(made, 'groupMeta'), ({ group }) => group);
-  const joining = groupedBy(collectList(made, 'groupMembers'), ({ group }) => group);
+function addGroupMembersAndCloneInterleave(made: readonly Contribution[]): Resource[] {
+  const groupMeta = groupByKey(concatenateListFromRuleResults(made, 'groupMeta'), ({ group }) => group);
+  const joining = groupByKey(concatenateListFromRuleResults(made, 'groupMembers'), ({ group }) => group);
   const needed = new Set(
     made.flatMap(({ colocations = [], orders = [] }) => [
       ...colocations.flatMap((colocation) => [colocation.resource, colocation.with]),
       ...orders.flatMap(({ first, second }) => [first, second]),
     ]),
   );
-  return collectList(made, 'resources').map((resource) => {
+  return concatenateListFromRuleResults(made, 'resources').map((resource) => {
     if (resource.kind === 'clone' && needed.has(resource.id))
       return { ...resource, meta: { interleave: 'true', ...resource.meta } };
     if (resource.kind !== 'group') return resource;
@@ -273,7 +283,7 @@ function completeGroups(made: readonly Contribution[]): Resource[] {
   });
 }
 
-function buildPlanInstance(group: MovingGroup): PlanInstance {
+function summariseResourceGroupForPlan(group: MovingGroup): PlanInstance {
   const { source } = group;
   return {
     instances: source.instances.map(({ name }) => name),
@@ -304,9 +314,9 @@ function buildPlanInstance(group: MovingGroup): PlanInstance {
  * Creates manual steps for the keepalived.conf lines that no translation rule handles and that the administrator must
  * carry over. Lines with the same instruction share one step.
  */
-function createDefaultManualSteps(outcomes: readonly Fate[]): ManualStep[] {
+function createManualStepsForUntranslatedLines(outcomes: readonly Fate[]): ManualStep[] {
   const left = outcomes.filter(({ fate, rule }) => fate === 'manual' && rule === defaultRuleName);
-  const byInstruction = groupedBy(left, ({ reason, wayOut }) => `${reason} ${wayOut}`);
+  const byInstruction = groupByKey(left, ({ reason, wayOut }) => `${reason} ${wayOut}`);
   return [...byInstruction].map(([instruction, found]) => {
     const [first = '', ...others] = new Set(found.map(({ path }) => path));
     return {

@@ -1,6 +1,6 @@
 import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
 import type { PlanBody, Resource } from '../plan/plan.ts';
-import { spanOfPlace } from './contribution.ts';
+import { convertPositionToSpan } from './contribution.ts';
 import { pacemakerFindings } from './findings.ts';
 
 /**
@@ -11,18 +11,18 @@ import { pacemakerFindings } from './findings.ts';
  * - They turn a tab into four spaces, and a line feed into a backslash and an n.
  * Tests of cibadmin 2.1.5 with random texts found no other changes.
  */
-export function isCarried(text: string): boolean {
+export function isStoredUnchangedInCib(text: string): boolean {
   return text !== '' && !/[\p{Cc}\p{Cs}\ufffe\uffff]/u.test(text) && !/[^ -~].*[&<"]/su.test(text);
 }
 
 /** Reports an error for each value in the plan that Pacemaker's tools would change or could not store. */
-export function reportUnstorableValues({ resources, alerts, secrets }: PlanBody): Diagnostic[] {
+export function reportValuesNotStorableInCib({ resources, alerts, secrets }: PlanBody): Diagnostic[] {
   const placeholders = new Set(secrets.map(({ placeholder }) => placeholder));
   const isUnstorable = (owner: string, name: string, value: string) => {
     // Passwords are stored in the plan as `@secret:…@` placeholders. An ordinary value that equals such a placeholder
     // would wrongly be replaced with the password.
     const isTaken = placeholders.has(value) && value !== `@secret:${owner}:${name}@`;
-    return isTaken || !isCarried(value);
+    return isTaken || !isStoredUnchangedInCib(value);
   };
   const owners = [
     ...resources.map((resource) => ({ ...resource, lists: listAttributeSets(resource) })),
@@ -42,7 +42,7 @@ export function reportUnstorableValues({ resources, alerts, secrets }: PlanBody)
             value === ''
               ? 'pcs does not accept an empty value.'
               : 'The value contains characters that these tools would change, or that would make the configuration invalid.',
-          at: spanOfPlace(origin.from[0]),
+          at: convertPositionToSpan(origin.from[0]),
           help: 'write the value without control characters, and without &, < or a double quote after a non-ASCII letter',
         }),
       ),

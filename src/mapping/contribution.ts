@@ -2,10 +2,14 @@ import { type Diagnostic, report, type Span } from '../../grammar/source/diagnos
 import { type AgentName, agentBehind, agentPath, agentText } from '../../templates/agents/index.ts';
 import type { FailoverCluster } from '../cluster/failover-cluster.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
-import { type BoundDirective, childrenNamed, walkBound } from '../keepalived/words/bound-directive.ts';
-import { deriveLocationId } from '../plan/element-ids.ts';
 import {
-  buildOutcome,
+  type BoundDirective,
+  findLinesByKeyword,
+  walkDirectiveTree,
+} from '../keepalived/words/bound-directive.ts';
+import { deriveLocationConstraintId } from '../plan/element-ids.ts';
+import {
+  buildDirectiveOutcome,
   type Clone,
   type ClusterSettings,
   type Constraint,
@@ -18,8 +22,8 @@ import {
   type PlanBody,
   type PlanFile,
   type Primitive,
-  placeOf,
   type Resource,
+  toSourcePosition,
 } from '../plan/plan.ts';
 import { pacemakerFindings } from './findings.ts';
 
@@ -79,23 +83,23 @@ export interface Contribution extends Partial<PlanLists> {
 }
 
 /** Returns the lines in a node's global_defs blocks that have one of these keywords. */
-export function findGlobalLines(
+export function findGlobalDefsLines(
   { directives }: Pick<NodeConfiguration, 'directives'>,
   ...keywords: readonly string[]
 ): BoundDirective[] {
-  const blocks = childrenNamed({ children: directives }, 'global_defs');
-  return blocks.flatMap((block) => childrenNamed(block, ...keywords));
+  const blocks = findLinesByKeyword({ children: directives }, 'global_defs');
+  return blocks.flatMap((block) => findLinesByKeyword(block, ...keywords));
 }
 
 /** Converts a source position in the plan (file, line and column) to the source range that a warning or error needs. */
-export function spanOfPlace(place: Place | undefined): Span | undefined {
+export function convertPositionToSpan(place: Place | undefined): Span | undefined {
   return place && { ...place, endLine: place.line, endColumn: place.column };
 }
 
 /** Returns the source locations of directives or of values in kp2pcm.yaml, without duplicates. */
-export function placesOf(sources: readonly (BoundDirective | Span | undefined)[]): Place[] {
+export function listSourcePositions(sources: readonly (BoundDirective | Span | undefined)[]): Place[] {
   const places = sources.flatMap((source) =>
-    source ? [placeOf('directive' in source ? source.directive.span : source)] : [],
+    source ? [toSourcePosition('directive' in source ? source.directive.span : source)] : [],
   );
   return [...new Map(places.map((place) => [Object.values(place).join(':'), place])).values()];
 }
@@ -110,23 +114,23 @@ export function assignOutcome<Kind extends FateKind>(
   reason: string,
   ...[wayOut = '']: [Extract<Kind, LossKind>] extends [never] ? [] : [wayOut: string]
 ): RuleOutcome[] {
-  return attachOutcome(directives, buildOutcome(kind, reason, wayOut));
+  return attachOutcomeToDirectives(directives, buildDirectiveOutcome(kind, reason, wayOut));
 }
 
-export function attachOutcome(
+export function attachOutcomeToDirectives(
   directives: readonly (BoundDirective | undefined)[],
   words: FateInWords,
 ): RuleOutcome[] {
   return directives.flatMap((directive) => (directive ? [{ ...words, directive }] : []));
 }
 
-export function createOrigin(
+export function createSourceAttribution(
   rule: string,
   fidelity: Origin['fidelity'],
   why: string,
   sources: readonly (BoundDirective | Span | undefined)[],
 ): Origin {
-  return { rule, fidelity, why, from: placesOf(sources) };
+  return { rule, fidelity, why, from: listSourcePositions(sources) };
 }
 
 /**
@@ -141,8 +145,8 @@ export function requireManualStep(
 ): Contribution {
   const instruction = `${reason} ${wayOut}`;
   return {
-    outcomes: assignOutcome([...walkBound(from)], 'manual', reason, wayOut),
-    manualSteps: [{ title, instruction, when: 'before', from: placesOf(from) }],
+    outcomes: assignOutcome([...walkDirectiveTree(from)], 'manual', reason, wayOut),
+    manualSteps: [{ title, instruction, when: 'before', from: listSourcePositions(from) }],
     diagnostics: [reportManualStep(from[0].path, instruction, from[0].directive.span)],
   };
 }
@@ -214,7 +218,7 @@ export function banFromOtherNodes(
     .filter(({ name }) => !nodes.includes(name))
     .map(({ name: node }) => ({
       kind: 'avoids',
-      id: deriveLocationId(resource, node, '-INFINITY'),
+      id: deriveLocationConstraintId(resource, node, '-INFINITY'),
       resource,
       node,
       origin: originFor(node),

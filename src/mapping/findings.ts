@@ -1,7 +1,7 @@
-import { defineFindings } from '../../grammar/source/diagnostic.ts';
+import { defineMessageTypes } from '../../grammar/source/diagnostic.ts';
 
 /** The codes and explanations of the messages that the translation to Pacemaker can report. */
-export const pacemakerFindings = defineFindings({
+export const pacemakerFindings = defineMessageTypes({
   noAddresses: `KP301 error: no instance has a VIP
     There is nothing for Pacemaker to run. No vrrp_instance has a virtual_ipaddress entry that Keepalived uses, and none has scripts, routes or rules that depend on its state.`,
   addressTwice: `KP302 warning: a VIP belongs to two instances

@@ -1,20 +1,25 @@
 import type { NotifyScript } from '../keepalived/node-configuration.ts';
 import {
+  findCustomScriptPath,
   listExecutedFiles,
   listVirtualServerScripts,
-  scriptFileOf,
 } from '../keepalived/tracking/keepalived-calls.ts';
-import { childrenNamed } from '../keepalived/words/bound-directive.ts';
-import { type NeededScript, placeOf } from '../plan/plan.ts';
-import { assignOutcome, findGlobalLines } from './contribution.ts';
-import { fifosOf, findOwnersToNotify } from './model/notify-owners.ts';
+import { findLinesByKeyword } from '../keepalived/words/bound-directive.ts';
+import { type NeededScript, toSourcePosition } from '../plan/plan.ts';
+import { assignOutcome, findGlobalDefsLines } from './contribution.ts';
+import { findInstancesAndGroupsWithNotify, listNotifyFifos } from './model/notify-owners.ts';
 import type { Rule, RuleContext } from './rule.ts';
 
 /**
  * Lists the script files that each node needs for track scripts, notify scripts and FIFO scripts. The migration does
  * not install these files, so they must already exist.
  */
-export function findNeededScripts({ cluster, groups, checks, services }: RuleContext): NeededScript[] {
+export function findScriptFilesRequiredOnNodes({
+  cluster,
+  groups,
+  checks,
+  services,
+}: RuleContext): NeededScript[] {
   const found = new Map<string, NeededScript>();
   const recordScript = (
     node: string,
@@ -23,7 +28,7 @@ export function findNeededScripts({ cluster, groups, checks, services }: RuleCon
   ) => {
     for (const { path, access } of files) {
       const key = JSON.stringify([node, path, access, user]);
-      const place = placeOf(from.directive.span);
+      const place = toSourcePosition(from.directive.span);
       if (!found.has(key)) found.set(key, { node, path, access, ...user, from: place });
     }
   };
@@ -33,13 +38,14 @@ export function findNeededScripts({ cluster, groups, checks, services }: RuleCon
       if (tracked.has(script.name))
         recordScript(node, {
           ...script,
-          from: childrenNamed(script.directive, 'script')[0] ?? script.directive,
+          from: findLinesByKeyword(script.directive, 'script')[0] ?? script.directive,
         });
-  for (const { members } of findOwnersToNotify(cluster, groups, services.replaced))
+  for (const { members } of findInstancesAndGroupsWithNotify(cluster, groups, services.replaced))
     for (const { node, configured } of members)
       for (const script of configured.scripts) recordScript(node, script);
   for (const configuration of cluster.configurations)
-    for (const { script } of fifosOf(configuration)) if (script) recordScript(configuration.node, script);
+    for (const { script } of listNotifyFifos(configuration))
+      if (script) recordScript(configuration.node, script);
   // Keepalived still runs the LVS scripts. The preflight only scans them for commands that start or stop
   // Keepalived.
   for (const { node, virtualServers } of cluster.configurations)
@@ -48,7 +54,7 @@ export function findNeededScripts({ cluster, groups, checks, services }: RuleCon
         node,
         { ...script, user: undefined },
         listExecutedFiles(script.argv).flatMap(({ path }) =>
-          scriptFileOf([path]) === path ? { path, access: 'look' } : [],
+          findCustomScriptPath([path]) === path ? { path, access: 'look' } : [],
         ),
       );
   return [...found.values()];
@@ -58,10 +64,10 @@ export const scriptSecurity: Rule = {
   name: 'script-security',
   sentence: 'enable_script_security is not needed if root runs only programs from system packages',
   apply(context) {
-    if (findNeededScripts(context).some(isCustomScriptRunAsRoot)) return {};
+    if (findScriptFilesRequiredOnNodes(context).some(isCustomScriptRunAsRoot)) return {};
     return {
       outcomes: assignOutcome(
-        context.cluster.configurations.flatMap((node) => findGlobalLines(node, 'enable_script_security')),
+        context.cluster.configurations.flatMap((node) => findGlobalDefsLines(node, 'enable_script_security')),
         'not-needed',
         'Keepalived refused to run a script as root if other users could modify it. In this configuration, root runs no scripts other than programs from system packages.',
       ),

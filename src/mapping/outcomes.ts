@@ -1,11 +1,17 @@
 import type { ReaderLine } from '../../grammar/reader/logical-text.ts';
 import { compareText } from '../../grammar/source/diagnostic.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
-import { type BoundDirective, walkBound } from '../keepalived/words/bound-directive.ts';
-import { type Fate, type FateKind, lineOf, needsWorkaround, placeOf } from '../plan/plan.ts';
+import { type BoundDirective, walkDirectiveTree } from '../keepalived/words/bound-directive.ts';
+import {
+  type Fate,
+  type FateKind,
+  formatFileAndLine,
+  needsWorkaround,
+  toSourcePosition,
+} from '../plan/plan.ts';
 import type { RuleOutcome } from './contribution.ts';
 import type { ExampleNames } from './default-outcomes/entry.ts';
-import { defaultOutcomeOf } from './default-outcomes/index.ts';
+import { getDefaultOutcomeForKeyword } from './default-outcomes/index.ts';
 
 /**
  * The value of `rule` in plan.json for a line that no translation rule handled. It is part of the file format and must
@@ -37,11 +43,11 @@ export function decideOutcomes(
     if (!other) ruleOutcomes.set(outcome.directive, outcome);
   }
   const settled = configurations.flatMap((configuration) =>
-    [...walkBound(configuration.directives)].map((bound) =>
+    [...walkDirectiveTree(configuration.directives)].map((bound) =>
       decideOutcome(bound, configuration, ruleOutcomes, names),
     ),
   );
-  return mergeOutcomesOfSharedLines([...settled, ...readerLines.map(createReaderOutcome)]);
+  return mergeOutcomesOfSharedLines([...settled, ...readerLines.map(createPreprocessorLineOutcome)]);
 }
 
 function decideOutcome(
@@ -50,7 +56,7 @@ function decideOutcome(
   ruleOutcomes: ReadonlyMap<BoundDirective, RuleOutcome & { readonly rule: string }>,
   names: ExampleNames,
 ): Fate {
-  const common = { ...placeOf(bound.directive.span), path: bound.path };
+  const common = { ...toSourcePosition(bound.directive.span), path: bound.path };
   if (bound.verdict?.kind === 'unknown')
     return { ...common, fate: 'unknown', reason: bound.verdict.reason, rule: 'daemon' };
   const reason = ignored.get(bound);
@@ -60,7 +66,7 @@ function decideOutcome(
     const { directive: _, ...words } = own;
     return { ...common, ...words };
   }
-  const defaultOutcome = defaultOutcomeOf(bound.keywords, names);
+  const defaultOutcome = getDefaultOutcomeForKeyword(bound.keywords, names);
   const words =
     needsWorkaround(defaultOutcome.fate) && isEmptyBlock(bound, ignored) ? emptyBlockOutcome : defaultOutcome;
   return { ...common, ...words, rule: defaultRuleName };
@@ -96,10 +102,10 @@ const readerReasons: Record<ReaderLine['kind'], readonly [effective: string, idl
   ],
 };
 
-function createReaderOutcome({ kind, label, effective, span }: ReaderLine): Fate {
+function createPreprocessorLineOutcome({ kind, label, effective, span }: ReaderLine): Fate {
   const reason = readerReasons[kind][effective ? 0 : 1];
   return {
-    ...placeOf(span),
+    ...toSourcePosition(span),
     path: label,
     fate: effective ? 'exact' : 'ignored',
     reason,
@@ -115,11 +121,11 @@ function mergeOutcomesOfSharedLines(settled: readonly Fate[]): Fate[] {
   const isCondition = ({ rule, path }: Fate) => rule === 'reader' && path.startsWith('@');
   // An `@id` condition gets an outcome only if it matches no node. Otherwise the directive after the condition already
   // provides the outcome for that line.
-  const holding = new Set(settled.filter((outcome) => !isCondition(outcome)).map(lineOf));
+  const holding = new Set(settled.filter((outcome) => !isCondition(outcome)).map(formatFileAndLine));
   const merged = new Map<string, Fate>();
   for (const outcome of settled) {
-    if (isCondition(outcome) && holding.has(lineOf(outcome))) continue;
-    const key = `${lineOf(outcome)}:${outcome.column}:${outcome.path}`;
+    if (isCondition(outcome) && holding.has(formatFileAndLine(outcome))) continue;
+    const key = `${formatFileAndLine(outcome)}:${outcome.column}:${outcome.path}`;
     const known = merged.get(key);
     if (!known || kindsBySeverity.indexOf(outcome.fate) > kindsBySeverity.indexOf(known.fate))
       merged.set(key, outcome);

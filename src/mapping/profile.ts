@@ -6,7 +6,12 @@ import type { TranslateOptions } from '../translation.ts';
  * Chooses the set of resource agents: `standard` (the default) or `fast`. Command line options take precedence over the
  * choice in a previously generated plan.
  */
-export function chooseProfile({ agents, addresses, earlierPlan, former }: TranslateOptions): AgentProfile {
+export function chooseAgentProfile({
+  agents,
+  addresses,
+  earlierPlan,
+  former,
+}: TranslateOptions): AgentProfile {
   if (agents) return agents;
   if (addresses && needsFastProfile(addresses)) return 'fast';
   if (earlierPlan) return profileOf(earlierPlan);
@@ -18,8 +23,8 @@ export function chooseProfile({ agents, addresses, earlierPlan, former }: Transl
  * share one (`list` or `migrating`). Without an explicit option, a group keeps the choice from a previous plan with the
  * fast profile.
  */
-export function chooseAddressForms(options: TranslateOptions): (group: string) => AddressForm {
-  if (chooseProfile(options) === 'standard') return () => 'single';
+export function chooseVipResourceLayouts(options: TranslateOptions): (group: string) => AddressForm {
+  if (chooseAgentProfile(options) === 'standard') return () => 'single';
   const { addresses, earlierPlan, former } = options;
   const isEarlierFast = earlierPlan !== undefined && profileOf(earlierPlan) === 'fast';
   const earlierForms = isEarlierFast ? addressFormsOf(earlierPlan) : former;

@@ -1,4 +1,4 @@
-import { groupedBy } from '../../grammar/source/grouped.ts';
+import { groupByKey } from '../../grammar/source/grouped.ts';
 import type { MemberOf } from '../cluster/failover-cluster.ts';
 import { quoteText } from '../shell/quote-text.ts';
 
@@ -7,7 +7,7 @@ import { quoteText } from '../shell/quote-text.ts';
  * A word that is not printable ASCII is written as a printf command with octal escapes, because Pacemaker's tools
  * damage such text. For example, Pacemaker 2.1.5 turns `ü&x` into `ü`, and a tab into four spaces.
  */
-export function joinArguments(argv: readonly string[]): string {
+export function joinAsShellWords(argv: readonly string[]): string {
   return argv.map((word) => (/^[ -~]*$/.test(word) ? quoteText(word) : encodeWithPrintf(word))).join(' ');
 }
 
@@ -31,20 +31,20 @@ function encodeWithPrintf(word: string): string {
  * The most common list comes first, and applies to every node that no `@NODE` names. The order of the nodes does not
  * affect the result.
  */
-export function joinArgumentsPerNode(lists: readonly MemberOf<readonly string[]>[]): string | undefined {
+export function joinShellWordsPerNode(lists: readonly MemberOf<readonly string[]>[]): string | undefined {
   if (lists.every(({ configured }) => configured.length === 0)) return undefined;
   const written = lists
     // A leading @ is doubled, because the agent would otherwise read the word as a node name.
     .map(({ node, configured }) => ({
       node,
-      words: joinArguments(configured.map((word) => word.replace(/^@/, '@@'))),
+      words: joinAsShellWords(configured.map((word) => word.replace(/^@/, '@@'))),
     }))
     .sort((one, other) => (one.node < other.node ? -1 : 1));
   // If several word lists are equally common, the list of the alphabetically first node becomes the default.
-  const alike = [...groupedBy(written, ({ words }) => words).values()];
+  const alike = [...groupByKey(written, ({ words }) => words).values()];
   const usual = alike.sort((one, other) => other.length - one.length)[0]?.[0].words ?? '';
   const sections = written.filter(({ words }) => words !== usual);
-  return [usual, ...sections.flatMap(({ node, words }) => [joinArguments([`@${node}`]), words])]
+  return [usual, ...sections.flatMap(({ node, words }) => [joinAsShellWords([`@${node}`]), words])]
     .filter((text) => text !== '')
     .join(' ');
 }

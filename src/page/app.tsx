@@ -1,10 +1,10 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { version } from '../index.ts';
 import { ClusterView } from './cluster-view.tsx';
-import { Configurations } from './configurations.tsx';
+import { ConfigurationFilesSection } from './configurations.tsx';
 import { example } from './example.ts';
 import { MigrationView } from './migration-view.tsx';
-import { ChangesSection, ResultView } from './result-view.tsx';
+import { ConfigComparisonSection, ResultView } from './result-view.tsx';
 import { type GivenPage, translateFiles, useTranslation } from './translated.ts';
 
 export function App({ given }: { readonly given: GivenPage }) {
@@ -32,7 +32,7 @@ export function App({ given }: { readonly given: GivenPage }) {
             <MigrationView subject={subject} />
           </div>
         )}
-        <Configurations title="Configurations" translated={now} files={files} onFiles={setFiles} />
+        <ConfigurationFilesSection title="Configurations" translated={now} files={files} onFiles={setFiles} />
         {subject && (
           <ResultView
             subject={subject}
@@ -42,7 +42,7 @@ export function App({ given }: { readonly given: GivenPage }) {
             onOptions={setOptions}
           />
         )}
-        {subject && <ChangesSection files={files} options={options} />}
+        {subject && <ConfigComparisonSection files={files} options={options} />}
       </main>
       <footer>kp2pcm {version}</footer>
     </>

@@ -56,7 +56,7 @@ export function ClusterPicture({ plan, step, changes = [], onEvent, marked }: Cl
               {isTall && switches}
             </div>
             {drawn.map((instance) => (
-              <GroupBox key={instance.group} {...{ plan, instance, node: name, step, marked }} />
+              <ResourceGroupBox key={instance.group} {...{ plan, instance, node: name, step, marked }} />
             ))}
             <div class="node-foot">
               {plan.instances.length > drawnGroups && (
@@ -106,7 +106,7 @@ type SlotProps = Pick<ClusterPictureProps, 'plan' | 'step' | 'marked'> & {
 };
 
 /** Draws one group on one node. The box is filled if the group runs on that node. */
-function GroupBox({ plan, instance, node, step, marked }: SlotProps) {
+function ResourceGroupBox({ plan, instance, node, step, marked }: SlotProps) {
   const followed = plan.followed?.find(({ group }) => group === instance.group);
   if (followed)
     return (
@@ -194,7 +194,7 @@ interface ClusterViewProps {
  */
 export function ClusterView({ subject, isOld, missing }: ClusterViewProps) {
   const [chosen, setEvents] = useState<readonly ClusterEvent[]>([]);
-  const changes = useMemo(() => keepOneFailurePerObject(changesOf(subject.elections)), [subject]);
+  const changes = useMemo(() => keepOneFailurePerTrackedObject(changesOf(subject.elections)), [subject]);
   const steps = useMemo(() => {
     // After the user edits a file, simulated failures of nodes or checks that no longer exist are dropped.
     const known = new Set(
@@ -251,7 +251,7 @@ export function ClusterView({ subject, isOld, missing }: ClusterViewProps) {
  * Keeps one simulated failure per node and tracked object, so that each gets one button. A track_file would otherwise
  * get a button for each test value.
  */
-function keepOneFailurePerObject(changes: readonly Change[]): Change[] {
+function keepOneFailurePerTrackedObject(changes: readonly Change[]): Change[] {
   const byThing = new Map<string, Change>();
   for (const change of changes) {
     const { breaks } = change;
@@ -272,7 +272,7 @@ function EventSummary({ step }: { readonly step: SimulatedStep }) {
     <div class="event">
       <strong>{step.event}</strong>
       {described.slice(0, shownGroups).map((group) => (
-        <GroupReaction key={group.group} {...group} />
+        <FailoverComparison key={group.group} {...group} />
       ))}
       {step.faults.map(({ summary, detail, help }) => (
         <p key={summary}>
@@ -284,7 +284,7 @@ function EventSummary({ step }: { readonly step: SimulatedStep }) {
   );
 }
 
-function GroupReaction({ group, keepalived, pacemaker, announcedBy }: SimulatedGroup) {
+function FailoverComparison({ group, keepalived, pacemaker, announcedBy }: SimulatedGroup) {
   return (
     <dl>
       <dt>{group}</dt>

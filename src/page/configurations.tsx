@@ -5,16 +5,16 @@ import { TabSelector } from './choice.tsx';
 import { example } from './example.ts';
 import {
   addFiles,
-  findMainFiles,
-  isEmpty,
+  findMainConfigFiles,
+  getFileText,
+  isEmptyFile,
   makePathsRelative,
   type PageFile,
   readChosenFiles,
   readDroppedFiles,
-  textOf,
   toTextContent,
 } from './file-set.ts';
-import { Messages } from './messages.tsx';
+import { DiagnosticList } from './messages.tsx';
 import type { Translated } from './translated.ts';
 
 interface AddedFilesProps {
@@ -32,7 +32,7 @@ function AddFileButtons({ files, isRefused, onAdd, onNew }: AddedFilesProps) {
     currentTarget.value = '';
     onAdd(added);
   };
-  const isFirst = files.every(isEmpty);
+  const isFirst = files.every(isEmptyFile);
   return (
     <div class="row">
       <label class={isFirst ? 'button main' : 'button'}>
@@ -70,13 +70,13 @@ interface EditorProps {
 }
 
 /** A text area with line numbers, and a marker on each line that has a message. */
-function Editor({ file, diagnostics, place, onText }: EditorProps) {
+function ConfigFileEditor({ file, diagnostics, place, onText }: EditorProps) {
   const field = useRef<HTMLTextAreaElement>(null);
   const numbers = useRef<HTMLDivElement>(null);
-  const text = textOf(file);
+  const text = getFileText(file);
   const lines = text.split('\n');
   useEffect(() => {
-    if (field.current && place?.file === file.path) selectSpan(field.current, lines, place);
+    if (field.current && place?.file === file.path) selectRangeInTextArea(field.current, lines, place);
   }, [place]);
   // A line gets the marker of its most severe message. That message is sorted last, so it overwrites the others in the
   // map.
@@ -113,7 +113,7 @@ function Editor({ file, diagnostics, place, onText }: EditorProps) {
 
 const order = ['error', 'warning', 'note'];
 
-function selectSpan(field: HTMLTextAreaElement, lines: readonly string[], at: Span): void {
+function selectRangeInTextArea(field: HTMLTextAreaElement, lines: readonly string[], at: Span): void {
   const toTextOffset = (line: number, column: number) =>
     lines.slice(0, line - 1).reduce((sum, { length }) => sum + length + 1, 0) + column - 1;
   field.focus();
@@ -131,7 +131,7 @@ interface FileFieldsProps {
 }
 
 /** The input fields for the name of a file and the name of its node. */
-function FileFields({ file, files, translated, onChange, onFiles }: FileFieldsProps) {
+function FileAndNodeNameFields({ file, files, translated, onChange, onFiles }: FileFieldsProps) {
   const rename = (path: string) => {
     if (path === '' || files.some((other) => other.path === path)) return;
     const { place: whole = file.path } = file;
@@ -149,7 +149,7 @@ function FileFields({ file, files, translated, onChange, onFiles }: FileFieldsPr
           onChange={({ currentTarget: { value } }) => rename(value.trim())}
         />
       </label>
-      {findMainFiles(files).includes(file) && (
+      {findMainConfigFiles(files).includes(file) && (
         <label>
           Node{' '}
           <input
@@ -181,7 +181,7 @@ interface ConfigurationsProps {
 }
 
 /** Shows the files of a cluster, an editor for the selected file, and the messages about all files. */
-export function Configurations({ title, translated, files, onFiles }: ConfigurationsProps) {
+export function ConfigurationFilesSection({ title, translated, files, onFiles }: ConfigurationsProps) {
   const heading = useId();
   const [chosen, setChosen] = useState(0);
   const [place, setPlace] = useState<Span>();
@@ -211,7 +211,7 @@ export function Configurations({ title, translated, files, onFiles }: Configurat
     setRefused(read === undefined);
     if (read) addAndSelectFiles(read);
   };
-  const diagnostics = files.every(isEmpty) ? [] : translated.translation.diagnostics;
+  const diagnostics = files.every(isEmptyFile) ? [] : translated.translation.diagnostics;
   return (
     <section aria-labelledby={heading} class="configurations" onDrop={handleDrop}>
       <details open={isOpen} onToggle={({ currentTarget: { open } }) => setOpen(open)}>
@@ -228,17 +228,17 @@ export function Configurations({ title, translated, files, onFiles }: Configurat
             onChoose={setChosen}
           />
         )}
-        <Editor
+        <ConfigFileEditor
           file={file}
           diagnostics={diagnostics}
           place={place}
           onText={(text) => updateSelectedFile({ content: toTextContent(text) })}
         />
         {files.length > 0 && (
-          <FileFields {...{ file, files, translated, onFiles }} onChange={updateSelectedFile} />
+          <FileAndNodeNameFields {...{ file, files, translated, onFiles }} onChange={updateSelectedFile} />
         )}
       </details>
-      <Messages
+      <DiagnosticList
         diagnostics={diagnostics}
         onOpen={(at) => {
           setOpen(true);

@@ -14,7 +14,7 @@ import {
   type TranslateOptions,
 } from '../index.ts';
 
-const readPageFile = async (path: string, file: File): Promise<PageFile> => ({
+const readBrowserFile = async (path: string, file: File): Promise<PageFile> => ({
   path,
   content: decodeText(new Uint8Array(await file.arrayBuffer())),
 });
@@ -22,7 +22,7 @@ const readPageFile = async (path: string, file: File): Promise<PageFile> => ({
 /** Reads the files from a file input. If the user chose a directory, the files keep their relative paths. */
 export function readChosenFiles(files: FileList | null): Promise<PageFile[]> {
   return Promise.all(
-    [...(files ?? [])].map((file) => readPageFile(file.webkitRelativePath || file.name, file)),
+    [...(files ?? [])].map((file) => readBrowserFile(file.webkitRelativePath || file.name, file)),
   );
 }
 
@@ -34,7 +34,7 @@ export async function readDroppedFiles(dropped: DataTransfer | null): Promise<Pa
   );
   const found = items.map(([entry, file]) => {
     if (entry?.isDirectory) return readDirectory(entry as FileSystemDirectoryEntry);
-    return file ? readPageFile(file.name, file) : [];
+    return file ? readBrowserFile(file.name, file) : [];
   });
   return (await Promise.all(found)).flat();
 }
@@ -56,7 +56,7 @@ async function readDirectory(directory: FileSystemDirectoryEntry): Promise<PageF
       const file = await new Promise<File>((resolve, reject) =>
         (entry as FileSystemFileEntry).file(resolve, reject),
       );
-      return readPageFile(entry.fullPath.slice(1), file);
+      return readBrowserFile(entry.fullPath.slice(1), file);
     }),
   );
   return files.flat();
@@ -83,12 +83,12 @@ export type PageOptions = Omit<TranslateOptions, 'companion' | 'earlierPlan' | '
 
 export const toTextContent = (text: string): FileContent => ({ kind: 'text', text, encoding: 'utf-8' });
 
-export function textOf({ content }: PageFile): string {
+export function getFileText({ content }: PageFile): string {
   return content.kind === 'text' ? content.text.replaceAll('\r\n', '\n') : '';
 }
 
-export function isEmpty(file: PageFile): boolean {
-  return file.content.kind === 'text' && textOf(file).trim() === '';
+export function isEmptyFile(file: PageFile): boolean {
+  return file.content.kind === 'text' && getFileText(file).trim() === '';
 }
 
 function isYamlFile({ path }: PageFile): boolean {
@@ -104,11 +104,11 @@ const isKeepalivedConf = (path: string) => /(?:^|\/)keepalived\.conf$/.test(path
  * browser does not reveal where it came from.
  */
 export function addFiles(files: readonly PageFile[], added: readonly PageFile[]): readonly PageFile[] {
-  const all = files.filter((file) => !isEmpty(file));
+  const all = files.filter((file) => !isEmptyFile(file));
   for (const file of added) {
     const known = all.findIndex((candidate) => getFullPath(candidate) === getFullPath(file));
     if (known < 0) all.push(file);
-    else if (getFullPath(file) === 'keepalived.conf' && textOf(file) !== textOf(all[known] ?? file))
+    else if (getFullPath(file) === 'keepalived.conf' && getFileText(file) !== getFileText(all[known] ?? file))
       all.push({ ...file, place: `node${all.length + 1}/keepalived.conf` });
     else all[known] = { ...all[known], ...file };
   }
@@ -131,13 +131,13 @@ function toFileTree(files: readonly PageFile[]): FileTree {
 }
 
 /** Returns the main configuration file of each node. Included files and empty files are left out. */
-export function findMainFiles(files: readonly PageFile[]): readonly PageFile[] {
+export function findMainConfigFiles(files: readonly PageFile[]): readonly PageFile[] {
   const included = includedFiles(
     toFileTree(files),
     files.map(({ path }) => path),
   );
   const mains = files.filter((file) => !isYamlFile(file) && !included.has(file.path));
-  const filled = mains.filter((file) => !isEmpty(file));
+  const filled = mains.filter((file) => !isEmptyFile(file));
   return filled.length > 0 ? filled : mains;
 }
 
@@ -150,7 +150,7 @@ interface Given {
 
 export function buildTranslationInput(files: readonly PageFile[], options: PageOptions): Given {
   const { bystander: _, ...others } = options;
-  const settings = files.find((file) => isYamlFile(file) && !isEmpty(file));
+  const settings = files.find((file) => isYamlFile(file) && !isEmptyFile(file));
   const flags = Object.entries({
     ...options,
     // A file named kp2pcm.yaml is found automatically, so only another name needs --companion.
@@ -160,14 +160,14 @@ export function buildTranslationInput(files: readonly PageFile[], options: PageO
     const flag = `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
     return [value === true ? flag : `${flag}=${value}`];
   });
-  const mains = findMainFiles(files);
+  const mains = findMainConfigFiles(files);
   // True if there is only one keepalived.conf and no included files. If there are included files, the node gets an
   // explicit name, so that absolute include paths are looked up among those files.
   const isAlone = mains.length === 1 && files.every((file) => file === mains[0] || isYamlFile(file));
   const named = mains.map((file, index) => assignNodesToFile(file, index, isAlone));
   return {
     input: { nodes: named.flatMap(({ nodes }) => nodes), files: toFileTree(files), options: others },
-    read: settings && readSettings(settings),
+    read: settings && parseKp2pcmYaml(settings),
     words: [...flags, ...named.flatMap(({ words }) => words)],
   };
 }
@@ -191,7 +191,7 @@ function assignNodesToFile(file: PageFile, index: number, isAlone: boolean) {
   return { nodes: [{ ...input, name, named: !isUnnamed }], words: [word] };
 }
 
-function readSettings({ path, content }: PageFile): ReadSettings {
+function parseKp2pcmYaml({ path, content }: PageFile): ReadSettings {
   const text = content.kind === 'text' ? content.text : '';
   const { value: companion, diagnostics } = readCompanion(text, path);
   return { companion, diagnostics, sources: [{ name: path, lines: shownCompanion(text) }] };

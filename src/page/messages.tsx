@@ -11,7 +11,7 @@ interface Props {
 }
 
 /** Lists the messages with their advice. A click on a message's position opens that line in the editor. */
-export function Messages({ diagnostics, onOpen }: Props) {
+export function DiagnosticList({ diagnostics, onOpen }: Props) {
   const [most, setMost] = useState(fewShown);
   const bySeverity = (['error', 'warning', 'note'] as const).map((severity) =>
     diagnostics.filter((diagnostic) => diagnostic.severity === severity),

@@ -25,7 +25,7 @@ export interface Timeline {
 /** Returns the timelines of the migration and the rollback, which show what is running in each phase. */
 export function buildTimelines(plan: Plan, start: SimulatedStep): readonly [there: Timeline, back: Timeline] {
   const holders = groupVipsByNode(plan, start);
-  const createVipLane = (text: string) => [createBar('address', 4, text)];
+  const createVipLane = (text: string) => [createTimelineBar('address', 4, text)];
   const addresses = [...holders].map(([node, held]) => createVipLane(`${node}: ${formatNameList(held)}`));
   const more = addresses.length - mostNamed;
   const shown =
@@ -39,11 +39,11 @@ export function buildTimelines(plan: Plan, start: SimulatedStep): readonly [ther
       ...shown,
       // The 0.1 s during which no failover is possible comes from docs/measured.md.
       [
-        createKeepalivedBar(2, nodes),
-        createBar('gap', 1, 'no failover for about 0.1 s'),
-        createBar('nothing', 1),
+        createKeepalivedTimelineBar(2, nodes),
+        createTimelineBar('gap', 1, 'no failover for about 0.1 s'),
+        createTimelineBar('nothing', 1),
       ],
-      [createBar('nothing', 1), watching, pacemaker],
+      [createTimelineBar('nothing', 1), watching, pacemaker],
     ],
     note: 'The VIPs stay up on their current nodes. In the measurements, no packet was lost.',
   };
@@ -53,8 +53,8 @@ export function buildTimelines(plan: Plan, start: SimulatedStep): readonly [ther
     moments: ['Migrated', 'Paused', 'Handover', 'Rolled back'],
     lanes: [
       ...shown,
-      [pacemaker, watching, createBar('nothing', 1)],
-      ...buildKeepalivedRollbackLanes(nodes, (name) => holders.has(name)),
+      [pacemaker, watching, createTimelineBar('nothing', 1)],
+      ...buildKeepalivedRollbackTimelineRows(nodes, (name) => holders.has(name)),
     ],
     note: `You can roll back from every step of the migration. In the measurements, no packet was lost.${describeRollbackDowntime(plan)}`,
   };
@@ -65,28 +65,38 @@ export function buildTimelines(plan: Plan, start: SimulatedStep): readonly [ther
  * Returns the timeline rows that show when Keepalived runs during a rollback. It starts first on the nodes that hold
  * VIPs.
  */
-function buildKeepalivedRollbackLanes(
+function buildKeepalivedRollbackTimelineRows(
   nodes: readonly string[],
   isHolder: (name: string) => boolean,
 ): Bar[][] {
   const [first, others] = [nodes.filter(isHolder), nodes.filter((name) => !isHolder(name))];
   if (first.length === 0 || others.length === 0)
-    return [[createBar('nothing', 1), createBar('gap', 1, 'no failover'), createKeepalivedBar(2, nodes)]];
+    return [
+      [
+        createTimelineBar('nothing', 1),
+        createTimelineBar('gap', 1, 'no failover'),
+        createKeepalivedTimelineBar(2, nodes),
+      ],
+    ];
   return [
-    [createBar('nothing', 2), createKeepalivedBar(2, first)],
-    [createBar('nothing', 1), createBar('gap', 2, 'no failover'), createKeepalivedBar(1, others)],
+    [createTimelineBar('nothing', 2), createKeepalivedTimelineBar(2, first)],
+    [
+      createTimelineBar('nothing', 1),
+      createTimelineBar('gap', 2, 'no failover'),
+      createKeepalivedTimelineBar(1, others),
+    ],
   ];
 }
 
 /** The bar for the phases in which Pacemaker is in maintenance mode. */
-const watching = createBar('watching', 2, 'Pacemaker in maintenance mode');
-const pacemaker = createBar('pacemaker', 1, 'Pacemaker');
+const watching = createTimelineBar('watching', 2, 'Pacemaker in maintenance mode');
+const pacemaker = createTimelineBar('pacemaker', 1, 'Pacemaker');
 
-function createKeepalivedBar(moments: number, nodes: readonly string[]): Bar {
-  return createBar('keepalived', moments, `Keepalived on ${formatNameList(nodes)}`);
+function createKeepalivedTimelineBar(moments: number, nodes: readonly string[]): Bar {
+  return createTimelineBar('keepalived', moments, `Keepalived on ${formatNameList(nodes)}`);
 }
 
-function createBar(kind: Bar['kind'], moments: number, text = ''): Bar {
+function createTimelineBar(kind: Bar['kind'], moments: number, text = ''): Bar {
   return { kind, moments, text };
 }
 

@@ -15,7 +15,7 @@ import {
 import { downloadArchive } from './archive.ts';
 import { TabSelector } from './choice.tsx';
 import { ClusterPicture } from './cluster-view.tsx';
-import { Configurations } from './configurations.tsx';
+import { ConfigurationFilesSection } from './configurations.tsx';
 import type { PageFile, PageOptions } from './file-set.ts';
 import { formatCommandLine, useTranslation } from './translated.ts';
 
@@ -25,11 +25,11 @@ import { formatCommandLine, useTranslation } from './translated.ts';
  */
 function MarkdownText({ text }: { readonly text: string }) {
   const tokens = useMemo(() => lexer(text), [text]);
-  return <>{tokens.map(renderToken)}</>;
+  return <>{tokens.map(renderMarkdownToken)}</>;
 }
 
-function renderChildren(token: Token) {
-  return 'tokens' in token && token.tokens ? token.tokens.map(renderToken) : decodeTokenText(token);
+function renderChildTokens(token: Token) {
+  return 'tokens' in token && token.tokens ? token.tokens.map(renderMarkdownToken) : decodeTokenText(token);
 }
 
 /** Returns the text of a token with its character references decoded, which the Markdown lexer does not do. */
@@ -42,21 +42,21 @@ function decodeTokenText(token: Token): string {
 
 const references = { amp: '&', lt: '<', gt: '>', quot: '"' };
 
-function renderToken(token: Token, key: number) {
+function renderMarkdownToken(token: Token, key: number) {
   switch (token.type) {
     case 'heading': {
       const Heading = `h${Math.min(6, token['depth'] + 2)}` as 'h3';
-      return <Heading key={key}>{renderChildren(token)}</Heading>;
+      return <Heading key={key}>{renderChildTokens(token)}</Heading>;
     }
     case 'paragraph':
-      return <p key={key}>{renderChildren(token)}</p>;
+      return <p key={key}>{renderChildTokens(token)}</p>;
     case 'list': {
       const { ordered, items } = token as Tokens.List;
       const List = ordered ? 'ol' : 'ul';
       return (
         <List key={key}>
           {items.map((item) => (
-            <li key={item.raw}>{item.tokens.map(renderToken)}</li>
+            <li key={item.raw}>{item.tokens.map(renderMarkdownToken)}</li>
           ))}
         </List>
       );
@@ -68,9 +68,9 @@ function renderToken(token: Token, key: number) {
     case 'codespan':
       return <code key={key}>{token['text']}</code>;
     case 'strong':
-      return <strong key={key}>{renderChildren(token)}</strong>;
+      return <strong key={key}>{renderChildTokens(token)}</strong>;
     case 'em':
-      return <em key={key}>{renderChildren(token)}</em>;
+      return <em key={key}>{renderChildTokens(token)}</em>;
     case 'br':
       return <br key={key} />;
     case 'checkbox':
@@ -78,7 +78,7 @@ function renderToken(token: Token, key: number) {
     case 'space':
       return null;
     default:
-      return <span key={key}>{renderChildren(token)}</span>;
+      return <span key={key}>{renderChildTokens(token)}</span>;
   }
 }
 
@@ -88,7 +88,7 @@ function MarkdownTable({ header, rows }: Tokens.Table) {
       <thead>
         <tr>
           {header.map(({ tokens, text }) => (
-            <th key={text}>{tokens.map(renderToken)}</th>
+            <th key={text}>{tokens.map(renderMarkdownToken)}</th>
           ))}
         </tr>
       </thead>
@@ -96,7 +96,7 @@ function MarkdownTable({ header, rows }: Tokens.Table) {
         {rows.map((row, line) => (
           <tr key={line}>
             {row.map(({ tokens }, column) => (
-              <td key={column}>{tokens.map(renderToken)}</td>
+              <td key={column}>{tokens.map(renderMarkdownToken)}</td>
             ))}
           </tr>
         ))}
@@ -118,7 +118,7 @@ interface ChangesProps {
  * The section that compares an old and a new configuration. It shows the output of `kp2pcm diff`, a picture of each
  * cluster, and two editors.
  */
-export function ChangesSection({ files, options }: ChangesProps) {
+export function ConfigComparisonSection({ files, options }: ChangesProps) {
   const [isOpen, setOpen] = useState(false);
   return (
     <section aria-labelledby="changes">
@@ -147,8 +147,8 @@ function ComparisonEditors({ files, options }: ChangesProps) {
         <p>The configurations cannot be compared because of an error. See the messages below.</p>
       )}
       <div class="sides">
-        <Configurations title="Old" translated={before} files={old} onFiles={setOld} />
-        <Configurations title="New" translated={after} files={fresh} onFiles={setFresh} />
+        <ConfigurationFilesSection title="Old" translated={before} files={old} onFiles={setOld} />
+        <ConfigurationFilesSection title="New" translated={after} files={fresh} onFiles={setFresh} />
       </div>
     </>
   );
@@ -192,7 +192,7 @@ function ComparisonResult({ before, after }: Sides) {
   );
 }
 
-function addressesOf({ plan }: VerificationSubject): Set<string> {
+function collectVips({ plan }: VerificationSubject): Set<string> {
   return new Set(plan.instances.flatMap(({ addresses }) => addresses.map(({ address }) => address)));
 }
 
@@ -205,8 +205,8 @@ interface SideProps {
 }
 
 function ComparedClusterPicture({ title, subject, other, as }: SideProps) {
-  const addresses = addressesOf(subject);
-  for (const address of addressesOf(other)) addresses.delete(address);
+  const addresses = collectVips(subject);
+  for (const address of collectVips(other)) addresses.delete(address);
   const [step] = useMemo(() => simulate(subject, []), [subject]);
   return (
     <div>

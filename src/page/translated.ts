@@ -15,7 +15,7 @@ type Contender = ElectionGroup['contenders'][number];
  * Adds the peers whose keepalived.conf was not given to the simulated VRRP elections. Each peer gets a copy of the
  * first node's settings, with a priority that matches the peer's location score.
  */
-function addAssumedPeers(elections: readonly ElectionGroup[], plan: Plan): ElectionGroup[] {
+function addPeersWithoutConfigFile(elections: readonly ElectionGroup[], plan: Plan): ElectionGroup[] {
   const unknown = plan.nodes.filter(({ file }) => file === undefined).map(({ name }) => name);
   return elections.map((election) => {
     const [known] = election.contenders;
@@ -24,13 +24,13 @@ function addAssumedPeers(elections: readonly ElectionGroup[], plan: Plan): Elect
       ...election,
       contenders: [
         ...election.contenders,
-        ...unknown.flatMap((node) => own.map((contender) => createAssumedPeer(contender, node, plan))),
+        ...unknown.flatMap((node) => own.map((contender) => copyVrrpSettingsToPeer(contender, node, plan))),
       ],
     };
   });
 }
 
-function createAssumedPeer(known: Contender, node: string, { instances }: Plan): Contender {
+function copyVrrpSettingsToPeer(known: Contender, node: string, { instances }: Plan): Contender {
   return {
     ...known,
     node,
@@ -66,7 +66,8 @@ export function translateFiles(
   const translation = translateGiven(input, { read, bystander: options.bystander });
   const { plan, elections, diagnostics } = translation;
   const missing = (plan?.nodes ?? []).flatMap(({ name, file }) => (file === undefined ? name : []));
-  const subject = plan && elections && { plan, elections: addAssumedPeers(elections, plan), diagnostics };
+  const subject = plan &&
+    elections && { plan, elections: addPeersWithoutConfigFile(elections, plan), diagnostics };
   return { files, translation, words, missing, ...(subject && { subject }) };
 }
 

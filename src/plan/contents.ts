@@ -1,14 +1,14 @@
-import { groupedBy } from '../../grammar/source/grouped.ts';
+import { groupByKey } from '../../grammar/source/grouped.ts';
 import type { Parameter } from '../companion/parameters.ts';
 import { toCurrentAgentName } from '../earlier-releases/agent-names.ts';
 import { profileOfEarlierPlans } from '../earlier-releases/stored-plans.ts';
 import type { AgentProfile, Plan, PlanBody, PlanSecret, Primitive } from './plan.ts';
 
-const known = new WeakMap<PlanBody, ReturnType<typeof findContents>>();
+const known = new WeakMap<PlanBody, ReturnType<typeof buildPlanResourceIndex>>();
 
 /** Returns lookup tables and filtered lists of a plan's resources. The result is cached for each plan. */
-export function contentsOf(plan: PlanBody): ReturnType<typeof findContents> {
-  const contents = known.get(plan) ?? findContents(plan);
+export function getPlanResourceIndex(plan: PlanBody): ReturnType<typeof buildPlanResourceIndex> {
+  const contents = known.get(plan) ?? buildPlanResourceIndex(plan);
   known.set(plan, contents);
   return contents;
 }
@@ -20,20 +20,20 @@ export function profileOf({ agents }: Pick<PlanBody, 'agents'>): AgentProfile {
 
 /** Returns the resources that run the user's services, as opposed to VIPs, checks and other helper resources. */
 export function servicesOf(plan: PlanBody): readonly Primitive[] {
-  return contentsOf(plan).services;
+  return getPlanResourceIndex(plan).services;
 }
 
 /**
  * Returns the primitives of a group or clone in start order. For the ID of a primitive, returns just that primitive.
  */
 export function listMemberPrimitives(plan: PlanBody, id: string): Primitive[] {
-  const { byId, primitive } = contentsOf(plan);
+  const { byId, primitive } = getPlanResourceIndex(plan);
   const resource = byId.get(id);
   const ids = resource?.kind === 'group' ? resource.members : [resource?.kind === 'clone' ? resource.of : id];
   return ids.flatMap((member) => primitive(member) ?? []);
 }
 
-function findContents({ resources, instances, constraints }: PlanBody) {
+function buildPlanResourceIndex({ resources, instances, constraints }: PlanBody) {
   const primitives = resources.filter((resource) => resource.kind === 'primitive');
   const groups = resources.filter((resource) => resource.kind === 'group');
   const clones = resources.filter((resource) => resource.kind === 'clone');
@@ -77,9 +77,9 @@ function findContents({ resources, instances, constraints }: PlanBody) {
     migrating: new Set(resources.filter(({ meta }) => meta['allow-migrate'] === 'true').map(({ id }) => id)),
     addresses: instances.flatMap(({ addresses }) => addresses),
     /** The location constraints, grouped by resource ID. */
-    locations: groupedBy(constraints, ({ resource }) => resource),
+    locations: groupByKey(constraints, ({ resource }) => resource),
     /** The primitives, grouped by the name of the node attribute that they set. */
-    setting: groupedBy(primitives, ({ attributes }) => attributes['name']),
+    setting: groupByKey(primitives, ({ attributes }) => attributes['name']),
   };
 }
 
@@ -146,7 +146,7 @@ export function addressFormsOf(plan: Plan): ReadonlyMap<string, AddressForm> {
   const { resources } = plan;
   if (profileOf(plan) === 'standard') return new Map(plan.instances.map(({ group }) => [group, 'single']));
   const byId = new Map(
-    contentsOf(plan).primitives.map(({ id, agent }) => [id, forms[toCurrentAgentName(agent)]]),
+    getPlanResourceIndex(plan).primitives.map(({ id, agent }) => [id, forms[toCurrentAgentName(agent)]]),
   );
   return new Map(
     resources.flatMap((resource) => {

@@ -36,7 +36,7 @@ export class ElementIds {
    * attribute name cannot contain.
    */
   reserveAttributeName(prefix: string, name: string): string {
-    const base = toAttributeName(prefix, name);
+    const base = toNodeAttributeName(prefix, name);
     for (let number = this.nextAttribute.get(base) ?? 1; ; number++) {
       const attribute = number === 1 ? base : `${base}_${number}`;
       if (this.nextAttribute.has(attribute)) continue;
@@ -62,7 +62,7 @@ export const attributePrefixes = {
 } as const;
 
 /** Builds a node attribute name from letters, digits and `_` only, so that no version of pcs needs it quoted. */
-export function toAttributeName(prefix: string, name: string): string {
+export function toNodeAttributeName(prefix: string, name: string): string {
   return `${prefix}_${name.replace(/[^A-Za-z0-9_]+/g, '_')}`;
 }
 
@@ -92,7 +92,7 @@ export function makeRuleIdsUnique(
  * pcs overwrites an existing constraint with the same ID, so callers must avoid collisions such as `a-b` on `c` and `a`
  * on `b-c`.
  */
-export function deriveLocationId(resource: string, node: string, score: number | string): string {
+export function deriveLocationConstraintId(resource: string, node: string, score: number | string): string {
   // pcs drops the characters that an XML ID cannot contain, so this function does the same.
   return `location-${resource}-${node}-${score}`.replace(/[^A-Za-z0-9_.-]/g, '');
 }

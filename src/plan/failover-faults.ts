@@ -1,13 +1,13 @@
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
-import { groupedBy } from '../../grammar/source/grouped.ts';
-import { type FailoverFault, placeOf } from './plan.ts';
+import { groupByKey } from '../../grammar/source/grouped.ts';
+import { type FailoverFault, toSourcePosition } from './plan.ts';
 
 /**
  * Merges identical warnings about the existing Keepalived setup. The first warning stays in its position, and lists the
  * source lines of the others as notes. Warnings with different suggested fixes stay separate.
  */
-export function mergeDuplicateProblems(diagnostics: readonly Diagnostic[]): Diagnostic[] {
-  const alike = groupedBy(
+export function mergeDuplicateKeepalivedProblems(diagnostics: readonly Diagnostic[]): Diagnostic[] {
+  const alike = groupByKey(
     diagnostics.filter(({ isOfToday }) => isOfToday),
     ({ summary, detail, help, suggestion }) => JSON.stringify([summary, detail, help, suggestion]),
   );
@@ -27,15 +27,15 @@ const rankBySeverity = ({ code }: Diagnostic) =>
   /^KP2(?:03|04|08|13|14|15)$/.test(code) ? 0 : /^KP(?:146|158|222|223|358)$/.test(code) ? 1 : 2;
 
 /** Extracts the problems of the existing Keepalived setup from the messages, with the most severe problem first. */
-export function listExistingProblems(diagnostics: readonly Diagnostic[]): FailoverFault[] {
+export function listExistingKeepalivedProblems(diagnostics: readonly Diagnostic[]): FailoverFault[] {
   const found = diagnostics.flatMap(({ suggestion: _, ...said }) => (said.isOfToday ? said : []));
-  return mergeDuplicateProblems(found)
+  return mergeDuplicateKeepalivedProblems(found)
     .sort((one, other) => rankBySeverity(one) - rankBySeverity(other))
     .map(({ summary, detail = '', help, at, notes }) => ({
       // MIGRATION.md lists problems as statements, so "did you mean X?" becomes "probably X is meant".
       summary: summary.replace(/; did you mean (.*)\?$/, '; probably $1 is meant'),
       detail,
       ...(help !== undefined && { help }),
-      from: [at, ...notes.map((note) => note.at)].flatMap((place) => (place ? placeOf(place) : [])),
+      from: [at, ...notes.map((note) => note.at)].flatMap((place) => (place ? toSourcePosition(place) : [])),
     }));
 }

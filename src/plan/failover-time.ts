@@ -5,7 +5,7 @@
  * With several links it is shorter, so that traffic switches to another link before the token expires.
  * libknet checks these timers every 200 ms.
  */
-export function computeLinkTimers(tokenMs: number, linkCount: number): Readonly<Record<string, string>> {
+export function computeKnetLinkTimers(tokenMs: number, linkCount: number): Readonly<Record<string, string>> {
   const timeoutMs = linkCount > 1 ? Math.max(400, Math.round(tokenMs / 2)) : tokenMs * 3;
   return { ping_interval: '200', ping_timeout: `${timeoutMs}`, pong_count: '1' };
 }

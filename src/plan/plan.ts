@@ -5,12 +5,12 @@ import type { Release } from '../../grammar/source/release.ts';
 export type Place = Pick<Span, 'file' | 'line' | 'column'>;
 
 /** Formats a location as `file:line`, such as `lb1.conf:3`. */
-export function lineOf({ file, line }: Place): string {
+export function formatFileAndLine({ file, line }: Place): string {
   return `${file}:${line}`;
 }
 
 /** Copies only the file, line and column of a location, which drops the end position of a span. */
-export function placeOf({ file, line, column }: Place): Place {
+export function toSourcePosition({ file, line, column }: Place): Place {
   return { file, line, column };
 }
 
@@ -303,7 +303,7 @@ export type Fate = Place &
   };
 
 /** Builds an outcome with its reason. The workaround is included only if the outcome is approximate or manual. */
-export function buildOutcome(fate: FateKind, reason: string, wayOut: string): FateInWords {
+export function buildDirectiveOutcome(fate: FateKind, reason: string, wayOut: string): FateInWords {
   return needsWorkaround(fate) ? { fate, reason, wayOut } : { fate, reason };
 }
 

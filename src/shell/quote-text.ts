@@ -67,7 +67,7 @@ const hidden = /(?![\t\n])[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}\u00a0]/gu;
 /**
  * Replaces invisible and control characters with their code points, such as `<U+001B>`. Tabs and line feeds are kept.
  */
-export function visibleText(text: string): string {
+export function escapeInvisibleCharacters(text: string): string {
   return text.replace(hidden, formatCodePoint);
 }
 
@@ -75,15 +75,15 @@ export function visibleText(text: string): string {
  * Replaces invisible and control characters with their code points, including tabs and line feeds, so that the text
  * stays on one line.
  */
-export function visibleLine(text: string): string {
-  return visibleText(text).replace(/[\t\n]/g, formatCodePoint);
+export function escapeToSingleLine(text: string): string {
+  return escapeInvisibleCharacters(text).replace(/[\t\n]/g, formatCodePoint);
 }
 
 /**
  * Formats a value as indented JSON with a final newline. Invisible and control characters are written as JSON escapes,
  * so that the output is safe to print in a terminal.
  */
-export function visibleJson(value: unknown): string {
+export function formatTerminalSafeJson(value: unknown): string {
   return `${JSON.stringify(value, null, 2).replace(hidden, escapeForJson)}\n`;
 }
 

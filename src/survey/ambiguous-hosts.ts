@@ -1,7 +1,7 @@
-import { groupedBy } from '../../grammar/source/grouped.ts';
-import { identifyUnicastMembers, listIdentifyingVips } from '../cluster/host-groups.ts';
+import { groupByKey } from '../../grammar/source/grouped.ts';
+import { formatUnicastAddressSet, listVipsThatIdentifyCluster } from '../cluster/host-groups.ts';
 import type { NodeConfiguration, VrrpInstance } from '../keepalived/node-configuration.ts';
-import { addressKey } from '../keepalived/words/ip-address.ts';
+import { toIpAddressKey } from '../keepalived/words/ip-address.ts';
 
 type Host = Pick<NodeConfiguration, 'node' | 'instances' | 'secrets'>;
 
@@ -20,7 +20,7 @@ const mostNodes = 32;
  */
 const sharedSettings: Readonly<Record<string, (holder: Holder) => string>> = {
   virtual_router_id: ({ instance }) => `${instance.virtualRouterId.value}`,
-  'unicast peers': ({ instance }) => identifyUnicastMembers(instance) ?? `${instance.unicastPeers.length}`,
+  'unicast peers': ({ instance }) => formatUnicastAddressSet(instance) ?? `${instance.unicastPeers.length}`,
   passwords: ({ host }) => [...new Set(host.secrets.map((secret) => secret.slice(0, 8)))].sort().join('\n'),
 };
 
@@ -29,19 +29,19 @@ const sharedSettings: Readonly<Record<string, (holder: Holder) => string>> = {
  * keepalived.conf does not show which network a host is on.
  * @returns the reason as a sentence, or undefined if the hosts look like one cluster
  */
-export function explainAmbiguity(hosts: readonly Host[]): string | undefined {
+export function explainWhyHostsMayBeSeveralClusters(hosts: readonly Host[]): string | undefined {
   const entries = hosts.flatMap((host) =>
     host.instances.flatMap((instance) =>
-      listIdentifyingVips(instance).map((vip) => ({ host, instance, vip })),
+      listVipsThatIdentifyCluster(instance).map((vip) => ({ host, instance, vip })),
     ),
   );
-  for (const listed of groupedBy(entries, ({ vip }) => addressKey(vip)).values()) {
+  for (const listed of groupByKey(entries, ({ vip }) => toIpAddressKey(vip)).values()) {
     const holders = [...new Map(listed.map((holder) => [holder.host, holder])).values()];
     const signs = listSignsOfSeveralClusters(holders);
     if (signs.length > 0)
       return `${holders.length} hosts have the VIP ${listed[0].vip.text}, but ${signs.join(', and ')}. They may be one misconfigured cluster, or several clusters on separate networks.`;
   }
-  const repeated = [...groupedBy(hosts, ({ node }) => node)].find(([, named]) => named.length > 1);
+  const repeated = [...groupByKey(hosts, ({ node }) => node)].find(([, named]) => named.length > 1);
   if (repeated)
     return `${repeated[1].length} files are for a host named ${repeated[0]}, and share their VIPs with these hosts.`;
   return hosts.length > mostNodes
@@ -56,7 +56,7 @@ export function explainAmbiguity(hosts: readonly Host[]): string | undefined {
 function listSignsOfSeveralClusters(holders: readonly Holder[]): string[] {
   if (holders.length < 4) return [];
   const countSharedValues = (readValue: (holder: Holder) => unknown): number =>
-    [...groupedBy(holders, readValue).values()].filter((alike) => alike.length > 1).length;
+    [...groupByKey(holders, readValue).values()].filter((alike) => alike.length > 1).length;
   const differing = Object.entries(sharedSettings).flatMap(([name, read]) =>
     countSharedValues(read) > 1 ? name : [],
   );
@@ -83,18 +83,18 @@ function listSignsOfSeveralClusters(holders: readonly Holder[]): string[] {
  *
  * @returns the probable clusters, or undefined unless each of them is an unambiguous group of at least two hosts
  */
-export function splitBySettings<T extends Host>(hosts: readonly T[]): T[][] | undefined {
+export function splitHostsByVrrpSettings<T extends Host>(hosts: readonly T[]): T[][] | undefined {
   const describeHost = (host: T): string =>
     host.instances
       .map((instance) => [
-        listIdentifyingVips(instance).map(addressKey).sort(),
+        listVipsThatIdentifyCluster(instance).map(toIpAddressKey).sort(),
         Object.values(sharedSettings).map((read) => read({ host, instance })),
       ])
       .map((settings) => JSON.stringify(settings))
       .sort()
       .join();
-  const groups = [...groupedBy(hosts, describeHost).values()];
-  return groups.every((group) => group.length > 1 && explainAmbiguity(group) === undefined)
+  const groups = [...groupByKey(hosts, describeHost).values()];
+  return groups.every((group) => group.length > 1 && explainWhyHostsMayBeSeveralClusters(group) === undefined)
     ? groups
     : undefined;
 }

@@ -1,11 +1,11 @@
-import { quoteForComment } from '../diff/comment-text.ts';
-import { escapeLiteralText } from '../emit/render.ts';
+import { escapeForPullRequestComment } from '../diff/comment-text.ts';
+import { escapeMarkdownIncludingBackticks } from '../emit/render.ts';
 import { joinWithAnd } from '../emit/report-instances.ts';
-import { visibleJson, visibleLine } from '../shell/quote-text.ts';
+import { escapeToSingleLine, formatTerminalSafeJson } from '../shell/quote-text.ts';
 import type { Survey, SurveyedCluster } from './survey.ts';
 
 export function renderSurvey(survey: Survey, format: string | undefined): string {
-  if (format === 'json') return visibleJson(survey);
+  if (format === 'json') return formatTerminalSafeJson(survey);
   return format === 'markdown' ? renderAsMarkdown(survey) : renderAsText(survey);
 }
 
@@ -30,12 +30,12 @@ function summarizeSurvey({ clusters, skipped }: Survey): string {
   return `${formatCount(countHosts(clusters) + skipped.length, 'host')}: ${parts.join(', ')}.`;
 }
 
-function labelCluster({ name, status }: SurveyedCluster): string {
+function formatClusterLabel({ name, status }: SurveyedCluster): string {
   return status === 'found' ? name : `${name} (${status.replace('-', ' ')})`;
 }
 
 /** Returns the remarks on a cluster: why the grouping of its hosts is uncertain, and why it cannot be translated. */
-function listRemarks({ note, errors }: SurveyedCluster): string[] {
+function listClusterNotesAndErrors({ note, errors }: SurveyedCluster): string[] {
   return [...(note === undefined ? [] : [note]), ...errors.map((error) => `Cannot be translated: ${error}`)];
 }
 
@@ -44,7 +44,7 @@ function renderAsText(survey: Survey): string {
   const abbreviate = (items: readonly string[]): string =>
     items.length > 3 ? `${items.slice(0, 2).join(' ')} and ${items.length - 2} more` : items.join(' ') || '-';
   const rows = survey.clusters.map((cluster) => [
-    labelCluster(cluster),
+    formatClusterLabel(cluster),
     abbreviate(cluster.nodes.map(({ name }) => name)),
     abbreviate(cluster.vips),
     `${cluster.wrongToday?.length ?? '?'}`,
@@ -56,23 +56,23 @@ function renderAsText(survey: Survey): string {
   const blocks = [
     [summarizeSurvey(survey)],
     rows.length > 0 ? alignColumns([heads, ...rows]) : [],
-    ...survey.clusters.map(listDetails),
+    ...survey.clusters.map(listClusterDetails),
     skipped.length > 0 ? ['Skipped hosts:', ...skipped] : [],
   ];
   return blocks
-    .flatMap((lines) => (lines.length > 0 ? `${lines.map(visibleLine).join('\n')}\n` : []))
+    .flatMap((lines) => (lines.length > 0 ? `${lines.map(escapeToSingleLine).join('\n')}\n` : []))
     .join('\n');
 }
 
-function listDetails(cluster: SurveyedCluster): string[] {
+function listClusterDetails(cluster: SurveyedCluster): string[] {
   const { wrongToday = [], manualSteps = [], command, nodes } = cluster;
   const lines = [
-    ...listRemarks(cluster),
+    ...listClusterNotesAndErrors(cluster),
     ...wrongToday.map((fault) => `Existing problem: ${fault}`),
     ...manualSteps.map((step) => `Manual step: ${step}`),
     command ?? `Files: ${nodes.map(({ path }) => path).join(' ')}`,
   ];
-  return [`${labelCluster(cluster)}:`, ...lines.map((line) => `  ${line}`)];
+  return [`${formatClusterLabel(cluster)}:`, ...lines.map((line) => `  ${line}`)];
 }
 
 function alignColumns(rows: readonly (readonly string[])[]): string[] {
@@ -88,11 +88,11 @@ function alignColumns(rows: readonly (readonly string[])[]): string[] {
 }
 
 function renderAsMarkdown(survey: Survey): string {
-  const quote = (text: string): string => quoteForComment(visibleLine(text));
+  const quote = (text: string): string => escapeForPullRequestComment(escapeToSingleLine(text));
   const toCell = (lines: readonly string[] | undefined): string =>
     lines ? lines.map(quote).join('<br>') || 'none' : '?';
   const rows = survey.clusters.map((cluster) => [
-    toCell([labelCluster(cluster), ...listRemarks(cluster)]),
+    toCell([formatClusterLabel(cluster), ...listClusterNotesAndErrors(cluster)]),
     toCell(cluster.nodes.map(({ name }) => name)),
     quote(joinWithAnd(cluster.vips)) || 'none',
     toCell(cluster.wrongToday),
@@ -100,7 +100,7 @@ function renderAsMarkdown(survey: Survey): string {
     toCell(cluster.agents),
     cluster.command === undefined
       ? 'none'
-      : `<code>${escapeLiteralText(visibleLine(cluster.command))}</code>`,
+      : `<code>${escapeMarkdownIncludingBackticks(escapeToSingleLine(cluster.command))}</code>`,
   ]);
   const heads = ['Cluster', 'Nodes', 'VIPs', 'Existing problems', 'Manual steps', 'kp2pcm agents', 'Command'];
   const table = [heads, heads.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |\n`);

@@ -1,19 +1,19 @@
 import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
-import { groupHosts } from '../cluster/host-groups.ts';
+import { groupHostsIntoClusters } from '../cluster/host-groups.ts';
 import { useFindings } from '../diagnostics/catalogue.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
 import type { NodeInput } from '../translation.ts';
-import { createCommandWriter } from './translation-command.ts';
+import { createCommandLineBuilder } from './translation-command.ts';
 
 /** Warns if the nodes of a translation look like several clusters, and gives the command for each of them. */
 export function reportSeveralClusters(
   nodes: readonly NodeInput[],
   configurations: readonly NodeConfiguration[],
 ): Diagnostic[] {
-  const groups = groupHosts(configurations);
+  const groups = groupHostsIntoClusters(configurations);
   if (groups.length < 2) return [];
   const paths = new Map(nodes.map(({ name, path, givenAs = path }) => [name, givenAs]));
-  const writeCommand = createCommandWriter([]);
+  const writeCommand = createCommandLineBuilder([]);
   const commands = groups.map((group) =>
     writeCommand(group.map(({ node, file }) => ({ name: node, path: paths.get(node) ?? file }))),
   );
@@ -29,13 +29,13 @@ export function reportSeveralClusters(
 }
 
 /** Moves the warning about several clusters to the front, because most other messages follow from it. */
-export function putSeveralClustersFirst(diagnostics: readonly Diagnostic[]): Diagnostic[] {
+export function moveSeveralClustersWarningToFront(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   return [
-    ...diagnostics.filter(isAboutSeveralClusters),
-    ...diagnostics.filter((diagnostic) => !isAboutSeveralClusters(diagnostic)),
+    ...diagnostics.filter(isSeveralClustersWarning),
+    ...diagnostics.filter((diagnostic) => !isSeveralClustersWarning(diagnostic)),
   ];
 }
 
-export function isAboutSeveralClusters({ code }: Diagnostic): boolean {
+export function isSeveralClustersWarning({ code }: Diagnostic): boolean {
   return code === useFindings.severalClusters.code;
 }

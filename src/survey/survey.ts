@@ -1,13 +1,13 @@
 import { hasErrors } from '../../grammar/source/diagnostic.ts';
-import { groupHosts } from '../cluster/host-groups.ts';
+import { groupHostsIntoClusters } from '../cluster/host-groups.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
-import { addressKey } from '../keepalived/words/ip-address.ts';
+import { toIpAddressKey } from '../keepalived/words/ip-address.ts';
 import { buildDefaultClusterName } from '../plan/cluster-name.ts';
-import { contentsOf } from '../plan/contents.ts';
+import { getPlanResourceIndex } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
-import { readNodes } from '../read-nodes.ts';
+import { readNodeConfigurations } from '../read-nodes.ts';
 import type { TranslateInput, Translation } from '../translation.ts';
-import { explainAmbiguity, splitBySettings } from './ambiguous-hosts.ts';
+import { explainWhyHostsMayBeSeveralClusters, splitHostsByVrrpSettings } from './ambiguous-hosts.ts';
 import type { HostFile } from './translation-command.ts';
 
 export interface SurveyedHost extends Pick<NodeConfiguration, 'node' | 'instances' | 'secrets'> {
@@ -54,8 +54,8 @@ export interface Survey {
 }
 
 /** Reads the configuration of one host, or returns the reason why the survey skips the host. */
-export function readHost(file: HostFile, input: TranslateInput): SurveyedHost | SkippedHost {
-  const { configurations, unread } = readNodes(input);
+export function readHostConfiguration(file: HostFile, input: TranslateInput): SurveyedHost | SkippedHost {
+  const { configurations, unread } = readNodeConfigurations(input);
   const [configuration] = configurations;
   if (!configuration || hasErrors(unread))
     return {
@@ -69,16 +69,16 @@ export function readHost(file: HostFile, input: TranslateInput): SurveyedHost | 
 }
 
 export function findClusters(hosts: readonly SurveyedHost[]): HostGroup[] {
-  return groupHosts(hosts).flatMap((group): HostGroup[] => {
+  return groupHostsIntoClusters(hosts).flatMap((group): HostGroup[] => {
     if (group.length === 1) {
       const note = 'No other host has one of its VIPs. Add the file of its partner.';
       return [{ status: 'no-partner', note, hosts: group }];
     }
-    const reason = explainAmbiguity(group);
+    const reason = explainWhyHostsMayBeSeveralClusters(group);
     if (reason === undefined) return [{ status: 'found', hosts: group }];
     const note = `${reason} These hosts have the same settings. Check that they are one cluster.`;
     return (
-      splitBySettings(group)?.map((alike) => ({ status: 'probable', note, hosts: alike })) ?? [
+      splitHostsByVrrpSettings(group)?.map((alike) => ({ status: 'probable', note, hosts: alike })) ?? [
         { status: 'ambiguous', note: `${reason} Survey the hosts of each network separately.`, hosts: group },
       ]
     );
@@ -95,7 +95,7 @@ export interface GroupTranslation extends Pick<Translation, 'plan' | 'diagnostic
  *
  * @param translation absent for ambiguous hosts
  */
-export function describeGroup(
+export function summarizeHostGroupAsCluster(
   { hosts, ...assessment }: HostGroup,
   translation?: GroupTranslation,
 ): SurveyedCluster {
@@ -106,7 +106,7 @@ export function describeGroup(
     name: buildDefaultClusterName(nodes),
     ...assessment,
     nodes,
-    vips: [...new Map(vips.map(({ address }) => [addressKey(address), address.text])).values()],
+    vips: [...new Map(vips.map(({ address }) => [toIpAddressKey(address), address.text])).values()],
     errors: errors.map(({ code, summary }) => `${summary} (${code})`),
     ...(translation?.plan && summarizePlan(translation.plan)),
     ...(translation && { command: translation.command }),
@@ -114,7 +114,9 @@ export function describeGroup(
 }
 
 function summarizePlan(plan: Plan): Pick<SurveyedCluster, 'wrongToday' | 'manualSteps' | 'agents'> {
-  const used = contentsOf(plan).primitives.flatMap(({ agent }) => /^ocf:kp2pcm:(.+)/.exec(agent)?.[1] ?? []);
+  const used = getPlanResourceIndex(plan).primitives.flatMap(
+    ({ agent }) => /^ocf:kp2pcm:(.+)/.exec(agent)?.[1] ?? [],
+  );
   // The alert agent that sends mail is not a resource, so its name is collected separately.
   const alerts = plan.alerts.flatMap(({ path }) =>
     plan.files.some((file) => file.path === path) ? path.replace(/.*\/(?:kp2pcm-)?/, '') : [],

@@ -8,7 +8,7 @@ export interface HostFile {
 }
 
 /** Returns the argument NAME=PATH that names a host. */
-export function toArgument({ name, path }: HostFile): string {
+export function formatHostArgument({ name, path }: HostFile): string {
   return `${name}=${path}`;
 }
 
@@ -17,7 +17,7 @@ export function toArgument({ name, path }: HostFile): string {
  * directory.
  * @param flags options to include in every command line
  */
-export function createCommandWriter(flags: readonly string[]): (hosts: readonly HostFile[]) => string {
+export function createCommandLineBuilder(flags: readonly string[]): (hosts: readonly HostFile[]) => string {
   const counts = new Map<string, number>();
   return (hosts) => {
     const name = buildDefaultClusterName(hosts);
@@ -26,6 +26,6 @@ export function createCommandWriter(flags: readonly string[]): (hosts: readonly 
     // Clusters with the same name get the directories NAME, NAME.2 and so on. A cluster name cannot contain a dot, so
     // these never collide with another name.
     const directory = `migration/${name}${count > 1 ? `.${count}` : ''}`;
-    return ['kp2pcm', ...flags, '-o', directory, ...hosts.map(toArgument)].map(quoteText).join(' ');
+    return ['kp2pcm', ...flags, '-o', directory, ...hosts.map(formatHostArgument)].map(quoteText).join(' ');
   };
 }

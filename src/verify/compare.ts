@@ -1,17 +1,21 @@
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
 import {
-  activeNodesIn,
+  addStoppedServicesToConditions,
   type ClusterEvent,
   type Conditions,
-  computeGroupConditions,
   type ElectionGroup,
+  listMasterNodes,
   type Masters,
   type Settled,
   settle,
 } from '../keepalived/election.ts';
-import { contentsOf, servicesOf } from '../plan/contents.ts';
+import { getPlanResourceIndex, servicesOf } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
-import { type Deviation, findAnnouncedDeviations, findPlanInstance } from './deviations.ts';
+import {
+  type Deviation,
+  findKnownDifferencesFromKeepalived,
+  findResourceGroupForElection,
+} from './deviations.ts';
 import { keepPossibleEvents, listSubsets, type Scenario } from './scenarios.ts';
 
 /** The nodes on which Pacemaker runs a resource group. */
@@ -51,12 +55,12 @@ export interface Scheduler {
  * Returns the nodes that hold the VIPs and are up. Without quorum, Pacemaker cannot fence a dead node, and still lists
  * its resources as active.
  */
-export function listLiveHolders({ nodes }: Placement, { away }: Conditions): string[] {
+export function listLiveNodesWithVips({ nodes }: Placement, { away }: Conditions): string[] {
   return nodes.filter((node) => !away.has(node));
 }
 
 /** Returns a string for comparing where resource groups run, such as `lb1` or `lb1+lb2 in part`. */
-export function placementKey({ nodes, whole, lacksService }: Placement): string {
+export function formatPlacementKey({ nodes, whole, lacksService }: Placement): string {
   return `${nodes.join('+')}${whole && !lacksService ? '' : ' in part'}`;
 }
 
@@ -68,7 +72,7 @@ export function parsePlacements(output: string, plan: Plan): Map<string, Placeme
   const names = plan.nodes.map(({ name }) => name);
   const services = new Set(servicesOf(plan).map(({ id }) => id));
   return new Map(
-    contentsOf(plan).groups.map(({ id, members }) => {
+    getPlanResourceIndex(plan).groups.map(({ id, members }) => {
       const missing = members.filter((member) => services.has(member) && !places.has(member));
       const perMember = members
         .filter((member) => !missing.includes(member))
@@ -160,11 +164,11 @@ export class GroupHistory {
   }
 
   /** Returns the nodes on which Keepalived could hold the VIPs, given the current failures and the events so far. */
-  listExpectedHolders(conditions: Conditions): readonly (readonly string[])[] {
-    const election = applyDeviations(this.group, this.explanation);
-    return listPossibleHolders(
+  predictKeepalivedMasters(conditions: Conditions): readonly (readonly string[])[] {
+    const election = applyKnownDifferencesToElection(this.group, this.explanation);
+    return listPossibleMasterNodes(
       election,
-      advanceElection(this.belief, election, conditions, this.seen.at(-1)?.conditions),
+      simulateNextVrrpElection(this.belief, election, conditions, this.seen.at(-1)?.conditions),
     );
   }
 
@@ -173,10 +177,14 @@ export class GroupHistory {
    * @param early where Pacemaker ran the group until all checks of a newly started node had reported
    * @returns the divergence, if the deviations assumed so far do not explain this step
    */
-  compareStep(conditions: Conditions, placement: Placement, early?: Placement): Divergence | undefined {
+  comparePlacementAfterEvent(
+    conditions: Conditions,
+    placement: Placement,
+    early?: Placement,
+  ): Divergence | undefined {
     const { before } = this;
     const index = this.seen.push({ conditions, placement, ...(early && { start: { before, early } }) }) - 1;
-    const election = applyDeviations(this.group, this.explanation);
+    const election = applyKnownDifferencesToElection(this.group, this.explanation);
     const { possible, agreeing, isEarly } = this.compareWithKeepalived(
       index,
       this.belief,
@@ -186,8 +194,8 @@ export class GroupHistory {
     if (possible.length === 0) this.continues = false;
     else if (agreeing.length > 0) this.belief = agreeing;
     else {
-      const expected = listPossibleHolders(election, possible);
-      const announcedBy = this.findExplainingDeviations();
+      const expected = listPossibleMasterNodes(election, possible);
+      const announcedBy = this.findKnownDifferencesThatExplainPlacement();
       if (!announcedBy) this.continues = false;
       return { expected, found: (isEarly && early) || placement, isEarly, before, announcedBy };
     }
@@ -207,10 +215,12 @@ export class GroupHistory {
     const seen = this.seen[index];
     if (!seen) throw new RangeError('nothing was seen then');
     const { conditions, placement, start } = seen;
-    const possible = advanceElection(belief, election, conditions, this.seen[index - 1]?.conditions);
-    const isEarly = start !== undefined && !isEarlyPlacementAllowed(election, possible, start, explanation);
+    const possible = simulateNextVrrpElection(belief, election, conditions, this.seen[index - 1]?.conditions);
+    const isEarly =
+      start !== undefined && !isPlacementAllowedBeforeFirstCheck(election, possible, start, explanation);
     const agreeing = possible.filter(
-      ({ masters }) => !isEarly && matchesPlacement(election, masters, placement, explanation),
+      ({ masters }) =>
+        !isEarly && doMastersMatchPacemakerPlacement(election, masters, placement, explanation),
     );
     return { possible, agreeing, isEarly };
   }
@@ -219,10 +229,10 @@ export class GroupHistory {
    * Finds the smallest set of known differences that, applied to the model of Keepalived, reproduces Pacemaker's
    * behaviour after every event so far.
    */
-  private findExplainingDeviations(): readonly Deviation[] | undefined {
+  private findKnownDifferencesThatExplainPlacement(): readonly Deviation[] | undefined {
     const bySize = listSubsets(this.group.deviations).sort((a, b) => a.length - b.length);
     for (const chosen of bySize) {
-      const election = applyDeviations(this.group, chosen);
+      const election = applyKnownDifferencesToElection(this.group, chosen);
       let belief: readonly ElectionState[] = [{ masters: [] }];
       for (const index of this.seen.keys())
         belief = this.compareWithKeepalived(index, belief, election, chosen).agreeing;
@@ -235,11 +245,14 @@ export class GroupHistory {
   }
 }
 
-function applyDeviations({ election }: ComparedGroup, deviations: readonly Deviation[]): ElectionGroup {
+function applyKnownDifferencesToElection(
+  { election }: ComparedGroup,
+  deviations: readonly Deviation[],
+): ElectionGroup {
   return deviations.reduce((group, { applied }) => applied(group), election);
 }
 
-function advanceElection(
+function simulateNextVrrpElection(
   belief: readonly ElectionState[],
   election: ElectionGroup,
   conditions: Conditions,
@@ -247,18 +260,20 @@ function advanceElection(
 ): readonly ElectionState[] {
   const started = [...(last?.away ?? [])].filter((node) => !conditions.away.has(node));
   const next = belief.flatMap(({ masters, stopped }) =>
-    settle(election, computeGroupConditions(election, stopped, conditions, last), masters, { started }),
+    settle(election, addStoppedServicesToConditions(election, stopped, conditions, last), masters, {
+      started,
+    }),
   );
   return [...new Map(next.map((end) => [`${end.masters} ${[...(end.stopped ?? [])]}`, end])).values()];
 }
 
-function matchesPlacement(
+function doMastersMatchPacemakerPlacement(
   election: ElectionGroup,
   masters: Masters,
   { nodes, whole, lacksService }: Placement,
   explanation: readonly Deviation[],
 ): boolean {
-  const holders = activeNodesIn(election, masters);
+  const holders = listMasterNodes(election, masters);
   if (lacksService) return holders.length === 0 && explanation.some(({ withoutService }) => withoutService);
   return whole && holders.join() === nodes.join();
 }
@@ -269,22 +284,24 @@ function matchesPlacement(
  * advert intervals either, nor before a check with weight 0 has succeeded.
  * A stopped group must start without waiting, because a check result may never arrive.
  */
-function isEarlyPlacementAllowed(
+function isPlacementAllowedBeforeFirstCheck(
   election: ElectionGroup,
   possible: readonly ElectionState[],
   { before, early }: NonNullable<Observation['start']>,
   explanation: readonly Deviation[],
 ): boolean {
   if (before.length === 0 ? early.nodes.length > 0 : early.nodes.join() === before.join()) return true;
-  return possible.some(({ masters }) => matchesPlacement(election, masters, early, explanation));
+  return possible.some(({ masters }) =>
+    doMastersMatchPacemakerPlacement(election, masters, early, explanation),
+  );
 }
 
 /** Returns the nodes that hold the VIPs, once for each distinct election result. */
-function listPossibleHolders(
+function listPossibleMasterNodes(
   election: ElectionGroup,
   possible: readonly ElectionState[],
 ): (readonly string[])[] {
-  const lists = possible.map(({ masters }) => activeNodesIn(election, masters));
+  const lists = possible.map(({ masters }) => listMasterNodes(election, masters));
   return [...new Map(lists.map((list) => [list.join(), list])).values()];
 }
 
@@ -339,12 +356,12 @@ export class Comparison {
     const { plan, elections } = subject;
     const following = new Set(plan.followed?.map(({ group }) => group));
     this.groups = plan.instances.flatMap((instance) => {
-      const election = elections.find((group) => findPlanInstance(group, plan) === instance);
+      const election = elections.find((group) => findResourceGroupForElection(group, plan) === instance);
       if (!election || following.has(instance.group)) return [];
       return {
         election,
         id: instance.group,
-        deviations: findAnnouncedDeviations(election, instance, subject),
+        deviations: findKnownDifferencesFromKeepalived(election, instance, subject),
       };
     });
   }
@@ -397,7 +414,7 @@ export class Comparison {
     const histories = this.groups.map((group) => new GroupHistory(group));
     const compare = (state: PacemakerState, events: Scenario) => {
       for (const history of histories.filter(({ continues }) => continues)) {
-        const divergence = this.compareStep(history, state);
+        const divergence = this.comparePlacementAfterEvent(history, state);
         if (divergence) recordDifference(differences, history.group, divergence, events);
       }
     };
@@ -425,30 +442,30 @@ export class Comparison {
     const histories = this.groups.map((group) => new GroupHistory(group));
     let state = await this.scheduler.start();
     for (const [index, event] of scenario.entries()) {
-      for (const history of histories) this.compareStep(history, state);
+      for (const history of histories) this.comparePlacementAfterEvent(history, state);
       const quorate = index < scenario.length - 1;
       state = await this.scheduler.next(state, event, { quorate });
     }
     this.scenarios++;
     for (const history of histories) {
       const placement = state.placements.get(history.group.id);
-      const expected = history.listExpectedHolders(state.conditions);
+      const expected = history.predictKeepalivedMasters(state.conditions);
       if (!placement) continue;
-      const found = { ...placement, nodes: listLiveHolders(placement, state.conditions) };
+      const found = { ...placement, nodes: listLiveNodesWithVips(placement, state.conditions) };
       if (expected.some((holders) => holders.join() === found.nodes.join())) continue;
       const divergence = { expected, found, isEarly: false, announcedBy: [] };
       recordDifference(this.found, history.group, { ...divergence, before: history.before }, scenario, true);
     }
   }
 
-  private compareStep(
+  private comparePlacementAfterEvent(
     history: GroupHistory,
     { conditions, placements, early }: PacemakerState,
   ): Divergence | undefined {
     const placement = placements.get(history.group.id);
     if (!placement) throw new Error(`the scheduler reports nothing about ${history.group.id}`);
     this.compared++;
-    return history.compareStep(conditions, placement, early?.get(history.group.id));
+    return history.comparePlacementAfterEvent(conditions, placement, early?.get(history.group.id));
   }
 
   /**
@@ -482,7 +499,7 @@ function recordDifference(
     ? 'minority'
     : announcedBy
       ? announcedBy.map(({ code }) => code).join()
-      : `${last?.kind ?? 'start'}${isEarly ? ' early' : ''} ${expected.map((nodes) => nodes.join('+')).join('/')} ${placementKey(found)}`;
+      : `${last?.kind ?? 'start'}${isEarly ? ' early' : ''} ${expected.map((nodes) => nodes.join('+')).join('/')} ${formatPlacementKey(found)}`;
   const key = `${id} ${kind}`;
   if (!differences.has(key)) {
     differences.set(key, { ...divergence, group: id, election, scenario, isMinority, count: 1 });

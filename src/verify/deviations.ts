@@ -1,22 +1,22 @@
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
-import { groupedBy } from '../../grammar/source/grouped.ts';
+import { groupByKey } from '../../grammar/source/grouped.ts';
 import {
   type Contender,
-  countedObjects,
   type ElectionGroup,
   type ElectionMember,
+  listEffectiveTrackedObjects,
+  mapTrackedObjects,
   type TrackedObject,
-  withTracked,
 } from '../keepalived/election.ts';
 import { listMemberPrimitives, servicesOf } from '../plan/contents.ts';
 import {
   type Fate,
-  lineOf,
+  formatFileAndLine,
   needsWorkaround,
   type Place,
   type Plan,
   type PlanInstance,
-  placeOf,
+  toSourcePosition,
 } from '../plan/plan.ts';
 
 /**
@@ -47,17 +47,17 @@ type Change = (group: ElectionGroup, instance: PlanInstance, plan: Plan) => Elec
  */
 const changes: Readonly<Record<string, Change>> = {
   // Stickiness applies to all nodes alike, so preemption cannot differ between nodes.
-  KP304: (group, { preempts }) => overrideMemberSettings(group, () => ({ preempts })),
+  KP304: (group, { preempts }) => overrideInstanceSettings(group, () => ({ preempts })),
   // In Pacemaker, a node does not take over the VIPs just because it has started.
-  KP314: (group) => overrideMemberSettings(group, () => ({ takesAtStart: false })),
-  KP205: (group) => overrideMemberSettings(group, () => ({ takesAtStart: false })),
+  KP314: (group) => overrideInstanceSettings(group, () => ({ takesAtStart: false })),
+  KP205: (group) => overrideInstanceSettings(group, () => ({ takesAtStart: false })),
   KP313: (group) => ({ ...group, clamps: false }),
   KP420: addMissingInstances,
   KP354: replaceChecksWithServices,
   // If a service runs together with other VIPs, a check of that service succeeds only on the node that holds those
   // VIPs.
   KP356: (group) =>
-    withTracked(group, (tracked) =>
+    mapTrackedObjects(group, (tracked) =>
       tracked.map((object) =>
         object.asks === undefined || object.stopped
           ? object
@@ -65,20 +65,21 @@ const changes: Readonly<Record<string, Change>> = {
       ),
     ),
   // All instances of a sync group get the priority and preemption of its first instance.
-  KP306: (group) => overrideMemberSettings(group, ({ members: [first] }) => preferenceOf(first)),
+  KP306: (group) =>
+    overrideInstanceSettings(group, ({ members: [first] }) => getPriorityAndPreemption(first)),
   KP421: (group) =>
-    overrideMemberSettings(group, (contender) => ({ tracked: mergeTrackedObjects(contender) })),
+    overrideInstanceSettings(group, (contender) => ({ tracked: mergeTrackedObjects(contender) })),
   KP211: joinSyncGroupOnAllNodes,
-  KP203: (group) => overrideMemberSettings(group, () => ({ virtualRouterId: 0 })),
-  KP204: (group) => overrideMemberSettings(group, () => ({ advertised: [] })),
-  KP214: (group) => overrideMemberSettings(group, () => ({ version: 3 })),
+  KP203: (group) => overrideInstanceSettings(group, () => ({ virtualRouterId: 0 })),
+  KP204: (group) => overrideInstanceSettings(group, () => ({ advertised: [] })),
+  KP214: (group) => overrideInstanceSettings(group, () => ({ version: 3 })),
   KP382: (group) =>
-    withTracked(group, (tracked) =>
+    mapTrackedObjects(group, (tracked) =>
       tracked.flatMap(({ inPacemaker, ...object }) =>
         inPacemaker === 'success' ? [] : { ...object, weight: inPacemaker ?? object.weight },
       ),
     ),
-  KP208: (group) => overrideMemberSettings(group, () => ({ advertIntervalMs: 1000 })),
+  KP208: (group) => overrideInstanceSettings(group, () => ({ advertIntervalMs: 1000 })),
 };
 
 const createStoppedService = (unit: string) =>
@@ -90,17 +91,17 @@ interface Announcements {
 }
 
 /** Returns the differences from Keepalived that the translation's messages describe for one instance or sync group. */
-export function findAnnouncedDeviations(
+export function findKnownDifferencesFromKeepalived(
   group: ElectionGroup,
   instance: PlanInstance,
   { plan, diagnostics }: Announcements,
 ): Deviation[] {
-  const own = new Set(listElectionLines(group).map(lineOf));
+  const own = new Set(listConfigLinesAffectingElection(group).map(formatFileAndLine));
   return Object.entries(changes).flatMap(([code, change]): Deviation[] => {
     const lines = diagnostics
       .filter((diagnostic) => diagnostic.code === code)
       .map(({ at, notes }) => [at, ...notes.map((note) => note.at)].flatMap((span) => span ?? []))
-      .filter((spans) => spans.some((span) => own.has(lineOf(span))))
+      .filter((spans) => spans.some((span) => own.has(formatFileAndLine(span))))
       .flat();
     if (lines.length === 0) return [];
     const applied = (election: ElectionGroup) => change(election, instance, plan);
@@ -110,8 +111,8 @@ export function findAnnouncedDeviations(
         code,
         applied,
         withoutService,
-        lines: toUniquePlaces(lines),
-        fates: findInexactOutcomes(plan, lines),
+        lines: keepOnePositionPerLine(lines),
+        fates: findInexactlyTranslatedLines(plan, lines),
       },
     ];
   });
@@ -121,14 +122,17 @@ export function findAnnouncedDeviations(
  * Changes the model of a VRRP election so that it behaves as Pacemaker will, by applying every difference that the
  * translation's messages describe.
  */
-export function applyAnnouncedDeviations(group: ElectionGroup, translation: Announcements): ElectionGroup {
-  const instance = findPlanInstance(group, translation.plan);
-  const deviations = instance ? findAnnouncedDeviations(group, instance, translation) : [];
+export function adaptElectionToPacemakerBehaviour(
+  group: ElectionGroup,
+  translation: Announcements,
+): ElectionGroup {
+  const instance = findResourceGroupForElection(group, translation.plan);
+  const deviations = instance ? findKnownDifferencesFromKeepalived(group, instance, translation) : [];
   return deviations.reduce((election, { applied }) => applied(election), group);
 }
 
 /** Returns the plan's record of the resource group that replaces a VRRP instance or sync group. */
-export function findPlanInstance(
+export function findResourceGroupForElection(
   { contenders }: ElectionGroup,
   { instances }: Plan,
 ): PlanInstance | undefined {
@@ -136,13 +140,13 @@ export function findPlanInstance(
   return instances.find((instance) => instance.instances.some((name) => names.has(name)));
 }
 
-function findInexactOutcomes({ fates }: Plan, lines: readonly Place[]): Fate[] {
-  const keys = new Set(lines.map(lineOf));
-  return fates.filter((fate) => needsWorkaround(fate.fate) && keys.has(lineOf(fate)));
+function findInexactlyTranslatedLines({ fates }: Plan, lines: readonly Place[]): Fate[] {
+  const keys = new Set(lines.map(formatFileAndLine));
+  return fates.filter((fate) => needsWorkaround(fate.fate) && keys.has(formatFileAndLine(fate)));
 }
 
 /** Returns the source lines that influence the elections of a group. */
-export function listElectionLines({ contenders }: ElectionGroup): Place[] {
+export function listConfigLinesAffectingElection({ contenders }: ElectionGroup): Place[] {
   return contenders.flatMap(({ members, syncGroup }) => [
     ...members.flatMap(({ from, tracked }) => [...from, ...tracked.flatMap((object) => object.from)]),
     ...(syncGroup ? [...syncGroup.from, ...syncGroup.tracked.flatMap((object) => object.from)] : []),
@@ -150,12 +154,12 @@ export function listElectionLines({ contenders }: ElectionGroup): Place[] {
 }
 
 /** Converts ranges in configuration files to their start positions, and keeps one position per line. */
-export function toUniquePlaces(spans: readonly Place[]): Place[] {
-  return [...new Map(spans.map((span) => [lineOf(span), placeOf(span)])).values()];
+export function keepOnePositionPerLine(spans: readonly Place[]): Place[] {
+  return [...new Map(spans.map((span) => [formatFileAndLine(span), toSourcePosition(span)])).values()];
 }
 
 /** Returns a copy of a VRRP election in which the given settings are applied to all instances on each node. */
-function overrideMemberSettings(
+function overrideInstanceSettings(
   group: ElectionGroup,
   settingsOf: (contender: Contender) => Partial<ElectionMember>,
 ): ElectionGroup {
@@ -182,15 +186,17 @@ function replaceChecksWithServices(
     const needed = plan.colocations.find(
       (colocation) => colocation.resource === id && colocation.with === `${service.id}-clone`,
     );
-    const places = new Set(service.origin.from.map(lineOf));
+    const places = new Set(service.origin.from.map(formatFileAndLine));
     const isMember = members.includes(service);
     const score = isMember ? 'INFINITY' : needed?.score;
     return score === undefined ? [] : [{ id: service.id, score, places, isMember }];
   });
-  return withTracked(group, (tracked) => {
+  return mapTrackedObjects(group, (tracked) => {
     const counted = new Set<string>();
     return tracked.flatMap((object): TrackedObject[] => {
-      const service = services.find(({ places }) => object.from.some((span) => places.has(lineOf(span))));
+      const service = services.find(({ places }) =>
+        object.from.some((span) => places.has(formatFileAndLine(span))),
+      );
       if (!service) return [object];
       // Several checks of the same service count only once.
       if (counted.has(service.id)) return [];
@@ -205,7 +211,7 @@ function replaceChecksWithServices(
   });
 }
 
-function preferenceOf(member?: ElectionMember): Partial<ElectionMember> {
+function getPriorityAndPreemption(member?: ElectionMember): Partial<ElectionMember> {
   return member ? { priority: member.priority, preempts: member.preempts } : {};
 }
 
@@ -217,7 +223,7 @@ function addMissingInstances(group: ElectionGroup): ElectionGroup {
   const contenders = group.contenders.map((contender) => {
     const own = new Map(contender.members.map((member) => [member.instance, member]));
     const [first] = contender.members;
-    const like = { ...preferenceOf(first), ...(first && { tracked: first.tracked }) };
+    const like = { ...getPriorityAndPreemption(first), ...(first && { tracked: first.tracked }) };
     const members = [...known].map(([name, member]) => own.get(name) ?? { ...member, ...like });
     return { ...contender, members };
   });
@@ -229,14 +235,14 @@ function addMissingInstances(group: ElectionGroup): ElectionGroup {
  * any instance tracks an object with weight 0, that weight is used.
  */
 function mergeTrackedObjects(contender: Contender): TrackedObject[] {
-  const objects = contender.members.flatMap((member) => countedObjects(contender, member));
-  const same = groupedBy(objects, ({ kind, name }) => `${kind} ${name}`);
+  const objects = contender.members.flatMap((member) => listEffectiveTrackedObjects(contender, member));
+  const same = groupByKey(objects, ({ kind, name }) => `${kind} ${name}`);
   return [...same.values()].map((some) => some.find(({ weight }) => weight === 0) ?? some[0]);
 }
 
 /** Joins the instances of a sync group on every node, even if only some nodes configure the sync group. */
 function joinSyncGroupOnAllNodes(group: ElectionGroup): ElectionGroup {
-  const contenders = [...groupedBy(group.contenders, ({ node }) => node)].map(([node, some]): Contender => {
+  const contenders = [...groupByKey(group.contenders, ({ node }) => node)].map(([node, some]): Contender => {
     if (some.length === 1) return some[0];
     const tied = some.flatMap(({ syncGroup }) => syncGroup ?? []);
     const syncGroup = {

@@ -1,5 +1,5 @@
-import { groupedBy } from '../../grammar/source/grouped.ts';
-import { contentsOf } from '../plan/contents.ts';
+import { groupByKey } from '../../grammar/source/grouped.ts';
+import { getPlanResourceIndex } from '../plan/contents.ts';
 import type { Group, Plan } from '../plan/plan.ts';
 
 /**
@@ -8,11 +8,11 @@ import type { Group, Plan } from '../plan/plan.ts';
  * @returns one plan per part, or the plan itself if it cannot be split
  */
 export function splitIntoIndependentParts(plan: Plan): Plan[] {
-  const { groups } = contentsOf(plan);
+  const { groups } = getPlanResourceIndex(plan);
   // Pacemaker breaks a tie between nodes by their number of resources, so a plan with possible ties cannot be split.
   // Two-node clusters are the exception: after the first start, one of the tied nodes already runs the group.
-  if (plan.nodes.length > 2 && groups.some((group) => canNodesTie(plan, group))) return [plan];
-  const neighbours = findNeighbours(plan);
+  if (plan.nodes.length > 2 && groups.some((group) => canNodesHaveEqualScores(plan, group))) return [plan];
+  const neighbours = findInterdependentResources(plan);
   const assigned = new Set<string>();
   const parts: Plan[] = [];
   for (const group of groups) {
@@ -30,7 +30,7 @@ export function splitIntoIndependentParts(plan: Plan): Plan[] {
 }
 
 /** Returns for each resource the resources that must be simulated together with it. */
-function findNeighbours(plan: Plan): ReadonlyMap<string, readonly string[]> {
+function findInterdependentResources(plan: Plan): ReadonlyMap<string, readonly string[]> {
   const dependencies = [
     ...plan.colocations.map(({ resource, with: needed }) => ({ dependent: resource, needed })),
     ...plan.orders.map(({ first, second }) => ({ dependent: second, needed: first })),
@@ -38,7 +38,9 @@ function findNeighbours(plan: Plan): ReadonlyMap<string, readonly string[]> {
   const dependents = new Set(dependencies.map(({ dependent }) => dependent));
   // A clone without dependencies is not affected by where the resource groups run. Groups that only share such a clone
   // can therefore be simulated separately.
-  const shared = new Set(contentsOf(plan).clones.flatMap(({ id }) => (dependents.has(id) ? [] : id)));
+  const shared = new Set(
+    getPlanResourceIndex(plan).clones.flatMap(({ id }) => (dependents.has(id) ? [] : id)),
+  );
   const members = plan.resources.flatMap((resource) => {
     const ids = resource.kind === 'group' ? resource.members : resource.kind === 'clone' ? [resource.of] : [];
     return ids.map((needed) => ({ dependent: resource.id, needed }));
@@ -53,13 +55,13 @@ function findNeighbours(plan: Plan): ReadonlyMap<string, readonly string[]> {
       ...(shared.has(needed) ? [] : [[needed, dependent]]),
     ]),
   ] as [string, string][];
-  const bySource = groupedBy(edges, ([source]) => source);
+  const bySource = groupByKey(edges, ([source]) => source);
   return new Map([...bySource].map(([source, found]) => [source, found.map(([, target]) => target)]));
 }
 
 /** True if some combination of failed checks gives two nodes the same score for the group. */
-function canNodesTie(plan: Plan, group: Group): boolean {
-  const locations = contentsOf(plan).locations.get(group.id) ?? [];
+function canNodesHaveEqualScores(plan: Plan, group: Group): boolean {
+  const locations = getPlanResourceIndex(plan).locations.get(group.id) ?? [];
   if (locations.some(({ kind }) => kind === 'score-attribute')) return true;
   const colocated = plan.colocations.filter(({ resource, with: other }) =>
     [resource, other].includes(group.id),

@@ -2,26 +2,26 @@ import type { Span } from '../../grammar/source/diagnostic.ts';
 import {
   after,
   areSetsEqual,
+  buildTrackedObjectMapKey,
   type ClusterEvent,
   type Conditions,
+  computePriorityAdjustment,
   type ElectionGroup,
-  filterStillStoppedChecks,
+  filterChecksOfStillStoppedServices,
   findChecksOfStoppedServices,
   getTrackedObjectState,
   listTrackedObjects,
+  notifyScriptsStopCheckedService,
   type ObjectName,
-  objectKey,
-  priorityAdjustmentOf,
-  stopsServices,
   type TrackedObject,
   usualConditions,
 } from '../keepalived/election.ts';
-import { unitsOfAgent } from '../keepalived/services/service-idioms.ts';
-import { contentsOf, listMemberPrimitives, servicesOf } from '../plan/contents.ts';
-import { attributePrefixes, toAttributeName } from '../plan/element-ids.ts';
+import { listServiceNamesOfResourceAgent } from '../keepalived/services/service-idioms.ts';
+import { getPlanResourceIndex, listMemberPrimitives, servicesOf } from '../plan/contents.ts';
+import { attributePrefixes, toNodeAttributeName } from '../plan/element-ids.ts';
 import type { Constraint, Group, Place, Plan, PlanInstance, Primitive } from '../plan/plan.ts';
 import type { PacemakerState, Placement, Scheduler, VerificationSubject } from './compare.ts';
-import { findPlanInstance } from './deviations.ts';
+import { findResourceGroupForElection } from './deviations.ts';
 import type { Attributes } from './simulated-cib.ts';
 
 /** A node attribute that a resource agent of the plan sets, and the tracked object whose state it reports. */
@@ -63,7 +63,7 @@ const writersByAgent: Readonly<Record<string, Writes>> = {
   'ocf:kp2pcm:preempt-delay': () => '0',
   'ocf:kp2pcm:track-file': (value, { weight = '1', reverse = 'false' }) => {
     const file = { kind: 'file', weight: Number(weight), reverse: reverse === 'true' } as const;
-    const adjustment = priorityAdjustmentOf(file, value);
+    const adjustment = computePriorityAdjustment(file, value);
     return adjustment === 'fault' ? '-INFINITY' : `${adjustment}`;
   },
 };
@@ -74,21 +74,24 @@ const writersByAgent: Readonly<Record<string, Writes>> = {
  * Interfaces are matched by name, and other objects by the source line of their definition. If `~SEQ` defines several
  * objects in one line, the name of the node attribute decides.
  */
-export function listWatchedAttributes(plan: Plan, groups: readonly ElectionGroup[]): WatchedAttribute[] {
+export function listNodeAttributesSetByChecks(
+  plan: Plan,
+  groups: readonly ElectionGroup[],
+): WatchedAttribute[] {
   const objects = groups.flatMap(({ contenders }) => contenders.flatMap(listTrackedObjects));
-  const { primitives, services } = contentsOf(plan);
+  const { primitives, services } = getPlanResourceIndex(plan);
   return primitives.flatMap((resource): WatchedAttribute | WatchedAttribute[] => {
     const { agent, attributes } = resource;
     if (services.includes(resource)) return listFailCountAttributes(resource, plan, objects);
     const attribute = attributes['name'];
     if (attribute === undefined) return [];
     const nodes = listAllowedNodes(resource, plan);
-    const noticedWithinMs = createDetectionTimer(resource);
+    const noticedWithinMs = createFailureDetectionEstimator(resource);
     const writes = writersByAgent[agent];
     if (!writes) return [];
     const object = findTrackedObject(resource, objects);
     // The node attribute is constant for preempt_delay, and for a check that always succeeds under Pacemaker.
-    if (agent === 'ocf:kp2pcm:preempt-delay' || (object && isAlwaysSuccessful(object, objects)))
+    if (agent === 'ocf:kp2pcm:preempt-delay' || (object && doesCheckAlwaysSucceed(object, objects)))
       return { attribute, nodes, noticedWithinMs, writes: () => writes(1, attributes) };
     return object
       ? { attribute, object, nodes, noticedWithinMs, writes: (state) => writes(state, attributes) }
@@ -103,9 +106,9 @@ export function listWatchedAttributes(plan: Plan, groups: readonly ElectionGroup
 const knownUsual = new WeakMap<Plan, ReadonlyMap<string, Attributes>>();
 
 /** Returns the attributes of each node while every check succeeds and every tracked file contains 0. */
-function computeHealthyAttributes(plan: Plan): ReadonlyMap<string, Attributes> {
+function computeAttributesOfHealthyNodes(plan: Plan): ReadonlyMap<string, Attributes> {
   const byNode = new Map(plan.nodes.map(({ name }) => [name, {} as Record<string, string>]));
-  for (const resource of contentsOf(plan).primitives) {
+  for (const resource of getPlanResourceIndex(plan).primitives) {
     const { agent, attributes } = resource;
     const value = writersByAgent[agent]?.(agent === 'ocf:kp2pcm:track-file' ? 0 : 1, attributes);
     if (value === undefined) continue;
@@ -115,7 +118,7 @@ function computeHealthyAttributes(plan: Plan): ReadonlyMap<string, Attributes> {
   return byNode;
 }
 
-function createDetectionTimer({
+function createFailureDetectionEstimator({
   agent,
   attributes,
   operations,
@@ -146,7 +149,12 @@ function listFailCountAttributes(
   if (!object || interval === undefined) return [];
   const operation = `${service.id}#monitor_${parseDurationMs(interval)}`;
   const nodes = listAllowedNodes(service, plan);
-  const counted = { object, nodes, isCounted: true, noticedWithinMs: createDetectionTimer(service) } as const;
+  const counted = {
+    object,
+    nodes,
+    isCounted: true,
+    noticedWithinMs: createFailureDetectionEstimator(service),
+  } as const;
   // `verify` compares only stable states, in which a failing service has already reached its migration-threshold.
   const writes = (state: number) => (state === 0 ? 'INFINITY' : '0');
   return [
@@ -173,28 +181,29 @@ function findTrackedObject(
   if (link !== undefined) return { kind: 'interface', name: link };
   const defined = objects.filter(
     ({ kind, from }) =>
-      kind !== 'interface' && from.some((span) => origin.from.some((place) => startsAtPlace(span, place))),
+      kind !== 'interface' &&
+      from.some((span) => origin.from.some((place) => startsAtSourcePosition(span, place))),
   );
   const findByAttribute = (attribute = '') =>
-    defined.find(({ kind, name }) => toAttributeName(attributePrefixes[kind], name) === attribute);
+    defined.find(({ kind, name }) => toNodeAttributeName(attributePrefixes[kind], name) === attribute);
   const attribute = attributes['name'];
   // The plan appends `_2`, `_3` and so on to a node attribute name that is taken, so also try the name without a
   // number.
   return findByAttribute(attribute) ?? findByAttribute(attribute?.replace(/_\d+$/, '')) ?? defined[0];
 }
 
-function isAlwaysSuccessful({ kind, name }: ObjectName, objects: readonly TrackedObject[]): boolean {
+function doesCheckAlwaysSucceed({ kind, name }: ObjectName, objects: readonly TrackedObject[]): boolean {
   return objects.some(
     (object) => object.kind === kind && object.name === name && object.inPacemaker === 'success',
   );
 }
 
-function startsAtPlace(span: Span, place: Place): boolean {
+function startsAtSourcePosition(span: Span, place: Place): boolean {
   return span.file === place.file && span.line === place.line && span.column === place.column;
 }
 
 function listAllowedNodes({ id }: Primitive, plan: Plan): string[] {
-  const locations = contentsOf(plan).locations.get(`${id}-clone`) ?? [];
+  const locations = getPlanResourceIndex(plan).locations.get(`${id}-clone`) ?? [];
   const banned = locations.filter(({ kind }) => kind === 'avoids').map(({ node }) => node);
   return plan.nodes.map(({ name }) => name).filter((name) => !banned.includes(name));
 }
@@ -240,10 +249,10 @@ export class RunningServices {
 
   constructor({ plan, elections }: Pick<VerificationSubject, 'plan' | 'elections'>) {
     const services = new Set(servicesOf(plan));
-    const units = contentsOf(plan).groups.flatMap(({ id: group }) =>
+    const units = getPlanResourceIndex(plan).groups.flatMap(({ id: group }) =>
       listMemberPrimitives(plan, group)
         .filter((member) => services.has(member))
-        .flatMap(({ agent }) => unitsOfAgent(agent).map((unit) => ({ unit, group }))),
+        .flatMap(({ agent }) => listServiceNamesOfResourceAgent(agent).map((unit) => ({ unit, group }))),
     );
     const groupOf = ({ asks, stopped, reverse }: TrackedObject) => {
       // A check with `reverse` expects its service to be stopped. If the check's result followed the service's resource
@@ -257,12 +266,12 @@ export class RunningServices {
         listTrackedObjects(contender).flatMap((object) => {
           const { node } = contender;
           const group = groupOf(object);
-          return group === undefined ? [] : [{ node, key: objectKey(node, object), group }];
+          return group === undefined ? [] : [{ node, key: buildTrackedObjectMapKey(node, object), group }];
         }),
       ),
     );
-    this.elections = elections.filter(stopsServices).flatMap((election) => {
-      const instance = findPlanInstance(election, plan);
+    this.elections = elections.filter(notifyScriptsStopCheckedService).flatMap((election) => {
+      const instance = findResourceGroupForElection(election, plan);
       return instance ? [{ election, group: instance.group }] : [];
     });
   }
@@ -271,7 +280,7 @@ export class RunningServices {
    * Adds to the conditions the checks that fail because their service is not running on the node.
    * @param when if 'at once', only the checks that fail before the next election are added
    */
-  addStoppedChecks(conditions: Conditions, placements: Placements, when?: 'at once'): Conditions {
+  failChecksOfStoppedServices(conditions: Conditions, placements: Placements, when?: 'at once'): Conditions {
     if (this.elections.length + this.members.length === 0) return conditions;
     const runsOnNode = (group: string, node: string) => placements.get(group)?.nodes.includes(node) ?? false;
     let stopped = new Set(conditions.stopped);
@@ -291,8 +300,8 @@ export class RunningServices {
   /** Returns which nodes are down and which checks fail after an event. */
   applyEvent({ conditions: before, placements }: PacemakerState, event: ClusterEvent): Conditions {
     const now = after(before, event);
-    return this.addStoppedChecks(
-      { ...now, stopped: filterStillStoppedChecks(before.stopped, before, now) },
+    return this.failChecksOfStoppedServices(
+      { ...now, stopped: filterChecksOfStillStoppedServices(before.stopped, before, now) },
       placements,
       'at once',
     );
@@ -302,8 +311,8 @@ export class RunningServices {
    * Updates which checks fail after services have started or stopped with their resource groups. Returns undefined if
    * no check result has changed.
    */
-  applyServiceChanges({ conditions, placements }: PacemakerState): Conditions | undefined {
-    const now = this.addStoppedChecks(conditions, placements);
+  updateChecksAfterServicesMove({ conditions, placements }: PacemakerState): Conditions | undefined {
+    const now = this.failChecksOfStoppedServices(conditions, placements);
     return areSetsEqual(now.stopped, conditions.stopped) ? undefined : now;
   }
 }
@@ -334,16 +343,19 @@ export class PlacementModel implements Scheduler {
   /** @param tested lets a test simulate a modified plan instead of the translated one */
   constructor({ plan, elections }: VerificationSubject, tested: Plan = plan) {
     this.plan = tested;
-    this.groups = contentsOf(tested).groups;
-    this.watched = listWatchedAttributes(plan, elections);
+    this.groups = getPlanResourceIndex(tested).groups;
+    this.watched = listNodeAttributesSetByChecks(plan, elections);
     this.running = new RunningServices({ plan, elections });
-    this.addresses = new Set(contentsOf(tested).addresses.map(({ resource }) => resource));
+    this.addresses = new Set(getPlanResourceIndex(tested).addresses.map(({ resource }) => resource));
   }
 
   start(): ModelledState {
     const early = this.placeAllGroups(usualConditions, new Map(), () => true);
-    const conditions = this.running.addStoppedChecks(usualConditions, new Map(), 'at once');
-    return { ...this.settleServices(this.placeAllGroups(conditions, new Map())), early: early.placements };
+    const conditions = this.running.failChecksOfStoppedServices(usualConditions, new Map(), 'at once');
+    return {
+      ...this.placeGroupsUntilStable(this.placeAllGroups(conditions, new Map())),
+      early: early.placements,
+    };
   }
 
   next(before: PacemakerState, event: ClusterEvent, { quorate }: { quorate: boolean }): ModelledState {
@@ -351,25 +363,32 @@ export class PlacementModel implements Scheduler {
     const early =
       event.kind === 'returns' &&
       this.placeAllGroups(conditions, before.placements, (name) => name === event.node);
-    const settled = this.settleServices(this.placeAllGroups(conditions, (early || before).placements));
+    const settled = this.placeGroupsUntilStable(
+      this.placeAllGroups(conditions, (early || before).placements),
+    );
     const state = { ...settled, ...(early && { early: early.placements }) };
-    return quorate ? state : { ...state, placements: this.placeWithoutQuorum(before, event) };
+    return quorate ? state : { ...state, placements: this.placeGroupsWithoutQuorum(before, event) };
   }
 
   /**
    * Repeats the placement of the resource groups until none moves. A service that moves with its group changes check
    * results, which can move groups again.
    */
-  private settleServices(state: ModelledState, left = maxSettleRounds): ModelledState {
-    const changed = left > 0 && this.running.applyServiceChanges(state);
-    return changed ? this.settleServices(this.placeAllGroups(changed, state.placements), left - 1) : state;
+  private placeGroupsUntilStable(state: ModelledState, left = maxSettleRounds): ModelledState {
+    const changed = left > 0 && this.running.updateChecksAfterServicesMove(state);
+    return changed
+      ? this.placeGroupsUntilStable(this.placeAllGroups(changed, state.placements), left - 1)
+      : state;
   }
 
   /**
    * Returns where the resource groups run after quorum is lost. Pacemaker then starts nothing. If fencing is enabled,
    * the resources of a dead node still count as active, because Pacemaker cannot fence that node.
    */
-  private placeWithoutQuorum({ placements }: PacemakerState, event: ClusterEvent): Map<string, Placement> {
+  private placeGroupsWithoutQuorum(
+    { placements }: PacemakerState,
+    event: ClusterEvent,
+  ): Map<string, Placement> {
     const { quorumPolicy, fencing } = this.plan.cluster;
     return new Map(
       this.groups.map(({ id }) => {
@@ -414,8 +433,8 @@ export class PlacementModel implements Scheduler {
       const places = nodes
         .map((node) => ({
           name: node.name,
-          sum: sumOf(scores.get(group.id)?.get(node.name) ?? []),
-          broken: group.members.findIndex((id) => hasFailed(this.plan, id, node.attributes)),
+          sum: sumScores(scores.get(group.id)?.get(node.name) ?? []),
+          broken: group.members.findIndex((id) => hasResourceFailedOnNode(this.plan, id, node.attributes)),
         }))
         .filter(({ sum }) => sum >= 0);
       return [group.id, this.placeGroup(group, places, before.get(group.id)?.nodes[0])] as const;
@@ -446,9 +465,9 @@ export class PlacementModel implements Scheduler {
  * currently runs the group.
  */
 export function rankHealthyNodes(plan: Plan, { group: id, nodes }: PlanInstance, holder?: string) {
-  const usual = knownUsual.get(plan) ?? computeHealthyAttributes(plan);
+  const usual = knownUsual.get(plan) ?? computeAttributesOfHealthyNodes(plan);
   knownUsual.set(plan, usual);
-  const group = contentsOf(plan).byId.get(id);
+  const group = getPlanResourceIndex(plan).byId.get(id);
   return nodes
     .map((member) => {
       const node = { name: member.node, attributes: usual.get(member.node) ?? {} };
@@ -456,7 +475,7 @@ export function rankHealthyNodes(plan: Plan, { group: id, nodes }: PlanInstance,
         group?.kind === 'group' ? computeGroupScores(plan, group, node, node.name === holder) : [];
       // Infinite scores are ignored. With all checks succeeding, they can only come from a check with `reverse`, such
       // as a test for maintenance mode, which normally fails.
-      return { ...member, name: node.name, sum: sumOf(scores.filter(Number.isFinite)) };
+      return { ...member, name: node.name, sum: sumScores(scores.filter(Number.isFinite)) };
     })
     .sort((a, b) => b.sum - a.sum);
 }
@@ -488,7 +507,7 @@ function selectBestNodes<T extends Pick<Candidate, 'name' | 'sum'>>(
   return staying ? [staying] : best;
 }
 
-function sumOf(scores: Scores): number {
+function sumScores(scores: Scores): number {
   return scores.reduce((sum, score) => sum + score, 0);
 }
 
@@ -498,13 +517,13 @@ function computeGroupScores(
   { name, attributes }: Node,
   holds: boolean,
 ): Scores {
-  const ofConstraints = (contentsOf(plan).locations.get(id) ?? []).map((constraint) =>
+  const ofConstraints = (getPlanResourceIndex(plan).locations.get(id) ?? []).map((constraint) =>
     computeConstraintScore(name, attributes, constraint),
   );
   const ofClones = plan.colocations
     .filter(({ resource }) => resource === id)
     .map((colocation) => {
-      const runs = !hasFailed(plan, colocation.with.replace(/-clone$/, ''), attributes);
+      const runs = !hasResourceFailedOnNode(plan, colocation.with.replace(/-clone$/, ''), attributes);
       if (colocation.score === 'INFINITY') return runs ? 0 : Number.NEGATIVE_INFINITY;
       return runs ? Number(colocation.score) : 0;
     });
@@ -514,8 +533,8 @@ function computeGroupScores(
   return [...ofConstraints, ...ofClones, stays].filter((score) => score !== 0).sort((a, b) => b - a);
 }
 
-function hasFailed(plan: Plan, id: string, attributes: Attributes): boolean {
-  const service = contentsOf(plan).byId.get(id);
+function hasResourceFailedOnNode(plan: Plan, id: string, attributes: Attributes): boolean {
+  const service = getPlanResourceIndex(plan).byId.get(id);
   return (
     service?.meta['migration-threshold'] !== '0' &&
     Object.entries(attributes).some(

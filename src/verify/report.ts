@@ -1,10 +1,10 @@
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
 import type { ClusterEvent } from '../keepalived/election.ts';
-import { type Fate, lineOf, type Place } from '../plan/plan.ts';
+import { type Fate, formatFileAndLine, type Place } from '../plan/plan.ts';
 import { isXmlText, quoteXml } from '../quote-xml.ts';
-import { visibleJson } from '../shell/quote-text.ts';
+import { formatTerminalSafeJson } from '../shell/quote-text.ts';
 import type { Difference, Verification } from './compare.ts';
-import { listElectionLines, toUniquePlaces } from './deviations.ts';
+import { keepOnePositionPerLine, listConfigLinesAffectingElection } from './deviations.ts';
 import type { Scenario } from './scenarios.ts';
 
 /** One way in which Pacemaker behaves differently from Keepalived, as the output of `verify` shows it. */
@@ -58,7 +58,7 @@ export function buildVerificationReport(
   { scenarios, compared, differences, leftOut, neverStarted }: Verification,
   { pairsLeftOut, seed, tools, diagnostics = [] }: Run,
 ): VerificationReport {
-  const seen = differences.map(reportDifference);
+  const seen = differences.map(convertDifferenceToReportEntry);
   const reported = [...seen, ...listUnsimulatedDifferences(diagnostics, seen)].sort(
     (a, b) => Number(a.announced) - Number(b.announced),
   );
@@ -79,11 +79,11 @@ export function buildVerificationReport(
   return { format: 'kp2pcm.verify/1', agrees, ...counts, differences: reported };
 }
 
-function reportDifference(difference: Difference): ReportedDifference {
+function convertDifferenceToReportEntry(difference: Difference): ReportedDifference {
   const { group, scenario, expected, found, announcedBy, count, election, isMinority } = difference;
   const lines = announcedBy
     ? announcedBy.flatMap((deviation) => deviation.lines)
-    : listElectionLines(election);
+    : listConfigLinesAffectingElection(election);
   return {
     group,
     announced: announcedBy !== undefined,
@@ -93,7 +93,7 @@ function reportDifference(difference: Difference): ReportedDifference {
     keepalived: expected,
     pacemaker: found.nodes,
     scenarios: count,
-    lines: isMinority ? [] : toUniquePlaces(lines),
+    lines: isMinority ? [] : keepOnePositionPerLine(lines),
     fates: (announcedBy ?? []).flatMap(({ fates }) => fates),
   };
 }
@@ -106,13 +106,13 @@ function listUnsimulatedDifferences(
   diagnostics: readonly Diagnostic[],
   seen: readonly ReportedDifference[],
 ): ReportedDifference[] {
-  const known = new Set(seen.flatMap(({ lines }) => lines.map(lineOf)));
+  const known = new Set(seen.flatMap(({ lines }) => lines.map(formatFileAndLine)));
   return diagnostics.flatMap(({ code, summary, at }): ReportedDifference[] => {
-    if (!['KP382', 'KP384', 'KP387'].includes(code) || !at || known.has(lineOf(at))) return [];
+    if (!['KP382', 'KP384', 'KP387'].includes(code) || !at || known.has(formatFileAndLine(at))) return [];
     const sentence =
       code === 'KP387' ? summary : `${summary}: with Pacemaker, the VIPs stay on the active node`;
     const nothing = { group: '', events: [], keepalived: [], pacemaker: [], scenarios: 0, fates: [] };
-    return [{ ...nothing, announced: true, codes: [code], sentence, lines: toUniquePlaces([at]) }];
+    return [{ ...nothing, announced: true, codes: [code], sentence, lines: keepOnePositionPerLine([at]) }];
   });
 }
 
@@ -140,16 +140,16 @@ function describeDifference(difference: Difference): string {
   const { scenario, before, expected, found, group, isEarly, isMinority } = difference;
   const event = scenario.length === 0 ? 'At the start' : `After ${describeScenario(scenario)}`;
   const when = isEarly ? `${event}, until its checks have reported` : event;
-  const keepalived = [...new Set(expected.map((nodes) => describeMove(before, nodes)))].join(' or ');
+  const keepalived = [...new Set(expected.map((nodes) => describeVipMove(before, nodes)))].join(' or ');
   const partly = !found.whole ? ', but not all of them' : found.lacksService ? ', without their service' : '';
   // After a loss of quorum, the VIPs may have gone down with their failed node. The description therefore says "runs
   // the VIPs on no node" instead of "stops the VIPs".
   const formerly = isMinority && found.nodes.length === 0 ? [] : before;
-  return `${when}: Keepalived ${keepalived}, Pacemaker ${describeMove(formerly, found.nodes)}${partly} (${group})`;
+  return `${when}: Keepalived ${keepalived}, Pacemaker ${describeVipMove(formerly, found.nodes)}${partly} (${group})`;
 }
 
 /** Describes what happens to the VIPs, for example `moves the VIPs to lb2`. */
-export function describeMove(before: readonly string[], nodes: readonly string[]): string {
+export function describeVipMove(before: readonly string[], nodes: readonly string[]): string {
   const [first, ...others] = nodes;
   if (first === undefined) return before.length > 0 ? 'stops the VIPs' : 'runs the VIPs on no node';
   if (others.length > 0) return `runs the VIPs on ${nodes.join(' and ')} at the same time`;
@@ -163,7 +163,7 @@ export const verifyFormats = ['text', 'json', 'junit'] as const;
 export function renderVerification(report: VerificationReport, format?: string): string {
   // The JSON format kp2pcm.verify/1 requires the key `pcs`, although verify no longer runs pcs.
   const tools = { pcs: 'not used', ...report.tools };
-  if (format === 'json') return visibleJson({ ...report, tools, notCompared: undefined });
+  if (format === 'json') return formatTerminalSafeJson({ ...report, tools, notCompared: undefined });
   return format === 'junit' ? renderJunit(report) : renderText(report);
 }
 
@@ -209,7 +209,7 @@ function renderDifference({
   scenarios,
 }: ReportedDifference): string {
   const title = announced ? `announced (${codes.join(', ')})` : 'UNANNOUNCED';
-  const places = lines.slice(0, mostLines).map(lineOf);
+  const places = lines.slice(0, mostLines).map(formatFileAndLine);
   const more = lines.length > mostLines ? ` and ${lines.length - mostLines} more` : '';
   const where = `${announced ? 'announced at' : 'decided by'} ${places.join(', ')}${more}`;
   const details = [
@@ -236,7 +236,7 @@ function renderJunit({ differences, scenarios, compared, tools }: VerificationRe
   const renderTestCase = (name: string, body: string) =>
     `    <testcase classname="kp2pcm verify" name="${escapeXmlText(name)}">${body}</testcase>`;
   const cases = differences.map(({ sentence, announced, codes, lines }) => {
-    const places = lines.map(lineOf).join(' ');
+    const places = lines.map(formatFileAndLine).join(' ');
     const body = announced
       ? `<system-out>announced by ${escapeXmlText(codes.join(', '))}</system-out>`
       : `<failure message="${escapeXmlText(sentence)}">${escapeXmlText(places)}</failure>`;

@@ -2,9 +2,9 @@ import {
   after,
   type ClusterEvent,
   type Conditions,
-  countedObjects,
   type ElectionGroup,
   happens,
+  listEffectiveTrackedObjects,
   type TrackedObject,
   usualConditions,
 } from '../keepalived/election.ts';
@@ -39,7 +39,7 @@ export interface ScenarioWishes {
 export function chooseScenarios(groups: readonly ElectionGroup[], options: ScenarioWishes) {
   const { count, most = Number.POSITIVE_INFINITY, seed } = options;
   const random = createRandomGenerator(seed);
-  const all = removeDuplicates([...changesOf(groups), ...listUntrackedLinkFailures(groups)]);
+  const all = removeDuplicateFailures([...changesOf(groups), ...listUntrackedLinkFailures(groups)]);
   const changes = options.changes === undefined ? all : shuffleList(all, random).slice(0, options.changes);
   const alone = listSingleFailureScenarios(changes);
   const two = listDoubleFailureScenarios(changes);
@@ -63,10 +63,10 @@ export function changesOf(groups: readonly ElectionGroup[]): Change[] {
   );
   const failures = contenders.flatMap((contender) =>
     contender.members
-      .flatMap((member) => countedObjects(contender, member))
-      .flatMap((object) => listObjectFailures(contender.node, object)),
+      .flatMap((member) => listEffectiveTrackedObjects(contender, member))
+      .flatMap((object) => listFailuresOfTrackedObject(contender.node, object)),
   );
-  return removeDuplicates([...deaths, ...failures]);
+  return removeDuplicateFailures([...deaths, ...failures]);
 }
 
 /**
@@ -78,16 +78,16 @@ function listUntrackedLinkFailures(groups: readonly ElectionGroup[]): Change[] {
     .flatMap(({ node, members }) =>
       members
         .flatMap(({ untrackedLinks = [] }) => untrackedLinks)
-        .flatMap((name) => listObjectFailures(node, { kind: 'interface', name, weight: 0 })),
+        .flatMap((name) => listFailuresOfTrackedObject(node, { kind: 'interface', name, weight: 0 })),
     );
 }
 
 /** Removes duplicate failures, which occur when several instances track the same object. */
-function removeDuplicates(changes: readonly Change[]): Change[] {
+function removeDuplicateFailures(changes: readonly Change[]): Change[] {
   return [...new Map(changes.map((change) => [JSON.stringify(change), change])).values()];
 }
 
-function listObjectFailures(
+function listFailuresOfTrackedObject(
   node: string,
   { kind, name, weight, isNeverUp }: Pick<TrackedObject, 'kind' | 'name' | 'weight' | 'isNeverUp'>,
 ): Change[] {
@@ -119,7 +119,7 @@ function listDoubleFailureScenarios(changes: readonly Change[]): Scenario[] {
       return [
         [...both, first.heals, second.heals],
         [...both, second.heals, first.heals],
-      ].filter(isPossible);
+      ].filter(isScenarioPossible);
     }),
   );
 }
@@ -130,7 +130,7 @@ function listMultipleFailureScenarios(changes: readonly Change[], most: number):
   return listSubsets(changes)
     .filter((chosen) => chosen.length > 2)
     .map((chosen) => [...chosen.map(({ breaks }) => breaks), ...chosen.map(({ heals }) => heals)])
-    .filter(isPossible);
+    .filter(isScenarioPossible);
 }
 
 /** Returns all subsets of a list, including the empty one. */
@@ -140,7 +140,7 @@ export function listSubsets<T>(list: readonly T[]): T[][] {
   );
 }
 
-function isPossible(scenario: Scenario): boolean {
+function isScenarioPossible(scenario: Scenario): boolean {
   return keepPossibleEvents(scenario).length === scenario.length;
 }
 

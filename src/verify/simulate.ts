@@ -1,30 +1,30 @@
 import {
-  activeNodesIn,
+  addStoppedServicesToConditions,
   after,
   type ClusterEvent,
   type Conditions,
-  computeGroupConditions,
   type ElectionGroup,
   effectivePriority,
   isInFault,
-  listPriorityTerms,
+  listMasterNodes,
+  listPriorityAndAppliedWeights,
   listTrackedObjects,
   type Masters,
   type Settled,
   settle,
 } from '../keepalived/election.ts';
 import { formatSeconds } from '../plan/failover-time.ts';
-import { type FailoverFault, lineOf, type Plan } from '../plan/plan.ts';
-import { GroupHistory, listLiveHolders, type VerificationSubject } from './compare.ts';
-import { findAnnouncedDeviations, findPlanInstance } from './deviations.ts';
+import { type FailoverFault, formatFileAndLine, type Plan } from '../plan/plan.ts';
+import { GroupHistory, listLiveNodesWithVips, type VerificationSubject } from './compare.ts';
+import { findKnownDifferencesFromKeepalived, findResourceGroupForElection } from './deviations.ts';
 import {
-  listWatchedAttributes,
+  listNodeAttributesSetByChecks,
   type ModelledState,
   PlacementModel,
   type Scores,
   type WatchedAttribute,
 } from './placement-model.ts';
-import { describeEvent, describeMove } from './report.ts';
+import { describeEvent, describeVipMove } from './report.ts';
 
 /**
  * Returns the known configuration problems of the check or link that fails in an event. Such problems explain why the
@@ -40,8 +40,10 @@ function findProblemsOfFailedCheck(
   const lines = contenders
     .flatMap(listTrackedObjects)
     .filter(({ kind, name }) => kind === object.kind && name === object.name)
-    .flatMap(({ from }) => from.map(lineOf));
-  return (plan.faults ?? []).filter(({ from }) => from.some((place) => lines.includes(lineOf(place))));
+    .flatMap(({ from }) => from.map(formatFileAndLine));
+  return (plan.faults ?? []).filter(({ from }) =>
+    from.some((place) => lines.includes(formatFileAndLine(place))),
+  );
 }
 
 /** Where Keepalived or Pacemaker runs the VIPs of a group, and why. */
@@ -85,8 +87,8 @@ const moveMs = 500;
 export function simulate(subject: VerificationSubject, events: readonly ClusterEvent[]): SimulatedStep[] {
   const { plan, elections } = subject;
   const model = new PlacementModel(subject);
-  const watched = listWatchedAttributes(plan, elections);
-  const groups = createGroupStates(subject);
+  const watched = listNodeAttributesSetByChecks(plan, elections);
+  const groups = createInitialElectionStates(subject);
   const steps: SimulatedStep[] = [];
   let state: ModelledState | undefined;
   for (const event of [undefined, ...events]) {
@@ -99,37 +101,39 @@ export function simulate(subject: VerificationSubject, events: readonly ClusterE
       const { election, history } = group;
       const placement = now.placements.get(history.group.id);
       if (!placement) throw new Error(`the model has no group ${history.group.id}`);
-      const options = {
-        saidGoodbye: event !== undefined && canSendPriorityZero(event),
-        started: event?.kind === 'returns' ? [event.node] : [],
-      };
-      const known = computeGroupConditions(election, group.settled.stopped, conditions, before?.conditions);
-      const possible = settle(election, known, group.settled.masters, options);
-      const nodesOf = (masters: Masters) => activeNodesIn(election, masters);
+      const known = addStoppedServicesToConditions(
+        election,
+        group.settled.stopped,
+        conditions,
+        before?.conditions,
+      );
+      const possible = settle(election, known, group.settled.masters, getElectionOptions(event));
+      const nodesOf = (masters: Masters) => listMasterNodes(election, masters);
       const formerNodes = nodesOf(group.settled.masters);
       // If Keepalived's election can end in several ways, choose the result that has the VIPs where Pacemaker has them.
       group.settled = possible.find(({ masters }) => nodesOf(masters).join() === placement.nodes.join()) ??
         possible[0] ?? { masters: [], withinMs: 0 };
       const divergence =
         history.continues && hasQuorum
-          ? history.compareStep(conditions, placement, now.early?.get(history.group.id))
+          ? history.comparePlacementAfterEvent(conditions, placement, now.early?.get(history.group.id))
           : undefined;
       if (divergence) group.differs = (divergence.announcedBy ?? []).map(({ code }) => `message ${code}`);
       const holders = nodesOf(group.settled.masters);
       const agrees = holders.join() === placement.nodes.join();
+      const settledConditions = addStoppedServicesToConditions(election, group.settled.stopped, conditions);
       return {
         group: history.group.id,
         keepalived: describePlacement(
           formerNodes,
           holders,
-          describePriorities(election, computeGroupConditions(election, group.settled.stopped, conditions)),
+          describePriorities(election, settledConditions),
           event && describeKeepalivedDelay(event, group.settled.withinMs, watched),
         ),
         pacemaker: describePlacement(
           before?.placements.get(history.group.id)?.nodes ?? [],
-          listLiveHolders(placement, conditions),
+          listLiveNodesWithVips(placement, conditions),
           hasQuorum
-            ? describeScores(plan, now.scores.get(history.group.id))
+            ? describeLocationScores(plan, now.scores.get(history.group.id))
             : describeNodesWithoutQuorum(plan, conditions),
           event && describePacemakerDelay(event, plan, watched),
         ),
@@ -146,14 +150,21 @@ export function simulate(subject: VerificationSubject, events: readonly ClusterE
   return steps;
 }
 
+function getElectionOptions(event: ClusterEvent | undefined) {
+  return {
+    saidGoodbye: event !== undefined && canSendPriorityZero(event),
+    started: event?.kind === 'returns' ? [event.node] : [],
+  };
+}
+
 /**
  * Returns the initial state of each VRRP instance or sync group. The simulation updates that state after each event.
  */
-function createGroupStates(subject: VerificationSubject) {
+function createInitialElectionStates(subject: VerificationSubject) {
   return subject.elections.flatMap((election) => {
-    const instance = findPlanInstance(election, subject.plan);
+    const instance = findResourceGroupForElection(election, subject.plan);
     if (!instance) return [];
-    const deviations = findAnnouncedDeviations(election, instance, subject);
+    const deviations = findKnownDifferencesFromKeepalived(election, instance, subject);
     const history = new GroupHistory({ election, id: instance.group, deviations });
     const settled: Settled = { masters: [], withinMs: 0 };
     return { election, history, settled, differs: undefined as readonly string[] | undefined };
@@ -191,7 +202,7 @@ function describePlacement(
   const reasons = first.map(([node, score]) =>
     isScore(score) ? `${node} has ${score}` : `${node} ${score}`,
   );
-  return { nodes, scores, sentence: `${describeMove(before, nodes)}${has}: ${reasons.join(', ')}` };
+  return { nodes, scores, sentence: `${describeVipMove(before, nodes)}${has}: ${reasons.join(', ')}` };
 }
 
 /** True if the text is a numeric score, and not the reason why a node has none. */
@@ -218,13 +229,13 @@ function describePriorities(election: ElectionGroup, conditions: Conditions): Ma
       if (conditions.away.has(node) || !member) return [node, 'is down'];
       if (isInFault(contender, conditions)) return [node, 'is in FAULT'];
       const total = effectivePriority(election, contender, member, conditions);
-      const sum = formatSum(listPriorityTerms(contender, member, conditions), total);
+      const sum = formatSum(listPriorityAndAppliedWeights(contender, member, conditions), total);
       return [node, member.preempts ? sum : `${sum} (nopreempt)`];
     }),
   );
 }
 
-function describeScores({ nodes }: Plan, scores?: ReadonlyMap<string, Scores>): Map<string, string> {
+function describeLocationScores({ nodes }: Plan, scores?: ReadonlyMap<string, Scores>): Map<string, string> {
   return new Map(
     nodes.map(({ name }) => {
       const terms = scores?.get(name);

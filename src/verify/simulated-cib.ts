@@ -107,7 +107,7 @@ export function reduceVipCount(cib: string, plan: Plan): { readonly cib: string;
  * Removes from a CIB all resources that are not in the given part of the plan, together with their constraints and
  * history.
  */
-export function keepResourcesOf(cib: string, part: Plan): string {
+export function removeOtherResourcesFromCib(cib: string, part: Plan): string {
   const kept = new Set(part.resources.map(({ id }) => id));
   const removeElements = (text: string, element: string, references: string): string =>
     text.replace(
@@ -128,6 +128,6 @@ export function keepResourcesOf(cib: string, part: Plan): string {
 }
 
 /** True if a rule of the CIB compares the node attribute or takes its score from it. */
-export function hasRuleAbout(cib: string, attribute: string): boolean {
+export function hasRuleUsingNodeAttribute(cib: string, attribute: string): boolean {
   return cib.includes(`attribute=${quoteXml(attribute)}`);
 }

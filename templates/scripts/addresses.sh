@@ -6,7 +6,7 @@ print_planned_vips() {
 }
 
 # Prints each INTERFACE/PREFIX on which the node has the VIP, except for the one that the plan specifies.
-list_wrong_interfaces() { # RESOURCE NODE
+list_unplanned_vip_interfaces() { # RESOURCE NODE
   local place
   for place in ${facts["$2 has $1"]:-}; do
     if [[ $place != "${plan["place $1 $2"]:-}" ]]; then printf '%s ' "$place"; fi
@@ -19,7 +19,7 @@ describe_vip_problem() { # RESOURCE "NODE-THAT-HAS-IT..."
     '') echo "$address is down" ;;
     *' '*) echo "$address is on more than one node: $2" ;;
     *)
-      places=$(list_wrong_interfaces "$1" "$2")
+      places=$(list_unplanned_vip_interfaces "$1" "$2")
       if [[ -n $places ]]; then echo "$address is ${places% } on $2, the plan says ${plan["place $1 $2"]}"; fi
       ;;
   esac

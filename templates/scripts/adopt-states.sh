@@ -1,7 +1,7 @@
 # Gives the notify agent each node's current VRRP state, so that the takeover does not run the notify scripts again.
-hooks[after_stop]+=' adopt_notify_states'
+hooks[after_stop]+=' initialize_notify_agent_states'
 
-adopt_notify_states() {
+initialize_notify_agent_states() {
   local id node owner state
   local -A states=()
   for id in "${planned_ids[@]}"; do

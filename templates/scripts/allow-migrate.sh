@@ -1,12 +1,12 @@
 # Old releases of Pacemaker cannot safely migrate a resource that has allow-migrate.
 
 # Removes allow-migrate from the plan's resources if any node has a Pacemaker that mishandles it. Any node can be DC.
-disable_unsafe_migration() { # FILE
+disable_unsafe_live_migration() { # FILE
   local node_output setting
   setting=$(IFS='|' && printf '%s' "${planned_ids[*]//./\\.}")
   setting="<nvpair( name=\"allow-migrate\"| id=\"($setting)-meta_attributes[^\"]*\"| value=\"true\"){3}"
   if ! grep -qsE "$setting" "$1" || ((${#reachable_nodes[@]} == 0)); then return 0; fi
-  node_output=$(on_nodes "${reachable_nodes[*]}" node_print_version_if_unsafe) || true
+  node_output=$(on_nodes "${reachable_nodes[*]}" node_print_version_if_migration_unsafe) || true
   if [[ -z $node_output ]]; then return 0; fi
   edit_cib_file sed -i -E "/$setting/d" "$1"
   warn "Pacemaker is too old to migrate VIPs safely (${node_output//$'\n'/, }). Each move stops and then starts them," \
@@ -15,7 +15,7 @@ disable_unsafe_migration() { # FILE
 
 # Prints Pacemaker's version if it mishandles an interrupted migration. That applies up to 2.0.4, and to 2.1.5 unless
 # the distribution has fixed it.
-node_print_version_if_unsafe() {
+node_print_version_if_migration_unsafe() {
   local version package
   version=$(crm_resource --version 2>/dev/null | awk 'NR == 1 { sub(/-.*/, "", $2); print $2 }') || true
   if [[ $version == 2.1.5 ]]; then

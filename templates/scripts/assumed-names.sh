@@ -1,7 +1,7 @@
 # This part replaces the node names that kp2pcm had to assume with the real ones, so that nobody has to edit a script.
 # Each entry of ASSUMED is a variable name, optionally followed by `address ADDRESS` or `priority INSTANCE NUMBER`.
 hooks[more_usage]+=' describe_peer_option'
-hooks[after_options]+=' name_assumed_nodes'
+hooks[after_options]+=' replace_assumed_node_names'
 
 # Node names that an earlier run has saved keep their order only if the script's header still has these names and the
 # same addresses and priorities in ASSUMED.
@@ -11,7 +11,7 @@ describe_peer_option() {
   printf '\n%s\n' '  --peer NAME   name of another node (uname -n); can be repeated. Without it, the script asks once.'
 }
 
-name_assumed_nodes() {
+replace_assumed_node_names() {
   local recorded=() recorded_for='' given=("${nodes[@]}") names=() peers=${option[peer]:-} entry
   if ((${#ASSUMED[@]} == 0)); then validate_option peer "${nodes[*]}" && return 0; fi
   { read -ra recorded && read -r recorded_for; } 2>/dev/null <"$WORK_DIR/node-names" || true
@@ -54,7 +54,7 @@ match_node_names() { # "NAME..." GIVEN-NAME-OR-GAP...
   for found in "${names[@]}"; do free=${free/ $found / }; done
   for entry in "${ASSUMED[@]}"; do
     read -r variable clue <<<"$entry"
-    found=$(on_nodes "${clue:+$free}" node_print_if_clue_matches "$clue" 2>/dev/null | xargs || true)
+    found=$(on_nodes "${clue:+$free}" node_print_if_has_address_or_priority "$clue" 2>/dev/null | xargs || true)
     if [[ $found != +([! ]) ]]; then continue; fi
     say "$found is $variable of the plan, because it has the $clue."
     names[${variable#NODE} - 1]=$found
@@ -69,7 +69,7 @@ match_node_names() { # "NAME..." GIVEN-NAME-OR-GAP...
 }
 
 # Prints an empty line if this node has the given IP address, or the given priority in keepalived.conf.
-node_print_if_clue_matches() { # "address ADDRESS" or "priority INSTANCE NUMBER"
+node_print_if_has_address_or_priority() { # "address ADDRESS" or "priority INSTANCE NUMBER"
   if [[ $1 == address* ]]; then
     if [[ -n $(ip -o addr show to "${1#* }") ]]; then echo; fi
   else
@@ -104,7 +104,7 @@ derive_cluster_name() { # NAME...
 }
 
 # Copies a script from standard input to standard output, with the real node names filled in.
-fill_in_names() {
+fill_in_real_node_names() {
   local variable edits=(-e '0,/^ASSUMED=.*/s//ASSUMED=()/')
   for variable in "${ASSUMED[@]%% *}" ${ASSUMED[0]:+CLUSTER_NAME}; do
     edits+=(-e "0,/^$variable=.*/s//$variable=${!variable}/")

@@ -11,7 +11,7 @@ main() {
   parse_options "$@"
   take_lock_and_open_log backup
   find_this_node
-  assume_reachable "${nodes[@]}"
+  set_reachable_nodes "${nodes[@]}"
   if [[ $dry_run == no ]]; then find_newest_state && fetch_newest_state; fi
   step_backup
 }

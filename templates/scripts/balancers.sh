@@ -4,9 +4,9 @@
 CHECKER_UNIT=keepalived-checker.service
 
 # keepalived-checker.service starts only after Keepalived has been killed, because it would stop keepalived.service.
-hooks[when_managed]+=' start_checkers'
+hooks[when_managed]+=' start_real_server_checkers'
 
-start_checkers() {
+start_real_server_checkers() {
   local node
   if [[ ${plan[balanced_by]} != keepalived ]]; then return 0; fi
   for node in ${plan[balancers]}; do run on_node "$node" node_start_checker "$CHECKER_UNIT"; done
@@ -58,9 +58,9 @@ node_restore_weights() { # LINES-OF-IPVSADM
 }
 
 # Checks that keepalived-checker.service runs. Without it, a failed real server would keep getting connections.
-hooks[more_checks]+=' check_checkers'
+hooks[more_checks]+=' verify_real_server_checkers_run'
 
-check_checkers() {
+verify_real_server_checkers_run() {
   local node state
   if [[ ${plan[balanced_by]} != keepalived ]]; then return 0; fi
   for node in ${plan[balancers]}; do
@@ -74,9 +74,9 @@ check_checkers() {
   done
 }
 
-hooks[before_return]+=' stop_balancers'
+hooks[before_return]+=' stop_real_server_checks'
 
-stop_balancers() {
+stop_real_server_checks() {
   local node
   for node in ${plan[balancers]}; do
     if ! is_reachable "$node"; then continue; fi

@@ -1,5 +1,5 @@
 # True if the plan bans a group from all nodes but one. No failover is expected of such a group.
-report_single_node() { # GROUP ACTIVE-NODE
+report_if_group_has_one_allowed_node() { # GROUP ACTIVE-NODE
   local candidate candidates=0
   for candidate in "${nodes[@]}"; do
     if [[ -z ${plan["avoids $1 $candidate"]:-} ]]; then candidates=$((candidates + 1)); fi

@@ -14,7 +14,7 @@ find_earlier_plan() {
   fetch_newest_state
   collect_node_facts
   if [[ -e $WORK_DIR/base.xml || -e $WORK_DIR/pushed && ! -s $WORK_DIR/pushed ]]; then convert_legacy_state; fi
-  find_earlier_elements
+  find_cib_ids_of_earlier_plans
   if ! has_earlier_plan || is_cutover_under_way; then
     set_work_dir "$own"
   elif in_maintenance && [[ ! -e $WORK_DIR/holding-still ]]; then
@@ -31,10 +31,10 @@ is_cutover_under_way() {
   for node in "${reachable_nodes[@]}"; do
     if runs_keepalived "$node"; then return 0; fi
   done
-  [[ ! -e $WORK_DIR/holding-still && $(cat "$WORK_DIR/pushed" 2>/dev/null) == "$(plan_checksum)" ]]
+  [[ ! -e $WORK_DIR/holding-still && $(cat "$WORK_DIR/pushed" 2>/dev/null) == "$(compute_plan_checksum)" ]]
 }
 
-show_change() {
+preview_plan_update() {
   local NEW_CIB=$scratch/planned.xml node
   for node in ${facts["$this_node member"]}; do
     if [[ " ${nodes[*]} " == *" $node "* ]]; then continue; fi
@@ -45,7 +45,7 @@ show_change() {
   CIB_file=$NEW_CIB cibadmin --replace --scope configuration --xml-file "$WORK_DIR/before.xml"
   inspect_existing_cluster "$WORK_DIR/before.xml" "$leaving_nodes"
   build_configuration
-  compare_with_cluster
+  merge_plan_into_live_cib
   say "Changes in the plan:"
   for node in $leaving_nodes; do say "  $node leaves the cluster"; done
   for node in ${cluster[missing]}; do say "  $node joins the cluster"; done
@@ -53,21 +53,21 @@ show_change() {
     { diff -U 0 <(print_plan_function "$WORK_DIR/scripts/rollback.sh") <(print_plan_function "$0") || true; } |
       sed -n 's/^[-+] /&/p'
   fi
-  if is_our_cluster; then dry_run=yes update_corosync_settings; fi
+  if is_cluster_created_by_migration; then dry_run=yes update_corosync_settings; fi
   warn_of_profile_change
   say "Effect on the VIPs:"
   report_vip_changes
-  stop_at_problems "The cluster has not been changed."
+  exit_if_problems_found "The cluster has not been changed."
 }
 
-find_earlier_profile() {
+find_installed_agent_profile() {
   sed -n 's/^AGENTS=\([a-z]*\).*/\1/p; /^cluster() {$/q' "$WORK_DIR/scripts/migrate.sh" 2>/dev/null | grep . ||
     guess_legacy_profile "$WORK_DIR/new.xml"
 }
 
 warn_of_profile_change() {
   local profile
-  profile=$(find_earlier_profile)
+  profile=$(find_installed_agent_profile)
   if [[ $profile == "$AGENTS" ]]; then return 0; fi
   warn "The cluster has the $profile profile, and this script converts it to the $AGENTS profile. To keep the profile," \
     "stop here and translate again with: kp2pcm --agents $profile"
@@ -79,7 +79,7 @@ print_plan_function() { # SCRIPT
 
 # Writes first.xml and next.xml, the two CIBs that are loaded in turn to update the cluster. first.xml pins the groups
 # to their nodes, because a new check reports on one node before the others and could cause a move.
-compare_with_cluster() {
+merge_plan_into_live_cib() {
   local kind text group address id node file
   local -A place=()
   collect_node_facts
@@ -109,7 +109,7 @@ compare_with_cluster() {
   done <"$scratch/merge-output"
   for file in "$scratch"/{first,next}.xml; do
     if declare -F insert_secrets >/dev/null; then insert_secrets "$file" "$file"; fi
-    die_unless_valid "$file" "Pacemaker refuses the changed configuration. The cluster has not been changed."
+    die_unless_cib_is_valid "$file" "Pacemaker refuses the changed configuration. The cluster has not been changed."
   done
   dry_run=no CIB_file=$scratch/first.xml pin_groups "${moving_groups[@]}" >/dev/null
 }
@@ -147,7 +147,7 @@ report_vip_changes() {
       cost=', with a short downtime'
       if grep -qE "action: +$id +migrate_from on $later\$" <<<"$actions"; then cost=', without downtime'; fi
       say "  ${plan["address $resource"]} moves from $now to $later$cost$why"
-    elif [[ -n $(list_wrong_interfaces "$resource" "$now") ]]; then
+    elif [[ -n $(list_unplanned_vip_interfaces "$resource" "$now") ]]; then
       say "  ${plan["address $resource"]} on $now becomes ${plan["place $resource $now"]}, with a short downtime"
     elif [[ -z $taken_over ]] && grep -qE "action: +$id +stop on $now\$" <<<"$actions"; then
       say "  ${plan["address $resource"]} restarts on $now, with a short downtime$why"
@@ -158,19 +158,19 @@ report_vip_changes() {
   if [[ -n $stay ]]; then say "  stay where they are, without downtime:$stay"; fi
 }
 
-apply_change() {
+update_cluster_to_new_plan() {
   local node remembered
   read_cluster_status "$this_node"
   # A run that was interrupted in maintenance mode can leave deleted resources in Pacemaker's history.
   remembered=${pacemaker[remembered]:-}
   if [[ $earlier_plan == */planned.xml ]]; then mv "$earlier_plan" "$WORK_DIR/new.xml"; fi
-  record_plan_on_nodes
+  copy_plan_scripts_to_nodes
   cp "$scratch/planned.xml" "$WORK_DIR/planned.new"
   mv "$WORK_DIR/planned.new" "$WORK_DIR/planned.xml"
-  distribute_state
-  if declare -F adopt_notify_states >/dev/null; then adopt_notify_states; fi
+  copy_state_files_to_nodes
+  if declare -F initialize_notify_agent_states >/dev/null; then initialize_notify_agent_states; fi
   if [[ -n $taken_over ]] || in_maintenance; then start_maintenance; fi
-  if declare -F adopt_routes >/dev/null; then adopt_routes; fi
+  if declare -F hand_routes_to_ip_route_agent >/dev/null; then hand_routes_to_ip_route_agent; fi
   apply_cib_patch first
   if in_maintenance; then
     # shellcheck disable=SC2086 # one word for each ID
@@ -179,18 +179,18 @@ apply_change() {
     run node_clear_resource_history $taken_over $remembered "${moving_groups[@]}"
     remove_leftover_vips in-place
     end_maintenance
-    return_units_to_systemd
+    reenable_units_removed_from_plan
   fi
   remove_leftover_vips
   apply_cib_patch next
-  remove_pins
+  remove_cutover_constraints
   for node in $leaving_nodes; do
     run pcs cluster node remove "$node"
     sed -i "/^$node\$/d" "$WORK_DIR/added-nodes" 2>/dev/null || true
   done
   mv "$WORK_DIR/planned.xml" "$WORK_DIR/new.xml"
-  write_state_file pushed "$(plan_checksum)"
-  distribute_state
+  write_state_file pushed "$(compute_plan_checksum)"
+  copy_state_files_to_nodes
 }
 
 # Updates the CIB with a patch. If the configuration has changed meanwhile, the cluster rejects the patch and it is
@@ -198,13 +198,13 @@ apply_change() {
 apply_cib_patch() { # first|next
   local updates
   for _ in {1..5}; do
-    compare_with_cluster
+    merge_plan_into_live_cib
     updates=$(cibadmin --query | sed -nE '/^<cib /s/.* num_updates="([0-9]+)".*/\1/p')
     crm_diff --original "$scratch/live.xml" --new "$scratch/$1.xml" |
       sed -E "/<source /s/ num_updates=\"[^\"]*/ num_updates=\"$updates/
         /<target /s/ num_updates=\"[^\"]*/ num_updates=\"$((updates + 1))/" >"$scratch/patch.xml" || true
     if [[ ! -s $scratch/patch.xml ]]; then return 0; fi
-    if run_described "apply these changes to the cluster" cibadmin --patch --xml-file "$scratch/patch.xml"; then
+    if log_description_and_run "apply these changes to the cluster" cibadmin --patch --xml-file "$scratch/patch.xml"; then
       wait_until_idle
       return 0
     fi
@@ -213,7 +213,7 @@ apply_cib_patch() { # first|next
 }
 
 # Re-enables the systemd units that the cluster no longer runs, if enabled before the migration. They keep running.
-return_units_to_systemd() {
+reenable_units_removed_from_plan() {
   local unit node
   for unit in $left_units; do
     for node in "${nodes[@]}"; do

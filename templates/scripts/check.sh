@@ -64,7 +64,7 @@ print_brief_status() {
     trap - EXIT
     exit 2
   done
-  patience=0 run_functions "check_tracked_health ${hooks[more_checks]}"
+  patience=0 run_functions "report_track_check_results ${hooks[more_checks]}"
   if ((${#faults[@]} > 0)); then
     echo "WARNING - $(IFS=';' && echo "${faults[*]//$'\n'/ }")"
     trap - EXIT
@@ -74,10 +74,10 @@ print_brief_status() {
 }
 
 # Exits if the cluster has another plan than this check.sh, which would report the differences as failures.
-refuse_other_plan() {
+exit_if_cluster_has_other_plan() {
   local message
   find_newest_state
-  message=$(describe_other_plan check.sh)
+  message=$(describe_plan_mismatch check.sh)
   if [[ -z $message ]]; then return 0; fi
   if [[ ${option[brief]:-} != yes ]]; then die "$message"; fi
   echo "UNKNOWN - $message"
@@ -99,16 +99,16 @@ main() {
   else
     take_lock_and_open_log check
   fi
-  read_recorded_vips
+  read_vips_of_all_plans
   find_this_node
   find_reachable_nodes
-  refuse_other_plan
+  exit_if_cluster_has_other_plan
   if ((${#reachable_nodes[@]} < ${#nodes[@]})); then not_ok "not every node answers"; fi
   if [[ ${option[brief]:-} == yes ]]; then
     print_brief_status
     return 0
   fi
-  run_functions "${hooks[place_checks]} check_tracked_health ${hooks[more_checks]}"
+  run_functions "${hooks[place_checks]} report_track_check_results ${hooks[more_checks]}"
   if [[ ${option[drill]:-} == yes ]]; then
     if ((problems > 0)); then die "The failover test does not run while a check fails."; fi
     check_no_other_run

@@ -1,5 +1,5 @@
 hooks[place_checks]='check_vips check_groups'
-hooks[more_checks]='check_cluster check_boot check_fencing'
+hooks[more_checks]='check_cluster check_services_enabled_at_boot check_fencing'
 
 quiet=no # With yes, only failed checks are printed.
 faults=()
@@ -87,7 +87,7 @@ get_check_state() { # ATTRIBUTE-OR-SERVICE NODE
 }
 
 # Reports each health check on each node. It must be healthy on one node, or on two if the VIPs cannot run without it.
-check_tracked_health() {
+report_track_check_results() {
   local item name node state able places patience=${patience:-10}
   for item in ${plan[watched]}; do
     name=${plan["tracker $item"]}
@@ -131,11 +131,11 @@ check_cluster() {
       maintenance) not_ok "$node is in maintenance mode, so nothing can move to it or away from it" ;;
     esac
   done
-  report_corosync_names
+  warn_of_hostnames_in_corosync_conf
   report_check "the cluster has quorum" "the cluster has no quorum" test -n "${pacemaker[quorum]:-}"
   report_check "no action has failed" "actions have failed. See pcs status" test -z "${pacemaker[failure]:-}"
   report_check "the cluster is not in maintenance mode" "the cluster is in maintenance mode, so it manages nothing" \
-    test "$(cluster_property maintenance-mode)" != true
+    test "$(read_cluster_property maintenance-mode)" != true
   if cibadmin --query --xpath "//rsc_location[starts-with(@id,'kp-cutover-')]" >/dev/null 2>&1; then
     not_ok "the cutover has left temporary constraints. Run migrate.sh --step cutover again"
   fi
@@ -145,12 +145,12 @@ check_cluster() {
   report_check "crm_verify accepts the configuration" "crm_verify -LV complains" is_cib_valid --live-check
 }
 
-report_corosync_names() {
+warn_of_hostnames_in_corosync_conf() {
   local name node cure found=
   for name in ${facts["$this_node address"]:-}; do
     if [[ $name == *:* || $name != *[!0-9.]* ]]; then continue; fi
     found=yes cure='Write its IP address as ring0_addr, then run: pcs cluster sync'
-    if [[ " ${nodes[*]} " == *" $name "* ]] && is_our_cluster; then
+    if [[ " ${nodes[*]} " == *" $name "* ]] && is_cluster_created_by_migration; then
       cure='Run migrate.sh again to replace it with the IP address.'
     fi
     say "note    corosync.conf uses the name $name, which must resolve whenever Corosync starts. $cure"
@@ -188,7 +188,7 @@ check_constraints() {
 }
 
 # Checks what starts at boot. A disabled cluster may be intended, so it is a failure only if migrate.sh created it.
-check_boot() {
+check_services_enabled_at_boot() {
   local node text
   for node in "${reachable_nodes[@]}"; do
     if runs_keepalived "$node"; then
@@ -203,7 +203,7 @@ check_boot() {
     text="neither the cluster nor Keepalived starts when $node boots (pcs cluster enable $node)"
     if [[ ${facts["$node cluster-boot"]} == enabled ]]; then
       ok "the cluster starts when $node boots"
-    elif is_our_cluster; then
+    elif is_cluster_created_by_migration; then
       not_ok "$text"
     else
       say "note    $text"
@@ -212,7 +212,7 @@ check_boot() {
 }
 
 check_fencing() {
-  if [[ $(cluster_property stonith-enabled) != false && $(cluster_property fencing-enabled) != false ]]; then
+  if [[ $(read_cluster_property stonith-enabled) != false && $(read_cluster_property fencing-enabled) != false ]]; then
     ok "fencing is not disabled"
   elif plan_has_fencing; then
     not_ok "fencing is disabled, but the plan enables it"

@@ -28,13 +28,13 @@ find_cluster() {
   if [[ -z ${cluster[inside]} ]]; then
     cluster[state]=none
     cluster[text]="There is no cluster yet. The cluster step creates $CLUSTER_NAME."
-  elif ! is_one_cluster "$name"; then
+  elif ! are_nodes_in_same_cluster "$name"; then
     cluster[state]=foreign
     cluster[text]="The nodes belong to different clusters, or a member of $name has lost its corosync.conf. This"
     cluster[text]+=" script never destroys a cluster. If a new machine has the name of an old node, remove that node:"
     cluster[text]+=" pcs cluster node remove NODE --skip-offline --force. Then run this script again to add it back."
     cluster[text]+=" If the new machine is already up, run this before the removal: pcs host auth NODE -u hacluster"
-    if [[ -e $WORK_DIR/making-cluster && " ${!facts[*]} " != *' resource '* ]] && is_our_cluster; then
+    if [[ -e $WORK_DIR/making-cluster && " ${!facts[*]} " != *' resource '* ]] && is_cluster_created_by_migration; then
       cluster[state]=none
       cluster[text]="An earlier run left the cluster $CLUSTER_NAME unfinished. The cluster step creates it again."
       cluster[spare]+=${cluster[inside]}
@@ -52,7 +52,7 @@ find_cluster() {
 }
 
 # True if all nodes with a corosync.conf form one cluster, and no member has lost that file (pcs could not add it).
-is_one_cluster() { # NAME
+are_nodes_in_same_cluster() { # NAME
   local node inside=${facts["${cluster[inside]%% *} member"]}
   for node in ${cluster[inside]}; do
     if [[ "${facts["$node cluster"]} ${facts["$node member"]}" != "$1 $inside" || " $inside " != *" $node "* ]]; then
@@ -85,18 +85,18 @@ read_password() {
 # Runs pcs host auth on a node. Without a password it does nothing, because the nodes are then already authenticated.
 authenticate_nodes() { # ON-NODE COMMAND...
   if [[ $dry_run == no && -z $password ]]; then return 0; fi
-  run_described "$(quote_words "${@:2}") (the password on standard input)" \
+  log_description_and_run "$(quote_words "${@:2}") (the password on standard input)" \
     on_node_with_input <(printf '%s\n' "$password") "$@"
 }
 
-destroy_spare_clusters() {
+destroy_unused_clusters() {
   if [[ -z ${cluster[spare]} ]]; then return 0; fi
   say "${cluster[spare]% }: removing a cluster without resources, left by Debian's packages or by an interrupted run."
   # The cluster is killed, because a clean stop can take 20 s. Without corosync.conf, systemd cannot restart it.
   run on_nodes "${cluster[spare]}" bash -c 'rm -f /etc/corosync/corosync.conf; pcs cluster kill; pcs cluster destroy'
 }
 
-record_cluster_command() { # PROGRAM WORD...
+parse_cluster_setup_command() { # PROGRAM WORD...
   local word node=
   if [[ $2 == host ]]; then auth_command=("$@") && return 0; fi
   setup_command=("$@")
@@ -121,7 +121,7 @@ resolve_node_address() { # NODE
 
 create_cluster() {
   local word address words=()
-  destroy_spare_clusters
+  destroy_unused_clusters
   for word in "${setup_command[@]:4}"; do
     words+=("$word")
     if [[ " ${nodes[*]} " != *" $word "* || -n ${links_of[$word]:-} ]]; then continue; fi
@@ -153,7 +153,7 @@ node_shorten_first_election() {
 
 add_missing_nodes() {
   local node address links first member=${cluster[inside]%% *}
-  destroy_spare_clusters
+  destroy_unused_clusters
   for node in ${cluster[missing]}; do
     address=$(resolve_node_address "$node")
     links=${links_of[$node]:-${address:+addr=$address}}
@@ -185,14 +185,14 @@ step_cluster() {
   esac
   if [[ $dry_run == yes ]]; then return 0; fi
   collect_node_facts
-  if [[ -e $WORK_DIR/making-cluster ]] && is_our_cluster; then
+  if [[ -e $WORK_DIR/making-cluster ]] && is_cluster_created_by_migration; then
     marks=${facts["$this_node marks"]:-}
     write_state_file made-cluster "${marks##* }"
   fi
   # The state file making-cluster is removed, so that a cluster that somebody creates later is not mistaken for ours.
   remove_state_files making-cluster
   # A rollback may have stopped and disabled the cluster that an earlier run created.
-  if is_our_cluster && ! on_nodes "${nodes[*]}" systemctl is-active --quiet pacemaker.service; then
+  if is_cluster_created_by_migration && ! on_nodes "${nodes[*]}" systemctl is-active --quiet pacemaker.service; then
     run pcs cluster start --all || true
   fi
   until are_all_nodes_online; do
@@ -200,7 +200,7 @@ step_cluster() {
       die "Not all of ${nodes[*]} are online. See pcs status. This script does not start an existing cluster."
     sleep 0.5
   done
-  if is_our_cluster && [[ $(cluster_property dc-deadtime) == 1s ]]; then
+  if is_cluster_created_by_migration && [[ $(read_cluster_property dc-deadtime) == 1s ]]; then
     crm_attribute --type crm_config --name dc-deadtime --delete >/dev/null 2>&1 || true
   fi
   update_corosync_settings
@@ -208,7 +208,7 @@ step_cluster() {
   for node in "${nodes[@]}"; do
     if [[ ${facts["$node cluster-boot"]} == enabled ]]; then
       continue
-    elif is_our_cluster; then
+    elif is_cluster_created_by_migration; then
       run pcs cluster enable --all ||
         die "Neither the cluster nor Keepalived would start at boot after the cutover. See above."
     else
@@ -216,7 +216,7 @@ step_cluster() {
       warn "Neither the cluster nor Keepalived will start when $node boots. Run: pcs cluster enable $node"
     fi
   done
-  distribute_state
+  copy_state_files_to_nodes
 }
 
 lacks_link_timers() {
@@ -238,7 +238,7 @@ update_corosync_settings() {
     return 0
   elif [[ $token == "$TOKEN" && ${#names[@]} == 0 ]] && ! lacks_link_timers; then
     return 0
-  elif is_our_cluster; then
+  elif is_cluster_created_by_migration; then
     # The next pcs command copies this node's corosync.conf to all nodes.
     run on_node "$this_node" node_set_links "${names[*]}" "${link_timers[@]}"
     run pcs cluster config update totem token="$TOKEN" token_coefficient=0

@@ -7,35 +7,35 @@ keeps_properties=no
 # Lists the cluster's nodes that are not in the plan, each followed by a space.
 other_nodes=
 
-add_to_queue() { # PROGRAM WORD...
+queue_cib_command() { # PROGRAM WORD...
   queued+=("$#" "$@")
   if [[ $changing == no ]]; then say "+ $(quote_words "$@")"; fi
 }
 
 queue_plan_command() { # PROGRAM WORD...
   if [[ $1 == cibadmin ]]; then
-    add_to_queue env CIB_file="$NEW_CIB" "$@"
+    queue_cib_command env CIB_file="$NEW_CIB" "$@"
   elif [[ "$2 $3" == 'property set' ]]; then
     set_properties "${@:4}"
   elif [[ "$dry_run $changing $2 $3 ${5:-}" == 'yes yes resource create ocf:kp2pcm:'* ]]; then
     # --force is needed, because a dry run has not installed the agent.
-    add_to_queue pcs --force -f "$NEW_CIB" "${@:2}"
+    queue_cib_command pcs --force -f "$NEW_CIB" "${@:2}"
   elif [[ ${5:-} == ocf:heartbeat:IPaddr2 && " $* " == *' nodad=true '* ]]; then
-    queue_ipv6_vip "$NEW_CIB" "${@:2}"
+    queue_ipv6_vip_creation "$NEW_CIB" "${@:2}"
   elif [[ ${5:-} == ocf:heartbeat:nfsserver ]]; then
-    queue_nfs_server "$NEW_CIB" "${@:2}"
+    queue_nfs_server_creation "$NEW_CIB" "${@:2}"
   else
-    add_to_queue pcs -f "$NEW_CIB" "${@:2}"
+    queue_cib_command pcs -f "$NEW_CIB" "${@:2}"
   fi
 }
 
-run_python_of_pcs() { # OPTION...
+run_with_pcs_python_interpreter() { # OPTION...
   local interpreter
   read -ra interpreter < <(sed -n '1s/^#! *//p' "$(type -P pcs)")
   "${interpreter[@]}" "$@"
 }
 
-run_one_by_one() { # NUMBER-OF-WORDS PROGRAM WORD...
+run_commands_sequentially() { # NUMBER-OF-WORDS PROGRAM WORD...
   while (($# > 0)); do
     env "${@:2:$1}" </dev/null || { echo "This command failed: ${*:2:$1}" && return 1; }
     shift "$(($1 + 1))"
@@ -49,7 +49,7 @@ run_queued_commands() {
   if declare -F run_commands >/dev/null; then
     printf '%s\0' "${queued[@]}" | run_commands "$(type -P pcs)"
   else
-    run_one_by_one "${queued[@]}"
+    run_commands_sequentially "${queued[@]}"
   fi 2>&1 |
     { grep -vE 'node existence|^Warning: Agent|multiple arguments' || true; } | { tee -a "$log_file" || true; }
 }
@@ -70,7 +70,7 @@ set_properties() { # NAME=VALUE...
     # A plan that enables fencing overrides the existing setting, because data may depend on fencing.
     if [[ $keeps_properties == yes && $planned != *-enabled=true ]]; then
       for name in $names; do
-        value=$(cluster_property "$name")
+        value=$(read_cluster_property "$name")
         if [[ -n $value && $name=$value != *-timeout=0 ]]; then kept=$name=$value; fi
       done
     fi
@@ -80,7 +80,7 @@ set_properties() { # NAME=VALUE...
       warn "The cluster keeps its setting $kept. The plan would set $planned."
     fi
   done
-  if ((${#set[@]} > 0)); then add_to_queue pcs -f "$NEW_CIB" property set "${force[@]}" "${set[@]}"; fi
+  if ((${#set[@]} > 0)); then queue_cib_command pcs -f "$NEW_CIB" property set "${force[@]}" "${set[@]}"; fi
 }
 
 # Edits a CIB file. When a running cluster is updated, it does so even in a dry run, whose preview needs the file.
@@ -97,34 +97,34 @@ disable_link_status_check() { # FILE
 }
 
 # True if an earlier run has loaded this plan. Exits if the CIB has the plan's resource IDs from any other source.
-is_configured() { # FILE
+is_plan_already_loaded() { # FILE
   if ! grep -qFf <(printf ' id="%s"\n' "${planned_ids[@]}") "$1"; then return 1; fi
-  if [[ ! -e $WORK_DIR/pushed || $(<"$WORK_DIR/pushed") != "$(plan_checksum)" ]]; then
+  if [[ ! -e $WORK_DIR/pushed || $(<"$WORK_DIR/pushed") != "$(compute_plan_checksum)" ]]; then
     die "The cluster already has some of the resources ${planned_ids[*]}, and this plan did not create them."
   fi
   say "The cluster already has this configuration."
 }
 
-plan_checksum() {
+compute_plan_checksum() {
   declare -f plan | cksum
 }
 
 check_new_configuration() { # PREVIOUS-CONFIGURATION
   local moves
   if declare -F require_fencing >/dev/null; then require_fencing "$NEW_CIB"; fi
-  die_unless_valid "$NEW_CIB" "Pacemaker refuses the configuration in $NEW_CIB. The cluster has not been changed."
+  die_unless_cib_is_valid "$NEW_CIB" "Pacemaker refuses the configuration in $NEW_CIB. The cluster has not been changed."
   moves=$(list_pending_moves --xml-file "$NEW_CIB")
   if [[ -n $moves ]]; then die "The cluster has not been changed. With $NEW_CIB it would do this:"$'\n'"$moves"; fi
   # Loading the new CIB replaces the whole configuration, and would overwrite anybody else's change since the copy.
   if ! cibadmin --query --scope configuration | cmp -s - "$1"; then
     die "The cluster's configuration was changed in the meantime. Run the step again."
   fi
-  write_state_file pushed "$(plan_checksum)"
+  write_state_file pushed "$(compute_plan_checksum)"
 }
 
 # Removes the rest of an earlier plan, such as one that an interrupted rollback.sh has left in the cluster.
 finish_plan_removal() {
-  if [[ -e $WORK_DIR/pushed && $(<"$WORK_DIR/pushed") != "$(plan_checksum)" ]] && in_maintenance; then
+  if [[ -e $WORK_DIR/pushed && $(<"$WORK_DIR/pushed") != "$(compute_plan_checksum)" ]] && in_maintenance; then
     write_state_file removing-plan
   fi
   if [[ ! -e $WORK_DIR/removing-plan ]]; then return 0; fi
@@ -133,7 +133,7 @@ finish_plan_removal() {
   fi
   say "The cluster is in maintenance mode and still has all or part of an earlier plan. That plan is removed first."
   write_state_file holding-still
-  find_earlier_elements
+  find_cib_ids_of_earlier_plans
   remove_plan "$this_node"
   remove_state_files pushed removing-plan
 }
@@ -158,37 +158,37 @@ inspect_existing_cluster() { # FILE ["LEAVING-NODE... "]
   elif [[ -n $other_nodes ]]; then
     say "The cluster has other nodes (${other_nodes% }), so its properties are kept. Fencing, if on, needs a device."
     keeps_properties=all
-  elif ! is_our_cluster; then
+  elif ! is_cluster_created_by_migration; then
     keeps_properties=yes
   fi
 }
 
 build_configuration() {
   local node id
-  for_each_command plan queue_plan_command
+  for_each_pcs_or_cibadmin_command plan queue_plan_command
   # The plan's resources are banned from cluster nodes outside the plan, because Keepalived did not run there.
   for node in $other_nodes; do
     for id in "${planned_ids[@]}"; do
       if [[ -n ${plan["group $id"]:-} || " ${planned_ids[*]} " == *" $id-clone "* ]]; then continue; fi
-      add_to_queue pcs -f "$NEW_CIB" constraint location "$id" avoids "$node"
+      queue_cib_command pcs -f "$NEW_CIB" constraint location "$id" avoids "$node"
     done
   done
   run_queued_commands
   disable_link_status_check "$NEW_CIB"
-  if declare -F disable_unsafe_migration >/dev/null; then disable_unsafe_migration "$NEW_CIB"; fi
+  if declare -F disable_unsafe_live_migration >/dev/null; then disable_unsafe_live_migration "$NEW_CIB"; fi
 }
 
 step_configure() {
   local before=$WORK_DIR/before.xml pushed=$NEW_CIB
   if [[ $changing == yes ]]; then
-    if [[ $dry_run == yes ]]; then say "+ apply these changes to the cluster"; else apply_change; fi
+    if [[ $dry_run == yes ]]; then say "+ apply these changes to the cluster"; else update_cluster_to_new_plan; fi
     return 0
   fi
   if [[ $dry_run == no ]]; then
     collect_node_facts
     finish_plan_removal
     cibadmin --query --scope configuration >"$scratch/live.xml"
-    if is_configured "$scratch/live.xml"; then return 0; fi
+    if is_plan_already_loaded "$scratch/live.xml"; then return 0; fi
     mv "$scratch/live.xml" "$before"
     # Maintenance mode is only accepted if an interrupted rollback.sh has left it on.
     if in_maintenance && [[ ! -e $WORK_DIR/holding-still ]]; then

@@ -5,7 +5,7 @@ hooks[cluster_ready]+=' install_corosync_restart'
 hooks[at_end]+=' remove_corosync_restart'
 
 install_corosync_restart() {
-  if plan_has_fencing || ! is_our_cluster || on_nodes "${nodes[*]}" test -e "$COROSYNC_DROP_IN"; then return 0; fi
+  if plan_has_fencing || ! is_cluster_created_by_migration || on_nodes "${nodes[*]}" test -e "$COROSYNC_DROP_IN"; then return 0; fi
   install_file "$COROSYNC_DROP_IN" 644 <<<$'[Service]\nRestart=on-failure\nRestartSec=1s'
 }
 

@@ -50,6 +50,6 @@ step_backup() {
   chmod -R go= "$directory.new"
   rm -rf "$directory"
   mv "$directory.new" "$directory"
-  distribute_state
+  copy_state_files_to_nodes
   say "The backup is in $directory on every node. Only root can read it, because it contains passwords."
 }

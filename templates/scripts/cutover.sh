@@ -7,25 +7,25 @@ step_cutover() {
   if [[ $dry_run == yes && $changing == yes ]]; then return 0; fi
   if [[ $dry_run == yes ]]; then
     if ((${#reachable_nodes[@]} > 0)); then collect_node_facts && find_active_nodes; fi
-    take_over_vips "${nodes[*]}"
-    remove_pins
+    hand_vips_to_pacemaker "${nodes[*]}"
+    remove_cutover_constraints
     mask_keepalived
     return 0
   fi
-  stop_at_problems "The cutover does not start without a rollback script."
+  exit_if_problems_found "The cutover does not start without a rollback script."
   collect_node_facts
   for node in "${nodes[@]}"; do
     if runs_keepalived "$node"; then running+="$node "; fi
   done
   if in_maintenance; then
     find_active_nodes
-    stop_at_problems "The cutover needs each VIP on exactly one node. Nothing has been changed."
+    exit_if_problems_found "The cutover needs each VIP on exactly one node. Nothing has been changed."
     if [[ -z $running && ! -e $WORK_DIR/cutover-begun ]]; then
       die "$KEEPALIVED_UNIT does not run on any node. Find out what holds the VIPs. Nothing has been changed."
     elif [[ ! -s $WORK_DIR/backup/SHA256SUMS && ! -e $WORK_DIR/cutover-begun ]]; then
       die "rollback.sh needs a backup in $WORK_DIR/backup. Run --step backup first. Nothing has been changed."
     fi
-    take_over_vips "$running"
+    hand_vips_to_pacemaker "$running"
   elif [[ -n $running ]]; then
     die "Pacemaker is not in maintenance mode, and Keepalived runs on ${running% }. Run --step configure, or" \
       "rollback.sh."
@@ -36,16 +36,16 @@ step_cutover() {
   finish_cutover
 }
 
-take_over_vips() { # "NODE-WITH-KEEPALIVED..."
+hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
   local group
   say "The VIPs are on $(printf '%s\n' "${active_node[@]}" | sort -u | xargs). Keepalived runs on: ${1:-no node}"
   if [[ -n $1 && $dry_run == no ]]; then
     run_functions "${hooks[before_stop]}"
-    stop_at_problems "Keepalived has not been touched."
+    exit_if_problems_found "Keepalived has not been touched."
     check_predicted_moves "Keepalived has not been touched. Move the VIPs to their preferred nodes first" \
       "(is a check failing?), or allow the moves with --accept-moves."
     write_state_file cutover-begun
-    distribute_state
+    copy_state_files_to_nodes
   fi
   # The groups are pinned and refreshed before Keepalived stops. That is slow, and Keepalived can still fail over.
   pin_groups "${moving_groups[@]}"
@@ -53,14 +53,14 @@ take_over_vips() { # "NODE-WITH-KEEPALIVED..."
   for group in "${moving_groups[@]}"; do run crm_resource --refresh --resource "$group"; done
   wait_until_idle
   if [[ -n $1 ]]; then
-    if declare -F detach_daemons >/dev/null; then detach_daemons; fi
+    if declare -F move_daemons_out_of_keepalived_cgroup >/dev/null; then move_daemons_out_of_keepalived_cgroup; fi
     # Keepalived is disabled before it is killed, because a reboot would otherwise start it beside Pacemaker.
     run on_nodes "${nodes[*]}" systemctl disable "$KEEPALIVED_UNIT"
     run on_nodes "${nodes[*]}" node_forbid_restart "$KEEPALIVED_UNIT"
     # Failover is not possible from here until maintenance mode ends. Keepalived must stop on all nodes at once, or the
     # last one would take all VIPs. SIGTERM would make it remove its static addresses and IPVS services.
-    run_described "SIGSTOP, then SIGKILL, to $KEEPALIVED_UNIT on ${nodes[*]} at the same moment" \
-      run_in_lockstep 2 "${nodes[*]}" node_suspend_and_kill "$KEEPALIVED_UNIT" "${facts[all]:-}" "${vip_keys[@]}" || case $? in
+    log_description_and_run "SIGSTOP, then SIGKILL, to $KEEPALIVED_UNIT on ${nodes[*]} at the same moment" \
+      run_synchronized_on_nodes 2 "${nodes[*]}" node_suspend_and_kill "$KEEPALIVED_UNIT" "${facts[all]:-}" "${vip_keys[@]}" || case $? in
       2) die "Keepalived still holds the VIPs. Run the script again." ;;
       *) die "Keepalived has not stopped on all nodes, and will soon take the other nodes' VIPs. Run rollback.sh." ;;
     esac
@@ -84,13 +84,13 @@ pin_groups() { # GROUP...
       <expression id='$id-node' attribute='#uname' operation='ne' value='$owner'/></rule></rsc_location>"
   done
   if [[ -z $constraints ]]; then return 0; fi
-  run_described "keep the VIPs of $* where they are, with temporary constraints (kp-cutover-*)" \
+  log_description_and_run "keep the VIPs of $* where they are, with temporary constraints (kp-cutover-*)" \
     cibadmin --modify --allow-create --scope constraints --xml-text "<constraints>$constraints</constraints>"
 }
 
 start_maintenance() {
   write_state_file holding-still
-  distribute_state
+  copy_state_files_to_nodes
   run crm_attribute --type crm_config --name maintenance-mode --update true
   wait_until_idle
 }
@@ -102,7 +102,7 @@ end_maintenance() {
   wait_until_idle
 }
 
-remove_pins() {
+remove_cutover_constraints() {
   run cibadmin --delete-all --force --xpath '//rsc_location[starts-with(@id,"kp-cutover-")]'
   wait_until_idle
 }
@@ -156,12 +156,12 @@ node_suspend_and_kill() { # UNIT EARLIER-FACTS KEY...
 finish_cutover() {
   local quiet=yes
   remove_leftover_vips
-  remove_placeholders taken
+  remove_temporary_vips_from_lo taken
   check_vips
-  check_boot
-  stop_at_problems "The groups stay pinned to their nodes until this is fixed."
+  check_services_enabled_at_boot
+  exit_if_problems_found "The groups stay pinned to their nodes until this is fixed."
   check_predicted_moves "The VIPs are up and stay where they are. To let them move: --step cutover,check --accept-moves."
-  remove_pins
+  remove_cutover_constraints
   mask_keepalived
 }
 
@@ -169,7 +169,7 @@ finish_cutover() {
 # /etc cannot be masked, and only stays disabled.
 mask_keepalived() {
   local undo_script=$WORK_DIR/scripts-before/migrate.sh
-  if [[ -e $undo_script ]] && legacy_script_refuses_masked_unit "$undo_script"; then return 0; fi
+  if [[ -e $undo_script ]] && is_script_unable_to_unmask_keepalived "$undo_script"; then return 0; fi
   run on_nodes "${nodes[*]}" systemctl mask "$KEEPALIVED_UNIT" || true
 }
 
@@ -188,7 +188,7 @@ remove_leftover_vips() { # [in-place]
       left=${facts["$node has $resource"]}
       if [[ " $runs " == *" $node "* ]]; then
         if [[ " $left " != *" ${plan["place $resource $node"]} "* ]]; then continue; fi
-        left=$(list_wrong_interfaces "$resource" "$node")
+        left=$(list_unplanned_vip_interfaces "$resource" "$node")
       elif [[ ${1:-} == in-place ]]; then
         continue
       fi

@@ -1,7 +1,7 @@
 # Daemons that Keepalived's scripts have started are in Keepalived's control group, and would be killed with it.
 
 # Moves daemons out of Keepalived's control group before SIGSTOP. node_signal_unit moves newer ones before SIGKILL.
-detach_daemons() {
+move_daemons_out_of_keepalived_cgroup() {
   run on_nodes "${nodes[*]}" node_detach_daemons "$KEEPALIVED_UNIT" ||
     die "The cutover would kill daemons that Keepalived's scripts have started. Keepalived has not been touched."
 }
@@ -9,7 +9,7 @@ detach_daemons() {
 # Prints `KIND PID SECONDS NAME` for each process in Keepalived's control group, except Keepalived itself. KIND is
 # `script` for a process that Keepalived has started directly, else `daemon`. Scripts that read a notify FIFO are left
 # out, because the fifo agent starts them again.
-node_list_started_processes() { # UNIT
+node_list_keepalived_descendants() { # UNIT
   local group main pid parent leader session state seconds name kind
   group=$(systemctl show --property=ControlGroup "$1") main=$(systemctl show --property=MainPID "$1")
   if [[ $group != *=/* ]]; then return 0; fi
@@ -30,7 +30,7 @@ node_list_started_processes() { # UNIT
 node_detach_daemons() { # UNIT [resume]
   local attempt pids previous=
   for attempt in {1..30}; do
-    mapfile -t pids < <(node_list_started_processes "$1" | awk '$1 == "daemon" { print $2 }')
+    mapfile -t pids < <(node_list_keepalived_descendants "$1" | awk '$1 == "daemon" { print $2 }')
     if ((${#pids[@]} == 0)); then return 0; fi
     # Checks start short-lived commands all the time, so only a process that the previous attempt also saw counts.
     if ((attempt > 5)) && ! grep -qxF "$previous" < <(printf '%s\n' "${pids[@]}"); then return 0; fi

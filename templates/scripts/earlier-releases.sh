@@ -30,7 +30,7 @@ node_retire_legacy_state() { # WORK-DIRECTORY [MESSAGE]
 convert_legacy_state() {
   if [[ -e $WORK_DIR/base.xml ]]; then
     mv "$WORK_DIR"/{base,before}.xml
-  elif is_our_cluster; then
+  elif is_cluster_created_by_migration; then
     write_state_file before.xml '<configuration><crm_config/><nodes/><resources/><constraints/></configuration>'
   fi
 }
@@ -40,4 +40,4 @@ guess_legacy_profile() { # CIB-FILE
   if grep -qs 'provider="kp2pcm"' "$1" && ! grep -q '"ethmonitor_' "$1"; then echo fast; else echo standard; fi
 }
 
-legacy_script_refuses_masked_unit() { ! grep -q node_unmask_keepalived "$1"; } # SCRIPT
+is_script_unable_to_unmask_keepalived() { ! grep -q node_unmask_keepalived "$1"; } # SCRIPT

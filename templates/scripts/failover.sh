@@ -9,7 +9,7 @@ check_failover() {
     for group in "${moving_groups[@]}" $(declare -F list_groups_without_vip >/dev/null && list_groups_without_vip); do
       parts=${pacemaker["parts $group"]:-$group}
       if [[ ${pacemaker["runs ${parts%% *}"]:-} != "$node" ]]; then continue; fi
-      if declare -F report_single_node >/dev/null && report_single_node "$group" "$node"; then continue; fi
+      if declare -F report_if_group_has_one_allowed_node >/dev/null && report_if_group_has_one_allowed_node "$group" "$node"; then continue; fi
       for resource in $parts; do
         # crm_simulate prints lines such as `* Move RESOURCE ( lb1 -> lb2 )` and `* Start RESOURCE ( lb2 )`.
         target=$(awk -v id="$resource" '$2 ~ /^(Start|Move|Recover|Migrate)$/ && $3 == id && !/blocked/ {
@@ -27,7 +27,7 @@ check_failover() {
     done
   fi
   # The quorum is checked separately, because the simulation assumes that the cluster keeps it.
-  if [[ $(cluster_property no-quorum-policy) != ignore ]] && corosync-quorumtool -s 2>/dev/null | awk '
+  if [[ $(read_cluster_property no-quorum-policy) != ignore ]] && corosync-quorumtool -s 2>/dev/null | awk '
     /^Total votes:/ { votes = $3 } /^Quorum:/ { needed = $2 } END { exit !(votes && votes <= needed) }'; then
     not_ok "no failover: the cluster loses its quorum if another node fails (corosync-quorumtool -s)"
   fi
@@ -44,11 +44,11 @@ check_node_health() {
       if [[ " ${plan[*]} " == *':kp2pcm:vmac '* && ${holders[$resource]:-} != "$node" ]]; then continue; fi
       places+=("${parameter_of["$resource ip"]} ${plan["place $resource $node"]%/*}")
     done
-    while read -r line; do not_ok "$node: $line"; done < <(on_node "$node" node_find_faults "${places[@]}" || echo 'no answer')
+    while read -r line; do not_ok "$node: $line"; done < <(on_node "$node" node_find_disk_and_link_faults "${places[@]}" || echo 'no answer')
   done
 }
 
-node_find_faults() { # "VIP INTERFACE"...
+node_find_disk_and_link_faults() { # "VIP INTERFACE"...
   local interface link
   # Corosync and Pacemaker need /dev/shm for each connection, and the agents keep their state in /run.
   { df -Pk /dev/shm /run /var/lib/pacemaker 2>/dev/null || true; } |
@@ -58,8 +58,8 @@ node_find_faults() { # "VIP INTERFACE"...
       echo "there is no interface $interface for the VIPs"
     elif [[ $link == *' state '@(DOWN|LOWERLAYERDOWN)' '* ]]; then
       echo "the link of $interface is down, so a VIP would be unreachable there"
-    elif declare -F node_check_primary_vips >/dev/null; then
-      node_check_primary_vips "$interface" "${@% *}"
+    elif declare -F node_report_vips_that_are_primary_address >/dev/null; then
+      node_report_vips_that_are_primary_address "$interface" "${@% *}"
     fi
   done
 }

@@ -3,16 +3,16 @@ declare -A followed=()
 # pcs 0.10.10 is the first release that accepts the role name Promoted.
 oldest_pcs=0.10.10
 
-record_followed_resource() { # PROGRAM WORD...
+record_database_colocation() { # PROGRAM WORD...
   if [[ "$3 ${7:-}" == 'colocation Promoted' ]]; then followed[$5]=$8; fi
 }
 
-hooks[preflight]+=' check_followed_resources'
+hooks[preflight]+=' check_vips_are_on_promoted_node'
 
 # The VIP must already be on the promoted node, or the cutover would move the VIP or the database.
-check_followed_resources() {
+check_vips_are_on_promoted_node() {
   local group resource promoted holder member=${cluster[inside]%% *}
-  for_each_command plan record_followed_resource
+  for_each_pcs_or_cibadmin_command plan record_database_colocation
   for group in "${!followed[@]}"; do
     resource=${followed[$group]}
     holder=${holders[${plan["members $group"]%% *}]:-}
@@ -29,11 +29,11 @@ check_followed_resources() {
   done
 }
 
-hooks[before_return]+=' warn_of_followed_resources'
+hooks[before_return]+=' warn_vips_stop_following_database'
 
-warn_of_followed_resources() {
+warn_vips_stop_following_database() {
   local group
-  for_each_command plan record_followed_resource
+  for_each_pcs_or_cibadmin_command plan record_database_colocation
   for group in "${!followed[@]}"; do
     warn "Keepalived moves $group by its priorities, regardless of where ${followed[$group]} is promoted."
   done

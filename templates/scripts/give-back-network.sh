@@ -1,8 +1,8 @@
 # This part releases what the kp2pcm agents have set up on the nodes, because Keepalived manages it after a rollback.
-hooks[before_return]+=' release_agent_state'
+hooks[before_return]+=' hand_fifos_vmacs_routes_to_keepalived'
 hooks[after_return]+=' remove_no_accept_rules'
 
-release_agent_state() {
+hand_fifos_vmacs_routes_to_keepalived() {
   local id word words interfaces='' fifos=()
   for id in "${planned_ids[@]}"; do
     case ${plan["agent $id"]:-} in
@@ -14,7 +14,7 @@ release_agent_state() {
           fi
         done
         ;;
-      ocf:heartbeat:Route) mark_route "$id" ;;
+      ocf:heartbeat:Route) set_keepalived_route_protocol "$id" ;;
     esac
   done
   run on_nodes "${reachable_nodes[*]}" node_reset_notify_agents "${fifos[@]}"

@@ -57,7 +57,7 @@ import writeScripts from './write-scripts.sh?raw';
 
 /** Wraps a Python program in a shell function. */
 function wrapPythonProgram(name: string, program: string): string {
-  return `${name}() {\n  run_python_of_pcs /dev/fd/3 "$@" 3<<'END_OF_PYTHON'\n${program}END_OF_PYTHON\n}\n`;
+  return `${name}() {\n  run_with_pcs_python_interpreter /dev/fd/3 "$@" 3<<'END_OF_PYTHON'\n${program}END_OF_PYTHON\n}\n`;
 }
 
 /** The shell files from which migrate.sh and the other scripts are assembled. Each is included unchanged. */

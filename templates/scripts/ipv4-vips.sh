@@ -17,7 +17,7 @@ check_vips_on_unreachable_nodes() {
 }
 
 # Reports a VIP that is a primary address. Without promote_secondaries, removing it deletes the node's own address too.
-node_check_primary_vips() { # INTERFACE VIP...
+node_report_vips_that_are_primary_address() { # INTERFACE VIP...
   local primary vips
   if grep -qsx 1 /proc/sys/net/ipv4/conf/{all,"$1"}/promote_secondaries; then return 0; fi
   vips=$(printf '%s\n' "${@:2}")

@@ -3,7 +3,7 @@ hooks[preflight]+=' check_ipv6_announcements'
 
 check_ipv6_announcements() {
   query_nodes "${reachable_nodes[*]}" node_check_send_ua "${OCF_ROOT:-/usr/lib/ocf}"
-  report_findings
+  print_messages_from_nodes
 }
 
 node_check_send_ua() { # OCF-ROOT
@@ -17,7 +17,7 @@ node_check_send_ua() { # OCF-ROOT
 }
 
 # IPaddr2 has the parameter nodad since resource-agents 4.12, and pcs refuses a parameter that the agent does not have.
-queue_ipv6_vip() { # FILE WORD...
+queue_ipv6_vip_creation() { # FILE WORD...
   local word words=() agent=${OCF_ROOT:-/usr/lib/ocf}/resource.d/heartbeat/IPaddr2
   for word in "${@:2}"; do
     if [[ $word == nodad=true && -e $agent ]] && ! grep -q 'name="nodad"' "$agent"; then
@@ -26,5 +26,5 @@ queue_ipv6_vip() { # FILE WORD...
       words+=("$word")
     fi
   done
-  add_to_queue pcs -f "$1" "${words[@]}"
+  queue_cib_command pcs -f "$1" "${words[@]}"
 }

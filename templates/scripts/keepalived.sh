@@ -68,7 +68,7 @@ node_wait_until_stopped() { # UNIT
 # Runs a function on several nodes, which wait for each other TIMES times. Each time, the function prints a line and
 # reads a reply, which is sent once all nodes have printed theirs. If a node is late, or prints `moved` because a VIP
 # has moved, no reply is sent. The function must then undo its work, and the exit status is 2.
-run_in_lockstep() { # TIMES "NODE..." FUNCTION ARGUMENT...
+run_synchronized_on_nodes() { # TIMES "NODE..." FUNCTION ARGUMENT...
   local directory node pid turn patience=30 status=0 fifos=() pids=()
   directory=$(mktemp -d)
   mkfifo "$directory/replies"

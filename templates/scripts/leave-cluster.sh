@@ -6,7 +6,7 @@ control_node=
 cluster_choice=keep
 
 # Finds a node where Pacemaker answers, preferably this one. A Pacemaker that has just started gets 20 s to answer.
-find_control_node() {
+find_node_running_pacemaker() {
   local node silent=''
   for node in "$this_node" "${reachable_nodes[@]}"; do
     if [[ ${facts["$node cluster-runs"]:-} != active || " $silent" == *" $node "* ]]; then continue; fi
@@ -26,7 +26,7 @@ find_control_node() {
 
 read_cluster_resources() {
   local node id listed=''
-  find_earlier_elements
+  find_cib_ids_of_earlier_plans
   if [[ -n $control_node ]]; then
     listed=$(on_node "$control_node" cibadmin --query --scope resources | node_list_resources)
   else
@@ -52,40 +52,40 @@ check_unreachable_nodes() {
   done
 }
 
-choose_cluster_action() {
+choose_keep_stop_or_destroy_cluster() {
   if [[ -n ${option["destroy-cluster"]:-} ]]; then
     if [[ -n $left_out ]]; then
       die "The cluster cannot be destroyed without ${left_out% }, which would keep running it."
     elif [[ -n $foreign_resources ]]; then
       die "This script does not destroy a cluster that runs other resources: ${foreign_resources% }"
-    elif is_our_cluster; then
+    elif is_cluster_created_by_migration; then
       cluster_choice=destroy
     elif [[ " ${!facts[*]} " == *' cluster '* ]]; then
       die "This script does not destroy a cluster that migrate.sh did not create."
     fi
-  elif [[ -z ${option["keep-cluster"]:-}$foreign_resources && (-z $left_out || -z $control_node) ]] && is_our_cluster; then
+  elif [[ -z ${option["keep-cluster"]:-}$foreign_resources && (-z $left_out || -z $control_node) ]] && is_cluster_created_by_migration; then
     # With --without, the cluster keeps running, so that the skipped node gets the new configuration when it rejoins.
     cluster_choice=stop
   fi
 }
 
-assume_holders() {
+assume_cluster_state_for_dry_run() {
   local resource node
   say "This dry run assumes that the nodes are in a cluster that migrate.sh created."
   for node in "${nodes[@]}"; do
     assume_node_state "$node" offline
     if [[ ,${option[without]:-}, == *",$node,"* ]]; then left_out+="$node " && continue; fi
-    assume_reachable "${reachable_nodes[@]}" "$node"
+    set_reachable_nodes "${reachable_nodes[@]}" "$node"
     assume_node_state "$node" online
   done
   control_node=${reachable_nodes[0]:-}
   own_resources=${planned_ids[*]}
-  is_our_cluster() { :; }
-  choose_cluster_action
-  for resource in "${resources[@]}"; do assume_holder "$resource" "$(find_preferred_node "${plan["group $resource"]}")"; done
+  is_cluster_created_by_migration() { :; }
+  choose_keep_stop_or_destroy_cluster
+  for resource in "${resources[@]}"; do assume_vip_is_on_node "$resource" "$(find_preferred_node "${plan["group $resource"]}")"; done
 }
 
-report_manual_additions() {
+warn_of_manually_added_cib_elements() {
   local added
   if [[ -z $control_node || -z $earlier_ids ]]; then return 0; fi
   added=$(on_node "$control_node" cibadmin --query --xpath "$(node_build_removal_xpath "$earlier_ids")" 2>/dev/null |
@@ -108,11 +108,11 @@ clear_manual_moves() {
 
 # Turns maintenance mode on, so that the VIPs stay up when the cluster stops. A moving group is allowed to arrive first.
 # A Keepalived that somebody has started beside Pacemaker is killed.
-freeze_cluster() {
+enter_maintenance_for_rollback() {
   local node strays=asleep
   if [[ -n $own_resources ]]; then
     write_state_file holding-still
-    distribute_state
+    copy_state_files_to_nodes
   fi
   if [[ -n $control_node && -n $own_resources ]]; then
     if [[ $dry_run == no ]] && ! in_maintenance; then
@@ -155,7 +155,7 @@ node_store_maintenance_mode() { # CONTROL-NODE
   fi
 }
 
-apply_cluster_action() {
+keep_stop_or_destroy_cluster() {
   case $cluster_choice in
     keep)
       if [[ -n $own_resources && -z $control_node ]]; then return 0; fi
@@ -191,7 +191,7 @@ apply_cluster_action() {
 report_remaining_work() {
   local node
   write_state_file left-out "$left_out"
-  distribute_state
+  copy_state_files_to_nodes
   if [[ ${newest[legacy]} == yes ]]; then run on_nodes "${reachable_nodes[*]}" node_retire_legacy_state "$WORK_DIR"; fi
   for node in $left_out; do
     if [[ -n $control_node ]]; then

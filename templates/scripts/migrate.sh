@@ -37,14 +37,14 @@ confirm_before_changes() {
   if [[ -z ${cluster[state]} ]]; then find_cluster; fi
   if [[ $changing == yes ]] && { is_step_selected cluster || is_step_selected configure; }; then
     if is_step_selected prepare; then has_unconfirmed_agents=yes; fi
-    show_change
+    preview_plan_update
     question+=" The cluster will keep running during the change."
   elif is_step_selected cutover; then
     question+=" Keepalived will be stopped on all nodes, and Pacemaker will take over the VIPs."
     question+=" This takes about a minute, or longer with many VIPs. There are no further questions."
   fi
   if is_step_selected cluster; then
-    report_name_and_token
+    report_cluster_name_and_token_changes
     read_password
     if [[ ${cluster[state]} == partial ]]; then question+=" ${cluster[text]}"; fi
   fi
@@ -52,19 +52,19 @@ confirm_before_changes() {
   has_unconfirmed_agents=no
 }
 
-report_name_and_token() {
+report_cluster_name_and_token_changes() {
   local name token
   if [[ ${cluster[state]} != @(there|partial) ]]; then return 0; fi
   read -r name token _ <<<"${facts["${cluster[inside]%% *} marks"]}"
   if [[ $name != "$CLUSTER_NAME" ]]; then say "The cluster keeps its name, $name, instead of $CLUSTER_NAME."; fi
-  if [[ $token != "$TOKEN" && $token != - ]] && is_our_cluster; then
+  if [[ $token != "$TOKEN" && $token != - ]] && is_cluster_created_by_migration; then
     warn "Corosync's token changes from $token ms to $TOKEN ms, which changes the failover time. To keep the token," \
       "stop here and translate again with this in kp2pcm.yaml: cluster: { token: ${token}ms }"
   fi
 }
 
 # Copies the scripts of this plan to every node. From then on, the cluster is rolled back with this plan's rollback.sh.
-record_plan_on_nodes() {
+copy_plan_scripts_to_nodes() {
   local coming=$WORK_DIR/scripts.new
   # rollback.sh is written first, because the running script may be in a directory that is replaced below.
   write_rollback_script
@@ -82,11 +82,11 @@ record_plan_on_nodes() {
   mv "$coming" "$WORK_DIR/scripts"
   write_state_file plan "$PLAN_ID"
   if declare -F record_node_names >/dev/null; then record_node_names; fi
-  sort -u <(print_planned_vips) <(print_recorded_vips) >"$WORK_DIR/places.new"
+  sort -u <(print_planned_vips) <(print_vips_of_earlier_plans) >"$WORK_DIR/places.new"
   mv "$WORK_DIR/places.new" "$WORK_DIR/all-places"
   # The VIP list `places` stays empty. An old check.sh would advise deleting each VIP in it that its own plan lacks.
   : >"$WORK_DIR/places"
-  distribute_state
+  copy_state_files_to_nodes
   check_rollback_on_nodes
 }
 
@@ -99,14 +99,14 @@ prepare_dry_run() {
   fi
   say "Not every node can be reached from here. This dry run assumes that there is no cluster yet, that Keepalived" \
     "runs on all nodes, and that each group is on its preferred node."
-  assume_reachable
+  set_reachable_nodes
   assume_no_cluster
   for group in "${moving_groups[@]}"; do set_active_node "$group" "$(find_preferred_node "$group")"; done
 }
 
 clean_up() {
   local status=$?
-  if [[ $has_unconfirmed_agents == yes ]]; then remove_unused_agents "$(find_earlier_profile)"; fi
+  if [[ $has_unconfirmed_agents == yes ]]; then remove_unused_agents "$(find_installed_agent_profile)"; fi
   if ((status != 0)); then warn "$advice"; fi
   rm -rf "$scratch"
 }
@@ -116,14 +116,14 @@ main() {
   parse_options "$@"
   validate_option step "$all_steps"
   read_plan
-  for_each_command cluster record_cluster_command
+  for_each_pcs_or_cibadmin_command cluster parse_cluster_setup_command
   take_lock_and_open_log migrate
   scratch=$(mktemp -d)
   trap clean_up EXIT
   trap 'exit 129' HUP
   trap 'exit 130' INT
   trap 'exit 143' TERM
-  gather_scripts
+  copy_scripts_to_temp_directory
   find_this_node
   if [[ $dry_run == yes ]]; then
     prepare_dry_run
@@ -132,7 +132,7 @@ main() {
     check_no_other_run
   fi
   if ((${#reachable_nodes[@]} > 0)); then find_earlier_plan; fi
-  read_recorded_vips
+  read_vips_of_all_plans
   for step in $all_steps; do
     if ! is_step_selected "$step"; then continue; fi
     advice="Stopped in the $step step. Nothing has been changed."
@@ -152,7 +152,7 @@ main() {
         # A closed terminal or pipe must not stop the migration halfway.
         trap '' HUP PIPE
         # The state files and the scripts must be on every node in case this run is interrupted.
-        if [[ $changing == yes && -e $WORK_DIR/scripts ]]; then distribute_state; else record_plan_on_nodes; fi
+        if [[ $changing == yes && -e $WORK_DIR/scripts ]]; then copy_state_files_to_nodes; else copy_plan_scripts_to_nodes; fi
         if [[ ${newest[legacy]} == yes ]]; then
           on_nodes "${nodes[*]}" node_retire_legacy_state "$WORK_DIR" \
             "Do not move this backup. The cluster has another plan. Run $rollback_command"
@@ -206,7 +206,7 @@ install_file() { # PATH MODE [NODE]
   # The added full stop keeps the command substitution from dropping trailing newlines.
   content=$(cat && echo .)
   for node in ${3:-"${nodes[@]}"}; do
-    run_described "install $1 on $node" on_node "$node" node_install_file "$1" "$2" "${content%.}"
+    log_description_and_run "install $1 on $node" on_node "$node" node_install_file "$1" "$2" "${content%.}"
   done
 }
 
@@ -214,13 +214,13 @@ step_check() {
   if [[ $dry_run == yes ]]; then
     say "+ check the VIPs and the cluster"
   elif [[ $changing == no ]]; then
-    run_functions "${hooks[place_checks]} check_tracked_health ${hooks[more_checks]}"
-    stop_at_problems "Pacemaker holds the VIPs."
+    run_functions "${hooks[place_checks]} report_track_check_results ${hooks[more_checks]}"
+    exit_if_problems_found "Pacemaker holds the VIPs."
     if [[ -e $WORK_DIR/scripts/check.sh ]]; then say "To check again, on any node: bash $WORK_DIR/scripts/check.sh"; fi
   else
     run_functions "${hooks[place_checks]}"
-    stop_at_problems "The cluster has the new plan, but not all of it is running."
-    run_functions "check_tracked_health ${hooks[more_checks]}"
+    exit_if_problems_found "The cluster has the new plan, but not all of it is running."
+    run_functions "report_track_check_results ${hooks[more_checks]}"
     if ((problems > 0)); then warn "The change is in place. The failed checks above are not part of it."; fi
     # The previous and the current migrate.sh are identical if this run has undone an interrupted update.
     if [[ -e $WORK_DIR/undo-untold && -e $WORK_DIR/scripts-before/migrate.sh ]] &&
@@ -229,5 +229,5 @@ step_check() {
     fi
   fi
   # The command that undoes an update is printed only once. After a later run, it would undo an older update.
-  if [[ -e $WORK_DIR/undo-untold ]]; then remove_state_files undo-untold && distribute_state; fi
+  if [[ -e $WORK_DIR/undo-untold ]]; then remove_state_files undo-untold && copy_state_files_to_nodes; fi
 }

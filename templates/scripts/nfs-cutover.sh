@@ -4,17 +4,17 @@ hooks[after_stop]+=' take_over_nfs_server'
 hooks[when_managed]+=' configure_nfs_nodes'
 
 # True if the nfsserver agent lacks the parameter nfs_server_scope (resource-agents before 4.10), so pcs refuses it.
-agent_lacks_nfs_scope() {
+nfsserver_lacks_scope_parameter() {
   local agent=${OCF_ROOT:-/usr/lib/ocf}/resource.d/heartbeat/nfsserver
   [[ -e $agent ]] && ! grep -q 'name="nfs_server_scope"' "$agent"
 }
 
-queue_nfs_server() { # FILE WORD...
+queue_nfs_server_creation() { # FILE WORD...
   local word words=()
   for word in "${@:2}"; do
-    if [[ $word != nfs_server_scope=* ]] || ! agent_lacks_nfs_scope; then words+=("$word"); fi
+    if [[ $word != nfs_server_scope=* ]] || ! nfsserver_lacks_scope_parameter; then words+=("$word"); fi
   done
-  add_to_queue pcs -f "$1" "${words[@]}"
+  queue_cib_command pcs -f "$1" "${words[@]}"
 }
 
 # Prints options that make crm_simulate treat the NFS servers of the standby nodes as stopped. The cutover stops them
@@ -73,7 +73,7 @@ node_skip_lock_notification() { # RESOURCE
 
 # Clients of NFS 4 reclaim their locks only if the server scope stays the same. The kernel uses the host name as the
 # scope, so this drop-in starts the server with the same host name on every node.
-install_nfs_scope() { # SCOPE
+install_nfs_server_scope_drop_in() { # SCOPE
   local start="echo $1 >/proc/sys/kernel/hostname; exec /usr/sbin/rpc.nfsd \$\$RPCNFSDARGS"
   if [[ $1 != +([A-Za-z0-9.-]) ]]; then return 0; fi
   install_file /etc/systemd/system/nfs-server.service.d/kp2pcm.conf 0644 <<END
@@ -89,7 +89,7 @@ configure_nfs_nodes() {
   local sources
   local -A nfs
   read_nfs_plan
-  if agent_lacks_nfs_scope; then install_nfs_scope "${parameter_of["${nfs[server]} nfs_server_scope"]:-}"; fi
+  if nfsserver_lacks_scope_parameter; then install_nfs_server_scope_drop_in "${parameter_of["${nfs[server]} nfs_server_scope"]:-}"; fi
   if [[ -z ${nfs[notifier]} ]]; then return 0; fi
   sources=${parameter_of["${nfs[notifier]} source_host"]:-}
   # shellcheck disable=SC2086 # one word for each VIP

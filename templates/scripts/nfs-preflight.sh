@@ -13,20 +13,20 @@ check_nfs_server() {
     fi
     return 0
   fi
-  active=$(find_nfs_holder)
+  active=$(find_node_with_nfs_vips)
   # The NFS checks are skipped unless exactly one node holds the VIPs. find_active_nodes reports that problem.
   if [[ $active != +([! ]) ]] || ! is_reachable "$active"; then return 0; fi
-  for id in $(list_nfs_members Filesystem); do
+  for id in $(list_nfs_group_resources Filesystem); do
     query_nodes "$(list_nfs_nodes)" node_check_nfs_disk "$active" "${parameter_of["$id device"]:-}" \
       "${parameter_of["$id directory"]}" "${parameter_of["$id fstype"]:-}"
-    report_findings
+    print_messages_from_nodes
   done
   for id in ${nfs[exports]}; do
     directory=${parameter_of["$id directory"]:-}
     exports+=("${directory%/}" "${parameter_of["$id clientspec"]:-}" "${parameter_of["$id fsid"]:-}")
   done
   query_nodes "$active" node_check_nfs_server "${nfs[state]}" "${exports[@]}"
-  report_findings
+  print_messages_from_nodes
 }
 
 node_check_nfs_disk() { # ACTIVE-NODE DEVICE DIRECTORY TYPE

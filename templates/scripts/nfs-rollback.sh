@@ -1,8 +1,8 @@
 # Gives the running NFS server back to systemd and to Keepalived's scripts.
-hooks[before_return]+=' release_shared_nfs_state give_back_nfs_server'
-hooks[at_end]+=' report_shared_nfs_state'
+hooks[before_return]+=' move_nfs_state_to_local_disk return_nfs_server_to_systemd'
+hooks[at_end]+=' warn_if_nfs_state_on_shared_disk'
 
-give_back_nfs_server() {
+return_nfs_server_to_systemd() {
   local active
   local -A nfs
   read_nfs_plan
@@ -10,7 +10,7 @@ give_back_nfs_server() {
   # The NFS servers start before Keepalived, whose health checks may need the server on every node.
   run on_nodes "${reachable_nodes[*]}" node_restore_nfs_server "$WORK_DIR/nfs-server-before" ||
     warn "nfs-server.service has not started on every node where it ran before. See: systemctl status nfs-server"
-  active=$(find_nfs_holder)
+  active=$(find_node_with_nfs_vips)
   if [[ -z $active || -n ${plan["stays ${nfs[group]}"]:-} ]]; then return 0; fi
   if [[ $active != "$(find_preferred_node "${nfs[group]}")" ]]; then
     warn "Keepalived will move ${nfs[group]} away from $active, without fencing. Check afterwards that the disk is" \
@@ -20,7 +20,7 @@ give_back_nfs_server() {
 
 # Removes the nfsserver agent's bind mount at /var/lib/nfs. That mount would keep the shared disk in use after a notify
 # script has unmounted the disk, and the next MASTER would mount the disk a second time.
-release_shared_nfs_state() {
+move_nfs_state_to_local_disk() {
   local node
   local -A nfs
   read_nfs_plan
@@ -30,7 +30,7 @@ release_shared_nfs_state() {
 }
 
 # Warns if /var/lib/nfs is still mounted from the shared disk. Only a restart of the NFS server helps then.
-report_shared_nfs_state() {
+warn_if_nfs_state_on_shared_disk() {
   local node
   local -A nfs
   read_nfs_plan

@@ -12,12 +12,12 @@ read_nfs_plan() {
       nfs[state]=${parameter_of["$id nfs_shared_infodir"]:-}
     fi
   done
-  nfs[notifier]=$(list_nfs_members nfsnotify)
-  nfs[exports]=$(list_nfs_members exportfs)
+  nfs[notifier]=$(list_nfs_group_resources nfsnotify)
+  nfs[exports]=$(list_nfs_group_resources exportfs)
 }
 
 # Prints the IDs of the resources in the NFS server's group whose agent is ocf:heartbeat:AGENT.
-list_nfs_members() { # AGENT
+list_nfs_group_resources() { # AGENT
   local id
   for id in "${planned_ids[@]}"; do
     if [[ ${plan["group $id"]:-none} != "${nfs[group]}" ]]; then continue; fi
@@ -33,7 +33,7 @@ list_nfs_nodes() {
   done
 }
 
-find_nfs_holder() {
+find_node_with_nfs_vips() {
   local vips=${plan["members ${nfs[group]}"]:-none}
   echo "${holders[${vips%% *}]:-}"
 }

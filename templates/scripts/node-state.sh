@@ -25,7 +25,7 @@ collect_node_facts() {
   done <<<"$node_output"
 }
 
-assume_holder() { holders[$1]=$2 facts["$2 has $1"]=${plan["place $1 $2"]}; } # VIP NODE
+assume_vip_is_on_node() { holders[$1]=$2 facts["$2 has $1"]=${plan["place $1 $2"]}; } # VIP NODE
 
 # Prints a line `KEY INTERFACE PREFIX-LENGTH` for each of these addresses that is up on this node.
 node_find_addresses() { # KEY...
@@ -77,7 +77,7 @@ runs_keepalived() { # NODE
 }
 
 # True if migrate.sh created the cluster: its authkey hash, or during setup its name and token, match the saved ones.
-is_our_cluster() {
+is_cluster_created_by_migration() {
   local noted node file=$WORK_DIR/made-cluster
   if [[ ! -e $file ]]; then file=$WORK_DIR/making-cluster; fi
   if [[ ! -e $file ]]; then return 1; fi

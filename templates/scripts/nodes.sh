@@ -27,7 +27,7 @@ find_reachable_nodes() {
 }
 
 # shellcheck disable=SC2120 # migrate.sh passes no arguments
-assume_reachable() { reachable_nodes=("$@"); } # NODE...
+set_reachable_nodes() { reachable_nodes=("$@"); } # NODE...
 
 is_reachable() { # NODE
   [[ " ${reachable_nodes[*]} " == *" $1 "* ]]
@@ -85,7 +85,7 @@ query_nodes() { # "NODE NODE..." COMMAND...
 }
 
 # Prints the lines of node_output that have the form `NODE problem|warn|say TEXT`.
-report_findings() {
+print_messages_from_nodes() {
   local node kind text
   while read -r node kind text; do
     case $kind in problem | warn | say) "$kind" "$node: $text" ;; esac

@@ -8,7 +8,7 @@ wait_until_idle() {
   warn "The cluster is still busy after two minutes."
 }
 
-cluster_property() { # NAME
+read_cluster_property() { # NAME
   on_node "${control_node:-$this_node}" crm_attribute --type crm_config --name "$1" --query --quiet 2>/dev/null || true
 }
 
@@ -18,10 +18,10 @@ is_cib_valid() { # --live-check, or --xml-file FILE
   complaints=$(crm_verify -V "$@" 2>&1) || [[ ${complaints##*$'\n'} == *@([Ww]arnings|need attention)* ]]
 }
 
-die_unless_valid() { is_cib_valid --xml-file "$1" || die "$2"$'\n'"$complaints"; } # FILE SENTENCE
+die_unless_cib_is_valid() { is_cib_valid --xml-file "$1" || die "$2"$'\n'"$complaints"; } # FILE SENTENCE
 
 in_maintenance() {
-  [[ $(cluster_property maintenance-mode) == true ]]
+  [[ $(read_cluster_property maintenance-mode) == true ]]
 }
 
 # The array `pacemaker` holds crm_mon's status under these keys: `runs RESOURCE` (its nodes), `parts GROUP` (its

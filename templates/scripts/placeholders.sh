@@ -17,7 +17,7 @@ node_move_vips_to_lo() { # KEY INTERFACE/LENGTH...
     echo "# $address" >>/run/kp2pcm.undo
     if [[ -z $(ip -o addr show dev lo to "$address") ]]; then ip addr add "$address/$length" dev lo; fi
   done
-  for address in "${addresses[@]}"; do node_keep_network_route "$address"; done
+  for address in "${addresses[@]}"; do node_add_fallback_subnet_route "$address"; done
   while (($# > 0)); do
     node_remove_address "${1%%\%*}" "$2"
     shift 2
@@ -35,7 +35,7 @@ node_set_arp_ignore() { # VALUE INTERFACE
 # Adds a low-priority route to the VIP's network, so that replies still go out after the VIP has moved to lo. An
 # interface that loses its last IPv4 address loses all routes, so it gets a temporary address that is unique to the
 # node. No other interface gets one, because Keepalived might send its adverts from that address.
-node_keep_network_route() { # ADDRESS
+node_add_fallback_subnet_route() { # ADDRESS
   local version=-4 interface place network spare
   if [[ $1 == *:* ]]; then version=-6; fi
   spare=$(uname -n | cksum | awk '{ printf "169.254.%d.%d/32", $1 / 256 % 254 + 1, $1 % 256 }')
@@ -43,7 +43,7 @@ node_keep_network_route() { # ADDRESS
     network=$(ip "$version" route show exact "$place" dev "$interface" proto kernel | awk 'NR == 1 { print $1 }')
     if [[ -z $network ]]; then continue; fi
     if [[ $version == -4 ]] &&
-      ! grep -qvwFf <(node_list_placeholders) <<<"$(ip -o -4 addr show dev "$interface")"; then
+      ! grep -qvwFf <(node_list_temporary_vips_on_lo) <<<"$(ip -o -4 addr show dev "$interface")"; then
       echo "ip addr del $spare dev $interface" >>/run/kp2pcm.undo
       ip addr replace "$spare" dev "$interface" scope host
     fi
@@ -52,13 +52,13 @@ node_keep_network_route() { # ADDRESS
   done
 }
 
-node_list_placeholders() {
+node_list_temporary_vips_on_lo() {
   sed -n 's/^# //p' /run/kp2pcm.undo
 }
 
 # Once the last placeholder is gone, undoes the changes to arp_ignore, routes and temporary addresses.
 node_restore_arp_ignore() {
-  if [[ ! -e /run/kp2pcm.undo ]] || grep -qwFf <(node_list_placeholders) <<<"$(ip -o addr show dev lo)"; then return 0; fi
+  if [[ ! -e /run/kp2pcm.undo ]] || grep -qwFf <(node_list_temporary_vips_on_lo) <<<"$(ip -o addr show dev lo)"; then return 0; fi
   # Errors are ignored, because an interface may no longer exist.
   tac /run/kp2pcm.undo | bash --norc 2>/dev/null || true
   rm /run/kp2pcm.undo
@@ -73,7 +73,7 @@ node_remove_placeholders() { # ADDRESS...
 }
 
 # Removes the temporary copies on lo of the VIPs that any node (`taken`) or another node (`elsewhere`) now holds.
-remove_placeholders() { # taken|elsewhere|all
+remove_temporary_vips_from_lo() { # taken|elsewhere|all
   local resource node held
   local -A released=()
   for resource in "${resources[@]}"; do

@@ -20,27 +20,27 @@ planned_ids=() resources=() moving_groups=() former_vips=() vip_keys=()
 # What the plan needs on the nodes. READ_AS is its Keepalived release, and the range of releases with the same parser.
 READ_AS=() needed_files=() requirements=() secrets=()
 
-parsed_as_keepalived() { READ_AS=("$1" "$3" "${5:-}"); } # RELEASE from RELEASE [before RELEASE]
+declare_keepalived_release() { READ_AS=("$1" "$3" "${5:-}"); } # RELEASE from RELEASE [before RELEASE]
 # Declares a file that preflight must check. Usage: needs_file on NODE to run|read|look FILE [as USER [GROUP]]
 needs_file() { needed_files+=("$2" "${7:-}" "${8:-}" "$4" "$5"); }
 needs_programs() { requirements+=("$@"); }       # PROGRAM|AGENT...
 needs_debian_packages() { plan[debian]+=" $*"; } # PACKAGE...
 needs_fedora_packages() { plan[fedora]+=" $*"; } # PACKAGE...
-delays_failback() { plan["delay $1"]=$2; }       # GROUP SECONDS
-replaces_checks() { plan[checked_units]=$*; }
-replaces_notify_scripts() { plan[notified_units]=$*; }
-leaves_interface() { leaving[$1]=$2; }                           # VIP vmac|ipvlan
-needs_secret() { secrets+=("$@"); }                              # PLACEHOLDER file|environment SOURCE
-balances_load() { plan[balanced_by]=$1 plan[balancers]=${*:2}; } # keepalived|ldirectord NODE...
+declare_preempt_delay() { plan["delay $1"]=$2; } # GROUP SECONDS
+declare_units_replacing_checks() { plan[checked_units]=$*; }
+declare_units_replacing_notify_scripts() { plan[notified_units]=$*; }
+declare_vip_moves_to_base_interface() { leaving[$1]=$2; }                      # VIP vmac|ipvlan
+needs_secret() { secrets+=("$@"); }                                            # PLACEHOLDER file|environment SOURCE
+declare_load_balancer_nodes() { plan[balanced_by]=$1 plan[balancers]=${*:2}; } # keepalived|ldirectord NODE...
 
-tracks_health() { # ATTRIBUTE-OR-SERVICE RESOURCE BAD-VALUE GROUP...
+declare_health_check() { # ATTRIBUTE-OR-SERVICE RESOURCE BAD-VALUE GROUP...
   plan[watched]+=" $1"
   plan["tracker $1"]=$2
   plan["bad $1"]=$3
   plan["needed $1"]=${4:+ ${*:4} }
 }
 
-for_each_command() { # FUNCTION-OF-THE-PLAN FUNCTION
+for_each_pcs_or_cibadmin_command() { # FUNCTION-OF-THE-PLAN FUNCTION
   eval "pcs() { $2 pcs \"\$@\"; }; cibadmin() { $2 cibadmin \"\$@\"; }"
   "$1"
   unset -f pcs cibadmin
@@ -48,7 +48,7 @@ for_each_command() { # FUNCTION-OF-THE-PLAN FUNCTION
 
 read_plan() {
   declare_needs
-  for_each_command plan record_plan_command
+  for_each_pcs_or_cibadmin_command plan record_plan_command
   register_plan_vips
 }
 
@@ -121,7 +121,7 @@ register_plan_vips() {
 }
 
 # Reads where this plan and all earlier plans since the migration have put VIPs.
-read_recorded_vips() {
+read_vips_of_all_plans() {
   local node address place key
   while read -r node address place; do
     plan["noted $node $address $place"]=yes
@@ -135,15 +135,15 @@ read_recorded_vips() {
     parameter_of["$key ip"]=$address
     vip_keys+=("$key")
     former_vips+=("$key")
-  done < <(print_planned_vips && print_recorded_vips)
+  done < <(print_planned_vips && print_vips_of_earlier_plans)
 }
 
 # Prints the VIPs of earlier plans from `all-places`. That file is stale once any rollback.sh has removed `places`.
-print_recorded_vips() {
+print_vips_of_earlier_plans() {
   { cat "$WORK_DIR/places" && cat "$WORK_DIR/all-places"; } 2>/dev/null || true
 }
 
-include_former_vips() { resources+=("${former_vips[@]}"); }
+include_vips_of_earlier_plans() { resources+=("${former_vips[@]}"); }
 
 # Prints the node with the highest score for the group. Nodes that are known to be offline or on standby are skipped.
 find_preferred_node() { # GROUP

@@ -125,7 +125,7 @@ check_nodes() {
   done
   query_nodes "${reachable_nodes[*]}" node_preflight \
     "$(declare -p nodes requirements needed_files READ_AS PCS oldest_pcs KEEPALIVED_UNIT naming lacking links)"
-  report_findings
+  print_messages_from_nodes
   # The versions are compared without their package revisions, as pcs compares them.
   versions=$(sed -nE 's/^[^ ]+ say (pcs [0-9].* Pacemaker [0-9].* Corosync [0-9].*)/\1/p' <<<"$node_output" | sort -u)
   if [[ ${cluster[state]} == none && $versions == *$'\n'* ]]; then
@@ -167,17 +167,17 @@ step_preflight() {
     return 0
   fi
   find_cluster
-  if is_our_cluster; then text=; else text=" ${cluster[inside]}"; fi
+  if is_cluster_created_by_migration; then text=; else text=" ${cluster[inside]}"; fi
   query_nodes "${reachable_nodes[*]}" node_find_unsupported_setup "$KEEPALIVED_UNIT" "$text"
-  report_findings
-  stop_at_problems "Nothing has been changed."
+  print_messages_from_nodes
+  exit_if_problems_found "Nothing has been changed."
   check_nodes
   check_rollback_script
   run_functions "${hooks[preflight]}"
-  stop_at_problems "Nothing has been changed."
+  exit_if_problems_found "Nothing has been changed."
   if [[ ${cluster[state]} == foreign ]]; then problem "${cluster[text]}"; else say "${cluster[text]}"; fi
   # In a cluster that migrate.sh created, the cluster step replaces the names with IP addresses.
-  if ! is_our_cluster; then report_corosync_names; fi
+  if ! is_cluster_created_by_migration; then warn_of_hostnames_in_corosync_conf; fi
   for node in "${nodes[@]}"; do
     text=${facts["$node starter"]:-}
     if [[ -n $text ]]; then
@@ -193,7 +193,7 @@ step_preflight() {
         problem "Keepalived would start at the next boot of $node: systemctl disable $KEEPALIVED_UNIT"
       fi
     done
-    stop_at_problems "Nothing has been changed."
+    exit_if_problems_found "Nothing has been changed."
     say "Pacemaker already holds the VIPs under an earlier plan. Only the differences will be applied."
     return 0
   fi
@@ -210,6 +210,6 @@ step_preflight() {
       problem "$node holds VIPs, but $KEEPALIVED_UNIT does not run there. Find out what has added them."
     fi
   done
-  stop_at_problems "Nothing has been changed."
+  exit_if_problems_found "Nothing has been changed."
   for group in "${moving_groups[@]}"; do say "$group: ${active_node[$group]:-no node} holds its VIPs."; done
 }

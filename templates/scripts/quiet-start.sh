@@ -1,7 +1,7 @@
 # When Keepalived starts, it runs notify_backup, and notify_master a few seconds later. A service that these scripts
 # control would be down in between. The active nodes therefore start Keepalived with bind-mounted copies of its files
 # that have no notify lines. Once Keepalived holds the VIPs, it reloads the real files, which runs no script.
-hooks[before_return]+=' hide_notify_scripts'
+hooks[before_return]+=' suppress_notify_scripts_at_start'
 hooks[holders_started]+=' restore_notify_scripts'
 
 # Maps each node that starts Keepalived without notify scripts to the VIPs that the node held before that start.
@@ -14,7 +14,7 @@ list_held_vips() { # NODE
   done
 }
 
-hide_notify_scripts() {
+suppress_notify_scripts_at_start() {
   local node group active=() displaced=''
   for node in "${reachable_nodes[@]}"; do
     if [[ -n $(list_held_vips "$node") ]]; then active+=("$node"); fi
@@ -39,12 +39,12 @@ hide_notify_scripts() {
 
 # True if VRRP has moved a VIP to or from the node. A VIP that is down because Keepalived's files do not mention it does
 # not count as moved.
-has_changed_state() { # NODE
+has_node_gained_or_lost_vip() { # NODE
   local resource now
   now=$(list_held_vips "$1")
   for resource in ${held_before[$1]} $now; do
     if [[ " ${held_before[$1]}" == *" $resource "* && " $now" == *" $resource "* ]]; then continue; fi
-    if [[ -n ${holders[$resource]:-} ]] || is_named_by_keepalived "$resource"; then return 0; fi
+    if [[ -n ${holders[$resource]:-} ]] || is_vip_in_keepalived_config "$resource"; then return 0; fi
   done
   return 1
 }
@@ -56,7 +56,7 @@ restore_notify_scripts() {
   if [[ $dry_run == no ]]; then collect_node_facts; fi
   for node in "${reachable_nodes[@]}"; do
     action=reload
-    if [[ -v held_before[$node] ]] && has_changed_state "$node"; then action=restart; fi
+    if [[ -v held_before[$node] ]] && has_node_gained_or_lost_vip "$node"; then action=restart; fi
     run on_node "$node" node_restore_notify_scripts "$KEEPALIVED_UNIT" "$action"
   done
 }

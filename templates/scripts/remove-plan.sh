@@ -22,7 +22,7 @@ node_clear_resource_history() { # RESOURCE...
   for id in "$@"; do crm_resource --refresh --resource "$id" 2>/dev/null || true; done
   # crm_resource --wait cannot be used, because it also waits for actions that maintenance mode blocks.
   for _ in {1..50}; do
-    if left=$(node_list_still_running "$@") && [[ -z $left ]]; then return 0; fi
+    if left=$(node_list_running_resources "$@") && [[ -z $left ]]; then return 0; fi
     sleep 0.2
   done
   if grep ^remembered <<<"$left"; then
@@ -32,7 +32,7 @@ node_clear_resource_history() { # RESOURCE...
 }
 
 # Prints which of these resources, or of their group members, Pacemaker still considers running on an online node.
-node_list_still_running() { # RESOURCE...
+node_list_running_resources() { # RESOURCE...
   node_print_cluster_status | awk -F '\t' -v ids=" $* " '
     { split($1, key, " ") }
     key[1] == "node" && $2 != "offline" { there[key[2]] }
@@ -48,7 +48,7 @@ list_cib_elements() { # FILE...
 # The IDs of all CIB elements, and of the resources alone, that earlier runs of migrate.sh have added to the cluster.
 earlier_ids='' earlier_resources=()
 
-find_earlier_elements() {
+find_cib_ids_of_earlier_plans() {
   local found
   found=$(list_cib_elements "$WORK_DIR"/{new,planned}.xml | grep -vxFf <(list_cib_elements "$WORK_DIR"/{before,base}.xml)) ||
     true
@@ -64,7 +64,7 @@ has_earlier_plan() {
 # The state file removing-plan tells a later migrate.sh that the cluster may have only a part of the plan.
 remove_plan() { # NODE
   write_state_file removing-plan
-  distribute_state
+  copy_state_files_to_nodes
   run on_node "$1" node_remove_plan "${planned_ids[*]} ${plan[other_ids]} $earlier_ids" "${planned_ids[@]}" \
     "${earlier_resources[@]}"
 }
@@ -77,7 +77,7 @@ node_remove_agent_states() { # RESOURCE-OR-PATTERN...
 }
 
 remove_unused_agents() { # [PROFILE]
-  run_described "remove the kp2pcm agents that no resource uses" \
+  log_description_and_run "remove the kp2pcm agents that no resource uses" \
     on_nodes "${reachable_nodes[*]}" node_remove_unused_agents "${1:-}" || warn "Some unused agents are still installed."
 }
 

@@ -20,7 +20,7 @@ END
 load_and_check_state() {
   local message
   find_newest_state
-  message=$(describe_other_plan rollback.sh)
+  message=$(describe_plan_mismatch rollback.sh)
   if [[ -n $message ]]; then die "$message"; fi
   fetch_newest_state
   if [[ ! -s $WORK_DIR/backup/SHA256SUMS ]]; then
@@ -30,19 +30,19 @@ load_and_check_state() {
   fi
 }
 
-backup_shows() { # NODE PROPERTY=VALUE
+has_unit_property_in_backup() { # NODE PROPERTY=VALUE
   [[ ! -s $WORK_DIR/backup/$1/unit ]] || grep -qx "$2" "$WORK_DIR/backup/$1/unit"
 }
 
 # The VIPs whose address appears in Keepalived's files. Other VIPs may still be there, in another notation.
 named_vips=()
-is_named_by_keepalived() { [[ " ${named_vips[*]} " == *" $1 "* ]]; }
+is_vip_in_keepalived_config() { [[ " ${named_vips[*]} " == *" $1 "* ]]; }
 
 check_keepalived() {
   local resource names unnamed=
   query_nodes "${reachable_nodes[*]}" node_check_keepalived "$KEEPALIVED_UNIT" "$WORK_DIR/backup" "${vip_keys[@]%%\%*}"
-  report_findings
-  stop_at_problems "Nothing has been changed."
+  print_messages_from_nodes
+  exit_if_problems_found "Nothing has been changed."
   names=$(awk '$2 == "names" { print tolower($3) }' <<<"$node_output")
   for resource in "${resources[@]}"; do
     if grep -qxF "${parameter_of["$resource ip"]}" <<<"$names"; then
@@ -73,7 +73,7 @@ node_check_keepalived() { # UNIT BACKUP ADDRESS...
   grep -RhowsiF -f <(printf '%s\n' "${@:3}") /etc/keepalived "$2"/*/addresses | sort -u | sed 's/^/names /' || true
 }
 
-node_start_in_lockstep() { # UNIT
+node_start_keepalived_when_all_ready() { # UNIT
   echo ready
   read -r _
   # Only scripts for LVS contain node_exclude_failed_servers. In other scripts, compgen prints nothing.
@@ -82,7 +82,7 @@ node_start_in_lockstep() { # UNIT
 
 # Starts Keepalived on all active nodes at the same moment. If one node started earlier, it would receive no adverts and
 # take the VIPs of the others. A priority that is 50 higher gives a node a lead of only 0.2 s.
-start_on_active_nodes() {
+start_keepalived_on_active_nodes() {
   local node resource key place room started=
   for node in "${reachable_nodes[@]}"; do
     room=()
@@ -103,8 +103,8 @@ start_on_active_nodes() {
     started+="$node "
   done
   if [[ -z $started ]]; then return 0; fi
-  if ! run_described "start $KEEPALIVED_UNIT at the same moment on ${started% }" \
-    run_in_lockstep 1 "$started" node_start_in_lockstep "$KEEPALIVED_UNIT"; then
+  if ! log_description_and_run "start $KEEPALIVED_UNIT at the same moment on ${started% }" \
+    run_synchronized_on_nodes 1 "$started" node_start_keepalived_when_all_ready "$KEEPALIVED_UNIT"; then
     warn "Keepalived has not started on all nodes. The placeholders on lo serve the VIPs until a node takes them."
   fi
 }
@@ -121,13 +121,13 @@ wait_for_keepalived_vips() { # RESOURCE...
     for resource in "$@"; do
       if [[ ${holders[$resource]:-} != +([! ]) ]]; then missing_vips+="${plan["address $resource"]} "; fi
     done
-    remove_placeholders elsewhere
+    remove_temporary_vips_from_lo elsewhere
     if [[ -z $missing_vips ]]; then break; fi
     sleep 0.2
   done
   # The VIPs' temporary copies on lo stay for another second, while Keepalived sends its first adverts.
   sleep 1
-  remove_placeholders taken
+  remove_temporary_vips_from_lo taken
   [[ -z $missing_vips ]]
 }
 
@@ -136,13 +136,13 @@ return_vips_to_keepalived() {
   local node resource up=("${!holders[@]}" "${!placeholders[@]}") start=(systemctl start)
   if [[ -n ${plan[balancers]} ]]; then start=(node_exclude_failed_servers systemctl start); fi
   run on_nodes "${reachable_nodes[*]}" node_unmask_keepalived "$KEEPALIVED_UNIT"
-  start_on_active_nodes
+  start_keepalived_on_active_nodes
   wait_for_keepalived_vips "${up[@]}" ||
     warn "Keepalived runs, but has not taken ${missing_vips% }. Is it in FAULT? Starting it on the other nodes now."
   run_functions "${hooks[holders_started]}"
   for node in "${reachable_nodes[@]}"; do
-    if backup_shows "$node" ActiveState=active; then run on_node "$node" "${start[@]}" "$KEEPALIVED_UNIT" || true; fi
-    if backup_shows "$node" UnitFileState=enabled; then run on_node "$node" systemctl enable "$KEEPALIVED_UNIT" || true; fi
+    if has_unit_property_in_backup "$node" ActiveState=active; then run on_node "$node" "${start[@]}" "$KEEPALIVED_UNIT" || true; fi
+    if has_unit_property_in_backup "$node" UnitFileState=enabled; then run on_node "$node" systemctl enable "$KEEPALIVED_UNIT" || true; fi
   done
   if wait_for_keepalived_vips "${up[@]}"; then return 0; fi
   for resource in "${named_vips[@]}"; do
@@ -155,12 +155,12 @@ return_vips_to_keepalived() {
 verify_rollback() {
   local resource node place reason absent=''
   wait_for_keepalived_vips "${named_vips[@]}" || true
-  remove_placeholders all
+  remove_temporary_vips_from_lo all
   collect_node_facts
   for resource in "${resources[@]}"; do
     place=${holders[$resource]:-}${placeholders[$resource]:+ and lo of ${placeholders[$resource]}}
     reason=$(explain_why_vip_is_down "$resource")
-    if ! is_named_by_keepalived "$resource"; then reason=", and Keepalived's configuration does not mention it"; fi
+    if ! is_vip_in_keepalived_config "$resource"; then reason=", and Keepalived's configuration does not mention it"; fi
     if [[ -n $place && $place != *' '* ]]; then
       say "${plan["address $resource"]} is on $place"
     elif [[ -z $place && -n $reason ]]; then
@@ -171,15 +171,15 @@ verify_rollback() {
     fi
   done
   for node in "${reachable_nodes[@]}"; do
-    if backup_shows "$node" ActiveState=active && ! runs_keepalived "$node"; then problem "Keepalived does not run on $node."; fi
-    if backup_shows "$node" UnitFileState=enabled && [[ ${facts["$node UnitFileState"]} != enabled* ]]; then
+    if has_unit_property_in_backup "$node" ActiveState=active && ! runs_keepalived "$node"; then problem "Keepalived does not run on $node."; fi
+    if has_unit_property_in_backup "$node" UnitFileState=enabled && [[ ${facts["$node UnitFileState"]} != enabled* ]]; then
       problem "Keepalived would not start at the next boot of $node."
     fi
     if [[ $cluster_choice != keep && ${facts["$node cluster-boot"]:-} == enabled ]]; then
       problem "Pacemaker would start at the next boot of $node: systemctl disable pacemaker corosync"
     fi
   done
-  stop_at_problems "Check Keepalived: journalctl -u $KEEPALIVED_UNIT"
+  exit_if_problems_found "Check Keepalived: journalctl -u $KEEPALIVED_UNIT"
   remove_state_files places all-places
   report_remaining_work
   say "Keepalived holds the VIPs${absent:+, except ${absent% }}."
@@ -193,32 +193,32 @@ main() {
   trap '' HUP PIPE
   take_lock_and_open_log rollback
   if [[ $dry_run == yes ]]; then
-    read_recorded_vips
-    assume_holders
+    read_vips_of_all_plans
+    assume_cluster_state_for_dry_run
   else
     find_this_node
     check_no_other_run
     find_reachable_nodes
     load_and_check_state
-    read_recorded_vips
-    include_former_vips
+    read_vips_of_all_plans
+    include_vips_of_earlier_plans
     collect_node_facts
-    find_control_node
+    find_node_running_pacemaker
     read_cluster_resources
     check_unreachable_nodes
-    choose_cluster_action
-    report_manual_additions
+    choose_keep_stop_or_destroy_cluster
+    warn_of_manually_added_cib_elements
     check_keepalived
     confirm "Keepalived will take the VIPs back, and this script will $cluster_choice the cluster."
     trap 'if (($? != 0)); then warn "Fix the cause and run rollback.sh again. It continues from here."; fi' EXIT
   fi
-  freeze_cluster
+  enter_maintenance_for_rollback
   # The nodes are queried again, because the VIPs could still move until maintenance mode began.
   if [[ $dry_run == no ]]; then collect_node_facts; fi
   run_functions "${hooks[before_return]}"
   return_vips_to_keepalived
   run_functions "${hooks[after_return]}"
-  apply_cluster_action
+  keep_stop_or_destroy_cluster
   run_functions "${hooks[at_end]}"
   remove_state_files cutover-begun
   remove_unused_agents

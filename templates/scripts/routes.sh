@@ -1,6 +1,6 @@
 # This part hands routes of ocf:heartbeat:Route over to Keepalived, or to the agent ip-route, which behaves like it.
 
-mark_route() { # RESOURCE
+set_keepalived_route_protocol() { # RESOURCE
   local pair words=(-4 "${parameter_of["$1 destination"]}")
   if [[ ${parameter_of["$1 family"]:-} == ip6 ]]; then words[0]=-6; fi
   for pair in 'dev device' 'via gateway' 'src source' 'table table'; do
@@ -18,7 +18,7 @@ node_mark_route() { # FAMILY DESTINATION WORD...
 }
 
 # Sets protocol 18 on routes that pass from the agent Route to ip-route. Otherwise they would stay behind at a move.
-adopt_routes() {
+hand_routes_to_ip_route_agent() {
   local id name value
   for id in "${planned_ids[@]}"; do
     if [[ ${plan["agent $id"]:-} != ocf:kp2pcm:ip-route ]]; then continue; fi
@@ -27,6 +27,6 @@ adopt_routes() {
       value=$(crm_resource --resource "$id" --get-parameter "$name" 2>/dev/null) || value=
       set_parameter "earlier-$id" "$name" "$value"
     done
-    mark_route "earlier-$id"
+    set_keepalived_route_protocol "earlier-$id"
   done
 }

@@ -84,7 +84,7 @@ problem() {
   warn "$*"
 }
 
-stop_at_problems() { # STATE-OF-THE-CLUSTER
+exit_if_problems_found() { # STATE-OF-THE-CLUSTER
   if ((problems == 0)); then return 0; fi
   if [[ $dry_run == no ]]; then die "$problems problem(s). $1"; fi
   warn "A real run would stop here: $problems problem(s)."
@@ -102,10 +102,10 @@ quote_words() {
 
 # Logs and runs a command that changes something. A dry run only prints it. Its output must contain no secret.
 run() {
-  run_described "$(quote_words "$@")" "$@"
+  log_description_and_run "$(quote_words "$@")" "$@"
 }
 
-run_described() { # DESCRIPTION COMMAND...
+log_description_and_run() { # DESCRIPTION COMMAND...
   say "+ $1"
   if [[ $dry_run == yes ]]; then return 0; fi
   # sed drops lines of XML, because a tool that rejects a configuration prints it together with its passwords.

@@ -43,7 +43,7 @@ escape_xml() { # TEXT
 insert_secrets() { # FROM TO
   local text at word secret
   check_secrets
-  stop_at_problems "The cluster has not been changed."
+  exit_if_problems_found "The cluster has not been changed."
   text=$(<"$1")
   for ((at = 0; at < ${#secrets[@]}; at += 3)); do
     word=\"${secrets[at]}\"

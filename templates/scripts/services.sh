@@ -19,13 +19,13 @@ check_units() {
   local node key unit more node_output
   for node in "${reachable_nodes[@]}"; do
     # shellcheck disable=SC2046 # one word for each unit
-    node_output=$(on_node "$node" node_list_unit_findings $(list_cluster_units "$node")) ||
+    node_output=$(on_node "$node" node_list_systemd_unit_problems $(list_cluster_units "$node")) ||
       die "$node does not report the state of its systemd units."
-    while read -r key unit more; do report_unit_finding "$node" "$key" "$unit" "$more"; done <<<"$node_output"
+    while read -r key unit more; do report_systemd_unit_problem "$node" "$key" "$unit" "$more"; done <<<"$node_output"
   done
 }
 
-report_unit_finding() { # NODE KEY UNIT MORE
+report_systemd_unit_problem() { # NODE KEY UNIT MORE
   case $2 in
     missing) problem "$1 has no unit $3, which the cluster must run there." ;;
     alias)
@@ -59,7 +59,7 @@ report_unit_finding() { # NODE KEY UNIT MORE
 }
 
 # Prints a line `KEY UNIT [DETAIL]` for each unit that is not ready to be run by the cluster.
-node_list_unit_findings() { # UNIT...
+node_list_systemd_unit_problems() { # UNIT...
   local unit key value real
   local -A is
   for unit in "$@"; do
@@ -93,12 +93,12 @@ node_resolve_unit_alias() { # UNIT
   { grep -lsE "^Alias=(.* )?${1//./\\.}( |$)" {/etc,/usr/lib,/lib}/systemd/system/*.service || true; } | sed 's#.*/##;q'
 }
 
-hooks[at_end]+=' restore_units'
+hooks[at_end]+=' reenable_systemd_units'
 
 # Re-enables and starts the cluster's systemd units that were enabled before the migration, according to the backup. A
 # unit that Keepalived's notify scripts control is not started. For a disabled unit that the backup does not list, it
 # prints a warning, because only the administrator can decide.
-restore_units() {
+reenable_systemd_units() {
   local node unit id
   for node in "${reachable_nodes[@]}"; do
     for unit in $(list_cluster_units "$node"); do

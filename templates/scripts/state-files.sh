@@ -15,7 +15,7 @@ remove_state_files() { # NAME...
 }
 
 # Copies the state files to all nodes, so that the next script can run on any of them. `serial` marks the newest copy.
-distribute_state() {
+copy_state_files_to_nodes() {
   local node
   if [[ $dry_run == yes ]]; then return 0; fi
   write_state_file serial "$(($(cat "$WORK_DIR/serial" 2>/dev/null || echo 0) + 1))"
@@ -56,7 +56,7 @@ find_newest_state() {
 }
 
 # If the cluster has another plan than this script, prints which script to run instead. Call find_newest_state first.
-describe_other_plan() { # SCRIPT
+describe_plan_mismatch() { # SCRIPT
   local command="KP_WORK_DIR=${newest[directory]} bash ${newest[directory]}/scripts/$1"
   if [[ -z ${newest[plan]} || ${newest[plan]} == "$PLAN_ID" ]]; then return 0; fi
   if ! on_node "${newest[node]}" test -e "${command##* }"; then command="the $1 of that plan"; fi

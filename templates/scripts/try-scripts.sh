@@ -1,13 +1,13 @@
 # This part finds check and notify scripts that would cause downtime at the cutover. It runs before Keepalived stops.
-hooks[before_stop]+=' test_run_checks'
-hooks[when_managed]+=' wait_for_first_results'
+hooks[before_stop]+=' run_check_scripts_once'
+hooks[when_managed]+=' wait_for_first_check_results'
 
 # Runs each check script once, on the node whose VIPs depend on it. Pacemaker runs no check until Keepalived has been
 # killed, and a script that works only under Keepalived would then take the VIPs down.
-test_run_checks() {
+run_check_scripts_once() {
   local item id group node name words
   query_nodes "${reachable_nodes[*]}" node_find_foreground_scripts "$KEEPALIVED_UNIT"
-  report_findings
+  print_messages_from_nodes
   for item in $(list_check_attributes); do
     id=${plan["tracker $item"]}
     # A check with `weight 0 reverse` is skipped, because its success is what bans a node.
@@ -18,8 +18,8 @@ test_run_checks() {
       for name in command user group timeout; do
         words+=("${parameter_of["$id $name@$node"]:-${parameter_of["$id $name"]:-}}")
       done
-      query_nodes "$node" node_test_run_check "$id" "${words[@]}"
-      report_findings
+      query_nodes "$node" node_run_check_script_once "$id" "${words[@]}"
+      print_messages_from_nodes
     done
   done
 }
@@ -33,7 +33,7 @@ list_check_attributes() {
 }
 
 # Waits for each check's first result before the groups are unpinned. A node without a result has a lower score.
-wait_for_first_results() {
+wait_for_first_check_results() {
   local item id node seconds began=$SECONDS
   if [[ $dry_run == yes ]]; then return 0; fi
   read_cluster_status "$this_node"
@@ -53,7 +53,7 @@ wait_for_first_results() {
 # Reports long-running children of Keepalived. They get SIGTERM when Keepalived dies, even in another control group.
 node_find_foreground_scripts() { # UNIT
   local kind pid seconds name
-  node_list_started_processes "$1" | sort -rnk 3 | sort -su -k 1,1 -k 4 | while read -r kind pid seconds name; do
+  node_list_keepalived_descendants "$1" | sort -rnk 3 | sort -su -k 1,1 -k 4 | while read -r kind pid seconds name; do
     if [[ $kind == daemon ]] && ((seconds >= 2)); then
       echo "say $name (process $pid) was started by a script of Keepalived, and keeps running."
     elif [[ $kind == script ]] && ((seconds >= 10)); then
@@ -64,7 +64,7 @@ node_find_foreground_scripts() { # UNIT
 }
 
 # Prints a problem if the check fails now, or would fail without Keepalived.
-node_test_run_check() { # ID COMMAND USER GROUP TIMEOUT
+node_run_check_script_once() { # ID COMMAND USER GROUP TIMEOUT
   local words file status=0 user=${3:-root}
   # eval is safe here, because kp2pcm has quoted each word of the command.
   eval "words=($2)"
@@ -72,7 +72,7 @@ node_test_run_check() { # ID COMMAND USER GROUP TIMEOUT
   file=$(type -P -- "${words[0]}") || return 0
   if [[ -n $(node_explain_exec_error "$file") ]]; then
     return 0
-  elif node_asks_for_keepalived < <(echo "${words[*]}" && grep -I '' "$file"); then
+  elif node_script_tests_if_keepalived_runs < <(echo "${words[*]}" && grep -I '' "$file"); then
     echo "problem the check $1 tests whether Keepalived runs. After the cutover it would fail on every node, and" \
       "Pacemaker would stop the VIPs. Remove that test from the check."
   else
@@ -89,7 +89,7 @@ node_test_run_check() { # ID COMMAND USER GROUP TIMEOUT
 
 # True if the shell code on standard input tests whether Keepalived runs. Each pipeline is examined alone, with quotes
 # removed. Pipelines that only print a message, or send Keepalived a signal other than 0, do not count.
-node_asks_for_keepalived() {
+node_script_tests_if_keepalived_runs() {
   local name='[ /]keepalived(\.service)?($|[ |)>`])'
   local query='\b(pgrep|pidof|pidwait|ps|is-active|(systemctl|service) .*status|SIGNAL0)\b'
   # shellcheck disable=SC2016 # it removes the $ that ends a pattern of grep

@@ -4,7 +4,7 @@ declare -A found_on=()
 # Reports a VIP that must leave Keepalived's interface. The administrator has to accept that with --accept-new-mac.
 check_virtual_interface() { # RESOURCE NODE FAULT
   local consequence interface more='' planned=${plan["place $1 $2"]}
-  interface=$(list_wrong_interfaces "$1" "$2")
+  interface=$(list_unplanned_vip_interfaces "$1" "$2")
   if [[ ${interface#*/} != "${planned#*/} " ]]; then
     problem "${plan["group $1"]}: $3."
     return 0
@@ -27,7 +27,7 @@ check_virtual_interface() { # RESOURCE NODE FAULT
 }
 
 hooks[simulate_options]+=' assume_vips_on_base_interface'
-hooks[after_stop]+=' leave_virtual_interfaces'
+hooks[after_stop]+=' move_vips_off_vmac_interfaces'
 
 # Makes crm_simulate treat VIPs that leave a VMAC interface as running, because the cutover does not restart them.
 assume_vips_on_base_interface() {
@@ -38,7 +38,7 @@ assume_vips_on_base_interface() {
 }
 
 # Moves the VIPs and deletes Keepalived's interfaces, which are still there after Keepalived has been killed.
-leave_virtual_interfaces() {
+move_vips_off_vmac_interfaces() {
   local resource node owner key names=("${found_on[@]}")
   local -A leaves=()
   for resource in "${!leaving[@]}"; do

@@ -4,12 +4,12 @@
 rollback_script= # This file is copied to every node.
 
 # Prints the header that all scripts share, up to the Nth line of this script that begins with CLUSTER_NAME=.
-print_shared_page() { # N
+print_shared_script_header() { # N
   awk -v last="$1" '/^CLUSTER_NAME=/ && ++seen == last { exit } /^# Written by kp2pcm /, 0' "$0"
 }
 
 # Prints the named sections of this script. The last matching heading counts, since embedded files may hold any line.
-print_parts() { # NAME...
+print_script_sections() { # NAME...
   local name
   for name in "$@"; do
     awk -v heading="# === $name =" '
@@ -19,33 +19,33 @@ print_parts() { # NAME...
   done
 }
 
-belongs_to_this_plan() { [[ -f $1 ]] && grep -qsxF "PLAN_ID=$PLAN_ID" "$1"; } # FILE
+is_script_of_this_plan() { [[ -f $1 ]] && grep -qsxF "PLAN_ID=$PLAN_ID" "$1"; } # FILE
 
 # Copies the scripts of this plan to $scratch/scripts. A script that is read from a pipe cannot copy itself.
-gather_scripts() {
+copy_scripts_to_temp_directory() {
   local here fill=cat
   here=$(dirname -- "$0")
-  if declare -F fill_in_names >/dev/null; then fill=fill_in_names; fi
+  if declare -F fill_in_real_node_names >/dev/null; then fill=fill_in_real_node_names; fi
   mkdir "$scratch/scripts"
   rollback_script=${option[rollback]:-$here/rollback.sh}
-  if belongs_to_this_plan "$0"; then
+  if is_script_of_this_plan "$0"; then
     "$fill" <"$0" >"$scratch/scripts/migrate.sh"
     print_check_script | "$fill" >"$scratch/scripts/check.sh"
     # An output directory of kp2pcm already has a rollback.sh, which is used because it may have been reviewed or
     # edited.
     if [[ -z ${option[rollback]:-} ]] &&
-      ! { [[ -e $here/kp2pcm.sha256 ]] && belongs_to_this_plan "$rollback_script"; }; then
+      ! { [[ -e $here/kp2pcm.sha256 ]] && is_script_of_this_plan "$rollback_script"; }; then
       rollback_script=$scratch/rollback.sh
       print_rollback_script >"$rollback_script"
     fi
   fi
-  if belongs_to_this_plan "$rollback_script"; then "$fill" <"$rollback_script" >"$scratch/scripts/rollback.sh"; fi
-  if belongs_to_this_plan "$here/backup.sh"; then "$fill" <"$here/backup.sh" >"$scratch/scripts/backup.sh"; fi
+  if is_script_of_this_plan "$rollback_script"; then "$fill" <"$rollback_script" >"$scratch/scripts/rollback.sh"; fi
+  if is_script_of_this_plan "$here/backup.sh"; then "$fill" <"$here/backup.sh" >"$scratch/scripts/backup.sh"; fi
 }
 
 check_rollback_script() {
   if [[ ${option["no-rollback"]:-} == yes || $changing == yes ]] || ! is_step_selected cutover; then return 0; fi
-  if belongs_to_this_plan "$rollback_script"; then
+  if is_script_of_this_plan "$rollback_script"; then
     bash -n "$rollback_script" || problem "The rollback script has a syntax error. See above."
   elif [[ -z ${option[rollback]:-} ]]; then
     problem "This script cannot write rollback.sh, because bash reads it from a pipe. Save it to a file and run that."

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { appendFileSync, existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { joinArguments } from '../../src/mapping/script-arguments.ts';
+import { joinAsShellWords } from '../../src/mapping/script-arguments.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
 import { AgentStage, agentFile, pause, statuses } from './agent-stage.ts';
@@ -51,7 +51,7 @@ describe('the agent ocf:kp2pcm:fifo', () => {
   });
 
   it('starts the reader once, with the path last, and ends it with SIGTERM', () => {
-    const script = joinArguments([reader(), ...hostileTexts.filter((text) => !text.includes('\n')), '']);
+    const script = joinAsShellWords([reader(), ...hostileTexts.filter((text) => !text.includes('\n')), '']);
     call('start', { script });
     call('start', { script });
     appendFileSync(fifo, 'INSTANCE "VI_1" MASTER 150\n');

@@ -4,7 +4,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { joinArguments } from '../../src/mapping/script-arguments.ts';
+import { joinAsShellWords } from '../../src/mapping/script-arguments.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
 import { agentFile } from './agent-stage.ts';
 
@@ -213,13 +213,13 @@ describe('the alert that sends mail', () => {
   it('keeps what a name holds, in one line, and runs none of it', async () => {
     for (const text of hostileTexts) {
       rmSync(join(folder, 'mails'), { force: true });
-      const words = joinArguments(['v', 'v', 'INSTANCE', text]);
+      const words = joinAsShellWords(['v', 'v', 'INSTANCE', text]);
       await alert(
         { rsc: 'v' },
         {
           watch: words,
-          router_ids: joinArguments(['lb1', text]),
-          sender_of_nodes: joinArguments(['lb1', joinArguments([text])]),
+          router_ids: joinAsShellWords(['lb1', text]),
+          sender_of_nodes: joinAsShellWords(['lb1', joinAsShellWords([text])]),
         },
       );
       const line = text.replace(/[\r\n]/g, ' ');

@@ -1,7 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { generateNetworkdFiles, generateStaticScript } from '../../src/mapping/network/static-network.ts';
+import {
+  generateNetworkdFiles,
+  generateStaticNetworkScript,
+} from '../../src/mapping/network/static-network.ts';
 import { understandText } from '../keepalived/understand-text.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
 import { addresses, closeHosts, openHost } from './address-hosts.ts';
@@ -103,7 +106,7 @@ describe('the lines for systemd-networkd', () => {
     async () => {
       const byScript = await openHost();
       const path = join(byScript.folder, 'static');
-      writeFileSync(path, generateStaticScript(understandText(entries).value) ?? '');
+      writeFileSync(path, generateStaticNetworkScript(understandText(entries).value) ?? '');
       const { log } = byScript.run(['/bin/sh', path, 'start']);
       expect(log).toBe('');
       expect(filesOf(entries).map(({ needsUnit }) => needsUnit)).toEqual([false, false]);

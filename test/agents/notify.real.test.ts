@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { joinArguments } from '../../src/mapping/script-arguments.ts';
+import { joinAsShellWords } from '../../src/mapping/script-arguments.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
 import { requireRoot } from '../require-tool.ts';
 import { AgentStage, pause, statuses } from './agent-stage.ts';
@@ -55,8 +55,8 @@ function allScripts(): Record<string, string> {
     name: 'VI_1',
     priority: '150',
     user: 'root',
-    notify: joinArguments([path, 'any']),
-    ...Object.fromEntries(events.map((event) => [`notify_${event}`, joinArguments([path, event])])),
+    notify: joinAsShellWords([path, 'any']),
+    ...Object.fromEntries(events.map((event) => [`notify_${event}`, joinAsShellWords([path, event])])),
   };
 }
 
@@ -264,9 +264,9 @@ describe('the agent ocf:kp2pcm:notify', () => {
         word.replace(/^@/, '@@'),
       );
       const parameters = {
-        name: joinArguments(['it’s "it"']),
+        name: joinAsShellWords(['it’s "it"']),
         user: 'root',
-        notify: joinArguments([path, ...strange]),
+        notify: joinAsShellWords([path, ...strange]),
       };
       clone('start', parameters, shell);
       recorded(1);
@@ -304,7 +304,7 @@ describe('the agent ocf:kp2pcm:notify', () => {
     const reader = `exec 3<>${one}; for i in 1 2 3; do IFS= read -r line <&3 && echo "$line" >>${record}; done`;
     const held = spawnSync('/bin/sh', ['-c', `(${reader}) >/dev/null 2>&1 & sleep 0.3`]);
     expect(held.status).toBe(0);
-    const parameters = { name: '\'VI "1"\'', priority: '150', fifo: joinArguments([one, two]) };
+    const parameters = { name: '\'VI "1"\'', priority: '150', fifo: joinAsShellWords([one, two]) };
     clone('start', parameters);
     member('start');
     recorded(2);

@@ -51,7 +51,7 @@ function startAll(host: RoutingHost, routes: readonly Primitive[]): void {
 /** What rollback.sh runs on each node before Keepalived starts. */
 function markAll(host: RoutingHost, plan: Plan): void {
   const here = 'run() { "$@"; }; on_nodes() { "${@:2}"; }; reachable_nodes=(lb1)';
-  const script = `${functionsOf(plan, 'rollback.sh')}${here}\nrelease_agent_state\n`;
+  const script = `${functionsOf(plan, 'rollback.sh')}${here}\nhand_fifos_vmacs_routes_to_keepalived\n`;
   const marked = host.run(['bash', '--norc', '-euo', 'pipefail', '-c', script]);
   expect(marked).toMatchObject({ status: 0, log: '' });
 }

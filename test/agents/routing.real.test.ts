@@ -2,8 +2,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Route, RoutingRule } from '../../src/keepalived/routing/routing-configuration.ts';
-import { toRouteParameters, toRuleParameters } from '../../src/mapping/network/virtual-routing.ts';
-import { joinArguments } from '../../src/mapping/script-arguments.ts';
+import { toPolicyRuleAgentParameters, toRouteParameters } from '../../src/mapping/network/virtual-routing.ts';
+import { joinAsShellWords } from '../../src/mapping/script-arguments.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
 import { understandText } from '../keepalived/understand-text.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
@@ -56,7 +56,7 @@ const ruleResource = (rule: RoutingRule, index: number): Resource => ({
   agent: 'rule',
   id: `rule-${index}`,
   entry: rule.from.directive.words.map(({ value }) => value).join(' '),
-  parameters: toRuleParameters(rule),
+  parameters: toPolicyRuleAgentParameters(rule),
 });
 
 /** What each agent answers, by entry. */
@@ -160,7 +160,7 @@ describe.skipIf(!isPossible)('the agents ocf:kp2pcm:ip-route and ocf:kp2pcm:rule
       mode: 0o755,
     });
     const words = [...hostileTexts, ''];
-    const options = joinArguments(words);
+    const options = joinAsShellWords(words);
     const path = { PATH: `${host.folder}:${process.env['PATH']}` };
     const start = (agent: 'ip-route' | 'rule', parameters: Record<string, string>) => {
       host.call(agent, 'start', 'hostile', parameters, path);

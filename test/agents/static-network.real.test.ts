@@ -3,7 +3,7 @@ import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { generateStaticScript } from '../../src/mapping/network/static-network.ts';
+import { generateStaticNetworkScript } from '../../src/mapping/network/static-network.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
 import { understandText } from '../keepalived/understand-text.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
@@ -68,7 +68,7 @@ function addresses(): string[] {
 }
 
 describe('the script for static entries', () => {
-  const script = generateStaticScript(understandText(configuration).value) ?? '';
+  const script = generateStaticNetworkScript(understandText(configuration).value) ?? '';
 
   it.skipIf(!requireTool('shellcheck') || !requireTool('shfmt'))(
     'passes ShellCheck, and shfmt has nothing to change',
@@ -86,7 +86,12 @@ describe('the script for static entries', () => {
     const words = join(folder, 'words');
     writeFileSync(join(folder, 'ip'), `#!/bin/sh\nprintf '%s\\0' "$@" >>${words}\n`, { mode: 0o755 });
     const content =
-      generateStaticScript({ ...value, staticAddresses: [], staticRules: [], staticRoutes: hostile }) ?? '';
+      generateStaticNetworkScript({
+        ...value,
+        staticAddresses: [],
+        staticRules: [],
+        staticRoutes: hostile,
+      }) ?? '';
     const PATH = `${folder}:${process.env['PATH']}`;
     execFileSync('/bin/sh', ['-s', 'start'], { input: content, env: { PATH } });
     expect(readFileSync(words, 'utf8')).toContain(
@@ -97,7 +102,7 @@ describe('the script for static entries', () => {
   });
 
   it('is none where there is nothing static', () => {
-    expect(generateStaticScript(understandText('vrrp_instance VI_1 {\n}').value)).toBeUndefined();
+    expect(generateStaticNetworkScript(understandText('vrrp_instance VI_1 {\n}').value)).toBeUndefined();
   });
 
   it.skipIf(!isPossible || !requireTool('keepalived'))(

@@ -12,8 +12,8 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { priorityAdjustmentOf } from '../../src/keepalived/election.ts';
-import { joinArguments } from '../../src/mapping/script-arguments.ts';
+import { computePriorityAdjustment } from '../../src/keepalived/election.ts';
+import { joinAsShellWords } from '../../src/mapping/script-arguments.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
 import { requireTool } from '../require-tool.ts';
 import { TrackingStage } from './tracking-stage.ts';
@@ -168,7 +168,7 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a file', () => {
   it.each(['/bin/sh', '/bin/bash'])('finds files of any name: %s', async (shell) => {
     for (const [place, text] of hostileTexts.entries()) {
       const path = join(stage.folder, text.replaceAll('/', '_'));
-      stage.start(`${place}`, { file: joinArguments([path]), init: `${place + 1}` }, shell);
+      stage.start(`${place}`, { file: joinAsShellWords([path]), init: `${place + 1}` }, shell);
     }
     for (const place of hostileTexts.keys()) await stage.told(`${place}`, [`${place + 1}`]);
     expect(existsSync('/tmp/kp2pcm-injected')).toBe(false);
@@ -177,6 +177,6 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a file', () => {
 
 /** What the election makes of a value, as the agent writes it. */
 function shown(value: number, weight: number, reverse: boolean): string {
-  const adjustment = priorityAdjustmentOf({ kind: 'file', weight, reverse }, value);
+  const adjustment = computePriorityAdjustment({ kind: 'file', weight, reverse }, value);
   return adjustment === 'fault' ? '-INFINITY' : `${adjustment}`;
 }

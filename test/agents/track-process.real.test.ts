@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { joinArguments } from '../../src/mapping/script-arguments.ts';
+import { joinAsShellWords } from '../../src/mapping/script-arguments.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
 import { requireTool } from '../require-tool.ts';
 import { TrackingStage } from './tracking-stage.ts';
@@ -62,7 +62,7 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a process', () => 
       [['bash'], 'name', true],
     ];
     for (const [place, [argv, match]] of compared.entries())
-      stage.start(`${place}`, { process: joinArguments(argv), match });
+      stage.start(`${place}`, { process: joinAsShellWords(argv), match });
     for (const [place, [, , isFound]] of compared.entries())
       await stage.told(`${place}`, [isFound ? '0' : '1']);
   });
@@ -71,7 +71,7 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a process', () => 
     for (const [place, text] of hostileTexts.entries()) {
       await run(`${text}${own}`, text, '');
       const argv = [`${text}${own}`, '-c', 'read -r; exit', text, ''];
-      stage.start(`${place}`, { process: joinArguments(argv), match: 'exact' }, shell);
+      stage.start(`${place}`, { process: joinAsShellWords(argv), match: 'exact' }, shell);
     }
     for (const place of hostileTexts.keys()) await stage.told(`${place}`, ['0']);
     for (const child of started) await end(child);

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { joinArguments } from '../../src/mapping/script-arguments.ts';
+import { joinAsShellWords } from '../../src/mapping/script-arguments.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
 import { statuses } from './agent-stage.ts';
@@ -69,7 +69,7 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a command', () => 
     async (shell) => {
       const check = stage.program('check', `#!/bin/sh\nprintf '%s\\0' "$PWD" "$@" >${stage.record}\n`);
       const words = [...hostileTexts, '', '\u0001\u001b[0m', 'ends with a line feed\n'];
-      stage.start('a', { command: joinArguments([check, ...words]) }, shell);
+      stage.start('a', { command: joinAsShellWords([check, ...words]) }, shell);
       await stage.told('a', ['0']);
       expect(readFileSync(stage.record, 'utf8').split('\0').slice(0, -1)).toEqual(['/', ...words]);
       expect(existsSync('/tmp/kp2pcm-injected')).toBe(false);

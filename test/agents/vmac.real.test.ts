@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { virtualInterfacesOf } from '../../src/keepalived/instances/interfaces.ts';
+import { mapInstancesToVirtualInterfaces } from '../../src/keepalived/instances/interfaces.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { translate } from '../../src/translate.ts';
 import { closeNamespace, inNamespaceSync, namespace } from '../daemon/election/namespace.ts';
@@ -61,7 +61,7 @@ const oneAddress = 'virtual_ipaddress {\n192.0.2.10/24\n}';
 
 /** What the plan gives the agent. */
 function parametersOf(configuration: string, families = 'ipv4'): Record<string, string> {
-  const [made] = virtualInterfacesOf(understandText(configuration).value).values();
+  const [made] = mapInstancesToVirtualInterfaces(understandText(configuration).value).values();
   if (made?.mac === undefined) throw new Error('no virtual MAC address is read');
   return { interface: made.name, base: made.base, mac: made.mac, families };
 }
@@ -306,7 +306,7 @@ describe.skipIf(!hasAddresses)('the cutover of a virtual MAC address', () => {
 function leavingFunctions(folder: string): string {
   const { plan } = translateTwo(configurationOf('use_vmac', oneAddress));
   const names = [
-    'leave_virtual_interfaces',
+    'move_vips_off_vmac_interfaces',
     'set_arp_ignore',
     'restore_arp_ignore',
     'list_placeholders',

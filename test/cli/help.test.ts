@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { commandNames, optionsOf } from '../../src/cli/parse-arguments.ts';
+import { commandNames, listCommandOptions } from '../../src/cli/parse-arguments.ts';
 import { configuration, useWorkplace } from './cli-run.ts';
 
 const { write, kp2pcm } = useWorkplace();
@@ -21,7 +21,7 @@ async function readDefault(command: CommandName, flag: string): Promise<string> 
 
 describe.each(commandNames)('the help of %s', (command) => {
   test('lists every option that the command accepts', async () => {
-    const accepted = optionsOf(command).map(({ flags }) => flags);
+    const accepted = listCommandOptions(command).map(({ flags }) => flags);
     const listed = [...(await readHelp(command)).keys()].filter(
       (flags) => !/--(?:help|version)$/.test(flags),
     );

@@ -3,14 +3,18 @@ import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
-import { bashCompletion, fishCompletion, zshCompletion } from '../../build/package/completions.ts';
-import { manPage } from '../../build/package/man-page.ts';
+import {
+  renderBashCompletion,
+  renderFishCompletion,
+  renderZshCompletion,
+} from '../../build/package/completions.ts';
+import { renderManPage } from '../../build/package/man-page.ts';
 import { commandForms } from '../../src/cli/parse-arguments.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 
 function completed(...words: string[]): string[] {
-  const script = `${bashCompletion()}COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1))
+  const script = `${renderBashCompletion()}COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1))
     _kp2pcm kp2pcm "\${COMP_WORDS[-1]}" "\${COMP_WORDS[-2]}"; printf '%s\\n' "\${COMPREPLY[@]}"`;
   return execFileSync('bash', ['-c', script, 'bash', 'kp2pcm', ...words], { encoding: 'utf8' })
     .trim()
@@ -18,18 +22,18 @@ function completed(...words: string[]): string[] {
 }
 
 it('the man page and the completions have all options of all commands', () => {
-  const page = manPage().replaceAll('\\-', '-');
+  const page = renderManPage().replaceAll('\\-', '-');
   for (const { options } of Object.values(commandForms))
     for (const flags of Object.values(options).flatMap((rows) => Object.keys(rows))) {
       const name = /--([\w-]+)/.exec(flags)?.[1];
       expect(page).toContain(`\\fB${flags}\\fR`);
-      expect(zshCompletion()).toContain(`--${name}[`);
-      expect(fishCompletion()).toContain(` -l ${name} `);
+      expect(renderZshCompletion()).toContain(`--${name}[`);
+      expect(renderFishCompletion()).toContain(` -l ${name} `);
     }
 });
 
 it('the man page has the exit codes in a section of their own, after all options', () => {
-  expect(manPage()).toMatch(/\.SH Cluster\n[\s\S]*\.SH EXIT STATUS\n\.TP\n\\fB0\\fR\nsuccess\n/);
+  expect(renderManPage()).toMatch(/\.SH Cluster\n[\s\S]*\.SH EXIT STATUS\n\.TP\n\\fB0\\fR\nsuccess\n/);
 });
 
 it('bash completes commands, options and their values, and leaves files to itself', () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it, test } from 'vitest';
 import { stringify } from 'yaml';
 import { readCompanion } from '../../src/companion/companion.ts';
-import { isTypographic } from '../../src/companion/read-yaml.ts';
+import { hasTypographicQuoteOrSpace } from '../../src/companion/read-yaml.ts';
 import { shownCompanion } from '../../src/companion/shown-companion.ts';
 import { fullCompanion } from './full-companion.ts';
 
@@ -192,6 +192,6 @@ test.each([
 });
 
 test('typographic signs within a text, or in straight quotes, are its own', () => {
-  expect(isTypographic('Müller’s')).toBe(false);
+  expect(hasTypographicQuoteOrSpace('Müller’s')).toBe(false);
   expect(readCompanion("cluster:\n  name: 'web' # “x”\n", 'kp2pcm.yaml').diagnostics).toEqual([]);
 });

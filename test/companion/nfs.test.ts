@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { reportUnsupportedByPlainScripts } from '../../src/emit/plain/refusals.ts';
 import { parseExports } from '../../src/keepalived/services/storage-files.ts';
-import { contentsOf } from '../../src/plan/contents.ts';
+import { getPlanResourceIndex } from '../../src/plan/contents.ts';
 import { initCompanion, translate } from '../../src/translate.ts';
 import type { TranslateInput } from '../../src/translation.ts';
 import { cases, translationInput } from '../fixtures.ts';
@@ -75,7 +75,7 @@ describe('the translation', () => {
   it('gives the usual group with the usual intervals, and no agent of kp2pcm', () => {
     const { plan, diagnostics } = translateWith(pairWith([tracked, ...mounting]), fencing + service);
     if (!plan) throw new Error('no plan');
-    const { primitive, primitives } = contentsOf(plan);
+    const { primitive, primitives } = getPlanResourceIndex(plan);
     const members = plan.resources.flatMap((resource) => (resource.kind === 'group' ? resource.members : []));
     const described = members.map((id) => {
       const monitor = primitive(id)?.operations.find(({ name }) => name === 'monitor');

@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { isAtLeast } from '../../grammar/source/release.ts';
-import { checkerFile } from '../../src/keepalived/lvs/checker-file.ts';
+import { isReleaseAtLeast } from '../../grammar/source/release.ts';
+import { buildLvsOnlyKeepalivedConf } from '../../src/keepalived/lvs/checker-file.ts';
 import { hasCheckersSaidEnough } from './ask-daemon.ts';
 import { readFile } from './compare-file.ts';
 import { endOfCheckerDump } from './daemon-servers.ts';
@@ -40,7 +40,7 @@ export async function compareCheckerFile(
 async function dumpsOf(file: string, configId: string, stage: Stage) {
   const { release } = stage.judge;
   const read = readFile(file, configId, release);
-  const reduced = checkerFile(read.configuration);
+  const reduced = buildLvsOnlyKeepalivedConf(read.configuration);
   if (!reduced || read.errors.length > 0) return undefined;
   const named = namedThings(read.text, read.configuration);
   stage.place(file, named, read.included);
@@ -59,7 +59,7 @@ async function dumpsOf(file: string, configId: string, stage: Stage) {
 const dumpMs = 15_000;
 
 async function dumpOf(file: string, configId: string, stage: Stage): Promise<string[] | undefined> {
-  const noBfd = isAtLeast(stage.judge.release, '2.0.0') ? ['--no_bfd'] : [];
+  const noBfd = isReleaseAtLeast(stage.judge.release, '2.0.0') ? ['--no_bfd'] : [];
   const words = ['--check', ...noBfd, '--dont-fork', '--log-console', '--log-detail', '--dump-conf'];
   const id = ['--config-id', configId];
   const { output } = await stage.run(file, [...words, ...id], hasCheckersSaidEnough, dumpMs);

@@ -1,8 +1,8 @@
 import { basename, dirname } from 'node:path';
 import { parse } from '../../grammar/parse.ts';
-import { readNode } from '../../grammar/reader/read-node.ts';
+import { preprocessNodeConfiguration } from '../../grammar/reader/read-node.ts';
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
-import { isAtLeast, type Release } from '../../grammar/source/release.ts';
+import { isReleaseAtLeast, type Release } from '../../grammar/source/release.ts';
 import { createDiskFileTree } from '../../src/cli/disk-file-tree.ts';
 import { buildConfigDocument } from '../../src/emit/config-document.ts';
 import type { NodeConfiguration } from '../../src/keepalived/node-configuration.ts';
@@ -54,7 +54,7 @@ export async function compareFile(file: string, configId: string, stage: Stage):
   const hasServers = /^(?:virtual_server|virtual_server_group|SSL)$/m.test(read.text.replace(/[ \t].*/g, ''));
   const { verdict, reading } = await askDaemon({ file, configId, named, stage, hasServers });
   const daemon = new Map([['verdict', verdict], ...(reading ?? [])]);
-  const user = isAtLeast(release, '1.3.0') ? defaultUser(named) : 'root';
+  const user = isReleaseAtLeast(release, '1.3.0') ? defaultUser(named) : 'root';
   const ours = (node: ConfigNode): Reading =>
     new Map([
       ['verdict', read.errors.length > 0 ? 'refused' : 'accepted'],
@@ -80,7 +80,12 @@ export async function compareFile(file: string, configId: string, stage: Stage):
 export function readFile(file: string, configId: string, release: Release): ReadFile {
   const path = basename(file);
   const files = createDiskFileTree({ root: dirname(file), given: new Map([[path, { path: file }]]) });
-  const { value: source, diagnostics: found } = readNode({ path, configId, files, release });
+  const { value: source, diagnostics: found } = preprocessNodeConfiguration({
+    path,
+    configId,
+    files,
+    release,
+  });
   const ast = parse(source.logical);
   const { value: configuration, diagnostics } = understand(ast.value, configId, path, release);
   const remarks = [...found, ...ast.diagnostics, ...diagnostics];

@@ -1,6 +1,6 @@
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
-import { isAtLeast, type Release } from '../../grammar/source/release.ts';
-import { bitLengthOf, type Family } from '../../src/keepalived/words/ip-address.ts';
+import { isReleaseAtLeast, type Release } from '../../grammar/source/release.ts';
+import { type Family, getAddressBitLength } from '../../src/keepalived/words/ip-address.ts';
 import type { ReadFile } from './compare-file.ts';
 import type { ConfigNode, Difference } from './reading.ts';
 
@@ -91,7 +91,7 @@ export const explanations: readonly Explanation[] = [
   {
     name: 'bare command of a user',
     why: '2.2 and 2.3 drop a script without a path that runs as another user than root, for want of a privilege that it has just given up; other releases look for the program first.',
-    applies: (release) => isAtLeast(release, '2.2.0') && !isAtLeast(release, '2.4.0'),
+    applies: (release) => isReleaseAtLeast(release, '2.2.0') && !isReleaseAtLeast(release, '2.4.0'),
     adjust: (node) => withoutScripts(node, isBareCommandOfUser),
   },
   {
@@ -104,7 +104,7 @@ export const explanations: readonly Explanation[] = [
   {
     name: 'sync groups of one name',
     why: 'From 2.2.8 on Keepalived keeps a second sync group of a name and mixes up the two; the project skips it.',
-    applies: (release) => isAtLeast(release, '2.2.8'),
+    applies: (release) => isReleaseAtLeast(release, '2.2.8'),
     explains: ({ key }, { remarks }) =>
       key.startsWith('syncGroups') &&
       remarks.some(({ summary }) => summary.startsWith('a second vrrp_sync_group')),
@@ -112,21 +112,21 @@ export const explanations: readonly Explanation[] = [
   {
     name: 'include read twice without an end',
     why: '2.3.3 and 2.3.4 never come to the end of a configuration with an include that is not first on its line; the project reads its file once and says so.',
-    applies: (release) => isAtLeast(release, '2.3.0') && !isAtLeast(release, '2.4.0'),
+    applies: (release) => isReleaseAtLeast(release, '2.3.0') && !isReleaseAtLeast(release, '2.4.0'),
     explains: ({ key, daemon }, { remarks }) =>
       key === 'verdict' && daemon === 'never ends' && remarks.some(({ code }) => code === 'KP014'),
   },
   {
     name: 'checks of a member of a sync group',
     why: '2.1 loses them where it means to drop only those with a weight, and so it does with an address owner; the project says so and keeps them.',
-    applies: (release) => isAtLeast(release, '2.1.0') && !isAtLeast(release, '2.2.0'),
+    applies: (release) => isReleaseAtLeast(release, '2.1.0') && !isReleaseAtLeast(release, '2.2.0'),
     explains: ({ key, daemon }) =>
       key === 'scripts' || (/^(?:instances .*: track|scripts )/.test(key) && /^$|^\(absent\)$/.test(daemon)),
   },
   {
     name: 'sync groups that 2.1 left to the later one',
     why: 'In 2.1.5 the last of several sync groups has an instance that they share, and one with a single member is not dumped.',
-    applies: (release) => isAtLeast(release, '2.1.0') && !isAtLeast(release, '2.2.0'),
+    applies: (release) => isReleaseAtLeast(release, '2.1.0') && !isReleaseAtLeast(release, '2.2.0'),
     explains: ({ key }) => /^syncGroups\b|^instances .*: (?:state|syncGroup)$/.test(key),
   },
   {
@@ -141,14 +141,14 @@ export const explanations: readonly Explanation[] = [
   {
     name: 'addresses on a virtual interface',
     why: 'Up to 2.1 the dump names the virtual interface and not the one that it is made on.',
-    applies: (release) => !isAtLeast(release, '2.2.0'),
+    applies: (release) => !isReleaseAtLeast(release, '2.2.0'),
     explains: ({ ours, daemon }, { text }) =>
       /^use_(?:vmac|ipvlan)/m.test(text) && ours.replace(/ dev \S+/, '') === daemon.replace(/ dev \S+/, ''),
   },
   {
     name: 'fewer addresses in an advert',
     why: 'Up to 2.2.4 fewer addresses fit; the others are held as excluded ones.',
-    applies: (release) => !isAtLeast(release, '2.2.5'),
+    applies: (release) => !isReleaseAtLeast(release, '2.2.5'),
     explains: ({ key }, { node }) =>
       /addresses/i.test(key) && node.instances.some(({ addresses }) => addresses.length > 80),
   },
@@ -245,7 +245,7 @@ function withoutScripts(node: ConfigNode, isDropped: (call: Call) => boolean): C
 /** What fits into a frame of 1500 bytes behind the headers, and 255 at most. */
 function advertised(family: Family): number {
   const headers = family === 'ipv4' ? 14 + 20 + 8 + 8 : 14 + 40 + 8;
-  return Math.min(255, Math.floor((1500 - headers) / (bitLengthOf(family) / 8)));
+  return Math.min(255, Math.floor((1500 - headers) / (getAddressBitLength(family) / 8)));
 }
 
 function asAdvertised({ addresses, family }: ConfigNode['instances'][number]) {

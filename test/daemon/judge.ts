@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { isAtLeast, type Release, releaseNamed } from '../../grammar/source/release.ts';
+import { isReleaseAtLeast, type Release, releaseNamed } from '../../grammar/source/release.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
 
 /** A daemon to compare with. */
@@ -21,7 +21,7 @@ export function ownJudge(): Judge | undefined {
 }
 
 function isOwnRelease({ release }: Judge): boolean {
-  return isAtLeast(release, '2.2.0') && !isAtLeast(release, '2.3.0');
+  return isReleaseAtLeast(release, '2.2.0') && !isReleaseAtLeast(release, '2.3.0');
 }
 
 /** Keepalived that can be asked here: it is there, and we may make namespaces. */

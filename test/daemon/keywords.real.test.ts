@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { limitsOf } from '../../grammar/directives/index.ts';
+import { getNumericLimits } from '../../grammar/directives/index.ts';
 import type { ArgumentType, DirectiveSpec } from '../../grammar/directives/spec.ts';
 import { type PlacedKeyword, placedKeywords } from '../grammar/keyword-paths.ts';
 import { requireTool } from '../require-tool.ts';
@@ -151,7 +151,7 @@ describe.skipIf(!ready)('the installed keepalived', { timeout: 400_000 }, () => 
       ({ spec }) => (spec.limits ?? /^u?int\b/.test(spec.type)) && !unbounded.has(spec.keyword),
     );
     const raisesZero = ({ spec }: PlacedKeyword) => spec.range?.startsWith('0 becomes 1') ?? false;
-    const rangeOf = ({ spec }: PlacedKeyword) => spec.limits ?? limitsOf(spec);
+    const rangeOf = ({ spec }: PlacedKeyword) => spec.limits ?? getNumericLimits(spec);
 
     /** Gives each keyword a number, if there is one for it, and says which were complained of. A block is asked at once. */
     const askAbout = (numberOf: (row: PlacedKeyword) => number | undefined) => {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { walkBound } from '../../src/keepalived/words/bound-directive.ts';
+import { walkDirectiveTree } from '../../src/keepalived/words/bound-directive.ts';
 import { placedKeywords } from '../grammar/keyword-paths.ts';
 import { understandText } from '../keepalived/understand-text.ts';
 import { configurationFiles } from './configuration-files.ts';
@@ -22,7 +22,7 @@ function countingKeywords(): Set<string> {
   const files = configurationFiles(folder).filter((file) => file.includes('/lvs-'));
   const paths = files.flatMap((file) => {
     const { value } = understandText(readFileSync(file, 'latin1'));
-    const counting = [...walkBound(value.directives)].filter(
+    const counting = [...walkDirectiveTree(value.directives)].filter(
       (bound) => bound.kind === 'keyword' && bound.spec && !value.ignored.has(bound),
     );
     return counting.map(({ keywords }) => keywords.join('/'));

@@ -1,4 +1,4 @@
-import { isAtLeast, type Release } from '../../grammar/source/release.ts';
+import { isReleaseAtLeast, type Release } from '../../grammar/source/release.ts';
 import type { Reading } from './reading.ts';
 
 // How the dumps of other releases differ from that of 2.2.
@@ -48,9 +48,11 @@ const untold: readonly { readonly until?: Release; readonly key: RegExp }[] = [
 
 /** A reading without what the dump of a release does not tell. */
 export function asDumped(reading: Reading, release: Release): Reading {
-  const keys = untold.filter(({ until }) => !until || !isAtLeast(release, until)).map(({ key }) => key);
+  const keys = untold
+    .filter(({ until }) => !until || !isReleaseAtLeast(release, until))
+    .map(({ key }) => key);
   const told = [...reading].filter(([key]) => !keys.some((pattern) => pattern.test(key)));
-  if (isAtLeast(release, '2.1.0')) return new Map(told);
+  if (isReleaseAtLeast(release, '2.1.0')) return new Map(told);
   // The lifetime of an IPv6 address.
   return new Map(told.map(([key, value]) => [key, value.replace(/ (?:deprecated|preferred_lft \S+)$/, '')]));
 }

@@ -1,6 +1,6 @@
 import type { NodeConfiguration } from '../../src/keepalived/node-configuration.ts';
 import { routingNames } from '../../src/keepalived/routing/routing-configuration.ts';
-import { walkBound } from '../../src/keepalived/words/bound-directive.ts';
+import { walkDirectiveTree } from '../../src/keepalived/words/bound-directive.ts';
 
 type Kind = keyof typeof routingNames;
 
@@ -17,7 +17,7 @@ export function numberOfName(kind: Kind, name: string): number {
 export function routingFiles({ directives }: NodeConfiguration): Map<string, string> {
   const files = new Map<string, string>();
   const words = new Set<string>();
-  for (const bound of walkBound(directives)) {
+  for (const bound of walkDirectiveTree(directives)) {
     const kind = bound.spec?.entry;
     if (bound.kind === 'entry' && (kind === 'route' || kind === 'rule'))
       for (const { value } of bound.directive.words) for (const name of value.split('/')) words.add(name);

@@ -16,7 +16,7 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { isAtLeast } from '../../grammar/source/release.ts';
+import { isReleaseAtLeast } from '../../grammar/source/release.ts';
 import type { Judge } from './judge.ts';
 import { firstUserId, type NamedThings } from './named-things.ts';
 
@@ -67,7 +67,7 @@ export class Stage {
     const { daemon, libraries } = judge.root === undefined ? ownProgram() : programIn(judge.root);
     this.install(daemon, '/usr/sbin/keepalived');
     // 2.4 asks `ip` for its version through a shell, and crashes where there is none.
-    if (isAtLeast(judge.release, '2.4.0'))
+    if (isReleaseAtLeast(judge.release, '2.4.0'))
       this.install(inRoot(judge.root ?? '/', '/usr/bin/dash'), '/bin/sh');
     for (const library of libraries) this.install(inRoot(judge.root ?? '/', library), library);
     // The stand-in is compiled against the libraries of this machine.
@@ -183,7 +183,7 @@ export class Stage {
   ): Promise<DaemonRun> {
     const own = ['--net', '--pid', '--mount', '--uts', '--ipc', '--fork', '--kill-child'];
     const configuration = `${configurationFolder}/${basename(file)}`;
-    const namespace = isAtLeast(this.judge.release, '1.2.24') ? ['-s', 'own'] : [];
+    const namespace = isReleaseAtLeast(this.judge.release, '1.2.24') ? ['-s', 'own'] : [];
     const daemon = [entrance, this.root, '-f', configuration, ...namespace, ...options];
     // The outer limit is for a run whose own process was killed meanwhile: nothing may be left behind.
     const words = ['--signal=KILL', String((2 * limitMs) / 1000), 'unshare', ...own, '/bin/sh', ...daemon];

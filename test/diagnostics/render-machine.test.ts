@@ -1,6 +1,10 @@
 import { expect, test } from 'vitest';
 import { catalogue } from '../../src/diagnostics/catalogue.ts';
-import { renderGithub, renderJson, renderSarif } from '../../src/diagnostics/render-for-programs.ts';
+import {
+  renderGithubAnnotations,
+  renderJson,
+  renderSarif,
+} from '../../src/diagnostics/render-for-programs.ts';
 import { createManyDiagnostics, misspelt, plain } from './sample-diagnostics.ts';
 
 const options = { version: '1.2.3', findings: catalogue, pathOf: (file: string) => `ha/${file}` };
@@ -19,14 +23,19 @@ test('JSON without diagnostics is still a document', () => {
 });
 
 test('a GitHub command names the file as the repository does, with its lines and columns', () => {
-  expect(renderGithub([misspelt], (file) => `ha/${file}`)).toBe(
+  expect(renderGithubAnnotations([misspelt], (file) => `ha/${file}`)).toBe(
     "::warning file=ha/lb1.conf,line=3,endLine=3,col=5,endColumn=14,title=KP101%3A unknown keyword 'prioritty'::" +
       "Keepalived ignores the line.%0Ahelp: did you mean 'priority'?\n",
   );
 });
 
 test('a message that GitHub shows in the log alone, after ten of its kind, has its place and code in it', () => {
-  const lines = renderGithub([...createManyDiagnostics(9, 'warning'), plain, misspelt, misspelt]).split('\n');
+  const lines = renderGithubAnnotations([
+    ...createManyDiagnostics(9, 'warning'),
+    plain,
+    misspelt,
+    misspelt,
+  ]).split('\n');
   expect(lines[10]).toMatch(/::Keepalived ignores the line\./);
   expect(lines[11]).toMatch(
     /::lb1\.conf:3: KP101: unknown keyword 'prioritty'%0AKeepalived ignores the line\./,
@@ -36,7 +45,7 @@ test('a message that GitHub shows in the log alone, after ten of its kind, has i
 test('text of the configuration cannot start a GitHub command of its own', () => {
   const evil = 'x\n::set-output name=a::b\r\n%0A::error::y';
   const hostile = { ...misspelt, summary: evil, detail: evil };
-  const lines = renderGithub([hostile]).split('\n');
+  const lines = renderGithubAnnotations([hostile]).split('\n');
   expect(lines).toHaveLength(2);
   expect(lines[0]).toMatch(/^::warning file=/);
   expect(lines[0]).toContain('%250A%3A%3Aerror');
@@ -44,7 +53,7 @@ test('text of the configuration cannot start a GitHub command of its own', () =>
 
 test('a file name with commas and colons stays one property of a GitHub command', () => {
   const at = { file: 'a,line=9:b.conf', line: 1, column: 1, endLine: 1, endColumn: 2 };
-  expect(renderGithub([{ ...plain, at }])).toContain('file=a%2Cline=9%3Ab.conf,line=1,');
+  expect(renderGithubAnnotations([{ ...plain, at }])).toContain('file=a%2Cline=9%3Ab.conf,line=1,');
 });
 
 test('SARIF has a rule for each code that occurs and a result for each diagnostic', () => {

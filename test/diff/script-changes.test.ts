@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { type Compared, compareBundles } from '../../src/diff/compare-bundles.ts';
 import { renderMarkdown, renderText } from '../../src/diff/render.ts';
 import type { BuildIdentity } from '../../src/emit/build-identity.ts';
-import { checksumOf } from '../../src/emit/scripts.ts';
+import { computeSha256 } from '../../src/emit/scripts.ts';
 import { pairConfiguration } from '../example-clusters.ts';
 import { planNodes } from '../memory-tree.ts';
 
@@ -24,7 +24,7 @@ function writtenWith({
   const { plan } = planNodes(texts, { clusterName: 'web' });
   const text = `#!/bin/bash
 plan() { pcs constraint location VI_0 prefers lb1=${priority}; }
-# Below this line nothing depends on the plan. These parts are unchanged if this prints ${checksumOf(code)}:
+# Below this line nothing depends on the plan. These parts are unchanged if this prints ${computeSha256(code)}:
 # kp2pcm ${build.version}:
 #   run, rollback
 # ---------

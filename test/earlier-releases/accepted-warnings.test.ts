@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { groupedBy } from '../../grammar/source/grouped.ts';
-import { isAccepted } from '../../src/companion/accepted.ts';
+import { groupByKey } from '../../grammar/source/grouped.ts';
+import { isAcceptedWarning } from '../../src/companion/accepted.ts';
 import { undoRewording } from '../../src/earlier-releases/warning-lines/rewording.ts';
 import { translate } from '../../src/index.ts';
 import { translatedCases, translationInput } from '../fixtures.ts';
@@ -15,13 +15,13 @@ const released = [...text.matchAll(/^(\S+) (\S+) (.*)$/gm)].map(([, fixture = ''
 }));
 
 describe('an `accepted` entry that quotes the whole released first line', () => {
-  it.each([...groupedBy(released, ({ fixture }) => fixture)])('still matches in %s', (name, entries) => {
+  it.each([...groupByKey(released, ({ fixture }) => fixture)])('still matches in %s', (name, entries) => {
     const [fixture] = translatedCases.filter((candidate) => candidate.name === name);
     const diagnostics = fixture ? translate(translationInput(fixture)).diagnostics : [];
     const unmatched = entries.filter(({ code, about }) => {
       const at = { file: 'kp2pcm.yaml', line: 1, column: 1, endLine: 1, endColumn: 1 };
       const entry = { message: { value: code, at }, about, reason: 'reviewed' };
-      return !diagnostics.some((diagnostic) => isAccepted(diagnostic, [entry]));
+      return !diagnostics.some((diagnostic) => isAcceptedWarning(diagnostic, [entry]));
     });
     expect(unmatched).toEqual([]);
   });

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { completePlan } from '../../src/emit/commands.ts';
+import { addIdAndCommandsToPlan } from '../../src/emit/commands.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { requireTool } from '../require-tool.ts';
 import { samplePlans } from './sample-plans.ts';
@@ -18,7 +18,7 @@ function manyLinks({ format: _, planId: __, commands: ___, ...body }: Plan): Pla
   const links = [1, 2, 3, 4, 5, 6, 7, 8];
   const address = (link: number, node: number) =>
     link % 2 ? `10.0.${link}.${node}` : `fd00:${link}::${node}`;
-  return completePlan({
+  return addIdAndCommandsToPlan({
     ...body,
     nodes: body.nodes.map((node, index) => ({
       ...node,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { describeClusterLayout, reportInstances } from '../../src/emit/report-instances.ts';
+import { buildVrrpInstancesSection, describeClusterLayout } from '../../src/emit/report-instances.ts';
 import { translateNodes } from '../memory-tree.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
 
@@ -38,5 +38,5 @@ it.each([
     b: check + vrrpInstance({ id: 1, priority: 100, lines: 'track_script {\nchk\n}' }),
   });
   expect(plan && describeClusterLayout(plan)).toContain(`: ${active} is active`);
-  expect(plan && reportInstances(plan)[0]?.placement).toContain(words);
+  expect(plan && buildVrrpInstancesSection(plan)[0]?.placement).toContain(words);
 });

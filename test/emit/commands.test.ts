@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { argvOf } from '../../src/emit/command-words.ts';
-import { completePlan, layOutCommands } from '../../src/emit/commands.ts';
+import { expandVariablesToDefaults } from '../../src/emit/command-words.ts';
+import { addIdAndCommandsToPlan, buildOrderedPcsCommands } from '../../src/emit/commands.ts';
 import type { Plan, PlanBody } from '../../src/plan/plan.ts';
 import { samplePlans } from './sample-plans.ts';
 
@@ -52,7 +52,7 @@ describe('the commands of a plan', () => {
         ].slice(0, count),
       }));
       const links = timeouts.map((timeout) => `link ping_interval=200 ping_timeout=${timeout} pong_count=1`);
-      expect(lines(completePlan({ ...body, nodes, cluster: { ...settings, tokenMs } }))[1]).toMatch(
+      expect(lines(addIdAndCommandsToPlan({ ...body, nodes, cluster: { ...settings, tokenMs } }))[1]).toMatch(
         new RegExp(` transport knet ${links.join(' ')} totem token=${tokenMs} token_coefficient=0 --enable$`),
       );
     },
@@ -72,7 +72,7 @@ describe('the commands of a plan', () => {
   });
 
   it('take assumed names, and the name and token of the cluster, from variables of the script', () => {
-    const words = layOutCommands(sample('single file')).flatMap((command) => command.words);
+    const words = buildOrderedPcsCommands(sample('single file')).flatMap((command) => command.words);
     const variables = words
       .filter((word) => typeof word !== 'string')
       .map(({ variable, suffix }) => variable + suffix);
@@ -83,7 +83,7 @@ describe('the commands of a plan', () => {
 
   it('are the same words in the plan as in the scripts while every variable has its default', () => {
     for (const plan of Object.values(samplePlans)) {
-      expect(layOutCommands(plan).map(({ words }) => argvOf(words))).toEqual(
+      expect(buildOrderedPcsCommands(plan).map(({ words }) => expandVariablesToDefaults(words))).toEqual(
         plan.commands.map(({ argv }) => argv),
       );
     }
@@ -92,7 +92,7 @@ describe('the commands of a plan', () => {
   it('give Corosync as many links as every node has addresses', () => {
     const body = bodyOf(sample('pair'));
     const withAddresses = (...addresses: string[][]) =>
-      completePlan({
+      addIdAndCommandsToPlan({
         ...body,
         nodes: body.nodes.map((node, i) => ({ ...node, addresses: addresses[i] ?? [] })),
       });
@@ -112,13 +112,13 @@ describe('the id of a plan', () => {
     const plan = sample('pair');
     expect(plan.planId).toMatch(/^[0-9a-f]{12}$/);
     const reversed = Object.fromEntries(Object.entries(bodyOf(plan)).reverse()) as unknown as PlanBody;
-    expect(completePlan(reversed).planId).toBe(plan.planId);
+    expect(addIdAndCommandsToPlan(reversed).planId).toBe(plan.planId);
   });
 
   it('changes with what a rollback goes by, and with nothing else', () => {
     const plan = sample('pair');
     const body = bodyOf(plan);
-    const idWith = (change: Partial<PlanBody>) => completePlan({ ...body, ...change }).planId;
+    const idWith = (change: Partial<PlanBody>) => addIdAndCommandsToPlan({ ...body, ...change }).planId;
     expect(idWith({ cluster: { ...body.cluster, tokenMs: 1319 } })).toBe(plan.planId);
     expect(idWith({ constraints: [] })).toBe(plan.planId);
     expect(idWith({ resources: body.resources.slice(1) })).not.toBe(plan.planId);

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { buildFirstPageView } from '../../src/emit/script-page.ts';
+import { buildScriptHeaderTemplateData } from '../../src/emit/script-page.ts';
 import { translateAlone, translateNodes } from '../memory-tree.ts';
 import { vrrpInstance, vrrpPair } from '../vrrp-instance.ts';
 
 /** What the first page of migrate.sh asks an administrator to decide. */
 function decisionsOf({ plan }: ReturnType<typeof translateNodes>): string[] {
   if (!plan) throw new Error('no plan');
-  return buildFirstPageView(plan, 'portable').decisions.map((lines) => lines.join(' '));
+  return buildScriptHeaderTemplateData(plan, 'portable').decisions.map((lines) => lines.join(' '));
 }
 
 it('the first page begins with a group that migrate.sh cannot leave where it is', () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
-import { argvOf, quoteWord } from '../../src/emit/command-words.ts';
-import { completePlan, layOutCommands } from '../../src/emit/commands.ts';
+import { expandVariablesToDefaults, quoteWord } from '../../src/emit/command-words.ts';
+import { addIdAndCommandsToPlan, buildOrderedPcsCommands } from '../../src/emit/commands.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { PcsDialect } from '../../src/translation.ts';
 import { samplePlans } from './sample-plans.ts';
@@ -11,9 +11,9 @@ function bodyOf({ format: _, planId: __, commands: ___, ...body }: Plan) {
 }
 
 const body = bodyOf(samplePlans['single file'] as Plan);
-const lastOf = (pcs: PcsDialect) => completePlan(body, pcs).commands.at(-1)?.argv.slice(3);
+const lastOf = (pcs: PcsDialect) => addIdAndCommandsToPlan(body, pcs).commands.at(-1)?.argv.slice(3);
 const scriptFor = (pcs: PcsDialect) =>
-  emitArtefacts(completePlan(body, pcs), ['migrate.sh'], pcs)[0]?.text ?? '';
+  emitArtefacts(addIdAndCommandsToPlan(body, pcs), ['migrate.sh'], pcs)[0]?.text ?? '';
 
 describe('the commands for one version of pcs', () => {
   it('have a rule in words up to 0.11 and as one string for 0.12', () => {
@@ -25,10 +25,10 @@ describe('the commands for one version of pcs', () => {
   });
 
   it('keep an assumed name in its variable, also inside the string of a rule', () => {
-    const rule = layOutCommands(body, '0.12').at(-1)?.words.at(-1);
+    const rule = buildOrderedPcsCommands(body, '0.12').at(-1)?.words.at(-1);
     if (rule === undefined) throw new Error('no rule');
     expect(quoteWord(rule)).toBe(`'kp_x eq 1 and #uname eq '"$NODE2"`);
-    expect(argvOf([rule])).toEqual(['kp_x eq 1 and #uname eq node2']);
+    expect(expandVariablesToDefaults([rule])).toEqual(['kp_x eq 1 and #uname eq node2']);
   });
 
   it('belong to a plan whose scripts refuse another version', () => {

@@ -1,4 +1,4 @@
-import { listPlacementDependencies } from '../../src/emit/script-needs.ts';
+import { listChecksThatAffectPlacement } from '../../src/emit/script-needs.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 
 /**
@@ -15,7 +15,7 @@ export function healthy(plan: Plan, node: string): string {
     '</group>',
   ]);
   // The node attributes are set so that every health check succeeds.
-  const values = listPlacementDependencies(plan).map(
+  const values = listChecksThatAffectPlacement(plan).map(
     ([, name, , bad]) => `<attribute name="${name}" value="${bad === '0' ? 1 : 0}"/>`,
   );
   const attributes = plan.nodes.flatMap(({ name }) => [`<node name="${name}">`, ...values, '</node>']);

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
-import { checkerFile } from '../../src/keepalived/lvs/checker-file.ts';
+import { buildLvsOnlyKeepalivedConf } from '../../src/keepalived/lvs/checker-file.ts';
 import { functionOf } from '../agents/script-function.ts';
 import { ownJudge } from '../daemon/judge.ts';
 import { planOf } from '../docs/fixture-plans.ts';
@@ -63,7 +63,10 @@ describe.skipIf(!ownJudge())('the real keepalived, told to stop while it balance
   mkdirSync(join(folder, 'bin'));
   writeFileSync(join(folder, 'functions'), functions.join('\n'));
   writeFileSync(join(folder, 'whole.conf'), whole);
-  writeFileSync(join(folder, 'checker.conf'), checkerFile(understandText(whole).value)?.text ?? '');
+  writeFileSync(
+    join(folder, 'checker.conf'),
+    buildLvsOnlyKeepalivedConf(understandText(whole).value)?.text ?? '',
+  );
   writeFileSync(join(folder, 'bin/systemctl'), systemctl(folder));
   chmodSync(join(folder, 'bin/systemctl'), 0o755);
 

@@ -12,11 +12,11 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
-import { groupedBy } from '../../grammar/source/grouped.ts';
+import { groupByKey } from '../../grammar/source/grouped.ts';
 import { renderCibXml } from '../../src/emit/cib.ts';
-import { listAgentRequirements, listPlacementDependencies } from '../../src/emit/script-needs.ts';
+import { listAgentRequirements, listChecksThatAffectPlacement } from '../../src/emit/script-needs.ts';
 import { formatIpAddress, parseIpAddress } from '../../src/keepalived/words/ip-address.ts';
-import { contentsOf } from '../../src/plan/contents.ts';
+import { getPlanResourceIndex } from '../../src/plan/contents.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { CorosyncWorld } from './corosync-world.ts';
 
@@ -36,7 +36,9 @@ export class ReactingWorld extends CorosyncWorld {
       for (const name of ['on', 'boot']) this.lay(`${name}/${node}-keepalived`, 'yes\n');
     this.lay('planned', formatPlannedVips(plan));
     this.lay('planned-cib', renderCibXml(plan));
-    const [[, ...needed] = []] = listAgentRequirements(contentsOf(plan).primitives.map(({ agent }) => agent));
+    const [[, ...needed] = []] = listAgentRequirements(
+      getPlanResourceIndex(plan).primitives.map(({ agent }) => agent),
+    );
     for (const name of needed) {
       const path = name.startsWith('ocf:')
         ? name.replace('ocf', 'agents').replaceAll(':', '/')
@@ -55,7 +57,7 @@ export class ReactingWorld extends CorosyncWorld {
     this.lay('addresses', '');
     this.lay('asleep/status', 'State:\tT (stopped)\n');
     // The node attributes are set so that every health check succeeds.
-    const values = listPlacementDependencies(plan).map(
+    const values = listChecksThatAffectPlacement(plan).map(
       ([, name, , bad]) => `<attribute name="${name}" value="${bad === '0' ? 1 : 0}"/>\n`,
     );
     this.lay('attributes', values.join(''));
@@ -167,7 +169,7 @@ function formatPlannedVips({ instances, constraints }: Plan): string {
       constraint.kind === 'prefers' && constraint.resource === group ? [constraint] : [],
     );
     const nodes = scores.sort((one, other) => other.score - one.score).map(({ node }) => node);
-    const together = [...groupedBy(addresses, ({ resource }) => resource).values()].flat();
+    const together = [...groupByKey(addresses, ({ resource }) => resource).values()].flat();
     return together.map(({ address, prefixLength, interfaces, resource }) => {
       const places = Object.entries(interfaces).map(([node, name]) => `${node}:${name}`);
       return [formatLikeKernel(address), places.join(';'), prefixLength, resource, group, ...nodes].join(' ');

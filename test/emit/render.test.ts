@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { renderTemplate } from '../../src/emit/render.ts';
-import { buildFirstPageView } from '../../src/emit/script-page.ts';
+import { buildScriptHeaderTemplateData } from '../../src/emit/script-page.ts';
 import { samplePlans } from './sample-plans.ts';
 
 const plan = Object.values(samplePlans)[0];
 if (!plan) throw new Error('there is no sample plan');
-const view = { ...buildFirstPageView(plan, 'portable'), version: '1', parts: [], sum: '' };
+const view = { ...buildScriptHeaderTemplateData(plan, 'portable'), version: '1', parts: [], sum: '' };
 const changed = (change: Partial<Record<keyof typeof view, unknown>>) => () =>
   renderTemplate('migrate.sh', { ...view, ...change });
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { emitPlan, emitReport } from '../../src/emit/report.ts';
+import { renderMigrationReport, renderPlanJson } from '../../src/emit/report.ts';
 import { emitScripts } from '../../src/emit/scripts.ts';
 import type { Fate, Plan, PlanInstance } from '../../src/plan/plan.ts';
 import { planNodes, translateNodes } from '../memory-tree.ts';
@@ -7,7 +7,7 @@ import { vrrpInstance, vrrpPair } from '../vrrp-instance.ts';
 import { samplePlans } from './sample-plans.ts';
 
 const planNamed = (name: string) => samplePlans[name] as Plan;
-const textOf = (plan: Plan) => emitReport(plan).text;
+const textOf = (plan: Plan) => renderMigrationReport(plan).text;
 const pair = planNamed('pair');
 
 const headings = [
@@ -255,7 +255,7 @@ describe('quorum', () => {
 
 describe('plan.json', () => {
   test('is the plan, with its format first, two spaces of indent and one final line feed', () => {
-    const { text, executable } = emitPlan(pair);
+    const { text, executable } = renderPlanJson(pair);
     expect(text).toMatch(/^\{\n {2}"format": "kp2pcm.plan\/1",\n {2}"planId": "[0-9a-f]{12}",\n/);
     expect(text).toMatch(/\}\n$/);
     expect(JSON.parse(text)).toEqual(pair);

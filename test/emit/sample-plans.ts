@@ -1,8 +1,8 @@
-import { completePlan } from '../../src/emit/commands.ts';
-import { joinArguments } from '../../src/mapping/script-arguments.ts';
-import { deriveLocationId } from '../../src/plan/element-ids.ts';
+import { addIdAndCommandsToPlan } from '../../src/emit/commands.ts';
+import { joinAsShellWords } from '../../src/mapping/script-arguments.ts';
+import { deriveLocationConstraintId } from '../../src/plan/element-ids.ts';
 import {
-  buildOutcome,
+  buildDirectiveOutcome,
   type Constraint,
   type Fate,
   type Origin,
@@ -28,7 +28,7 @@ const origin = (why: string, file = 'lb1.conf', line = 7): Origin => ({
 const buildSampleOutcome = (kind: Fate['fate'], path: string, reason: string, line = 4): Fate => ({
   ...place('lb1.conf', line),
   path,
-  ...buildOutcome(kind, reason, 'Do it manually, or live without it.'),
+  ...buildDirectiveOutcome(kind, reason, 'Do it manually, or live without it.'),
   rule: 'sample',
 });
 
@@ -121,8 +121,8 @@ function constraintsOf({ name, scores }: SampleInstance): Constraint[] {
     const why = score === null ? `${node} has no ${name}` : `priority ${score} on ${node}`;
     const common = { resource: name, node, origin: origin(why, `${node}.conf`, 12) };
     return score === null
-      ? { kind: 'avoids', id: deriveLocationId(name, node, '-INFINITY'), ...common }
-      : { kind: 'prefers', id: deriveLocationId(name, node, score), score, ...common };
+      ? { kind: 'avoids', id: deriveLocationConstraintId(name, node, '-INFINITY'), ...common }
+      : { kind: 'prefers', id: deriveLocationConstraintId(name, node, score), score, ...common };
   });
 }
 
@@ -141,7 +141,7 @@ function planOf({
   clusterName = 'keepalived',
   quorumPolicy = 'ignore',
 }: Sample): Plan {
-  return completePlan({
+  return addIdAndCommandsToPlan({
     sources: nodes.flatMap(({ file }) => file ?? []),
     nodes,
     cluster: {
@@ -204,7 +204,7 @@ function buildHealthCheck(
         id,
         agent: 'ocf:kp2pcm:track',
         attributes: {
-          command: joinArguments(command),
+          command: joinAsShellWords(command),
           name: attribute,
           rise: '2',
           fall: '2',

@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
 import { comparePlans } from '../../src/diff/compare-plans.ts';
 import { summarizeChanges } from '../../src/diff/summary.ts';
-import { emitReport } from '../../src/emit/report.ts';
+import { renderMigrationReport } from '../../src/emit/report.ts';
 import { emitScripts } from '../../src/emit/scripts.ts';
 import { formatSeconds } from '../../src/plan/failover-time.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { planNodes } from '../memory-tree.ts';
 import { vrrpInstance, vrrpPair } from '../vrrp-instance.ts';
 
-const textOf = (plan: Plan) => emitReport(plan).text;
+const textOf = (plan: Plan) => renderMigrationReport(plan).text;
 
 test('a plan has one failover time, in the report, in migrate.sh and in a comparison', () => {
   const addresses = ['10.0.0.5/24', '10.0.0.6/24', '10.0.0.7/24'];

@@ -76,7 +76,10 @@ describe('scripts of nodes that balance, with stubs for their tools', () => {
   ])('check the checkers of the nodes that balance: %s and %s', (active, enabled, message) => {
     const { world } = worldOf('lvs/kept-checker');
     world.layUnit(active, enabled);
-    const { output } = world.call('check.sh', 'reachable_nodes=("${nodes[@]}")\ncheck_checkers');
+    const { output } = world.call(
+      'check.sh',
+      'reachable_nodes=("${nodes[@]}")\nverify_real_server_checkers_run',
+    );
     expect([...output.matchAll(message)].map(([, node]) => node)).toEqual(['dir1', 'dir2']);
   });
 

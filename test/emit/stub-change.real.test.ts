@@ -164,14 +164,14 @@ describe('an address that a change moves', () => {
     const world = moving();
     world.lay('maintenance-mode', 'true\n');
     const others =
-      'record_plan_on_nodes distribute_state start_maintenance apply_cib_patch node_clear_resource_history remove_pins';
+      'copy_plan_scripts_to_nodes copy_state_files_to_nodes start_maintenance apply_cib_patch node_clear_resource_history remove_cutover_constraints';
     const { status, output } = world.call(
       'migrate.sh',
       `this_node=lb1 reachable_nodes=(lb1 lb2) scratch=$STUB_WORLD
 for each in ${others}; do eval "$each() { :; }"; done
 mkdir "$WORK_DIR" && touch "$scratch/planned.xml"
-read_recorded_vips
-apply_change`,
+read_vips_of_all_plans
+update_cluster_to_new_plan`,
     );
     expect(status, output).toBe(0);
     const [managed, removed] = ['maintenance-mode --update false', `addr del ${address}`].map((end) =>
@@ -189,7 +189,7 @@ apply_change`,
       `this_node=lb1 reachable_nodes=(lb1 lb2) scratch=$STUB_WORLD
 merge_plans() { echo 'group VI_1 192.0.2.1'; }
 read_cluster_status lb1
-compare_with_cluster
+merge_plan_into_live_cib
 echo "\${active_node[*]}"`,
     );
     expect(output).toBe('lb2\n');

@@ -176,11 +176,11 @@ it('names in corosync.conf are told with their remedy, and so is a cloud-init th
     expect(notes(commands)).toEqual([...named('pcs cluster sync$'), rewritten('lb2')]);
   world.lay('etc/lb1/cloud.cfg.d/99.cfg', 'manage_etc_hosts: true\n');
   world.lay('etc/lb2/cloud-init.disabled', '');
-  expect(notes('is_our_cluster() { :; }\nreport_corosync_names')).toEqual([
+  expect(notes('is_cluster_created_by_migration() { :; }\nwarn_of_hostnames_in_corosync_conf')).toEqual([
     ...named('Run migrate.sh again'),
     rewritten('lb1'),
   ]);
-  expect(notes('facts["lb1 address"]="192.0.2.1 fd00::2"\nreport_corosync_names')).toBeNull();
+  expect(notes('facts["lb1 address"]="192.0.2.1 fd00::2"\nwarn_of_hostnames_in_corosync_conf')).toBeNull();
 });
 
 describe('the token and the links', () => {
@@ -206,8 +206,8 @@ describe('the token and the links', () => {
     const changes = () => {
       world.lay('calls', '');
       const compare = `this_node=lb1 reachable_nodes=(lb1 lb2)
-is_our_cluster() { :; }
-for_each_command cluster record_cluster_command
+is_cluster_created_by_migration() { :; }
+for_each_pcs_or_cibadmin_command cluster parse_cluster_setup_command
 collect_node_facts
 update_corosync_settings`;
       world.call('migrate.sh', compare);

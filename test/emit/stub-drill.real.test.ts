@@ -12,7 +12,7 @@ afterEach(() => {
 function returning(sleeps: number): CorosyncWorld {
   const plan = planOf('pairs/preempt-delay');
   const world = new CorosyncWorld(plan);
-  world.edit('check.sh', /(?<=^ {2}delays_failback GATEWAY )60$/m, '4');
+  world.edit('check.sh', /(?<=^ {2}declare_preempt_delay GATEWAY )60$/m, '4');
   worlds.push(world);
   world.layUnit('inactive', 'disabled');
   world.lay('nothing-found', '');

@@ -93,7 +93,10 @@ describe('the preflight for an NFS server', () => {
 describe('the cutover of an NFS server', () => {
   const takeOver = () => callIn('migrate.sh', 'find_active_nodes; take_over_nfs_server; configure_nfs_nodes');
   const giveBack = () =>
-    callIn('rollback.sh', 'release_shared_nfs_state; give_back_nfs_server; report_shared_nfs_state');
+    callIn(
+      'rollback.sh',
+      'move_nfs_state_to_local_disk; return_nfs_server_to_systemd; warn_if_nfs_state_on_shared_disk',
+    );
   const scopeFile = 'files/node2/etc/systemd/system/nfs-server.service.d/kp2pcm.conf';
 
   it('stops the other servers, never the active one, and prepares the notification of clients', () => {
@@ -162,7 +165,7 @@ describe('the cutover of an NFS server', () => {
   ])('sets the scope in one way only if the agent has %s', (metadata, hasParameter) => {
     world.lay('ocf/resource.d/heartbeat/nfsserver', metadata);
     const commands =
-      'OCF_ROOT=$STUB_WORLD/ocf; for_each_command plan queue_plan_command; configure_nfs_nodes';
+      'OCF_ROOT=$STUB_WORLD/ocf; for_each_pcs_or_cibadmin_command plan queue_plan_command; configure_nfs_nodes';
     const { output } = callIn('migrate.sh', commands);
     expect(output.includes('nfs_server_scope=nfs-192.0.2.200')).toBe(hasParameter);
     expect(world.read(scopeFile)?.includes('echo nfs-192.0.2.200 >')).toBe(hasParameter ? undefined : true);

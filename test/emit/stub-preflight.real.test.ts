@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, expect, it } from 'vitest';
-import { defaultOutcomeOf } from '../../src/mapping/default-outcomes/index.ts';
+import { getDefaultOutcomeForKeyword } from '../../src/mapping/default-outcomes/index.ts';
 import type { NeededScript, Plan, Primitive } from '../../src/plan/plan.ts';
 import { planOf } from '../docs/fixture-plans.ts';
 import { samplePlans } from './sample-plans.ts';
@@ -117,7 +117,10 @@ esac\n`,
 });
 
 it('preflight says what explain says of vrf where Corosync gets an address in one, before there is a cluster', () => {
-  const { reason: sentences, wayOut: workaround = '' } = defaultOutcomeOf(['vrrp_instance', 'vrf']);
+  const { reason: sentences, wayOut: workaround = '' } = getDefaultOutcomeForKeyword([
+    'vrrp_instance',
+    'vrf',
+  ]);
   const reason = sentences.replace(/^.*?\. /, '');
   const world = worldOf(() => ({}));
   const [links] = /(?<=addr=)\S+/.exec(world.run('migrate.sh', ['--dry-run']).output) ?? [];
@@ -233,7 +236,7 @@ it('backup.sh notes which services systemd starts at boot, and rollback.sh enabl
   world.lay('haproxy.service', 'UnitFileState=disabled\n');
   // A second backup does not forget what the first has seen.
   expect(world.run('backup.sh', []).status).toBe(0);
-  const { output } = world.call('rollback.sh', 'reachable_nodes=(lb2)\nrestore_units');
+  const { output } = world.call('rollback.sh', 'reachable_nodes=(lb2)\nreenable_systemd_units');
   expect(output).toMatch(/nginx\.service on lb2, .*: systemctl enable --now nginx\.service/);
   const enabled = world.calls('systemctl').filter(({ words }) => words[0] === 'enable');
   expect(enabled).toEqual([

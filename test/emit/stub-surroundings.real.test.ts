@@ -144,7 +144,8 @@ describe('migrate.sh', () => {
     const setting = (id: string) =>
       `<nvpair id="${id}-meta_attributes-allow-migrate" name="allow-migrate" value="true"/>\n`;
     world.lay('new.xml', setting('ip-V') + setting('vm'));
-    const commands = 'assume_reachable lb1; changing=no; disable_unsafe_migration "$STUB_WORLD/new.xml"';
+    const commands =
+      'set_reachable_nodes lb1; changing=no; disable_unsafe_live_migration "$STUB_WORLD/new.xml"';
     world.call('migrate.sh', `export STUB_PACEMAKER=2.0.3; ${commands}`);
     expect(world.read('new.xml')).toBe(setting('vm'));
   });
@@ -157,7 +158,7 @@ describe('migrate.sh', () => {
     world.lay('ocf/resource.d/heartbeat/IPaddr2', agent);
     world.lay('ocf/lib/heartbeat/ocf-directories', 'HA_BIN=/nowhere\n');
     const commands =
-      'changing=no; assume_reachable lb1; check_ipv6_announcements; for_each_command plan queue_plan_command';
+      'changing=no; set_reachable_nodes lb1; check_ipv6_announcements; for_each_pcs_or_cibadmin_command plan queue_plan_command';
     const { output } = world.call('migrate.sh', `OCF_ROOT=$STUB_WORLD/ocf; ${commands}`);
     expect(output.includes('nodad=true')).toBe(hasParameter);
     expect(output).toContain('there is no /nowhere/send_ua');
@@ -166,11 +167,12 @@ describe('migrate.sh', () => {
 
 describe('a plan with notify scripts', () => {
   const plan = planPair('', ['notify_master /bin/true', 'notify_backup /bin/false']);
-  const hideScripts = 'this_node=lb1; assume_reachable lb1 lb2; collect_node_facts; hide_notify_scripts';
+  const hideScripts =
+    'this_node=lb1; set_reachable_nodes lb1 lb2; collect_node_facts; suppress_notify_scripts_at_start';
 
   it('has a preflight that stops at a script in the foreground, and names a daemon that survives', () => {
     const processes = "printf '%s\\n' 'script 10 60 openvpn' 'script 11 0 check.sh' 'daemon 12 60 nginx'";
-    const commands = `node_list_started_processes() { ${processes}; }; node_find_foreground_scripts unit`;
+    const commands = `node_list_keepalived_descendants() { ${processes}; }; node_find_foreground_scripts unit`;
     const { output } = keep(new CorosyncWorld(plan)).call('migrate.sh', commands);
     expect(output.trim().split('\n')).toEqual([
       expect.stringMatching(/^say nginx \(process 12\) .* keeps running/),

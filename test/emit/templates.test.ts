@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import Handlebars from 'handlebars';
 import { describe, expect, it } from 'vitest';
 import { renderTemplate } from '../../src/emit/render.ts';
-import { buildFirstPageView } from '../../src/emit/script-page.ts';
+import { buildScriptHeaderTemplateData } from '../../src/emit/script-page.ts';
 import { scriptNames } from '../../src/emit/script-parts.ts';
 import { emitScripts } from '../../src/emit/scripts.ts';
 import { samplePlans } from './sample-plans.ts';
@@ -44,7 +44,7 @@ describe('the templates of the scripts', () => {
   });
 
   it.each(Object.entries(samplePlans))('ask for no field that the view lacks: %s', (_, plan) => {
-    const view = { ...buildFirstPageView(plan, 'portable'), version: '1', parts: ['a'], sum: 'b' };
+    const view = { ...buildScriptHeaderTemplateData(plan, 'portable'), version: '1', parts: ['a'], sum: 'b' };
     for (const name of scriptNames)
       expect(renderTemplate(name, strict(view))).toBe(renderTemplate(name, view));
   });

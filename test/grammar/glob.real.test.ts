@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writ
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { globPaths } from '../../grammar/reader/glob.ts';
+import { findPathsMatchingGlob } from '../../grammar/reader/glob.ts';
 import { requireTool } from '../require-tool.ts';
 
 let root = '';
@@ -35,7 +35,7 @@ beforeAll(() => {
 afterAll(() => rmSync(root, { recursive: true }));
 
 const glob = (pattern: string) =>
-  globPaths(pattern, {
+  findPathsMatchingGlob(pattern, {
     list: (directory) => {
       try {
         return readdirSync(join(root, directory));

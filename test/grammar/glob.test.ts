@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { expandBraces } from '../../grammar/reader/definitions.ts';
-import { globPaths } from '../../grammar/reader/glob.ts';
+import { findPathsMatchingGlob } from '../../grammar/reader/glob.ts';
 
 test.each([
   ['*.conf', ['a.conf', 'b.conf']],
@@ -18,15 +18,15 @@ test.each([
     exists: (path: string) => names.includes(path),
     isDirectory: () => false,
   };
-  expect(globPaths(pattern, files)).toEqual(expected);
+  expect(findPathsMatchingGlob(pattern, files)).toEqual(expected);
 });
 
 test('a pattern of many stars takes no time', () => {
   const pattern = `${'*a'.repeat(40)}b`;
   const names = ['a'.repeat(200)];
-  expect(globPaths(pattern, { list: () => names, exists: () => false, isDirectory: () => false })).toEqual(
-    [],
-  );
+  expect(
+    findPathsMatchingGlob(pattern, { list: () => names, exists: () => false, isDirectory: () => false }),
+  ).toEqual([]);
 });
 
 test('braces that would grow without bounds are cut off', () => {

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { readNode } from '../../grammar/reader/read-node.ts';
+import { preprocessNodeConfiguration } from '../../grammar/reader/read-node.ts';
 import { memoryTree } from '../memory-tree.ts';
 
 function readMessages(text: string, included: Readonly<Record<string, string>> = {}): string[] {
   const files = memoryTree({ 'lb1.conf': text, ...included });
-  const { diagnostics } = readNode({ path: 'lb1.conf', configId: 'lb1', files });
+  const { diagnostics } = preprocessNodeConfiguration({ path: 'lb1.conf', configId: 'lb1', files });
   return diagnostics.map(({ code, summary }) => `${code} ${summary}`);
 }
 

@@ -2,12 +2,14 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Statement } from '../../grammar/ast/nodes.ts';
 import { createLexer, KeepalivedParser, parse } from '../../grammar/parse.ts';
-import { readNode } from '../../grammar/reader/read-node.ts';
+import { preprocessNodeConfiguration } from '../../grammar/reader/read-node.ts';
 import { memoryTree } from '../memory-tree.ts';
 
 function parseText(text: string) {
   const files = memoryTree({ 'keepalived.conf': text });
-  return parse(readNode({ path: 'keepalived.conf', configId: 'lb1', files }).value.logical);
+  return parse(
+    preprocessNodeConfiguration({ path: 'keepalived.conf', configId: 'lb1', files }).value.logical,
+  );
 }
 
 /** The tree as nested lists: a directive is its words, with its block's content if it has one. */

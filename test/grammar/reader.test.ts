@@ -1,9 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { readNode } from '../../grammar/reader/read-node.ts';
+import { preprocessNodeConfiguration } from '../../grammar/reader/read-node.ts';
 import { memoryTree } from '../memory-tree.ts';
 
 function read(files: Record<string, string>, configId = 'lb1') {
-  const outcome = readNode({ path: 'keepalived.conf', configId, files: memoryTree(files) });
+  const outcome = preprocessNodeConfiguration({
+    path: 'keepalived.conf',
+    configId,
+    files: memoryTree(files),
+  });
   return {
     lines: outcome.value.logical.lines.map(({ text }) => text),
     codes: outcome.diagnostics.map(({ code }) => code),
@@ -191,7 +195,12 @@ describe('includes that are not first on their line', () => {
     ['2.4.0', 'k { b1 }', ['KP014']],
   ] as const)('keepalived %s reads %s', (release, expected, codes) => {
     const tree = memoryTree(files('k { include b.conf\n}'));
-    const outcome = readNode({ path: 'keepalived.conf', configId: 'lb1', files: tree, release });
+    const outcome = preprocessNodeConfiguration({
+      path: 'keepalived.conf',
+      configId: 'lb1',
+      files: tree,
+      release,
+    });
     expect(outcome.value.logical.lines.map(({ text }) => text).join(' ')).toBe(expected);
     expect(outcome.diagnostics.map(({ code }) => code)).toEqual(codes);
   });
@@ -260,7 +269,11 @@ describe('includes', () => {
 describe('places', () => {
   it('lead back to file, line and column through includes, definitions and braces', () => {
     const files = { 'keepalived.conf': '$A=7\nx {\n  include y.conf\n} z', 'y.conf': '  b $A c { d }' };
-    const { value } = readNode({ path: 'keepalived.conf', configId: 'lb1', files: memoryTree(files) });
+    const { value } = preprocessNodeConfiguration({
+      path: 'keepalived.conf',
+      configId: 'lb1',
+      files: memoryTree(files),
+    });
     const shown = value.logical.lines.map((line) => {
       const place = line.runs[0]?.place;
       return `${line.text} ${place?.file}:${place?.line}:${place?.column}`;
@@ -293,7 +306,7 @@ it('a byte that is no UTF-8 is a note in a comment and a warning in a value, whe
   const remark = (text: string) => {
     const content = { kind: 'text', text, encoding: 'latin1', foreignAt: [text.indexOf('ü')] } as const;
     const files = { read: () => content, match: () => [] };
-    const [found] = readNode({ path: 'lb1.conf', configId: 'lb1', files }).diagnostics;
+    const [found] = preprocessNodeConfiguration({ path: 'lb1.conf', configId: 'lb1', files }).diagnostics;
     return [found?.code, found?.at?.line, found?.at?.column];
   };
   expect(remark('a\n# für\n')).toEqual(['KP002', 2, 4]);

@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { readNode } from '../../grammar/reader/read-node.ts';
+import { preprocessNodeConfiguration } from '../../grammar/reader/read-node.ts';
 import {
   changedReleases,
   findEquivalentReleases,
-  isAtLeast,
+  isReleaseAtLeast,
   type Release,
   releaseNamed,
   series,
@@ -15,7 +15,12 @@ import { memoryTree } from '../memory-tree.ts';
 /** The lines that a release makes of a text, and the codes of what there is to say. */
 function read(text: string, release: Release): { lines: string[]; codes: string[] } {
   const files = memoryTree({ 'keepalived.conf': text, 'a.conf': 'priority 1', 'b.conf': 'priority 2' });
-  const { value, diagnostics } = readNode({ path: 'keepalived.conf', configId: 'lb1', files, release });
+  const { value, diagnostics } = preprocessNodeConfiguration({
+    path: 'keepalived.conf',
+    configId: 'lb1',
+    files,
+    release,
+  });
   const lines = value.logical.text.split('\n').filter((line) => line !== '');
   return { lines, codes: diagnostics.map(({ code }) => code) };
 }
@@ -38,10 +43,10 @@ describe('a release', () => {
   });
 
   it('is compared number by number', () => {
-    expect(isAtLeast('2.0.20', '2.0.9')).toBe(true);
-    expect(isAtLeast('2.0.9', '2.0.20')).toBe(false);
-    expect(isAtLeast('2.2.7', '2.2.7')).toBe(true);
-    expect(isAtLeast('1.4.5', '2.0.0')).toBe(false);
+    expect(isReleaseAtLeast('2.0.20', '2.0.9')).toBe(true);
+    expect(isReleaseAtLeast('2.0.9', '2.0.20')).toBe(false);
+    expect(isReleaseAtLeast('2.2.7', '2.2.7')).toBe(true);
+    expect(isReleaseAtLeast('1.4.5', '2.0.0')).toBe(false);
   });
 
   it('is asked for by its series where that stands for it or a later one', () => {

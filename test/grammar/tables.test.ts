@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { entryShapes, findToken, trackWeights } from '../../grammar/directives/entries.ts';
+import { entryShapes, findListEntryOption, trackWeights } from '../../grammar/directives/entries.ts';
 import { lookUpKeyword, rootTable } from '../../grammar/directives/index.ts';
 import { argumentTypes } from '../../grammar/directives/spec.ts';
 import { knownPaths, placedKeywords, removedKeywords } from './keyword-paths.ts';
@@ -109,11 +109,11 @@ describe('the shapes of entries', () => {
     ['track', 'weight', 'weight <INT>'],
     ['unicast-peer', 'min_ttl', 'min_ttl 0..255'],
   ] as const)('of an %s know %s as %s', (kind, word, shape) => {
-    expect(findToken(entryShapes[kind], word)?.shape).toBe(shape);
+    expect(findListEntryOption(entryShapes[kind], word)?.shape).toBe(shape);
   });
 
   it('do not take a value for a token', () => {
-    expect(findToken(entryShapes.address, '10.0.0.1')).toBeUndefined();
+    expect(findListEntryOption(entryShapes.address, '10.0.0.1')).toBeUndefined();
   });
 
   it('bound the weight of every kind of track entry', () => {

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { virtualServerToJson } from '../../src/emit/config-document.ts';
-import { checkerFile } from '../../src/keepalived/lvs/checker-file.ts';
+import { buildLvsOnlyKeepalivedConf } from '../../src/keepalived/lvs/checker-file.ts';
 import { buildLdirectordFiles } from '../../src/mapping/lvs/ldirectord-files.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
 import { understandText } from './understand-text.ts';
@@ -60,7 +60,7 @@ it('the file for the checkers is read as what the whole configuration is, or nam
   fc.assert(
     fc.property(texts, (given) => {
       const whole = understandText(configuration(given)).value;
-      const file = checkerFile(whole);
+      const file = buildLvsOnlyKeepalivedConf(whole);
       if (!file || file.unwritable.length > 0) return;
       compared += whole.virtualServers.length;
       const again = understandText(file.text).value;

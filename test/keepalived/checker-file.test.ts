@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Release } from '../../grammar/source/release.ts';
 import { virtualServerToJson } from '../../src/emit/config-document.ts';
-import { checkerFile } from '../../src/keepalived/lvs/checker-file.ts';
+import { buildLvsOnlyKeepalivedConf } from '../../src/keepalived/lvs/checker-file.ts';
 import type { NodeConfiguration } from '../../src/keepalived/node-configuration.ts';
 import { fixtureSubjects } from '../laws/subjects.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
@@ -12,14 +12,14 @@ const service = (lines: string) =>
 const server = 'real_server 198.51.100.2 80 {\n}';
 
 function left(text: string, release: Release = '2.2.7') {
-  const file = checkerFile(understandText(text, release).value);
+  const file = buildLvsOnlyKeepalivedConf(understandText(text, release).value);
   if (!file) throw new Error('nothing to balance');
   return file;
 }
 
 describe('the configuration for the checkers alone', () => {
   it('is none without a virtual server that counts', () => {
-    expect(checkerFile(understandText(service('')).value)).toBeUndefined();
+    expect(buildLvsOnlyKeepalivedConf(understandText(service('')).value)).toBeUndefined();
   });
 
   it('has no VRRP, and of global_defs what checkers read', () => {
@@ -102,7 +102,7 @@ virtual_server 198.51.100.1 80 {
         const content = input.files.read(path);
         if (content.kind !== 'text') continue;
         const whole = understandText(content.text).value;
-        const file = checkerFile(whole);
+        const file = buildLvsOnlyKeepalivedConf(whole);
         if (!file) continue;
         compared++;
         expect(served(understandText(file.text).value), `${name}: ${path}`).toEqual(served(whole));

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { listExecutedLines } from '../../src/keepalived/services/commands-run.ts';
+import { listCommandsRunByShellScript } from '../../src/keepalived/services/commands-run.ts';
 
 const scripts = {
   'case, with a default': `STATE=$3
@@ -47,7 +47,7 @@ it.each(Object.entries(scripts))('a script comes to the commands that bash runs:
     for (const state of ['MASTER', 'BACKUP', 'FAULT']) {
       const words = ['INSTANCE', 'VI_1', state, '100'];
       const said = execFileSync('bash', ['-c', '. "$0" "$@"; true', file, ...words], { encoding: 'utf8' });
-      const found = listExecutedLines(script, words).flatMap(({ text }) =>
+      const found = listCommandsRunByShellScript(script, words).flatMap(({ text }) =>
         text.startsWith('systemctl') ? [text] : [],
       );
       expect([state, ...found]).toEqual([state, ...(said.match(/.+/g) ?? [])]);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { activeNodesIn, settle, usualConditions } from '../../src/keepalived/election.ts';
+import { listMasterNodes, settle, usualConditions } from '../../src/keepalived/election.ts';
 import { planNodes } from '../memory-tree.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
 
@@ -7,7 +7,7 @@ import { vrrpInstance } from '../vrrp-instance.ts';
 function electFrom(lb1: string, lb2: string): (readonly string[])[] {
   const [group] = planNodes({ lb1, lb2 }).elections ?? [];
   if (!group) throw new Error('no election');
-  return settle(group, usualConditions, [1]).map(({ masters }) => activeNodesIn(group, masters));
+  return settle(group, usualConditions, [1]).map(({ masters }) => listMasterNodes(group, masters));
 }
 
 // test/nodes/two-daemons.real.test.ts shows this with two daemons.

@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import {
-  activeNodesIn,
   after,
   type ClusterEvent,
   type Contender,
   computeMasterDownTimeMs,
+  computePriorityAdjustment,
   computeSkewTimeMs,
   type ElectionGroup,
   type ElectionMember,
   effectivePriority,
   happens,
-  priorityAdjustmentOf,
+  listMasterNodes,
   settle,
   type TrackedObject,
   usualConditions,
@@ -54,7 +54,7 @@ const group = (...members: readonly ElectionMember[]): ElectionGroup => ({
 });
 
 const settled = (election: ElectionGroup, before: readonly number[] = [], conditions = usualConditions) =>
-  settle(election, conditions, before).map(({ masters }) => activeNodesIn(election, masters).join());
+  settle(election, conditions, before).map(({ masters }) => listMasterNodes(election, masters).join());
 
 describe('what a tracked object does', () => {
   it.each([
@@ -77,7 +77,7 @@ describe('what a tracked object does', () => {
     [file(0), 1, 'fault'],
     [file(0, true), 0, 'fault'],
   ])('%o in state %i: %s', (object, state, expected) => {
-    expect(priorityAdjustmentOf(object, state)).toBe(expected);
+    expect(computePriorityAdjustment(object, state)).toBe(expected);
   });
 });
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import ts from 'typescript';
-import { templatesForEsbuild } from '../../build/esbuild-plugin.mjs';
+import { createEsbuildTemplatePlugin } from '../../build/esbuild-plugin.mjs';
 
 const root = join(import.meta.dirname, '../..');
 
@@ -43,7 +43,7 @@ export async function traceSuggestingFunctions(): Promise<ReadonlySet<string>> {
     write: false,
     format: 'esm',
     target: 'node20',
-    plugins: [templatesForEsbuild()],
+    plugins: [createEsbuildTemplatePlugin()],
   });
   const head = 'function report(finding, details) {';
   const noted = `${head} if (details.suggestion?.text !== undefined) stacks.push(new Error().stack);`;

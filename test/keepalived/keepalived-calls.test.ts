@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { findKeepalivedCalls } from '../../src/keepalived/tracking/keepalived-calls.ts';
+import { findKeepalivedStartStopCommands } from '../../src/keepalived/tracking/keepalived-calls.ts';
 
 const lines = {
   stop: [
@@ -51,9 +51,9 @@ const lines = {
 const all = Object.entries(lines).flatMap(([verb, some]) => some.map((line) => [line, verb] as const));
 
 it.each(all)('%s: %s', (line, verb) => {
-  expect(findKeepalivedCalls(`#!/bin/sh\n${line}\n`).map((call) => [call.line, call.verb])).toEqual(
-    verb === 'nothing' ? [] : [[2, verb]],
-  );
+  expect(
+    findKeepalivedStartStopCommands(`#!/bin/sh\n${line}\n`).map((call) => [call.line, call.verb]),
+  ).toEqual(verb === 'nothing' ? [] : [[2, verb]]);
 });
 
 it('the preflight finds the same in a file on a node, and stops at a start', () => {
@@ -82,5 +82,5 @@ it.each([
   ['if bad; then\n  pkill keepalived\nfi\nexit 0', false],
   ['if bad; then pkill keepalived; else exit 1; fi', false],
 ])('what follows in the same branch says whether the script fails: %j', (text, fails) => {
-  expect(findKeepalivedCalls(text)).toMatchObject([{ fails }]);
+  expect(findKeepalivedStartStopCommands(text)).toMatchObject([{ fails }]);
 });

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { parse } from '../../grammar/parse.ts';
-import { readNode } from '../../grammar/reader/read-node.ts';
+import { preprocessNodeConfiguration } from '../../grammar/reader/read-node.ts';
 import type { Release } from '../../grammar/source/release.ts';
-import { dependedLinks } from '../../src/keepalived/instances/interfaces.ts';
+import { listImplicitlyTrackedInterfaces } from '../../src/keepalived/instances/interfaces.ts';
 import type { NodeConfiguration } from '../../src/keepalived/node-configuration.ts';
 import { understand } from '../../src/keepalived/understand.ts';
 import { memoryTree } from '../memory-tree.ts';
@@ -10,7 +10,7 @@ import { vrrpInstance } from '../vrrp-instance.ts';
 
 function understood(text: string, release: Release) {
   const files = memoryTree({ 'keepalived.conf': text });
-  const { value } = readNode({ path: 'keepalived.conf', configId: 'lb1', files, release });
+  const { value } = preprocessNodeConfiguration({ path: 'keepalived.conf', configId: 'lb1', files, release });
   return understand(parse(value.logical).value, 'lb1', 'keepalived.conf', release);
 }
 
@@ -36,7 +36,8 @@ const interval: Look = ({ scripts: [first] }) => first?.intervalMs;
 const tracked: Look = ({ instances: [first] }) =>
   first?.trackScripts.map(({ weight, reverse }) => [weight, reverse]);
 const user: Look = ({ scripts: [first] }) => first?.user?.user;
-const links: Look = ({ instances: [first] }) => first && dependedLinks(first).map(({ name }) => name);
+const links: Look = ({ instances: [first] }) =>
+  first && listImplicitlyTrackedInterfaces(first).map(({ name }) => name);
 const linkWeights: Look = ({ instances }) =>
   instances.flatMap(({ trackInterfaces }) => trackInterfaces.map(({ weight }) => weight));
 const routes: Look = ({ instances: [one] }) =>

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { idiomOf } from '../../src/keepalived/services/service-idioms.ts';
+import { recogniseServiceOrPingCheck } from '../../src/keepalived/services/service-idioms.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
 
 const service = (unit: string, isGuess: boolean) => ({ kind: 'service', unit, isGuess });
@@ -25,7 +25,7 @@ describe('a command that looks after something is recognised', () => {
     [['/bin/ping', '-c', '2', '-W', '1', '-q', 'gw.example.com'], ping('gw.example.com')],
     [['ping6', '-c1', '-I', '2001:db8::1', '2001:db8::2'], ping('2001:db8::2', '2001:db8::1')],
   ])('%j', (argv, expected) => {
-    expect(idiomOf({ argv })).toEqual(expected);
+    expect(recogniseServiceOrPingCheck({ argv })).toEqual(expected);
   });
 
   it.each([
@@ -56,6 +56,6 @@ describe('a command that looks after something is recognised', () => {
       [['ping', '-c1', text]],
     ]),
   ])('but not %j, which may do more', (argv) => {
-    expect(idiomOf({ argv })).toBeUndefined();
+    expect(recogniseServiceOrPingCheck({ argv })).toBeUndefined();
   });
 });

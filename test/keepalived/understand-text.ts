@@ -1,5 +1,5 @@
 import { parse } from '../../grammar/parse.ts';
-import { readNode } from '../../grammar/reader/read-node.ts';
+import { preprocessNodeConfiguration } from '../../grammar/reader/read-node.ts';
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
 import { defaultRelease, type Release } from '../../grammar/source/release.ts';
 import type { NodeConfiguration, VrrpInstance } from '../../src/keepalived/node-configuration.ts';
@@ -19,7 +19,7 @@ export function understandText(
   summaries: string[];
 } {
   const files = memoryTree({ 'keepalived.conf': text });
-  const { value } = readNode({ path: 'keepalived.conf', configId: 'lb1', files, release });
+  const { value } = preprocessNodeConfiguration({ path: 'keepalived.conf', configId: 'lb1', files, release });
   const outcome = understand(parse(value.logical).value, 'lb1', 'keepalived.conf', release);
   const diagnostics = mergeRedundantMessages(outcome.diagnostics);
   return {

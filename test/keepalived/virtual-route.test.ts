@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { readRoundTripMs } from '../../src/keepalived/routing/route.ts';
-import { parseCNumber } from '../../src/keepalived/routing/routing-configuration.ts';
+import { parseRouteTimeMetricAsMs } from '../../src/keepalived/routing/route.ts';
+import { parseCStyleUnsignedInteger } from '../../src/keepalived/routing/routing-configuration.ts';
 import { instanceWith } from './understand-text.ts';
 
 const routeWith = (entry: string) => {
@@ -137,7 +137,7 @@ describe('a number as C writes it', () => {
     ['0x', undefined],
     ['5x', undefined],
     ['', undefined],
-  ])('%s is %s', (text, value) => expect(parseCNumber(text)).toBe(value));
+  ])('%s is %s', (text, value) => expect(parseCStyleUnsignedInteger(text)).toBe(value));
 });
 
 describe('a round trip time', () => {
@@ -153,5 +153,5 @@ describe('a round trip time', () => {
     ['5m', undefined],
     ['1e3', undefined],
     ['-5s', undefined],
-  ])('%s is %s ms', (text, ms) => expect(readRoundTripMs(text, 8)).toBe(ms));
+  ])('%s is %s ms', (text, ms) => expect(parseRouteTimeMetricAsMs(text, 8)).toBe(ms));
 });

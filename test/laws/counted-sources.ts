@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import ts from 'typescript';
-import { templatesForEsbuild } from '../../build/esbuild-plugin.mjs';
+import { createEsbuildTemplatePlugin } from '../../build/esbuild-plugin.mjs';
 
 interface CountedSources {
   /** Calls of functions and rounds of loops so far. */
@@ -28,7 +28,7 @@ export async function countedSources(): Promise<CountedSources> {
     write: false,
     format: 'esm',
     target: 'node20',
-    plugins: [templatesForEsbuild()],
+    plugins: [createEsbuildTemplatePlugin()],
   });
   const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-counted-'));
   try {

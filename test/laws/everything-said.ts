@@ -1,4 +1,4 @@
-import { renderGithub, renderJson } from '../../src/diagnostics/render-for-programs.ts';
+import { renderGithubAnnotations, renderJson } from '../../src/diagnostics/render-for-programs.ts';
 import { renderHuman } from '../../src/diagnostics/render-human.ts';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
 import { emitTarget } from '../../src/emit/target.ts';
@@ -11,7 +11,7 @@ export function everythingSaid({ plan, diagnostics, sources }: Translation): str
     ...sources.flatMap(({ lines }) => lines),
     renderHuman(diagnostics, { sources }),
     renderJson(diagnostics),
-    renderGithub(diagnostics),
+    renderGithubAnnotations(diagnostics),
     ...(plan ? emitArtefacts(plan).map(({ text }) => text) : []),
     ...(plan ? targetNames.map((name) => emitTarget(plan, name).value ?? '') : []),
   ].join('\n');

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { readNode } from '../../grammar/reader/read-node.ts';
+import { preprocessNodeConfiguration } from '../../grammar/reader/read-node.ts';
 import { codesOf, memoryTree } from '../memory-tree.ts';
 import { countedSources } from './counted-sources.ts';
 
@@ -76,7 +76,9 @@ describe('an expansion without end', () => {
     ],
   ])('ends in an error: %s', (_what, text, code) => {
     const files = memoryTree({ 'lb1.conf': text });
-    expect(codesOf(readNode({ path: 'lb1.conf', configId: 'lb1', files }))).toContain(code);
+    expect(codesOf(preprocessNodeConfiguration({ path: 'lb1.conf', configId: 'lb1', files }))).toContain(
+      code,
+    );
   });
 });
 

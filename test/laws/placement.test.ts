@@ -1,5 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { type Contender, countedObjects, type ElectionGroup } from '../../src/keepalived/election.ts';
+import {
+  type Contender,
+  type ElectionGroup,
+  listEffectiveTrackedObjects,
+} from '../../src/keepalived/election.ts';
 import type { Translation } from '../../src/translation.ts';
 import { type ReadCandidate, type ReadCheck, stories } from './placement-stories.ts';
 import { fixtureSubjects, translationOf } from './subjects.ts';
@@ -18,7 +22,7 @@ function candidateOf(contender: Contender): ReadCandidate & { names: string[] } 
   const { node, members } = contender;
   const [first] = members;
   if (!first) throw new Error(`nothing on ${node}`);
-  const checks = members.flatMap((member) => countedObjects(contender, member)) as ReadCheck[];
+  const checks = members.flatMap((member) => listEffectiveTrackedObjects(contender, member)) as ReadCheck[];
   const { priority, preempts } = first;
   return { node, priority, preempts, checks, names: [...new Set(inOrder(checks))] };
 }

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { addressKey, parseIpAddress } from '../../src/keepalived/words/ip-address.ts';
+import { parseIpAddress, toIpAddressKey } from '../../src/keepalived/words/ip-address.ts';
 import type { Constraint, LocationRule, LocationScore, Plan } from '../../src/plan/plan.ts';
 
 /** What holds for every plan, whatever it was made of. */
@@ -36,7 +36,7 @@ function expectAddresses({ instances, nodes, resources }: Plan): void {
   const held = instances.flatMap(({ addresses }) => addresses);
   const keyOf = (text: string) => {
     const address = parseIpAddress(text);
-    return address ? addressKey(address) : text;
+    return address ? toIpAddressKey(address) : text;
   };
   for (const { name } of nodes) {
     const places = held.flatMap(({ address, interfaces }) =>

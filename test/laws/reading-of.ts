@@ -1,12 +1,12 @@
 import type { ConfigurationAst, Statement } from '../../grammar/ast/nodes.ts';
 import { parse } from '../../grammar/parse.ts';
-import { readNode } from '../../grammar/reader/read-node.ts';
+import { preprocessNodeConfiguration } from '../../grammar/reader/read-node.ts';
 import { memoryTree } from '../memory-tree.ts';
 
 /** What is read of a text, and of others that it may include. */
 export function astOf(text: string, others: Readonly<Record<string, string>> = {}): ConfigurationAst {
   const files = memoryTree({ ...others, 'lb1.conf': text });
-  return parse(readNode({ path: 'lb1.conf', configId: 'lb1', files }).value.logical).value;
+  return parse(preprocessNodeConfiguration({ path: 'lb1.conf', configId: 'lb1', files }).value.logical).value;
 }
 
 /** The same without places: nesting, words, lines. Two texts with the same one mean the same to all that comes later. */

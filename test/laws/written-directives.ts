@@ -1,6 +1,6 @@
 import type { Statement } from '../../grammar/ast/nodes.ts';
 import { parse } from '../../grammar/parse.ts';
-import { readNode } from '../../grammar/reader/read-node.ts';
+import { preprocessNodeConfiguration } from '../../grammar/reader/read-node.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { TranslateInput } from '../../src/translation.ts';
 
@@ -33,7 +33,7 @@ function writtenIn({ nodes, files }: TranslateInput) {
   const directives = new Map<string, Set<string>>();
   const readerLines = new Set<string>();
   for (const { name, path } of nodes) {
-    const { value } = readNode({ path, configId: name, files });
+    const { value } = preprocessNodeConfiguration({ path, configId: name, files });
     for (const { span } of value.readerLines) readerLines.add(placeKey(span));
     for (const { at, text } of directivesIn(parse(value.logical).value.statements, '')) {
       const key = placeKey(at);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { emitReport } from '../../src/emit/report.ts';
+import { renderMigrationReport } from '../../src/emit/report.ts';
 import type { TranslateOptions } from '../../src/translation.ts';
 import { companionOf } from '../companion/companion-of.ts';
 import { planNodes } from '../memory-tree.ts';
@@ -49,7 +49,7 @@ describe('the report offers --manage-services for a check', () => {
     ],
     ['but not of what kp2pcm.yaml runs', both(configuration('hap')), own, []],
   ])('%s', (_, texts, options, offers) => {
-    const { text } = emitReport(planNodes(texts, options).plan);
+    const { text } = renderMigrationReport(planNodes(texts, options).plan);
     expect([...text.matchAll(/^ {2}- (.* would replace check-.*)$/gm)].map(([, line]) => line)).toEqual(
       offers,
     );
@@ -58,6 +58,6 @@ describe('the report offers --manage-services for a check', () => {
     const checks = managed.resources.filter(({ id }) => /^check-(?:hap|gate)$/.test(id));
     const stays = checks.some((check) => check.kind === 'primitive' && check.agent === 'ocf:kp2pcm:track');
     expect(stays).toBe(offers.length === 0);
-    expect(emitReport(managed).text).not.toContain('would replace check-');
+    expect(renderMigrationReport(managed).text).not.toContain('would replace check-');
   });
 });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { defaultOutcomeOf } from '../../src/mapping/default-outcomes/index.ts';
+import { getDefaultOutcomeForKeyword } from '../../src/mapping/default-outcomes/index.ts';
 import { translateNodes } from '../memory-tree.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
 
@@ -9,6 +9,6 @@ const server = 'virtual_server 192.0.2.1 443 {\nreal_server 192.0.2.6 443 {\nSSL
 it('the password of the checkers is manual steps where a virtual_server needs it, as explain says', () => {
   const fateIn = (text: string) =>
     translateNodes({ lb1: text }).plan?.fates.find(({ path }) => path === 'SSL/password')?.fate;
-  expect(fateIn(tls + vrrpInstance() + server)).toBe(defaultOutcomeOf(['SSL', 'password']).fate);
+  expect(fateIn(tls + vrrpInstance() + server)).toBe(getDefaultOutcomeForKeyword(['SSL', 'password']).fate);
   expect(fateIn(tls + vrrpInstance())).toBe('not-needed');
 });

@@ -3,7 +3,7 @@ import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { defaultOutcomeOf } from '../../src/mapping/default-outcomes/index.ts';
+import { getDefaultOutcomeForKeyword } from '../../src/mapping/default-outcomes/index.ts';
 import { placedKeywords } from '../grammar/keyword-paths.ts';
 import { requireTool } from '../require-tool.ts';
 
@@ -14,7 +14,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const texts = [
   ...new Set(
     placedKeywords.flatMap(({ path }) => {
-      const { reason, wayOut } = defaultOutcomeOf(path);
+      const { reason, wayOut } = getDefaultOutcomeForKeyword(path);
       return `${reason} ${wayOut ?? ''}`;
     }),
   ),

@@ -7,7 +7,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
 import { emitTarget } from '../../src/emit/target.ts';
-import { isCarried } from '../../src/mapping/carried-values.ts';
+import { isStoredUnchangedInCib } from '../../src/mapping/carried-values.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../src/translation.ts';
 import { companionOf } from '../companion/companion-of.ts';
@@ -173,7 +173,7 @@ describe('a secret', () => {
       fc.property(texts, texts, (first, second) => {
         writeFileSync(join(folder, 'pass word'), `${first}\nsecond line\n`);
         const env = { SECOND: second, LC_ALL: 'C', PATH: process.env['PATH'] ?? '' };
-        if (![first, second].every(isCarried)) {
+        if (![first, second].every(isStoredUnchangedInCib)) {
           expect(() => putIn(script, cib, env)).toThrow(/cannot store the secret/);
           return;
         }

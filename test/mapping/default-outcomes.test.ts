@@ -1,14 +1,18 @@
 import { describe, expect, it } from 'vitest';
 import {
-  defaultOutcomeOf,
   defaultOutcomePaths,
+  getDefaultOutcomeForKeyword,
   listPossibleOutcomes,
 } from '../../src/mapping/default-outcomes/index.ts';
 import { needsWorkaround } from '../../src/plan/plan.ts';
 import { knownPaths, placedKeywords } from '../grammar/keyword-paths.ts';
 
-const defaultOutcomes = placedKeywords.map(({ path, spec }) => ({ path, spec, ...defaultOutcomeOf(path) }));
-const unknown = defaultOutcomeOf(['no_such_keyword']);
+const defaultOutcomes = placedKeywords.map(({ path, spec }) => ({
+  path,
+  spec,
+  ...getDefaultOutcomeForKeyword(path),
+}));
+const unknown = getDefaultOutcomeForKeyword(['no_such_keyword']);
 
 /** Blocks whose keywords mean nothing to the cluster one by one, and go the way of the block. */
 const asOneBlock = [
@@ -34,7 +38,7 @@ describe('defaultOutcomeOf', () => {
     for (const { path, reason } of defaultOutcomes) {
       const parent = path.slice(0, -1);
       if (parent.length === 0 || asOneBlock.some((block) => path.join('/').startsWith(`${block}/`))) continue;
-      expect(reason, path.join('/')).not.toBe(defaultOutcomeOf(parent).reason);
+      expect(reason, path.join('/')).not.toBe(getDefaultOutcomeForKeyword(parent).reason);
     }
   });
 
@@ -66,34 +70,34 @@ describe('defaultOutcomeOf', () => {
     for (const { path, spec, fate } of defaultOutcomes) {
       if (spec.aliasOf === undefined) continue;
       const other = [...path.slice(0, -1), spec.aliasOf];
-      expect(defaultOutcomeOf(other).fate, path.join('/')).toBe(fate);
+      expect(getDefaultOutcomeForKeyword(other).fate, path.join('/')).toBe(fate);
       expect(listPossibleOutcomes(other), path.join('/')).toEqual(listPossibleOutcomes(path));
     }
   });
 
   it('lets an entry of a list go the way of the list', () => {
-    expect(defaultOutcomeOf(['static_ipaddress', '10.0.0.5/24'])).toEqual(
-      defaultOutcomeOf(['static_ipaddress']),
+    expect(getDefaultOutcomeForKeyword(['static_ipaddress', '10.0.0.5/24'])).toEqual(
+      getDefaultOutcomeForKeyword(['static_ipaddress']),
     );
-    expect(defaultOutcomeOf(['vrrp_instance', 'virtual_routes', 'default', 'via'])).toEqual(
-      defaultOutcomeOf(['vrrp_instance', 'virtual_routes']),
+    expect(getDefaultOutcomeForKeyword(['vrrp_instance', 'virtual_routes', 'default', 'via'])).toEqual(
+      getDefaultOutcomeForKeyword(['vrrp_instance', 'virtual_routes']),
     );
   });
 
   it('lets a checker go the way of its virtual server', () => {
     const url = ['virtual_server', 'real_server', 'HTTP_GET', 'url', 'path'];
-    expect(defaultOutcomeOf(url)).toEqual(defaultOutcomeOf(['virtual_server']));
-    expect(defaultOutcomeOf(['virtual_server', 'ha_suspend'])).not.toEqual(
-      defaultOutcomeOf(['virtual_server']),
+    expect(getDefaultOutcomeForKeyword(url)).toEqual(getDefaultOutcomeForKeyword(['virtual_server']));
+    expect(getDefaultOutcomeForKeyword(['virtual_server', 'ha_suspend'])).not.toEqual(
+      getDefaultOutcomeForKeyword(['virtual_server']),
     );
   });
 
   it('has an answer for words that no object should know', () => {
     for (const word of ['constructor', '__proto__', '', 'toString']) {
-      expect(defaultOutcomeOf([word])).toEqual(unknown);
-      expect(defaultOutcomeOf(['SSL', word])).toEqual(defaultOutcomeOf(['SSL']));
+      expect(getDefaultOutcomeForKeyword([word])).toEqual(unknown);
+      expect(getDefaultOutcomeForKeyword(['SSL', word])).toEqual(getDefaultOutcomeForKeyword(['SSL']));
     }
-    expect(defaultOutcomeOf([])).toEqual(unknown);
+    expect(getDefaultOutcomeForKeyword([])).toEqual(unknown);
   });
 
   it.each([
@@ -111,7 +115,7 @@ describe('defaultOutcomeOf', () => {
     [['global_defs', 'vrrp_priority'], 'not-needed', 'Corosync'],
     [['global_defs', 'vrrp_garp_master_repeat'], 'equivalent', 'arp_count'],
   ] as const)('calls %j %s and says why', (path, fate, word) => {
-    expect(defaultOutcomeOf(path).fate).toBe(fate);
-    expect(defaultOutcomeOf(path).reason).toContain(word);
+    expect(getDefaultOutcomeForKeyword(path).fate).toBe(fate);
+    expect(getDefaultOutcomeForKeyword(path).reason).toContain(word);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { contentsOf } from '../../src/plan/contents.ts';
+import { getPlanResourceIndex } from '../../src/plan/contents.ts';
 import { planNodes } from '../memory-tree.ts';
 import { type InstanceText, vrrpInstance } from '../vrrp-instance.ts';
 
@@ -18,7 +18,7 @@ describe.each(['notify_fifo', 'vrrp_notify_fifo'])(
       ['beside another instance', [{ id: 1 }, bare]],
     ])('%s', (_, instances) => {
       const { plan, diagnostics } = translate(`${keyword} /run/states`, ...instances);
-      const writer = contentsOf(plan).notifiers.find(({ group }) => group === 'VI_2');
+      const writer = getPlanResourceIndex(plan).notifiers.find(({ group }) => group === 'VI_2');
       expect(writer?.agent.attributes['fifo']).toBe('/run/states');
       expect(diagnostics.map(({ code }) => code)).not.toContain('KP115');
     });
@@ -55,7 +55,7 @@ it('the plan claims to start a reader only for the FIFO that names one', () => {
     'notify_fifo /run/all\nnotify_fifo_script /opt/reader\nvrrp_notify_fifo /run/vrrp',
     { id: 1 },
   );
-  const fifos = contentsOf(plan).primitives.filter(({ agent }) => agent === 'ocf:kp2pcm:fifo');
+  const fifos = getPlanResourceIndex(plan).primitives.filter(({ agent }) => agent === 'ocf:kp2pcm:fifo');
   expect(fifos.map(({ origin }) => origin.why)).toEqual([
     'creates the FIFO /run/all and starts its reader',
     'creates the FIFO /run/vrrp',

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { contentsOf } from '../../src/plan/contents.ts';
+import { getPlanResourceIndex } from '../../src/plan/contents.ts';
 import { addresses, closeHosts, isPossible, openHost } from '../agents/address-hosts.ts';
 import type { RoutingHost } from '../agents/routing-host.ts';
 import { planNodes } from '../memory-tree.ts';
@@ -30,7 +30,7 @@ const configuration = (priority: number) =>
     lines: ['state MASTER', 'virtual_ipaddress_excluded {', ...entries.slice(1), '}'],
   });
 const { plan } = planNodes({ lb1: configuration(255), lb2: configuration(100) }, { agents: 'standard' });
-const vips = contentsOf(plan).primitives.filter(({ agent }) => agent === 'ocf:heartbeat:IPaddr2');
+const vips = getPlanResourceIndex(plan).primitives.filter(({ agent }) => agent === 'ocf:heartbeat:IPaddr2');
 
 /** The VIPs for which the agent does not exit with this status. */
 function unexpected(host: RoutingHost, action: string, status: number): string[] {

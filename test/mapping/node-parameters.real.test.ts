@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, inject, it } from 'vitest';
 import { renderCibXml } from '../../src/emit/cib.ts';
-import { contentsOf } from '../../src/plan/contents.ts';
+import { getPlanResourceIndex } from '../../src/plan/contents.ts';
 import type { Plan, Primitive } from '../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../src/translation.ts';
 import { planNodes } from '../memory-tree.ts';
@@ -60,7 +60,7 @@ describe.skipIf(!ready)('where nodes have different interface names, a node with
     const lb1 = vrrpInstance({ ...instance, interface: 'bond0', priority: 150 });
     const lb2 = vrrpInstance({ ...instance, interface: 'enp2s0' });
     const { plan } = planNodes({ lb1, lb2, spare: 'global_defs {\nrouter_id spare\n}\n' }, options);
-    const byRule = contentsOf(plan).primitives.filter(({ attributesOnNodes }) => attributesOnNodes);
+    const byRule = getPlanResourceIndex(plan).primitives.filter(({ attributesOnNodes }) => attributesOnNodes);
     expect(byRule).toHaveLength(1);
     const [onSpare, onLb2] = [probesOn(plan, 'spare'), probesOn(plan, 'lb2')];
     for (const resource of byRule) {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { emitReport } from '../../src/emit/report.ts';
+import { renderMigrationReport } from '../../src/emit/report.ts';
 import { codesOf, translateNodes } from '../memory-tree.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
 
@@ -37,7 +37,7 @@ describe('nopreempt', () => {
       });
       const codes = codesOf(translation).filter((code) => code === 'KP109' || code === 'KP304');
       expect(codes.length > 0).toBe(warned);
-      expect(translation.plan && emitReport(translation.plan).text).toContain(`. It ${returns}.`);
+      expect(translation.plan && renderMigrationReport(translation.plan).text).toContain(`. It ${returns}.`);
     },
   );
 });

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { readCompanion } from '../../src/companion/companion.ts';
-import { emitReport } from '../../src/emit/report.ts';
-import { chooseProfile } from '../../src/mapping/profile.ts';
+import { renderMigrationReport } from '../../src/emit/report.ts';
+import { chooseAgentProfile } from '../../src/mapping/profile.ts';
 import { buildDefaultClusterName } from '../../src/plan/cluster-name.ts';
-import { contentsOf } from '../../src/plan/contents.ts';
+import { getPlanResourceIndex } from '../../src/plan/contents.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../src/translation.ts';
 import { fixturePlans } from '../docs/fixture-plans.ts';
@@ -12,7 +12,9 @@ import { type InstanceText, vrrpPair } from '../vrrp-instance.ts';
 
 const standard = (instance: InstanceText = {}, options: TranslateOptions = {}) =>
   planNodes(vrrpPair(instance), { agents: 'standard', ...options });
-const agentsOf = (plan: Plan) => [...new Set(contentsOf(plan).primitives.map(({ agent }) => agent))];
+const agentsOf = (plan: Plan) => [
+  ...new Set(getPlanResourceIndex(plan).primitives.map(({ agent }) => agent)),
+];
 const manyAddresses = (count: number) =>
   Array.from({ length: count }, (_, index) => `192.0.2.${index + 10}/24`);
 
@@ -39,7 +41,7 @@ describe('the standard profile', () => {
       'ocf:heartbeat:ethmonitor',
     ]);
     expect(plan.files).toEqual([]);
-    expect(emitReport(plan).text).toContain('No kp2pcm resource agent is installed.');
+    expect(renderMigrationReport(plan).text).toContain('No kp2pcm resource agent is installed.');
   });
 
   it('needs no --force for any fixture', () => {
@@ -52,16 +54,16 @@ describe('the standard profile', () => {
 
   it('uses our agent only for the VIP that needs it, and the report names the line and the way out', () => {
     const { plan } = standard({ addresses: ['192.0.2.1/24', '192.0.2.2/32 scope link'] });
-    const vips = contentsOf(plan).primitives.filter(({ id }) => id.startsWith('vip-'));
+    const vips = getPlanResourceIndex(plan).primitives.filter(({ id }) => id.startsWith('vip-'));
     expect(vips.map(({ agent }) => agent)).toEqual(['ocf:heartbeat:IPaddr2', 'ocf:kp2pcm:vip']);
-    expect(emitReport(plan).text).toMatch(
+    expect(renderMigrationReport(plan).text).toMatch(
       /^\| ocf:kp2pcm:vip .*192\.0\.2\.2\/32.* \(lb1\.conf:7\).* Remove .*`scope`/m,
     );
   });
 
   it('has a way out in the report for each of our agents in the fixtures', () => {
     for (const [name, plan] of fixturePlans) {
-      const { text } = emitReport(plan);
+      const { text } = renderMigrationReport(plan);
       expect(text, name).not.toContain('| Remove the directive. |');
       for (const agent of agentsOf(plan).filter((one) => one.startsWith('ocf:kp2pcm:')))
         expect(text, name).toMatch(new RegExp(`^\\| ${agent} .*:\\d+\\b.* \\| .+\\. \\|$`, 'm'));
@@ -82,11 +84,11 @@ describe('the choice of the profile', () => {
     ['an earlier standard plan', { earlierPlan: standard().plan }, 'standard'],
     ['an option against the earlier plan', { agents: 'standard', earlierPlan: fastPlan }, 'standard'],
     ['the forms of an earlier plan', { former: new Map([['VI_1', 'migrating']]) }, 'fast'],
-  ])('follows from %s', (_name, options, profile) => expect(chooseProfile(options)).toBe(profile));
+  ])('follows from %s', (_name, options, profile) => expect(chooseAgentProfile(options)).toBe(profile));
 
   it('gives a standard plan that becomes fast the VIPs that move without downtime', () => {
     const { plan } = planNodes(vrrpPair(), { agents: 'fast', earlierPlan: standard().plan });
-    expect([...contentsOf(plan).migrating]).toEqual(['ip-VI_1']);
+    expect([...getPlanResourceIndex(plan).migrating]).toEqual(['ip-VI_1']);
   });
 });
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { contentsOf } from '../../src/plan/contents.ts';
+import { getPlanResourceIndex } from '../../src/plan/contents.ts';
 import type { TranslateOptions } from '../../src/translation.ts';
 import { planNodes } from '../memory-tree.ts';
 import { vrrpInstance, vrrpPair } from '../vrrp-instance.ts';
@@ -14,7 +14,9 @@ vrrp_script chk {\nscript /bin/chk\n}\n`;
 /** The umask of each resource that runs scripts. */
 function umasksOf(lb1: string, lb2 = lb1, options: TranslateOptions = {}) {
   const { plan } = planNodes({ lb1: nodeWith(lb1, 150), lb2: nodeWith(lb2, 100) }, options);
-  const running = contentsOf(plan).primitives.filter(({ id }) => /^(?:check|notify|fifo)-/.test(id));
+  const running = getPlanResourceIndex(plan).primitives.filter(({ id }) =>
+    /^(?:check|notify|fifo)-/.test(id),
+  );
   return running.map(({ attributes }) => attributes['umask']);
 }
 

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { joinArguments } from '../../src/mapping/script-arguments.ts';
+import { joinAsShellWords } from '../../src/mapping/script-arguments.ts';
 
 /** What the agent's `eval "set -- $command"` makes of each parameter, with the number of words before them. */
 function splitByShell(parameters: readonly string[]): string[] {
@@ -26,7 +26,7 @@ it('a shell splits the parameter into the very words, and the parameter is ASCII
   });
   fc.assert(
     fc.property(commands, (lists) => {
-      const parameters = lists.map(joinArguments);
+      const parameters = lists.map(joinAsShellWords);
       expect(splitByShell(parameters)).toEqual(lists.flatMap((words) => [`${words.length}`, ...words]));
       expect(parameters.join('')).toMatch(/^[\0-\x7f]*$/);
     }),

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { emitReport } from '../../src/emit/report.ts';
-import { serviceCallOf } from '../../src/keepalived/services/service-idioms.ts';
+import { renderMigrationReport } from '../../src/emit/report.ts';
+import { parseSingleServiceAction } from '../../src/keepalived/services/service-idioms.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../src/translation.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
@@ -51,7 +51,7 @@ describe('a call that starts or stops one service is recognised', () => {
     [['/etc/init.d/squid', 'start'], 'start', 'squid'],
     [['/bin/sh', '-c', 'exec systemctl stop squid >/dev/null 2>&1'], 'stop', 'squid'],
   ])('%j', (argv, verb, unit) => {
-    expect(serviceCallOf(argv)).toEqual({ verb, unit });
+    expect(parseSingleServiceAction(argv)).toEqual({ verb, unit });
   });
 
   it.each([
@@ -72,7 +72,7 @@ describe('a call that starts or stops one service is recognised', () => {
     [[]],
     ...hostileTexts.flatMap((text) => [[['systemctl', 'start', text]], [['service', text, 'start']]]),
   ])('but not %j', (argv) => {
-    expect(serviceCallOf(argv)).toBeUndefined();
+    expect(parseSingleServiceAction(argv)).toBeUndefined();
   });
 });
 
@@ -159,7 +159,7 @@ describe('with --manage-services', () => {
 
 describe('without --manage-services', () => {
   const reportOf = (...[first, second, others]: Parameters<typeof translated>) =>
-    emitReport(planOf(first, second, others, { manageServices: false })).text;
+    renderMigrationReport(planOf(first, second, others, { manageServices: false })).text;
 
   it('the scripts run as before, and the report offers the service', () => {
     expect(services(planOf([start, stop], [start, stop], undefined, { manageServices: false }))).toEqual([]);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { emitReport } from '../../src/emit/report.ts';
+import { renderMigrationReport } from '../../src/emit/report.ts';
 import { translate } from '../../src/translate.ts';
 import type { TranslateOptions } from '../../src/translation.ts';
 import { codesOf, memoryTree } from '../memory-tree.ts';
@@ -183,7 +183,7 @@ it.each<[string, Parts]>([
 const agentsOf = ({ plan }: ReturnType<typeof translated>) =>
   plan?.resources.flatMap((resource) => (resource.kind === 'primitive' ? resource.agent : []));
 const twinsOf = (unit: string) => twins.replaceAll('haproxy', unit);
-const reportOf = ({ plan }: ReturnType<typeof translated>) => (plan ? emitReport(plan).text : '');
+const reportOf = ({ plan }: ReturnType<typeof translated>) => (plan ? renderMigrationReport(plan).text : '');
 
 it.each([
   'script "curl -sf http://127.0.0.1/"',

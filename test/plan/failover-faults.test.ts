@@ -1,13 +1,16 @@
 import { expect, it } from 'vitest';
-import { defineFindings, report } from '../../grammar/source/diagnostic.ts';
-import { emitReport } from '../../src/emit/report.ts';
-import { listExistingProblems, mergeDuplicateProblems } from '../../src/plan/failover-faults.ts';
+import { defineMessageTypes, report } from '../../grammar/source/diagnostic.ts';
+import { renderMigrationReport } from '../../src/emit/report.ts';
+import {
+  listExistingKeepalivedProblems,
+  mergeDuplicateKeepalivedProblems,
+} from '../../src/plan/failover-faults.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { companionOf } from '../companion/companion-of.ts';
 import { translateNodes } from '../memory-tree.ts';
 import { vrrpInstance, vrrpPair } from '../vrrp-instance.ts';
 
-const sample = defineFindings({
+const sample = defineMessageTypes({
   marked: `KP998 warning today: a check is dead
     It has never moved anything.`,
   other: `KP999 warning: a word is misspelt
@@ -23,7 +26,7 @@ it('one word in a finding makes its messages faults of today, each once, with wh
     report(sample.marked, { ...said, after: 'After the migration it is alive.' }),
     report(sample.other, said),
   ];
-  const faults = listExistingProblems(mergeDuplicateProblems(messages));
+  const faults = listExistingKeepalivedProblems(mergeDuplicateKeepalivedProblems(messages));
   expect(faults.map(({ detail, from }) => [detail, from.map(({ file }) => file)])).toEqual([
     ['It moves nothing. The migration does not change this.', ['lb1.conf', 'lb2.conf']],
     ['It moves nothing. After the migration it is alive.', []],
@@ -31,7 +34,7 @@ it('one word in a finding makes its messages faults of today, each once, with wh
 });
 
 it('a node that can never take over comes before a check that moves nothing', () => {
-  const { away } = defineFindings({
+  const { away } = defineMessageTypes({
     away: `KP358 warning today: a node is away
     It never takes over.`,
   });
@@ -39,7 +42,7 @@ it('a node that can never take over comes before a check that moves nothing', ()
     report(sample.marked, { summary: 'chk is dead' }),
     report(away, { summary: 'lb2 is away' }),
   ];
-  expect(listExistingProblems(messages).map(({ summary }) => summary)).toEqual([
+  expect(listExistingKeepalivedProblems(messages).map(({ summary }) => summary)).toEqual([
     'lb2 is away',
     'chk is dead',
   ]);
@@ -48,7 +51,7 @@ it('a node that can never take over comes before a check that moves nothing', ()
 it('what is wrong with today’s failover is the first thing that MIGRATION.md says, until somebody accepts it', () => {
   const check = 'vrrp_script chk {\nscript /bin/chk\nweight -5\n}\n';
   const pair = vrrpPair({ before: check, lines: 'track_script {\nchk\n}' });
-  const firstPoint = (plan?: Plan) => /^- .*$/m.exec(plan ? emitReport(plan).text : '')?.[0];
+  const firstPoint = (plan?: Plan) => /^- .*$/m.exec(plan ? renderMigrationReport(plan).text : '')?.[0];
   expect(firstPoint(translateNodes(pair).plan)).toMatch(
     /^- \[ \] \*\*Existing problem: vrrp_script chk never moves VI_1 away from lb1\.\*\* .* The migration does not change this\. Fix: .*lb1\.conf/,
   );
@@ -74,7 +77,7 @@ it.each([
   const [masters, check, ...more] = plan?.faults ?? [];
   expect(masters?.detail).toMatch(/(?:The migration fixes this:|After the migration,) .*one node/);
   expect([check?.summary, check?.from.length, more]).toEqual([expect.stringContaining('never runs'), 2, []]);
-  expect(plan && emitReport(plan).text).toContain('The new cluster is active/passive: lb1');
+  expect(plan && renderMigrationReport(plan).text).toContain('The new cluster is active/passive: lb1');
 });
 
 it.each([

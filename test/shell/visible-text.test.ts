@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest';
-import { visibleJson, visibleLine, visibleText } from '../../src/shell/quote-text.ts';
+import {
+  escapeInvisibleCharacters,
+  escapeToSingleLine,
+  formatTerminalSafeJson,
+} from '../../src/shell/quote-text.ts';
 
 test.each([
   ['an escape sequence', 'a\x1b[31mb', 'a<U+001B>[31mb'],
@@ -12,22 +16,22 @@ test.each([
   ['a lone surrogate', 'a\ud800b', 'a<U+D800>b'],
   ['an invisible tag character', 'a\u{e0041}b', 'a<U+E0041>b'],
 ])('%s is written out', (_what, text, shown) => {
-  expect(visibleText(text)).toBe(shown);
+  expect(escapeInvisibleCharacters(text)).toBe(shown);
 });
 
 test('letters of any script, emoji, tabs and line feeds stay as they are', () => {
   const text = 'ünïcödé 漢字 🙂 עברית\ttab\nline';
-  expect(visibleText(text)).toBe(text);
+  expect(escapeInvisibleCharacters(text)).toBe(text);
 });
 
 test('text for one line stays on one line', () => {
-  expect(visibleLine('a\nb\tc')).toBe('a<U+000A>b<U+0009>c');
+  expect(escapeToSingleLine('a\nb\tc')).toBe('a<U+000A>b<U+0009>c');
 });
 
 test('JSON has no such character and means the same', () => {
   const value = { name: 'ab\u202edc\u2066 \u{e0041}\u00a0', text: 'עברית\n' };
-  const text = visibleJson(value);
+  const text = formatTerminalSafeJson(value);
   expect(JSON.parse(text)).toEqual(value);
   expect(text).toContain('ab\\u202edc\\u2066');
-  expect(visibleText(text)).toBe(text);
+  expect(escapeInvisibleCharacters(text)).toBe(text);
 });

@@ -2,7 +2,7 @@
 // that manifest.json gives the files, and prints the reasons for the others.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { groupedBy } from '../../grammar/source/grouped.ts';
+import { groupByKey } from '../../grammar/source/grouped.ts';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
 import { translate } from '../../src/translate.ts';
 import { corpusCases, corpusFolder } from '../corpus.ts';
@@ -23,7 +23,7 @@ function printShares(folder: string): void {
     const isWritten = plan !== undefined && emitArtefacts(plan).length > 0;
     return [{ name, kind, isWritten, reasons: diagnostics.map(({ summary }) => summary).join('; ') }];
   });
-  for (const [kind, own] of groupedBy(results, ({ kind }) => kind)) {
+  for (const [kind, own] of groupByKey(results, ({ kind }) => kind)) {
     const refused = own.filter(({ isWritten }) => !isWritten);
     console.log(`${kind}: ${own.length - refused.length} of ${own.length}`);
     for (const { name, reasons } of refused) console.log(`  ${name}: ${reasons}`);

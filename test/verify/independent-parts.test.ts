@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { contentsOf } from '../../src/plan/contents.ts';
+import { getPlanResourceIndex } from '../../src/plan/contents.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { splitIntoIndependentParts } from '../../src/verify/independent-parts.ts';
 import { pairConfiguration } from '../example-clusters.ts';
@@ -15,7 +15,7 @@ function planWithPriorities(...priorities: number[]): Plan {
 
 const listGroups = (plan: Plan): string[] =>
   splitIntoIndependentParts(plan).map((part) =>
-    contentsOf(part)
+    getPlanResourceIndex(part)
       .groups.map(({ id }) => id)
       .join(' '),
   );

@@ -12,8 +12,8 @@ import type { Plan } from '../../src/plan/plan.ts';
 import type { Translation } from '../../src/translation.ts';
 import {
   Comparison,
+  formatPlacementKey,
   type PacemakerState,
-  placementKey,
   type Scheduler,
   type VerificationSubject,
 } from '../../src/verify/compare.ts';
@@ -78,7 +78,9 @@ class ComparedScheduler implements Scheduler {
 
   private compareStates(what: string, real: PacemakerState, modelled: PacemakerState): PacemakerState {
     const [told, expected] = [modelled, real].map(({ placements, early = new Map() }) =>
-      [...placements, ...early].map(([id, placement]) => `${id}: ${placementKey(placement)}`).join(', '),
+      [...placements, ...early]
+        .map(([id, placement]) => `${id}: ${formatPlacementKey(placement)}`)
+        .join(', '),
     );
     if (told !== expected) this.differences.push(`${what}\n  crm_simulate: ${expected}\n  model: ${told}`);
     return real;

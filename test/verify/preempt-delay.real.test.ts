@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { renderConfigurationXml } from '../../src/emit/cib.ts';
-import { parsePlacements, placementKey } from '../../src/verify/compare.ts';
+import { formatPlacementKey, parsePlacements } from '../../src/verify/compare.ts';
 import {
   type Attributes,
   bringNodeBackOnline,
@@ -41,7 +41,7 @@ class Cluster {
       encoding: 'utf8',
     });
     const placement = parsePlacements(output, this.plan).get('VI_1');
-    return placement && placementKey(placement);
+    return placement && formatPlacementKey(placement);
   }
 
   dies(name: string) {

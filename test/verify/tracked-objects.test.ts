@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import {
-  activeNodesIn,
   after,
   type ClusterEvent,
+  listMasterNodes,
   settle,
   type TrackedKind,
   usualConditions,
@@ -52,7 +52,7 @@ function holderAfter(lines: string, ...events: readonly ClusterEvent[]): string 
   const [election] = pairThat(lines).elections ?? [];
   if (!election) throw new Error('no election');
   return settle(election, events.reduce(after, usualConditions), [])
-    .map(({ masters }) => activeNodesIn(election, masters).join('+'))
+    .map(({ masters }) => listMasterNodes(election, masters).join('+'))
     .join(' or ');
 }
 

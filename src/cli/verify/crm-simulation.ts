@@ -4,25 +4,25 @@ import { join } from 'node:path';
 import { type ClusterEvent, type Conditions, usualConditions } from '../../keepalived/election.ts';
 import type { Plan } from '../../plan/plan.ts';
 import {
+  formatPlacementKey,
   type PacemakerState,
   parsePlacements,
-  placementKey,
   type Scheduler,
   type VerificationSubject,
 } from '../../verify/compare.ts';
 import { splitIntoIndependentParts } from '../../verify/independent-parts.ts';
 import {
   computeNodeAttributes,
-  listWatchedAttributes,
+  listNodeAttributesSetByChecks,
   maxSettleRounds,
   RunningServices,
   type WatchedAttribute,
 } from '../../verify/placement-model.ts';
 import {
   bringNodeBackOnline,
-  hasRuleAbout,
-  keepResourcesOf,
+  hasRuleUsingNodeAttribute,
   reduceVipCount,
+  removeOtherResourcesFromCib,
   setNodeAttributes,
   setOnlineNodes,
 } from '../../verify/simulated-cib.ts';
@@ -137,27 +137,27 @@ export class CrmSimulation implements Scheduler {
   constructor(cib: string, { plan, elections }: VerificationSubject, place: CrmSimulation['place']) {
     this.place = place;
     this.small = reduceVipCount(cib, plan);
-    this.watched = listWatchedAttributes(plan, elections);
+    this.watched = listNodeAttributesSetByChecks(plan, elections);
     this.running = new RunningServices({ plan, elections });
   }
 
   async start(): Promise<PacemakerState> {
-    this.started ??= this.simulateFirstStart();
+    this.started ??= this.simulateInitialClusterStart();
     const { early, ...started } = await this.started;
-    return { ...(await this.settleServices(started)), ...(early && { early }) };
+    return { ...(await this.simulateUntilServicesAreStable(started)), ...(early && { early }) };
   }
 
-  private async simulateFirstStart(): Promise<SimulatedState> {
-    const conditions = this.running.addStoppedChecks(usualConditions, new Map(), 'at once');
+  private async simulateInitialClusterStart(): Promise<SimulatedState> {
+    const conditions = this.running.failChecksOfStoppedServices(usualConditions, new Map(), 'at once');
     const { plan } = this.small;
     const nodes = plan.nodes.map(({ name }) => name);
     const startCluster = async (cib: string) => {
       const silent = new Map(nodes.map((name) => [name, {}]));
-      const { placements: early } = await this.simulate(setOnlineNodes(cib, silent), plan);
+      const { placements: early } = await this.runCrmSimulate(setOnlineNodes(cib, silent), plan);
       const reported = new Map(
         nodes.map((name) => [name, computeNodeAttributes(this.watched, name, conditions)]),
       );
-      return { ...(await this.simulate(setOnlineNodes(cib, reported), plan)), early };
+      return { ...(await this.runCrmSimulate(setOnlineNodes(cib, reported), plan)), early };
     };
     // Turning schema validation off halves the run time. crm_verify has already validated the file.
     const unchecked = this.small.cib.replace(/ validate-with="[^"]*"/, ' validate-with="none"');
@@ -166,24 +166,30 @@ export class CrmSimulation implements Scheduler {
       return startCluster(this.small.cib);
     });
     const whole = readFileSync(file, 'utf8');
-    const parts = splitIntoIndependentParts(plan).map((part) => this.extractPart(part, whole, placements));
+    const parts = splitIntoIndependentParts(plan).map((part) =>
+      this.extractStateOfResourceGroups(part, whole, placements),
+    );
     return { conditions, placements, early, parts };
   }
 
   /**
    * Extracts the CIB and the resource placements of some independent resource groups from those of the whole cluster.
    */
-  private extractPart(plan: Plan, wholeCib: string, placements: PacemakerState['placements']): PartState {
-    const cib = keepResourcesOf(wholeCib, plan);
+  private extractStateOfResourceGroups(
+    plan: Plan,
+    wholeCib: string,
+    placements: PacemakerState['placements'],
+  ): PartState {
+    const cib = removeOtherResourcesFromCib(wholeCib, plan);
     const ids = new Set(plan.resources.map(({ id }) => id));
     const watched = this.watched.filter(({ attribute, isCounted }) =>
       isCounted
         ? ids.has(attribute.replace(/^(?:fail-count|last-failure)-|#.*$/g, ''))
-        : hasRuleAbout(cib, attribute),
+        : hasRuleUsingNodeAttribute(cib, attribute),
     );
     return {
       part: { plan, watched, states: new Map() },
-      file: this.writeStateFile(cib),
+      file: this.writeTemporaryCibFile(cib),
       placements: new Map([...placements].filter(([id]) => ids.has(id))),
     };
   }
@@ -201,42 +207,49 @@ export class CrmSimulation implements Scheduler {
     }
     const from = before as SimulatedState;
     if (event.kind === 'returns') {
-      const early = await this.settleAllParts(from, conditions, { quorate, silent: event.node });
-      const state = await this.settleAllParts(early, conditions, { quorate, updated: [event.node] });
-      return { ...(await this.settleServices(state, quorate)), early: early.placements };
+      const early = await this.simulateChangeForAllGroups(from, conditions, { quorate, silent: event.node });
+      const state = await this.simulateChangeForAllGroups(early, conditions, {
+        quorate,
+        updated: [event.node],
+      });
+      return { ...(await this.simulateUntilServicesAreStable(state, quorate)), early: early.placements };
     }
     const flag = event.kind === 'dies' ? '--node-fail' : event.kind === 'leaves' ? '--node-down' : undefined;
     const change = flag === undefined ? { updated: [event.node] } : { injected: [flag, event.node] };
-    return this.settleServices(await this.settleAllParts(from, conditions, { quorate, ...change }), quorate);
+    return this.simulateUntilServicesAreStable(
+      await this.simulateChangeForAllGroups(from, conditions, { quorate, ...change }),
+      quorate,
+    );
   }
 
   /**
    * Repeats the simulation until no resource moves any more. When a service moves with its resource group, the checks
    * of that service change their results, which can move further groups.
    */
-  private async settleServices(
+  private async simulateUntilServicesAreStable(
     state: SimulatedState,
     quorate = true,
     left = maxSettleRounds,
   ): Promise<SimulatedState> {
-    const changed = left > 0 && this.running.applyServiceChanges(state);
+    const changed = left > 0 && this.running.updateChecksAfterServicesMove(state);
     if (!changed) return state;
     const updated = this.small.plan.nodes.map(({ name }) => name).filter((name) => !changed.away.has(name));
-    return this.settleServices(
-      await this.settleAllParts(state, changed, { quorate, updated }),
+    return this.simulateUntilServicesAreStable(
+      await this.simulateChangeForAllGroups(state, changed, { quorate, updated }),
       quorate,
       left - 1,
     );
   }
 
-  private async settleAllParts(
+  private async simulateChangeForAllGroups(
     before: SimulatedState,
     conditions: Conditions,
     change: Change,
   ): Promise<SimulatedState> {
     const parts: PartState[] = [];
     // Simulate the independent resource groups one after another. The caller already runs one scenario per processor.
-    for (const state of before.parts) parts.push(await this.settlePart(state, conditions, change));
+    for (const state of before.parts)
+      parts.push(await this.simulateChangeForResourceGroups(state, conditions, change));
     return { conditions, parts, placements: new Map(parts.flatMap(({ placements }) => [...placements])) };
   }
 
@@ -244,7 +257,7 @@ export class CrmSimulation implements Scheduler {
    * Simulates one change, such as a node failure, for one set of independent resource groups. The result is cached,
    * keyed by the previous resource placements and the input of the scheduler.
    */
-  private settlePart(
+  private simulateChangeForResourceGroups(
     { part, file: from, placements }: PartState,
     conditions: Conditions,
     { quorate, injected = [], silent, updated = [] }: Change,
@@ -256,30 +269,32 @@ export class CrmSimulation implements Scheduler {
     const nodes = part.plan.nodes.map(({ name }) =>
       conditions.away.has(name) ? 'away' : JSON.stringify(getNodeAttributes(name)),
     );
-    const places = [...placements].map(([id, placement]) => `${id} ${placementKey(placement)}`);
+    const places = [...placements].map(([id, placement]) => `${id} ${formatPlacementKey(placement)}`);
     const key = [...nodes, quorate, ...injected, ...places].join('|');
     const simulateChange = async (): Promise<PartState> => {
       let cib = readFileSync(from, 'utf8');
       if (silent !== undefined) cib = bringNodeBackOnline(cib, silent, getNodeAttributes(silent));
       for (const node of updated) cib = setNodeAttributes(cib, node, getNodeAttributes(node));
-      return { ...(await this.simulate(cib, part.plan, injected, quorate)), part };
+      return { ...(await this.runCrmSimulate(cib, part.plan, injected, quorate)), part };
     };
     const state = part.states.get(key) ?? simulateChange();
     part.states.set(key, state);
     return state;
   }
 
-  private writeStateFile(cib: string): string {
+  private writeTemporaryCibFile(cib: string): string {
     const file = join(this.place.directory, `state-${this.fileCount++}.xml`);
     writeFileSync(file, cib);
     return file;
   }
 
   /** Runs crm_simulate on a CIB. Returns the resulting placements, and the file that contains the resulting CIB. */
-  private async simulate(cib: string, plan: Plan, injected: readonly string[] = [], quorate = true) {
+  private async runCrmSimulate(cib: string, plan: Plan, injected: readonly string[] = [], quorate = true) {
     // Write have-quorum="0" into the CIB only if quorum is lost. Pacemaker 2.1.5 does not let the option --quorum
     // override that value.
-    const file = this.writeStateFile(quorate ? cib : cib.replace(/ have-quorum="[^"]*"/, ' have-quorum="0"'));
+    const file = this.writeTemporaryCibFile(
+      quorate ? cib : cib.replace(/ have-quorum="[^"]*"/, ' have-quorum="0"'),
+    );
     const words = ['-x', file, ...injected, `--quorum=${quorate ? 1 : 0}`, '-S', '-O', file];
     const output = await this.place.run('crm_simulate', words);
     return { placements: parsePlacements(output, plan), file };

@@ -10,7 +10,7 @@ import { serviceRewordings } from './service.ts';
 import { storageRewordings } from './storage.ts';
 
 /** Returns the first line of a warning as earlier releases printed it. */
-export function restoreEarlierSummary(code: string, summary: string): string {
+export function restoreEarlierWarningText(code: string, summary: string): string {
   return [
     readingRewordings,
     clusterRewordings,

@@ -1,10 +1,15 @@
 import { buildDefaultClusterName } from '../../plan/cluster-name.ts';
-import { contentsOf } from '../../plan/contents.ts';
+import { getPlanResourceIndex } from '../../plan/contents.ts';
 import type { Place, Plan } from '../../plan/plan.ts';
-import { visibleLine } from '../../shell/quote-text.ts';
+import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import type { PcsDialect } from '../../translation.ts';
-import { argvOf, type CommandWord, quoteWord, type ScriptCommand } from '../command-words.ts';
-import { layOutCommands } from '../commands.ts';
+import {
+  type CommandWord,
+  expandVariablesToDefaults,
+  quoteWord,
+  type ScriptCommand,
+} from '../command-words.ts';
+import { buildOrderedPcsCommands } from '../commands.ts';
 import { wrapText } from '../escaped-text.ts';
 import { formatSourceLines } from '../report-outcomes.ts';
 import { insertSecretVariables } from '../secret-variables.ts';
@@ -15,8 +20,8 @@ const lineWidth = 120;
  * Lays out the plan's commands for the plain migrate.sh. Each command gets a comment with its reason and its source
  * lines.
  */
-export function layOutPlainCommands(plan: Plan, pcs: PcsDialect) {
-  const commands = layOutCommands(plan, pcs);
+export function formatCommandsForPlainScript(plan: Plan, pcs: PcsDialect) {
+  const commands = buildOrderedPcsCommands(plan, pcs);
   // The default cluster name is made from the node names. If some of those were guessed, the script must build the
   // cluster name at run time from the real ones.
   const namesCluster =
@@ -26,13 +31,13 @@ export function layOutPlainCommands(plan: Plan, pcs: PcsDialect) {
       .filter((command) => command.step === step)
       .map((command, index, all) => ({
         comments: wrapText(
-          explainCommand(command, findSourceLines(plan, command, all[index + 1])),
+          formatCommandComment(command, findSourceLines(plan, command, all[index + 1])),
           lineWidth - '# '.length,
         ),
-        lines: wrapWords(adapt(insertSecretVariables(plan, command.words))),
+        lines: wrapShellArguments(adapt(insertSecretVariables(plan, command.words))),
       }));
   return {
-    clusterCommands: layOutStep('cluster', (words) => adaptClusterCommand(words, namesCluster)),
+    clusterCommands: layOutStep('cluster', (words) => adaptSetupCommandForPlainScript(words, namesCluster)),
     namesCluster,
     planCommands: layOutStep('configure', redirectToCibFile),
   };
@@ -49,28 +54,28 @@ function findSourceLines(
   next: ScriptCommand | undefined,
 ): readonly Place[] {
   if (from.length > 0) return from;
-  const [, noun, verb, resource = ''] = argvOf(words);
+  const [, noun, verb, resource = ''] = expandVariablesToDefaults(words);
   if (noun === 'resource' && verb === 'create') return next?.from ?? [];
-  return verb === 'location' ? (contentsOf(plan).byId.get(resource)?.origin.from ?? []) : [];
+  return verb === 'location' ? (getPlanResourceIndex(plan).byId.get(resource)?.origin.from ?? []) : [];
 }
 
-function explainCommand({ words, why }: ScriptCommand, from: readonly Place[]): string {
+function formatCommandComment({ words, why }: ScriptCommand, from: readonly Place[]): string {
   // `pcs resource meta` gets its own comment. Otherwise it would repeat the comment of the preceding `pcs resource
   // group add`.
-  const isGroupSettings = argvOf(words).join(' ').startsWith('pcs resource meta ');
+  const isGroupSettings = expandVariablesToDefaults(words).join(' ').startsWith('pcs resource meta ');
   const reason = isGroupSettings ? 'these settings control failback, and how failures move the group' : why;
-  return visibleLine(from.length > 0 ? `${reason} (${formatSourceLines(from)})` : reason);
+  return escapeToSingleLine(from.length > 0 ? `${reason} (${formatSourceLines(from)})` : reason);
 }
 
 /**
  * Adapts a cluster setup command for the migrate.sh of `--plain`. Shell variables that this script does not define,
  * such as TOKEN, are replaced by their values. `pcs cluster setup` also gets --start.
  */
-function adaptClusterCommand(words: CommandWord[], namesCluster: boolean): CommandWord[] {
+function adaptSetupCommandForPlainScript(words: CommandWord[], namesCluster: boolean): CommandWord[] {
   const isKept = (word: CommandWord) =>
     typeof word !== 'string' &&
     (word.variable === 'CLUSTER_NAME' ? namesCluster : word.variable.startsWith('NODE'));
-  const written = words.flatMap((word) => (isKept(word) ? [word] : argvOf([word])));
+  const written = words.flatMap((word) => (isKept(word) ? [word] : expandVariablesToDefaults([word])));
   return words[2] === 'setup' ? [...written, '--start', '--wait=120'] : written;
 }
 
@@ -82,7 +87,7 @@ function redirectToCibFile([program = '', ...rest]: CommandWord[]): CommandWord[
  * Splits arguments into lines that leave room for indentation and a backslash. `taken` is the number of columns already
  * used on the first line.
  */
-export function wrapWords(words: readonly CommandWord[], taken = 0): CommandWord[][] {
+export function wrapShellArguments(words: readonly CommandWord[], taken = 0): CommandWord[][] {
   const width = lineWidth - 3;
   const lines: CommandWord[][] = [[]];
   let room = width - taken;

@@ -1,15 +1,15 @@
 import { agentPath } from '../../../templates/agents/index.ts';
-import { contentsOf, listMemberPrimitives } from '../../plan/contents.ts';
+import { getPlanResourceIndex, listMemberPrimitives } from '../../plan/contents.ts';
 import type { Plan, Primitive } from '../../plan/plan.ts';
-import { quoteText, visibleLine } from '../../shell/quote-text.ts';
-import { createNodeArgumentBuilder } from '../command-words.ts';
+import { escapeToSingleLine, quoteText } from '../../shell/quote-text.ts';
+import { createNodeNameArgumentBuilder } from '../command-words.ts';
 import { isAgentFile } from '../script-page.ts';
 
 /**
  * Quotes and joins arguments into a shell command for a node. The templates quote the result again, as one argument of
  * ssh.
  */
-export function joinCommand(...words: readonly string[]): string {
+export function formatShellCommand(...words: readonly string[]): string {
   return words.map(quoteText).join(' ');
 }
 
@@ -21,7 +21,7 @@ const harmlessAgents =
 
 /** Lists the IDs of the resources that Pacemaker must not manage until it takes over the VIPs from Keepalived. */
 export function listResourcesToStartAtCutover(plan: Plan): string[] {
-  return contentsOf(plan)
+  return getPlanResourceIndex(plan)
     .outermost.filter(
       ({ id }) => !listMemberPrimitives(plan, id).every(({ agent }) => harmlessAgents.test(agent)),
     )
@@ -29,9 +29,9 @@ export function listResourcesToStartAtCutover(plan: Plan): string[] {
 }
 
 /** Lists the systemd units that Pacemaker takes over, each with the commands that check, disable and enable it. */
-export function listUnits(plan: Plan) {
-  const { outermost, locations } = contentsOf(plan);
-  const word = createNodeArgumentBuilder(plan.nodes);
+export function listManagedSystemdUnits(plan: Plan) {
+  const { outermost, locations } = getPlanResourceIndex(plan);
+  const word = createNodeNameArgumentBuilder(plan.nodes);
   return outermost.flatMap(({ id }) => {
     const banned = (locations.get(id) ?? []).flatMap((rule) => (rule.kind === 'avoids' ? [rule.node] : []));
     const allowed = plan.nodes.filter(({ name }) => !banned.includes(name));
@@ -39,11 +39,11 @@ export function listUnits(plan: Plan) {
     const places = banned.length === 0 ? [{ node: null }] : allowed.map(({ name }) => ({ node: word(name) }));
     return listMemberPrimitives(plan, id)
       .filter(({ agent }) => agent.startsWith('systemd:'))
-      .map((primitive) => ({ places, ...describeUnit(primitive) }));
+      .map((primitive) => ({ places, ...buildSystemctlCommands(primitive) }));
   });
 }
 
-function describeUnit({ agent, origin }: Primitive) {
+function buildSystemctlCommands({ agent, origin }: Primitive) {
   const name = agent.slice('systemd:'.length);
   const unit = /\.(?:service|socket|mount|timer|path|target)$/.test(name) ? name : `${name}.service`;
   const quoted = quoteText(unit);
@@ -54,10 +54,10 @@ function describeUnit({ agent, origin }: Primitive) {
     // A unit name that is only a systemd alias is rejected. `systemctl disable` would remove the alias, and Pacemaker
     // could then no longer find the service.
     check: `systemctl cat ${quoted} >/dev/null && test "$(systemctl show -p Id --value ${quoted})" = ${quoted}`,
-    missing: visibleLine(`${unit} is missing on a node, or is only an alias of another unit.`),
-    disable: joinCommand('systemctl', 'disable', unit),
+    missing: escapeToSingleLine(`${unit} is missing on a node, or is only an alias of another unit.`),
+    disable: formatShellCommand('systemctl', 'disable', unit),
     enabledLine: `${unit} enabled`,
-    enable: joinCommand('systemctl', 'enable', ...start, unit),
+    enable: formatShellCommand('systemctl', 'enable', ...start, unit),
     pacemakerDropIn: `/run/systemd/system/${unit}.d/50-pacemaker.conf`,
   };
 }
@@ -66,12 +66,12 @@ function describeUnit({ agent, origin }: Primitive) {
  * Returns the commands that tell the notify agent the current state (MASTER or BACKUP) of each node, so that the
  * migration triggers no notify script. Each group also gets a VIP by which its MASTER can be found.
  */
-export function listNotifiers(plan: Plan) {
-  const { notifiers } = contentsOf(plan);
+export function listNotifyStateInitCommands(plan: Plan) {
+  const { notifiers } = getPlanResourceIndex(plan);
   return plan.instances.flatMap(({ group, addresses: [first] }) => {
     const adoptions = notifiers
       .filter((notifier) => notifier.group === group)
-      .map(({ agent }) => joinCommand(`OCF_RESKEY_tell=${agent.id}`, agentPath('notify'), 'adopt'));
+      .map(({ agent }) => formatShellCommand(`OCF_RESKEY_tell=${agent.id}`, agentPath('notify'), 'adopt'));
     return first && adoptions.length > 0 ? [{ vip: first.address, adoptions }] : [];
   });
 }
@@ -81,7 +81,7 @@ export function listNotifiers(plan: Plan) {
  * service managed by Pacemaker has replaced them.
  */
 export function hasNotifyScripts(plan: Plan): boolean {
-  const { notifiers, primitives } = contentsOf(plan);
+  const { notifiers, primitives } = getPlanResourceIndex(plan);
   return notifiers.length > 0 || primitives.some(({ origin }) => origin.rule === 'notified-service');
 }
 
@@ -91,7 +91,7 @@ export function hasNotifyScripts(plan: Plan): boolean {
  */
 export function listRouteProtocolCommands(plan: Plan): string[] {
   const keywords = { device: 'dev', gateway: 'via', source: 'src', table: 'table' };
-  return contentsOf(plan)
+  return getPlanResourceIndex(plan)
     .primitives.filter(({ agent }) => agent === 'ocf:heartbeat:Route')
     .map(({ attributes }) => {
       const ip = attributes['family'] === 'ip6' ? 'ip -6' : 'ip';
@@ -99,7 +99,7 @@ export function listRouteProtocolCommands(plan: Plan): string[] {
         const value = attributes[parameter];
         return value === undefined ? [] : [keyword, value];
       });
-      const route = joinCommand(attributes['destination'] ?? '', ...details);
+      const route = formatShellCommand(attributes['destination'] ?? '', ...details);
       return `if ${ip} route show exact ${route} proto boot | grep -q .; then ${ip} route change ${route} proto 18; fi`;
     });
 }
@@ -108,7 +108,7 @@ export function listRouteProtocolCommands(plan: Plan): string[] {
  * Returns the path of the systemd drop-in that restarts Corosync after a crash. Returns '' if the cluster has fencing
  * and needs no drop-in.
  */
-export function corosyncDropInPathOf({ cluster }: Plan): string {
+export function getCorosyncDropInPath({ cluster }: Plan): string {
   return cluster.fencing === 'none' ? '/etc/systemd/system/corosync.service.d/kp2pcm.conf' : '';
 }
 
@@ -118,25 +118,30 @@ export function corosyncDropInPathOf({ cluster }: Plan): string {
  */
 export function listCleanupCommands(plan: Plan): string[] {
   const filter = agentPath('no-accept');
-  const filters = contentsOf(plan)
+  const filters = getPlanResourceIndex(plan)
     .primitives.filter(({ agent }) => agent === 'ocf:kp2pcm:no-accept')
-    .map(({ id }) => `test ! -x ${filter} || ${joinCommand(`OCF_RESOURCE_INSTANCE=${id}`, filter, 'stop')}`);
+    .map(
+      ({ id }) =>
+        `test ! -x ${filter} || ${formatShellCommand(`OCF_RESOURCE_INSTANCE=${id}`, filter, 'stop')}`,
+    );
   const installed = plan.files.filter((file) => isAgentFile(file) || file.path.endsWith('.d/kp2pcm.conf'));
   const paths = new Set([
     ...installed.map(({ path }) => path),
-    ...listUnits(plan).map(({ pacemakerDropIn }) => pacemakerDropIn),
-    corosyncDropInPathOf(plan),
+    ...listManagedSystemdUnits(plan).map(({ pacemakerDropIn }) => pacemakerDropIn),
+    getCorosyncDropInPath(plan),
   ]);
   paths.delete('');
-  return [...filters, ...[...paths].map((path) => joinCommand('rm', '-f', path))];
+  return [...filters, ...[...paths].map((path) => formatShellCommand('rm', '-f', path))];
 }
 
 /**
  * Returns a warning about services with OCF agents, which the rollback cannot hand back to systemd. Returns '' if there
  * are none.
  */
-export function describeUnmanagedServices(plan: Plan): string {
-  const ids = contentsOf(plan).services.flatMap(({ id, agent }) => (agent.startsWith('ocf:') ? [id] : []));
+export function describeServicesUnmanagedAfterRollback(plan: Plan): string {
+  const ids = getPlanResourceIndex(plan).services.flatMap(({ id, agent }) =>
+    agent.startsWith('ocf:') ? [id] : [],
+  );
   if (ids.length === 0) return '';
   return `Nothing manages ${ids.join(', ')} any more. Restore the previous way of starting these services (systemd or /etc/fstab).`;
 }

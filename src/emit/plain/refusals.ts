@@ -1,8 +1,8 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
-import { groupedBy } from '../../../grammar/source/grouped.ts';
-import { spanOfPlace } from '../../mapping/contribution.ts';
+import { groupByKey } from '../../../grammar/source/grouped.ts';
+import { convertPositionToSpan } from '../../mapping/contribution.ts';
 import { pacemakerFindings } from '../../mapping/findings.ts';
-import { contentsOf, profileOf } from '../../plan/contents.ts';
+import { getPlanResourceIndex, profileOf } from '../../plan/contents.ts';
 import type { Origin, Plan } from '../../plan/plan.ts';
 
 interface Obstacle {
@@ -18,40 +18,42 @@ export function reportUnsupportedByPlainScripts(
 ): Diagnostic[] {
   if (profileOf(plan) === 'fast')
     return [
-      reportObstacle({
+      reportUnsupportedFeature({
         what: 'a plan of the fast profile',
         reason:
           'The agents of that profile need a background process that is written in Python. An output directory keeps its profile unless you pass --agents standard.',
         origin: undefined,
       }),
     ];
-  const obstacles = [findAddressObstacles, findServiceObstacles, findSettingObstacles].flatMap((find) =>
+  const obstacles = [findUnsupportedVips, findUnsupportedServices, findUnsupportedSettings].flatMap((find) =>
     find(plan),
   );
   obstacles.push(...findChecksThatTestKeepalived(diagnostics));
   // Resource agents that contain Python are reported only if nothing else prevents `--plain`, because they usually
   // belong to a feature that is already reported.
   const all = obstacles.length > 0 ? obstacles : findPythonAgents(plan);
-  return [...groupedBy(all, ({ reason }) => reason).values()].map(([first]) => reportObstacle(first));
+  return [...groupByKey(all, ({ reason }) => reason).values()].map(([first]) =>
+    reportUnsupportedFeature(first),
+  );
 }
 
-function reportObstacle({ what, reason, origin }: Obstacle): Diagnostic {
+function reportUnsupportedFeature({ what, reason, origin }: Obstacle): Diagnostic {
   return report(pacemakerFindings.notPlain, {
     summary: `--plain cannot migrate ${what}`,
     detail: reason,
-    at: spanOfPlace(origin?.from[0]),
+    at: convertPositionToSpan(origin?.from[0]),
     help: 'use the full scripts: omit --plain, or pass --no-plain if the output directory has plain scripts',
   });
 }
 
-function findAddressObstacles(plan: Plan): Obstacle[] {
-  const { addresses, byId, primitives } = contentsOf(plan);
+function findUnsupportedVips(plan: Plan): Obstacle[] {
+  const { addresses, byId, primitives } = getPlanResourceIndex(plan);
   const obstacles: Obstacle[] = [];
   const addObstacle = (id: string, what: string, reason: string) =>
     obstacles.push({ what, reason, origin: byId.get(id)?.origin });
   const virtualMac =
     'The VIP must be moved off an interface that Keepalived has created. Only the full script has the steps for that.';
-  const sameAddress = groupedBy(addresses, ({ address }) => address);
+  const sameAddress = groupByKey(addresses, ({ address }) => address);
   for (const { resource, address, leaves, interfaces } of addresses) {
     if (leaves) addObstacle(resource, `${address}, which has use_${leaves}`, virtualMac);
     if (Object.values(interfaces).includes('lo'))
@@ -71,7 +73,7 @@ function findAddressObstacles(plan: Plan): Obstacle[] {
   return obstacles;
 }
 
-function findServiceObstacles(plan: Plan): Obstacle[] {
+function findUnsupportedServices(plan: Plan): Obstacle[] {
   const { balancers = [], followed = [] } = plan;
   return [
     ...balancers.map(({ origin }) => ({
@@ -84,14 +86,14 @@ function findServiceObstacles(plan: Plan): Obstacle[] {
       reason: 'That resource is in an existing cluster, and the plain script only creates a new one.',
       origin,
     })),
-    ...contentsOf(plan)
+    ...getPlanResourceIndex(plan)
       .primitives.filter(({ agent }) => agent === 'ocf:heartbeat:nfsserver')
       .map(({ origin }) => ({
         what: 'an NFS server',
         reason: 'Only the full script checks the shared disk and stops the servers on the other nodes.',
         origin,
       })),
-    ...contentsOf(plan)
+    ...getPlanResourceIndex(plan)
       .primitives.filter(({ agent }) => agent === 'ocf:kp2pcm:fifo')
       .map(({ origin }) => ({
         what: 'a notify FIFO',
@@ -113,14 +115,14 @@ const refusedSettings: readonly (readonly [path: RegExp, reason: string])[] = [
   ],
 ];
 
-function findSettingObstacles(plan: Plan): Obstacle[] {
+function findUnsupportedSettings(plan: Plan): Obstacle[] {
   const settings = plan.fates.flatMap((fate) =>
     refusedSettings.flatMap(([path, reason]) => {
       const [, keyword] = path.exec(fate.path) ?? [];
       return keyword && fate.fate !== 'ignored' ? [{ what: keyword, reason, origin: { from: [fate] } }] : [];
     }),
   );
-  const overwrittenFiles = contentsOf(plan)
+  const overwrittenFiles = getPlanResourceIndex(plan)
     .primitives.filter(
       ({ agent, attributes }) => agent === 'ocf:kp2pcm:track-file' && attributes['overwrite'],
     )
@@ -148,7 +150,7 @@ function findPythonAgents(plan: Plan): Obstacle[] {
   const withPython = plan.files.filter(({ content }) => /^import \w/m.test(content));
   return withPython.map(({ path }) => {
     const agent = `ocf:kp2pcm:${path.split('/').at(-1)}`;
-    const user = contentsOf(plan).primitives.find((primitive) => primitive.agent === agent);
+    const user = getPlanResourceIndex(plan).primitives.find((primitive) => primitive.agent === agent);
     return {
       what: user?.id ?? path,
       reason: `It needs the agent ${agent}, which contains Python. The plain scripts contain only shell commands.`,

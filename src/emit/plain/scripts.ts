@@ -1,24 +1,24 @@
-import { contentsOf } from '../../plan/contents.ts';
+import { getPlanResourceIndex } from '../../plan/contents.ts';
 import type { Plan } from '../../plan/plan.ts';
-import { visibleLine } from '../../shell/quote-text.ts';
+import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import type { Artefact, ArtefactName, PcsDialect } from '../../translation.ts';
 import { describeBuild, thisBuild } from '../build-identity.ts';
-import { createNodeArgumentBuilder, hasLiteralShellCharacters } from '../command-words.ts';
+import { createNodeNameArgumentBuilder, hasLiteralShellCharacters } from '../command-words.ts';
 import { countCorosyncLinks } from '../commands.ts';
 import { renderTemplate } from '../render.ts';
 import { listAgentRequirements } from '../script-needs.ts';
 import { listSecretVariables } from '../secret-variables.ts';
-import { layOutPlainCommands, wrapWords } from './commands.ts';
+import { formatCommandsForPlainScript, wrapShellArguments } from './commands.ts';
 import {
-  corosyncDropInPathOf,
-  describeUnmanagedServices,
+  describeServicesUnmanagedAfterRollback,
+  formatShellCommand,
+  getCorosyncDropInPath,
   hasNotifyScripts,
-  joinCommand,
   listCleanupCommands,
-  listNotifiers,
+  listManagedSystemdUnits,
+  listNotifyStateInitCommands,
   listResourcesToStartAtCutover,
   listRouteProtocolCommands,
-  listUnits,
 } from './handover.ts';
 
 type ScriptName = Extract<ArtefactName, `${string}.sh`>;
@@ -28,7 +28,7 @@ type ScriptName = Extract<ArtefactName, `${string}.sh`>;
  * those of kp2pcm 0.2.0, so the full migrate.sh needs no extra code to take over such a cluster (see
  * templates/scripts/earlier-releases.sh).
  */
-export function plainStateDirectoryOf({ planId }: Plan): string {
+export function getPlainScriptsStateDirectory({ planId }: Plan): string {
   return `/var/lib/kp2pcm/${planId}`;
 }
 
@@ -41,7 +41,7 @@ export function emitPlainScripts(
   names: readonly ScriptName[],
   pcs: PcsDialect = 'portable',
 ): Artefact[] {
-  const view = buildView(plan, pcs);
+  const view = buildPlainScriptTemplateData(plan, pcs);
   const isAlone = names.length === 1 && names[0] === 'migrate.sh';
   const rollback = isAlone ? renderTemplate('plain/rollback.sh', view) : '';
   return names.map((name) => ({
@@ -51,30 +51,30 @@ export function emitPlainScripts(
   }));
 }
 
-function buildView(plan: Plan, pcs: PcsDialect) {
+function buildPlainScriptTemplateData(plan: Plan, pcs: PcsDialect) {
   const { nodes } = plan;
-  const word = createNodeArgumentBuilder(nodes);
-  const commands = layOutPlainCommands(plan, pcs);
-  const variables = listNameArguments(plan);
-  const units = listUnits(plan);
-  const scriptSearch = buildScriptSearchCommand(plan, controlsKeepalived);
-  const vips = new Set(contentsOf(plan).addresses.map(({ address }) => address));
+  const word = createNodeNameArgumentBuilder(nodes);
+  const commands = formatCommandsForPlainScript(plan, pcs);
+  const variables = listHostNameArguments(plan);
+  const units = listManagedSystemdUnits(plan);
+  const scriptSearch = buildGrepCommandForUserScripts(plan, controlsKeepalived);
+  const vips = new Set(getPlanResourceIndex(plan).addresses.map(({ address }) => address));
   return {
-    sources: visibleLine(plan.sources.join(', ')),
+    sources: escapeToSingleLine(plan.sources.join(', ')),
     version: describeBuild(thisBuild),
-    state: plainStateDirectoryOf(plan),
+    state: getPlainScriptsStateDirectory(plan),
     // The scripts without `--plain` use the same lock file and the same systemd drop-in for keepalived.service.
     lockFile: '/run/kp2pcm.lock',
     dropIn: '/run/systemd/system/keepalived.service.d/zzzz-kp2pcm.conf',
-    corosyncDropIn: corosyncDropInPathOf(plan),
+    corosyncDropIn: getCorosyncDropInPath(plan),
     variables,
     hasAssumedNames: variables.length > 0,
     nodes: nodes.map(({ name }) => word(name)),
     usesNames: countCorosyncLinks(nodes) === 0,
-    vipLines: wrapWords([...vips], 'vips=('.length),
+    vipLines: wrapShellArguments([...vips], 'vips=('.length),
     electionS: `${estimateElectionSeconds(plan)}`,
-    programLines: wrapWords(listPrograms(plan), 'on_all type '.length),
-    needsNodad: contentsOf(plan).primitives.some(({ attributes }) => 'nodad' in attributes),
+    programLines: wrapShellArguments(listRequiredPrograms(plan), 'on_all type '.length),
+    needsNodad: getPlanResourceIndex(plan).primitives.some(({ attributes }) => 'nodad' in attributes),
     ...commands,
     hasLiteralSigns:
       units.length > 0 ||
@@ -85,22 +85,22 @@ function buildView(plan: Plan, pcs: PcsDialect) {
       ]),
     secrets: listSecretVariables(plan).map((secret) => ({
       ...secret,
-      missing: visibleLine(
+      missing: escapeToSingleLine(
         `the ${secret.isFile ? 'file' : 'variable'} ${secret.source} does not contain a secret.`,
       ),
     })),
     scriptSearch,
-    questionSearch: buildScriptSearchCommand(plan, asksForKeepalived),
+    questionSearch: buildGrepCommandForUserScripts(plan, asksForKeepalived),
     hasNotifyScripts: hasNotifyScripts(plan),
     waiting: listResourcesToStartAtCutover(plan),
     units,
-    notifiers: listNotifiers(plan),
+    notifiers: listNotifyStateInitCommands(plan),
     routeMarks: listRouteProtocolCommands(plan),
     cleanups: listCleanupCommands(plan),
-    leftRunning: describeUnmanagedServices(plan),
+    leftRunning: describeServicesUnmanagedAfterRollback(plan),
     files: plan.files.map(({ node, why, ...file }) => ({
       ...file,
-      why: visibleLine(why),
+      why: escapeToSingleLine(why),
       /**
        * For a file that is installed on one node only: the number of the positional shell parameter that holds the name
        * of that node. Empty if all nodes get the file.
@@ -120,7 +120,7 @@ export function estimateElectionSeconds({ instances }: Plan): number {
  * Lists the nodes whose host names kp2pcm had to guess. migrate.sh and backup.sh take the real names as arguments, in
  * this order.
  */
-export function listNameArguments({ nodes }: Plan) {
+export function listHostNameArguments({ nodes }: Plan) {
   return nodes
     .flatMap(({ variable, ...node }) => (variable === undefined ? [] : [{ variable, ...node }]))
     .map(({ variable, name, file, addresses }, index) => {
@@ -131,14 +131,14 @@ export function listNameArguments({ nodes }: Plan) {
         name: variable,
         assumed: name,
         position,
-        comment: visibleLine(`the host name of ${which}${known}`),
+        comment: escapeToSingleLine(`the host name of ${which}${known}`),
       };
     });
 }
 
 /** Lists the programs and resource agents that must be installed on every node. */
-function listPrograms(plan: Plan): string[] {
-  const needs = listAgentRequirements(contentsOf(plan).primitives.map(({ agent }) => agent));
+function listRequiredPrograms(plan: Plan): string[] {
+  const needs = listAgentRequirements(getPlanResourceIndex(plan).primitives.map(({ agent }) => agent));
   const ofAgents = needs.find(([call]) => call === 'needs_programs')?.slice(1) ?? [];
   const pathOf = (name: string) => name.replace(/^ocf:(.*):/, '/usr/lib/ocf/resource.d/$1/');
   return ['pcs', 'corosync', 'crm_simulate', 'pkill', ...ofAgents.map(pathOf)];
@@ -153,7 +153,7 @@ const asksForKeepalived =
   '^[^#]*((pidof|pgrep|is-active|status|killall -0|ps )[^#/]*keepalived|keepalived.pid)';
 
 /** Returns a grep command that searches the user's scripts for a pattern. Returns '' if the plan has no scripts. */
-function buildScriptSearchCommand({ scripts = [] }: Plan, pattern: string): string {
+function buildGrepCommandForUserScripts({ scripts = [] }: Plan, pattern: string): string {
   const paths = new Set(scripts.map(({ path }) => path).filter((path) => path.startsWith('/')));
-  return paths.size === 0 ? '' : `grep -sHnIE "${pattern}" ${joinCommand(...paths)} || true`;
+  return paths.size === 0 ? '' : `grep -sHnIE "${pattern}" ${formatShellCommand(...paths)} || true`;
 }

@@ -1,16 +1,21 @@
-import { isAtLeast } from '../../../grammar/source/release.ts';
+import { isReleaseAtLeast } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { GlobalDefinitions } from '../global-settings.ts';
 import {
-  argumentOf,
-  argumentsOf,
   type BoundDirective,
-  childrenNamed,
-  entriesOf,
+  findLinesByKeyword,
+  findListBlockEntries,
+  getKeywordArgument,
+  getKeywordArguments,
 } from '../words/bound-directive.ts';
-import { addressKey, type Family, type IpAddress, parseAddressIgnoringSuffix } from '../words/ip-address.ts';
 import {
-  effectiveValueOf,
+  type Family,
+  type IpAddress,
+  parseAddressIgnoringSuffix,
+  toIpAddressKey,
+} from '../words/ip-address.ts';
+import {
+  getValueUsedByKeepalived,
   type Reading,
   type ReadingLog,
   readLenientInteger,
@@ -25,14 +30,14 @@ const otherFamily = 'of another address family than the instance';
  * Reads the settings of an instance that depend on its address family. The first line with an address decides the
  * family. Keepalived drops VIPs, source addresses and peers of the other family, except in virtual_ipaddress_excluded.
  */
-export function readAddressing(
+export function readInstanceAddressSettings(
   block: BoundDirective,
   globals: GlobalDefinitions,
   strict: boolean,
   log: ReadingLog,
 ) {
   const readAddressList = (keyword: string) =>
-    entriesOf(block, keyword).flatMap((entry) => readVirtualAddress(entry, { log }) ?? []);
+    findListBlockEntries(block, keyword).flatMap((entry) => readVirtualAddress(entry, { log }) ?? []);
   const [addresses, excluded] = [
     readAddressList('virtual_ipaddress'),
     readAddressList('virtual_ipaddress_excluded'),
@@ -41,16 +46,16 @@ export function readAddressing(
   const decides = block.children.find((line) => findImpliedAddressFamily(line, families) !== undefined);
   const family = (decides && findImpliedAddressFamily(decides, families)) ?? 'ipv4';
   reportUnmonitoredInterfaces(block, [...addresses, ...excluded], log);
-  const own = readVersion(block, decides, family, log);
+  const own = readVrrpVersion(block, decides, family, log);
   const isRaised = family === 'ipv6' && (!own || (strict && own.value === 2));
   const version: Setting<2 | 3> = isRaised ? { ...own, value: 3 } : (own ?? globals.vrrpVersion);
   return {
     family,
     version,
     sourceAddress: readSourceAddress(block, family, log),
-    unicastPeers: readPeers(block, family, log),
-    addresses: selectUsedAddresses(
-      [...addresses.filter((address) => checkAddressFamily(address, family, log)), ...excluded],
+    unicastPeers: readUnicastPeers(block, family, log),
+    addresses: dropDuplicateAndSurplusVips(
+      [...addresses.filter((address) => checkVipMatchesInstanceFamily(address, family, log)), ...excluded],
       log,
     ),
   };
@@ -65,15 +70,18 @@ function reportUnmonitoredInterfaces(
   addresses: readonly VirtualAddress[],
   log: ReadingLog,
 ): void {
-  if (isAtLeast(log.release, '2.0.0')) return;
-  const watching = [...childrenNamed(block, 'interface'), ...entriesOf(block, 'track_interface')];
+  if (isReleaseAtLeast(log.release, '2.0.0')) return;
+  const watching = [
+    ...findLinesByKeyword(block, 'interface'),
+    ...findListBlockEntries(block, 'track_interface'),
+  ];
   const watched = new Set(watching.flatMap(({ directive }) => directive.words.map(({ value }) => value)));
   for (const { device, from } of addresses) {
     if (device === undefined || watched.has(device)) continue;
     watched.add(device);
-    log.reportLine(from, keepalivedFindings.linkNotWatched, {
+    log.reportProblemOnLine(from, keepalivedFindings.linkNotWatched, {
       summary: `the VIPs stay on a node where ${device} has no link`,
-      detail: `Up to 1.4 Keepalived does not monitor the interface of an address. Since 2.0, all VIPs of ${argumentOf(block)} move away from such a node.`,
+      detail: `Up to 1.4 Keepalived does not monitor the interface of an address. Since 2.0, all VIPs of ${getKeywordArgument(block)} move away from such a node.`,
       help: `add ${device} to track_interface if a lost link should cause a failover`,
     });
   }
@@ -97,9 +105,9 @@ function findImpliedAddressFamily(
     case 'unicast_src_ip':
     case 'mcast_src_ip':
     case 'mcast_dst_ip':
-      return parseAddressIgnoringSuffix(argumentOf(line))?.family;
+      return parseAddressIgnoringSuffix(getKeywordArgument(line))?.family;
     case 'use_ipvlan':
-      return findFirstFamily(parseFamilies(argumentsOf(line)));
+      return findFirstFamily(parseFamilies(getKeywordArguments(line)));
     case 'native_ipv6':
       return 'ipv6';
     default:
@@ -112,26 +120,26 @@ function findImpliedAddressFamily(
  * In an IPv6 instance, `version 2` counts only if it comes before the line that makes the instance IPv6, and only
  * without strict mode.
  */
-function readVersion(
+function readVrrpVersion(
   block: BoundDirective,
   decides: BoundDirective | undefined,
   family: Family,
   log: ReadingLog,
 ): Setting<2 | 3> | undefined {
   let own: Setting<2 | 3> | undefined;
-  for (const line of childrenNamed(block, 'version', 'native_ipv6')) {
+  for (const line of findLinesByKeyword(block, 'version', 'native_ipv6')) {
     const isDecided = decides !== undefined && block.children.indexOf(decides) < block.children.indexOf(line);
     if (line.directive.words[0].value === 'native_ipv6') {
-      if (isDecided && family === 'ipv4') log.markIgnored(line, 'The instance is IPv4 already.');
+      if (isDecided && family === 'ipv4') log.markDirectiveIgnored(line, 'The instance is IPv4 already.');
       else own = { value: 3, from: line };
       continue;
     }
-    const given = effectiveValueOf(readLenientInteger(line));
+    const given = getValueUsedByKeepalived(readLenientInteger(line));
     const earlier = own?.value ?? (given === 2 && isDecided && family === 'ipv6' ? 3 : undefined);
     if (given === undefined || (earlier !== undefined && earlier !== given)) {
       const reason = given === undefined ? 'neither 2 nor 3' : `the instance has version ${earlier} already`;
       log.reportInvalidValue(line, reason, undefined, { help: 'delete the line' });
-    } else if (own) log.markIgnored(line, 'The version is already set.');
+    } else if (own) log.markDirectiveIgnored(line, 'The version is already set.');
     else own = { value: given === 2 ? 2 : 3, from: line };
   }
   return own;
@@ -146,25 +154,25 @@ function readSourceAddress(
   family: Family,
   log: ReadingLog,
 ): Setting<IpAddress | undefined> {
-  const ofIpvlan = childrenNamed(block, 'use_ipvlan')
-    .flatMap((line) => argumentsOf(line).flatMap((word) => parseAddressIgnoringSuffix(word) ?? []))
+  const ofIpvlan = findLinesByKeyword(block, 'use_ipvlan')
+    .flatMap((line) => getKeywordArguments(line).flatMap((word) => parseAddressIgnoringSuffix(word) ?? []))
     .find((address) => address.family === family);
   const readSourceLine = (line: BoundDirective): Reading<IpAddress | undefined> => {
-    const value = parseAddressIgnoringSuffix(argumentOf(line));
+    const value = parseAddressIgnoringSuffix(getKeywordArgument(line));
     if (value?.family === family) return { value };
     return { problem: value ? otherFamily : 'not an address', instead: undefined, shown: 'none' };
   };
   return log.readLastSetting(block, ['unicast_src_ip', 'mcast_src_ip'], ofIpvlan, readSourceLine);
 }
 
-function readPeers(block: BoundDirective, family: Family, log: ReadingLog) {
+function readUnicastPeers(block: BoundDirective, family: Family, log: ReadingLog) {
   const held = new Set<string>();
-  return entriesOf(block, 'unicast_peer').flatMap((from) => {
+  return findListBlockEntries(block, 'unicast_peer').flatMap((from) => {
     const text = from.directive.words[0].value;
     const address = parseAddressIgnoringSuffix(text);
     if (address?.family !== family) {
       const reason = address ? otherFamily : 'not an address';
-      log.reportLine(from, keepalivedFindings.entryDropped, {
+      log.reportProblemOnLine(from, keepalivedFindings.entryDropped, {
         ignoredBecause: `Keepalived skips ${text}: it is ${reason}.`,
         summary: `unicast_peer ${text} is ${reason}`,
         detail: 'Keepalived logs the entry and skips it.',
@@ -173,10 +181,10 @@ function readPeers(block: BoundDirective, family: Family, log: ReadingLog) {
       return [];
     }
     checkPeerTtl(from, log);
-    const key = addressKey(address);
+    const key = toIpAddressKey(address);
     // Since 2.3.3, Keepalived drops a duplicate address in unicast_peer (tested with 2.3.3).
-    if (held.has(key) && isAtLeast(log.release, '2.3.3')) {
-      log.markIgnored(from, `The peer ${address.text} is listed already.`);
+    if (held.has(key) && isReleaseAtLeast(log.release, '2.3.3')) {
+      log.markDirectiveIgnored(from, `The peer ${address.text} is listed already.`);
       return [];
     }
     held.add(key);
@@ -184,9 +192,13 @@ function readPeers(block: BoundDirective, family: Family, log: ReadingLog) {
   });
 }
 
-function checkAddressFamily({ address, from }: VirtualAddress, family: Family, log: ReadingLog): boolean {
+function checkVipMatchesInstanceFamily(
+  { address, from }: VirtualAddress,
+  family: Family,
+  log: ReadingLog,
+): boolean {
   if (address.family === family) return true;
-  log.reportLine(from, keepalivedFindings.wrongFamily, {
+  log.reportProblemOnLine(from, keepalivedFindings.wrongFamily, {
     ignoredBecause: `The instance is ${family}; Keepalived drops an address of the other family.`,
     summary: `${address.text} is dropped: the instance is ${family === 'ipv4' ? 'IPv4' : 'IPv6'}`,
     detail:
@@ -203,18 +215,21 @@ const maxAddressesInOldReleases = 20;
  * Returns the VIPs of an instance, without those that Keepalived drops as duplicates or as too many. The addresses of
  * virtual_ipaddress come before those of virtual_ipaddress_excluded.
  */
-function selectUsedAddresses(addresses: readonly VirtualAddress[], log: ReadingLog): VirtualAddress[] {
+function dropDuplicateAndSurplusVips(
+  addresses: readonly VirtualAddress[],
+  log: ReadingLog,
+): VirtualAddress[] {
   const held = removeDuplicateAddresses(addresses, log);
   const announced = held.filter(({ excluded }) => !excluded);
-  const surplus = isAtLeast(log.release, '1.2.20') ? [] : announced.splice(maxAddressesInOldReleases);
+  const surplus = isReleaseAtLeast(log.release, '1.2.20') ? [] : announced.splice(maxAddressesInOldReleases);
   for (const { from } of surplus)
-    log.markIgnored(
+    log.markDirectiveIgnored(
       from,
       `Up to 1.2.19 Keepalived uses the first ${maxAddressesInOldReleases} addresses of an instance.`,
     );
   const [first] = surplus;
   if (first) {
-    log.reportLine(first.from, keepalivedFindings.addressLimit, {
+    log.reportProblemOnLine(first.from, keepalivedFindings.addressLimit, {
       summary: `an instance can have at most ${maxAddressesInOldReleases} addresses: ${first.address.text} and all later ones are dropped`,
       detail: 'Up to 1.2.19 an advert has no room for more, and Keepalived drops the rest.',
       help: 'put the others into virtual_ipaddress_excluded, or into an instance of their own',
@@ -232,15 +247,15 @@ function removeDuplicateAddresses(
   addresses: readonly VirtualAddress[],
   log: ReadingLog,
 ): readonly VirtualAddress[] {
-  if (!isAtLeast(log.release, '2.3.3')) return addresses;
+  if (!isReleaseAtLeast(log.release, '2.3.3')) return addresses;
   const held = new Map<string, VirtualAddress[]>();
   return addresses.filter((candidate) => {
     const { address, device, excluded, from } = candidate;
-    const key = addressKey(address);
+    const key = toIpAddressKey(address);
     const same = held.get(key) ?? [];
     const earlier = same.find((other) => other.device === device || !(other.excluded || excluded));
     if (!earlier) return held.set(key, [...same, candidate]);
-    log.reportLine(from, keepalivedFindings.repeatedAddress, {
+    log.reportProblemOnLine(from, keepalivedFindings.repeatedAddress, {
       ignoredBecause: `The instance has ${address.text} already; Keepalived drops the entry.`,
       summary: `${address.text} is dropped: the instance has it already`,
       detail: 'From 2.3.3 on Keepalived logs the entry and ignores it.',
@@ -264,7 +279,7 @@ function checkPeerTtl(entry: BoundDirective, log: ReadingLog): void {
     const value = number === undefined ? undefined : readStrictInteger(number, 0, 255);
     const isKnown = name === 'min_ttl' || name === 'max_ttl';
     if (value !== undefined && isKnown) continue;
-    log.reportLine(entry, keepalivedFindings.optionDropped, {
+    log.reportProblemOnLine(entry, keepalivedFindings.optionDropped, {
       summary: `'${name} ${number ?? ''}' of a peer is not used`,
       detail: 'Keepalived accepts min_ttl and max_ttl with a number from 0 to 255. It still uses the peer.',
       help: 'correct the option, or remove it',

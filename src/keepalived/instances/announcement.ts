@@ -1,12 +1,12 @@
 import {
-  argumentOf,
-  argumentsOf,
   type BlockContent,
   type BoundDirective,
-  childrenNamed,
+  findLinesByKeyword,
+  getKeywordArgument,
+  getKeywordArguments,
 } from '../words/bound-directive.ts';
 import {
-  effectiveValueOf,
+  getValueUsedByKeepalived,
   type Reading,
   type ReadingLog,
   readBoolean,
@@ -14,7 +14,7 @@ import {
   readLenientInteger,
   type Setting,
 } from '../words/reading-log.ts';
-import { applyStrictMode } from './strict-mode.ts';
+import { overrideSettingInStrictMode } from './strict-mode.ts';
 
 /**
  * The settings for the gratuitous ARPs and unsolicited neighbour advertisements with which a master announces its VIPs.
@@ -43,10 +43,10 @@ export interface Announcement {
  */
 const basicGarpSettings = {
   delaySeconds: ['master_delay', 5, 0, readLenientInteger],
-  repeat: ['master_repeat', 5, 1, readRepeatCount],
+  repeat: ['master_repeat', 5, 1, readGarpRepeatCount],
   // An invalid garp_master_refresh turns the periodic gratuitous ARPs off.
   refreshSeconds: ['master_refresh', 0, 0, (line: BoundDirective) => readLenientInteger(line, 0)],
-  refreshRepeat: ['master_refresh_repeat', 1, 0, readRepeatCount],
+  refreshRepeat: ['master_refresh_repeat', 1, 0, readGarpRepeatCount],
 } as const;
 
 /**
@@ -60,7 +60,7 @@ export function readGarpSettings(
   strict = false,
 ): Announcement {
   const prefix = inherited ? 'garp' : 'vrrp_garp';
-  const minimum = inherited ? undefined : findMinGarpLine(block, log);
+  const minimum = inherited ? undefined : findVrrpMinGarpLine(block, log);
   const readGarpSetting = (field: keyof typeof basicGarpSettings): Setting<number> => {
     const [keyword, standard, least, reader] = basicGarpSettings[field];
     const fallback = inherited?.[field].value ?? standard;
@@ -72,7 +72,7 @@ export function readGarpSettings(
   };
   const readLowerPrioritySetting = (keyword: string, fallback: Setting<number>) => {
     const standard = strict ? 0 : fallback.value;
-    return applyStrictMode(
+    return overrideSettingInStrictMode(
       log.readLastSetting(block, `${prefix}_${keyword}`, standard, readLenientInteger),
       0,
       { strict, log },
@@ -87,28 +87,28 @@ export function readGarpSettings(
     refreshRepeat: readGarpSetting('refreshRepeat'),
     lowerPriorityDelaySeconds: readLowerPrioritySetting('lower_prio_delay', lowerPriorityDelaySeconds),
     lowerPriorityRepeat: readLowerPrioritySetting('lower_prio_repeat', lowerPriorityRepeat),
-    extraInterfaces: readExtraInterfaceGarp(block, log, inherited?.extraInterfaces),
+    extraInterfaces: readGarpExtraIfSetting(block, log, inherited?.extraInterfaces),
   };
 }
 
 /**
  * Reads how many gratuitous ARPs a burst has. Keepalived replaces 0 with 1, although releases before 2.0.7 accepted 0.
  */
-function readRepeatCount(line: BoundDirective): Reading<number> {
-  const reading = readLeadingInteger(argumentOf(line), 0, 4_294_967_295);
-  return effectiveValueOf(reading) === 0 ? { problem: 'not at least 1', instead: 1 } : reading;
+function readGarpRepeatCount(line: BoundDirective): Reading<number> {
+  const reading = readLeadingInteger(getKeywordArgument(line), 0, 4_294_967_295);
+  return getValueUsedByKeepalived(reading) === 0 ? { problem: 'not at least 1', instead: 1 } : reading;
 }
 
 /** Returns the first vrrp_min_garp line that turns the option on. */
-function findMinGarpLine(globals: BlockContent, log: ReadingLog): BoundDirective | undefined {
-  const lines = childrenNamed(globals, 'vrrp_min_garp');
-  const first = lines.find((line) => effectiveValueOf(readBoolean(line)));
+function findVrrpMinGarpLine(globals: BlockContent, log: ReadingLog): BoundDirective | undefined {
+  const lines = findLinesByKeyword(globals, 'vrrp_min_garp');
+  const first = lines.find((line) => getValueUsedByKeepalived(readBoolean(line)));
   if (!first) log.readLastSetting(globals, 'vrrp_min_garp', false, readBoolean);
   return first;
 }
 
 /** Reads garp_extra_if, whose arguments are `all` and a number in any order. A later line cannot unset `all`. */
-function readExtraInterfaceGarp(
+function readGarpExtraIfSetting(
   block: BlockContent,
   log: ReadingLog,
   inherited?: Announcement['extraInterfaces'],
@@ -118,20 +118,20 @@ function readExtraInterfaceGarp(
     : ['vrrp_garp_extra_if', 'vrrp_vmac_garp_intvl'];
   let setting: Setting<number> | undefined;
   let all = false;
-  for (const line of childrenNamed(block, ...keywords)) {
+  for (const line of findLinesByKeyword(block, ...keywords)) {
     let reading: Reading<number> = { problem: 'no time is given' };
-    for (const word of argumentsOf(line)) {
+    for (const word of getKeywordArguments(line)) {
       if (word === 'all') all = true;
       else {
         reading = readLeadingInteger(word, inherited ? 0 : 1, 86_400);
-        if (effectiveValueOf(reading) === undefined) break;
+        if (getValueUsedByKeepalived(reading) === undefined) break;
       }
     }
-    const seconds = effectiveValueOf(reading);
+    const seconds = getValueUsedByKeepalived(reading);
     if (seconds !== undefined) setting = { value: seconds, from: line };
     else if ('problem' in reading)
       log.reportInvalidValue(line, reading.problem, undefined, {
-        summary: `${line.directive.words[0].value} ${argumentOf(line)}: ${reading.problem}`,
+        summary: `${line.directive.words[0].value} ${getKeywordArgument(line)}: ${reading.problem}`,
         at: line.directive.span,
         help: 'give a number of seconds up to 86400',
       });

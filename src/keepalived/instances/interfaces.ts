@@ -4,17 +4,17 @@ import { keepalivedFindings } from '../findings.ts';
 import { mistakeFindings } from '../mistakes/findings.ts';
 import type { NodeConfiguration } from '../node-configuration.ts';
 import {
-  argumentOf,
   type BlockContent,
   type BoundDirective,
-  childrenNamed,
-  entriesOf,
-  sourceTextOf,
-  walkBound,
+  findLinesByKeyword,
+  findListBlockEntries,
+  getKeywordArgument,
+  getWordSourceText,
+  walkDirectiveTree,
 } from '../words/bound-directive.ts';
-import { reportDroppedEntry, reportIgnoredOption } from '../words/entry-words.ts';
+import { reportIgnoredListEntry, reportIgnoredOption } from '../words/entry-words.ts';
 import {
-  effectiveValueOf,
+  getValueUsedByKeepalived,
   parseSecondsAsMs,
   type ReadingLog,
   readSecondsAsMs,
@@ -34,15 +34,16 @@ export function checkInterfaceSettings(
   const root = { children: blocks };
   const reason =
     'an instance on this interface would fail over before the delay ends, so Keepalived shortens it';
-  for (const [name, { longestMs, from }] of readLinkDelays(root, log))
+  for (const [name, { longestMs, from }] of readInterfaceUpDownDelays(root, log))
     if (
       instances.some(
         (instance) => instance.interface.value === name && isLinkDelayTooLong(longestMs, instance),
       )
     )
       reportIgnoredOption(log, from, 'a delay', reason);
-  checkGarpGroups(childrenNamed(root, 'garp_group'), log);
-  for (const entry of entriesOf(root, 'linkbeat_interfaces')) checkLinkbeat(entry, log);
+  checkGarpGroups(findLinesByKeyword(root, 'garp_group'), log);
+  for (const entry of findListBlockEntries(root, 'linkbeat_interfaces'))
+    checkLinkbeatInterfaceLine(entry, log);
   log.findFlagLine(root, 'linkbeat_use_polling');
 }
 
@@ -58,15 +59,15 @@ function isLinkDelayTooLong(delayMs: number, { downTimerAdverts, advertIntervalM
  * Reads interface_up_down_delays, which says how long a link must be down or up before Keepalived reacts. If an
  * interface is listed twice, the last line wins.
  */
-function readLinkDelays(root: BlockContent, log: ReadingLog) {
+function readInterfaceUpDownDelays(root: BlockContent, log: ReadingLog) {
   const delays = new Map<string, { readonly longestMs: number; readonly from: BoundDirective }>();
-  for (const from of entriesOf(root, 'interface_up_down_delays')) {
+  for (const from of findListBlockEntries(root, 'interface_up_down_delays')) {
     const [name, down, up, surplus] = from.directive.words;
-    const parseDelayMs = (text = '0') => effectiveValueOf(parseSecondsAsMs(text, 0, 255_000));
+    const parseDelayMs = (text = '0') => getValueUsedByKeepalived(parseSecondsAsMs(text, 0, 255_000));
     const [downMs, upMs] = [parseDelayMs(down?.value), parseDelayMs(up?.value)];
-    if (!down) reportDroppedEntry(log, from, 'entry', 'no time is given');
+    if (!down) reportIgnoredListEntry(log, from, 'entry', 'no time is given');
     else if (downMs === undefined || upMs === undefined)
-      reportDroppedEntry(log, from, 'entry', 'a time is not from 0 to 255 seconds');
+      reportIgnoredListEntry(log, from, 'entry', 'a time is not from 0 to 255 seconds');
     else {
       if (surplus) reportIgnoredOption(log, from, surplus.value, 'an entry has at most two delays');
       delays.set(name.value, { longestMs: Math.max(downMs, upMs), from });
@@ -86,7 +87,7 @@ function checkGarpGroups(blocks: readonly BoundDirective[], log: ReadingLog): vo
       (keyword) => log.readLastSetting<number | undefined>(block, keyword, undefined, readSecondsAsMs).value,
     );
     if (times.every((time) => time === undefined)) {
-      log.reportLine(block, keepalivedFindings.definitionRemoved, {
+      log.reportProblemOnLine(block, keepalivedFindings.definitionRemoved, {
         ignoredBecause: 'Keepalived removes a garp_group without an interval.',
         summary: 'a garp_group without garp_interval and gna_interval is removed',
         detail:
@@ -95,8 +96,8 @@ function checkGarpGroups(blocks: readonly BoundDirective[], log: ReadingLog): vo
       });
       continue;
     }
-    const list = entriesOf(block, 'interfaces').flatMap(({ directive }) => directive.words);
-    const single = childrenNamed(block, 'interface').map((line) => argumentOf(line));
+    const list = findListBlockEntries(block, 'interfaces').flatMap(({ directive }) => directive.words);
+    const single = findLinesByKeyword(block, 'interface').map((line) => getKeywordArgument(line));
     const names = [...single, ...list.map(({ value }) => value)];
     const interfaces = names.filter((name) => !taken.has(name));
     for (const name of interfaces) taken.add(name);
@@ -106,7 +107,7 @@ function checkGarpGroups(blocks: readonly BoundDirective[], log: ReadingLog): vo
 }
 
 /** Checks an entry of linkbeat_interfaces, which names an interface whose link state Keepalived polls. */
-function checkLinkbeat(from: BoundDirective, log: ReadingLog): void {
+function checkLinkbeatInterfaceLine(from: BoundDirective, log: ReadingLog): void {
   const [, word, surplus] = from.directive.words;
   const odd = word && !['MII', 'ETHTOOL', 'IOCTL'].includes(word.value) ? word : surplus;
   if (odd) reportIgnoredOption(log, from, odd.value, 'neither MII, ETHTOOL nor IOCTL');
@@ -114,9 +115,9 @@ function checkLinkbeat(from: BoundDirective, log: ReadingLog): void {
 
 /** Reports interface names that look correct but are not: `eth0@if5` as `ip` prints it, or a non-Latin letter. */
 export function findMiscopiedInterfaceNames(directives: readonly BoundDirective[]): Diagnostic[] {
-  return [...walkBound(directives)]
+  return [...walkDirectiveTree(directives)]
     .filter(({ verdict }) => !verdict)
-    .flatMap(findInterfaceNameWords)
+    .flatMap(findInterfaceNamesInLine)
     .flatMap(reportMiscopiedInterfaceName);
 }
 
@@ -130,7 +131,7 @@ const keywords = new Set([
 const options = new Set(['dev', 'oif', 'iif']);
 
 /** Returns the words of a line that name an interface. */
-function findInterfaceNameWords({ kind, spec, directive }: BoundDirective): Word[] {
+function findInterfaceNamesInLine({ kind, spec, directive }: BoundDirective): Word[] {
   const { words } = directive;
   const [head, first] = words;
   if (kind === 'keyword') return first && keywords.has(head.value) ? [first] : [];
@@ -151,7 +152,7 @@ function reportMiscopiedInterfaceName(word: Word): Diagnostic | [] {
       : 'Keepalived finds no interface of this name. The part after @ is the parent interface, which `ip` adds to its output.',
     at,
     help: `write ${meant}`,
-    suggestion: { at, text: sourceTextOf(word) && meant },
+    suggestion: { at, text: getWordSourceText(word) && meant },
   });
 }
 
@@ -193,7 +194,7 @@ export interface MadeInterface {
  * that is taken, an IPv6 instance gets `vrrp6.51`, and other instances get `vrrp1.51` and so on. The function cannot
  * detect that the host already has an interface with such a name.
  */
-export function virtualInterfacesOf({
+export function mapInstancesToVirtualInterfaces({
   instances,
   globals,
 }: NodeConfiguration): ReadonlyMap<VrrpInstance, MadeInterface> {
@@ -247,12 +248,12 @@ export function isOnVirtualInterface({ device }: VirtualAddress, { interface: ow
  * Returns the interfaces that an instance tracks implicitly: those of its VIPs and of its tracked routes and rules. If
  * one of them goes down, the instance goes to FAULT. The interface of a nexthop is not tracked (measured with 2.2.7).
  */
-export function dependedLinks(instance: VrrpInstance) {
+export function listImplicitlyTrackedInterfaces(instance: VrrpInstance) {
   const { addresses, virtualRoutes, virtualRules } = instance;
   return [
     ...addresses.map((address) => ({
       tracked: !address.noTrack,
-      names: [findLinkTrackedForAddress(address, instance)],
+      names: [findInterfaceTrackedForVip(address, instance)],
       from: address.from,
     })),
     ...virtualRoutes.map(({ device, tracked, from }) => ({ tracked, names: [device], from })),
@@ -267,7 +268,7 @@ export function dependedLinks(instance: VrrpInstance) {
 }
 
 /** Returns the additional interface whose link Keepalived monitors because this VIP is on it, if there is one. */
-function findLinkTrackedForAddress({ device }: VirtualAddress, instance: VrrpInstance): string | undefined {
+function findInterfaceTrackedForVip({ device }: VirtualAddress, instance: VrrpInstance): string | undefined {
   if (instance.tracksOwnInterface.value) return device;
   const own = instance.interface.value;
   if (instance.addressesTrackOwnInterface) return device ?? own;
@@ -277,12 +278,13 @@ function findLinkTrackedForAddress({ device }: VirtualAddress, instance: VrrpIns
 /** Reports a dont_track_primary that has no effect, because an address, a route or a rule tracks the same interface. */
 export function checkDontTrackPrimary(instance: VrrpInstance, log: ReadingLog): void {
   const { from: line } = instance.tracksOwnInterface;
-  const cause = line && dependedLinks(instance).find(({ name }) => name === instance.interface.value);
+  const cause =
+    line && listImplicitlyTrackedInterfaces(instance).find(({ name }) => name === instance.interface.value);
   if (!line || !cause) return;
   const reason = /^virtual_ipaddress/.test(cause.from.keywords.at(-1) ?? '')
     ? `from 2.0.0 to 2.0.19 Keepalived tracks ${cause.name} for each address on it`
     : `Keepalived tracks ${cause.name} for a route or rule that names it`;
-  log.reportLine(line, mistakeFindings.withoutEffect, {
+  log.reportProblemOnLine(line, mistakeFindings.withoutEffect, {
     ignoredBecause: `It has no effect: ${reason}.`,
     summary: `dont_track_primary has no effect: ${reason}`,
     detail: `The VIPs leave a node on which ${cause.name} has no link. The translation does the same.`,

@@ -1,11 +1,11 @@
-import { isAtLeast } from '../../../grammar/source/release.ts';
+import { isReleaseAtLeast } from '../../../grammar/source/release.ts';
 import {
-  isShellOnlyCommand,
-  readScriptCall,
+  isProgramNameShellSyntax,
+  parseScriptLine,
   reportUnquotedCommand,
   type ScriptUser,
 } from '../tracking/vrrp-script.ts';
-import { type BoundDirective, childrenNamed } from '../words/bound-directive.ts';
+import { type BoundDirective, findLinesByKeyword } from '../words/bound-directive.ts';
 import type { ReadingLog } from '../words/reading-log.ts';
 
 const events = ['master', 'backup', 'fault', 'stop', 'deleted', 'any', 'master_rx_lower_pri'] as const;
@@ -19,14 +19,14 @@ export type NotifyScript = ReturnType<typeof readNotifyScripts>[number];
 export function readNotifyScripts(block: BoundDirective, inherited: ScriptUser | undefined, log: ReadingLog) {
   return events.flatMap((event) => {
     const keyword = event === 'any' ? 'notify' : `notify_${event}`;
-    const [first, ...repeats] = childrenNamed(block, keyword);
+    const [first, ...repeats] = findLinesByKeyword(block, keyword);
     if (!first) return [];
     for (const repeat of repeats) log.reportRepeatedLine(repeat, first, keyword);
     const script = readNotifyLine(first, inherited, log);
-    const isDisabled = isShellOnlyCommand(script?.argv[0] ?? '', log.release);
+    const isDisabled = isProgramNameShellSyntax(script?.argv[0] ?? '', log.release);
     if (isDisabled)
-      log.markIgnored(first, 'Keepalived finds no program of this name, and disables the script.');
-    else if (!script && keyword !== 'notify_deleted') log.markIgnored(first, invalidCommandReason);
+      log.markDirectiveIgnored(first, 'Keepalived finds no program of this name, and disables the script.');
+    else if (!script && keyword !== 'notify_deleted') log.markDirectiveIgnored(first, invalidCommandReason);
     return script && !isDisabled ? [{ event, ...script }] : [];
   });
 }
@@ -42,11 +42,11 @@ export function readFirstNotifyScript(
   log: ReadingLog,
 ) {
   let script: ReturnType<typeof readNotifyLine>;
-  for (const line of childrenNamed(block, keyword)) {
+  for (const line of findLinesByKeyword(block, keyword)) {
     if (script) log.reportRepeatedLine(line, script.from, keyword);
     else {
       script = readNotifyLine(line, inherited, log);
-      if (!script) log.markIgnored(line, invalidCommandReason);
+      if (!script) log.markDirectiveIgnored(line, invalidCommandReason);
     }
   }
   return script;
@@ -64,10 +64,10 @@ function readNotifyLine(
   inherited: ScriptUser | undefined,
   log: ReadingLog,
 ): NotifyCall | undefined {
-  const { argv, rest } = readScriptCall(line.directive.text, log.release);
+  const { argv, rest } = parseScriptLine(line.directive.text, log.release);
   if (argv.length === 0) return undefined;
   // Releases before 1.3.0 do not accept a user name after the command of a notify script.
-  const [user, group] = isAtLeast(log.release, '1.3.0') ? rest : [];
+  const [user, group] = isReleaseAtLeast(log.release, '1.3.0') ? rest : [];
   if (user === undefined) return { argv, user: inherited, from: line };
   // If a command with arguments is not quoted, Keepalived treats its first argument as the user.
   const isState = /^(?:master|backup|fault|stop)$/i.test(user);

@@ -5,7 +5,7 @@ import type { ReadingLog, Setting } from '../words/reading-log.ts';
  * Overrides a configured setting with `value` if the instance is in strict mode. The user gets a warning about the
  * override only if Keepalived also logs it.
  */
-export function applyStrictMode<T>(
+export function overrideSettingInStrictMode<T>(
   given: Setting<T>,
   value: T,
   { strict, log }: { readonly strict: boolean; readonly log: ReadingLog },
@@ -13,6 +13,6 @@ export function applyStrictMode<T>(
 ): Setting<T> {
   if (!strict || given.value === value) return given;
   if (given.from && isSaid) reportSettingWithoutEffect(given.from, 'strict mode overrides it', log);
-  else if (given.from) log.markIgnored(given.from, `In strict mode Keepalived uses ${value}.`);
+  else if (given.from) log.markDirectiveIgnored(given.from, `In strict mode Keepalived uses ${value}.`);
   return { value };
 }

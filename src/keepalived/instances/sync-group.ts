@@ -1,10 +1,10 @@
-import { similarWord } from '../../../grammar/directives/index.ts';
-import { isAtLeast, type Release } from '../../../grammar/source/release.ts';
+import { findSimilarName } from '../../../grammar/directives/index.ts';
+import { isReleaseAtLeast, type Release } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { GlobalDefinitions } from '../global-settings.ts';
 import { readTrackLists, type TrackEntry, type TrackLists } from '../tracking/track-entries.ts';
 import type { Definitions } from '../tracking/tracked-objects.ts';
-import { argumentOf, type BoundDirective, entriesOf } from '../words/bound-directive.ts';
+import { type BoundDirective, findListBlockEntries, getKeywordArgument } from '../words/bound-directive.ts';
 import { type ReadingLog, readBoolean } from '../words/reading-log.ts';
 import { readNotifyScripts } from './notify-scripts.ts';
 import { ownerPriority, readNotifyPriorityChanges, type VrrpInstance } from './vrrp-instance.ts';
@@ -14,21 +14,28 @@ import { ownerPriority, readNotifyPriorityChanges, type VrrpInstance } from './v
  * it should drop only those with a weight (see vrrp_complete_instance in Keepalived's source). The bug does not affect
  * tracked interfaces and processes.
  */
-function hasTrackListBug(list: keyof TrackLists, release: Release): boolean {
-  return isAtLeast(release, '2.1.0') && !isAtLeast(release, list === 'trackScripts' ? '2.2.0' : '2.2.2');
+function releaseDropsUnweightedChecks(list: keyof TrackLists, release: Release): boolean {
+  return (
+    isReleaseAtLeast(release, '2.1.0') &&
+    !isReleaseAtLeast(release, list === 'trackScripts' ? '2.2.0' : '2.2.2')
+  );
 }
 
 /**
  * Warns about the tracked scripts, files and BFD sessions that some 2.1 and 2.2 releases drop by mistake from a sync
  * group member or an instance with priority 255. Those that the sync group also tracks still work, and get no warning.
  */
-function reportLostChecks(instance: VrrpInstance, group: SyncGroup | undefined, log: ReadingLog): void {
+function reportChecksDroppedByReleaseBug(
+  instance: VrrpInstance,
+  group: SyncGroup | undefined,
+  log: ReadingLog,
+): void {
   for (const list of ['trackScripts', 'trackFiles', 'trackBfds'] as const) {
-    if (!hasTrackListBug(list, log.release)) continue;
+    if (!releaseDropsUnweightedChecks(list, log.release)) continue;
     const counted = new Set(group?.[list].map(({ name }) => name));
     for (const { name, weight, from } of instance[list]) {
       if (weight !== 0 || counted.has(name)) continue;
-      log.reportLine(from, keepalivedFindings.notRunToday, {
+      log.reportProblemOnLine(from, keepalivedFindings.notRunToday, {
         summary: `keepalived ${log.release} does not track ${name} in vrrp_instance ${instance.name}`,
         detail: `This release loses the checks of ${group ? 'the members of a sync group' : 'an instance with priority 255'}, without logging it. The VIPs stay on the node even if ${name} fails.`,
         after: 'After the migration, the check takes effect.',
@@ -47,10 +54,10 @@ export function readSyncGroup(
   definitions: Definitions,
   log: ReadingLog,
 ) {
-  const memberLines = entriesOf(block, 'group');
+  const memberLines = findListBlockEntries(block, 'group');
   const own = log.readFlagSetting(block, 'sync_group_tracking_weight');
   return {
-    name: argumentOf(block),
+    name: getKeywordArgument(block),
     directive: block,
     members: [...new Set(memberLines.flatMap((line) => line.directive.words.map((word) => word.value)))],
     memberLines,
@@ -74,14 +81,14 @@ function indexGroupsByMember(groups: readonly SyncGroup[]): ReadonlyMap<string, 
  * Returns the sync groups as Keepalived runs them. Some old releases remove a group with only one instance, and a group
  * that contains an instance with priority 255 loses the weights in its track_* blocks.
  */
-export function finaliseSyncGroups(
+export function applyKeepalivedRulesToSyncGroups(
   groups: readonly SyncGroup[],
   instances: readonly VrrpInstance[],
   log: ReadingLog,
 ): SyncGroup[] {
   const names = new Set(instances.map(({ name }) => name));
-  for (const group of groups) reportUnknownMembers(group, names, log);
-  const kept = groups.filter((group) => isSyncGroupKept(group, names, log));
+  for (const group of groups) reportUndefinedSyncGroupMembers(group, names, log);
+  const kept = groups.filter((group) => doesKeepalivedKeepSyncGroup(group, names, log));
   const groupOf = indexGroupsByMember(kept);
   const owners = new Set(
     instances.filter(({ priority }) => priority.value === ownerPriority).map(({ name }) => name),
@@ -93,7 +100,7 @@ export function finaliseSyncGroups(
     // that the group tracks gets weight 0.
     const resetWeightToZero = (entry: TrackEntry): TrackEntry => {
       if (entry.weight === 0) return entry;
-      log.reportLine(entry.from, keepalivedFindings.valueNotUsed, {
+      log.reportProblemOnLine(entry.from, keepalivedFindings.valueNotUsed, {
         summary: `the weight of ${entry.name} is ignored: ${owner} has priority 255`,
         detail:
           'Keepalived logs a message and uses weight 0, so the group cannot run on a node where this check fails.',
@@ -112,10 +119,14 @@ export function finaliseSyncGroups(
   });
 }
 
-function reportUnknownMembers(group: SyncGroup, names: ReadonlySet<string>, log: ReadingLog): void {
+function reportUndefinedSyncGroupMembers(
+  group: SyncGroup,
+  names: ReadonlySet<string>,
+  log: ReadingLog,
+): void {
   for (const { value: name, span } of group.memberLines.flatMap(({ directive }) => directive.words)) {
     if (names.has(name)) continue;
-    const near = similarWord(name, [...names]);
+    const near = findSimilarName(name, [...names]);
     log.reportFinding(keepalivedFindings.unknownMember, {
       summary: `vrrp_sync_group ${group.name} names ${name}, which is not a vrrp_instance here`,
       detail: 'Keepalived warns and runs the group without it.',
@@ -129,11 +140,11 @@ function reportUnknownMembers(group: SyncGroup, names: ReadonlySet<string>, log:
  * True if Keepalived keeps the sync group. Releases 1.2.20 to 1.4.1 remove a group with only one instance (tested with
  * 1.2.19, 1.2.24, 1.3.9 and 2.0.19).
  */
-function isSyncGroupKept(group: SyncGroup, names: ReadonlySet<string>, log: ReadingLog): boolean {
-  if (!isAtLeast(log.release, '1.2.20') || isAtLeast(log.release, '1.4.2')) return true;
+function doesKeepalivedKeepSyncGroup(group: SyncGroup, names: ReadonlySet<string>, log: ReadingLog): boolean {
+  if (!isReleaseAtLeast(log.release, '1.2.20') || isReleaseAtLeast(log.release, '1.4.2')) return true;
   if (group.members.filter((name) => names.has(name)).length > 1) return true;
   const notifies = group.notifyScripts.length > 0;
-  log.reportLine(group.directive, keepalivedFindings.onlyMember, {
+  log.reportProblemOnLine(group.directive, keepalivedFindings.onlyMember, {
     ignoredBecause: 'Keepalived removes a vrrp_sync_group with one instance.',
     summary: `vrrp_sync_group ${group.name} has only one instance: Keepalived removes it`,
     detail: notifies
@@ -176,12 +187,12 @@ export function applySyncGroupSettings(
     else if (isOwner) reason = 'an instance with priority 255 ignores weights';
     if (reason === undefined) return settled;
     const removeWeights = (entries: readonly TrackEntry[], hard?: typeof linkWeightResetMessage) =>
-      entries.flatMap((entry) => removeIgnoredWeight(entry, hard, { reason, group, log }));
+      entries.flatMap((entry) => resetOrDropWeightedTrackEntry(entry, hard, { reason, group, log }));
     const removeFileWeight = (entry: TrackEntry) => {
       if (entry.weight !== 1) return removeWeights([entry]);
       // Some releases stop tracking this file because of a bug. A warning that the file's weight changes to 0 would be
       // misleading for those releases.
-      return hasTrackListBug('trackFiles', log.release)
+      return releaseDropsUnweightedChecks('trackFiles', log.release)
         ? [{ ...entry, weight: 0 }]
         : removeWeights([entry], fileWeightResetMessage);
     };
@@ -190,11 +201,11 @@ export function applySyncGroupSettings(
       trackFiles: trackFiles.flatMap(removeFileWeight),
       trackBfds: removeWeights(trackBfds),
       trackInterfaces:
-        isOwner || isAtLeast(log.release, '2.0.0')
+        isOwner || isReleaseAtLeast(log.release, '2.0.0')
           ? trackInterfaces
           : removeWeights(trackInterfaces, linkWeightResetMessage),
     };
-    reportLostChecks(member, group, log);
+    reportChecksDroppedByReleaseBug(member, group, log);
     return member;
   });
 }
@@ -213,7 +224,7 @@ const linkWeightResetMessage = {
  * Handles a line of a track_* block whose weight Keepalived ignores. The line either gets weight 0 or is dropped.
  * @param hard - The text of the warning if the line gets weight 0. If it is undefined, the line is dropped.
  */
-function removeIgnoredWeight(
+function resetOrDropWeightedTrackEntry(
   entry: TrackEntry,
   hard: typeof fileWeightResetMessage | undefined,
   { reason, group, log }: { reason: string; group: SyncGroup | undefined; log: ReadingLog },
@@ -221,10 +232,13 @@ function removeIgnoredWeight(
   if (entry.weight === 0) return [entry];
   const shared = [...(group?.trackFiles ?? []), ...(group?.trackBfds ?? [])];
   if (!hard && shared.some(({ name }) => name === entry.name)) {
-    log.markIgnored(entry.from, 'Keepalived drops the entry, and uses the entry of the sync group instead.');
+    log.markDirectiveIgnored(
+      entry.from,
+      'Keepalived drops the entry, and uses the entry of the sync group instead.',
+    );
     return [];
   }
-  log.reportLine(entry.from, keepalivedFindings.syncWeightDropped, {
+  log.reportProblemOnLine(entry.from, keepalivedFindings.syncWeightDropped, {
     ...(!hard && { ignoredBecause: `Keepalived drops the entry: ${reason}.` }),
     summary: `the weight of ${entry.name} is ignored: ${reason}`,
     detail: hard?.detail ?? 'Keepalived drops the entry: the instance runs without this check.',

@@ -1,21 +1,21 @@
 import type { Word } from '../../../grammar/ast/nodes.ts';
-import { entryShapes, findToken } from '../../../grammar/directives/entries.ts';
+import { entryShapes, findListEntryOption } from '../../../grammar/directives/entries.ts';
 import { isSupportedByRelease } from '../../../grammar/directives/index.ts';
-import { splitAtFirst } from '../../../grammar/directives/spec.ts';
-import { isAtLeast } from '../../../grammar/source/release.ts';
+import { splitAtFirstSeparator } from '../../../grammar/directives/spec.ts';
+import { isReleaseAtLeast } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { EntryContext } from '../routing/route.ts';
 import { routingNames } from '../routing/routing-configuration.ts';
 import type { BoundDirective } from '../words/bound-directive.ts';
 import {
-  bitLengthOf,
   formatIpv4,
+  getAddressBitLength,
   type IpAddress,
   isMulticast,
   parseIpAddress,
   readPrefixLength,
 } from '../words/ip-address.ts';
-import { effectiveValueOf, type ReadingLog, readLeadingInteger } from '../words/reading-log.ts';
+import { getValueUsedByKeepalived, type ReadingLog, readLeadingInteger } from '../words/reading-log.ts';
 
 export type VirtualAddress = NonNullable<ReturnType<typeof readVirtualAddress>>;
 
@@ -28,13 +28,13 @@ export function readVirtualAddress(
   { log, trackGroups }: Pick<EntryContext, 'log' | 'trackGroups'>,
 ) {
   const [head] = entry.directive.words;
-  const [text, length] = splitAtFirst(head.value, '/');
+  const [text, length] = splitAtFirstSeparator(head.value, '/');
   const address = parseIpAddress(text);
   const options = address
     ? readAddressOptions(entry, address, trackGroups, log)
     : `${head.value} is not an address`;
   if (!address || typeof options === 'string') {
-    log.reportLine(entry, keepalivedFindings.entryDropped, {
+    log.reportProblemOnLine(entry, keepalivedFindings.entryDropped, {
       ignoredBecause: `Keepalived drops the entry: ${options}.`,
       summary: String(options),
       detail: 'Keepalived logs the entry and ignores it.',
@@ -44,13 +44,13 @@ export function readVirtualAddress(
   }
   const { values, flags } = options;
   const getOptionValue = (name: string) => values.get(name)?.value;
-  const bits = bitLengthOf(address.family);
+  const bits = getAddressBitLength(address.family);
   const written =
     length === undefined ? bits : readPrefixLength(length, address.family, head.span, log, true);
   const peer = parseIpAddress(getOptionValue('peer') ?? '');
   const broadcast = values.get('sign') ?? values.get('brd');
-  if (peer && broadcast) reportUnusedWithPeer(broadcast, 'broadcast address', log);
-  if (peer && written !== bits) reportUnusedWithPeer(head, 'prefix length', log);
+  if (peer && broadcast) reportIgnoredOnPointToPointVip(broadcast, 'broadcast address', log);
+  if (peer && written !== bits) reportIgnoredOnPointToPointVip(head, 'prefix length', log);
   const prefixLength = peer ? bits : written;
   return {
     address,
@@ -64,7 +64,7 @@ export function readVirtualAddress(
     preferredLft: getOptionValue('preferred_lft'),
     noPrefixRoute: flags.has('noprefixroute'),
     // Releases up to 1.4 never track the interface of an address, so they behave as if no_track were set.
-    noTrack: flags.has('no_track') || !isAtLeast(log.release, '2.0.0'),
+    noTrack: flags.has('no_track') || !isReleaseAtLeast(log.release, '2.0.0'),
     /** The rarely used options of the VIP, such as `home` or `autojoin`, as they are written in the configuration. */
     unusual: ['home', '-nodad', 'mngtmpaddr', 'autojoin', 'use_vmac', 'peer'].flatMap((name) =>
       flags.has(name) ? name : values.has(name) ? `${name} ${getOptionValue(name)}` : [],
@@ -82,7 +82,7 @@ export function readVirtualAddress(
  * Returns the preferred_lft of an IPv6 VIP, which is how long the kernel prefers it as a source address. The default
  * for a /128 address is 0 (seen with 2.2.7). Returns undefined for an unlimited time, and for IPv4.
  */
-export function preferredLifetime({
+export function getIpv6PreferredLifetime({
   address,
   prefixLength,
   preferredLft,
@@ -96,7 +96,7 @@ export function preferredLifetime({
  * IPv6 multicast addresses without autojoin. Keepalived still announces such a VIP and monitors its interface (seen
  * with 2.2.7).
  */
-export function isUnassignable({ address, device, unusual }: VirtualAddress): boolean {
+export function isAddressRejectedByKernel({ address, device, unusual }: VirtualAddress): boolean {
   if (address.value === 0n) return true;
   if (address.family === 'ipv4') return false;
   if (address.value === 1n) return device !== 'lo';
@@ -133,7 +133,7 @@ function readAddressOptions(
   const words = directive.words.slice(1).values();
   for (const word of words) {
     const { value: name } = word;
-    const option = findToken(entryShapes.address, name);
+    const option = findListEntryOption(entryShapes.address, name);
     const isOfOthers = name === (trackGroups ? 'use_vmac' : 'track_group');
     if (!option || isOfOthers || !isSupportedByRelease(log.release, option))
       reportUnknownAddressOption(word, log);
@@ -148,7 +148,7 @@ function readAddressOptions(
         // If a static address has a second track_group option, Keepalived ignores the rest of the line.
         if (isSecond) break;
       } else {
-        const problem = storeOptionValue(values, name, value, address, log);
+        const problem = storeAddressOptionValue(values, name, value, address, log);
         if (problem !== undefined) return problem;
       }
     }
@@ -160,7 +160,7 @@ function readAddressOptions(
  * Validates and stores the value of a VIP option such as `dev` or `label`. If the value makes Keepalived drop the VIP,
  * returns the reason.
  */
-function storeOptionValue(
+function storeAddressOptionValue(
   values: Map<string, Word>,
   option: string,
   word: Word,
@@ -173,7 +173,7 @@ function storeOptionValue(
     if (values.has('dev')) return 'dev appears twice';
     values.set('dev', word);
   } else if (option === 'label') {
-    if (text.length > 15 && isAtLeast(log.release, '2.2.0'))
+    if (text.length > 15 && isReleaseAtLeast(log.release, '2.2.0'))
       return `label ${text} is longer than 15 characters`;
     if (!isIpv6) values.set('label', word);
   } else if (option === 'brd' || option === 'broadcast') {
@@ -193,7 +193,7 @@ function storeOptionValue(
   } else if (text === 'forever') values.set(option, word);
   else {
     const reading = readLeadingInteger(text, 0, 4_294_967_295);
-    const seconds = effectiveValueOf(reading);
+    const seconds = getValueUsedByKeepalived(reading);
     if ('problem' in reading) reportInvalidOptionValue(option, word, log, seconds);
     if (seconds !== undefined) values.set(option, { ...word, value: String(seconds) });
   }
@@ -221,7 +221,7 @@ function reportInvalidOptionValue(option: string, word: Word, log: ReadingLog, i
  * Warns that a VIP with the `peer` option is a point-to-point address, so its prefix length or broadcast address is not
  * used. Keepalived 2.2.7 logs this regardless of the order of the options.
  */
-function reportUnusedWithPeer(
+function reportIgnoredOnPointToPointVip(
   word: Word,
   what: 'broadcast address' | 'prefix length',
   log: ReadingLog,
@@ -238,7 +238,7 @@ function reportUnusedWithPeer(
 }
 
 function reportUnknownAddressOption(word: Word, log: ReadingLog): void {
-  const second = parseIpAddress(splitAtFirst(word.value, '/')[0]) !== undefined;
+  const second = parseIpAddress(splitAtFirstSeparator(word.value, '/')[0]) !== undefined;
   log.reportFinding(second ? keepalivedFindings.surplusWords : keepalivedFindings.entryDropped, {
     summary: `'${word.value}' is not an option of an address`,
     detail: second

@@ -1,8 +1,8 @@
-import { isAtLeast } from '../../../grammar/source/release.ts';
+import { isReleaseAtLeast } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
-import { argumentsOf, type BoundDirective, childrenNamed } from '../words/bound-directive.ts';
+import { type BoundDirective, findLinesByKeyword, getKeywordArguments } from '../words/bound-directive.ts';
 import { reportIgnoredOption, reportSettingWithoutEffect } from '../words/entry-words.ts';
-import { bitLengthOf, type IpAddress, parseIpAddress } from '../words/ip-address.ts';
+import { getAddressBitLength, type IpAddress, parseIpAddress } from '../words/ip-address.ts';
 import { isValidInterfaceName } from '../words/reading-log.ts';
 import type { InstanceFacts } from './instance-facts.ts';
 
@@ -12,8 +12,8 @@ import type { InstanceFacts } from './instance-facts.ts';
  */
 export function readVirtualInterface(facts: InstanceFacts) {
   const { block, log, saysUnicast, hasInterface } = facts;
-  const vmacs = childrenNamed(block, 'use_vmac');
-  const [ipvlan, ...repeats] = childrenNamed(block, 'use_ipvlan');
+  const vmacs = findLinesByKeyword(block, 'use_vmac');
+  const [ipvlan, ...repeats] = findLinesByKeyword(block, 'use_ipvlan');
   const from = ipvlan ?? vmacs[0];
   const base = log.findFlagLine(block, 'vmac_xmit_base');
   if (base && vmacs.length === 0) reportSettingWithoutEffect(base, 'vmac_xmit_base needs use_vmac', log);
@@ -41,7 +41,7 @@ function resolveVmacXmitBase(
     return false;
   }
   if (saysUnicast && !base) {
-    log.reportLine(from, keepalivedFindings.withoutEffect, {
+    log.reportProblemOnLine(from, keepalivedFindings.withoutEffect, {
       summary: 'use_vmac with unicast settings sends from the base interface',
       detail: 'Keepalived sets vmac_xmit_base: unicast adverts cannot be sent from a virtual MAC address.',
       help: 'add vmac_xmit_base',
@@ -72,9 +72,9 @@ interface VirtualInterfaceOptions {
  * Returns the arguments of use_vmac or use_ipvlan that give the name, address or mode of the interface. It skips the
  * options `name`, `group GROUP` and `netlink_notify_msg`, which exist since 2.3.0.
  */
-function getInterfaceArguments(line: BoundDirective, { log }: InstanceFacts): readonly string[] {
-  const words = argumentsOf(line);
-  if (!isAtLeast(log.release, '2.3.0')) return words;
+function getVmacOrIpvlanArguments(line: BoundDirective, { log }: InstanceFacts): readonly string[] {
+  const words = getKeywordArguments(line);
+  if (!isReleaseAtLeast(log.release, '2.3.0')) return words;
   return words.filter(
     (word, index) => !['name', 'group', 'netlink_notify_msg'].includes(word) && words[index - 1] !== 'group',
   );
@@ -85,14 +85,14 @@ function readVmac(lines: readonly BoundDirective[], facts: InstanceFacts): Virtu
   const { log, strict } = facts;
   const read: VirtualInterfaceOptions = { kind: 'vmac' };
   for (const line of lines) {
-    const words = getInterfaceArguments(line, facts);
-    const counted = isAtLeast(log.release, '2.3.0') ? words.length : 2;
+    const words = getVmacOrIpvlanArguments(line, facts);
+    const counted = isReleaseAtLeast(log.release, '2.3.0') ? words.length : 2;
     for (const word of words.slice(0, counted)) {
       if (word.includes(':')) {
         const octets = read.mac === undefined ? parseMacAddress(word) : 'there is one already';
         if (typeof octets === 'string') reportIgnoredOption(log, line, `MAC address ${word}`, octets);
         else read.mac = octets;
-      } else storeInterfaceName(read, word, line, isValidInterfaceName(word), facts);
+      } else storeVirtualInterfaceName(read, word, line, isValidInterfaceName(word), facts);
     }
     const surplus = words.slice(counted);
     if (surplus.length > 0)
@@ -118,15 +118,15 @@ function parseMacAddress(text: string): readonly number[] | string {
 function readIpvlan(line: BoundDirective, facts: InstanceFacts): VirtualInterfaceOptions {
   const { log, family } = facts;
   const read: VirtualInterfaceOptions = { kind: 'ipvlan' };
-  for (const word of getInterfaceArguments(line, facts)) {
+  for (const word of getVmacOrIpvlanArguments(line, facts)) {
     // An argument of use_ipvlan that is neither a mode nor a valid ADDRESS[/PREFIX] is the name of the interface.
     const [, text = '', length] = /^([^/]*)(?:\/(\d+))?$/.exec(word) ?? [];
     const address = parseIpAddress(text);
     if (word === 'bridge' || word === 'private' || word === 'vepa') {
       if (read.mode) reportIgnoredOption(log, line, word, `the mode is ${read.mode} already`);
       else read.mode = word;
-    } else if (!address || Number(length ?? 0) > bitLengthOf(address.family))
-      storeInterfaceName(read, word, line, word.length <= 15, facts);
+    } else if (!address || Number(length ?? 0) > getAddressBitLength(address.family))
+      storeVirtualInterfaceName(read, word, line, word.length <= 15, facts);
     else if (read.address) reportIgnoredOption(log, line, word, 'there is an address already');
     else if (address.family !== family)
       reportIgnoredOption(log, line, word, 'of another family than the instance');
@@ -136,7 +136,7 @@ function readIpvlan(line: BoundDirective, facts: InstanceFacts): VirtualInterfac
     }
   }
   if (family === 'ipv4' && !read.address) {
-    log.reportLine(line, keepalivedFindings.alwaysInFault, {
+    log.reportProblemOnLine(line, keepalivedFindings.alwaysInFault, {
       summary: 'an IPv4 instance with use_ipvlan needs an address for the interface',
       detail: 'Keepalived keeps the instance in FAULT, so this node never holds its VIPs.',
       after: 'After the migration, this node can hold the VIPs.',
@@ -146,7 +146,7 @@ function readIpvlan(line: BoundDirective, facts: InstanceFacts): VirtualInterfac
   return read;
 }
 
-function storeInterfaceName(
+function storeVirtualInterfaceName(
   read: VirtualInterfaceOptions,
   word: string,
   line: BoundDirective,

@@ -1,16 +1,16 @@
 import type { Span } from '../../../grammar/source/diagnostic.ts';
-import { isAtLeast } from '../../../grammar/source/release.ts';
+import { isReleaseAtLeast } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 import { readRoute } from '../routing/route.ts';
-import { readRule } from '../routing/rule.ts';
+import { readRoutingRule } from '../routing/rule.ts';
 import { type DefaultWeight, readTrackLists } from '../tracking/track-entries.ts';
 import {
-  argumentOf,
-  argumentSpan,
-  argumentsOf,
   type BoundDirective,
-  childrenNamed,
-  entriesOf,
+  findLinesByKeyword,
+  findListBlockEntries,
+  getArgumentPosition,
+  getKeywordArgument,
+  getKeywordArguments,
 } from '../words/bound-directive.ts';
 import { reportSettingWithoutEffect } from '../words/entry-words.ts';
 import { type IpAddress, isMulticast, parseAddressIgnoringSuffix } from '../words/ip-address.ts';
@@ -25,11 +25,11 @@ import {
   reportInvalidInterfaceName,
   type Setting,
 } from '../words/reading-log.ts';
-import { readAddressing } from './addressing.ts';
+import { readInstanceAddressSettings } from './addressing.ts';
 import { readGarpSettings } from './announcement.ts';
 import type { InstanceContext, InstanceFacts } from './instance-facts.ts';
 import { readNotifyScripts } from './notify-scripts.ts';
-import { applyStrictMode } from './strict-mode.ts';
+import { overrideSettingInStrictMode } from './strict-mode.ts';
 import { readVirtualInterface } from './virtual-mac.ts';
 
 /**
@@ -38,9 +38,9 @@ import { readVirtualInterface } from './virtual-mac.ts';
 export const ownerPriority = 255;
 
 /** Reads the instance settings that do not affect the election, such as accept mode and notifications. */
-function readNonElectionSettings(facts: InstanceFacts, hasVirtualInterface: boolean) {
+function readAcceptAndNotifySettings(facts: InstanceFacts, hasVirtualInterface: boolean) {
   const { block, log, globals } = facts;
-  const [from] = childrenNamed(block, 'notify_deleted');
+  const [from] = findLinesByKeyword(block, 'notify_deleted');
   // The migration does not need the following instance settings. They are read only to report repeated lines and
   // invalid values.
   log.findFlagLine(block, 'linkbeat_use_polling');
@@ -48,7 +48,12 @@ function readNonElectionSettings(facts: InstanceFacts, hasVirtualInterface: bool
   log.readLastSetting(block, 'skip_check_adv_addr', false, readSkipCheckAdvAddr);
   const adverts = { lower_prio_no_advert: true, higher_prio_send_advert: false };
   for (const [keyword, inStrict] of Object.entries(adverts))
-    applyStrictMode(log.readLastSetting(block, keyword, inStrict, readBoolean), inStrict, facts, true);
+    overrideSettingInStrictMode(
+      log.readLastSetting(block, keyword, inStrict, readBoolean),
+      inStrict,
+      facts,
+      true,
+    );
   const notifiesDeleted: Setting<boolean> = { value: from !== undefined, from };
   return {
     /** True if the host accepts packets that are addressed to the VIPs. */
@@ -92,13 +97,13 @@ function readAcceptMode({ block, strict, isOwner, version, log }: InstanceFacts)
 function readSkipCheckAdvAddr(line: BoundDirective): Reading<boolean> {
   const reading = readBoolean(line);
   if ('problem' in reading || reading.value) return reading;
-  return { problem: `Keepalived treats ${argumentOf(line)} as on`, instead: true, shown: 'on' };
+  return { problem: `Keepalived treats ${getKeywordArgument(line)} as on`, instead: true, shown: 'on' };
 }
 
 function readPromoteSecondaries({ block, log }: InstanceFacts): Setting<boolean> {
   const from = log.findFlagLine(block, 'promote_secondaries');
   if (!from) return { value: false };
-  log.reportLine(from, keepalivedFindings.withoutEffect, {
+  log.reportProblemOnLine(from, keepalivedFindings.withoutEffect, {
     summary: 'promote_secondaries has no effect in Keepalived: a virtual interface has it anyway',
     detail:
       'Keepalived logs a message and ignores it. The setting has an effect only if the VIPs move to the base interface.',
@@ -114,13 +119,13 @@ type State = 'MASTER' | 'BACKUP';
  * @param startsByAdvert - True if the instance must start as BACKUP and wait for an advert, because it uses AH
  * authentication with Keepalived 2.0.0 or later. An instance with priority 255 still starts as MASTER.
  */
-function readElectionSettings(
+function readStatePriorityAndPreemption(
   block: BoundDirective,
   strict: boolean,
   startsByAdvert: boolean,
   log: ReadingLog,
 ) {
-  const written = readState(block, log);
+  const written = readInitialVrrpState(block, log);
   const priority = readPriority(block, written?.value, log);
   // Without a `state` line, an instance starts as MASTER only if it has priority 255. Strict mode applies this rule
   // despite any `state` line, and AH authentication applies it despite `state MASTER`.
@@ -131,7 +136,7 @@ function readElectionSettings(
     const reason = strict
       ? 'in strict mode, the initial state is MASTER with priority 255 and BACKUP otherwise'
       : 'AH authentication requires it';
-    log.markIgnored(written.from, `Keepalived uses the state ${derived}: ${reason}.`);
+    log.markDirectiveIgnored(written.from, `Keepalived uses the state ${derived}: ${reason}.`);
   }
   const state: Setting<State> = isKept ? written : { value: derived };
   return { state, priority, ...readPreemption(block, state.value, priority.value, strict, log) };
@@ -141,13 +146,13 @@ function readElectionSettings(
  * Reads the `state` lines of an instance. `state BACKUP` does not override an earlier `state MASTER`. An invalid value
  * means BACKUP, but since 2.0 such a line does override an earlier `state MASTER`.
  */
-function readState(block: BoundDirective, log: ReadingLog): Setting<State> | undefined {
+function readInitialVrrpState(block: BoundDirective, log: ReadingLog): Setting<State> | undefined {
   let state: Setting<State> | undefined;
-  for (const bound of childrenNamed(block, 'state')) {
-    const word = argumentOf(bound);
-    const isBackup = word === 'BACKUP' || (word !== 'MASTER' && !isAtLeast(log.release, '2.0.0'));
+  for (const bound of findLinesByKeyword(block, 'state')) {
+    const word = getKeywordArgument(bound);
+    const isBackup = word === 'BACKUP' || (word !== 'MASTER' && !isReleaseAtLeast(log.release, '2.0.0'));
     if (isBackup && state?.value === 'MASTER') {
-      log.reportLine(bound, keepalivedFindings.valueNotUsed, {
+      log.reportProblemOnLine(bound, keepalivedFindings.valueNotUsed, {
         ignoredBecause: 'The state is already MASTER and stays MASTER.',
         summary: `state ${word} is ignored after state MASTER`,
         detail: 'Keepalived uses MASTER, whichever of the two comes first.',
@@ -156,40 +161,41 @@ function readState(block: BoundDirective, log: ReadingLog): Setting<State> | und
       });
       continue;
     }
-    if (state?.from) log.markIgnored(state.from, 'A later state wins.');
+    if (state?.from) log.markDirectiveIgnored(state.from, 'A later state wins.');
     if (word === 'MASTER' || word === 'BACKUP') {
       state = { value: word, from: bound };
       continue;
     }
     state = { value: 'BACKUP' };
-    log.reportLine(bound, keepalivedFindings.valueNotUsed, {
+    log.reportProblemOnLine(bound, keepalivedFindings.valueNotUsed, {
       ignoredBecause: `Keepalived does not know the state ${word} and uses BACKUP.`,
       summary: `state ${word} is neither MASTER nor BACKUP`,
       detail: 'Keepalived logs a message and uses BACKUP.',
-      at: argumentSpan(bound),
+      at: getArgumentPosition(bound),
       help: 'write MASTER or BACKUP, in capitals',
-      suggestion: suggestState(word, argumentSpan(bound)),
+      suggestion: suggestVrrpStateSpelling(word, getArgumentPosition(bound)),
     });
   }
   return state;
 }
 
 /** Suggests the correct state for `master` or `backup` in the wrong case, and for `slave`. */
-function suggestState(word: string, at: Span): { at: Span; text: State } | undefined {
+function suggestVrrpStateSpelling(word: string, at: Span): { at: Span; text: State } | undefined {
   if (/^master$/i.test(word)) return { at, text: 'MASTER' };
   return /^(?:backup|slave)$/i.test(word) ? { at, text: 'BACKUP' } : undefined;
 }
 
 /** Reads the priority. The default is 100, or 255 with state MASTER since 1.2.20. An invalid value gives 100. */
 function readPriority(block: BoundDirective, state: State | undefined, log: ReadingLog): Setting<number> {
-  const given = childrenNamed(block, 'priority').length > 0;
-  const fallback = !given && state === 'MASTER' && isAtLeast(log.release, '1.2.20') ? ownerPriority : 100;
+  const given = findLinesByKeyword(block, 'priority').length > 0;
+  const fallback =
+    !given && state === 'MASTER' && isReleaseAtLeast(log.release, '1.2.20') ? ownerPriority : 100;
   if (fallback === ownerPriority) {
     log.reportFinding(keepalivedFindings.masterWithoutPriority, {
-      summary: `vrrp_instance ${argumentOf(block)} has state MASTER and no priority: Keepalived uses 255`,
+      summary: `vrrp_instance ${getKeywordArgument(block)} has state MASTER and no priority: Keepalived uses 255`,
       detail:
         'That makes the node the address owner. Weights have no effect on it, and it always takes the VIPs back.',
-      at: childrenNamed(block, 'state').at(-1)?.directive.span ?? block.directive.span,
+      at: findLinesByKeyword(block, 'state').at(-1)?.directive.span ?? block.directive.span,
       help: 'give it the priority that it should have',
     });
   }
@@ -208,19 +214,23 @@ function readPreemption(
   strict: boolean,
   log: ReadingLog,
 ) {
-  const lines = childrenNamed(block, 'nopreempt', 'preempt');
+  const lines = findLinesByKeyword(block, 'nopreempt', 'preempt');
   const last = lines.at(-1);
   for (const earlier of lines.slice(0, -1)) {
-    log.markIgnored(earlier, 'A later line of nopreempt or preempt wins.');
+    log.markDirectiveIgnored(earlier, 'A later line of nopreempt or preempt wins.');
   }
   const says = last?.directive.words[0].value;
-  const master = state === 'MASTER' && isAtLeast(log.release, '2.0.0') ? 'state MASTER' : undefined;
+  const master = state === 'MASTER' && isReleaseAtLeast(log.release, '2.0.0') ? 'state MASTER' : undefined;
   const cleared = master ?? (priority === ownerPriority ? 'priority 255' : undefined);
   if (last && says === 'nopreempt' && cleared !== undefined) {
-    const stateLine = childrenNamed(block, 'state').find((line) => argumentOf(line) === 'MASTER');
+    const stateLine = findLinesByKeyword(block, 'state').find(
+      (line) => getKeywordArgument(line) === 'MASTER',
+    );
     const suggestion =
-      stateLine && priority !== ownerPriority ? { at: argumentSpan(stateLine), text: 'BACKUP' } : undefined;
-    log.reportLine(last, keepalivedFindings.nopreemptCleared, {
+      stateLine && priority !== ownerPriority
+        ? { at: getArgumentPosition(stateLine), text: 'BACKUP' }
+        : undefined;
+    log.reportProblemOnLine(last, keepalivedFindings.nopreemptCleared, {
       ignoredBecause: `Keepalived disables nopreempt because of ${cleared}.`,
       summary: `nopreempt has no effect with ${cleared}`,
       detail:
@@ -245,12 +255,12 @@ function readPreemption(
   }));
   const ends = master ?? (strict ? 'strict mode' : forbids ? 'nopreempt' : undefined);
   if (ends !== undefined && delay.from)
-    log.markIgnored(delay.from, `Keepalived disables preempt_delay because of ${ends}.`);
+    log.markDirectiveIgnored(delay.from, `Keepalived disables preempt_delay because of ${ends}.`);
   return { preempts, preemptDelayMs: ends === undefined ? delay : { value: 0 } };
 }
 
 /** Reads the settings that control how adverts are sent, except for the interface, source address and peers. */
-function readAdvertTransport(facts: InstanceFacts) {
+function readAdvertSendingSettings(facts: InstanceFacts) {
   const { block, log, isUnicast, hasSource, hasInterface } = facts;
   const source = log.findFlagLine(block, 'track_src_ip');
   if (source && !hasSource) reportSettingWithoutEffect(source, 'no source address is configured', log);
@@ -261,7 +271,7 @@ function readAdvertTransport(facts: InstanceFacts) {
   log.readLastSetting(block, 'old_unicast_checksum', undefined, readOldUnicastChecksum);
   const fault = log.findFlagLine(block, 'unicast_fault_no_peer');
   if (fault && !isUnicast) {
-    log.reportLine(fault, keepalivedFindings.alwaysInFault, {
+    log.reportProblemOnLine(fault, keepalivedFindings.alwaysInFault, {
       summary: 'unicast_fault_no_peer is set, but there is no peer',
       detail: 'Keepalived keeps the instance in FAULT, so this node never holds its VIPs.',
       after: 'After the migration, this node can hold the VIPs.',
@@ -294,7 +304,7 @@ function readMulticastGroup({
     'mcast_dst_ip',
     undefined,
     (line): Reading<IpAddress | undefined> => {
-      const value = parseAddressIgnoringSuffix(argumentOf(line));
+      const value = parseAddressIgnoringSuffix(getKeywordArgument(line));
       let problem = 'not a multicast address that Keepalived accepts';
       if (!value) problem = 'not an address';
       else if (value.family !== family) problem = 'of another address family than the instance';
@@ -308,7 +318,7 @@ function readMulticastGroup({
 }
 
 function readOldUnicastChecksum(line: BoundDirective): Reading<undefined> {
-  const [word = 'never'] = argumentsOf(line);
+  const [word = 'never'] = getKeywordArguments(line);
   return word === 'never' ? { value: undefined } : { problem: 'the only valid value is never' };
 }
 
@@ -332,14 +342,14 @@ export function readVrrpInstance(block: BoundDirective, context: InstanceContext
   const { globals, definitions, log } = context;
   const strictMode = log.readLastSetting(block, 'strict_mode', globals.strict.value, readBoolean);
   const strict = strictMode.value;
-  const addressing = readAddressing(block, globals, strict, log);
+  const addressing = readInstanceAddressSettings(block, globals, strict, log);
   const { family, version, sourceAddress, unicastPeers } = addressing;
   const authenticatesHeaders =
     !strict && version.value === 2 && family === 'ipv4' && usesAhAuthentication(block);
-  const role = readElectionSettings(
+  const role = readStatePriorityAndPreemption(
     block,
     strict,
-    authenticatesHeaders && isAtLeast(log.release, '2.0.0'),
+    authenticatesHeaders && isReleaseAtLeast(log.release, '2.0.0'),
     log,
   );
   const own = log.readLastSetting(block, 'interface', undefined, readInterface);
@@ -351,7 +361,7 @@ export function readVrrpInstance(block: BoundDirective, context: InstanceContext
     version: version.value,
     isOwner: role.priority.value === ownerPriority,
     isUnicast: unicastPeers.length > 0,
-    saysUnicast: childrenNamed(block, ...unicastKeywords, 'unicast_fault_no_peer').length > 0,
+    saysUnicast: findLinesByKeyword(block, ...unicastKeywords, 'unicast_fault_no_peer').length > 0,
     hasSource: sourceAddress.value !== undefined,
     hasInterface: own.value !== undefined,
   };
@@ -364,30 +374,34 @@ export function readVrrpInstance(block: BoundDirective, context: InstanceContext
   );
   const untracked = log.findFlagLine(block, 'dont_track_primary');
   return {
-    name: argumentOf(block),
+    name: getKeywordArgument(block),
     directive: block,
     interface: own,
     virtualRouterId: log.readLastSetting(block, 'virtual_router_id', 0, readIntegerArgument),
     ...role,
     ...addressing,
-    ...readAdvertTransport(facts),
-    ...readNonElectionSettings(facts, virtualInterface !== undefined),
+    ...readAdvertSendingSettings(facts),
+    ...readAcceptAndNotifySettings(facts, virtualInterface !== undefined),
     virtualInterface,
     /** True if VIPs on other interfaces get their own virtual MAC interfaces. */
     usesVmacForAddresses: log.readFlagSetting(block, 'use_vmac_addr'),
     /** True if the instance runs in strict mode. Without a strict_mode line, vrrp_strict in global_defs decides. */
     strict: strictMode.from ? strictMode : { ...globals.strict, value: strict },
     advertIntervalMs: readAdvertInterval(facts),
-    downTimerAdverts: applyStrictMode(downTimer, 3, facts),
+    downTimerAdverts: overrideSettingInStrictMode(downTimer, 3, facts),
     tracksOwnInterface: { value: !untracked, from: untracked },
     /**
      * True for releases before 2.0.20, in which dont_track_primary has no effect if a VIP is on the instance's
      * interface (a bug in Keepalived's vrrp.c).
      */
-    addressesTrackOwnInterface: !isAtLeast(log.release, '2.0.20'),
-    ...readTrackLists(block, definitions, createTrackInterfaceResolver(block, log), log),
-    virtualRoutes: entriesOf(block, 'virtual_routes').flatMap((entry) => readRoute(entry, context) ?? []),
-    virtualRules: entriesOf(block, 'virtual_rules').flatMap((entry) => readRule(entry, context) ?? []),
+    addressesTrackOwnInterface: !isReleaseAtLeast(log.release, '2.0.20'),
+    ...readTrackLists(block, definitions, createTrackInterfaceValidator(block, log), log),
+    virtualRoutes: findListBlockEntries(block, 'virtual_routes').flatMap(
+      (entry) => readRoute(entry, context) ?? [],
+    ),
+    virtualRules: findListBlockEntries(block, 'virtual_rules').flatMap(
+      (entry) => readRoutingRule(entry, context) ?? [],
+    ),
     announcement: readGarpSettings(block, log, globals.announcement, strict),
     notifyScripts: readNotifyScripts(block, globals.scriptUser?.value, log),
   };
@@ -395,7 +409,7 @@ export function readVrrpInstance(block: BoundDirective, context: InstanceContext
 
 /** Reads the interface of an instance. Keepalived refuses the loopback interface and aliases such as eth0:1. */
 function readInterface(bound: BoundDirective): Reading<string | undefined> {
-  const name = argumentOf(bound);
+  const name = getKeywordArgument(bound);
   if (name.length > 15) return { problem: 'longer than 15 characters' };
   if (name !== 'lo' && isValidInterfaceName(name)) return { value: name };
   const problem = name === 'lo' ? 'the loopback interface' : 'not the name of an interface';
@@ -404,9 +418,9 @@ function readInterface(bound: BoundDirective): Reading<string | undefined> {
 
 /** True if the instance uses AH authentication: its last valid auth_type is AH, and it has a password. */
 function usesAhAuthentication(block: BoundDirective): boolean {
-  const lines = childrenNamed(block, 'authentication').flatMap(({ children }) => children);
+  const lines = findLinesByKeyword(block, 'authentication').flatMap(({ children }) => children);
   const listValues = (keyword: string) =>
-    lines.filter((line) => line.directive.words[0].value === keyword).map((line) => argumentOf(line));
+    lines.filter((line) => line.directive.words[0].value === keyword).map((line) => getKeywordArgument(line));
   const type = listValues('auth_type').findLast((word) => word === 'AH' || word === 'PASS');
   return type === 'AH' && listValues('auth_pass').length > 0;
 }
@@ -427,15 +441,15 @@ function readAdvertInterval({ block, version, log }: InstanceFacts): Setting<num
  * ignores a line that names the instance's own interface. Earlier releases accept such a line (tested with 1.3.9 and
  * 1.4.5).
  */
-function createTrackInterfaceResolver(block: BoundDirective, log: ReadingLog): DefaultWeight {
-  const own = childrenNamed(block, 'interface').at(-1);
+function createTrackInterfaceValidator(block: BoundDirective, log: ReadingLog): DefaultWeight {
+  const own = findLinesByKeyword(block, 'interface').at(-1);
   return (name, entry) => {
     if (!isValidInterfaceName(name))
       reportInvalidInterfaceName('track_interface', name, entry.directive.span, log);
-    if (!own || argumentOf(own) !== name || !isAtLeast(log.release, '2.0.0'))
+    if (!own || getKeywordArgument(own) !== name || !isReleaseAtLeast(log.release, '2.0.0'))
       return { weight: 0, reverse: false };
-    const off = childrenNamed(block, 'dont_track_primary').length > 0;
-    log.markIgnored(
+    const off = findLinesByKeyword(block, 'dont_track_primary').length > 0;
+    log.markDirectiveIgnored(
       entry,
       `${name} is the instance's own interface: Keepalived ignores the entry${off ? '' : ' and tracks it anyway'}.`,
     );

@@ -1,10 +1,10 @@
 import type { Directive, Statement, Word } from '../../../grammar/ast/nodes.ts';
 import { joinWordsIntoLine, printConfiguration } from '../../../grammar/print.ts';
 import { readByParentOnly } from '../../../grammar/reader/read-node.ts';
-import { isAtLeast } from '../../../grammar/source/release.ts';
+import { isReleaseAtLeast } from '../../../grammar/source/release.ts';
 import type { NodeConfiguration } from '../node-configuration.ts';
 import { maskedSecret } from '../secrets.ts';
-import { argumentsOf, type BoundDirective, childrenNamed } from '../words/bound-directive.ts';
+import { type BoundDirective, findLinesByKeyword, getKeywordArguments } from '../words/bound-directive.ts';
 
 /** The settings of lvs_sync_daemon, which starts the kernel threads that copy IPVS connections to other nodes. */
 export interface SyncDaemon {
@@ -27,15 +27,17 @@ const optionNames: readonly string[] = ['id', 'maxlen', 'port', 'ttl', 'group'];
  * (according to the source of 2.2.7).
  */
 export function readSyncDaemon({ directives, instances }: NodeConfiguration): SyncDaemon | undefined {
-  const globals = childrenNamed({ children: directives }, 'global_defs').flatMap(({ children }) => children);
-  const ofInstances = instances.flatMap(({ name, directive }) =>
-    childrenNamed(directive, 'lvs_sync_daemon_interface').map((line) => ({ line, instance: name })),
+  const globals = findLinesByKeyword({ children: directives }, 'global_defs').flatMap(
+    ({ children }) => children,
   );
-  const [line] = childrenNamed({ children: globals }, 'lvs_sync_daemon');
-  const [device, ...words] = line ? argumentsOf(line) : [];
+  const ofInstances = instances.flatMap(({ name, directive }) =>
+    findLinesByKeyword(directive, 'lvs_sync_daemon_interface').map((line) => ({ line, instance: name })),
+  );
+  const [line] = findLinesByKeyword({ children: globals }, 'lvs_sync_daemon');
+  const [device, ...words] = line ? getKeywordArguments(line) : [];
   if (!line || device === undefined) {
-    const own = ofInstances.find((daemon) => argumentsOf(daemon.line).length > 0);
-    const [name = ''] = own ? argumentsOf(own.line) : [];
+    const own = ofInstances.find((daemon) => getKeywordArguments(daemon.line).length > 0);
+    const [name = ''] = own ? getKeywordArguments(own.line) : [];
     return own && { directive: own.line, interface: name, instance: own.instance, options: [] };
   }
   let instance: string | undefined;
@@ -59,13 +61,13 @@ export function readSyncDaemon({ directives, instances }: NodeConfiguration): Sy
  * Builds an lvs_sync_daemon line that names no VRRP instance. With such a line, the node both sends and receives IPVS
  * connections, which the kernel allows. Returns no line if the Keepalived release requires an instance.
  */
-function buildStandaloneSyncDaemonLine(
+function buildSyncDaemonLineWithoutVrrp(
   daemon: SyncDaemon,
   { instances, release }: NodeConfiguration,
 ): Directive[] {
   // The manual page of 2.1.5 is the first to allow lvs_sync_daemon without an instance.
-  if (!isAtLeast(release, '2.1.5')) return [];
-  const options = syncOptions(daemon, instances).flat();
+  if (!isReleaseAtLeast(release, '2.1.5')) return [];
+  const options = listSyncDaemonOptions(daemon, instances).flat();
   return [buildDirective(daemon.directive.directive, ['lvs_sync_daemon', daemon.interface, ...options])];
 }
 
@@ -73,7 +75,7 @@ function buildStandaloneSyncDaemonLine(
  * Returns the options of lvs_sync_daemon. If `id` is missing, it is set to the virtual router ID of the VRRP instance
  * that the line names.
  */
-export function syncOptions(
+export function listSyncDaemonOptions(
   { instance, options }: SyncDaemon,
   instances: NodeConfiguration['instances'],
 ): SyncDaemon['options'] {
@@ -89,7 +91,7 @@ export function syncOptions(
 export const checkerSecretFile = '/etc/keepalived/keepalived-checker.secret';
 
 /** A generated keepalived.conf for a Keepalived that runs only health checks and load balancing, without VRRP. */
-export type CheckerFile = NonNullable<ReturnType<typeof checkerFile>>;
+export type CheckerFile = NonNullable<ReturnType<typeof buildLvsOnlyKeepalivedConf>>;
 
 /** Records which lines of the original configuration were copied into the generated LVS-only keepalived.conf. */
 interface CopiedLines {
@@ -109,34 +111,36 @@ interface CopiedLines {
  * original order, with $NAME definitions and @ conditions resolved and unknown keywords removed. Returns undefined if
  * the configuration has no virtual server.
  */
-export function checkerFile(configuration: NodeConfiguration) {
+export function buildLvsOnlyKeepalivedConf(configuration: NodeConfiguration) {
   if (configuration.virtualServers.length === 0) return undefined;
   const copied: CopiedLines = { kept: new Set(), unwritable: [] };
   const roots = new Set(listLoadBalancerBlocks(configuration));
   const daemon = readSyncDaemon(configuration);
-  const sync = daemon?.instance === undefined ? [] : buildStandaloneSyncDaemonLine(daemon, configuration);
+  const sync = daemon?.instance === undefined ? [] : buildSyncDaemonLineWithoutVrrp(daemon, configuration);
   const lines = configuration.directives.flatMap((root) => {
     if (root.verdict) return [];
     const keyword = root.directive.words[0].value;
     if (keyword !== 'global_defs') {
       // Top-level keywords that affect all of Keepalived, such as net_namespace, are also copied to the LVS-only file.
       const isOfParent = readByParentOnly.has(keyword) || keyword === 'child_wait_time';
-      return roots.has(root) || isOfParent ? copyDirective(root, root, configuration, copied) : [];
+      return roots.has(root) || isOfParent
+        ? copyDirectiveToLvsOnlyConf(root, root, configuration, copied)
+        : [];
     }
     const inside = root.children.flatMap((line) => {
       const isDaemon = line === daemon?.directive;
       if (isDaemon && daemon.instance !== undefined) return sync;
       const isRead = isDaemon || checkerGlobals.has(line.directive.words[0].value);
-      return isRead ? copyDirective(line, root, configuration, copied) : [];
+      return isRead ? copyDirectiveToLvsOnlyConf(line, root, configuration, copied) : [];
     });
     if (inside.length === 0) return [];
     copied.kept.add(root);
-    return [attachBlock(root.directive, inside)];
+    return [attachBlockToDirective(root.directive, inside)];
   });
   // An lvs_sync_daemon_interface of an instance becomes an lvs_sync_daemon line in global_defs.
   const moved = daemon?.directive.keywords[0] === 'global_defs' ? [] : sync;
   const statements = [
-    ...moved.map((line) => attachBlock(buildDirective(line, ['global_defs']), [line])),
+    ...moved.map((line) => attachBlockToDirective(buildDirective(line, ['global_defs']), [line])),
     ...lines,
   ];
   const text = printConfiguration(
@@ -158,7 +162,7 @@ export function checkerFile(configuration: NodeConfiguration) {
  * Copies a line into the LVS-only keepalived.conf, together with those lines of its block that Keepalived reads. `root`
  * is the top-level block that contains the line.
  */
-function copyDirective(
+function copyDirectiveToLvsOnlyConf(
   bound: BoundDirective,
   root: BoundDirective,
   configuration: NodeConfiguration,
@@ -175,13 +179,13 @@ function copyDirective(
     copied.password = bound;
     return [buildDirective(line, [secretPlace])];
   }
-  if (isSecret || !isPrintableDirective(line, root.directive)) {
+  if (isSecret || !canWriteDirectiveAsValidSyntax(line, root.directive)) {
     copied.unwritable.push(bound);
     return [];
   }
   copied.kept.add(bound);
-  const inside = children.flatMap((child) => copyDirective(child, root, configuration, copied));
-  return [isBlock ? attachBlock(line, inside) : line];
+  const inside = children.flatMap((child) => copyDirectiveToLvsOnlyConf(child, root, configuration, copied));
+  return [isBlock ? attachBlockToDirective(line, inside) : line];
 }
 
 /**
@@ -207,7 +211,10 @@ function listLoadBalancerBlocks(configuration: NodeConfiguration): BoundDirectiv
   ].map(({ directive }) => directive);
 }
 
-function attachBlock({ block: _, ...line }: Directive, statements: readonly Statement[]): Directive {
+function attachBlockToDirective(
+  { block: _, ...line }: Directive,
+  statements: readonly Statement[],
+): Directive {
   return { ...line, block: { open: line.span, close: line.span, statements } };
 }
 
@@ -224,9 +231,9 @@ function buildDirective(
  * True if the line can be written to a keepalived.conf so that Keepalived reads the same words again. The answer
  * depends on the top-level block `root`, because Keepalived strips comments more often in some blocks.
  */
-function isPrintableDirective(directive: Directive, root: Directive): boolean {
+function canWriteDirectiveAsValidSyntax(directive: Directive, root: Directive): boolean {
   try {
-    printConfiguration({ kind: 'configuration', statements: [attachBlock(root, [directive])] });
+    printConfiguration({ kind: 'configuration', statements: [attachBlockToDirective(root, [directive])] });
     return true;
   } catch (error) {
     if (error instanceof RangeError) return false;

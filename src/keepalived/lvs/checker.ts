@@ -2,16 +2,16 @@ import { keepalivedFindings } from '../findings.ts';
 import type { TrackedFile } from '../tracking/tracked-objects.ts';
 import {
   readCheckCommand,
-  readUser,
+  readScriptUserAndGroup,
   reportDisabledCheck,
   splitScriptWords,
 } from '../tracking/vrrp-script.ts';
 import {
-  argumentOf,
-  argumentsOf,
   type BlockContent,
   type BoundDirective,
-  childrenNamed,
+  findLinesByKeyword,
+  getKeywordArgument,
+  getKeywordArguments,
 } from '../words/bound-directive.ts';
 import {
   type IpAddress,
@@ -20,7 +20,7 @@ import {
   type ServerAddress,
 } from '../words/ip-address.ts';
 import {
-  effectiveValueOf,
+  getValueUsedByKeepalived,
   parseSecondsAsMs,
   type Reading,
   ReadingLog,
@@ -41,12 +41,13 @@ const longestMs = 1e16;
 const microsecondMs = 0.001;
 
 const readCheckInterval = (bound: BoundDirective) =>
-  parseSecondsAsMs(argumentOf(bound), microsecondMs, longestMs);
-const readDelay = (bound: BoundDirective) => parseSecondsAsMs(argumentOf(bound), 0, longestMs);
+  parseSecondsAsMs(getKeywordArgument(bound), microsecondMs, longestMs);
+const readDelayAsMilliseconds = (bound: BoundDirective) =>
+  parseSecondsAsMs(getKeywordArgument(bound), 0, longestMs);
 
 export function readConnectTimeout(block: BlockContent, inheritedMs: number, log: ReadingLog): number {
   return log.readLastSetting(block, 'connect_timeout', inheritedMs, (bound) =>
-    parseSecondsAsMs(argumentOf(bound), microsecondMs, longestConnectMs),
+    parseSecondsAsMs(getKeywordArgument(bound), microsecondMs, longestConnectMs),
   ).value;
 }
 
@@ -62,8 +63,13 @@ export function readCheckDefaults(
     delayLoopMs: log.readLastSetting(block, 'delay_loop', inherited.delayLoopMs, readCheckInterval).value,
     connectTimeoutMs: readConnectTimeout(block, inherited.connectTimeoutMs, log),
     retry: log.readLastSetting(block, 'retry', inherited.retry, readIntegerArgument).value,
-    delayBeforeRetryMs: log.readLastSetting(block, 'delay_before_retry', delayBeforeRetryMs, readDelay).value,
-    warmupMs: log.readLastSetting(block, 'warmup', warmupMs, readDelay).value,
+    delayBeforeRetryMs: log.readLastSetting(
+      block,
+      'delay_before_retry',
+      delayBeforeRetryMs,
+      readDelayAsMilliseconds,
+    ).value,
+    warmupMs: log.readLastSetting(block, 'warmup', warmupMs, readDelayAsMilliseconds).value,
     // In a real server, alpha takes a boolean argument. In a virtual server, it is a plain flag.
     alpha: isRealServer
       ? log.readLastSetting(block, 'alpha', inherited.alpha, readBoolean).value
@@ -93,24 +99,30 @@ function readCheckTiming(block: BoundDirective, server: CheckDefaults, log: Read
   return {
     delayLoopMs,
     /** The maximum random delay before the first check. */
-    warmupMs: log.readLastSetting(block, 'warmup', server.warmupMs ?? delayLoopMs, readDelay).value,
+    warmupMs: log.readLastSetting(block, 'warmup', server.warmupMs ?? delayLoopMs, readDelayAsMilliseconds)
+      .value,
     retry: log.readLastSetting(
       block,
       ['retry', 'nb_get_retry'],
       server.retry ?? kind.retry,
       readLenientInteger,
     ).value,
-    delayBeforeRetryMs: log.readLastSetting(block, 'delay_before_retry', delayBeforeRetryMs, readDelay).value,
+    delayBeforeRetryMs: log.readLastSetting(
+      block,
+      'delay_before_retry',
+      delayBeforeRetryMs,
+      readDelayAsMilliseconds,
+    ).value,
     /** True if the server counts as down until this check has succeeded once. */
     alpha: log.readLastSetting(block, 'alpha', server.alpha, readBoolean).value,
     logAllFailures: log.readLastSetting(block, 'log_all_failures', false, readBoolean).value,
   };
 }
 
-type Connection = ReturnType<typeof readConnection>;
+type Connection = ReturnType<typeof readCheckerConnectionSettings>;
 
 /** Reads the connection settings of a health check. `server` is the default address and port to connect to. */
-function readConnection(
+function readCheckerConnectionSettings(
   block: BoundDirective,
   server: { readonly address: IpAddress | undefined; readonly port: number },
   connectTimeoutMs: number,
@@ -142,11 +154,11 @@ function readConnectAndBindAddresses(
 ): Map<BoundDirective, Reading<IpAddress | undefined>> {
   const readings = new Map<BoundDirective, Reading<IpAddress | undefined>>();
   const ends: Record<string, IpAddress | undefined> = { connect_ip: server };
-  for (const line of childrenNamed(block, 'connect_ip', 'bindto')) {
+  for (const line of findLinesByKeyword(block, 'connect_ip', 'bindto')) {
     const keyword = line.directive.words[0].value;
     const [end, itsName] =
       keyword === 'bindto' ? ['connect_ip', 'the address to connect to'] : ['bindto', 'bindto'];
-    const [given, other] = [parseAddressIgnoringSuffix(argumentOf(line)), ends[end]];
+    const [given, other] = [parseAddressIgnoringSuffix(getKeywordArgument(line)), ends[end]];
     const fits = given && (!other || other.family === given.family);
     const problem = given ? `not of the family of ${itsName}` : 'not an address';
     readings.set(line, fits ? { value: given } : { problem, instead: undefined, shown: 'none' });
@@ -156,7 +168,7 @@ function readConnectAndBindAddresses(
 }
 
 function readInterfaceName(bound: BoundDirective): Reading<string | undefined> {
-  const name = argumentOf(bound);
+  const name = getKeywordArgument(bound);
   return name.length > 15 ? { problem: 'longer than 15 characters' } : { value: name };
 }
 
@@ -164,16 +176,20 @@ function readInterfaceName(bound: BoundDirective): Reading<string | undefined> {
  * Returns false and warns if Keepalived drops a health check because it connects to a link-local address without
  * bind_if.
  */
-function checkLinkLocalConnection(connection: Connection, checker: BoundDirective, log: ReadingLog): boolean {
+function checkLinkLocalAddressHasBindIf(
+  connection: Connection,
+  checker: BoundDirective,
+  log: ReadingLog,
+): boolean {
   const { address, bindInterface } = connection;
   if (!address || !isLinkLocal(address) || bindInterface !== undefined) return true;
-  dropChecker(checker, `${address.text} is link-local, and there is no bind_if`, log);
+  reportDroppedHealthCheck(checker, `${address.text} is link-local, and there is no bind_if`, log);
   return false;
 }
 
-function dropChecker(checker: BoundDirective, problem: string, log: ReadingLog): undefined {
+function reportDroppedHealthCheck(checker: BoundDirective, problem: string, log: ReadingLog): undefined {
   const [{ value: keyword }] = checker.directive.words;
-  log.reportLine(checker, keepalivedFindings.checkerDropped, {
+  log.reportProblemOnLine(checker, keepalivedFindings.checkerDropped, {
     ignoredBecause: `Keepalived ignores the ${keyword}: ${problem}.`,
     summary: `this ${keyword} is ignored: ${problem}`,
     detail: 'Keepalived logs a message. The real server counts as up without this check.',
@@ -184,46 +200,48 @@ function dropChecker(checker: BoundDirective, problem: string, log: ReadingLog):
 /**
  * Reads the settings of HTTP_GET or SSL_GET. Returns undefined if the check has no url, so that Keepalived drops it.
  */
-function readHttpRequests(block: BoundDirective, log: ReadingLog) {
+function readHttpCheckSettings(block: BoundDirective, log: ReadingLog) {
   const requests = {
     httpProtocol: log.readLastSetting(block, 'http_protocol', '1.0', readHttpProtocol).value,
     /**
      * The Host header of the HTTP check. If it is undefined, Keepalived uses the virtualhost of the real or virtual
      * server, or else the IP address.
      */
-    virtualHost: readNameArgument(block, 'virtualhost', log),
+    virtualHost: readKeywordWithNameValue(block, 'virtualhost', log),
     enableSni: log.readLastSetting(block, 'enable_sni', false, readBoolean).value,
     fastRecovery: log.readLastSetting(block, 'fast_recovery', false, readBoolean).value,
-    urls: childrenNamed(block, 'url').flatMap((url) => readUrl(url, log) ?? []),
+    urls: findLinesByKeyword(block, 'url').flatMap((url) => readHttpCheckUrlBlock(url, log) ?? []),
   };
-  return requests.urls.length > 0 ? requests : dropChecker(block, 'it has no url with a path', log);
+  return requests.urls.length > 0
+    ? requests
+    : reportDroppedHealthCheck(block, 'it has no url with a path', log);
 }
 
 /** Reads a keyword whose argument is a name. Keepalived logs and ignores such a line if the name is missing. */
-export function readNameArgument(
+export function readKeywordWithNameValue(
   block: BoundDirective,
   keyword: string,
   log: ReadingLog,
 ): string | undefined {
   return log.readLastSetting<string | undefined>(block, keyword, undefined, (bound) => {
-    const [name] = argumentsOf(bound);
+    const [name] = getKeywordArguments(bound);
     return name === undefined ? { problem: 'it has no name' } : { value: name };
   }).value;
 }
 
 function readHttpProtocol(bound: BoundDirective): Reading<'1.0' | '1.1' | '1.0C'> {
-  const version = argumentOf(bound);
+  const version = getKeywordArgument(bound);
   if (version === '1.0' || version === '1.1') return { value: version };
   if (version === '1.0C' || version === '1.0c') return { value: '1.0C' };
   return { problem: 'neither 1.0 nor 1.1 nor 1.0C' };
 }
 
-function readUrl(block: BoundDirective, log: ReadingLog) {
+function readHttpCheckUrlBlock(block: BoundDirective, log: ReadingLog) {
   const path = log.readLastSetting<string | undefined>(block, 'path', undefined, (bound) => ({
-    value: argumentOf(bound),
+    value: getKeywordArgument(bound),
   })).value;
   if (path === undefined) {
-    log.reportLine(block, keepalivedFindings.checkerDropped, {
+    log.reportProblemOnLine(block, keepalivedFindings.checkerDropped, {
       ignoredBecause: 'Keepalived ignores a url without a path.',
       summary: 'this url is ignored: it has no path',
       detail: 'Keepalived logs a message and continues with the other urls.',
@@ -236,12 +254,12 @@ function readUrl(block: BoundDirective, log: ReadingLog) {
     path,
     /** The expected MD5 digest of the response body. */
     digest: log.readFirstSetting(block, 'digest', (line) => {
-      const digest = argumentOf(line).toLowerCase();
+      const digest = getKeywordArgument(line).toLowerCase();
       return /^[0-9a-f]{32}$/.test(digest) ? { value: digest } : { problem: 'not 32 hexadecimal digits' };
     }),
     statusCodes: readStatusCodes(block, log),
     /** The Host header for this url. If it is undefined, the header of the health check is used. */
-    virtualHost: readNameArgument(block, 'virtualhost', log),
+    virtualHost: readKeywordWithNameValue(block, 'virtualhost', log),
     regex: readBodyRegex(block, log),
   };
 }
@@ -249,13 +267,13 @@ function readUrl(block: BoundDirective, log: ReadingLog) {
 /** Reads the accepted HTTP status codes from all status_code lines. The default is 200 to 299. */
 function readStatusCodes(block: BoundDirective, log: ReadingLog): { first: number; last: number }[] {
   const accepted = new Set<number>();
-  for (const line of childrenNamed(block, 'status_code')) {
-    for (const word of argumentsOf(line)) {
+  for (const line of findLinesByKeyword(block, 'status_code')) {
+    for (const word of getKeywordArguments(line)) {
       const [, low = '', high = low] = /^\s*\+?(\d+)(?:-\s*\+?(\d+))?$/.exec(word) ?? [];
       const [first, last] = [Number(low), Number(high)];
       const isValid = low !== '' && first >= 100 && last <= 599 && first <= last;
       if (!isValid)
-        log.reportLine(line, keepalivedFindings.valueNotUsed, {
+        log.reportProblemOnLine(line, keepalivedFindings.valueNotUsed, {
           summary: `status_code ${word}: not a code or range from 100 to 599`,
           detail: 'Keepalived logs a message and ignores it.',
           help: 'write codes and ranges: status_code 200-204 301',
@@ -287,8 +305,8 @@ const parameters = ['regex_no_match', 'regex_options', 'regex_min_offset', 'rege
 function readBodyRegex(block: BoundDirective, log: ReadingLog) {
   const pattern = log.readLastSetting<string | undefined>(block, 'regex', undefined, readRegexPattern).value;
   if (pattern === undefined) {
-    for (const line of childrenNamed(block, ...parameters)) {
-      log.reportLine(line, keepalivedFindings.valueNotUsed, {
+    for (const line of findLinesByKeyword(block, ...parameters)) {
+      log.reportProblemOnLine(line, keepalivedFindings.valueNotUsed, {
         ignoredBecause: 'The url has no regex.',
         summary: `${line.directive.words[0].value} has no effect without a regex`,
         detail: 'Keepalived logs a message and ignores the line.',
@@ -306,7 +324,7 @@ function readBodyRegex(block: BoundDirective, log: ReadingLog) {
   ).value;
   const inOrder = maxOffset === undefined || minOffset <= maxOffset;
   if (!inOrder) {
-    log.reportLine(block, keepalivedFindings.serverChanged, {
+    log.reportProblemOnLine(block, keepalivedFindings.serverChanged, {
       summary: `regex_min_offset ${minOffset} is above regex_max_offset ${maxOffset}`,
       detail: 'Keepalived logs a message and uses neither.',
       help: 'make regex_max_offset the larger one',
@@ -331,7 +349,7 @@ function readRegexPattern(bound: BoundDirective): Reading<string | undefined> {
 
 /** Reads regex_min_offset or regex_max_offset. Keepalived logs an invalid number and uses 0. */
 function readRegexOffset(bound: BoundDirective): Reading<number> {
-  const words = argumentsOf(bound);
+  const words = getKeywordArguments(bound);
   const [text = ''] = words;
   if (words.length === 1 && /^\s*\+?\d+$/.test(text)) return { value: Number(text) };
   return { problem: 'not one whole number', instead: 0 };
@@ -339,11 +357,11 @@ function readRegexOffset(bound: BoundDirective): Reading<number> {
 
 function readRegexOptions(block: BoundDirective, log: ReadingLog): readonly string[] {
   const options = new Set<string>();
-  for (const line of childrenNamed(block, 'regex_options')) {
-    for (const word of argumentsOf(line)) {
+  for (const line of findLinesByKeyword(block, 'regex_options')) {
+    for (const word of getKeywordArguments(line)) {
       if (knownOptions.has(word)) options.add(word);
       else
-        log.reportLine(line, keepalivedFindings.valueNotUsed, {
+        log.reportProblemOnLine(line, keepalivedFindings.valueNotUsed, {
           summary: `regex_options ${word}: not an option that Keepalived knows`,
           detail: 'Keepalived ignores it without logging it.',
           help: `the options are ${[...knownOptions].join(', ')}`,
@@ -380,7 +398,7 @@ export function readCheckers(block: BoundDirective, context: CheckerContext): Ch
     const checker = readChecker(child, followed, context);
     const isKept =
       checker &&
-      (!('connection' in checker) || checkLinkLocalConnection(checker.connection, child, context.log));
+      (!('connection' in checker) || checkLinkLocalAddressHasBindIf(checker.connection, child, context.log));
     return isKept ? [checker] : [];
   });
 }
@@ -394,7 +412,7 @@ function readChecker(directive: BoundDirective, followed: Set<string>, context: 
   const readNetworkCheck = <Kind extends string>(kind: Kind) => ({
     kind,
     directive,
-    connection: readConnection(directive, destination, defaults.connectTimeoutMs, log),
+    connection: readCheckerConnectionSettings(directive, destination, defaults.connectTimeoutMs, log),
     ...readCheckTiming(directive, defaults, log),
   });
   const keyword = directive.directive.words[0].value;
@@ -408,7 +426,7 @@ function readChecker(directive: BoundDirective, followed: Set<string>, context: 
       return { ...readNetworkCheck(keyword), ...readDnsQuery(directive, log) };
     case 'HTTP_GET':
     case 'SSL_GET': {
-      const requests = readHttpRequests(directive, log);
+      const requests = readHttpCheckSettings(directive, log);
       return requests && { ...readNetworkCheck(keyword), ...requests };
     }
     case 'MISC_CHECK':
@@ -428,20 +446,20 @@ function readChecker(directive: BoundDirective, followed: Set<string>, context: 
  */
 function readSmtpChecks(block: BoundDirective, context: CheckerContext) {
   const { defaults, destination, connectTimeoutMs, log } = context;
-  const hosts = childrenNamed(block, 'host');
+  const hosts = findLinesByKeyword(block, 'host');
   // Timing and retry keywords inside a host block apply to the whole SMTP_CHECK.
   const repetition = ['retry', 'delay_before_retry', 'warmup', 'delay_loop', 'alpha', 'log_all_failures'];
   const children = block.children.flatMap((line) =>
-    hosts.includes(line) ? childrenNamed(line, ...repetition) : [line],
+    hosts.includes(line) ? findLinesByKeyword(line, ...repetition) : [line],
   );
   const check = {
     kind: 'SMTP_CHECK' as const,
     directive: block,
     ...readCheckTiming({ ...block, children }, defaults, log),
-    heloName: readNameArgument(block, 'helo_name', log) ?? 'smtpchecker.keepalived.org',
+    heloName: readKeywordWithNameValue(block, 'helo_name', log) ?? 'smtpchecker.keepalived.org',
   };
   const notSaid = -1;
-  const given = readConnection(block, { address: undefined, port: 0 }, notSaid, log);
+  const given = readCheckerConnectionSettings(block, { address: undefined, port: 0 }, notSaid, log);
   const saysWhere = Object.values(given).some(
     (value) => value !== undefined && value !== 0 && value !== notSaid,
   );
@@ -456,13 +474,13 @@ function readSmtpChecks(block: BoundDirective, context: CheckerContext) {
       connectTimeoutMs: given.connectTimeoutMs === notSaid ? connectTimeoutMs : given.connectTimeoutMs,
     };
     // If the connection settings outside the `host` blocks are invalid, Keepalived drops the whole SMTP_CHECK.
-    if (!checkLinkLocalConnection(own, block, log)) return [];
+    if (!checkLinkLocalAddressHasBindIf(own, block, log)) return [];
     connections.push(own);
   }
   for (const host of hosts) {
     // In 2.2.7, a `host` block of an SMTP_CHECK does not inherit connect_timeout, so its default is 0.
-    const connection = readConnection(host, destination, 0, log);
-    if (checkLinkLocalConnection(connection, host, log)) connections.push(connection);
+    const connection = readCheckerConnectionSettings(host, destination, 0, log);
+    if (checkLinkLocalAddressHasBindIf(connection, host, log)) connections.push(connection);
   }
   return connections.map((connection) => ({ ...check, connection }));
 }
@@ -471,11 +489,11 @@ const recordTypes = ['A', 'NS', 'CNAME', 'SOA', 'MX', 'TXT', 'AAAA', 'RRSIG', 'D
 
 function readDnsQuery(block: BoundDirective, log: ReadingLog) {
   const recordType = log.readLastSetting(block, 'type', 'SOA', (bound): Reading<string> => {
-    const type = argumentOf(bound).toUpperCase();
+    const type = getKeywordArgument(bound).toUpperCase();
     return recordTypes.includes(type) ? { value: type } : { problem: 'an unknown record type' };
   }).value;
   const name = log.readFirstSetting(block, 'name', (line) => {
-    const text = argumentOf(line);
+    const text = getKeywordArgument(line);
     return text.includes('..') || /^\../.test(text) ? { problem: 'it has an empty label' } : { value: text };
   });
   /** The name that the DNS_CHECK queries. An empty name stands for the DNS root. */
@@ -492,10 +510,10 @@ function readMiscCheck(block: BoundDirective, { defaults, destination, scriptUse
       return command.length > 0 ? { value: command } : { problem: 'not a valid command' };
     },
   );
-  if (argv.length === 0) return dropChecker(block, 'it has no misc_path with a command', log);
+  if (argv.length === 0) return reportDroppedHealthCheck(block, 'it has no misc_path with a command', log);
   const lost = `the real server ${destination.address?.text} is not checked by this MISC_CHECK`;
   if (reportDisabledCheck(line, argv[0] ?? '', lost, log)) {
-    log.markIgnored(block, 'Keepalived finds no program of this name, and removes the checker.');
+    log.markDirectiveIgnored(block, 'Keepalived finds no program of this name, and removes the checker.');
     return undefined;
   }
   return {
@@ -507,7 +525,7 @@ function readMiscCheck(block: BoundDirective, { defaults, destination, scriptUse
     timeoutMs: log.readLastSetting(block, 'misc_timeout', 0, readLenientInteger).value * 1000,
     /** True if the exit code of the command sets the weight of the real server. */
     dynamic: log.findFlagLine(block, 'misc_dynamic') !== undefined,
-    user: log.readLastSetting(block, 'user', scriptUser, readUser).value,
+    user: log.readLastSetting(block, 'user', scriptUser, readScriptUserAndGroup).value,
   };
 }
 
@@ -517,12 +535,12 @@ function readFileCheck(block: BoundDirective, { files, log }: CheckerContext) {
     'track_file',
     undefined,
     (bound): Reading<TrackedFile | undefined> => {
-      const found = files.get(argumentOf(bound));
+      const found = files.get(getKeywordArgument(bound));
       return found ? { value: found } : { problem: 'no track_file of this name is defined before' };
     },
   ).value;
-  if (!file) return dropChecker(block, 'it has no track_file that is defined before', log);
-  const { weight, reverse } = log.readLastSetting(block, 'weight', file, readFileWeight).value;
+  if (!file) return reportDroppedHealthCheck(block, 'it has no track_file that is defined before', log);
+  const { weight, reverse } = log.readLastSetting(block, 'weight', file, readFileCheckWeight).value;
   return {
     kind: 'FILE_CHECK' as const,
     directive: block,
@@ -541,10 +559,10 @@ type FileWeight = Pick<TrackedFile, 'weight' | 'reverse'>;
 
 const largestWeight = 2_147_483_647;
 
-function readFileWeight(bound: BoundDirective): Reading<FileWeight> {
-  const [text, option] = argumentsOf(bound);
+function readFileCheckWeight(bound: BoundDirective): Reading<FileWeight> {
+  const [text, option] = getKeywordArguments(bound);
   if (text === undefined) return { problem: 'it has no value' };
-  const weight = effectiveValueOf(readLeadingInteger(text, -largestWeight, largestWeight));
+  const weight = getValueUsedByKeepalived(readLeadingInteger(text, -largestWeight, largestWeight));
   if (weight === undefined) return { problem: `outside ${-largestWeight} to ${largestWeight}` };
   if (option !== undefined && option !== 'reverse' && option !== 'noreverse')
     return { problem: `'${option}' is neither reverse nor noreverse` };
@@ -553,8 +571,8 @@ function readFileWeight(bound: BoundDirective): Reading<FileWeight> {
 
 function readBfdCheck(block: BoundDirective, followed: Set<string>, context: CheckerContext) {
   const { defaults, bfdInstances, log } = context;
-  const [line, ...others] = childrenNamed(block, 'name');
-  const [name = '', surplus] = line ? argumentsOf(line) : [];
+  const [line, ...others] = findLinesByKeyword(block, 'name');
+  const [name = '', surplus] = line ? getKeywordArguments(line) : [];
   let problem: string | undefined;
   if (!line) problem = 'it has no name';
   else if (others.length > 0) problem = 'it has several names';
@@ -562,7 +580,7 @@ function readBfdCheck(block: BoundDirective, followed: Set<string>, context: Che
   else if (!bfdInstances.has(name)) problem = `no bfd_instance ${name} is defined before`;
   else if (name.length > 31) problem = `the name ${name} is longer than 31 characters`;
   else if (followed.has(name)) problem = `the server already tracks ${name}`;
-  if (problem !== undefined) return dropChecker(block, problem, log);
+  if (problem !== undefined) return reportDroppedHealthCheck(block, problem, log);
   followed.add(name);
   const alpha = log.readLastSetting(block, 'alpha', defaults.alpha, readBoolean).value;
   return { kind: 'BFD_CHECK' as const, directive: block, bfdInstance: name, alpha };
@@ -573,11 +591,11 @@ function readUdpPayloadAndReply(block: BoundDirective, log: ReadingLog) {
   const minLength = log.readLastSetting(block, 'min_reply_length', 0, readIntegerArgument).value;
   const maxLength = log.readLastSetting(block, 'max_reply_length', 255, readIntegerArgument).value;
   const pattern = log.readLastSetting<string | undefined>(block, 'require_reply', undefined, (bound) =>
-    argumentsOf(bound).length === 0 ? { value: undefined } : readHexBytes(bound, true),
+    getKeywordArguments(bound).length === 0 ? { value: undefined } : readHexBytes(bound, true),
   ).value;
-  const isRequired = childrenNamed(block, 'require_reply').length > 0;
+  const isRequired = findLinesByKeyword(block, 'require_reply').length > 0;
   if (isRequired && minLength > maxLength) {
-    log.reportLine(block, keepalivedFindings.serverChanged, {
+    log.reportProblemOnLine(block, keepalivedFindings.serverChanged, {
       summary: `no reply is between ${minLength} and ${maxLength} bytes long`,
       detail: 'Keepalived logs a message. The check always fails.',
       help: 'make max_reply_length the larger one (default: 255)',
@@ -586,7 +604,7 @@ function readUdpPayloadAndReply(block: BoundDirective, log: ReadingLog) {
   return {
     /** The bytes that the UDP_CHECK sends, in hexadecimal. Without a payload, the check sends an empty packet. */
     payload: log.readLastSetting<string | undefined>(block, 'payload', undefined, (bound) =>
-      argumentsOf(bound).length === 0 ? { problem: 'it has no bytes' } : readHexBytes(bound, false),
+      getKeywordArguments(bound).length === 0 ? { problem: 'it has no bytes' } : readHexBytes(bound, false),
     ).value,
     /**
      * The reply that the UDP_CHECK requires, if any. The reply must begin with the hexadecimal `pattern`, in which x
@@ -601,7 +619,7 @@ function readUdpPayloadAndReply(block: BoundDirective, log: ReadingLog) {
  * before a space is a whole byte. In require_reply, x matches any digit.
  */
 function readHexBytes(bound: BoundDirective, isPattern: boolean): Reading<string | undefined> {
-  const text = argumentsOf(bound).join(' ').toLowerCase();
+  const text = getKeywordArguments(bound).join(' ').toLowerCase();
   const bytes = (text.match(/[^ \t][^ ]?/g) ?? []).map((digits) => digits.padStart(2, '0')).join('');
   if ((isPattern ? /[^0-9a-fx]/ : /[^0-9a-f]/).test(bytes))
     return { problem: `'${text}' is not hexadecimal`, instead: undefined, shown: 'nothing' };

@@ -1,5 +1,10 @@
-import { argumentsOf, type BlockContent, type BoundDirective } from '../words/bound-directive.ts';
-import { effectiveValueOf, type Reading, type ReadingLog, readLeadingInteger } from '../words/reading-log.ts';
+import { type BlockContent, type BoundDirective, getKeywordArguments } from '../words/bound-directive.ts';
+import {
+  getValueUsedByKeepalived,
+  type Reading,
+  type ReadingLog,
+  readLeadingInteger,
+} from '../words/reading-log.ts';
 import type { Forwarding, Tunnel } from './virtual-service.ts';
 
 /** The tunnel settings that apply if the forwarding method has no options. */
@@ -12,19 +17,19 @@ export const forwardingDefault: Forwarding = { method: 'NAT', tunnel: plainTunne
  * Reads a forwarding method (`NAT`, `DR` or `TUN`) and its tunnel options. If an option is invalid, Keepalived still
  * uses the method, and keeps the previous tunnel settings.
  */
-export function readForwarding(bound: BoundDirective, before?: Forwarding): Reading<Forwarding> {
-  const [method = '', ...words] = argumentsOf(bound);
+export function readForwardingMethodLine(bound: BoundDirective, before?: Forwarding): Reading<Forwarding> {
+  const [method = '', ...words] = getKeywordArguments(bound);
   if (method !== 'NAT' && method !== 'DR' && method !== 'TUN') {
     return { problem: `'${method}' is not NAT, DR or TUN` };
   }
-  const tunnel = readTunnel(words);
+  const tunnel = parseTunnelOptions(words);
   if (typeof tunnel !== 'string') return { value: { method, tunnel } };
   const instead: Forwarding = { method, tunnel: before?.tunnel ?? plainTunnel };
   return { problem: tunnel, instead, shown: `${method} without it` };
 }
 
 /** Parses the tunnel options of a forwarding method. If they are invalid, returns the reason as a string. */
-function readTunnel(words: readonly string[]): Tunnel | string {
+function parseTunnelOptions(words: readonly string[]): Tunnel | string {
   let { type, port, checksum } = plainTunnel;
   for (let index = 0; index < words.length; index++) {
     const [word = '', next] = words.slice(index, index + 2);
@@ -59,8 +64,8 @@ export function resolveForwardingMethod(
 ): Forwarding | undefined {
   let method = before;
   log.readLastSetting(block, ['lb_kind', 'lvs_method'], before, (line) => {
-    const reading = readForwarding(line, method);
-    method = effectiveValueOf(reading) ?? method;
+    const reading = readForwardingMethodLine(line, method);
+    method = getValueUsedByKeepalived(reading) ?? method;
     return reading;
   });
   return method;

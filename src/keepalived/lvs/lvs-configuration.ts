@@ -1,23 +1,28 @@
 import { keepalivedFindings } from '../findings.ts';
 import type { Definitions, TrackedFile } from '../tracking/tracked-objects.ts';
 import type { ScriptUser } from '../tracking/vrrp-script.ts';
-import { argumentOf, argumentsOf, type BoundDirective, childrenNamed } from '../words/bound-directive.ts';
+import {
+  type BoundDirective,
+  findLinesByKeyword,
+  getKeywordArgument,
+  getKeywordArguments,
+} from '../words/bound-directive.ts';
 import { type ReadingLog, readBoolean } from '../words/reading-log.ts';
 import { readVirtualServer, type VirtualServer } from './virtual-server.ts';
 import { readVirtualServerGroup } from './virtual-service.ts';
 
 /** The load balancing (IPVS) settings of a configuration, as Keepalived's checker process interprets them. */
-export type LvsConfiguration = ReturnType<typeof readLvs>;
+export type LvsConfiguration = ReturnType<typeof readLvsConfiguration>;
 
 /** Reads the virtual servers and their related top-level blocks, as Keepalived's checker process does. */
-export function readLvs(
+export function readLvsConfiguration(
   blocks: readonly BoundDirective[],
   scriptUser: ScriptUser | undefined,
   definitions: Definitions,
   log: ReadingLog,
 ) {
   /** The virtual server groups in file order, without those that Keepalived removes. */
-  const virtualServerGroups = childrenNamed({ children: blocks }, 'virtual_server_group').flatMap(
+  const virtualServerGroups = findLinesByKeyword({ children: blocks }, 'virtual_server_group').flatMap(
     (block) => readVirtualServerGroup(block, log) ?? [],
   );
   // If two virtual_server_group blocks have the same name, Keepalived uses the first.
@@ -35,24 +40,24 @@ export function readLvs(
     const server = readVirtualServer(block, context);
     if (server) virtualServers.push(server);
   }
-  return { virtualServers, virtualServerGroups, sslClient: readSslClient(blocks, log) };
+  return { virtualServers, virtualServerGroups, sslClient: readSslBlock(blocks, log) };
 }
 
 /** Reads whether health checks send alert mails by default. In global_defs, smtp_alert_checker overrides smtp_alert. */
 function readSmtpAlert(blocks: readonly BoundDirective[], log: ReadingLog): boolean | undefined {
-  const globals = childrenNamed({ children: blocks }, 'global_defs').flatMap(({ children }) => children);
+  const globals = findLinesByKeyword({ children: blocks }, 'global_defs').flatMap(({ children }) => children);
   const readGlobalBoolean = (keyword: string) =>
     log.readLastSetting<boolean | undefined>({ children: globals }, keyword, undefined, readBoolean).value;
   return readGlobalBoolean('smtp_alert_checker') ?? readGlobalBoolean('smtp_alert');
 }
 
 /** Reads the SSL block, which has the client certificate for SSL_GET checks. The last such block wins. */
-function readSslClient(blocks: readonly BoundDirective[], log: ReadingLog) {
-  const all = childrenNamed({ children: blocks }, 'SSL');
+function readSslBlock(blocks: readonly BoundDirective[], log: ReadingLog) {
+  const all = findLinesByKeyword({ children: blocks }, 'SSL');
   const block = all.pop();
   if (!block) return undefined;
   for (const earlier of all) {
-    log.reportLine(earlier, keepalivedFindings.overridden, {
+    log.reportProblemOnLine(earlier, keepalivedFindings.overridden, {
       ignoredBecause: 'A later SSL block replaces this one.',
       summary: 'this SSL block is replaced by a later one',
       detail: 'Keepalived logs a message and uses nothing of the earlier block.',
@@ -61,7 +66,9 @@ function readSslClient(blocks: readonly BoundDirective[], log: ReadingLog) {
   }
   for (const keyword of ['ca', 'certificate', 'key'])
     log.readLastSetting(block, keyword, '', (line) =>
-      argumentsOf(line).length === 0 ? { problem: 'it has no value' } : { value: argumentOf(line) },
+      getKeywordArguments(line).length === 0
+        ? { problem: 'it has no value' }
+        : { value: getKeywordArgument(line) },
     );
   return { directive: block };
 }

@@ -1,24 +1,29 @@
 import { keepalivedFindings } from '../findings.ts';
 import { readFirstNotifyScript } from '../instances/notify-scripts.ts';
-import { argumentOf, argumentsOf, type BoundDirective, childrenNamed } from '../words/bound-directive.ts';
 import {
-  addressKey,
+  type BoundDirective,
+  findLinesByKeyword,
+  getKeywordArgument,
+  getKeywordArguments,
+} from '../words/bound-directive.ts';
+import {
   type Family,
   formatIpv4,
   readFirewallMark,
   readServerAddress,
   type ServerAddress,
+  toIpAddressKey,
 } from '../words/ip-address.ts';
 import {
-  effectiveValueOf,
+  getValueUsedByKeepalived,
   type Reading,
   ReadingLog,
   readBoolean,
   readIntegerArgument,
   readLenientInteger,
 } from '../words/reading-log.ts';
-import { readCheckDefaults, readCheckers, readConnectTimeout, readNameArgument } from './checker.ts';
-import { forwardingDefault, readForwarding, resolveForwardingMethod } from './forwarding-method.ts';
+import { readCheckDefaults, readCheckers, readConnectTimeout, readKeywordWithNameValue } from './checker.ts';
+import { forwardingDefault, readForwardingMethodLine, resolveForwardingMethod } from './forwarding-method.ts';
 import type { CheckDefaults, Forwarding, Protocol, ServerContext, Service } from './virtual-service.ts';
 
 /** The settings that a real server inherits from its virtual server and from the rest of the file. */
@@ -61,7 +66,7 @@ function readRealServer(block: BoundDirective, address: ServerAddress, context: 
     notifyDown: readFirstNotifyScript(block, 'notify_down', scriptUser, log),
     ...defaults,
     smtpAlert: log.readLastSetting(block, 'smtp_alert', context.smtpAlert ?? true, readBoolean).value,
-    virtualHost: readNameArgument(block, 'virtualhost', log),
+    virtualHost: readKeywordWithNameValue(block, 'virtualhost', log),
     snmpName: readSnmpName(block, log),
     checkers: readCheckers(block, { ...context, defaults, destination: address }),
   };
@@ -70,7 +75,7 @@ function readRealServer(block: BoundDirective, address: ServerAddress, context: 
 /** Reads snmp_name, which must have exactly one argument. */
 function readSnmpName(block: BoundDirective, log: ReadingLog): string | undefined {
   return log.readLastSetting<string | undefined>(block, 'snmp_name', undefined, (bound) =>
-    bound.directive.words.length === 2 ? { value: argumentOf(bound) } : { problem: 'not one name' },
+    bound.directive.words.length === 2 ? { value: getKeywordArgument(bound) } : { problem: 'not one name' },
   ).value;
 }
 
@@ -89,7 +94,7 @@ type Granularity = string | number;
  * - The first line that implies IPv4 or IPv6 decides the address family. Later lines must have the same family, except
  * for servers with the forwarding method TUN.
  */
-function readOrderDependentLines(
+function readServersAndFamilyInFileOrder(
   block: BoundDirective,
   service: Service,
   context: Omit<RealServerContext, 'methodBefore'>,
@@ -116,7 +121,7 @@ function readOrderDependentLines(
     } else if (keyword.startsWith('sorry_server'))
       sorryServer = applySorryServerLine(line, sorryServer, methodBefore, log);
     else if (keyword === 'real_server') {
-      const address = readServerAddress(argumentOf(line), line.directive.words[2]?.value);
+      const address = readServerAddress(getKeywordArgument(line), line.directive.words[2]?.value);
       if (!address) continue;
       const method = resolveForwardingMethod(line, methodBefore, silent);
       if (method?.method !== 'TUN') family ??= address.address.family;
@@ -144,7 +149,7 @@ function readOrderDependentLines(
 }
 
 function readIpFamily(line: BoundDirective, known: Family | undefined, log: ReadingLog): Family | undefined {
-  const word = argumentOf(line);
+  const word = getKeywordArgument(line);
   const family = word === 'inet' ? 'ipv4' : word === 'inet6' ? 'ipv6' : undefined;
   if (!family) log.reportInvalidValue(line, 'neither inet nor inet6');
   else if (known && known !== family) log.reportInvalidValue(line, 'not the family of the servers');
@@ -163,13 +168,16 @@ function applySorryServerLine(
 ): GivenSorryServer | undefined {
   const keyword = line.directive.words[0].value;
   if (keyword === 'sorry_server') {
-    const given = readServerAddress(argumentOf(line), line.directive.words[2]?.value);
+    const given = readServerAddress(getKeywordArgument(line), line.directive.words[2]?.value);
     if (given && server)
-      log.markIgnored(server.from, `The later sorry_server on line ${line.directive.span.line} wins.`);
+      log.markDirectiveIgnored(
+        server.from,
+        `The later sorry_server on line ${line.directive.span.line} wins.`,
+      );
     if (given) return { ...given, forwarding: methodBefore, inhibitOnFailure: false, from: line };
     log.reportInvalidValue(line, 'not an address with a port');
   } else if (!server) {
-    log.reportLine(line, keepalivedFindings.orderDependent, {
+    log.reportProblemOnLine(line, keepalivedFindings.orderDependent, {
       ignoredBecause: 'There is no sorry_server before it.',
       summary: `${keyword} is ignored: there is no sorry_server before it`,
       detail: 'Keepalived logs a message and ignores the line.',
@@ -177,18 +185,18 @@ function applySorryServerLine(
     });
   } else if (keyword === 'sorry_server_inhibit') return { ...server, inhibitOnFailure: true };
   else {
-    const reading = readForwarding(line, server.forwarding);
+    const reading = readForwardingMethodLine(line, server.forwarding);
     if ('problem' in reading) log.reportInvalidValue(line, reading.problem, reading.shown);
-    return { ...server, forwarding: effectiveValueOf(reading) ?? server.forwarding };
+    return { ...server, forwarding: getValueUsedByKeepalived(reading) ?? server.forwarding };
   }
   return server;
 }
 
 function reportWrongAddressFamily(line: BoundDirective, log: ReadingLog): void {
   const keyword = line.directive.words[0].value;
-  log.reportLine(line, keepalivedFindings.serverSkipped, {
+  log.reportProblemOnLine(line, keepalivedFindings.serverSkipped, {
     ignoredBecause: `Keepalived skips a ${keyword} of another family than the virtual server.`,
-    summary: `${keyword} ${argumentOf(line)} is ignored: it is not of the virtual server's family`,
+    summary: `${keyword} ${getKeywordArgument(line)} is ignored: it is not of the virtual server's family`,
     detail:
       'Keepalived logs a message. Only a server that is reached through a tunnel (TUN) may have another family.',
     help: 'give it an address of the same family',
@@ -200,10 +208,10 @@ function reportWrongAddressFamily(line: BoundDirective, log: ReadingLog): void {
  * parses an IPv4 mask with getaddrinfo, which reads `24` as 0.0.0.24.
  */
 function readPersistenceGranularity(bound: BoundDirective, known: Family | undefined) {
-  const text = argumentOf(bound);
+  const text = getKeywordArgument(bound);
   const family = known ?? (text.includes('.') ? 'ipv4' : 'ipv6');
   if (family === 'ipv6') return { family, reading: readIntegerArgument(bound, undefined, [1, 128]) };
-  const mask = parseInternetAddress(text);
+  const mask = parseIpv4LikeInetAton(text);
   const reading = mask === undefined ? { problem: 'not a netmask' } : { value: formatIpv4(BigInt(mask)) };
   return { family, reading };
 }
@@ -212,7 +220,7 @@ function readPersistenceGranularity(bound: BoundDirective, known: Family | undef
  * Parses an IPv4 address like inet_aton. It has one to four decimal, octal or hexadecimal numbers, and the last number
  * fills the remaining bytes.
  */
-function parseInternetAddress(text: string): number | undefined {
+function parseIpv4LikeInetAton(text: string): number | undefined {
   const parts = text.split('.').map((part) => {
     if (/^0x[\da-f]+$/i.test(part)) return Number.parseInt(part, 16);
     if (/^0[0-7]*$/.test(part)) return Number.parseInt(part, 8);
@@ -238,13 +246,13 @@ type GivenVirtualServer = NonNullable<ReturnType<typeof readVirtualServerLines>>
  */
 function readVirtualServerLines(block: BoundDirective, context: ServerContext) {
   const { log, scriptUser, smtpAlert } = context;
-  const service = readService(block, context);
+  const service = readVirtualServerAddressOrMark(block, context);
   if (!service) return undefined;
   const forwarding = resolveForwardingMethod(block, undefined, log);
   const checks = readCheckDefaults(block, daemonDefaults, log);
   const inhibitOnFailure = log.findFlagLine(block, 'inhibit_on_failure') !== undefined;
   const weight = log.readLastSetting(block, 'weight', 1, readLenientInteger).value;
-  const { granularities, ...servers } = readOrderDependentLines(block, service, {
+  const { granularities, ...servers } = readServersAndFamilyInFileOrder(block, service, {
     ...context,
     inherited: { ...checks, weight, inhibitOnFailure },
     forwarding,
@@ -292,37 +300,42 @@ function readVirtualServerLines(block: BoundDirective, context: ServerContext) {
     quorumDown: readFirstNotifyScript(block, 'quorum_down', scriptUser, log),
     smtpAlert: log.readLastSetting(block, 'smtp_alert', smtpAlert ?? false, readBoolean).value,
     /** The Host header for HTTP checks that do not set their own. */
-    virtualHost: readNameArgument(block, 'virtualhost', log),
+    virtualHost: readKeywordWithNameValue(block, 'virtualhost', log),
     snmpName: readSnmpName(block, log),
     ...servers,
   };
 }
 
 function readProtocol(bound: BoundDirective): Reading<Protocol> {
-  const name = argumentOf(bound).toUpperCase();
+  const name = getKeywordArgument(bound).toUpperCase();
   if (name === 'TCP' || name === 'UDP' || name === 'SCTP') return { value: name };
   return { problem: 'not TCP, UDP or SCTP' };
 }
 
 function readPersistenceTimeout(bound: BoundDirective): Reading<number> {
-  return argumentsOf(bound).length === 0 ? { value: persistenceDefaultS } : readIntegerArgument(bound);
+  return getKeywordArguments(bound).length === 0
+    ? { value: persistenceDefaultS }
+    : readIntegerArgument(bound);
 }
 
 function readPersistenceEngine(bound: BoundDirective): Reading<string> {
-  const name = argumentOf(bound);
+  const name = getKeywordArgument(bound);
   if (name.length <= 15) return { value: name };
   return { problem: 'longer than 15 characters', instead: name.slice(0, 15) };
 }
 
-function readService(block: BoundDirective, { groups, log }: ServerContext): Service | undefined {
-  const [first = '', second] = argumentsOf(block);
+function readVirtualServerAddressOrMark(
+  block: BoundDirective,
+  { groups, log }: ServerContext,
+): Service | undefined {
+  const [first = '', second] = getKeywordArguments(block);
   if (first !== 'group' && first !== 'fwmark') {
     const given = readServerAddress(first, second);
     return given && { kind: 'address', ...given };
   }
   const isGroup = first === 'group';
   if (second === undefined) {
-    log.reportLine(block, keepalivedFindings.serverCrash, {
+    log.reportProblemOnLine(block, keepalivedFindings.serverCrash, {
       summary: `virtual_server ${first} without a ${isGroup ? 'name' : 'number'}`,
       detail: 'Keepalived crashes at this line.',
       help: `write: virtual_server ${first} ${isGroup ? 'NAME' : 'NUMBER'} {`,
@@ -331,7 +344,8 @@ function readService(block: BoundDirective, { groups, log }: ServerContext): Ser
   }
   const group = isGroup && groups.get(second);
   if (group) return { kind: 'group', group };
-  if (isGroup) return dropVirtualServer(block, `there is no usable virtual_server_group ${second}`, log);
+  if (isGroup)
+    return reportDroppedVirtualServer(block, `there is no usable virtual_server_group ${second}`, log);
   // Keepalived treats `fwmark 0` and a non-numeric fwmark as no firewall mark, so the virtual server matches no
   // traffic.
   const mark = readFirewallMark(second) ?? 0;
@@ -346,9 +360,9 @@ function readService(block: BoundDirective, { groups, log }: ServerContext): Ser
   return { kind: 'fwmark', mark };
 }
 
-function dropVirtualServer(block: BoundDirective, problem: string, log: ReadingLog): undefined {
+function reportDroppedVirtualServer(block: BoundDirective, problem: string, log: ReadingLog): undefined {
   const name = block.directive.words.map(({ value }) => value).join(' ');
-  log.reportLine(block, keepalivedFindings.serverSkipped, {
+  log.reportProblemOnLine(block, keepalivedFindings.serverSkipped, {
     ignoredBecause: `Keepalived ignores the virtual server: ${problem}.`,
     summary: `${name} is ignored: ${problem}`,
     detail: 'Keepalived logs a message and continues without this virtual server.',
@@ -382,15 +396,17 @@ function readScheduler(block: BoundDirective, log: ReadingLog) {
   const scheduler = log.readLastSetting(block, schedulerKeywords, 'wlc', readSchedulerName);
   const set = new Set<SchedulerFlag>();
   let current = '';
-  for (const line of childrenNamed(block, ...schedulerKeywords, ...Object.keys(flags), 'hashed')) {
+  for (const line of findLinesByKeyword(block, ...schedulerKeywords, ...Object.keys(flags), 'hashed')) {
     const keyword = line.directive.words[0].value;
     const flag = flags[keyword];
-    if (schedulerKeywords.includes(keyword)) current = effectiveValueOf(readSchedulerName(line)) ?? current;
+    if (schedulerKeywords.includes(keyword))
+      current = getValueUsedByKeepalived(readSchedulerName(line)) ?? current;
     else if (flag && (keyword.startsWith('flag') || keyword.startsWith(`${current}-`))) set.add(flag);
-    else if (keyword === 'hashed') log.markIgnored(line, 'Keepalived knows this flag but ignores it.');
+    else if (keyword === 'hashed')
+      log.markDirectiveIgnored(line, 'Keepalived knows this flag but ignores it.');
     else {
       const named = keyword.slice(0, 2);
-      log.reportLine(line, keepalivedFindings.orderDependent, {
+      log.reportProblemOnLine(line, keepalivedFindings.orderDependent, {
         ignoredBecause: `${keyword} has an effect only after lb_algo ${named}.`,
         summary: `${keyword} is ignored: there is no lb_algo ${named} before it`,
         detail: 'The flag belongs to one scheduler, which must be named first. Keepalived ignores the line.',
@@ -402,7 +418,7 @@ function readScheduler(block: BoundDirective, log: ReadingLog) {
 }
 
 function readSchedulerName(bound: BoundDirective): Reading<string> {
-  const name = argumentOf(bound);
+  const name = getKeywordArgument(bound);
   return schedulers.has(name) ? { value: name } : { problem: 'not a scheduler that Keepalived knows' };
 }
 
@@ -417,8 +433,12 @@ export function readVirtualServer(block: BoundDirective, context: ServerContext)
   const { service } = given;
   const ofGroup = service.kind === 'group' ? service.group.families : [];
   if (service.kind === 'group' && family && (ofGroup.length > 1 || (ofGroup[0] ?? family) !== family))
-    return dropVirtualServer(block, `its group ${service.group.name} has addresses of another family`, log);
-  if (given.realServers.length === 0) return dropVirtualServer(block, 'it has no real server', log);
+    return reportDroppedVirtualServer(
+      block,
+      `its group ${service.group.name} has addresses of another family`,
+      log,
+    );
+  if (given.realServers.length === 0) return reportDroppedVirtualServer(block, 'it has no real server', log);
   /**
    * The address families of the virtual server. A virtual_server_group can give it both IPv4 and IPv6. The list is
    * empty if the family is unknown.
@@ -426,7 +446,7 @@ export function readVirtualServer(block: BoundDirective, context: ServerContext)
   const families: readonly Family[] = family ? [family] : ofGroup;
   const settling = new VirtualServerResolver(given, log);
   const realServers = settling.removeDuplicateRealServers();
-  const forwarding = given.forwarding ?? settling.resolveDefaultForwarding(realServers);
+  const forwarding = given.forwarding ?? settling.resolveDefaultForwardingMethod(realServers);
   const protocol = settling.resolveProtocol();
   const quorum = settling.resolveQuorum(realServers);
   return {
@@ -451,12 +471,12 @@ export function readVirtualServer(block: BoundDirective, context: ServerContext)
 }
 
 /** Returns the port of each address or address range of a virtual server. A firewall mark has no port. */
-function portsOf(service: Service): number[] {
+function listVirtualServerPorts(service: Service): number[] {
   if (service.kind === 'group') return service.group.ranges.map(({ port }) => port);
   return service.kind === 'address' ? [service.port] : [];
 }
 
-const serverKey = ({ address, port }: ServerAddress) => `${addressKey(address)} ${port}`;
+const buildAddressAndPortKey = ({ address, port }: ServerAddress) => `${toIpAddressKey(address)} ${port}`;
 
 /** Applies Keepalived's defaults and corrections to the settings of a virtual server, and reports each change. */
 class VirtualServerResolver {
@@ -470,11 +490,11 @@ class VirtualServerResolver {
 
   resolveProtocol(): Protocol | undefined {
     const { value, from } = this.given.protocol;
-    if (portsOf(this.given.service).length > 0)
-      return value ?? this.reportMissingSetting('protocol', 'UDP', 'add: protocol TCP');
+    if (listVirtualServerPorts(this.given.service).length > 0)
+      return value ?? this.reportAndReturnDefaultValue('protocol', 'UDP', 'add: protocol TCP');
     const ignoredBecause = 'A firewall mark matches every protocol.';
     if (from)
-      this.reportChangedSetting(
+      this.reportSettingChangedByKeepalived(
         from,
         'protocol has no effect with a firewall mark',
         'delete the line',
@@ -487,22 +507,36 @@ class VirtualServerResolver {
     const { value, from } = this.given.scheduler;
     return from
       ? value
-      : this.reportMissingSetting('lb_algo', value, 'add: lb_algo wlc, or the scheduler that was meant');
+      : this.reportAndReturnDefaultValue(
+          'lb_algo',
+          value,
+          'add: lb_algo wlc, or the scheduler that was meant',
+        );
   }
 
   resolveOnePacketScheduling(protocol: Protocol | undefined): boolean {
     const { onePacket } = this.given;
     if (!onePacket || protocol === undefined || protocol === 'UDP') return onePacket !== undefined;
     const ignoredBecause = 'One-packet scheduling is for UDP.';
-    this.reportChangedSetting(onePacket, 'ops has no effect without UDP', 'delete the line', ignoredBecause);
+    this.reportSettingChangedByKeepalived(
+      onePacket,
+      'ops has no effect without UDP',
+      'delete the line',
+      ignoredBecause,
+    );
     return false;
   }
 
   resolvePersistenceTimeout(): number {
     const { service, persistenceTimeoutS } = this.given;
-    if (persistenceTimeoutS > 0 || !portsOf(service).includes(0)) return persistenceTimeoutS;
+    if (persistenceTimeoutS > 0 || !listVirtualServerPorts(service).includes(0)) return persistenceTimeoutS;
     const why = ', since it has no port';
-    return this.reportMissingSetting('persistence_timeout', persistenceDefaultS, 'give it a port', why);
+    return this.reportAndReturnDefaultValue(
+      'persistence_timeout',
+      persistenceDefaultS,
+      'give it a port',
+      why,
+    );
   }
 
   resolveHaSuspend(): boolean {
@@ -513,7 +547,7 @@ class VirtualServerResolver {
     if (!haSuspend || !hasMark) return haSuspend !== undefined;
     const ignoredBecause =
       'A service with a firewall mark has no address whose presence Keepalived could check.';
-    this.reportChangedSetting(
+    this.reportSettingChangedByKeepalived(
       haSuspend,
       'ha_suspend has no effect with a firewall mark',
       'delete the line',
@@ -526,11 +560,11 @@ class VirtualServerResolver {
   removeDuplicateRealServers(): RealServer[] {
     const seen = new Map<string, RealServer>();
     for (const server of this.given.realServers) {
-      const key = serverKey(server);
+      const key = buildAddressAndPortKey(server);
       const twin = seen.get(key);
       if (!twin) seen.set(key, server);
       else
-        this.log.reportLine(server.directive, keepalivedFindings.serverSkipped, {
+        this.log.reportProblemOnLine(server.directive, keepalivedFindings.serverSkipped, {
           ignoredBecause: 'The same real server is already listed.',
           summary: `this real_server is ignored: ${server.address.text} ${server.port} is already listed`,
           detail: 'Keepalived logs a message and removes the second one, with its checkers.',
@@ -545,11 +579,11 @@ class VirtualServerResolver {
    * For a virtual server without lb_kind, warns that Keepalived uses NAT, and returns NAT. Returns undefined without a
    * warning if every real and sorry server has its own forwarding method.
    */
-  resolveDefaultForwarding(realServers: readonly RealServer[]): Forwarding | undefined {
+  resolveDefaultForwardingMethod(realServers: readonly RealServer[]): Forwarding | undefined {
     const { withoutMethod, sorryServer } = this.given;
     const isNeeded = realServers.some((server) => withoutMethod.has(server));
     if (!isNeeded && (!sorryServer || sorryServer.forwarding)) return undefined;
-    this.reportMissingSetting('lb_kind', 'NAT', 'add: lb_kind NAT, or the method that was meant');
+    this.reportAndReturnDefaultValue('lb_kind', 'NAT', 'add: lb_kind NAT, or the method that was meant');
     return forwardingDefault;
   }
 
@@ -562,9 +596,10 @@ class VirtualServerResolver {
     if (!given) return undefined;
     const { from } = given;
     const sorry = { ...given, forwarding: given.forwarding ?? forwarding };
-    const { inhibitOnFailure } = realServers.find((real) => serverKey(real) === serverKey(sorry)) ?? sorry;
+    const { inhibitOnFailure } =
+      realServers.find((real) => buildAddressAndPortKey(real) === buildAddressAndPortKey(sorry)) ?? sorry;
     if (inhibitOnFailure !== sorry.inhibitOnFailure)
-      this.reportChangedSetting(
+      this.reportSettingChangedByKeepalived(
         from,
         `the sorry server is also a real server, and gets its setting: inhibit_on_failure is ${inhibitOnFailure ? 'on' : 'off'}`,
         'give both the same setting',
@@ -577,7 +612,7 @@ class VirtualServerResolver {
     const sum = realServers.reduce((total, { weight }) => total + weight, 0) % 2 ** 32;
     if (value <= sum) return value;
     const summary = `quorum ${value} is higher than the sum of the weights: Keepalived uses ${sum}`;
-    this.reportChangedSetting(from, summary, 'give a quorum that the real servers can reach');
+    this.reportSettingChangedByKeepalived(from, summary, 'give a quorum that the real servers can reach');
     return sum;
   }
 
@@ -590,7 +625,7 @@ class VirtualServerResolver {
     if (given < quorum) return given;
     const value = (quorum - 1) >>> 0;
     const summary = `hysteresis ${given} is not below the quorum of ${quorum}: Keepalived uses ${value}`;
-    if (from) this.reportChangedSetting(from, summary, 'give a hysteresis below the quorum');
+    if (from) this.reportSettingChangedByKeepalived(from, summary, 'give a hysteresis below the quorum');
     return value;
   }
 
@@ -609,7 +644,7 @@ class VirtualServerResolver {
     const isReal = line.directive.words[0].value === 'real_server';
     if (forwarding.method === 'NAT') return isReal && port === 0 ? common : port;
     if (port !== common && port !== 0) {
-      this.log.reportLine(line, keepalivedFindings.serverChanged, {
+      this.log.reportProblemOnLine(line, keepalivedFindings.serverChanged, {
         summary: `port ${port} of ${address.text} is ${common === 0 ? 'cleared' : `reset to ${common}`}`,
         detail: `With ${forwarding.method} forwarding, packets keep their port. Keepalived logs a message and uses the port of the virtual server.`,
         help: 'give it the port of the virtual server, or use NAT',
@@ -618,14 +653,14 @@ class VirtualServerResolver {
     return common;
   }
 
-  private reportChangedSetting(
+  private reportSettingChangedByKeepalived(
     from: BoundDirective,
     summary: string,
     help: string,
     ignoredBecause?: string,
   ): void {
     const detail = 'Keepalived logs a message and continues.';
-    this.log.reportLine(from, keepalivedFindings.serverChanged, {
+    this.log.reportProblemOnLine(from, keepalivedFindings.serverChanged, {
       summary,
       detail,
       help,
@@ -634,7 +669,7 @@ class VirtualServerResolver {
   }
 
   /** Warns that a setting is missing, and returns the default that Keepalived uses. */
-  private reportMissingSetting<const T>(keyword: string, value: T, help: string, why = ''): T {
+  private reportAndReturnDefaultValue<const T>(keyword: string, value: T, help: string, why = ''): T {
     const { service, directive } = this.given;
     const name =
       service.kind === 'group'
@@ -642,7 +677,7 @@ class VirtualServerResolver {
         : service.kind === 'fwmark'
           ? `fwmark ${service.mark}`
           : `${service.address.text} ${service.port}`;
-    this.log.reportLine(directive, keepalivedFindings.serverDefault, {
+    this.log.reportProblemOnLine(directive, keepalivedFindings.serverDefault, {
       summary: `virtual_server ${name} has no ${keyword}: Keepalived uses ${value}${why}`,
       detail: 'Keepalived logs the missing setting.',
       help,

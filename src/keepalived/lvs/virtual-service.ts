@@ -2,11 +2,11 @@ import { keepalivedFindings } from '../findings.ts';
 import type { TrackedFile } from '../tracking/tracked-objects.ts';
 import type { ScriptUser } from '../tracking/vrrp-script.ts';
 import { describeMissingValueEffect, reportMissingValue } from '../words/bind.ts';
-import { argumentOf, type BoundDirective } from '../words/bound-directive.ts';
+import { type BoundDirective, getKeywordArgument } from '../words/bound-directive.ts';
 import {
-  bitLengthOf,
   type Family,
   formatIpAddress,
+  getAddressBitLength,
   type IpAddress,
   parseAddressIgnoringSuffix,
   readFirewallMark,
@@ -64,7 +64,7 @@ export type VirtualServerGroup = NonNullable<ReturnType<typeof readVirtualServer
 
 /** Reads a virtual_server_group block. Returns undefined if Keepalived removes the group. */
 export function readVirtualServerGroup(block: BoundDirective, log: ReadingLog) {
-  const name = argumentOf(block);
+  const name = getKeywordArgument(block);
   const ranges: Exclude<ReturnType<typeof readAddressRange>, string>[] = [];
   const marks: Exclude<ReturnType<typeof readGroupFirewallMark>, string>[] = [];
   for (const entry of block.children) {
@@ -72,13 +72,13 @@ export function readVirtualServerGroup(block: BoundDirective, log: ReadingLog) {
     const { words } = entry.directive;
     const isMark = words[0].value === 'fwmark';
     if (isMark && words.length === 1) {
-      log.markIgnored(entry, describeMissingValueEffect(log.release));
+      log.markDirectiveIgnored(entry, describeMissingValueEffect(log.release));
       log.addDiagnostic(reportMissingValue(entry.directive, 'fwmark', log.release));
       continue;
     }
     const read = isMark ? readGroupFirewallMark(entry) : readAddressRange(entry);
     if (typeof read === 'string') {
-      log.reportLine(entry, keepalivedFindings.groupEntryDropped, {
+      log.reportProblemOnLine(entry, keepalivedFindings.groupEntryDropped, {
         ignoredBecause: `Keepalived ignores the entry: ${read}.`,
         summary: `an entry of virtual_server_group ${name} is ignored: ${read}`,
         detail: 'Keepalived logs a message and continues with the others.',
@@ -95,7 +95,7 @@ export function readVirtualServerGroup(block: BoundDirective, log: ReadingLog) {
   else if (families.length > 1 && all.includes(undefined))
     problem = 'it has IPv4, IPv6 and a firewall mark without a family';
   if (problem === undefined) return { name, directive: block, ranges, marks, families };
-  log.reportLine(block, keepalivedFindings.groupEntryDropped, {
+  log.reportProblemOnLine(block, keepalivedFindings.groupEntryDropped, {
     ignoredBecause: `Keepalived removes the group: ${problem}.`,
     summary: `virtual_server_group ${name} is removed: ${problem}`,
     detail: 'Keepalived logs a message, and ignores each virtual server of the group.',
@@ -120,13 +120,15 @@ function readAddressRange(from: BoundDirective) {
   const start = readServerAddress(text, portText);
   if (!start) return `'${[text, portText].join(' ').trim()}' is not an address with a port`;
   const { address: first, port } = start;
-  const last = text.includes('/') ? lastAddressOfNetwork(text, first) : lastAddressOfRange(text, first);
+  const last = text.includes('/')
+    ? computeLastAddressOfNetwork(text, first)
+    : parseLastAddressOfRange(text, first);
   return typeof last === 'string' ? last : { first, last, port, from };
 }
 
-function lastAddressOfNetwork(text: string, first: IpAddress): IpAddress | string {
+function computeLastAddressOfNetwork(text: string, first: IpAddress): IpAddress | string {
   const length = text.slice(text.indexOf('/') + 1);
-  const bits = bitLengthOf(first.family);
+  const bits = getAddressBitLength(first.family);
   const isLength = /^\+?\d+$/.test(length) && Number(length) > 0 && Number(length) <= bits;
   if (!isLength) return `'${length}' is not a prefix length`;
   const mask = (1n << BigInt(bits - Number(length))) - 1n;
@@ -135,7 +137,7 @@ function lastAddressOfNetwork(text: string, first: IpAddress): IpAddress | strin
 }
 
 /** Returns the last address of a range such as `10.0.0.5-10.0.0.9`, `10.0.0.5-9` or `fd00::5-9`, or an error text. */
-function lastAddressOfRange(text: string, first: IpAddress): IpAddress | string {
+function parseLastAddressOfRange(text: string, first: IpAddress): IpAddress | string {
   const dash = text.indexOf('-');
   if (dash < 0) return first;
   const end = text.slice(dash + 1);

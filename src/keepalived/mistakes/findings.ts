@@ -1,7 +1,7 @@
-import { defineFindings } from '../../../grammar/source/diagnostic.ts';
+import { defineMessageTypes } from '../../../grammar/source/diagnostic.ts';
 
 /** The messages about common mistakes, where Keepalived reads the text differently than its author intended. */
-export const mistakeFindings = defineFindings({
+export const mistakeFindings = defineMessageTypes({
   mergeConflict: `KP050 warning: an unfinished merge was left in the file
     In a merge conflict, Git puts both versions of a text between the markers <<<<<<<, ======= and >>>>>>>. Keepalived logs the markers as unknown keywords and reads both versions. It usually uses the last line of a repeated keyword, it uses the list entries of both versions, and it opens a block twice if the block starts in both. Keep one version and delete the markers.`,
   typographicQuotes: `KP051 warning: a value is in typographic quotes

@@ -1,13 +1,13 @@
 import type { Directive, Word } from '../../../grammar/ast/nodes.ts';
 import type { NodeText } from '../../../grammar/reader/read-node.ts';
-import { type Diagnostic, report, type Span, spanBetween } from '../../../grammar/source/diagnostic.ts';
+import { type Diagnostic, joinSpans, report, type Span } from '../../../grammar/source/diagnostic.ts';
 import { quoteText } from '../../shell/quote-text.ts';
 import {
   type BoundDirective,
+  createIndentToColumn,
   getSourceOfWords,
-  indentOf,
-  sourceTextOf,
-  walkBound,
+  getWordSourceText,
+  walkDirectiveTree,
 } from '../words/bound-directive.ts';
 import { mistakeFindings } from './findings.ts';
 
@@ -37,7 +37,9 @@ function parseConflictMarker({ directive }: BoundDirective): Mark | undefined {
 /** Reports each unresolved Git merge conflict once. A line `=======` without other markers is not reported. */
 export function findMergeConflicts(directives: readonly BoundDirective[]): Diagnostic[] {
   const conflicts: [Mark, ...Mark[]][] = [];
-  for (const mark of [...walkBound(directives)].flatMap((bound) => parseConflictMarker(bound) ?? [])) {
+  for (const mark of [...walkDirectiveTree(directives)].flatMap(
+    (bound) => parseConflictMarker(bound) ?? [],
+  )) {
     if (mark.sign === '<<<<<<<' || conflicts.length === 0) conflicts.push([mark]);
     else conflicts.at(-1)?.push(mark);
   }
@@ -52,7 +54,7 @@ function reportMergeConflict([first, ...others]: readonly [Mark, ...Mark[]]): Di
     summary: `an unfinished merge: both versions of lines ${first.at.line} to ${last.at.line} are read`,
     detail:
       'Keepalived logs only the conflict markers, as unknown keywords. If both versions have a keyword, it usually uses the last line. It uses the list entries of both versions.',
-    at: first.at.file === last.at.file ? spanBetween(first.at, last.at) : first.at,
+    at: first.at.file === last.at.file ? joinSpans(first.at, last.at) : first.at,
     notes: others.map(({ text, at }) => ({ text, at })),
     help: 'keep one version, and delete the lines with <<<<<<<, ======= and >>>>>>>',
   });
@@ -60,17 +62,17 @@ function reportMergeConflict([first, ...others]: readonly [Mark, ...Mark[]]): Di
 
 /** Reports quotes, punctuation and characters that do not belong in keepalived.conf, at most one per line. */
 export function findInvalidCharacters(directives: readonly BoundDirective[]): Diagnostic[] {
-  return [...walkBound(directives)].flatMap((bound) =>
+  return [...walkDirectiveTree(directives)].flatMap((bound) =>
     parseConflictMarker(bound)
       ? []
       : (checkTypographicQuotes(bound) ??
         checkHiddenCharacters(bound) ??
         checkSingleQuotes(bound) ??
         checkCStyleComment(bound) ??
-        checkEqualsSign(bound) ??
-        checkCommas(bound) ??
+        checkForEqualsSignAfterKeyword(bound) ??
+        checkForStrayCommas(bound) ??
         checkTrailingSemicolon(bound) ??
-        checkLeadingDash(bound) ??
+        checkForDashBeforeListEntry(bound) ??
         []),
   );
 }
@@ -114,7 +116,7 @@ function checkHiddenCharacters(bound: BoundDirective): Diagnostic | undefined {
       help: 'type the word again',
       suggestion: {
         at: run?.at ?? word.span,
-        text: sourceTextOf(word) && (word.quoted ? `"${text}"` : text),
+        text: getWordSourceText(word) && (word.quoted ? `"${text}"` : text),
       },
     });
   }
@@ -166,7 +168,11 @@ function checkCStyleComment({ kind, verdict, directive }: BoundDirective): Diagn
   );
 }
 
-function checkEqualsSign({ kind, verdict, directive }: BoundDirective): Diagnostic | undefined {
+function checkForEqualsSignAfterKeyword({
+  kind,
+  verdict,
+  directive,
+}: BoundDirective): Diagnostic | undefined {
   const [head, second, third] = directive.words;
   if (kind === 'entry') return undefined;
   const help = 'write the keyword, a space and the value';
@@ -186,13 +192,13 @@ function checkEqualsSign({ kind, verdict, directive }: BoundDirective): Diagnost
     );
   }
   if (!second?.value.startsWith('=') || second.quoted) return undefined;
-  const value = second.value === '=' ? third && sourceTextOf(third) : second.value.slice(1);
+  const value = second.value === '=' ? third && getWordSourceText(third) : second.value.slice(1);
   const end = second.value === '=' && third ? third : second;
-  const at = second.span.line === end.span.endLine ? spanBetween(second.span, end.span) : second.span;
+  const at = second.span.line === end.span.endLine ? joinSpans(second.span, end.span) : second.span;
   return reportInvalidPunctuation(at, `Keepalived reads '=' as the value of ${head.value}`, help, value);
 }
 
-function checkCommas({ kind, directive }: BoundDirective): Diagnostic | undefined {
+function checkForStrayCommas({ kind, directive }: BoundDirective): Diagnostic | undefined {
   const { words } = directive;
   if (!words.some(({ value, quoted }) => !quoted && value.includes(','))) return undefined;
   const last = words.length - 1;
@@ -213,7 +219,7 @@ function checkCommas({ kind, directive }: BoundDirective): Diagnostic | undefine
     at,
     parts.length > 1 ? 'commas do not separate entries' : `the comma is part of '${words[last]?.value}'`,
     parts.length > 1 ? 'write each entry on a line of its own' : 'remove the comma',
-    found ? parts.join(`\n${indentOf(at)}`) : undefined,
+    found ? parts.join(`\n${createIndentToColumn(at)}`) : undefined,
   );
 }
 
@@ -228,11 +234,11 @@ function checkTrailingSemicolon({ kind, spec, directive }: BoundDirective): Diag
     word.span,
     word.value === ';' ? "';' has no meaning here" : `the ; is part of '${word.value}'`,
     'remove it',
-    sourceTextOf(word) === undefined ? undefined : word.value.replace(/;+$/, ''),
+    getWordSourceText(word) === undefined ? undefined : word.value.replace(/;+$/, ''),
   );
 }
 
-function checkLeadingDash({ kind, directive }: BoundDirective): Diagnostic | undefined {
+function checkForDashBeforeListEntry({ kind, directive }: BoundDirective): Diagnostic | undefined {
   const [head, second] = directive.words;
   if (kind !== 'entry' || head.value !== '-' || !second) return undefined;
   const found = getSourceOfWords(directive, 0, directive.words.length - 1);
@@ -330,7 +336,7 @@ export function detectTemplateOrPastedText(
   const copied = lines.some(({ content }) => /^\s*vrrp_instance\b/.test(content))
     ? undefined
     : findFirstMatch(copiedSign);
-  return copied && reportCopiedLinePrefixes(copied, node);
+  return copied && reportPastedTextWithLinePrefixes(copied, node);
 }
 
 const shellTemplateLanguage = 'envsubst or a shell';
@@ -389,7 +395,7 @@ function reportUnrenderedTemplate({ at }: Found, language: string, node: string)
   });
 }
 
-function reportCopiedLinePrefixes({ text, at }: Found, node: string): Diagnostic {
+function reportPastedTextWithLinePrefixes({ text, at }: Found, node: string): Diagnostic {
   const sign = text.trim();
   return report(mistakeFindings.copiedText, {
     summary: `${at.file} is a copy with ${/^\d+\W?$/.test(sign) ? 'line numbers' : `'${sign}' before its lines`}`,

@@ -4,17 +4,17 @@ import type { NodeConfiguration, SyncGroup } from '../node-configuration.ts';
 import { mistakeFindings } from './findings.ts';
 import { findInvalidCharacters, findMergeConflicts } from './foreign-text.ts';
 import {
+  detectTwoNodeConfigsInOneFile,
   findAddressMistakes,
-  findConcatenatedNodeFiles,
   findInstanceMistakes,
   findPasswordMistakes,
 } from './instances.ts';
 import { findIgnoredHealthChecks } from './lost-checkers.ts';
 import {
-  checkScriptAccount,
   findScriptMistakes,
   findTrackingMistakes,
   findUntrackedScripts,
+  warnAboutKeepalivedScriptAccount,
 } from './scripts.ts';
 
 /**
@@ -32,20 +32,20 @@ export function findCommonMistakes(
   const found = [
     findMergeConflicts(directives),
     findInvalidCharacters(directives),
-    findConcatenatedNodeFiles(directives),
+    detectTwoNodeConfigsInOneFile(directives),
     findPasswordMistakes(written),
     findScriptMistakes(inUse, release),
-    checkScriptAccount(configuration, idle),
+    warnAboutKeepalivedScriptAccount(configuration, idle),
     findTrackingMistakes(directives),
     findIgnoredHealthChecks(directives),
     findAddressMistakes(directives),
     ...instances.map(findInstanceMistakes),
-    ...syncGroups.map((group) => checkSingleMemberGroup(group, names)),
+    ...syncGroups.map((group) => checkSyncGroupWithOneInstance(group, names)),
   ];
   return found.flat().slice(0, findingsPerStage);
 }
 
-function checkSingleMemberGroup(group: SyncGroup, names: ReadonlySet<string>): Diagnostic | [] {
+function checkSyncGroupWithOneInstance(group: SyncGroup, names: ReadonlySet<string>): Diagnostic | [] {
   const members = group.members.filter((name) => names.has(name));
   const [only] = members;
   if (only === undefined || members.length > 1) return [];

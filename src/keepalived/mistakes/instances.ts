@@ -1,17 +1,17 @@
-import { type ConfigurationAst, directivesOf } from '../../../grammar/ast/nodes.ts';
+import { type ConfigurationAst, listAllDirectives } from '../../../grammar/ast/nodes.ts';
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { keepalivedFindings } from '../findings.ts';
 import { unicastKeywords } from '../instances/vrrp-instance.ts';
 import type { VrrpInstance } from '../node-configuration.ts';
 import {
-  argumentOf,
-  argumentSpan,
   type BoundDirective,
-  childrenNamed,
+  createIndentToColumn,
+  findLinesByKeyword,
+  getArgumentPosition,
+  getKeywordArgument,
   getSourceOfWords,
-  indentOf,
-  sourceTextOf,
-  walkBound,
+  getWordSourceText,
+  walkDirectiveTree,
 } from '../words/bound-directive.ts';
 import { parseIpAddress } from '../words/ip-address.ts';
 import { mistakeFindings } from './findings.ts';
@@ -24,14 +24,14 @@ export function findInstanceMistakes(instance: VrrpInstance): Diagnostic[] {
     checkAdvertIntervalRounding(instance),
     checkAuthentication(instance),
     checkUnicastWithoutPeers(instance),
-    checkTrackingOfOwnInterface(instance),
+    checkTrackInterfaceNamesPrimary(instance),
   ].flat();
 }
 
 /** Reports an `interface` value that cannot be a real interface, such as an alias or an IP address. */
 function checkInterfaceName(instance: VrrpInstance): Diagnostic | [] {
-  const line = childrenNamed(instance.directive, 'interface').at(-1);
-  const name = line ? argumentOf(line) : '';
+  const line = findLinesByKeyword(instance.directive, 'interface').at(-1);
+  const name = line ? getKeywordArgument(line) : '';
   const alias = /^([^:/\s]+):\d+$/.exec(name)?.[1];
   const isAddress = parseIpAddress(name.split('/', 1)[0] ?? '') !== undefined;
   // The kernel accepts interface names like `eth0;`, `=eth0` or `'eth0'`, but in practice they are typing mistakes.
@@ -43,15 +43,15 @@ function checkInterfaceName(instance: VrrpInstance): Diagnostic | [] {
   return report(keepalivedFindings.fatalValue, {
     summary: `${name} is ${isAddress ? 'an address, not the name of an interface' : alias === undefined ? 'not the name of an interface' : 'an alias, not an interface'}`,
     detail: 'Keepalived exits: `Non-existent interface specified in configuration`.',
-    at: argumentSpan(line),
+    at: getArgumentPosition(line),
     help: hasSign ? 'give the name of a network interface' : help,
-    suggestion: { at: argumentSpan(line), text: alias },
+    suggestion: { at: getArgumentPosition(line), text: alias },
   });
 }
 
 /** Reports a boolean after nopreempt or preempt. Keepalived ignores it, so `nopreempt off` means nopreempt. */
 function checkPreemptArguments({ directive }: VrrpInstance): Diagnostic[] {
-  return childrenNamed(directive, 'nopreempt', 'preempt').flatMap((line) => {
+  return findLinesByKeyword(directive, 'nopreempt', 'preempt').flatMap((line) => {
     const [keyword, word] = line.directive.words;
     if (!word || !/^(?:off|no|false|0|on|yes|true|1)$/i.test(word.value)) return [];
     const isNo = /^(?:off|no|false|0)$/i.test(word.value);
@@ -61,7 +61,7 @@ function checkPreemptArguments({ directive }: VrrpInstance): Diagnostic[] {
       detail: `${keyword.value} takes no value: Keepalived ignores the word without logging it, and ${isNo ? 'does what the keyword says' : 'reads the keyword alone'}.`,
       at: line.directive.span,
       help: isNo ? `if it was meant to be off, write ${meant}` : 'remove the word',
-      suggestion: { at: line.directive.span, text: sourceTextOf(word) && meant },
+      suggestion: { at: line.directive.span, text: getWordSourceText(word) && meant },
     });
   });
 }
@@ -69,27 +69,27 @@ function checkPreemptArguments({ directive }: VrrpInstance): Diagnostic[] {
 function checkAdvertIntervalRounding({ advertIntervalMs, version }: VrrpInstance): Diagnostic | [] {
   const { from, value } = advertIntervalMs;
   if (!from || version.value !== 2) return [];
-  const given = Number(argumentOf(from));
+  const given = Number(getKeywordArgument(from));
   if (!(given > 0) || given * 1000 === value) return [];
   const seconds = value / 1000;
   return report(keepalivedFindings.valueNotUsed, {
-    summary: `advert_int ${argumentOf(from)} is rounded to ${seconds} in VRRP version 2`,
+    summary: `advert_int ${getKeywordArgument(from)} is rounded to ${seconds} in VRRP version 2`,
     detail: `Version 2 supports only whole seconds. Keepalived logs a message and uses ${seconds}. Failover then takes longer than intended.`,
-    at: argumentSpan(from),
+    at: getArgumentPosition(from),
     help: `write ${seconds}, or use version 3 on all nodes`,
   });
 }
 
 function checkAuthentication(instance: VrrpInstance): Diagnostic[] {
   const { directive, version, strict, name } = instance;
-  return childrenNamed(directive, 'authentication').flatMap((block) => {
-    const type = childrenNamed(block, 'auth_type').at(-1);
-    const password = childrenNamed(block, 'auth_pass').at(-1);
+  return findLinesByKeyword(directive, 'authentication').flatMap((block) => {
+    const type = findLinesByKeyword(block, 'auth_type').at(-1);
+    const password = findLinesByKeyword(block, 'auth_pass').at(-1);
     const isSpoilt = block.children.some(
       ({ directive: line, verdict }) => verdict && /pass|auth/.test(line.words[0].value),
     );
     if ((!type && !password) || isSpoilt) return [];
-    const kind = type && argumentOf(type);
+    const kind = type && getKeywordArgument(type);
     if (type && kind !== 'PASS' && kind !== 'AH') return reportInvalidAuthType(type);
     const reason = strict.value
       ? 'strict mode does not support it'
@@ -100,7 +100,7 @@ function checkAuthentication(instance: VrrpInstance): Diagnostic[] {
           : !password
             ? 'auth_pass is missing'
             : undefined;
-    if (reason === undefined) return kind === 'AH' ? checkMasterStateWithAh(instance) : [];
+    if (reason === undefined) return kind === 'AH' ? checkMasterStateWithAhAuth(instance) : [];
     return report(mistakeFindings.withoutEffect, {
       summary: `the authentication of ${name} is not used: ${reason}`,
       detail: type
@@ -113,20 +113,23 @@ function checkAuthentication(instance: VrrpInstance): Diagnostic[] {
 }
 
 function reportInvalidAuthType(line: BoundDirective): Diagnostic {
-  const upper = argumentOf(line).toUpperCase();
+  const upper = getKeywordArgument(line).toUpperCase();
   return report(keepalivedFindings.valueNotUsed, {
-    summary: `auth_type ${argumentOf(line)} is neither PASS nor AH`,
+    summary: `auth_type ${getKeywordArgument(line)} is neither PASS nor AH`,
     detail: 'Keepalived logs a message and sends its adverts without authentication.',
-    at: argumentSpan(line),
+    at: getArgumentPosition(line),
     help: 'write PASS, in capitals; Pacemaker does not need it',
-    suggestion: { at: argumentSpan(line), text: upper === 'PASS' || upper === 'AH' ? upper : undefined },
+    suggestion: {
+      at: getArgumentPosition(line),
+      text: upper === 'PASS' || upper === 'AH' ? upper : undefined,
+    },
   });
 }
 
 /** Reports unicast keywords in an instance without peers, for which Keepalived uses multicast (measured with 2.2.7). */
 function checkUnicastWithoutPeers({ directive, unicastPeers, name }: VrrpInstance): Diagnostic | [] {
-  if (unicastPeers.length > 0 || childrenNamed(directive, 'unicast_fault_no_peer').length > 0) return [];
-  const [first] = childrenNamed(directive, ...unicastKeywords, 'unicast_ttl');
+  if (unicastPeers.length > 0 || findLinesByKeyword(directive, 'unicast_fault_no_peer').length > 0) return [];
+  const [first] = findLinesByKeyword(directive, ...unicastKeywords, 'unicast_ttl');
   if (!first) return [];
   return report(mistakeFindings.unicastWithoutPeers, {
     summary: `${name} has ${first.directive.words[0].value}, but no peer: it uses multicast`,
@@ -136,15 +139,15 @@ function checkUnicastWithoutPeers({ directive, unicastPeers, name }: VrrpInstanc
   });
 }
 
-function checkTrackingOfOwnInterface({
+function checkTrackInterfaceNamesPrimary({
   directive,
   interface: own,
   trackInterfaces,
 }: VrrpInstance): Diagnostic | [] {
-  const entries = childrenNamed(directive, 'track_interface').flatMap(({ children }) => children);
+  const entries = findLinesByKeyword(directive, 'track_interface').flatMap(({ children }) => children);
   const entry = entries.find(({ directive: line }) => line.words[0].value === own.value);
   if (!entry || trackInterfaces.some(({ from }) => from === entry)) return [];
-  const isOff = childrenNamed(directive, 'dont_track_primary').length > 0;
+  const isOff = findLinesByKeyword(directive, 'dont_track_primary').length > 0;
   const hasWeight = entry.directive.words.length > 1;
   return report(mistakeFindings.withoutEffect, {
     summary: `track_interface ${own.value} has no effect: it is the instance's own interface`,
@@ -157,9 +160,9 @@ function checkTrackingOfOwnInterface({
   });
 }
 
-function checkMasterStateWithAh({ directive, state: settled }: VrrpInstance): Diagnostic | [] {
+function checkMasterStateWithAhAuth({ directive, state: settled }: VrrpInstance): Diagnostic | [] {
   if (settled.value === 'MASTER') return [];
-  const line = childrenNamed(directive, 'state').find((state) => argumentOf(state) === 'MASTER');
+  const line = findLinesByKeyword(directive, 'state').find((state) => getKeywordArgument(state) === 'MASTER');
   if (!line) return [];
   return report(mistakeFindings.withoutEffect, {
     summary: 'state MASTER has no effect with auth_type AH',
@@ -174,7 +177,7 @@ export function findAddressMistakes(blocks: readonly BoundDirective[]): Diagnost
   return blocks
     .filter(({ keywords, verdict }) => keywords[0] === 'vrrp_instance' && !verdict)
     .flatMap((block) => {
-      const entries = [...walkBound(block.children)].filter(
+      const entries = [...walkDirectiveTree(block.children)].filter(
         ({ kind, spec, verdict }) => kind === 'entry' && spec?.entry === 'address' && !verdict,
       );
       return [
@@ -186,7 +189,7 @@ export function findAddressMistakes(blocks: readonly BoundDirective[]): Diagnost
 }
 
 /** Converts a netmask such as 255.255.255.0 to its prefix length. Returns undefined if the text is not a netmask. */
-function netmaskToPrefixLength(text: string): number | undefined {
+function convertNetmaskToPrefixLength(text: string): number | undefined {
   const address = parseIpAddress(text);
   if (address?.family !== 'ipv4' || !text.startsWith('2')) return undefined;
   const ones = /^(1+)0*$/.exec(address.value.toString(2).padStart(32, '0'))?.[1];
@@ -198,17 +201,17 @@ function checkNetmaskNotation({ directive }: BoundDirective): Diagnostic | [] {
   const [head] = words;
   const [address = '', mask = ''] = head.value.split('/');
   const index = words.findIndex(
-    ({ value }, position) => position > 0 && netmaskToPrefixLength(value) !== undefined,
+    ({ value }, position) => position > 0 && convertNetmaskToPrefixLength(value) !== undefined,
   );
   const follows = index > 0 ? words[index] : undefined;
-  const bits = netmaskToPrefixLength(mask) ?? (follows && netmaskToPrefixLength(follows.value));
+  const bits = convertNetmaskToPrefixLength(mask) ?? (follows && convertNetmaskToPrefixLength(follows.value));
   if (bits === undefined || !parseIpAddress(address)) return [];
-  const last = netmaskToPrefixLength(mask) === undefined ? index : 0;
+  const last = convertNetmaskToPrefixLength(mask) === undefined ? index : 0;
   // Only the word `netmask` or `mask` may stand between the address and its netmask.
   if (last > 2 || (last === 2 && !/^(?:net)?mask$/i.test(words[1]?.value ?? ''))) return [];
   const found = getSourceOfWords(directive, 0, last);
   return report(mistakeFindings.prefixNotMeant, {
-    summary: `${netmaskToPrefixLength(mask) === undefined ? follows?.value : mask} is a netmask, which Keepalived does not accept`,
+    summary: `${convertNetmaskToPrefixLength(mask) === undefined ? follows?.value : mask} is a netmask, which Keepalived does not accept`,
     detail: 'Keepalived logs a message and uses /32.',
     at: found?.at ?? head.span,
     help: `write the number of bits: /${bits}`,
@@ -226,7 +229,7 @@ function checkMissingPrefixLength(entries: readonly BoundDirective[]): Diagnosti
     // Keepalived ignores the prefix length of an address that has a peer.
     .filter((words) => words.every(({ value }) => value !== 'peer'));
   const without = ipv4.flatMap(([head, next]) =>
-    !head.value.includes('/') && netmaskToPrefixLength(next?.value ?? '') === undefined ? [head] : [],
+    !head.value.includes('/') && convertNetmaskToPrefixLength(next?.value ?? '') === undefined ? [head] : [],
   );
   const other = ipv4.map(([head]) => head).find(({ value }) => /\/(?:[1-9]|[12]\d|3[01])$/.test(value));
   const [first, ...more] = without;
@@ -245,7 +248,11 @@ function checkSeveralAddressesOnLine({ directive }: BoundDirective): Diagnostic 
   const { words } = directive;
   const isAddress = ({ value }: { value: string }) =>
     parseIpAddress(value.split('/', 1)[0] ?? '') !== undefined;
-  if (words.length < 2 || !words.every(isAddress) || words.some(({ value }) => netmaskToPrefixLength(value)))
+  if (
+    words.length < 2 ||
+    !words.every(isAddress) ||
+    words.some(({ value }) => convertNetmaskToPrefixLength(value))
+  )
     return [];
   const found = getSourceOfWords(directive, 0, words.length - 1);
   const second = words[1]?.value ?? '';
@@ -256,14 +263,14 @@ function checkSeveralAddressesOnLine({ directive }: BoundDirective): Diagnostic 
     help: 'put each address on a line of its own',
     suggestion: found && {
       at: found.at,
-      text: words.map(({ value }) => value).join(`\n${indentOf(found.at)}`),
+      text: words.map(({ value }) => value).join(`\n${createIndentToColumn(found.at)}`),
     },
   });
 }
 
 /** Reports passwords that Keepalived does not use as written. The messages contain no part of a password. */
 export function findPasswordMistakes(ast: ConfigurationAst): Diagnostic[] {
-  return directivesOf(ast.statements).flatMap(({ words: [keyword, password, surplus] }) => {
+  return listAllDirectives(ast.statements).flatMap(({ words: [keyword, password, surplus] }) => {
     if (keyword.value !== 'auth_pass' || !password) return [];
     const problem = describePasswordProblem(password.value, password.quoted, surplus !== undefined);
     return problem ? report(mistakeFindings.passwordChanged, { ...problem, at: password.span }) : [];
@@ -296,30 +303,33 @@ function describePasswordProblem(password: string, quoted: boolean, hasSurplus: 
 }
 
 /** Reports an instance that is defined twice with a different state or priority, as if for two nodes. */
-export function findConcatenatedNodeFiles(blocks: readonly BoundDirective[]): Diagnostic[] {
+export function detectTwoNodeConfigsInOneFile(blocks: readonly BoundDirective[]): Diagnostic[] {
   const seen = new Map<string, BoundDirective>();
   for (const block of blocks.filter(({ keywords }) => keywords[0] === 'vrrp_instance')) {
-    const name = argumentOf(block);
+    const name = getKeywordArgument(block);
     const first = seen.get(name);
     if (!first) seen.set(name, block);
-    else if (differInKeyword(first, block, 'state') || differInKeyword(first, block, 'priority')) {
-      return [reportConcatenatedNodeFiles(first, block, blocks)];
+    else if (
+      haveDifferentKeywordValues(first, block, 'state') ||
+      haveDifferentKeywordValues(first, block, 'priority')
+    ) {
+      return [reportTwoNodeConfigsInOneFile(first, block, blocks)];
     }
   }
   return [];
 }
 
-function findLastValue(block: BoundDirective, keyword: string): string | undefined {
+function findLastValueOfKeyword(block: BoundDirective, keyword: string): string | undefined {
   const line = block.children.findLast(({ directive }) => directive.words[0].value === keyword);
-  return line && argumentOf(line);
+  return line && getKeywordArgument(line);
 }
 
-function differInKeyword(one: BoundDirective, other: BoundDirective, keyword: string): boolean {
-  const [first, second] = [findLastValue(one, keyword), findLastValue(other, keyword)];
+function haveDifferentKeywordValues(one: BoundDirective, other: BoundDirective, keyword: string): boolean {
+  const [first, second] = [findLastValueOfKeyword(one, keyword), findLastValueOfKeyword(other, keyword)];
   return first !== undefined && second !== undefined && first !== second;
 }
 
-function reportConcatenatedNodeFiles(
+function reportTwoNodeConfigsInOneFile(
   first: BoundDirective,
   second: BoundDirective,
   blocks: readonly BoundDirective[],
@@ -329,12 +339,15 @@ function reportConcatenatedNodeFiles(
   const between = blocks.slice(blocks.indexOf(first) + 1, blocks.indexOf(second));
   const part = between.find(({ directive }) => directive.words[0].value === 'global_defs') ?? second;
   const describeStateAndPriority = (block: BoundDirective) =>
-    [findLastValue(block, 'state'), `priority ${findLastValue(block, 'priority') ?? 'not given'}`]
+    [
+      findLastValueOfKeyword(block, 'state'),
+      `priority ${findLastValueOfKeyword(block, 'priority') ?? 'not given'}`,
+    ]
       .filter((text) => text !== undefined)
       .join(', ');
   const at = part.directive.span;
   return report(mistakeFindings.secondNode, {
-    summary: `${second.directive.words[0].value} ${argumentOf(second)} is defined twice, as if for two nodes`,
+    summary: `${second.directive.words[0].value} ${getKeywordArgument(second)} is defined twice, as if for two nodes`,
     detail: 'Keepalived uses the first block with this name and ignores the second.',
     at: second.directive.span,
     notes: [

@@ -1,7 +1,7 @@
-import { similarWord } from '../../../grammar/directives/index.ts';
+import { findSimilarName } from '../../../grammar/directives/index.ts';
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { keepalivedFindings } from '../findings.ts';
-import { type BoundDirective, walkBound } from '../words/bound-directive.ts';
+import { type BoundDirective, walkDirectiveTree } from '../words/bound-directive.ts';
 
 const checkerKeywords = [
   ...['HTTP_GET', 'SSL_GET', 'TCP_CHECK', 'UDP_CHECK', 'SMTP_CHECK'],
@@ -13,9 +13,9 @@ export function findIgnoredHealthChecks(blocks: readonly BoundDirective[]): Diag
   const virtualServers = blocks.filter(
     ({ keywords, verdict }) => keywords[0] === 'virtual_server' && !verdict,
   );
-  return [...walkBound(virtualServers)].flatMap(({ verdict, directive }) => {
+  return [...walkDirectiveTree(virtualServers)].flatMap(({ verdict, directive }) => {
     const [{ value: word, span }] = directive.words;
-    const isChecker = verdict?.kind === 'unknown' && similarWord(word, checkerKeywords) !== undefined;
+    const isChecker = verdict?.kind === 'unknown' && findSimilarName(word, checkerKeywords) !== undefined;
     if (!isChecker) return [];
     return report(keepalivedFindings.checkerDropped, {
       summary: `this ${word} checks no real server: Keepalived does not know the keyword here`,

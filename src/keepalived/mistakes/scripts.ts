@@ -1,50 +1,52 @@
-import { similarWord } from '../../../grammar/directives/index.ts';
+import { findSimilarName } from '../../../grammar/directives/index.ts';
 import { type Diagnostic, report, sameAfterMigration } from '../../../grammar/source/diagnostic.ts';
-import { isAtLeast, type Release } from '../../../grammar/source/release.ts';
+import { isReleaseAtLeast, type Release } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { NodeConfiguration, ScriptUser, VrrpScript } from '../node-configuration.ts';
 import { listVirtualServerScripts } from '../tracking/keepalived-calls.ts';
 import {
   findShellSyntax,
-  isShellOnlyCommand,
+  isProgramNameShellSyntax,
   parseInputRedirection,
-  readScriptCall,
+  parseScriptLine,
 } from '../tracking/vrrp-script.ts';
 import {
-  argumentOf,
-  argumentSpan,
   type BoundDirective,
-  childrenNamed,
-  indentOf,
-  sourceTextOf,
-  walkBound,
+  createIndentToColumn,
+  findLinesByKeyword,
+  getArgumentPosition,
+  getKeywordArgument,
+  getWordSourceText,
+  walkDirectiveTree,
 } from '../words/bound-directive.ts';
 import { mistakeFindings } from './findings.ts';
 
 /** Reports script commands that need a shell, and scripts that run without enable_script_security. */
 export function findScriptMistakes(directives: readonly BoundDirective[], release: Release): Diagnostic[] {
-  const lines = [...walkBound(directives)].filter(
+  const lines = [...walkDirectiveTree(directives)].filter(
     ({ kind, spec, verdict }) => kind === 'keyword' && spec?.type === 'script' && !verdict,
   );
   return [
-    isAtLeast(release, '1.3.0') ? checkScriptSecurity(directives, lines, release) : [],
+    isReleaseAtLeast(release, '1.3.0') ? checkScriptSecurity(directives, lines, release) : [],
     // Releases before 2.0 run commands through a shell, so shell syntax works there.
-    isAtLeast(release, '2.0.0') ? lines.flatMap((line) => checkShellSyntax(line, release)) : [],
+    isReleaseAtLeast(release, '2.0.0')
+      ? lines.flatMap((line) => checkCommandForShellSyntax(line, release))
+      : [],
   ].flat();
 }
 
-function checkShellSyntax({ directive }: BoundDirective, release: Release): Diagnostic | [] {
-  const { argv, rest } = readScriptCall(directive.text, release);
+function checkCommandForShellSyntax({ directive }: BoundDirective, release: Release): Diagnostic | [] {
+  const { argv, rest } = parseScriptLine(directive.text, release);
   const [command = ''] = argv;
   const part =
-    findShellSyntax([...argv, ...rest]) ?? (isShellOnlyCommand(command, release) ? command : undefined);
+    findShellSyntax([...argv, ...rest]) ?? (isProgramNameShellSyntax(command, release) ? command : undefined);
   const isDevice = /^\/dev\/(?:tcp|udp)\//.test(parseInputRedirection(command) ?? '');
   const word = directive.words[1];
   if ((part === undefined && !isDevice) || !word) return [];
   // Shell syntax outside the quoted command is skipped here, because the warning about unquoted arguments covers it. An
   // escaped quote does not end the command.
   if (part !== undefined && !word.value.includes(part) && !word.value.endsWith('\\')) return [];
-  const isPlain = word.quoted && sourceTextOf(word) !== undefined && !/['\\]/.test(word.value);
+  const isPlain = word.quoted && getWordSourceText(word) !== undefined && !/['\\]/.test(word.value);
   const line = isDevice ? `: ${word.value}` : word.value;
   const shell = isDevice ? '/bin/bash' : '/bin/sh';
   const suggestion = isPlain ? { at: word.span, text: `"${shell} -c '${line}'"` } : undefined;
@@ -54,7 +56,7 @@ function checkShellSyntax({ directive }: BoundDirective, release: Release): Diag
       : `'${part}' needs a shell, but Keepalived runs this command without one`,
     detail: isDevice
       ? 'Keepalived opens it with /bin/sh. If that is dash, as on Debian, there is no such file, and the check always fails.'
-      : isShellOnlyCommand(command, release)
+      : isProgramNameShellSyntax(command, release)
         ? `Keepalived finds no program called ${command}, and disables the script. A disabled check has no effect, and a disabled notify script never runs.`
         : `Keepalived runs ${command} and gives it '${part}' as an argument.`,
     after: /^(?:script|misc_path)$/.test(directive.words[0].value) ? sameAfterMigration : undefined,
@@ -75,12 +77,14 @@ function checkScriptSecurity(
 ): Diagnostic | [] {
   // Keepalived logs no security violation for a disabled script, or for a `</path` check that only opens a file.
   const first = lines.find(({ directive }) => {
-    const [command = ''] = readScriptCall(directive.text, release).argv;
+    const [command = ''] = parseScriptLine(directive.text, release).argv;
     return (
-      command !== '' && parseInputRedirection(command) === undefined && !isShellOnlyCommand(command, release)
+      command !== '' &&
+      parseInputRedirection(command) === undefined &&
+      !isProgramNameShellSyntax(command, release)
     );
   });
-  const isSecure = childrenNamed({ children: directives }, 'global_defs').some(({ children }) =>
+  const isSecure = findLinesByKeyword({ children: directives }, 'global_defs').some(({ children }) =>
     children.some(({ directive }) => directive.words[0].value === 'enable_script_security'),
   );
   if (!first || isSecure) return [];
@@ -102,7 +106,7 @@ interface ScriptWithUser {
  * Warns once that scripts depend on the account keepalived_script, which no package creates. That is the case if
  * enable_script_security is set without script_user.
  */
-export function checkScriptAccount(
+export function warnAboutKeepalivedScriptAccount(
   configuration: NodeConfiguration,
   idle: ReadonlySet<BoundDirective>,
 ): Diagnostic | [] {
@@ -111,8 +115,8 @@ export function checkScriptAccount(
   const { user: account } = scriptUser.value;
   const filterByAccount = (scripts: readonly ScriptWithUser[]) =>
     scripts.filter(({ user, from }) => user?.user === account && !idle.has(from));
-  const moving = filterByAccount(listVrrpScripts(configuration));
-  const scripts = [...moving, ...filterByAccount(listCheckerScripts(configuration))];
+  const moving = filterByAccount(listScriptsOutsideLvs(configuration));
+  const scripts = [...moving, ...filterByAccount(listLvsScripts(configuration))];
   const [first] = scripts;
   if (!first) return [];
   const after =
@@ -123,12 +127,17 @@ export function checkScriptAccount(
     summary: `Keepalived runs ${scripts.length === 1 ? 'this script' : `${scripts.length} scripts`} only if the account ${account} exists`,
     detail: `enable_script_security is set, and no user is named. If the account is missing, Keepalived drops such scripts: a check has no effect, and a notify script does not run.`,
     after,
-    at: (childrenNamed(first.from, 'script', 'misc_path')[0] ?? first.from).directive.span,
+    at: (findLinesByKeyword(first.from, 'script', 'misc_path')[0] ?? first.from).directive.span,
     help: `\`id ${account}\` on each node shows whether the account exists; if it does not, the scripts have never run, so either name a user in script_user or delete them`,
   });
 }
 
-function listVrrpScripts({ scripts, globals, instances, syncGroups }: NodeConfiguration): ScriptWithUser[] {
+function listScriptsOutsideLvs({
+  scripts,
+  globals,
+  instances,
+  syncGroups,
+}: NodeConfiguration): ScriptWithUser[] {
   const { startupScript, shutdownScript, notifyFifo, vrrpNotifyFifo } = globals;
   const ofAll = [startupScript, shutdownScript, notifyFifo.script, vrrpNotifyFifo.script];
   return [
@@ -138,7 +147,7 @@ function listVrrpScripts({ scripts, globals, instances, syncGroups }: NodeConfig
   ];
 }
 
-function listCheckerScripts({ virtualServers }: NodeConfiguration): ScriptWithUser[] {
+function listLvsScripts({ virtualServers }: NodeConfiguration): ScriptWithUser[] {
   const checks = virtualServers.flatMap(({ realServers }) => realServers.flatMap(({ checkers }) => checkers));
   return [
     ...virtualServers.flatMap(listVirtualServerScripts),
@@ -166,7 +175,7 @@ const maxNamesWithSuggestions = 200;
 export function findTrackingMistakes(blocks: readonly BoundDirective[]): Diagnostic[] {
   const spoilt = blocks.filter(({ verdict }) => verdict?.kind === 'unknown');
   const known = new Map(
-    Object.entries(definers).map(([list, keywords]) => [list, indexDefinitions(keywords, blocks)]),
+    Object.entries(definers).map(([list, keywords]) => [list, indexTrackableBlocksByName(keywords, blocks)]),
   );
   const above = new Set<BoundDirective | undefined>();
   let undefinedNames = 0;
@@ -195,12 +204,15 @@ interface Defined {
   readonly definitions: ReadonlyMap<string, BoundDirective>;
 }
 
-function indexDefinitions(
+function indexTrackableBlocksByName(
   keywords: readonly [string, ...string[]],
   blocks: readonly BoundDirective[],
 ): Defined {
-  const lastFirst = childrenNamed({ children: blocks }, ...keywords).reverse();
-  return { keyword: keywords[0], definitions: new Map(lastFirst.map((block) => [argumentOf(block), block])) };
+  const lastFirst = findLinesByKeyword({ children: blocks }, ...keywords).reverse();
+  return {
+    keyword: keywords[0],
+    definitions: new Map(lastFirst.map((block) => [getKeywordArgument(block), block])),
+  };
 }
 
 /**
@@ -227,7 +239,8 @@ function explainUndefinedTrackEntry(
     });
   }
   const meantBlock = spoilt.find(
-    (block) => argumentOf(block) === name && similarWord(block.keywords[0] ?? '', [keyword]) !== undefined,
+    (block) =>
+      getKeywordArgument(block) === name && findSimilarName(block.keywords[0] ?? '', [keyword]) !== undefined,
   );
   if (meantBlock) {
     return report(mistakeFindings.trackedNameMisspelt, {
@@ -238,7 +251,7 @@ function explainUndefinedTrackEntry(
       help: 'correct the keyword there',
     });
   }
-  const near = similarWord(name, [...definitions.keys()]);
+  const near = findSimilarName(name, [...definitions.keys()]);
   const meant = near === undefined ? undefined : definitions.get(near);
   if (near === undefined || !meant) return [];
   const { value: definer } = meant.directive.words[0];
@@ -246,9 +259,9 @@ function explainUndefinedTrackEntry(
     summary: `${name} is not defined; did you mean '${near}'?`,
     detail: 'Keepalived ignores the entry: the instance runs without this check.',
     at: word.span,
-    notes: [{ text: `${definer} ${near} is defined here`, at: argumentSpan(meant) }],
+    notes: [{ text: `${definer} ${near} is defined here`, at: getArgumentPosition(meant) }],
     help: `correct the name, or define ${definer} ${name} above the instance`,
-    suggestion: { at: word.span, text: sourceTextOf(word) && near },
+    suggestion: { at: word.span, text: getWordSourceText(word) && near },
   });
 }
 
@@ -259,13 +272,15 @@ function explainUndefinedTrackEntry(
 export function findUntrackedScripts(configuration: NodeConfiguration): VrrpScript[] {
   const { directives, scripts, instances, lacksFiles } = configuration;
   if (instances.length === 0 || lacksFiles) return [];
-  const lists = [...walkBound(directives)].filter(({ keywords }) => keywords.at(-1) === 'track_script');
+  const lists = [...walkDirectiveTree(directives)].filter(
+    ({ keywords }) => keywords.at(-1) === 'track_script',
+  );
   const entries = new Set(
     lists.flatMap(({ directive }) => directive.words.map(({ value }) => value.replace(/[,;]$/, ''))),
   );
   const names = scripts.map(({ name }) => name);
   const meant = new Set(
-    [...entries].flatMap((entry) => (names.includes(entry) ? entry : (similarWord(entry, names) ?? []))),
+    [...entries].flatMap((entry) => (names.includes(entry) ? entry : (findSimilarName(entry, names) ?? []))),
   );
   return scripts.filter(({ name }) => !meant.has(name));
 }
@@ -293,17 +308,17 @@ function reportUntrackedScript(
   const [close, child] = [owner?.directive.block?.close, owner?.children[0]?.directive.span];
   const isDefinedBefore = owner !== undefined && directives.indexOf(directive) < directives.indexOf(owner);
   const isCertain = others.length === 0 && isDefinedBefore && close && child && child.line < close.line;
-  const indent = child ? indentOf(child) : '';
+  const indent = child ? createIndentToColumn(child) : '';
   const lines = [`${indent}track_script {`, `${indent}${indent}${name}`, `${indent}}`, ''].join('\n');
   return report(mistakeFindings.neverTracked, {
     summary: `vrrp_script ${name} never runs: no instance tracks it`,
     detail: `Keepalived logs at startup that the script is not used. A failure that it would detect causes no failover.`,
-    at: argumentSpan(directive),
+    at: getArgumentPosition(directive),
     help: `add track_script { ${name} } to ${others.length > 0 ? 'the instances that depend on it' : `vrrp_instance ${instance?.name}`}, or delete the vrrp_script`,
     suggestion: isCertain
       ? {
           at: { ...close, endLine: close.line, endColumn: close.column },
-          text: `${lines.slice(close.column - 1)}${indentOf(close)}`,
+          text: `${lines.slice(close.column - 1)}${createIndentToColumn(close)}`,
         }
       : undefined,
   });

@@ -1,6 +1,6 @@
-import { entryShapes, findToken, routeTypes } from '../../../grammar/directives/entries.ts';
-import { entryIn } from '../../../grammar/source/grouped.ts';
-import { isAtLeast } from '../../../grammar/source/release.ts';
+import { entryShapes, findListEntryOption, routeTypes } from '../../../grammar/directives/entries.ts';
+import { getOwnProperty } from '../../../grammar/source/grouped.ts';
+import { isReleaseAtLeast } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { BoundDirective } from '../words/bound-directive.ts';
 import { EntryWords } from '../words/entry-words.ts';
@@ -22,11 +22,11 @@ import {
   type Encapsulation,
   type NamedNumber,
   type Nexthop,
-  parseCNumber,
+  parseCStyleUnsignedInteger,
   type Route,
   type RouteMetrics,
   type RulePreferences,
-  readNameOrNumber,
+  readIproute2NameOrNumber,
   readRealms,
   routingNames,
 } from './routing-configuration.ts';
@@ -37,12 +37,12 @@ import {
  * Returns the parser for an option of a route or rule. Some options have synonyms, such as `table` and `lookup`, and
  * `options` has a key only for the main name.
  */
-export function findOptionReader<Reader>(
+export function findRouteOrRuleOptionParser<Reader>(
   options: Readonly<Record<string, Reader>>,
   kind: 'route' | 'rule',
   word: string,
 ): Reader | undefined {
-  return entryIn(options, findToken(entryShapes[kind], word)?.words[0] ?? word);
+  return getOwnProperty(options, findListEntryOption(entryShapes[kind], word)?.words[0] ?? word);
 }
 
 /** The routing protocol number with which Keepalived marks its own routes and rules. */
@@ -62,7 +62,7 @@ export interface EntryContext {
  * Applies the option inet or inet6 of a route or rule. Because of a bug, Keepalived skips the word after this option
  * (measured with 2.2.7).
  */
-export function readFamilyOption(words: EntryWords, family: Family): undefined {
+export function readAddressFamilyOption(words: EntryWords, family: Family): undefined {
   const { last } = words;
   words.requireAddressFamily(family);
   const lost = words.peekWord();
@@ -78,7 +78,7 @@ export function readFamilyOption(words: EntryWords, family: Family): undefined {
 
 export function readRealmsOption(words: EntryWords): readonly NamedNumber[] | undefined {
   const realms = readRealms(words);
-  if (!realms) words.dropEntry(`realms ${words.last.value} cannot be used`);
+  if (!realms) words.markListEntryInvalid(`realms ${words.last.value} cannot be used`);
   words.requireAddressFamily('ipv4');
   return realms;
 }
@@ -96,7 +96,9 @@ export function readNetworkOption(
   const network = words.readNetwork(option);
   if (network !== 'default') words.requireAddressFamily(network?.family);
   else if (words.family !== undefined)
-    words.dropEntry(`${shown}${words.last.value} is after an address or a family: it must come first`);
+    words.markListEntryInvalid(
+      `${shown}${words.last.value} is after an address or a family: it must come first`,
+    );
   return network;
 }
 
@@ -128,7 +130,7 @@ export function reportUndefinedTrackGroup(name: string, words: EntryWords): void
  * Returns the `protocol` and `track_group` that Keepalived really uses for a route or rule. A tracked route or rule
  * always gets Keepalived's own protocol number. A track_group is ignored if the route or rule has no `dev` option.
  */
-export function applyTrackingRules(
+export function resolveProtocolAndTrackGroup(
   words: EntryWords,
   kind: 'route' | 'rule',
   { tracked, protocol, trackGroup }: Pick<Route, 'tracked' | 'protocol' | 'trackGroup'>,
@@ -154,7 +156,7 @@ function readNexthops(words: EntryWords): Nexthop[] {
   do {
     const nexthop: Nexthop = { onLink: false };
     while (problem === undefined && !words.isDone) {
-      const option = entryIn(nexthopOptions, words.peekWord() ?? '');
+      const option = getOwnProperty(nexthopOptions, words.peekWord() ?? '');
       if (!option) break;
       words.skipWord();
       const read = option(words, nexthop);
@@ -235,7 +237,7 @@ function readTunnelAttributes(type: Tunnel['type'], words: EntryWords): Tunnel {
   const tunnel: Tunnel = { type };
   let problem: string | undefined;
   while (problem === undefined && words.left > 1) {
-    const read = entryIn(attributeReaders[type], words.readWord());
+    const read = getOwnProperty(attributeReaders[type], words.readWord());
     const pair = read?.(words);
     if (pair && typeof pair !== 'string') Object.assign(tunnel, pair);
     else {
@@ -256,20 +258,20 @@ function readTunnelAttributes(type: Tunnel['type'], words: EntryWords): Tunnel {
  */
 type AttributeReader = (words: EntryWords) => Partial<Tunnel> | string;
 
-const createAttributeReaders = (family: 'ipv4' | 'ipv6', tos: string, ttl: string) => ({
-  id: createNumberReader('id', 2 ** 64),
-  dst: createAddressReader('destination', family),
-  src: createAddressReader('source', family),
-  [tos]: (words: EntryWords) => ({ tos: readNameOrNumber(words, routingNames.tos) }),
-  [ttl]: createNumberReader('ttl', 255, ttl),
-  flags: createNumberReader('flags', 65_535),
+const createEncapAttributeParsers = (family: 'ipv4' | 'ipv6', tos: string, ttl: string) => ({
+  id: createEncapNumberParser('id', 2 ** 64),
+  dst: createEncapAddressParser('destination', family),
+  src: createEncapAddressParser('source', family),
+  [tos]: (words: EntryWords) => ({ tos: readIproute2NameOrNumber(words, routingNames.tos) }),
+  [ttl]: createEncapNumberParser('ttl', 255, ttl),
+  flags: createEncapNumberParser('flags', 65_535),
 });
 const attributeReaders: Readonly<Record<Tunnel['type'], Readonly<Record<string, AttributeReader>>>> = {
-  ip: createAttributeReaders('ipv4', 'tos', 'ttl'),
-  ip6: createAttributeReaders('ipv6', 'tc', 'hoplimit'),
+  ip: createEncapAttributeParsers('ipv4', 'tos', 'ttl'),
+  ip6: createEncapAttributeParsers('ipv6', 'tc', 'hoplimit'),
 };
 
-function createNumberReader(
+function createEncapNumberParser(
   field: 'id' | 'ttl' | 'flags',
   high: number,
   name: string = field,
@@ -283,7 +285,7 @@ function createNumberReader(
   };
 }
 
-function createAddressReader(field: 'destination' | 'source', family: 'ipv4' | 'ipv6'): AttributeReader {
+function createEncapAddressParser(field: 'destination' | 'source', family: 'ipv4' | 'ipv6'): AttributeReader {
   return (words) => {
     const text = words.readWord();
     const value = parseIpAddress(text);
@@ -296,7 +298,7 @@ function readMplsLabels(words: EntryWords): number[] {
   const text = words.peekWord();
   words.skipWord();
   const labels = (text ?? '').split('/').flatMap((label) => {
-    const number = /^[\s-]/.test(label) ? undefined : parseCNumber(label);
+    const number = /^[\s-]/.test(label) ? undefined : parseCStyleUnsignedInteger(label);
     return number !== undefined && number <= 0xfffff ? number : [];
   });
   if (text !== undefined && labels.length <= 2 && labels.length === text.split('/').length) return labels;
@@ -335,7 +337,7 @@ const lockable = ['mtu', 'advmss', 'reordering', 'cwnd', 'ssthresh', 'congctl', 
 
 /** Reads the value of a route metric into `metrics`. Returns false if `name` is not a metric. */
 function readRouteMetric(words: EntryWords, name: string, metrics: RouteMetrics): boolean {
-  const [number, time] = [entryIn(numbers, name), entryIn(times, name)];
+  const [number, time] = [getOwnProperty(numbers, name), getOwnProperty(times, name)];
   const setMetric = (field: string, value: unknown) => Object.assign(metrics, { [field]: value });
   if (number) setMetric(number[0], words.readInteger(name, number[1]));
   else if (name === 'features') {
@@ -346,8 +348,8 @@ function readRouteMetric(words: EntryWords, name: string, metrics: RouteMetrics)
     const locked = words.consumeWordIf('lock');
     if (time) {
       const text = words.readWord();
-      const value = readRoundTripMs(text, time[1]);
-      if (value === undefined) words.dropEntry(`${name} ${text} is not a time`);
+      const value = parseRouteTimeMetricAsMs(text, time[1]);
+      if (value === undefined) words.markListEntryInvalid(`${name} ${text} is not a time`);
       setMetric(time[0], { value, locked });
     } else
       setMetric(name, { value: name === 'congctl' ? words.readWord() : words.readInteger(name), locked });
@@ -363,7 +365,7 @@ const highMs = 120_000;
  * `1.5s`, or a plain number in the kernel's unit. Returns undefined for a number above `120000 * unitsPerMs`.
  * @param unitsPerMs - How many of the kernel's units for this metric make one millisecond.
  */
-export function readRoundTripMs(text: string, unitsPerMs: number): number | undefined {
+export function parseRouteTimeMetricAsMs(text: string, unitsPerMs: number): number | undefined {
   const unit = text.search(/[sS]/);
   const isRaw = unit < 0;
   if (!isRaw && !/^(?:s|sec|secs)$/i.test(text.slice(unit))) return undefined;
@@ -390,8 +392,8 @@ const preferences: Readonly<Record<string, number>> = { low: 3, medium: 0, high:
 
 /** The parsers of the route options, except for metrics, track_group, nexthop and the destination. */
 const routeOptions: Readonly<Record<string, RouteOptionReader>> = {
-  inet: (words) => readFamilyOption(words, 'ipv4'),
-  inet6: (words) => readFamilyOption(words, 'ipv6'),
+  inet: (words) => readAddressFamilyOption(words, 'ipv4'),
+  inet6: (words) => readAddressFamilyOption(words, 'ipv6'),
   src: (words) => ({ preferredSource: readAddressOption(words, 'src') }),
   via(words) {
     if (words.consumeWordIf('inet')) words.requireAddressFamily('ipv4');
@@ -400,7 +402,8 @@ const routeOptions: Readonly<Record<string, RouteOptionReader>> = {
   },
   from(words) {
     const network = words.readNetwork('from');
-    if (network === 'default' || network?.family === 'ipv4') return words.dropEntry('from is for IPv6 only');
+    if (network === 'default' || network?.family === 'ipv4')
+      return words.markListEntryInvalid('from is for IPv6 only');
     words.requireAddressFamily(network?.family);
     return { sourceSelector: network };
   },
@@ -408,10 +411,10 @@ const routeOptions: Readonly<Record<string, RouteOptionReader>> = {
     words.consumeWordIf('to') ? words.skipWord() : words.readWord();
     return words.ignoreOption('as', 'address translation is not supported');
   },
-  table: (words) => ({ table: readNameOrNumber(words, routingNames.table) }),
-  protocol: (words) => ({ protocol: readNameOrNumber(words, routingNames.protocol) }),
-  scope: (words) => ({ scope: readNameOrNumber(words, routingNames.scope) }),
-  tos: (words) => ({ tos: readNameOrNumber(words, routingNames.tos) }),
+  table: (words) => ({ table: readIproute2NameOrNumber(words, routingNames.table) }),
+  protocol: (words) => ({ protocol: readIproute2NameOrNumber(words, routingNames.protocol) }),
+  scope: (words) => ({ scope: readIproute2NameOrNumber(words, routingNames.scope) }),
+  tos: (words) => ({ tos: readIproute2NameOrNumber(words, routingNames.tos) }),
   metric: (words, _, name) => ({ metric: words.readInteger(name) }),
   dev: (words) => ({ device: readInterfaceOption(words) }),
   vrf: (words) => ({ vrf: words.readWord() }),
@@ -424,9 +427,9 @@ const routeOptions: Readonly<Record<string, RouteOptionReader>> = {
   pref(words) {
     words.requireAddressFamily('ipv6');
     const text = words.readWord();
-    const preference = entryIn(preferences, text) ?? readStrictInteger(text, 0, 255);
+    const preference = getOwnProperty(preferences, text) ?? readStrictInteger(text, 0, 255);
     if (preference !== undefined) return { preference };
-    return words.dropEntry(`pref ${text} is neither low, medium, high nor a number`);
+    return words.markListEntryInvalid(`pref ${text} is neither low, medium, high nor a number`);
   },
   'ttl-propagate'(words) {
     const text = words.readWord();
@@ -459,39 +462,39 @@ const routeOptions: Readonly<Record<string, RouteOptionReader>> = {
  */
 export function readRoute(entry: BoundDirective, { log, trackGroups }: EntryContext): Route | undefined {
   const words = new EntryWords(entry, log);
-  const tracked = isAtLeast(log.release, '2.0.1');
+  const tracked = isReleaseAtLeast(log.release, '2.0.1');
   const nothing = { onLink: false, metrics: {}, nexthops: [] };
   const route: Draft = { type: 'unicast', placement: 'prepend', table: 254, tracked, ...nothing };
   while (!words.isDone) {
     const word = words.readWord();
-    const option = findOptionReader(routeOptions, 'route', word);
+    const option = findRouteOrRuleOptionParser(routeOptions, 'route', word);
     if (option) Object.assign(route, option(words, route, word));
     else if (word === 'track_group' && trackGroups) {
       const name = words.readWord();
-      if (route.trackGroup !== undefined) words.dropEntry(`${name} is a second track_group`);
+      if (route.trackGroup !== undefined) words.markListEntryInvalid(`${name} is a second track_group`);
       else if (trackGroups.includes(name)) Object.assign(route, { trackGroup: name });
       else reportUndefinedTrackGroup(name, words);
     } else if (word === 'nexthop') {
-      if (route.nexthops.length > 0) words.dropEntry('nexthop cannot follow or');
+      if (route.nexthops.length > 0) words.markListEntryInvalid('nexthop cannot follow or');
       else Object.assign(route, { nexthops: readNexthops(words) });
       break;
     } else if (!readRouteMetric(words, word, route.metrics))
-      Object.assign(route, readDestination(words, word));
+      Object.assign(route, readRouteDestination(words, word));
   }
-  if (!route.destination) words.dropEntry('it has no destination');
-  return words.finishEntry('route') ? finaliseRoute(words, route) : undefined;
+  if (!route.destination) words.markListEntryInvalid('it has no destination');
+  return words.finishParsingListEntry('route') ? buildRouteFromParsedOptions(words, route) : undefined;
 }
 
 /** Parses a route type that is given by name, or by a number up to 255. `brd` is short for broadcast. */
 export function parseRouteType(word: string): string | undefined {
   if (word === 'brd') return 'broadcast';
   if (routeTypes.includes(word)) return word;
-  const number = word.startsWith('-') ? undefined : parseCNumber(word);
+  const number = word.startsWith('-') ? undefined : parseCStyleUnsignedInteger(word);
   return number === undefined || number > 255 ? undefined : (routeTypes[number - 1] ?? String(number));
 }
 
 /** Reads the destination of a route: `to DST`, `TYPE DST` or `DST`. No type may follow `to` (measured with 2.2.7). */
-function readDestination(words: EntryWords, word: string): Partial<Draft> {
+function readRouteDestination(words: EntryWords, word: string): Partial<Draft> {
   const type = word === 'to' ? undefined : parseRouteType(word);
   if (type === undefined && word !== 'to') words.unreadWord();
   const destination = readNetworkOption(words, 'destination');
@@ -500,15 +503,18 @@ function readDestination(words: EntryWords, word: string): Partial<Draft> {
   return { destination, ...(type !== undefined && { type, hasType: true }) };
 }
 
-function finaliseRoute(words: EntryWords, { destination = 'default', hasType, ...route }: Draft): Route {
+function buildRouteFromParsedOptions(
+  words: EntryWords,
+  { destination = 'default', hasType, ...route }: Draft,
+): Route {
   const { entry, family, log } = words;
   // Since 2.3.2, Keepalived also tracks routes without `dev`, and an explicit route type no longer implies the option
   // `add` (Keepalived commits a205e87e and 9309a4be).
-  const isNewer = isAtLeast(log.release, '2.3.2');
+  const isNewer = isReleaseAtLeast(log.release, '2.3.2');
   const tracked = route.tracked && (isNewer || route.device !== undefined);
   if (route.tracked && !tracked) {
     const shown = entry.directive.words.find(({ value }) => /[.:]|^default|^any$|^all$/.test(value));
-    log.reportLine(entry, keepalivedFindings.routeNotTracked, {
+    log.reportProblemOnLine(entry, keepalivedFindings.routeNotTracked, {
       summary: `the route to ${shown?.value ?? ''} is not tracked: it has no dev`,
       detail: 'Keepalived does not notice when the route is deleted or when its interface goes down.',
       help: 'add dev INTERFACE, or no_track if this is intended',
@@ -516,7 +522,7 @@ function finaliseRoute(words: EntryWords, { destination = 'default', hasType, ..
   }
   return {
     ...route,
-    ...applyTrackingRules(words, 'route', route, route.device),
+    ...resolveProtocolAndTrackGroup(words, 'route', route, route.device),
     placement: hasType && !isNewer ? 'add' : route.placement,
     family: family ?? 'ipv4',
     destination: resolveDefaultNetwork(destination, family),

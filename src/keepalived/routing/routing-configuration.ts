@@ -1,5 +1,5 @@
-import { splitAtFirst } from '../../../grammar/directives/spec.ts';
-import { entryIn } from '../../../grammar/source/grouped.ts';
+import { splitAtFirstSeparator } from '../../../grammar/directives/spec.ts';
+import { getOwnProperty } from '../../../grammar/source/grouped.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { BoundDirective } from '../words/bound-directive.ts';
 import type { EntryWords } from '../words/entry-words.ts';
@@ -179,7 +179,7 @@ export const routingNames = {
 } as const satisfies Record<string, NameSpace>;
 
 /** Parses a decimal, hexadecimal or octal number as an unsigned 32-bit C integer. Negative numbers wrap around. */
-export function parseCNumber(text: string): number | undefined {
+export function parseCStyleUnsignedInteger(text: string): number | undefined {
   const match = /^[ \t\n\v\f\r]*([+-]?)(0[xX][0-9a-fA-F]+|0[0-7]*|[1-9]\d*)$/.exec(text);
   if (!match?.[2]) return undefined;
   const digits = match[2];
@@ -192,34 +192,39 @@ export function parseCNumber(text: string): number | undefined {
  * Reads a routing value, such as a table, that is given by number or by name. A name that must be looked up in a file
  * on the host stays a name, and the user gets a message about it.
  */
-export function readNameOrNumber(words: EntryWords, space: NameSpace): NamedNumber {
-  const value = resolveNameOrNumber(words.readWord(), space);
-  if (value === undefined) words.dropEntry(`${space.what} ${words.last.value} is above ${space.high}`);
+export function readIproute2NameOrNumber(words: EntryWords, space: NameSpace): NamedNumber {
+  const value = resolveIproute2NameOrNumber(words.readWord(), space);
+  if (value === undefined)
+    words.markListEntryInvalid(`${space.what} ${words.last.value} is above ${space.high}`);
   // A name in an iproute2 file cannot contain whitespace or #.
   else if (typeof value === 'string' && /[\s#]/.test(value))
-    words.dropEntry(`${space.what} ${value} is not a valid name for ${space.file}`);
-  else reportHostSpecificNames([value], words, space);
+    words.markListEntryInvalid(`${space.what} ${value} is not a valid name for ${space.file}`);
+  else reportNamesNeedingLookupOnHost([value], words, space);
   return value ?? 0;
 }
 
 /** Reads realms in the form FROM/TO or TO. Returns undefined if one of the numbers is too large. */
 export function readRealms(words: EntryWords): readonly NamedNumber[] | undefined {
-  const values = splitAtFirst(words.readWord(), '/').map((part = '') =>
-    resolveNameOrNumber(part, routingNames.realm),
+  const values = splitAtFirstSeparator(words.readWord(), '/').map((part = '') =>
+    resolveIproute2NameOrNumber(part, routingNames.realm),
   );
   const usable = values.filter((value) => value !== undefined);
   if (usable.length < values.length) return undefined;
-  reportHostSpecificNames(usable, words, routingNames.realm);
+  reportNamesNeedingLookupOnHost(usable, words, routingNames.realm);
   return usable;
 }
 
-function resolveNameOrNumber(text: string, space: NameSpace): NamedNumber | undefined {
-  const number = parseCNumber(text);
+function resolveIproute2NameOrNumber(text: string, space: NameSpace): NamedNumber | undefined {
+  const number = parseCStyleUnsignedInteger(text);
   if (number !== undefined) return number <= space.high ? number : undefined;
-  return entryIn(space.known, text) ?? text;
+  return getOwnProperty(space.known, text) ?? text;
 }
 
-function reportHostSpecificNames(values: readonly NamedNumber[], words: EntryWords, space: NameSpace): void {
+function reportNamesNeedingLookupOnHost(
+  values: readonly NamedNumber[],
+  words: EntryWords,
+  space: NameSpace,
+): void {
   for (const value of values) {
     if (typeof value === 'number' || words.hasFailed) continue;
     words.log.reportFinding(keepalivedFindings.hostName, {

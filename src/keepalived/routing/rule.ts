@@ -1,27 +1,27 @@
-import { splitAtFirst } from '../../../grammar/directives/spec.ts';
-import { isAtLeast } from '../../../grammar/source/release.ts';
+import { splitAtFirstSeparator } from '../../../grammar/directives/spec.ts';
+import { isReleaseAtLeast } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { BoundDirective } from '../words/bound-directive.ts';
 import { EntryWords } from '../words/entry-words.ts';
 import { type Network, resolveDefaultNetwork } from '../words/ip-address.ts';
 import { readStrictInteger } from '../words/reading-log.ts';
 import {
-  applyTrackingRules,
   type EntryContext,
-  findOptionReader,
+  findRouteOrRuleOptionParser,
   parseRouteType,
-  readFamilyOption,
+  readAddressFamilyOption,
   readInterfaceOption,
   readNetworkOption,
   readRealmsOption,
   reportUndefinedTrackGroup,
+  resolveProtocolAndTrackGroup,
 } from './route.ts';
 import {
   type NumberRange,
-  parseCNumber,
+  parseCStyleUnsignedInteger,
   type RoutingRule,
   type RuleAction,
-  readNameOrNumber,
+  readIproute2NameOrNumber,
   routingNames,
 } from './routing-configuration.ts';
 
@@ -40,29 +40,33 @@ type OptionReader = (words: EntryWords, rule: Draft) => Partial<Draft> | undefin
 
 /** The parsers of the rule options, except for track_group and actions such as goto and blackhole. */
 const options: Readonly<Record<string, OptionReader>> = {
-  inet: (words) => readFamilyOption(words, 'ipv4'),
-  inet6: (words) => readFamilyOption(words, 'ipv6'),
+  inet: (words) => readAddressFamilyOption(words, 'ipv4'),
+  inet6: (words) => readAddressFamilyOption(words, 'ipv6'),
   from: (words) => ({ source: readNetworkOption(words, 'from', 'from ') }),
   to: (words) => ({ destination: readNetworkOption(words, 'to', 'to ') }),
   table(words, rule) {
-    const table = readNameOrNumber(words, routingNames.table);
+    const table = readIproute2NameOrNumber(words, routingNames.table);
     return table === 0
-      ? words.dropEntry('table 0 does not exist')
+      ? words.markListEntryInvalid('table 0 does not exist')
       : setRuleAction(words, rule, { kind: 'table', table });
   },
   not: () => ({ inverted: true }),
   preference(words) {
     const text = words.readWord();
-    const preference = parseUnsigned(text);
-    return preference === undefined ? words.dropEntry(`preference ${text} is not a number`) : { preference };
+    const preference = parseNonNegativeInteger(text);
+    return preference === undefined
+      ? words.markListEntryInvalid(`preference ${text} is not a number`)
+      : { preference };
   },
-  tos: (words) => ({ tos: readNameOrNumber(words, routingNames.tos) }),
+  tos: (words) => ({ tos: readIproute2NameOrNumber(words, routingNames.tos) }),
   /** Reads a firewall mark in the form VALUE[/MASK]. An empty part means 0. */
   fwmark(words) {
     const text = words.readWord();
-    const [value, mask] = splitAtFirst(text, '/').map((part = '') => (part === '' ? 0 : parseUnsigned(part)));
+    const [value, mask] = splitAtFirstSeparator(text, '/').map((part = '') =>
+      part === '' ? 0 : parseNonNegativeInteger(part),
+    );
     if (value === undefined || (text.includes('/') && mask === undefined))
-      return words.dropEntry(`fwmark ${text} is not a number`);
+      return words.markListEntryInvalid(`fwmark ${text} is not a number`);
     return { fwmark: { value, ...(mask !== undefined && { mask }) } };
   },
   realms: (words) => ({ realms: readRealmsOption(words), needsTable: true }),
@@ -71,7 +75,7 @@ const options: Readonly<Record<string, OptionReader>> = {
     needsTable: true,
   }),
   suppress_ifgroup: (words) => ({
-    suppressGroup: readNameOrNumber(words, routingNames.group),
+    suppressGroup: readIproute2NameOrNumber(words, routingNames.group),
     needsTable: true,
   }),
   dev: (words) => ({ incomingInterface: readInterfaceOption(words) }),
@@ -79,13 +83,13 @@ const options: Readonly<Record<string, OptionReader>> = {
   'tunnel-id'(words) {
     const text = words.readWord();
     if (readStrictInteger(text, 0, 2 ** 64) === undefined)
-      return words.dropEntry(`tunnel-id ${text} is invalid`);
+      return words.markListEntryInvalid(`tunnel-id ${text} is invalid`);
     // Keepalived uses only 32 of the 64 bits of a tunnel id (measured with 2.2.7).
     return { tunnelId: Number(BigInt.asUintN(32, BigInt(text.trim()))) };
   },
   uidrange(words) {
     const userIds = parseNumberRange(words.readWord(), 32);
-    return userIds ? { userIds } : words.dropEntry(`uidrange ${words.last.value} is not LOW-HIGH`);
+    return userIds ? { userIds } : words.markListEntryInvalid(`uidrange ${words.last.value} is not LOW-HIGH`);
   },
   l3mdev: (words, rule) => setRuleAction(words, rule, { kind: 'l3mdev' }),
   protocol(words) {
@@ -99,7 +103,7 @@ const options: Readonly<Record<string, OptionReader>> = {
     const text = words.peekWord() ?? '';
     const isNumber = /^\s*\d/.test(text);
     if (isNumber ? readStrictInteger(text, 0, 127) !== undefined : !/^\s*(?:-.*)?$/.test(text))
-      return { transport: readNameOrNumber(words, routingNames.transport) };
+      return { transport: readIproute2NameOrNumber(words, routingNames.transport) };
     words.readWord();
     return words.ignoreOption(`ipproto ${text}`, 'neither a number from 0 to 127 nor a name');
   },
@@ -109,13 +113,13 @@ const options: Readonly<Record<string, OptionReader>> = {
 };
 
 /** Reads an entry of virtual_rules or static_rules. If Keepalived drops it, reports that and returns undefined. */
-export function readRule(entry: BoundDirective, context: EntryContext): RoutingRule | undefined {
+export function readRoutingRule(entry: BoundDirective, context: EntryContext): RoutingRule | undefined {
   const { log, trackGroups } = context;
   const words = new EntryWords(entry, log);
-  const rule: Draft = { inverted: false, tracked: isAtLeast(log.release, '2.0.1') };
+  const rule: Draft = { inverted: false, tracked: isReleaseAtLeast(log.release, '2.0.1') };
   while (!words.isDone) {
     const word = words.readWord();
-    const option = findOptionReader(options, 'rule', word);
+    const option = findRouteOrRuleOptionParser(options, 'rule', word);
     if (option) Object.assign(rule, option(words, rule));
     else if (word === 'track_group' && trackGroups) {
       const name = words.readWord();
@@ -125,18 +129,21 @@ export function readRule(entry: BoundDirective, context: EntryContext): RoutingR
     } else Object.assign(rule, readRuleAction(words, rule, word === 'type' ? words.readWord() : word));
   }
   const { action, preference = 0 } = rule;
-  if (action?.kind === 'goto' && rule.preference === undefined) words.dropEntry('goto needs a preference');
+  if (action?.kind === 'goto' && rule.preference === undefined)
+    words.markListEntryInvalid('goto needs a preference');
   else if (action?.kind === 'goto' && preference >= action.preference)
-    words.dropEntry(`goto ${action.preference} is not after its own preference ${preference}`);
-  else if (!action) words.dropEntry('it has no action, such as table');
+    words.markListEntryInvalid(`goto ${action.preference} is not after its own preference ${preference}`);
+  else if (!action) words.markListEntryInvalid('it has no action, such as table');
   else if (rule.needsTable && action.kind !== 'table' && action.kind !== 'l3mdev')
-    words.dropEntry('realms and suppress options are for rules with a table');
-  return words.finishEntry('rule') && action ? finaliseRule(words, { ...rule, action }, context) : undefined;
+    words.markListEntryInvalid('realms and suppress options are for rules with a table');
+  return words.finishParsingListEntry('rule') && action
+    ? buildRuleFromParsedOptions(words, { ...rule, action }, context)
+    : undefined;
 }
 
 /** Sets the action of a rule. Keepalived drops a rule that has two actions. */
 function setRuleAction(words: EntryWords, rule: Draft, action: RuleAction): Partial<Draft> | undefined {
-  return rule.action ? words.dropEntry('it has two actions') : { action };
+  return rule.action ? words.markListEntryInvalid('it has two actions') : { action };
 }
 
 function readRuleAction(words: EntryWords, rule: Draft, word: string): Partial<Draft> | undefined {
@@ -145,10 +152,10 @@ function readRuleAction(words: EntryWords, rule: Draft, word: string): Partial<D
   const kind = word === 'nop' ? word : parseRouteType(word);
   if (kind === 'nop' || kind === 'blackhole' || kind === 'unreachable' || kind === 'prohibit')
     return setRuleAction(words, rule, { kind });
-  return words.dropEntry(`'${word}' is not an option of a rule`);
+  return words.markListEntryInvalid(`'${word}' is not an option of a rule`);
 }
 
-function finaliseRule(
+function buildRuleFromParsedOptions(
   words: EntryWords,
   { needsTable: _, source, destination, ...rule }: Draft & Pick<RoutingRule, 'action'>,
   { log, preferences }: EntryContext,
@@ -156,7 +163,7 @@ function finaliseRule(
   const { entry, family = 'ipv4' } = words;
   const preference = rule.preference ?? preferences[family]--;
   if (rule.preference === undefined) {
-    log.reportLine(entry, keepalivedFindings.countedPreference, {
+    log.reportProblemOnLine(entry, keepalivedFindings.countedPreference, {
       summary: `a rule without a preference gets ${preference}`,
       detail:
         'Keepalived counts down from 16384 through the whole file. If you add a rule above, the preferences of all later rules change.',
@@ -165,7 +172,7 @@ function finaliseRule(
   }
   return {
     ...rule,
-    ...applyTrackingRules(words, 'rule', rule, rule.incomingInterface),
+    ...resolveProtocolAndTrackGroup(words, 'rule', rule, rule.incomingInterface),
     family,
     source: source && resolveDefaultNetwork(source, family),
     destination: destination && resolveDefaultNetwork(destination, family),
@@ -174,8 +181,8 @@ function finaliseRule(
   };
 }
 
-function parseUnsigned(text: string): number | undefined {
-  return text.trimStart().startsWith('-') ? undefined : parseCNumber(text);
+function parseNonNegativeInteger(text: string): number | undefined {
+  return text.trimStart().startsWith('-') ? undefined : parseCStyleUnsignedInteger(text);
 }
 
 /** Parses LOW-HIGH as C's sscanf does: text after the second number is ignored, and large numbers wrap around. */

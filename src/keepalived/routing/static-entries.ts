@@ -1,9 +1,13 @@
 import { keepalivedFindings } from '../findings.ts';
-import { isUnassignable, readVirtualAddress, type VirtualAddress } from '../instances/virtual-address.ts';
-import { argumentOf, type BoundDirective, entriesOf } from '../words/bound-directive.ts';
+import {
+  isAddressRejectedByKernel,
+  readVirtualAddress,
+  type VirtualAddress,
+} from '../instances/virtual-address.ts';
+import { type BoundDirective, findListBlockEntries, getKeywordArgument } from '../words/bound-directive.ts';
 import { type EntryContext, readRoute } from './route.ts';
 import type { Route, RoutingRule } from './routing-configuration.ts';
-import { readRule } from './rule.ts';
+import { readRoutingRule } from './rule.ts';
 
 /**
  * A track_group, which lists the instances that go to FAULT when the interface of a static address, route or rule is
@@ -21,9 +25,9 @@ export type StaticEntries = ReturnType<StaticReader['finaliseEntries']>;
 /** Reads an entry of static_ipaddress. An address that the kernel never assigns is marked as ignored. */
 function readStaticAddress(entry: BoundDirective, context: EntryContext): VirtualAddress | undefined {
   const found = readVirtualAddress(entry, context);
-  if (!found || !isUnassignable(found)) return found;
+  if (!found || !isAddressRejectedByKernel(found)) return found;
   const reason = `The kernel never puts ${found.address.text} on an interface.`;
-  context.log.reportLine(entry, keepalivedFindings.unassignableAddress, {
+  context.log.reportProblemOnLine(entry, keepalivedFindings.unassignableAddress, {
     ignoredBecause: reason,
     summary: `no node ever has the static address ${found.address.text}`,
     detail: `${reason} The translation leaves the entry out.`,
@@ -50,7 +54,7 @@ export class StaticReader {
   }
 
   /** Reads a track_group, static_ipaddress, static_routes or static_rules block, and skips any other block. */
-  readTopLevelBlock(block: BoundDirective): void {
+  readStaticOrTrackGroupBlock(block: BoundDirective): void {
     const { found } = this;
     const keyword = block.directive.words[0].value;
     if (keyword === 'track_group') this.readTrackGroup(block);
@@ -59,10 +63,13 @@ export class StaticReader {
     const context = { ...this.context, trackGroups };
     const readEntries = <Entry>(
       readEntry: (entry: BoundDirective, context: EntryContext) => Entry | undefined,
-    ) => entriesOf({ children: [block] }, keyword).flatMap((entry) => readEntry(entry, context) ?? []);
+    ) =>
+      findListBlockEntries({ children: [block] }, keyword).flatMap(
+        (entry) => readEntry(entry, context) ?? [],
+      );
     if (keyword === 'static_ipaddress') found.staticAddresses.push(...readEntries(readStaticAddress));
     else if (keyword === 'static_routes') found.staticRoutes.push(...readEntries(readRoute));
-    else if (keyword === 'static_rules') found.staticRules.push(...readEntries(readRule));
+    else if (keyword === 'static_rules') found.staticRules.push(...readEntries(readRoutingRule));
   }
 
   /**
@@ -72,7 +79,7 @@ export class StaticReader {
   finaliseEntries(instances: ReadonlySet<string>) {
     const trackGroups = this.found.trackGroups.map(({ name, directive, members }): TrackGroup => {
       for (const unknown of members.filter((member) => !instances.has(member)))
-        this.context.log.reportLine(directive, keepalivedFindings.unknownMember, {
+        this.context.log.reportProblemOnLine(directive, keepalivedFindings.unknownMember, {
           summary: `track_group ${name} names ${unknown}, which is not a vrrp_instance`,
           detail: 'Keepalived ignores the name.',
           help: 'correct the name, or remove it',
@@ -84,17 +91,17 @@ export class StaticReader {
 
   private readTrackGroup(block: BoundDirective): void {
     const { trackGroups } = this.found;
-    const name = argumentOf(block);
+    const name = getKeywordArgument(block);
     let problem: string | undefined;
     if (block.directive.words.length !== 2) problem = 'a track_group has exactly one name';
     else if (trackGroups.some((other) => other.name === name))
       problem = `there is a track_group ${name} already`;
     if (problem === undefined) {
-      const members = entriesOf(block, 'group').flatMap(({ directive }) => directive.words);
+      const members = findListBlockEntries(block, 'group').flatMap(({ directive }) => directive.words);
       trackGroups.push({ name, directive: block, members: members.map(({ value }) => value) });
       return;
     }
-    this.context.log.reportLine(block, keepalivedFindings.skippedBlock, {
+    this.context.log.reportProblemOnLine(block, keepalivedFindings.skippedBlock, {
       ignoredBecause: `Keepalived skips the block: ${problem}.`,
       summary: `this track_group is skipped: ${problem}`,
       detail: 'Keepalived skips the whole block.',

@@ -28,7 +28,7 @@ const operator = /;;&?|;&|;|&&|\|\|?|&(?![>&\d])|$/;
  * Returns the commands that a shell script runs with the given arguments, with variables replaced. A condition that
  * compares an argument with a fixed text selects one branch. For any other condition, all branches are included.
  */
-export function listExecutedLines(script: string, given: readonly string[]): readonly Line[] {
+export function listCommandsRunByShellScript(script: string, given: readonly string[]): readonly Line[] {
   return new ScriptEvaluation(given).evaluateScript(script);
 }
 
@@ -100,12 +100,12 @@ class ScriptEvaluation {
     const matches = label
       .split('|')
       .map((pattern) => matchesShellPattern(block.subject ?? '', this.expandVariables(pattern)));
-    this.enterBranch(block, matches.reduce(logicalOr));
+    this.enterIfOrCaseBranch(block, matches.reduce(logicalOr));
     block.isBetween = false;
     return text.slice(whole.length);
   }
 
-  private enterBranch(block: Block, condition: Truth): void {
+  private enterIfOrCaseBranch(block: Block, condition: Truth): void {
     block.runs = logicalAnd(logicalNot(block.earlier), condition);
     block.earlier = logicalOr(block.earlier, condition);
   }
@@ -124,7 +124,7 @@ class ScriptEvaluation {
       this.blocks.push({ subject, runs: false, earlier: false, isBetween: true });
       this.evaluateCommand(this.consumeCaseLabel(rest), ';', line);
     } else if (first === '{') {
-      this.blocks.push({ runs: this.runsAfterOperator(joint), earlier: false });
+      this.blocks.push({ runs: this.wouldRunAfterAndOrOperator(joint), earlier: false });
       this.evaluateCommand(more, ';', line);
     } else if (first === 'if') {
       this.blocks.push({ runs: true, earlier: false });
@@ -133,7 +133,7 @@ class ScriptEvaluation {
       top.runs = logicalNot(top.earlier);
       this.evaluateCommand(more, ';', line);
     } else if (/^(?:then|else)$/.test(first) && top) {
-      this.enterBranch(top, first === 'then' ? this.status : true);
+      this.enterIfOrCaseBranch(top, first === 'then' ? this.status : true);
       this.evaluateCommand(more, ';', line);
     } else if (/^(?:do|!)$/.test(first)) {
       this.evaluateCommand(more, joint, line);
@@ -142,12 +142,12 @@ class ScriptEvaluation {
   }
 
   /** True if the next command runs, given the operator before it and the result of the previous command. */
-  private runsAfterOperator(joint: string): Truth {
+  private wouldRunAfterAndOrOperator(joint: string): Truth {
     return joint === '&&' ? this.status : joint === '||' ? logicalNot(this.status) : true;
   }
 
   private evaluateSimpleCommand(text: string, joint: string, line: number): void {
-    const needs = this.runsAfterOperator(joint);
+    const needs = this.wouldRunAfterAndOrOperator(joint);
     const runs = this.blocks.reduce((all, block) => logicalAnd(all, block.runs), needs);
     const [, name, value = ''] = /^(?:(?:export|local|readonly) )?(\w+)=(\S*)$/.exec(text) ?? [];
     const [, each, values = ''] = /^for (\w+) in (.*)$/.exec(text) ?? [];
@@ -222,13 +222,13 @@ export function listExecutedCommands(words: readonly string[], read: ReadScript,
   if (depth === maxScriptDepth) return [];
   if (inline !== undefined)
     // In `sh -c TEXT`, the word after TEXT is $0, so the arguments start one word later.
-    return listExecutedLines(inline, words.slice(shell + 4)).flatMap(({ text }) =>
+    return listCommandsRunByShellScript(inline, words.slice(shell + 4)).flatMap(({ text }) =>
       listExecutedCommands(text.split(' '), read, depth + 1),
     );
   for (const [index, word] of words.entries()) {
     const file = word.startsWith('/') ? read(word) : undefined;
     if (!file) continue;
-    return listExecutedLines(file.text, words.slice(index + 1)).flatMap(({ text, line }) => {
+    return listCommandsRunByShellScript(file.text, words.slice(index + 1)).flatMap(({ text, line }) => {
       const at = { file: file.name, line, column: 1, endLine: line, endColumn: 1 };
       return listExecutedCommands(text.split(' '), read, depth + 1).map((command) => ({ at, ...command }));
     });

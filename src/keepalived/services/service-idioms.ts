@@ -1,4 +1,4 @@
-import { entryIn } from '../../../grammar/source/grouped.ts';
+import { getOwnProperty } from '../../../grammar/source/grouped.ts';
 import type { VrrpScript } from '../node-configuration.ts';
 import type { TrackedProcess } from '../tracking/tracked-objects.ts';
 
@@ -17,7 +17,7 @@ const unitsOfProcesses: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Guesses the systemd unit of a process. An unknown process is assumed to have a unit of the same name. */
-export function unitOfProcess(name: string): string {
+export function guessSystemdUnitOfProcess(name: string): string {
   return unitsOfProcesses.get(name) ?? name;
 }
 
@@ -39,10 +39,14 @@ const serverAliases: readonly (readonly string[])[] = [
 export const knownServers = [...serverAliases.flat(), 'haproxy', 'nginx', 'postfix', 'redis', 'squid'];
 
 /** Returns all names that a check or notify script may use for the service of a resource agent. */
-export function unitsOfAgent(agent: string): string[] {
+export function listServiceNamesOfResourceAgent(agent: string): string[] {
   const unit = agent.replace(/^.*:/, '').replace(/\.service$/, '');
   return [
-    ...new Set([unit, unitOfProcess(unit), ...(serverAliases.find((names) => names.includes(unit)) ?? [])]),
+    ...new Set([
+      unit,
+      guessSystemdUnitOfProcess(unit),
+      ...(serverAliases.find((names) => names.includes(unit)) ?? []),
+    ]),
   ];
 }
 
@@ -51,14 +55,14 @@ export function unitsOfAgent(agent: string): string[] {
  * such as `app@1`, the result includes `app`.
  */
 export function listServiceAliases(unit: string): string[] {
-  return [...new Set([unit, ...unitsOfAgent(unit.replace(/@.*/, ''))])];
+  return [...new Set([unit, ...listServiceNamesOfResourceAgent(unit.replace(/@.*/, ''))])];
 }
 
 /**
  * Returns the words of a text in lower case, with a space before and after each word. A substring search between two
  * such results matches only whole words.
  */
-export function wordsOf(text: string): string {
+export function normaliseForWholeWordSearch(text: string): string {
   const words = text.toLowerCase().match(/[a-z0-9]+/g) ?? [];
   return ` ${words.join(' ')} `;
 }
@@ -123,14 +127,16 @@ const checkForms: Readonly<Record<string, CheckForm>> = {
  * Recognises a check that only tests one service or pings one host, such as `pidof nginx`. The program may have a full
  * path or be inside `sh -c`. Returns undefined for a command that may do more.
  */
-export function idiomOf(check: Pick<VrrpScript, 'argv'> | TrackedProcess): Idiom | undefined {
+export function recogniseServiceOrPingCheck(
+  check: Pick<VrrpScript, 'argv'> | TrackedProcess,
+): Idiom | undefined {
   // A vrrp_track_process counts as a service check only if it requires at least one process and has no maximum.
   if ('quorum' in check)
     return check.quorum === 1 && check.quorumMax === undefined
       ? recogniseProcessCheck(check.argv.slice(0, 1))
       : undefined;
   const [program = '', ...rest] = normaliseCommand(check.argv);
-  const form = entryIn(checkForms, program);
+  const form = getOwnProperty(checkForms, program);
   if (!form) return undefined;
   const { needs, allows, valued, recognise } = form;
   const { options, operands } = splitOptionsAndOperands(rest, valued);
@@ -144,7 +150,7 @@ export function idiomOf(check: Pick<VrrpScript, 'argv'> | TrackedProcess): Idiom
  * True if a check certainly tests something other than this systemd unit. The result is false for a check of an
  * unfamiliar process name, because that process could belong to any unit.
  */
-export function asksForOther(idiom: Idiom | undefined, unit: string): boolean {
+export function isCheckUnrelatedToService(idiom: Idiom | undefined, unit: string): boolean {
   if (idiom?.kind !== 'service') return idiom !== undefined;
   const isSure = !idiom.isGuess || [idiom.unit, unit].every((name) => knownServers.includes(name));
   return isSure && !listServiceAliases(idiom.unit).some((name) => listServiceAliases(unit).includes(name));
@@ -160,7 +166,7 @@ export interface ServiceCall {
  * Recognises `systemctl start X`, `service X stop` and `/etc/init.d/X start`, also with a full path or inside `sh -c`.
  * A restart counts as a start, because the service runs afterwards. Returns undefined for a command that may do more.
  */
-export function serviceCallOf(argv: readonly string[]): ServiceCall | undefined {
+export function parseSingleServiceAction(argv: readonly string[]): ServiceCall | undefined {
   const [program, ...rest] = normaliseCommand(argv);
   const { options, operands } = splitOptionsAndOperands(rest);
   const [verb = '', name = '', ...more] = operands;
@@ -176,7 +182,7 @@ export function serviceCallOf(argv: readonly string[]): ServiceCall | undefined 
  * Returns all services that a command starts or stops. Unlike `parseSingleServiceAction`, this function accepts several
  * services at once, kill commands, containers, and combined actions such as `systemctl enable --now`.
  */
-export function parseServiceActions(argv: readonly string[]): ServiceCall[] {
+export function parseServiceStartsAndStops(argv: readonly string[]): ServiceCall[] {
   const [program = '', ...rest] = normaliseCommand(argv);
   const { options, operands } = splitOptionsAndOperands(rest, /^(?:-s|--signal)$/);
   // Signals such as 0, HUP and USR1 do not stop a service.
@@ -203,7 +209,7 @@ export function parseServiceActions(argv: readonly string[]): ServiceCall[] {
  * Searches shell code for a command that the callback `find` recognises, and returns the callback's first result. Every
  * word is tried as the start of a command.
  */
-export function findInShellText<T>(
+export function findCommandInShellCode<T>(
   text: string,
   find: (argv: readonly string[]) => T | undefined,
 ): T | undefined {
@@ -268,5 +274,5 @@ function parseServiceUnitName(text: string): string | undefined {
 function recogniseProcessCheck([path = '', ...more]: readonly string[]): Idiom | undefined {
   const name = path.replace(/^\/(?:\S*\/)?/, '');
   if (more.length > 0 || !/^(?!keepalived$)[A-Za-z][\w.+@-]*$/.test(name)) return undefined;
-  return { kind: 'service', unit: unitOfProcess(name), isGuess: true };
+  return { kind: 'service', unit: guessSystemdUnitOfProcess(name), isGuess: true };
 }

@@ -1,4 +1,4 @@
-import { groupedBy } from '../../../grammar/source/grouped.ts';
+import { groupByKey } from '../../../grammar/source/grouped.ts';
 import type {
   Answer,
   NodeConfiguration,
@@ -12,32 +12,32 @@ import type {
 import type { ReadScript } from '../tracking/keepalived-calls.ts';
 import { listExecutedCommands } from './commands-run.ts';
 import {
-  findInShellText,
-  idiomOf,
+  findCommandInShellCode,
+  guessSystemdUnitOfProcess,
   knownServers,
   listServiceAliases,
-  parseServiceActions,
-  unitOfProcess,
-  unitsOfAgent,
-  wordsOf,
+  listServiceNamesOfResourceAgent,
+  normaliseForWholeWordSearch,
+  parseServiceStartsAndStops,
+  recogniseServiceOrPingCheck,
 } from './service-idioms.ts';
 
 /** The VRRP states in which a node does not hold the VIPs. */
 const statesWithoutVips = ['backup', 'fault', 'stop'] as const;
 
 /** Finds each vrrp_script and vrrp_track_process that checks a service which a notify script on the same node stops. */
-export function findChecksStoppedByNotify(
+export function findChecksOfServicesStoppedByNotify(
   configuration: NodeConfiguration,
   read: ReadScript,
 ): StoppedCheck[] {
   const owners = [...configuration.instances, ...configuration.syncGroups];
   const stops = owners.flatMap((owner) =>
-    findStoppedServices(owner, read).map((stop) => ({ owner: owner.directive, stop })),
+    findServicesStoppedByNotify(owner, read).map((stop) => ({ owner: owner.directive, stop })),
   );
   if (stops.length === 0) return [];
-  const all = listChecksWithServiceMatchers(configuration, read);
+  const all = listChecksWithTestsServicePredicate(configuration, read);
   // Thousands of instances may stop the same service, so the checks are examined only once per service.
-  return [...groupedBy(stops, ({ stop }) => stop.unit)].flatMap(([unit, stopping]) => {
+  return [...groupByKey(stops, ({ stop }) => stop.unit)].flatMap(([unit, stopping]) => {
     const asking = all.flatMap(({ asksFor, ...check }) => {
       const asks = asksFor(unit);
       return asks ? [{ ...check, asks }] : [];
@@ -47,7 +47,7 @@ export function findChecksStoppedByNotify(
 }
 
 /** Returns the services that the notify scripts of an instance or sync group stop, without duplicates. */
-function findStoppedServices(
+function findServicesStoppedByNotify(
   { notifyScripts, name }: VrrpInstance | SyncGroup,
   read: ReadScript,
 ): ServiceStop[] {
@@ -55,7 +55,7 @@ function findStoppedServices(
     notifyScripts
       .filter(({ event }) => event === state || event === 'any')
       .flatMap((script) =>
-        findLastServiceActions(buildNotifyCommandLine(state, name, script), read).map((call) => ({
+        findLastStartOrStopPerService(buildNotifyCommandLine(state, name, script), read).map((call) => ({
           ...call,
           state,
           from: script.from,
@@ -85,15 +85,18 @@ function buildNotifyCommandLine(
 }
 
 /** Returns the last start or stop action that a command performs on each service. */
-function findLastServiceActions(words: readonly string[], read: ReadScript) {
+function findLastStartOrStopPerService(words: readonly string[], read: ReadScript) {
   const calls = listExecutedCommands(words, read).flatMap(({ words: command, ...place }) =>
-    (findInShellText(command.join(' '), findServiceActions) ?? []).map((call) => ({ ...call, ...place })),
+    (findCommandInShellCode(command.join(' '), findServiceStartsAndStops) ?? []).map((call) => ({
+      ...call,
+      ...place,
+    })),
   );
   return [...new Map(calls.map((call) => [call.unit, call])).values()];
 }
 
-function findServiceActions(argv: readonly string[]) {
-  const calls = parseServiceActions(argv);
+function findServiceStartsAndStops(argv: readonly string[]) {
+  const calls = parseServiceStartsAndStops(argv);
   return calls.length > 0 ? calls : undefined;
 }
 
@@ -104,51 +107,65 @@ const controlFlowCommand = /^(?:exit|return|sleep|set|true|false|test|done|\[\[?
 const localRequest = /\b(?:curl|wget|nc|ncat|dev\/tcp)\b.*(?:\blocalhost\b|\b127\.0\.|[[ ]::1\b)/;
 
 /** Returns the checks of a node, each with a function that tells whether the check tests a given service. */
-function listChecksWithServiceMatchers({ scripts, trackProcesses }: NodeConfiguration, read: ReadScript) {
+function listChecksWithTestsServicePredicate(
+  { scripts, trackProcesses }: NodeConfiguration,
+  read: ReadScript,
+) {
   return [
     ...scripts.map((script) => ({
       kind: 'script' as const,
       name: script.name,
-      asksFor: createServiceMatcher(script, read),
+      asksFor: createScriptTestsServicePredicate(script, read),
       failsAfterMs: script.intervalMs * script.fall,
     })),
     ...trackProcesses.map((tracked) => ({
       kind: 'process' as const,
       name: tracked.name,
       asksFor: (unit: string) =>
-        checksAnyOfServices(tracked, listServiceAliases(unit)) ? 'only' : undefined,
+        isCheckOfAnyListedService(tracked, listServiceAliases(unit)) ? 'only' : undefined,
       failsAfterMs: tracked.terminateDelayMs,
     })),
   ];
 }
 
-function createServiceMatcher(
+function createScriptTestsServicePredicate(
   { name, argv }: VrrpScript,
   read: ReadScript,
 ): (unit: string) => Answer | undefined {
   const commands = listExecutedCommands(argv, read).map(({ words }) => words.join(' '));
-  const calls = commands.flatMap((command) => findInShellText(command, findServiceActions) ?? []);
-  const served = commands.map((command) => unitOfProcess(command.replace(/^\S*\/| .*/g, '')));
-  const said = wordsOf([name, ...argv, ...commands, ...served].join(' '));
-  const isNamed = (known: string) => said.includes(wordsOf(known));
+  const calls = commands.flatMap(
+    (command) => findCommandInShellCode(command, findServiceStartsAndStops) ?? [],
+  );
+  const served = commands.map((command) => guessSystemdUnitOfProcess(command.replace(/^\S*\/| .*/g, '')));
+  const said = normaliseForWholeWordSearch([name, ...argv, ...commands, ...served].join(' '));
+  const isNamed = (known: string) => said.includes(normaliseForWholeWordSearch(known));
   const asksAny = commands.some((command) => localRequest.test(command)) && !knownServers.some(isNamed);
   return (unit) => {
     const names = listServiceAliases(unit);
     // A check script that starts the service itself is not counted, because it keeps the service running on every node.
     if (calls.some((call) => call.verb === 'start' && names.includes(call.unit))) return undefined;
     const checksUnit = (command: string) =>
-      findInShellText(command, (words) => checksAnyOfServices({ argv: words }, names) || undefined) ?? false;
+      findCommandInShellCode(
+        command,
+        (words) => isCheckOfAnyListedService({ argv: words }, names) || undefined,
+      ) ?? false;
     if (commands.some(checksUnit))
       return commands.every((command) => checksUnit(command) || controlFlowCommand.test(command))
         ? 'only'
         : 'also';
     // An unrecognised check script perhaps tests the service if it mentions the service's name or connects to the local
     // host.
-    return !idiomOf({ argv }) && (asksAny || names.some(isNamed)) ? 'perhaps' : undefined;
+    return !recogniseServiceOrPingCheck({ argv }) && (asksAny || names.some(isNamed)) ? 'perhaps' : undefined;
   };
 }
 
-function checksAnyOfServices(check: Parameters<typeof idiomOf>[0], names: readonly string[]): boolean {
-  const idiom = idiomOf(check);
-  return idiom?.kind === 'service' && unitsOfAgent(idiom.unit).some((name) => names.includes(name));
+function isCheckOfAnyListedService(
+  check: Parameters<typeof recogniseServiceOrPingCheck>[0],
+  names: readonly string[],
+): boolean {
+  const idiom = recogniseServiceOrPingCheck(check);
+  return (
+    idiom?.kind === 'service' &&
+    listServiceNamesOfResourceAgent(idiom.unit).some((name) => names.includes(name))
+  );
 }

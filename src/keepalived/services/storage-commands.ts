@@ -1,13 +1,16 @@
 import type { NodeConfiguration, NodeStorage, NotifyScript, StorageCommand } from '../node-configuration.ts';
 import type { ReadScript } from '../tracking/keepalived-calls.ts';
 import { listExecutedCommands } from './commands-run.ts';
-import { parseServiceActions, unitsOfAgent } from './service-idioms.ts';
+import { listServiceNamesOfResourceAgent, parseServiceStartsAndStops } from './service-idioms.ts';
 import { parseExports, parseFstab } from './storage-files.ts';
 
-export const nfsServerUnits: readonly string[] = unitsOfAgent('nfsserver');
+export const nfsServerUnits: readonly string[] = listServiceNamesOfResourceAgent('nfsserver');
 
 /** Reads the storage and NFS commands in a node's notify scripts, and the node's /etc/fstab and /etc/exports. */
-export function readStorage({ instances, syncGroups }: NodeConfiguration, read: ReadScript): NodeStorage {
+export function readMountsAndNfsExports(
+  { instances, syncGroups }: NodeConfiguration,
+  read: ReadScript,
+): NodeStorage {
   const scripts = [...instances, ...syncGroups].flatMap(({ name, notifyScripts }) =>
     notifyScripts.map((script) => [script, findStorageCommands(script, name, read)] as const),
   );
@@ -56,7 +59,7 @@ function classifyStorageCommand(command: readonly string[]): StorageCommand[] {
   const program = path.replace(/^\/(?:usr\/)?s?bin\//, '');
   if (/\$\(|`/.test(text)) return [{ kind: 'other' }];
   if (passive.test(program)) return [];
-  if (program === 'mount') return [parseMount(words)];
+  if (program === 'mount') return [parseMountCommand(words)];
   const operands = words.filter((word) => !word.startsWith('-'));
   if (program === 'umount' && operands.length > 0)
     return operands.map((target) => ({ kind: 'unmount', target }));
@@ -64,7 +67,7 @@ function classifyStorageCommand(command: readonly string[]): StorageCommand[] {
   const [verb, resource] = operands;
   if (program === 'drbdadm' && resource !== undefined && /^(?:primary|secondary)$/.test(verb ?? ''))
     return [{ kind: 'drbd', resource }];
-  const calls = parseServiceActions([path, ...words]);
+  const calls = parseServiceStartsAndStops([path, ...words]);
   return [
     {
       kind:
@@ -74,7 +77,7 @@ function classifyStorageCommand(command: readonly string[]): StorageCommand[] {
 }
 
 /** Splits arguments into operands and options that have a value. Options without a value are dropped. */
-function splitOptions(words: readonly string[], valued: RegExp) {
+function splitOptionValuesAndOperands(words: readonly string[], valued: RegExp) {
   const values = new Map<string, string>();
   const operands: string[] = [];
   for (let index = 0; index < words.length; index++) {
@@ -85,8 +88,8 @@ function splitOptions(words: readonly string[], valued: RegExp) {
   return { values, operands };
 }
 
-function parseMount(words: readonly string[]): StorageCommand {
-  const { values, operands } = splitOptions(words, /^(?:-[toUL]|--types|--options)$/);
+function parseMountCommand(words: readonly string[]): StorageCommand {
+  const { values, operands } = splitOptionValuesAndOperands(words, /^(?:-[toUL]|--types|--options)$/);
   const type = values.get('-t') ?? values.get('--types');
   const options = values.get('-o') ?? values.get('--options');
   const tags = [
@@ -108,7 +111,7 @@ function parseMount(words: readonly string[]): StorageCommand {
 }
 
 function parseExportfs(words: readonly string[]): StorageCommand {
-  const { values, operands } = splitOptions(words, /^-[a-z]*o$/);
+  const { values, operands } = splitOptionValuesAndOperands(words, /^-[a-z]*o$/);
   const [options = ''] = values.values();
   const unexports = words.some((word) => /^-[a-z]*u/.test(word));
   const exports = operands.flatMap((operand) => {

@@ -4,16 +4,16 @@ import type { ExportEntry, MountEntry } from '../node-configuration.ts';
  * Splits /etc/fstab or /etc/exports into lines of words. Comments and double quotes are removed, and continued lines
  * are joined.
  */
-function splitLines(text: string): string[][] {
+function splitFileIntoLinesOfWords(text: string): string[][] {
   return text
     .replace(/\\\r?\n/g, ' ')
     .split('\n')
     .map((line) => line.replace(/(?:^|\s)#.*/, '').match(/"[^"]*"|\S+/g) ?? [])
-    .map((words) => words.map((word) => decodeOctal(word.replaceAll('"', ''))));
+    .map((words) => words.map((word) => decodeOctalEscapes(word.replaceAll('"', ''))));
 }
 
 /** Decodes octal escapes. For example, /etc/fstab and /etc/exports write a space as \040. */
-function decodeOctal(word: string): string {
+function decodeOctalEscapes(word: string): string {
   return word.replace(/\\([0-7]{3})/g, (_, digits: string) =>
     String.fromCharCode(Number.parseInt(digits, 8)),
   );
@@ -21,14 +21,14 @@ function decodeOctal(word: string): string {
 
 /** Parses a file in the format of fstab(5). */
 export function parseFstab(text: string): MountEntry[] {
-  return splitLines(text).flatMap(([device, directory, type, options]) =>
+  return splitFileIntoLinesOfWords(text).flatMap(([device, directory, type, options]) =>
     device === undefined || directory === undefined ? [] : [{ device, directory, type, options }],
   );
 }
 
 /** Parses a file in the format of exports(5) into one entry for each directory and client. */
 export function parseExports(text: string): ExportEntry[] {
-  return splitLines(text).flatMap(([directory, ...words]) => {
+  return splitFileIntoLinesOfWords(text).flatMap(([directory, ...words]) => {
     if (!directory?.startsWith('/')) return [];
     // In /etc/exports, `-OPTIONS` after the directory sets the default options for all clients on the line.
     const defaults = words[0]?.startsWith('-') ? (words.shift() ?? '').slice(1) : '';

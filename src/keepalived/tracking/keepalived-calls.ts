@@ -37,7 +37,7 @@ const thenFails = /^(?:(?!\b(?:fi|else|elif|esac|done|exit 0)\b|;;).)*?\bexit [1
  * Finds the commands in a shell script that start or stop Keepalived. The search uses text patterns and does not
  * evaluate the script.
  */
-export function findKeepalivedCalls(script: string): KeepalivedCall[] {
+export function findKeepalivedStartStopCommands(script: string): KeepalivedCall[] {
   // Most scripts do not mention Keepalived, so this quick test avoids the regular expressions.
   if (!script.includes('keepalived')) return [];
   const lines = script
@@ -63,8 +63,8 @@ interface StartedFile {
  */
 export function listExecutedFiles(argv: readonly string[]): StartedFile[] {
   const [program = ''] = argv;
-  const inner = findWrappedCommand(argv);
-  const script = scriptFileOf(argv);
+  const inner = findCommandStartedByWrapper(argv);
+  const script = findCustomScriptPath(argv);
   return [
     ...(inner ? listExecutedFiles(inner) : []),
     ...(program === '' ? [] : [{ path: program, access: 'run' } as const]),
@@ -79,7 +79,9 @@ const wrapper = /^(?:\/(?:usr\/)?bin\/)?(?:timeout|nice|ionice|setsid|nohup|env|
  * Returns the command that a wrapper such as `timeout` starts, or the first command of `sh -c`. Returns undefined
  * unless that command has an absolute path.
  */
-function findWrappedCommand([program = '', ...rest]: readonly string[]): readonly string[] | undefined {
+function findCommandStartedByWrapper([program = '', ...rest]: readonly string[]):
+  | readonly string[]
+  | undefined {
   const [option, text = ''] = rest;
   const isShell = /^(?:\/(?:usr\/)?bin\/)?(?:ba|da)?sh$/.test(program) && option === '-c';
   const words = isShell ? text.trim().split(/[\s;&|<>()]+/) : wrapper.test(program) ? rest : [];
@@ -92,7 +94,7 @@ const interpreter =
   /^(?:\/(?:usr\/)?(?:local\/)?bin\/)?(?:(?:ba|da|k|z)?sh|(?:python|perl|ruby|php|node)[\d.]*)$/;
 
 /** Returns the path of the custom script that a command runs, or undefined if it runs a standard system program. */
-export function scriptFileOf([program = '', script = '']: readonly string[]): string | undefined {
+export function findCustomScriptPath([program = '', script = '']: readonly string[]): string | undefined {
   if (interpreter.test(program)) return script.startsWith('/') ? script : undefined;
   return program.startsWith('/') && !/^\/(?:usr\/)?s?bin\/[^/]+$/.test(program) ? program : undefined;
 }
@@ -113,13 +115,13 @@ export function findScriptsActingOnKeepalived(
   configuration: NodeConfiguration,
   read: ReadScript,
 ): ActingScript[] {
-  return listConfiguredCommands(configuration).flatMap(({ argv, ...command }): ActingScript[] => {
+  return listCheckAndNotifyCommands(configuration).flatMap(({ argv, ...command }): ActingScript[] => {
     const files = listExecutedFiles(argv).flatMap(({ path }) =>
       path.startsWith('/') ? (read(path) ?? []) : [],
     );
-    const texts = [{ name: undefined, text: joinFirstCommand(argv) }, ...files];
+    const texts = [{ name: undefined, text: joinWordsBeforeShellOperator(argv) }, ...files];
     const found = texts.flatMap(({ name, text }) =>
-      findKeepalivedCalls(text).map((call) => ({ name, call })),
+      findKeepalivedStartStopCommands(text).map((call) => ({ name, call })),
     );
     const first = found.find(({ call }) => call.verb === 'start') ?? found[0];
     if (!first && command.check !== undefined && asks.test(argv.join(' ')))
@@ -135,12 +137,12 @@ export function findScriptsActingOnKeepalived(
  * Joins the words of a command into one string, up to the first `&&`, `;` or vertical bar. The rest never runs as a
  * command, because Keepalived uses no shell and passes those words as arguments.
  */
-function joinFirstCommand(argv: readonly string[]): string {
+function joinWordsBeforeShellOperator(argv: readonly string[]): string {
   const end = argv.findIndex((word) => /^[;&|]/.test(word));
   return argv.slice(0, end < 0 ? argv.length : end).join(' ');
 }
 
-function listConfiguredCommands(configuration: NodeConfiguration): Command[] {
+function listCheckAndNotifyCommands(configuration: NodeConfiguration): Command[] {
   const { scripts, trackProcesses, instances, syncGroups, virtualServers } = configuration;
   const owners = [...instances, ...syncGroups];
   const watched = new Set(owners.flatMap((owner) => owner.trackProcesses.map(({ name }) => name)));
@@ -156,11 +158,15 @@ function listConfiguredCommands(configuration: NodeConfiguration): Command[] {
         return { what: `vrrp_track_process ${name}`, check: name, argv: ['pidof', program], from };
       }),
     ...owners.flatMap(({ name, notifyScripts }) =>
-      notifyScripts.map(({ argv, from }) => ({ what: `${keywordOf(from)} of ${name}`, argv, from })),
+      notifyScripts.map(({ argv, from }) => ({
+        what: `${getDirectiveKeyword(from)} of ${name}`,
+        argv,
+        from,
+      })),
     ),
     ...virtualServers.flatMap(listVirtualServerScripts).map(({ argv, from, owner, server }) => ({
-      what: `${keywordOf(from)} of ${owner.directive.words.map(({ value }) => value).join(' ')}`,
-      ...(keywordOf(from) === 'notify_down' && { server }),
+      what: `${getDirectiveKeyword(from)} of ${owner.directive.words.map(({ value }) => value).join(' ')}`,
+      ...(getDirectiveKeyword(from) === 'notify_down' && { server }),
       argv,
       from,
     })),
@@ -184,6 +190,6 @@ export function listVirtualServerScripts({
   ];
 }
 
-function keywordOf({ directive }: BoundDirective): string {
+function getDirectiveKeyword({ directive }: BoundDirective): string {
   return directive.words[0].value;
 }

@@ -1,16 +1,16 @@
 import type { Word } from '../../../grammar/ast/nodes.ts';
 import { type TrackKeyword, trackWeights } from '../../../grammar/directives/entries.ts';
 import type { Span } from '../../../grammar/source/diagnostic.ts';
-import { isAtLeast } from '../../../grammar/source/release.ts';
+import { isReleaseAtLeast } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 import {
   type BlockContent,
   type BoundDirective,
-  entriesOf,
+  createIndentToColumn,
+  findListBlockEntries,
   getSourceOfWords,
-  indentOf,
 } from '../words/bound-directive.ts';
-import { effectiveValueOf, type ReadingLog, readLeadingInteger } from '../words/reading-log.ts';
+import { getValueUsedByKeepalived, type ReadingLog, readLeadingInteger } from '../words/reading-log.ts';
 import type { Definitions } from './tracked-objects.ts';
 
 /** An entry of a track_* block. */
@@ -53,11 +53,11 @@ export function readTrackLists(
   const { scripts, trackFiles, trackProcesses, vrrpBfds, misnamed } = definitions;
   const readListOfDefinedObjects = (
     keyword: TrackKeyword,
-    known: Parameters<typeof createDefinitionLookup>[0],
+    known: Parameters<typeof createTrackedNameLookup>[0],
     definition: string,
   ) =>
-    readTrackEntries(block, keyword, createDefinitionLookup(known, keyword, definition, misnamed, log), log);
-  const fileDefinition = isAtLeast(log.release, '2.1.0') ? 'track_file' : 'vrrp_track_file';
+    readTrackEntries(block, keyword, createTrackedNameLookup(known, keyword, definition, misnamed, log), log);
+  const fileDefinition = isReleaseAtLeast(log.release, '2.1.0') ? 'track_file' : 'vrrp_track_file';
   return {
     trackScripts: readListOfDefinedObjects('track_script', scripts, 'vrrp_script'),
     trackInterfaces: readTrackEntries(block, 'track_interface', interfaces, log),
@@ -81,16 +81,16 @@ function readTrackEntries(
 ): TrackEntry[] {
   const entries: TrackEntry[] = [];
   const firsts = new Map<string, BoundDirective>();
-  for (const entry of entriesOf(block, keyword)) {
+  for (const entry of findListBlockEntries(block, keyword)) {
     const name = entry.directive.words[0].value;
     const known = defaults(name, entry);
     if (!known) continue;
     const earlier = firsts.get(name);
-    if (earlier && isAtLeast(log.release, '2.0.0')) {
+    if (earlier && isReleaseAtLeast(log.release, '2.0.0')) {
       log.reportRepeatedLine(entry, earlier, `entry ${name}`);
       continue;
     }
-    const read = readWeight(entry, known, keyword, log);
+    const read = readTrackEntryWeight(entry, known, keyword, log);
     if (!read) continue;
     firsts.set(name, entry);
     entries.push({ name, ...read, from: entry });
@@ -112,14 +112,14 @@ function suggestTrackEntryFix({ directive }: BoundDirective): { at: Span; text: 
   const areNames = names.every(
     (name) => /^[A-Za-z_][\w.-]*$/.test(name) && !/^(?:weight|(?:no)?reverse)$/.test(name),
   );
-  return areNames ? { at, text: names.join(`\n${indentOf(at)}`) } : undefined;
+  return areNames ? { at, text: names.join(`\n${createIndentToColumn(at)}`) } : undefined;
 }
 
 /**
  * Returns a function that finds the definition, such as a vrrp_script, for a name in a track_* block. As in Keepalived,
  * only definitions earlier in the file are found.
  */
-function createDefinitionLookup(
+function createTrackedNameLookup(
   definitions: ReadonlyMap<string, Weight & { readonly isDisabled?: boolean }>,
   keyword: TrackKeyword,
   definition: string,
@@ -130,14 +130,17 @@ function createDefinitionLookup(
     const found = definitions.get(name);
     if (found && !found.isDisabled) return found;
     if (found)
-      log.markIgnored(entry, `Keepalived has disabled ${definition} ${name}: it finds no such program.`);
+      log.markDirectiveIgnored(
+        entry,
+        `Keepalived has disabled ${definition} ${name}: it finds no such program.`,
+      );
     else if (misnamed.has(name))
-      log.markIgnored(
+      log.markDirectiveIgnored(
         entry,
         `This release of Keepalived does not read the definition, because it expects the keyword ${definition}.`,
       );
     else
-      log.reportLine(entry, keepalivedFindings.notTracked, {
+      log.reportProblemOnLine(entry, keepalivedFindings.notTracked, {
         ignoredBecause: `No ${definition} ${name} is defined before this line: Keepalived ignores the entry.`,
         summary: `${keyword} ${name}: no such ${definition} at this point`,
         detail:
@@ -148,7 +151,7 @@ function createDefinitionLookup(
   };
 }
 
-function readWeight(
+function readTrackEntryWeight(
   entry: BoundDirective,
   known: Weight,
   keyword: TrackKeyword,
@@ -159,13 +162,14 @@ function readWeight(
   const hasWeight = second.value === 'weight' && third !== undefined;
   const isOdd = fourth !== undefined && fourth.value !== 'reverse' && fourth.value !== 'noreverse';
   const wrong = hasWeight ? (isOdd && strictKeywords.includes(keyword) ? fourth : undefined) : second;
-  if (wrong || !third) return reportUnexpectedWord(entry, wrong ?? second, keyword, log) ? known : undefined;
-  const says = isAtLeast(log.release, '2.0.18') ? fourth?.value : undefined;
+  if (wrong || !third)
+    return reportUnexpectedWordInTrackEntry(entry, wrong ?? second, keyword, log) ? known : undefined;
+  const says = isReleaseAtLeast(log.release, '2.0.18') ? fourth?.value : undefined;
   const reverse = says === 'reverse' ? true : says === 'noreverse' ? false : known.reverse;
-  return { weight: readWeightNumber(third, known.weight, keyword, log), reverse };
+  return { weight: parseAndClampTrackWeight(third, known.weight, keyword, log), reverse };
 }
 
-function readWeightNumber(
+function parseAndClampTrackWeight(
   { value: text, span }: Word,
   fallback: number,
   keyword: TrackKeyword,
@@ -173,7 +177,7 @@ function readWeightNumber(
 ): number {
   const { min, max, taken } = trackWeights[keyword];
   const reading = readLeadingInteger(text, -taken, taken);
-  const given = effectiveValueOf(reading);
+  const given = getValueUsedByKeepalived(reading);
   const reportInvalidWeight = (problem: string, detail: string) =>
     log.reportFinding(keepalivedFindings.valueNotUsed, {
       summary: `weight ${text} is ${problem} ${min} to ${max}`,
@@ -192,7 +196,7 @@ function readWeightNumber(
     reportInvalidWeight('not a number from', `Keepalived logs a message and uses ${given}.`);
   // Since 2.0, Keepalived changes a weight just outside the valid range to the nearest limit. Earlier releases use such
   // a weight unchanged.
-  const [least, most] = isAtLeast(log.release, '2.0.0') ? [min, max] : [-taken, taken];
+  const [least, most] = isReleaseAtLeast(log.release, '2.0.0') ? [min, max] : [-taken, taken];
   const used = Math.max(least, Math.min(most, given));
   if (used !== given) reportInvalidWeight('outside', `Keepalived logs a message and uses ${used}.`);
   return used;
@@ -202,16 +206,16 @@ function readWeightNumber(
  * Reports an unexpected word on a line of a track_* block, and returns true if Keepalived still uses the line. Releases
  * up to 2.0.17 use every line of track_script and track_interface, whatever follows the name (tested with 1.3.9).
  */
-function reportUnexpectedWord(
+function reportUnexpectedWordInTrackEntry(
   entry: BoundDirective,
   word: Word,
   keyword: TrackKeyword,
   log: ReadingLog,
 ): boolean {
   const isLenient = keyword === 'track_script' || keyword === 'track_interface';
-  const keeps = isLenient && !isAtLeast(log.release, '2.0.18');
+  const keeps = isLenient && !isReleaseAtLeast(log.release, '2.0.18');
   const reason = `'${word.value}' after ${entry.directive.words[0].value} ${keeps ? 'is ignored' : 'drops the entry'}`;
-  log.reportLine(entry, keepalivedFindings.surplusWords, {
+  log.reportProblemOnLine(entry, keepalivedFindings.surplusWords, {
     ...(!keeps && { ignoredBecause: `Keepalived drops the entry: ${reason}.` }),
     summary: reason,
     detail: `Keepalived reads one name per line in ${keyword}; only a weight may follow.`,

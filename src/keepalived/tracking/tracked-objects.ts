@@ -1,13 +1,18 @@
 import { rootTable } from '../../../grammar/directives/index.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { GlobalDefinitions } from '../global-settings.ts';
-import { findEquivalentKeywordOfLine } from '../words/bind.ts';
-import { argumentOf, argumentsOf, type BoundDirective, childrenNamed } from '../words/bound-directive.ts';
-import { reportIgnoredOption } from '../words/entry-words.ts';
-import { addressKey, type IpAddress, parseAddressIgnoringSuffix } from '../words/ip-address.ts';
+import { findValidSynonymOfLineKeyword } from '../words/bind.ts';
 import {
-  effectiveValueOf,
+  type BoundDirective,
+  findLinesByKeyword,
+  getKeywordArgument,
+  getKeywordArguments,
+} from '../words/bound-directive.ts';
+import { reportIgnoredOption } from '../words/entry-words.ts';
+import { type IpAddress, parseAddressIgnoringSuffix, toIpAddressKey } from '../words/ip-address.ts';
+import {
   getAllowedRange,
+  getValueUsedByKeepalived,
   type Reading,
   type ReadingLog,
   readLeadingInteger,
@@ -25,19 +30,21 @@ export type TrackedProcess = NonNullable<ReturnType<typeof readTrackProcess>>;
 
 /** Reads a track_file block. Returns undefined if the block names no file, so that Keepalived removes it. */
 function readTrackFile(block: BoundDirective, log: ReadingLog) {
-  const name = argumentOf(block);
-  const lines = childrenNamed(block, 'file').filter(({ directive }) => directive.words.length > 1);
-  const path = log.readFirstSetting({ children: lines }, 'file', (line) => ({ value: argumentOf(line) }));
+  const name = getKeywordArgument(block);
+  const lines = findLinesByKeyword(block, 'file').filter(({ directive }) => directive.words.length > 1);
+  const path = log.readFirstSetting({ children: lines }, 'file', (line) => ({
+    value: getKeywordArgument(line),
+  }));
   if (path === undefined)
-    return reportRemovedDefinition(block, `track_file ${name}`, 'it names no file', log);
+    return reportRemovedTrackFileOrProcess(block, `track_file ${name}`, 'it names no file', log);
   return {
     name,
     directive: block,
     path,
     // The weight of a track_file multiplies the number in the tracked file. With weight 0, any number other than 0
     // means FAULT.
-    ...readDefinitionWeight(block, 'track_file', log),
-    initial: readInitFile(block, log),
+    ...readWeightOfTrackableBlock(block, 'track_file', log),
+    initial: readInitFileSetting(block, log),
   };
 }
 
@@ -45,15 +52,15 @@ function readTrackFile(block: BoundDirective, log: ReadingLog) {
  * Reads init_file, the value that Keepalived writes to a tracked file at startup. If there are several lines, or
  * several numbers on a line, the last one is used.
  */
-function readInitFile(block: BoundDirective, log: ReadingLog) {
-  const lines = childrenNamed(block, 'init_file');
+function readInitFileSetting(block: BoundDirective, log: ReadingLog) {
+  const lines = findLinesByKeyword(block, 'init_file');
   const line = lines.pop();
   if (!line) return undefined;
-  for (const earlier of lines) log.markIgnored(earlier, 'A later init_file is used.');
+  for (const earlier of lines) log.markDirectiveIgnored(earlier, 'A later init_file is used.');
   let value = 0;
   /** Without `overwrite`, Keepalived writes the init_file value only if the tracked file does not exist. */
   let overwrite = false;
-  for (const text of argumentsOf(line)) {
+  for (const text of getKeywordArguments(line)) {
     if (/^\s*[-\d]/.test(text)) {
       const negative = /^\s*-/.test(text);
       const number = readStrictInteger(text.replace('-', ''), 0, negative ? 2_147_483_648 : 2_147_483_647);
@@ -68,9 +75,10 @@ function readInitFile(block: BoundDirective, log: ReadingLog) {
 
 /** Reads a vrrp_track_process block. Returns undefined if it names no process, so that Keepalived removes it. */
 function readTrackProcess(block: BoundDirective, log: ReadingLog) {
-  const name = argumentOf(block);
-  const argv = log.readFirstSetting(block, 'process', (line) => ({ value: argumentsOf(line) }));
-  if (!argv) return reportRemovedDefinition(block, `vrrp_track_process ${name}`, 'it names no process', log);
+  const name = getKeywordArgument(block);
+  const argv = log.readFirstSetting(block, 'process', (line) => ({ value: getKeywordArguments(line) }));
+  if (!argv)
+    return reportRemovedTrackFileOrProcess(block, `vrrp_track_process ${name}`, 'it names no process', log);
   const standard = argv.length > 1 ? 'exact' : undefined;
   /**
    * How Keepalived compares the arguments of the tracked process (param_match). Undefined means that it ignores them.
@@ -93,8 +101,8 @@ function readTrackProcess(block: BoundDirective, log: ReadingLog) {
     /** True if the full command line is compared, instead of the first 15 characters of the process name. */
     fullCommand:
       argv.length > 1 || argumentMatch !== undefined || log.findFlagLine(block, 'full_command') !== undefined,
-    ...readQuorum(block, log),
-    ...readDefinitionWeight(block, 'vrrp_track_process', log),
+    ...readTrackProcessQuorum(block, log),
+    ...readWeightOfTrackableBlock(block, 'vrrp_track_process', log),
     terminateDelayMs: readDelayMs('terminate_delay'),
     forkDelayMs: readDelayMs('fork_delay'),
   };
@@ -103,7 +111,7 @@ function readTrackProcess(block: BoundDirective, log: ReadingLog) {
 type Match = 'exact' | 'initial' | 'partial';
 
 function readParamMatch(line: BoundDirective): Reading<Match> {
-  const [word] = argumentsOf(line);
+  const [word] = getKeywordArguments(line);
   if (word === undefined) return { value: 'exact' };
   return word === 'initial' || word === 'partial'
     ? { value: word }
@@ -114,20 +122,20 @@ function readParamMatch(line: BoundDirective): Reading<Match> {
  * Reads quorum and quorum_max of a vrrp_track_process, which are the minimum and maximum number of processes.
  * Keepalived ignores a line that would put the minimum above the maximum.
  */
-function readQuorum(block: BoundDirective, log: ReadingLog) {
+function readTrackProcessQuorum(block: BoundDirective, log: ReadingLog) {
   let quorum = 1;
   let quorumMax: number | undefined;
-  for (const line of childrenNamed(block, 'quorum', 'quorum_max')) {
+  for (const line of findLinesByKeyword(block, 'quorum', 'quorum_max')) {
     const isLeast = line.directive.words[0].value === 'quorum';
     const reading = readLenientInteger(line);
-    const value = effectiveValueOf(reading);
+    const value = getValueUsedByKeepalived(reading);
     let problem = value === undefined && 'problem' in reading ? reading.problem : undefined;
     if (value !== undefined && isLeast && value > (quorumMax ?? Infinity)) problem = 'above quorum_max';
     if (value !== undefined && !isLeast && (value > 0 || quorum > 1) && value < quorum)
       problem = 'below quorum';
     if (problem !== undefined || value === undefined) {
       log.reportInvalidValue(line, problem ?? '', undefined, {
-        summary: `${line.directive.words[0].value} ${argumentOf(line)}: ${problem}`,
+        summary: `${line.directive.words[0].value} ${getKeywordArgument(line)}: ${problem}`,
         at: line.directive.span,
         help: 'give a quorum that is not above quorum_max',
       });
@@ -140,13 +148,13 @@ function readQuorum(block: BoundDirective, log: ReadingLog) {
   return { quorum, quorumMax };
 }
 
-function reportRemovedDefinition(
+function reportRemovedTrackFileOrProcess(
   block: BoundDirective,
   what: string,
   reason: string,
   log: ReadingLog,
 ): undefined {
-  log.reportLine(block, keepalivedFindings.definitionRemoved, {
+  log.reportProblemOnLine(block, keepalivedFindings.definitionRemoved, {
     ignoredBecause: `Keepalived removes it: ${reason}.`,
     summary: `${what} is removed: ${reason}`,
     detail: 'Keepalived ignores entries that name it: the instance runs without this check.',
@@ -168,35 +176,35 @@ const weightRules = {
 } as const;
 
 /** Reads the `weight N [reverse]` lines of a track_file, vrrp_track_process or bfd_instance block. */
-function readDefinitionWeight(block: BoundDirective, kind: keyof typeof weightRules, log: ReadingLog) {
+function readWeightOfTrackableBlock(block: BoundDirective, kind: keyof typeof weightRules, log: ReadingLog) {
   const [limit, fallback, firstWins, keepsReverse] = weightRules[kind];
   let weight: number = fallback;
   let reverse = false;
   let used: BoundDirective | undefined;
-  for (const line of childrenNamed(block, 'weight')) {
+  for (const line of findLinesByKeyword(block, 'weight')) {
     if (line.directive.words.length === 1) {
-      log.markIgnored(line, 'No number follows: Keepalived logs the line and ignores it.');
+      log.markDirectiveIgnored(line, 'No number follows: Keepalived logs the line and ignores it.');
       continue;
     }
     if (firstWins && weight !== fallback) {
       if (used) log.reportRepeatedLine(line, used, 'weight');
       continue;
     }
-    const reading = readLeadingInteger(argumentOf(line), -limit, limit);
-    const value = effectiveValueOf(reading);
+    const reading = readLeadingInteger(getKeywordArgument(line), -limit, limit);
+    const value = getValueUsedByKeepalived(reading);
     if ('problem' in reading) {
-      log.reportLine(line, keepalivedFindings.valueNotUsed, {
+      log.reportProblemOnLine(line, keepalivedFindings.valueNotUsed, {
         ...(value === undefined && {
           ignoredBecause: `The weight is invalid (${reading.problem}). Keepalived ignores it.`,
         }),
-        summary: `weight ${argumentOf(line)}: ${reading.problem}`,
+        summary: `weight ${getKeywordArgument(line)}: ${reading.problem}`,
         detail: `Keepalived logs a message and uses ${value ?? fallback}.`,
         help: `give a weight from -${limit} to ${limit}`,
       });
     }
     if (value === undefined && !keepsReverse) continue;
     weight = value ?? weight;
-    reverse ||= argumentOf(line, 1) === 'reverse';
+    reverse ||= getKeywordArgument(line, 1) === 'reverse';
     used = line;
   }
   return { weight, reverse };
@@ -218,7 +226,7 @@ function readBfdInstance(
   earlier: readonly { readonly name: string; readonly session: BfdEndpoints | undefined }[],
   log: ReadingLog,
 ) {
-  const name = argumentOf(block);
+  const name = getKeywordArgument(block);
   let problem: string | undefined;
   if (name.length > maxNameLength) problem = `its name is longer than ${maxNameLength} characters`;
   else if (earlier.some((other) => other.name === name)) problem = 'there is one of this name already';
@@ -229,7 +237,7 @@ function readBfdInstance(
     name,
     directive: block,
     // The weight of a bfd_instance is the default for the track_bfd lines that have no weight.
-    ...readDefinitionWeight(block, 'bfd_instance', log),
+    ...readWeightOfTrackableBlock(block, 'bfd_instance', log),
     /** Whether Keepalived notifies its VRRP process and its checker process when the BFD session goes up or down. */
     informs: { vrrp: vrrp !== undefined || !checker, checker: checker !== undefined || !vrrp },
     /**
@@ -250,9 +258,9 @@ function reportDisabledBfdInstance(
   log: ReadingLog,
   ignoredBecause?: string,
 ): undefined {
-  log.reportLine(block, keepalivedFindings.definitionRemoved, {
+  log.reportProblemOnLine(block, keepalivedFindings.definitionRemoved, {
     ...(ignoredBecause !== undefined && { ignoredBecause }),
-    summary: `bfd_instance ${argumentOf(block)} is disabled: ${reason}`,
+    summary: `bfd_instance ${getKeywordArgument(block)} is disabled: ${reason}`,
     detail: 'Keepalived opens no session. Entries that track it always see it as down.',
     help: 'correct the block, or delete it together with the entries that name it',
   });
@@ -264,19 +272,20 @@ interface BfdEndpoints {
 }
 
 function readBfdSession(block: BoundDirective, earlier: readonly BfdEndpoints[], log: ReadingLog) {
-  const lines = childrenNamed(block, 'neighbor_ip', 'neighbour_ip');
-  const malformed = lines.find((line) => !parseAddressIgnoringSuffix(argumentOf(line)));
-  if (malformed) return reportDisabledBfdInstance(block, `${argumentOf(malformed)} is not an address`, log);
-  const neighbor = parseAddressIgnoringSuffix(argumentOf(lines.at(-1) ?? block));
+  const lines = findLinesByKeyword(block, 'neighbor_ip', 'neighbour_ip');
+  const malformed = lines.find((line) => !parseAddressIgnoringSuffix(getKeywordArgument(line)));
+  if (malformed)
+    return reportDisabledBfdInstance(block, `${getKeywordArgument(malformed)} is not an address`, log);
+  const neighbor = parseAddressIgnoringSuffix(getKeywordArgument(lines.at(-1) ?? block));
   if (lines.length === 0 || !neighbor) return reportDisabledBfdInstance(block, 'it has no neighbor_ip', log);
   const source = log.readLastSetting<IpAddress | undefined>(block, 'source_ip', undefined, (line) => {
-    const value = parseAddressIgnoringSuffix(argumentOf(line));
+    const value = parseAddressIgnoringSuffix(getKeywordArgument(line));
     return value ? { value } : { problem: 'not an address' };
   }).value;
   if (source && source.family !== neighbor.family)
     return reportDisabledBfdInstance(block, 'source_ip and neighbor_ip are of different families', log);
   const endpointsKeyOf = (ends: BfdEndpoints) =>
-    `${addressKey(ends.neighbor)} ${ends.source ? addressKey(ends.source) : ''}`;
+    `${toIpAddressKey(ends.neighbor)} ${ends.source ? toIpAddressKey(ends.source) : ''}`;
   if (earlier.some((ends) => endpointsKeyOf(ends) === endpointsKeyOf({ neighbor, source })))
     return reportDisabledBfdInstance(block, 'another session has its addresses', log);
   const ttl = log.readLastSetting(
@@ -302,7 +311,7 @@ function readBfdSession(block: BoundDirective, earlier: readonly BfdEndpoints[],
 
 function readBfdNumber(line: BoundDirective): Reading<number> {
   const [low, high] = getAllowedRange(line);
-  const text = argumentOf(line);
+  const text = getKeywordArgument(line);
   const value = /^\s*-1$/.test(text) && low < 0 ? -1 : readStrictInteger(text, Math.max(0, low), high);
   return value === undefined ? { problem: `not a number from ${low} to ${high}` } : { value };
 }
@@ -310,7 +319,7 @@ function readBfdNumber(line: BoundDirective): Reading<number> {
 /** Reads a number of milliseconds with up to three decimal places. */
 function readMilliseconds(line: BoundDirective): Reading<number> {
   const [low, high] = getAllowedRange(line);
-  const value = readStrictDecimal(argumentOf(line), 3, low, high);
+  const value = readStrictDecimal(getKeywordArgument(line), 3, low, high);
   return value === undefined ? { problem: `not a number from ${low} to ${high}` } : { value };
 }
 
@@ -337,23 +346,28 @@ export class Definitions {
     const misnamed = blocks.filter(
       ({ verdict, directive }) =>
         verdict?.kind === 'unknown' &&
-        findEquivalentKeywordOfLine(directive, rootTable, log.release) !== undefined,
+        findValidSynonymOfLineKeyword(directive, rootTable, log.release) !== undefined,
     );
-    this.misnamed = new Set(misnamed.map((block) => argumentOf(block)));
+    this.misnamed = new Set(misnamed.map((block) => getKeywordArgument(block)));
     this.globals = globals;
     this.log = log;
   }
 
   /** Reads a vrrp_script, track_file, vrrp_track_process or bfd_instance block, and skips any other block. */
-  readTopLevelBlock(block: BoundDirective): void {
+  readTrackableBlock(block: BoundDirective): void {
     const { log } = this;
     const keyword = block.directive.words[0].value;
     if (keyword === 'vrrp_script') {
-      addDefinition(this.scripts, readVrrpScript(block, this.globals.scriptUser?.value, log), keyword, log);
+      registerTrackableBlockByName(
+        this.scripts,
+        readVrrpScript(block, this.globals.scriptUser?.value, log),
+        keyword,
+        log,
+      );
     } else if (keyword === 'track_file' || keyword === 'vrrp_track_file') {
-      addDefinition(this.trackFiles, readTrackFile(block, log), keyword, log);
+      registerTrackableBlockByName(this.trackFiles, readTrackFile(block, log), keyword, log);
     } else if (keyword === 'vrrp_track_process') {
-      addDefinition(this.trackProcesses, readTrackProcess(block, log), keyword, log);
+      registerTrackableBlockByName(this.trackProcesses, readTrackProcess(block, log), keyword, log);
     } else if (keyword === 'bfd_instance') {
       const bfd = readBfdInstance(block, this.bfdInstances, log);
       if (bfd) this.bfdInstances.push(bfd);
@@ -366,12 +380,9 @@ export class Definitions {
  * Stores a vrrp_script, track_file or vrrp_track_process under its name. A second block with the same name is reported
  * and not stored, because Keepalived uses the first.
  */
-function addDefinition<T extends { readonly name: string; readonly directive: BoundDirective }>(
-  known: Map<string, T>,
-  found: T | undefined,
-  keyword: string,
-  log: ReadingLog,
-): void {
+function registerTrackableBlockByName<
+  T extends { readonly name: string; readonly directive: BoundDirective },
+>(known: Map<string, T>, found: T | undefined, keyword: string, log: ReadingLog): void {
   if (!found) return;
   const earlier = known.get(found.name);
   if (!earlier) {
@@ -379,7 +390,7 @@ function addDefinition<T extends { readonly name: string; readonly directive: Bo
     return;
   }
   const { name, directive } = found;
-  log.reportLine(directive, keepalivedFindings.skippedBlock, {
+  log.reportProblemOnLine(directive, keepalivedFindings.skippedBlock, {
     ignoredBecause: `A ${keyword} ${name} was defined before; Keepalived uses the first.`,
     summary: `a second ${keyword} ${name} is not used`,
     detail: `Every ${keyword.replace('vrrp_', '').replace(/^(?=script)/, 'track_')} uses the first one with this name.`,

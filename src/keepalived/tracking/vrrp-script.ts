@@ -1,18 +1,18 @@
 import { type ReportDetails, sameAfterMigration } from '../../../grammar/source/diagnostic.ts';
-import { isAtLeast, type Release } from '../../../grammar/source/release.ts';
+import { isReleaseAtLeast, type Release } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
-import { hasCommandPassword } from '../secrets.ts';
+import { commandContainsPassword } from '../secrets.ts';
 import {
-  argumentOf,
-  argumentSpan,
-  argumentsOf,
   type BoundDirective,
-  childrenNamed,
+  findLinesByKeyword,
+  getArgumentPosition,
+  getKeywordArgument,
+  getKeywordArguments,
   getSourceOfWords,
 } from '../words/bound-directive.ts';
 import {
-  effectiveValueOf,
   getAllowedRange,
+  getValueUsedByKeepalived,
   parseSecondsAsMs,
   type Reading,
   type ReadingLog,
@@ -57,7 +57,7 @@ export function splitScriptWords(text: string): string[] | undefined {
     const character = text[index] ?? '';
     if (character === '\\') {
       if (index + 1 === text.length) return undefined;
-      const escaped = unescapeAt(text, index);
+      const escaped = decodeBackslashEscapeAt(text, index);
       word = (word ?? '') + escaped.text;
       index += escaped.length - 1;
     } else if (quote !== '') {
@@ -88,7 +88,7 @@ const simpleEscapes: Record<string, string> = {
   v: '\v',
 };
 
-function unescapeAt(text: string, index: number): { text: string; length: number } {
+function decodeBackslashEscapeAt(text: string, index: number): { text: string; length: number } {
   const next = text[index + 1] ?? '';
   const simple = simpleEscapes[next];
   if (simple !== undefined) return { text: simple, length: 2 };
@@ -119,9 +119,9 @@ interface ScriptCall {
 }
 
 /** Parses the command of a script directive. `line` is the whole line, including the keyword. */
-export function readScriptCall(line: string, release: Release): ScriptCall {
-  if (!isAtLeast(release, '2.0.6')) return readScriptCallInOldReleases(line, release);
-  const isCured = isAtLeast(release, '2.3.2');
+export function parseScriptLine(line: string, release: Release): ScriptCall {
+  if (!isReleaseAtLeast(release, '2.0.6')) return parseScriptLineOfOldRelease(line, release);
+  const isCured = isReleaseAtLeast(release, '2.3.2');
   const [, command = '', ...rest] = (isCured ? splitLineKeepingEscapes(line) : splitScriptWords(line)) ?? [];
   return { argv: splitScriptWords(command) ?? [], rest };
 }
@@ -151,10 +151,10 @@ const plainCommand = /^[\w./:@%+,=\- \t]*$/;
  * run the command through a shell, so redirections, variables and quotes work (tested with 1.2.19, 1.2.24 and 1.3.9,
  * but not with 1.4).
  */
-function readScriptCallInOldReleases(line: string, release: Release): ScriptCall {
+function parseScriptLineOfOldRelease(line: string, release: Release): ScriptCall {
   const words = line.match(/"[^"]*"|[^\s"]+/g) ?? [];
   const [, command = '', ...rest] = words.map((word) => word.replace(/^"(.*)"$/s, '$1'));
-  const isRunByShell = !isAtLeast(release, '2.0.0') && !plainCommand.test(command);
+  const isRunByShell = !isReleaseAtLeast(release, '2.0.0') && !plainCommand.test(command);
   return { argv: isRunByShell ? ['/bin/sh', '-c', command] : command.split(/\s+/).filter(Boolean), rest };
 }
 
@@ -172,8 +172,8 @@ const shellSigns = /^~|^[A-Za-z_]\w*=|\$[\w{(]|`|.[;&|]$/;
  * Keepalived then logs `cannot be accessed` or `Cannot find script` and disables the script (tested with 2.2.7).
  * Earlier releases run the command through a shell.
  */
-export function isShellOnlyCommand(command: string, release: Release): boolean {
-  return isAtLeast(release, '2.0.0') && (shellWords.has(command) || shellSigns.test(command));
+export function isProgramNameShellSyntax(command: string, release: Release): boolean {
+  return isReleaseAtLeast(release, '2.0.0') && (shellWords.has(command) || shellSigns.test(command));
 }
 
 /**
@@ -192,9 +192,9 @@ export function reportDisabledCheck(
   summary: string,
   log: ReadingLog,
 ): boolean {
-  if (isShellOnlyCommand(command, log.release)) return true;
-  if (!isAtLeast(log.release, '2.0.0') || !copiedSigns.test(command)) return false;
-  log.reportLine(line, keepalivedFindings.checkDisabled, {
+  if (isProgramNameShellSyntax(command, log.release)) return true;
+  if (!isReleaseAtLeast(log.release, '2.0.0') || !copiedSigns.test(command)) return false;
+  log.reportProblemOnLine(line, keepalivedFindings.checkDisabled, {
     summary,
     detail: `Keepalived finds no program called ${command.split(/\s/, 1)[0]}${/\s/.test(command) ? '…' : ''} and disables the check.`,
     help: 'type the command again with straight quotes and plain spaces, and try the check with Keepalived first',
@@ -217,11 +217,11 @@ export type VrrpScript = NonNullable<ReturnType<typeof readVrrpScript>>;
 
 /** Reads a vrrp_script block. Returns undefined if it has no usable command, so that Keepalived removes it. */
 export function readVrrpScript(block: BoundDirective, inherited: ScriptUser | undefined, log: ReadingLog) {
-  const name = argumentOf(block);
+  const name = getKeywordArgument(block);
   const argv = readLastScriptCommand(block, name, log);
-  const scriptLine = childrenNamed(block, 'script').at(-1) ?? block;
+  const scriptLine = findLinesByKeyword(block, 'script').at(-1) ?? block;
   if (!argv) {
-    log.reportLine(block, keepalivedFindings.scriptRemoved, {
+    log.reportProblemOnLine(block, keepalivedFindings.scriptRemoved, {
       ignoredBecause: 'Keepalived removes a vrrp_script without a command.',
       summary: `vrrp_script ${name} has no command that Keepalived can use`,
       detail: 'Keepalived removes it and every track_script entry that names it.',
@@ -231,28 +231,30 @@ export function readVrrpScript(block: BoundDirective, inherited: ScriptUser | un
     return undefined;
   }
   const readInterval = (line: BoundDirective) =>
-    isAtLeast(log.release, '2.3.2') ? readDecimalInterval(line, log.release) : readIntegerInterval(line);
+    isReleaseAtLeast(log.release, '2.3.2')
+      ? readDecimalInterval(line, log.release)
+      : readIntegerInterval(line);
   const intervalMs = log.readLastSetting(block, 'interval', 1000, readInterval).value;
   const timeoutMs = log.readLastSetting(block, 'timeout', 0, readInterval).value;
   const [command = ''] = argv;
   const isDisabled = reportDisabledCheck(scriptLine, command, `vrrp_script ${name} never runs`, log);
   if (isDisabled)
-    log.markIgnored(
+    log.markDirectiveIgnored(
       block,
       'Keepalived finds no program of this name, and disables the script: it has no effect.',
     );
   const initFail = log.findFlagLine(block, 'init_fail');
   // Since 2.0, init_fail in a vrrp_script has no effect, because Keepalived resets the script's initial state when a
   // track_script line names it (measured with 2.0.20 to 2.4.3).
-  if (initFail && !isAtLeast(log.release, '2.0.0')) {
-    log.reportLine(initFail, keepalivedFindings.initFail, {
+  if (initFail && !isReleaseAtLeast(log.release, '2.0.0')) {
+    log.reportProblemOnLine(initFail, keepalivedFindings.initFail, {
       summary: `vrrp_script ${name} counts as failed until it has succeeded`,
       detail: 'Releases up to 1.4 apply init_fail. The translated check needs only one success.',
       help: 'after the migration, make sure that the check succeeds before a node takes over the VIPs',
     });
   }
-  if (linkedDirectory.test(command) && isAtLeast(log.release, '2.3.0')) {
-    log.reportLine(scriptLine, keepalivedFindings.symlinkedScript, {
+  if (linkedDirectory.test(command) && isReleaseAtLeast(log.release, '2.3.0')) {
+    log.reportProblemOnLine(scriptLine, keepalivedFindings.symlinkedScript, {
       summary: `vrrp_script ${name} may have been disabled: the path of ${command} has a symbolic link`,
       detail:
         'From 2.3.0 on Keepalived disables a script that runs as root if a directory of its path is a link, as /bin usually is.',
@@ -272,29 +274,29 @@ export function readVrrpScript(block: BoundDirective, inherited: ScriptUser | un
     isDisabled,
     intervalMs,
     timeoutMs: timeoutMs || intervalMs,
-    rise: log.readLastSetting(block, 'rise', 1, readCount).value,
-    fall: log.readLastSetting(block, 'fall', 1, readCount).value,
+    rise: log.readLastSetting(block, 'rise', 1, readRiseOrFallCount).value,
+    fall: log.readLastSetting(block, 'fall', 1, readRiseOrFallCount).value,
     weight: log.readLastSetting(block, 'weight', 0, (line) => readScriptWeight(line, log)).value,
     // Once a weight line has `reverse`, later weight lines do not turn it off.
     reverse:
-      isAtLeast(log.release, '2.0.18') &&
-      childrenNamed(block, 'weight').some((line) => argumentOf(line, 1) === 'reverse'),
+      isReleaseAtLeast(log.release, '2.0.18') &&
+      findLinesByKeyword(block, 'weight').some((line) => getKeywordArgument(line, 1) === 'reverse'),
     /**
      * The user that runs the vrrp_script, from its `user` line or from script_user. Without either, Keepalived uses
      * keepalived_script if that account exists, and root otherwise.
      */
-    user: log.readLastSetting(block, 'user', inherited, readUser).value,
+    user: log.readLastSetting(block, 'user', inherited, readScriptUserAndGroup).value,
   };
 }
 
-const readCount = (bound: BoundDirective) => readLenientInteger(bound, 1);
+const readRiseOrFallCount = (bound: BoundDirective) => readLenientInteger(bound, 1);
 
 /** Matches the directories that are symbolic links into /usr on nearly all current distributions. */
 const linkedDirectory = /^\/(?:bin|sbin|lib|lib64)\//;
 
 /** Reads `USER [GROUP]`. Releases after 2.4.3 also accept `USER :GROUP`. */
-export function readUser(bound: BoundDirective): Reading<ScriptUser> {
-  const [user, word] = argumentsOf(bound);
+export function readScriptUserAndGroup(bound: BoundDirective): Reading<ScriptUser> {
+  const [user, word] = getKeywordArguments(bound);
   if (user === undefined) return { problem: 'it names no user' };
   const group = word?.replace(/^:/, '');
   return { value: group === undefined ? { user } : { user, group } };
@@ -307,9 +309,9 @@ function readLastScriptCommand(
   log: ReadingLog,
 ): readonly string[] | undefined {
   let used: { readonly argv: readonly string[]; readonly line: BoundDirective } | undefined;
-  for (const line of childrenNamed(block, 'script')) {
-    const argv = readCommand(line, name, log);
-    if (used) log.markIgnored(argv ? used.line : line, 'Another script line is used.');
+  for (const line of findLinesByKeyword(block, 'script')) {
+    const argv = readVrrpScriptCommand(line, name, log);
+    if (used) log.markDirectiveIgnored(argv ? used.line : line, 'Another script line is used.');
     if (argv) used = { argv, line };
   }
   return used?.argv;
@@ -327,10 +329,10 @@ export function reportUnquotedCommand(
   const found = getSourceOfWords(line.directive, 1, words.length - 1);
   const command = [...argv, ...rest];
   // Releases up to 1.4 run every command through a shell, so the suggestion needs no `sh -c` for them.
-  const needsShell = isAtLeast(log.release, '2.0.0') && findShellSyntax(command) !== undefined;
+  const needsShell = isReleaseAtLeast(log.release, '2.0.0') && findShellSyntax(command) !== undefined;
   const arePlain = command.every((word) => !/["'\\]/.test(word) && !(needsShell && /\s/.test(word)));
   const whole = command.map((word) => (/^\S+$/.test(word) ? word : `'${word}'`)).join(' ');
-  log.reportLine(line, keepalivedFindings.scriptArguments, {
+  log.reportProblemOnLine(line, keepalivedFindings.scriptArguments, {
     ...message,
     ...(surplus && { at: surplus.span }),
     help: needsShell
@@ -345,16 +347,18 @@ export function reportUnquotedCommand(
 
 /** Reads the command of a check. It warns if Keepalived drops the arguments because the command is not quoted. */
 export function readCheckCommand(line: BoundDirective, owner: string, log: ReadingLog): readonly string[] {
-  const call = readScriptCall(line.directive.text, log.release);
+  const call = parseScriptLine(line.directive.text, log.release);
   const { argv, rest } = call;
   // The warning about unquoted arguments appears in the migration report, so it must not repeat arguments that contain
   // a password.
-  const dropped = hasCommandPassword(line.directive.text) ? 'the arguments' : `'${rest.join(' ')}'`;
+  const dropped = commandContainsPassword(line.directive.text) ? 'the arguments' : `'${rest.join(' ')}'`;
   const detail = `Keepalived drops ${dropped}: only the first word after ${line.directive.words[0].value} is the command line.`;
   // The sentence about the effect after the migration is left out for a check that Keepalived disables, because the
   // warning about the disabled check covers that.
   const after =
-    copiedSigns.test(argv[0] ?? '') && isAtLeast(log.release, '2.0.0') ? undefined : sameAfterMigration;
+    copiedSigns.test(argv[0] ?? '') && isReleaseAtLeast(log.release, '2.0.0')
+      ? undefined
+      : sameAfterMigration;
   if (rest.length > 0)
     reportUnquotedCommand(
       line,
@@ -365,7 +369,11 @@ export function readCheckCommand(line: BoundDirective, owner: string, log: Readi
   return argv;
 }
 
-function readCommand(line: BoundDirective, name: string, log: ReadingLog): readonly string[] | undefined {
+function readVrrpScriptCommand(
+  line: BoundDirective,
+  name: string,
+  log: ReadingLog,
+): readonly string[] | undefined {
   const argv = readCheckCommand(line, `vrrp_script ${name}`, log);
   const [command = ''] = argv;
   const opened = parseInputRedirection(command);
@@ -392,7 +400,7 @@ function readIntegerInterval(bound: BoundDirective): Reading<number> {
 
 /** Reads an interval in seconds with up to three decimals, as releases since 2.3.2 do. */
 function readDecimalInterval(bound: BoundDirective, release: Release): Reading<number> {
-  const reading = parseSecondsAsMs(argumentOf(bound), 0, 4_294_000, release, 3);
+  const reading = parseSecondsAsMs(getKeywordArgument(bound), 0, 4_294_000, release, 3);
   // Keepalived replaces a script interval or timeout of 0 with 1 second.
   if ('value' in reading) return reading.value === 0 ? noInterval : reading;
   return reading.instead === 0 ? { ...reading, instead: 1000, shown: '1 s' } : reading;
@@ -400,15 +408,15 @@ function readDecimalInterval(bound: BoundDirective, release: Release): Reading<n
 
 /** Reads the weight of a vrrp_script. Keepalived logs a weight that is out of range, but still uses it. */
 function readScriptWeight(bound: BoundDirective, log: ReadingLog): Reading<number> {
-  const text = argumentOf(bound);
+  const text = getKeywordArgument(bound);
   const reading = readLeadingInteger(text, -2_147_483_648, 2_147_483_647);
-  const weight = effectiveValueOf(reading);
+  const weight = getValueUsedByKeepalived(reading);
   const [low, high] = getAllowedRange(bound);
   if (weight !== undefined && (weight < low || weight > high)) {
     log.reportFinding(keepalivedFindings.valueNotUsed, {
       summary: `weight ${text} is outside ${low} to ${high}`,
       detail: 'Keepalived logs a message but uses the weight anyway.',
-      at: argumentSpan(bound),
+      at: getArgumentPosition(bound),
       help: `give a weight from ${low} to ${high}`,
     });
   }

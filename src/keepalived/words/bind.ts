@@ -2,8 +2,8 @@ import type { Block, ConfigurationAst, Directive, Statement, Word } from '../../
 import {
   findBlocksWithKeyword,
   findEquivalentKeyword,
-  firstReleaseOf,
   lookUpKeyword,
+  parseFirstSupportedRelease,
   rootTable,
   suggestKeyword,
 } from '../../../grammar/directives/index.ts';
@@ -11,12 +11,12 @@ import type { Body, DirectiveSpec, DirectiveTable } from '../../../grammar/direc
 import {
   type Diagnostic,
   findingsPerStage,
+  joinSpans,
   type ReportDetails,
   type Reported,
   report,
-  spanBetween,
 } from '../../../grammar/source/diagnostic.ts';
-import { isAtLeast, type Release, toKeepalivedOptionValue } from '../../../grammar/source/release.ts';
+import { isReleaseAtLeast, type Release, toKeepalivedOptionValue } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { BoundDirective } from './bound-directive.ts';
 import { findServerHeaderProblem } from './ip-address.ts';
@@ -49,7 +49,7 @@ interface OpenBlock {
   spilled?: Directive;
 }
 
-function isServer(spec: DirectiveSpec | undefined): boolean {
+function isVirtualOrRealServerKeyword(spec: DirectiveSpec | undefined): boolean {
   return spec?.keyword === 'virtual_server' || spec?.keyword === 'real_server';
 }
 
@@ -69,7 +69,7 @@ function reportInvalidBlockName(directive: Directive, keyword: string, summary: 
   const [first, last] = [names[0], names.at(-1)];
   const isOneLine = first && last && first !== last && first.span.line === last.span.line;
   const suggestion = isOneLine && {
-    at: spanBetween(first.span, last.span),
+    at: joinSpans(first.span, last.span),
     text: names.map(({ value }) => value).join('_'),
   };
   const help = suggestion ? 'give it a name without spaces' : `write: ${keyword} NAME {`;
@@ -96,7 +96,7 @@ function reportSkippedServer(directive: Directive, keyword: string, problem: str
  * Builds the error that Keepalived crashes, because the first virtual_server or real_server has neither a valid address
  * nor an opening brace.
  */
-function reportLinesWithoutServer(directive: Directive, keyword: string): Diagnostic {
+function reportCrashOnMalformedServer(directive: Directive, keyword: string): Diagnostic {
   return report(keepalivedFindings.serverCrash, {
     summary: `this line belongs to no ${keyword}`,
     detail: 'Keepalived crashes: the server has neither an address that it can read nor a {.',
@@ -115,7 +115,7 @@ function reportDuplicateBlockName(directive: Directive, earlier: Directive, key:
   });
 }
 
-function reportSecondGroupList(directive: Directive, earlier: Directive, path: string): Diagnostic {
+function reportDuplicateGroupBlock(directive: Directive, earlier: Directive, path: string): Diagnostic {
   return report(keepalivedFindings.skippedBlock, {
     summary: `a second group in ${path} is skipped`,
     detail: `Keepalived uses the first list. It treats the end of the second list as the end of ${path}, so the rest of that block is lost.`,
@@ -147,7 +147,7 @@ function reportMissingOpeningBrace(
 
 /** Returns the sentence that describes what Keepalived does if a keyword has no value. */
 export function describeMissingValueEffect(release: Release): string {
-  return isAtLeast(release, '1.3.0')
+  return isReleaseAtLeast(release, '1.3.0')
     ? 'The keyword has no value: Keepalived exits at this line.'
     : 'The keyword has no value: Keepalived uses a default, or crashes.';
 }
@@ -158,7 +158,7 @@ export function reportMissingValue(
   release: Release,
   argument = 'VALUE',
 ): Diagnostic {
-  const exits = isAtLeast(release, '1.3.0');
+  const exits = isReleaseAtLeast(release, '1.3.0');
   return report(exits ? keepalivedFindings.missingWord : keepalivedFindings.missingWordIgnored, {
     summary: `${keyword} lacks its value`,
     detail: exits ? 'Keepalived exits at this line.' : 'Before 1.3.0 Keepalived uses a default, or crashes.',
@@ -181,7 +181,7 @@ function reportBraceReadAsInterface(block: Block, path: string): Diagnostic {
  * Builds the warning about an unexpected pair of braces after an unknown keyword or a list entry. Keepalived treats the
  * } as the end of the surrounding block.
  */
-function reportBlockClosingParent(
+function reportBraceEndingOuterBlockEarly(
   { path, body }: OpenBlock,
   head: Directive,
   block: Block | undefined,
@@ -257,7 +257,7 @@ function reportUnknownKeyword(unknown: UnknownWord): Diagnostic {
   if (ofOthers) return reportKeywordOfOtherRelease(unknown, ofOthers);
   const where = describeBlockPath(keywords.join('/'));
   const meant = suggests ? suggestKeywordCorrection(unknown) : {};
-  const after = describeLostCheck(meant.suggestion?.text ?? word.value);
+  const after = describeCheckMissingAfterMigration(meant.suggestion?.text ?? word.value);
   return report(keepalivedFindings.unknownKeyword, {
     summary: `${after ? 'a check has no effect: ' : ''}unknown keyword '${word.value}' ${where}`,
     detail: describeUnknownKeywordEffect(release),
@@ -275,7 +275,7 @@ function describeBlockPath(block: string): string {
  * If an ignored keyword is vrrp_script or a track_* keyword, returns the sentence that the check is also missing after
  * the migration. Other ignored keywords do not affect failover, and get no such sentence.
  */
-function describeLostCheck(keyword: string): string | undefined {
+function describeCheckMissingAfterMigration(keyword: string): string | undefined {
   const isCheck = /^(?:(?:vrrp_)?track_(?:script|file|process|interface|bfd)|vrrp_script)$/.test(keyword);
   return isCheck ? 'After the migration the check is missing too.' : undefined;
 }
@@ -287,11 +287,11 @@ function suggestKeywordCorrection({
   release,
 }: UnknownWord): Partial<ReportDetails> {
   const [{ value, span }] = directive.words;
-  const split = detectSplitKeyword(directive, table, release);
+  const split = detectKeywordSplitBySpace(directive, table, release);
   if (split) return { at: split.at, help: `write ${split.text} as one word`, suggestion: split };
-  const name = findEquivalentKeywordOfLine(directive, table, release);
+  const name = findValidSynonymOfLineKeyword(directive, table, release);
   if (name !== undefined) {
-    const detail = describeMisnamedKeywordEffect(keywords, release);
+    const detail = describeEffectOfWrongKeywordName(keywords, release);
     return { detail, help: `write '${name}' here`, suggestion: { at: span, text: name } };
   }
   const near = suggestKeyword(value, table, release);
@@ -306,7 +306,7 @@ function suggestKeywordCorrection({
  * If a line uses a keyword from another Keepalived release or from another block, returns the equivalent keyword that
  * is valid here.
  */
-export function findEquivalentKeywordOfLine(
+export function findValidSynonymOfLineKeyword(
   { words }: Directive,
   table: DirectiveTable,
   release: Release,
@@ -315,17 +315,17 @@ export function findEquivalentKeywordOfLine(
 }
 
 /** Detects a keyword that a space has split into two words, as in `lb _kind NAT` or `vrrp instance VI_1`. */
-function detectSplitKeyword({ words }: Directive, table: DirectiveTable, release: Release) {
+function detectKeywordSplitBySpace({ words }: Directive, table: DirectiveTable, release: Release) {
   const [first, second] = words;
   if (!second || second.quoted || first.span.line !== second.span.line) return undefined;
   const texts = [first.value + second.value, `${first.value}_${second.value}`];
   const text = texts.find((joined) => lookUpKeyword(table, joined, release));
-  return text === undefined ? undefined : { at: spanBetween(first.span, second.span), text };
+  return text === undefined ? undefined : { at: joinSpans(first.span, second.span), text };
 }
 
 /** Describes how Keepalived treats an unknown keyword. Releases up to 1.2.19 do not log it. */
 function describeUnknownKeywordEffect(release: Release): string {
-  return isAtLeast(release, '1.2.20')
+  return isReleaseAtLeast(release, '1.2.20')
     ? 'Keepalived logs the line and ignores it.'
     : 'Keepalived ignores the line without logging it.';
 }
@@ -334,7 +334,7 @@ function describeUnknownKeywordEffect(release: Release): string {
  * Returns the sentence that says how Keepalived treats a keyword from another release or block. Every such keyword at
  * the top level defines a check, so the sentence then adds that instances run without the check.
  */
-function describeMisnamedKeywordEffect(keywords: readonly string[], release: Release): string {
+function describeEffectOfWrongKeywordName(keywords: readonly string[], release: Release): string {
   const effect = describeUnknownKeywordEffect(release);
   return keywords.length > 0 ? effect : `${effect} Instances that track it run without this check.`;
 }
@@ -347,14 +347,14 @@ function reportKeywordOfOtherRelease(
   const [word] = directive.words;
   const where = keywords.length === 0 ? '' : ` in ${keywords.join('/')}`;
   const { until } = spec;
-  const isGone = until !== undefined && isAtLeast(release, until);
-  const first = firstReleaseOf(spec.since);
+  const isGone = until !== undefined && isReleaseAtLeast(release, until);
+  const first = parseFirstSupportedRelease(spec.since);
   const when = isGone
     ? `was known up to ${until}`
     : `is known since ${first ?? `after ${spec.since.slice(1)}`}`;
   const option = isGone ? toKeepalivedOptionValue(until) : first && toKeepalivedOptionValue(first);
   const other = option && `use --keepalived ${option} if the host runs such a release`;
-  const name = findEquivalentKeywordOfLine(directive, table, release);
+  const name = findValidSynonymOfLineKeyword(directive, table, release);
   const isOnlyNew = other !== undefined && !isGone;
   const remedy = name !== undefined ? [`write '${name}'`] : isOnlyNew ? [] : ['delete the line'];
   return report(keepalivedFindings.keywordOfOtherRelease, {
@@ -362,8 +362,8 @@ function reportKeywordOfOtherRelease(
     detail:
       name === undefined
         ? describeUnknownKeywordEffect(release)
-        : describeMisnamedKeywordEffect(keywords, release),
-    after: describeLostCheck(word.value),
+        : describeEffectOfWrongKeywordName(keywords, release),
+    after: describeCheckMissingAfterMigration(word.value),
     isMinor: isGone && name === undefined && !directive.block,
     at: word.span,
     help: [...remedy, ...(other ? [other] : [])].join(', or '),
@@ -425,7 +425,7 @@ class Binder {
         this.closeBlock(undefined);
         continue;
       }
-      const unknown = statement.kind === 'directive' && this.addLine(statement);
+      const unknown = statement.kind === 'directive' && this.addLineToCurrentBlock(statement);
       if (!statement.block) continue;
       if (unknown) this.insideUnknown++;
       this.openBlock(statement.block, statement.kind === 'directive' ? statement : undefined);
@@ -436,9 +436,9 @@ class Binder {
   }
 
   /** Adds one line to the current block. Returns true if its keyword is unknown. */
-  private addLine(directive: Directive): boolean {
+  private addLineToCurrentBlock(directive: Directive): boolean {
     const keyword = directive.words[0].value;
-    if (this.frame.awaitsBrace) this.continueWithoutBrace(directive);
+    if (this.frame.awaitsBrace) this.handleMissingOpeningBrace(directive);
     if (
       this.stack[1]?.leftByVrrp &&
       isReadByVrrpProcess(keyword) &&
@@ -447,19 +447,21 @@ class Binder {
       this.stack.splice(1);
     const { frame } = this;
     if (frame.skipped !== undefined) {
-      this.addBoundDirective(frame, directive, keyword, {
+      this.appendDirectiveToBlock(frame, directive, keyword, {
         verdict: { kind: 'ignored', reason: frame.skipped },
       });
       return false;
     }
     if (keyword === '}' && (frame.body === 'block' || directive.words.length === 1)) {
-      this.addBoundDirective(frame, directive, keyword, { verdict: { kind: 'ignored', reason: quotedEnd } });
+      this.appendDirectiveToBlock(frame, directive, keyword, {
+        verdict: { kind: 'ignored', reason: quotedEnd },
+      });
       this.closeBlock(undefined);
       return false;
     }
     if (frame.body !== 'block') {
       const text = directive.words.map((word) => word.value).join(' ');
-      this.addBoundDirective(frame, directive, text, {
+      this.appendDirectiveToBlock(frame, directive, text, {
         kind: 'entry',
         ...(frame.spec && { spec: frame.spec }),
       });
@@ -468,26 +470,26 @@ class Binder {
     const spec = lookUpKeyword(frame.table, keyword, this.release);
     if (!spec) {
       const reason = `Keepalived has no keyword with this name ${describeBlockPath(frame.keywords.join('/'))} and ignores the line.`;
-      this.addBoundDirective(frame, directive, keyword, { verdict: { kind: 'unknown', reason } });
+      this.appendDirectiveToBlock(frame, directive, keyword, { verdict: { kind: 'unknown', reason } });
       if (this.insideUnknown === 0 && this.diagnostics.length < findingsPerStage) {
         const suggests = ++this.unknownKeywords <= maxKeywordsWithSuggestions;
         this.diagnostics.push(reportUnknownKeyword({ directive, ...frame, release: this.release, suggests }));
       }
       return true;
     }
-    this.addKnownKeyword(frame, directive, spec);
+    this.addLineWithValidKeyword(frame, directive, spec);
     return false;
   }
 
   /** Handles a block without an opening brace. Keepalived logs the missing brace and continues inside the block. */
-  private continueWithoutBrace(directive: Directive): void {
+  private handleMissingOpeningBrace(directive: Directive): void {
     const { frame } = this;
     frame.awaitsBrace = false;
     if (this.stack.length === 2 && belongsToNonVrrpProcess(frame)) frame.leftByVrrp = true;
     const isSkipped = frame.skipped !== undefined && frame.spec?.keyword !== 'group';
     const before = isSkipped ? this.findPreviousBlockOfSameKind(frame) : undefined;
     this.diagnostics.push(reportMissingOpeningBrace(directive, frame, before?.path));
-    if (isSkipped) this.continueInPreviousBlock(directive, frame, before);
+    if (isSkipped) this.redirectLinesToPreviousBlock(directive, frame, before);
   }
 
   private findPreviousBlockOfSameKind({ spec }: OpenBlock): BoundDirective | undefined {
@@ -501,7 +503,7 @@ class Binder {
    * Keepalived adds its lines to the previous block with the same keyword, or writes to invalid memory if there is none
    * (measured with 2.2.7).
    */
-  private continueInPreviousBlock(
+  private redirectLinesToPreviousBlock(
     directive: Directive,
     skipped: OpenBlock,
     before: BoundDirective | undefined,
@@ -513,13 +515,13 @@ class Binder {
         path: before.path,
         children: before.children as BoundDirective[],
       });
-    else if (isServer(frame.spec))
-      this.diagnostics.push(reportLinesWithoutServer(directive, frame.spec?.keyword ?? ''));
+    else if (isVirtualOrRealServerKeyword(frame.spec))
+      this.diagnostics.push(reportCrashOnMalformedServer(directive, frame.spec?.keyword ?? ''));
     else this.stack.splice(-1, 1, frame);
   }
 
-  private addKnownKeyword(frame: OpenBlock, directive: Directive, spec: DirectiveSpec): void {
-    const skipped = this.checkBlockHeader(directive, spec);
+  private addLineWithValidKeyword(frame: OpenBlock, directive: Directive, spec: DirectiveSpec): void {
+    const skipped = this.findReasonToSkipBlock(directive, spec);
     const given = spec.body === 'nothing' ? directive.words.length - 1 : getBlockArguments(directive).length;
     const heads = spec.body === 'nothing' ? [spec.keyword] : directive.words.map((word) => word.value);
     const children: BoundDirective[] = [];
@@ -529,7 +531,11 @@ class Binder {
     const lacksWord = given < spec.minArgs && !isUnsplit;
     const reason = skipped ?? (lacksWord ? describeMissingValueEffect(this.release) : undefined);
     const verdict = reason === undefined ? {} : { verdict: { kind: 'ignored', reason } as const };
-    const bound = this.addBoundDirective(frame, directive, heads.join(' '), { spec, children, ...verdict });
+    const bound = this.appendDirectiveToBlock(frame, directive, heads.join(' '), {
+      spec,
+      children,
+      ...verdict,
+    });
     if (skipped === undefined && lacksWord)
       this.diagnostics.push(reportMissingValue(directive, spec.keyword, this.release, spec.args));
     if (spec.body === 'nothing') {
@@ -551,7 +557,7 @@ class Binder {
     });
   }
 
-  private addBoundDirective(
+  private appendDirectiveToBlock(
     frame: OpenBlock,
     directive: Directive,
     label: string,
@@ -583,7 +589,7 @@ class Binder {
     const { frame } = this;
     if (this.stack.length === 1) return;
     if (frame.block !== block && frame.spilled)
-      this.diagnostics.push(reportBlockClosingParent(frame, frame.spilled, block));
+      this.diagnostics.push(reportBraceEndingOuterBlockEarly(frame, frame.spilled, block));
     this.stack.pop();
     if (frame.endsParent) this.stack.pop();
     if (!belongsToNonVrrpProcess(this.stack[1] ?? frame)) return;
@@ -596,9 +602,9 @@ class Binder {
   }
 
   /** Returns the reason why Keepalived skips a whole block, or undefined if it reads the block. */
-  private checkBlockHeader(directive: Directive, spec: DirectiveSpec): string | undefined {
-    if (spec.keyword === 'group') return this.checkRepeatedGroup(directive);
-    if (isServer(spec)) {
+  private findReasonToSkipBlock(directive: Directive, spec: DirectiveSpec): string | undefined {
+    if (spec.keyword === 'group') return this.checkForDuplicateGroupBlock(directive);
+    if (isVirtualOrRealServerKeyword(spec)) {
       const problem = findServerHeaderProblem(directive);
       if (problem !== undefined) this.diagnostics.push(reportSkippedServer(directive, spec.keyword, problem));
       return problem;
@@ -621,13 +627,13 @@ class Binder {
   }
 
   /** Reports a second `group` list in a block. Keepalived skips it, together with the rest of the surrounding block. */
-  private checkRepeatedGroup(directive: Directive): string | undefined {
+  private checkForDuplicateGroupBlock(directive: Directive): string | undefined {
     const { children, path } = this.frame;
     const earlier = children.find(
       (child) => child.directive.words[0].value === 'group' && child.children.length > 0,
     );
     if (!earlier) return undefined;
-    this.diagnostics.push(reportSecondGroupList(directive, earlier.directive, path));
+    this.diagnostics.push(reportDuplicateGroupBlock(directive, earlier.directive, path));
     return 'A second group block is skipped as a whole.';
   }
 }

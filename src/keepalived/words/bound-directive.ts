@@ -1,7 +1,7 @@
 import type { Directive, Word } from '../../../grammar/ast/nodes.ts';
 import type { DirectiveSpec } from '../../../grammar/directives/spec.ts';
-import { type Span, spanBetween } from '../../../grammar/source/diagnostic.ts';
-import { groupedBy } from '../../../grammar/source/grouped.ts';
+import { joinSpans, type Span } from '../../../grammar/source/diagnostic.ts';
+import { groupByKey } from '../../../grammar/source/grouped.ts';
 
 /** The reason why Keepalived does not use a directive. */
 interface Verdict {
@@ -31,24 +31,24 @@ export interface BoundDirective {
 }
 
 /** Returns the words after the keyword. */
-export function argumentsOf(bound: BoundDirective): readonly string[] {
+export function getKeywordArguments(bound: BoundDirective): readonly string[] {
   return bound.directive.words.slice(1).map((word) => word.value);
 }
 
-export function argumentOf(bound: BoundDirective, index = 0): string {
+export function getKeywordArgument(bound: BoundDirective, index = 0): string {
   return bound.directive.words[index + 1]?.value ?? '';
 }
 
 /** Returns the position of an argument, or of the whole directive if the argument is missing. */
-export function argumentSpan(bound: BoundDirective, index = 0): Span {
+export function getArgumentPosition(bound: BoundDirective, index = 0): Span {
   return bound.directive.words[index + 1]?.span ?? bound.directive.span;
 }
 
 /** Yields the given directives and all directives nested in them, in file order. */
-export function* walkBound(directives: readonly BoundDirective[]): Generator<BoundDirective> {
+export function* walkDirectiveTree(directives: readonly BoundDirective[]): Generator<BoundDirective> {
   for (const bound of directives) {
     yield bound;
-    yield* walkBound(bound.children);
+    yield* walkDirectiveTree(bound.children);
   }
 }
 
@@ -58,13 +58,16 @@ export type BlockContent = Pick<BoundDirective, 'children'>;
 /**
  * Returns the lines of a block that have one of the keywords, in file order. Lines that Keepalived skips are left out.
  */
-export function childrenNamed({ children }: BlockContent, ...keywords: readonly string[]): BoundDirective[] {
+export function findLinesByKeyword(
+  { children }: BlockContent,
+  ...keywords: readonly string[]
+): BoundDirective[] {
   const byKeyword = indexes.get(children) ?? indexChildrenByKeyword(children);
   const [only] = keywords;
   if (only !== undefined && keywords.length === 1) return [...(byKeyword.get(only) ?? [])];
   if (!keywords.some((keyword) => byKeyword.has(keyword))) return [];
   return children.filter(
-    (child) => isUsedKeywordLine(child) && keywords.includes(child.directive.words[0].value),
+    (child) => isKeywordLineReadByKeepalived(child) && keywords.includes(child.directive.words[0].value),
   );
 }
 
@@ -77,15 +80,15 @@ const indexes = new WeakMap<readonly BoundDirective[], ReadonlyMap<string, reado
 function indexChildrenByKeyword(
   children: readonly BoundDirective[],
 ): ReadonlyMap<string, readonly BoundDirective[]> {
-  const byKeyword = groupedBy(
-    children.filter(isUsedKeywordLine),
+  const byKeyword = groupByKey(
+    children.filter(isKeywordLineReadByKeepalived),
     ({ directive }) => directive.words[0].value,
   );
   indexes.set(children, byKeyword);
   return byKeyword;
 }
 
-function isUsedKeywordLine({ kind, verdict }: BoundDirective): boolean {
+function isKeywordLineReadByKeepalived({ kind, verdict }: BoundDirective): boolean {
   return kind === 'keyword' && !verdict;
 }
 
@@ -93,8 +96,8 @@ function isUsedKeywordLine({ kind, verdict }: BoundDirective): boolean {
  * Returns the entries of all list blocks, such as virtual_ipaddress, that have one of these keywords. Keepalived
  * combines repeated lists.
  */
-export function entriesOf(bound: BlockContent, ...keywords: readonly string[]): BoundDirective[] {
-  return childrenNamed(bound, ...keywords).flatMap((block) =>
+export function findListBlockEntries(bound: BlockContent, ...keywords: readonly string[]): BoundDirective[] {
+  return findLinesByKeyword(bound, ...keywords).flatMap((block) =>
     block.children.filter((child) => child.kind === 'entry' && !child.verdict),
   );
 }
@@ -103,7 +106,7 @@ export function entriesOf(bound: BlockContent, ...keywords: readonly string[]): 
  * Returns a word as it is written in keepalived.conf, or undefined if the word results from expanding a `$NAME`
  * variable.
  */
-export function sourceTextOf({ value, quoted, span }: Word): string | undefined {
+export function getWordSourceText({ value, quoted, span }: Word): string | undefined {
   const text = quoted ? `"${value}"` : value;
   return span.line === span.endLine && span.endColumn - span.column === text.length ? text : undefined;
 }
@@ -115,11 +118,11 @@ export function sourceTextOf({ value, quoted, span }: Word): string | undefined 
 export function getSourceOfWords({ text, words }: Directive, first: number, last: number) {
   const [from, to] = [words[first], words[last]];
   if (!from || !to || from.span.file !== to.span.file || from.span.line !== to.span.line) return undefined;
-  const at = spanBetween(from.span, to.span);
+  const at = joinSpans(from.span, to.span);
   const start = findWordOffset(words, first, text);
   const stretchText = text.slice(start, start + at.endColumn - at.column);
-  const isWhole = words.slice(first, last + 1).every((word) => sourceTextOf(word) !== undefined);
-  return isWhole && stretchText.endsWith(sourceTextOf(to) ?? '') ? { at, text: stretchText } : undefined;
+  const isWhole = words.slice(first, last + 1).every((word) => getWordSourceText(word) !== undefined);
+  return isWhole && stretchText.endsWith(getWordSourceText(to) ?? '') ? { at, text: stretchText } : undefined;
 }
 
 function findWordOffset(words: readonly Word[], index: number, text: string): number {
@@ -134,6 +137,6 @@ function findWordOffset(words: readonly Word[], index: number, text: string): nu
 }
 
 /** Returns as many spaces as are needed to indent a new line to the column of the given source position. */
-export function indentOf(at: Span): string {
+export function createIndentToColumn(at: Span): string {
   return ' '.repeat(at.column - 1);
 }

@@ -7,14 +7,14 @@ import { type Family, type IpAddress, type Network, parseIpAddress, readNetwork 
 import { type ReadingLog, readStrictInteger } from './reading-log.ts';
 
 /** Reports that Keepalived ignores a whole list entry, such as a VIP or a route. */
-export function reportDroppedEntry(
+export function reportIgnoredListEntry(
   log: ReadingLog,
   entry: BoundDirective,
   kind: string,
   reason: string,
   at: Span = entry.directive.span,
 ): void {
-  log.reportLine(entry, keepalivedFindings.entryDropped, {
+  log.reportProblemOnLine(entry, keepalivedFindings.entryDropped, {
     ignoredBecause: `Keepalived drops the ${kind}: ${reason}.`,
     summary: `this ${kind} is dropped: ${reason}`,
     detail: `Keepalived logs the ${kind} and ignores it.`,
@@ -40,7 +40,7 @@ export function reportIgnoredOption(
 
 /** Reports that Keepalived ignores a setting because of another one. */
 export function reportSettingWithoutEffect(line: BoundDirective, reason: string, log: ReadingLog): undefined {
-  log.reportLine(line, keepalivedFindings.withoutEffect, {
+  log.reportProblemOnLine(line, keepalivedFindings.withoutEffect, {
     ignoredBecause: `Keepalived ignores it: ${reason}.`,
     summary: `${line.directive.words[0].value} has no effect: ${reason}`,
     detail: 'Keepalived logs a message and ignores it.',
@@ -122,7 +122,7 @@ export class EntryWords {
     this.index = this.words.length;
   }
 
-  dropEntry(reason: string): undefined {
+  markListEntryInvalid(reason: string): undefined {
     this.failure ??= { reason, at: this.last };
   }
 
@@ -133,7 +133,7 @@ export class EntryWords {
   readInteger(what: string, high = 4_294_967_295): number {
     const text = this.readWord();
     const value = readStrictInteger(text, 0, high);
-    if (value === undefined) this.dropEntry(`${what} ${text} is not a number from 0 to ${high}`);
+    if (value === undefined) this.markListEntryInvalid(`${what} ${text} is not a number from 0 to ${high}`);
     return value ?? 0;
   }
 
@@ -144,14 +144,14 @@ export class EntryWords {
   readAddress(what: string): IpAddress | undefined {
     const text = this.readWord();
     const address = parseIpAddress(text);
-    if (!address) this.dropEntry(`${what} ${text} is not an address`);
+    if (!address) this.markListEntryInvalid(`${what} ${text} is not an address`);
     return address;
   }
 
   readNetwork(what: string): Network | 'default' | undefined {
     const text = this.readWord();
     const network = readNetwork(text, this.last, this.log);
-    if (!network) this.dropEntry(`${what} ${text} is not an address`);
+    if (!network) this.markListEntryInvalid(`${what} ${text} is not an address`);
     return network;
   }
 
@@ -159,7 +159,7 @@ export class EntryWords {
   requireAddressFamily(family: Family | undefined): void {
     if (family === undefined || this.family === family) return;
     if (this.family === undefined) this.family = family;
-    else this.dropEntry('it mixes IPv4 and IPv6');
+    else this.markListEntryInvalid('it mixes IPv4 and IPv6');
   }
 
   /** Reports that Keepalived ignores one option but still uses the VIP, route or rule. */
@@ -168,14 +168,14 @@ export class EntryWords {
   }
 
   /** Reports the parse failure of the list entry, if there was one. Returns true if Keepalived uses the list entry. */
-  finishEntry(kind: string): boolean {
+  finishParsingListEntry(kind: string): boolean {
     if (!this.failure) return true;
     if ('lacksWordAfter' in this.failure) {
-      this.log.markIgnored(this.entry, describeMissingValueEffect(this.log.release));
+      this.log.markDirectiveIgnored(this.entry, describeMissingValueEffect(this.log.release));
       this.log.addDiagnostic(
         reportMissingValue(this.entry.directive, this.failure.lacksWordAfter.value, this.log.release),
       );
-    } else reportDroppedEntry(this.log, this.entry, kind, this.failure.reason, this.failure.at.span);
+    } else reportIgnoredListEntry(this.log, this.entry, kind, this.failure.reason, this.failure.at.span);
     return false;
   }
 }

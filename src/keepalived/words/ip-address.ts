@@ -1,8 +1,8 @@
 import type { Directive, Word } from '../../../grammar/ast/nodes.ts';
-import { splitAtFirst } from '../../../grammar/directives/spec.ts';
+import { splitAtFirstSeparator } from '../../../grammar/directives/spec.ts';
 import type { Span } from '../../../grammar/source/diagnostic.ts';
 import { keepalivedFindings } from '../findings.ts';
-import { effectiveValueOf, type ReadingLog, readLeadingInteger } from './reading-log.ts';
+import { getValueUsedByKeepalived, type ReadingLog, readLeadingInteger } from './reading-log.ts';
 
 export type Family = 'ipv4' | 'ipv6';
 
@@ -28,7 +28,7 @@ export function parseAddressIgnoringSuffix(text: string): IpAddress | undefined 
 }
 
 /** Returns a key that is the same for all notations of an address. */
-export function addressKey(address: IpAddress): string {
+export function toIpAddressKey(address: IpAddress): string {
   return `${address.family}:${address.value.toString(16)}`;
 }
 
@@ -37,7 +37,7 @@ export function isLinkLocal({ family, value }: Pick<IpAddress, 'family' | 'value
   return family === 'ipv6' && value >> 118n === 0x3fan;
 }
 
-export function bitLengthOf(family: Family): number {
+export function getAddressBitLength(family: Family): number {
   return family === 'ipv4' ? 32 : 128;
 }
 
@@ -124,12 +124,12 @@ export function readNetwork(text: string, word: Word, log: ReadingLog): Network 
   if (['default', 'any', 'all'].includes(text)) return 'default';
   // Keepalived up to 2.0.7 uses the word `default6` for `inet6 default`.
   if (text === 'default6') return { family: 'ipv6', prefixLength: 0 };
-  const [host, length] = splitAtFirst(text, '/');
+  const [host, length] = splitAtFirstSeparator(text, '/');
   const address = parseIpAddress(host);
   if (!address) return undefined;
   const { family } = address;
   const prefixLength =
-    length === undefined ? bitLengthOf(family) : readPrefixLength(length, family, word.span, log);
+    length === undefined ? getAddressBitLength(family) : readPrefixLength(length, family, word.span, log);
   return { family, address, prefixLength };
 }
 
@@ -145,8 +145,8 @@ export function readPrefixLength(
   log: ReadingLog,
   isHeld = false,
 ): number {
-  const reading = readLeadingInteger(text, 0, bitLengthOf(family));
-  const used = effectiveValueOf(reading) ?? bitLengthOf(family);
+  const reading = readLeadingInteger(text, 0, getAddressBitLength(family));
+  const used = getValueUsedByKeepalived(reading) ?? getAddressBitLength(family);
   const isFatal = isHeld && used === 0 && !/^\+?0+$/.test(text);
   if (isFatal || 'problem' in reading) {
     log.reportFinding(isFatal ? keepalivedFindings.fatalValue : keepalivedFindings.valueNotUsed, {
@@ -176,13 +176,13 @@ export interface ServerAddress {
 export function readServerAddress(address: string, port?: string): ServerAddress | undefined {
   const parsed = parseAddressIgnoringSuffix(address);
   if (port === undefined || /^0*$/.test(port)) return parsed && { address: parsed, port: 0 };
-  const value = effectiveValueOf(readLeadingInteger(port, 1, 65_535));
+  const value = getValueUsedByKeepalived(readLeadingInteger(port, 1, 65_535));
   return parsed && value !== undefined ? { address: parsed, port: value } : undefined;
 }
 
 /** Parses a firewall mark. Like Keepalived, it ignores any characters after the leading digits. */
 export function readFirewallMark(text: string): number | undefined {
-  return effectiveValueOf(readLeadingInteger(text, 0, 4_294_967_295));
+  return getValueUsedByKeepalived(readLeadingInteger(text, 0, 4_294_967_295));
 }
 
 /** Returns the reason why Keepalived skips a whole virtual_server or real_server block, or undefined if it does not. */

@@ -1,17 +1,17 @@
 import {
   type ConfigurationAst,
   type Directive,
-  directivesOf,
   findBlockClosedTooEarly,
   findMissingClosingBraces,
+  listAllDirectives,
   type Statement,
 } from '../../../grammar/ast/nodes.ts';
 import { parserFindings, readerFindings } from '../../../grammar/reader/findings.ts';
 import type { ReaderLine } from '../../../grammar/reader/logical-text.ts';
 import {
-  codesOf,
+  collectMessageCodes,
   type Diagnostic,
-  positionKeyOf,
+  formatPositionKey,
   report,
   type Span,
 } from '../../../grammar/source/diagnostic.ts';
@@ -40,17 +40,17 @@ export function removeFollowUpMessages(
 ): readonly Diagnostic[] {
   const spilled = new Set(
     diagnostics.flatMap(({ code, at }) =>
-      code === keepalivedFindings.blockClosesParent.code && at ? [positionKeyOf(at)] : [],
+      code === keepalivedFindings.blockClosesParent.code && at ? [formatPositionKey(at)] : [],
     ),
   );
   const found = [
     ...findLinesAfterMissingBrace(statements),
-    ...findLinesAfterEarlyBrace(statements),
+    ...findLinesAfterPrematureClosingBrace(statements),
     ...findLinesAfterUnknownBlock(statements, spilled),
   ].filter(
     // All lines that a multi-line `$NAME` variable expands to share one source position, so a mistake in them cannot be
     // told from its consequences.
-    ({ at, owner }) => !owner || positionKeyOf(owner.span) !== positionKeyOf(at),
+    ({ at, owner }) => !owner || formatPositionKey(owner.span) !== formatPositionKey(at),
   );
   if (found.length === 0) return diagnostics;
   return diagnostics.flatMap((diagnostic) => {
@@ -62,7 +62,7 @@ export function removeFollowUpMessages(
     const isInMisplacedLines = ({ lines: [first, last], at: { file } }: Displacement) =>
       places.some((place) => place.file === file && place.line >= first && place.line <= last);
     const isAboutOwnerBlock = ({ owner }: Displacement) =>
-      owner !== undefined && positionKeyOf(owner.span) === positionKeyOf(at);
+      owner !== undefined && formatPositionKey(owner.span) === formatPositionKey(at);
     const cause = found.find(
       (displacement) => isInMisplacedLines(displacement) || isAboutOwnerBlock(displacement),
     );
@@ -75,7 +75,7 @@ export function removeFollowUpMessages(
 function findLinesAfterMissingBrace(statements: readonly Statement[]): Displacement[] {
   const found = findMissingClosingBraces(statements);
   if (found.length === 0) return [];
-  const blocks = directivesOf(statements).flatMap(({ block }) => block ?? []);
+  const blocks = listAllDirectives(statements).flatMap(({ block }) => block ?? []);
   return found.map(({ before, owner }) => {
     // A } is missing, so the } that was meant for the outer block closes the inner block. The misplaced lines end
     // there.
@@ -85,7 +85,7 @@ function findLinesAfterMissingBrace(statements: readonly Statement[]): Displacem
   });
 }
 
-function findLinesAfterEarlyBrace(statements: readonly Statement[]): Displacement[] {
+function findLinesAfterPrematureClosingBrace(statements: readonly Statement[]): Displacement[] {
   return statements.flatMap((statement, place) => {
     if (statement.kind !== 'stray-close') return [];
     const owner = findBlockClosedTooEarly(statements, place);
@@ -103,11 +103,15 @@ function findLinesAfterUnknownBlock(
   spilled: ReadonlySet<string>,
 ): Displacement[] {
   if (spilled.size === 0) return [];
-  return directivesOf(statements).flatMap((owner) => {
+  return listAllDirectives(statements).flatMap((owner) => {
     if (!owner.block?.close) return [];
     const { close } = owner.block;
     return owner.block.statements.flatMap((statement) => {
-      if (statement.kind !== 'directive' || !statement.block || !spilled.has(positionKeyOf(statement.span)))
+      if (
+        statement.kind !== 'directive' ||
+        !statement.block ||
+        !spilled.has(formatPositionKey(statement.span))
+      )
         return [];
       return { at: statement.words[0].span, lines: [statement.span.line + 1, close.line], owner };
     });
@@ -115,7 +119,7 @@ function findLinesAfterUnknownBlock(
 }
 
 /** The codes of the messages that point out a wrong character, but do not describe how Keepalived treats the line. */
-const characterMistakeCodes = codesOf(
+const characterMistakeCodes = collectMessageCodes(
   readerFindings.definitionNotSubstituted,
   mistakeFindings.typographicQuotes,
   mistakeFindings.hiddenCharacter,
@@ -125,7 +129,7 @@ const characterMistakeCodes = codesOf(
 /** The codes of all messages that explain what the author probably meant. */
 const explanatoryCodes = new Set([
   ...characterMistakeCodes,
-  ...codesOf(
+  ...collectMessageCodes(
     readerFindings.byteOrderMark,
     mistakeFindings.mergeConflict,
     mistakeFindings.secondNode,
@@ -135,7 +139,7 @@ const explanatoryCodes = new Set([
   ),
 ]);
 /** The codes of the messages that only state that a keyword, value or entry is invalid. */
-const rejectionCodes = codesOf(
+const rejectionCodes = collectMessageCodes(
   keepalivedFindings.unknownKeyword,
   keepalivedFindings.skippedBlock,
   keepalivedFindings.valueNotUsed,
@@ -149,14 +153,14 @@ const rejectionCodes = codesOf(
  * error. KP301 is the translation's error that no instance has a VIP.
  */
 const fatalCodes = new Set([
-  ...codesOf(keepalivedFindings.fatalValue, keepalivedFindings.vrrpNotStarted),
+  ...collectMessageCodes(keepalivedFindings.fatalValue, keepalivedFindings.vrrpNotStarted),
   'KP301',
 ]);
 /**
  * The codes of messages that state the cause of an error, such as an unclosed block. When the two are merged, the
  * summary of the cause is shown.
  */
-export const causes = codesOf(
+export const causes = collectMessageCodes(
   parserFindings.unclosedBlock,
   keepalivedFindings.blockClosesParent,
   keepalivedFindings.keywordOfOtherRelease,
@@ -186,7 +190,8 @@ export function mergeRedundantMessages(diagnostics: readonly Diagnostic[]): Diag
       explanatoryCodes.has(code) || fatalCodes.has(code) || causes.has(code) || suggestion,
   );
   for (const diagnostic of sharp) {
-    for (const line of listLineKeys(diagnostic.at)) lines.set(line, [...(lines.get(line) ?? []), diagnostic]);
+    for (const line of listFileLineKeysOfSpan(diagnostic.at))
+      lines.set(line, [...(lines.get(line) ?? []), diagnostic]);
   }
   const [, ...templates] = diagnostics.filter(({ code }) => code === template);
   const notes = templates.map(({ summary, at }) => ({ text: summary, ...(at && { at }) }));
@@ -204,7 +209,7 @@ export function mergeRedundantMessages(diagnostics: readonly Diagnostic[]): Diag
     .map((diagnostic) => (diagnostic.code === template ? { ...diagnostic, notes } : diagnostic));
 }
 
-function listLineKeys(at: Span | undefined): string[] {
+function listFileLineKeysOfSpan(at: Span | undefined): string[] {
   if (!at) return [];
   // Only the message about a merge conflict spans several lines.
   return Array.from({ length: at.endLine - at.line + 1 }, (_, index) => `${at.file}:${at.line + index}`);
@@ -261,19 +266,19 @@ function spansOverlap(one: Span, other: Span): boolean {
 }
 
 function mergeMessages(one: Diagnostic, other: Diagnostic): Diagnostic {
-  if (causes.has(one.code)) return adoptSuggestion(one, other);
+  if (causes.has(one.code)) return copySuggestionIfMissing(one, other);
   if (fatalCodes.has(one.code)) return mergeCauseIntoError(one, other);
   // `isOfToday` marks a problem of the existing Keepalived setup, which the report must list. The merged message
   // therefore keeps that flag.
-  return { ...adoptDetail(one, other), ...(other.isOfToday && { isOfToday: true }) };
+  return { ...appendDetailOfOtherMessage(one, other), ...(other.isOfToday && { isOfToday: true }) };
 }
 
-function adoptSuggestion(diagnostic: Diagnostic, { help, suggestion }: Diagnostic): Diagnostic {
+function copySuggestionIfMissing(diagnostic: Diagnostic, { help, suggestion }: Diagnostic): Diagnostic {
   if (diagnostic.suggestion || !suggestion) return diagnostic;
   return { ...diagnostic, suggestion, ...(help !== undefined && { help }) };
 }
 
-function adoptDetail(diagnostic: Diagnostic, { detail }: Diagnostic): Diagnostic {
+function appendDetailOfOtherMessage(diagnostic: Diagnostic, { detail }: Diagnostic): Diagnostic {
   const known = diagnostic.detail ?? '';
   if (detail === undefined || !characterMistakeCodes.has(diagnostic.code) || known.includes(detail))
     return diagnostic;
@@ -283,19 +288,19 @@ function adoptDetail(diagnostic: Diagnostic, { detail }: Diagnostic): Diagnostic
 function mergeCauseIntoError(diagnostic: Diagnostic, reason: Diagnostic): Diagnostic {
   const { summary, help, code } = reason;
   if (fatalCodes.has(code) || mentionsSameWord(diagnostic, reason))
-    return adoptSuggestion(diagnostic, reason);
+    return copySuggestionIfMissing(diagnostic, reason);
   if (causes.has(code)) {
     const detail = [`${diagnostic.summary}.`, diagnostic.detail ?? ''].join(' ').trimEnd();
-    return adoptSuggestion(
+    return copySuggestionIfMissing(
       { ...diagnostic, summary, detail, notes: reason.notes, ...(help && { help }) },
       reason,
     );
   }
-  return adoptSuggestion({ ...diagnostic, notes: [...diagnostic.notes, { text: summary }] }, reason);
+  return copySuggestionIfMissing({ ...diagnostic, notes: [...diagnostic.notes, { text: summary }] }, reason);
 }
 
 /** Builds one warning for all `@id` conditions that match no node, such as `@lb3` if the nodes are lb1 and lb2. */
-export function reportUnmatchedConditions(
+export function reportConditionsMatchingNoNode(
   nodes: readonly string[],
   readerLines: readonly ReaderLine[],
 ): Diagnostic[] {

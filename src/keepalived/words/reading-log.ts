@@ -1,5 +1,5 @@
-import { limitsOf } from '../../../grammar/directives/index.ts';
-import { splitAtFirst } from '../../../grammar/directives/spec.ts';
+import { getNumericLimits } from '../../../grammar/directives/index.ts';
+import { splitAtFirstSeparator } from '../../../grammar/directives/spec.ts';
 import {
   type Diagnostic,
   type Finding,
@@ -8,15 +8,15 @@ import {
   report,
   type Span,
 } from '../../../grammar/source/diagnostic.ts';
-import { defaultRelease, isAtLeast, type Release } from '../../../grammar/source/release.ts';
+import { defaultRelease, isReleaseAtLeast, type Release } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 import {
-  argumentOf,
-  argumentSpan,
-  argumentsOf,
   type BlockContent,
   type BoundDirective,
-  childrenNamed,
+  findLinesByKeyword,
+  getArgumentPosition,
+  getKeywordArgument,
+  getKeywordArguments,
 } from './bound-directive.ts';
 
 /** A value and the line that sets it. If there is no line, the value is Keepalived's default. */
@@ -31,7 +31,7 @@ export type Reading<T> =
   | { readonly problem: string; readonly instead?: T; readonly shown?: string };
 
 /** Returns the value that Keepalived takes from a line, or undefined if it ignores the line. */
-export function effectiveValueOf<T>(reading: Reading<T>): T | undefined {
+export function getValueUsedByKeepalived<T>(reading: Reading<T>): T | undefined {
   return 'value' in reading ? reading.value : reading.instead;
 }
 
@@ -49,7 +49,7 @@ export class ReadingLog {
     this.release = release;
   }
 
-  markIgnored(bound: BoundDirective, reason: string): void {
+  markDirectiveIgnored(bound: BoundDirective, reason: string): void {
     if (!this.ignored.has(bound)) this.ignored.set(bound, reason);
   }
 
@@ -62,12 +62,12 @@ export class ReadingLog {
   }
 
   /** Reports a message about a line. If `ignoredBecause` is given, the line is also marked as ignored. */
-  reportLine(
+  reportProblemOnLine(
     bound: BoundDirective,
     finding: Finding,
     details: ReportDetails & { readonly ignoredBecause?: string },
   ): void {
-    if (details.ignoredBecause !== undefined) this.markIgnored(bound, details.ignoredBecause);
+    if (details.ignoredBecause !== undefined) this.markDirectiveIgnored(bound, details.ignoredBecause);
     this.reportFinding(finding, { at: bound.directive.span, ...details });
   }
 
@@ -81,14 +81,14 @@ export class ReadingLog {
     read: (bound: BoundDirective) => Reading<T>,
   ): Setting<T> {
     let setting: Setting<T> = { value: fallback };
-    for (const bound of childrenNamed(block, ...[keywords].flat())) {
+    for (const bound of findLinesByKeyword(block, ...[keywords].flat())) {
       const keyword = bound.directive.words[0].value;
       const reading = read(bound);
       if ('problem' in reading) {
         // Sample files often set 0 where Keepalived does not allow it. No warning is needed if Keepalived then falls
         // back to 0 anyway.
-        if (setsZeroLikeFallback(bound, reading.instead ?? setting.value))
-          this.markIgnored(
+        if (areArgumentAndFallbackZero(bound, reading.instead ?? setting.value))
+          this.markDirectiveIgnored(
             bound,
             `The value is invalid (${reading.problem}), but Keepalived falls back to 0 anyway.`,
           );
@@ -109,7 +109,7 @@ export class ReadingLog {
     read: (bound: BoundDirective) => Reading<T>,
   ): T | undefined {
     let found: { readonly value: T; readonly from: BoundDirective } | undefined;
-    for (const bound of childrenNamed(block, keyword)) {
+    for (const bound of findLinesByKeyword(block, keyword)) {
       const reading = found ?? read(bound);
       if (found) this.reportRepeatedLine(bound, found.from, keyword);
       else if ('problem' in reading) this.reportInvalidValue(bound, reading.problem);
@@ -120,8 +120,8 @@ export class ReadingLog {
 
   /** Returns the first line of a keyword that takes no value, and marks repeated lines as ignored. */
   findFlagLine(block: BlockContent, keyword: string): BoundDirective | undefined {
-    const [first, ...repeats] = childrenNamed(block, keyword);
-    for (const repeat of repeats) this.markIgnored(repeat, `${keyword} is already on.`);
+    const [first, ...repeats] = findLinesByKeyword(block, keyword);
+    for (const repeat of repeats) this.markDirectiveIgnored(repeat, `${keyword} is already on.`);
     return first;
   }
 
@@ -134,7 +134,7 @@ export class ReadingLog {
   /** Reports a line that Keepalived ignores because it uses an earlier line with the same keyword or name. */
   reportRepeatedLine(bound: BoundDirective, earlier: BoundDirective, what: string): void {
     const { line } = earlier.directive.span;
-    this.reportLine(bound, keepalivedFindings.overridden, {
+    this.reportProblemOnLine(bound, keepalivedFindings.overridden, {
       ignoredBecause: `Keepalived uses the first ${what}, on line ${line}, and logs this one.`,
       summary: `this ${what} is ignored: the first one is used`,
       detail: 'Keepalived logs a message and ignores it.',
@@ -144,7 +144,7 @@ export class ReadingLog {
 
   private reportOverriddenLine(earlier: BoundDirective, later: BoundDirective, keyword: string): void {
     const { line } = later.directive.span;
-    this.reportLine(earlier, keepalivedFindings.overridden, {
+    this.reportProblemOnLine(earlier, keepalivedFindings.overridden, {
       ignoredBecause: `The later ${keyword} on line ${line} wins.`,
       summary: `this ${keyword} is overridden on line ${line}`,
       detail: 'Keepalived uses the last one, without logging it.',
@@ -161,11 +161,11 @@ export class ReadingLog {
   ): void {
     const keyword = bound.directive.words[0].value;
     const use = instead === undefined ? 'ignores the line' : `uses ${instead}`;
-    this.reportLine(bound, keepalivedFindings.valueNotUsed, {
+    this.reportProblemOnLine(bound, keepalivedFindings.valueNotUsed, {
       ignoredBecause: `The value is invalid (${problem}). Keepalived ${use}.`,
-      summary: `${keyword} ${argumentsOf(bound).join(' ')}: ${problem}`,
+      summary: `${keyword} ${getKeywordArguments(bound).join(' ')}: ${problem}`,
       detail: `Keepalived logs a message and ${use}.`,
-      at: argumentSpan(bound),
+      at: getArgumentPosition(bound),
       help: `give ${keyword} a value that Keepalived accepts, or delete the line`,
       ...otherwise,
     });
@@ -176,8 +176,8 @@ export class ReadingLog {
  * True if the line has the argument 0 and Keepalived's fallback value is also 0. Other values cannot be compared,
  * because the argument and the fallback may have different units.
  */
-function setsZeroLikeFallback(bound: BoundDirective, used: unknown): boolean {
-  const [text = '', ...more] = argumentsOf(bound);
+function areArgumentAndFallbackZero(bound: BoundDirective, used: unknown): boolean {
+  const [text = '', ...more] = getKeywordArguments(bound);
   return used === 0 && more.length === 0 && /^0+(?:\.0*)?$/.test(text);
 }
 
@@ -191,7 +191,7 @@ function parseInteger(text: string): number | undefined {
  * limits.
  */
 export function getAllowedRange({ spec }: BoundDirective): readonly [low: number, high: number] {
-  return spec ? limitsOf(spec) : [Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY];
+  return spec ? getNumericLimits(spec) : [Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY];
 }
 
 /**
@@ -211,7 +211,7 @@ export function readLeadingInteger(text: string, low: number, high: number): Rea
  * in `5x`. `instead` is the fallback for a number outside the limits.
  */
 export function readLenientInteger(bound: BoundDirective, instead?: number): Reading<number> {
-  const reading = readLeadingInteger(argumentOf(bound), ...getAllowedRange(bound));
+  const reading = readLeadingInteger(getKeywordArgument(bound), ...getAllowedRange(bound));
   return 'problem' in reading && instead !== undefined ? { instead, ...reading } : reading;
 }
 
@@ -221,7 +221,7 @@ export function readIntegerArgument(
   instead?: number,
   [low, high] = getAllowedRange(bound),
 ): Reading<number> {
-  const value = parseInteger(argumentOf(bound));
+  const value = parseInteger(getKeywordArgument(bound));
   const fallback = instead === undefined ? {} : { instead };
   if (value === undefined) return { problem: 'not a whole number', ...fallback };
   if (value < low || value > high) return { problem: `outside ${low} to ${high}`, ...fallback };
@@ -231,7 +231,7 @@ export function readIntegerArgument(
 /** Parses the first argument of a line as seconds, and returns milliseconds. */
 export function readSecondsAsMs(bound: BoundDirective, release: Release = defaultRelease): Reading<number> {
   const [low, high] = getAllowedRange(bound);
-  return parseSecondsAsMs(argumentOf(bound), low * 1000, high * 1000, release);
+  return parseSecondsAsMs(getKeywordArgument(bound), low * 1000, high * 1000, release);
 }
 
 /**
@@ -249,10 +249,10 @@ export function parseSecondsAsMs(
 ): Reading<number> {
   const range = `outside ${lowMs / 1000} to ${highMs / 1000} seconds`;
   if (text.startsWith('-')) return { problem: range };
-  const [whole, places = ''] = splitAtFirst(text, '.');
-  const shifted = isAtLeast(release, '2.2.0')
+  const [whole, places = ''] = splitAtFirstSeparator(text, '.');
+  const shifted = isReleaseAtLeast(release, '2.2.0')
     ? `${whole}${places.slice(0, kept).padEnd(kept, '0')}`
-    : toMicrosecondsInOldReleases(text);
+    : toMicrosecondsLikeOldKeepalived(text);
   const digits = /^[ \t\n\v\f\r]*\+?(\d*)(.*)$/s.exec(shifted);
   const steps = Number(digits?.[1] ?? 0) + ((places[kept] ?? '0') >= '5' ? 1 : 0);
   const value = steps * 10 ** (3 - kept);
@@ -267,7 +267,7 @@ export function parseSecondsAsMs(
  * Converts seconds to microseconds as Keepalived up to 2.1 does. Those releases use the leading number, so the invalid
  * value `5m` means five seconds (measured with 2.1.5).
  */
-function toMicrosecondsInOldReleases(text: string): string {
+function toMicrosecondsLikeOldKeepalived(text: string): string {
   const [, number = '', rubbish = ''] = /^\s*(\+?\d*\.?\d*)(.*)$/s.exec(text) ?? [];
   return `${Math.round(Number(number) * 1e6)}${rubbish}`;
 }
@@ -276,7 +276,7 @@ function toMicrosecondsInOldReleases(text: string): string {
  * Parses a boolean argument. `true`, `on`, `yes` and a missing argument mean true. `false`, `off` and `no` mean false.
  */
 export function readBoolean(bound: BoundDirective): Reading<boolean> {
-  const [word] = argumentsOf(bound);
+  const [word] = getKeywordArguments(bound);
   if (word === undefined || ['true', 'on', 'yes'].includes(word)) return { value: true };
   if (['false', 'off', 'no'].includes(word)) return { value: false };
   return { problem: 'neither true, on, yes nor false, off, no' };
@@ -295,7 +295,7 @@ export function readStrictDecimal(
   low: number,
   high: number,
 ): number | undefined {
-  const [whole, fraction = ''] = splitAtFirst(text, '.');
+  const [whole, fraction = ''] = splitAtFirstSeparator(text, '.');
   const kept = fraction.slice(0, places);
   const scale = 10 ** places;
   const shifted = `${whole}${kept}${'0'.repeat(places - kept.length)}`;

@@ -5,7 +5,7 @@ import {
   type Word,
 } from '../../../grammar/ast/nodes.ts';
 import { type Diagnostic, type Reported, report } from '../../../grammar/source/diagnostic.ts';
-import { isAtLeast, type Release } from '../../../grammar/source/release.ts';
+import { isReleaseAtLeast, type Release } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 
 /**
@@ -20,7 +20,7 @@ const joinsWords =
  * For example, `auth_pass "x"` sets the password to `"`. For later releases, the syntax tree is returned unchanged.
  */
 export function applyOldQuoteRules(ast: ConfigurationAst, release: Release): Reported<ConfigurationAst> {
-  if (isAtLeast(release, '1.2.20')) return { value: ast, diagnostics: [] };
+  if (isReleaseAtLeast(release, '1.2.20')) return { value: ast, diagnostics: [] };
   const diagnostics: Diagnostic[] = [];
   const statements = mapDirectives(ast.statements, undefined, (directive) => [
     splitQuotedWords(directive, diagnostics),

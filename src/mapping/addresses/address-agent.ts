@@ -58,7 +58,7 @@ export function chooseAddressAgent(
  */
 function listOptionsIpAddr2Lacks(address: VirtualAddress) {
   const { peer, scope } = address;
-  const refused = findRejectedOption(address);
+  const refused = findVipOptionRejectedByKernel(address);
   const flags = ['home', 'mngtmpaddr', 'autojoin']
     .filter((flag) => address.unusual.includes(flag) && flag !== refused)
     .filter((flag) => flag === 'autojoin' || address.address.family === 'ipv6');
@@ -81,7 +81,11 @@ function listOptionsIpAddr2Lacks(address: VirtualAddress) {
  * Returns the option that makes the kernel reject this VIP, if there is one. Keepalived then continues
  * without the VIP (observed with Linux 6.18 and Keepalived 2.2.7).
  */
-export function findRejectedOption({ address, prefixLength, unusual }: VirtualAddress): string | undefined {
+export function findVipOptionRejectedByKernel({
+  address,
+  prefixLength,
+  unusual,
+}: VirtualAddress): string | undefined {
   if (unusual.includes('autojoin') && !isMulticast(address, 'any')) return 'autojoin';
   if (unusual.includes('mngtmpaddr') && address.family === 'ipv6' && prefixLength !== 64) return 'mngtmpaddr';
   return undefined;

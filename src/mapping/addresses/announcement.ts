@@ -1,8 +1,8 @@
-import { configuredIn } from '../../cluster/failover-cluster.ts';
+import { listInstanceConfigsOfAllNodes } from '../../cluster/failover-cluster.ts';
 import type { Announcement } from '../../keepalived/instances/announcement.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import { assignOutcome, type RuleOutcome } from '../contribution.ts';
-import { defaultWorkaroundOf, genericNames } from '../default-outcomes/index.ts';
+import { genericNames, getDefaultWorkaroundForKeyword } from '../default-outcomes/index.ts';
 import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
 import type { Rule } from '../rule.ts';
 
@@ -19,14 +19,14 @@ export const announcement: Rule = {
   apply({ cluster, groups }) {
     const addresses = groups.flatMap((group) => group.addresses);
     const example = addresses.find(({ address }) => address.first.address.family === 'ipv4') ?? addresses[0];
-    const wayOut = defaultWorkaroundOf(['vrrp_instance', 'garp_master_refresh'], {
+    const wayOut = getDefaultWorkaroundForKeyword(['vrrp_instance', 'garp_master_refresh'], {
       ...genericNames,
       vipResource: example?.id ?? '',
     });
-    const own = groups.flatMap(({ source }) => configuredIn(source));
+    const own = groups.flatMap(({ source }) => listInstanceConfigsOfAllNodes(source));
     const defaults = cluster.configurations.map(({ globals }) => globals);
     const first = [...own, ...defaults].flatMap((settings) =>
-      assignAnnouncementOutcomes(settings.announcement, wayOut),
+      assignGratuitousArpOutcomes(settings.announcement, wayOut),
     );
     const second = cluster.configurations.flatMap(({ globals, instances: users }) => [
       ...assignGarpDelayOutcome(globals.announcement, users, wayOut),
@@ -40,7 +40,7 @@ export const announcement: Rule = {
  * Returns the gratuitous ARP parameters for a VIP, leaving out values that equal the agent's defaults. If the nodes
  * configure different packet counts, the largest is used, because an extra packet does no harm.
  */
-export function buildAnnouncementAttributes(
+export function buildGratuitousArpParameters(
   group: MovingGroup,
   moving: MovingAddress,
 ): Record<string, string> {
@@ -76,7 +76,7 @@ function assignGarpDelayOutcome(
   );
 }
 
-function assignAnnouncementOutcomes(
+function assignGratuitousArpOutcomes(
   { repeat, refreshSeconds, refreshRepeat }: Announcement,
   wayOut: string,
 ): RuleOutcome[] {

@@ -1,26 +1,26 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
-import { defaultRelease, isAtLeast } from '../../../grammar/source/release.ts';
-import { configuredIn, type FailoverCluster } from '../../cluster/failover-cluster.ts';
+import { defaultRelease, isReleaseAtLeast } from '../../../grammar/source/release.ts';
+import { type FailoverCluster, listInstanceConfigsOfAllNodes } from '../../cluster/failover-cluster.ts';
 import { keepalivedFindings } from '../../keepalived/findings.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import {
   type BoundDirective,
-  childrenNamed,
-  entriesOf,
-  walkBound,
+  findLinesByKeyword,
+  findListBlockEntries,
+  walkDirectiveTree,
 } from '../../keepalived/words/bound-directive.ts';
 import type { TranslateOptions } from '../../translation.ts';
 import {
   assignOutcome,
   type Contribution,
-  createOrigin,
-  findGlobalLines,
-  placesOf,
+  createSourceAttribution,
+  findGlobalDefsLines,
+  listSourcePositions,
   type RuleOutcome,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
-import { partialExample, trackingOf } from '../model/tracking.ts';
+import { getEffectiveTracking, partialExample } from '../model/tracking.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 
 const name = 'instance';
@@ -37,19 +37,19 @@ export const instance: Rule = {
     'a vrrp_instance becomes a resource group of its VIPs; the instances of a sync group share one resource group',
   apply({ cluster, groups, emptied }) {
     const known = new Set([...groups, ...emptied].map(({ source }) => source));
-    const empty = cluster.groups.filter((group) => !known.has(group)).flatMap(configuredIn);
+    const empty = cluster.groups.filter((group) => !known.has(group)).flatMap(listInstanceConfigsOfAllNodes);
     const listeners = listStateReportChannels(cluster);
     return [
-      ...groups.map(buildGroup),
-      { outcomes: emptied.flatMap(assignEmptiedGroupOutcomes) },
+      ...groups.map(buildPacemakerResourceGroup),
+      { outcomes: emptied.flatMap(assignOutcomesIfAllVipsAreDuplicates) },
       ...empty.map((configured) => reportInstanceWithoutVips(configured, listeners)),
     ];
   },
 };
 
-function buildGroup(group: MovingGroup): Contribution {
+function buildPacemakerResourceGroup(group: MovingGroup): Contribution {
   const { id, source, addresses } = group;
-  const instances = configuredIn(source);
+  const instances = listInstanceConfigsOfAllNodes(source);
   const names = source.instances.map((member) => member.name).join(', ');
   const hasAddresses = addresses.length > 0;
   const why =
@@ -57,7 +57,7 @@ function buildGroup(group: MovingGroup): Contribution {
       ? `sync group ${source.name}: ${names} move together`
       : `instance ${source.name}: ${hasAddresses ? 'its VIPs move together' : 'the scripts, routes and rules of its active node'}`;
   const lines = instances.map(({ directive }) => directive);
-  const origin = createOrigin(name, 'equivalent', why, lines);
+  const origin = createSourceAttribution(name, 'equivalent', why, lines);
   return {
     resources: [
       {
@@ -98,7 +98,7 @@ function reportUnknownActiveNode(
         title: `Choose a quiet time for ${source.name}`,
         instruction: `${detail} Before the migration, ${remedy}.`,
         when: 'before',
-        from: placesOf(lines),
+        from: listSourcePositions(lines),
       },
     ],
   };
@@ -124,10 +124,10 @@ function assignInstanceOutcomes(configured: VrrpInstance, { id, addresses }: Mov
   ];
 }
 
-function assignEmptiedGroupOutcomes({ source, heldElsewhere }: MovingGroup): RuleOutcome[] {
+function assignOutcomesIfAllVipsAreDuplicates({ source, heldElsewhere }: MovingGroup): RuleOutcome[] {
   const isLeft = heldElsewhere.some(({ otherInterface }) => otherInterface !== undefined);
-  if (isLeft) return configuredIn(source).flatMap(assignManualGroupOutcomes);
-  return configuredIn(source).flatMap(({ directive }) => [
+  if (isLeft) return listInstanceConfigsOfAllNodes(source).flatMap(assignOutcomesForManuallyCreatedGroup);
+  return listInstanceConfigsOfAllNodes(source).flatMap(({ directive }) => [
     ...assignOutcome(
       [directive],
       'approximate',
@@ -135,7 +135,7 @@ function assignEmptiedGroupOutcomes({ source, heldElsewhere }: MovingGroup): Rul
       'No action is needed if the VIPs may move with those groups. Otherwise list each VIP only in the instance whose priority, checks and scripts should apply, and translate again.',
     ),
     ...assignOutcome(
-      findGroupOnlyLines(directive),
+      findLinesRequiringResourceGroup(directive),
       'not-needed',
       'The VIPs of this instance move with other groups, and this line does not affect those groups.',
     ),
@@ -146,11 +146,11 @@ function assignEmptiedGroupOutcomes({ source, heldElsewhere }: MovingGroup): Rul
  * Assigns outcomes to the lines of a vrrp_instance whose resource group the administrator must create manually. The
  * suggested pcs commands create only the VIPs, the resource group and its location scores.
  */
-function assignManualGroupOutcomes({ directive, priority }: VrrpInstance): RuleOutcome[] {
-  const carried = childrenNamed(directive, ...carriedKeywords);
+function assignOutcomesForManuallyCreatedGroup({ directive, priority }: VrrpInstance): RuleOutcome[] {
+  const carried = findLinesByKeyword(directive, ...carriedKeywords);
   const wayOut =
     'After you have created the VIP resources, add what the group needs: a location rule for a check or a link, `resource-stickiness` for nopreempt (`pcs resource meta`), or a resource for a route.';
-  const lines = findGroupOnlyLines(directive).filter(
+  const lines = findLinesRequiringResourceGroup(directive).filter(
     (line) => line !== priority.from && !carried.includes(line),
   );
   const hand = 'You must create the group manually, with the commands listed for its VIPs';
@@ -173,7 +173,7 @@ function assignManualGroupOutcomes({ directive, priority }: VrrpInstance): RuleO
 function listStateReportChannels({ configurations }: FailoverCluster): string[] {
   const listeners = { enable_traps: 'SNMP traps', enable_dbus: 'D-Bus signals' };
   return Object.entries(listeners).flatMap(([keyword, messages]) =>
-    configurations.some((configuration) => findGlobalLines(configuration, keyword).length > 0)
+    configurations.some((configuration) => findGlobalDefsLines(configuration, keyword).length > 0)
       ? messages
       : [],
   );
@@ -197,7 +197,7 @@ function reportInstanceWithoutVips(
   return {
     outcomes: [
       ...assignOutcome([directive], 'not-needed', nothing),
-      ...assignOutcome(findGroupOnlyLines(directive), 'not-needed', idle),
+      ...assignOutcome(findLinesRequiringResourceGroup(directive), 'not-needed', idle),
     ],
     diagnostics: isCutShort
       ? []
@@ -220,9 +220,12 @@ const groupKeywords = [
   ...['priority', 'preempt', 'nopreempt', 'preempt_delay', 'dont_track_primary'],
 ];
 
-function findGroupOnlyLines(directive: BoundDirective): BoundDirective[] {
-  const tracking = walkBound(childrenNamed(directive, 'track_script', 'track_interface'));
-  return [...childrenNamed(directive, ...groupKeywords), ...[...tracking].filter(({ verdict }) => !verdict)];
+function findLinesRequiringResourceGroup(directive: BoundDirective): BoundDirective[] {
+  const tracking = walkDirectiveTree(findLinesByKeyword(directive, 'track_script', 'track_interface'));
+  return [
+    ...findLinesByKeyword(directive, ...groupKeywords),
+    ...[...tracking].filter(({ verdict }) => !verdict),
+  ];
 }
 
 export const syncGroup: Rule = {
@@ -232,7 +235,10 @@ export const syncGroup: Rule = {
   apply(context) {
     return {
       outcomes: assignSyncGroupOutcomes(context),
-      diagnostics: [...reportIgnoredWeights(context), ...reportPartialWeights(context)],
+      diagnostics: [
+        ...reportWeightsIgnoredInSyncGroups(context),
+        ...reportWeightsOnSomeSyncGroupMembers(context),
+      ],
     };
   },
 };
@@ -245,7 +251,11 @@ function assignSyncGroupOutcomes({ cluster, groups }: RuleContext): RuleOutcome[
     syncGroups.flatMap((configured) => {
       const { directive, countsMemberWeights } = configured;
       const id = ids.get(configured);
-      const lines = [directive, ...childrenNamed(directive, 'group'), ...entriesOf(directive, 'group')];
+      const lines = [
+        directive,
+        ...findLinesByKeyword(directive, 'group'),
+        ...findListBlockEntries(directive, 'group'),
+      ];
       if (id === undefined)
         return assignOutcome(lines, 'not-needed', 'No member of this sync group has a VIP.');
       return [
@@ -264,9 +274,9 @@ function assignSyncGroupOutcomes({ cluster, groups }: RuleContext): RuleOutcome[
   );
 }
 
-function reportIgnoredWeights({ groups, options }: RuleContext): Diagnostic[] {
+function reportWeightsIgnoredInSyncGroups({ groups, options }: RuleContext): Diagnostic[] {
   return groups.flatMap(({ source }) =>
-    trackingOf(source)
+    getEffectiveTracking(source)
       .dropped.filter(({ isSyncWeight, isCounted }) => isSyncWeight && !isCounted)
       .map(({ from }) =>
         report(keepalivedFindings.syncWeightDropped, {
@@ -274,7 +284,7 @@ function reportIgnoredWeights({ groups, options }: RuleContext): Diagnostic[] {
           detail:
             'Keepalived ignores the weights of the members of a sync group. The VIPs stay where they are when this check fails.',
           at: from.directive.span,
-          help: canSyncGroupsTrack(options)
+          help: supportsTrackingInSyncGroups(options)
             ? 'move the entry to the vrrp_sync_group'
             : 'add global_tracking to the vrrp_sync_group',
         }),
@@ -283,22 +293,22 @@ function reportIgnoredWeights({ groups, options }: RuleContext): Diagnostic[] {
 }
 
 /** True if a vrrp_sync_group can have its own track lists, which requires Keepalived 2.0. */
-function canSyncGroupsTrack({ keepalived = defaultRelease }: TranslateOptions): boolean {
-  return isAtLeast(keepalived, '2.0.0');
+function supportsTrackingInSyncGroups({ keepalived = defaultRelease }: TranslateOptions): boolean {
+  return isReleaseAtLeast(keepalived, '2.0.0');
 }
 
 /**
  * Warns about weights that apply to only some members of a sync group. Keepalived moves a sync group only if
  * all members would move.
  */
-function reportPartialWeights({ groups, options }: RuleContext): Diagnostic[] {
+function reportWeightsOnSomeSyncGroupMembers({ groups, options }: RuleContext): Diagnostic[] {
   return groups.flatMap(({ id, source }) =>
-    [...trackingOf(source).partial].map((from) =>
+    [...getEffectiveTracking(source).partial].map((from) =>
       report(pacemakerFindings.partialWeight, {
         summary: `the weight of ${from.directive.words[0].value} applies to some members of ${source.name} only`,
         detail: `Keepalived moves the group only if all of its members would move. In Pacemaker, the weight applies to the whole group ${id} and may move it. ${partialExample}`,
         at: from.directive.span,
-        help: `track the object in ${canSyncGroupsTrack(options) ? 'the vrrp_sync_group, or in ' : ''}every member with the same weight`,
+        help: `track the object in ${supportsTrackingInSyncGroups(options) ? 'the vrrp_sync_group, or in ' : ''}every member with the same weight`,
       }),
     ),
   );

@@ -20,7 +20,7 @@ export function enableLiveMigration(
     const members = group.members
       .map((member) => byId.get(member))
       .filter((one) => one?.kind === 'primitive');
-    const behind = members.find((member) => !canMigrate(member));
+    const behind = members.find((member) => !supportsLiveMigration(member));
     const migrating = behind ? members.slice(0, members.indexOf(behind)) : members;
     // The gratuitous ARP for the VIPs waits until the group's last route or policy rule has been added. Clients that
     // arrived earlier would get no answer.
@@ -37,7 +37,7 @@ export function enableLiveMigration(
   return { resources: resources.map((resource) => marked.get(resource) ?? resource), orders };
 }
 
-function canMigrate({ agent, attributes }: Primitive): boolean {
+function supportsLiveMigration({ agent, attributes }: Primitive): boolean {
   // With duplicate address detection, the new node would find the IPv6 VIP on the old node and reject it.
   const detects = /(?:^| )[^ /]*:/.test(attributes['ip'] ?? '') && attributes['nodad'] === undefined;
   return ableToMigrate.test(agent) && !detects;

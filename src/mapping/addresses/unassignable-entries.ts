@@ -1,7 +1,7 @@
 import { report } from '../../../grammar/source/diagnostic.ts';
 import type { FailoverAddress, FailoverInstance } from '../../cluster/failover-cluster.ts';
 import { keepalivedFindings } from '../../keepalived/findings.ts';
-import { dependedLinks } from '../../keepalived/instances/interfaces.ts';
+import { listImplicitlyTrackedInterfaces } from '../../keepalived/instances/interfaces.ts';
 import { assignOutcome, type Contribution } from '../contribution.ts';
 import type { Rule } from '../rule.ts';
 
@@ -13,13 +13,13 @@ export const unassignableEntry: Rule = {
     const moving = new Set(groups.map(({ source }) => source));
     return cluster.groups.flatMap((group) =>
       group.instances.flatMap((instance) =>
-        instance.unassignable.map((entry) => reportUnassignableEntry(entry, instance, moving.has(group))),
+        instance.unassignable.map((entry) => reportUnassignableVip(entry, instance, moving.has(group))),
       ),
     );
   },
 };
 
-function reportUnassignableEntry(
+function reportUnassignableVip(
   { first, entries }: FailoverAddress,
   instance: FailoverInstance,
   hasGroup: boolean,
@@ -28,7 +28,9 @@ function reportUnassignableEntry(
   const owner = instance.members.find(({ node }) => node === entries[0]?.node)?.configured;
   const link = first.device ?? owner?.interface.value ?? 'its interface';
   const isMonitored =
-    hasGroup && owner !== undefined && dependedLinks(owner).some(({ from }) => from === first.from);
+    hasGroup &&
+    owner !== undefined &&
+    listImplicitlyTrackedInterfaces(owner).some(({ from }) => from === first.from);
   const announcements = family === 'ipv4' ? 'gratuitous ARP' : 'neighbour advertisements';
   const reason = [
     `The kernel never puts ${text} on an interface, so the entry does not become a resource.`,

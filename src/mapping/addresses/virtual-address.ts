@@ -1,9 +1,9 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
-import { entryIn, groupedBy } from '../../../grammar/source/grouped.ts';
-import { configuredIn } from '../../cluster/failover-cluster.ts';
-import { preferredLifetime } from '../../keepalived/instances/virtual-address.ts';
+import { getOwnProperty, groupByKey } from '../../../grammar/source/grouped.ts';
+import { listInstanceConfigsOfAllNodes } from '../../cluster/failover-cluster.ts';
+import { getIpv6PreferredLifetime } from '../../keepalived/instances/virtual-address.ts';
 import type { VirtualAddress } from '../../keepalived/node-configuration.ts';
-import { childrenNamed } from '../../keepalived/words/bound-directive.ts';
+import { findLinesByKeyword } from '../../keepalived/words/bound-directive.ts';
 import { formatIpAddress } from '../../keepalived/words/ip-address.ts';
 import { listAgent, migratingAgent } from '../../plan/contents.ts';
 import type { ElementIds } from '../../plan/element-ids.ts';
@@ -11,10 +11,10 @@ import type { Primitive } from '../../plan/plan.ts';
 import {
   assignOutcome,
   type Contribution,
-  createOrigin,
   createPrimitive,
+  createSourceAttribution,
   listFilesForAgent,
-  placesOf,
+  listSourcePositions,
   type RuleOutcome,
   reportManualStep,
 } from '../contribution.ts';
@@ -23,11 +23,11 @@ import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
 import { computeNodeScores } from '../model/scores.ts';
 import { addDefaultParameters } from '../node-parameters.ts';
 import type { Rule } from '../rule.ts';
-import { chooseAddressAgent, findRejectedOption } from './address-agent.ts';
-import { buildAnnouncementAttributes } from './announcement.ts';
+import { chooseAddressAgent, findVipOptionRejectedByKernel } from './address-agent.ts';
+import { buildGratuitousArpParameters } from './announcement.ts';
 
 /** Returns the report's sentences about VIP options that the translation handles without any loss. */
-function describeHarmlessOptions({ address, unusual, preferredLft }: VirtualAddress): string[] {
+function describeLosslessVipOptions({ address, unusual, preferredLft }: VirtualAddress): string[] {
   if (address.family === 'ipv6')
     return [
       unusual.includes('-nodad')
@@ -52,14 +52,14 @@ interface AddressLoss {
 }
 
 /** Lists the features that a VIP loses in the translation, except for its label. */
-function listAddressLosses({
+function listLostVipFeatures({
   address: { first: address },
   leaves,
   interfaces,
 }: MovingAddress): AddressLoss[] {
   const at = address.from.directive.span;
   const losses: AddressLoss[] = [];
-  const refused = findRejectedOption(address);
+  const refused = findVipOptionRejectedByKernel(address);
   if (refused !== undefined) {
     const { text } = address.address;
     const detail = `${refusals[refused]} Keepalived logs the error and continues without the VIP. Pacemaker adds the VIP without the option.`;
@@ -109,7 +109,7 @@ const refusals: Readonly<Record<string, string>> = {
 function translateLabel({ id, address, interfaces }: MovingAddress) {
   const names = Object.values(interfaces);
   const held = address.entries.map(({ node, configured: { label } }) => {
-    const nic = entryIn(interfaces, node) ?? names[0] ?? '';
+    const nic = getOwnProperty(interfaces, node) ?? names[0] ?? '';
     return { label, nic, suffix: label?.startsWith(`${nic}:`) ? label.slice(nic.length + 1) : undefined };
   });
   const [suffix, ...others] = new Set(held.map((virtualAddress) => virtualAddress.suffix));
@@ -163,14 +163,14 @@ export function mergeAddressResources(group: MovingGroup, ids: ElementIds): Movi
   if (group.form === 'single') return group;
   const isMigrating = group.form === 'migrating';
   const plain = group.addresses.filter(
-    (moving) => isPlainAddress(moving) || (isMigrating && hasOnlySupportedLabel(moving)),
+    (moving) => isVipWithoutOptionsOrLabel(moving) || (isMigrating && hasNoVipOptionExceptLabel(moving)),
   );
   // VIPs can share a resource if each VIP's interface has the same name on all nodes. VIPs whose interface name differs
   // between nodes share a resource only with VIPs on that same interface, because nic is then set per node.
-  const lists = groupedBy(plain, (moving) =>
+  const lists = groupByKey(plain, (moving) =>
     JSON.stringify([
-      buildAnnouncementAttributes(group, moving),
-      findCommonInterface(moving) === undefined && moving.interfaces,
+      buildGratuitousArpParameters(group, moving),
+      findInterfaceNameSharedByAllNodes(moving) === undefined && moving.interfaces,
     ]),
   );
   let id = '';
@@ -194,29 +194,34 @@ export function mergeAddressResources(group: MovingGroup, ids: ElementIds): Movi
   };
 }
 
-function findCommonInterface({ interfaces }: MovingAddress): string | undefined {
+function findInterfaceNameSharedByAllNodes({ interfaces }: MovingAddress): string | undefined {
   const [nic, ...others] = new Set(Object.values(interfaces));
   return others.length === 0 ? nic : undefined;
 }
 
 /** True if the VIP has no option except a label, and a resource with several VIPs can set that label. */
-function hasOnlySupportedLabel(moving: MovingAddress): boolean {
+function hasNoVipOptionExceptLabel(moving: MovingAddress): boolean {
   return (
     translateLabel(moving).suffix !== undefined &&
-    findCommonInterface(moving) !== undefined &&
-    !hasOptions(moving)
+    findInterfaceNameSharedByAllNodes(moving) !== undefined &&
+    !needsSeparateVipResource(moving)
   );
 }
 
 /** True if no node gives the VIP a label or any option besides its prefix length. */
-export function isPlainAddress(moving: MovingAddress): boolean {
+export function isVipWithoutOptionsOrLabel(moving: MovingAddress): boolean {
   return (
-    !hasOptions(moving) && moving.address.entries.every(({ configured }) => configured.label === undefined)
+    !needsSeparateVipResource(moving) &&
+    moving.address.entries.every(({ configured }) => configured.label === undefined)
   );
 }
 
 /** True if the VIP needs its own resource for any reason other than a label. */
-function hasOptions({ address: { first, entries }, leaves, byInterface }: MovingAddress): boolean {
+function needsSeparateVipResource({
+  address: { first, entries },
+  leaves,
+  byInterface,
+}: MovingAddress): boolean {
   if (leaves || byInterface) return true;
   return entries.some(
     ({ configured: { peer, scope, broadcast, noPrefixRoute, unusual, preferredLft, prefixLength } }) =>
@@ -233,7 +238,7 @@ function createAddressResource(
   moving: MovingAddress,
   { agent, attributes, origin }: Pick<Primitive, 'agent' | 'attributes' | 'origin'>,
 ): Primitive {
-  const announced = buildAnnouncementAttributes(group, moving);
+  const announced = buildGratuitousArpParameters(group, moving);
   const nics = Object.entries(moving.interfaces).map(([node, nic]) => ({ node, attributes: { nic } }));
   const resource = createPrimitive({
     id: moving.id,
@@ -243,7 +248,7 @@ function createAddressResource(
     // operation can therefore run less often, unless it has to repeat gratuitous ARP.
     operations: group.form === 'migrating' && announced['arp_count_refresh'] === undefined ? '30s' : '10s',
     // If the interface name differs between nodes, nic is set per node with a rule.
-    ...(findCommonInterface(moving) === undefined && { attributesOnNodes: nics }),
+    ...(findInterfaceNameSharedByAllNodes(moving) === undefined && { attributesOnNodes: nics }),
     origin,
   });
   return addDefaultParameters(resource);
@@ -255,7 +260,7 @@ function translateAddressList(
   list: readonly [MovingAddress, ...MovingAddress[]],
 ): Contribution {
   const [{ id }] = list;
-  const nics = new Set(list.map(findCommonInterface));
+  const nics = new Set(list.map(findInterfaceNameSharedByAllNodes));
   const [nic] = nics;
   const from = list.flatMap(({ address }) => address.entries.map(({ configured }) => configured.from));
   const addresses = list.map((moving) => {
@@ -264,7 +269,9 @@ function translateAddressList(
     const text = `${formatIpAddress(address.family, address.value)}/${prefixLength}`;
     const { suffix } = translateLabel(moving);
     const label = suffix === undefined ? '' : `:${suffix}`;
-    return nics.size > 1 || label !== '' ? `${text}%${findCommonInterface(moving)}${label}` : text;
+    return nics.size > 1 || label !== ''
+      ? `${text}%${findInterfaceNameSharedByAllNodes(moving)}${label}`
+      : text;
   });
   const isMigrating = group.form === 'migrating';
   const fidelity = isMigrating ? 'exact' : 'equivalent';
@@ -279,7 +286,7 @@ function translateAddressList(
       ...(nics.size === 1 && nic !== undefined && { nic }),
       ...(isMigrating && hasIpv6 && { nodad: 'true' }),
     },
-    origin: createOrigin(name, fidelity, `VIPs of ${group.source.name}`, from),
+    origin: createSourceAttribution(name, fidelity, `VIPs of ${group.source.name}`, from),
   });
   return { resources: [resource], outcomes: assignOutcome(from, fidelity, reason) };
 }
@@ -292,7 +299,7 @@ export const virtualAddress: Rule = {
     'a VIP becomes an ocf:heartbeat:IPaddr2 resource, or an ocf:kp2pcm:vip if it has an option that IPaddr2 lacks; in the fast profile the VIPs of an instance share an ocf:kp2pcm:vip resource, which moves without downtime',
   apply: ({ groups, emptied }) => [
     ...groups.flatMap((group) =>
-      [...groupedBy(group.addresses, ({ id }) => id).values()].map((own) =>
+      [...groupByKey(group.addresses, ({ id }) => id).values()].map((own) =>
         own[0].isListed ? translateAddressList(group, own) : translateAddress(group, own[0]),
       ),
     ),
@@ -303,10 +310,10 @@ export const virtualAddress: Rule = {
 
 function translateAddress(group: MovingGroup, moving: MovingAddress): Contribution {
   const { first, entries } = moving.address;
-  const nic = findCommonInterface(moving);
+  const nic = findInterfaceNameSharedByAllNodes(moving);
   const label = translateLabel(moving);
   const { agent, attributes, reason: whyAgent } = chooseAddressAgent(first, moving.byInterface, group);
-  const losses = listAddressLosses(moving);
+  const losses = listLostVipFeatures(moving);
   const from = entries.map(({ configured }) => configured.from);
   const chooseFidelity = (all: readonly AddressLoss[]) =>
     all.length > 0 ? 'approximate' : whyAgent === undefined ? 'exact' : 'equivalent';
@@ -316,18 +323,18 @@ function translateAddress(group: MovingGroup, moving: MovingAddress): Contributi
   const reasons = [
     `Becomes the resource ${moving.id}: ${what}.`,
     ...(whyAgent === undefined ? [] : [whyAgent]),
-    ...describeHarmlessOptions(first),
+    ...describeLosslessVipOptions(first),
   ];
   const resource = createAddressResource(group, moving, {
     agent,
     attributes: { ...buildAddressAttributes(first, nic, label.suffix), ...attributes },
-    origin: createOrigin(name, chooseFidelity([...losses, ...labelsLost]), `VIP ${what}`, from),
+    origin: createSourceAttribution(name, chooseFidelity([...losses, ...labelsLost]), `VIP ${what}`, from),
   });
   return {
     resources: [resource],
     outcomes: entries.flatMap(({ node, configured }, place) => {
       const isAgain = entries.slice(0, place).some((entry) => entry.node === node);
-      const differs = compareWithFirstEntry(
+      const differs = describeConflictingVipOptions(
         first,
         configured,
         isAgain ? 'An earlier line' : 'The first node',
@@ -349,7 +356,7 @@ function translateAddress(group: MovingGroup, moving: MovingAddress): Contributi
  * Compares two lines that configure the same VIP. Only the first line is translated, so any differing option of the
  * other line is returned as a loss.
  */
-function compareWithFirstEntry(
+function describeConflictingVipOptions(
   first: VirtualAddress,
   other: VirtualAddress,
   whose: 'An earlier line' | 'The first node',
@@ -358,7 +365,7 @@ function compareWithFirstEntry(
     ['prefix length', first.prefixLength, other.prefixLength],
     ['broadcast address', first.broadcast, other.broadcast],
     ['scope', first.scope, other.scope],
-    ['preferred_lft', preferredLifetime(first), preferredLifetime(other)],
+    ['preferred_lft', getIpv6PreferredLifetime(first), getIpv6PreferredLifetime(other)],
     ['noprefixroute setting', first.noPrefixRoute, other.noPrefixRoute],
     ['set of options', first.unusual.join(' '), other.unusual.join(' ')],
   ];
@@ -381,7 +388,7 @@ function buildAddressAttributes(
   nic: string | undefined,
   label: string | undefined,
 ): Record<string, string> {
-  const lifetime = preferredLifetime(address);
+  const lifetime = getIpv6PreferredLifetime(address);
   return {
     // The address is written in the form that `ip` prints.
     ip: formatIpAddress(address.address.family, address.address.value),
@@ -459,7 +466,12 @@ function reportDuplicateAddresses(group: MovingGroup): Contribution[] {
         ),
       ],
       manualSteps: [
-        { title: `Create the second resource for ${what}`, instruction, when: 'after', from: placesOf(from) },
+        {
+          title: `Create the second resource for ${what}`,
+          instruction,
+          when: 'after',
+          from: listSourcePositions(from),
+        },
       ],
     };
   });
@@ -468,9 +480,9 @@ function reportDuplicateAddresses(group: MovingGroup): Contribution[] {
 /** Assigns outcomes to the virtual_ipaddress blocks and to the `interface` line of each instance. */
 function assignAddressBlockOutcomes({ id, source }: MovingGroup): RuleOutcome[] {
   const blocks = ['virtual_ipaddress', 'virtual_ipaddress_excluded'];
-  return configuredIn(source).flatMap((configured) => [
+  return listInstanceConfigsOfAllNodes(source).flatMap((configured) => [
     ...assignOutcome(
-      childrenNamed(configured.directive, ...blocks),
+      findLinesByKeyword(configured.directive, ...blocks),
       'exact',
       `The VIPs in this block are members of the group ${id}.`,
     ),

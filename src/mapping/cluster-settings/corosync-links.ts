@@ -1,15 +1,15 @@
 import { report } from '../../../grammar/source/diagnostic.ts';
-import { groupedBy } from '../../../grammar/source/grouped.ts';
-import { type Member, membersOf } from '../../cluster/failover-cluster.ts';
+import { groupByKey } from '../../../grammar/source/grouped.ts';
+import { listInstanceConfigsWithNodeNames, type Member } from '../../cluster/failover-cluster.ts';
 import { clusterFindings } from '../../cluster/findings.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import {
-  addressKey,
-  bitLengthOf,
+  getAddressBitLength,
   type IpAddress,
   parseIpAddress,
+  toIpAddressKey,
 } from '../../keepalived/words/ip-address.ts';
-import { placesOf } from '../contribution.ts';
+import { listSourcePositions } from '../contribution.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 
 export const corosyncLinkPerInterface: Rule = {
@@ -17,13 +17,13 @@ export const corosyncLinkPerInterface: Rule = {
   sentence:
     'each interface on which VRRP ran becomes a Corosync link if the addresses of all nodes on it are known; otherwise kp2pcm prints a warning',
   apply(context) {
-    const links = listLinks(context);
-    const byNode = groupedBy(
-      context.groups.flatMap(({ source }) => membersOf(source)),
+    const links = listCorosyncLinks(context);
+    const byNode = groupByKey(
+      context.groups.flatMap(({ source }) => listInstanceConfigsWithNodeNames(source)),
       ({ node }) => node,
     );
     const gap = [...byNode.values()]
-      .map((members) => findUnlinkedInterfaces(members, links))
+      .map((members) => findInterfacesWithoutCorosyncLink(members, links))
       .find((found) => found !== undefined);
     if (!gap) return {};
     const { node, used, unlinked, lines } = gap;
@@ -49,7 +49,7 @@ export const corosyncLinkPerInterface: Rule = {
           title: 'Give Corosync a link on each network that VRRP used',
           instruction: `${summary}. ${detail} To prevent this, ${remedy}, and translate again.`,
           when: 'before',
-          from: placesOf(lines),
+          from: listSourcePositions(lines),
         },
       ],
     };
@@ -63,7 +63,7 @@ type Link = readonly IpAddress[];
  * Lists the Corosync links that follow from keepalived.conf and kp2pcm.yaml. If there are none, Corosync uses
  * one link and resolves the node names.
  */
-function listLinks({ cluster, options }: RuleContext): Link[] {
+function listCorosyncLinks({ cluster, options }: RuleContext): Link[] {
   const configured = new Map(options.companion?.nodes.map(({ name, addresses }) => [name.value, addresses]));
   const byNode = cluster.nodes.map(
     ({ name, addresses }) => configured.get(name)?.map(({ value }) => value) ?? addresses,
@@ -78,16 +78,17 @@ function listLinks({ cluster, options }: RuleContext): Link[] {
  * Finds the VRRP interfaces of a node that have no Corosync link. Returns undefined if VRRP uses only one
  * interface, or if there are enough links.
  */
-function findUnlinkedInterfaces(members: readonly [Member, ...Member[]], links: readonly Link[]) {
+function findInterfacesWithoutCorosyncLink(members: readonly [Member, ...Member[]], links: readonly Link[]) {
   const instances = members
     .map(({ configured }) => configured)
     .filter((instance) => instance.interface.value);
-  const byInterface = [...groupedBy(instances, (instance) => instance.interface.value ?? '')];
+  const byInterface = [...groupByKey(instances, (instance) => instance.interface.value ?? '')];
   if (byInterface.length < 2) return undefined;
-  const unlinked = byInterface.filter(([, own]) => !links.some((link) => isOnNetwork(link, own)));
+  const unlinked = byInterface.filter(([, own]) => !links.some((link) => isLinkOnVrrpNetwork(link, own)));
   // For some Corosync links, the configuration does not show which interface they use. Each such link is assumed to
   // serve one of the VRRP interfaces that still have no link.
-  const unplaced = links.length === 0 ? 1 : links.filter((link) => !isOnNetwork(link, instances)).length;
+  const unplaced =
+    links.length === 0 ? 1 : links.filter((link) => !isLinkOnVrrpNetwork(link, instances)).length;
   if (unlinked.length <= unplaced) return undefined;
   return {
     node: members[0].node,
@@ -101,13 +102,13 @@ function findUnlinkedInterfaces(members: readonly [Member, ...Member[]], links: 
  * True if a Corosync link is on the same network as these VRRP instances. The link must use a source or peer address of
  * their adverts, or an address in the subnet of a VIP on their interface.
  */
-function isOnNetwork(link: Link, instances: readonly VrrpInstance[]): boolean {
-  const keys = new Set(link.map(addressKey));
+function isLinkOnVrrpNetwork(link: Link, instances: readonly VrrpInstance[]): boolean {
+  const keys = new Set(link.map(toIpAddressKey));
   return instances.some(({ interface: own, sourceAddress, unicastPeers, addresses }) => {
     const endpoints = [sourceAddress.value ?? [], unicastPeers.map(({ address }) => address)].flat();
-    if (endpoints.some((address) => keys.has(addressKey(address)))) return true;
+    if (endpoints.some((address) => keys.has(toIpAddressKey(address)))) return true;
     return addresses.some(({ address: vip, prefixLength, device = own.value }) => {
-      const hostBits = BigInt(bitLengthOf(vip.family) - prefixLength);
+      const hostBits = BigInt(getAddressBitLength(vip.family) - prefixLength);
       const isInSubnet = ({ family, value }: IpAddress) =>
         family === vip.family && value >> hostBits === vip.value >> hostBits;
       return device === own.value && link.some(isInSubnet);

@@ -1,4 +1,4 @@
-import { groupedBy } from '../../../grammar/source/grouped.ts';
+import { groupByKey } from '../../../grammar/source/grouped.ts';
 import { ElementIds } from '../../plan/element-ids.ts';
 import { restMs, schedulerPauseMs, tokenFactor } from '../../plan/failover-time.ts';
 import type { AgentProfile, Downtime } from '../../plan/plan.ts';
@@ -17,7 +17,7 @@ const duplicateDetectionMs = 2000;
 
 /** Estimates the longest downtime of any VIP if the cluster uses the given agent profile (standard or fast). */
 export function estimateDowntime(context: RuleContext, profile: AgentProfile, tokenMs: number): Downtime {
-  const groups = context.groups.map((group) => convertToProfile(group, profile));
+  const groups = context.groups.map((group) => convertGroupToAgentProfile(group, profile));
   const services = context.options.companion?.services ?? [];
   const waitsForService = services.some(({ place }) => place.kind === 'follows' && place.start === 'before');
   return {
@@ -28,7 +28,9 @@ export function estimateDowntime(context: RuleContext, profile: AgentProfile, to
 
 /** Estimates the time from a node failure until all VIPs of these groups are up on another node. */
 export function estimateNodeFailureMs(tokenMs: number, groups: readonly MovingGroup[]): number {
-  const starts = groups.map((group) => sum(estimateResourceTimes(group).map(({ startMs }) => startMs)));
+  const starts = groups.map((group) =>
+    sum(estimateVipStartAndStopTimes(group).map(({ startMs }) => startMs)),
+  );
   const pauseMs = groups.some(({ profile }) => profile === 'standard') ? schedulerPauseMs : 0;
   // The measured constant restMs already includes the start of one VIP resource with a kp2pcm agent, so that time is
   // subtracted.
@@ -47,11 +49,13 @@ export function estimatePlannedMoveMs(group: MovingGroup, waitsForService = fals
     !group.following &&
     !waitsForService &&
     !group.addresses.some(usesDuplicateAddressDetection);
-  return migrates ? 0 : sum(estimateResourceTimes(group).map(({ startMs, stopMs }) => startMs + stopMs));
+  return migrates
+    ? 0
+    : sum(estimateVipStartAndStopTimes(group).map(({ startMs, stopMs }) => startMs + stopMs));
 }
 
 /** Returns the resource group as kp2pcm would translate it with the given agent profile (standard or fast). */
-function convertToProfile(group: MovingGroup, profile: AgentProfile): MovingGroup {
+function convertGroupToAgentProfile(group: MovingGroup, profile: AgentProfile): MovingGroup {
   if (group.profile === profile) return group;
   if (profile === 'fast')
     return mergeAddressResources({ ...group, profile, form: 'migrating' }, new ElementIds());
@@ -60,8 +64,8 @@ function convertToProfile(group: MovingGroup, profile: AgentProfile): MovingGrou
 }
 
 /** Returns the estimated start and stop times of each VIP resource in the group. */
-function estimateResourceTimes(group: MovingGroup) {
-  return [...groupedBy(group.addresses, ({ id }) => id).values()].map(([moving]) => {
+function estimateVipStartAndStopTimes(group: MovingGroup) {
+  return [...groupByKey(group.addresses, ({ id }) => id).values()].map(([moving]) => {
     if (moving.isListed) return ownAgent;
     const { agent } = chooseAddressAgent(moving.address.first, moving.byInterface, group);
     const cost = agent === distributionAgent ? ipAddr2 : ownAgent;

@@ -1,20 +1,20 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
-import { configuredIn } from '../../cluster/failover-cluster.ts';
+import { listInstanceConfigsOfAllNodes } from '../../cluster/failover-cluster.ts';
 import { computeSkewTimeMs, computeMasterDownTimeMs as masterDownOf } from '../../keepalived/election.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
-import { type BoundDirective, childrenNamed } from '../../keepalived/words/bound-directive.ts';
+import { type BoundDirective, findLinesByKeyword } from '../../keepalived/words/bound-directive.ts';
 import { formatSeconds, pauseFactor, restMs, tokenFactor } from '../../plan/failover-time.ts';
 import type { Downtime, Property } from '../../plan/plan.ts';
-import { isPlainAddress } from '../addresses/virtual-address.ts';
-import { assignOutcome, createOrigin, type RuleOutcome } from '../contribution.ts';
-import { defaultWorkaroundOf } from '../default-outcomes/index.ts';
+import { isVipWithoutOptionsOrLabel } from '../addresses/virtual-address.ts';
+import { assignOutcome, createSourceAttribution, type RuleOutcome } from '../contribution.ts';
+import { getDefaultWorkaroundForKeyword } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
-import { chooseProfile } from '../profile.ts';
+import { chooseAgentProfile } from '../profile.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 import { isFencingEnabled } from '../rule.ts';
 import { estimateDowntime, estimateNodeFailureMs } from './downtime.ts';
-import { warnOfStandardProfile } from './profile-warnings.ts';
+import { warnOfStandardProfileDrawbacks } from './profile-warnings.ts';
 
 const name = 'failure-detection';
 
@@ -25,17 +25,17 @@ export const failureDetection: Rule = {
   apply(context) {
     const failoverMs = Math.min(...context.groups.map(computeKeepalivedFailoverMs));
     const configuredToken = context.options.companion?.cluster.tokenMs;
-    const { tokenMs, reason } = chooseToken(context, failoverMs);
+    const { tokenMs, reason } = chooseCorosyncTokenTimeout(context, failoverMs);
     const afterMs = estimateNodeFailureMs(tokenMs, context.groups);
     const lines = context.groups
-      .flatMap(({ source }) => configuredIn(source))
+      .flatMap(({ source }) => listInstanceConfigsOfAllNodes(source))
       .map(({ advertIntervalMs, directive }) => advertIntervalMs.from ?? directive);
     const shortestMs = Math.round((reason ? tokenMs : shortestTokenMs) * tokenFactor + restMs);
     const slower = failoverMs < shortestMs;
     const fidelity = slower ? 'approximate' : 'equivalent';
     const chosen = reason ? `${reason}; ` : '';
     const why = `${chosen}Keepalived took up to ${formatSeconds(failoverMs)} to take over the VIPs of a failed node; with this token they are up on another node after about ${formatSeconds(afterMs)}`;
-    const isFast = chooseProfile(context.options) === 'fast';
+    const isFast = chooseAgentProfile(context.options) === 'fast';
     return {
       cluster: {
         tokenMs,
@@ -45,7 +45,7 @@ export const failureDetection: Rule = {
           standard: estimateDowntime(context, 'standard', tokenMs),
           fast: estimateDowntime(context, 'fast', tokenMs),
         },
-        origins: { token: createOrigin(name, fidelity, why, lines) },
+        origins: { token: createSourceAttribution(name, fidelity, why, lines) },
       },
       properties: isFast ? [transitionDelay] : [],
       outcomes: assignTimerOutcomes(context, fidelity, tokenMs),
@@ -61,8 +61,8 @@ export const failureDetection: Rule = {
             ]
           : []),
         ...(isFast
-          ? context.groups.flatMap((group) => warnOfLateAddresses(group, tokenMs))
-          : warnOfStandardProfile(context, tokenMs, (group) => computeKeepalivedDowntime([group]))),
+          ? context.groups.flatMap((group) => warnOfSlowSequentialVipStart(group, tokenMs))
+          : warnOfStandardProfileDrawbacks(context, tokenMs, (group) => computeKeepalivedDowntime([group]))),
       ],
     };
   },
@@ -75,7 +75,7 @@ export const failureDetection: Rule = {
 const transitionDelay: Property = {
   name: 'transition-delay',
   value: '100ms',
-  origin: createOrigin(
+  origin: createSourceAttribution(
     name,
     'equivalent',
     'without this delay, half of all failovers take a second longer',
@@ -99,14 +99,14 @@ const configuredReason = 'as set in ';
  * Chooses Corosync's token timeout. The result includes a reason unless the timeout is derived from
  * Keepalived's timers.
  */
-function chooseToken(
+function chooseCorosyncTokenTimeout(
   context: RuleContext,
   failoverMs: number,
 ): { readonly tokenMs: number; readonly reason?: string } {
   const { companion } = context.options;
   const configured = companion?.cluster.tokenMs;
   if (configured) return { tokenMs: configured.value, reason: `${configuredReason}${companion.file}` };
-  const derivedMs = deriveTokenMs(context.groups);
+  const derivedMs = deriveTokenTimeoutFromVrrpTimers(context.groups);
   const usual =
     isFencingEnabled(context) && derivedMs < fencedTokenMs
       ? {
@@ -114,7 +114,7 @@ function chooseToken(
           reason: 'Corosync’s default, so that a node that pauses briefly is not fenced',
         }
       : { tokenMs: derivedMs };
-  const keptMs = findReusableToken(context, failoverMs) ?? usual.tokenMs;
+  const keptMs = findTokenTimeoutOfPreviousPlan(context, failoverMs) ?? usual.tokenMs;
   return keptMs === usual.tokenMs ? usual : { tokenMs: keptMs, reason: 'kept from the earlier plan' };
 }
 
@@ -122,7 +122,7 @@ function chooseToken(
  * Returns the Corosync token timeout of the previous translation, unless the user has since changed fencing, advert_int
  * or the token in kp2pcm.yaml.
  */
-function findReusableToken(context: RuleContext, failoverMs: number): number | undefined {
+function findTokenTimeoutOfPreviousPlan(context: RuleContext, failoverMs: number): number | undefined {
   const { earlierPlan } = context.options;
   if (!earlierPlan) return undefined;
   const { tokenMs, fencing, origins } = earlierPlan.cluster;
@@ -144,7 +144,7 @@ function assignTimerOutcomes(
   const timers = cluster.configurations.flatMap(({ instances, globals }) => [
     ...instances.flatMap(({ advertIntervalMs, directive }) => [
       advertIntervalMs.from,
-      ...childrenNamed(directive, 'down_timer_adverts'),
+      ...findLinesByKeyword(directive, 'down_timer_adverts'),
     ]),
     globals.downTimerAdverts.from,
   ]);
@@ -154,7 +154,12 @@ function assignTimerOutcomes(
   ]);
   const reason = `This line no longer affects when an unresponsive node is considered failed. Corosync's token timeout now sets that time: ${tokenMs} ms for the whole cluster.`;
   return [
-    ...assignOutcome(timers, fidelity, reason, defaultWorkaroundOf(['vrrp_instance', 'advert_int'])),
+    ...assignOutcome(
+      timers,
+      fidelity,
+      reason,
+      getDefaultWorkaroundForKeyword(['vrrp_instance', 'advert_int']),
+    ),
     ...assignOutcome(
       versions,
       'not-needed',
@@ -169,7 +174,7 @@ function assignTimerOutcomes(
  */
 const unnoticedMs = 2000;
 
-function warnOfLateAddresses(group: MovingGroup, tokenMs: number): Diagnostic | [] {
+function warnOfSlowSequentialVipStart(group: MovingGroup, tokenMs: number): Diagnostic | [] {
   const lastMs = estimateNodeFailureMs(tokenMs, [group]);
   const first = group.addresses[0];
   const firstMs = first ? estimateNodeFailureMs(tokenMs, [{ ...group, addresses: [first] }]) : lastMs;
@@ -178,7 +183,7 @@ function warnOfLateAddresses(group: MovingGroup, tokenMs: number): Diagnostic | 
     summary: `after a node failure the last of the ${group.addresses.length} VIPs of ${group.id} is up about ${formatSeconds(lastMs - firstMs)} after the first`,
     detail: `With Keepalived, all of them were up after ${formatSeconds(computeKeepalivedFailoverMs(group))}. Pacemaker starts them one after the other, in the order of keepalived.conf.`,
     at: first?.address.first.from.directive.span,
-    help: group.addresses.every(isPlainAddress)
+    help: group.addresses.every(isVipWithoutOptionsOrLabel)
       ? 'use --addresses migrating, so that the VIPs share one resource and start together'
       : `list the most important VIPs first, or move some to another vrrp_instance${group.source.syncGroups.length > 0 ? ', outside the sync group' : ''}, because different groups start in parallel`,
   });
@@ -208,10 +213,10 @@ const shortestTokenMs = 400;
  * unexpectedly.
  */
 function computeMasterDownMs(backup: VrrpInstance): number {
-  return Math.round(masterDownOf(timersOf(backup), backup.priority.value));
+  return Math.round(masterDownOf(getVrrpTimers(backup), backup.priority.value));
 }
 
-function timersOf({ advertIntervalMs, downTimerAdverts, version }: VrrpInstance) {
+function getVrrpTimers({ advertIntervalMs, downTimerAdverts, version }: VrrpInstance) {
   return {
     version: version.value,
     advertIntervalMs: advertIntervalMs.value,
@@ -225,7 +230,7 @@ function timersOf({ advertIntervalMs, downTimerAdverts, version }: VrrpInstance)
  */
 function computeKeepalivedDowntime(groups: readonly MovingGroup[]): Downtime {
   const computeSkewMs = (backup: VrrpInstance) =>
-    Math.round(computeSkewTimeMs(timersOf(backup), backup.priority.value));
+    Math.round(computeSkewTimeMs(getVrrpTimers(backup), backup.priority.value));
   return {
     plannedMoveMs: Math.max(...groups.map((group) => findShortestTakeoverMs(group, computeSkewMs))),
     nodeFailureMs: Math.max(...groups.map(computeKeepalivedFailoverMs)),
@@ -255,7 +260,7 @@ function findShortestTakeoverMs(group: MovingGroup, takeoverMs: (backup: VrrpIns
  * The timeout is raised to tolerate a node that pauses for 2.5 advert intervals, but only while failover stays within
  * Keepalived's worst case.
  */
-function deriveTokenMs(groups: readonly MovingGroup[]): number {
+function deriveTokenTimeoutFromVrrpTimers(groups: readonly MovingGroup[]): number {
   const findShortestMs = (timeMs: (backup: VrrpInstance) => number) =>
     Math.min(...groups.map((group) => findShortestTakeoverMs(group, timeMs)));
   const countTokenSteps = (failoverMs: number) => (failoverMs - restMs) / tokenFactor / tokenStepMs;

@@ -5,9 +5,14 @@ import { companionFindings } from '../../companion/findings.ts';
 import type { Service } from '../../companion/services.ts';
 import { replaceSecretsWithPlaceholders } from '../../plan/contents.ts';
 import type { ClusterSettings, ManualStep, Origin, PlanSecret, Primitive } from '../../plan/plan.ts';
-import { type Contribution, createOrigin, createPrimitive, placesOf } from '../contribution.ts';
+import {
+  type Contribution,
+  createPrimitive,
+  createSourceAttribution,
+  listSourcePositions,
+} from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
-import { hasSingleWriterData } from '../model/placed-service.ts';
+import { risksDataLossOnSplitBrain } from '../model/placed-service.ts';
 import { computeNodeScores } from '../model/scores.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 import { isFencingEnabled } from '../rule.ts';
@@ -25,7 +30,10 @@ export const fencing: Rule = {
     if (configured?.kind !== 'devices') return disableFencing(context, configured?.at);
     if (wish !== 'none') {
       const why = 'a device from kp2pcm.yaml fences an unresponsive node before its VIPs move';
-      return { ...setFencingMode('devices', why, configured.at), ...buildDevices(context, configured) };
+      return {
+        ...setFencingMode('devices', why, configured.at),
+        ...buildStonithResources(context, configured),
+      };
     }
     const summary = '--fencing none overrides the fencing devices in kp2pcm.yaml';
     const overruled = report(companionFindings.overruled, { summary, at: configured.at });
@@ -34,7 +42,7 @@ export const fencing: Rule = {
 };
 
 function setFencingMode(to: 'none' | 'devices', why: string, at: Span | undefined): Contribution {
-  const origin = createOrigin(rule, 'equivalent', why, [at]);
+  const origin = createSourceAttribution(rule, 'equivalent', why, [at]);
   return {
     cluster: { fencing: to, origins: { fencing: origin } },
     properties: [{ name: 'stonith-enabled', value: String(to === 'devices'), origin }],
@@ -44,7 +52,7 @@ function setFencingMode(to: 'none' | 'devices', why: string, at: Span | undefine
 function disableFencing({ options }: RuleContext, settingAt: Span | undefined): Contribution {
   const why = 'fencing is off, because no fencing device is configured';
   const isExplicit = settingAt !== undefined || options.fencing === 'none';
-  const unsafe = (options.companion?.services ?? []).filter(hasSingleWriterData);
+  const unsafe = (options.companion?.services ?? []).filter(risksDataLossOnSplitBrain);
   const warning = report(pacemakerFindings.fencingOff, {
     summary: 'the cluster is set up without fencing',
     detail:
@@ -59,7 +67,7 @@ function disableFencing({ options }: RuleContext, settingAt: Span | undefined): 
     // be fenced.
     properties: [
       ...(off.properties ?? []),
-      { name: 'dc-deadtime', value: '3s', origin: createOrigin(rule, 'equivalent', soon, []) },
+      { name: 'dc-deadtime', value: '3s', origin: createSourceAttribution(rule, 'equivalent', soon, []) },
     ],
     manualSteps: [
       {
@@ -71,11 +79,11 @@ function disableFencing({ options }: RuleContext, settingAt: Span | undefined): 
       },
     ],
     // A user who has explicitly turned fencing off gets no warning about it.
-    diagnostics: isExplicit ? [] : [warning, ...unsafe.map(reportDataWithoutFencing)],
+    diagnostics: isExplicit ? [] : [warning, ...unsafe.map(reportSharedStorageWithoutFencing)],
   };
 }
 
-function reportDataWithoutFencing({ name: { value, at } }: Service): Diagnostic {
+function reportSharedStorageWithoutFencing({ name: { value, at } }: Service): Diagnostic {
   return report(pacemakerFindings.dataWithoutFencing, {
     summary: `${value} holds data, and the cluster has no fencing`,
     detail:
@@ -91,11 +99,13 @@ function reportDataWithoutFencing({ name: { value, at } }: Service): Diagnostic 
  */
 const usualDelay = '5s';
 
-function buildDevices(
+function buildStonithResources(
   context: RuleContext,
   { devices, levels, at }: Extract<CompanionFencing, { kind: 'devices' }>,
 ): Contribution {
-  const built = devices.map((device) => buildDevice(device, chooseFencingDelay(device, devices, context)));
+  const built = devices.map((device) =>
+    buildStonithResource(device, chooseFencingDelay(device, devices, context)),
+  );
   const covered = new Set(devices.flatMap(({ nodes }) => nodes.map(({ node }) => node.value)));
   const uncovered = context.cluster.nodes.filter(({ name }) => !covered.has(name));
   return {
@@ -107,7 +117,9 @@ function buildDevices(
         node: node.value,
         level: index + 1,
         devices: level.map(({ value }) => value),
-        origin: createOrigin(rule, 'equivalent', `level ${index + 1} for ${node.value}`, [node.at]),
+        origin: createSourceAttribution(rule, 'equivalent', `level ${index + 1} for ${node.value}`, [
+          node.at,
+        ]),
       })),
     ),
     manualSteps: devices.flatMap((device) => (device.kind === 'sbd' ? [createSbdSetupStep(device)] : [])),
@@ -141,7 +153,7 @@ function chooseFencingDelay(
   return nodes[0]?.node.value === best?.node ? 'pcmk_delay_base' : undefined;
 }
 
-function buildDevice(
+function buildStonithResource(
   { name, kind, agent, nodes, parameters, delay, monitor = '60s' }: FenceDevice,
   added: ReturnType<typeof chooseFencingDelay>,
 ): { readonly resource: Primitive; readonly secrets: readonly PlanSecret[] } {
@@ -156,9 +168,9 @@ function buildDevice(
     resource: createPrimitive({
       id: name.value,
       agent: `stonith:${program.replace(/^stonith:/, '')}`,
-      attributes: { ...presets, ...attributes, ...buildHostAttributes(nodes), ...waits },
+      attributes: { ...presets, ...attributes, ...buildPcmkHostListOrMap(nodes), ...waits },
       operations: [{ name: 'monitor', options: { interval: monitor } }],
-      origin: createOrigin(rule, 'equivalent', `fences ${whom}${reason}`, [name.at]),
+      origin: createSourceAttribution(rule, 'equivalent', `fences ${whom}${reason}`, [name.at]),
     }),
     secrets,
   };
@@ -168,7 +180,7 @@ function buildDevice(
  * Returns the parameter that tells Pacemaker which nodes a device fences. It is pcmk_host_map if the device
  * has its own names for the nodes, and pcmk_host_list otherwise.
  */
-function buildHostAttributes(nodes: readonly FencedNode[]): Record<string, string> {
+function buildPcmkHostListOrMap(nodes: readonly FencedNode[]): Record<string, string> {
   if (nodes.every(({ plug }) => plug === undefined))
     return { pcmk_host_list: nodes.map(({ node }) => node.value).join(' ') };
   return { pcmk_host_map: nodes.map(({ node, plug }) => `${node.value}:${plug ?? node.value}`).join(';') };
@@ -194,7 +206,7 @@ function createSbdSetupStep({ name, parameters }: FenceDevice): ManualStep {
     title: `Set up SBD for ${name.value}`,
     instruction: `The fencing device only writes to the disk. Every node also needs the sbd daemon and a watchdog. On one node, run \`pcs stonith sbd device setup device=${disks}\`. Then, after the \`cluster\` step and before the \`configure\` step, run \`pcs stonith sbd enable device=${disks}\` and \`pcs cluster stop --all && pcs cluster start --all\`. Otherwise fencing fails, and no node takes over from a failed node.`,
     when: 'before',
-    from: placesOf([name.at]),
+    from: listSourcePositions([name.at]),
   };
 }
 
@@ -209,7 +221,7 @@ export const quorum: Rule = {
     const configured = context.options.companion?.cluster.quorum;
     const chosen = context.options.quorum;
     const at = chosen === undefined ? configured?.at : undefined;
-    const origin = createOrigin(name, fidelity, why, [at]);
+    const origin = createSourceAttribution(name, fidelity, why, [at]);
     return {
       cluster: { quorumPolicy: policy, origins: { quorum: origin } },
       properties: [{ name: 'no-quorum-policy', value: policy, origin }],

@@ -2,7 +2,7 @@ import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { formatSeconds } from '../../plan/failover-time.ts';
 import type { Downtime } from '../../plan/plan.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
-import { trackingOf } from '../model/tracking.ts';
+import { getEffectiveTracking } from '../model/tracking.ts';
 import type { RuleContext } from '../rule.ts';
 import { estimateNodeFailureMs, estimatePlannedMoveMs } from './downtime.ts';
 import { profileFindings } from './findings.ts';
@@ -24,19 +24,21 @@ const manyLinks = 4;
  * Warns about configurations in which the standard profile is clearly worse than Keepalived and the fast
  * profile would help.
  */
-export function warnOfStandardProfile(
+export function warnOfStandardProfileDrawbacks(
   context: RuleContext,
   tokenMs: number,
   keepalivedDowntime: (group: MovingGroup) => Downtime,
 ): Diagnostic[] {
   return [
-    ...context.groups.flatMap((group) => warnOfManyAddresses(group, tokenMs, keepalivedDowntime(group))),
-    ...warnOfIpv6(context),
-    ...warnOfManyLinks(context),
+    ...context.groups.flatMap((group) =>
+      warnOfSlowMoveWithManyVips(group, tokenMs, keepalivedDowntime(group)),
+    ),
+    ...warnOfSlowIpv6VipStart(context),
+    ...warnOfEthmonitorCpuLoad(context),
   ];
 }
 
-function warnOfManyAddresses(group: MovingGroup, tokenMs: number, before: Downtime): Diagnostic[] {
+function warnOfSlowMoveWithManyVips(group: MovingGroup, tokenMs: number, before: Downtime): Diagnostic[] {
   const { id, addresses } = group;
   const moveMs = estimatePlannedMoveMs(group);
   if (addresses.length < 2 || moveMs <= before.plannedMoveMs + toleratedMs) return [];
@@ -50,7 +52,7 @@ function warnOfManyAddresses(group: MovingGroup, tokenMs: number, before: Downti
   ];
 }
 
-function warnOfIpv6({ groups, options }: RuleContext): Diagnostic[] {
+function warnOfSlowIpv6VipStart({ groups, options }: RuleContext): Diagnostic[] {
   const first = groups
     .flatMap(({ addresses }) => addresses.map(({ address }) => address.first))
     .find(({ address }) => address.family === 'ipv6');
@@ -68,14 +70,14 @@ function warnOfIpv6({ groups, options }: RuleContext): Diagnostic[] {
   ];
 }
 
-function warnOfManyLinks({ checks, groups }: RuleContext): Diagnostic[] {
+function warnOfEthmonitorCpuLoad({ checks, groups }: RuleContext): Diagnostic[] {
   const perNode = new Map<string, number>();
   for (const node of checks.links.flatMap(({ variants }) => variants.flatMap(({ nodes }) => nodes)))
     perNode.set(node, (perNode.get(node) ?? 0) + 1);
   const count = Math.max(0, ...perNode.values());
   if (count < manyLinks) return [];
   const link = groups
-    .flatMap(({ source }) => trackingOf(source).watched)
+    .flatMap(({ source }) => getEffectiveTracking(source).watched)
     .find(({ kind }) => kind === 'interface');
   return [
     report(profileFindings.manyLinks, {

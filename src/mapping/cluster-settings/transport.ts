@@ -1,14 +1,19 @@
 import { type Diagnostic, type ReportDetails, report } from '../../../grammar/source/diagnostic.ts';
-import { copiedNodes } from '../../cluster/across-nodes.ts';
-import { findUnusableSources, indexVips, listOtherPeers, mostLinks } from '../../cluster/cluster-nodes.ts';
+import { findNodesWithDuplicateConfig } from '../../cluster/across-nodes.ts';
+import {
+  findUnusableSourceAddresses,
+  indexVips,
+  listUnicastPeersExceptSelf,
+  mostLinks,
+} from '../../cluster/cluster-nodes.ts';
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
 import type { Companion } from '../../companion/companion.ts';
 import { companionFindings } from '../../companion/findings.ts';
 import type { Located } from '../../companion/shape.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
-import { childrenNamed, walkBound } from '../../keepalived/words/bound-directive.ts';
-import { addressKey, type IpAddress, parseIpAddress } from '../../keepalived/words/ip-address.ts';
-import { assignOutcome, createOrigin, type RuleOutcome } from '../contribution.ts';
+import { findLinesByKeyword, walkDirectiveTree } from '../../keepalived/words/bound-directive.ts';
+import { type IpAddress, parseIpAddress, toIpAddressKey } from '../../keepalived/words/ip-address.ts';
+import { assignOutcome, createSourceAttribution, type RuleOutcome } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { Rule } from '../rule.ts';
 import { chooseClusterName } from './cluster-name.ts';
@@ -25,7 +30,7 @@ export const transport: Rule = {
     );
     const configured = options.companion?.cluster.name;
     const { name: clusterName, why } = chooseClusterName(cluster.nodes, options);
-    const origin = createOrigin(name, 'equivalent', why, lines);
+    const origin = createSourceAttribution(name, 'equivalent', why, lines);
     return {
       cluster: { name: clusterName, origins: { name: origin } },
       diagnostics: [
@@ -50,20 +55,22 @@ function assignTransportOutcomes(instance: VrrpInstance, linked: boolean): RuleO
       : 'This is the source address of multicast adverts. kp2pcm proposes it for a Corosync link.';
   const unlinked =
     'Corosync does not use this address. It has other links, or it resolves the names of the nodes.';
-  const others = childrenNamed(directive, 'unicast_src_ip', 'mcast_src_ip').filter((line) => line !== from);
-  const authentication = [...walkBound(childrenNamed(directive, 'authentication', 'auth_hmac'))];
+  const others = findLinesByKeyword(directive, 'unicast_src_ip', 'mcast_src_ip').filter(
+    (line) => line !== from,
+  );
+  const authentication = [...walkDirectiveTree(findLinesByKeyword(directive, 'authentication', 'auth_hmac'))];
   return [
     ...(linked
       ? assignOutcome([from], 'equivalent', ownAddress)
       : assignOutcome([from], 'not-needed', unlinked)),
     ...assignOutcome(others, 'not-needed', 'The instance uses another source address.'),
     ...assignOutcome(
-      childrenNamed(directive, 'unicast_peer'),
+      findLinesByKeyword(directive, 'unicast_peer'),
       'equivalent',
       'The peers are the other nodes of the cluster.',
     ),
     ...unicastPeers.flatMap((peer) =>
-      listOtherPeers(instance).includes(peer)
+      listUnicastPeersExceptSelf(instance).includes(peer)
         ? assignOutcome(
             [peer.from],
             'equivalent',
@@ -93,11 +100,11 @@ function isSourceUsedByCorosync({ nodes }: FailoverCluster, node: string, instan
 function reportUnusedSourceAddresses(cluster: FailoverCluster): Diagnostic[] {
   // If a node's keepalived.conf is a copy of another node's, its advert source address is wrong. A separate message
   // reports that, so such nodes are skipped here.
-  const copied = copiedNodes(cluster.configurations);
+  const copied = findNodesWithDuplicateConfig(cluster.configurations);
   const instances = cluster.groups.flatMap((group) => group.instances);
   const moving = indexVips(instances);
   // Instances with unusable advert source addresses are skipped, because a separate message reports them.
-  const wrong = findUnusableSources(instances, cluster.configurations);
+  const wrong = findUnusableSourceAddresses(instances, cluster.configurations);
   const links = Math.min(...cluster.nodes.map(({ addresses }) => addresses.length));
   return instances
     .filter((instance) => !wrong.has(instance))
@@ -121,7 +128,7 @@ function reportUnusedSourceAddresses(cluster: FailoverCluster): Diagnostic[] {
       // other nodes are unknown.
       if (!first || members.length === 1 || sources.some(({ node, isLink }) => isLink || copied.has(node)))
         return [];
-      const virtual = sources.find(({ value }) => moving.has(addressKey(value)));
+      const virtual = sources.find(({ value }) => moving.has(toIpAddressKey(value)));
       const why = virtual
         ? `${virtual.text} is a VIP, which moves between the nodes.`
         : links === mostLinks
@@ -152,13 +159,13 @@ export function checkNodeAddresses({ nodes }: Companion, cluster: FailoverCluste
   const moving = indexVips(cluster.groups.flatMap(({ instances }) => instances));
   const sources = cluster.configurations.flatMap(({ node, instances }) =>
     instances.flatMap(({ sourceAddress: { value, from } }) =>
-      value ? [{ node, key: addressKey(value), at: from?.directive.span }] : [],
+      value ? [{ node, key: toIpAddressKey(value), at: from?.directive.span }] : [],
     ),
   );
   return nodes.flatMap(({ name: { value: node }, addresses }) =>
     addresses.flatMap(({ value: text, at }) => {
       const address = parseIpAddress(text);
-      const problem = address ? explainReservedAddress(address) : findHostNameProblem(text);
+      const problem = address ? explainWhyNodeAddressIsUnusable(address) : findHostNameProblem(text);
       if (problem !== undefined)
         return report(companionFindings.impossibleAddress, {
           summary: `${text} ${problem}`,
@@ -166,7 +173,7 @@ export function checkNodeAddresses({ nodes }: Companion, cluster: FailoverCluste
           ...suggestRemovingLeadingZeros(text),
         });
       if (!address) return [];
-      const key = addressKey(address);
+      const key = toIpAddressKey(address);
       const virtual = moving.get(key);
       if (virtual)
         return report(companionFindings.movingAddress, {
@@ -200,7 +207,7 @@ function findHostNameProblem(text: string): string | undefined {
   return /(?:^|\.)(?:\d+|0x[\da-f]*)\.?$/i.test(text) ? 'is not an IPv4 address' : undefined;
 }
 
-function explainReservedAddress({ family, value }: IpAddress): string | undefined {
+function explainWhyNodeAddressIsUnusable({ family, value }: IpAddress): string | undefined {
   const first = Number(value >> (family === 'ipv4' ? 24n : 120n));
   const isLoopback = family === 'ipv4' ? first === 127 : value === 1n;
   if (isLoopback) return 'is a loopback address: other nodes cannot reach it';

@@ -1,4 +1,10 @@
-import { buildOutcome, type FateInWords, type FateKind, fateKinds, type PlanBody } from '../../plan/plan.ts';
+import {
+  buildDirectiveOutcome,
+  type FateInWords,
+  type FateKind,
+  fateKinds,
+  type PlanBody,
+} from '../../plan/plan.ts';
 import { addressOutcomes } from './addresses.ts';
 import { daemonOutcomes } from './daemon.ts';
 import { electionOutcomes } from './election.ts';
@@ -53,14 +59,14 @@ export const defaultOutcomePaths: readonly string[] = [...entriesByPath.keys()];
  * outcome, such as an address in a list, inherits that of the surrounding block.
  * @param path the keywords from the top level down to the line, such as `['vrrp_instance', 'garp_master_delay']`
  */
-export function defaultOutcomeOf(path: readonly string[], names = genericNames): FateInWords {
-  const { kind, reason, workaround = '' } = findEntry(path);
-  return buildOutcome(kind, reason, typeof workaround === 'string' ? workaround : workaround(names));
+export function getDefaultOutcomeForKeyword(path: readonly string[], names = genericNames): FateInWords {
+  const { kind, reason, workaround = '' } = findDefaultOutcomeDefinition(path);
+  return buildDirectiveOutcome(kind, reason, typeof workaround === 'string' ? workaround : workaround(names));
 }
 
 /** Returns the workaround text of a keyword's default outcome, so that translation rules can reuse it. */
-export function defaultWorkaroundOf(path: readonly string[], names = genericNames): string {
-  return defaultOutcomeOf(path, names).wayOut ?? '';
+export function getDefaultWorkaroundForKeyword(path: readonly string[], names = genericNames): string {
+  return getDefaultOutcomeForKeyword(path, names).wayOut ?? '';
 }
 
 /**
@@ -69,16 +75,16 @@ export function defaultWorkaroundOf(path: readonly string[], names = genericName
  * if the line cannot be written to keepalived-checker.conf.
  */
 export function listPossibleOutcomes(path: readonly string[]): readonly FateKind[] {
-  const entry = findEntry(path);
+  const entry = findDefaultOutcomeDefinition(path);
   return fateKinds.filter((kind) => kind === entry.kind || entry.otherKinds?.includes(kind));
 }
 
 /** True if the keyword configures Keepalived's LVS health checker and is outside any virtual_server block. */
-export function isCheckerSetting(path: readonly string[]): boolean {
-  return findEntry(path).keywords === checkerSettings.keywords;
+export function isLvsHealthCheckerSetting(path: readonly string[]): boolean {
+  return findDefaultOutcomeDefinition(path).keywords === checkerSettings.keywords;
 }
 
-function findEntry(path: readonly string[]): OutcomeEntry {
+function findDefaultOutcomeDefinition(path: readonly string[]): OutcomeEntry {
   for (let length = path.length; length > 0; length--) {
     const entry = entriesByPath.get(path.slice(0, length).join('/'));
     if (entry) return entry;
@@ -87,7 +93,7 @@ function findEntry(path: readonly string[]): OutcomeEntry {
 }
 
 /** Picks a VIP, an interface and a resource group from the migration plan, for the example commands in workarounds. */
-export function pickExampleNames({
+export function pickNamesForExampleCommands({
   instances,
   resources,
 }: Pick<PlanBody, 'instances' | 'resources'>): ExampleNames {

@@ -1,16 +1,16 @@
-import { entryIn } from '../../../grammar/source/grouped.ts';
+import { getOwnProperty } from '../../../grammar/source/grouped.ts';
 import type { CheckedUrl, Checker, HttpCheck } from '../../keepalived/lvs/checker.ts';
 import type { RealServer, VirtualServer } from '../../keepalived/lvs/virtual-server.ts';
 import type { NotifyScript } from '../../keepalived/node-configuration.ts';
 import {
-  argumentOf,
-  argumentsOf,
   type BoundDirective,
-  childrenNamed,
+  findLinesByKeyword,
+  getKeywordArgument,
+  getKeywordArguments,
 } from '../../keepalived/words/bound-directive.ts';
 import { formatIpAddress, type IpAddress } from '../../keepalived/words/ip-address.ts';
 import { quoteText } from '../../shell/quote-text.ts';
-import { findGlobalLines } from '../contribution.ts';
+import { findGlobalDefsLines } from '../contribution.ts';
 
 /** A configuration line that ldirectord cannot implement in the same way as Keepalived. */
 export interface Loss {
@@ -25,12 +25,12 @@ export interface Loss {
 class Losses {
   readonly found = new Map<BoundDirective, Loss>();
 
-  add(directive: BoundDirective, what: string): void {
+  recordUnsupportedLine(directive: BoundDirective, what: string): void {
     if (!this.found.has(directive)) this.found.set(directive, { directive, what });
   }
 
   /** Records that ldirectord does not support a whole block, including all its lines. */
-  drop(directive: BoundDirective, what: string): void {
+  recordUnsupportedBlock(directive: BoundDirective, what: string): void {
     this.found.set(directive, { directive, what, whole: true });
   }
 
@@ -38,9 +38,12 @@ class Losses {
    * Records lines of the block as unsupported by ldirectord. `lost` maps keywords to the reason, and keywords without a
    * reason are skipped.
    */
-  addForKeywords(block: BoundDirective, lost: Readonly<Record<string, string | false | undefined>>): void {
+  recordUnsupportedKeywords(
+    block: BoundDirective,
+    lost: Readonly<Record<string, string | false | undefined>>,
+  ): void {
     for (const [keyword, what] of Object.entries(lost))
-      if (what) for (const line of childrenNamed(block, keyword)) this.add(line, what);
+      if (what) for (const line of findLinesByKeyword(block, keyword)) this.recordUnsupportedLine(line, what);
   }
 }
 
@@ -62,7 +65,7 @@ function isFirewallMark(service: string): boolean {
  * Lists the IPVS services of a virtual server. A virtual server group has several, and any other virtual server has
  * one.
  */
-function servicesOf({ service }: VirtualServer): string[] {
+function listIpvsServices({ service }: VirtualServer): string[] {
   if (service.kind === 'fwmark') return [`${service.mark}`];
   if (service.kind === 'address') return [formatAddressAndPort(service.address, service.port)];
   const addresses = service.group.ranges.flatMap(({ first, last, port }) => {
@@ -75,7 +78,7 @@ function servicesOf({ service }: VirtualServer): string[] {
 }
 
 /** Returns the value of ldirectord's `protocol` setting for a service. */
-function protocolOf({ protocol = 'TCP' }: VirtualServer, service: string): string {
+function getLdirectordProtocol({ protocol = 'TCP' }: VirtualServer, service: string): string {
   return isFirewallMark(service) ? 'fwm' : protocol.toLowerCase();
 }
 
@@ -88,16 +91,17 @@ type Served = ReturnType<typeof removeDuplicateServices>[number];
 function removeDuplicateServices(servers: readonly VirtualServer[], losses: Losses) {
   const taken = new Set<string>();
   return servers.map((server) => {
-    const keyOf = (service: string) => `${protocolOf(server, service)} ${server.families[0]} ${service}`;
-    const all = servicesOf(server);
+    const keyOf = (service: string) =>
+      `${getLdirectordProtocol(server, service)} ${server.families[0]} ${service}`;
+    const all = listIpvsServices(server);
     const services = [...new Set(all)].filter((service) => !taken.has(keyOf(service)));
     for (const service of services) taken.add(keyOf(service));
     const [twice, ...more] = all.filter((service) => !services.includes(service));
     if (twice !== undefined) {
       const which = more.length === 0 ? twice : `${twice} and ${more.length} more`;
       const what = `ldirectord accepts a service only once, and uses an earlier virtual_server for ${which}`;
-      if (services.length === 0) losses.drop(server.directive, what);
-      else losses.add(server.directive, what);
+      if (services.length === 0) losses.recordUnsupportedBlock(server.directive, what);
+      else losses.recordUnsupportedLine(server.directive, what);
     }
     return { server, services };
   });
@@ -120,7 +124,7 @@ function buildCheckScript(servers: readonly VirtualServer[]): string | undefined
   const cases = servers.flatMap((server) =>
     server.realServers.flatMap(({ address, port, checkers }) => {
       const check = checkers.find((checker) => checker.kind === 'MISC_CHECK');
-      return servicesOf(server).map((service): Case => {
+      return listIpvsServices(server).map((service): Case => {
         // For a firewall mark, ldirectord passes 0 as the port.
         const name = isFirewallMark(service) ? `${service}:0` : service;
         return [`${name} ${formatAddressAndPort(address, port)}`, check];
@@ -128,7 +132,7 @@ function buildCheckScript(servers: readonly VirtualServer[]): string | undefined
     }),
   );
   const head = '# Calls for each server the command of its MISC_CHECK: SERVICE PORT SERVER PORT.';
-  return buildCaseScript(head, '"$1:$2 $3:$4"', cases, 'exit 1');
+  return buildShellCaseScript(head, '"$1:$2 $3:$4"', cases, 'exit 1');
 }
 
 /**
@@ -140,7 +144,7 @@ function buildQuorumScript(served: readonly Served[]): string | undefined {
   const cases = served.flatMap(({ server, services }) =>
     services
       .filter((service) => !isFirewallMark(service))
-      .map((service) => `${service} ${protocolOf(server, service)}`)
+      .map((service) => `${service} ${getLdirectordProtocol(server, service)}`)
       .flatMap((words): Case[] => [
         [`start ${words}`, server.quorumDown],
         [`stop ${words}`, server.quorumUp],
@@ -148,10 +152,10 @@ function buildQuorumScript(served: readonly Served[]): string | undefined {
   );
   const head =
     '# Calls quorum_down (start) or quorum_up (stop) of a service: start|stop SERVICE:PORT PROTOCOL.';
-  return buildCaseScript(head, '"$1 $2 $3"', cases, 'exit 0');
+  return buildShellCaseScript(head, '"$1 $2 $3"', cases, 'exit 0');
 }
 
-function buildCaseScript(
+function buildShellCaseScript(
   head: string,
   subject: string,
   cases: readonly Case[],
@@ -219,14 +223,14 @@ function chooseHealthCheck(server: VirtualServer, losses: Losses) {
     });
     if (pairs.length < realServers.length) continue;
     const kept = pairs.map(({ check }) => check);
-    dropOtherChecks(server, kept, `it runs only one check per server, here ${kind}`, losses);
+    recordDiscardedHealthChecks(server, kept, `it runs only one check per server, here ${kind}`, losses);
     const pages = pairs.flatMap(({ real, check }) => ('urls' in check ? [{ real, check }] : []));
     const { requests, settings } = translateHttpChecks(pages, server, losses);
-    const name = chooseSharedValue(
+    const name = chooseValueForAllRealServers(
       kept.filter((check) => check.kind === 'DNS_CHECK'),
       (check) => check.name,
       ({ directive }) =>
-        losses.addForKeywords(directive, {
+        losses.recordUnsupportedKeywords(directive, {
           name: 'ldirectord queries all servers for the DNS name of the first check',
         }),
     );
@@ -249,7 +253,7 @@ function chooseHealthCheck(server: VirtualServer, losses: Losses) {
  * Picks the first item's value for a setting that ldirectord shares between all real servers. Calls `lose` for each
  * item that has a different value.
  */
-function chooseSharedValue<Item, Value>(
+function chooseValueForAllRealServers<Item, Value>(
   items: readonly Item[],
   read: (item: Item) => Value,
   lose: (item: Item, value: Value) => void,
@@ -270,14 +274,15 @@ function isSupportedCheck(checker: Checker, protocol: VirtualServer['protocol'])
   return checker.kind !== 'DNS_CHECK' || checker.recordType === 'A';
 }
 
-function dropOtherChecks(
+function recordDiscardedHealthChecks(
   { realServers }: VirtualServer,
   kept: readonly Checker[],
   why: string,
   losses: Losses,
 ): void {
   for (const checker of realServers.flatMap(({ checkers }) => checkers))
-    if (!kept.includes(checker)) losses.drop(checker.directive, `ldirectord does not run this check: ${why}`);
+    if (!kept.includes(checker))
+      losses.recordUnsupportedBlock(checker.directive, `ldirectord does not run this check: ${why}`);
 }
 
 /**
@@ -298,18 +303,20 @@ function chooseFallbackCheck(server: VirtualServer, losses: Losses) {
     ),
   );
   const why = `the servers share no check that it supports, so it tries ${instead} instead`;
-  dropOtherChecks(server, kept, why, losses);
+  recordDiscardedHealthChecks(server, kept, why, losses);
   const without = `ldirectord tries ${instead}; in Keepalived this server had no check and was always up`;
   for (const { checkers, directive } of realServers)
-    if (checkers.length === 0) losses.add(directive, without);
+    if (checkers.length === 0) losses.recordUnsupportedLine(directive, without);
   return { settings: { checktype }, requests: undefined, kept };
 }
 
 function chooseCheckPort(pairs: readonly Pair[], losses: Losses): Settings {
   const portOf = ({ real, check }: Pair) => ('connection' in check ? check.connection.port : real.port);
   if (pairs.every((pair) => portOf(pair) === pair.real.port)) return {};
-  const checkport = chooseSharedValue(pairs, portOf, ({ check }, port) =>
-    losses.addForKeywords(check.directive, { connect_port: `ldirectord checks all servers on port ${port}` }),
+  const checkport = chooseValueForAllRealServers(pairs, portOf, ({ check }, port) =>
+    losses.recordUnsupportedKeywords(check.directive, {
+      connect_port: `ldirectord checks all servers on port ${port}`,
+    }),
   );
   return { checkport: checkport || undefined };
 }
@@ -326,18 +333,18 @@ function translateHttpChecks(
   );
   // Keepalived uses the innermost `virtualhost` line: that of the url, the check, the real_server or the
   // virtual_server.
-  const host = chooseSharedValue(
+  const host = chooseValueForAllRealServers(
     pairs,
     ({ real, check }) => check.urls[0]?.virtualHost ?? check.virtualHost ?? real.virtualHost ?? common,
     ({ real, check }, value) => {
       const what = `ldirectord sends the same Host header to all servers: ${value ?? 'none'}`;
-      losses.add(check.directive, what);
-      losses.addForKeywords(real.directive, { virtualhost: what });
+      losses.recordUnsupportedLine(check.directive, what);
+      losses.recordUnsupportedKeywords(real.directive, { virtualhost: what });
     },
   );
   const isPlain = /^[^"#\s]+$/.test(host ?? 'none');
   for (const { check } of isPlain ? [] : pairs.slice(0, 1))
-    losses.add(check.directive, 'ldirectord.cf cannot contain this virtual host name');
+    losses.recordUnsupportedLine(check.directive, 'ldirectord.cf cannot contain this virtual host name');
   return {
     settings: {
       request: isSame ? first.request : undefined,
@@ -354,10 +361,10 @@ function translateHttpChecks(
  */
 function translateHttpRequest({ urls: [url, ...others] }: HttpCheck, losses: Losses) {
   for (const { directive } of others)
-    losses.drop(directive, 'ldirectord requests only the first page from each server');
+    losses.recordUnsupportedBlock(directive, 'ldirectord requests only the first page from each server');
   if (!url) return { request: '"/"', receive: '""' };
   const { directive, digest, statusCodes, path } = url;
-  const isPlain = isQuotable(path);
+  const isPlain = canQuoteInLdirectordConfig(path);
   const lost = {
     digest: digest !== undefined && 'ldirectord does not compute the digest of a page',
     status_code:
@@ -365,11 +372,11 @@ function translateHttpRequest({ urls: [url, ...others] }: HttpCheck, losses: Los
       'ldirectord accepts the codes 200 to 299, and follows redirections',
     path: !isPlain && 'ldirectord.cf cannot contain this path: ldirectord requests / instead',
   };
-  losses.addForKeywords(directive, lost);
+  losses.recordUnsupportedKeywords(directive, lost);
   return { request: `"${isPlain ? path : '/'}"`, receive: `"${translateBodyRegex(url, losses)}"` };
 }
 
-const isQuotable = (text: string) => /^[^"#\t\r\n]*$/.test(text);
+const canQuoteInLdirectordConfig = (text: string) => /^[^"#\t\r\n]*$/.test(text);
 
 /** Maps the PCRE2 options in Keepalived's regex_options to Perl's inline modifiers. */
 const letters: Readonly<Record<string, string>> = {
@@ -383,13 +390,13 @@ const letters: Readonly<Record<string, string>> = {
 function translateBodyRegex({ regex, directive }: CheckedUrl, losses: Losses): string {
   if (!regex) return '';
   const { pattern, options, minOffset, maxOffset, noMatch } = regex;
-  if (!isQuotable(pattern)) {
-    losses.addForKeywords(directive, { regex: 'ldirectord.cf cannot contain this expression' });
+  if (!canQuoteInLdirectordConfig(pattern)) {
+    losses.recordUnsupportedKeywords(directive, { regex: 'ldirectord.cf cannot contain this expression' });
     return '';
   }
-  const flags = options.flatMap((option) => entryIn(letters, option) ?? []).join('');
+  const flags = options.flatMap((option) => getOwnProperty(letters, option) ?? []).join('');
   const wholePage = 'ldirectord searches the whole page';
-  losses.addForKeywords(directive, {
+  losses.recordUnsupportedKeywords(directive, {
     regex_options: flags.length < options.length && 'Perl, which ldirectord uses, has no such option',
     regex_min_offset: minOffset > 0 && wholePage,
     regex_max_offset: maxOffset !== undefined && wholePage,
@@ -406,7 +413,7 @@ type Settings = Readonly<Record<string, string | number | readonly string[] | un
 const methods = { NAT: 'masq', DR: 'gate', TUN: 'ipip' } as const;
 
 /** Formats a virtual server for ldirectord.cf, with one section for each of its services. */
-function formatVirtualSections({ server, services }: Served, mail: Settings, losses: Losses): string[] {
+function formatVirtualServerSections({ server, services }: Served, mail: Settings, losses: Losses): string[] {
   if (services.length === 0) return [];
   const { realServers, sorryServer, quorumUp, quorumDown, snmpName = '' } = server;
   const persistent = server.persistenceTimeoutS || undefined;
@@ -432,7 +439,7 @@ function formatVirtualSections({ server, services }: Served, mail: Settings, los
   return services.map((service) => {
     const isTold = (quorumUp || quorumDown) && !isFirewallMark(service);
     const fallbackcommand = isTold ? `"${quorumScriptPath}"` : undefined;
-    const all = { ...settings, fallbackcommand, protocol: protocolOf(server, service) };
+    const all = { ...settings, fallbackcommand, protocol: getLdirectordProtocol(server, service) };
     const lines = Object.entries(all).flatMap(([name, value = []]) =>
       [value].flat().map((line) => `    ${name}=${line}`),
     );
@@ -441,14 +448,14 @@ function formatVirtualSections({ server, services }: Served, mail: Settings, los
 }
 
 /** Returns why ldirectord cannot serve a virtual server, or undefined if it can. */
-function findReasonToRefuse(server: VirtualServer): string | undefined {
+function findReasonLdirectordCannotServe(server: VirtualServer): string | undefined {
   const { protocol, families, realServers, sorryServer } = server;
   const [family = 'ipv4', second] = families;
   if (protocol === 'SCTP') return 'ldirectord balances TCP, UDP and firewall marks, not SCTP';
   if (second) return 'ldirectord has one address family for all servers of a service';
   if ([...realServers, sorryServer].some((real) => real && real.address.family !== family))
     return 'ldirectord requires servers of the same address family as the service';
-  if (servicesOf(server).length > mostServices)
+  if (listIpvsServices(server).length > mostServices)
     return `the group has more than ${mostServices} services, and ldirectord.cf would have to list each service with all its servers`;
   return undefined;
 }
@@ -521,7 +528,7 @@ function recordUnsupportedLines(server: VirtualServer, kept: readonly Checker[],
   const isHttpCheck = (checker: Checker) => 'urls' in checker;
   const hasPages = realServers.some(({ checkers }) => checkers.some(isHttpCheck));
   const ofMark =
-    servicesOf(server).some(isFirewallMark) &&
+    listIpvsServices(server).some(isFirewallMark) &&
     'ldirectord does not pass the firewall mark to a command, so the command runs only for services with an address';
   const lost = {
     ...lostKeywords,
@@ -537,12 +544,12 @@ function recordUnsupportedLines(server: VirtualServer, kept: readonly Checker[],
   };
   const servers = [directive, ...realServers.map((real) => real.directive)];
   for (const block of [...servers, ...kept.map((checker) => checker.directive)])
-    losses.addForKeywords(block, lost);
+    losses.recordUnsupportedKeywords(block, lost);
   for (const line of servers.flatMap(({ children }) => children)) {
     const isMethod = /^(?:lb_kind|lvs_method|sorry_server_lvs_method)$/.test(line.directive.words[0].value);
-    const [method, ...tunnel] = argumentsOf(line);
+    const [method, ...tunnel] = getKeywordArguments(line);
     if (isMethod && method === 'TUN' && tunnel.length > 0)
-      losses.add(line, 'ldirectord supports only ipip tunnels');
+      losses.recordUnsupportedLine(line, 'ldirectord supports only ipip tunnels');
   }
 }
 
@@ -557,12 +564,12 @@ export function buildLdirectordFiles(
 ) {
   const losses = new Losses();
   const refused = servers.flatMap((server) => {
-    const what = findReasonToRefuse(server);
+    const what = findReasonLdirectordCannotServe(server);
     return what === undefined ? [] : [{ directive: server.directive, what }];
   });
   const mail = buildMailSettings(directives);
   const served = refused.length > 0 ? [] : removeDuplicateServices(servers, losses);
-  const sections = served.flatMap((virtual) => formatVirtualSections(virtual, mail.section, losses));
+  const sections = served.flatMap((virtual) => formatVirtualServerSections(virtual, mail.section, losses));
   const checked = servers.filter(({ realServers }) =>
     realServers.every(({ checkers }) => checkers.some(({ kind }) => kind === 'MISC_CHECK')),
   );
@@ -592,13 +599,13 @@ readdquiescent=yes`;
  * Keepalived sent none.
  */
 function buildMailSettings(directives: readonly BoundDirective[]) {
-  const recipients = findGlobalLines({ directives }, 'notification_email')
+  const recipients = findGlobalDefsLines({ directives }, 'notification_email')
     .flatMap((list) => list.children)
     .flatMap(({ directive }) => directive.words.map(({ value }) => value))
     .filter((address) => /^[^\s"#,]+$/.test(address));
   const readLastArgument = (keyword: string) =>
-    findGlobalLines({ directives }, keyword)
-      .map((line) => argumentOf(line))
+    findGlobalDefsLines({ directives }, keyword)
+      .map((line) => getKeywordArgument(line))
       .at(-1) ?? '';
   const smtp = readLastArgument('smtp_server');
   if (recipients.length === 0 || !/^[0-9A-Za-z._+-]+$/.test(smtp)) return { global: [], section: {} };

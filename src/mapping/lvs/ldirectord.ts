@@ -1,20 +1,24 @@
 import { report } from '../../../grammar/source/diagnostic.ts';
 import type { NodeConfiguration } from '../../keepalived/node-configuration.ts';
-import { type BoundDirective, childrenNamed, walkBound } from '../../keepalived/words/bound-directive.ts';
+import {
+  type BoundDirective,
+  findLinesByKeyword,
+  walkDirectiveTree,
+} from '../../keepalived/words/bound-directive.ts';
 import {
   assignOutcome,
   banFromOtherNodes,
   type Contribution,
   createClone,
-  createOrigin,
   createPrimitive,
+  createSourceAttribution,
   type RuleOutcome,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import { colocateWithClone } from '../ordering.ts';
 import type { Rule } from '../rule.ts';
 import { buildLdirectordFiles, checkScriptPath, type Loss, quorumScriptPath } from './ldirectord-files.ts';
-import { findCheckerSettings } from './virtual-server.ts';
+import { findLvsHealthCheckerSettings } from './virtual-server.ts';
 
 export const ldirectordFilePath = '/etc/ha.d/ldirectord-kp2pcm.cf';
 
@@ -37,7 +41,7 @@ export const ldirectord: Rule = {
         { name: 'stop', options: { timeout: '15s' } },
         { name: 'monitor', options: { interval: '20s', timeout: '10s' } },
       ],
-      origin: createOrigin(
+      origin: createSourceAttribution(
         name,
         'approximate',
         `checks and balances the services of ${ldirectordFilePath}`,
@@ -48,12 +52,12 @@ export const ldirectord: Rule = {
     const clone = createClone(agent);
     const nodes = serving.map(({ node }) => node);
     const constraints = banFromOtherNodes(clone.id, nodes, cluster, (node) =>
-      createOrigin(name, 'exact', `the configuration of ${node} has no virtual_server`, []),
+      createSourceAttribution(name, 'exact', `the configuration of ${node} has no virtual_server`, []),
     );
     // A node that rejoins the cluster takes over the VIPs only after ldirectord has started there. If ldirectord fails
     // to start, the node still takes over the VIPs.
     const orders = groups.flatMap((group) => {
-      const origin = createOrigin(name, 'equivalent', '', []);
+      const origin = createSourceAttribution(name, 'equivalent', '', []);
       return colocateWithClone({ id: '', resource: group.id, with: clone.id, score: 0, origin }, group)
         .orders;
     });
@@ -87,10 +91,12 @@ function configureLdirectordOnNode(configuration: NodeConfiguration): Contributi
     files: files.flatMap(([path, mode, content, why]) =>
       content === undefined ? [] : [{ node, path, mode, content, why }],
     ),
-    balancers: [{ node, keeper: 'ldirectord', origin: createOrigin(name, 'approximate', why, servers) }],
+    balancers: [
+      { node, keeper: 'ldirectord', origin: createSourceAttribution(name, 'approximate', why, servers) },
+    ],
     outcomes: [
-      ...assignServerOutcomes(configuration, losses),
-      ...findCheckerSettings(configuration).flatMap(assignCheckerSettingOutcome),
+      ...assignVirtualServerOutcomes(configuration, losses),
+      ...findLvsHealthCheckerSettings(configuration).flatMap(assignCheckerSettingOutcome),
       ...assignTlsOutcomes(configuration, usesTls),
     ],
     diagnostics: [
@@ -128,16 +134,19 @@ function configureLdirectordOnNode(configuration: NodeConfiguration): Contributi
 const backToKeepalived =
   'If that matters for the service, translate without `--lvs ldirectord`. Keepalived then keeps running the health checks.';
 
-function assignServerOutcomes({ directives }: NodeConfiguration, losses: readonly Loss[]): RuleOutcome[] {
+function assignVirtualServerOutcomes(
+  { directives }: NodeConfiguration,
+  losses: readonly Loss[],
+): RuleOutcome[] {
   // If ldirectord does not support a whole block, each line in the block gets the block's explanation, unless the line
   // has its own.
   const lost = new Map([
     ...losses.flatMap(({ directive, what, whole }) =>
-      whole ? [...walkBound([directive])].map((line) => [line, what] as const) : [],
+      whole ? [...walkDirectiveTree([directive])].map((line) => [line, what] as const) : [],
     ),
     ...losses.map(({ directive, what }) => [directive, what] as const),
   ]);
-  const blocks = childrenNamed({ children: directives }, 'virtual_server', 'virtual_server_group');
+  const blocks = findLinesByKeyword({ children: directives }, 'virtual_server', 'virtual_server_group');
   return [
     // The explanation gets a capital first letter, unless it begins with the program name ldirectord.
     ...[...lost].flatMap(([line, what]) =>
@@ -145,11 +154,11 @@ function assignServerOutcomes({ directives }: NodeConfiguration, losses: readonl
         [line],
         'approximate',
         `${what.replace(/^(?!ldirectord)./, (letter) => letter.toUpperCase())}.`,
-        chooseWorkaround(line),
+        chooseWorkaroundForUnsupportedLine(line),
       ),
     ),
     ...assignOutcome(
-      [...walkBound(blocks)].filter((line) => !lost.has(line)),
+      [...walkDirectiveTree(blocks)].filter((line) => !lost.has(line)),
       'equivalent',
       `ldirectord does the same, with the settings in ${ldirectordFilePath}.`,
     ),
@@ -160,7 +169,7 @@ function assignServerOutcomes({ directives }: NodeConfiguration, losses: readonl
  * Returns the workaround for a line that ldirectord does not support. For an HTTP check it suggests a MISC_CHECK
  * command, which must then replace the check on all servers of the service.
  */
-function chooseWorkaround({ keywords }: BoundDirective): string {
+function chooseWorkaroundForUnsupportedLine({ keywords }: BoundDirective): string {
   const isOfPage = keywords.some((keyword) => keyword === 'HTTP_GET' || keyword === 'SSL_GET');
   return isOfPage && keywords.includes('url')
     ? 'If that matters, replace this check on all servers of the service with a MISC_CHECK that runs a command such as `curl --fail`. Or translate without `--lvs ldirectord`, so that Keepalived keeps running the health checks.'
@@ -169,7 +178,7 @@ function chooseWorkaround({ keywords }: BoundDirective): string {
 
 /** Assigns outcomes to the `SSL` block, which names the client certificate and CA files for SSL_GET checks. */
 function assignTlsOutcomes({ directives }: NodeConfiguration, usesTls: boolean): RuleOutcome[] {
-  const lines = [...walkBound(childrenNamed({ children: directives }, 'SSL'))];
+  const lines = [...walkDirectiveTree(findLinesByKeyword({ children: directives }, 'SSL'))];
   if (!usesTls)
     return assignOutcome(lines, 'not-needed', 'This setting is only for SSL_GET checks, and there are none.');
   return assignOutcome(

@@ -1,29 +1,33 @@
 import { report } from '../../../grammar/source/diagnostic.ts';
-import { groupedBy } from '../../../grammar/source/grouped.ts';
+import { groupByKey } from '../../../grammar/source/grouped.ts';
 import {
+  buildLvsOnlyKeepalivedConf,
   type CheckerFile,
-  checkerFile,
   checkerSecretFile,
+  listSyncDaemonOptions,
   readSyncDaemon,
   type SyncDaemon,
-  syncOptions,
 } from '../../keepalived/lvs/checker-file.ts';
 import type { NodeConfiguration } from '../../keepalived/node-configuration.ts';
-import { type BoundDirective, childrenNamed, walkBound } from '../../keepalived/words/bound-directive.ts';
+import {
+  type BoundDirective,
+  findLinesByKeyword,
+  walkDirectiveTree,
+} from '../../keepalived/words/bound-directive.ts';
 import { quoteText } from '../../shell/quote-text.ts';
 import type { TranslateOptions } from '../../translation.ts';
 import { checkerFilePath, checkerUnit, checkerUnitPath, checkerUnitText } from '../checker-unit.ts';
 import {
   assignOutcome,
-  attachOutcome,
+  attachOutcomeToDirectives,
   type Contribution,
-  createOrigin,
-  findGlobalLines,
-  placesOf,
+  createSourceAttribution,
+  findGlobalDefsLines,
+  listSourcePositions,
   type RuleOutcome,
   requireManualStep,
 } from '../contribution.ts';
-import { defaultOutcomeOf, isCheckerSetting } from '../default-outcomes/index.ts';
+import { getDefaultOutcomeForKeyword, isLvsHealthCheckerSetting } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 
@@ -38,8 +42,8 @@ export const virtualServer: Rule = {
     const serving = configurations.filter(({ virtualServers }) => virtualServers.length > 0);
     const idle = configurations
       .filter((configuration) => !serving.includes(configuration))
-      .flatMap(({ directives }) => childrenNamed({ children: directives }, 'SSL'))
-      .flatMap((block) => childrenNamed(block, 'password'));
+      .flatMap(({ directives }) => findLinesByKeyword({ children: directives }, 'SSL'))
+      .flatMap((block) => findLinesByKeyword(block, 'password'));
     const ofIdle = assignOutcome(
       idle,
       'not-needed',
@@ -63,14 +67,14 @@ export const virtualServer: Rule = {
 
 /** Returns the part of the plan that keeps Keepalived running as the health checker on one node. */
 function keepHealthCheckerOnNode(configuration: NodeConfiguration): Contribution {
-  const file = checkerFile(configuration);
+  const file = buildLvsOnlyKeepalivedConf(configuration);
   if (!file) return {};
   const { node, virtualServers } = configuration;
   const count = virtualServers.length;
   const servers = virtualServers.map(({ directive }) => directive);
   const why = `balances ${count === 1 ? 'a service' : `${count} services`}, as before, whether or not the node holds the address`;
   const password = file.password ? [file.password] : [];
-  const { reason, wayOut } = defaultOutcomeOf(['SSL', 'password']);
+  const { reason, wayOut } = getDefaultOutcomeForKeyword(['SSL', 'password']);
   const reportOmittedLine = (line: BoundDirective, summary: string, detail: string, help: string) =>
     report(pacemakerFindings.leftOutOfCheckerFile, { summary, detail, at: line.directive.span, help });
   return {
@@ -83,12 +87,14 @@ function keepHealthCheckerOnNode(configuration: NodeConfiguration): Contribution
         why: `the unchanged virtual servers of ${node} and the settings of their health checks; ${checkerUnit} reads this file after the cutover`,
       },
     ],
-    balancers: [{ node, keeper: 'keepalived', origin: createOrigin(name, 'equivalent', why, servers) }],
+    balancers: [
+      { node, keeper: 'keepalived', origin: createSourceAttribution(name, 'equivalent', why, servers) },
+    ],
     manualSteps: password.map((line) => ({
       title: `Add the password for the health checker of ${node}`,
       instruction: `${reason} ${wayOut}`,
       when: 'before',
-      from: placesOf([line]),
+      from: listSourcePositions([line]),
     })),
     outcomes: assignHealthCheckerOutcomes(configuration, file),
     diagnostics: [
@@ -126,11 +132,11 @@ function assignHealthCheckerOutcomes(configuration: NodeConfiguration, file: Che
     ...bfdInstances.filter((tracked) => !sessions.has(tracked.name)),
   ].map(({ directive }) => directive);
   const blocks = [
-    ...childrenNamed({ children: directives }, ...serverBlocks),
-    ...findCheckerSettings(configuration),
+    ...findLinesByKeyword({ children: directives }, ...serverBlocks),
+    ...findLvsHealthCheckerSettings(configuration),
     ...trackedByCheckersAlone,
   ];
-  const written = [...walkBound(blocks)].filter((bound) => file.kept.has(bound));
+  const written = [...walkDirectiveTree(blocks)].filter((bound) => file.kept.has(bound));
   const isBlock = (bound: BoundDirective) => bound.keywords.join() === 'virtual_server';
   return [
     ...assignOutcome(
@@ -143,7 +149,7 @@ function assignHealthCheckerOutcomes(configuration: NodeConfiguration, file: Che
       'exact',
       `This line is copied unchanged to ${checkerFilePath}, and Keepalived keeps running the health checks.`,
     ),
-    ...attachOutcome([file.password], defaultOutcomeOf(['SSL', 'password'])),
+    ...attachOutcomeToDirectives([file.password], getDefaultOutcomeForKeyword(['SSL', 'password'])),
     ...assignOutcome(
       file.unwritable,
       'manual',
@@ -159,12 +165,14 @@ const serverBlocks: readonly string[] = ['virtual_server', 'virtual_server_group
  * Returns the lines that configure only Keepalived's LVS health checker and are outside the virtual server blocks, such
  * as lvs_timeouts.
  */
-export function findCheckerSettings({ directives }: NodeConfiguration): BoundDirective[] {
+export function findLvsHealthCheckerSettings({ directives }: NodeConfiguration): BoundDirective[] {
   return directives
     .flatMap((root) => [root, ...root.children])
     .filter(
       ({ keywords, kind }) =>
-        kind === 'keyword' && !serverBlocks.includes(keywords[0] ?? '') && isCheckerSetting(keywords),
+        kind === 'keyword' &&
+        !serverBlocks.includes(keywords[0] ?? '') &&
+        isLvsHealthCheckerSetting(keywords),
     );
 }
 
@@ -202,7 +210,7 @@ function reportNodesWithoutConfiguration(
         title: `Give kp2pcm the virtual servers of ${names}`,
         instruction: `${detail} While that node holds the VIPs, their services do not answer. Give kp2pcm the configuration files of all nodes, and translate again. No action is needed if the node has no virtual_server.`,
         when: 'before',
-        from: placesOf([servers]),
+        from: listSourcePositions([servers]),
       },
     ],
   };
@@ -238,9 +246,9 @@ type Found = NonNullable<ReturnType<typeof findSyncDaemon>>;
 function findSyncDaemon(configuration: NodeConfiguration) {
   const daemon = readSyncDaemon(configuration);
   const others = [
-    ...findGlobalLines(configuration, 'lvs_sync_daemon'),
+    ...findGlobalDefsLines(configuration, 'lvs_sync_daemon'),
     ...configuration.instances.flatMap(({ directive }) =>
-      childrenNamed(directive, 'lvs_sync_daemon_interface'),
+      findLinesByKeyword(directive, 'lvs_sync_daemon_interface'),
     ),
   ].filter((line) => line !== daemon?.directive);
   return daemon && { configuration, daemon, others };
@@ -248,7 +256,7 @@ function findSyncDaemon(configuration: NodeConfiguration) {
 
 function translateSyncDaemon({ configuration, daemon }: Found, { lvs }: TranslateOptions): Contribution {
   const { directive } = daemon;
-  const file = lvs === 'ldirectord' ? undefined : checkerFile(configuration);
+  const file = lvs === 'ldirectord' ? undefined : buildLvsOnlyKeepalivedConf(configuration);
   // If the lvs_sync_daemon line cannot be written to keepalived-checker.conf, the translation rule `virtual-server`
   // already reports that.
   if (file?.unwritable.includes(directive)) return {};
@@ -266,7 +274,7 @@ function translateSyncDaemon({ configuration, daemon }: Found, { lvs }: Translat
     `Synchronise IPVS connections of ${configuration.node}`,
     [directive],
     'Keepalived made the kernel synchronise IPVS connections between the nodes. After the migration they are not synchronised, and open connections through IPVS break at a failover.',
-    `To synchronise them again, ${describeManualSync([configuration.node], formatIpvsadmCommands(configuration, daemon))}`,
+    `To synchronise them again, ${describeManualIpvsSyncSetup([configuration.node], formatIpvsadmCommands(configuration, daemon))}`,
   );
 }
 
@@ -278,10 +286,10 @@ function reportUnusedSyncDaemon(found: readonly Found[]): Contribution {
   const [first, ...others] = found;
   if (!first) return {};
   const { directive } = first.daemon.directive;
-  const ways = groupedBy(found, ({ configuration, daemon }) => formatIpvsadmCommands(configuration, daemon));
+  const ways = groupByKey(found, ({ configuration, daemon }) => formatIpvsadmCommands(configuration, daemon));
   const otherwise = [...ways]
     .map(([commands, own]) =>
-      describeManualSync(
+      describeManualIpvsSyncSetup(
         own.map(({ configuration }) => configuration.node),
         commands,
       ),
@@ -319,7 +327,7 @@ const optionOf: Readonly<Record<string, string>> = {
 };
 
 function formatIpvsadmCommands({ instances }: NodeConfiguration, daemon: SyncDaemon): string {
-  const options = syncOptions(daemon, instances).map(
+  const options = listSyncDaemonOptions(daemon, instances).map(
     ([option, value]) => ` ${optionOf[option] ?? option} ${quoteText(value)}`,
   );
   const command = (role: string) =>
@@ -327,6 +335,6 @@ function formatIpvsadmCommands({ instances }: NodeConfiguration, daemon: SyncDae
   return `${command('master')} and ${command('backup')}`;
 }
 
-function describeManualSync(nodes: readonly string[], commands: string): string {
+function describeManualIpvsSyncSetup(nodes: readonly string[], commands: string): string {
   return `run both the sender and the receiver on ${nodes.join(' and ')}, from a systemd unit that starts after network-online.target: ${commands}.`;
 }

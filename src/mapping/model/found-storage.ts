@@ -1,23 +1,23 @@
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
 import type { MountEntry, NodeStorage } from '../../keepalived/node-configuration.ts';
-import { findCheckedUnit } from '../../keepalived/services/script-services.ts';
+import { findSystemdUnitCheckedByCommand } from '../../keepalived/services/script-services.ts';
 import { nfsServerUnits } from '../../keepalived/services/storage-commands.ts';
 import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
-import { isEventSupported, type MovingGroup } from './moving-group.ts';
-import { listNotifyOwners } from './notify-owners.ts';
+import { isNotifyEventSupported, type MovingGroup } from './moving-group.ts';
+import { listInstancesAndSyncGroup } from './notify-owners.ts';
 import { sharedTypes } from './placed-service.ts';
-import { trackingOf } from './tracking.ts';
+import { getEffectiveTracking } from './tracking.ts';
 
 /**
  * The disks and the NFS server that the Keepalived scripts of an instance or sync group manage before the migration.
  */
-export type FoundStorage = ReturnType<typeof findStorage>;
+export type FoundStorage = ReturnType<typeof findStorageManagedByScripts>;
 
-export function findStorage(group: MovingGroup, { configurations }: FailoverCluster) {
+export function findStorageManagedByScripts(group: MovingGroup, { configurations }: FailoverCluster) {
   const storages = configurations.flatMap(({ storage }) => storage ?? []);
-  const scripts = listNotifyOwners(group)
+  const scripts = listInstancesAndSyncGroup(group)
     .flatMap(({ members }) =>
-      members.flatMap(({ configured }) => configured.scripts.filter(isEventSupported)),
+      members.flatMap(({ configured }) => configured.scripts.filter(isNotifyEventSupported)),
     )
     .map((script) => {
       const commands = storages.flatMap((storage) => storage.commands.get(script) ?? []);
@@ -42,7 +42,7 @@ export function findStorage(group: MovingGroup, { configurations }: FailoverClus
     disks: [
       ...new Map(
         mounts
-          .filter(isDisk)
+          .filter(isSingleNodeFilesystem)
           .reverse()
           .map((mount) => [mount.directory ?? mount.device, mount]),
       ).values(),
@@ -63,7 +63,7 @@ export function findStorage(group: MovingGroup, { configurations }: FailoverClus
 }
 
 /** True if only one node may mount this file system. `host:/path` and `//host/share` are network file systems. */
-function isDisk({ device = '', type = '' }: Partial<MountEntry>): boolean {
+function isSingleNodeFilesystem({ device = '', type = '' }: Partial<MountEntry>): boolean {
   return !sharedTypes.test(type) && !/^\/\/|:\//.test(device);
 }
 
@@ -94,7 +94,7 @@ function findNfsChecks(
   { source }: MovingGroup,
   configurations: FailoverCluster['configurations'],
 ): BoundDirective[] {
-  const tracked = new Set(trackingOf(source).effects.map(({ kind, name }) => `${kind} ${name}`));
+  const tracked = new Set(getEffectiveTracking(source).effects.map(({ kind, name }) => `${kind} ${name}`));
   return configurations.flatMap(({ scripts, trackProcesses, scriptServices = [] }) => {
     const guessed = new Map(scriptServices.map(({ script, unit }) => [script, unit]));
     const checks = [
@@ -102,7 +102,9 @@ function findNfsChecks(
       ...trackProcesses.filter(({ name }) => tracked.has(`process ${name}`)),
     ];
     return checks
-      .filter((check) => nfsServerUnits.includes(findCheckedUnit(check) ?? guessed.get(check.name) ?? ''))
+      .filter((check) =>
+        nfsServerUnits.includes(findSystemdUnitCheckedByCommand(check) ?? guessed.get(check.name) ?? ''),
+      )
       .map(({ directive }) => directive);
   });
 }

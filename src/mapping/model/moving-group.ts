@@ -1,17 +1,17 @@
-import { entryIn } from '../../../grammar/source/grouped.ts';
+import { getOwnProperty } from '../../../grammar/source/grouped.ts';
 import {
-  configuredIn,
   type FailoverAddress,
   type FailoverCluster,
   type FailoverGroup,
   type FailoverInstance,
-  membersOf,
+  listInstanceConfigsOfAllNodes,
+  listInstanceConfigsWithNodeNames,
 } from '../../cluster/failover-cluster.ts';
 import type { FollowingInstance } from '../../companion/companion.ts';
 import {
   isOnVirtualInterface,
   type MadeInterface,
-  virtualInterfacesOf,
+  mapInstancesToVirtualInterfaces,
 } from '../../keepalived/instances/interfaces.ts';
 import type {
   NodeConfiguration,
@@ -19,12 +19,12 @@ import type {
   VirtualAddress,
   VrrpInstance,
 } from '../../keepalived/node-configuration.ts';
-import { addressKey, isLinkLocal } from '../../keepalived/words/ip-address.ts';
+import { isLinkLocal, toIpAddressKey } from '../../keepalived/words/ip-address.ts';
 import type { AddressForm } from '../../plan/contents.ts';
 import type { ElementIds } from '../../plan/element-ids.ts';
 import type { AgentProfile } from '../../plan/plan.ts';
 import type { TranslateOptions } from '../../translation.ts';
-import { chooseAddressForms, chooseProfile } from '../profile.ts';
+import { chooseAgentProfile, chooseVipResourceLayouts } from '../profile.ts';
 
 /**
  * An instance or sync group that becomes a Pacemaker resource group. It has VIPs, or scripts, routes or rules
@@ -101,7 +101,7 @@ type KeptVmac = Pick<MovingVmac, 'mac' | 'interfaces' | 'bases'>;
  * Decides which instances and sync groups become resource groups, and assigns resource ids to the groups and their
  * VIPs. Groups are named first, so that in a name collision the VIP's id changes and not the group's.
  */
-export function buildMovingGroups(
+export function mapInstancesToResourceGroups(
   cluster: FailoverCluster,
   ids: ElementIds,
   options: TranslateOptions,
@@ -109,28 +109,29 @@ export function buildMovingGroups(
   const nodesWithFifo = new Set(cluster.configurations.filter(hasFifo).map(({ node }) => node));
   const holding = cluster.groups.filter(
     (group) =>
-      group.instances.some(({ addresses }) => addresses.length > 0) || hasStateActions(group, nodesWithFifo),
+      group.instances.some(({ addresses }) => addresses.length > 0) ||
+      hasNotifyActionsOrRouting(group, nodesWithFifo),
   );
   const named = holding.map((source) => ({ source, id: ids.reserveId(source.name) }));
   const holders = new Map<string, Holder[]>();
   const onSeveral = new Set<string>();
   const made = new Map(
-    cluster.configurations.flatMap((configuration) => [...virtualInterfacesOf(configuration)]),
+    cluster.configurations.flatMap((configuration) => [...mapInstancesToVirtualInterfaces(configuration)]),
   );
   const groups = named.map(({ source, id }) => {
     const heldElsewhere: HeldElsewhere[] = [];
     const nodes = listEligibleNodes(cluster, source);
     const vmacs: MovingVmac[] = [];
     const addresses = source.instances.flatMap((instance) => {
-      const kept = options.vmac === 'macvlan' ? findKeepableVmac(instance, made, nodes) : undefined;
+      const kept = options.vmac === 'macvlan' ? findVmacSharedByAllNodes(instance, made, nodes) : undefined;
       const own = instance.addresses.flatMap((address): Omit<MovingAddress, 'byInterface'>[] => {
         const interfaces = findInterfacePerNode(instance.members, address, nodes, kept);
-        const leaves = findDroppedInterfaceKind(instance, address, made, kept);
+        const leaves = findDroppedVirtualInterfaceKind(instance, address, made, kept);
         const moving = { interfaces, ...(leaves && { leaves }) };
         const holder: Holder = { group: id, instance: instance.name, ...moving };
-        const key = addressKey(address.first.address);
+        const key = toIpAddressKey(address.first.address);
         const known = holders.get(key) ?? [];
-        const elsewhere = known.flatMap((other) => findConflict(other, holder))[0];
+        const elsewhere = known.flatMap((other) => findDuplicateVipConflict(other, holder))[0];
         if (elsewhere ? elsewhere.otherInterface : known.length > 0) onSeveral.add(key);
         if (elsewhere) {
           heldElsewhere.push({ address, ...elsewhere });
@@ -147,14 +148,17 @@ export function buildMovingGroups(
     });
     return { id, source, addresses, heldElsewhere, nodes, vmacs };
   });
-  const formOf = chooseAddressForms(options);
+  const formOf = chooseVipResourceLayouts(options);
   return groups.map((group) => ({
     ...group,
-    profile: chooseProfile(options),
+    profile: chooseAgentProfile(options),
     form: formOf(group.id),
     addresses: group.addresses.map((moving) => ({
       ...moving,
-      byInterface: isIdentifiedByInterface(moving, onSeveral.has(addressKey(moving.address.first.address))),
+      byInterface: needsInterfaceToIdentifyVip(
+        moving,
+        onSeveral.has(toIpAddressKey(moving.address.first.address)),
+      ),
     })),
   }));
 }
@@ -163,7 +167,7 @@ export function buildMovingGroups(
  * Returns the virtual MAC interface that the cluster can keep for an instance. Returns undefined unless all
  * nodes have use_vmac with the same MAC address.
  */
-function findKeepableVmac(
+function findVmacSharedByAllNodes(
   { members }: FailoverInstance,
   made: ReadonlyMap<VrrpInstance, MadeInterface>,
   nodes: readonly string[],
@@ -203,7 +207,7 @@ function createVmacIfUsed(
  * Returns the kind of interface (VMAC or ipvlan) that Keepalived created for the VIP. Returns undefined if Keepalived
  * created none or the cluster keeps it.
  */
-function findDroppedInterfaceKind(
+function findDroppedVirtualInterfaceKind(
   { members }: FailoverInstance,
   { entries }: FailoverAddress,
   made: ReadonlyMap<VrrpInstance, MadeInterface>,
@@ -226,7 +230,7 @@ function findDroppedInterfaceKind(
  * ambiguous without its interface. A VIP on lo could be confused with the placeholder addresses that the cutover adds
  * there.
  */
-function isIdentifiedByInterface(
+function needsInterfaceToIdentifyVip(
   { address, interfaces, leaves }: Omit<MovingAddress, 'byInterface'>,
   isOnSeveral: boolean,
 ): boolean {
@@ -242,9 +246,9 @@ type Holder = Pick<MovingAddress, 'interfaces' | 'leaves'> & Pick<HeldElsewhere,
  * They conflict if they use the same interface on some node, or if either used a VMAC or ipvlan interface that the
  * cluster does not keep.
  */
-function findConflict(holder: Holder, wanted: Holder): Omit<HeldElsewhere, 'address'>[] {
+function findDuplicateVipConflict(holder: Holder, wanted: Holder): Omit<HeldElsewhere, 'address'>[] {
   const all = Object.entries(wanted.interfaces);
-  const others = all.filter(([node, name]) => entryIn(holder.interfaces, node) !== name);
+  const others = all.filter(([node, name]) => getOwnProperty(holder.interfaces, node) !== name);
   const [, otherInterface] = others[0] ?? [];
   const isApart = others.length === all.length && !holder.leaves && !wanted.leaves;
   if (isApart) return [];
@@ -256,15 +260,16 @@ function findConflict(holder: Holder, wanted: Holder): Omit<HeldElsewhere, 'addr
  * True if an instance or sync group has notify scripts, routes or rules, and therefore needs an active node even
  * without a VIP. A notify FIFO counts too, because Keepalived writes the state of every instance to the FIFO.
  */
-function hasStateActions(
+function hasNotifyActionsOrRouting(
   { instances, syncGroups }: FailoverGroup,
   nodesWithFifo: ReadonlySet<string>,
 ): boolean {
-  if (membersOf({ instances }).some(({ node }) => nodesWithFifo.has(node))) return true;
-  const configured = configuredIn({ instances });
+  if (listInstanceConfigsWithNodeNames({ instances }).some(({ node }) => nodesWithFifo.has(node)))
+    return true;
+  const configured = listInstanceConfigsOfAllNodes({ instances });
   return (
     [...syncGroups.map((group) => group.configured), ...configured].some(({ notifyScripts }) =>
-      notifyScripts.some(isEventSupported),
+      notifyScripts.some(isNotifyEventSupported),
     ) || configured.some(({ virtualRoutes, virtualRules }) => virtualRoutes.length + virtualRules.length > 0)
   );
 }
@@ -274,7 +279,7 @@ export function hasFifo({ globals }: NodeConfiguration): boolean {
 }
 
 function listEligibleNodes(cluster: FailoverCluster, group: FailoverGroup): string[] {
-  const configured = new Set(membersOf(group).map(({ node }) => node));
+  const configured = new Set(listInstanceConfigsWithNodeNames(group).map(({ node }) => node));
   return cluster.nodes
     .filter(({ name, file }) => file === undefined || configured.has(name))
     .map(({ name }) => name);
@@ -311,6 +316,6 @@ function findInterfacePerNode(
  * True if the cluster runs notify scripts for this event. Only master_rx_lower_pri is unsupported, because it
  * needs VRRP adverts.
  */
-export function isEventSupported({ event }: NotifyScript): boolean {
+export function isNotifyEventSupported({ event }: NotifyScript): boolean {
   return event !== 'master_rx_lower_pri';
 }

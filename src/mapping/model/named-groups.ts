@@ -1,4 +1,4 @@
-import { groupedBy } from '../../../grammar/source/grouped.ts';
+import { groupByKey } from '../../../grammar/source/grouped.ts';
 import type { NeededBy } from '../../companion/services.ts';
 import type { MovingGroup } from './moving-group.ts';
 
@@ -14,11 +14,11 @@ export function findGroupByName(groups: readonly MovingGroup[], name: string): M
  * Groups the `needed-by` list of a service in kp2pcm.yaml by resource group. Each item of that list names an instance,
  * which belongs to one resource group.
  */
-export function groupDependentsByResourceGroup(
+export function groupNeededByListByResourceGroup(
   neededBy: readonly NeededBy[],
   groups: readonly MovingGroup[],
 ) {
-  return [...groupedBy(neededBy, ({ instance }) => findGroupByName(groups, instance.value))].flatMap(
+  return [...groupByKey(neededBy, ({ instance }) => findGroupByName(groups, instance.value))].flatMap(
     ([group, needed]) => (group ? [{ group, needed }] : []),
   );
 }

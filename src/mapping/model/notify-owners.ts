@@ -7,9 +7,9 @@ import type {
   VrrpInstance,
 } from '../../keepalived/node-configuration.ts';
 import type { Constraint } from '../../plan/plan.ts';
-import { joinArguments, joinArgumentsPerNode } from '../script-arguments.ts';
+import { joinAsShellWords, joinShellWordsPerNode } from '../script-arguments.ts';
 import { formatUmask } from '../script-umask.ts';
-import { isEventSupported, type MovingGroup } from './moving-group.ts';
+import { isNotifyEventSupported, type MovingGroup } from './moving-group.ts';
 
 /** The notify scripts and the mail setting that one node configures for an instance or a sync group. */
 export interface NotifyMember extends Pick<SyncGroup, 'directive' | 'smtpAlert'> {
@@ -30,7 +30,7 @@ export interface NotifyOwner {
  * Lists the instances of a resource group and then its sync group, which is the order in which Keepalived runs their
  * notify scripts.
  */
-export function listNotifyOwners(group: MovingGroup): NotifyOwner[] {
+export function listInstancesAndSyncGroup(group: MovingGroup): NotifyOwner[] {
   const { instances, syncGroups, name } = group.source;
   const memberOf = ({ directive, smtpAlert, notifyScripts: scripts }: VrrpInstance | SyncGroup) => {
     return { directive, smtpAlert, scripts };
@@ -51,7 +51,7 @@ export function listNotifyOwners(group: MovingGroup): NotifyOwner[] {
  * Returns the instances and sync groups that have a notify script or a FIFO to notify. Scripts that a cluster service
  * replaces are left out.
  */
-export function findOwnersToNotify(
+export function findInstancesAndGroupsWithNotify(
   cluster: FailoverCluster,
   groups: readonly MovingGroup[],
   replaced: ReadonlySet<NotifyScript>,
@@ -61,11 +61,11 @@ export function findOwnersToNotify(
     configured: { ...configured, scripts: configured.scripts.filter((script) => !replaced.has(script)) },
   });
   return groups
-    .flatMap(listNotifyOwners)
+    .flatMap(listInstancesAndSyncGroup)
     .map((owner) => ({ ...owner, members: owner.members.map(removeReplacedScripts) }))
     .filter(
       ({ members, group }) =>
-        members.some(({ configured }) => configured.scripts.some(isEventSupported)) ||
+        members.some(({ configured }) => configured.scripts.some(isNotifyEventSupported)) ||
         listFifoPaths(cluster, group.nodes).some(({ configured }) => configured.length > 0),
     );
 }
@@ -73,7 +73,7 @@ export function findOwnersToNotify(
 /**
  * Returns the FIFOs that receive the VRRP state changes of one node, in the order in which Keepalived writes to them.
  */
-export function fifosOf({ globals }: NodeConfiguration) {
+export function listNotifyFifos({ globals }: NodeConfiguration) {
   return [globals.notifyFifo, globals.vrrpNotifyFifo].flatMap(({ path, ...rest }) =>
     path === undefined ? [] : [{ path, ...rest }],
   );
@@ -87,7 +87,7 @@ function listFifoPaths(
     .filter(({ node }) => nodes.includes(node))
     .map((configuration) => ({
       node: configuration.node,
-      configured: fifosOf(configuration).map(({ path }) => path),
+      configured: listNotifyFifos(configuration).map(({ path }) => path),
     }));
 }
 
@@ -104,43 +104,43 @@ export function buildNotifyParameters(
   serviceRules: readonly string[],
 ): Record<string, string> {
   const users = members.flatMap(({ configured }) =>
-    configured.scripts.map(({ user }) => toAccountWords(user)),
+    configured.scripts.map(({ user }) => listScriptUserAndGroup(user)),
   );
   const [only, ...others] = new Set(
-    users.map((user) => joinArgumentsPerNode([{ node: '', configured: user }]) ?? ''),
+    users.map((user) => joinShellWordsPerNode([{ node: '', configured: user }]) ?? ''),
   );
   const common = others.length === 0 ? only : undefined;
   const words: Record<string, string | undefined> = {
     ...(type === 'GROUP' && { type }),
-    name: joinArguments([name]),
+    name: joinAsShellWords([name]),
     ...(type === 'INSTANCE' && {
-      priority: joinMemberWordsPerNode(members, ({ instance }) => [`${instance?.priority.value}`]),
+      priority: buildPerNodeNotifyParameter(members, ({ instance }) => [`${instance?.priority.value}`]),
     }),
-    addresses: joinArguments(group.addresses.map(({ address }) => address.first.address.text)),
+    addresses: joinAsShellWords(group.addresses.map(({ address }) => address.first.address.text)),
     user: common,
   };
   for (const event of ['master', 'backup', 'fault', 'stop', 'deleted', 'any']) {
     const parameter = event === 'any' ? 'notify' : `notify_${event}`;
     const find = ({ scripts }: NotifyMember) => scripts.find((script) => script.event === event);
-    words[parameter] = joinMemberWordsPerNode(members, (member) => find(member)?.argv ?? []);
+    words[parameter] = buildPerNodeNotifyParameter(members, (member) => find(member)?.argv ?? []);
     if (common === undefined)
-      words[`${parameter}_user`] = joinMemberWordsPerNode(members, (member) =>
-        toAccountWords(find(member)?.user),
+      words[`${parameter}_user`] = buildPerNodeNotifyParameter(members, (member) =>
+        listScriptUserAndGroup(find(member)?.user),
       );
   }
-  words['deleted'] = joinMemberWordsPerNode(members, (member) =>
+  words['deleted'] = buildPerNodeNotifyParameter(members, (member) =>
     member.instance?.notifiesDeleted.value ? ['true'] : [],
   );
   if (members.some(({ configured }) => configured.instance?.notifiesPriorityChanges.value))
     words['priority_changes'] = 'true';
   const rules = constraints.filter(({ resource }) => resource === group.id);
-  words['rules'] = joinArgumentsPerNode(
+  words['rules'] = joinShellWordsPerNode(
     group.nodes.map((node) => ({
       node,
       configured: [...rules.flatMap((rule) => encodeLocationRule(rule, node)), ...serviceRules],
     })),
   );
-  words['umask'] = joinArgumentsPerNode(
+  words['umask'] = joinShellWordsPerNode(
     cluster.configurations
       .filter(({ node }) => group.nodes.includes(node))
       .map((configuration) => ({
@@ -148,17 +148,17 @@ export function buildNotifyParameters(
         configured: [formatUmask(configuration) ?? []].flat(),
       })),
   );
-  words['fifo'] = joinArgumentsPerNode(listFifoPaths(cluster, group.nodes));
+  words['fifo'] = joinShellWordsPerNode(listFifoPaths(cluster, group.nodes));
   return Object.fromEntries(
     Object.entries(words).filter((entry): entry is [string, string] => (entry[1] ?? '') !== ''),
   );
 }
 
-function joinMemberWordsPerNode(
+function buildPerNodeNotifyParameter(
   members: readonly MemberOf<NotifyMember>[],
   words: (member: NotifyMember) => readonly string[],
 ): string | undefined {
-  return joinArgumentsPerNode(
+  return joinShellWordsPerNode(
     members.map(({ node, configured }) => ({ node, configured: words(configured) })),
   );
 }
@@ -167,7 +167,7 @@ function joinMemberWordsPerNode(
  * Returns the Unix user and group of a script as a list for an agent parameter. If the list is empty, the agent uses
  * Keepalived's default script user.
  */
-export function toAccountWords(account: ScriptUser | undefined): string[] {
+export function listScriptUserAndGroup(account: ScriptUser | undefined): string[] {
   if (!account) return [];
   return account.group === undefined ? [account.user] : [account.user, account.group];
 }

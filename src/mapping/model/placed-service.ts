@@ -1,16 +1,16 @@
 import { type Diagnostic, report, type Span } from '../../../grammar/source/diagnostic.ts';
 import type { NeededBy, Service } from '../../companion/services.ts';
-import { unitsOfAgent } from '../../keepalived/services/service-idioms.ts';
+import { listServiceNamesOfResourceAgent } from '../../keepalived/services/service-idioms.ts';
 import type { Origin, PlanBody } from '../../plan/plan.ts';
-import { spanOfPlace } from '../contribution.ts';
+import { convertPositionToSpan } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from './moving-group.ts';
-import { findGroupByName, groupDependentsByResourceGroup } from './named-groups.ts';
+import { findGroupByName, groupNeededByListByResourceGroup } from './named-groups.ts';
 
-function unitsOfService({ what }: Service): string[] {
+function listSystemdUnitsOfService({ what }: Service): string[] {
   if (what.kind === 'filesystem') return [];
   const names = { nfs: 'nfsserver', ganesha: 'nfs-ganesha', nginx: 'nginx' };
-  return unitsOfAgent(what.kind === 'agent' ? what.agent.value : names[what.kind]);
+  return listServiceNamesOfResourceAgent(what.kind === 'agent' ? what.agent.value : names[what.kind]);
 }
 
 /**
@@ -24,7 +24,7 @@ export function parseSystemdUnit(agent: string): string | undefined {
 /**
  * Returns the instruction that tells the administrator how to disable a systemd unit at boot without stopping it now.
  */
-export function describeDisablingAtBoot(unit: string, nodes: string): string {
+export function describeHowToDisableUnitAtBoot(unit: string, nodes: string): string {
   const [, version, cluster] = /^postgresql@([\d.]+)-(.+?)(?:\.service)?$/.exec(unit) ?? [];
   return version === undefined
     ? `run \`systemctl disable ${unit}\` on ${nodes}, without --now`
@@ -52,7 +52,7 @@ export function reportUnitsWithoutProcess({ resources }: PlanBody): Diagnostic[]
     return report(pacemakerFindings.unitWithoutProcess, {
       summary: `on Debian and Ubuntu the unit ${unit} never fails`,
       detail: `This unit only runs /bin/true. The real service is an instance such as ${instance}, and Pacemaker would not notice if it stopped.`,
-      at: spanOfPlace(resource.origin.from[0]),
+      at: convertPositionToSpan(resource.origin.from[0]),
       help: `find the running instance with systemctl list-units '${unit}@*'. Use it in the check, as in systemctl is-active ${instance}, or as the agent in kp2pcm.yaml`,
     });
   });
@@ -80,12 +80,12 @@ export interface PlacedService extends Service {
  * Resolves the instance names of a service in kp2pcm.yaml to resource groups. If several instances of one sync group
  * need the service, they share one colocation constraint.
  */
-export function placeService(service: Service, groups: readonly MovingGroup[]): PlacedService {
+export function linkServiceToResourceGroups(service: Service, groups: readonly MovingGroup[]): PlacedService {
   const { place } = service;
-  const needing = groupDependentsByResourceGroup(place.kind === 'clone' ? place.neededBy : [], groups);
+  const needing = groupNeededByListByResourceGroup(place.kind === 'clone' ? place.neededBy : [], groups);
   return {
     ...service,
-    units: unitsOfService(service),
+    units: listSystemdUnitsOfService(service),
     home: place.kind === 'follows' ? findGroupByName(groups, place.instance.value) : undefined,
     needing: needing.map(({ group, needed: [first] }) => ({ ...first, group })),
   };
@@ -106,7 +106,7 @@ export function createServiceForUnit(id: string, at: Span, found: NonNullable<Pl
  * For a group member, `home` is its group. For a clone, `home` is the given group and `score` is the colocation score
  * between the two.
  */
-export function locateService({ place, home, needing }: PlacedService, group: MovingGroup) {
+export function findWhereServiceRuns({ place, home, needing }: PlacedService, group: MovingGroup) {
   if (place.kind === 'clone') {
     const score = needing.find((needed) => needed.group === group)?.score;
     return { runs: 'on every node', home: group, score } as const;
@@ -134,7 +134,7 @@ export const dataAgents =
 export const sharedTypes = /^(?:nfs4?|cifs|smb3|glusterfs|ceph|fuse\..*|lustre|gfs2|ocfs2|tmpfs)$/;
 
 /** True if running the service on two nodes at once may destroy data. */
-export function hasSingleWriterData({ what, parameters, place }: Service): boolean {
+export function risksDataLossOnSplitBrain({ what, parameters, place }: Service): boolean {
   switch (what.kind) {
     case 'nginx':
       return false;

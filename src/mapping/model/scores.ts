@@ -1,16 +1,16 @@
-import { groupedBy } from '../../../grammar/source/grouped.ts';
+import { groupByKey } from '../../../grammar/source/grouped.ts';
 import {
   type FailoverCluster,
   type FailoverGroup,
+  listInstanceConfigsWithNodeNames,
   type MemberOf,
-  membersOf,
 } from '../../cluster/failover-cluster.ts';
 import { ownerPriority } from '../../keepalived/instances/vrrp-instance.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
-import { childrenNamed } from '../../keepalived/words/bound-directive.ts';
-import { lineOf } from '../../plan/plan.ts';
+import { findLinesByKeyword } from '../../keepalived/words/bound-directive.ts';
+import { formatFileAndLine } from '../../plan/plan.ts';
 import type { MovingGroup } from './moving-group.ts';
-import { computeWeightRange, trackingOf } from './tracking.ts';
+import { computeWeightRange, getEffectiveTracking } from './tracking.ts';
 
 /**
  * Decides whether the group stays on its current node when the preferred node returns (`sticky`). `exact` is
@@ -20,9 +20,9 @@ export function decideStickiness({ source }: MovingGroup): {
   readonly sticky: boolean;
   readonly exact: boolean;
 } {
-  const members = membersOf(source);
+  const members = listInstanceConfigsWithNodeNames(source);
   const highest = Math.max(...members.map(({ configured }) => configured.priority.value));
-  const able = findPreemptingMembers(source);
+  const able = findInstancesAbleToPreempt(source);
   const candidates = able.length > 0 ? able : members;
   const holding = candidates.filter(({ configured }) => !configured.preempts.value);
   return {
@@ -35,10 +35,10 @@ export function decideStickiness({ source }: MovingGroup): {
  * Finds the instances that preempt despite nopreempt, but only at the moment Keepalived starts. Pacemaker does not move
  * their VIPs back.
  */
-export function findMembersPreemptingAtStart(group: MovingGroup): MemberOf<VrrpInstance>[] {
+export function findInstancesPreemptingAtStartup(group: MovingGroup): MemberOf<VrrpInstance>[] {
   // The bonus of 1 includes nodes with an equal priority. They can also become MASTER, because Keepalived breaks a tie
   // by the source address.
-  const able = decideStickiness(group).sticky ? findPreemptingMembers(group.source, 1) : [];
+  const able = decideStickiness(group).sticky ? findInstancesAbleToPreempt(group.source, 1) : [];
   // Up to Keepalived 1.4, a node with both state MASTER and nopreempt still preempts when it starts.
   return able.filter(({ configured: { state, preempts } }) => state.value === 'MASTER' && !preempts.value);
 }
@@ -48,10 +48,10 @@ export function findMembersPreemptingAtStart(group: MovingGroup): MemberOf<VrrpI
  * those instances can ever preempt.
  * @param bonus a number that is added to each instance's priority before the comparison
  */
-function findPreemptingMembers(source: FailoverGroup, bonus = 0): MemberOf<VrrpInstance>[] {
-  const { effects } = trackingOf(source);
-  const members = membersOf(source);
-  const nodes = [...groupedBy(members, ({ node }) => node)].map(([node, own]) => {
+function findInstancesAbleToPreempt(source: FailoverGroup, bonus = 0): MemberOf<VrrpInstance>[] {
+  const { effects } = getEffectiveTracking(source);
+  const members = listInstanceConfigsWithNodeNames(source);
+  const nodes = [...groupByKey(members, ({ node }) => node)].map(([node, own]) => {
     const { lowest, highest } = computeWeightRange(effects, node);
     const least = lowest + Math.min(...own.map(({ configured }) => configured.priority.value));
     return { node, highest, least };
@@ -71,10 +71,14 @@ export function findIneffectiveNopreemptLines({ groups, nodes }: FailoverCluster
   if (nodes.some(({ file }) => file === undefined)) return new Set();
   const findNopreemptLines = (members: readonly MemberOf<VrrpInstance>[]) =>
     members.flatMap(({ configured }) =>
-      childrenNamed(configured.directive, 'nopreempt').map(({ directive }) => lineOf(directive.span)),
+      findLinesByKeyword(configured.directive, 'nopreempt').map(({ directive }) =>
+        formatFileAndLine(directive.span),
+      ),
     );
-  const needed = new Set(findNopreemptLines(groups.flatMap((group) => findPreemptingMembers(group))));
-  return new Set(findNopreemptLines(groups.flatMap(membersOf)).filter((line) => !needed.has(line)));
+  const needed = new Set(findNopreemptLines(groups.flatMap((group) => findInstancesAbleToPreempt(group))));
+  return new Set(
+    findNopreemptLines(groups.flatMap(listInstanceConfigsWithNodeNames)).filter((line) => !needed.has(line)),
+  );
 }
 
 /**
@@ -83,7 +87,7 @@ export function findIneffectiveNopreemptLines({ groups, nodes }: FailoverCluster
  */
 export function computePreemptDelays(group: MovingGroup) {
   if (decideStickiness(group).sticky) return [];
-  const members = membersOf(group.source);
+  const members = listInstanceConfigsWithNodeNames(group.source);
   const waits = group.nodes.map((node) => {
     const own = members.filter((member) => member.node === node);
     // A node whose keepalived.conf was not given is assumed to have the longest preempt_delay of the other nodes.
@@ -127,8 +131,8 @@ export function computeNodeScores(group: MovingGroup) {
  * yet.
  */
 export function computeBaseScores(group: MovingGroup) {
-  const { effects, watched } = trackingOf(group.source);
-  const members = membersOf(group.source);
+  const { effects, watched } = getEffectiveTracking(group.source);
+  const members = listInstanceConfigsWithNodeNames(group.source);
   const known = group.nodes.map((node) => members.find((member) => member.node === node)?.configured);
   const [described] = known.flatMap((instance) => instance ?? []);
   const read = group.nodes.map((node, place) => {

@@ -1,54 +1,64 @@
 import type { Span } from '../../../grammar/source/diagnostic.ts';
-import { groupedBy } from '../../../grammar/source/grouped.ts';
+import { groupByKey } from '../../../grammar/source/grouped.ts';
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
 import type { Companion } from '../../companion/companion.ts';
 import type { NeededBy } from '../../companion/services.ts';
 import type { Answer, NotifyScript, StoppedCheck, VrrpScript } from '../../keepalived/node-configuration.ts';
 import {
-  asksForOther,
   type Idiom,
-  idiomOf,
+  isCheckUnrelatedToService,
+  normaliseForWholeWordSearch,
+  parseSingleServiceAction,
+  recogniseServiceOrPingCheck,
   type ServiceCall,
-  serviceCallOf,
-  wordsOf,
 } from '../../keepalived/services/service-idioms.ts';
-import { scriptFileOf } from '../../keepalived/tracking/keepalived-calls.ts';
+import { findCustomScriptPath } from '../../keepalived/tracking/keepalived-calls.ts';
 import type { TrackedProcess } from '../../keepalived/tracking/tracked-objects.ts';
 import { ElementIds } from '../../plan/element-ids.ts';
 import type { CheckOffer } from '../../plan/plan.ts';
-import { createOrigin, formatInterval } from '../contribution.ts';
-import { isEventSupported, type MovingGroup } from './moving-group.ts';
-import { findOwnersToNotify, listNotifyOwners } from './notify-owners.ts';
-import { createServiceForUnit, locateService, type PlacedService, placeService } from './placed-service.ts';
-import { findStorageScripts } from './storage-scripts.ts';
+import { createSourceAttribution, formatInterval } from '../contribution.ts';
+import { isNotifyEventSupported, type MovingGroup } from './moving-group.ts';
+import { findInstancesAndGroupsWithNotify, listInstancesAndSyncGroup } from './notify-owners.ts';
+import {
+  createServiceForUnit,
+  findWhereServiceRuns,
+  linkServiceToResourceGroups,
+  type PlacedService,
+} from './placed-service.ts';
+import { findNotifyScriptsReplacedByStorage } from './storage-scripts.ts';
 import {
   type Checks,
+  getEffectiveTracking,
   listConfiguredNodes,
   type ObjectCheck,
-  splitRulesByNode,
+  splitLocationRulesByNode,
   type TrackEffect,
-  trackingOf,
 } from './tracking.ts';
 
 /** A vrrp_script or vrrp_track_process, together with the service or host that it tests. */
-type AnalysedCheck = ReturnType<typeof analyseChecks>[number];
+type AnalysedCheck = ReturnType<typeof identifyWhatChecksTest>[number];
 
-function analyseChecks({ scripts, processes }: Checks, { groups, companion }: Surroundings) {
+function identifyWhatChecksTest({ scripts, processes }: Checks, { groups, companion }: Surroundings) {
   const declared = new Map(companion?.checks?.map(({ name, service }) => [name.value, service]));
   // The track_script and track_process entries are indexed by the check that they name, because a configuration may
   // have thousands of checks and groups.
   const effects = groups.flatMap((group) =>
-    trackingOf(group.source).effects.map((effect) => ({ group, effect })),
+    getEffectiveTracking(group.source).effects.map((effect) => ({ group, effect })),
   );
-  const tracked = groupedBy(effects, ({ effect }) => trackedObjectKey(effect));
+  const tracked = groupByKey(effects, ({ effect }) => buildTrackedObjectKey(effect));
   const analyseCheck = (kind: 'script' | 'process', check: ObjectCheck<VrrpScript | TrackedProcess>) => {
     const { name, variants } = check;
     const unit = kind === 'script' ? declared.get(name) : undefined;
     const [idiom, ...others] = variants.map(({ definition }): Idiom | undefined =>
-      unit === undefined ? idiomOf(definition) : { kind: 'service', unit, isGuess: false },
+      unit === undefined
+        ? recogniseServiceOrPingCheck(definition)
+        : { kind: 'service', unit, isGuess: false },
     );
     const isAlike = others.every((other) => JSON.stringify(other) === JSON.stringify(idiom));
-    const byGroup = groupedBy(tracked.get(trackedObjectKey({ kind, name })) ?? [], ({ group }) => group);
+    const byGroup = groupByKey(
+      tracked.get(buildTrackedObjectKey({ kind, name })) ?? [],
+      ({ group }) => group,
+    );
     return {
       kind,
       name,
@@ -79,7 +89,7 @@ function analyseChecks({ scripts, processes }: Checks, { groups, companion }: Su
   ];
 }
 
-export function trackedObjectKey({ kind, name }: Pick<TrackEffect, 'kind' | 'name'>): string {
+export function buildTrackedObjectKey({ kind, name }: Pick<TrackEffect, 'kind' | 'name'>): string {
   return `${kind} ${name}`;
 }
 
@@ -111,7 +121,7 @@ function matchChecksToServices(
   const found = asking.flatMap((check) =>
     servicesOf(check).flatMap((asked) =>
       check.tracked.flatMap(({ group, effects }) => {
-        const place = locateService(asked.service, group);
+        const place = findWhereServiceRuns(asked.service, group);
         // A check that is tracked with `reverse` requires the service to be down. A cluster resource for the service
         // cannot replace such a check.
         if (!place || effects.some(({ reverse }) => reverse)) return [];
@@ -123,8 +133,8 @@ function matchChecksToServices(
   // the group is colocated with.
   const rankMatch = ({ runs, score }: (typeof found)[number]) =>
     runs === 'in the group' ? 2 : score === undefined ? 0 : 1;
-  const placeKey = (object: (typeof found)[number]) => `${trackedObjectKey(object)} ${object.group.id}`;
-  const there = groupedBy(found, placeKey);
+  const placeKey = (object: (typeof found)[number]) => `${buildTrackedObjectKey(object)} ${object.group.id}`;
+  const there = groupByKey(found, placeKey);
   type Reported = 'member' | 'distant' | 'counted' | 'needed-by';
   const decideCheckRole = ({ runs, isGuess, score }: (typeof found)[number]): Reported => {
     // The tested service is a member of the resource group, so Pacemaker monitors it and the check is not needed.
@@ -143,7 +153,7 @@ function matchChecksToServices(
       /** The combined weight of all checks that this resource group uses to test the same service. */
       const weight = object.service.found
         ? object.score
-        : sumWeightsToScore(same.flatMap(({ effects }) => effects));
+        : sumWeightsToColocationScore(same.flatMap(({ effects }) => effects));
       return { ...object, weight, becomes: decideCheckRole(object) };
     });
 }
@@ -152,7 +162,7 @@ function matchChecksToServices(
  * Adds up the Keepalived weights of several checks of one service. Returns the equivalent colocation score for
  * `needed-by` in kp2pcm.yaml.
  */
-export function sumWeightsToScore(
+export function sumWeightsToColocationScore(
   effects: readonly Pick<TrackEffect, 'weight' | 'name'>[],
 ): NeededBy['score'] {
   const weights = [...new Map(effects.map(({ name, weight }) => [name, Math.abs(weight)])).values()];
@@ -174,11 +184,12 @@ function findServicesTestedBy(
     return services
       .filter(({ units }) => units.includes(idiom.unit))
       .map((service) => ({ service, unit: idiom.unit, isGuess: false }));
-  if (kind === 'process' || variants.every(({ definition }) => idiomOf(definition))) return [];
+  if (kind === 'process' || variants.every(({ definition }) => recogniseServiceOrPingCheck(definition)))
+    return [];
   const text = [name, ...variants.flatMap(({ definition }) => definition.argv)].join(' ');
-  const words = wordsOf(text);
+  const words = normaliseForWholeWordSearch(text);
   return services.flatMap((service) => {
-    const unit = service.units.find((candidate) => words.includes(wordsOf(candidate)));
+    const unit = service.units.find((candidate) => words.includes(normaliseForWholeWordSearch(candidate)));
     return unit === undefined || service.place.kind === 'clone' ? [] : [{ service, unit, isGuess: true }];
   });
 }
@@ -237,7 +248,7 @@ function createCloneForCheck(check: AnalysedCheck, unit: string, id: string, at:
     ...createServiceForUnit(id, at, {
       unit,
       nodes,
-      origin: createOrigin('managed-service', 'approximate', why, []),
+      origin: createSourceAttribution('managed-service', 'approximate', why, []),
     }),
     place: { kind: 'clone', after: [], neededBy: needing },
     needing,
@@ -247,7 +258,7 @@ function createCloneForCheck(check: AnalysedCheck, unit: string, id: string, at:
 
 /** True if all nodes of a resource group track the check with the same weight and without `reverse`. */
 export function hasSameWeightOnAllNodes({ group, effects }: AnalysedCheck['tracked'][number]): boolean {
-  const [rule, ...others] = splitRulesByNode(listConfiguredNodes(group), effects);
+  const [rule, ...others] = splitLocationRulesByNode(listConfiguredNodes(group), effects);
   return rule?.node === undefined && others.length === 0 && !rule?.effect.reverse;
 }
 
@@ -256,11 +267,11 @@ export function hasSameWeightOnAllNodes({ group, effects }: AnalysedCheck['track
  * the sync group. If a script only starts or stops one service, `call` describes that command.
  */
 export function listNotifyScripts(group: MovingGroup) {
-  return listNotifyOwners(group).flatMap(({ members }) =>
+  return listInstancesAndSyncGroup(group).flatMap(({ members }) =>
     members.flatMap(({ node, configured }) =>
       configured.scripts
-        .filter(isEventSupported)
-        .map((script) => ({ node, script, call: serviceCallOf(script.argv) })),
+        .filter(isNotifyEventSupported)
+        .map((script) => ({ node, script, call: parseSingleServiceAction(script.argv) })),
     ),
   );
 }
@@ -271,7 +282,7 @@ export function listNotifyScripts(group: MovingGroup) {
  */
 export function listNotifyScriptFiles(group: MovingGroup): string[] {
   const files = listNotifyScripts(group).flatMap(({ script, call }) =>
-    call ? [] : (scriptFileOf(script.argv) ?? []),
+    call ? [] : (findCustomScriptPath(script.argv) ?? []),
   );
   return [...new Set(files)];
 }
@@ -285,8 +296,8 @@ function findServiceCommands(groups: readonly MovingGroup[], services: readonly 
     return scripts.flatMap(({ node, script, call }) => {
       const service = call && services.find(({ units }) => units.includes(call.unit));
       if (!service) return [];
-      const runs = locateService(service, group)?.runs;
-      const isLeft = runs === 'in the group' && isDoneByCluster({ ...call, ...script });
+      const runs = findWhereServiceRuns(service, group)?.runs;
+      const isLeft = runs === 'in the group' && isServiceCommandDoneByPacemaker({ ...call, ...script });
       const stopsInBackup = scripts.some(
         ({ node: on, script: { event }, call: other }) =>
           on === node && event === 'backup' && other?.verb === 'stop' && other.unit === call.unit,
@@ -303,7 +314,10 @@ function findServiceCommands(groups: readonly MovingGroup[], services: readonly 
  * True if Pacemaker makes this notify command redundant for a service in the resource group. Pacemaker starts such a
  * service on the MASTER and stops it in all other states.
  */
-function isDoneByCluster({ verb, event }: Pick<ServiceCall, 'verb'> & { readonly event: string }): boolean {
+function isServiceCommandDoneByPacemaker({
+  verb,
+  event,
+}: Pick<ServiceCall, 'verb'> & { readonly event: string }): boolean {
   return verb === 'start' ? event === 'master' : !['master', 'any'].includes(event);
 }
 
@@ -314,7 +328,7 @@ function isDoneByCluster({ verb, event }: Pick<ServiceCall, 'verb'> & { readonly
  * of each node
  * @param taken the systemd units that the cluster already runs
  */
-export function findServicesOfNotifyScripts<
+export function findServicesControlledByNotifyScripts<
   Command extends Pick<NotifyScript, 'argv'> & { readonly event: string },
 >(
   owners: readonly { readonly group: string; readonly nodes: readonly (readonly Command[])[] }[],
@@ -323,7 +337,7 @@ export function findServicesOfNotifyScripts<
   const called = owners.flatMap(({ group, nodes }) => {
     const calls = nodes.map((scripts) =>
       scripts.flatMap((script) => {
-        const call = serviceCallOf(script.argv);
+        const call = parseSingleServiceAction(script.argv);
         return call ? [{ ...call, event: script.event, script }] : [];
       }),
     );
@@ -334,7 +348,7 @@ export function findServicesOfNotifyScripts<
       nodes: calls.map((own) => own.filter((call) => call.unit === unit)),
     }));
   });
-  return [...groupedBy(called, ({ unit }) => unit)].flatMap(([unit, callers]) => {
+  return [...groupByKey(called, ({ unit }) => unit)].flatMap(([unit, callers]) => {
     const [{ group }] = callers;
     const nodes = callers.flatMap((caller) => caller.nodes);
     // If the notify scripts of two resource groups start or stop the same service, the service does not become a
@@ -343,7 +357,7 @@ export function findServicesOfNotifyScripts<
       callers.every((caller) => caller.group === group) &&
       nodes.every(
         (calls) =>
-          calls.every(isDoneByCluster) &&
+          calls.every(isServiceCommandDoneByPacemaker) &&
           calls.some(({ verb }) => verb === 'start') &&
           calls.some(({ verb, event }) => verb === 'stop' && event !== 'deleted'),
       );
@@ -363,8 +377,8 @@ function convertNotifyScriptsToServices(
   ids: ElementIds,
 ): PlacedService[] {
   const owners = groups.flatMap((group) =>
-    listNotifyOwners(group).map(({ members }) => {
-      const nodes = members.map(({ configured }) => configured.scripts.filter(isEventSupported));
+    listInstancesAndSyncGroup(group).map(({ members }) => {
+      const nodes = members.map(({ configured }) => configured.scripts.filter(isNotifyEventSupported));
       const isOnAll = [...listConfiguredNodes(group)].every((node) =>
         members.some((member) => member.node === node),
       );
@@ -373,13 +387,13 @@ function convertNotifyScriptsToServices(
       return { group: group.id, nodes: isOnAll ? nodes : [...nodes, []] };
     }),
   );
-  return findServicesOfNotifyScripts(owners, taken).flatMap(({ unit, group, scripts }) => {
+  return findServicesControlledByNotifyScripts(owners, taken).flatMap(({ unit, group, scripts }) => {
     const home = groups.find((candidate) => candidate.id === group);
     const at = scripts[0]?.from.directive.span;
     if (!home || !at || waitingFor(unit, group)) return [];
     const why = `runs ${unit} on the node that holds the VIPs of ${group}, as its notify scripts did`;
     const lines = scripts.map(({ from }) => from);
-    const origin = createOrigin('notified-service', 'equivalent', why, lines);
+    const origin = createSourceAttribution('notified-service', 'equivalent', why, lines);
     return {
       ...createServiceForUnit(ids.reserveId(unit), at, { unit, nodes: home.nodes, origin }),
       place: { kind: 'follows', instance: { value: home.source.name, at }, start: 'after' },
@@ -398,7 +412,7 @@ function convertNotifyScriptsToServices(
 }
 
 /** The decisions about which cluster services replace checks and notify scripts. */
-export type SettledServices = ReturnType<typeof settleServices>['services'];
+export type SettledServices = ReturnType<typeof replaceScriptsWithClusterServices>['services'];
 
 /**
  * The cluster, its resource groups and kp2pcm.yaml, which are needed to decide which services replace checks and notify
@@ -415,27 +429,33 @@ interface Surroundings {
  * that remain.
  * @param ids provides IDs for the services that --manage-services creates; if undefined, none are created
  */
-export function settleServices(found: Checks, surroundings: Surroundings, ids: ElementIds | undefined) {
+export function replaceScriptsWithClusterServices(
+  found: Checks,
+  surroundings: Surroundings,
+  ids: ElementIds | undefined,
+) {
   const { cluster, groups, companion } = surroundings;
-  const own = (companion?.services ?? []).map((service) => placeService(service, groups));
+  const own = (companion?.services ?? []).map((service) => linkServiceToResourceGroups(service, groups));
   const units = own.flatMap((service) => service.units);
-  const asking = analyseChecks(found, surroundings);
+  const asking = identifyWhatChecksTest(found, surroundings);
   const stopped = cluster.configurations.flatMap(({ stoppedChecks = [] }) => stoppedChecks);
   const waitingFor = (unit: string, group: string) =>
-    asking.find((check) => mayDeadlockWithUnit(check, unit, group, stopped));
+    asking.find((check) => mayCheckBlockServiceStart(check, unit, group, stopped));
   const notified = ids ? convertNotifyScriptsToServices(groups, new Set(units), waitingFor, ids) : [];
   const called = findServiceCommands(groups, [...own, ...notified]);
-  const storageScripts = findStorageScripts(cluster, groups, own).filter(
-    ({ script }) => !serviceCallOf(script.argv),
+  const storageScripts = findNotifyScriptsReplacedByStorage(cluster, groups, own).filter(
+    ({ script }) => !parseSingleServiceAction(script.argv),
   );
   const replaced = new Set(
     [...called.filter(({ isLeft }) => isLeft), ...storageScripts].map(({ script }) => script),
   );
-  const told = new Set(findOwnersToNotify(cluster, groups, replaced).map(({ group }) => group.id));
+  const told = new Set(
+    findInstancesAndGroupsWithNotify(cluster, groups, replaced).map(({ group }) => group.id),
+  );
 
   const servicesOf = (check: AnalysedCheck) => [
     ...findServicesTestedBy(check, own),
-    ...findStoppedServices(check, notified, stopped),
+    ...findCheckedServicesStoppedByNotify(check, notified, stopped),
   ];
   const isTaken = (check: AnalysedCheck) =>
     [...servicesOf(check), ...findServicesTestedBy(check, notified)].length > 0;
@@ -445,19 +465,19 @@ export function settleServices(found: Checks, surroundings: Surroundings, ids: E
   const { clones, staying } = convertChecksToClones(asking, isTaken, isStopped, ids);
   const findFinalServices = (check: AnalysedCheck) => [clones.get(check) ?? servicesOf(check)].flat();
   const asked = matchChecksToServices(asking, findFinalServices, told);
-  const findGroupsByRole = indexGroupsByCheckRole(asked);
+  const findGroupsByRole = createResourceGroupLookupByCheck(asked);
   const covered = asking.filter((check) => {
-    const notCountedBy = findGroupsByRole(trackedObjectKey(check), 'member', 'needed-by');
+    const notCountedBy = findGroupsByRole(buildTrackedObjectKey(check), 'member', 'needed-by');
     return notCountedBy.size > 0 && check.tracked.every(({ group }) => notCountedBy.has(group.id));
   });
   const pings = ids ? asking.filter((check) => check.idiom?.kind === 'ping' && !covered.includes(check)) : [];
-  const gone = new Set([...covered, ...pings].map(trackedObjectKey));
+  const gone = new Set([...covered, ...pings].map(buildTrackedObjectKey));
   const keepRemaining = <Check extends ObjectCheck<unknown>>(
     kind: AnalysedCheck['kind'],
     checks: readonly Check[],
   ) =>
     checks.flatMap((check) => {
-      const key = trackedObjectKey({ kind, name: check.name });
+      const key = buildTrackedObjectKey({ kind, name: check.name });
       if (gone.has(key)) return [];
       const notCountedBy = findGroupsByRole(key, 'member', 'needed-by');
       return [{ ...check, notCountedBy, spokenForIn: findGroupsByRole(key, 'distant') }];
@@ -475,9 +495,9 @@ export function settleServices(found: Checks, surroundings: Surroundings, ids: E
       called,
       storageScripts,
       /** The checks that test a service but that --manage-services keeps as checks, each with the reason. */
-      staying: staying.filter((check) => !gone.has(trackedObjectKey(check))),
+      staying: staying.filter((check) => !gone.has(buildTrackedObjectKey(check))),
       waitingFor,
-      pings: pings.map(mergeVariants),
+      pings: pings.map(mergePingCheckAcrossNodes),
       /**
        * The keys (`script NAME` or `process NAME`) of the checks that a service or a ping agent replaces completely.
        */
@@ -492,8 +512,8 @@ export function settleServices(found: Checks, surroundings: Surroundings, ids: E
  * Returns a lookup function from a check to the IDs of resource groups. It finds the groups in which the check is
  * translated in one of the given ways, such as `member` or `needed-by`.
  */
-function indexGroupsByCheckRole(asked: readonly AskedService[]) {
-  const askedBy = groupedBy(asked, trackedObjectKey);
+function createResourceGroupLookupByCheck(asked: readonly AskedService[]) {
+  const askedBy = groupByKey(asked, buildTrackedObjectKey);
   return (check: string, ...becoming: readonly AskedService['becomes'][]) =>
     new Set(
       askedBy.get(check)?.flatMap((object) => (becoming.includes(object.becomes) ? [object.group.id] : [])),
@@ -511,7 +531,8 @@ function mayBeStoppedByNotifyScript(
   return tracked
     .flatMap(({ group }) => listNotifyScripts(group))
     .some(
-      ({ script, call }) => call?.verb === 'stop' && !replaced.has(script) && !asksForOther(idiom, call.unit),
+      ({ script, call }) =>
+        call?.verb === 'stop' && !replaced.has(script) && !isCheckUnrelatedToService(idiom, call.unit),
     );
 }
 
@@ -519,14 +540,14 @@ function mayBeStoppedByNotifyScript(
  * Returns the services that a check tests, considering only services that --manage-services created from notify
  * scripts.
  */
-function findStoppedServices(
+function findCheckedServicesStoppedByNotify(
   check: AnalysedCheck,
   notified: readonly PlacedService[],
   stopped: readonly StoppedCheck[],
 ): FoundService[] {
   return notified.flatMap((service) =>
     service.units.flatMap((unit) => {
-      const answers = classifyCheckOfUnit(check, unit, stopped);
+      const answers = classifyWhetherCheckTestsOnlyUnit(check, unit, stopped);
       return answers.size > 0 ? [{ service, unit, isGuess: answers.has('also') }] : [];
     }),
   );
@@ -536,8 +557,12 @@ function findStoppedServices(
  * Classifies how a check relates to a systemd unit that notify scripts stop. The result contains `only` if on some node
  * the check tests just that unit, and `also` if it tests other things too. Uncertain matches are left out.
  */
-function classifyCheckOfUnit(check: AnalysedCheck, unit: string, stopped: readonly StoppedCheck[]) {
-  if (check.isDeclared && !asksForOther(check.idiom, unit)) return new Set<Answer>(['only']);
+function classifyWhetherCheckTestsOnlyUnit(
+  check: AnalysedCheck,
+  unit: string,
+  stopped: readonly StoppedCheck[],
+) {
+  if (check.isDeclared && !isCheckUnrelatedToService(check.idiom, unit)) return new Set<Answer>(['only']);
   const own = stopped.filter(
     ({ kind, name, stop }) => kind === check.kind && name === check.name && stop.unit === unit,
   );
@@ -548,15 +573,16 @@ function classifyCheckOfUnit(check: AnalysedCheck, unit: string, stopped: readon
  * True if adding a systemd unit to the resource group could cause a deadlock with a check. The check would ban the
  * group from every node until the unit runs, but the unit would start only after the group's VIPs.
  */
-function mayDeadlockWithUnit(
+function mayCheckBlockServiceStart(
   check: AnalysedCheck,
   unit: string,
   id: string,
   stopped: readonly StoppedCheck[],
 ): boolean {
   const effects = check.tracked.find(({ group }) => group.id === id)?.effects ?? [];
-  if (!effects.some(({ weight }) => weight === 0) || asksForOther(check.idiom, unit)) return false;
-  const answers = classifyCheckOfUnit(check, unit, stopped);
+  if (!effects.some(({ weight }) => weight === 0) || isCheckUnrelatedToService(check.idiom, unit))
+    return false;
+  const answers = classifyWhetherCheckTestsOnlyUnit(check, unit, stopped);
   return !answers.has('only') || answers.has('also') || effects.some(({ reverse }) => reverse);
 }
 
@@ -564,7 +590,11 @@ function mayDeadlockWithUnit(
  * Merges the per-node definitions of a ping check into one resource for all nodes, even if their intervals differ. pcs
  * refuses two ping resources that set the same node attribute.
  */
-function mergeVariants({ check, nodes, definitions: directives }: AnalysedCheck): AnalysedCheck['check'] {
+function mergePingCheckAcrossNodes({
+  check,
+  nodes,
+  definitions: directives,
+}: AnalysedCheck): AnalysedCheck['check'] {
   return {
     ...check,
     variants: check.variants.slice(0, 1).map((variant) => ({ ...variant, nodes, directives })),
@@ -575,13 +605,13 @@ function mergeVariants({ check, nodes, definitions: directives }: AnalysedCheck)
  * Lists the checks that --manage-services would replace, each with the resource agent that would replace it. This is a
  * dry run that reserves no resource IDs.
  */
-export function findCheckOffers(found: Checks, surroundings: Surroundings): CheckOffer[] {
-  const { asked, gone } = settleServices(found, surroundings, new ElementIds()).services;
-  const replaced = new Set(asked.filter(({ service }) => service.found).map(trackedObjectKey));
-  const becoming = analyseChecks(found, surroundings).filter(
+export function findChecksReplaceableByAgents(found: Checks, surroundings: Surroundings): CheckOffer[] {
+  const { asked, gone } = replaceScriptsWithClusterServices(found, surroundings, new ElementIds()).services;
+  const replaced = new Set(asked.filter(({ service }) => service.found).map(buildTrackedObjectKey));
+  const becoming = identifyWhatChecksTest(found, surroundings).filter(
     (check) =>
-      gone.has(trackedObjectKey(check)) &&
-      (replaced.has(trackedObjectKey(check)) || check.idiom?.kind === 'ping'),
+      gone.has(buildTrackedObjectKey(check)) &&
+      (replaced.has(buildTrackedObjectKey(check)) || check.idiom?.kind === 'ping'),
   );
   return becoming.flatMap(({ check, idiom }) =>
     check.variants.flatMap(({ id }) => {

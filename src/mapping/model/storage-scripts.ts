@@ -1,7 +1,7 @@
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
 import type { MountedFilesystem } from '../../companion/services.ts';
 import type { NotifyScript, StorageCommand } from '../../keepalived/node-configuration.ts';
-import { findStorage, isSamePath } from './found-storage.ts';
+import { findStorageManagedByScripts, isSamePath } from './found-storage.ts';
 import type { MovingGroup } from './moving-group.ts';
 import type { PlacedService } from './placed-service.ts';
 
@@ -13,7 +13,7 @@ export interface StorageScript {
   readonly services: readonly string[];
 }
 
-export function filesystemOf({ what }: PlacedService): MountedFilesystem | undefined {
+export function getFilesystemOfService({ what }: PlacedService): MountedFilesystem | undefined {
   if (what.kind === 'filesystem') return what.filesystem;
   if (what.kind === 'nfs') return what.nfs.filesystem;
   return what.kind === 'ganesha' ? what.ganesha.filesystem : undefined;
@@ -23,30 +23,32 @@ export function filesystemOf({ what }: PlacedService): MountedFilesystem | undef
  * Finds the notify scripts that the `nfs` and `filesystem` services in kp2pcm.yaml replace completely. A script that
  * also runs any other command is not replaced.
  */
-export function findStorageScripts(
+export function findNotifyScriptsReplacedByStorage(
   cluster: FailoverCluster,
   groups: readonly MovingGroup[],
   services: readonly PlacedService[],
 ): StorageScript[] {
   return groups.flatMap((group) => {
     const members = services.filter(
-      (service) => service.home === group && (service.what.kind === 'nfs' || filesystemOf(service)),
+      (service) => service.home === group && (service.what.kind === 'nfs' || getFilesystemOfService(service)),
     );
     if (members.length === 0) return [];
     const names = members.map(({ name }) => name.value);
-    return findStorage(group, cluster)
+    return findStorageManagedByScripts(group, cluster)
       .scripts.filter(({ commands }) => commands.length > 0)
-      .filter(({ commands }) => commands.every((command) => isDoneByCluster(command, group, members)))
+      .filter(({ commands }) =>
+        commands.every((command) => isStorageCommandDoneByPacemaker(command, group, members)),
+      )
       .map(({ script }) => ({ script, group, services: names }));
   });
 }
 
-function isDoneByCluster(
+function isStorageCommandDoneByPacemaker(
   command: StorageCommand,
   group: MovingGroup,
   members: readonly PlacedService[],
 ): boolean {
-  const disks = members.flatMap((member) => filesystemOf(member) ?? []);
+  const disks = members.flatMap((member) => getFilesystemOfService(member) ?? []);
   const isManaged = (target: string | undefined) =>
     disks.some(({ device, directory }) => target === device || isSamePath(target, directory));
   switch (command.kind) {

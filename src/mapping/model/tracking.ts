@@ -1,7 +1,7 @@
-import { groupedBy } from '../../../grammar/source/grouped.ts';
-import { type FailoverGroup, membersOf } from '../../cluster/failover-cluster.ts';
+import { groupByKey } from '../../../grammar/source/grouped.ts';
+import { type FailoverGroup, listInstanceConfigsWithNodeNames } from '../../cluster/failover-cluster.ts';
 import type { TrackedKind } from '../../keepalived/election.ts';
-import { dependedLinks } from '../../keepalived/instances/interfaces.ts';
+import { listImplicitlyTrackedInterfaces } from '../../keepalived/instances/interfaces.ts';
 import { ownerPriority } from '../../keepalived/instances/vrrp-instance.ts';
 import type {
   SyncGroup,
@@ -81,26 +81,26 @@ export type TrackEffect = Omit<ObjectEntry, 'from'> & {
  * Returns what each node tracks for an instance or sync group, after applying Keepalived's rules for weights and sync
  * groups. The rules for tracked files and BFD sessions were already applied when keepalived.conf was read.
  */
-export function trackingOf(group: FailoverGroup) {
-  const known = trackings.get(group) ?? readTracking(group);
+export function getEffectiveTracking(group: FailoverGroup) {
+  const known = trackings.get(group) ?? computeEffectiveTracking(group);
   trackings.set(group, known);
   return known;
 }
 
 /** Caches what each instance or sync group tracks, because several translation rules need that. */
-const trackings = new WeakMap<FailoverGroup, ReturnType<typeof readTracking>>();
+const trackings = new WeakMap<FailoverGroup, ReturnType<typeof computeEffectiveTracking>>();
 
-function readTracking(group: FailoverGroup) {
-  const members = membersOf(group);
+function computeEffectiveTracking(group: FailoverGroup) {
+  const members = listInstanceConfigsWithNodeNames(group);
   const syncGroups = new Map(group.syncGroups.map(({ node, configured }) => [node, configured]));
   const entries = members.flatMap(({ node, configured }) =>
     listTrackEntries(configured).map((entry) => ({
       effect: {
         ...entry,
         node,
-        isOwn: entry.kind === 'interface' && entry.name === findOwnTrackedInterface(configured),
+        isOwn: entry.kind === 'interface' && entry.name === findTrackedPrimaryInterface(configured),
       },
-      why: findReasonToIgnoreEntry(entry, configured, syncGroups.get(node)),
+      why: findReasonTrackEntryIsIgnored(entry, configured, syncGroups.get(node)),
     })),
   );
   const own = entries.flatMap(({ effect, why }) => (why ? [] : [effect]));
@@ -113,9 +113,9 @@ function readTracking(group: FailoverGroup) {
     listTrackEntries(configured).map((entry) => ({ ...entry, node, ...(owners.has(node) && { weight: 0 }) })),
   );
   const links = listImplicitlyTrackedLinks(group);
-  const isLink = new Set(links.map(objectOnNodeKey));
-  const effects = mergeDuplicateEffects([...own, ...shared]);
-  const counted = new Set(effects.map(objectOnNodeKey));
+  const isLink = new Set(links.map(buildPerNodeTrackingKey));
+  const effects = mergeDuplicateTrackEntries([...own, ...shared]);
+  const counted = new Set(effects.map(buildPerNodeTrackingKey));
   return {
     /**
      * The track entries that Keepalived uses, such as those in track_script, each with its node and effective weight.
@@ -129,7 +129,7 @@ function readTracking(group: FailoverGroup) {
      */
     watched: [
       ...links,
-      ...effects.filter((effect) => !effect.isNeverUp && !isLink.has(objectOnNodeKey(effect))),
+      ...effects.filter((effect) => !effect.isNeverUp && !isLink.has(buildPerNodeTrackingKey(effect))),
     ],
     /**
      * The track entries that Keepalived ignores, each with the reason. `isCounted` is true if the same script or
@@ -137,14 +137,18 @@ function readTracking(group: FailoverGroup) {
      */
     dropped: entries.flatMap(({ effect, why }) =>
       why
-        ? effect.from.map((from) => ({ from, ...why, isCounted: counted.has(objectOnNodeKey(effect)) }))
+        ? effect.from.map((from) => ({
+            from,
+            ...why,
+            isCounted: counted.has(buildPerNodeTrackingKey(effect)),
+          }))
         : [],
     ),
     /**
      * The weighted track entries that only some instances of a sync group have. In Keepalived, such an entry alone
      * cannot cause a failover.
      */
-    partial: findEntriesOfSomeMembers(group, own, [...links, ...shared]),
+    partial: findWeightsOnSomeSyncGroupMembers(group, own, [...links, ...shared]),
   };
 }
 
@@ -154,7 +158,7 @@ function readTracking(group: FailoverGroup) {
  * - An instance in a sync group without sync_group_tracking_weight ignores weighted scripts. Weighted interfaces and
  * processes still count (measured), although Keepalived 2.2.7 logs that it ignores the interfaces.
  */
-function findReasonToIgnoreEntry(
+function findReasonTrackEntryIsIgnored(
   { kind, weight }: ObjectEntry,
   { priority }: VrrpInstance,
   sync: SyncGroup | undefined,
@@ -174,7 +178,7 @@ export function listEffectiveTrackEntries(
 ): Pick<TrackLists, 'trackScripts' | 'trackInterfaces'> {
   const left = (kind: TrackedKind) =>
     listTrackEntries(instance)
-      .filter((entry) => entry.kind === kind && !findReasonToIgnoreEntry(entry, instance, sync))
+      .filter((entry) => entry.kind === kind && !findReasonTrackEntryIsIgnored(entry, instance, sync))
       .map((entry): TrackEntry => ({ ...entry, from: entry.from[0] }));
   return { trackScripts: left('script'), trackInterfaces: left('interface') };
 }
@@ -183,7 +187,10 @@ export function listEffectiveTrackEntries(
  * Returns the interface on which the instance runs, which Keepalived tracks by default. Returns undefined with
  * dont_track_primary.
  */
-function findOwnTrackedInterface({ tracksOwnInterface, interface: own }: VrrpInstance): string | undefined {
+function findTrackedPrimaryInterface({
+  tracksOwnInterface,
+  interface: own,
+}: VrrpInstance): string | undefined {
   return tracksOwnInterface.value ? own.value : undefined;
 }
 
@@ -192,12 +199,12 @@ function findOwnTrackedInterface({ tracksOwnInterface, interface: own }: VrrpIns
  * the interfaces of VIPs without no_track.
  */
 function listImplicitlyTrackedLinks(group: FailoverGroup): TrackEffect[] {
-  const links = membersOf(group).flatMap(({ node, configured }) => {
+  const links = listInstanceConfigsWithNodeNames(group).flatMap(({ node, configured }) => {
     const own = {
-      name: findOwnTrackedInterface(configured),
+      name: findTrackedPrimaryInterface(configured),
       from: configured.interface.from ?? configured.directive,
     };
-    const byName = groupedBy([own, ...dependedLinks(configured)], ({ name }) => name);
+    const byName = groupByKey([own, ...listImplicitlyTrackedInterfaces(configured)], ({ name }) => name);
     return [...byName.values()].flatMap(([{ name, from }]) =>
       // The loopback interface never loses its link.
       name === undefined || name === 'lo'
@@ -205,7 +212,7 @@ function listImplicitlyTrackedLinks(group: FailoverGroup): TrackEffect[] {
         : [{ kind: 'interface' as const, name, node, weight: 0, reverse: false, from: [from] }],
     );
   });
-  return mergeDuplicateEffects(links);
+  return mergeDuplicateTrackEntries(links);
 }
 
 export const partialExample =
@@ -215,20 +222,21 @@ export const partialExample =
  * Finds the weighted track entries that only some instances of a sync group have.
  * @param others the track entries that apply to all instances
  */
-function findEntriesOfSomeMembers(
+function findWeightsOnSomeSyncGroupMembers(
   group: FailoverGroup,
   own: readonly TrackEffect[],
   others: readonly TrackEffect[],
 ): ReadonlySet<BoundDirective> {
-  const members = groupedBy(membersOf(group), ({ node }) => node);
-  const effectKey = (effect: TrackEffect) => `${objectOnNodeKey(effect)} ${effect.weight} ${effect.reverse}`;
-  const counts = groupedBy([...own, ...others], effectKey);
+  const members = groupByKey(listInstanceConfigsWithNodeNames(group), ({ node }) => node);
+  const effectKey = (effect: TrackEffect) =>
+    `${buildPerNodeTrackingKey(effect)} ${effect.weight} ${effect.reverse}`;
+  const counts = groupByKey([...own, ...others], effectKey);
   // If a script or interface is also tracked with weight 0, its failure moves the whole sync group. Its weighted track
   // entries then do not matter.
-  const hard = new Set([...own, ...others].filter(({ weight }) => weight === 0).map(objectOnNodeKey));
+  const hard = new Set([...own, ...others].filter(({ weight }) => weight === 0).map(buildPerNodeTrackingKey));
   const partial = own.filter((effect) => {
     const alike = counts.get(effectKey(effect))?.length ?? 0;
-    return !hard.has(objectOnNodeKey(effect)) && alike < (members.get(effect.node)?.length ?? 0);
+    return !hard.has(buildPerNodeTrackingKey(effect)) && alike < (members.get(effect.node)?.length ?? 0);
   });
   return new Set(partial.flatMap(({ from }) => from));
 }
@@ -244,7 +252,7 @@ type ObjectEntry = Omit<TrackEntry, 'from'> & {
 
 function listTrackEntries(source: TrackLists): ObjectEntry[] {
   const mergeEntriesByName = (kind: TrackedKind, entries: readonly TrackEntry[]) =>
-    [...groupedBy(entries, ({ name }) => name).values()].map((same): ObjectEntry => {
+    [...groupByKey(entries, ({ name }) => name).values()].map((same): ObjectEntry => {
       // If several lines track the same script or interface, their weights add up. The signs are ignored, because only
       // the priority difference between up and down matters.
       const [first, ...others] = same;
@@ -267,15 +275,15 @@ function listTrackEntries(source: TrackLists): ObjectEntry[] {
  * Merges the track entries with which several instances of a sync group track the same thing on the same node. If any
  * of them has weight 0, the merged entry has weight 0.
  */
-function mergeDuplicateEffects(effects: readonly TrackEffect[]): TrackEffect[] {
-  return [...groupedBy(effects, objectOnNodeKey).values()].map((same) => ({
+function mergeDuplicateTrackEntries(effects: readonly TrackEffect[]): TrackEffect[] {
+  return [...groupByKey(effects, buildPerNodeTrackingKey).values()].map((same) => ({
     ...(same.find(({ weight }) => weight === 0) ?? same[0]),
     from: same.flatMap(({ from }) => from),
   }));
 }
 
 /** Returns a key that identifies a tracked script, interface, file, process or BFD session on one node. */
-function objectOnNodeKey({ kind, node, name }: TrackEffect): string {
+function buildPerNodeTrackingKey({ kind, node, name }: TrackEffect): string {
   return `${kind} ${node} ${name}`;
 }
 
@@ -283,19 +291,19 @@ function objectOnNodeKey({ kind, node, name }: TrackEffect): string {
  * Returns the key of the check that serves a track entry. A tracked file needs a separate check for each weight,
  * because the agent multiplies the file's value by the weight.
  */
-export function checkKeyOf({ kind, name, weight, reverse }: TrackEffect): string {
+export function getCheckKeyForTrackEntry({ kind, name, weight, reverse }: TrackEffect): string {
   return kind === 'file' ? JSON.stringify([name, weight, reverse]) : name;
 }
 
 export function listConfiguredNodes({ source }: MovingGroup): ReadonlySet<string> {
-  return new Set(membersOf(source).map(({ node }) => node));
+  return new Set(listInstanceConfigsWithNodeNames(source).map(({ node }) => node));
 }
 
 /**
  * Decides how many location rules a tracked script, interface or similar needs. One rule is enough if all nodes track
  * it with the same weight and `reverse` setting. Otherwise each node gets its own rule.
  */
-export function splitRulesByNode(
+export function splitLocationRulesByNode(
   nodes: ReadonlySet<string>,
   effects: readonly TrackEffect[],
 ): { readonly effect: TrackEffect; readonly node?: string }[] {

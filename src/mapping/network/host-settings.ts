@@ -1,5 +1,8 @@
-import { entryIn } from '../../../grammar/source/grouped.ts';
-import { configuredIn, membersOf } from '../../cluster/failover-cluster.ts';
+import { getOwnProperty } from '../../../grammar/source/grouped.ts';
+import {
+  listInstanceConfigsOfAllNodes,
+  listInstanceConfigsWithNodeNames,
+} from '../../cluster/failover-cluster.ts';
 import { ownerPriority } from '../../keepalived/instances/vrrp-instance.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
@@ -7,15 +10,15 @@ import { isLinkLocal } from '../../keepalived/words/ip-address.ts';
 import {
   assignOutcome,
   cloneOnNodes,
-  createOrigin,
   createPrimitive,
-  findGlobalLines,
+  createSourceAttribution,
+  findGlobalDefsLines,
   type RuleOutcome,
 } from '../contribution.ts';
 import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
 import { createOptionalStartOrder } from '../ordering.ts';
 import type { Rule, RuleContext } from '../rule.ts';
-import { joinArgumentsPerNode } from '../script-arguments.ts';
+import { joinShellWordsPerNode } from '../script-arguments.ts';
 
 /**
  * A vrrp_instance setting (no_accept or promote_secondaries) that a clone applies on each node, whether or not the node
@@ -45,14 +48,14 @@ interface HostSetting {
 function buildHostSettingClone(setting: HostSetting, { cluster, ids, groups }: RuleContext) {
   const { name, parameter, does } = setting;
   const having = groups.flatMap((group) =>
-    membersOf(group.source).flatMap(({ node, configured }) => {
+    listInstanceConfigsWithNodeNames(group.source).flatMap(({ node, configured }) => {
       const line = setting.findLine(configured, group);
       return line ? [{ group, node, line, words: setting.listValues(configured, group, node) }] : [];
     }),
   );
   const listValuesOnNode = (node: string) =>
     having.flatMap((owner) => (owner.node === node ? owner.words : []));
-  const words = joinArgumentsPerNode(
+  const words = joinShellWordsPerNode(
     cluster.configurations.map(({ node }) => ({ node, configured: [...new Set(listValuesOnNode(node))] })),
   );
   if (words === undefined) return undefined;
@@ -61,11 +64,16 @@ function buildHostSettingClone(setting: HostSetting, { cluster, ids, groups }: R
     id: ids.reserveId(name),
     agent: `ocf:kp2pcm:${name}`,
     attributes: { [parameter]: words },
-    origin: createOrigin(name, 'equivalent', does, lines),
+    origin: createSourceAttribution(name, 'equivalent', does, lines),
   });
   const concerned = [...new Set(having.map(({ group }) => group))];
   const orders = concerned.map(({ id }) => {
-    const origin = createOrigin(name, 'equivalent', `${id} stops before ${resource.id} does`, lines);
+    const origin = createSourceAttribution(
+      name,
+      'equivalent',
+      `${id} stops before ${resource.id} does`,
+      lines,
+    );
     return createOptionalStartOrder(`${resource.id}-clone`, id, origin);
   });
   const nodes = concerned.flatMap((group) => group.nodes);
@@ -99,7 +107,7 @@ const acceptance: HostSetting = {
       const moving = group.addresses.find(({ address: { entries } }) =>
         entries.some(({ configured }) => configured === entry),
       );
-      const link = (moving && entryIn(moving.interfaces, node)) ?? entry.device ?? own.value;
+      const link = (moving && getOwnProperty(moving.interfaces, node)) ?? entry.device ?? own.value;
       return link === undefined ? text : `${text}%${link}`;
     }),
 };
@@ -114,7 +122,7 @@ export const noAccept: Rule = {
     const instances = configurations.flatMap((configuration) => configuration.instances);
     const strict = new Set(
       configurations.flatMap((configuration) => [
-        ...findGlobalLines(configuration, 'vrrp_strict'),
+        ...findGlobalDefsLines(configuration, 'vrrp_strict'),
         ...configuration.instances.flatMap((instance) => instance.strict.from ?? []),
       ]),
     );
@@ -162,7 +170,7 @@ function assignStrictModeOutcomes(
       'not-needed',
       `${adverts}. No VIP is affected, because each instance in strict mode is the address owner or has accept. The host answered on the VIPs, and it does the same in the cluster.`,
     );
-  const followed = new Set(groups.flatMap(({ source }) => configuredIn(source)));
+  const followed = new Set(groups.flatMap(({ source }) => listInstanceConfigsOfAllNodes(source)));
   // If an affected instance has no resource group, the vrrp_strict or strict_mode line gets its default outcome, whose
   // text explains that case.
   if (id === undefined || !dropping.every((instance) => followed.has(instance))) return [];
@@ -192,7 +200,7 @@ const promotion: HostSetting = {
     const { interface: own, promotesSecondaries } = instance;
     if (promotesSecondaries.value) return own.value === undefined ? [] : [own.value];
     return findVipsLeavingVirtualInterface(instance, group).flatMap(
-      ({ interfaces }) => entryIn(interfaces, node) ?? [],
+      ({ interfaces }) => getOwnProperty(interfaces, node) ?? [],
     );
   },
 };

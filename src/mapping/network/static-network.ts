@@ -1,5 +1,8 @@
-import { groupedBy } from '../../../grammar/source/grouped.ts';
-import { isUnassignable, preferredLifetime } from '../../keepalived/instances/virtual-address.ts';
+import { groupByKey } from '../../../grammar/source/grouped.ts';
+import {
+  getIpv6PreferredLifetime,
+  isAddressRejectedByKernel,
+} from '../../keepalived/instances/virtual-address.ts';
 import type { NodeConfiguration, VirtualAddress } from '../../keepalived/node-configuration.ts';
 import { ownProtocol } from '../../keepalived/routing/route.ts';
 import type {
@@ -8,11 +11,11 @@ import type {
   Route,
   RoutingRule,
 } from '../../keepalived/routing/routing-configuration.ts';
-import { childrenNamed, walkBound } from '../../keepalived/words/bound-directive.ts';
-import { bitLengthOf } from '../../keepalived/words/ip-address.ts';
+import { findLinesByKeyword, walkDirectiveTree } from '../../keepalived/words/bound-directive.ts';
+import { getAddressBitLength } from '../../keepalived/words/ip-address.ts';
 import type { PlanFile } from '../../plan/plan.ts';
 import { quoteText } from '../../shell/quote-text.ts';
-import { assignOutcome, placesOf } from '../contribution.ts';
+import { assignOutcome, listSourcePositions } from '../contribution.ts';
 import type { Rule } from '../rule.ts';
 import {
   buildRouteCommand,
@@ -21,8 +24,8 @@ import {
   formatFirewallMark,
   formatNetwork,
   preferences,
-  toFamilyOption,
   toIpArguments,
+  toIpCommandFamilyFlag,
 } from './virtual-routing.ts';
 
 /**
@@ -63,10 +66,10 @@ function buildNetworkdSection(
 function buildAddressSection(entry: VirtualAddress, device: string): NetworkdSection {
   const { address, prefixLength, peer, broadcast, unusual } = entry;
   const isIpv6 = address.family === 'ipv6';
-  const lifetime = preferredLifetime(entry);
+  const lifetime = getIpv6PreferredLifetime(entry);
   const settings = {
     Address: `${formatAddress(address)}/${prefixLength}`,
-    Peer: peer && `${formatAddress(peer)}/${bitLengthOf(peer.family)}`,
+    Peer: peer && `${formatAddress(peer)}/${getAddressBitLength(peer.family)}`,
     // By default, networkd derives a broadcast address, whereas Keepalived sets none.
     Broadcast: broadcast ?? (isIpv6 || peer || prefixLength > 30 ? undefined : 'no'),
     Scope: entry.scope,
@@ -119,7 +122,7 @@ function buildRouteSection(route: Route): NetworkdSection {
     encap: route.encapsulation,
     expires: route.expiresSeconds,
     append: route.placement === 'append',
-    ...markUnsupportedTableName(table),
+    ...flagTableNameUnknownToNetworkd(table),
     'mtu lock': mtu?.locked,
     'advmss lock': advmss?.locked,
     ...{ reordering, cwnd, ssthresh, congctl, rtt, rttvar, rto_min: metrics.rtoMin, hoplimit, window },
@@ -129,7 +132,7 @@ function buildRouteSection(route: Route): NetworkdSection {
 
 const toNetworkdBoolean = (value: number | undefined) => (value === 0 ? 'no' : value !== undefined);
 
-function markUnsupportedTableName(table: NamedNumber | undefined): Record<string, boolean> {
+function flagTableNameUnknownToNetworkd(table: NamedNumber | undefined): Record<string, boolean> {
   const isKnown = typeof table !== 'string' || ['default', 'main', 'local'].includes(table);
   return { [`table ${table} by its name`]: !isKnown };
 }
@@ -166,7 +169,7 @@ function buildRuleSection(rule: RoutingRule): NetworkdSection {
     protocol: protocol !== ownProtocol && protocol,
     [`tos ${tos} by its name`]: typeof tos === 'string',
     [`suppress_ifgroup ${suppressGroup} by its name`]: typeof suppressGroup === 'string',
-    ...markUnsupportedTableName(table),
+    ...flagTableNameUnknownToNetworkd(table),
   });
 }
 
@@ -194,13 +197,13 @@ export const staticEntries: Rule = {
   apply({ cluster }) {
     const having = cluster.configurations.flatMap((configuration) => {
       const { node, directives } = configuration;
-      const script = generateStaticScript(configuration);
+      const script = generateStaticNetworkScript(configuration);
       if (script === undefined) return [];
-      const blocks = childrenNamed(
+      const blocks = findLinesByKeyword(
         { children: directives },
         ...['static_ipaddress', 'static_routes', 'static_rules'],
       ).filter(({ children }) => children.length > 0);
-      const lines = [...walkBound(blocks)].filter(({ verdict }) => !verdict);
+      const lines = [...walkDirectiveTree(blocks)].filter(({ verdict }) => !verdict);
       return [{ node, script, lines, networkd: generateNetworkdFiles(configuration) }];
     });
     if (having.length === 0) return {};
@@ -241,7 +244,7 @@ export const staticEntries: Rule = {
           title: 'Enable the static addresses, routes and rules',
           instruction: `${reason} ${wayOut}`,
           when: 'after',
-          from: placesOf(lines),
+          from: listSourcePositions(lines),
         },
       ],
       outcomes: assignOutcome(lines, 'manual', reason, wayOut),
@@ -251,16 +254,16 @@ export const staticEntries: Rule = {
 
 type StaticEntries = Pick<NodeConfiguration, 'staticAddresses' | 'staticRoutes' | 'staticRules' | 'globals'>;
 
-type StaticCommand = ReturnType<typeof buildStaticCommands>[number];
+type StaticCommand = ReturnType<typeof buildStaticNetworkCommands>[number];
 
 /**
  * Translates each static address, route and rule, in the order in which Keepalived adds them. Each result has the `ip`
  * arguments for adding and deleting it, and the equivalent systemd-networkd section.
  */
-function buildStaticCommands({ staticAddresses, staticRoutes, staticRules, globals }: StaticEntries) {
+function buildStaticNetworkCommands({ staticAddresses, staticRoutes, staticRules, globals }: StaticEntries) {
   return [
     ...staticAddresses
-      .filter((entry) => !isUnassignable(entry))
+      .filter((entry) => !isAddressRejectedByKernel(entry))
       .map((entry) => {
         const { address, prefixLength, peer, unusual, device = globals.defaultInterface.value } = entry;
         const own = formatAddress(address);
@@ -270,7 +273,7 @@ function buildStaticCommands({ staticAddresses, staticRoutes, staticRules, globa
           ...(peer ? [own, 'peer', `${formatAddress(peer)}/${prefixLength}`] : [`${own}/${prefixLength}`]),
           ...['dev', device],
         ];
-        const lifetime = preferredLifetime(entry);
+        const lifetime = getIpv6PreferredLifetime(entry);
         const options = toIpArguments({
           brd: entry.broadcast,
           scope: entry.scope,
@@ -283,7 +286,12 @@ function buildStaticCommands({ staticAddresses, staticRoutes, staticRules, globa
           mngtmpaddr: unusual.includes('mngtmpaddr'),
           autojoin: unusual.includes('autojoin'),
         });
-        const buildCommand = (verb: string) => [toFamilyOption(address.family), 'address', verb, ...which];
+        const buildCommand = (verb: string) => [
+          toIpCommandFamilyFlag(address.family),
+          'address',
+          verb,
+          ...which,
+        ];
         return {
           add: [...buildCommand('add'), ...options],
           del: buildCommand('del'),
@@ -297,7 +305,7 @@ function buildStaticCommands({ staticAddresses, staticRoutes, staticRules, globa
     })),
     ...staticRules.map((rule) => {
       const buildCommand = (verb: string) => [
-        toFamilyOption(rule.family),
+        toIpCommandFamilyFlag(rule.family),
         'rule',
         verb,
         ...buildRuleArguments(rule),
@@ -311,8 +319,8 @@ function buildStaticCommands({ staticAddresses, staticRoutes, staticRules, globa
  * Generates the shell script that adds and removes the static addresses, routes and rules of a node. Returns undefined
  * if the node has none.
  */
-export function generateStaticScript(entries: StaticEntries): string | undefined {
-  const commands = buildStaticCommands(entries);
+export function generateStaticNetworkScript(entries: StaticEntries): string | undefined {
+  const commands = buildStaticNetworkCommands(entries);
   if (commands.length === 0) return undefined;
   const formatCommands = (which: readonly (readonly string[])[]) =>
     which.map((words) => `    try ${words.map(quoteText).join(' ')}`).join('\n');
@@ -346,9 +354,9 @@ exit 0
  * without an interface go into the first drop-in.
  */
 export function generateNetworkdFiles(entries: StaticEntries) {
-  const commands = buildStaticCommands(entries);
+  const commands = buildStaticNetworkCommands(entries);
   const [first = 'any'] = commands.flatMap(({ networkd }) => networkd.interface ?? []);
-  const byLink = groupedBy(commands, ({ networkd }) => networkd.interface ?? first);
+  const byLink = groupByKey(commands, ({ networkd }) => networkd.interface ?? first);
   /**
    * True if systemd-networkd cannot express some of these static addresses, routes or rules.
    * kp2pcm-static-network.service must then still manage those.

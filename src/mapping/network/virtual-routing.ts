@@ -1,5 +1,8 @@
-import { groupedBy } from '../../../grammar/source/grouped.ts';
-import { configuredIn, membersOf } from '../../cluster/failover-cluster.ts';
+import { groupByKey } from '../../../grammar/source/grouped.ts';
+import {
+  listInstanceConfigsOfAllNodes,
+  listInstanceConfigsWithNodeNames,
+} from '../../cluster/failover-cluster.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import { ownProtocol } from '../../keepalived/routing/route.ts';
 import type {
@@ -11,10 +14,10 @@ import type {
   RouteMetric,
   RoutingRule,
 } from '../../keepalived/routing/routing-configuration.ts';
-import { childrenNamed } from '../../keepalived/words/bound-directive.ts';
+import { findLinesByKeyword } from '../../keepalived/words/bound-directive.ts';
 import {
-  bitLengthOf,
   formatIpAddress,
+  getAddressBitLength,
   type IpAddress,
   type Network,
 } from '../../keepalived/words/ip-address.ts';
@@ -22,13 +25,13 @@ import {
   assignOutcome,
   type Contribution,
   createFailureIgnoringOperations,
-  createOrigin,
   createPrimitive,
+  createSourceAttribution,
   requireManualStep,
 } from '../contribution.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import type { Rule, RuleContext } from '../rule.ts';
-import { joinArguments } from '../script-arguments.ts';
+import { joinAsShellWords } from '../script-arguments.ts';
 
 /**
  * Options for the `ip` command, in command line order. `true` stands for a flag without a value. Options that
@@ -102,7 +105,7 @@ export function buildRouteCommand(route: Route, verb: Route['placement'] | 'del'
   const { family, type, destination, table, vrf } = route;
   const where = vrf === undefined ? { table } : { vrf };
   return [
-    toFamilyOption(family),
+    toIpCommandFamilyFlag(family),
     'route',
     verb,
     type,
@@ -112,7 +115,7 @@ export function buildRouteCommand(route: Route, verb: Route['placement'] | 'del'
   ];
 }
 
-export const toFamilyOption = (family: Route['family']): string => (family === 'ipv6' ? '-6' : '-4');
+export const toIpCommandFamilyFlag = (family: Route['family']): string => (family === 'ipv6' ? '-6' : '-4');
 
 /** Converts a route to the parameters of ocf:kp2pcm:ip-route. */
 export function toRouteParameters(route: Route): Record<string, string> {
@@ -123,7 +126,7 @@ export function toRouteParameters(route: Route): Record<string, string> {
     ...(family === 'ipv6' && { family }),
     ...(vrf === undefined ? table !== 254 && { table: String(table) } : { vrf }),
     ...(placement !== 'prepend' && { placement }),
-    options: joinArguments(buildRouteArguments(route)),
+    options: joinAsShellWords(buildRouteArguments(route)),
   };
 }
 
@@ -193,9 +196,9 @@ export function buildRuleArguments(rule: RoutingRule): string[] {
 }
 
 /** Converts a policy rule to the parameters of ocf:kp2pcm:rule. */
-export function toRuleParameters(rule: RoutingRule): Record<string, string> {
+export function toPolicyRuleAgentParameters(rule: RoutingRule): Record<string, string> {
   const { family } = rule;
-  return { rule: joinArguments(buildRuleArguments(rule)), ...(family === 'ipv6' && { family }) };
+  return { rule: joinAsShellWords(buildRuleArguments(rule)), ...(family === 'ipv6' && { family }) };
 }
 
 /** Formats an IP address in its shortest form. */
@@ -207,7 +210,7 @@ export function formatAddress({ family, value }: IpAddress): string {
 export function formatNetwork({ address, family, prefixLength }: Network): string {
   if (!address || (prefixLength === 0 && address.value === 0n)) return 'default';
   const text = formatAddress(address);
-  return prefixLength === bitLengthOf(family) ? text : `${text}/${prefixLength}`;
+  return prefixLength === getAddressBitLength(family) ? text : `${text}/${prefixLength}`;
 }
 
 /**
@@ -290,7 +293,7 @@ interface Routing<Entry> {
   };
 }
 
-export const virtualRoute = createRoutingTranslation<Route>({
+export const virtualRoute = createTranslatorForRoutesOrRules<Route>({
   kind: 'route',
   ownAgent: 'ocf:kp2pcm:ip-route',
   sentence:
@@ -307,28 +310,28 @@ export const virtualRoute = createRoutingTranslation<Route>({
   }),
 });
 
-export const virtualRule = createRoutingTranslation<RoutingRule>({
+export const virtualRule = createTranslatorForRoutesOrRules<RoutingRule>({
   kind: 'rule',
   ownAgent: 'ocf:kp2pcm:rule',
   sentence: 'a virtual rule becomes a resource of a kp2pcm agent that adds policy rules',
   what: 'policy rules',
   after: 'the VIPs and the routes',
   entriesOf: ({ virtualRules }) => virtualRules,
-  parametersOf: toRuleParameters,
+  parametersOf: toPolicyRuleAgentParameters,
   describeEntry: (rule) => ({
     id: `rule-${rule.preference}`,
     why: `policy rule ${buildRuleArguments(rule).join(' ')}`,
   }),
 });
 
-function createRoutingTranslation<Entry extends Route | RoutingRule>(routing: Routing<Entry>): Rule {
+function createTranslatorForRoutesOrRules<Entry extends Route | RoutingRule>(routing: Routing<Entry>): Rule {
   const { kind, sentence } = routing;
   return {
     name: `virtual-${kind}`,
     sentence,
     apply: (context) => [
-      ...context.groups.map((group) => buildRoutingMembers(routing, group, context)),
-      reportEntriesWithoutGroup(routing, context),
+      ...context.groups.map((group) => buildRouteOrPolicyRuleResources(routing, group, context)),
+      reportRoutingWithoutResourceGroup(routing, context),
     ],
   };
 }
@@ -337,17 +340,17 @@ function createRoutingTranslation<Entry extends Route | RoutingRule>(routing: Ro
  * Turns the routes or policy rules of a group into group members, in configuration order and without
  * duplicates.
  */
-function buildRoutingMembers<Entry extends Route | RoutingRule>(
+function buildRouteOrPolicyRuleResources<Entry extends Route | RoutingRule>(
   { kind, ownAgent, after, entriesOf, parametersOf, describeEntry }: Routing<Entry>,
   { id: group, source, form }: MovingGroup,
   { ids }: RuleContext,
 ): Contribution {
-  const all = new Set(membersOf(source).map(({ node }) => node));
+  const all = new Set(listInstanceConfigsWithNodeNames(source).map(({ node }) => node));
   const entries = source.instances
     // The nodes are sorted by name, so that resource ids do not depend on the order of the input files.
     .flatMap(({ members }) => [...members].sort((one, other) => (one.node < other.node ? -1 : 1)))
     .flatMap(({ node, configured }) => entriesOf(configured).map((entry) => ({ node, entry })));
-  const distinct = groupedBy(entries, ({ entry }) => JSON.stringify(parametersOf(entry)));
+  const distinct = groupByKey(entries, ({ entry }) => JSON.stringify(parametersOf(entry)));
   const made = [...distinct.values()].map((same) => {
     const [{ entry: first }] = same;
     const { id, why, plain, unused = [] } = describeEntry(first);
@@ -368,7 +371,7 @@ function buildRoutingMembers<Entry extends Route | RoutingRule>(
       operations: createFailureIgnoringOperations('10s', tracked),
       // The VIPs stay on their node, no matter how often the route or rule is deleted.
       meta: { 'migration-threshold': '0' },
-      origin: createOrigin(`virtual-${kind}`, 'equivalent', why, from),
+      origin: createSourceAttribution(`virtual-${kind}`, 'equivalent', why, from),
     });
     const reasons = [
       `${resource.id} adds the ${kind} on the active node, after ${after}.`,
@@ -390,7 +393,9 @@ function buildRoutingMembers<Entry extends Route | RoutingRule>(
     groupMembers: [{ group, place: 'routing', members: resources.map(({ id }) => id) }],
     outcomes: [
       ...assignOutcome(
-        configuredIn(source).flatMap(({ directive }) => childrenNamed(directive, `virtual_${kind}s`)),
+        listInstanceConfigsOfAllNodes(source).flatMap(({ directive }) =>
+          findLinesByKeyword(directive, `virtual_${kind}s`),
+        ),
         'equivalent',
         `The ${kind}s in this block are members of the group ${group} and start after the VIPs.`,
       ),
@@ -402,15 +407,15 @@ function buildRoutingMembers<Entry extends Route | RoutingRule>(
 /**
  * Asks the administrator to carry over the routes or rules of instances that do not become a resource group.
  */
-function reportEntriesWithoutGroup<Entry>(
+function reportRoutingWithoutResourceGroup<Entry>(
   { kind, what }: Routing<Entry>,
   { cluster, groups }: RuleContext,
 ): Contribution {
   const grouped = new Set(groups.map(({ source }) => source));
   const [first, ...others] = cluster.groups
     .filter((group) => !grouped.has(group))
-    .flatMap(configuredIn)
-    .flatMap(({ directive }) => childrenNamed(directive, `virtual_${kind}s`));
+    .flatMap(listInstanceConfigsOfAllNodes)
+    .flatMap(({ directive }) => findLinesByKeyword(directive, `virtual_${kind}s`));
   if (!first) return {};
   return requireManualStep(
     `Carry over virtual_${kind}s`,

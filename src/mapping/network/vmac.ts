@@ -1,18 +1,18 @@
 import { report } from '../../../grammar/source/diagnostic.ts';
-import { groupedBy } from '../../../grammar/source/grouped.ts';
-import { configuredIn } from '../../cluster/failover-cluster.ts';
-import { type BoundDirective, childrenNamed } from '../../keepalived/words/bound-directive.ts';
+import { groupByKey } from '../../../grammar/source/grouped.ts';
+import { listInstanceConfigsOfAllNodes } from '../../cluster/failover-cluster.ts';
+import { type BoundDirective, findLinesByKeyword } from '../../keepalived/words/bound-directive.ts';
 import type { ManualStep, Primitive } from '../../plan/plan.ts';
 import {
   assignOutcome,
-  attachOutcome,
-  createOrigin,
+  attachOutcomeToDirectives,
   createPrimitive,
-  findGlobalLines,
-  placesOf,
+  createSourceAttribution,
+  findGlobalDefsLines,
+  listSourcePositions,
   type RuleOutcome,
 } from '../contribution.ts';
-import { defaultOutcomeOf } from '../default-outcomes/index.ts';
+import { getDefaultOutcomeForKeyword } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup, MovingVmac } from '../model/moving-group.ts';
 import { addDefaultParameters } from '../node-parameters.ts';
@@ -26,10 +26,10 @@ export const vmac: Rule = {
     'with --vmac macvlan, use_vmac becomes an ocf:kp2pcm:vmac resource, the first member of the group; without the option, the VIPs move to the base interface',
   apply(context) {
     const { groups, options } = context;
-    const left = groups.flatMap(findDroppedInterfaceLines);
-    const distinct = groupedBy(left, ({ keyword, group }) => `${keyword} ${group.id}`);
+    const left = groups.flatMap(findDroppedVmacAndIpvlanLines);
+    const distinct = groupByKey(left, ({ keyword, group }) => `${keyword} ${group.id}`);
     return {
-      resources: groups.flatMap(({ vmacs }) => vmacs.map(buildVmac)),
+      resources: groups.flatMap(({ vmacs }) => vmacs.map(buildVmacResource)),
       groupMembers: groups.map(({ id, vmacs }) => ({
         group: id,
         place: 'before addresses',
@@ -39,12 +39,12 @@ export const vmac: Rule = {
         ...assignKeptVmacOutcomes(context),
         // Only the use_vmac and use_vmac_addr lines of an instance get an outcome here. A VIP line with use_vmac gets
         // its outcome with the VIP, and use_ipvlan gets its default outcome.
-        ...attachOutcome(
+        ...attachOutcomeToDirectives(
           left.flatMap(({ line, keyword }) => (/^use_vmac(?:_addr)?$/.test(keyword) ? line : [])),
-          defaultOutcomeOf(['vrrp_instance', 'use_vmac']),
+          getDefaultOutcomeForKeyword(['vrrp_instance', 'use_vmac']),
         ),
       ],
-      manualSteps: createMacChangeSteps(left.filter(({ keyword }) => keyword !== 'use_ipvlan')),
+      manualSteps: createManualStepsForMacChange(left.filter(({ keyword }) => keyword !== 'use_ipvlan')),
       // A dropped use_vmac or use_ipvlan is reported only once per resource group, because all nodes usually have the
       // same lines.
       diagnostics: [...distinct.values()].map(([{ line, keyword, group }]) => {
@@ -70,7 +70,7 @@ export const vmac: Rule = {
   },
 };
 
-function buildVmac({ id, instance, mac, interfaces, bases, families }: MovingVmac): Primitive {
+function buildVmacResource({ id, instance, mac, interfaces, bases, families }: MovingVmac): Primitive {
   const names = Object.entries({ interface: interfaces, base: bases });
   const isShared = ([, byNode]: (typeof names)[number]) => new Set(Object.values(byNode)).size === 1;
   const common = names.filter(isShared).map(([parameter, byNode]) => [parameter, Object.values(byNode)[0]]);
@@ -91,12 +91,12 @@ function buildVmac({ id, instance, mac, interfaces, bases, families }: MovingVma
         ),
       })),
     }),
-    origin: createOrigin(
+    origin: createSourceAttribution(
       name,
       'equivalent',
       `${Object.values(interfaces)[0] ?? ''} with the virtual MAC address ${mac}, which carries the VIPs`,
-      configuredIn({ instances: [instance] }).flatMap(({ directive }) =>
-        childrenNamed(directive, 'use_vmac'),
+      listInstanceConfigsOfAllNodes({ instances: [instance] }).flatMap(({ directive }) =>
+        findLinesByKeyword(directive, 'use_vmac'),
       ),
     ),
   });
@@ -125,11 +125,11 @@ function assignKeptVmacOutcomes({ cluster, groups }: RuleContext): RuleOutcome[]
       group.vmacs.flatMap(({ id, instance, mac }) =>
         instance.members.flatMap(({ configured: { directive } }) => [
           ...assignOutcome(
-            childrenNamed(directive, 'use_vmac'),
+            findLinesByKeyword(directive, 'use_vmac'),
             'equivalent',
             `${id} creates the interface with the MAC address ${mac} on the active node. The other nodes do not have the interface, whereas Keepalived kept it there for its adverts.`,
           ),
-          ...assignRefreshOutcome(childrenNamed(directive, 'garp_extra_if', 'vmac_garp_intvl'), [group]),
+          ...assignRefreshOutcome(findLinesByKeyword(directive, 'garp_extra_if', 'vmac_garp_intvl'), [group]),
         ]),
       ),
     ),
@@ -140,17 +140,17 @@ function assignKeptVmacOutcomes({ cluster, groups }: RuleContext): RuleOutcome[]
         'As before, the names of the interfaces start with this prefix.',
       ),
       ...assignRefreshOutcome(
-        findGlobalLines(configuration, 'vrrp_garp_extra_if', 'vrrp_vmac_garp_intvl'),
+        findGlobalDefsLines(configuration, 'vrrp_garp_extra_if', 'vrrp_vmac_garp_intvl'),
         keeping,
       ),
     ]),
   ];
 }
 
-type DroppedInterfaceLine = ReturnType<typeof findDroppedInterfaceLines>[number];
+type DroppedInterfaceLine = ReturnType<typeof findDroppedVmacAndIpvlanLines>[number];
 
 /** Finds the use_vmac, use_vmac_addr and use_ipvlan settings whose interface no longer exists after the migration. */
-function findDroppedInterfaceLines(group: MovingGroup) {
+function findDroppedVmacAndIpvlanLines(group: MovingGroup) {
   const leaving = new Set(group.addresses.flatMap(({ address, leaves }) => (leaves ? [address] : [])));
   return group.source.instances
     .filter(({ addresses }) => addresses.some((address) => leaving.has(address)))
@@ -158,7 +158,7 @@ function findDroppedInterfaceLines(group: MovingGroup) {
       const isKept = group.vmacs.some((kept) => kept.instance === instance);
       const keywords = isKept ? ['use_vmac_addr'] : ['use_vmac', 'use_vmac_addr', 'use_ipvlan'];
       return instance.members.flatMap(({ configured: { directive, addresses } }) => [
-        ...childrenNamed(directive, ...keywords).map((line) => ({ line, prefix: '' })),
+        ...findLinesByKeyword(directive, ...keywords).map((line) => ({ line, prefix: '' })),
         ...addresses.flatMap(({ usesVmac, from }) =>
           usesVmac ? [{ line: from, prefix: 'use_vmac of ' }] : [],
         ),
@@ -167,7 +167,7 @@ function findDroppedInterfaceLines(group: MovingGroup) {
     .map(({ line, prefix }) => ({ line, keyword: `${prefix}${line.directive.words[0].value}`, group }));
 }
 
-function createMacChangeSteps(leaving: readonly DroppedInterfaceLine[]): ManualStep[] {
+function createManualStepsForMacChange(leaving: readonly DroppedInterfaceLine[]): ManualStep[] {
   if (leaving.length === 0) return [];
   const held = [...new Set(leaving.map(({ group }) => group))].flatMap(({ addresses }) =>
     addresses.flatMap(({ interfaces }) => Object.values(interfaces)),
@@ -177,7 +177,7 @@ function createMacChangeSteps(leaving: readonly DroppedInterfaceLine[]): ManualS
       title: 'Remove static entries for virtual MAC addresses',
       instruction: `Remove static ARP entries and port security for the virtual MAC addresses (00:00:5e:00:01 or :02, followed by the virtual router ID) from hosts and switches. From the cutover on, the VIPs have the MAC address of the active node. migrate.sh requires \`--accept-new-mac\`. Keepalived leaves the sysctls arp_ignore and arp_filter of ${[...new Set(held)].join(', ')} at 1, and they keep that value until the next boot.`,
       when: 'before',
-      from: placesOf(leaving.map(({ line }) => line)),
+      from: listSourcePositions(leaving.map(({ line }) => line)),
     },
   ];
 }

@@ -1,10 +1,10 @@
 import { report } from '../../../grammar/source/diagnostic.ts';
-import { groupedBy } from '../../../grammar/source/grouped.ts';
+import { groupByKey } from '../../../grammar/source/grouped.ts';
 import type { Companion } from '../../companion/companion.ts';
 import type { NotifyScript } from '../../keepalived/node-configuration.ts';
-import { type Contribution, placesOf } from '../contribution.ts';
+import { type Contribution, listSourcePositions } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
-import { isEventSupported } from '../model/moving-group.ts';
+import { isNotifyEventSupported } from '../model/moving-group.ts';
 import type { NotifyOwner } from '../model/notify-owners.ts';
 
 /** A cloud CLI call that moves an address or a route, and the resource agent that can replace the call. */
@@ -104,7 +104,7 @@ const calls: readonly CloudCall[] = [
  * Finds the cloud CLI call with which a notify command moves an address. Returns undefined if kp2pcm.yaml
  * already has the matching agent. Calls inside script files are not recognised.
  */
-export function findCloudCall(
+export function findCloudCliCall(
   { argv }: Pick<NotifyScript, 'argv'>,
   companion: Companion | undefined,
 ): CloudCall | undefined {
@@ -147,15 +147,20 @@ function findOptionValue({ argv }: NotifyScript, option: string): string {
  * Creates one warning and one manual step for each kind of cloud call in the notify scripts of an instance or
  * sync group.
  */
-export function reportCloudCalls(owner: NotifyOwner, companion: Companion | undefined): Contribution[] {
-  const scripts = owner.members.flatMap(({ configured }) => configured.scripts).filter(isEventSupported);
-  const byCall = groupedBy(scripts, (script) => findCloudCall(script, companion));
+export function reportCloudCliCallsInNotifyScripts(
+  owner: NotifyOwner,
+  companion: Companion | undefined,
+): Contribution[] {
+  const scripts = owner.members
+    .flatMap(({ configured }) => configured.scripts)
+    .filter(isNotifyEventSupported);
+  const byCall = groupByKey(scripts, (script) => findCloudCliCall(script, companion));
   return [...byCall].flatMap(([call, own]): Contribution[] => {
     if (!call) return [];
     const { agent, remark } = call;
     const [first, ...others] = own;
     const instruction = `${cloudReason} ${describeCloudWorkaround(call, first, owner.name)}${remark ? ` ${remark}` : ''}`;
-    const from = placesOf(own.map((script) => script.from));
+    const from = listSourcePositions(own.map((script) => script.from));
     const finding = report(pacemakerFindings.cloudAddressByScript, {
       summary: `a notify script moves the cloud address of ${owner.name}`,
       detail: cloudReason,

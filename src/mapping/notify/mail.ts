@@ -3,28 +3,28 @@ import { agentText, mailAlertPath } from '../../../templates/agents/index.ts';
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
 import type { NodeConfiguration } from '../../keepalived/node-configuration.ts';
 import {
-  argumentsOf,
   type BoundDirective,
-  childrenNamed,
-  walkBound,
+  findLinesByKeyword,
+  getKeywordArguments,
+  walkDirectiveTree,
 } from '../../keepalived/words/bound-directive.ts';
 import { readBoolean } from '../../keepalived/words/reading-log.ts';
 import type { Alert, FateInWords, PlanFile } from '../../plan/plan.ts';
-import { isCarried } from '../carried-values.ts';
+import { isStoredUnchangedInCib } from '../carried-values.ts';
 import {
   assignOutcome,
-  attachOutcome,
-  createOrigin,
-  findGlobalLines,
+  attachOutcomeToDirectives,
+  createSourceAttribution,
+  findGlobalDefsLines,
   type RuleOutcome,
 } from '../contribution.ts';
-import { defaultWorkaroundOf } from '../default-outcomes/index.ts';
+import { getDefaultWorkaroundForKeyword } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
-import { listNotifyOwners, type NotifyOwner } from '../model/notify-owners.ts';
+import { listInstancesAndSyncGroup, type NotifyOwner } from '../model/notify-owners.ts';
 import type { PlacementContext, Rule } from '../rule.ts';
-import { joinArguments } from '../script-arguments.ts';
+import { joinAsShellWords } from '../script-arguments.ts';
 
-type MailRecipient = ReturnType<typeof recipientsOf>[number];
+type MailRecipient = ReturnType<typeof listMailRecipients>[number];
 
 /**
  * Returns the mail settings in a node's global_defs, including each line of notification_email. Lines with the keywords
@@ -32,15 +32,15 @@ type MailRecipient = ReturnType<typeof recipientsOf>[number];
  */
 function findMailLines(sender: NodeConfiguration, ...further: readonly string[]): BoundDirective[] {
   const keywords = ['notification_email', ...settings.map(({ keyword }) => keyword), ...further];
-  return [...walkBound(findGlobalLines(sender, ...keywords))].filter(({ verdict }) => !verdict);
+  return [...walkDirectiveTree(findGlobalDefsLines(sender, ...keywords))].filter(({ verdict }) => !verdict);
 }
 
 /**
  * Returns the notification_email recipients of a node, each with its source line. `problem` is set if the Pacemaker
  * mail alert cannot use the address.
  */
-function recipientsOf(sender: NodeConfiguration) {
-  const entries = findGlobalLines(sender, 'notification_email').flatMap(({ children }) =>
+function listMailRecipients(sender: NodeConfiguration) {
+  const entries = findGlobalDefsLines(sender, 'notification_email').flatMap(({ children }) =>
     children.filter(({ kind, verdict }) => kind === 'entry' && !verdict),
   );
   return entries.flatMap((from) =>
@@ -61,8 +61,8 @@ const settings = [
 
 /** Returns the arguments of a global mail setting. If the keyword appears several times, the last line wins. */
 function readLastSetting(sender: NodeConfiguration, keyword: string, count: number): readonly string[] {
-  const line = findGlobalLines(sender, keyword).at(-1);
-  return line ? (count === 0 ? ['true'] : argumentsOf(line).slice(0, count)) : [];
+  const line = findGlobalDefsLines(sender, keyword).at(-1);
+  return line ? (count === 0 ? ['true'] : getKeywordArguments(line).slice(0, count)) : [];
 }
 
 /**
@@ -81,7 +81,9 @@ function mergeMailSettings(
   const isNamed = ({ node }: NodeConfiguration) => named.has(node);
   const unnamed = sending.filter((sender) => !isNamed(sender));
   const seen = new Set<string>();
-  const all = sending.flatMap(recipientsOf).filter(({ address }) => !seen.has(address) && seen.add(address));
+  const all = sending
+    .flatMap(listMailRecipients)
+    .filter(({ address }) => !seen.has(address) && seen.add(address));
   const recipients = all.filter(({ problem }) => problem === undefined);
   const shaped = settings.map(({ keyword, option, count }) => {
     const wordsOf = (sender: NodeConfiguration) => readLastSetting(sender, keyword, count);
@@ -90,12 +92,14 @@ function mergeMailSettings(
     const first = unnamed[0] ?? sending[0];
     const usual = first ? wordsOf(first) : [];
     const differing = sending.filter((sender) => JSON.stringify(wordsOf(sender)) !== JSON.stringify(usual));
-    const own = differing.filter(isNamed).flatMap((sender) => [sender.node, joinArguments(wordsOf(sender))]);
+    const own = differing
+      .filter(isNamed)
+      .flatMap((sender) => [sender.node, joinAsShellWords(wordsOf(sender))]);
     return {
-      options: { [option]: joinArguments(usual), [`${option}_of_nodes`]: joinArguments(own) },
+      options: { [option]: joinAsShellWords(usual), [`${option}_of_nodes`]: joinAsShellWords(own) },
       lost: differing
         .filter((sender) => !isNamed(sender))
-        .flatMap((sender) => findGlobalLines(sender, keyword)),
+        .flatMap((sender) => findGlobalDefsLines(sender, keyword)),
     };
   });
   const routerIds = sending.flatMap((sender) => {
@@ -107,7 +111,7 @@ function mergeMailSettings(
    * them.
    */
   const findRecipientsOfOtherNodes = (sender: NodeConfiguration) => {
-    const written = new Set(recipientsOf(sender).map(({ address }) => address));
+    const written = new Set(listMailRecipients(sender).map(({ address }) => address));
     return recipients.map(({ address }) => address).filter((address) => !written.has(address));
   };
   // Lists the instances and sync groups that have smtp_alert off on one node but on elsewhere. Each takes three words:
@@ -128,22 +132,24 @@ function mergeMailSettings(
     unwritable: all.filter(({ problem }) => problem !== undefined),
     options: {
       ...Object.assign({}, ...shaped.map(({ options }) => options)),
-      router_ids: joinArguments(routerIds),
-      spared: joinArguments(
+      router_ids: joinAsShellWords(routerIds),
+      spared: joinAsShellWords(
         sending
           .filter(isNamed)
           .flatMap((sender) =>
             findRecipientsOfOtherNodes(sender).flatMap((address) => [sender.node, address]),
           ),
       ),
-      silent: joinArguments(silent),
+      silent: joinAsShellWords(silent),
     } as Record<string, string>,
     /** The per-node mail settings that are lost, because kp2pcm had to guess the name of their node. */
     lost: [
       ...shaped.flatMap(({ lost }) => lost),
-      ...unnamed.flatMap((sender) => findGlobalLines(sender, 'router_id')),
+      ...unnamed.flatMap((sender) => findGlobalDefsLines(sender, 'router_id')),
       ...unnamed.flatMap((sender) =>
-        findRecipientsOfOtherNodes(sender).length > 0 ? findGlobalLines(sender, 'notification_email') : [],
+        findRecipientsOfOtherNodes(sender).length > 0
+          ? findGlobalDefsLines(sender, 'notification_email')
+          : [],
       ),
     ],
   };
@@ -158,7 +164,7 @@ function mergeMailSettings(
 function findRecipientProblem(address: string): string | undefined {
   if (/^[\w.!#$%&*+/=?^{|}~@-]+$/.test(address)) return undefined;
   if (address.includes("'")) return 'pcs cannot handle an apostrophe';
-  if (!isCarried(address)) return 'Pacemaker’s tools would change it';
+  if (!isStoredUnchangedInCib(address)) return 'Pacemaker’s tools would change it';
   return 'it is not a single plain address, which a mail server expects';
 }
 
@@ -179,13 +185,14 @@ export const mail: Rule<PlacementContext> = {
     const { cluster, groups } = context;
     // Keepalived sends mail only if smtp_alert is on and notification_email has a recipient.
     const isSendingMail = (configuration: NodeConfiguration) =>
-      listOwnersWithSmtpAlert(configuration).length > 0 && recipientsOf(configuration).length > 0;
+      listInstancesAndGroupsWithSmtpAlert(configuration).length > 0 &&
+      listMailRecipients(configuration).length > 0;
     const sending = cluster.configurations.filter(isSendingMail);
     // The mail alert detects a failover by the start and stop of VIP resources, so resource groups without VIPs are
     // left out.
     const owners = groups
       .filter(({ addresses }) => addresses.length > 0)
-      .flatMap(listNotifyOwners)
+      .flatMap(listInstancesAndSyncGroup)
       .filter(({ members }) => members.some(({ configured }) => configured.smtpAlert.value));
     const mails = mergeMailSettings(cluster, sending, owners);
     const isSent = owners.length > 0 && mails.recipients.length > 0;
@@ -196,12 +203,12 @@ export const mail: Rule<PlacementContext> = {
       ...(isSent && { alerts: [buildAlert(context, owners, sending, mails)], files: [alertFile] }),
       outcomes: cluster.configurations.flatMap((configuration) =>
         isSendingMail(configuration)
-          ? assignSentMailOutcomes(configuration, mails, followed)
-          : assignUnusedMailOutcomes(configuration),
+          ? assignOutcomesForNodeSendingMail(configuration, mails, followed)
+          : markMailSettingsNotNeeded(configuration),
       ),
       diagnostics: [
         ...mails.unwritable.map(reportUnusableRecipient),
-        ...sending.flatMap((configuration) => reportMailWithoutGroup(configuration, followed)),
+        ...sending.flatMap((configuration) => reportSmtpAlertWithoutVip(configuration, followed)),
         ...(isSent ? mails.lost.map(reportLostMailSetting) : []),
       ],
     };
@@ -217,7 +224,7 @@ function buildAlert(
   const options = {
     // The option `watch` has four words per instance or sync group: the VIP resource that stops last, the VIP resource
     // that starts last, INSTANCE or GROUP, and the name.
-    watch: joinArguments(
+    watch: joinAsShellWords(
       owners.flatMap(({ group: { addresses }, type, name: owner }) => [
         addresses[0]?.id ?? '',
         addresses.at(-1)?.id ?? '',
@@ -225,7 +232,7 @@ function buildAlert(
         owner,
       ]),
     ),
-    faults: joinArguments(encodeFaultRules(owners, constraints)),
+    faults: joinAsShellWords(encodeBanRulesForMailAlert(owners, constraints)),
     ...ofNodes,
   };
   return {
@@ -233,14 +240,19 @@ function buildAlert(
     path: mailAlertPath,
     options: Object.fromEntries(Object.entries(options).filter(([, value]) => value !== '')),
     recipients: recipients.map(({ address }) => ({ id: ids.reserveId('mail-recipient'), value: address })),
-    origin: createOrigin(name, 'approximate', 'sends mail when a group starts or stops on a node', [
-      ...configurations.flatMap(findSmtpAlertLines).filter(isTurnedOn),
-      ...recipients.map(({ from }) => from),
-    ]),
+    origin: createSourceAttribution(
+      name,
+      'approximate',
+      'sends mail when a group starts or stops on a node',
+      [
+        ...configurations.flatMap(findSmtpAlertLines).filter(isBooleanSettingOn),
+        ...recipients.map(({ from }) => from),
+      ],
+    ),
   };
 }
 
-function encodeFaultRules(
+function encodeBanRulesForMailAlert(
   owners: readonly NotifyOwner[],
   constraints: PlacementContext['constraints'],
 ): string[] {
@@ -257,13 +269,13 @@ function encodeFaultRules(
 function findSmtpAlertLines(configuration: NodeConfiguration): BoundDirective[] {
   const { instances, syncGroups } = configuration;
   return [
-    ...findGlobalLines(configuration, 'smtp_alert', 'smtp_alert_vrrp'),
-    ...[...instances, ...syncGroups].flatMap(({ directive }) => childrenNamed(directive, 'smtp_alert')),
+    ...findGlobalDefsLines(configuration, 'smtp_alert', 'smtp_alert_vrrp'),
+    ...[...instances, ...syncGroups].flatMap(({ directive }) => findLinesByKeyword(directive, 'smtp_alert')),
   ];
 }
 
 /** Returns the instances and sync groups that have smtp_alert turned on, by their own line or by global_defs. */
-function listOwnersWithSmtpAlert({ instances, syncGroups }: NodeConfiguration) {
+function listInstancesAndGroupsWithSmtpAlert({ instances, syncGroups }: NodeConfiguration) {
   return [...instances, ...syncGroups].filter(({ smtpAlert }) => smtpAlert.value);
 }
 
@@ -289,7 +301,7 @@ const noRecipient = {
  * Assigns outcomes to the mail settings of a node that sends mail.
  * @param followed the blocks of the instances and sync groups that the alert reports on
  */
-function assignSentMailOutcomes(
+function assignOutcomesForNodeSendingMail(
   configuration: NodeConfiguration,
   { lost }: MailAcrossNodes,
   followed: ReadonlySet<BoundDirective>,
@@ -298,10 +310,12 @@ function assignSentMailOutcomes(
   const unfollowed = new Set(
     [...instances, ...syncGroups]
       .filter(({ directive }) => !followed.has(directive))
-      .flatMap(({ directive }) => childrenNamed(directive, 'smtp_alert')),
+      .flatMap(({ directive }) => findLinesByKeyword(directive, 'smtp_alert')),
   );
-  const recipients = recipientsOf(configuration);
-  const nothing = !listOwnersWithSmtpAlert(configuration).some(({ directive }) => followed.has(directive))
+  const recipients = listMailRecipients(configuration);
+  const nothing = !listInstancesAndGroupsWithSmtpAlert(configuration).some(({ directive }) =>
+    followed.has(directive),
+  )
     ? noGroup
     : recipients.some(({ problem }) => problem === undefined)
       ? undefined
@@ -310,21 +324,21 @@ function assignSentMailOutcomes(
     fate: 'approximate',
     reason:
       'The Pacemaker alert “mail” sends one mail per recipient from the node where the resource group starts (MASTER) or stops (BACKUP, FAULT, Stopping). It sends no mail about BACKUP when a node starts, or about FAULT on a node where the group is not active.',
-    wayOut: defaultWorkaroundOf(['vrrp_instance', 'smtp_alert']),
+    wayOut: getDefaultWorkaroundForKeyword(['vrrp_instance', 'smtp_alert']),
   } as const;
   return [
     ...findSmtpAlertLines(configuration).flatMap((line) =>
-      isTurnedOn(line)
-        ? attachOutcome([line], nothing ?? (unfollowed.has(line) ? noGroup : atMoves))
-        : assignMailOffOutcome(line),
+      isBooleanSettingOn(line)
+        ? attachOutcomeToDirectives([line], nothing ?? (unfollowed.has(line) ? noGroup : atMoves))
+        : assignSmtpAlertOffOutcome(line),
     ),
     ...findMailLines(configuration, 'router_id').flatMap((line) =>
-      attachOutcome([line], nothing ?? chooseMailSettingOutcome(line, recipients, lost)),
+      attachOutcomeToDirectives([line], nothing ?? chooseMailSettingOutcome(line, recipients, lost)),
     ),
   ];
 }
 
-const assignMailOffOutcome = (line: BoundDirective) =>
+const assignSmtpAlertOffOutcome = (line: BoundDirective) =>
   assignOutcome([line], 'not-needed', 'This line turns mail off, and the cluster sends none either.');
 
 function chooseMailSettingOutcome(
@@ -357,36 +371,38 @@ function chooseMailSettingOutcome(
 }
 
 /** Marks the mail settings of a node as not needed. Used for a node on which no instance sends mail. */
-function assignUnusedMailOutcomes(configuration: NodeConfiguration): RuleOutcome[] {
+function markMailSettingsNotNeeded(configuration: NodeConfiguration): RuleOutcome[] {
   const checks = configuration.directives.some(({ keywords }) => keywords[0] === 'virtual_server');
   const rest = checks
     ? ' If Keepalived stays as the health checker of the real servers, it still uses these settings for mail about them.'
     : '';
   const asked = findSmtpAlertLines(configuration);
   const reason =
-    listOwnersWithSmtpAlert(configuration).length > 0
+    listInstancesAndGroupsWithSmtpAlert(configuration).length > 0
       ? 'Keepalived sent no mail about the VIPs, because notification_email has no recipient.'
-      : asked.some(isTurnedOn)
+      : asked.some(isBooleanSettingOn)
         ? 'Every instance has smtp_alert off, so Keepalived sent no mail about the VIPs.'
         : 'No instance has smtp_alert, so Keepalived sent no mail about the VIPs.';
   return [
     ...assignOutcome(findMailLines(configuration), 'not-needed', `${reason}${rest}`),
     ...asked.flatMap((line) =>
-      isTurnedOn(line) ? assignOutcome([line], 'not-needed', reason) : assignMailOffOutcome(line),
+      isBooleanSettingOn(line)
+        ? assignOutcome([line], 'not-needed', reason)
+        : assignSmtpAlertOffOutcome(line),
     ),
   ];
 }
 
-function isTurnedOn(line: BoundDirective): boolean {
+function isBooleanSettingOn(line: BoundDirective): boolean {
   const reading = readBoolean(line);
   return 'value' in reading && reading.value;
 }
 
-function reportMailWithoutGroup(
+function reportSmtpAlertWithoutVip(
   configuration: NodeConfiguration,
   followed: ReadonlySet<BoundDirective>,
 ): Diagnostic[] {
-  return listOwnersWithSmtpAlert(configuration)
+  return listInstancesAndGroupsWithSmtpAlert(configuration)
     .filter(({ directive }) => !followed.has(directive))
     .map(({ name: owner, directive }) =>
       report(pacemakerFindings.mailWithoutGroup, {

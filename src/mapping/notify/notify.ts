@@ -1,9 +1,9 @@
 import { report } from '../../../grammar/source/diagnostic.ts';
-import { groupedBy } from '../../../grammar/source/grouped.ts';
-import { configuredIn, type FailoverGroup } from '../../cluster/failover-cluster.ts';
+import { groupByKey } from '../../../grammar/source/grouped.ts';
+import { type FailoverGroup, listInstanceConfigsOfAllNodes } from '../../cluster/failover-cluster.ts';
 import type { Companion } from '../../companion/companion.ts';
 import type { NodeConfiguration, NotifyScript } from '../../keepalived/node-configuration.ts';
-import { type BoundDirective, childrenNamed } from '../../keepalived/words/bound-directive.ts';
+import { type BoundDirective, findLinesByKeyword } from '../../keepalived/words/bound-directive.ts';
 import type { ManualStep } from '../../plan/plan.ts';
 import {
   assignOutcome,
@@ -11,28 +11,28 @@ import {
   cloneOnNodes,
   createClone,
   createFailureIgnoringOperations,
-  createOrigin,
   createPrimitive,
-  findGlobalLines,
-  placesOf,
+  createSourceAttribution,
+  findGlobalDefsLines,
+  listSourcePositions,
   type RuleOutcome,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
-import { hasFifo, isEventSupported, type MovingGroup } from '../model/moving-group.ts';
+import { hasFifo, isNotifyEventSupported, type MovingGroup } from '../model/moving-group.ts';
 import {
   buildNotifyParameters,
-  fifosOf,
-  findOwnersToNotify,
-  listNotifyOwners,
+  findInstancesAndGroupsWithNotify,
+  listInstancesAndSyncGroup,
+  listNotifyFifos,
+  listScriptUserAndGroup,
   type NotifyMember,
   type NotifyOwner,
-  toAccountWords,
 } from '../model/notify-owners.ts';
 import type { PlacementContext, Rule, RuleContext } from '../rule.ts';
-import { joinArguments } from '../script-arguments.ts';
+import { joinAsShellWords } from '../script-arguments.ts';
 import { formatUmask } from '../script-umask.ts';
-import { cloudReason, findCloudCall, reportCloudCalls } from './cloud-addresses.ts';
-import { buildServiceRulesForNotify } from './services-for-notify.ts';
+import { cloudReason, findCloudCliCall, reportCloudCliCallsInNotifyScripts } from './cloud-addresses.ts';
+import { linkNotifyAgentToClonedServices } from './services-for-notify.ts';
 
 const name = 'notify';
 
@@ -41,13 +41,19 @@ export const notify: Rule<PlacementContext> = {
   sentence:
     'a notify script is run by a cloned agent that tracks the state of each node; a member of the resource group notifies that agent when the group moves',
   apply(context) {
-    const owners = findOwnersToNotify(context.cluster, context.groups, context.services.replaced);
+    const owners = findInstancesAndGroupsWithNotify(
+      context.cluster,
+      context.groups,
+      context.services.replaced,
+    );
     const moving = new Set(context.groups.map(({ source }) => source));
     return [
       ...owners.map((owner) => buildNotifyResources(owner, context)),
-      ...owners.flatMap((owner) => reportCloudCalls(owner, context.options.companion)),
-      { outcomes: assignUnusedDeletedOutcomes(owners, context) },
-      ...context.cluster.groups.filter((group) => !moving.has(group)).map(reportScriptsWithoutGroup),
+      ...owners.flatMap((owner) => reportCloudCliCallsInNotifyScripts(owner, context.options.companion)),
+      { outcomes: markUnusedNotifyDeletedNotNeeded(owners, context) },
+      ...context.cluster.groups
+        .filter((group) => !moving.has(group))
+        .map(reportNotifyScriptsWithoutResourceGroup),
     ];
   },
 };
@@ -58,21 +64,26 @@ function buildNotifyResources(owner: NotifyOwner, context: PlacementContext): Co
   const member = ids.reserveId(`master-${owner.name}`);
   const { group } = owner;
   const lines = owner.members.flatMap(({ configured }) => configured.scripts.map(({ from }) => from));
-  const watched = buildServiceRulesForNotify(owner.group, id, context.services);
+  const watched = linkNotifyAgentToClonedServices(owner.group, id, context.services);
   const kind = owner.type === 'GROUP' ? 'sync group' : 'instance';
   const scripts = createPrimitive({
     id,
     agent: 'ocf:kp2pcm:notify',
     attributes: buildNotifyParameters(owner, cluster, constraints, watched.ruleWords),
     operations: createFailureIgnoringOperations('5s'),
-    origin: createOrigin(name, 'equivalent', `runs the notify scripts of ${kind} ${owner.name}`, lines),
+    origin: createSourceAttribution(
+      name,
+      'equivalent',
+      `runs the notify scripts of ${kind} ${owner.name}`,
+      lines,
+    ),
   });
   const messenger = createPrimitive({
     id: member,
     agent: 'ocf:kp2pcm:notify',
     attributes: { tell: id },
     operations: createFailureIgnoringOperations('10s'),
-    origin: createOrigin(
+    origin: createSourceAttribution(
       name,
       'equivalent',
       `notifies ${id} when the group starts or stops on a node`,
@@ -94,9 +105,9 @@ function assignScriptOutcomes(
   companion: Companion | undefined,
 ): RuleOutcome[] {
   return members.flatMap(({ configured }) => [
-    ...configured.scripts.filter(isEventSupported).flatMap((script) => {
+    ...configured.scripts.filter(isNotifyEventSupported).flatMap((script) => {
       const { event, from } = script;
-      const isCloud = findCloudCall(script, companion) !== undefined;
+      const isCloud = findCloudCliCall(script, companion) !== undefined;
       const kind = isCloud || event === 'fault' ? 'approximate' : 'equivalent';
       const reason = `${id} runs this script ${eventDescriptions[event]}.${isCloud ? ` ${cloudReason}` : ''}`;
       return assignOutcome([from], kind, reason, isCloud ? cloudWayOut : failedAddresses);
@@ -113,9 +124,12 @@ function assignScriptOutcomes(
  * Marks `notify_deleted` lines without a command as not needed if their instance has neither a script nor a FIFO to
  * notify.
  */
-function assignUnusedDeletedOutcomes(told: readonly NotifyOwner[], { groups }: RuleContext): RuleOutcome[] {
+function markUnusedNotifyDeletedNotNeeded(
+  told: readonly NotifyOwner[],
+  { groups }: RuleContext,
+): RuleOutcome[] {
   const used = new Set(told.flatMap(({ members }) => members.map(({ configured }) => configured.directive)));
-  const members = groups.flatMap(listNotifyOwners).flatMap(({ members }) => members);
+  const members = groups.flatMap(listInstancesAndSyncGroup).flatMap(({ members }) => members);
   return assignOutcome(
     members.flatMap(({ configured }) =>
       used.has(configured.directive) ? [] : findNotifyDeletedWithoutCommand(configured),
@@ -155,11 +169,11 @@ const eventDescriptions: Record<NotifyScript['event'], string> = {
  * Reports the notify scripts of an instance whose VIPs all belong to other resource groups. The cluster cannot run
  * these scripts, because the instance has no resource group.
  */
-function reportScriptsWithoutGroup(group: FailoverGroup): Contribution {
-  const instances = configuredIn(group);
+function reportNotifyScriptsWithoutResourceGroup(group: FailoverGroup): Contribution {
+  const instances = listInstanceConfigsOfAllNodes(group);
   const configured = [...instances, ...group.syncGroups.map((syncGroup) => syncGroup.configured)];
   const lines = configured.flatMap(({ notifyScripts }) =>
-    notifyScripts.filter(isEventSupported).map(({ from }) => from),
+    notifyScripts.filter(isNotifyEventSupported).map(({ from }) => from),
   );
   const [first] = lines;
   if (!first) return {};
@@ -191,11 +205,11 @@ export const notifyFifo: Rule = {
     const { configurations } = context.cluster;
     const fifos = configurations.flatMap(listConfiguredFifos);
     // Nodes that configure a notify FIFO in the same way share one ocf:kp2pcm:fifo resource.
-    const variants = groupedBy(fifos, ({ attributes }) => JSON.stringify(attributes));
+    const variants = groupByKey(fifos, ({ attributes }) => JSON.stringify(attributes));
     return [
-      ...[...variants.values()].map((variant) => buildFifo(variant, context)),
-      { outcomes: configurations.flatMap(assignRemainingFifoOutcomes) },
-      ...context.emptied.map((group) => reportUnwrittenStates(group, context)),
+      ...[...variants.values()].map((variant) => buildNotifyFifoResource(variant, context)),
+      { outcomes: configurations.flatMap(assignPriorityChangeAndFifoScriptOutcomes) },
+      ...context.emptied.map((group) => reportStateChangesMissingFromFifo(group, context)),
     ];
   },
 };
@@ -203,18 +217,18 @@ export const notifyFifo: Rule = {
 type ConfiguredFifo = ReturnType<typeof listConfiguredFifos>[number];
 
 function listConfiguredFifos(configuration: NodeConfiguration) {
-  return fifosOf(configuration).map(({ path, user, script }, index) => {
+  return listNotifyFifos(configuration).map(({ path, user, script }, index) => {
     const attributes = {
-      path: joinArguments([path]),
-      owner: joinArguments(toAccountWords(user)),
-      script: joinArguments(script?.argv ?? []),
-      script_user: joinArguments(toAccountWords(script?.user)),
+      path: joinAsShellWords([path]),
+      owner: joinAsShellWords(listScriptUserAndGroup(user)),
+      script: joinAsShellWords(script?.argv ?? []),
+      script_user: joinAsShellWords(listScriptUserAndGroup(script?.user)),
       umask: (script && formatUmask(configuration)) ?? '',
     };
     const given = Object.entries(attributes).filter(([, value]) => value !== '');
     const isCommon = index === 0 && configuration.globals.notifyFifo.path !== undefined;
     const keyword = isCommon ? 'notify_fifo' : 'vrrp_notify_fifo';
-    const lines = findGlobalLines(configuration, keyword, `${keyword}_script`);
+    const lines = findGlobalDefsLines(configuration, keyword, `${keyword}_script`);
     return {
       attributes: Object.fromEntries(given),
       path,
@@ -225,7 +239,7 @@ function listConfiguredFifos(configuration: NodeConfiguration) {
   });
 }
 
-function buildFifo(
+function buildNotifyFifoResource(
   variant: readonly [ConfiguredFifo, ...ConfiguredFifo[]],
   { cluster, ids }: RuleContext,
 ): Contribution {
@@ -233,7 +247,7 @@ function buildFifo(
   const id = ids.reserveId(`fifo-${path.replace(/^.*\//, '')}`);
   const lines = variant.flatMap((fifo) => fifo.lines);
   const why = `creates the FIFO ${path}${hasReader ? ' and starts its reader' : ''}`;
-  const origin = createOrigin(fifoRuleName, 'equivalent', why, lines);
+  const origin = createSourceAttribution(fifoRuleName, 'equivalent', why, lines);
   const agent = createPrimitive({ id, agent: 'ocf:kp2pcm:fifo', attributes, origin });
   // A node whose keepalived.conf was not given is assumed to have the same notify FIFO, so the FIFO resource runs there
   // too.
@@ -245,33 +259,33 @@ function buildFifo(
   return {
     ...cloneOnNodes(agent, having, cluster, (node) => `${node} does not configure ${path} in this way`),
     outcomes: assignOutcome(lines, 'equivalent', reason),
-    manualSteps: hasReader ? [] : [describeReaderStep(path, lines)],
+    manualSteps: hasReader ? [] : [createManualStepForFifoReader(path, lines)],
   };
 }
 
-function describeReaderStep(path: string, lines: readonly BoundDirective[]): ManualStep {
+function createManualStepForFifoReader(path: string, lines: readonly BoundDirective[]): ManualStep {
   return {
     title: `Keep the reader of ${path} running`,
     instruction:
       'The configuration does not name the program that reads this FIFO, so the cluster does not start it. If its unit starts or stops with keepalived.service (Wants, PartOf, BindsTo), remove that dependency and enable the unit on every node.',
     when: 'before',
-    from: placesOf(lines),
+    from: listSourcePositions(lines),
   };
 }
 
 /** Returns all lines that configure the FIFOs of a node. */
 function findFifoLines(configuration: NodeConfiguration) {
   const keywords = ['notify_fifo', 'notify_fifo_script', 'vrrp_notify_fifo', 'vrrp_notify_fifo_script'];
-  return findGlobalLines(configuration, ...keywords);
+  return findGlobalDefsLines(configuration, ...keywords);
 }
 
 /** Assigns outcomes to the `notify_priority_changes` lines, and to FIFO scripts that have no FIFO. */
-function assignRemainingFifoOutcomes(configuration: NodeConfiguration): RuleOutcome[] {
+function assignPriorityChangeAndFifoScriptOutcomes(configuration: NodeConfiguration): RuleOutcome[] {
   const keywords = ['vrrp_notify_priority_changes', 'notify_priority_changes'];
   const owners = [...configuration.instances, ...configuration.syncGroups];
   const changes = [
-    ...findGlobalLines(configuration, ...keywords),
-    ...owners.flatMap(({ directive }) => childrenNamed(directive, ...keywords)),
+    ...findGlobalDefsLines(configuration, ...keywords),
+    ...owners.flatMap(({ directive }) => findLinesByKeyword(directive, ...keywords)),
   ];
   const used = new Set(listConfiguredFifos(configuration).flatMap(({ lines }) => lines));
   const unused = findFifoLines(configuration).filter((line) => !used.has(line));
@@ -291,7 +305,10 @@ function assignRemainingFifoOutcomes(configuration: NodeConfiguration): RuleOutc
  * Warns that the FIFO no longer receives the state changes of an instance whose VIPs all belong to other resource
  * groups.
  */
-function reportUnwrittenStates({ source, nodes }: MovingGroup, { cluster }: RuleContext): Contribution {
+function reportStateChangesMissingFromFifo(
+  { source, nodes }: MovingGroup,
+  { cluster }: RuleContext,
+): Contribution {
   const isHeard = cluster.configurations.some(
     (configuration) => nodes.includes(configuration.node) && hasFifo(configuration),
   );
@@ -301,7 +318,7 @@ function reportUnwrittenStates({ source, nodes }: MovingGroup, { cluster }: Rule
       report(pacemakerFindings.notifyByHand, {
         summary: `the state changes of ${source.name} are no longer written to the FIFO`,
         detail: `The VIPs of ${source.name} are in other resource groups, so ${source.name} has no resource group of its own.`,
-        at: configuredIn(source)[0]?.directive.directive.span,
+        at: listInstanceConfigsOfAllNodes(source)[0]?.directive.directive.span,
         help: 'let the reader of the FIFO react to the instances that keep these VIPs',
       }),
     ],

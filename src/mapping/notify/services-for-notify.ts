@@ -1,6 +1,6 @@
-import { groupedBy } from '../../../grammar/source/grouped.ts';
+import { groupByKey } from '../../../grammar/source/grouped.ts';
 import type { Order } from '../../plan/plan.ts';
-import { createOrigin } from '../contribution.ts';
+import { createSourceAttribution } from '../contribution.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import type { AskedService, SettledServices } from '../model/settled-services.ts';
 import { createOptionalStartOrder } from '../ordering.ts';
@@ -11,18 +11,22 @@ import { createOptionalStartOrder } from '../ordering.ts';
  * after those services.
  * @param notifier the resource ID of the cloned notify agent
  */
-export function buildServiceRulesForNotify(
+export function linkNotifyAgentToClonedServices(
   group: MovingGroup,
   notifier: string,
   { asked }: SettledServices,
 ): { ruleWords: string[]; orders: Order[] } {
   const replaced = asked.filter((check) => check.group === group && check.becomes === 'needed-by');
-  const services = [...groupedBy(replaced, ({ service }) => service.name.value)];
+  const services = [...groupByKey(replaced, ({ service }) => service.name.value)];
   return {
-    ruleWords: services.flatMap(([id, [check]]) => [id, 'service', ...toServiceStateAndScore(check)]),
+    ruleWords: services.flatMap(([id, [check]]) => [
+      id,
+      'service',
+      ...convertWeightToServiceStateAndScore(check),
+    ]),
     orders: services.map(([id, [{ definitions }]]) => {
       const why = `${notifier} starts after ${id}, so that a node does not report FAULT while it is starting`;
-      const origin = createOrigin('notify', 'equivalent', why, definitions);
+      const origin = createSourceAttribution('notify', 'equivalent', why, definitions);
       return createOptionalStartOrder(`${id}-clone`, `${notifier}-clone`, origin);
     }),
   };
@@ -32,7 +36,10 @@ export function buildServiceRulesForNotify(
  * Converts a check's weight to the service state in which it applies, and a score. A positive weight raises the
  * priority while the service runs. A negative weight lowers the priority while the service is down.
  */
-function toServiceStateAndScore({ score, effects }: AskedService): [state: string, score: string] {
+function convertWeightToServiceStateAndScore({
+  score,
+  effects,
+}: AskedService): [state: string, score: string] {
   const raises = score !== 'INFINITY' && effects.every(({ weight }) => weight > 0);
   return raises ? ['started', `${score}`] : ['stopped', `-${score}`];
 }

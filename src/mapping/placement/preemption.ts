@@ -1,14 +1,14 @@
 import { compareText, type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
-import { groupedBy } from '../../../grammar/source/grouped.ts';
-import { configuredIn, type MemberOf } from '../../cluster/failover-cluster.ts';
+import { groupByKey } from '../../../grammar/source/grouped.ts';
+import { listInstanceConfigsOfAllNodes, type MemberOf } from '../../cluster/failover-cluster.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import type { Constraint } from '../../plan/plan.ts';
 import {
   assignOutcome,
   type Contribution,
   cloneOnNodes,
-  createOrigin,
   createPrimitive,
+  createSourceAttribution,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
@@ -17,9 +17,9 @@ import {
   computeNodeScores,
   computePreemptDelays,
   decideStickiness,
-  findMembersPreemptingAtStart,
+  findInstancesPreemptingAtStartup,
 } from '../model/scores.ts';
-import { computeWeightRange, trackingOf } from '../model/tracking.ts';
+import { computeWeightRange, getEffectiveTracking } from '../model/tracking.ts';
 import { createOptionalStartOrder } from '../ordering.ts';
 import type { PlacementContext, Rule, RuleContext } from '../rule.ts';
 
@@ -32,7 +32,7 @@ export const preemption: Rule = {
       const { sticky, exact } = decideStickiness(group);
       const stickiness = sticky ? computeStickiness(group) : 0;
       const mixture = exact ? undefined : explainMixedPreemption(group, sticky);
-      const atStart = findMembersPreemptingAtStart(group);
+      const atStart = findInstancesPreemptingAtStartup(group);
       const starting = new Set(atStart.map(({ configured }) => configured));
       const effect = sticky
         ? `The group has stickiness ${stickiness}, so it stays where it is when the preferred node returns.`
@@ -40,7 +40,7 @@ export const preemption: Rule = {
       const reason = mixture ? [effect, mixture.example] : [effect];
       return {
         groupMeta: [{ group: group.id, meta: { 'resource-stickiness': String(stickiness) } }],
-        outcomes: configuredIn(group.source).flatMap((configured) => {
+        outcomes: listInstanceConfigsOfAllNodes(group.source).flatMap((configured) => {
           const words = starting.has(configured) ? [...reason, afterStart] : reason;
           const kind = words.length === 1 ? 'equivalent' : 'approximate';
           return assignOutcome(
@@ -50,7 +50,10 @@ export const preemption: Rule = {
             mixture?.wayOut ?? stayOrReturn,
           );
         }),
-        diagnostics: [...(mixture ? [mixture.diagnostic] : []), ...atStart.map(reportFailbackAtStart)],
+        diagnostics: [
+          ...(mixture ? [mixture.diagnostic] : []),
+          ...atStart.map(reportNopreemptIgnoredAtStartup),
+        ],
       };
     });
   },
@@ -62,7 +65,7 @@ const afterStart =
 const stayOrReturn =
   'No action is needed if the VIPs may stay there. Otherwise remove nopreempt on every node, and translate again.';
 
-function reportFailbackAtStart({ configured, node }: MemberOf<VrrpInstance>): Diagnostic {
+function reportNopreemptIgnoredAtStartup({ configured, node }: MemberOf<VrrpInstance>): Diagnostic {
   return report(pacemakerFindings.nopreemptAfterStart, {
     summary: `nopreempt of ${configured.name} does not apply when ${node} starts, because it has state MASTER`,
     detail: afterStart,
@@ -77,7 +80,7 @@ function reportFailbackAtStart({ configured, node }: MemberOf<VrrpInstance>): Di
  * which would block `pcs resource move` (measured).
  */
 function computeStickiness(group: MovingGroup): number {
-  const { effects } = trackingOf(group.source);
+  const { effects } = getEffectiveTracking(group.source);
   const weights = group.nodes.map((node) => computeWeightRange(effects, node));
   const reach = weights.reduce((sum, weight) => sum + weight.reach, 0);
   const needed = 255 + reach + Math.max(0, ...weights.map(({ constant }) => Math.abs(constant)));
@@ -96,11 +99,11 @@ function explainMixedPreemption({ source }: MovingGroup, sticky: boolean) {
       .filter(({ members }) => members.every(({ configured }) => configured.preempts.value === preempts))
       .map(({ name }) => name);
   const [holding, preempting] = [listInstanceNames(false), listInstanceNames(true)];
-  const instances = configuredIn(source);
+  const instances = listInstanceConfigsOfAllNodes(source);
   const { example, where, ...details } =
     holding.length + preempting.length === source.instances.length
-      ? describeMixedInstances(source.name, holding.join(' and '), preempting.join(' and '), sticky)
-      : describeMixedNodes(source.name, instances, sticky);
+      ? describeNopreemptOnSomeInstances(source.name, holding.join(' and '), preempting.join(' and '), sticky)
+      : describeNopreemptOnSomeNodes(source.name, instances, sticky);
   const at = instances.find(({ preempts }) => !preempts.value)?.preempts.from?.directive.span;
   return {
     example,
@@ -113,7 +116,12 @@ function explainMixedPreemption({ source }: MovingGroup, sticky: boolean) {
  * Describes a sync group in which only some instances have nopreempt. Keepalived moves a sync group only if
  * all members would move, so one member with nopreempt prevents the failback (observed with 2.2.7).
  */
-function describeMixedInstances(group: string, holding: string, preempting: string, sticky: boolean) {
+function describeNopreemptOnSomeInstances(
+  group: string,
+  holding: string,
+  preempting: string,
+  sticky: boolean,
+) {
   const example = sticky
     ? `A sync group moves only if all of its instances do, and ${holding} never takes the VIPs back. Pacemaker does not move them back either.`
     : `Example: the preferred node returns. In Keepalived, ${holding} keeps the whole sync group where it is, but Pacemaker moves the group back.`;
@@ -126,7 +134,7 @@ function describeMixedInstances(group: string, holding: string, preempting: stri
   };
 }
 
-function describeMixedNodes(group: string, instances: readonly VrrpInstance[], sticky: boolean) {
+function describeNopreemptOnSomeNodes(group: string, instances: readonly VrrpInstance[], sticky: boolean) {
   const [best, example] = sticky
     ? [
         'The node with the highest priority has nopreempt, so in Pacemaker no node takes the VIPs back.',
@@ -165,9 +173,9 @@ export const preemptDelay: Rule<PlacementContext> = {
       const outcomes = reportPreemptDelays(
         group,
         waits.length > 0,
-        listDelayDifferences(group, waits, context),
+        listDeviationsFromPreemptDelay(group, waits, context),
       );
-      return waits.length > 0 ? [...buildDelayResources(group, waits, context), outcomes] : [outcomes];
+      return waits.length > 0 ? [...buildPreemptDelayResources(group, waits, context), outcomes] : [outcomes];
     });
   },
 };
@@ -176,10 +184,14 @@ export const preemptDelay: Rule<PlacementContext> = {
  * Creates the ocf:kp2pcm:preempt-delay resources and the location rule that implement preempt_delay. Nodes share a
  * resource if they have the same delay and the same FAULT conditions.
  */
-function buildDelayResources(group: MovingGroup, waits: Waits, context: PlacementContext): Contribution[] {
+function buildPreemptDelayResources(
+  group: MovingGroup,
+  waits: Waits,
+  context: PlacementContext,
+): Contribution[] {
   const { id, source } = group;
   const { cluster, ids } = context;
-  const lines = configuredIn(source).map(({ preemptDelayMs }) => preemptDelayMs.from);
+  const lines = listInstanceConfigsOfAllNodes(source).map(({ preemptDelayMs }) => preemptDelayMs.from);
   const attribute = ids.reserveAttributeName('kp_wait', id);
   const addresses = group.addresses.map(({ address }) => address.first.address.text).join(' ');
   const rules = context.constraints.filter(({ resource }) => resource === id);
@@ -187,7 +199,7 @@ function buildDelayResources(group: MovingGroup, waits: Waits, context: Placemen
     const watch = delayS > 0 ? rules.flatMap((rule) => extractBanCondition(rule, node)).join(' ') : '';
     return { node, delayS, watch };
   });
-  const variants = groupedBy(
+  const variants = groupByKey(
     watching.sort((one, other) => compareText(one.node, other.node)),
     ({ delayS, watch }) => `${delayS} ${watch}`,
   );
@@ -207,7 +219,7 @@ function buildDelayResources(group: MovingGroup, waits: Waits, context: Placemen
         ...(watch !== '' && { watch }),
       },
       operations: '2s',
-      origin: createOrigin(name, 'equivalent', purpose, lines),
+      origin: createSourceAttribution(name, 'equivalent', purpose, lines),
     });
     const nodes = alike.map(({ node }) => node);
     const onNodes = cloneOnNodes(
@@ -231,7 +243,7 @@ function buildDelayResources(group: MovingGroup, waits: Waits, context: Placemen
     // as waiting until the preempt-delay resource sets the attribute.
     operation: 'ne',
     value: '0',
-    origin: createOrigin(
+    origin: createSourceAttribution(
       name,
       'equivalent',
       'a waiting node does not take the group from another node',
@@ -253,19 +265,23 @@ function extractBanCondition(rule: Constraint, on: string): string[] {
 }
 
 /** Lists the cases in which the cluster's failback delay differs from Keepalived's preempt_delay. */
-function listDelayDifferences(group: MovingGroup, waits: Waits, { services }: RuleContext): string[] {
+function listDeviationsFromPreemptDelay(
+  group: MovingGroup,
+  waits: Waits,
+  { services }: RuleContext,
+): string[] {
   if (waits.length === 0)
     return [
       'the preferred node has nopreempt, which applies to all nodes in the cluster, so there is no automatic failback and no node waits',
     ];
-  const { effects } = trackingOf(group.source);
+  const { effects } = getEffectiveTracking(group.source);
   const cases: readonly (readonly [boolean, string])[] = [
     [
       effects.some(({ weight, isNeverUp, isOwn }) => weight !== 0 && !isNeverUp && !isOwn),
       'if only a weight had lowered the score of the preferred node, the group fails back as soon as the weight no longer applies',
     ],
     [
-      configuredIn(group.source).some(
+      listInstanceConfigsOfAllNodes(group.source).some(
         (instance) => instance.state.value === 'MASTER' && instance.preemptDelayMs.value > 0,
       ),
       'a node that starts with state MASTER waits, whereas Keepalived up to 1.4 takes the VIPs immediately',
@@ -309,7 +325,7 @@ function reportPreemptDelays(
   const wayOut = isWaiting
     ? describeManualFailback(group)
     : 'No action is needed if the group should stay where it is. If it should fail back after the delay, remove nopreempt on every node, and translate again.';
-  const delays = configuredIn(group.source).map(({ preemptDelayMs }) => preemptDelayMs);
+  const delays = listInstanceConfigsOfAllNodes(group.source).map(({ preemptDelayMs }) => preemptDelayMs);
   const outcomes = delays.flatMap(({ from, value }) =>
     value === 0
       ? assignOutcome([from], 'exact', 'As in Keepalived, there is no delay.')

@@ -1,13 +1,21 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
-import { configuredIn, membersOf } from '../../cluster/failover-cluster.ts';
+import {
+  listInstanceConfigsOfAllNodes,
+  listInstanceConfigsWithNodeNames,
+} from '../../cluster/failover-cluster.ts';
 import { ownerPriority } from '../../keepalived/instances/vrrp-instance.ts';
-import { deriveLocationId } from '../../plan/element-ids.ts';
+import { deriveLocationConstraintId } from '../../plan/element-ids.ts';
 import type { Constraint } from '../../plan/plan.ts';
-import { assignOutcome, banFromOtherNodes, createOrigin, type RuleOutcome } from '../contribution.ts';
+import {
+  assignOutcome,
+  banFromOtherNodes,
+  createSourceAttribution,
+  type RuleOutcome,
+} from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { computeNodeScores, type NodeScore } from '../model/scores.ts';
-import { computeWeightRange, type TrackEffect, trackingOf } from '../model/tracking.ts';
+import { computeWeightRange, getEffectiveTracking, type TrackEffect } from '../model/tracking.ts';
 import type { Rule } from '../rule.ts';
 
 const name = 'priority';
@@ -19,24 +27,24 @@ export const priority: Rule = {
   apply({ cluster, groups }) {
     return groups.map((group) => {
       const scores = computeNodeScores(group);
-      const lines = configuredIn(group.source).map(({ directive }) => directive);
+      const lines = listInstanceConfigsOfAllNodes(group.source).map(({ directive }) => directive);
       const preferences = scores.map((entry): Constraint => {
         const { node, score, instance } = entry;
         const from = [instance?.priority.from ?? lines[0]];
         const fidelity = group.following ? 'equivalent' : instance ? 'exact' : 'approximate';
         return {
           kind: 'prefers',
-          id: deriveLocationId(group.id, node, score),
+          id: deriveLocationConstraintId(group.id, node, score),
           resource: group.id,
           node,
           score,
-          origin: createOrigin(name, fidelity, explainScore(group, entry), from),
+          origin: createSourceAttribution(name, fidelity, explainLocationScore(group, entry), from),
         };
       });
       const why =
         'does not configure the instance; without this ban it would take over when the other nodes fail';
       const bans = banFromOtherNodes(group.id, group.nodes, cluster, (node) =>
-        createOrigin(name, 'exact', `${node} ${why}`, lines),
+        createSourceAttribution(name, 'exact', `${node} ${why}`, lines),
       );
       const differing = reportDifferingPriorities(group);
       const clamps = reportPriorityOutOfRange(group);
@@ -49,7 +57,7 @@ export const priority: Rule = {
   },
 };
 
-function explainScore(
+function explainLocationScore(
   { id, following }: MovingGroup,
   { priority: given, score, instance }: NodeScore,
 ): string {
@@ -69,7 +77,7 @@ function assignPriorityOutcomes(
   differ: boolean,
   clamps: boolean,
 ): RuleOutcome[] {
-  return membersOf(source).flatMap(({ node, configured }) => {
+  return listInstanceConfigsWithNodeNames(source).flatMap(({ node, configured }) => {
     const entry = scores.find((candidate) => candidate.node === node);
     const { from, value } = configured.priority;
     if (following) {
@@ -87,7 +95,7 @@ function assignPriorityOutcomes(
     const reason = `Location score ${entry?.score} of ${id} on ${node}.${owner}`;
     if (!clamps)
       return assignOutcome([from], entry?.score === entry?.priority ? 'exact' : 'equivalent', reason);
-    const wayOut = `No action is needed if the node with the higher score may win. To get the same behaviour as in Keepalived, ${suggestPriorityRangeFix(trackingOf(source).effects)}, and translate again.`;
+    const wayOut = `No action is needed if the node with the higher score may win. To get the same behaviour as in Keepalived, ${suggestPriorityRangeFix(getEffectiveTracking(source).effects)}, and translate again.`;
     return assignOutcome([from], 'approximate', `${reason} ${clampReason}`, wayOut);
   });
 }
@@ -126,15 +134,17 @@ function reportDifferingPriorities(group: MovingGroup): Diagnostic[] {
  * as equal, but their scores in Pacemaker still differ.
  */
 function reportPriorityOutOfRange({ nodes, source }: MovingGroup): Diagnostic[] {
-  const { effects } = trackingOf(source);
+  const { effects } = getEffectiveTracking(source);
   const adjustments = new Map(nodes.map((node) => [node, computeWeightRange(effects, node)]));
-  const ranges = membersOf(source).flatMap(({ node, configured: { priority: base, directive } }) => {
-    const { lowest = 0, highest = 0 } = adjustments.get(node) ?? {};
-    const at = (base.from ?? directive).directive.span;
-    return base.value < ownerPriority
-      ? [{ at, below: 1 - base.value - lowest, above: base.value + highest - 254 }]
-      : [];
-  });
+  const ranges = listInstanceConfigsWithNodeNames(source).flatMap(
+    ({ node, configured: { priority: base, directive } }) => {
+      const { lowest = 0, highest = 0 } = adjustments.get(node) ?? {};
+      const at = (base.from ?? directive).directive.span;
+      return base.value < ownerPriority
+        ? [{ at, below: 1 - base.value - lowest, above: base.value + highest - 254 }]
+        : [];
+    },
+  );
   // A priority limit (1 or 254) matters only if weights can take one node beyond the limit, and another node at least
   // to the limit.
   const meeting = (['below', 'above'] as const)

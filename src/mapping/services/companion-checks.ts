@@ -5,19 +5,21 @@ import { companionFindings } from '../../companion/findings.ts';
 import type { Parameter } from '../../companion/parameters.ts';
 import type { Service } from '../../companion/services.ts';
 import type { Located } from '../../companion/shape.ts';
-import { addressKey, parseIpAddress } from '../../keepalived/words/ip-address.ts';
+import { parseIpAddress, toIpAddressKey } from '../../keepalived/words/ip-address.ts';
 import type { PlanNode, Primitive } from '../../plan/plan.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { findGroupByName } from '../model/named-groups.ts';
 import { dataAgents, parseSystemdUnit, sharedTypes } from '../model/placed-service.ts';
-import { buildResources, reportDuplicateFsids } from './service-resources.ts';
+import { buildServiceResources, reportDuplicateFsids } from './service-resources.ts';
 
 /**
  * Finds cycles of names that wait for each other, and returns the steps of each cycle. A name appears in at most one
  * cycle, so an overlapping cycle is found only after the first has been fixed.
  * @param waits maps each name to the names that it waits for, with their source locations
  */
-export function findCycles(waits: ReadonlyMap<string, readonly Located<string>[]>): Located<string>[][] {
+export function findDependencyCycles(
+  waits: ReadonlyMap<string, readonly Located<string>[]>,
+): Located<string>[][] {
   const circles: Located<string>[][] = [];
   const told = new Set<string>();
   const done = new Set<string>();
@@ -36,7 +38,10 @@ export function findCycles(waits: ReadonlyMap<string, readonly Located<string>[]
 }
 
 /** Reports the node addresses in kp2pcm.yaml that cannot be used, or will not be used, as Corosync links. */
-export function checkLinks({ nodes: told }: Companion, nodes: readonly PlanNode[]): Diagnostic[] {
+export function checkCorosyncLinkAddresses(
+  { nodes: told }: Companion,
+  nodes: readonly PlanNode[],
+): Diagnostic[] {
   const links = Math.min(...nodes.map(({ addresses }) => addresses.length));
   const short = nodes.find(({ addresses }) => addresses.length <= links)?.name ?? '';
   const seen = new Map<string, string>();
@@ -44,7 +49,7 @@ export function checkLinks({ nodes: told }: Companion, nodes: readonly PlanNode[
     addresses.flatMap(({ value, at }, index) => {
       const parsed = parseIpAddress(value);
       // IP addresses are compared by value, and host names are compared as written.
-      const key = parsed ? addressKey(parsed) : value;
+      const key = parsed ? toIpAddressKey(parsed) : value;
       const other = seen.get(key);
       seen.set(key, name.value);
       const across = nodes
@@ -97,15 +102,15 @@ function reportConflictingServices(
     // Services are compared without their names. The placeholder of a secret contains the name, so equal parameters
     // would otherwise look different.
     const nameless = { ...service, name: { ...service.name, value: '' } };
-    const uses = buildResources(nameless, [], '').primitives.flatMap(listExclusiveUses);
+    const uses = buildServiceResources(nameless, [], '').primitives.flatMap(listUnshareableUnitsAndStorage);
     const found = uses.flatMap(({ words, key = words, detail, help, onlyApart }) => {
       const first = known.get(key);
-      if (!first || (onlyApart && areInSameGroup(first, service, groups))) return [];
+      if (!first || (onlyApart && areInSameResourceGroup(first, service, groups))) return [];
       return report(key.startsWith('unit ') ? companionFindings.unitTwice : companionFindings.usedTwice, {
         summary: `${first.name.value} already ${words}`,
         detail,
-        at: findSourceLocation(service),
-        notes: [{ text: 'the first service is here', at: findSourceLocation(first) }],
+        at: findServiceSourceLocation(service),
+        notes: [{ text: 'the first service is here', at: findServiceSourceLocation(first) }],
         help,
       });
     });
@@ -114,25 +119,29 @@ function reportConflictingServices(
   });
 }
 
-function areInSameGroup({ place }: Service, { place: other }: Service, groups: readonly MovingGroup[]) {
+function areInSameResourceGroup(
+  { place }: Service,
+  { place: other }: Service,
+  groups: readonly MovingGroup[],
+) {
   if (place.kind !== 'follows' || other.kind !== 'follows') return false;
   return findGroupByName(groups, place.instance.value) === findGroupByName(groups, other.instance.value);
 }
 
-function findSourceLocation({ name, what }: Service) {
+function findServiceSourceLocation({ name, what }: Service) {
   return what.kind === 'agent' ? what.agent.at : name.at;
 }
 
 const oneClone = 'merge them into one service with clone: true, and list every instance under needed-by';
 
-function listExclusiveUses({ agent, attributes }: Primitive): Use[] {
+function listUnshareableUnitsAndStorage({ agent, attributes }: Primitive): Use[] {
   const unit = parseSystemdUnit(agent);
   return [
     unit === undefined ? [] : { key: `unit ${unit}`, words: `runs ${agent}`, help: oneClone },
-    identifyExclusiveServer(unit === undefined ? agent : `unit ${unit}`, attributes),
+    identifyOncePerNodeServer(unit === undefined ? agent : `unit ${unit}`, attributes),
     agent === 'ocf:heartbeat:Filesystem'
-      ? identifyMountUses(attributes)
-      : identifyExclusiveData(agent, attributes),
+      ? identifyMountedDiskAndDirectory(attributes)
+      : identifyUnshareableDataStore(agent, attributes),
   ].flat();
 }
 
@@ -143,7 +152,7 @@ const usualApache = /^\/etc\/(?:httpd\/conf\/httpd|apache2\/(?:apache2|httpd))\.
  * Recognises a server of which a node can run only one copy: the NFS server, or nginx or Apache with a given
  * configuration file. Two web servers with the same configuration would share one PID file.
  */
-function identifyExclusiveServer(program: string, { configfile = '' }: Primitive['attributes']): Use | [] {
+function identifyOncePerNodeServer(program: string, { configfile = '' }: Primitive['attributes']): Use | [] {
   if (/^(?:ocf:heartbeat:nfsserver|unit nfs-(?:(?:kernel-)?server|ganesha))$/.test(program))
     return {
       words: 'runs the NFS server',
@@ -167,7 +176,7 @@ function identifyExclusiveServer(program: string, { configfile = '' }: Primitive
  * Returns the disk and the directory that a mount uses. A disk may be mounted twice on one node but not on two nodes. A
  * directory can hold only one mount.
  */
-function identifyMountUses({
+function identifyMountedDiskAndDirectory({
   device = '',
   directory = '',
   fstype = '',
@@ -194,7 +203,7 @@ function identifyMountUses({
  * Identifies the data that a database, volume group or virtual machine uses. The same agent with the same parameters
  * opens the same data.
  */
-function identifyExclusiveData(agent: string, attributes: Primitive['attributes']): Use | [] {
+function identifyUnshareableDataStore(agent: string, attributes: Primitive['attributes']): Use | [] {
   if (!dataAgents.test(agent) || agent === 'ocf:heartbeat:nfsserver') return [];
   return {
     key: JSON.stringify([agent, Object.entries(attributes).sort()]),
@@ -205,7 +214,10 @@ function identifyExclusiveData(agent: string, attributes: Primitive['attributes'
 }
 
 /** Reports the services in kp2pcm.yaml that the cluster cannot run as they are defined. */
-export function checkServices({ services }: Companion, groups: readonly MovingGroup[]): Diagnostic[] {
+export function validateServiceDefinitions(
+  { services }: Companion,
+  groups: readonly MovingGroup[],
+): Diagnostic[] {
   const used = reportConflictingServices(services, groups);
   return [
     ...used,
@@ -225,7 +237,7 @@ function reportStartOrderCycles(services: readonly Service[]): Diagnostic[] {
   const waits = new Map(
     services.map(({ name, place }) => [name.value, place.kind === 'clone' ? place.after : []]),
   );
-  return findCycles(waits).map((circle) => {
+  return findDependencyCycles(waits).map((circle) => {
     const names = circle.map(({ value }) => value);
     return report(companionFindings.waitsInCircle, {
       summary:

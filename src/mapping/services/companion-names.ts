@@ -1,17 +1,17 @@
-import { similarWord } from '../../../grammar/directives/index.ts';
+import { findSimilarName } from '../../../grammar/directives/index.ts';
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
-import { groupedBy } from '../../../grammar/source/grouped.ts';
+import { groupByKey } from '../../../grammar/source/grouped.ts';
 import type { Companion } from '../../companion/companion.ts';
 import { companionFindings } from '../../companion/findings.ts';
 import type { NeededBy } from '../../companion/services.ts';
 import type { Located } from '../../companion/shape.ts';
 import type { PlanBody, Resource } from '../../plan/plan.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
-import { groupDependentsByResourceGroup } from '../model/named-groups.ts';
-import { trackingOf } from '../model/tracking.ts';
+import { groupNeededByListByResourceGroup } from '../model/named-groups.ts';
+import { getEffectiveTracking } from '../model/tracking.ts';
 
 /** Reports the names in kp2pcm.yaml that refer to nothing, and the names that are used twice. */
-export function checkNames(
+export function reportUnknownAndDuplicateNames(
   companion: Companion,
   groups: readonly MovingGroup[],
   plan: PlanBody,
@@ -23,7 +23,7 @@ export function checkNames(
   const clones = services.filter(({ place }) => place.kind === 'clone').map(({ name }) => name.value);
   const nodes = plan.nodes.map(({ name }) => name);
   const checks = groups.flatMap(({ source }) =>
-    trackingOf(source).effects.flatMap(({ kind, name }) => (kind === 'script' ? [name] : [])),
+    getEffectiveTracking(source).effects.flatMap(({ kind, name }) => (kind === 'script' ? [name] : [])),
   );
   const deviceNames = devices.map(({ name }) => name.value);
   return [
@@ -31,30 +31,34 @@ export function checkNames(
       ...companion.nodes.map(({ name }) => name),
       ...devices.flatMap((device) => device.nodes.map(({ node }) => node)),
       ...levels.map(({ node }) => node),
-    ].flatMap(createUnknownNameCheck('node', nodes)),
-    ...(companion.instances ?? []).map(({ name }) => name).flatMap(createUnknownNameCheck('instance', names)),
+    ].flatMap(createUnknownNameReporter('node', nodes)),
+    ...(companion.instances ?? [])
+      .map(({ name }) => name)
+      .flatMap(createUnknownNameReporter('instance', names)),
     ...(companion.checks ?? [])
       .map(({ name }) => name)
-      .flatMap(createUnknownNameCheck('tracked vrrp_script', checks)),
+      .flatMap(createUnknownNameReporter('tracked vrrp_script', checks)),
     ...levels
       .flatMap((entry) => entry.levels.flat())
-      .flatMap(createUnknownNameCheck('fencing device', deviceNames)),
+      .flatMap(createUnknownNameReporter('fencing device', deviceNames)),
     ...services.flatMap(({ place }) => {
-      if (place.kind === 'follows') return createUnknownNameCheck('instance', names)(place.instance);
+      if (place.kind === 'follows') return createUnknownNameReporter('instance', names)(place.instance);
       return [
-        ...place.neededBy.map(({ instance }) => instance).flatMap(createUnknownNameCheck('instance', names)),
-        ...place.after.flatMap(createUnknownNameCheck('instance or clone', [...names, ...clones])),
-        ...reportConflictingScores(place.neededBy, groups),
+        ...place.neededBy
+          .map(({ instance }) => instance)
+          .flatMap(createUnknownNameReporter('instance', names)),
+        ...place.after.flatMap(createUnknownNameReporter('instance or clone', [...names, ...clones])),
+        ...reportConflictingColocationScores(place.neededBy, groups),
       ];
     }),
-    ...reportTakenNames([...devices, ...services], groups, plan.resources),
+    ...reportResourceIdCollisions([...devices, ...services], groups, plan.resources),
   ];
 }
 
-function createUnknownNameCheck(what: string, known: readonly string[]) {
+function createUnknownNameReporter(what: string, known: readonly string[]) {
   return ({ value, at }: Located<string>) => {
     if (known.includes(value)) return [];
-    const near = similarWord(value, known);
+    const near = findSimilarName(value, known);
     const list = known.length === 0 ? undefined : `known names: ${[...new Set(known)].join(', ')}`;
     return report(companionFindings.unknownName, {
       summary: `there is no ${what} '${value}'`,
@@ -65,11 +69,11 @@ function createUnknownNameCheck(what: string, known: readonly string[]) {
   };
 }
 
-function reportConflictingScores(
+function reportConflictingColocationScores(
   neededBy: readonly NeededBy[],
   groups: readonly MovingGroup[],
 ): Diagnostic[] {
-  return groupDependentsByResourceGroup(neededBy, groups).flatMap(({ needed }) =>
+  return groupNeededByListByResourceGroup(neededBy, groups).flatMap(({ needed }) =>
     needed.flatMap(({ instance, score }, place) => {
       const other = needed.slice(0, place).find((earlier) => earlier.score !== score);
       if (!other) return [];
@@ -87,7 +91,7 @@ function reportConflictingScores(
  * Reports each service or fencing device in kp2pcm.yaml whose name is already a resource ID, ignoring case. IDs that
  * are derived from the name, such as `web-clone` for `web`, are checked too.
  */
-function reportTakenNames(
+function reportResourceIdCollisions(
   named: readonly { readonly name: Located<string> }[],
   groups: readonly MovingGroup[],
   resources: readonly Resource[],
@@ -97,7 +101,7 @@ function reportTakenNames(
     taken.set(id.toLowerCase(), 'an instance');
     for (const address of addresses) taken.set(address.id.toLowerCase(), 'a VIP');
   }
-  const ids = groupedBy(resources, ({ id }) => id.toLowerCase());
+  const ids = groupByKey(resources, ({ id }) => id.toLowerCase());
   const twice = [...ids].flatMap(([id, same]) => (same.length > 1 ? [id] : []));
   return named.flatMap(({ name: { value, at } }) => {
     const name = value.toLowerCase();

@@ -1,22 +1,22 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
-import { groupedBy } from '../../../grammar/source/grouped.ts';
+import { groupByKey } from '../../../grammar/source/grouped.ts';
 import { companionFindings } from '../../companion/findings.ts';
 import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
-import { buildOutcome, type FateInWords } from '../../plan/plan.ts';
+import { buildDirectiveOutcome, type FateInWords } from '../../plan/plan.ts';
 import { type Contribution, formatNodeNames, type RuleOutcome } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { formatServiceName } from '../model/placed-service.ts';
 import {
   type AskedService,
+  buildTrackedObjectKey,
   listNotifyScriptFiles,
   type SettledServices,
-  trackedObjectKey,
 } from '../model/settled-services.ts';
 import type { Rule } from '../rule.ts';
-import { assignDefinitionOutcomes, assignEntryLineOutcomes } from '../tracking/check-rule.ts';
-import { findCycles } from './companion-checks.ts';
-import { buildServiceColocations, buildServiceContributions } from './service.ts';
+import { explainCheckBlockTranslation, explainTrackEntryTranslation } from '../tracking/check-rule.ts';
+import { findDependencyCycles } from './companion-checks.ts';
+import { buildServiceColocations, translateServiceToResources } from './service.ts';
 
 interface ServiceWords {
   readonly id: string;
@@ -38,13 +38,13 @@ interface ServiceWords {
  * Records for the report what becomes of each line of a vrrp_script or vrrp_track_process block, when a Pacemaker
  * resource for the checked service replaces that block.
  */
-function assignServiceOutcomes(
+function explainCheckReplacedByService(
   definitions: readonly BoundDirective[],
   { id, unit, weight, interval, where = 'on every node', failing, left, patient }: ServiceWords,
 ): RuleOutcome[] {
   const counts = `A single failed monitor of ${id} counts as a failure. Pacemaker tries the service on that node again after 60 s.`;
   return definitions.flatMap((definition) =>
-    assignDefinitionOutcomes(definition, {
+    explainCheckBlockTranslation(definition, {
       fate: 'approximate',
       reason: `Pacemaker runs ${unit} ${where}, as the service ${id} of the cluster. It starts, restarts and stops the service, whereas the check only tested whether it was running.`,
       wayOut: left,
@@ -67,10 +67,10 @@ export const coveredCheck: Rule = {
     'a check that only tests a service that the cluster runs as a clone is replaced by a colocation constraint; the score comes from needed-by or, with --manage-services, from the weight',
   apply({ cluster, services: { asked, gone } }) {
     const replaced = asked.filter(({ becomes }) => becomes === 'needed-by');
-    return [...groupedBy(replaced, trackedObjectKey).values()].map((groups) => ({
+    return [...groupByKey(replaced, buildTrackedObjectKey).values()].map((groups) => ({
       outcomes: [
-        ...(gone.has(trackedObjectKey(groups[0])) ? assignCoveredDefinitionOutcomes(groups[0]) : []),
-        ...groups.flatMap(assignCoveredEntryOutcomes),
+        ...(gone.has(buildTrackedObjectKey(groups[0])) ? explainCheckBlockReplacedByClone(groups[0]) : []),
+        ...groups.flatMap(explainTrackEntriesAsColocation),
       ],
       diagnostics: [
         groups[0].service.found
@@ -81,7 +81,7 @@ export const coveredCheck: Rule = {
   },
 };
 
-function assignCoveredDefinitionOutcomes({ service, unit, definitions }: AskedService): RuleOutcome[] {
+function explainCheckBlockReplacedByClone({ service, unit, definitions }: AskedService): RuleOutcome[] {
   const id = service.name.value;
   const [leave, patient] = service.found
     ? [
@@ -92,7 +92,7 @@ function assignCoveredDefinitionOutcomes({ service, unit, definitions }: AskedSe
         `remove ${id} from kp2pcm.yaml and translate again`,
         `set migration-threshold in \`meta\` of ${id} in kp2pcm.yaml, and translate again`,
       ];
-  return assignServiceOutcomes(definitions, {
+  return explainCheckReplacedByService(definitions, {
     id,
     unit,
     weight: service.found
@@ -103,19 +103,19 @@ function assignCoveredDefinitionOutcomes({ service, unit, definitions }: AskedSe
   });
 }
 
-function assignCoveredEntryOutcomes({
+function explainTrackEntriesAsColocation({
   group,
   effects,
   service: { name, found },
   score,
   weight,
 }: AskedService): RuleOutcome[] {
-  const words = buildOutcome(
+  const words = buildDirectiveOutcome(
     score === weight ? 'equivalent' : 'approximate',
     `${group.id} is colocated with ${name.value}-clone, with the score ${score}${found ? '' : ', as set in kp2pcm.yaml'}.`,
     `In keepalived.conf, the check has ${weight === 'INFINITY' ? 'weight 0, which corresponds to the score INFINITY' : `the weight ${weight}`}. To keep the same effect, write that value under needed-by of ${name.value}.`,
   );
-  return effects.flatMap((effect) => assignEntryLineOutcomes(effect, group, words));
+  return effects.flatMap((effect) => explainTrackEntryTranslation(effect, group, words));
 }
 
 function reportCheckBecomesService(
@@ -126,7 +126,7 @@ function reportCheckBecomesService(
   const isGuess = idiom?.kind === 'service' && idiom.isGuess;
   return report(isGuess ? pacemakerFindings.unitGuessed : pacemakerFindings.serviceManaged, {
     summary: `${name} becomes the service ${unit}, ${isGuess ? 'whose name is taken from the process' : 'which the cluster starts and stops'}`,
-    detail: `Pacemaker runs systemd:${unit} on ${nodes}, so systemd must no longer start it.${tracked.map(({ group }) => describeScriptFiles(group, unit)).join('')}`,
+    detail: `Pacemaker runs systemd:${unit} on ${nodes}, so systemd must no longer start it.${tracked.map(({ group }) => suggestEditingNotifyScripts(group, unit)).join('')}`,
     at: definitions[0]?.directive.span,
     help: isGuess
       ? `verify the name of the unit with systemctl status ${unit} on ${nodes}, and disable it there. If the name is wrong, make the check test the right unit with systemctl is-active`
@@ -138,7 +138,7 @@ function reportCheckBecomesService(
  * Returns a sentence that asks the user to remove commands that stop or restart the systemd unit from the notify
  * scripts. The cluster still runs those scripts.
  */
-function describeScriptFiles(group: MovingGroup, unit: string): string {
+function suggestEditingNotifyScripts(group: MovingGroup, unit: string): string {
   const files = listNotifyScriptFiles(group);
   if (files.length === 0) return '';
   return ` Remove any command in ${files.join(' and ')} that stops or restarts ${unit}. If ${unit} should run on the active node only, make it a service in kp2pcm.yaml with follows: ${group.source.name} instead of a clone.`;
@@ -166,7 +166,7 @@ function reportCheckReplacedByClone(groups: readonly [AskedService, ...AskedServ
  * Warns that notify scripts will not be called when a service fails, because Pacemaker now monitors that service in
  * place of the Keepalived check.
  */
-function reportMissingNotification({ service, group, definitions }: AskedService): Diagnostic {
+function reportNotifyScriptsMissServiceFailure({ service, group, definitions }: AskedService): Diagnostic {
   const name = service.name.value;
   return report(pacemakerFindings.coveredNotTold, {
     summary: `the notify scripts and FIFOs of ${group.source.name} are not notified when ${name} fails`,
@@ -182,14 +182,14 @@ export const memberCheck: Rule = {
     'a check that only tests a service in the same resource group is not used for that group, because the cluster monitors the service',
   apply({ services: { asked, gone } }) {
     const distant = asked.filter(({ becomes }) => becomes === 'distant');
-    const needed = new Set(asked.filter(({ becomes }) => becomes === 'needed-by').map(trackedObjectKey));
+    const needed = new Set(asked.filter(({ becomes }) => becomes === 'needed-by').map(buildTrackedObjectKey));
     return [
       ...asked
         .filter(({ becomes }) => becomes === 'member')
         .map((object) =>
           replaceCheckWithGroupMember(
             object,
-            gone.has(trackedObjectKey(object)) && !needed.has(trackedObjectKey(object)),
+            gone.has(buildTrackedObjectKey(object)) && !needed.has(buildTrackedObjectKey(object)),
           ),
         ),
       ...distant.map(reportCheckOfSingleNodeService),
@@ -199,7 +199,7 @@ export const memberCheck: Rule = {
 };
 
 /** Returns the instruction for turning a service into a clone in kp2pcm.yaml, so that it runs on every node. */
-function describeHowToClone({ service: { name, what, found }, unit }: AskedService): string {
+function describeHowToCloneService({ service: { name, what, found }, unit }: AskedService): string {
   if (found)
     return `remove ${unit} from the notify scripts and make it a service in kp2pcm.yaml with \`clone: true\``;
   if (what.kind === 'ganesha')
@@ -209,8 +209,8 @@ function describeHowToClone({ service: { name, what, found }, unit }: AskedServi
     : `replace \`follows\` with \`clone: true\` for ${name.value} in kp2pcm.yaml`;
 }
 
-function describeDefaultNfsInterval(id: string): FateInWords {
-  return buildOutcome(
+function describeDefaultNfsMonitorInterval(id: string): FateInWords {
+  return buildDirectiveOutcome(
     'approximate',
     `Pacemaker monitors ${id}-server every 10 s, the usual interval of its agent.`,
     `No action is needed unless a failure must be noticed sooner. In that case, run \`pcs resource update ${id}-server op monitor interval=5s\`.`,
@@ -228,20 +228,20 @@ function replaceCheckWithGroupMember(found: AskedService, isSpeaking: boolean): 
   const { place, what } = service;
   const startsFirst = place.kind === 'follows' && place.start === 'before' && what.kind !== 'ganesha';
   const withoutService = startsFirst ? 'the VIPs are down too' : 'the VIPs stay up without it';
-  const entry = buildOutcome('approximate', `${id} is a member of ${group.id}. ${failing}`, patient);
+  const entry = buildDirectiveOutcome('approximate', `${id} is a member of ${group.id}. ${failing}`, patient);
   return {
     outcomes: [
-      ...assignServiceOutcomes(isSpeaking ? definitions : [], {
+      ...explainCheckReplacedByService(isSpeaking ? definitions : [], {
         id,
         unit,
         weight: `No weight is needed, because ${id} runs on the node that holds the VIPs.`,
         where: `together with the VIPs of ${instance}`,
-        interval: what.kind === 'nfs' ? describeDefaultNfsInterval(id) : undefined,
+        interval: what.kind === 'nfs' ? describeDefaultNfsMonitorInterval(id) : undefined,
         failing,
-        left: `If ${unit} should run on every node, ${describeHowToClone(found)}. Add \`needed-by: ${instance}\`, and translate again.`,
+        left: `If ${unit} should run on every node, ${describeHowToCloneService(found)}. Add \`needed-by: ${instance}\`, and translate again.`,
         patient,
       }),
-      ...effects.flatMap((effect) => assignEntryLineOutcomes(effect, group, entry)),
+      ...effects.flatMap((effect) => explainTrackEntryTranslation(effect, group, entry)),
     ],
     diagnostics: [
       report(pacemakerFindings.checkCovered, {
@@ -249,7 +249,7 @@ function replaceCheckWithGroupMember(found: AskedService, isSpeaking: boolean): 
         detail: `The check is no longer used for ${instance}, because Pacemaker monitors ${id} itself on the node that holds the VIPs. ${failing} If no node can run ${id}, ${withoutService}.`,
         at: definitions[0]?.directive.span,
       }),
-      ...(isTold ? [reportMissingNotification(found)] : []),
+      ...(isTold ? [reportNotifyScriptsMissServiceFailure(found)] : []),
     ],
   };
 }
@@ -262,8 +262,8 @@ function reportCheckOfSingleNodeService(found: AskedService): Contribution {
   const isHard = effects.some(({ weight }) => weight === 0);
   const drawn = `${instance} ${isHard ? 'can only run' : 'prefers to run'}`;
   const asks = `${name} ${isGuess ? 'seems to test' : 'tests'}`;
-  const clone = describeHowToClone(found).replace(/^./, (first) => first.toUpperCase());
-  const entry = buildOutcome(
+  const clone = describeHowToCloneService(found).replace(/^./, (first) => first.toUpperCase());
+  const entry = buildDirectiveOutcome(
     'approximate',
     `This becomes location rules of ${group.id}, as for any check. But ${asks} ${id}, which runs only where ${place} is active${isOwn ? '' : `, so ${drawn} there too`}. With Keepalived, ${id} ran on every node.`,
     `${clone}. List the instances that need it under \`needed-by\`${isOwn ? `. Or remove ${name} from ${instance}, because the cluster monitors ${id} itself` : ''}. Then translate again.`,
@@ -271,7 +271,7 @@ function reportCheckOfSingleNodeService(found: AskedService): Contribution {
   const nowhere = `The VIPs of ${instance} may only run where ${id} runs, and ${id} only starts where the VIPs are. Neither can therefore move to another node.`;
   const better = 'With this weight, the active node always has an advantage over the others.';
   return {
-    outcomes: effects.flatMap((effect) => assignEntryLineOutcomes(effect, group, entry)),
+    outcomes: effects.flatMap((effect) => explainTrackEntryTranslation(effect, group, entry)),
     diagnostics: [
       report(pacemakerFindings.checkOfFollowing, {
         summary: `${asks} ${id} on every node, but that service runs only where ${place} is active`,
@@ -294,7 +294,7 @@ function reportMutuallyWaitingInstances(distant: readonly AskedService[]): Diagn
     const at = effects.find(({ weight }) => weight === 0)?.from[0]?.directive.span;
     return isGuess || !at ? [] : [{ name: group.source.name, value: home.source.name, at }];
   });
-  return findCycles(groupedBy(waits, ({ name }) => name)).map((circle) => {
+  return findDependencyCycles(groupByKey(waits, ({ name }) => name)).map((circle) => {
     const names = circle.map(({ value }) => value);
     return report(companionFindings.waitsInCircle, {
       summary: `${names.join(' and ')} wait for each other’s services`,
@@ -318,12 +318,12 @@ export const managedService: Rule = {
   apply(context) {
     const { all, staying } = context.services;
     const own = all.filter(({ found }) => found?.origin.rule === name);
-    const needing = groupedBy(
+    const needing = groupByKey(
       own.flatMap(buildServiceColocations),
       ({ colocations }) => colocations[0]?.resource,
     );
     return [
-      ...own.flatMap((placed) => buildServiceContributions(placed, context)),
+      ...own.flatMap((placed) => translateServiceToResources(placed, context)),
       ...context.groups.flatMap(({ id }) => needing.get(id) ?? []),
       { diagnostics: staying.map(reportUnreplacedCheck) },
     ];

@@ -1,14 +1,14 @@
 import { type Diagnostic, type Finding, report } from '../../../grammar/source/diagnostic.ts';
-import { groupedBy } from '../../../grammar/source/grouped.ts';
+import { groupByKey } from '../../../grammar/source/grouped.ts';
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
 import type { ActingScript, NodeConfiguration, NotifyScript } from '../../keepalived/node-configuration.ts';
-import { scriptFileOf } from '../../keepalived/tracking/keepalived-calls.ts';
-import { lineOf, type ManualStep } from '../../plan/plan.ts';
+import { findCustomScriptPath } from '../../keepalived/tracking/keepalived-calls.ts';
+import { formatFileAndLine, type ManualStep } from '../../plan/plan.ts';
 import {
   assignOutcome,
   type Contribution,
   formatNodeNames,
-  placesOf,
+  listSourcePositions,
   type RuleOutcome,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
@@ -16,9 +16,9 @@ import type { MovingGroup } from '../model/moving-group.ts';
 import { formatServiceName, type PlacedService } from '../model/placed-service.ts';
 import { type CalledService, listNotifyScripts } from '../model/settled-services.ts';
 import type { Rule, RuleContext } from '../rule.ts';
-import { buildServiceContributions } from './service.ts';
-import { buildResources } from './service-resources.ts';
-import { reportStorage } from './storage-messages.ts';
+import { translateServiceToResources } from './service.ts';
+import { buildServiceResources } from './service-resources.ts';
+import { reportStorageInNotifyScripts } from './storage-messages.ts';
 
 const name = 'notified-service';
 
@@ -29,14 +29,14 @@ export const notifiedService: Rule = {
   apply(context) {
     const own = context.services.all.filter(({ found }) => found?.origin.rule === name);
     return [
-      ...own.flatMap((placed) => buildServiceContributions(placed, context)),
-      { diagnostics: context.options.manageServices ? reportRemainingStartScripts(context) : [] },
+      ...own.flatMap((placed) => translateServiceToResources(placed, context)),
+      { diagnostics: context.options.manageServices ? reportServicesStillStartedByScripts(context) : [] },
     ];
   },
 };
 
 /** Returns what the report says about a notify script that is replaced by a Pacemaker resource for its service. */
-function assignReplacedScriptOutcome({
+function explainNotifyScriptReplacedByService({
   script,
   call,
   service,
@@ -64,14 +64,14 @@ function assignReplacedScriptOutcome({
  * Reports each service that a notify script still starts, although --manage-services was given. Scripts that already
  * have their own message are skipped.
  */
-function reportRemainingStartScripts({ groups, services }: RuleContext): Diagnostic[] {
+function reportServicesStillStartedByScripts({ groups, services }: RuleContext): Diagnostic[] {
   const own = new Set(services.all.flatMap(({ units, found }) => (found ? [] : units)));
   const starting = groups.flatMap((group) =>
     listNotifyScripts(group).flatMap(({ script, call }) =>
       script.event === 'master' && call?.verb === 'start' ? [{ script, unit: call.unit, group }] : [],
     ),
   );
-  return [...groupedBy(starting, ({ unit }) => unit)].flatMap(([unit, [{ script, group }]]) => {
+  return [...groupByKey(starting, ({ unit }) => unit)].flatMap(([unit, [{ script, group }]]) => {
     if (services.called.some((call) => call.script === script && (call.isLeft || call.isAgainst))) return [];
     const check = services.waitingFor(unit, group.id)?.name;
     const [detail, help] = own.has(unit)
@@ -110,21 +110,21 @@ export const coveredScript: Rule = {
     const replaced = called.filter(({ isLeft }) => isLeft);
     const against = called.filter(({ isAgainst }) => isAgainst);
     // Nodes may share one keepalived.conf. Group the notify scripts by source line, so that each line is reported once.
-    const lines = groupedBy(against, ({ script }) => lineOf(script.from.directive.span));
+    const lines = groupByKey(against, ({ script }) => formatFileAndLine(script.from.directive.span));
     const starts = {
-      outcomes: replaced.flatMap(assignReplacedScriptOutcome),
+      outcomes: replaced.flatMap(explainNotifyScriptReplacedByService),
       diagnostics: [
-        ...[...groupedBy(replaced, ({ service }) => service).values()].map(([first]) =>
-          reportReplacedScripts(first, formatNodeNames(first.group.nodes, cluster)),
+        ...[...groupByKey(replaced, ({ service }) => service).values()].map(([first]) =>
+          reportNotifyScriptsReplacedByService(first, formatNodeNames(first.group.nodes, cluster)),
         ),
-        ...[...lines.values()].map(([first]) => reportConflictingScript(first)),
+        ...[...lines.values()].map(([first]) => reportScriptConflictingWithService(first)),
       ],
     };
-    return [starts, reportStorage(context)];
+    return [starts, reportStorageInNotifyScripts(context)];
   },
 };
 
-function reportReplacedScripts(
+function reportNotifyScriptsReplacedByService(
   { script, call, service: { name }, group }: CalledService,
   nodes: string,
 ): Diagnostic {
@@ -136,7 +136,7 @@ function reportReplacedScripts(
   });
 }
 
-function reportConflictingScript({
+function reportScriptConflictingWithService({
   script,
   call,
   service: { name, place },
@@ -160,7 +160,7 @@ export const serviceInScript: Rule = {
     'a notify script that may manage the same service or disk as a service in kp2pcm.yaml runs unchanged, with a warning',
   apply({ groups, services: { all, replaced } }) {
     const services = all.flatMap((service) =>
-      service.found ? [] : [{ service, words: listServiceIdentifiers(service) }],
+      service.found ? [] : [{ service, words: listServiceUnitsAndPaths(service) }],
     );
     const names = all.map(({ name }) => name.value);
     if (names.length === 0) return [];
@@ -177,16 +177,16 @@ export const serviceInScript: Rule = {
           return word === undefined ? [] : [{ script, word, service }];
         });
       });
-      const inFiles = scripts.filter(({ argv }) => scriptFileOf(argv) !== undefined);
+      const inFiles = scripts.filter(({ argv }) => findCustomScriptPath(argv) !== undefined);
       const step: ManualStep = {
         title: `Remove ${names.join(', ')} from the notify scripts of ${group.source.name}`,
-        instruction: `Check ${[...new Set(inFiles.map(({ argv }) => scriptFileOf(argv)))].join(', ')} on every node. Remove all commands that start, stop or restart ${names.join(', ')}, or that mount or unmount a disk for it. Put them back before a rollback. The cluster does this work, and the scripts still run.`,
+        instruction: `Check ${[...new Set(inFiles.map(({ argv }) => findCustomScriptPath(argv)))].join(', ')} on every node. Remove all commands that start, stop or restart ${names.join(', ')}, or that mount or unmount a disk for it. Put them back before a rollback. The cluster does this work, and the scripts still run.`,
         when: 'before',
-        from: placesOf(inFiles.map(({ from }) => from)),
+        from: listSourcePositions(inFiles.map(({ from }) => from)),
       };
       return {
         manualSteps: inFiles.length > 0 ? [step] : [],
-        diagnostics: [...groupedBy(named, ({ service }) => service).values()].map((found) =>
+        diagnostics: [...groupByKey(named, ({ service }) => service).values()].map((found) =>
           reportServiceNamedInScript(group, found),
         ),
       };
@@ -222,8 +222,8 @@ function reportServiceNamedInScript(
 }
 
 /** Returns the words by which a script could refer to a service: its units, devices, directories and mount units. */
-function listServiceIdentifiers(service: PlacedService): string[] {
-  const paths = buildResources(service, [], '')
+function listServiceUnitsAndPaths(service: PlacedService): string[] {
+  const paths = buildServiceResources(service, [], '')
     .primitives.flatMap(({ attributes }) => [attributes['device'], attributes['directory']])
     .flatMap((word) => (word?.startsWith('/') ? normaliseUnitOrPath(word) : []));
   return [...service.units.map(normaliseUnitOrPath), ...paths, ...paths.map(toMountUnitName)];
@@ -253,12 +253,12 @@ export const keepalivedInScript: Rule = {
         // Keepalived. A failure of the resource then counts as a failure of that script.
         if (isReplaced && script.call?.verb !== 'stop') return [];
         const effective = isReplaced ? { ...script, call: { verb: 'stop' as const, fails: true } } : script;
-        const said = explainKeepalivedCommand(effective, configuration, cluster);
+        const said = explainScriptThatControlsKeepalived(effective, configuration, cluster);
         return said ? [{ ...script, said }] : [];
       }),
     );
     // All nodes usually have the same script, so equal warnings about it are merged into one.
-    const alike = groupedBy(found, ({ said, server, what }) => said.finding.code + (server ? '' : what));
+    const alike = groupByKey(found, ({ said, server, what }) => said.finding.code + (server ? '' : what));
     return [...alike.values()].map(reportScriptsThatControlKeepalived);
   },
 };
@@ -293,7 +293,7 @@ function reportScriptsThatControlKeepalived(
     title: `Change what ${what} does`,
     instruction: `This script ${does}${files.length > 0 ? ` (${files.join(', ')})` : ''}. ${effect} ${help[0]?.toUpperCase()}${help.slice(1)}.`,
     when: 'before',
-    from: placesOf(scripts.map((script) => script.from)),
+    from: listSourcePositions(scripts.map((script) => script.from)),
   };
   return { diagnostics: [diagnostic], manualSteps: [step] };
 }
@@ -330,7 +330,7 @@ const statusQueryMeaning: Meaning = {
   help: 'remove the check before the migration. It never caused a failover, because a stopped Keepalived runs no checks',
 };
 
-function explainKeepalivedCommand(
+function explainScriptThatControlsKeepalived(
   script: ActingScript,
   configuration: NodeConfiguration,
   cluster: FailoverCluster,
@@ -342,7 +342,7 @@ function explainKeepalivedCommand(
   const names = configuration.instances.map(({ name }) => name);
   if (names.length === 0) return undefined;
   const change = server
-    ? `track the server of each node in a vrrp_script${suggestEquivalentCheck(server)}`
+    ? `track the server of each node in a vrrp_script${suggestTrackScriptForRealServer(server)}`
     : check === undefined
       ? 'test the same condition in a vrrp_script that fails with exit 1'
       : 'let the script fail with exit 1 instead';
@@ -395,7 +395,7 @@ function explainCheckThatStopsKeepalived(
  * Suggests a vrrp_script command that replaces the TCP_CHECK of a real server. For other checks it returns general
  * advice.
  */
-function suggestEquivalentCheck({ checkers }: NonNullable<ActingScript['server']>): string {
+function suggestTrackScriptForRealServer({ checkers }: NonNullable<ActingScript['server']>): string {
   const [check] = checkers;
   if (check?.kind !== 'TCP_CHECK' || !check.connection.address) return ' with the same check';
   const { address, port } = check.connection;

@@ -1,18 +1,18 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
-import { groupedBy } from '../../../grammar/source/grouped.ts';
+import { groupByKey } from '../../../grammar/source/grouped.ts';
 import {
   after,
+  assumeAllServicesRunning,
   type Conditions,
   type Contender,
-  countedObjects,
   type ElectionGroup,
   effectivePriority,
+  listEffectiveTrackedObjects,
+  mapTrackedObjects,
   type StoppedService,
   settle,
   type TrackedObject,
   usualConditions,
-  withAllServices,
-  withTracked,
 } from '../../keepalived/election.ts';
 import { pacemakerFindings } from '../findings.ts';
 
@@ -35,23 +35,25 @@ export function reportChecksThatFailOnStandby(
     const found = group.contenders.flatMap(findChecksOfStoppedServices);
     if (found.length === 0) return [];
     const left = new Set(
-      inPacemaker(group).contenders.flatMap(findChecksOfStoppedServices).map(standbyCheckKey),
+      inPacemaker(group).contenders.flatMap(findChecksOfStoppedServices).map(formatTrackedObjectKey),
     );
-    return [...groupedBy(found, standbyCheckKey).values()].flatMap((checks) => {
+    return [...groupByKey(found, formatTrackedObjectKey).values()].flatMap((checks) => {
       const effect =
         checks[0].object.weight === 0
           ? describeBlockedTakeover(group, checks)
           : describeIneffectiveWeight(group, checks[0]);
-      return effect ? reportStandbyCheck(group, checks, effect, left.has(standbyCheckKey(checks[0]))) : [];
+      return effect
+        ? reportStandbyCheck(group, checks, effect, left.has(formatTrackedObjectKey(checks[0])))
+        : [];
     });
   });
 }
 
-const standbyCheckKey = ({ object: { kind, name } }: StandbyCheck) => `${kind} ${name}`;
+const formatTrackedObjectKey = ({ object: { kind, name } }: StandbyCheck) => `${kind} ${name}`;
 
 function findChecksOfStoppedServices(contender: Contender): StandbyCheck[] {
-  const objects = contender.members.flatMap((member) => countedObjects(contender, member));
-  return [...groupedBy(objects, ({ kind, name }) => `${kind} ${name}`).values()].flatMap(([object]) =>
+  const objects = contender.members.flatMap((member) => listEffectiveTrackedObjects(contender, member));
+  return [...groupByKey(objects, ({ kind, name }) => `${kind} ${name}`).values()].flatMap(([object]) =>
     object.stopped?.isOwn ? [{ node: contender.node, object, stopped: object.stopped }] : [],
   );
 }
@@ -104,7 +106,7 @@ function describeIneffectiveWeight(
   if (stopped.state !== 'backup') return undefined;
   // kp2pcm may only have guessed which service the check tests. The simulation treats the guess as a fact, and the
   // warning says that it is a guess.
-  const group = withTracked(given, (tracked) =>
+  const group = mapTrackedObjects(given, (tracked) =>
     tracked.map((one) =>
       one.stopped && one.name === object.name ? { ...one, stopped: { ...one.stopped, isGuess: false } } : one,
     ),
@@ -117,7 +119,7 @@ function describeIneffectiveWeight(
   const failed: Conditions = { ...running, ...(usual.stopped && { stopped: usual.stopped }) };
   const leaves = (election: ElectionGroup, conditions: Conditions) =>
     settle(election, conditions, usual.masters).some(({ masters }) => !masters.includes(index));
-  if (leaves(group, failed) || !leaves(withAllServices(group), running)) return undefined;
+  if (leaves(group, failed) || !leaves(assumeAllServicesRunning(group), running)) return undefined;
   const priorities = group.contenders.flatMap((contender) => {
     const [member] = contender.members;
     return member ? [`${contender.node} has ${effectivePriority(group, contender, member, failed)}`] : [];

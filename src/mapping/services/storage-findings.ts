@@ -1,7 +1,7 @@
-import { defineFindings } from '../../../grammar/source/diagnostic.ts';
+import { defineMessageTypes } from '../../../grammar/source/diagnostic.ts';
 
 /** Messages about disks and NFS servers that the scripts of a configuration manage. */
-export const storageFindings = defineFindings({
+export const storageFindings = defineMessageTypes({
   nfsServerFound: `KP500 note: the scripts check or control an NFS server
     The VIPs of this instance belong to an NFS server. A service with \`nfs\` in kp2pcm.yaml lets Pacemaker move the disk, the server, the exports and the locks of the clients with the VIPs. docs/nfs.md describes the migration.`,
   mountWithoutFencing: `KP501 warning: a notify script mounts a disk, and the cluster has no fencing

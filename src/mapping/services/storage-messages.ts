@@ -1,9 +1,9 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
-import { groupedBy } from '../../../grammar/source/grouped.ts';
+import { groupByKey } from '../../../grammar/source/grouped.ts';
 import { assignOutcome, type Contribution } from '../contribution.ts';
-import { findStorage, isSamePath } from '../model/found-storage.ts';
+import { findStorageManagedByScripts, isSamePath } from '../model/found-storage.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
-import { filesystemOf, type StorageScript } from '../model/storage-scripts.ts';
+import { getFilesystemOfService, type StorageScript } from '../model/storage-scripts.ts';
 import type { RuleContext } from '../rule.ts';
 import { isFencingEnabled } from '../rule.ts';
 import { storageFindings } from './storage-findings.ts';
@@ -12,7 +12,7 @@ import { storageFindings } from './storage-findings.ts';
  * Reports the disks and NFS servers that notify scripts manage. Also records which of these scripts are replaced by
  * Pacemaker resources.
  */
-export function reportStorage(context: RuleContext): Contribution {
+export function reportStorageInNotifyScripts(context: RuleContext): Contribution {
   const { storageScripts } = context.services;
   return {
     outcomes: storageScripts.flatMap(({ script, group, services }) =>
@@ -23,15 +23,15 @@ export function reportStorage(context: RuleContext): Contribution {
       ),
     ),
     diagnostics: [
-      ...[...groupedBy(storageScripts, ({ group }) => group).values()].map(([first]) =>
-        reportReplacedScripts(first),
+      ...[...groupByKey(storageScripts, ({ group }) => group).values()].map(([first]) =>
+        reportReplacedStorageScripts(first),
       ),
       ...context.groups.flatMap((group) => reportUnmanagedStorage(group, context)),
     ],
   };
 }
 
-function reportReplacedScripts({ script, group, services }: StorageScript): Diagnostic {
+function reportReplacedStorageScripts({ script, group, services }: StorageScript): Diagnostic {
   return report(storageFindings.storageScriptsReplaced, {
     summary: `kp2pcm.yaml replaces the notify scripts of ${group.source.name} that manage the storage of ${services.join(' and ')}`,
     detail: 'The cluster does not run these scripts. Leave them in keepalived.conf for a rollback.',
@@ -42,8 +42,8 @@ function reportReplacedScripts({ script, group, services }: StorageScript): Diag
 function reportUnmanagedStorage(group: MovingGroup, context: RuleContext): Diagnostic[] {
   const { name } = group.source;
   const { all } = context.services;
-  const { disks, nfsLine } = findStorage(group, context.cluster);
-  const managed = all.flatMap((service) => filesystemOf(service) ?? []);
+  const { disks, nfsLine } = findStorageManagedByScripts(group, context.cluster);
+  const managed = all.flatMap((service) => getFilesystemOfService(service) ?? []);
   const unmanaged = disks.filter((disk) =>
     managed.every(
       ({ device, directory }) => device !== disk.device && !isSamePath(directory, disk.directory),

@@ -1,7 +1,7 @@
 import type { NodeConfiguration } from '../../keepalived/node-configuration.ts';
 import type { PlanFile } from '../../plan/plan.ts';
 import { quoteForSystemd } from '../../shell/quote-text.ts';
-import { assignOutcome, findGlobalLines, type RuleOutcome } from '../contribution.ts';
+import { assignOutcome, findGlobalDefsLines, type RuleOutcome } from '../contribution.ts';
 import type { Rule } from '../rule.ts';
 
 export const processScripts: Rule = {
@@ -11,15 +11,15 @@ export const processScripts: Rule = {
   apply({ cluster }) {
     const { configurations, nodes } = cluster;
     const own = configurations.flatMap((configuration) =>
-      buildDropIn(configuration).map((file) => ({ node: configuration.node, ...file })),
+      buildPacemakerDropIn(configuration).map((file) => ({ node: configuration.node, ...file })),
     );
     const isShared = own.length === nodes.length && own.every(({ content }) => content === own[0]?.content);
     return {
       // If every node gets the same systemd drop-in, the plan lists the drop-in only once.
-      files: isShared ? configurations.slice(0, 1).flatMap(buildDropIn) : own,
+      files: isShared ? configurations.slice(0, 1).flatMap(buildPacemakerDropIn) : own,
       outcomes: cluster.configurations.flatMap((node) => [
-        ...assignProcessScriptOutcomes(node),
-        ...assignDelayOutcomes(node),
+        ...explainStartupAndShutdownScripts(node),
+        ...explainStartupDelayTranslation(node),
       ]),
     };
   },
@@ -34,7 +34,7 @@ const unitTimeoutSeconds = 60;
  * Returns the systemd drop-in for pacemaker.service on one node, or nothing if the node needs none. A startup delay
  * postpones only Pacemaker: the node already counts towards the quorum, but no resource starts on it.
  */
-function buildDropIn({ globals }: NodeConfiguration): PlanFile[] {
+function buildPacemakerDropIn({ globals }: NodeConfiguration): PlanFile[] {
   const { startupScript, shutdownScript } = globals;
   const delay = Math.ceil(globals.startupDelayMs.value / 1000);
   const afterBoot = Math.ceil(globals.delayAfterBootMs.value / 1000);
@@ -62,7 +62,7 @@ function buildDropIn({ globals }: NodeConfiguration): PlanFile[] {
   return [{ path: dropInPath, mode: '0644', content, why }];
 }
 
-function assignDelayOutcomes({ globals }: NodeConfiguration): RuleOutcome[] {
+function explainStartupDelayTranslation({ globals }: NodeConfiguration): RuleOutcome[] {
   const reason = `A drop-in for pacemaker.service on this node (${dropInPath}) delays the start of Pacemaker by the same time. During the delay, the node is a member of the cluster but takes no VIP.`;
   return [globals.startupDelayMs, globals.delayAfterBootMs].flatMap(({ value, from }) =>
     value > 0
@@ -86,11 +86,11 @@ function formatScriptCommand(script: NonNullable<NodeConfiguration['globals']['s
   return words.map((word) => (/^[\w./-]+$/.test(word) ? word : quoteForSystemd(word))).join(' ');
 }
 
-function assignProcessScriptOutcomes(configuration: NodeConfiguration): RuleOutcome[] {
+function explainStartupAndShutdownScripts(configuration: NodeConfiguration): RuleOutcome[] {
   const { globals } = configuration;
   return (['startup', 'shutdown'] as const).flatMap((when) => {
     const script = when === 'startup' ? globals.startupScript : globals.shutdownScript;
-    const timeouts = findGlobalLines(configuration, `${when}_script_timeout`);
+    const timeouts = findGlobalDefsLines(configuration, `${when}_script_timeout`);
     if (!script) return assignOutcome(timeouts, 'not-needed', 'There is no script for this timeout.');
     const moment = when === 'startup' ? 'before Pacemaker starts' : 'after Pacemaker has stopped';
     const reason = `A drop-in for pacemaker.service on this node (${dropInPath}) runs the script ${moment}, with the same timeout.`;

@@ -1,44 +1,49 @@
 import { compareText, type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
-import { groupedBy } from '../../../grammar/source/grouped.ts';
+import { groupByKey } from '../../../grammar/source/grouped.ts';
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
 import type { VrrpScript } from '../../keepalived/node-configuration.ts';
-import { idiomOf } from '../../keepalived/services/service-idioms.ts';
+import { recogniseServiceOrPingCheck } from '../../keepalived/services/service-idioms.ts';
 import type {
   BfdInstance,
   BfdSession,
   TrackedFile,
   TrackedProcess,
 } from '../../keepalived/tracking/tracked-objects.ts';
-import { attributePrefixes, deriveLocationId, type ElementIds } from '../../plan/element-ids.ts';
+import { attributePrefixes, deriveLocationConstraintId, type ElementIds } from '../../plan/element-ids.ts';
 import type { AgentProfile, Constraint } from '../../plan/plan.ts';
-import { assignOutcome, type Contribution, createOrigin, retriedAfterFailure } from '../contribution.ts';
-import { defaultWorkaroundOf } from '../default-outcomes/index.ts';
+import {
+  assignOutcome,
+  type Contribution,
+  createSourceAttribution,
+  retriedAfterFailure,
+} from '../contribution.ts';
+import { getDefaultWorkaroundForKeyword } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { computeBaseScores } from '../model/scores.ts';
 import {
   type Checks,
-  checkKeyOf,
   convertWeightToScore,
   type Definition,
+  getCheckKeyForTrackEntry,
+  getEffectiveTracking,
   type ObjectCheck,
   type TrackEffect,
-  trackingOf,
   type Variant,
 } from '../model/tracking.ts';
 import type { PlacementContext, Rule } from '../rule.ts';
-import { joinArguments } from '../script-arguments.ts';
+import { joinAsShellWords } from '../script-arguments.ts';
 import { formatUmask } from '../script-umask.ts';
 import {
-  assignEntryLineOutcomes,
   type CheckKind,
-  createCheckRule,
+  createTrackedObjectMappingRule,
+  explainTrackEntryTranslation,
   type WatchingAgent,
 } from './check-rule.ts';
 import { linkChecks, trackInterface } from './link-checks.ts';
 
-const exactOutcome = (reason: string) => ({ fate: 'exact', reason }) as const;
-const notNeededOutcome = (reason: string) => ({ fate: 'not-needed', reason }) as const;
+const markAsExactTranslation = (reason: string) => ({ fate: 'exact', reason }) as const;
+const markAsNotNeeded = (reason: string) => ({ fate: 'not-needed', reason }) as const;
 
 const describeDefaultWeight = (block: string) =>
   `This becomes the score of the location rule, unless the ${block} entry has its own weight.`;
@@ -67,7 +72,7 @@ const scripts: CheckKind<VrrpScript & { readonly umask?: string | undefined }> =
   agent: ({ name, argv, intervalMs, timeoutMs, rise, fall, user, umask }, attribute) => ({
     agent: 'ocf:kp2pcm:track',
     attributes: {
-      command: joinArguments(argv),
+      command: joinAsShellWords(argv),
       name: attribute,
       rise: String(rise),
       fall: String(fall),
@@ -87,14 +92,16 @@ const scripts: CheckKind<VrrpScript & { readonly umask?: string | undefined }> =
     fate: 'equivalent',
     reason: `The agent ${id} runs the script on each node and sets the attribute ${attribute}.`,
     lines: {
-      script: exactOutcome(`${id} runs this command exactly as written, without a shell.`),
-      interval: exactOutcome(`This becomes the monitor interval of ${id}. Each monitor runs the script.`),
-      timeout: exactOutcome(`${id} kills the script after this time and counts a failure.`),
-      rise: exactOutcome(`This becomes a parameter of ${id}.`),
-      fall: exactOutcome(`This becomes a parameter of ${id}.`),
-      weight: exactOutcome(describeDefaultWeight('track_script')),
-      user: exactOutcome(`${id} runs the command as this user.`),
-      init_fail: notNeededOutcome(
+      script: markAsExactTranslation(`${id} runs this command exactly as written, without a shell.`),
+      interval: markAsExactTranslation(
+        `This becomes the monitor interval of ${id}. Each monitor runs the script.`,
+      ),
+      timeout: markAsExactTranslation(`${id} kills the script after this time and counts a failure.`),
+      rise: markAsExactTranslation(`This becomes a parameter of ${id}.`),
+      fall: markAsExactTranslation(`This becomes a parameter of ${id}.`),
+      weight: markAsExactTranslation(describeDefaultWeight('track_script')),
+      user: markAsExactTranslation(`${id} runs the command as this user.`),
+      init_fail: markAsNotNeeded(
         'This setting has no effect in Keepalived 2. The first result decides, as in the cluster.',
       ),
     },
@@ -112,7 +119,7 @@ const files: CheckKind<TrackedFile> = {
   agent: ({ name, path, initial, weight, reverse }, attribute) => ({
     agent: 'ocf:kp2pcm:track-file',
     attributes: {
-      file: joinArguments([path]),
+      file: joinAsShellWords([path]),
       name: attribute,
       weight: String(weight),
       ...(reverse && { reverse: 'true' }),
@@ -146,7 +153,7 @@ const processes: CheckKind<TrackedProcess> = {
   agent: ({ name, argv, quorum, quorumMax, ...tracked }, attribute) => ({
     agent: 'ocf:kp2pcm:track-process',
     attributes: {
-      process: joinArguments(argv),
+      process: joinAsShellWords(argv),
       name: attribute,
       ...(tracked.fullCommand && { match: tracked.argumentMatch ?? 'command' }),
       ...(quorum !== 1 && { quorum: String(quorum) }),
@@ -213,7 +220,7 @@ function createPingAgent(
   };
 }
 
-const isDown = exactOutcome(
+const isDown = markAsExactTranslation(
   'Keepalived never opens this session, so it is always down. The scores take that into account.',
 );
 
@@ -239,8 +246,8 @@ const sessions: CheckKind<BfdInstance> = {
   outcome: ({ id, definition: { session } }) => {
     const differs = {
       fate: 'approximate' as const,
-      reason: `Pacemaker has no BFD. ${id} pings the neighbour every second, and its settings make it notice a failure within about 2 to 4 seconds. The BFD session noticed a failure after ${session && computeDetectionTimeMs(session)} ms. The ping does not test whether the neighbour forwards packets.`,
-      wayOut: defaultWorkaroundOf(['bfd_instance']),
+      reason: `Pacemaker has no BFD. ${id} pings the neighbour every second, and its settings make it notice a failure within about 2 to 4 seconds. The BFD session noticed a failure after ${session && computeBfdDetectionTimeMs(session)} ms. The ping does not test whether the neighbour forwards packets.`,
+      wayOut: getDefaultWorkaroundForKeyword(['bfd_instance']),
     };
     const pinged = `${id} pings this address. The neighbour no longer needs a BFD daemon.`;
     return {
@@ -255,7 +262,7 @@ const sessions: CheckKind<BfdInstance> = {
         idle_tx: differs,
         multiplier: differs,
       },
-      rest: notNeededOutcome(`${id} uses ping, which has no session.`),
+      rest: markAsNotNeeded(`${id} uses ping, which has no session.`),
     };
   },
 };
@@ -263,7 +270,7 @@ const sessions: CheckKind<BfdInstance> = {
 /**
  * Returns the time without packets after which a BFD session is down, assuming that both sides have the same settings.
  */
-function computeDetectionTimeMs({ minRxMs, multiplier }: BfdSession): number {
+function computeBfdDetectionTimeMs({ minRxMs, multiplier }: BfdSession): number {
   return minRxMs * multiplier;
 }
 
@@ -277,7 +284,7 @@ const pings: CheckKind<VrrpScript | TrackedProcess> = {
   definedIn: ({ scripts }) => scripts,
   isPart: true,
   agent: ({ name, argv }, attribute) => {
-    const idiom = idiomOf({ argv });
+    const idiom = recogniseServiceOrPingCheck({ argv });
     if (idiom?.kind !== 'ping') return undefined;
     return createPingAgent(idiom.host, idiom.source, attribute, `${idiom.host} for vrrp_script ${name}`);
   },
@@ -294,8 +301,8 @@ const pings: CheckKind<VrrpScript | TrackedProcess> = {
       lines: {
         script: `${id} pings the same host.`,
         weight: describeDefaultWeight('track_script'),
-        user: notNeededOutcome('The agent runs as root, as all resource agents do.'),
-        init_fail: notNeededOutcome(
+        user: markAsNotNeeded('The agent runs as root, as all resource agents do.'),
+        init_fail: markAsNotNeeded(
           'Until the first ping has a result, the node does not take the resource group from another node.',
         ),
       },
@@ -308,15 +315,15 @@ const pings: CheckKind<VrrpScript | TrackedProcess> = {
  * Collects the scripts, interfaces, files, processes and BFD sessions that the instances track. Each gets a resource ID
  * and a node attribute name, in the order of first use.
  */
-export function buildChecks(
+export function collectChecksForTrackedObjects(
   cluster: FailoverCluster,
   groups: readonly MovingGroup[],
   ids: ElementIds,
   profile: AgentProfile,
 ): Checks {
-  const trackings = groups.map(({ source }) => trackingOf(source));
+  const trackings = groups.map(({ source }) => getEffectiveTracking(source));
   const needed = [...trackings.flatMap(({ links }) => links), ...trackings.flatMap(({ watched }) => watched)];
-  const byKind = groupedBy(needed, ({ kind }) => kind);
+  const byKind = groupByKey(needed, ({ kind }) => kind);
   const checksOf = <One extends Definition>(kind: CheckKind<One>) =>
     buildChecksOfKind(kind, byKind.get(kind.kind) ?? [], cluster, ids);
   return {
@@ -345,7 +352,7 @@ function buildChecksOfKind<One extends Definition>(
   // The track_file entries are sorted by node, so that the resource IDs do not depend on the order of the configuration
   // files on the command line.
   const inOrder = kind.kind === 'file' ? [...effects].sort((a, b) => compareText(a.node, b.node)) : effects;
-  return [...groupedBy(inOrder, checkKeyOf)].map(([key, own]) => {
+  return [...groupByKey(inOrder, getCheckKeyForTrackEntry)].map(([key, own]) => {
     const [{ name, weight, reverse }] = own;
     const needing = new Set(own.map(({ node }) => node));
     const found = defined.flatMap(({ node, byName }) => {
@@ -355,7 +362,7 @@ function buildChecksOfKind<One extends Definition>(
         : [];
     });
     const attribute = ids.reserveAttributeName(kind.attributePrefix ?? prefix, name);
-    const variants = groupNodesByAgent(kind, found).map((variant, index): Variant<One> => {
+    const variants = groupNodesByCheckParameters(kind, found).map((variant, index): Variant<One> => {
       const id = `${prefix.replace('kp_', '')}-${name}`;
       return {
         ...variant,
@@ -374,7 +381,7 @@ function buildChecksOfKind<One extends Definition>(
  * Groups the nodes that can share one clone for a check, because their definitions give the same resource parameters.
  * The groups are sorted by node name, so that resource IDs do not depend on the order of the configuration files.
  */
-function groupNodesByAgent<One extends Definition>(
+function groupNodesByCheckParameters<One extends Definition>(
   { agent }: CheckKind<One>,
   found: readonly { readonly node: string; readonly definition: One }[],
 ): Omit<Variant<One>, 'id' | 'attribute'>[] {
@@ -382,7 +389,7 @@ function groupNodesByAgent<One extends Definition>(
     const same = agent(definition.definition, '');
     return same ? [{ ...definition, same: JSON.stringify(same) }] : [];
   });
-  return [...groupedBy(watched, ({ same }) => same).values()]
+  return [...groupByKey(watched, ({ same }) => same).values()]
     .map((alike) => ({
       definition: alike[0].definition,
       directives: alike.flatMap(({ definition: { directive } }) => directive ?? []),
@@ -396,33 +403,33 @@ function groupNodesByAgent<One extends Definition>(
  * node attributes and location rules.
  */
 export const trackRules: readonly Rule[] = [
-  createCheckRule(scripts, ({ groups }) => ({
+  createTrackedObjectMappingRule(scripts, ({ groups }) => ({
     outcomes: groups
-      .flatMap(({ source }) => trackingOf(source).dropped)
+      .flatMap(({ source }) => getEffectiveTracking(source).dropped)
       .flatMap(({ from, reason }) => assignOutcome([from], 'ignored', reason)),
   })),
   trackInterface,
-  createCheckRule(files),
-  createCheckRule(processes),
-  createCheckRule(sessions, ({ groups, checks }) => [
+  createTrackedObjectMappingRule(files),
+  createTrackedObjectMappingRule(processes),
+  createTrackedObjectMappingRule(sessions, ({ groups, checks }) => [
     ...groups.flatMap((group) => {
-      const neverUp = trackingOf(group.source).effects.filter(({ isNeverUp }) => isNeverUp);
-      return neverUp.map((effect) => countSessionAsDown(group, effect));
+      const neverUp = getEffectiveTracking(group.source).effects.filter(({ isNeverUp }) => isNeverUp);
+      return neverUp.map((effect) => translateUnopenedBfdSession(group, effect));
     }),
     {
       diagnostics: checks.sessions.flatMap(({ variants: [first] }) =>
-        reportSlowerDetection(first?.definition),
+        reportPingSlowerThanBfd(first?.definition),
       ),
     },
   ]),
-  createCheckRule(pings),
+  createTrackedObjectMappingRule(pings),
 ];
 
 /**
  * Translates a tracked BFD session that Keepalived never opens, and that is therefore always down. If the session has
  * weight 0, the resource group is banned from the node.
  */
-function countSessionAsDown(group: MovingGroup, effect: TrackEffect): Contribution {
+function translateUnopenedBfdSession(group: MovingGroup, effect: TrackEffect): Contribution {
   const { id } = group;
   const { name, node, from } = effect;
   const { score, when } = convertWeightToScore(effect);
@@ -433,20 +440,25 @@ function countSessionAsDown(group: MovingGroup, effect: TrackEffect): Contributi
       ? 'so it has no effect'
       : `and the score of ${id} on ${node} takes that into account`;
   const reason = `Keepalived never opens this session. It is always down, ${counts}.`;
-  const origin = createOrigin('track-bfd', 'exact', `the BFD session ${name} is never up on this node`, from);
+  const origin = createSourceAttribution(
+    'track-bfd',
+    'exact',
+    `the BFD session ${name} is never up on this node`,
+    from,
+  );
   return {
     constraints: isBanned
-      ? [{ kind: 'avoids', id: deriveLocationId(id, node, score), resource: id, node, origin }]
+      ? [{ kind: 'avoids', id: deriveLocationConstraintId(id, node, score), resource: id, node, origin }]
       : [],
-    outcomes: assignEntryLineOutcomes(effect, group, { fate: 'exact', reason }),
+    outcomes: explainTrackEntryTranslation(effect, group, { fate: 'exact', reason }),
   };
 }
 
-function reportSlowerDetection({ name, session, directive }: Partial<BfdInstance> = {}): Diagnostic | [] {
+function reportPingSlowerThanBfd({ name, session, directive }: Partial<BfdInstance> = {}): Diagnostic | [] {
   if (!session) return [];
   return report(pacemakerFindings.bfdByPing, {
     summary: `bfd_instance ${name} becomes a ping of ${session.neighbor.text}`,
-    detail: `The BFD session noticed a failure after ${computeDetectionTimeMs(session)} ms. With its settings, the ping notices a failure within about 2 to 4 seconds. It does not test whether the neighbour forwards packets.`,
+    detail: `The BFD session noticed a failure after ${computeBfdDetectionTimeMs(session)} ms. With its settings, the ping notices a failure within about 2 to 4 seconds. It does not test whether the neighbour forwards packets.`,
     at: directive?.directive.span,
     help: 'if that is too slow, run a BFD daemon such as that of FRR, and track a vrrp_script that queries it',
   });
@@ -471,7 +483,7 @@ export const firstReport: Rule<PlacementContext> = {
     const looking = constraints.filter(
       (constraint) => constraint.kind === 'rule' || constraint.kind === 'score-attribute',
     );
-    const rules = groupedBy(looking, ({ resource }) => resource);
+    const rules = groupByKey(looking, ({ resource }) => resource);
     return groups.map((group) => {
       const perNode = group.nodes.map((node) => {
         const counted = (rules.get(group.id) ?? []).filter((rule) => (rule.node ?? node) === node);
@@ -493,7 +505,7 @@ export const firstReport: Rule<PlacementContext> = {
           score: computeBaseScores(group).unreported,
           attributes,
           ...(!isAlike && { node }),
-          origin: createOrigin(name, 'equivalent', why, []),
+          origin: createSourceAttribution(name, 'equivalent', why, []),
         };
       });
       return { constraints };

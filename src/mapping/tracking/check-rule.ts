@@ -1,31 +1,31 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
-import { entryIn, groupedBy } from '../../../grammar/source/grouped.ts';
-import { configuredIn, type FailoverCluster } from '../../cluster/failover-cluster.ts';
+import { getOwnProperty, groupByKey } from '../../../grammar/source/grouped.ts';
+import { type FailoverCluster, listInstanceConfigsOfAllNodes } from '../../cluster/failover-cluster.ts';
 import type { TrackedKind } from '../../keepalived/election.ts';
 import type { NodeConfiguration } from '../../keepalived/node-configuration.ts';
-import { type BoundDirective, childrenNamed } from '../../keepalived/words/bound-directive.ts';
+import { type BoundDirective, findLinesByKeyword } from '../../keepalived/words/bound-directive.ts';
 import type { Constraint, FateInWords, LocationRule, Origin } from '../../plan/plan.ts';
 import {
   assignOutcome,
-  attachOutcome,
+  attachOutcomeToDirectives,
   cloneOnNodes,
-  createOrigin,
   createPrimitive,
+  createSourceAttribution,
   type PrimitiveParts,
   type RuleOutcome,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import {
-  checkKeyOf,
   convertWeightToScore,
   type Definition,
+  getCheckKeyForTrackEntry,
+  getEffectiveTracking,
   listConfiguredNodes,
   type ObjectCheck,
   partialExample,
-  splitRulesByNode,
+  splitLocationRulesByNode,
   type TrackEffect,
-  trackingOf,
   type Variant,
 } from '../model/tracking.ts';
 import type { Rule, RuleContext } from '../rule.ts';
@@ -43,18 +43,18 @@ type DefinitionOutcome = FateInWords & {
   readonly rest?: FateInWords;
 };
 
-export function assignDefinitionOutcomes(
+export function explainCheckBlockTranslation(
   directive: BoundDirective,
   { lines, rest, ...own }: DefinitionOutcome,
 ): RuleOutcome[] {
   return [
-    ...attachOutcome([directive], own),
+    ...attachOutcomeToDirectives([directive], own),
     ...directive.children.flatMap((child) => {
-      const line = entryIn(lines, child.directive.words[0].value) ?? rest;
+      const line = getOwnProperty(lines, child.directive.words[0].value) ?? rest;
       if (line === undefined) return [];
       return typeof line === 'string'
         ? assignOutcome([child], 'equivalent', line)
-        : attachOutcome([child], line);
+        : attachOutcomeToDirectives([child], line);
     }),
   ];
 }
@@ -63,37 +63,43 @@ export function assignDefinitionOutcomes(
  * Records for the report how an entry of a block such as track_script was translated. If only some instances of a sync
  * group have the entry, the translation is "approximate", because Pacemaker applies the weight to the whole group.
  */
-export function assignEntryLineOutcomes(
+export function explainTrackEntryTranslation(
   { from }: TrackEffect,
   { source }: MovingGroup,
   words: FateInWords,
 ): RuleOutcome[] {
-  const { partial } = trackingOf(source);
+  const { partial } = getEffectiveTracking(source);
   const reason = `${words.reason} This applies to the whole resource group, whereas Keepalived moves a sync group only to a node that wins for every member. ${partialExample}`;
   const own = words.wayOut === undefined ? '' : `${words.wayOut} `;
   const wayOut = `${own}Add the entry to every instance of the sync group, so that Keepalived would move the VIPs too. Or remove the entry if the VIPs should stay. Then translate again.`;
   return from.flatMap((line) =>
-    attachOutcome([line], partial.has(line) ? { fate: 'approximate', reason, wayOut } : words),
+    attachOutcomeToDirectives([line], partial.has(line) ? { fate: 'approximate', reason, wayOut } : words),
   );
 }
 
 /** Records for the report how a group's blocks of one kind, such as track_script, and their entries were translated. */
-function assignEntryOutcomes(
+function explainTrackBlocksOfGroup(
   { kind, states, fidelity = 'equivalent', isPart, entryReason }: CheckKind,
   group: MovingGroup,
   checks: PlacedChecks,
 ): RuleOutcome[] {
   const { id, source } = group;
-  const holders = [...configuredIn(source), ...source.syncGroups.map(({ configured }) => configured)];
-  const blocks = isPart ? [] : holders.flatMap((holder) => childrenNamed(holder.directive, `track_${kind}`));
+  const holders = [
+    ...listInstanceConfigsOfAllNodes(source),
+    ...source.syncGroups.map(({ configured }) => configured),
+  ];
+  const blocks = isPart
+    ? []
+    : holders.flatMap((holder) => findLinesByKeyword(holder.directive, `track_${kind}`));
   const what = kind === 'interface' ? ` on the link's state` : '';
   return [
     ...assignOutcome(blocks, fidelity, `The entries of this block become location rules of ${id}${what}.`),
-    ...trackingOf(source).effects.flatMap((effect) => {
-      const check = effect.kind === kind && !effect.isNeverUp && checks.get(checkKeyOf(effect))?.check;
+    ...getEffectiveTracking(source).effects.flatMap((effect) => {
+      const check =
+        effect.kind === kind && !effect.isNeverUp && checks.get(getCheckKeyForTrackEntry(effect))?.check;
       if (!check || check.notCountedBy?.has(id) || check.spokenForIn?.has(id)) return [];
-      const rule = `This becomes a ${states ? 'location rule' : 'score'} of ${id}: ${describeEffect(effect, states)}.`;
-      return assignEntryLineOutcomes(effect, group, {
+      const rule = `This becomes a ${states ? 'location rule' : 'score'} of ${id}: ${describeWeightAsLocationRule(effect, states)}.`;
+      return explainTrackEntryTranslation(effect, group, {
         fate: fidelity,
         reason: entryReason?.(effect, id) ?? rule,
       });
@@ -106,25 +112,25 @@ function assignEntryOutcomes(
  * A block that no instance tracks is marked "not needed".
  * A block that a real server's health check uses is skipped, because the rule for virtual servers handles it.
  */
-function assignOutcomesToDefinitions(
+function explainCheckBlocksOnAllNodes(
   kind: CheckKind,
   checks: readonly ObjectCheck<Definition>[],
   { cluster, groups, services }: RuleContext,
 ): RuleOutcome[] {
-  const byName = groupedBy(checks, ({ name }) => name);
-  const effects = groups.flatMap(({ source }) => trackingOf(source).effects);
+  const byName = groupByKey(checks, ({ name }) => name);
+  const effects = groups.flatMap(({ source }) => getEffectiveTracking(source).effects);
   const neverUp = new Set(effects.flatMap(({ isNeverUp, name }) => (isNeverUp ? [name] : [])));
   return cluster.configurations.flatMap((configuration) => {
-    const checked = listObjectsOfHealthChecks(configuration);
+    const checked = listFilesAndBfdUsedByRealServers(configuration);
     return kind.definedIn(configuration, []).flatMap((definition) => {
       const { name, directive } = definition;
       if (!directive) return [];
       const variants = byName.get(name)?.flatMap((check) => check.variants) ?? [];
       const variant = variants.find(({ nodes }) => nodes.includes(configuration.node));
       if (variant && kind.outcome)
-        return assignDefinitionOutcomes(directive, kind.outcome({ ...variant, definition }));
+        return explainCheckBlockTranslation(directive, kind.outcome({ ...variant, definition }));
       if (kind.unwatched && neverUp.has(name) && !kind.agent(definition, ''))
-        return assignDefinitionOutcomes(directive, kind.unwatched);
+        return explainCheckBlockTranslation(directive, kind.unwatched);
       const object = `${kind.kind} ${name}`;
       if (kind.isPart || services.gone.has(object) || checked.has(object)) return [];
       const reason = 'No instance with VIPs tracks this check, so it has no effect.';
@@ -134,7 +140,7 @@ function assignOutcomesToDefinitions(
 }
 
 /** Returns the keys of the tracked files and BFD sessions that the health checks of real servers use. */
-function listObjectsOfHealthChecks({ virtualServers }: NodeConfiguration): ReadonlySet<string> {
+function listFilesAndBfdUsedByRealServers({ virtualServers }: NodeConfiguration): ReadonlySet<string> {
   const checkers = virtualServers.flatMap(({ realServers }) =>
     realServers.flatMap((realServer) => realServer.checkers),
   );
@@ -150,12 +156,12 @@ function listObjectsOfHealthChecks({ virtualServers }: NodeConfiguration): Reado
  * Reports blocks such as vrrp_script that have the same name but different settings on two nodes. A track_file that is
  * used with several weights is reported only once.
  */
-function reportDifferingDefinitions(
+function reportChecksThatDifferBetweenNodes(
   { keyword }: CheckKind,
   checks: readonly ObjectCheck<Definition>[],
 ): Diagnostic[] {
   if (keyword === undefined) return [];
-  return [...groupedBy(checks, ({ name }) => name)].flatMap(([name, [{ variants }]]) => {
+  return [...groupByKey(checks, ({ name }) => name)].flatMap(([name, [{ variants }]]) => {
     const [first, second] = variants;
     if (!first || !second) return [];
     return report(pacemakerFindings.checkDiffers, {
@@ -171,7 +177,10 @@ function reportDifferingDefinitions(
   });
 }
 
-function describeEffect({ name, weight, reverse }: TrackEffect, states: CheckKind['states']): string {
+function describeWeightAsLocationRule(
+  { name, weight, reverse }: TrackEffect,
+  states: CheckKind['states'],
+): string {
   if (!states && weight === 0) return `cannot run where ${name} ${reverse ? 'is 0' : 'is not 0'}`;
   if (!states)
     return `the value of ${name} times ${reverse ? -weight : weight} is added to the score; cannot run where that product is -254 or less`;
@@ -266,7 +275,7 @@ type AttributeState = readonly [LocationRule['operation'], value: string, words:
  * Creates the mapping rule for one kind of tracked object.
  * @param besides returns further contributions of the same rule
  */
-export function createCheckRule(kind: CheckKind, besides: Rule['apply'] = () => []): Rule {
+export function createTrackedObjectMappingRule(kind: CheckKind, besides: Rule['apply'] = () => []): Rule {
   return {
     name: kind.rule,
     sentence: kind.sentence,
@@ -278,12 +287,12 @@ export function createCheckRule(kind: CheckKind, besides: Rule['apply'] = () => 
           variants.map((variant) => buildCheckClone(kind, variant, context.cluster)),
         ),
         ...context.groups.map((group) => ({
-          constraints: buildWeightRules(kind, group, places),
-          outcomes: assignEntryOutcomes(kind, group, places),
+          constraints: buildLocationRulesFromWeights(kind, group, places),
+          outcomes: explainTrackBlocksOfGroup(kind, group, places),
         })),
         {
-          outcomes: assignOutcomesToDefinitions(kind, checks, context),
-          diagnostics: reportDifferingDefinitions(kind, checks),
+          outcomes: explainCheckBlocksOnAllNodes(kind, checks, context),
+          diagnostics: reportChecksThatDifferBetweenNodes(kind, checks),
         },
         ...[besides(context)].flat(),
       ];
@@ -304,7 +313,7 @@ function buildCheckClone(
   const made = agent(variant.definition, variant.attribute);
   if (!made) return {};
   const { does, fidelity = 'equivalent', ...parts } = made;
-  const origin = createOrigin(rule, fidelity, does, variant.directives);
+  const origin = createSourceAttribution(rule, fidelity, does, variant.directives);
   return cloneOnNodes(
     createPrimitive({ ...parts, id: variant.id, origin }),
     variant.nodes,
@@ -322,13 +331,17 @@ function buildCheckClone(
  */
 type PlacedChecks = ReadonlyMap<string, { readonly check: ObjectCheck<Definition>; readonly place: number }>;
 
-function buildWeightRules(kind: CheckKind, group: MovingGroup, checks: PlacedChecks): Constraint[] {
-  const watched = trackingOf(group.source).watched.filter((effect) => effect.kind === kind.kind);
+function buildLocationRulesFromWeights(
+  kind: CheckKind,
+  group: MovingGroup,
+  checks: PlacedChecks,
+): Constraint[] {
+  const watched = getEffectiveTracking(group.source).watched.filter((effect) => effect.kind === kind.kind);
   const nodes = listConfiguredNodes(group);
-  const rules = [...groupedBy(watched, ({ name }) => name).values()]
-    .flatMap((same) => splitRulesByNode(nodes, same))
+  const rules = [...groupByKey(watched, ({ name }) => name).values()]
+    .flatMap((same) => splitLocationRulesByNode(nodes, same))
     .flatMap((rule) => {
-      const known = checks.get(checkKeyOf(rule.effect));
+      const known = checks.get(getCheckKeyForTrackEntry(rule.effect));
       return known && !known.check.notCountedBy?.has(group.id) ? [{ ...known, ...rule }] : [];
     });
   // Location rules are sorted in the order of the cluster's list of checks. Rules for tracked files and interfaces keep
@@ -351,13 +364,13 @@ function buildLocationRule(
 ): Constraint {
   const id = `${resource}-${agent}${node === undefined ? '' : `-${node}`}`;
   const onNode = node !== undefined && { node };
-  const why = describeEffect(effect, states);
+  const why = describeWeightAsLocationRule(effect, states);
   if (!states) {
-    const origin = createOrigin(rule, 'exact', why, effect.from);
+    const origin = createSourceAttribution(rule, 'exact', why, effect.from);
     return { kind: 'score-attribute', id, resource, attribute, ...onNode, origin };
   }
   const { score, when } = convertWeightToScore(effect);
   const [operation, value] = states[when];
-  const origin = createOrigin(rule, fidelity, why, effect.from);
+  const origin = createSourceAttribution(rule, fidelity, why, effect.from);
   return { kind: 'rule', id, resource, score, attribute, operation, value, ...onNode, origin };
 }

@@ -1,11 +1,11 @@
 import { agentText, watcherPath } from '../../../templates/agents/index.ts';
-import { configuredIn } from '../../cluster/failover-cluster.ts';
+import { listInstanceConfigsOfAllNodes } from '../../cluster/failover-cluster.ts';
 import type { AgentProfile, PlanFile } from '../../plan/plan.ts';
 import { assignOutcome, retriedAfterFailure } from '../contribution.ts';
 import type { Definition } from '../model/tracking.ts';
-import { chooseProfile } from '../profile.ts';
+import { chooseAgentProfile } from '../profile.ts';
 import type { Rule } from '../rule.ts';
-import { type CheckKind, createCheckRule } from './check-rule.ts';
+import { type CheckKind, createTrackedObjectMappingRule } from './check-rule.ts';
 
 /**
  * The monitor interval of ethmonitor, in seconds. Each run costs about 0.1 s of CPU time. At this interval, a VIP still
@@ -58,9 +58,11 @@ export const linkChecks: Readonly<Record<AgentProfile, CheckKind<Definition>>> =
   },
 };
 
-const assignUntrackedInterfaceOutcomes: Rule['apply'] = ({ groups }) => ({
+const explainDontTrackPrimary: Rule['apply'] = ({ groups }) => ({
   outcomes: assignOutcome(
-    groups.flatMap(({ source }) => configuredIn(source)).map((instance) => instance.tracksOwnInterface.from),
+    groups
+      .flatMap(({ source }) => listInstanceConfigsOfAllNodes(source))
+      .map((instance) => instance.tracksOwnInterface.from),
     'exact',
     'The instance’s own interface is not monitored.',
   ),
@@ -79,8 +81,8 @@ export const trackInterface: Rule = {
   name: common.rule,
   sentence: common.sentence,
   apply(context) {
-    const profile = chooseProfile(context.options);
-    const links = createCheckRule(linkChecks[profile], assignUntrackedInterfaceOutcomes).apply(context);
+    const profile = chooseAgentProfile(context.options);
+    const links = createTrackedObjectMappingRule(linkChecks[profile], explainDontTrackPrimary).apply(context);
     return [...[links].flat(), { files: profile === 'fast' ? [watcherFile] : [] }];
   },
 };

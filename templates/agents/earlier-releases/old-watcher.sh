@@ -9,7 +9,7 @@ is_checked_by_old_watcher() { # RESOURCE
 
 # The old watcher keeps one file per resource. Emptying that file makes the watcher stop the resource's check and leave
 # the node attribute unchanged.
-release_from_old_watcher() { # RESOURCE
+stop_check_in_old_watcher() { # RESOURCE
   if ! is_checked_by_old_watcher "$1"; then return 0; fi
   : >"$watcher_folder/track/$1"
   if read -r old_pid _ <"$watcher_folder/alive" && grep -qsF "$watcher_folder/watch.py" "/proc/$old_pid/cmdline"; then

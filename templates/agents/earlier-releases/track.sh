@@ -30,7 +30,7 @@ repeat_check() {
 
 # Handles the two extra actions `repeat` and `watch`, and then exits. Returns for any other action. The VIP agent of
 # earlier releases calls `watch` to start the watcher daemon.
-run_compatibility_action() { # ACTION
+handle_repeat_or_watch_action() { # ACTION
   case $1 in
     repeat) repeat_check ;;
     watch) ensure_watcher ;;

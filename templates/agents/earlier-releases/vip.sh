@@ -6,7 +6,7 @@ case $agent in
   addresses) ip=${OCF_RESKEY_addresses:-} length4='' length6='' nodad=' nodad' ;;
 esac
 
-is_called_as_addresses() {
+is_agent_named_addresses() {
   [ "$agent" = addresses ]
 }
 

@@ -15,7 +15,7 @@ print_announcement_parameters() {
     'How many times each VIP is announced again at each monitor operation.'
 }
 
-require_numbers() { # NUMBER...
+require_numeric_parameters() { # NUMBER...
   for number in "$@" "$arp_interval" "$arp_count" "$arp_count_refresh"; do
     if ! is_whole_number "$number" || [ "${#number}" -gt 9 ]; then reject_configuration "not a number: $number"; fi
   done

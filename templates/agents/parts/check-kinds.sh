@@ -6,11 +6,11 @@
 check_command() {
   run_file=$state_file.run
   status=137 problem=
-  if ! is_last_run_stuck; then call_with_words run_command "$command"; fi
+  if ! is_previous_script_run_stuck; then call_with_split_arguments run_command "$command"; fi
   case $problem in
     missing)
       streak=0
-      change_value absent "the script is missing or not executable: $command"
+      set_check_result absent "the script is missing or not executable: $command"
       ;;
     unrunnable)
       if [ "$value" != 0 ]; then
@@ -25,13 +25,13 @@ check_command() {
 # Runs the script once and sets `status` and `problem`. At its timeout the script gets SIGTERM, and SIGKILL two seconds
 # later.
 run_command() { # COMMAND ARGUMENT ...
-  read_clock
+  read_uptime_in_hundredths
   started_at=$now
   (exec_script check "timeout -k 2 ${OCF_RESKEY_timeout:-10}" "$@") 3>"$run_file" 9>&-
   status=$?
   read -r process_group problem <"$run_file"
   case $status in 124 | 137) ;; *) return ;; esac
-  read_clock
+  read_uptime_in_hundredths
   if [ "$((now - started_at + 1))" -lt "$(seconds_to_hundredths "${OCF_RESKEY_timeout:-10}")" ]; then return; fi
   # A child process of the script may have ignored SIGTERM.
   kill -s KILL -- "-$process_group"
@@ -41,7 +41,7 @@ run_command() { # COMMAND ARGUMENT ...
 
 # True if the previous run of the check script has survived SIGKILL, as a process does that waits for a frozen file
 # system. Further runs would only pile up.
-is_last_run_stuck() {
+is_previous_script_run_stuck() {
   read -r process_group last_run <"$run_file" && [ "$last_run" = killed ] &&
     grep -qs ") D [0-9]* $process_group " /proc/[0-9]*/stat
 }
@@ -51,7 +51,7 @@ apply_rise_and_fall() { # 0|1 REASON
   if [ "$1" = 0 ]; then needed=${OCF_RESKEY_rise:-1}; else needed=${OCF_RESKEY_fall:-1}; fi
   if [ "$1" = "$memory" ]; then streak=0; else streak=$((streak + 1)); fi
   if [ "$memory" = - ] || [ "$streak" -ge "$needed" ]; then memory=$1 streak=0; fi
-  change_value "$memory" "$2"
+  set_check_result "$memory" "$2"
 }
 
 # A link counts as up only two seconds after it has come back. Corosync must find the other nodes first, or this node
@@ -61,13 +61,13 @@ check_interface() {
   read -r flags <"/sys/class/net/$interface/flags" || flags=0
   read -r operstate <"/sys/class/net/$interface/operstate" || operstate=
   case $((flags & 1)):$operstate in
-    1:up | 1:unknown) change_value_after_delay 2 0 "$interface has a link" ;;
-    *) change_value 1 "$interface has no link" ;;
+    1:up | 1:unknown) set_check_result_after_delay 2 0 "$interface has a link" ;;
+    *) set_check_result 1 "$interface has no link" ;;
   esac
 }
 
 check_file() {
-  call_with_words read_tracked_file "$file"
+  call_with_split_arguments read_tracked_file "$file"
 }
 
 # Reads the number in a track_file. The variable `memory` keeps the last valid number between checks.
@@ -75,12 +75,12 @@ read_tracked_file() { # PATH
   cd / || return
   # Keepalived does not track a file whose directory is missing at the start.
   case $memory:$1 in -:?*/*) [ -d "${1%/*}" ] ;; esac || {
-    change_value 0 'the directory is missing'
+    set_check_result 0 'the directory is missing'
     return
   }
   number=0
   if [ -f "$1" ]; then
-    number=$(read_number <"$1") || number=0
+    number=$(parse_track_file_number <"$1") || number=0
     # A command such as `check >file` empties the tracked file long before it writes the number. An empty file is
     # therefore ignored while it is being written. Keepalived also reads the file only after the writer has closed it.
     if [ "$number" = empty ] && [ "${memory#-}" ] && [ "$memory" != 0 ] && { is_being_written "$1" || [ -s "$1" ]; }; then
@@ -92,12 +92,12 @@ read_tracked_file() { # PATH
     unusable) if [ "$memory" = - ]; then memory=0; fi ;;
     *) memory=$number ;;
   esac
-  change_value "$(convert_number_to_score "$memory")" "the file contains the number $memory"
+  set_check_result "$(convert_number_to_score "$memory")" "the file contains the number $memory"
 }
 
 # Parses the standard input as Keepalived does, like strtol with base 0 on the first 127 bytes. Prints the number,
 # `empty`, or `unusable` for a number that exceeds 32 bits.
-read_number() {
+parse_track_file_number() {
   head -c 127 | tr '\0\n\v\f\r\t' 'z     ' | awk '
     { text = tolower($0); sub(/^ */, "", text)
       sign = text ~ /^-/ ? -1 : 1; sub(/^[-+]/, "", text)
@@ -122,7 +122,7 @@ convert_number_to_score() { # NUMBER
 
 # Implements Keepalived's init_file. A new file is renamed over the old one, so that a symbolic link cannot redirect the
 # write.
-write_initial_value() { # FILE
+write_track_file_initial_value() { # FILE
   cd / || return
   if [ -z "$init" ] || { [ -e "$1" ] && [ "$overwrite" = false ]; }; then return; fi
   # Keepalived overwrote the tracked file whenever it started. This agent overwrites only a file from before the boot.
@@ -148,7 +148,7 @@ is_older_than_boot() { # FILE
 # Implements vrrp_track_process. The variable `memory` keeps the process count of the previous check. As in Keepalived,
 # fork_delay does not apply to the first matching process, because no tracked process has forked it.
 check_process() {
-  count=$(call_with_words count_processes "$process") || return 0
+  count=$(call_with_split_arguments count_processes "$process") || return 0
   quorum=${OCF_RESKEY_quorum:-1} delay=${OCF_RESKEY_fork_delay:-0}
   if [ "$memory" = - ] || { [ "$memory" -eq 0 ] && [ "$quorum" -le 1 ]; }; then
     delay=0
@@ -156,7 +156,7 @@ check_process() {
     delay=${OCF_RESKEY_terminate_delay:-0}
   fi
   memory=$count
-  change_value_after_delay "$delay" "$((count < quorum || count > ${OCF_RESKEY_quorum_max:-$count}))" \
+  set_check_result_after_delay "$delay" "$((count < quorum || count > ${OCF_RESKEY_quorum_max:-$count}))" \
     "$count processes are running"
 }
 

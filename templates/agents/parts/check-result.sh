@@ -10,7 +10,7 @@
 #   verified_at  when the value was last compared with the CIB
 
 # Sets `now` to the time since boot, in hundredths of a second.
-read_clock() {
+read_uptime_in_hundredths() {
   read -r now _ </proc/uptime
   now=${now%.*}${now#*.}
 }
@@ -32,25 +32,25 @@ run_check() { # SECONDS-TO-WAIT [resend]
   # An interface check waits for a running check instead of being skipped, because the watcher daemon reports each link
   # change only once.
   if [ "$kind" = interface ]; then flock -w 10 9; else flock -n 9; fi || return 0
-  run_in_background update_result "${2:-}"
+  run_in_background run_check_and_save_result "${2:-}"
   # The background check holds the lock until it exits. Taking the lock again therefore waits for the check to finish.
   exec 9>>"$state_file.lock"
   flock -w "$1" 9 || :
   exec 9>&-
 }
 
-update_result() { # [resend]
+run_check_and_save_result() { # [resend]
   value=- memory=- streak=0 deadline=- reported=- attrd=- verified_at=0
   if [ -s "$state_file.result" ]; then read -r value memory streak deadline reported attrd verified_at <"$state_file.result"; fi
-  if [ "$1" = resend ] || ! is_same_attribute_daemon; then reported=-; fi
+  if [ "$1" = resend ] || ! is_attrd_process_unchanged; then reported=-; fi
   # If Pacemaker has lost the node attribute, it is sent again before the check script starts, because the script may
   # run for a long time.
-  if [ "$kind" = command ]; then report_value; fi
+  if [ "$kind" = command ]; then send_result_to_pacemaker; fi
   "check_$kind"
   # If a stop or restart has removed the lock file during the check, the result is discarded.
   is_descriptor_of_file 9 "$state_file.lock" || return 0
-  report_value
-  verify_attribute
+  send_result_to_pacemaker
+  resend_attribute_if_lost
   if is_descriptor_of_file 9 "$state_file.lock"; then
     echo "$value $memory $streak $deadline $reported $attrd $verified_at" >"$state_file.result"
   fi
@@ -58,25 +58,25 @@ update_result() { # [resend]
 
 # False if pacemaker-attrd has restarted since it received the check's result. A restart loses all attributes of the
 # node.
-is_same_attribute_daemon() {
+is_attrd_process_unchanged() {
   if [ "$attrd" = - ]; then return 0; fi
   read -r program 2>/dev/null <"/proc/$attrd/comm" && [ "$program" = pacemaker-attrd ]
 }
 
 # Sends the check's result to Pacemaker only if Pacemaker does not have it yet, because attrd_updater uses more CPU time
 # than the rest of a monitor operation.
-report_value() {
+send_result_to_pacemaker() {
   if [ "$value" = - ] || [ "$value" = "$reported" ]; then return; fi
   attrd=$(pidof -s pacemaker-attrd) || attrd=-
   if set_attribute "$value"; then reported=$value; fi
-  read_clock
+  read_uptime_in_hundredths
   verified_at=$now
 }
 
 # Sends the node attribute again if it is missing from the CIB. The CIB can lose an attribute that pacemaker-attrd still
 # has, for example when a node rejoins after a network partition.
-verify_attribute() {
-  read_clock
+resend_attribute_if_lost() {
+  read_uptime_in_hundredths
   if [ "$reported" = - ] || [ "$((now - verified_at))" -lt 2000 ]; then return; fi
   verified_at=$now
   stored=$(timeout 5 crm_attribute --type status --node "$(get_node_name)" --name "$name" --query --quiet --default none) ||
@@ -84,21 +84,21 @@ verify_attribute() {
   if [ "$stored" = "$value" ]; then return; fi
   log_to_syslog "Pacemaker has lost the attribute $name; sending it again"
   reported=-
-  report_value
+  send_result_to_pacemaker
   attrd_updater --refresh
 }
 
-change_value() { # VALUE REASON
+set_check_result() { # VALUE REASON
   if [ "$1" != "$value" ] && [ "$value:$1" != -:0 ]; then log_to_syslog "$name is $1: $2"; fi
   value=$1 deadline=-
 }
 
 # Changes the check's result only after the new result has lasted for SECONDS. The very first result counts at once.
-change_value_after_delay() { # SECONDS VALUE REASON
-  read_clock
+set_check_result_after_delay() { # SECONDS VALUE REASON
+  read_uptime_in_hundredths
   if [ "$value" != - ] && [ "$value" != "$2" ]; then
     if [ "$deadline" = - ]; then deadline=$((now + $(seconds_to_hundredths "$1"))); fi
     if [ "$now" -lt "$deadline" ]; then return; fi
   fi
-  change_value "$2" "$3"
+  set_check_result "$2" "$3"
 }

@@ -16,7 +16,7 @@ require_valid_umask() {
 
 # Sets `run_uid` and `run_gid`. As in Keepalived, the default user is keepalived_script if that account exists and
 # otherwise root. The default group is the user's primary group.
-find_account() { # USER GROUP
+resolve_user_and_group_ids() { # USER GROUP
   user=${1:-}
   group=${2:-}
   if [ -z "$user" ]; then
@@ -33,7 +33,7 @@ find_account() { # USER GROUP
 
 # Prints `--default-signal` if env has that option (coreutils 8.31 and later). The user's scripts need it, because a
 # shell makes its background processes ignore SIGINT and SIGQUIT.
-find_signal_option() {
+print_env_default_signal_option() {
   if env --default-signal true 2>/dev/null; then echo --default-signal; fi
 }
 
@@ -43,7 +43,7 @@ find_signal_option() {
 # Debian's package is built without libmagic.
 # shellcheck disable=SC2016 # the inner shell expands it
 launcher='
-give_up() {
+report_unrunnable_script() {
   if [ "$0" = background ]; then logger -t kp2pcm -- "$2: $kp_script"; else echo "$1" >&3; fi
   exit 127
 }
@@ -58,7 +58,7 @@ case $1 in */*) ;; *)
   done
   unset IFS ;;
 esac
-if [ ! -f "$kp_file" ] || [ ! -x "$kp_file" ]; then give_up missing "the script is missing or not executable"; fi
+if [ ! -f "$kp_file" ] || [ ! -x "$kp_file" ]; then report_unrunnable_script missing "the script is missing or not executable"; fi
 if [ -r "$kp_file" ]; then
   IFS= read -r kp_line <"$kp_file"
   case $kp_line in
@@ -66,8 +66,8 @@ if [ -r "$kp_file" ]; then
     "#!"*) read -r kp_interpreter kp_line <<END
 ${kp_line#??}
 END
-      [ -x "$kp_interpreter" ] || give_up unrunnable "the script has no valid #! line and is not run, as in Keepalived" ;;
-    *) grep -qs libmagic /usr/sbin/keepalived || give_up unrunnable "the script has no valid #! line and is not run, as in Keepalived" ;;
+      [ -x "$kp_interpreter" ] || report_unrunnable_script unrunnable "the script has no valid #! line and is not run, as in Keepalived" ;;
+    *) grep -qs libmagic /usr/sbin/keepalived || report_unrunnable_script unrunnable "the script has no valid #! line and is not run, as in Keepalived" ;;
   esac
 fi
 exec "$@" 3>&-'
@@ -89,7 +89,7 @@ exec_script() { # check|background WRAPPER COMMAND ARGUMENT ...
 
 # Replaces this process with a script whose exit status does not matter.
 exec_background_script() { # COMMAND ARGUMENT ...
-  signal_option=$(find_signal_option)
+  signal_option=$(print_env_default_signal_option)
   exec_script background setsid "$@" 3>/dev/null
 }
 

@@ -1,6 +1,6 @@
 # This part is the framework of every OCF agent of kp2pcm. An agent must define `describe_agent`, `usage`, `validate`,
 # `start` and `stop`, and must call `main` in its last line. It may override the defaults below for `is_started`,
-# `monitor`, `reload`, `migrate_to`, `migrate_from` and `clean_up_before_refusal`.
+# `monitor`, `reload`, `migrate_to`, `migrate_from` and `clean_up_after_validation_error`.
 
 # shellcheck disable=SC2317 # functions are called indirectly, and not every agent calls all of them
 
@@ -111,13 +111,13 @@ fail() { # REASON
 
 # Exits because a parameter is invalid or this node lacks a requirement. A stop still succeeds, because a failed stop
 # would block the node.
-refuse_action() { # STATUS REASON
+exit_with_validation_error() { # STATUS REASON
   case $action in
     stop)
       log_to_pacemaker "$2"
       exit "$OCF_SUCCESS"
       ;;
-    start | monitor) clean_up_before_refusal ;;
+    start | monitor) clean_up_after_validation_error ;;
   esac
   print_exit_reason "$2"
   exit "$1"
@@ -127,20 +127,20 @@ refuse_action() { # STATUS REASON
 # probes nodes that have no value for a per-node parameter, and that error would stop the resource on all nodes.
 reject_configuration() { # REASON
   if [ "$action" = monitor ] && [ "${OCF_RESKEY_CRM_meta_interval:-0}" -eq 0 ]; then exit "$OCF_NOT_RUNNING"; fi
-  refuse_action "$OCF_ERR_CONFIGURED" "$1"
+  exit_with_validation_error "$OCF_ERR_CONFIGURED" "$1"
 }
 
 # Exits because a parameter that is set per node has no value for this node. Other nodes can still run the resource.
 reject_missing_node_parameter() { # PARAMETER
   case $action in
-    start | migrate_from) refuse_action "$OCF_ERR_INSTALLED" "the parameter $1 has no value for this node" ;;
+    start | migrate_from) exit_with_validation_error "$OCF_ERR_INSTALLED" "the parameter $1 has no value for this node" ;;
     *) reject_configuration "the parameter $1 has no value for this node" ;;
   esac
 }
 
 require_programs() { # PROGRAM ...
   for tool; do
-    command -v "$tool" >/dev/null || refuse_action "$OCF_ERR_INSTALLED" "a required program is not installed: $tool"
+    command -v "$tool" >/dev/null || exit_with_validation_error "$OCF_ERR_INSTALLED" "a required program is not installed: $tool"
   done
 }
 
@@ -201,7 +201,7 @@ migrate_from() { start; }
 
 # An agent overrides this function to clean up before a start or monitor fails on an invalid parameter or a missing
 # requirement.
-clean_up_before_refusal() { :; }
+clean_up_after_validation_error() { :; }
 
 main() { # ACTION
   action=${1:-}

@@ -1,7 +1,7 @@
 # This part manages one routing entry, which is a route or a policy rule. The agent that includes it must define:
 # - `ip_arguments`, the word list that describes the entry to ip;
 # - `entry_name`, the name of the entry in messages;
-# - `change_entry add|del WORD ...`, which calls ip;
+# - `add_or_delete_route_or_rule add|del WORD ...`, which calls ip;
 # - `list_entries [WORD ...]`, which prints all or the matching entries, one per line, without volatile fields.
 #
 # The state file holds the lines that ip has listed in addition since the agent added its route or rule. The agent
@@ -31,60 +31,60 @@ has_line() { # LINES LINE
 }
 
 # Prints the lines of the first argument that are not in the second argument.
-print_added_lines() {
+print_line_difference() {
   printf '%s\n' "$1" | while IFS= read -r line; do
     if ! has_line "$2" "$line"; then printf '%s\n' "$line"; fi
   done
 }
 
 # True if the kernel still has the route or rule, that is, if ip lists every line that is saved in the state file.
-is_entry_in_kernel() {
+is_route_or_rule_in_kernel() {
   lines=$(list_entries)
   while IFS= read -r line; do has_line "$lines" "$line" || return 1; done <"$state_file"
 }
 
-is_marked_absent() {
+is_route_or_rule_skipped() {
   read -r state <"$state_file" && [ "$state" = absent ]
 }
 
-is_for_this_node() {
+is_this_node_in_nodes_parameter() {
   if [ -z "$nodes" ]; then return 0; fi
   case " $nodes " in *" $(get_node_name) "*) return 0 ;; esac
   return 1
 }
 
-is_entry_started() { # WORD ...
+is_route_or_rule_started() { # WORD ...
   [ -f "$state_file" ] || return 1
   # A route with an expiry time may disappear without being a failure.
   case " $* " in *' expires '*) return 0 ;; esac
-  is_marked_absent || is_entry_in_kernel
+  is_route_or_rule_skipped || is_route_or_rule_in_kernel
 }
 
-add_entry() { # WORD ...
-  if ! is_for_this_node; then
+add_route_or_rule() { # WORD ...
+  if ! is_this_node_in_nodes_parameter; then
     write_state absent
     return
   fi
-  if is_entry_started "$@" && ! is_marked_absent; then return 0; fi
+  if is_route_or_rule_started "$@" && ! is_route_or_rule_skipped; then return 0; fi
   before=$(list_entries)
-  if ! problem=$(change_entry add "$@" 2>&1); then
+  if ! problem=$(add_or_delete_route_or_rule add "$@" 2>&1); then
     # The route or rule may already exist, because Keepalived left it behind or the agent has lost its state file.
-    if is_only_matching_entry "$@"; then
+    if can_adopt_existing_route_or_rule "$@"; then
       write_state "$added"
       return
     fi
-    change_entry del "$@" 2>/dev/null || fail_to_add_entry
+    add_or_delete_route_or_rule del "$@" 2>/dev/null || exit_with_route_or_rule_error
     before=$(list_entries)
-    problem=$(change_entry add "$@" 2>&1) || fail_to_add_entry
+    problem=$(add_or_delete_route_or_rule add "$@" 2>&1) || exit_with_route_or_rule_error
   fi
-  added=$(print_added_lines "$(list_entries)" "$before")
+  added=$(print_line_difference "$(list_entries)" "$before")
   problem='ip does not list it after it was added'
-  if [ -n "$added" ]; then write_state "$added"; else fail_to_add_entry; fi
+  if [ -n "$added" ]; then write_state "$added"; else exit_with_route_or_rule_error; fi
 }
 
 # True if the kernel already has exactly one matching route or rule, and sets `added` to its line. The agent can then
 # take it over without interrupting traffic. With several matches, the agent must delete and add its own to identify it.
-is_only_matching_entry() { # WORD ...
+can_adopt_existing_route_or_rule() { # WORD ...
   case $problem in *'File exists'*) ;; *) return 1 ;; esac
   added=$(list_entries "$@")
   case $added in '' | *"$NEWLINE"*) return 1 ;; esac
@@ -97,21 +97,21 @@ is_only_matching_entry() { # WORD ...
   esac
 }
 
-fail_to_add_entry() {
+exit_with_route_or_rule_error() {
   write_state absent
   fail "could not add $entry_name: $problem"
 }
 
-remove_entry() { # WORD ...
+remove_route_or_rule() { # WORD ...
   [ -f "$state_file" ] || return 0
-  if ! is_marked_absent; then
-    problem=$(change_entry del "$@" 2>&1)
-    if is_entry_in_kernel; then fail "could not remove $entry_name: $problem"; fi
+  if ! is_route_or_rule_skipped; then
+    problem=$(add_or_delete_route_or_rule del "$@" 2>&1)
+    if is_route_or_rule_in_kernel; then fail "could not remove $entry_name: $problem"; fi
   fi
   rm -f "$state_file"
 }
 
-start() { call_with_words add_entry "$ip_arguments"; }
+start() { call_with_split_arguments add_route_or_rule "$ip_arguments"; }
 
 # A failure to add the route or rule is ignored here, because it would abort the live migration of the whole group.
 migrate_from() { (start) || :; }
@@ -119,12 +119,12 @@ migrate_from() { (start) || :; }
 stop() {
   validate
   lock_state
-  call_with_words remove_entry "$ip_arguments"
+  call_with_split_arguments remove_route_or_rule "$ip_arguments"
 }
 
 is_started() {
   validate
-  if call_with_words is_entry_started "$ip_arguments"; then return 0; fi
+  if call_with_split_arguments is_route_or_rule_started "$ip_arguments"; then return 0; fi
   # The kernel deletes a route together with its address or link. Like Keepalived, the agent then adds the route again.
   # It does so in a recurring monitor or when the watcher daemon calls it, but not in a probe.
   if [ "${OCF_RESKEY_CRM_meta_interval:-0}" -eq 0 ] && [ -z "${STATE_CHECKSUM:-}" ]; then return 1; fi

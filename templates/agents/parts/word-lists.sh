@@ -6,7 +6,7 @@
 NEWLINE='
 '
 
-call_with_words() { # FUNCTION WORDS
+call_with_split_arguments() { # FUNCTION WORDS
   callee=$1
   set -f
   eval "set -- $2"
@@ -17,10 +17,10 @@ call_with_words() { # FUNCTION WORDS
 # True if WORDS can be split and the words pass the optional test. The function runs in a subshell, because a syntax
 # error would otherwise end the agent.
 is_word_list() ( # WORDS [TEST-FUNCTION]
-  call_with_words "${2:-true}" "$1"
+  call_with_split_arguments "${2:-true}" "$1"
 ) 2>/dev/null
 
-has_first_word() {
+is_first_argument_nonempty() {
   [ -n "${1:-}" ]
 }
 

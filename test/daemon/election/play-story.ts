@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
-  activeNodesIn,
+  addStoppedServicesToConditions,
   after,
   type ClusterEvent,
   type Conditions,
-  computeGroupConditions,
   type ElectionGroup,
+  listMasterNodes,
   type Masters,
   type Settled,
   settle,
@@ -61,7 +61,7 @@ export async function playSequence(
     const next = step === 'parts' ? settleApart : settle;
     const settled = groups.map((group, place) =>
       (beliefs[place] ?? []).flatMap(({ masters, stopped }) =>
-        next(group, computeGroupConditions(group, stopped, now, last), masters),
+        next(group, addStoppedServicesToConditions(group, stopped, now, last), masters),
       ),
     );
     const timersMs = Math.max(...settled.flat().map((outcome) => outcome.withinMs));
@@ -129,7 +129,7 @@ function describeEvent(event: ClusterEvent): string {
 }
 
 function holders(group: ElectionGroup | undefined, masters: Masters): string {
-  return group ? activeNodesIn(group, masters).join('+') : '';
+  return group ? listMasterNodes(group, masters).join('+') : '';
 }
 
 function observe(

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { emitArtefacts } from '../../../src/emit/artefacts.ts';
-import { contentsOf } from '../../../src/plan/contents.ts';
+import { getPlanResourceIndex } from '../../../src/plan/contents.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import type { ArtefactName, TranslateOptions } from '../../../src/translation.ts';
 import { planNodes, translateAlone, translateNodes } from '../../memory-tree.ts';
@@ -69,7 +69,9 @@ describe('the plain scripts of every fixture', () => {
   });
 
   it('have only VIPs whose start step 5 recognises by the id', () => {
-    const ids = plainPlans.flatMap(({ plan }) => contentsOf(plan).addresses.map(({ resource }) => resource));
+    const ids = plainPlans.flatMap(({ plan }) =>
+      getPlanResourceIndex(plan).addresses.map(({ resource }) => resource),
+    );
     expect(ids.filter((id) => !id.startsWith('vip-'))).toEqual([]);
   });
 

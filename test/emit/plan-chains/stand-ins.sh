@@ -39,8 +39,8 @@ count_change() {
 }
 
 # cibadmin is a function of the script too while the plan speaks.
-eval "while_the_plan_speaks() $(declare -f for_each_command | tail -n +2)"
-for_each_command() {
+eval "while_the_plan_speaks() $(declare -f for_each_pcs_or_cibadmin_command | tail -n +2)"
+for_each_pcs_or_cibadmin_command() {
   while_the_plan_speaks "$@"
   cibadmin() {
     if [[ $* != *--query* ]]; then count_change cibadmin "$@"; fi
@@ -60,8 +60,8 @@ if [[ -e $WORLD/plan/configuration.xml ]]; then
   }
 else
   # This machine does not have the units of the nodes.
-  eval "queue_for_nodes() $(declare -f add_to_queue | tail -n +2)"
-  add_to_queue() {
+  eval "queue_for_nodes() $(declare -f queue_cib_command | tail -n +2)"
+  queue_cib_command() {
     if [[ $* == 'pcs '*' resource create '*' systemd:'* ]]; then set -- pcs --force "${@:2}"; fi
     queue_for_nodes "$@"
   }

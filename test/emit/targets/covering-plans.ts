@@ -1,4 +1,4 @@
-import { completePlan } from '../../../src/emit/commands.ts';
+import { addIdAndCommandsToPlan } from '../../../src/emit/commands.ts';
 import type { Plan, Resource } from '../../../src/plan/plan.ts';
 import { cover } from '../../cover.ts';
 
@@ -51,7 +51,7 @@ function withResources(
   resources: readonly Resource[],
 ): Plan {
   const none = { constraints: [], colocations: [], orders: [], fencingLevels: [], alerts: [] };
-  return completePlan({ ...body, ...none, resources });
+  return addIdAndCommandsToPlan({ ...body, ...none, resources });
 }
 
 /**

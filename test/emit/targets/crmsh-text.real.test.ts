@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
-import { isCrmshText } from '../../../src/emit/crmsh.ts';
+import { canCrmshStoreUnchanged } from '../../../src/emit/crmsh.ts';
 import { emitTarget } from '../../../src/emit/target.ts';
 import type { Primitive } from '../../../src/plan/plan.ts';
 import { requireTool } from '../../require-tool.ts';
@@ -24,12 +24,15 @@ describe.skipIf(!['crm', 'cibadmin', 'crm_verify'].every(requireTool))('crmsh', 
   it('keeps every value that is written for it, next to every comment', () => {
     const machine = new Machine(folder);
     fc.assert(
-      fc.property(fc.array(anyText.filter(isCrmshText), { minLength: 40, maxLength: 40 }), (texts) => {
-        const { value = '' } = emitTarget(planWith(texts), 'configure.crm');
-        const reached = contentOfCib(machine.buildCibWithCrmsh(value)).resources as readonly Primitive[];
-        const kept = new Map(reached.map(({ id, attributes }) => [id, attributes['iflabel']]));
-        expect(texts.map((_, index) => kept.get(`p${index}`))).toEqual(texts);
-      }),
+      fc.property(
+        fc.array(anyText.filter(canCrmshStoreUnchanged), { minLength: 40, maxLength: 40 }),
+        (texts) => {
+          const { value = '' } = emitTarget(planWith(texts), 'configure.crm');
+          const reached = contentOfCib(machine.buildCibWithCrmsh(value)).resources as readonly Primitive[];
+          const kept = new Map(reached.map(({ id, attributes }) => [id, attributes['iflabel']]));
+          expect(texts.map((_, index) => kept.get(`p${index}`))).toEqual(texts);
+        },
+      ),
       { numRuns: 2 },
     );
   });

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { emitTarget } from '../../../src/emit/target.ts';
-import { isCarried } from '../../../src/mapping/carried-values.ts';
+import { isStoredUnchangedInCib } from '../../../src/mapping/carried-values.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { understandText } from '../../keepalived/understand-text.ts';
 import { translateNodes } from '../../memory-tree.ts';
@@ -40,14 +40,14 @@ function valuesIn({ resources, ...rest }: ClusterContent) {
 
 describe.skipIf(!ready)('a text of kp2pcm.yaml', () => {
   it('arrives in the cluster', () => {
-    const texts = fc.array(anyText.filter(isCarried), {
+    const texts = fc.array(anyText.filter(isStoredUnchangedInCib), {
       minLength: Object.keys(places).length,
       maxLength: Object.keys(places).length,
     });
     fc.assert(
       fc.property(
         texts,
-        fc.array(anyText.filter(isCarried), { minLength: 4, maxLength: 4 }),
+        fc.array(anyText.filter(isStoredUnchangedInCib), { minLength: 4, maxLength: 4 }),
         (list, more) => {
           const services = Object.values(places).map((place, index) => place.of(list[index] ?? ''));
           const devices = Object.fromEntries(

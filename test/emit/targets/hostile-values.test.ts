@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { isCarried } from '../../../src/mapping/carried-values.ts';
+import { isStoredUnchangedInCib } from '../../../src/mapping/carried-values.ts';
 import type { Plan, Primitive } from '../../../src/plan/plan.ts';
 import { anyText, device, dummy, places, translateWithSettings } from './hostile-companion.ts';
 
@@ -24,11 +24,11 @@ describe('a text of kp2pcm.yaml', () => {
         const [suffix, list, key] = place.at;
         if (made.plan) {
           expect(primitive(made.plan, `s${suffix}`)[list][key]).toBe(value);
-          expect(isCarried(value)).toBe(true);
+          expect(isStoredUnchangedInCib(value)).toBe(true);
         } else {
           const errors = made.diagnostics.filter(({ severity }) => severity === 'error');
           expect(errors.map(({ code, at }) => [code, at?.file])).toEqual([['KP329', 'kp2pcm.yaml']]);
-          expect(isCarried(value)).toBe(false);
+          expect(isStoredUnchangedInCib(value)).toBe(false);
         }
       }),
       { numRuns: 150 },

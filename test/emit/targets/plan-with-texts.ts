@@ -1,4 +1,4 @@
-import { completePlan } from '../../../src/emit/commands.ts';
+import { addIdAndCommandsToPlan } from '../../../src/emit/commands.ts';
 import type { Plan, Primitive } from '../../../src/plan/plan.ts';
 import { samplePlans } from '../sample-plans.ts';
 
@@ -17,5 +17,5 @@ export function planWith(texts: readonly string[]): Plan {
       origin: { ...origin, why: text },
     }),
   );
-  return completePlan({ ...body, resources, constraints: [] });
+  return addIdAndCommandsToPlan({ ...body, resources, constraints: [] });
 }

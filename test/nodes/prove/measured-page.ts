@@ -1,5 +1,5 @@
 import { fillMarkedBlocks, markdownTable } from '../../../docs/generate/marked-blocks.ts';
-import { groupedBy } from '../../../grammar/source/grouped.ts';
+import { groupByKey } from '../../../grammar/source/grouped.ts';
 import type { EventRow } from './event-row.ts';
 import type { Results } from './results.ts';
 
@@ -54,7 +54,7 @@ export function measuredPage(page: string, all: Results): string {
 
 /** Joins the two rows that each event of a plain script has: its probes, and its HTTP requests. */
 function plainTable(rows: readonly EventRow[]): string {
-  const events = groupedBy(
+  const events = groupByKey(
     [...rows].sort((one, other) => one.system.localeCompare(other.system, 'en')),
     ({ system, cluster, event }) => `${system} ${cluster} ${event.replace(/: HTTP requests$/, '')}`,
   );
@@ -75,7 +75,7 @@ function plainTable(rows: readonly EventRow[]): string {
 /** A row for each event, a column for each kind of cluster. */
 function crossTable(rows: readonly EventRow[], said: (row: EventRow) => string): string {
   const clusters = [...new Set(rows.map(({ cluster }) => cluster))];
-  const lines = [...groupedBy(rows, ({ event }) => event)].map(([event, own]) => [
+  const lines = [...groupByKey(rows, ({ event }) => event)].map(([event, own]) => [
     event,
     ...clusters.map((name) => own.filter(({ cluster }) => cluster === name).map(said)[0] ?? '–'),
   ]);
@@ -87,7 +87,7 @@ type Column = readonly [head: string, side: string, said: (row: EventRow) => str
 /** What an event costs with Keepalived and after the migration: the longest of all runs. */
 function eventTable(rows: readonly EventRow[], columns: readonly Column[]): string {
   const bySystem = [...rows].sort((one, other) => one.system.localeCompare(other.system, 'en'));
-  const lines = [...groupedBy(bySystem, ({ system, event }) => `${system} ${event}`).values()].map((own) => [
+  const lines = [...groupByKey(bySystem, ({ system, event }) => `${system} ${event}`).values()].map((own) => [
     own[0].system,
     own[0].event,
     String(Math.min(...own.map(({ gapsMs }) => gapsMs.length)) || ''),

@@ -1,4 +1,4 @@
-import { plainStateDirectoryOf } from '../../../src/emit/plain/scripts.ts';
+import { getPlainScriptsStateDirectory } from '../../../src/emit/plain/scripts.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../../src/translation.ts';
 import { planNodes, translateAlone } from '../../memory-tree.ts';
@@ -60,7 +60,7 @@ class PlainTrial {
 
   /** Runs the copy of a script that migrate.sh has left on a node. */
   async runCopy(node: string, script: string, status: number): Promise<string> {
-    const path = `${plainStateDirectoryOf(this.plan)}/${script}`;
+    const path = `${getPlainScriptsStateDirectory(this.plan)}/${script}`;
     return requireStatus(status, await runPlainScript(this.cluster, node, path));
   }
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { createLexer, parse } from '../../../grammar/parse.ts';
-import { readNode } from '../../../grammar/reader/read-node.ts';
+import { preprocessNodeConfiguration } from '../../../grammar/reader/read-node.ts';
 import { defaultRelease } from '../../../grammar/source/release.ts';
 import { understand } from '../../../src/keepalived/understand.ts';
 import { bindDirectives } from '../../../src/keepalived/words/bind.ts';
@@ -18,7 +18,7 @@ function timed<T>(work: () => T): [T, number] {
   return [made, (user + system) / 1000];
 }
 
-const [node, lines] = timed(() => readNode({ path: 'a.conf', configId: 'a', files }));
+const [node, lines] = timed(() => preprocessNodeConfiguration({ path: 'a.conf', configId: 'a', files }));
 const [ast, parsing] = timed(() => parse(node.value.logical));
 // The parser has a lexer inside: its share is measured once more, by itself.
 const [, lexing] = timed(() => lexer.tokenize(node.value.logical.text));

@@ -1,4 +1,4 @@
-import { readNode } from '../../../grammar/reader/read-node.ts';
+import { preprocessNodeConfiguration } from '../../../grammar/reader/read-node.ts';
 import { translate } from '../../../src/translate.ts';
 import type { TranslateInput } from '../../../src/translation.ts';
 import { everythingSaid } from '../../laws/everything-said.ts';
@@ -67,7 +67,7 @@ function slowness(files: FuzzInput, usedMs: number): Problem | undefined {
   const input = translationInput(files);
   const given = Object.values(files).reduce((sum, text) => sum + text.length, 0);
   const grown = input.nodes.reduce((sum, { name, path }) => {
-    const { logical } = readNode({ path, configId: name, files: input.files }).value;
+    const { logical } = preprocessNodeConfiguration({ path, configId: name, files: input.files }).value;
     return sum + logical.text.length;
   }, 0);
   const allowedMs = startMs + (given + grown) * characterMs;
