@@ -1,5 +1,5 @@
 // Migrates the kernel's NFS server while clients write files. It runs in the user-mode kernel of in-kernel.sh.
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { waitForHolder } from '../harness/keepalived-nodes.ts';
 import { harnessFile } from '../harness/keeper-process.ts';
 import { LiveCluster, pause, until } from '../harness/live-cluster.ts';
@@ -14,6 +14,8 @@ export interface ProofSettings {
   readonly files: Readonly<Record<string, number>>;
   /** The directory with migrate.sh and the other scripts. */
   readonly scripts: string;
+  /** True to save the minutes that `check.sh --drill` takes. */
+  readonly skipsDrill: boolean;
 }
 
 /** Runs the whole proof and returns its failures. The list is empty if the proof succeeds. */
@@ -29,7 +31,7 @@ export async function proveKernelNfs(settings: ProofSettings): Promise<string[]>
 
 async function runEvents(
   cluster: LiveCluster,
-  { servers, files, scripts }: ProofSettings,
+  { servers, files, scripts, skipsDrill }: ProofSettings,
 ): Promise<string[]> {
   // The client needs no cluster, and each daemon slows the kernel down.
   await cluster.run(clientNode, 'systemctl stop pacemaker corosync pcsd pcsd-ruby cron');
@@ -40,7 +42,9 @@ async function runEvents(
   const clients: NfsClient[] = [];
   for (const [version, count] of Object.entries(files))
     clients.push(await startClient(cluster, version, count));
-  const events = listEvents(cluster, servers, scripts, clients);
+  const events = listEvents(cluster, servers, scripts, clients).filter(
+    ([event]) => !(skipsDrill && event === 'check.sh --drill'),
+  );
   const failures: string[] = [];
   for (const [index, [event, run]] of events.entries()) {
     say(`== ${event}`);
@@ -114,7 +118,7 @@ function listEvents(
     await cluster.run(first, `crm_standby --node ${first} --delete && crm_resource --wait`);
   };
   const kill = async (): Promise<void> => {
-    await cutPower(cluster, second);
+    const areLocksGone = await cutPower(cluster, second);
     await waitForHolder(cluster, vip, first);
     await cluster.run(first, 'crm_resource --wait');
     say((await cluster.run(first, `stonith_admin --history ${second} | grep successful`)).trim());
@@ -124,6 +128,7 @@ function listEvents(
       return (await cluster.run(first, 'crm_mon -1')).includes(`Online: [ ${servers.join(' ')} ]`);
     });
     await cluster.run(first, 'crm_resource --wait');
+    if (!areLocksGone) throw new Error('Locks have survived in the shared kernel, so "held" proves nothing.');
   };
   return [
     ['migrate.sh', migrate],
@@ -136,18 +141,16 @@ function listEvents(
 }
 
 /**
- * Switches a node off. All nodes share one kernel, in which the node's NFS threads, locks and mount would survive. The
- * function removes them too, and fails if the file system is still mounted afterwards.
+ * Switches a node off. All nodes share one kernel, in which the node's NFS threads and their locks would survive. The
+ * function removes them too. Returns true if no lock on the shared disk is left.
  */
-async function cutPower(cluster: LiveCluster, node: string): Promise<void> {
+async function cutPower(cluster: LiveCluster, node: string): Promise<boolean> {
   const inside = `'${harnessFile('inside.sh')}'`;
   await cluster.network(`${inside} cable ${node} down
     ${inside} enter ${node} sh -c 'echo /data >/proc/fs/nfsd/unlock_filesystem'
     ${inside} power-off ${node}
     nsenter --net=/run/netns/${node} unshare --mount sh -ec 'mount -t nfsd nfsd /proc/fs/nfsd; echo 0 >/proc/fs/nfsd/threads'`);
-  await until(
-    `the kernel has dropped the mount of ${node}`,
-    5,
-    async () => readdirSync('/proc/fs/ext4').length === 0,
-  );
+  say(`File systems that the kernel still has: ${readdirSync('/proc/fs/ext4').join(', ') || 'none'}`);
+  // 07 is the major number of loop devices.
+  return !/ 07:\w+:/.test(readFileSync('/proc/locks', 'utf8'));
 }

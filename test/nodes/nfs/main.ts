@@ -1,4 +1,4 @@
-// npm run prove:nfs -- [--nodes 2|3] [--files N] [--files-v3 N]: migrates the example of docs/nfs.md in a user-mode kernel
+// npm run prove:nfs -- [--nodes 2|3] [--files N] [--files-v3 N] [--skip-drill]: migrates the example of docs/nfs.md in a user-mode kernel
 // while clients of NFS 4.2 and NFS 3 write files. A version with 0 files has no client. Run it as root.
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -31,12 +31,13 @@ async function main(): Promise<number> {
       nodes: { type: 'string', default: '3' },
       files: { type: 'string', default: '100000' },
       'files-v3': { type: 'string', default: '10000' },
+      'skip-drill': { type: 'boolean', default: false },
       scripts: { type: 'string' },
     },
   });
   const counts = [['4.2', values.files] as const, ['3', values['files-v3']] as const];
   if (!/^[23]$/.test(values.nodes) || counts.some(([, count]) => !/^\d{1,6}$/.test(count))) {
-    say('usage: npm run prove:nfs -- [--nodes 2|3] [--files N] [--files-v3 N]');
+    say('usage: npm run prove:nfs -- [--nodes 2|3] [--files N] [--files-v3 N] [--skip-drill]');
     return 2;
   }
   const why = whyNoCluster();
@@ -49,7 +50,12 @@ async function main(): Promise<number> {
   const files = Object.fromEntries(
     counts.flatMap(([version, count]) => (Number(count) > 0 ? [[version, Number(count)]] : [])),
   );
-  const failures = await proveKernelNfs({ servers, files, scripts: values.scripts });
+  const failures = await proveKernelNfs({
+    servers,
+    files,
+    scripts: values.scripts,
+    skipsDrill: values['skip-drill'],
+  });
   say(failures.length === 0 ? 'The proof has succeeded.' : `FAILED:\n${failures.join('\n')}`);
   return failures.length === 0 ? 0 : 1;
 }
