@@ -87,7 +87,8 @@ function reportCommandPasswords(configurations: readonly NodeConfiguration[]): D
 /**
  * Applies all translation rules to the Keepalived cluster and assembles the migration plan. Returns no plan if there is
  * nothing for Pacemaker to run.
- * @param readerLines the preprocessor lines of each keepalived.conf, such as includes and variable definitions
+ * @param readerLines These are the preprocessor lines of each keepalived.conf, such as includes and variable
+ * definitions.
  */
 export function buildPlan(
   cluster: FailoverCluster,

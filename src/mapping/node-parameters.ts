@@ -3,8 +3,8 @@ import type { Primitive } from '../plan/plan.ts';
 
 /**
  * Adds a default value for each per-node parameter of a resource that uses one of kp2pcm's agents.
- * Pacemaker probes every resource on every node, including a node that is added later and has no value of its own. If a
- * probe fails because a parameter is missing, Pacemaker stops the resource in the whole cluster.
+ * Pacemaker also probes the resource on a node that is added later and has no value of its own. Without a default, that
+ * probe would fail, and Pacemaker would stop the resource in the whole cluster.
  * IPaddr2 needs no default, because without nic it finds the interface in the routing table.
  */
 export function addDefaultParameters(resource: Primitive): Primitive {

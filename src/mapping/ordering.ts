@@ -20,9 +20,9 @@ export function createOptionalStartOrder(first: string, second: string, origin: 
 
 /**
  * Colocates a resource group with a cloned service, and adds optional order constraints.
- * They keep the VIPs in place until the service has started on the new node, just as Keepalived waited for its check to
- * succeed. Otherwise Pacemaker would move the VIPs while the service is starting, and move them back if the start
- * fails.
+ * The order constraints keep the VIPs on the old node until the service has started on the new node. Without them,
+ * Pacemaker would move the VIPs while the service is starting, and move them back if the start fails. Keepalived also
+ * waited for its check to succeed.
  */
 export function colocateWithClone(
   colocation: Colocation,
@@ -42,8 +42,9 @@ export function colocateWithClone(
     symmetrical: false,
     origin: { ...origin, why },
   };
-  // An order constraint on a resource group does not delay a live migration, so the group's first member needs its own
-  // constraint. That constraint is left out if the clone starts after the group, because Pacemaker rejects a cycle.
+  // An order constraint on a resource group does not delay a live migration, so the group's first member gets its own
+  // constraint to wait for the cloned service. If that service must start after the group, the constraint is left out,
+  // because Pacemaker rejects a cycle.
   const waitsForClone = form === 'migrating' && !cloneStartsAfterGroup;
   const migration =
     waitsForClone && first ? [createOptionalStartOrder(clone, first.id, { ...origin, why })] : [];

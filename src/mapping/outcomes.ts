@@ -119,8 +119,8 @@ function createPreprocessorLineOutcome({ kind, label, effective, span }: ReaderL
  */
 function mergeOutcomesOfSharedLines(settled: readonly Fate[]): Fate[] {
   const isCondition = ({ rule, path }: Fate) => rule === 'reader' && path.startsWith('@');
-  // An `@id` condition gets an outcome only if it matches no node. Otherwise the directive after the condition already
-  // provides the outcome for that line.
+  // A line with an `@id` condition must not get two outcomes. If the condition matches a node, the directive after the
+  // condition provides the outcome. The condition itself gets an outcome only if it matches no node.
   const holding = new Set(settled.filter((outcome) => !isCondition(outcome)).map(formatFileAndLine));
   const merged = new Map<string, Fate>();
   for (const outcome of settled) {

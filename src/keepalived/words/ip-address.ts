@@ -136,7 +136,7 @@ export function readNetwork(text: string, word: Word, log: ReadingLog): Network 
 /**
  * Parses a prefix length as Keepalived does: only the leading digits count, and a value that is too large, such as a
  * netmask, becomes 32 or 128.
- * @param isHeld true if the address is assigned to an interface, where an accidental /0 is an error
+ * @param isHeld This is true if the address is assigned to an interface. An accidental /0 is then an error.
  */
 export function readPrefixLength(
   text: string,

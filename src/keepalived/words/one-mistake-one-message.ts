@@ -25,7 +25,10 @@ interface Displacement {
   readonly lines: readonly [first: number, last: number];
   /** The block for which the misplaced lines were written. */
   readonly owner?: Directive | undefined;
-  /** True if the mistake itself is reported as an error, so that follow-up errors can be dropped too. */
+  /**
+   * True if the mistake that misplaces the lines is reported as an error. The errors that result from the mistake are
+   * then removed. Otherwise only the resulting warnings and notes are removed.
+   */
   readonly isError?: true;
 }
 
@@ -48,8 +51,8 @@ export function removeFollowUpMessages(
     ...findLinesAfterPrematureClosingBrace(statements),
     ...findLinesAfterUnknownBlock(statements, spilled),
   ].filter(
-    // All lines that a multi-line `$NAME` variable expands to share one source position, so a mistake in them cannot be
-    // told from its consequences.
+    // All lines that a multi-line `$NAME` variable expands to share one source position. Misplaced lines are recognised
+    // by their position, so a brace mistake inside such a variable is skipped here.
     ({ at, owner }) => !owner || formatPositionKey(owner.span) !== formatPositionKey(at),
   );
   if (found.length === 0) return diagnostics;
@@ -157,8 +160,8 @@ const fatalCodes = new Set([
   'KP301',
 ]);
 /**
- * The codes of messages that state the cause of an error, such as an unclosed block. When the two are merged, the
- * summary of the cause is shown.
+ * The codes of messages that state the cause of an error, such as an unclosed block. When such a message is merged with
+ * the error that it causes, the user sees the summary of the cause.
  */
 export const causes = collectMessageCodes(
   parserFindings.unclosedBlock,
@@ -235,8 +238,8 @@ function findSupersedingMessage(
   const cause = reasons.find((other) => other.code === ofOtherRelease) ?? reasons[0];
   if (cause && cause !== diagnostic && (causes.has(code) || code === unknownKeyword)) return cause;
   if (error && (rejectionCodes.has(code) || characterMistakeCodes.has(code))) return error;
-  // removeFollowUpMessages makes an error point to its cause by reusing the cause's span object. Comparing the objects
-  // excludes errors that merely overlap.
+  // removeFollowUpMessages makes an error point to its cause by reusing the cause's span object. The spans are compared
+  // by identity, so that an unrelated error at an overlapping position does not match.
   if (causes.has(code)) return errors.find((other) => other.at === at);
   const meaning = here.find((other) => other !== diagnostic && explanatoryCodes.has(other.code));
   if (meaning?.code === conflict)

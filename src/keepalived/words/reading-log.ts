@@ -173,8 +173,8 @@ export class ReadingLog {
 }
 
 /**
- * True if the line has the argument 0 and Keepalived's fallback value is also 0. Other values cannot be compared,
- * because the argument and the fallback may have different units.
+ * True if the line has the invalid argument 0 and the value that Keepalived uses instead is also 0. Only 0 is compared,
+ * because the argument and Keepalived's value may have different units.
  */
 function areArgumentAndFallbackZero(bound: BoundDirective, used: unknown): boolean {
   const [text = '', ...more] = getKeywordArguments(bound);
@@ -238,7 +238,7 @@ export function readSecondsAsMs(bound: BoundDirective, release: Release = defaul
  * Parses a decimal number of seconds, such as `2` or `.5`, and returns milliseconds.
  * Keepalived 2.2 and later remove the decimal point, append zeros and then read only the leading digits. The invalid
  * value `5m` therefore means five microseconds.
- * @param kept the number of decimal places that Keepalived keeps
+ * @param kept Keepalived keeps this many decimal places.
  */
 export function parseSecondsAsMs(
   text: string,

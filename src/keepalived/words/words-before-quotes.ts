@@ -31,8 +31,8 @@ export function applyOldQuoteRules(ast: ConfigurationAst, release: Release): Rep
 
 function splitQuotedWords(directive: Directive, diagnostics: Diagnostic[]): Directive {
   const [first, ...rest] = directive.words;
-  // kp2pcm itself puts quotes around a } that closes no block. Those quotes are skipped, because the user did not write
-  // them.
+  // When a } closes no block, kp2pcm's parser stores it as a quoted word. That word is not split at its quotes, because
+  // the user did not write them.
   const quoted = directive.words.find((word) => word.quoted && word.value !== '}');
   if (!quoted || joinsWords.test(first.value)) return directive;
   diagnostics.push(

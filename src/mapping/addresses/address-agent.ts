@@ -19,7 +19,7 @@ interface AddressAgent {
 /**
  * Chooses the resource agent for one VIP.
  *
- * @param byInterface whether the same address is on another interface too
+ * @param byInterface This is true if the same address is also on another interface.
  */
 export function chooseAddressAgent(
   address: VirtualAddress,
@@ -28,8 +28,8 @@ export function chooseAddressAgent(
 ): AddressAgent {
   const isIpv6 = address.address.family === 'ipv6';
   const { words, parameters } = listOptionsIpAddr2Lacks(address);
-  // Duplicate address detection is skipped, as in Keepalived. It takes seconds, and it fails while an
-  // isolated node still holds the VIP.
+  // IPv6 duplicate address detection is turned off, as in Keepalived. The detection takes seconds, and it would reject
+  // the VIP while an isolated node still holds that address.
   const detection = isIpv6 && !address.unusual.includes('-nodad') && { nodad: 'true' };
   if (profile === 'standard' && words.length === 0)
     // Without arp_bg, IPaddr2 would delay the next member of the resource group by a second while it sends neighbour
@@ -43,7 +43,8 @@ export function chooseAddressAgent(
   if (form === 'migrating') return own;
   const lacking = `adds it with ${words.join(', ')}, which IPaddr2 does not support.`;
   if (profile === 'standard') return { ...own, reason: `${migratingAgent} ${lacking}` };
-  // The remaining case is `--agents fast` with `--addresses single` or `list`. It uses the same agents as kp2pcm 0.2.0.
+  // This point is reached only for `--agents fast` with `--addresses single` or `list`. As in kp2pcm 0.2.0, a plain
+  // IPv4 VIP then gets IPaddr2, and any other VIP gets ocf:kp2pcm:address.
   if (words.length === 0 && !isIpv6 && !byInterface) return { agent: distributionAgent, attributes: {} };
   const otherwise = isIpv6
     ? 'manages it, like all IPv6 VIPs.'

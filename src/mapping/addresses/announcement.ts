@@ -57,8 +57,8 @@ export function buildGratuitousArpParameters(
 }
 
 /**
- * Assigns an outcome to a garp_master_delay line, but only if all instances that use the line also repeat their
- * gratuitous ARP periodically (garp_master_refresh).
+ * Marks a garp_master_delay line as approximately translated if all instances that use the line also set
+ * garp_master_refresh. The agents' periodic gratuitous ARP then replaces the delayed second announcement.
  */
 function assignGarpDelayOutcome(
   { delaySeconds: { from } }: Announcement,

@@ -190,7 +190,8 @@ function reportInstanceWithoutVips(
       : 'There is nothing for Pacemaker to run, and nothing happens when the state of the instance changes.';
   const nothing = 'The instance has no VIP, so there is nothing for Pacemaker to run.';
   const idle = 'The instance has no VIP, so this line has no effect.';
-  // If an unknown block ended the instance early, another message already explains why the VIPs are missing.
+  // A block with an unknown keyword can make Keepalived end the vrrp_instance before it reads the VIPs. Another message
+  // then already explains why the VIPs are missing.
   const isCutShort = directive.children.some(
     ({ verdict, directive: line }) => verdict?.kind === 'unknown' && line.block !== undefined,
   );

@@ -4,8 +4,8 @@ import type { MovingGroup } from '../model/moving-group.ts';
 
 /**
  * Sets allow-migrate on the resource group members that can start on the new node before they stop on the old node.
- * If one member cannot migrate, all later members cannot either, because Pacemaker stops them with it. VIPs that follow
- * a promoted resource do not migrate.
+ * Members that come after a non-migrating member in the group do not get it, because Pacemaker stops them together with
+ * that member. A group that follows a promoted resource does not get it either.
  */
 export function enableLiveMigration(
   resources: readonly Resource[],
@@ -22,8 +22,8 @@ export function enableLiveMigration(
       .filter((one) => one?.kind === 'primitive');
     const behind = members.find((member) => !supportsLiveMigration(member));
     const migrating = behind ? members.slice(0, members.indexOf(behind)) : members;
-    // The gratuitous ARP for the VIPs waits until the group's last route or policy rule has been added. Clients that
-    // arrived earlier would get no answer.
+    // The new node sends gratuitous ARP for the VIPs only after the group's last route or policy rule has been added.
+    // Otherwise clients would reach the node before it has the routes to answer them.
     const last = migrating.findLast(({ agent }) => /:(?:ip-route|rule)$/.test(agent));
     for (const member of migrating) {
       const waits = last && member.agent === migratingAgent;
@@ -44,11 +44,11 @@ function supportsLiveMigration({ agent, attributes }: Primitive): boolean {
 }
 
 /**
- * Creates an order constraint that makes a resource group's live migration wait until its non-migrating members have
- * stopped.
- * Pacemaker itself delays only the last migrating member. The earlier VIPs would be active on both nodes during the
- * stop, and forever if the stop fails.
- * The constraint is optional, because a mandatory one would stop the VIPs whenever a service restarts.
+ * Creates an order constraint: a resource group's VIPs migrate only after its non-migrating members, such as a service,
+ * have stopped.
+ * Without the constraint, Pacemaker delays only the last migrating member of the group. The other VIPs would be active
+ * on both nodes until the service has stopped, and forever if the stop fails.
+ * The constraint is optional, because a mandatory one would stop the VIPs whenever the service restarts.
  */
 function orderMigrationAfterStop(first: Primitive, behind: Primitive): Order {
   return {

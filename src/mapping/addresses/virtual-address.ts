@@ -103,8 +103,8 @@ const refusals: Readonly<Record<string, string>> = {
 /**
  * Translates the label of a VIP, such as `eth0:web`, to IPaddr2's parameter iflabel (`web`). If the label cannot be
  * kept, returns the reason for each line that configures the VIP.
- * All those lines must have exactly the label that IPaddr2 would create. With iflabel, IPaddr2 4.16 neither recognises
- * nor adds a VIP that is already up with another label or none. Without iflabel, IPaddr2 accepts any label.
+ * The label is kept only if all those lines have exactly the label that IPaddr2 would create. Otherwise IPaddr2 4.16
+ * with iflabel could not take over the active VIP. Without iflabel, IPaddr2 accepts any label.
  */
 function translateLabel({ id, address, interfaces }: MovingAddress) {
   const names = Object.values(interfaces);
@@ -143,7 +143,7 @@ function translateLabel({ id, address, interfaces }: MovingAddress) {
  */
 function findLabelProblem(suffix: string, names: readonly string[]): string | undefined {
   if (suffix === '') return 'IPaddr2 ignores an empty one';
-  // IPaddr2 inserts the label into a shell command without quoting it.
+  // A VIP label must not have special characters, because IPaddr2 inserts it into a shell command without quoting it.
   if (/[\s\\*?[]/.test(suffix)) return 'IPaddr2 would split or expand it';
   const long = names.map((name) => `${name}:${suffix}`).find(({ length }) => length > 15);
   return long === undefined ? undefined : `IPaddr2 would change it to ${long}, more than 15 characters`;
@@ -265,7 +265,7 @@ function translateAddressList(
   const from = list.flatMap(({ address }) => address.entries.map(({ configured }) => configured.from));
   const addresses = list.map((moving) => {
     const { address, prefixLength } = moving.address.first;
-    // The address is written in the form that `ip` prints.
+    // Each VIP is written in the form that `ip address show` prints.
     const text = `${formatIpAddress(address.family, address.value)}/${prefixLength}`;
     const { suffix } = translateLabel(moving);
     const label = suffix === undefined ? '' : `:${suffix}`;
@@ -380,8 +380,8 @@ function describeConflictingVipOptions(
 
 /**
  * Returns the basic parameters of a VIP resource. `nic` is undefined if the interface name differs between nodes.
- * cidr_netmask is always set. Keepalived defaults to /32 or /128, but IPaddr2 would use the netmask of a matching route
- * and could then not take over the active VIP.
+ * cidr_netmask is always set, even to Keepalived's default of /32 or /128. Without it, IPaddr2 would use the netmask of
+ * a matching route and could not take over the VIP that Keepalived has added.
  */
 function buildAddressAttributes(
   address: VirtualAddress,
@@ -390,7 +390,7 @@ function buildAddressAttributes(
 ): Record<string, string> {
   const lifetime = getIpv6PreferredLifetime(address);
   return {
-    // The address is written in the form that `ip` prints.
+    // The VIP is written in the form that `ip address show` prints.
     ip: formatIpAddress(address.address.family, address.address.value),
     cidr_netmask: String(address.prefixLength),
     ...(nic !== undefined && { nic }),
@@ -413,9 +413,9 @@ const inOneInstance =
   'No action is needed if the VIP may move with that group. Otherwise list the VIP only in the instance with which it should move, and translate again.';
 
 /**
- * Reports the VIPs of a resource group that an earlier instance also has. A duplicate on the same interface needs no
- * resource. A duplicate on another interface must be created manually after the migration, because the migration
- * scripts cannot tell the two VIPs apart.
+ * Reports the VIPs of a resource group that another vrrp_instance has already configured.
+ * A duplicate on the same interface needs no resource. A duplicate on another interface must be created manually after
+ * the migration, because the migration scripts cannot tell the two VIPs apart.
  */
 function reportDuplicateAddresses(group: MovingGroup): Contribution[] {
   return group.heldElsewhere.map(({ address, group: holder, instance, otherInterface }): Contribution => {

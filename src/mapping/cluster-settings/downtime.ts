@@ -32,8 +32,8 @@ export function estimateNodeFailureMs(tokenMs: number, groups: readonly MovingGr
     sum(estimateVipStartAndStopTimes(group).map(({ startMs }) => startMs)),
   );
   const pauseMs = groups.some(({ profile }) => profile === 'standard') ? schedulerPauseMs : 0;
-  // The measured constant restMs already includes the start of one VIP resource with a kp2pcm agent, so that time is
-  // subtracted.
+  // restMs is the measured part of a failover that does not depend on the token timeout. It already includes the start
+  // of one VIP resource with a kp2pcm agent, so that start time is subtracted to avoid counting it twice.
   return Math.round(
     tokenMs * tokenFactor + restMs + pauseMs + Math.max(ownAgent.startMs, ...starts) - ownAgent.startMs,
   );

@@ -255,10 +255,10 @@ function findShortestTakeoverMs(group: MovingGroup, takeoverMs: (backup: VrrpIns
 }
 
 /**
- * Derives Corosync's token timeout from Keepalived's timers, so that a failover takes about as long as Keepalived's
- * average.
- * The timeout is raised to tolerate a node that pauses for 2.5 advert intervals, but only while failover stays within
- * Keepalived's worst case.
+ * Derives Corosync's token timeout from Keepalived's timers, so that a failover takes about as long as it did on
+ * average with Keepalived.
+ * The timeout is then raised so that a node may pause for 2.5 advert intervals without causing a failover. It is never
+ * raised so far that a failover takes longer than Keepalived's worst case.
  */
 function deriveTokenTimeoutFromVrrpTimers(groups: readonly MovingGroup[]): number {
   const findShortestMs = (timeMs: (backup: VrrpInstance) => number) =>

@@ -99,7 +99,7 @@ function isSourceUsedByCorosync({ nodes }: FailoverCluster, node: string, instan
 /** Warns once for each vrrp_instance whose advert source addresses are not used for any Corosync link. */
 function reportUnusedSourceAddresses(cluster: FailoverCluster): Diagnostic[] {
   // If a node's keepalived.conf is a copy of another node's, its advert source address is wrong. A separate message
-  // reports that, so such nodes are skipped here.
+  // reports the copy, so such nodes get no warning about unused source addresses.
   const copied = findNodesWithDuplicateConfig(cluster.configurations);
   const instances = cluster.groups.flatMap((group) => group.instances);
   const moving = indexVips(instances);
@@ -124,8 +124,8 @@ function reportUnusedSourceAddresses(cluster: FailoverCluster): Diagnostic[] {
           : [];
       });
       const [first] = sources;
-      // An instance that is known from only one keepalived.conf is skipped, because a separate message reports that the
-      // other nodes are unknown.
+      // An instance that appears in only one keepalived.conf gets no warning about unused source addresses. A separate
+      // message already reports that the other nodes are unknown.
       if (!first || members.length === 1 || sources.some(({ node, isLink }) => isLink || copied.has(node)))
         return [];
       const virtual = sources.find(({ value }) => moving.has(toIpAddressKey(value)));

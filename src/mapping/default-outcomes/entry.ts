@@ -37,15 +37,15 @@ interface CommonFields {
   /** The outcomes, besides the default, that translation rules can give to lines with these keywords. */
   readonly otherKinds?: readonly FateKind[];
   /**
-   * Overrides `otherKinds` for single keywords. Each key is the path of a keyword, which may also be nested in one of
-   * the listed blocks.
+   * Overrides, for single keywords, the list of outcomes that translation rules can give (`otherKinds`). Each key is
+   * the path of a keyword. That keyword may be nested in a block that this default outcome covers.
    */
   readonly otherKindsByPath?: Readonly<Record<string, readonly FateKind[]>>;
 }
 
 /**
- * The default outcome of some keywords, which applies if no translation rule handles their line. Only outcomes that
- * lose a Keepalived feature have a workaround, and they must have one.
+ * The default outcome of a set of keywords, which applies if no translation rule handles their line. An outcome has a
+ * workaround if and only if it loses a Keepalived feature.
  */
 export type OutcomeEntry = CommonFields &
   (

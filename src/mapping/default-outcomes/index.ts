@@ -57,7 +57,8 @@ export const defaultOutcomePaths: readonly string[] = [...entriesByPath.keys()];
 /**
  * Returns the outcome of a keepalived.conf line that no translation rule handles. A line without its own default
  * outcome, such as an address in a list, inherits that of the surrounding block.
- * @param path the keywords from the top level down to the line, such as `['vrrp_instance', 'garp_master_delay']`
+ * @param path This lists the keywords from the top level down to the line, such as `['vrrp_instance',
+ * 'garp_master_delay']`.
  */
 export function getDefaultOutcomeForKeyword(path: readonly string[], names = genericNames): FateInWords {
   const { kind, reason, workaround = '' } = findDefaultOutcomeDefinition(path);

@@ -250,8 +250,8 @@ function chooseHealthCheck(server: VirtualServer, losses: Losses) {
 }
 
 /**
- * Picks the first item's value for a setting that ldirectord shares between all real servers. Calls `lose` for each
- * item that has a different value.
+ * Chooses one value for a setting that Keepalived has per real server but ldirectord has only once. The first real
+ * server's value wins. `lose` is called for each real server that has a different value.
  */
 function chooseValueForAllRealServers<Item, Value>(
   items: readonly Item[],
@@ -556,7 +556,7 @@ function recordUnsupportedLines(server: VirtualServer, kept: readonly Checker[],
 /**
  * Generates ldirectord.cf and its helper scripts for the virtual servers of one node. In the result, `losses` lists the
  * lines for which ldirectord behaves differently, and `refused` lists the virtual servers that it cannot serve.
- * @param directives all directives of the node, from which the mail settings are read
+ * @param directives The mail settings are read from these directives of the node's keepalived.conf.
  */
 export function buildLdirectordFiles(
   servers: readonly VirtualServer[],

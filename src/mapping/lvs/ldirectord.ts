@@ -148,7 +148,8 @@ function assignVirtualServerOutcomes(
   ]);
   const blocks = findLinesByKeyword({ children: directives }, 'virtual_server', 'virtual_server_group');
   return [
-    // The explanation gets a capital first letter, unless it begins with the program name ldirectord.
+    // The report's explanation of an unsupported line starts with a capital letter, unless its first word is the
+    // program name ldirectord.
     ...[...lost].flatMap(([line, what]) =>
       assignOutcome(
         [line],

@@ -257,8 +257,8 @@ function findSyncDaemon(configuration: NodeConfiguration) {
 function translateSyncDaemon({ configuration, daemon }: Found, { lvs }: TranslateOptions): Contribution {
   const { directive } = daemon;
   const file = lvs === 'ldirectord' ? undefined : buildLvsOnlyKeepalivedConf(configuration);
-  // If the lvs_sync_daemon line cannot be written to keepalived-checker.conf, the translation rule `virtual-server`
-  // already reports that.
+  // No message is needed here if the lvs_sync_daemon line cannot be written to keepalived-checker.conf. The translation
+  // rule `virtual-server` already reports that problem.
   if (file?.unwritable.includes(directive)) return {};
   const outcomes = (fate: 'exact' | 'equivalent', how: string) => ({
     outcomes: assignOutcome([directive], fate, `This line is copied to ${checkerFilePath} ${how}`),

@@ -37,7 +37,7 @@ export interface MovingGroup {
   readonly profile: AgentProfile;
   readonly form: AddressForm;
   readonly addresses: readonly MovingAddress[];
-  /** The VIPs that get no resource in this group, because an earlier instance already has the same VIP. */
+  /** The VIPs that get no resource in this group, because another vrrp_instance has configured the same VIP first. */
   readonly heldElsewhere: readonly HeldElsewhere[];
   /**
    * The nodes that may run the resource group: all nodes that configure its instances, and all nodes whose
@@ -58,7 +58,10 @@ interface HeldElsewhere {
    */
   readonly group: string;
   readonly instance: string;
-  /** The interface of the duplicate VIP, if the earlier instance has the same VIP on a different interface. */
+  /**
+   * The interface of the duplicate VIP. Present only if the vrrp_instance that configured the VIP first uses a
+   * different interface.
+   */
   readonly otherInterface?: string;
 }
 
@@ -241,10 +244,10 @@ function needsInterfaceToIdentifyVip(
 type Holder = Pick<MovingAddress, 'interfaces' | 'leaves'> & Pick<HeldElsewhere, 'group' | 'instance'>;
 
 /**
- * Checks whether two instances that configure the same VIP conflict. Returns an empty list if each can have its own
+ * Returns the conflict between two instances that configure the same VIP, or an empty list if each can have its own VIP
  * resource.
- * They conflict if they use the same interface on some node, or if either used a VMAC or ipvlan interface that the
- * cluster does not keep.
+ * The instances conflict if they use the same interface on some node. They also conflict if either used a VMAC or
+ * ipvlan interface that the cluster does not keep.
  */
 function findDuplicateVipConflict(holder: Holder, wanted: Holder): Omit<HeldElsewhere, 'address'>[] {
   const all = Object.entries(wanted.interfaces);

@@ -94,8 +94,8 @@ function listFifoPaths(
 /**
  * Builds the parameters of ocf:kp2pcm:notify for an instance or a sync group. The agent derives FAULT and the effective
  * priority from the location rules of the resource group.
- * @param serviceRules additions to the agent's parameter `rules`, for cluster services that replace track scripts or
- * tracked processes
+ * @param serviceRules These words are added to the agent's parameter `rules`. They describe the cluster services that
+ * replace track scripts or tracked processes.
  */
 export function buildNotifyParameters(
   { members, type, name, group }: NotifyOwner,

@@ -32,12 +32,12 @@ export function decideStickiness({ source }: MovingGroup): {
 }
 
 /**
- * Finds the instances that preempt despite nopreempt, but only at the moment Keepalived starts. Pacemaker does not move
- * their VIPs back.
+ * Finds the instances that have nopreempt but still preempt at the moment Keepalived starts. After the migration, the
+ * VIPs no longer fail back to the nodes of those instances.
  */
 export function findInstancesPreemptingAtStartup(group: MovingGroup): MemberOf<VrrpInstance>[] {
-  // The bonus of 1 includes nodes with an equal priority. They can also become MASTER, because Keepalived breaks a tie
-  // by the source address.
+  // Each priority is raised by 1 for the comparison, so that a node with an equal priority also counts as able to
+  // preempt. Keepalived breaks such a tie by the source address.
   const able = decideStickiness(group).sticky ? findInstancesAbleToPreempt(group.source, 1) : [];
   // Up to Keepalived 1.4, a node with both state MASTER and nopreempt still preempts when it starts.
   return able.filter(({ configured: { state, preempts } }) => state.value === 'MASTER' && !preempts.value);
@@ -46,7 +46,7 @@ export function findInstancesPreemptingAtStartup(group: MovingGroup): MemberOf<V
 /**
  * Finds each node's instances whose priority, with weights included, can exceed the priority on another node. Only
  * those instances can ever preempt.
- * @param bonus a number that is added to each instance's priority before the comparison
+ * @param bonus This number is added to each instance's priority before the comparison.
  */
 function findInstancesAbleToPreempt(source: FailoverGroup, bonus = 0): MemberOf<VrrpInstance>[] {
   const { effects } = getEffectiveTracking(source);
@@ -101,9 +101,9 @@ export type NodeScore = ReturnType<typeof computeNodeScores>[number];
 
 /**
  * Converts the VRRP priorities of a resource group to location scores, with the same numbers if possible.
- * Keepalived never lets a priority fall below 1, but Pacemaker bans a node whose total score is negative, even the last
- * node. A total of 0 is still allowed (measured). If a total could become negative, all scores of the group are
- * therefore raised by the same multiple of 1000.
+ * Weights and penalties can make a node's total score negative. Pacemaker would then ban that node, even if it is the
+ * last one, whereas Keepalived never lets a priority fall below 1. To keep every total at 0 or above (0 is allowed, as
+ * measured), all scores of the group are raised by the same multiple of 1000.
  */
 export function computeNodeScores(group: MovingGroup) {
   const { bases, lowest, waiting, unreported } = computeBaseScores(group);
@@ -168,8 +168,8 @@ export function computeBaseScores(group: MovingGroup) {
     waiting: computePreemptDelays(group).length > 0 ? -inThousands : 0,
     /**
      * The score penalty for a node whose checks have no result yet, or 0 if the resource group has no checks.
-     * If this penalty alone forces all scores to be raised, it is rounded up to a multiple of 1000. It then stays the
-     * same when a priority changes.
+     * If only this penalty could make a node's total score negative, it is rounded up to a multiple of 1000. The
+     * rounding keeps the penalty the same when the user changes a priority.
      */
     unreported: watched.length > 0 ? -(lowest >= 0 && lowest < loss ? inThousands : loss) : 0,
   };

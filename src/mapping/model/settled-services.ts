@@ -110,8 +110,8 @@ interface FoundService {
 /**
  * Pairs each vrrp_script and vrrp_track_process of each resource group with the cluster service that it tests, and
  * decides whether the check is still needed.
- * @param servicesOf returns the services that a check tests
- * @param told the IDs of the resource groups whose notify scripts or FIFOs are notified of check results
+ * @param servicesOf This function returns the cluster services that a check tests.
+ * @param told These are the IDs of the resource groups whose notify scripts or FIFOs are notified of check results.
  */
 function matchChecksToServices(
   asking: readonly AnalysedCheck[],
@@ -173,8 +173,8 @@ export function sumWeightsToColocationScore(
 
 /**
  * Returns the cluster services that a vrrp_script or vrrp_track_process tests.
- * For an unrecognised script, the service is guessed from names such as `check_nginx.sh`. Clones are never guessed,
- * because they run on every node and so do not make the check fail.
+ * For an unrecognised script, the service is guessed from names such as `check_nginx.sh`. The guess matters only for a
+ * service that runs on one node, where the check would fail on all others. Cloned services are therefore not guessed.
  */
 function findServicesTestedBy(
   { kind, name, idiom, check: { variants } }: AnalysedCheck,
@@ -197,8 +197,8 @@ function findServicesTestedBy(
 /**
  * Decides which checks --manage-services replaces with a clone of the tested service, and records why each other check
  * is kept. If two checks test the same service, only the first is replaced.
- * @param isTaken true if the check tests a service that the cluster already runs
- * @param isStopped true if a notify script may stop the service that the check tests
+ * @param isTaken This function returns true if a check tests a service that the cluster already runs.
+ * @param isStopped This function returns true if a notify script may stop the service that a check tests.
  */
 function convertChecksToClones(
   asking: readonly AnalysedCheck[],
@@ -324,9 +324,9 @@ function isServiceCommandDoneByPacemaker({
 /**
  * Finds the services that notify scripts only start in MASTER and stop in other states. Adding such a service to the
  * resource group replaces those scripts.
- * @param owners the instances and sync groups that have notify scripts, each with its resource group and the commands
- * of each node
- * @param taken the systemd units that the cluster already runs
+ * @param owners These are the instances and sync groups that have notify scripts. Each comes with its resource group
+ * and the notify commands of each node.
+ * @param taken These systemd units are skipped, because the cluster already runs them.
  */
 export function findServicesControlledByNotifyScripts<
   Command extends Pick<NotifyScript, 'argv'> & { readonly event: string },
@@ -352,7 +352,8 @@ export function findServicesControlledByNotifyScripts<
     const [{ group }] = callers;
     const nodes = callers.flatMap((caller) => caller.nodes);
     // If the notify scripts of two resource groups start or stop the same service, the service does not become a
-    // resource. Pacemaker would treat the other group's commands as failures.
+    // resource. It could belong to only one group, and Pacemaker would see a failure whenever the other group's scripts
+    // start or stop it.
     const areTwins =
       callers.every((caller) => caller.group === group) &&
       nodes.every(
@@ -368,7 +369,7 @@ export function findServicesControlledByNotifyScripts<
 
 /**
  * For --manage-services, turns the services that notify scripts start and stop into members of the resource group.
- * @param taken the systemd units that the cluster already runs
+ * @param taken These systemd units are skipped, because the cluster already runs them.
  */
 function convertNotifyScriptsToServices(
   groups: readonly MovingGroup[],
@@ -427,7 +428,8 @@ interface Surroundings {
 /**
  * Decides which services the cluster runs, and which checks and notify scripts they replace. Also returns the checks
  * that remain.
- * @param ids provides IDs for the services that --manage-services creates; if undefined, none are created
+ * @param ids This provides IDs for the services that --manage-services creates. If it is undefined, no services are
+ * created.
  */
 export function replaceScriptsWithClusterServices(
   found: Checks,
@@ -509,8 +511,8 @@ export function replaceScriptsWithClusterServices(
 }
 
 /**
- * Returns a lookup function from a check to the IDs of resource groups. It finds the groups in which the check is
- * translated in one of the given ways, such as `member` or `needed-by`.
+ * Returns a function that finds the IDs of the resource groups in which a check is translated in a given way. For
+ * example, `member` means that the tested service is in the group, and `needed-by` that the group is colocated with it.
  */
 function createResourceGroupLookupByCheck(asked: readonly AskedService[]) {
   const askedBy = groupByKey(asked, buildTrackedObjectKey);
@@ -537,8 +539,8 @@ function mayBeStoppedByNotifyScript(
 }
 
 /**
- * Returns the services that a check tests, considering only services that --manage-services created from notify
- * scripts.
+ * Returns the services that a track script or process check tests, among those that --manage-services created to
+ * replace notify scripts.
  */
 function findCheckedServicesStoppedByNotify(
   check: AnalysedCheck,
@@ -554,8 +556,9 @@ function findCheckedServicesStoppedByNotify(
 }
 
 /**
- * Classifies how a check relates to a systemd unit that notify scripts stop. The result contains `only` if on some node
- * the check tests just that unit, and `also` if it tests other things too. Uncertain matches are left out.
+ * Determines whether a check tests a systemd unit that notify scripts stop, and returns the set of answers from all
+ * nodes. `only` means that the check tests just that unit, and `also` that it tests other things too. The set is empty
+ * if neither is certain.
  */
 function classifyWhetherCheckTestsOnlyUnit(
   check: AnalysedCheck,

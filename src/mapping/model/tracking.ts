@@ -70,8 +70,8 @@ export type Checks = {
 export type TrackEffect = Omit<ObjectEntry, 'from'> & {
   readonly node: string;
   /**
-   * True if the tracked interface is the one on which the instance runs. Its failure always means FAULT, so on a node
-   * that can run the resource group, its weight never changes.
+   * True if the tracked interface is the one on which the instance runs. A node cannot run the resource group while
+   * that interface is down, so the interface's weight is treated as constant.
    */
   readonly isOwn?: boolean;
   readonly from: readonly BoundDirective[];
@@ -220,7 +220,7 @@ export const partialExample =
 
 /**
  * Finds the weighted track entries that only some instances of a sync group have.
- * @param others the track entries that apply to all instances
+ * @param others These track entries apply to all instances of the sync group.
  */
 function findWeightsOnSomeSyncGroupMembers(
   group: FailoverGroup,
@@ -347,8 +347,8 @@ export function computeWeightRange(effects: readonly TrackEffect[], node: string
     if (effect.node !== node || score === '-INFINITY') continue;
     const state = effect.isNeverUp ? 'down' : effect.isOwn ? 'up' : undefined;
     const constant = when === state ? score : 0;
-    // A tracked file changes the priority by at most 253 in either direction. A lower value means FAULT, and a higher
-    // one is capped.
+    // A vrrp_track_file changes the priority by at most 253 in either direction. If the file's value times its weight
+    // is below -253, the instance enters FAULT. A product above 253 is capped.
     const most = state ? 0 : effect.kind === 'file' ? 253 : Math.abs(score);
     sum.constant += constant;
     sum.lowest += constant - (effect.kind === 'file' || score < 0 ? most : 0);

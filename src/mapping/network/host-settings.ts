@@ -171,8 +171,8 @@ function assignStrictModeOutcomes(
       `${adverts}. No VIP is affected, because each instance in strict mode is the address owner or has accept. The host answered on the VIPs, and it does the same in the cluster.`,
     );
   const followed = new Set(groups.flatMap(({ source }) => listInstanceConfigsOfAllNodes(source)));
-  // If an affected instance has no resource group, the vrrp_strict or strict_mode line gets its default outcome, whose
-  // text explains that case.
+  // If an instance in strict mode has no resource group, the vrrp_strict or strict_mode line keeps the default outcome
+  // of its keyword. The text of that outcome covers instances without a resource group.
   if (id === undefined || !dropping.every((instance) => followed.has(instance))) return [];
   return assignOutcome(
     [line],

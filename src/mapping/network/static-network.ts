@@ -38,8 +38,8 @@ type NetworkdSection = ReturnType<typeof buildNetworkdSection>;
  * Builds a section of a systemd.network file, with a `NAME=VALUE` line for each setting that has a value. A
  * value with special characters counts as unsupported, because networkd might misread it.
  *
- * @param device the interface whose file gets the section, or undefined if any file will do
- * @param unsupported the options that networkd cannot express; those with a value are reported
+ * @param device The section goes into the file of this interface. If it is undefined, any file will do.
+ * @param unsupported networkd cannot express these options. Each one that has a value is reported as unsupported.
  */
 function buildNetworkdSection(
   title: string,
@@ -375,9 +375,8 @@ export function generateNetworkdFiles(entries: StaticEntries) {
 /**
  * Returns the comment at the top of a systemd-networkd drop-in, which explains how to switch from
  * kp2pcm-static-network.service to networkd.
- * The two must not manage the same address, because networkd 252 fails if an address already exists. Stopping the
- * service removes everything that it added, so the administrator stops it first and restarts it with only what networkd
- * cannot manage.
+ * The administrator must stop that service first, which removes everything that it added. Otherwise networkd 252 would
+ * fail on an address that already exists. The service is then restarted only for what networkd cannot manage.
  */
 function formatNetworkdHeader(link: string, isAll: boolean): string {
   const unit = staticUnitPath.split('/').at(-1);

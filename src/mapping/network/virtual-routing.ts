@@ -71,7 +71,8 @@ function buildRouteOptions(route: Route): IpOptions {
     // suffix `ms` is avoided, because `ip` would then round up.
     rtt: buildMetricArguments(metrics.rtt, 8),
     rttvar: buildMetricArguments(metrics.rttvar, 4),
-    // `ip` always locks rto_min. An unlocked rto_min is left out, because the kernel ignores it.
+    // `ip` always sets the route metric rto_min with the `lock` flag. If keepalived.conf has rto_min without `lock`,
+    // the metric is left out, because the kernel ignored it.
     rto_min: metrics.rtoMin?.locked && `${metrics.rtoMin.value}ms`,
     congctl: buildMetricArguments(metrics.congctl),
     hoplimit: metrics.hoplimit,
@@ -280,8 +281,8 @@ interface Routing<Entry> {
   readonly after: string;
   entriesOf(instance: VrrpInstance): readonly Entry[];
   /**
-   * Returns the agent parameters for a route or policy rule. If two of them have equal parameters, the kernel treats
-   * them as the same.
+   * Returns the agent parameters for a route or policy rule. Two routes or rules with equal parameters are the same to
+   * the kernel.
    */
   parametersOf(entry: Entry): Record<string, string>;
   describeEntry(entry: Entry): {
@@ -369,7 +370,8 @@ function buildRouteOrPolicyRuleResources<Entry extends Route | RoutingRule>(
       // A route or rule that cannot be added or removed must not move or block the VIPs. If somebody deletes it,
       // Pacemaker adds it again only if Keepalived tracked it.
       operations: createFailureIgnoringOperations('10s', tracked),
-      // The VIPs stay on their node, no matter how often the route or rule is deleted.
+      // A high or disabled failure limit keeps the VIPs on their node, no matter how often the route or rule is
+      // deleted.
       meta: { 'migration-threshold': '0' },
       origin: createSourceAttribution(`virtual-${kind}`, 'equivalent', why, from),
     });

@@ -37,8 +37,8 @@ export const vmac: Rule = {
       })),
       outcomes: [
         ...assignKeptVmacOutcomes(context),
-        // Only the use_vmac and use_vmac_addr lines of an instance get an outcome here. A VIP line with use_vmac gets
-        // its outcome with the VIP, and use_ipvlan gets its default outcome.
+        // Only the use_vmac and use_vmac_addr lines of a vrrp_instance get an outcome here. The option use_vmac on a
+        // VIP line is handled where that VIP is translated. A use_ipvlan line gets the default outcome of its keyword.
         ...attachOutcomeToDirectives(
           left.flatMap(({ line, keyword }) => (/^use_vmac(?:_addr)?$/.test(keyword) ? line : [])),
           getDefaultOutcomeForKeyword(['vrrp_instance', 'use_vmac']),

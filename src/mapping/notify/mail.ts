@@ -87,8 +87,8 @@ function mergeMailSettings(
   const recipients = all.filter(({ problem }) => problem === undefined);
   const shaped = settings.map(({ keyword, option, count }) => {
     const wordsOf = (sender: NodeConfiguration) => readLastSetting(sender, keyword, count);
-    // If kp2pcm had to guess a node's name, that node cannot have per-node mail settings. The settings of the first
-    // such node therefore become the common ones.
+    // The mail alert selects per-node settings by host name, which does not work for a node whose name kp2pcm had to
+    // guess. The settings of the first such node therefore become the default for all nodes.
     const first = unnamed[0] ?? sending[0];
     const usual = first ? wordsOf(first) : [];
     const differing = sending.filter((sender) => JSON.stringify(wordsOf(sender)) !== JSON.stringify(usual));
@@ -114,8 +114,8 @@ function mergeMailSettings(
     const written = new Set(listMailRecipients(sender).map(({ address }) => address));
     return recipients.map(({ address }) => address).filter((address) => !written.has(address));
   };
-  // Lists the instances and sync groups that have smtp_alert off on one node but on elsewhere. Each takes three words:
-  // the node, INSTANCE or GROUP, and the name.
+  // Lists, for the mail alert, the instances and sync groups that have smtp_alert off on one node but on elsewhere.
+  // Each is encoded as three words: the node, INSTANCE or GROUP, and the name.
   const silent = configurations
     .filter(isNamed)
     .flatMap(({ node }) =>
@@ -222,8 +222,8 @@ function buildAlert(
   { recipients, options: ofNodes }: MailAcrossNodes,
 ): Alert {
   const options = {
-    // The option `watch` has four words per instance or sync group: the VIP resource that stops last, the VIP resource
-    // that starts last, INSTANCE or GROUP, and the name.
+    // The mail alert's option `watch` tells it which resources indicate a failover. It has four words per instance or
+    // sync group: the VIP resource that stops last, the VIP resource that starts last, INSTANCE or GROUP, and the name.
     watch: joinAsShellWords(
       owners.flatMap(({ group: { addresses }, type, name: owner }) => [
         addresses[0]?.id ?? '',
@@ -299,7 +299,7 @@ const noRecipient = {
 
 /**
  * Assigns outcomes to the mail settings of a node that sends mail.
- * @param followed the blocks of the instances and sync groups that the alert reports on
+ * @param followed These are the blocks of the instances and sync groups for which the Pacemaker alert sends mail.
  */
 function assignOutcomesForNodeSendingMail(
   configuration: NodeConfiguration,

@@ -9,7 +9,7 @@ import { createOptionalStartOrder } from '../ordering.ts';
  * Tells ocf:kp2pcm:notify about the cloned services that replace a resource group's checks, so that it can still derive
  * FAULT and the priority. Returns additions to the agent's parameter `rules`, and constraints that start the agent
  * after those services.
- * @param notifier the resource ID of the cloned notify agent
+ * @param notifier This is the resource ID of the cloned notify agent.
  */
 export function linkNotifyAgentToClonedServices(
   group: MovingGroup,
