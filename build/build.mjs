@@ -26,7 +26,7 @@ const common = {
 
 rmSync(folder, { recursive: true, force: true });
 
-// CommonJS starts 4 ms faster than an ES module and needs no replacement for `require`.
+// The command is bundled as CommonJS, which starts 4 ms faster than an ES module and has `require` built in.
 const commonJs = { ...common, platform: 'node', format: 'cjs' };
 const program = await build({
   ...commonJs,

@@ -38,7 +38,7 @@ function buildStatements(node: CstNode, logical: LogicalText): Statement[] {
     const statement: Statement = { kind: 'stray-block', block: buildBlock(child, logical) };
     found.push({ line: getFirstTokenLineIndex(getChildTokens(child, 'LeftBrace')), statement });
   }
-  // Unmatched closing braces occur only at the top level. The closing brace in a block belongs to that block.
+  // Look for unmatched closing braces only at the top level. Inside a block, any `}` simply closes that block.
   if (node.name === 'configuration') {
     for (const token of getChildTokens(node, 'RightBrace')) {
       found.push({
@@ -148,9 +148,10 @@ const RightBrace = createToken({
   line_breaks: true,
 });
 
-// The lexer is three times slower unless Chevrotain is told which characters can start a word. Chevrotain cannot derive
-// them from a negated character class. One character from each of Chevrotain's buckets is enough: there is a bucket for
-// each code below 256, and then one for every 255 codes.
+// The character codes that can start a word. Without this list, the lexer of the Chevrotain library is three times
+// slower, because it cannot derive the codes from a negated character class.
+// Chevrotain looks up each code below 256 separately, and higher codes in ranges of 255. So one code from each such
+// range is enough.
 const asciiStarts = Array.from({ length: 256 }, (_, code) => code).filter(
   (code) => !' \t\f\v\r\n'.includes(String.fromCharCode(code)),
 );

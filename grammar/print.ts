@@ -33,15 +33,15 @@ export function joinWordsIntoLine(words: readonly Word[]): string {
 const lineReaderWordPattern = /^(?:@|~(?:SEQ|LST)|\$\w+=|include[rmwba]?$)/;
 
 /**
- * Matches a line that Keepalived would read as an `@id` condition, a loop, a `$NAME=` definition or an include. Such a
- * line cannot be printed. For example, `@a @b x` leaves the ordinary words `@b x`, which would be read back as a
- * condition.
+ * Matches a line that Keepalived would read as an `@id` condition, a loop, a `$NAME=` definition or an include. The
+ * printer refuses such a line, because it would change its meaning when it is read back. For example, preprocessing
+ * turns `@a @b x` into the ordinary words `@b x`, and a second reading would take `@b` as a condition.
  */
 const lineReaderLinePattern = /^(?:@|~(?:SEQ|LST)|\$\w+=|include[rmwba]?(?:\s|$))/;
 
 /**
  * Prints one statement and its block as lines of keepalived.conf.
- * @param escapes - True if `\#` and `\!` can be used in this block, because Keepalived strips its comments only once.
+ * @param escapes True if `\#` and `\!` can stand for literal characters in this block, as they can in global_defs.
  */
 function printStatement(statement: Statement, indent: string, escapes: boolean): string[] {
   if (statement.kind === 'stray-close') return ['}'];

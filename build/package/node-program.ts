@@ -8,7 +8,8 @@ export type Processor = 'x64' | 'arm64';
 /** The newest LTS release of Node that runs on a minimal Debian 11. Node 26 needs libatomic, which is missing there. */
 const nodeVersion = '24.23.0';
 /**
- * The SHA-512 sums of the npm packages that contain Node's executable. The packages are too large for devDependencies.
+ * The SHA-512 sums of the npm packages that contain Node's executable. These packages are downloaded on demand and
+ * checked against the sums, because they are too large for devDependencies.
  */
 const nodes = {
   x64: 'BNunewhA+DHFQc/rmP+ZPwut5kK7Pqq+z7j/TOA9jaWQSC6IKsI0UTlHQ7IQd6pPPaV0yM7GktjlU+SQ2R3dLg==',

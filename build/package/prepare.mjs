@@ -4,8 +4,8 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 
 const { npm_config_global: isGlobal, _PACOTE_NO_PREPARE_: isOfGit } = process.env;
-// Work around two bugs of `npm install --global GIT-URL` (npm/cli#8440 and #3692). npm does not install the build
-// dependencies. npm also installs a symbolic link to a temporary clone instead of the package directory.
+// Work around two bugs of `npm install --global GIT-URL` (npm/cli#8440 and #3692). Install the build dependencies,
+// which npm omits. Also create a real package directory, where npm puts only a symbolic link to a temporary clone.
 if (isGlobal && isOfGit) {
   const place = join(execSync('npm root --global', { encoding: 'utf8' }).trim(), 'kp2pcm');
   rmSync(place);

@@ -224,9 +224,9 @@ const scriptWeights = { min: -253, max: 253, taken: 254 };
 const fileWeights = { min: -254, max: 254, taken: 254 };
 
 /**
- * The valid weights in track_script, track_file and the other track_* lists (measured with 2.2.7 and 2.4.3). Keepalived
- * accepts a number from `-taken` to `taken`, and clamps it to the range from `min` to `max`. For any other number,
- * Keepalived uses the weight from the block that defines the check, such as vrrp_script.
+ * The valid weights in track_script, track_file and the other track_* lists (measured with 2.2.7 and 2.4.3).
+ * The field `taken` is the largest absolute value that Keepalived accepts. An accepted weight is clamped to the range
+ * from `min` to `max`. A rejected weight is replaced by the weight of the defining block, such as vrrp_script.
  */
 export const trackWeights = {
   track_interface: scriptWeights,

@@ -78,8 +78,8 @@ const misprintedKeywords: Readonly<Record<string, string>> = {
 };
 
 /**
- * Pairs of keywords that name the same feature in different blocks. Pairs that differ only by the prefix vrrp_ are not
- * listed.
+ * Pairs of keywords that name the same feature in different blocks, such as vrrp_script and track_script. Simple
+ * keywords that differ only by the prefix vrrp_ need no pair here, because `findEquivalentKeyword` tries that prefix.
  */
 const namesByBlock: readonly (readonly [string, string])[] = [
   ['vrrp_script', 'track_script'],
@@ -92,9 +92,9 @@ const namesByBlock: readonly (readonly [string, string])[] = [
 ];
 
 /**
- * For a keyword that is invalid here, returns the keyword that has the same purpose in this block and release, or
- * undefined. For example, `vrrp_script` inside an instance gives `track_script`.
- * @param hasWords true if the line has arguments, as in `vrrp_script NAME`. A track_* list has none.
+ * Returns the keyword to suggest when `word` is not valid in a block or in a Keepalived release. The result has the
+ * same purpose as `word`, or is undefined. For example, `vrrp_script` inside a vrrp_instance gives `track_script`.
+ * @param hasWords True if the line has arguments, as in `vrrp_script NAME`.
  */
 export function findEquivalentKeyword(
   word: string,

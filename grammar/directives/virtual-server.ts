@@ -32,8 +32,8 @@ log_all_failures | bool | 2.0.11 | Log each failure, not only the last retry.
 /**
  * Returns the connection and timing keywords of one kind of LVS health check, each with the Keepalived release that
  * added it to this kind of check.
- * @param releases maps a release to the keywords that it added, where this differs from most other checks
- * @param since the release that added all remaining keywords
+ * @param releases Lists, by release, the keywords that this check gained in a different release than most checks.
+ * @param since This release added all keywords that `releases` does not list.
  */
 function buildCheckerKeywords(releases: Readonly<Record<string, string>>, since?: string): DirectiveTable {
   const own = Object.entries(releases);

@@ -245,7 +245,7 @@ function expandNumberSequence(parameters: string, hexadecimal: boolean): Round[]
   if (hexadecimal && (start < 0 || end < 0)) return '~SEQx accepts no negative numbers';
   const rounds: Round[] = [];
   for (let value = start; step > 0 ? value <= end : value >= end; value += step) {
-    // Stop generating values here, because kp2pcm rejects a `~SEQ` loop of this length anyway.
+    // Stop generating `~SEQ` values once they exceed the limit for generated lines. kp2pcm rejects such a loop anyway.
     if (rounds.length > limits.expandedLines) break;
     rounds.push([{ name, value: hexadecimal ? value.toString(16) : String(value) }]);
   }

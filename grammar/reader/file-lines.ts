@@ -15,8 +15,8 @@ import {
 /**
  * Removes the comment and the surrounding whitespace from a line, as Keepalived does. `#` and `!` start a comment
  * anywhere outside double quotes. If a comment starts inside a word, the result includes a warning.
- * Since Keepalived 2.0, `\#` and `\!` stand for the literal characters, and a backslash at the end of the line is kept.
- * Up to 2.3, that backslash is kept even at the end of a comment.
+ * Since Keepalived 2.0, `\#` and `\!` stand for the literal characters. Those releases also keep a backslash that ends
+ * the line; 2.0 to 2.3 do so even if the backslash is part of the removed comment.
  * Measured with 1.2.19, 1.2.24, 1.3.9, 2.0.19, 2.1.5, 2.2.7, 2.3.4 and a build of 2.4.3.
  */
 export function stripComment(line: MappedText, release: Release) {
@@ -93,7 +93,9 @@ interface BracedLine {
   readonly lines: readonly MappedText[];
   /** The text after the first brace of a line. It is processed next, as a new line. */
   readonly rest?: MappedText;
-  /** Brace syntax in the line that the selected Keepalived release does not support, and its position. */
+  /**
+   * Set if the line uses braces in a way that the selected Keepalived release does not support. Includes the position.
+   */
   readonly odd?: { readonly form: FormName; readonly at: MappedText };
 }
 

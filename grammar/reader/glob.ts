@@ -75,8 +75,8 @@ function globToRegExp(segment: string): RegExp {
   }
   const [first = '', ...others] = parts;
   const last = others.length > 0 ? `.*${others.pop()}` : '';
-  // A lookahead makes each `*` of the glob match as little as possible and never retry. Otherwise a pattern with many
-  // stars would backtrack for a very long time.
+  // Translate each `*` of the glob into a regular expression that matches as little as possible and, thanks to a
+  // lookahead, never backtracks. Otherwise a pattern with many stars would take a very long time to match.
   const between = others.map((part, index) => `(?=(.*?${part}))\\${index + 1}`).join('');
   return new RegExp(`^${first}${between}${last}$`, 'su');
 }

@@ -294,8 +294,9 @@ export function reportIncludeReadTwice(
   at: Span,
 ): Diagnostic | undefined {
   if (!isReleaseAtLeast(release, '2.2.0')) return undefined;
-  // Keepalived crashes if a file that it reads twice has a line that starts with #. Its child processes mistake such a
-  // line for an internal marker.
+  // Keepalived crashes if an included file is read twice and has a line that starts with #. Keepalived's child
+  // processes mistake such a line for a marker that the parent process wrote into its temporary copy of the
+  // configuration.
   const crashes = texts.some((text) => /^#/m.test(text));
   return report(readerFindings.includeReadTwice, {
     summary: 'an include that is not first on its line is read twice',

@@ -81,7 +81,8 @@ export function getSourceSpan(mapped: MappedText, from = 0, to = mapped.text.len
   }
   const first = getSourceSpanAtOffset(mapped, from, false);
   const last = getSourceSpanAtOffset(mapped, Math.max(from, to - 1), true);
-  // After `$NAME` substitution, a range can end in another file or before its start. Only the start is used then.
+  // After `$NAME` substitution, the end of a source range can lie in another file, or before the start of the range. In
+  // that case, return only the start position.
   if (first.file !== last.file || last.endLine < first.line) return first;
   return { ...first, endLine: last.endLine, endColumn: Math.max(last.endColumn, first.column) };
 }
@@ -134,7 +135,10 @@ export const limits = {
    * The longest line that fits into Keepalived's buffer of 1024 bytes. The rest of a longer line becomes a new line.
    */
   lineBytes: 1022,
-  /** A file is refused if this many characters at its beginning contain no keyword. */
+  /**
+   * The number of characters at the start of an input file that must contain a Keepalived keyword. A larger file
+   * without one is refused.
+   */
   charactersWithoutKeyword: 1024 * 1024,
   nestedBlocks: 64,
   nestedIncludes: 32,

@@ -63,7 +63,7 @@ interface OpenFile {
   /** The chain of includes that leads to this file, from the main file to this file itself. */
   readonly open: readonly string[];
   /**
-   * True if this is the extra reading of an included file that Keepalived reads twice (see `readsInlineIncludeTwice`).
+   * True if Keepalived reads this included file twice and this is the duplicate. See `releaseReadsMidLineIncludeTwice`.
    */
   readonly besideCopy: boolean;
 }
@@ -77,8 +77,8 @@ interface Queued {
 }
 
 /**
- * The top-level keywords that only Keepalived's parent process reads. Keepalived strips comments from these blocks only
- * once, so `\#` and `\!` survive in them. All other lines are stripped twice.
+ * The top-level keywords that only Keepalived's parent process reads, and in whose lines `\#` and `\!` work as escapes.
+ * In all other lines, a child process strips comments a second time, and takes the unescaped `#` or `!` as a comment.
  */
 export const readByParentOnly = new Set([
   'global_defs',
@@ -141,8 +141,8 @@ class LineReader {
   }
 
   /**
-   * Schedules opened files for reading. Before Keepalived 2.1, they are read at once. Later releases first finish the
-   * pending lines of a loop or multi-line definition.
+   * Adds the files of an include line to the reader's input. Keepalived before 2.1 reads included files immediately.
+   * Later releases first finish the pending lines of a loop or multi-line definition.
    */
   private queueFilesForReading(cursors: readonly FileCursor[], besideCopy: boolean): void {
     const isReadLater = (supply: LineSource) => 'cursor' in supply && (besideCopy || !supply.besideCopy);
@@ -401,10 +401,11 @@ class LineReader {
    */
   private countExpandedLines(count: number, line: MappedText): void {
     this.expandedLines += count;
-    // Every source of lines that is not a file is a nested loop or multi-line definition.
+    // The nesting depth of loops and multi-line definitions is the number of open line sources that are not files.
     const isTooDeep = this.supplies.length - this.opened > limits.nestedExpansions;
     if (!isTooDeep && this.expandedLines <= limits.expandedLines) return;
-    // If a self-referencing `$NAME` definition caused the excess of lines, report that instead of the size limit.
+    // A `$NAME` definition that refers to itself generates lines endlessly. Report that cause instead of the size
+    // limit.
     const cycle = reportRecursiveDefinition(line.text, this.definitions, getSourceSpan(line));
     if (cycle) this.stopWithError(cycle);
     this.stopAtSizeLimit(
@@ -419,7 +420,8 @@ class LineReader {
   private stopAtSizeLimit(line: MappedText, what: string, help: string): void {
     const summary = `the configuration becomes too large here: more than ${what}`;
     this.stopWithErrorAtLine(readerFindings.expansionTooLarge, line, { summary, help });
-    // Discard the lines read so far. They are an incomplete configuration, and would take seconds to parse.
+    // After a size limit is exceeded, discard the lines read so far. They are only part of the configuration, and would
+    // take seconds to parse.
     this.output.length = 0;
   }
 

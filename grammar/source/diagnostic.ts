@@ -104,15 +104,16 @@ export interface ReportDetails {
   readonly summary: string;
   readonly detail?: string | undefined;
   /**
-   * A sentence that says whether the problem remains after the migration. Giving one marks the problem as already
-   * affecting failover under Keepalived. The default sentence says that the migration changes nothing.
+   * A sentence that tells the user whether the migration fixes a Keepalived problem. If this field is set, the message
+   * counts as a problem that affects failover today. Without it, the message for such a problem says that the migration
+   * changes nothing.
    */
   readonly after?: string | undefined;
   readonly isMinor?: boolean;
   readonly at?: Span | undefined;
   readonly notes?: readonly Note[] | undefined;
   readonly help?: string | undefined;
-  /** A suggested correction. It is dropped if its text is undefined. */
+  /** A suggested correction and its position. If `text` is undefined, the message gets no suggestion. */
   readonly suggestion?: { readonly at: Span; readonly text: string | undefined } | undefined;
 }
 
@@ -152,9 +153,9 @@ export function sortDiagnostics(diagnostics: readonly Diagnostic[]): Diagnostic[
 }
 
 /**
- * The maximum number of messages that one stage, such as the parser, reports for one configuration. A file with more
- * problems is not a real configuration, and listing millions of messages would take minutes and gigabytes. The limit
- * does not apply to the list of directives and their outcomes.
+ * The maximum number of messages that one stage, such as the parser, reports for one configuration. Without a limit, a
+ * file that is not a configuration could produce millions of messages, which take minutes and gigabytes to list. The
+ * list of directives and their translation outcomes is never shortened.
  */
 export const findingsPerStage = 1000;
 

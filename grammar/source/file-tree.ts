@@ -43,7 +43,10 @@ export interface FileTree {
   match(pattern: string): readonly string[];
 }
 
-/** Decodes the bytes of a file as text. A few NUL bytes are kept in the text, and `checkFileContent` reports them. */
+/**
+ * Decodes the bytes of a file as text. A few NUL bytes are kept in the text, and `checkEncodingAndLineLengths` reports
+ * them.
+ */
 export function decodeText(bytes: Uint8Array): FileContent {
   const form = detectBinaryFormat(bytes);
   if (form === 'UTF-16') return decodeUtf16(bytes);
@@ -60,8 +63,8 @@ export function decodeText(bytes: Uint8Array): FileContent {
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /**
- * Decodes UTF-16 with a byte order mark, and converts Windows line endings. PowerShell saves copies of plain text files
- * in this form. A file with appended ASCII lines is refused, because those lines would be decoded as Chinese
+ * Decodes UTF-16 with a byte order mark, as PowerShell writes it, and converts Windows line endings.
+ * A UTF-16 file to which somebody has appended ASCII lines is refused, because those lines would be decoded as Chinese
  * characters.
  */
 function decodeUtf16(bytes: Uint8Array): FileContent {

@@ -2,8 +2,9 @@
 export type Release = `${number}.${number}.${number}`;
 
 /**
- * Maps each Keepalived release series to its last release. The exception is 1.2, which maps to 1.2.19: distributions
- * shipped releases up to 1.2.19 for years, and 1.2.20 and later read a configuration mostly like 1.3.
+ * Maps each Keepalived release series, such as 2.2, to its last release.
+ * The series 1.2 is an exception and maps to 1.2.19. Distributions shipped releases up to 1.2.19 for years, whereas
+ * 1.2.20 and later read a configuration mostly as 1.3 does.
  */
 const lastOfSeries = {
   '1.2': '1.2.19',

@@ -86,9 +86,8 @@ export function readRecordedKp2pcmVersion(directory: string): BuildIdentity | un
 }
 
 /**
- * Returns the files and options with which an output directory was written.
- *
- * @param shown the name of the directory in a message
+ * Returns the input files and options with which an output directory was written.
+ * @param shown Error messages use this name for the directory.
  */
 export function readRecordedArguments(
   directory: string,
@@ -135,7 +134,7 @@ function parseRecordedArguments(
   const words = tryReadOrUndefined((): unknown => JSON.parse(text));
   if (!Array.isArray(words) || !words.every((word) => typeof word === 'string'))
     return { problem: 'it has no list of arguments' };
-  // A recorded argument is always a file name, even if a later release has added a command of that name.
+  // Treat every recorded positional argument as a file name, even if a later kp2pcm has a subcommand of that name.
   const parsed = parseArguments(words, () => true);
   if (parsed.kind === 'wrong') return { problem: parsed.problem };
   if (parsed.kind === 'show' || parsed.invocation.command !== 'translate')
@@ -192,8 +191,8 @@ export function explainOutdatedDirectory(
     if (altered === '' || (stored && comparePlans(stored, plan).length > 0)) addReason(changed);
     return messages;
   }
-  // A different build of kp2pcm may translate the same configuration into a different plan. So a difference between the
-  // plans does not prove that the configuration has changed.
+  // Check whether the Keepalived configuration itself has changed. Comparing the whole plans would not show that,
+  // because another build of kp2pcm may translate the same configuration into a different plan.
   const hasChanged = stored !== undefined && haveDifferentKeepalivedConfigs(stored, plan);
   if (hasChanged) addReason(changed);
   const describe = (one: BuildIdentity): string =>

@@ -23,7 +23,8 @@ export async function runDiff(session: Session): Promise<CommandResult> {
   const areFiles = before.files[0] === old && after.files[0] === next;
   if (areFiles && !given.includes(undefined) && given[0] !== given[1])
     return reportFilesOfDifferentNodes(old, next);
-  // If OLD and NEW are single files, give both the same node name, even if their directories are called old/ and new/.
+  // If OLD and NEW are single files, give both the same node name. Otherwise old/keepalived.conf and
+  // new/keepalived.conf would be compared as two nodes called `old` and `new`.
   const [onlyName = assumedNodeName] = [
     ...given,
     ...[after, before].map(({ files: [file, ...more] }) =>
@@ -148,8 +149,8 @@ async function loadOrTranslateDiffArgument(
     const { plan } = translated;
     return { plan, artefacts: emitArtefacts(plan, undefined, request.options.pcs), build: thisBuild };
   }
-  // The old files were translated under the names of the new files. Translate them again under their real names, so
-  // that the error messages name the right file.
+  // The translation has failed. `diff` shows the OLD files under the names of the NEW ones, so the errors could name
+  // the wrong file. Translate again with the real file names.
   const { aliases, ...own } = request;
   if (aliases) return loadOrTranslateDiffArgument(side, own);
   const summary = `'${word}' cannot be translated, so there is nothing to compare`;

@@ -27,10 +27,10 @@ interface Followed {
 const mostLinks = 40;
 
 /**
- * Returns a function that resolves symbolic links in files that were copied from a node. `rsync -a` and `tar` keep
- * absolute links, whose targets are paths on the node and not on this machine.
- * @param copied the directories that contain the given files
- * @param trees the directories that are copies of a node's /etc/keepalived
+ * Returns a function that resolves symbolic links in files that were copied from a node. The target of an absolute link
+ * is looked up in the copy, because it is a path on the node. `rsync -a` and `tar` leave such targets unchanged.
+ * @param copied These directories contain the input files.
+ * @param trees These directories are copies of a node's /etc/keepalived.
  */
 export function createSymlinkResolver(
   copied: readonly string[],
@@ -160,9 +160,9 @@ export function createDiskFileTree(options: DiskFileTreeOptions): FileTree {
 
 /**
  * Returns the content of a file, or the reason why the file cannot be read.
- * A file from the command line may be a pipe, such as `<(ssh lb1 cat …)`. An included file must be a regular file, as
- * in Keepalived, because reading anything else might never end.
- * Unlike Keepalived, this function accepts executable files, because copying may have changed the mode.
+ * A file from the command line may be a pipe. An included file must be a regular file, as in Keepalived, because
+ * reading a pipe or device might never end.
+ * Keepalived refuses executable files. This function accepts them, because copying may have changed the file mode.
  */
 export function readFileContent(path: string, role: 'named' | 'included'): FileContent {
   try {

@@ -25,7 +25,10 @@ interface Inputs {
   readonly nodes: readonly NodeInput[];
   /** The absolute path of the common directory of all files. */
   readonly root: string;
-  /** Maps a short display name of each input directory to its absolute path. Empty unless the files share only `/`. */
+  /**
+   * Maps a short display name of each input directory to its absolute path. The map is filled only if the input files
+   * have no common directory other than `/`.
+   */
   readonly directories: ReadonlyMap<string, string>;
   /** Maps the display name of each input file to its absolute path. The path is undefined for standard input. */
   readonly files: ReadonlyMap<string, string | undefined>;
@@ -133,9 +136,9 @@ export function findKeepalivedConf(directory: string): string | undefined {
 }
 
 /**
- * Decides whether absolute include paths refer to the copy of the node's files or to the machine that runs kp2pcm. If
- * the only input is a keepalived.conf outside etc/keepalived, they refer to this machine, because such a file may be
- * stored anywhere.
+ * Decides where to look for a file that an include line names by its absolute path: in the copy of the node's files, or
+ * on the machine that runs kp2pcm. A single keepalived.conf outside etc/keepalived uses this machine, because nothing
+ * shows that its directory is a copy of the node's /etc/keepalived.
  */
 function chooseRootForAbsoluteIncludes(
   { place = '', isDirectory }: Given,

@@ -19,7 +19,8 @@ export const codeCacheName = 'program.cache';
  * @returns the program, and the script object from which the build creates the cache
  */
 export function loadProgram(directory: string): { readonly program: Program; readonly script: Script } {
-  // V8 would start incremental garbage collection shortly before a typical run ends, which costs 5% of the run time.
+  // Turn off V8's incremental garbage collection. It would start just before a typical run ends and cost 5% of the
+  // time.
   setFlagsFromString('--no-incremental-marking');
   const filename = join(directory, programName);
   // The bundled program is pure ASCII, and Latin-1 is the fastest way to decode it.

@@ -16,9 +16,8 @@ import { translateFiles } from './translate-files.ts';
 import { hasKp2pcmPlanFile } from './write-bundle.ts';
 
 /**
- * Returns the absolute paths of all output directories in a tree.
- *
- * @param excluded a directory that is not searched
+ * Returns the absolute paths of all kp2pcm output directories in a directory tree.
+ * @param excluded The search skips this directory.
  */
 export function findOutputDirectories(top: string, excluded?: string): string[] {
   const hasFile = (name: string): boolean => existsSync(join(top, name));
@@ -113,8 +112,8 @@ async function keepCandidatesSharingVipWithPlan(
     const request = addPlanFromOutputDirectory(candidate, directory);
     const translated = await translateFiles(request);
     const stored = new Set(request.earlierPlan ? listVips(request.earlierPlan) : []);
-    // If the configuration files cannot be translated, their VIPs are unknown. They might be the right files, so keep
-    // them.
+    // Keep a candidate working directory even if its configuration files cannot be translated. Their VIPs are then
+    // unknown, so they might be the right files.
     if ('exitCode' in translated || listVips(translated.plan).some((vip) => stored.has(vip)))
       kept.push(candidate);
   }
@@ -122,10 +121,10 @@ async function keepCandidatesSharingVipWithPlan(
 }
 
 /**
- * Rewrites the messages about one output directory, so that they can be printed together with those about others. File
- * names become relative to the user's working directory. A message without a source position gets the name of the
- * output directory as a prefix.
- * @param restored the reconstructed command that produced the messages
+ * Rewrites the messages about one output directory, so that they can be printed together with those about other output
+ * directories. File names become relative to the user's working directory. A message without a source position gets the
+ * name of the output directory as a prefix.
+ * @param restored This command, reconstructed from the output directory, produced the messages.
  */
 export function makeMessagePathsRelativeToCwd(
   { diagnostics = [], sources = [], pathOf = (file) => file }: Omit<CommandResult, 'exitCode'>,

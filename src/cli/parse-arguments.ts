@@ -290,8 +290,8 @@ function parseNodeNames(list: string, previous: unknown = []): unknown {
 }
 
 /**
- * Parses the value of --keepalived. `2.2` is the default, and gives an empty string so that it acts like an omitted
- * option. It must not select one particular 2.2.x release.
+ * Parses the value of --keepalived. For `2.2`, the default series, it returns an empty string, which means the same as
+ * omitting the option. Otherwise `2.2` would select one particular 2.2.x release.
  */
 function parseKeepalivedRelease(text: string): Release | '' {
   if (text === '2.2') return '';
@@ -341,8 +341,8 @@ const helpColumns = 94;
 
 /**
  * Parses a command line, given without the program name. This function never prints and never exits.
- * @param isFile tests whether an argument names a configuration, which then takes precedence over a newer command of
- * the same name
+ * @param isFile Tests whether an argument is an existing configuration file. If a file has the name of a subcommand
+ * that was added after the first release, such as `survey`, the argument means the file.
  */
 export function parseArguments(
   argv: readonly string[],
@@ -395,7 +395,7 @@ export function parseArguments(
     if (!(error instanceof CommanderError)) throw error;
     if (error.exitCode !== 0) problem = describeParseError(error, argv);
   }
-  // Options may come before or after a subcommand. Those after it take precedence.
+  // Merge the options before and after the subcommand. An option after the subcommand takes precedence.
   const given: Options[] = [program, ...program.commands].map((command) => command.opts());
   const { diagnostics = 'human', color = 'auto' }: Options = Object.assign({}, ...given);
   const presentation = { diagnostics, color };
@@ -448,7 +448,7 @@ function findOptionConflict({ command, words, options }: Invocation): string | u
   if (options.plain && options.agents === 'fast')
     return "'--plain' uses the standard profile, and cannot be used with '--agents fast'";
   if (texts && command !== 'diff' && !check) return "'--texts' can be used only with 'diff' or '--check'";
-  // --check needs no files, because the output directory records them.
+  // --check needs no file arguments, because the output directory records the files from which it was generated.
   if (words.length === 0 && !check && command !== 'page')
     return 'no configuration file is given; for example: kp2pcm lb1=lb1.conf lb2=lb2.conf > migrate.sh';
   if (command !== 'diff' && nodes && (words.length > 1 || words[0]?.includes('=')))

@@ -52,8 +52,8 @@ export function readOutputDirectory(directory: string): OutputDirectory {
     const path = join(directory, name);
     const stats = statSync(path, { throwIfNoEntry: false });
     if (!stats) return [];
-    // Undo changes of encoding and line endings only in plan.json. In a script, such a change breaks the script and
-    // must show up as a difference.
+    // Normalise the encoding and line endings of plan.json, but not those of the scripts. Windows line endings or
+    // UTF-16 break a script, so they must show up as a difference.
     const text = name === 'plan.json' ? readNormalizedText(path) : readFileSync(path, 'utf8');
     // Windows has no executable bit to compare.
     const mode = process.platform === 'win32' ? {} : { executable: (stats.mode & 0o111) !== 0 };

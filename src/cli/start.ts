@@ -47,7 +47,8 @@ function readInstalledPage(): string | undefined {
  */
 export function start(page: () => string | undefined = readInstalledPage): void {
   process.stdout.on('error', exitOnWriteError);
-  // Errors on standard error are ignored, so that the output is still written and the exit code stays meaningful.
+  // Ignore failed writes to standard error, so that standard output is still written and the exit code stays
+  // meaningful.
   process.stderr.on('error', () => {});
   // Only set the exit code. Calling process.exit would discard output that a pipe has not yet consumed.
   void runCli(process.argv.slice(2), {

@@ -195,8 +195,8 @@ function reportBackupOfReplacedFile(copy: string): Diagnostic {
 }
 
 /**
- * Reports a generated file that the user has edited, and lists the changed lines. The lines are found by comparison
- * with the original text if kp2pcm can still reproduce that text, and otherwise with the newly generated text.
+ * Reports a generated file that the user has edited, and lists the changed lines. The file is compared with the text
+ * that kp2pcm originally wrote. If kp2pcm can no longer reproduce that text, it uses the text that it would write now.
  */
 function reportEditedFile(
   { name, text, checksum }: EditedFile,

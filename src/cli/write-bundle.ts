@@ -73,7 +73,7 @@ export function writeOutputDirectory(
     created = undefined;
     return { kind: 'written', copies: [...copies.keys()] };
   } catch (error) {
-    // Keep the staging directory, because it now holds the only copies of the previous files.
+    // If restoring the previous output files has failed, keep the temporary directory, which holds their only copies.
     if (error instanceof FormerFilesLeft) staging = undefined;
     return { kind: 'failed', reason: describeSystemError(error) };
   } finally {
@@ -149,8 +149,9 @@ function writeStagedFile(staging: string, { name, text, executable }: NewFile): 
 class FormerFilesLeft extends Error {}
 
 /**
- * Moves the staged files into place, and restores the previous files if that fails.
- * @param copies maps the name of each backup copy to the name of the file that it preserves
+ * Moves the generated files from the temporary directory into the output directory. If that fails, the previous files
+ * are restored.
+ * @param copies Maps the name of each backup copy to the name of the file that it preserves.
  */
 function moveStagedFilesIntoPlace(
   directory: string,

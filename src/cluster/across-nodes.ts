@@ -169,8 +169,8 @@ function reportScriptsTrackedOnSomeNodesOnly({ name, members }: FailoverInstance
 }
 
 /**
- * Reports an instance whose lowest-priority nodes differ from the other nodes in nopreempt. Without weights, the
- * lowest-priority nodes never preempt anyway, so the difference has no effect.
+ * Reports a nopreempt that is set, or missing, only on the lowest-priority nodes of an instance. Unless a check has a
+ * weight, those nodes can never preempt another node, so their setting has no effect.
  */
 function reportIneffectiveNopreempt(
   { name, members }: FailoverInstance,
@@ -186,7 +186,7 @@ function reportIneffectiveNopreempt(
   const hasNopreempt = ({ configured }: Member) => !configured.preempts.value;
   const isLacking = able.every(hasNopreempt);
   if (!isLacking && able.some(hasNopreempt)) return undefined;
-  // Do not report nopreempt as missing if the line is there and is only overridden by `state MASTER`.
+  // Do not report nopreempt as missing on a node that has the line, even if `state MASTER` makes Keepalived ignore it.
   const hasIneffectiveSetting = (member: Member) =>
     isLacking
       ? findLinesByKeyword(member.configured.directive, 'nopreempt').length === 0
@@ -281,8 +281,8 @@ export function removeNodesWithDuplicateConfig(
 }
 
 /**
- * Finds pairs of nodes that were given the same configuration file. Two separate files with identical directives count
- * only if they set a source address for adverts, because two nodes cannot share that address.
+ * Finds pairs of nodes that were given the same configuration by mistake. Separate files with identical directives can
+ * be intended. They count as a mistake only if they set an advert source address, which two nodes cannot share.
  */
 function findDuplicateConfigs(configurations: readonly NodeConfiguration[]): Copy[] {
   return configurations.flatMap((copy, index) => {
@@ -363,8 +363,8 @@ function findRouterIdDirective(directives: NodeConfiguration['directives']) {
 }
 
 /**
- * Finds configurations whose file name or router_id is the name of a different node. A name that occurs in several
- * configurations is ignored, because those files are probably copies of each other and not swapped.
+ * Finds probably swapped configurations: those whose file name or router_id is the name of a different node. If several
+ * configurations name the same node, they are not returned, because they are probably copies of one file.
  */
 function findConfigsNamingAnotherNode(
   configurations: readonly NodeConfiguration[],
@@ -477,7 +477,8 @@ function reportDifferentVipLists(
     const listed = entries.filter(({ configured }) => configured.excluded === excluded);
     const without = members.filter(({ node }) => !listed.some((entry) => entry.node === node));
     const [first] = listed;
-    // A VIP that one node excludes and another node advertises is reported only in the message about advertised VIPs.
+    // A VIP may be in virtual_ipaddress on one node and in virtual_ipaddress_excluded on another. Report it only once,
+    // in the message about virtual_ipaddress.
     const isSaid = excluded && without.some(({ node }) => entries.some((entry) => entry.node === node));
     return first && without.length > 0 && !isSaid ? [{ first: first.configured, without }] : [];
   });

@@ -31,9 +31,9 @@ export function buildClusterNodes(
 }
 
 /**
- * Adds a placeholder node for each unicast peer when the configuration of only one node is given. If there are several
- * peers, their addresses are taken from a single instance, because other instances may list the peers in a different
- * order.
+ * Adds a placeholder node for each unicast peer when the configuration of only one node is given. With several peers,
+ * all addresses come from one vrrp_instance. Another instance may list the peers in a different order, so its addresses
+ * cannot be matched to the nodes.
  */
 function addPlaceholderPeerNodes(
   given: readonly ClusterNode[],
@@ -99,8 +99,9 @@ export const mostLinks = 8;
 type Link = readonly (IpAddress | undefined)[];
 
 /**
- * Returns the candidate Corosync links, one for each VRRP instance, best first. If there are more than Corosync allows,
- * the first link of every network interface is ranked before the others.
+ * Returns the candidate Corosync links, best first. Each VRRP instance gives one candidate: the advert source addresses
+ * of its nodes. If there are more candidates than Corosync allows, one link per network interface comes first, so that
+ * every interface is used.
  */
 function rankCorosyncLinks(instances: readonly FailoverInstance[], nodes: readonly string[]): Link[] {
   const candidates = instances
@@ -116,10 +117,10 @@ function rankCorosyncLinks(instances: readonly FailoverInstance[], nodes: readon
 }
 
 /**
- * Chooses the Corosync links, and returns each node's address on each link. A link is usable only if the addresses of
- * all nodes are known. Node names cannot fill the gaps, because a name might resolve to a different address family,
- * which Corosync rejects. If no link is usable, no node gets an address.
- * @param rows the candidate links, best first
+ * Chooses the Corosync links, and returns each node's address on each link. The lists are empty if no link is usable.
+ * A link is usable only if the addresses of all nodes are known. A node name cannot replace an unknown address, because
+ * it might resolve to a different address family, and Corosync rejects a link that mixes IPv4 and IPv6.
+ * @param rows Lists the candidate links, best first.
  */
 function chooseCorosyncLinks(rows: readonly Link[], nodes: number): string[][] {
   const links: Link[] = [];

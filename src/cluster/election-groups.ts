@@ -52,8 +52,8 @@ const groupByName = (definitions: readonly Definition[]) => groupByKey(definitio
 
 /** Builds the model of the VRRP election for each failover group of the cluster. */
 export function buildVrrpElectionModels({ groups, configurations }: FailoverCluster): ElectionGroup[] {
-  // In Pacemaker, one resource runs a vrrp_script on all nodes. So the vrrp_script blocks of all nodes are grouped by
-  // name.
+  // Group the vrrp_script blocks of all nodes by name, because Pacemaker runs same-named scripts as one cloned
+  // resource.
   const script = groupByName(
     configurations.flatMap(({ scripts, actingScripts = [] }) =>
       scripts.map((defined) => {
@@ -140,8 +140,8 @@ function buildElectionCandidatesOfNode(group: FailoverGroup, electing: ElectingN
 }
 
 /**
- * Marks each tracked check that tests a service which a notify script stops. If several notify scripts stop the
- * service, a script of the same instance or sync group is preferred.
+ * Finds the tracked checks that test a service which a notify script stops, and records that script in their `stopped`
+ * field. If several notify scripts stop the service, one from the check's own instance or sync group is preferred.
  */
 function markChecksOfServicesStoppedByNotify(
   contender: Contender,
@@ -182,9 +182,9 @@ function buildInstanceElectionSettings(
   const settings = [priority, preempts, virtualRouterId, advertIntervalMs, vrrp.version];
   const lines = [vrrp.directive, ...[...settings, ...vrrp.addresses].map(({ from }) => from)];
   const { tracked: watched, untracked } = listTrackedAndUntrackedInterfaces(vrrp, release);
-  // Drop a track_interface entry if Keepalived monitors that interface anyway. Its failure then always causes FAULT,
-  // whatever the weight. The exception is the instance's own interface up to Keepalived 1.4, where both the weight and
-  // FAULT apply.
+  // Ignore a track_interface entry for an interface that Keepalived monitors even without the entry. A failure of that
+  // interface causes FAULT, so the entry's weight has no effect.
+  // An entry for the instance's own interface is kept, because Keepalived up to 1.4 applies its weight as well.
   const isWatched = ({ kind, name }: TrackedObject) =>
     kind === 'interface' && name !== vrrp.interface.value && watched.some((other) => other.name === name);
   const entries = listTrackedObjects(vrrp, definitions).filter((entry) => !isWatched(entry));
@@ -251,18 +251,19 @@ const triedWeights = 7;
 const highestWeight = 253;
 
 /**
- * Reports weighted checks that can never cause a failover, whatever else fails on the same node.
- * @param inPacemaker converts the model of a VRRP election into a model of the migrated cluster. A check that causes a
- * failover only after the migration is not reported here, because another message covers it.
+ * Reports weighted checks that can never cause a failover, whatever else fails on the same node. A check that causes a
+ * failover only after the migration is left to a separate message.
+ * @param inPacemaker Converts the model of a VRRP election into a model of the migrated cluster.
  */
 export function reportChecksThatNeverCauseFailover(
   { nodes }: FailoverCluster,
   elections: readonly ElectionGroup[],
   inPacemaker: (group: ElectionGroup) => ElectionGroup,
 ): Diagnostic[] {
-  // The effect of a weight cannot be judged unless the configurations, and so the priorities, of all nodes are known.
+  // Report no ineffective weights unless every node's configuration was given, because all priorities must be known.
   if (nodes.length < 2 || nodes.some(({ file }) => file === undefined)) return [];
-  // Assume that the checked services run on all nodes. A separate message covers checks that fail on all backup nodes.
+  // Judge the weights as if every checked service ran on all nodes. A separate message reports checks that always fail
+  // on the backup nodes.
   return elections.flatMap((group) =>
     reportIneffectiveChecks(assumeAllServicesRunning(group), () =>
       assumeAllServicesRunning(inPacemaker(group)),
@@ -272,8 +273,8 @@ export function reportChecksThatNeverCauseFailover(
 
 function reportIneffectiveChecks(group: ElectionGroup, inPacemaker: () => ElectionGroup): Diagnostic[] {
   const counted = group.contenders.map(listWeightedChecks);
-  // Skip instances with track_file or with `reverse`. A tracked file can contain any number, and with `reverse` a
-  // failure can raise the priority.
+  // Do not judge the weights if a check is a track_file or has `reverse`. A tracked file can change the priority by any
+  // amount, and with `reverse` a failure can raise the priority.
   if (counted.flat().some(({ kind, reverse }) => kind === 'file' || reverse)) return [];
   if (counted.every((objects) => objects.length === 0)) return [];
   const holders = settle(group, usualConditions, []).map(({ masters }) => masters);

@@ -18,8 +18,8 @@ export function computePrioritiesWhenChecksSucceed(cluster: FailoverCluster): He
       }),
     ),
   );
-  // The source position of the vrrp_instance line identifies an instance on one node. This works even if the nodes
-  // share a file, because the map compares by identity and each node has its own position objects.
+  // Key the priorities by the source position object of each vrrp_instance line. Nodes that share a file still get
+  // different keys, because a Map compares objects by identity and each node has its own position objects.
   const byInstanceLine = new Map(entries);
   return ({ configured }) =>
     byInstanceLine.get(configured.directive.directive.span) ?? configured.priority.value;

@@ -15,8 +15,8 @@ export function groupHostsIntoClusters<T extends Host>(hosts: readonly T[]): T[]
   for (const sharing of indexHostsByInstanceKeys(active, listVipKeys).values()) sets.merge(sharing);
   const hasPartner = new Set(sets.partition(active).flatMap((group) => (group.length > 1 ? group : [])));
   for (const electing of indexHostsByInstanceKeys(active, listVrrpElectionKeys).values()) {
-    // Two groups of hosts are never merged if each is already connected by a shared VIP, because many unrelated
-    // clusters use the same virtual_router_id.
+    // Do not merge two groups of hosts that each share a VIP internally, even if they use the same virtual_router_id.
+    // Many unrelated clusters use the same id.
     const established = new Set(
       electing.filter((host) => hasPartner.has(host)).map((host) => sets.find(host)),
     );
@@ -28,8 +28,9 @@ export function groupHostsIntoClusters<T extends Host>(hosts: readonly T[]): T[]
 }
 
 /**
- * Returns a function that tests whether two nodes are certainly in different clusters. That requires that each of the
- * two forms a cluster with some other node. A node that matches no other node may simply have a mistyped VIP.
+ * Returns a function that tests whether two nodes are certainly in different clusters. The test is true only if each of
+ * the two forms a cluster with some other node. A node without any partner gives false, because it may belong to the
+ * same cluster and merely have a mistyped VIP.
  */
 export function createDifferentClustersTest(
   configurations: readonly NodeConfiguration[],

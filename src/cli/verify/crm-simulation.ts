@@ -99,16 +99,16 @@ interface Change {
   readonly quorate: boolean;
   /** The options of crm_simulate that make a node fail or leave the cluster. */
   readonly injected?: readonly string[];
-  /** A node that has just started. Its health checks have not set their node attributes yet. */
+  /** The name of a node that has just started, so that its health checks have not set their node attributes yet. */
   readonly silent?: string;
   /** The nodes whose node attributes must be updated in the CIB before the next simulation. */
   readonly updated?: readonly string[];
 }
 
 /**
- * Prepares cib.xml for the installed Pacemaker version. From 3.0.2 on, stonith-enabled is renamed to fencing-enabled,
- * as migrate.sh would do, because crm_verify rejects the old name.
- * XML comments are removed, because they quote keepalived.conf and could confuse later text searches in the CIB.
+ * Prepares cib.xml for the installed Pacemaker version. For 3.0.2 and later, it renames stonith-enabled to
+ * fencing-enabled, as migrate.sh would do, because crm_verify rejects the old name.
+ * It also removes XML comments, which quote keepalived.conf and could confuse later text searches in the CIB.
  */
 export function adaptCibToVersion(version: string, cib: string): string {
   const bare = cib.replace(/\s*<!--[\s\S]*?-->/g, '');
@@ -131,8 +131,9 @@ export class CrmSimulation implements Scheduler {
   private fileCount = 0;
 
   /**
-   * @param cib the CIB to simulate. The simulation replaces its nodes and status sections.
-   * @param place the function that runs programs, and the directory for temporary files
+   * Prepares the simulation of a cluster.
+   * @param cib The simulation starts from this CIB, but replaces its nodes and status sections.
+   * @param place Provides the function that runs external programs, and the directory for temporary files.
    */
   constructor(cib: string, { plan, elections }: VerificationSubject, place: CrmSimulation['place']) {
     this.place = place;
@@ -223,8 +224,8 @@ export class CrmSimulation implements Scheduler {
   }
 
   /**
-   * Repeats the simulation until no resource moves any more. When a service moves with its resource group, the checks
-   * of that service change their results, which can move further groups.
+   * Repeats the simulation until no resource moves any more. One run is not enough: after a service has moved to
+   * another node, its health checks give different results, which can move further resource groups.
    */
   private async simulateUntilServicesAreStable(
     state: SimulatedState,
@@ -247,7 +248,8 @@ export class CrmSimulation implements Scheduler {
     change: Change,
   ): Promise<SimulatedState> {
     const parts: PartState[] = [];
-    // Simulate the independent resource groups one after another. The caller already runs one scenario per processor.
+    // Simulate the independent resource groups one after another. Running them in parallel would gain nothing, because
+    // `verify` already runs one failure scenario per processor.
     for (const state of before.parts)
       parts.push(await this.simulateChangeForResourceGroups(state, conditions, change));
     return { conditions, parts, placements: new Map(parts.flatMap(({ placements }) => [...placements])) };
@@ -290,8 +292,8 @@ export class CrmSimulation implements Scheduler {
 
   /** Runs crm_simulate on a CIB. Returns the resulting placements, and the file that contains the resulting CIB. */
   private async runCrmSimulate(cib: string, plan: Plan, injected: readonly string[] = [], quorate = true) {
-    // Write have-quorum="0" into the CIB only if quorum is lost. Pacemaker 2.1.5 does not let the option --quorum
-    // override that value.
+    // Set have-quorum="0" only in the CIB of a run without quorum. Pacemaker 2.1.5 would ignore `--quorum=1` for a CIB
+    // that contains this value.
     const file = this.writeTemporaryCibFile(
       quorate ? cib : cib.replace(/ have-quorum="[^"]*"/, ' have-quorum="0"'),
     );
