@@ -370,8 +370,7 @@ function buildRouteOrPolicyRuleResources<Entry extends Route | RoutingRule>(
       // A route or rule that cannot be added or removed must not move or block the VIPs. If somebody deletes it,
       // Pacemaker adds it again only if Keepalived tracked it.
       operations: createFailureIgnoringOperations('10s', tracked),
-      // A high or disabled failure limit keeps the VIPs on their node, no matter how often the route or rule is
-      // deleted.
+      // migration-threshold=0 keeps the VIPs on their node, no matter how often the route or rule is deleted.
       meta: { 'migration-threshold': '0' },
       origin: createSourceAttribution(`virtual-${kind}`, 'equivalent', why, from),
     });
