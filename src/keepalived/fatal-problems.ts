@@ -45,7 +45,8 @@ export function findFatalProblems(
 }
 
 /**
- * True if the vrrp_instance has this keyword without a value. `reportMissingValue` has already reported such a line.
+ * True if the vrrp_instance has a line with the given keyword but no value. Such a line needs no second error, because
+ * `reportMissingValue` has already reported it.
  */
 function hasKeywordWithoutValue({ directive }: VrrpInstance, keyword: string): boolean {
   return directive.children.some(
@@ -180,8 +181,8 @@ function checkInstanceHasRequiredVip(instance: VrrpInstance, release: Release): 
 }
 
 /**
- * Reports unicast peers in strict mode, which make Keepalived exit if the instance has an interface. Releases 2.2.5 to
- * 2.3 accept the peers, because these releases apply the rule before they have read unicast_peer.
+ * Reports unicast peers in strict mode. Keepalived exits on this combination if the instance has an `interface` line.
+ * Releases 2.2.5 to 2.3 do not exit, because they test for peers before they have read unicast_peer.
  */
 function checkUnicastInStrictMode(instance: VrrpInstance, release: Release): Diagnostic | [] {
   const [peer] = instance.unicastPeers;
@@ -247,8 +248,8 @@ function reportDuplicateRouterId(instance: VrrpInstance, twin: VrrpInstance): Di
 
 /**
  * Reports a missing } that prevents Keepalived from starting its VRRP process (measured with 2.2.7).
- * Keepalived's parent process starts the VRRP process only if the file has a VRRP block. The parent skips other blocks
- * by counting braces, so it overlooks every VRRP block after a missing }, even one that the VRRP process could read.
+ * Keepalived's parent process starts the VRRP process only if it finds a block such as vrrp_instance. The parent skips
+ * other blocks by counting braces. After a missing }, it therefore skips the rest of the file.
  */
 export function checkVrrpProcessStarts(
   ast: ConfigurationAst,

@@ -114,15 +114,16 @@ function readMulticastGroup(
 }
 
 /**
- * Matches the global_defs keywords that take an optional user. Keepalived decides on its default script user at the
- * first such line that names no user.
+ * Matches the global_defs keywords that take an optional user name, such as startup_script. At the first such line
+ * without a user name, Keepalived chooses the default user for all scripts.
  */
 const needsUser = /notify_fifo(?:_script)?$|^(?:startup|shutdown)_script$/;
 
 /**
- * Returns keepalived_script if enable_script_security makes that account the default user for scripts (since 1.3.6). If
- * the account is missing, Keepalived then drops the scripts instead of running them as root (tested with 2.2.7).
- * Returns undefined if a line before enable_script_security has already made Keepalived choose its default user.
+ * Returns the user keepalived_script if enable_script_security makes it the default user for scripts (since 1.3.6). If
+ * that account does not exist, Keepalived drops the scripts instead of running them as root (tested with 2.2.7).
+ * Returns undefined if a FIFO, startup or shutdown line without a user comes before enable_script_security. Keepalived
+ * has then already chosen the default user.
  */
 function findUserImposedByScriptSecurity(
   lines: readonly BoundDirective[],

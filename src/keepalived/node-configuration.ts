@@ -71,7 +71,7 @@ export interface ActingScript {
   /** The real server whose notify_down line runs this script. It is absent for all other scripts. */
   readonly server?: RealServer | undefined;
   readonly from: BoundDirective;
-  /** Whether the script starts, stops or tests Keepalived. It is undefined if the script file is not available. */
+  /** Whether the script starts, stops or tests Keepalived. It is undefined if kp2pcm has no copy of the script file. */
   readonly call?: Pick<KeepalivedCall, 'fails'> & { readonly verb: KeepalivedCall['verb'] | 'ask' };
   /** The position in the script file of the command that starts or stops Keepalived. */
   readonly at?: Span;
@@ -80,7 +80,10 @@ export interface ActingScript {
 /** Describes a service that a notify script stops when the node does not hold the VIPs. */
 export interface ServiceStop {
   readonly unit: string;
-  /** The first of the states BACKUP, FAULT and STOP in which the script stops the service. */
+  /**
+   * The VRRP state in which the notify script stops the service. If the script does so in several states, this is the
+   * first in the order BACKUP, FAULT, STOP.
+   */
   readonly state: 'backup' | 'fault' | 'stop';
   readonly from: BoundDirective;
   /** True if a notify script starts the service again in the FAULT state. */

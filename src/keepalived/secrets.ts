@@ -14,7 +14,7 @@ const secretKeyword = /^(?:auth[_-]?pass\w*|\w*passw(?:or)?d\w*)$/i;
 export function maskSecrets(ast: ConfigurationAst) {
   /** The secret words by source position, so that the passwords of different nodes can be compared. */
   const passwords = new Map<string, string>();
-  // The second argument of the callback is the keyword of the block that contains the directive.
+  // The callback's parameter `block` is the keyword of the block that contains the directive, such as auth_hmac.
   const statements = mapDirectives<string>(ast.statements, '', (directive, block) => {
     const { words } = directive;
     // The parser reads the braces in a password such as `auth_pass a{b}c` as a block, so the content of a block after a

@@ -27,8 +27,9 @@ import { readVirtualAddress, type VirtualAddress } from './virtual-address.ts';
 const otherFamily = 'of another address family than the instance';
 
 /**
- * Reads the settings of an instance that depend on its address family. The first line with an address decides the
- * family. Keepalived drops VIPs, source addresses and peers of the other family, except in virtual_ipaddress_excluded.
+ * Reads the settings of an instance that depend on whether it uses IPv4 or IPv6. The first line with an IP address
+ * decides the address family. Keepalived drops VIPs, source addresses and peers of the other family, except for the
+ * VIPs in virtual_ipaddress_excluded.
  */
 export function readInstanceAddressSettings(
   block: BoundDirective,
@@ -239,9 +240,9 @@ function dropDuplicateAndSurplusVips(
 }
 
 /**
- * Removes duplicate VIPs as Keepalived does since 2.3.3. Earlier releases keep them. The same address on another
- * interface is not a duplicate if one of the two entries is in virtual_ipaddress_excluded (see vip_is_duplicate in
- * 2.3.3 to 2.4.3).
+ * Removes duplicate VIPs as Keepalived does since 2.3.3. Older releases keep duplicates.
+ * Two VIPs with the same IP address are both kept only if they are on different interfaces and at least one of them is
+ * in virtual_ipaddress_excluded (see vip_is_duplicate in the source of 2.3.3 to 2.4.3).
  */
 function removeDuplicateAddresses(
   addresses: readonly VirtualAddress[],
@@ -270,7 +271,8 @@ function removeDuplicateAddresses(
 }
 
 /**
- * Reports invalid `min_ttl N` and `max_ttl N` options of a unicast peer. Options after an unknown one are not examined.
+ * Reports invalid `min_ttl N` and `max_ttl N` options of a unicast peer. The check stops at the first unknown option on
+ * the line.
  */
 function checkPeerTtl(entry: BoundDirective, log: ReadingLog): void {
   const words = entry.directive.words.slice(1);

@@ -50,8 +50,9 @@ const basicGarpSettings = {
 } as const;
 
 /**
- * Reads the gratuitous ARP settings: the garp_* lines of an instance if `inherited` is given, and otherwise the
- * vrrp_garp_* lines of global_defs. In strict mode, an advert with a lower priority triggers no gratuitous ARPs.
+ * Reads the gratuitous ARP settings of a vrrp_instance (garp_*) or of global_defs (vrrp_garp_*). For a vrrp_instance,
+ * the caller passes the global settings as `inherited`.
+ * In strict mode, a master sends no gratuitous ARPs when it receives an advert with a lower priority.
  */
 export function readGarpSettings(
   block: BlockContent,
@@ -65,7 +66,8 @@ export function readGarpSettings(
     const [keyword, standard, least, reader] = basicGarpSettings[field];
     const fallback = inherited?.[field].value ?? standard;
     const given = log.readLastSetting<number>(block, `${prefix}_${keyword}`, fallback, reader);
-    // vrrp_min_garp does not change a vrrp_garp_* setting that has a non-default value, or that is set on a later line.
+    // vrrp_min_garp reduces the gratuitous ARP settings to a minimum. It leaves a vrrp_garp_* setting unchanged if that
+    // setting has a non-default value or is set below the vrrp_min_garp line.
     const isLater =
       given.from && minimum && block.children.indexOf(given.from) > block.children.indexOf(minimum);
     return minimum && !isLater && given.value === standard ? { value: least, from: minimum } : given;
@@ -107,7 +109,10 @@ function findVrrpMinGarpLine(globals: BlockContent, log: ReadingLog): BoundDirec
   return first;
 }
 
-/** Reads garp_extra_if, whose arguments are `all` and a number in any order. A later line cannot unset `all`. */
+/**
+ * Reads garp_extra_if, whose arguments are the word `all` and an interval, in any order. Once a garp_extra_if line has
+ * `all`, that option stays on even if later lines omit it.
+ */
 function readGarpExtraIfSetting(
   block: BlockContent,
   log: ReadingLog,

@@ -11,7 +11,7 @@ export interface InstanceContext {
   /** The vrrp_script, track_file, vrrp_track_process and bfd_instance blocks above the vrrp_instance being read. */
   readonly definitions: Definitions;
   readonly preferences: RulePreferences;
-  /** The names of the VMAC and ipvlan interfaces that earlier instances use. */
+  /** The names of the VMAC and ipvlan interfaces that the vrrp_instance blocks earlier in the file use. */
   readonly interfacesTaken: ReadonlySet<string>;
   readonly log: ReadingLog;
 }
@@ -24,7 +24,10 @@ export interface InstanceFacts extends InstanceContext {
   readonly version: 2 | 3;
   readonly isOwner: boolean;
   readonly isUnicast: boolean;
-  /** True if the instance has any unicast keyword. Without a peer, Keepalived still uses multicast. */
+  /**
+   * True if the instance has any unicast keyword. If the instance lists no unicast peer, Keepalived uses multicast
+   * despite such a keyword.
+   */
   readonly saysUnicast: boolean;
   readonly hasSource: boolean;
   readonly hasInterface: boolean;

@@ -48,8 +48,8 @@ export function checkInterfaceSettings(
 }
 
 /**
- * True if Keepalived shortens this delay from interface_up_down_delays, because the instance would fail over before the
- * delay ends. If one missed advert already causes a failover, Keepalived uses no delay at all.
+ * True if a delay from interface_up_down_delays is so long that the instance would fail over before the delay ends.
+ * Keepalived shortens such a delay. If one missed advert already causes a failover, Keepalived shortens it to 0.
  */
 function isLinkDelayTooLong(delayMs: number, { downTimerAdverts, advertIntervalMs }: VrrpInstance): boolean {
   return delayMs > 0 && delayMs >= (downTimerAdverts.value - 1) * advertIntervalMs.value;
@@ -113,7 +113,10 @@ function checkLinkbeatInterfaceLine(from: BoundDirective, log: ReadingLog): void
   if (odd) reportIgnoredOption(log, from, odd.value, 'neither MII, ETHTOOL nor IOCTL');
 }
 
-/** Reports interface names that look correct but are not: `eth0@if5` as `ip` prints it, or a non-Latin letter. */
+/**
+ * Reports interface names that look correct but are not. Examples are `eth0@if5`, copied from the output of `ip`, and a
+ * name with a non-Latin letter that looks like a Latin one.
+ */
 export function findMiscopiedInterfaceNames(directives: readonly BoundDirective[]): Diagnostic[] {
   return [...walkDirectiveTree(directives)]
     .filter(({ verdict }) => !verdict)
@@ -165,8 +168,8 @@ const lookalikes = new Map(
 );
 
 /**
- * Replaces the lookalike letters in a name with Latin ones. Returns undefined if the name seems intentional, because it
- * has no Latin letters or has other non-ASCII characters.
+ * Replaces non-Latin letters in an interface name with the Latin letters that look the same. Returns undefined if the
+ * spelling seems intentional, because the name has no Latin letters or has other non-ASCII characters.
  */
 function replaceLookalikeLetters(
   word: string,
@@ -275,7 +278,10 @@ function findInterfaceTrackedForVip({ device }: VirtualAddress, instance: VrrpIn
   return device === own || device === instance.virtualInterface?.name ? undefined : device;
 }
 
-/** Reports a dont_track_primary that has no effect, because an address, a route or a rule tracks the same interface. */
+/**
+ * Reports a dont_track_primary that has no effect. That happens if a VIP, route or rule uses the instance's interface,
+ * because Keepalived then tracks the interface anyway.
+ */
 export function checkDontTrackPrimary(instance: VrrpInstance, log: ReadingLog): void {
   const { from: line } = instance.tracksOwnInterface;
   const cause =

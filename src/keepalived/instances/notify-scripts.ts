@@ -69,7 +69,8 @@ function readNotifyLine(
   // Releases before 1.3.0 do not accept a user name after the command of a notify script.
   const [user, group] = isReleaseAtLeast(log.release, '1.3.0') ? rest : [];
   if (user === undefined) return { argv, user: inherited, from: line };
-  // If a command with arguments is not quoted, Keepalived treats its first argument as the user.
+  // If the command of a notify script has arguments but no quotes, Keepalived reads the first argument as the name of
+  // the user who runs the script.
   const isState = /^(?:master|backup|fault|stop)$/i.test(user);
   if (!/^[a-z_][a-z0-9_-]*\$?$/.test(user) || rest.length > 2 || isState) {
     const summary = `'${user}' after ${line.directive.words[0].value} is treated as a user`;

@@ -158,11 +158,11 @@ function doesKeepalivedKeepSyncGroup(group: SyncGroup, names: ReadonlySet<string
 }
 
 /**
- * Applies the settings of the sync groups to their instances, and removes the weights that Keepalived ignores.
+ * Applies the settings of the sync groups to their instances, and removes the track weights that Keepalived ignores.
  * Keepalived ignores weights in an instance with priority 255, and in the members of a sync group without
  * sync_group_tracking_weight. In those instances:
  * - A tracked file with the default weight 1 gets weight 0.
- * - Other weighted files and weighted BFD sessions are no longer tracked.
+ * - Files with other weights and BFD sessions with a weight are no longer tracked.
  * - Tracked processes keep their weights.
  * - Tracked interfaces keep their weights since 2.0 (measured with 2.2.7), and get weight 0 up to 1.4 (with 1.3.9).
  */
@@ -190,8 +190,8 @@ export function applySyncGroupSettings(
       entries.flatMap((entry) => resetOrDropWeightedTrackEntry(entry, hard, { reason, group, log }));
     const removeFileWeight = (entry: TrackEntry) => {
       if (entry.weight !== 1) return removeWeights([entry]);
-      // Some releases stop tracking this file because of a bug. A warning that the file's weight changes to 0 would be
-      // misleading for those releases.
+      // Some releases have a bug that removes a track_file line with weight 1, instead of changing its weight to 0. For
+      // those releases, the warning about the changed weight is left out because it would be wrong.
       return releaseDropsUnweightedChecks('trackFiles', log.release)
         ? [{ ...entry, weight: 0 }]
         : removeWeights([entry], fileWeightResetMessage);
@@ -222,7 +222,7 @@ const linkWeightResetMessage = {
 
 /**
  * Handles a line of a track_* block whose weight Keepalived ignores. The line either gets weight 0 or is dropped.
- * @param hard - The text of the warning if the line gets weight 0. If it is undefined, the line is dropped.
+ * @param hard - If this warning text is given, the line gets weight 0. Otherwise the line is dropped.
  */
 function resetOrDropWeightedTrackEntry(
   entry: TrackEntry,

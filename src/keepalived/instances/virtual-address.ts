@@ -200,7 +200,10 @@ function storeAddressOptionValue(
   return undefined;
 }
 
-/** Returns the name of an address scope that is given by name or number. A number without a name is kept. */
+/**
+ * Returns the name of an address scope, such as `link`, that is given by name or number. If a scope number has no name,
+ * the number is returned.
+ */
 function resolveScopeName(text: string): string | undefined {
   const names = Object.entries(routingNames.scope.known);
   const number = /^\+?(0[xX][0-9a-fA-F]+|\d+)$/.test(text) ? Number(text) : Number.NaN;

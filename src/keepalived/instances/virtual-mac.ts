@@ -7,8 +7,8 @@ import { isValidInterfaceName } from '../words/reading-log.ts';
 import type { InstanceFacts } from './instance-facts.ts';
 
 /**
- * Reads use_vmac and use_ipvlan, which give an instance a virtual interface for its VIPs. If an instance has both,
- * 2.2.7 creates two interfaces, and this function returns the ipvlan.
+ * Reads use_vmac and use_ipvlan, which give an instance a virtual interface for its VIPs. If an instance has both
+ * keywords, Keepalived 2.2.7 creates two interfaces, and this function returns only the ipvlan interface.
  */
 export function readVirtualInterface(facts: InstanceFacts) {
   const { block, log, saysUnicast, hasInterface } = facts;
@@ -58,8 +58,8 @@ interface VirtualInterfaceOptions {
    */
   name?: string | undefined;
   /**
-   * The MAC address as six octets, or as five to which the virtual router ID is added. Undefined means the VRRP
-   * default.
+   * The MAC address of the VMAC interface. If it has only five octets, the virtual router ID is the sixth. If it is
+   * undefined, the standard VRRP MAC address is used.
    */
   mac?: readonly number[] | undefined;
   /** The IP address of an ipvlan interface, which has no MAC address of its own. */

@@ -127,8 +127,9 @@ function readStatePriorityAndPreemption(
 ) {
   const written = readInitialVrrpState(block, log);
   const priority = readPriority(block, written?.value, log);
-  // Without a `state` line, an instance starts as MASTER only if it has priority 255. Strict mode applies this rule
-  // despite any `state` line, and AH authentication applies it despite `state MASTER`.
+  // Without a `state` line, an instance starts as MASTER if it has priority 255, and as BACKUP otherwise. In strict
+  // mode, the priority decides the initial state even if there is a `state` line. With AH authentication, the priority
+  // also overrides `state MASTER`.
   const derived: State = priority.value === ownerPriority ? 'MASTER' : 'BACKUP';
   const isOverruled = strict || (startsByAdvert && written?.value === 'MASTER');
   const isKept = written && (!isOverruled || written.value === derived);
@@ -143,8 +144,8 @@ function readStatePriorityAndPreemption(
 }
 
 /**
- * Reads the `state` lines of an instance. `state BACKUP` does not override an earlier `state MASTER`. An invalid value
- * means BACKUP, but since 2.0 such a line does override an earlier `state MASTER`.
+ * Reads the initial state of an instance from its `state` lines. If there are several, `state MASTER` wins over a later
+ * `state BACKUP`. An invalid value counts as BACKUP, and since 2.0 it even replaces a preceding `state MASTER`.
  */
 function readInitialVrrpState(block: BoundDirective, log: ReadingLog): Setting<State> | undefined {
   let state: Setting<State> | undefined;
@@ -204,8 +205,8 @@ function readPriority(block: BoundDirective, state: State | undefined, log: Read
 
 /**
  * Reads nopreempt and preempt_delay. An instance with priority 255 always preempts.
- * Since 2.0.0, Keepalived ignores both keywords in an instance with state MASTER. Earlier releases ignore them in such
- * an instance only at startup, when the node takes the VIPs at once (tested with 1.3.9 and 1.4.5).
+ * Since 2.0.0, Keepalived ignores both keywords in an instance with `state MASTER`. In older releases, such an instance
+ * takes the VIPs at once when Keepalived starts, and obeys both keywords afterwards (tested with 1.3.9 and 1.4.5).
  */
 function readPreemption(
   block: BoundDirective,

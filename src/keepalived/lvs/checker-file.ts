@@ -152,7 +152,10 @@ export function buildLvsOnlyKeepalivedConf(configuration: NodeConfiguration) {
     // `printConfiguration` cannot write include lines. The include of the SSL password file is therefore printed as a
     // placeholder word, which is replaced here.
     text: text.replace(new RegExp(`^( *)${secretPlace}$`, 'm'), `$1include ${checkerSecretFile}`),
-    /** The original sync daemon line, if it was rewritten to run without a VRRP instance. */
+    /**
+     * The lvs_sync_daemon or lvs_sync_daemon_interface line of the user's configuration, if the LVS-only
+     * keepalived.conf has a rewritten version of it that names no VRRP instance.
+     */
     rewritten: sync.length > 0 ? daemon?.directive : undefined,
     ...copied,
   };
@@ -169,8 +172,8 @@ function copyDirectiveToLvsOnlyConf(
   copied: CopiedLines,
 ): Directive[] {
   const { directive, kind, spec, children, verdict } = bound;
-  // A single line is copied even if it is overridden or invalid, because such a line can still affect a setting. Blocks
-  // that Keepalived ignores are left out.
+  // A setting is copied to the LVS-only keepalived.conf even if its value is invalid or a later line overrides it,
+  // because the line can still have an effect. A whole block that Keepalived ignores is not copied.
   const isBlock = kind === 'keyword' && spec !== undefined && spec.body !== 'nothing';
   if (verdict || (isBlock && configuration.ignored.has(bound))) return [];
   const { block: _, ...line } = directive;
@@ -228,8 +231,9 @@ function buildDirective(
 }
 
 /**
- * True if the line can be written to a keepalived.conf so that Keepalived reads the same words again. The answer
- * depends on the top-level block `root`, because Keepalived strips comments more often in some blocks.
+ * True if the line can be written to a keepalived.conf so that Keepalived reads the same words again.
+ * @param root - This is the top-level block that contains the line. It matters because Keepalived's rules for removing
+ * comments differ between blocks.
  */
 function canWriteDirectiveAsValidSyntax(directive: Directive, root: Directive): boolean {
   try {
@@ -243,7 +247,10 @@ function canWriteDirectiveAsValidSyntax(directive: Directive, root: Directive): 
 
 const longLineBytes = 1000;
 
-/** True if a line may come close to Keepalived's line limit. Each UTF-16 code unit is counted as three bytes. */
+/**
+ * True if a line may come close to Keepalived's maximum line length in bytes. To be safe, the estimate counts three
+ * bytes for each UTF-16 code unit.
+ */
 function hasLongLine(statement: Statement): boolean {
   if (statement.kind !== 'directive') return false;
   return (
@@ -254,7 +261,8 @@ function hasLongLine(statement: Statement): boolean {
 /**
  * The global_defs keywords that are copied to the LVS-only keepalived.conf, because they affect Keepalived's checker
  * process (according to the source and the configuration dump of 2.2.7).
- * startup_script and shutdown_script are left out on purpose. They are translated with the VIPs and must not run twice.
+ * startup_script and shutdown_script are not copied. The migration of the VIPs already covers these scripts, so a copy
+ * would run them twice.
  */
 const checkerGlobals: ReadonlySet<string> = new Set(
   `

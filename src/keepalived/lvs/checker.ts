@@ -217,7 +217,10 @@ function readHttpCheckSettings(block: BoundDirective, log: ReadingLog) {
     : reportDroppedHealthCheck(block, 'it has no url with a path', log);
 }
 
-/** Reads a keyword whose argument is a name. Keepalived logs and ignores such a line if the name is missing. */
+/**
+ * Returns the name that follows a keyword such as virtualhost or helo_name. If the name is missing, Keepalived logs the
+ * line and ignores it.
+ */
 export function readKeywordWithNameValue(
   block: BoundDirective,
   keyword: string,
@@ -375,7 +378,10 @@ function readRegexOptions(block: BoundDirective, log: ReadingLog): readonly stri
 interface CheckerContext extends ServerContext {
   readonly defaults: CheckDefaults;
   readonly destination: ServerAddress;
-  /** The connect_timeout that a health check inherits, which depends only on the lines above the check. */
+  /**
+   * The connect_timeout that a health check inherits from its real or virtual server. Only the connect_timeout lines
+   * above the health check count.
+   */
   readonly connectTimeoutMs: number;
 }
 
@@ -404,8 +410,8 @@ export function readCheckers(block: BoundDirective, context: CheckerContext): Ch
 }
 
 /**
- * Reads one health check block of a real server. `followed` holds the names of the BFD sessions that earlier BFD_CHECK
- * blocks of this server use.
+ * Reads one health check block of a real server, such as TCP_CHECK.
+ * @param followed - This set holds the names of the BFD sessions that the server's preceding BFD_CHECK blocks use.
  */
 function readChecker(directive: BoundDirective, followed: Set<string>, context: CheckerContext) {
   const { defaults, destination, log } = context;

@@ -30,8 +30,8 @@ import type { CheckDefaults, Forwarding, Protocol, ServerContext, Service } from
 interface RealServerContext extends ServerContext {
   readonly inherited: CheckDefaults & { readonly weight: number; readonly inhibitOnFailure: boolean };
   /**
-   * The forwarding method that the virtual_server sets above the real_server block. In contrast, `forwarding` also
-   * takes later lines into account.
+   * The forwarding method that the virtual_server sets on the lines above the real_server block. Lines below the
+   * real_server block do not count.
    */
   readonly methodBefore: Forwarding | undefined;
   readonly forwarding: Forwarding | undefined;
@@ -140,8 +140,8 @@ function readServersAndFamilyInFileOrder(
   }
   if (!isTunnelled) family ??= sorryServer?.address.family;
   if (!family && service.kind !== 'group') {
-    // If all real servers use the forwarding method TUN, the virtual server gets their address family, or IPv4 if their
-    // families differ.
+    // Real servers with the forwarding method TUN do not force an address family on the virtual server. If nothing else
+    // decides its family, it gets the common family of its servers, or IPv4 if their families differ.
     const all = [...(sorryServer ? [sorryServer] : []), ...realServers].map(({ address }) => address.family);
     family = all.every((used) => used === all[0]) ? (all[0] ?? 'ipv4') : 'ipv4';
   }
@@ -204,8 +204,9 @@ function reportWrongAddressFamily(line: BoundDirective, log: ReadingLog): void {
 }
 
 /**
- * Reads persistence_granularity. If the address family is not known yet, a dot in the value means IPv4. Keepalived
- * parses an IPv4 mask with getaddrinfo, which reads `24` as 0.0.0.24.
+ * Reads persistence_granularity, which is an IPv4 netmask or an IPv6 prefix length. If the virtual server has no
+ * address family yet, a dot in the value means IPv4. For IPv4, Keepalived reads `24` as the netmask 0.0.0.24, because
+ * it parses the value with getaddrinfo.
  */
 function readPersistenceGranularity(bound: BoundDirective, known: Family | undefined) {
   const text = getKeywordArgument(bound);
@@ -617,8 +618,8 @@ class VirtualServerResolver {
   }
 
   /**
-   * Returns the hysteresis, which Keepalived reduces to quorum - 1 if it is larger. With quorum 0, that subtraction
-   * wraps around to 4294967295.
+   * Returns the hysteresis of a virtual server. Keepalived limits the hysteresis to quorum - 1. With quorum 0, that
+   * limit is 4294967295, because the unsigned subtraction wraps around.
    */
   resolveHysteresis(quorum: number): number {
     const { value: given, from } = this.given.hysteresis;

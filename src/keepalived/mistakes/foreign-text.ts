@@ -158,7 +158,8 @@ function checkSingleQuotes({ kind, spec, directive }: BoundDirective): Diagnosti
 function checkCStyleComment({ kind, verdict, directive }: BoundDirective): Diagnostic | undefined {
   const index = directive.words.findIndex(({ value, quoted }) => !quoted && /^\/[/*]/.test(value));
   const word = directive.words[index];
-  // After the value of a keyword, `//` is only an extra word, which Keepalived ignores.
+  // If `//` follows the value of a keyword, it is not reported as a wrong comment marker. It does no harm there,
+  // because Keepalived ignores extra words.
   if (!word || (kind === 'keyword' && (index > 0 || !verdict))) return undefined;
   return reportInvalidPunctuation(
     word.span,
@@ -282,8 +283,8 @@ const names: Readonly<Record<string, string>> = {
 function detectHiddenCharacters(word: string): { name: string; meant: string } | undefined {
   const seen = word.replace(blanks, ' ').replace(invisible, '');
   const narrow = seen.replace(/[\uff01-\uff5e]/g, (character) => character.normalize('NFKC'));
-  // Full-width characters are normal in Chinese and Japanese names. They are replaced only if the rest of the word is
-  // ASCII.
+  // Full-width characters are normal in Chinese and Japanese names. The suggested correction therefore replaces them
+  // with ASCII only if the rest of the word is ASCII.
   const meant = /^[ -~]*$/.test(narrow) ? narrow : seen;
   if (meant === word) return undefined;
   const [character = ''] = /[\u00a0\u1680\u2000-\u200f\u202f\u205f\u3000\u00ad\u2060\ufeff]/.exec(word) ??
@@ -318,7 +319,8 @@ export function detectTemplateOrPastedText(
   );
   const findFirstMatch = (sign: RegExp): Found | undefined => {
     for (const { file, line, content } of lines) {
-      // Only the first 1000 characters of a line are searched, because Keepalived reads about that many at a time.
+      // Only the first 1000 characters of a line are searched for template syntax and pasted prefixes, because
+      // Keepalived reads only about that many characters as one line.
       const [, before = '', text] = sign.exec(content.slice(0, 1000)) ?? [];
       if (text === undefined) continue;
       const column = before.length + 1;
@@ -344,8 +346,9 @@ const shellTemplateLanguage = 'envsubst or a shell';
 const mayBeTemplateOrCopy = /\{[{%]|<%|\$|^[ \t]*[^\s#!@].*vrrp_instance/m;
 
 /**
- * Matches the text that may precede template syntax such as `{{` on a line. Template syntax in a comment or in quotes
- * does not count. Lines with a command, a password or a router_id never match, because their values may contain braces.
+ * Matches the start of a line up to a point where template syntax such as `{{` would indicate an unrendered template.
+ * The match never ends inside a comment or quotes. Lines with a command, a password or a router_id never match, because
+ * their values may contain braces.
  */
 const before =
   '^(?!\\s*(?:script|notify\\w*|misc_path|quorum_(?:up|down)|auth_pass|password|router_id)\\b)((?:"[^"]*"|[^"#!])*?)';

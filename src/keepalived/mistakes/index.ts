@@ -18,8 +18,8 @@ import {
 } from './scripts.ts';
 
 /**
- * Finds common mistakes, and reports for each what Keepalived does and what was probably intended. `written` is the
- * syntax tree with unmasked passwords. No message contains a password.
+ * Finds common mistakes, and reports for each what Keepalived does and what was probably intended.
+ * @param written - This syntax tree still contains the real passwords. The messages never repeat them.
  */
 export function findCommonMistakes(
   written: ConfigurationAst,

@@ -43,8 +43,8 @@ function checkCommandForShellSyntax({ directive }: BoundDirective, release: Rele
   const isDevice = /^\/dev\/(?:tcp|udp)\//.test(parseInputRedirection(command) ?? '');
   const word = directive.words[1];
   if ((part === undefined && !isDevice) || !word) return [];
-  // Shell syntax outside the quoted command is skipped here, because the warning about unquoted arguments covers it. An
-  // escaped quote does not end the command.
+  // Only shell syntax inside the quoted command is reported here. Shell syntax after the closing quote already gets the
+  // warning about unquoted arguments. A quote after a backslash does not count as the closing quote.
   if (part !== undefined && !word.value.includes(part) && !word.value.endsWith('\\')) return [];
   const isPlain = word.quoted && getWordSourceText(word) !== undefined && !/['\\]/.test(word.value);
   const line = isDevice ? `: ${word.value}` : word.value;
@@ -103,8 +103,8 @@ interface ScriptWithUser {
 }
 
 /**
- * Warns once that scripts depend on the account keepalived_script, which no package creates. That is the case if
- * enable_script_security is set without script_user.
+ * Warns once if scripts must run as the user keepalived_script, because no package creates that account. Scripts run as
+ * that user if enable_script_security is set without script_user.
  */
 export function warnAboutKeepalivedScriptAccount(
   configuration: NodeConfiguration,
@@ -216,8 +216,8 @@ function indexTrackableBlocksByName(
 }
 
 /**
- * Explains why a name in a track_* block is undefined: its definition comes too late, or something is misspelt.
- * @param spoilt - The top-level blocks with an unknown keyword, which may be misspelt definitions.
+ * Reports why a name in a track_* block is undefined: its definition comes later in the file, or something is misspelt.
+ * @param spoilt - These top-level blocks have an unknown keyword, so one of them may be the misspelt definition.
  */
 function explainUndefinedTrackEntry(
   entry: BoundDirective,
@@ -266,8 +266,8 @@ function explainUndefinedTrackEntry(
 }
 
 /**
- * Returns the vrrp_scripts that no track_script block names, even with a misspelling. Returns an empty list if an
- * included file is missing, because that file may contain the track_script block.
+ * Returns the vrrp_scripts that no track_script block names. A misspelt name in track_script counts as naming the
+ * script. Returns an empty list if an included file is missing, because that file may contain the track_script block.
  */
 export function findUntrackedScripts(configuration: NodeConfiguration): VrrpScript[] {
   const { directives, scripts, instances, lacksFiles } = configuration;

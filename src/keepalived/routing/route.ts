@@ -34,8 +34,8 @@ import {
 // This file begins with the helpers that routes share with rule.ts. Nexthops, metrics and the route itself follow.
 
 /**
- * Returns the parser for an option of a route or rule. Some options have synonyms, such as `table` and `lookup`, and
- * `options` has a key only for the main name.
+ * Looks up the parser for an option of a route or rule in `options`. If the option has two names, such as `table` and
+ * `lookup`, both names find the same parser.
  */
 export function findRouteOrRuleOptionParser<Reader>(
   options: Readonly<Record<string, Reader>>,
@@ -147,8 +147,8 @@ export function resolveProtocolAndTrackGroup(
 }
 
 /**
- * Reads the nexthops of a route, up to the end of the line. At the first invalid nexthop, Keepalived stops and keeps
- * the route with the earlier nexthops.
+ * Reads the nexthops of a route, up to the end of the line. If a nexthop is invalid, Keepalived still creates the
+ * route, but only with the nexthops that come before the invalid one.
  */
 function readNexthops(words: EntryWords): Nexthop[] {
   const nexthops: Nexthop[] = [];
@@ -224,7 +224,7 @@ function readEncapsulation(words: EntryWords): Encapsulation | undefined {
   // If the encapsulation type is missing or unknown, Keepalived ignores the option and keeps the route.
   if (type === undefined) words.ignoreOption('encap', 'no type follows');
   else words.ignoreOption(`encap ${type}`, 'not a type that Keepalived knows');
-  // After `encap` with an unknown type, Keepalived also skips the next word (measured with 2.2.7).
+  // If the type after `encap` is unknown, Keepalived skips both the type and the word after it (measured with 2.2.7).
   words.skipWord();
   return undefined;
 }
@@ -363,7 +363,7 @@ const highMs = 120_000;
 /**
  * Parses the value of rtt, rttvar or rto_min, and returns milliseconds between 200 and 120000. The text is `300ms`,
  * `1.5s`, or a plain number in the kernel's unit. Returns undefined for a number above `120000 * unitsPerMs`.
- * @param unitsPerMs - How many of the kernel's units for this metric make one millisecond.
+ * @param unitsPerMs - One millisecond equals this many of the kernel's units for the metric.
  */
 export function parseRouteTimeMetricAsMs(text: string, unitsPerMs: number): number | undefined {
   const unit = text.search(/[sS]/);
@@ -508,8 +508,8 @@ function buildRouteFromParsedOptions(
   { destination = 'default', hasType, ...route }: Draft,
 ): Route {
   const { entry, family, log } = words;
-  // Since 2.3.2, Keepalived also tracks routes without `dev`, and an explicit route type no longer implies the option
-  // `add` (Keepalived commits a205e87e and 9309a4be).
+  // Since 2.3.2, Keepalived tracks a route even if the route has no `dev` option. Also since 2.3.2, a route type such
+  // as blackhole no longer implies the route option `add` (Keepalived commits a205e87e and 9309a4be).
   const isNewer = isReleaseAtLeast(log.release, '2.3.2');
   const tracked = route.tracked && (isNewer || route.device !== undefined);
   if (route.tracked && !tracked) {

@@ -49,7 +49,10 @@ export interface Route {
   readonly family: Family;
   /** The route type, such as unicast or blackhole. A type without a name is stored as its number. */
   readonly type: string;
-  /** How the route is inserted among other routes to the same destination. */
+  /**
+   * How the route is inserted if other routes to the same destination exist, as in `ip route prepend`, `ip route
+   * append` or `ip route add`.
+   */
   readonly placement: 'prepend' | 'append' | 'add';
   readonly destination: Network;
   /** The source network to which the route applies, from the option `from`. */

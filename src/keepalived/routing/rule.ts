@@ -59,7 +59,10 @@ const options: Readonly<Record<string, OptionReader>> = {
       : { preference };
   },
   tos: (words) => ({ tos: readIproute2NameOrNumber(words, routingNames.tos) }),
-  /** Reads a firewall mark in the form VALUE[/MASK]. An empty part means 0. */
+  /**
+   * Reads the fwmark option of a routing rule in the form VALUE[/MASK]. If VALUE or MASK is an empty string, it counts
+   * as 0.
+   */
   fwmark(words) {
     const text = words.readWord();
     const [value, mask] = splitAtFirstSeparator(text, '/').map((part = '') =>

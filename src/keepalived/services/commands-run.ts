@@ -16,7 +16,7 @@ interface Block {
   readonly subject?: string;
   /** True if the shell would run the current branch of this `if`, `case` or brace group. */
   runs: Truth;
-  /** True if the shell would have taken an earlier branch of this `if` or `case`. */
+  /** True if the shell would already have taken a branch above the current one in this `if` or `case` statement. */
   earlier: Truth;
   /** True if a `case` statement expects its next pattern label. */
   isBetween?: boolean;
@@ -25,8 +25,9 @@ interface Block {
 const operator = /;;&?|;&|;|&&|\|\|?|&(?![>&\d])|$/;
 
 /**
- * Returns the commands that a shell script runs with the given arguments, with variables replaced. A condition that
- * compares an argument with a fixed text selects one branch. For any other condition, all branches are included.
+ * Returns the commands that a shell script would run with the given arguments. Variables in the commands are replaced
+ * with their values. If a condition compares an argument with a fixed text, only the matching branch is included. For
+ * any other condition, all branches are included.
  */
 export function listCommandsRunByShellScript(script: string, given: readonly string[]): readonly Line[] {
   return new ScriptEvaluation(given).evaluateScript(script);
@@ -52,8 +53,7 @@ class ScriptEvaluation {
 
   /**
    * Starts the evaluation of a shell script or shell function with the arguments `given`.
-   * @param caller - For a shell function, the evaluation of the calling code, whose variables and functions are
-   * inherited.
+   * @param caller - A shell function inherits the variables and functions from this evaluation of the calling code.
    */
   constructor(given: readonly string[], caller?: ScriptEvaluation) {
     this.variables = new Map(caller?.variables);
@@ -63,10 +63,11 @@ class ScriptEvaluation {
 
   /**
    * Returns the commands that a shell script or the body of a shell function would run.
-   * @param before - The number of lines that precede this text in the script file.
+   * @param before - This many lines of the script file come before the text that is evaluated.
    */
   evaluateScript(script: string, before = 0): readonly Line[] {
-    // Continued lines are joined, and empty lines are added after them to keep the line numbers correct.
+    // Shell lines that end in a backslash are joined with the next line. A blank line is added for each removed line
+    // break, so that the following lines keep their numbers.
     const joined = script.replace(/(?:.*\\\n)+.*/g, (lines) => {
       const parts = lines.split('\\\n');
       return parts.join(' ') + '\n'.repeat(parts.length - 1);

@@ -33,8 +33,8 @@ const serverAliases: readonly (readonly string[])[] = [
 ];
 
 /**
- * The names of well-known servers and of their systemd units and processes. These servers are assumed to have no other
- * names.
+ * The names of well-known servers and of their systemd units and processes. kp2pcm assumes that this list has every
+ * name of these servers.
  */
 export const knownServers = [...serverAliases.flat(), 'haproxy', 'nginx', 'postfix', 'redis', 'squid'];
 
@@ -78,8 +78,8 @@ interface CheckForm {
   /** An option that the command must have to count as a check, such as -0 for killall. */
   readonly needs?: RegExp;
   /**
-   * Matches the options with which a command still counts as a simple check, such as -q. An option with a value is
-   * matched as `OPTION VALUE`.
+   * Matches the options, such as -q, that a command may have and still count as a plain check of one service or host.
+   * An option with a value is matched as `OPTION VALUE`.
    */
   readonly allows: RegExp;
   readonly valued?: RegExp;
@@ -130,7 +130,7 @@ const checkForms: Readonly<Record<string, CheckForm>> = {
 export function recogniseServiceOrPingCheck(
   check: Pick<VrrpScript, 'argv'> | TrackedProcess,
 ): Idiom | undefined {
-  // A vrrp_track_process counts as a service check only if it requires at least one process and has no maximum.
+  // A vrrp_track_process is recognised as a check that a service runs only if its quorum is 1 and it has no quorum_max.
   if ('quorum' in check)
     return check.quorum === 1 && check.quorumMax === undefined
       ? recogniseProcessCheck(check.argv.slice(0, 1))

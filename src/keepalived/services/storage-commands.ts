@@ -22,8 +22,8 @@ export function readMountsAndNfsExports(
 }
 
 /**
- * Matches ssh commands, and echo or printf into a file or pipe. These commands can change the system, but
- * `listExecutedCommands` does not return them.
+ * Matches ssh commands, and echo or printf into a file or pipe. Scripts are searched for these commands separately,
+ * because they can change the system and `listExecutedCommands` leaves them out.
  */
 const hiddenEffects =
   /\bssh\b|\b(?:echo|printf)\b[^\n;&]*(?:\|(?!\|)|>\s*(?!&|\/dev\/null|\/var\/log\/)[^\s>])/;
@@ -99,7 +99,8 @@ function parseMountCommand(words: readonly string[]): StorageCommand {
   const [first, second, ...more] = [...tags.filter((tag) => tag !== false), ...operands];
   const isNewMount = !/(?:^|[\s,])(?:-[BRM]|(?:--)?(?:r?bind|move|remount))(?:$|[\s,])/.test(words.join(' '));
   if (first === undefined || more.length > 0 || !isNewMount) return { kind: 'other' };
-  // With a single operand, mount takes the other one from /etc/fstab, so the operand may be a device or a directory.
+  // If a mount command has only one operand, that operand may be the device or the mount point. mount looks up the
+  // missing one in /etc/fstab.
   const isDevice = second !== undefined || /^(?:\/dev\/|[A-Z]+=)/.test(first);
   return {
     kind: 'mount',

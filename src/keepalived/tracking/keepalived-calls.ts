@@ -12,7 +12,8 @@ import type { BoundDirective } from '../words/bound-directive.ts';
 const rewritings = [
   [/\s+/g, ' '],
   [/(^| )#.*/g, ''],
-  // Quotes are removed from single words, and from commands that `sh -c` or ssh runs.
+  // Remove the quotes around single words and around a command that `sh -c` or ssh runs, so that the search for
+  // commands that start or stop Keepalived also covers that text.
   [/"(\$\([^"]*\)|[^" ]*)"/g, '$1'],
   [/(-c|ssh [^"\x27;&|]*) ?(["\x27])([^"\x27]*)\2/g, ';$3;'],
   // Quoted text with spaces and the arguments of echo, printf and logger are removed, because they are messages and not
@@ -102,14 +103,17 @@ export function findCustomScriptPath([program = '', script = '']: readonly strin
 /** Reads a script from the copy of a node's files. Returns undefined if the copy does not contain the script. */
 export type ReadScript = (path: string) => { readonly name: string; readonly text: string } | undefined;
 
-/** Matches a check that tests whether Keepalived is running. Such a check always succeeds while Keepalived runs it. */
+/**
+ * Matches a check command that tests whether Keepalived is running. Such a check always succeeds, because Keepalived
+ * itself runs the command.
+ */
 const asks = /^(?:\S*\/)?(?:killall|pkill|pidof|pgrep|systemctl)\s(?:[^;&|]*[\s/])?keepalived(?:\.service)?$/;
 
 type Command = Omit<ActingScript, 'call' | 'at'> & Pick<NotifyScript, 'argv'>;
 
 /**
- * Finds the scripts of a node that start, stop or test Keepalived. The result also includes each notify_down script
- * whose file is not available.
+ * Finds the scripts of a node that start, stop or test Keepalived. If kp2pcm has no copy of a real server's notify_down
+ * script, that script is also returned, because it might stop Keepalived.
  */
 export function findScriptsActingOnKeepalived(
   configuration: NodeConfiguration,
@@ -154,7 +158,8 @@ function listCheckAndNotifyCommands(configuration: NodeConfiguration): Command[]
     ...trackProcesses
       .filter(({ name, quorum }) => watched.has(name) && quorum > 0)
       .map(({ name, argv: [program = ''], directive: from }) => {
-        // A vrrp_track_process is treated like a script that runs pidof.
+        // A vrrp_track_process is listed as the command `pidof PROCESS`, so that tracking the keepalived process is
+        // detected like a script that tests Keepalived.
         return { what: `vrrp_track_process ${name}`, check: name, argv: ['pidof', program], from };
       }),
     ...owners.flatMap(({ name, notifyScripts }) =>

@@ -70,8 +70,8 @@ export function readTrackLists(
 }
 
 /**
- * Reads the entries of a track list. Each line has the form NAME [weight N [reverse|noreverse]]. If a name is repeated,
- * Keepalived uses the first entry. Releases up to 1.4 use all of them (tested with 1.4.5).
+ * Reads the lines of a track_* block. Each line has the form NAME [weight N [reverse|noreverse]]. If a name is
+ * repeated, Keepalived uses only the first line with that name. Releases up to 1.4 use every line (tested with 1.4.5).
  */
 function readTrackEntries(
   block: BlockContent,

@@ -217,9 +217,9 @@ export type BfdSession = NonNullable<ReturnType<typeof readBfdSession>>;
 const maxNameLength = 31;
 
 /**
- * Reads a bfd_instance block, or returns undefined if Keepalived skips it. If only the session settings are invalid, a
- * vrrp_instance can still track the bfd_instance, but the session is never opened. The reason is that Keepalived's VRRP
- * process reads only the name and the weight.
+ * Reads a bfd_instance block, or returns undefined if Keepalived skips it.
+ * A block with invalid session settings is still returned, although its BFD session is never opened. A vrrp_instance
+ * can track such a block, because Keepalived's VRRP process reads only the name and the weight.
  */
 function readBfdInstance(
   block: BoundDirective,
@@ -336,7 +336,8 @@ export class Definitions {
   readonly vrrpBfds = new Map<string, BfdInstance>();
   /**
    * The names of the blocks that use the keyword of another Keepalived release, such as track_file instead of
-   * vrrp_track_file. The keyword already gets a warning, so the lines that track these names get no second warning.
+   * vrrp_track_file. The wrong keyword already gets a warning. A track_* line that names such a block therefore gets no
+   * warning about an undefined name.
    */
   readonly misnamed: ReadonlySet<string>;
   private readonly globals: GlobalDefinitions;

@@ -44,10 +44,11 @@ export function findShellSyntax(argv: readonly string[]): string | undefined {
 const blank = /[ \t\n\v\f\r]/;
 
 /**
- * Splits a script command into words as Keepalived does. Whitespace separates words, both kinds of quotes group them,
- * and a backslash escapes a character. No shell is involved, so pipes, `$VAR` and globs are plain text.
- * Up to 2.3.1, Keepalived applies the escapes twice: once for the line and once for the command. Returns undefined if a
- * quote is not closed or the text ends in a backslash.
+ * Splits a script command into words as Keepalived does. Returns undefined if a quote is not closed or the text ends in
+ * a backslash.
+ * Whitespace separates words, single and double quotes group them, and a backslash escapes a character. Pipes, `$VAR`
+ * and globs are plain text, because no shell is involved.
+ * Up to 2.3.1, Keepalived resolves escapes twice: when it reads the line, and again when it splits the command.
  */
 export function splitScriptWords(text: string): string[] | undefined {
   const words: string[] = [];
@@ -184,7 +185,7 @@ const copiedSigns = /^[“”„‟«‘’‚‛]|[\u00a0\u00ad\u2000-\u200f\u2
 /**
  * Returns true if Keepalived disables a check because the name of its program cannot exist. The function also warns if
  * the cause is a typographic quote or an invisible character. `findScriptMistakes` warns if the cause is shell syntax.
- * @param summary - The first line of the warning, which names the disabled check.
+ * @param summary - This text is the first line of the warning. It names the disabled check.
  */
 export function reportDisabledCheck(
   line: BoundDirective,
@@ -353,8 +354,8 @@ export function readCheckCommand(line: BoundDirective, owner: string, log: Readi
   // a password.
   const dropped = commandContainsPassword(line.directive.text) ? 'the arguments' : `'${rest.join(' ')}'`;
   const detail = `Keepalived drops ${dropped}: only the first word after ${line.directive.words[0].value} is the command line.`;
-  // The sentence about the effect after the migration is left out for a check that Keepalived disables, because the
-  // warning about the disabled check covers that.
+  // The warning about unquoted arguments normally says that the check behaves the same after the migration. That
+  // sentence is left out if Keepalived disables the check, because a separate warning describes that case.
   const after =
     copiedSigns.test(argv[0] ?? '') && isReleaseAtLeast(log.release, '2.0.0')
       ? undefined

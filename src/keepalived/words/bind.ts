@@ -34,8 +34,8 @@ interface OpenBlock {
   /** True if the block's keyword has been read, but its `{` has not. */
   awaitsBrace: boolean;
   /**
-   * True if Keepalived's VRRP process considers this block finished. That process skips blocks such as virtual_server
-   * by counting braces, so it can reach their end earlier than the process that reads them.
+   * True if Keepalived's VRRP process has already reached the end of this block. The VRRP process skips blocks such as
+   * virtual_server by counting braces. The checker process parses them, and may find their end further down.
    */
   leftByVrrp?: boolean;
   /** The reason why Keepalived skips the whole block, if it does. */
@@ -43,8 +43,8 @@ interface OpenBlock {
   /** True if the } of this skipped block also closes the surrounding block. */
   readonly endsParent?: boolean;
   /**
-   * The first line in this block that is followed by a { that Keepalived does not expect, such as an unknown keyword.
-   * Keepalived reads the lines after that { as part of this block.
+   * The first line in this block after which Keepalived finds an unexpected {, such as a line with an unknown keyword.
+   * Keepalived opens no new block there, and reads the following lines as part of this block.
    */
   spilled?: Directive;
 }
@@ -127,7 +127,7 @@ function reportDuplicateGroupBlock(directive: Directive, earlier: Directive, pat
 
 /**
  * Builds the message about a block that has no opening brace.
- * @param taker - If Keepalived tries to skip the block, the earlier block to which it adds the lines instead.
+ * @param taker - If given, this names the previous block of the same kind, to which Keepalived adds the lines.
  */
 function reportMissingOpeningBrace(
   directive: Directive,
@@ -499,9 +499,9 @@ class Binder {
   }
 
   /**
-   * Handles an invalid block that Keepalived tries to skip but cannot, because the block has no opening brace.
-   * Keepalived adds its lines to the previous block with the same keyword, or writes to invalid memory if there is none
-   * (measured with 2.2.7).
+   * Adds the lines of an invalid block without an opening brace to the previous block with the same keyword. Keepalived
+   * does the same, because it cannot skip a block that has no opening brace. If there is no previous block, Keepalived
+   * writes to invalid memory (measured with 2.2.7).
    */
   private redirectLinesToPreviousBlock(
     directive: Directive,
@@ -626,7 +626,10 @@ class Binder {
     return `A second ${spec.keyword} of the name ${name.value} is skipped as a whole.`;
   }
 
-  /** Reports a second `group` list in a block. Keepalived skips it, together with the rest of the surrounding block. */
+  /**
+   * Reports a second `group { }` list of instances in a block such as vrrp_sync_group. Keepalived skips that list and
+   * the rest of the surrounding block.
+   */
   private checkForDuplicateGroupBlock(directive: Directive): string | undefined {
     const { children, path } = this.frame;
     const earlier = children.find(
