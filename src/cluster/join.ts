@@ -110,11 +110,11 @@ function groupBySyncGroup(
 type Members = MemberOf<VrrpInstance>[];
 
 /**
- * Matches the instances of different nodes that take part in the same election: they have the same address family and
- * virtual_router_id on the same network segment. Interface names may differ between hosts, so the segment is inferred
- * from the interface, the instance name and the VIPs.
- * Instances that share a VIP are matched even if their virtual_router_ids differ, because Pacemaker cannot run one VIP
- * twice. That mistake is reported separately.
+ * Finds the VRRP instances on different nodes that take part in the same election. Such instances have the same address
+ * family and virtual_router_id, and are on the same network segment. The segment is inferred from the interface, the
+ * instance name and the VIPs, because interface names may differ between hosts.
+ * Instances that share a VIP are also matched, because Pacemaker cannot run one VIP twice. If their virtual_router_ids
+ * differ, another function reports that mistake.
  */
 function matchInstancesAcrossNodes(configurations: readonly NodeConfiguration[]): FailoverInstance[] {
   const areSeparate = createDifferentClustersTest(configurations);
@@ -125,7 +125,8 @@ function matchInstancesAcrossNodes(configurations: readonly NodeConfiguration[])
     const isExcluded = (other: string): boolean => other === node || areSeparate(node, other);
     for (const instance of instances) {
       const keys = listInstanceLookupKeys(instance);
-      // No match is searched for on the first node, because an instance can only match an instance of an earlier node.
+      // The nodes are processed in order, and each instance is matched with those of the nodes already processed. The
+      // first node has nothing to match with, so the search is skipped there.
       const draft = (place === 0 ? undefined : findMatchingInstance(index, isExcluded, keys)) ?? [];
       drafts.add(draft);
       draft.push({ node, configured: instance });
@@ -168,8 +169,8 @@ function findMatchingInstance(
     const found = [...(index.get(key) ?? [])].filter(
       (members) => !members.some((member) => isExcluded(member.node)),
     );
-    // If several instances have the same virtual_router_id or interface but neither the name nor a VIP matches, the
-    // match is ambiguous. The loop then tries the next criterion.
+    // Several candidates are acceptable if they were found by instance name or by VIP. If they were found only by
+    // virtual_router_id or interface, the match is ambiguous, and the loop tries the next lookup key.
     if (found.length === 1 || (found.length > 1 && /name|address/.test(key))) return found[0];
   }
   return undefined;
@@ -185,9 +186,9 @@ function chooseInstanceName(members: Members): string {
 }
 
 /**
- * Merges the VIPs that an instance has on all its nodes, in order of first appearance. A VIP that a node lists twice on
- * one interface counts once. The same VIP on a second interface counts separately, and is matched across nodes by
- * position, because interface names may differ.
+ * Merges the VIP lists that an instance has on its nodes into one list, in order of first appearance.
+ * A VIP counts once for each interface that it is on. Interface names may differ between nodes, so the first interface
+ * of a VIP on one node is paired with its first interface on the other nodes, and so on.
  */
 function mergeVipsAcrossNodes(members: Members): FailoverAddress[] {
   const keys = new Map<MemberOf<VirtualAddress>, string>();

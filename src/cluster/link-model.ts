@@ -15,8 +15,8 @@ export function listTrackedAndUntrackedInterfaces(
 ): { readonly tracked: TrackedObject[]; readonly untracked: string[] } {
   const trackingLines = new Map<string, BoundDirective | undefined>();
   const addInterface = (name: string | undefined, isTracked: boolean, line: BoundDirective) => {
-    // The loopback interface is skipped, because it is always up. An interface that one line tracks stays tracked, even
-    // if a later line has no_track.
+    // The loopback interface is skipped, because it is always up. If an instance uses an interface in several lines,
+    // no_track on a later line does not cancel the tracking that an earlier line has caused.
     if (name === undefined || name === 'lo' || trackingLines.get(name)) return;
     trackingLines.set(name, isTracked ? line : undefined);
   };

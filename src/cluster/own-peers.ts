@@ -15,9 +15,9 @@ interface OwnAddress {
 }
 
 /**
- * Reports unicast peers that the same file also uses as an address of the node itself.
- * @param reported instances whose source address another message already covers
- * @param fixed the VIPs of instances with priority 255, which their node has permanently
+ * Reports each unicast_peer address that the same keepalived.conf also uses as a source address or as a VIP.
+ * @param reported These instances are skipped, because another message already covers their source address.
+ * @param fixed These VIPs have priority 255 on some node, so they are permanent addresses and valid as peers.
  */
 export function reportPeersThatAreLocalAddresses(
   { instances }: NodeConfiguration,
@@ -33,7 +33,8 @@ export function reportPeersThatAreLocalAddresses(
     const peers = listUnicastPeersExceptSelf(instance);
     const found = peers.flatMap((peer) => {
       const [own] = ownAddresses.get(toIpAddressKey(peer.address)) ?? [];
-      // A link-local address is never a conflict, because two nodes may use the same one on different links.
+      // A link-local peer address is not reported even if this node has the same address, because two nodes may use one
+      // link-local address on different links.
       return own && !isLinkLocal(peer.address) ? [{ instance, peer, own }] : [];
     });
     // Some configurations list every node in unicast_peer, including the local node. That is harmless if the list also
@@ -41,7 +42,8 @@ export function reportPeersThatAreLocalAddresses(
     const listsAllNodes = found.length < peers.length && !instance.sourceAddress.value;
     return listsAllNodes ? [] : found.slice(0, 1);
   });
-  // If two instances each list the address of the other as a unicast peer, only the later instance is reported.
+  // Two instances in one file may each list the other's address as a unicast peer. That is one mistake, so only the
+  // instance further down in the file is reported.
   const byInstance = new Map(conflicts.map((conflict, place) => [conflict.instance, { ...conflict, place }]));
   const isReportedLater = (instance: VrrpInstance, { instance: other }: OwnAddress, place: number) => {
     const counterpart = byInstance.get(other);

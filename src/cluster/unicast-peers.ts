@@ -113,8 +113,9 @@ function reportUnlistedPeers(name: string, members: readonly Member[]): Diagnost
 }
 
 /**
- * Reports peer lists that together contain fewer addresses than there are nodes. This test works even if the files have
- * no source addresses.
+ * Reports an instance whose unicast_peer lists and source addresses, taken over all nodes, contain fewer distinct
+ * addresses than there are nodes. Some node must then be missing from every list. This test also works without
+ * unicast_src_ip.
  */
 function reportTooFewPeerAddresses(name: string, members: readonly Member[]): Diagnostic | [] {
   const known = members.flatMap(({ configured: { sourceAddress, unicastPeers } }) => [
@@ -141,8 +142,8 @@ const noAdverts =
 const listAll = 'list the addresses of all other nodes in unicast_peer on every node';
 
 /**
- * Reports unicast peers that are not the source address of any given node. The test runs only if all source addresses
- * are known.
+ * Reports unicast peers that belong to none of the nodes whose keepalived.conf was given. Nodes are recognised by their
+ * source address, so nothing is reported unless every instance has a known source address.
  */
 function reportPeersWithoutConfigFile(
   configurations: readonly NodeConfiguration[],

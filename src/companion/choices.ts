@@ -7,9 +7,9 @@ export type QuorumPolicy = (typeof quorumPolicies)[number];
 
 /**
  * Defines a kind of fencing device that kp2pcm.yaml can select by a short name.
- * @param needs the required parameters, according to the agent's metadata and manual page. Cloud agents and fence_sbd
- * find their settings themselves.
- * @param presets the parameter values that kp2pcm sets by default
+ * @param needs The fence agent requires these parameters, according to its metadata and manual page. Cloud agents and
+ * fence_sbd require none, because they find their settings themselves.
+ * @param presets kp2pcm sets these parameter values by default.
  */
 const defineFencingDeviceType = (
   agent: string,

@@ -104,8 +104,8 @@ function reportSyntaxError({ code, pos }: YAMLError, document: Document, place: 
     const [summary, help] = syntaxInWords[code] ?? [`this line is not valid YAML (${code})`];
     return report(finding, { summary, at: place(pos[0], pos[1]), help });
   }
-  // The parser reports an unclosed quote or bracket at the end of the text, but the opening character is more useful to
-  // the user.
+  // The YAML parser locates an unclosed quote or bracket at the end of the text. kp2pcm points to the opening character
+  // instead, because that is where the user must look.
   const summary = 'this quote or bracket is not closed';
   return report(finding, { summary, at: place(opened, opened + 1), help: 'close it before the next line' });
 }

@@ -42,7 +42,8 @@ export type ServicePlace =
       /** The name of the vrrp_instance or vrrp_sync_group that the service follows. */
       readonly instance: Located<string>;
       /**
-       * Whether the service starts before or after the VIPs. An NFS service has resources on both sides of the VIPs.
+       * Whether the service starts before or after the VIPs. An NFS service is split: some of its resources start
+       * before the VIPs, and the rest after them.
        */
       readonly start: 'before' | 'after';
     }
@@ -53,8 +54,8 @@ export type ServicePlace =
     };
 
 /**
- * A VRRP instance that depends on a service that runs on every node. `score` is added to the instance's score on each
- * node where the service is running. With INFINITY, the instance can run only on such a node.
+ * A VRRP instance that depends on a cloned service. On each node where the service runs, `score` is added to the
+ * location score of the instance. With INFINITY, the instance can run only on those nodes.
  */
 export interface NeededBy {
   readonly instance: Located<string>;

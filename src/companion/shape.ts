@@ -19,8 +19,8 @@ interface YamlScalar {
   readonly kind: 'scalar';
   readonly text: string;
   /**
-   * True if the YAML scalar has no quotes. An unquoted `true` or `10` is not a string for editors that validate
-   * kp2pcm.yaml with the JSON Schema.
+   * True if the YAML scalar has no quotes. This matters because editors that validate kp2pcm.yaml treat an unquoted
+   * `true` or `10` as a boolean or a number instead of a string.
    */
   readonly plain: boolean;
   readonly at: Span;
@@ -65,8 +65,8 @@ export interface Located<T> {
 export type JsonSchema = Readonly<Record<string, unknown>>;
 
 /**
- * Describes the values that one key of kp2pcm.yaml accepts. A shape provides both the reader and the JSON Schema, so
- * that editors and kp2pcm accept the same files. A test compares the two.
+ * A shape is a validator for the value of one key in kp2pcm.yaml. It provides both the parsing function and the JSON
+ * Schema, so that kp2pcm and editors accept the same files. A test checks that the two agree.
  */
 export interface Shape<T> {
   readonly schema: JsonSchema;
@@ -74,11 +74,11 @@ export interface Shape<T> {
   readonly parts: Readonly<Record<string, JsonSchema>>;
   /** A description of the expected value, such as `a list`, for error messages of the form "KEY takes …". */
   readonly takes: string;
-  /** Validates and converts a value. Reports an error and returns undefined if the value is invalid. */
+  /** Validates a YAML value and converts it to a setting. Reports an error and returns undefined if it is invalid. */
   read(value: YamlValue, reading: Reading): T | undefined;
 }
 
-/** The type of the value that a shape returns after reading. */
+/** The TypeScript type of the setting that a validator (a `Shape`) produces from a YAML value. */
 export type Read<S> = S extends Shape<infer T> ? T : never;
 
 /** The state of reading kp2pcm.yaml: the path of the current key, and the messages reported so far. */
@@ -124,14 +124,14 @@ export class Reading {
   }
 }
 
-/** Wraps a shape so that its result includes the location of the value in the file. */
+/** Wraps a validator so that its result includes the position of the value in kp2pcm.yaml. */
 export function withSourcePosition<T>(shape: Shape<T>): Shape<Located<T>> {
   return withResultConverter(shape, (value, { at }) => ({ value, at }));
 }
 
 /**
- * Gives a shape a name. The shape becomes an entry in `$defs` of the JSON Schema and gets its own section in the
- * documentation.
+ * Gives a validator a name. Its schema then becomes an entry in `$defs` of the JSON Schema, and gets its own section in
+ * the documentation.
  */
 export function withSchemaName<T>(name: string, title: string, shape: Shape<T>): Shape<T> {
   return {
@@ -141,7 +141,7 @@ export function withSchemaName<T>(name: string, title: string, shape: Shape<T>):
   };
 }
 
-/** Wraps a shape so that its result is converted by `make` after reading. */
+/** Wraps a validator so that each valid result is passed through the function `make`. */
 export function withResultConverter<T, U>(
   shape: Shape<T>,
   make: (read: T, value: YamlValue) => U | undefined,
@@ -164,7 +164,7 @@ interface Pattern {
   readonly numbers?: true;
 }
 
-/** Returns the shape of a string that must match a pattern. */
+/** Returns a validator for a string that must match a pattern. */
 export function defineStringShape({ takes, pattern, numbers }: Pattern): Shape<string> {
   const written: JsonSchema = { type: 'string', pattern: pattern.source };
   const schema = numbers ? { anyOf: [written, { type: 'integer', minimum: 0 }] } : written;
@@ -182,8 +182,8 @@ export function defineStringShape({ takes, pattern, numbers }: Pattern): Shape<s
 }
 
 /**
- * The shape of any non-empty scalar, returned as its original text. It is used for agent parameters, which are always
- * strings.
+ * The validator for agent parameters, which are always strings. It accepts any non-empty YAML scalar and returns its
+ * original text.
  */
 export const anyText: Shape<string> = defineScalarShape(
   'a single value',
@@ -208,14 +208,14 @@ export function defineEnumShape<const T extends string>(words: readonly T[]): Sh
   });
 }
 
-/** The shape of a flag that accepts only `true`. To turn the flag off, the user omits the key. */
+/** The validator for a flag that accepts only `true`. To turn the flag off, the user omits the key. */
 export const yes: Shape<true> = defineScalarShape('true', { const: true }, (value, reading) =>
   detectScalarType(value) === 'flag' && /^true$/i.test(value.text)
     ? true
     : reportInvalidValue(value, 'true', reading),
 );
 
-/** Returns the shape of an integer in a range. If `word` is given, such as INFINITY, that word is accepted too. */
+/** Returns a validator for an integer in a range. If `word` is given, such as INFINITY, that word is accepted too. */
 export function defineIntegerShape<const Word extends string = never>(
   minimum: number,
   maximum: number,
@@ -282,7 +282,7 @@ export const nodeName = {
 /** The format of the name of a vrrp_instance or sync group. Keepalived accepts almost any name. */
 export const instanceName = { takes: 'the name of an instance', pattern: /^\S(?:[\s\S]*\S)?$/ };
 
-/** The shape of a duration in Pacemaker's units. A number without a unit means seconds. */
+/** The validator for a duration in Pacemaker's units. A number without a unit means seconds. */
 export const time = defineStringShape({
   takes: 'a time such as 10s, 500ms or 2min',
   pattern: /^\d{1,9}(?:us|ms|s|sec|m|min|h|hr)?$/,
@@ -291,10 +291,10 @@ export const time = defineStringShape({
 
 export const path = defineStringShape({ takes: 'an absolute path', pattern: /^\/[^\r\n]*$/ });
 
-/** The shape of a non-empty string without line breaks. */
+/** The validator for a non-empty string without line breaks. */
 export const line = defineStringShape({ takes: 'a single line of text', pattern: /^[^\r\n]+$/ });
 
-/** Returns the shape of a list that has at least one item. */
+/** Returns a validator for a YAML list that has at least one item. */
 export function defineListShape<T>(item: Shape<T>): Shape<readonly T[]> {
   const takes = 'a list';
   return {
@@ -319,9 +319,9 @@ export function defineListShape<T>(item: Shape<T>): Shape<readonly T[]> {
 }
 
 /**
- * Returns the shape of a YAML mapping whose keys the user chooses, such as agent parameters. Each value must match
- * `shape`, or `special.shape` if its key matches `special.pattern`. The result is a list, whose items `entryOf` builds
- * from each key and value.
+ * Returns a validator for a YAML mapping whose keys the user chooses, such as agent parameters. `shape` validates each
+ * value, except that `special.shape` is used for keys that match `special.pattern`. The validator returns a list, whose
+ * items `entryOf` builds from each key and value.
  */
 export function defineFreeKeyMappingShape<T, Entry>(
   name: Pattern,
@@ -361,8 +361,8 @@ export function defineFreeKeyMappingShape<T, Entry>(
 }
 
 /**
- * Returns the shape of a mapping from user-chosen names to objects. Each resulting object gets its key as the field
- * `name`.
+ * Returns a validator for a YAML mapping from user-chosen names to objects. Each resulting object gets its key as the
+ * field `name`.
  */
 export function defineNameToObjectMappingShape<T>(
   name: Pattern,
@@ -411,7 +411,7 @@ interface KeyRules {
   readonly excludes?: Readonly<Record<string, readonly string[]>>;
 }
 
-/** Returns the shape of a mapping with fixed keys, each of which has its own shape. */
+/** Returns a validator for a YAML mapping with predefined keys, each of which has its own validator. */
 export function defineFixedKeyMappingShape<const F extends Fields>(
   fields: F,
   rules: KeyRules = {},
@@ -499,7 +499,7 @@ function buildMappingSchema(
 }
 
 /**
- * Returns a shape that picks one of the given shapes, depending on whether the value is a scalar, a list or a mapping.
+ * Combines several validators into one, which picks among them by the type of the YAML value: scalar, list or mapping.
  */
 export function chooseShapeByYamlType<T>(shapes: {
   readonly scalar?: Shape<T>;
@@ -519,7 +519,10 @@ export function chooseShapeByYamlType<T>(shapes: {
   };
 }
 
-/** Returns the alternatives for `chooseShapeByYamlType` that accept either a single item or a list of items. */
+/**
+ * Returns the validators for a key that takes either a single item or a list of items. Pass the result to
+ * `chooseValidatorByYamlType`.
+ */
 export function acceptItemOrList<T>(item: Shape<T>) {
   return {
     scalar: withResultConverter(item, (single): readonly T[] => [single]),

@@ -10,7 +10,7 @@ import { pacemakerFindings } from '../mapping/findings.ts';
 import { storageFindings } from '../mapping/services/storage-findings.ts';
 import { verifyFindings } from '../verify/findings.ts';
 
-/** Messages about the command line, and about the files to write or compare. */
+/** The messages about command line errors, and about files that kp2pcm is asked to write or compare. */
 export const useFindings = defineMessageTypes({
   wrongUse: `KP401 error: the command line is not valid
     An option or an argument is unknown or missing, or it cannot be combined with another one. Nothing was read or written. kp2pcm --help lists all options.`,

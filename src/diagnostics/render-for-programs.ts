@@ -17,7 +17,7 @@ const shownOfKind = 10;
 
 /**
  * Renders each diagnostic as a GitHub workflow command, which GitHub shows as an annotation in the pull request.
- * @param pathOf converts the name of a source file to its path in the repository
+ * @param pathOf This function converts the name of a source file to its path in the repository.
  */
 export function renderGithubAnnotations(
   diagnostics: readonly Diagnostic[],

@@ -48,8 +48,8 @@ const linesAbove = 2;
 
 interface FrameLine {
   /**
-   * The text in the left margin of a source excerpt: the line number, or an empty string in the row with the underline.
-   * It is not padded yet.
+   * The text in the left margin of a source excerpt, without padding. It is the line number, or an empty string in the
+   * row that underlines the error.
    */
   readonly gutter: string;
   readonly text: string;

@@ -5,8 +5,8 @@ import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { findPreferredNode } from '../verify/placement-model.ts';
 
 /**
- * Returns the earlier plan with its groups renamed to their names in the later plan. Like migrate.sh, this matches
- * groups by their VIPs, because instances can be renamed or can swap names.
+ * Returns the old plan with its resource groups renamed to their names in the new plan. Groups are matched by their
+ * VIPs, as in migrate.sh, because VRRP instances can be renamed or can swap names.
  */
 export function renameGroupsAsInNewPlan(before: Plan, after: Plan): Plan {
   const names = mapOldToNewGroupNames(before, after);
@@ -17,7 +17,7 @@ export function renameGroupsAsInNewPlan(before: Plan, after: Plan): Plan {
   );
 }
 
-/** Maps the name of each group in the earlier plan to its name in the later plan. */
+/** Maps the name of each resource group in the old plan to its name in the new plan. */
 export function mapOldToNewGroupNames(before: Plan, after: Plan): ReadonlyMap<string, string> {
   const later = new Set(after.instances.map(({ group }) => group));
   const holders = groupByAddress(listVips(after));
@@ -100,8 +100,8 @@ function formatVipName({ address: { address, interfaces, byInterface } }: Member
 }
 
 /**
- * Matches each VIP of the new plan with the same VIP in the earlier plan. If a VIP is on several interfaces, the
- * interface must match too.
+ * Matches each VIP of the new plan with the same VIP in the old plan. If a VIP is on several interfaces, the interface
+ * must match too.
  */
 function matchNewVipsToOldVips(fresh: readonly Member[], old: readonly Member[]): Map<PlanAddress, Member> {
   const [news, olds] = [groupByAddress(fresh), groupByAddress(old)];
@@ -164,9 +164,10 @@ function formatInterfaceAndPrefix({ address: { interfaces, prefixLength } }: Mem
 }
 
 /**
- * Explains why Pacemaker restarts a VIP under the new plan: the VIP's resource, or a resource before it in the group,
- * has changed parameters. Changes to other VIPs never cause a restart, because migrate.sh moves changed VIPs to the end
- * of the group.
+ * Returns the reason why Pacemaker restarts a VIP under the new plan, or undefined if it does not. A VIP restarts if
+ * the parameters of its resource change, or those of a resource before it in the resource group.
+ * Other VIPs are ignored here. migrate.sh moves a changed VIP to the end of the group, where its restart affects no
+ * other VIP.
  */
 function explainVipRestart(former: Member, now: Member, node: string | undefined): string | undefined {
   const { resource } = now.address;

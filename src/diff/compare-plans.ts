@@ -240,8 +240,8 @@ function diffFile(
   if (kind === 'changed' && old === fresh)
     return mode === '' ? undefined : { name, kind, patch: mode, addedLines: 0, removedLines: 0 };
   const header = `${mode}--- ${before ? `a/${name}` : '/dev/null'}\n+++ ${after ? `b/${name}` : '/dev/null'}\n`;
-  // The diff of a file is computed on first use. That can take a second after an upgrade of kp2pcm, and most output
-  // formats need only the file name.
+  // The diff of a file is computed only when it is needed, because most output formats show only the file name.
+  // Computing it can take a second if an upgrade of kp2pcm has changed many lines.
   let known: LineChanges | undefined;
   const compare = (): LineChanges => {
     known ??= compareLines(header, old, fresh);

@@ -1,9 +1,9 @@
 import type { Plan } from '../plan/plan.ts';
 
 /**
- * True if two plans were made from different Keepalived configurations. The result must not depend on the kp2pcm
- * release, so only directive paths, instance names, priorities and states are compared. Changes to other values go
- * unnoticed.
+ * True if two plans were made from different Keepalived configurations. Only the directive paths and each instance's
+ * name, priorities and states are compared, because the rest of a plan can vary with the kp2pcm release. A change to
+ * any other value is therefore not detected.
  */
 export function haveDifferentKeepalivedConfigs(before: Plan, after: Plan): boolean {
   return serializeDirectivesAndPriorities(before) !== serializeDirectivesAndPriorities(after);

@@ -37,8 +37,8 @@ export function renderRecursiveDiffAsMarkdown(trees: TreeComparison, options: Re
   const shown = trees.clusters.slice(0, Math.floor(room / leastSectionCharacters));
   for (const [index, cluster] of shown.entries()) {
     const heading = `#### ${escapeForPullRequestComment(escapeToSingleLine(formatClusterHeading(cluster)).slice(0, 300))}\n\n`;
-    // The remaining characters of the comment are divided among the remaining clusters, so a cluster can use the space
-    // that earlier ones did not need.
+    // The pull request comment has a size limit. The space that is still free is divided among the clusters not yet
+    // rendered, so that a short section leaves more room for the following ones.
     const share = room / (shown.length - index) - heading.length;
     const section = heading + renderMarkdownBody(cluster, options, share);
     parts.push(section);

@@ -16,7 +16,7 @@ export interface ComparedCluster {
 export interface Comparison {
   /** The name and the nodes of the cluster. Absent if neither the old nor the new version has a plan. */
   readonly cluster?: ComparedCluster;
-  /** Sentences that the reader must know first, such as that the directory was not regenerated. */
+  /** Sentences that are shown before the summary, such as a warning that the output directory was not regenerated. */
   readonly notices?: readonly string[];
   /** Sentences that describe what changes for the cluster. */
   readonly summary: readonly string[];
@@ -29,7 +29,7 @@ export interface Comparison {
   readonly artefacts: readonly ArtefactDiff[];
   /** The paths of generated files that are missing or were edited by hand, and so may not do what plan.json says. */
   readonly edited?: readonly string[];
-  /** Sentences about new directives that are not translated exactly. */
+  /** Sentences about newly added keepalived.conf directives that kp2pcm cannot translate exactly. */
   readonly losses?: readonly string[];
   /** Sentences about problems in the Keepalived configuration that the change introduces or fixes. */
   readonly faults?: readonly string[];
@@ -42,7 +42,10 @@ export interface RenderOptions {
   readonly texts?: boolean | undefined;
 }
 
-/** Returns the sentences that summarise a comparison. If the cluster stays the same, they say which files differ. */
+/**
+ * Returns the sentences that summarise a comparison. If the two versions configure the same cluster, the sentences say
+ * which generated files differ.
+ */
 function listSummarySentences(
   { summary, changes, artefacts, edited = [], losses = [], faults = [], code = [], notices = [] }: Comparison,
   { texts }: RenderOptions,

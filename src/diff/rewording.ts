@@ -1,12 +1,16 @@
-// Two versions of kp2pcm can describe the same cluster in different words. plan.json has no IDs for manual steps and
-// existing problems, so across versions they are matched by the directives that they refer to.
+// This file keeps `kp2pcm diff` from reporting a text that a newer kp2pcm merely words differently. That affects manual
+// steps and the problems found in keepalived.conf. They have no IDs in plan.json, so the old and the new text are
+// paired by the directives that they refer to.
 import { groupByKey } from '../../grammar/source/grouped.ts';
 import { joinWithAnd } from '../emit/report-instances.ts';
 import { formatFileAndLine, type Place, type Plan } from '../plan/plan.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { removeComments } from './script-changes.ts';
 
-/** Returns the earlier plan in the wording of the later one, so that a comparison finds only changes in meaning. */
+/**
+ * Returns the old plan with its texts replaced by the new plan's wording of the same items. A comparison of the two
+ * plans then finds only changes in meaning.
+ */
 export function copyNewWordingIntoOldPlan(before: Plan, after: Plan): Plan {
   const [identifyOld, identifyNew] = [createDirectivePathLookup(before), createDirectivePathLookup(after)];
   const toOutcomeKey = ({ file, path, fate }: Plan['fates'][number]): string =>
@@ -65,9 +69,9 @@ interface KeyedItem<T> {
 }
 
 /**
- * Replaces each manual step or problem of the old plan with the one of the new plan that has the same key. Items that
- * share a key are paired in order. If the two plans have different numbers of items for a key, those items are not
- * replaced.
+ * Replaces each manual step or configuration problem of the old plan with its counterpart in the new plan. The
+ * counterpart is the item with the same key. Several items with one key are paired in order, but only if both plans
+ * have equally many of them.
  */
 function replaceOldItemsByKey<T>(earlier: readonly KeyedItem<T>[], later: readonly KeyedItem<T>[]): T[] {
   const earlierByKey = groupByKey(earlier, ({ key }) => key);

@@ -12,7 +12,7 @@ import { findPreferredNode, PlacementModel } from '../verify/placement-model.ts'
 import { mapOldToNewGroupNames, renameGroupsAsInNewPlan } from './address-changes.ts';
 import type { PlanChange } from './compare-plans.ts';
 
-/** The effect on a group when its active node fails, or when a check fails on that node. */
+/** Where a resource group moves when its active node fails, or when a check fails on that node. */
 interface Failover {
   readonly group: string;
   /** The failure in words, such as `lb1 fails` or `check-haproxy fails on lb1`. */
@@ -31,7 +31,7 @@ const kinds: Readonly<Record<string, TrackedObject['kind']>> = {
   'ocf:pacemaker:ping': 'bfd',
 };
 
-/** Computes where each group moves if its active node fails, or if a check fails on that node. */
+/** Computes where each resource group moves if its active node fails, or if a check fails on that node. */
 function simulateFailovers(plan: Plan): Failover[] {
   const { locations, setting, byId } = getPlanResourceIndex(plan);
   const following = new Set(plan.followed?.map(({ group }) => group));
@@ -211,7 +211,7 @@ function describeRenamedGroups(before: Plan, after: Plan): string[] {
   });
 }
 
-/** Describes new groups, and changes to a group's active node, priorities or preemption. */
+/** Describes new resource groups, and changes to the active node, priorities or preemption of existing ones. */
 function describeChangedGroups(before: Plan, after: Plan): string[] {
   const formerOnes = new Map(before.instances.map((instance) => [instance.group, instance]));
   return after.instances.flatMap((now) => {
@@ -241,8 +241,8 @@ function describeNewActiveNode(now: PlanInstance, holder?: string, old?: string)
 }
 
 /**
- * Describes the changed priorities of a group.
- * @param staysOn the active node, if it is the same before and after the change
+ * Describes how the node priorities of a resource group have changed.
+ * @param staysOn This is the active node. It is given only if it is the same before and after the change.
  */
 function describeChangedPriorities(now: PlanInstance, former: PlanInstance, staysOn?: string): string[] {
   const changed = now.nodes.flatMap(({ node, priority }) => {
@@ -277,8 +277,9 @@ function describeChangedChecks(before: Plan, after: Plan): string[] {
 }
 
 /**
- * Returns an explanation if the score of a constraint for checks without a result (ID suffix `-unreported`) has
- * changed. That score is derived from the other scores, so its change would puzzle a reader of the diff.
+ * Returns an explanatory sentence if a constraint whose ID ends in `-unreported` has a new score. Such a constraint
+ * penalises a node whose checks have no result yet. kp2pcm derives its score from the other scores, so the user would
+ * not expect the change.
  */
 function explainPendingCheckScoreChange(before: Plan, after: Plan): string[] {
   const getUnreportedScores = ({ constraints }: Plan) =>
@@ -307,7 +308,8 @@ function describeChangedSettings(before: Plan, after: Plan): string[] {
 const areas: readonly PlanChange['area'][] = ['resource', 'file', 'alert', 'fencing level', 'manual step'];
 
 /**
- * Changes to these parameters of a VIP resource are left out of the summary, because "Effect on the VIPs" shows them.
+ * Changes to these parameters of a VIP resource are left out of the summary of `kp2pcm diff`, because its section
+ * "Effect on the VIPs" already shows them.
  */
 const ownPlace = ['ip', 'addresses', 'cidr_netmask', 'nic'];
 

@@ -1,11 +1,10 @@
 // kp2pcm 0.1.0 wrote no kp2pcm.sha256 into its output directories.
 
 /**
- * True if a directory without kp2pcm.sha256 is an output directory of 0.1.0. Commands that search a tree report such a
- * directory instead of silently skipping it.
- *
- * @param hasFile tests whether the directory contains a file of the given name
- * @param hasOwnPlan tests whether the directory contains a plan.json that kp2pcm wrote
+ * True if a directory that lacks kp2pcm.sha256 was written by kp2pcm 0.1.0. Commands that search a tree for output
+ * directories report such a directory instead of silently skipping it.
+ * @param hasFile This function tests whether the directory contains a file of the given name.
+ * @param hasOwnPlan This function tests whether the directory contains a plan.json that kp2pcm wrote.
  */
 export function isOutputDirectoryWithoutChecksums(
   hasFile: (name: string) => boolean,

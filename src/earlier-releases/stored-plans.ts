@@ -12,8 +12,8 @@ export function addMissingPlanListFields<StoredPlan extends object>(plan: Stored
 }
 
 /**
- * True for the resource agents that earlier releases notified of changes through kp2pcm's background process, the
- * watcher. Today these agents poll instead.
+ * True for the resource agents that, in older kp2pcm releases, learned of changes from a background process (the
+ * watcher). In the current release these agents poll instead.
  */
 export function usedWatcherInEarlierReleases(agent: string): boolean {
   return agent === 'ocf:kp2pcm:track-file' || agent === 'ocf:kp2pcm:track-process';

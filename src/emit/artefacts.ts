@@ -7,8 +7,8 @@ import { emitScripts } from './scripts.ts';
 
 /**
  * Renders the requested output files of a plan, or all of them if `names` is absent. The same plan always gives the
- * same bytes. Files that are not requested are not rendered, which halves the time of a small run.
- * @param pcs the pcs dialect that the plan was made with, which the plan itself does not store
+ * same bytes. Skipping the other files halves the time of a small run.
+ * @param pcs Pass the pcs syntax version that the plan was made for, because the plan does not store it.
  */
 export function emitArtefacts(plan: Plan, names?: readonly ArtefactName[], pcs?: PcsDialect): Artefact[] {
   const wanted = (name: ArtefactName) => names === undefined || names.includes(name);

@@ -29,9 +29,9 @@ export function formatLibraryFileAsSection(name: PartName): string {
 }
 
 /**
- * Renders the shell function with which migrate.sh prints another script, byte for byte. The function embeds only the
- * text that migrate.sh lacks, and copies the shared text from migrate.sh itself at run time.
- * @param shared the parts that migrate.sh contains
+ * Renders the shell function with which migrate.sh prints another generated script, such as rollback.sh, byte for byte.
+ * Text that both scripts have is copied from migrate.sh at run time. Only the rest is embedded in the function.
+ * @param shared migrate.sh contains these files of templates/scripts.
  */
 export function renderFunctionThatPrintsScript(
   { name, page, parts }: Script,

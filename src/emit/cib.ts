@@ -94,9 +94,9 @@ export function listOperationsWithDefaults({ agent, operations }: Primitive): Op
 const schema = 'pacemaker-3.0';
 
 /**
- * The crm_feature_set of cib.xml, which is that of Pacemaker 2.0.0. `pcs -f cib.xml resource …` fails without one. It
- * must be old, because Pacemaker rejects changes to a CIB with a newer feature set than its own. With pcs 0.11.5 and
- * Pacemaker 2.1.5, the values 3.0.14 and 3.1.0 work, while 3.0.0 and 3.16.2 fail.
+ * The crm_feature_set attribute of cib.xml, without which `pcs -f cib.xml resource …` fails. The value is that of
+ * Pacemaker 2.0.0, because Pacemaker rejects changes to a CIB whose feature set is newer than its own.
+ * Tested with pcs 0.11.5 and Pacemaker 2.1.5: 3.0.14 and 3.1.0 work, while 3.0.0 and 3.16.2 fail.
  */
 const featureSet = '3.1.0';
 

@@ -53,15 +53,16 @@ export function createNodeNameArgumentBuilder(nodes: readonly PlanNode[]): NodeW
 
 /**
  * Quotes a literal string or a variable reference for sh and bash.
- * @returns one shell word that expands to exactly the string, or to the variable's value with its literal prefix and
- * suffix
- * @throws if the text contains a NUL character, which a program argument cannot hold
+ * @returns The result is one shell word. It expands to exactly the string, or to the variable's value with its literal
+ * prefix and suffix.
+ * @throws An error is thrown if the text contains a NUL character, which a program argument cannot hold.
  */
 export function quoteWord(word: CommandWord): string {
   if (typeof word === 'string') return quoteText(word);
   const { variable, suffix } = word;
   if (!/^[A-Z][A-Z0-9_]*$/.test(variable)) throw new RangeError(`not a variable of the scripts: ${variable}`);
-  // `prefix` is optional, and is tested with `in` because the template tests throw on any read of a missing field.
+  // The optional field `prefix` is tested with `in` before it is read. The tests of the templates pass in objects that
+  // throw if a missing field is read.
   const prefix = 'prefix' in word ? word.prefix : '';
   return `${prefix && quoteText(prefix)}"$${variable}"${suffix && quoteText(suffix)}`;
 }

@@ -137,9 +137,9 @@ function addHeadingToFirstCommand(
 }
 
 /**
- * Decides where each location constraint goes in the command list, and returns the constraints by the ID of the
- * resource that they follow. A rule must come after both the resource that it places and the resource that sets its
- * node attribute.
+ * Maps each resource ID to the location constraints whose pcs commands come right after that resource is created. A
+ * location rule is created only when two resources exist: the one that it places, and the one that sets its node
+ * attribute.
  */
 function groupConstraintsByResource(plan: PlanBody): ReadonlyMap<string, Constraint[]> {
   const { outermost, setting, clones } = getPlanResourceIndex(plan);
@@ -169,8 +169,8 @@ function buildPropertyCommands({ properties }: PlanBody): ScriptCommand[] {
 }
 
 /**
- * True if the command that creates a primitive can also clone it. A clone with meta attributes needs a separate
- * command, because newer versions of pcs warn otherwise.
+ * True if `pcs resource create` can clone the primitive in the same command. A clone with meta attributes needs a
+ * separate command, because newer versions of pcs print a warning for the combined form.
  */
 function canCloneInCreateCommand(around: Resource, { attributesOnNodes: own }: Primitive): boolean {
   return around.kind === 'clone' && !hasNameValuePairs(around.meta) && !own;

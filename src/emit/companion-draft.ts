@@ -230,7 +230,8 @@ function draftServicesSection(
   const taken = new Set(cluster.groups.map(({ name }) => name.toLowerCase()));
   const hasAddress = ({ instances }: FailoverGroup) =>
     instances.some(({ addresses }) => addresses.length > 0);
-  // The example service should follow an instance or sync group that has a VIP. Some have only virtual routes.
+  // The example service in the draft should follow an instance or sync group that has a VIP. Instances that have only
+  // virtual routes are skipped if possible.
   const moving = cluster.groups.find(hasAddress) ?? cluster.groups[0];
   // A node can run only one NFS server. If several instances use it, the draft suggests a clone instead of a server
   // that moves with the VIPs.
@@ -302,8 +303,8 @@ function draftSystemdServiceYaml(unit: string, mentions: readonly Mention[], tak
   const filterByRole = (...roles: Mention['role'][]) => mentions.filter(({ role }) => roles.includes(role));
   const starting = new Set(filterByRole('started', 'started besides').map(({ group }) => group.source.name));
   const [follows] = starting.size === 1 ? starting : [];
-  // If no notify command visibly starts the service, a script file might do so. The draft then warns about the notify
-  // scripts of the first instance that checks the service.
+  // If no notify command starts the service directly, a script that it calls might do so. The draft then warns about
+  // the notify scripts of the first instance that both checks the service and has such scripts.
   const hiding = mentions.find(
     ({ group }) => starting.size === 0 && listNotifyScriptFiles(group).length > 0,
   )?.group;

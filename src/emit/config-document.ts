@@ -219,8 +219,9 @@ function realServerToJson(server: VirtualServer['realServers'][number]) {
 }
 
 /**
- * Converts an LVS checker, such as TCP_CHECK, to JSON. Every case returns an object literal, because TypeScript then
- * lets callers read any field without first testing `kind`.
+ * Converts an LVS checker, such as TCP_CHECK, to JSON. Each case of the switch returns an object literal. TypeScript
+ * infers a union of literals in which every member has all fields, so callers can read any field without testing
+ * `kind`.
  */
 function checkerToJson(checker: Checker) {
   switch (checker.kind) {

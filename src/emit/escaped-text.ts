@@ -24,8 +24,8 @@ export function quoteForAnsible(text: string): string {
 
 /**
  * Wraps a text at spaces into lines of at most `width` characters. A longer word gets its own line.
- * @param indent the prefix of every line except the first
- * @returns at least one line
+ * @param indent Every line except the first starts with this prefix.
+ * @returns The result has at least one line.
  */
 export function wrapText(text: string, width: number, indent = ''): string[] {
   const lines: string[] = [];

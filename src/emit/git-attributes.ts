@@ -5,10 +5,10 @@ const head = `# Written by kp2pcm. If you change this file, kp2pcm leaves it alo
 `;
 
 /**
- * Renders the .gitattributes of an output directory. Each generated file is listed by name, because the user may keep
+ * Renders the .gitattributes of an output directory. It lists each generated file by name, because the user may keep
  * other files there.
- * backup.sh, rollback.sh and check.sh are collapsed in diffs, because they only repeat the plan of migrate.sh above
- * thousands of fixed lines. The short scripts of `--plain` are not collapsed.
+ * backup.sh, rollback.sh and check.sh are marked as generated, so that GitHub and GitLab collapse their long diffs.
+ * Reviewers see the same changes in migrate.sh. With `--plain` these scripts are short and are not marked.
  */
 export function renderGitAttributes(isPlain: boolean): string {
   const otherScripts = ['backup.sh', 'rollback.sh', 'check.sh'];

@@ -43,9 +43,9 @@ const templates: Readonly<Record<TemplateName, CompiledTemplate>> = {
 };
 
 /**
- * Renders a template with the given data.
- * @param view plain data, in which a field without a value is null, false or empty, but never missing
- * @throws if the template reads a field that the view lacks, or if a helper rejects a value. Both are bugs in kp2pcm.
+ * Renders a Handlebars template with the given data.
+ * @param view The data must have every field that the template reads. Use null, false, '' or [] for "no value".
+ * @throws An error is thrown if a field is missing or a template helper rejects a value. Both are bugs in kp2pcm.
  */
 export function renderTemplate(name: TemplateName, view: object): string {
   const { main, partials } = templates[name];

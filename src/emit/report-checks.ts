@@ -56,7 +56,8 @@ function describeCheckTiming({ agent, operations, attributes }: Primitive): stri
   const formatThreshold = (name: string, times = '1') => (times === '1' ? '' : `, ${name} ${times}`);
   const { interval, command, fall, rise } = attributes;
   const mayUseWatcher = agent === 'ocf:kp2pcm:track' || usedWatcherInEarlierReleases(agent);
-  // A monitor interval of 30 s means that kp2pcm's background process (the watcher) reports each change immediately.
+  // kp2pcm sets a monitor interval of 30 s on checks that its background process (the watcher) updates immediately. For
+  // those checks, the report says "on every change" instead of giving the interval.
   if (mayUseWatcher && command === undefined && monitor?.options['interval'] === '30s')
     return 'on every change';
   const every = interval === undefined ? monitor?.options['interval'] : `${interval}s`;

@@ -26,8 +26,8 @@ export function buildVrrpInstancesSection(plan: Plan) {
 }
 
 /**
- * Describes where a group runs, such as `lb1 (priority 150). It fails over to lb2 (priority 100). It fails back when
- * lb1 recovers`.
+ * Describes where a resource group runs, such as `lb1 (priority 150). It fails over to lb2 (priority 100). It fails
+ * back when lb1 recovers`.
  */
 function describeActiveAndStandbyNodes(plan: Plan, instance: PlanInstance): string {
   const names = plan.nodes.map(({ name }) => name);
@@ -147,7 +147,8 @@ export function describeClusterLayout(plan: Plan): string {
   const when = `When a failed node recovers, its resource groups ${back}`;
   if (spare.length > 1)
     return `The new cluster has several passive nodes (N+M): ${work} ${working.length === 1 ? 'is' : 'are'} active, and ${wait} are passive. ${when}.`;
-  // A cluster in which only some groups fail back is neither N-to-1 nor N+1.
+  // The layout names N-to-1 (resource groups fail back) and N+1 (they do not) are used only if all resource groups
+  // behave the same.
   const layout = isMixed ? 'In the new cluster,' : `The new cluster is ${returns ? 'N-to-1' : 'N+1'}:`;
   return `${layout} ${work} are active, and ${wait} is passive. ${when}.`;
 }

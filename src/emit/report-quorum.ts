@@ -21,7 +21,7 @@ export function explainQuorum(
 
 /**
  * Returns the sentences of MIGRATION.md about what no-quorum-policy does in a partition and when a single node starts.
- * @param comparison text that is appended to a sentence if Keepalived behaved the same way in a partition
+ * @param comparison This text is appended to a sentence if Keepalived behaved the same way in a partition.
  */
 function explainNoQuorumPolicy(
   { quorumPolicy, fencing }: Pick<ClusterSettings, 'quorumPolicy' | 'fencing'>,

@@ -123,8 +123,9 @@ function listServicesThatCouldReplaceNotifyScripts(plan: Plan) {
     nodes: configured.map(({ name }) => listNotifyCommands(name, agent)),
   }));
   const run = new Set(primitives.flatMap(({ agent }) => listServiceNamesOfResourceAgent(agent)));
-  // --manage-services keeps the notify scripts of a group if the group also keeps a mandatory track script or tracked
-  // process, because that check may depend on the service that the notify scripts start.
+  // Services are not suggested for a resource group that would still have a mandatory track_script or track_process
+  // after --manage-services. That check may need the service that the notify scripts start, so the option leaves those
+  // scripts in place.
   const offered = new Set(plan.offers?.map(({ check }) => primitive(check)?.attributes['name']));
   const waiting = plan.constraints.flatMap((rule) =>
     rule.kind === 'rule' &&
@@ -145,8 +146,8 @@ export function renderMigrationReport(plan: Plan): Artefact {
     'MIGRATION.md',
     replaceAndEscapeNestedStrings(createExamplePathReplacer(plan), buildReportTemplateData(plan)),
   );
-  // An omitted section of MIGRATION.md leaves extra blank lines, which are collapsed here. That cannot change a quoted
-  // configuration value, because line feeds in values have already been escaped.
+  // An omitted section of MIGRATION.md leaves extra blank lines, which are collapsed here. Values quoted from
+  // keepalived.conf are not affected, because their line feeds have already been escaped.
   return { name: 'MIGRATION.md', text: `${text.replace(/\n{3,}/g, '\n\n').trimEnd()}\n`, executable: false };
 }
 

@@ -102,8 +102,8 @@ export function listChecksThatAffectPlacement(plan: Plan): string[][] {
 }
 
 /**
- * Returns the value of a node attribute that means "the check has failed" for a location rule. The agent of a check
- * sets the attribute either to 0 or 1, or directly to a score.
+ * Returns the value that the node attribute of a location rule has when its health check fails. The value is 0 or 1, or
+ * -INFINITY if the rule uses the attribute directly as its score.
  */
 function findAttributeValueOfFailedCheck(rule: Exclude<AttributeRule, { kind: 'unreported' }>): string {
   if (rule.kind === 'score-attribute') return '-INFINITY';

@@ -29,9 +29,10 @@ export function computeSha256(text: string): string {
 }
 
 /**
- * Renders kp2pcm.sha256. Its first line is a comment with the kp2pcm version and the command line arguments. The
- * checksum of the script code is on a second comment line, so that 0.2.0 can still parse the first.
- * @param given the command line arguments; absent if the input files cannot be read again
+ * Renders kp2pcm.sha256, which lists the checksums of the generated files below two comment lines. The first comment
+ * has the kp2pcm version and the command line arguments. The second has the checksum of kp2pcm's script code, which
+ * kp2pcm 0.2.0 could not parse on the first line.
+ * @param given These are the command line arguments. They are omitted if the input files cannot be read again.
  */
 export function checksumsFile(artefacts: readonly Artefact[], given?: readonly string[]): string {
   const words = given === undefined ? '' : ` ${formatTerminalSafeJson(given).replace(/\n */g, '')}`;

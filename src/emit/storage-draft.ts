@@ -13,9 +13,9 @@ export interface StorageProposal {
 }
 
 /**
- * Proposes the services for the disks and the NFS server of a group.
- *
- * @param hasServer true if this group gets the NFS server. Only one group can, because a node has only one server.
+ * Proposes kp2pcm.yaml services for the disks and the NFS server that a VRRP instance or sync group uses.
+ * @param hasServer If true, the proposal includes the NFS server. Only one instance or sync group can have it, because
+ * a node runs only one NFS server.
  */
 export function proposeDiskAndNfsServices(
   instance: string,

@@ -6,8 +6,8 @@ import { wrapText } from './escaped-text.ts';
 /**
  * Returns the pcs arguments for the constraints that keep a resource group on the node where a promotable resource is
  * promoted. They use the role name Promoted, which needs pcs 0.10.10.
- * The VIPs stay up until the demotion has finished, because the PostgreSQL agent pgsqlms promotes a standby only after
- * the standby has received all data.
+ * Unless the group mounts a disk, it stops only after the demotion. A PostgreSQL standby thus still has the VIP through
+ * which it receives the last data. The agent pgsqlms would otherwise refuse to promote the standby.
  */
 export function buildConstraintsWithPromotedResource(
   { id, group, resource }: Followed,

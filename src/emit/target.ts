@@ -54,10 +54,10 @@ const writers: Readonly<Record<TargetName, (plan: Plan, pcs?: PcsDialect) => str
 };
 
 /**
- * Renders the plan in a format for an existing cluster, such as cib.xml or Ansible variables. The result has no text if
- * the format cannot represent a parameter value unchanged. Ansible values must be valid in XML, because the role writes
- * them into the CIB.
- * @param pcs the pcs dialect for the commands
+ * Renders the plan in a format for an existing cluster, such as cib.xml or Ansible variables.
+ * No text is returned if the format would alter a parameter value. For Ansible, that includes values that are invalid
+ * in XML, because the Ansible role writes them into the CIB.
+ * @param pcs The commands are written in this version of the pcs syntax.
  */
 export function emitTarget(plan: Plan, name: TargetName, pcs?: PcsDialect): Reported<string | undefined> {
   const write = writers[name];

@@ -77,16 +77,17 @@ export interface TrackedObject {
   readonly weight: number;
   readonly reverse: boolean;
   /**
-   * True if the line in the track_* block has its own `weight`. In a member of a sync group without
-   * sync_group_tracking_weight, a tracked file with a non-zero weight there is ignored, and one with none gets weight 0.
+   * True if the line in the track_* block sets `weight` itself. This matters for a track_file line of an instance whose
+   * sync group lacks sync_group_tracking_weight. Keepalived ignores that line if it sets a non-zero weight, and uses
+   * weight 0 if it sets none.
    */
   readonly ownWeight?: boolean;
   /** True for a BFD session that Keepalived never opens, and that is therefore always down. */
   readonly isNeverUp?: boolean;
   /**
-   * Set for a track script that stops Keepalived on failure, and so releases the VIPs. In Pacemaker only the script's
-   * exit code counts. The value is the weight that a failure has in Pacemaker, or `success` if the script always exits
-   * with 0.
+   * The effect that a track script has after the migration, if the script stops Keepalived when its test fails.
+   * Pacemaker reacts only to the script's exit code. The value is the weight of a failure, or `success` if the script
+   * always exits with 0.
    */
   readonly inPacemaker?: number | 'success';
   /** The service that the check tests, if it tests nothing else. */
@@ -122,7 +123,10 @@ export interface ElectionMember {
   readonly priority: number;
   /** False if nopreempt is in effect. */
   readonly preempts: boolean;
-  /** True if the instance starts as master even when another node is master. Their adverts then decide who stays. */
+  /**
+   * True if the instance starts as master even when another node is master. The two masters then compare adverts, and
+   * one steps down.
+   */
   readonly takesAtStart?: boolean;
   /** True if this instance has priority 255 and stops being master when another node also advertises priority 255. */
   readonly givesWayToOwner?: boolean;
@@ -139,7 +143,7 @@ export interface ElectionMember {
   /** The source address of the adverts, if the configuration specifies it. */
   readonly sourceAddress?: bigint;
   readonly tracked: readonly TrackedObject[];
-  /** Interfaces that the instance uses but does not track by default. A track entry may still name them. */
+  /** Interfaces that the instance uses but does not track by default. They may still be listed in track_interface. */
   readonly untrackedLinks?: readonly string[];
   /** The source positions of the instance's first line, and of the lines that affect the election. */
   readonly from: readonly Span[];
@@ -155,7 +159,7 @@ export interface Contender {
   /** The settings of the sync group. They are absent if the instance is not in a sync group. */
   readonly syncGroup?: {
     readonly tracked: readonly TrackedObject[];
-    /** True if the group has sync_group_tracking_weight, so the weights of its members' checks apply. */
+    /** True if the sync group has sync_group_tracking_weight, so that the weights of its instances' checks apply. */
     readonly countsMemberWeights: boolean;
     readonly from: readonly Span[];
   };
@@ -170,8 +174,8 @@ export interface ElectionGroup {
 }
 
 /**
- * Returns a copy of the election group in which `change` has replaced the list of checks of each instance and sync
- * group.
+ * Returns a copy of the election data in which the function `change` has been applied to the tracked scripts, files and
+ * interfaces of every VRRP instance and sync group.
  */
 export function mapTrackedObjects(
   group: ElectionGroup,
@@ -188,13 +192,13 @@ export function mapTrackedObjects(
 const isAddressOwner = ({ priority }: ElectionMember): boolean => priority === ownerPriority;
 
 /**
- * Returns the checks and tracked files that affect an instance, with their effective weights (measured with Keepalived
- * 2.2.7):
+ * Returns the checks and tracked files that affect an instance, with the weights that Keepalived really uses. These
+ * rules were measured with Keepalived 2.2.7:
  * - An instance with priority 255 ignores its checks that have a weight.
- * - So does a member of a sync group without sync_group_tracking_weight. However, its interfaces and processes keep
- * their weights (although Keepalived logs the opposite for interfaces), and a track_file line without a weight gets
- * weight 0.
- * - The checks of the sync group apply to every member. They get weight 0 if any member has priority 255.
+ * - An instance whose sync group lacks sync_group_tracking_weight also ignores them, with two exceptions. Interfaces
+ * and processes keep their weights, although Keepalived logs the opposite for interfaces. A track_file line without a
+ * weight gets weight 0.
+ * - The checks of a sync group apply to all its instances. They get weight 0 if any instance has priority 255.
  */
 export function listEffectiveTrackedObjects(
   contender: Contender,
@@ -337,9 +341,10 @@ export function notifyScriptsStopCheckedService({ contenders }: ElectionGroup): 
 }
 
 /**
- * Returns the keys of the checks that fail because a notify script has stopped their service. The service always runs
- * on a master. Nothing restarts it in BACKUP or FAULT, so a node that the check has put into FAULT stays there.
- * @param when - With `at once`, only the checks that fail before a backup can become master are added.
+ * Returns the keys of the checks that fail because a notify script has stopped the service that they test.
+ * Only becoming master restarts such a service. A node that the failed check has put into FAULT cannot become master,
+ * so it stays in FAULT.
+ * @param when With `at once`, a check on a backup counts only if it fails before that backup can become master.
  */
 export function findChecksOfStoppedServices(
   group: ElectionGroup,
@@ -387,9 +392,9 @@ export function filterChecksOfStillStoppedServices(
 }
 
 /**
- * Returns the state of nodes and checks as one election group sees it after an event. A check also fails if a notify
- * script of this group, or of another group, has stopped the service that the check tests.
- * @param own - The checks whose service the group's own notify scripts had stopped before the event.
+ * Returns the input for an election after an event, with additional failing checks: those whose service a notify script
+ * has stopped. That script may belong to an instance in this election or to any other instance.
+ * @param own These checks were already failing before the event, because of notify scripts in this election.
  */
 export function addStoppedServicesToConditions(
   { contenders }: ElectionGroup,
@@ -546,7 +551,8 @@ class ElectionRound {
         masters: masters.filter((index) => !gone.includes(index)),
         withinMs,
       });
-      // If several masters would each yield to another one, the first advert decides, so any of them may step down.
+      // If every master would yield to another one, only the first to receive an advert steps down. That depends on
+      // timing, so each master is tried in turn.
       return yielding.length < masters.length
         ? [removeMasters(yielding)]
         : yielding.map((master) => removeMasters([master]));
@@ -558,8 +564,8 @@ class ElectionRound {
     const waits = wanting.map((index) => this.getTakeoverDelayMs(index, masters));
     const shortest = Math.min(...waits);
     const first = wanting.filter((_, place) => waits[place] === shortest);
-    // Any of the backups with the shortest timeout may advertise first and become master. The other backups then stay
-    // backup, even if they have a higher source address.
+    // Any of the backups with the shortest timeout may advertise first and become master. The other backups stay
+    // backup, because the source address breaks a tie in priority only between two masters.
     return first.map((index) => ({
       masters: [...masters, index].sort((a, b) => a - b),
       withinMs: withinMs + shortest,
@@ -584,8 +590,8 @@ class ElectionRound {
   }
 
   /**
-   * True if a backup takes over. Each of its instances must be allowed to preempt, and have a higher priority than,
-   * every master whose adverts it accepts.
+   * True if a backup would become master. That requires each of its instances to allow preemption and to have a higher
+   * priority than the current masters. Masters whose adverts the instance drops are ignored.
    */
   private wantsToTakeOver(index: number, masters: Masters): boolean {
     return masters.every((master) =>

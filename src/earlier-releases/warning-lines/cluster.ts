@@ -1,6 +1,9 @@
 import type { Rewording } from './rewording.ts';
 
-/** The reworded warnings about differences between the nodes, and those of `verify` and `survey`. */
+/**
+ * The current and previous wording of warnings about differences between the nodes, and of warnings from `kp2pcm
+ * verify` and `kp2pcm survey`.
+ */
 export const clusterRewordings: readonly Rewording[] = [
   {
     code: 'KP204',

@@ -44,9 +44,9 @@ export function formatCommandsForPlainScript(plan: Plan, pcs: PcsDialect) {
 }
 
 /**
- * Returns the configuration lines that a pcs command comes from. The resource that monitors a network link has none, so
- * it uses those of the next command, which creates its location rule. A location rule that has none uses those of its
- * resource group.
+ * Returns the lines of keepalived.conf that a pcs command comes from. Two kinds of command have no lines of their own:
+ * - The command that creates a link monitor gets the lines of the next command, which creates its location rule.
+ * - A location rule without lines gets those of the resource group that it places.
  */
 function findSourceLines(
   plan: Plan,

@@ -47,8 +47,8 @@ function buildSystemctlCommands({ agent, origin }: Primitive) {
   const name = agent.slice('systemd:'.length);
   const unit = /\.(?:service|socket|mount|timer|path|target)$/.test(name) ? name : `${name}.service`;
   const quoted = quoteText(unit);
-  // The rollback does not start a service that notify scripts control, because those scripts start it on the MASTER
-  // only.
+  // If notify scripts control a service, the rollback enables it without starting it. Keepalived's notify scripts will
+  // start it, and only on the MASTER.
   const start = origin.rule === 'notified-service' ? [] : ['--now', '--no-block'];
   return {
     // A unit name that is only a systemd alias is rejected. `systemctl disable` would remove the alias, and Pacemaker
@@ -63,8 +63,9 @@ function buildSystemctlCommands({ agent, origin }: Primitive) {
 }
 
 /**
- * Returns the commands that tell the notify agent the current state (MASTER or BACKUP) of each node, so that the
- * migration triggers no notify script. Each group also gets a VIP by which its MASTER can be found.
+ * Returns the commands that give the notify agent the initial state (MASTER or BACKUP) of a node. Without them, the
+ * agent would see a state change during the migration and run a notify script.
+ * The result also has one VIP for each resource group. The node that holds this VIP is the MASTER.
  */
 export function listNotifyStateInitCommands(plan: Plan) {
   const { notifiers } = getPlanResourceIndex(plan);
@@ -113,8 +114,8 @@ export function getCorosyncDropInPath({ cluster }: Plan): string {
 }
 
 /**
- * Returns the commands that remove the packet filters and files that remain on a node after the cluster is stopped in
- * maintenance mode.
+ * Returns the rollback commands that remove kp2pcm's packet filters, resource agents and systemd drop-ins from a node.
+ * Stopping the cluster in maintenance mode leaves them behind.
  */
 export function listCleanupCommands(plan: Plan): string[] {
   const filter = agentPath('no-accept');

@@ -29,8 +29,8 @@ export function reportUnsupportedByPlainScripts(
     find(plan),
   );
   obstacles.push(...findChecksThatTestKeepalived(diagnostics));
-  // Resource agents that contain Python are reported only if nothing else prevents `--plain`, because they usually
-  // belong to a feature that is already reported.
+  // `--plain` does not support resource agents that contain Python. They are reported only if no other unsupported
+  // feature was found, because such an agent usually belongs to one of those features.
   const all = obstacles.length > 0 ? obstacles : findPythonAgents(plan);
   return [...groupByKey(all, ({ reason }) => reason).values()].map(([first]) =>
     reportUnsupportedFeature(first),
