@@ -43,8 +43,7 @@ export function translateGiven(
   const translation = rejectNodesWithoutInstance(pure({ ...input, options }), input.nodes, bystander);
   if (!read) return translation;
   const sources = [...translation.sources, ...read.sources];
-  // If kp2pcm.yaml has errors, report them with the errors in keepalived.conf, and drop the warnings about
-  // keepalived.conf.
+  // If kp2pcm.yaml has errors, report only errors: those in kp2pcm.yaml and those in keepalived.conf.
   if (!read.companion) {
     const errors = translation.diagnostics.filter(({ severity }) => severity === 'error');
     return { diagnostics: sortDiagnostics([...errors, ...read.diagnostics]), sources };
@@ -62,9 +61,9 @@ export function translateGiven(
 
 /**
  * Rejects a node that has no vrrp_instance while other nodes have one, because the user probably gave the wrong file.
- * The plan would keep all VIPs off that node.
- * The node is accepted if --bystander names it. It is also accepted if its file is undamaged and two other nodes have
- * every instance.
+ * The plan would keep all VIPs off that node. There are two exceptions:
+ * - --bystander names the node.
+ * - The node's file is undamaged, and two other nodes have every instance.
  */
 function rejectNodesWithoutInstance(
   translation: Translation,
@@ -86,8 +85,8 @@ function rejectNodesWithoutInstance(
   const problems = idle.map((node) => reportNodeWithoutInstance(node, translation));
   const named = new Set(problems.flatMap(({ notes }) => notes.map(({ at }) => at)));
   const lost = translation.diagnostics.filter(({ code, at }) => missingIncludes.has(code) && !named.has(at));
-  // Besides the errors, keep only the warnings about missing includes and about several clusters. The other messages
-  // describe a plan that will not be written.
+  // No plan will be written, so drop the messages that describe it. Keep the errors, the warnings about missing
+  // includes, and the warning that the hosts may be several clusters.
   const several = translation.diagnostics.filter(isSeveralClustersWarning);
   return { ...refused, diagnostics: [...several, ...sortDiagnostics([...problems, ...lost])] };
 }
@@ -164,8 +163,8 @@ function findMalformedVrrpInstanceLine(
 }
 
 /**
- * Merges the error "no vrrp_instance" with the warning about the mistake that caused the error. The result is an error
- * that begins with the text of the warning.
+ * Merges the error "no vrrp_instance" with the warning that explains it, such as one about a malformed vrrp_instance
+ * line. The resulting error begins with the text of the warning.
  */
 function mergeErrorWithCausingWarning(error: Diagnostic, mistake: Diagnostic): Diagnostic {
   const detail = [mistake.detail, `${error.summary}.`].filter((text) => text !== undefined).join(' ');

@@ -57,14 +57,16 @@ export function translate(input: TranslateInput): Translation {
       ...reportChecksThatFailOnStandby(elections, toPacemakerElection),
     ];
     const diagnosed = [...several, ...mergeDuplicateKeepalivedProblems(sortAndDeduplicateDiagnostics(all))];
-    // Warnings that the user has accepted in kp2pcm.yaml are not listed as existing problems.
+    // MIGRATION.md lists the problems of the existing Keepalived setup. Leave out those that the user has accepted in
+    // kp2pcm.yaml.
     const faults = listExistingKeepalivedProblems(
       diagnosed.filter((said) => !isAcceptedWarning(said, options.companion?.accepted)),
     );
     const signed = faults.length > 0 ? { ...plan, faults } : plan;
     return { plan: signed, elections, diagnostics: diagnosed, sources };
   }
-  // The translation has failed, so warnings about the assumptions and approximations of the migration plan are dropped.
+  // The translation has failed, so there is no plan. Report only its errors, because its warnings would describe that
+  // plan.
   const errors = ofTheCluster.filter(isError);
   return {
     diagnostics: [
@@ -102,8 +104,8 @@ export function describeNodes(input: TranslateInput): Description {
 }
 
 /**
- * Makes the error "no VIPs" point at the misplaced brace or block that caused it. If the cause is a surplus closing
- * brace, which has its own message, the error is dropped.
+ * Moves the source position of the error "no VIPs" to the misplaced brace or block that caused it. For a surplus
+ * closing brace, "no VIPs" is removed instead, because another message already reports that brace.
  */
 function pointNoVipsErrorAtMisplacedBrace(
   errors: readonly Diagnostic[],

@@ -69,8 +69,8 @@ export interface TranslateOptions {
   readonly plain?: boolean;
   /**
    * Whether each VIP gets its own resource (`single`), or the VIPs of an instance share one (`list` or `migrating`).
-   * Sharing needs the fast profile, and selects that profile if `agents` is not set. In the fast profile, the default
-   * comes from `earlierPlan` or `former`, or else is `migrating`.
+   * A shared resource needs `agents: 'fast'`, which then becomes the default.
+   * With the fast agents, this option defaults to the layout in `earlierPlan` or `former`, or else to `migrating`.
    */
   readonly addresses?: AddressForm;
   /**

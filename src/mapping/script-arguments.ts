@@ -26,10 +26,9 @@ function encodeWithPrintf(word: string): string {
 }
 
 /**
- * Joins each node's argument list into one resource parameter, such as `a b @lb2 a c`. Returns undefined if all lists
- * are empty.
- * The most common list comes first, and applies to every node that no `@NODE` names. The order of the nodes does not
- * affect the result.
+ * Encodes the script arguments of all nodes as one resource parameter. For example, `a b @lb2 a c` means `a c` on lb2
+ * and `a b` on all other nodes.
+ * The most common arguments come first, whatever the order of the nodes. Returns undefined if no node has arguments.
  */
 export function joinShellWordsPerNode(lists: readonly MemberOf<readonly string[]>[]): string | undefined {
   if (lists.every(({ configured }) => configured.length === 0)) return undefined;
@@ -40,7 +39,8 @@ export function joinShellWordsPerNode(lists: readonly MemberOf<readonly string[]
       words: joinAsShellWords(configured.map((word) => word.replace(/^@/, '@@'))),
     }))
     .sort((one, other) => (one.node < other.node ? -1 : 1));
-  // If several word lists are equally common, the list of the alphabetically first node becomes the default.
+  // The most common script arguments become the default for all nodes. In a tie, the arguments of the alphabetically
+  // first node win.
   const alike = [...groupByKey(written, ({ words }) => words).values()];
   const usual = alike.sort((one, other) => other.length - one.length)[0]?.[0].words ?? '';
   const sections = written.filter(({ words }) => words !== usual);

@@ -161,8 +161,8 @@ export function buildTranslationInput(files: readonly PageFile[], options: PageO
     return [value === true ? flag : `${flag}=${value}`];
   });
   const mains = findMainConfigFiles(files);
-  // True if there is only one keepalived.conf and no included files. If there are included files, the node gets an
-  // explicit name, so that absolute include paths are looked up among those files.
+  // True if the user added a single keepalived.conf and no files that it could include. Otherwise each node gets an
+  // explicit name, which makes kp2pcm look up absolute include paths among the added files.
   const isAlone = mains.length === 1 && files.every((file) => file === mains[0] || isYamlFile(file));
   const named = mains.map((file, index) => assignNodesToFile(file, index, isAlone));
   return {

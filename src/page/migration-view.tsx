@@ -37,7 +37,7 @@ export function buildTimelines(plan: Plan, start: SimulatedStep): readonly [ther
     moments: ['Before', 'Prepared', 'Cutover', 'After'],
     lanes: [
       ...shown,
-      // The 0.1 s during which no failover is possible comes from docs/measured.md.
+      // The timeline says that failover is not possible for 0.1 s. That figure comes from docs/measured.md.
       [
         createKeepalivedTimelineBar(2, nodes),
         createTimelineBar('gap', 1, 'no failover for about 0.1 s'),

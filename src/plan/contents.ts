@@ -131,7 +131,8 @@ const forms: Readonly<Record<string, AddressForm>> = {
   [listAgent]: 'list',
   'ocf:heartbeat:IPaddr2': 'single',
   'ocf:kp2pcm:address': 'single',
-  // In a group with routes but no VIP, this agent shows that each route has its own resource.
+  // A resource group may have routes but no VIP. An ocf:heartbeat:Route member then identifies the layout as `single`,
+  // with one resource per route.
   'ocf:heartbeat:Route': 'single',
 };
 

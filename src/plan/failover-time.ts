@@ -1,9 +1,8 @@
 /**
- * Returns the knet timers of a Corosync link. With the defaults, a node that freezes briefly loses its links and has to
+ * Returns the knet timers of a Corosync link. libknet checks them every 200 ms.
+ * - A single link times out later than the token. Otherwise a node that freezes briefly would lose the link and have to
  * rejoin the cluster.
- * With one link, the link timeout is therefore longer than the token timeout.
- * With several links it is shorter, so that traffic switches to another link before the token expires.
- * libknet checks these timers every 200 ms.
+ * - One of several links times out sooner than the token, so that traffic switches to another link in time.
  */
 export function computeKnetLinkTimers(tokenMs: number, linkCount: number): Readonly<Record<string, string>> {
   const timeoutMs = linkCount > 1 ? Math.max(400, Math.round(tokenMs / 2)) : tokenMs * 3;
@@ -11,15 +10,20 @@ export function computeKnetLinkTimers(tokenMs: number, linkCount: number): Reado
 }
 
 /**
- * The failover time as a multiple of Corosync's token timeout: the token and consensus timeouts add up to 2.2 × token.
- * Starting the VIP takes another 0.1 to 0.3 s. A node that freezes for less than 2 × token keeps its VIP.
- * These times were measured with token_coefficient=0 and the cluster property transition-delay.
+ * The time to detect a dead node, as a multiple of Corosync's token timeout. It is the sum of the token and consensus
+ * timeouts.
+ * `restMs` adds the 0.1 to 0.3 s for starting the VIP. A node that freezes for less than `pauseFactor` × token keeps
+ * its VIP.
+ * All three values were measured with token_coefficient=0 and with transition-delay set.
  */
 export const tokenFactor = 2.2;
 export const restMs = 250;
 export const pauseFactor = 2;
 
-/** Without the property transition-delay, Pacemaker's controller waits this long in about half of all failovers. */
+/**
+ * Pacemaker's controller pauses this long in about half of all failovers, unless the cluster property transition-delay
+ * is set.
+ */
 export const schedulerPauseMs = 1000;
 
 /**

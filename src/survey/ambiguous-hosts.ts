@@ -79,9 +79,8 @@ function listSignsOfSeveralClusters(holders: readonly Holder[]): string[] {
 }
 
 /**
- * Splits ambiguous hosts by their VIPs and by the settings that the nodes of a cluster share.
- *
- * @returns the probable clusters, or undefined unless each of them is an unambiguous group of at least two hosts
+ * Splits hosts that share a VIP into probable clusters, by comparing their VIPs and VRRP settings.
+ * @returns The probable clusters, or undefined if one of them has a single host or may still be several clusters.
  */
 export function splitHostsByVrrpSettings<T extends Host>(hosts: readonly T[]): T[][] | undefined {
   const describeHost = (host: T): string =>

@@ -91,9 +91,8 @@ export interface GroupTranslation extends Pick<Translation, 'plan' | 'diagnostic
 }
 
 /**
- * Returns the row of a group in the survey.
- *
- * @param translation absent for ambiguous hosts
+ * Returns the survey's table row for hosts that appear to form one cluster.
+ * @param translation The result of translating the hosts. It is absent if they may be several clusters.
  */
 export function summarizeHostGroupAsCluster(
   { hosts, ...assessment }: HostGroup,

@@ -15,7 +15,7 @@ export function formatHostArgument({ name, path }: HostFile): string {
 /**
  * Returns a function that builds the kp2pcm command line for one cluster. Each command line gets its own output
  * directory.
- * @param flags options to include in every command line
+ * @param flags The options to include in every command line.
  */
 export function createCommandLineBuilder(flags: readonly string[]): (hosts: readonly HostFile[]) => string {
   const counts = new Map<string, number>();

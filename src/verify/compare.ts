@@ -23,8 +23,8 @@ export interface Placement {
   /** The sorted names of the nodes on which any member of the group runs. */
   readonly nodes: readonly string[];
   /**
-   * True if all members of the resource group run on the same node, or none runs at all. Stopped services from
-   * kp2pcm.yaml are ignored.
+   * True if all members of the resource group run on the same node, or none runs at all. A stopped service from
+   * kp2pcm.yaml does not make this false.
    */
   readonly whole: boolean;
   /** True if the VIPs are up while a service in the same group is stopped. */
@@ -109,13 +109,14 @@ interface ComparedGroup {
   readonly deviations: readonly Deviation[];
 }
 
-/** The observed state of a group after an event. */
+/** Where Pacemaker runs a resource group after a simulated event, and which nodes and checks have failed by then. */
 interface Observation {
   readonly conditions: Conditions;
   readonly placement: Placement;
   /**
-   * Set if the event was the start of a node. `before` has the nodes that ran the resource group before the start.
-   * `early` is where the group ran while the new node's checks had no result yet.
+   * Set if the simulated event was the start of a node.
+   * - `before`: the nodes that ran the resource group before the event.
+   * - `early`: where the group ran while the started node's checks had no result yet.
    */
   readonly start?: { readonly before: readonly string[]; readonly early: Placement };
 }
@@ -130,8 +131,8 @@ interface Divergence {
   /** The nodes that held the VIPs before the event that revealed the difference. */
   readonly before: readonly string[];
   /**
-   * The smallest set of known differences from Keepalived that explains Pacemaker's behaviour. Only differences that
-   * the translation has told the user about count. Undefined if no such set exists.
+   * The smallest set of known differences from Keepalived that explains where Pacemaker put the VIPs. A difference is
+   * known if a message of the translation describes it. Undefined if the behaviour is unexplained.
    */
   readonly announcedBy: readonly Deviation[] | undefined;
 }
@@ -173,9 +174,10 @@ export class GroupHistory {
   }
 
   /**
-   * Records Pacemaker's placement after an event and compares it with Keepalived's election.
-   * @param early where Pacemaker ran the group until all checks of a newly started node had reported
-   * @returns the divergence, if the deviations assumed so far do not explain this step
+   * Records where Pacemaker runs the resource group after an event, and compares that with Keepalived's master.
+   * @param early Where Pacemaker ran the group while a newly started node's checks had no result yet.
+   * @returns A description of the mismatch. It is undefined if both agree, or if a difference that was found at a
+   * previous event also explains this mismatch.
    */
   comparePlacementAfterEvent(
     conditions: Conditions,
@@ -279,10 +281,10 @@ function doMastersMatchPacemakerPlacement(
 }
 
 /**
- * True if Pacemaker runs a resource group on an acceptable node while a newly started node's checks have no result yet.
- * A running group must stay where it was, or move directly to its final node. Keepalived does not preempt for three
- * advert intervals either, nor before a check with weight 0 has succeeded.
- * A stopped group must start without waiting, because a check result may never arrive.
+ * True if Pacemaker places a resource group correctly while a newly started node's checks have no result yet.
+ * - A running group must stay, or move directly to its final node. Keepalived also delays preemption, for three advert
+ * intervals and until the checks with weight 0 succeed.
+ * - A stopped group must start at once, because a check result may never arrive.
  */
 function isPlacementAllowedBeforeFirstCheck(
   election: ElectionGroup,
@@ -368,7 +370,7 @@ export class Comparison {
 
   /**
    * Simulates the scenarios in parallel, and records each kind of difference with its shortest scenario.
-   * @param progress called after each scenario
+   * @param progress This function is called after each scenario.
    */
   async runScenarios(
     scenarios: Iterable<Scenario>,

@@ -54,8 +54,8 @@ const changes: Readonly<Record<string, Change>> = {
   KP313: (group) => ({ ...group, clamps: false }),
   KP420: addMissingInstances,
   KP354: replaceChecksWithServices,
-  // If a service runs together with other VIPs, a check of that service succeeds only on the node that holds those
-  // VIPs.
+  // If a service runs in the resource group of another VRRP instance, a check of that service succeeds only on the node
+  // that runs that group.
   KP356: (group) =>
     mapTrackedObjects(group, (tracked) =>
       tracked.map((object) =>
@@ -172,8 +172,8 @@ function overrideInstanceSettings(
 
 /**
  * Changes the model of a VRRP election for checks that are replaced by a service in kp2pcm.yaml.
- * If the service is a clone, a node where it fails loses the score that `needed-by` sets.
- * If the service is in the VIPs' resource group, that node cannot hold the VIPs at all.
+ * - A node on which a cloned service fails loses the score that `needed-by` sets.
+ * - A node on which a service in the VIPs' resource group fails cannot hold the VIPs.
  */
 function replaceChecksWithServices(
   group: ElectionGroup,
@@ -203,8 +203,8 @@ function replaceChecksWithServices(
       counted.add(service.id);
       const loss = typeof service.score === 'number' ? service.score : 0;
       const { stopped, ...check } = object;
-      // A check of a service in the VIPs' resource group no longer fails on backup nodes, because Pacemaker monitors
-      // the service only where it has started the service.
+      // Under Keepalived, a check fails on backup nodes if a notify script stops its service there. Drop that failure
+      // for a service in the VIPs' resource group, because Pacemaker monitors such a service only on the active node.
       const kept = service.isMember || !stopped ? check : object;
       return [{ ...kept, weight: object.weight > 0 ? loss : -loss, reverse: false }];
     });

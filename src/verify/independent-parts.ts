@@ -3,14 +3,15 @@ import { getPlanResourceIndex } from '../plan/contents.ts';
 import type { Group, Plan } from '../plan/plan.ts';
 
 /**
- * Splits a plan into parts that Pacemaker places independently of each other. The simulation then needs one run per
- * state of each part, instead of one run per combination of their states.
- * @returns one plan per part, or the plan itself if it cannot be split
+ * Splits a plan into parts whose resources Pacemaker places independently. Simulating each part alone is faster than
+ * simulating every combination of their states.
+ * @returns One plan per part, or the whole plan if it cannot be split.
  */
 export function splitIntoIndependentParts(plan: Plan): Plan[] {
   const { groups } = getPlanResourceIndex(plan);
-  // Pacemaker breaks a tie between nodes by their number of resources, so a plan with possible ties cannot be split.
-  // Two-node clusters are the exception: after the first start, one of the tied nodes already runs the group.
+  // If nodes have equal scores, Pacemaker picks the node with fewer resources. All resource groups then affect each
+  // other, so the plan cannot be split. With two nodes this does not matter after the first start, because the group
+  // stays on the tied node that already runs it.
   if (plan.nodes.length > 2 && groups.some((group) => canNodesHaveEqualScores(plan, group))) return [plan];
   const neighbours = findInterdependentResources(plan);
   const assigned = new Set<string>();

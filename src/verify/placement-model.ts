@@ -69,10 +69,9 @@ const writersByAgent: Readonly<Record<string, Writes>> = {
 };
 
 /**
- * Lists the node attributes that the plan's resources set, each with the tracked script, interface or other object that
- * it reports on.
- * Interfaces are matched by name, and other objects by the source line of their definition. If `~SEQ` defines several
- * objects in one line, the name of the node attribute decides.
+ * Lists the node attributes that the plan's resources set, each with the tracked object that it reports on.
+ * An interface is identified by its name. Other objects are identified by the source line that defines them, and by the
+ * attribute name if `~SEQ` defines several in that line.
  */
 export function listNodeAttributesSetByChecks(
   plan: Plan,
@@ -155,7 +154,8 @@ function listFailCountAttributes(
     isCounted: true,
     noticedWithinMs: createFailureDetectionEstimator(service),
   } as const;
-  // `verify` compares only stable states, in which a failing service has already reached its migration-threshold.
+  // The fail count of a failing service is simulated as INFINITY. `verify` compares only stable states, and by then the
+  // service has reached its migration-threshold.
   const writes = (state: number) => (state === 0 ? 'INFINITY' : '0');
   return [
     { ...counted, attribute: `fail-count-${operation}`, writes },
@@ -255,8 +255,8 @@ export class RunningServices {
         .flatMap(({ agent }) => listServiceNamesOfResourceAgent(agent).map((unit) => ({ unit, group }))),
     );
     const groupOf = ({ asks, stopped, reverse }: TrackedObject) => {
-      // A check with `reverse` expects its service to be stopped. If the check's result followed the service's resource
-      // group, the group would move forever.
+      // Do not link a check with `reverse` to the resource group of its service. The check would count as failed
+      // wherever the group runs, so the simulated group would move forever.
       if (reverse) return undefined;
       const unit = stopped && !stopped.isGuess ? stopped.unit : asks;
       return units.find((known) => known.unit === unit)?.group;
@@ -277,8 +277,8 @@ export class RunningServices {
   }
 
   /**
-   * Adds to the conditions the checks that fail because their service is not running on the node.
-   * @param when if 'at once', only the checks that fail before the next election are added
+   * Returns the simulated failures, plus the checks that fail because their service is not running on the node.
+   * @param when With 'at once', only the checks that fail before the next VRRP election are added.
    */
   failChecksOfStoppedServices(conditions: Conditions, placements: Placements, when?: 'at once'): Conditions {
     if (this.elections.length + this.members.length === 0) return conditions;
@@ -340,7 +340,10 @@ export class PlacementModel implements Scheduler {
   /** The IDs of the VIP resources. */
   private readonly addresses: ReadonlySet<string>;
 
-  /** @param tested lets a test simulate a modified plan instead of the translated one */
+  /**
+   * Creates the scheduler model for a translated plan.
+   * @param tested The plan to simulate. Tests use it to pass a modified plan.
+   */
   constructor({ plan, elections }: VerificationSubject, tested: Plan = plan) {
     this.plan = tested;
     this.groups = getPlanResourceIndex(tested).groups;
@@ -402,7 +405,7 @@ export class PlacementModel implements Scheduler {
 
   /**
    * Chooses a node for every resource group.
-   * @param isSilent returns true for a node whose checks have no result yet
+   * @param isSilent Returns true for a node whose checks have no result yet.
    */
   private placeAllGroups(
     conditions: Conditions,
@@ -473,8 +476,8 @@ export function rankHealthyNodes(plan: Plan, { group: id, nodes }: PlanInstance,
       const node = { name: member.node, attributes: usual.get(member.node) ?? {} };
       const scores =
         group?.kind === 'group' ? computeGroupScores(plan, group, node, node.name === holder) : [];
-      // Infinite scores are ignored. With all checks succeeding, they can only come from a check with `reverse`, such
-      // as a test for maintenance mode, which normally fails.
+      // Leave infinite scores out when ranking healthy nodes. The ranking assumes that every check succeeds. That
+      // wrongly bans a node for a `reverse` check, such as a test for maintenance mode, which normally fails.
       return { ...member, name: node.name, sum: sumScores(scores.filter(Number.isFinite)) };
     })
     .sort((a, b) => b.sum - a.sum);

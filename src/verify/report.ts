@@ -142,8 +142,8 @@ function describeDifference(difference: Difference): string {
   const when = isEarly ? `${event}, until its checks have reported` : event;
   const keepalived = [...new Set(expected.map((nodes) => describeVipMove(before, nodes)))].join(' or ');
   const partly = !found.whole ? ', but not all of them' : found.lacksService ? ', without their service' : '';
-  // After a loss of quorum, the VIPs may have gone down with their failed node. The description therefore says "runs
-  // the VIPs on no node" instead of "stops the VIPs".
+  // If no node runs the VIPs after a loss of quorum, they may simply have gone down with a failed node. Ignore their
+  // previous node, so that the text does not claim that Pacemaker "stops the VIPs".
   const formerly = isMinority && found.nodes.length === 0 ? [] : before;
   return `${when}: Keepalived ${keepalived}, Pacemaker ${describeVipMove(formerly, found.nodes)}${partly} (${group})`;
 }
@@ -161,7 +161,8 @@ export const verifyFormats = ['text', 'json', 'junit'] as const;
 
 /** Renders the report of a verification in the requested format. The default is text. */
 export function renderVerification(report: VerificationReport, format?: string): string {
-  // The JSON format kp2pcm.verify/1 requires the key `pcs`, although verify no longer runs pcs.
+  // The JSON output lists a version for pcs only because the format kp2pcm.verify/1 requires that key. `verify` no
+  // longer runs pcs.
   const tools = { pcs: 'not used', ...report.tools };
   if (format === 'json') return formatTerminalSafeJson({ ...report, tools, notCompared: undefined });
   return format === 'junit' ? renderJunit(report) : renderText(report);

@@ -32,9 +32,12 @@ export interface ScenarioWishes {
 }
 
 /**
- * Chooses the scenarios to simulate, simplest first: every single failure, every pair of failures in each order, larger
- * sets if there are few, and then random sequences. The same options always give the same scenarios.
- * @returns the scenarios, and the number of two-failure scenarios that were left out
+ * Chooses the failure scenarios to simulate. The same options always give the same scenarios, in this order:
+ * 1. Every single failure.
+ * 2. Every pair of failures, in both orders.
+ * 3. Every set of three or more failures, unless there are too many sets.
+ * 4. Random sequences of events.
+ * @returns The scenarios, and the number of pairs that were left out to stay within `options.most`.
  */
 export function chooseScenarios(groups: readonly ElectionGroup[], options: ScenarioWishes) {
   const { count, most = Number.POSITIVE_INFINITY, seed } = options;

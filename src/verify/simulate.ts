@@ -276,7 +276,8 @@ function describePacemakerDelay(
   watched: readonly WatchedAttribute[],
 ): string {
   if (event.kind === 'returns') return ' when its checks have reported';
-  // Pacemaker's time is a typical value, whereas Keepalived's timers give an upper limit.
+  // Pacemaker's failover time is described with "about", because it is a typical value and not an upper limit like
+  // Keepalived's.
   const usualMs =
     event.kind === 'dies' ? plan.cluster.failoverMs : getDetectionTimeMs(event, watched) + moveMs;
   return ` in about ${formatSeconds(usualMs)}`;

@@ -16,9 +16,9 @@ export function setOnlineNodes(cib: string, attributes: ReadonlyMap<string, Attr
 
 /**
  * Returns a CIB in which a failed node is back online.
- * The node's resource history is erased, as in a real cluster, so that its resources no longer appear active.
- * The records of migrate_to and migrate_from are erased too, because crm_simulate would treat them as still in
- * progress.
+ * The node's resource history is erased, as in a real cluster. Otherwise its resources would still appear active.
+ * The history of migrate_to and migrate_from is also erased. Otherwise crm_simulate would treat those actions as still
+ * in progress.
  */
 export function bringNodeBackOnline(cib: string, node: string, attributes: Attributes): string {
   return cib
@@ -63,10 +63,10 @@ function renderTransientAttributes(node: string, attributes: Attributes): string
 const kept = 2;
 
 /**
- * Removes most VIPs from each resource group of a CIB and its plan, because the run time of crm_simulate grows with the
- * square of the number of VIPs (240 VIPs take 10 s).
- * VIPs that a constraint names are kept. The stickiness of the remaining members is raised, so that the group's total
- * stays the same.
+ * Speeds up crm_simulate by removing most VIPs from each resource group of a CIB and its plan. Its run time grows with
+ * the square of the number of VIPs (240 VIPs take 10 s).
+ * VIPs that a constraint names are kept. The remaining members get a higher stickiness, so that the group's total stays
+ * the same.
  */
 export function reduceVipCount(cib: string, plan: Plan): { readonly cib: string; readonly plan: Plan } {
   const { constraints, colocations, orders } = plan;

@@ -76,8 +76,8 @@ function reportNopreemptIgnoredAtStartup({ configured, node }: MemberOf<VrrpInst
 
 /**
  * Computes a resource-stickiness that exceeds every score difference between two nodes, including tracking weights.
- * Pacemaker adds up the stickiness of all members of a resource group. That sum must stay below INFINITY (1000000),
- * which would block `pcs resource move` (measured).
+ * The result is capped, because Pacemaker adds up the stickiness of all members of a resource group. A sum of INFINITY
+ * (1000000) would block `pcs resource move` (measured).
  */
 function computeStickiness(group: MovingGroup): number {
   const { effects } = getEffectiveTracking(group.source);
@@ -90,8 +90,8 @@ function computeStickiness(group: MovingGroup): number {
 }
 
 /**
- * Explains how the behaviour changes if only some nodes or instances have nopreempt, because Pacemaker has
- * one stickiness for the whole group.
+ * Explains how failback changes in the migration if only some nodes or instances have nopreempt. Pacemaker cannot
+ * reproduce such a mix, because one resource-stickiness applies to the whole resource group on all nodes.
  */
 function explainMixedPreemption({ source }: MovingGroup, sticky: boolean) {
   const listInstanceNames = (preempts: boolean) =>
@@ -228,8 +228,8 @@ function buildPreemptDelayResources(
       cluster,
       (node) => `${node} has a different delay for ${id}, or none`,
     );
-    // When a node leaves the cluster, the resource group stops before the preempt-delay resource. Otherwise that
-    // resource would leave its node attribute set as if the node were still active.
+    // When a node leaves the cluster, the VIPs must stop before the preempt-delay resource. Otherwise that resource
+    // would still see the VIPs, and would leave its node attribute set as for an active node.
     const leaving = { ...agent.origin, why: `${id} stops before ${agent.id} does` };
     return { ...onNodes, orders: [createOptionalStartOrder(`${agent.id}-clone`, id, leaving)] };
   });
@@ -239,8 +239,8 @@ function buildPreemptDelayResources(
     resource: id,
     score: computeBaseScores(group).waiting,
     attribute,
-    // A node that has just joined does not have the node attribute for preempt_delay yet. With `ne 0`, the node counts
-    // as waiting until the preempt-delay resource sets the attribute.
+    // A node that has just joined must wait for preempt_delay, but its node attribute for the delay is still unset. The
+    // comparison `ne 0` is true for an unset attribute, so the location rule treats the node as waiting.
     operation: 'ne',
     value: '0',
     origin: createSourceAttribution(
@@ -254,8 +254,8 @@ function buildPreemptDelayResources(
 }
 
 /**
- * Returns the condition (node attribute, comparison and value) under which a location rule bans the node. A ban
- * corresponds to FAULT, after which Keepalived restarts preempt_delay (measured with 2.2.7).
+ * Returns the condition (node attribute, comparison and value) under which a location rule bans the node. Such a ban
+ * must restart preempt_delay, as the FAULT state does in Keepalived (measured with 2.2.7).
  */
 function extractBanCondition(rule: Constraint, on: string): string[] {
   if (rule.kind !== 'rule' && rule.kind !== 'score-attribute') return [];

@@ -145,8 +145,8 @@ function reportPriorityOutOfRange({ nodes, source }: MovingGroup): Diagnostic[] 
         : [];
     },
   );
-  // A priority limit (1 or 254) matters only if weights can take one node beyond the limit, and another node at least
-  // to the limit.
+  // Keepalived clamps priorities to 1–254. Clamping changes an election only if weights can take one node beyond a
+  // limit, and another node at least to the same limit.
   const meeting = (['below', 'above'] as const)
     .map((end) => ranges.flatMap(({ at, [end]: beyond }) => (beyond >= 0 ? [{ at, beyond }] : [])))
     .find((there) => there.length > 1 && there.some(({ beyond }) => beyond > 0));

@@ -13,9 +13,9 @@ import { dataAgents, parseSystemdUnit, sharedTypes } from '../model/placed-servi
 import { buildServiceResources, reportDuplicateFsids } from './service-resources.ts';
 
 /**
- * Finds cycles of names that wait for each other, and returns the steps of each cycle. A name appears in at most one
- * cycle, so an overlapping cycle is found only after the first has been fixed.
- * @param waits maps each name to the names that it waits for, with their source locations
+ * Finds circular dependencies, such as two services that each start after the other, and returns the steps of each
+ * cycle. If two cycles overlap, only one of them is returned.
+ * @param waits Maps each name to the names that it depends on, with their source locations.
  */
 export function findDependencyCycles(
   waits: ReadonlyMap<string, readonly Located<string>[]>,
@@ -99,8 +99,8 @@ function reportConflictingServices(
 ): Diagnostic[] {
   const known = new Map<string, Service>();
   return services.flatMap((service) => {
-    // Services are compared without their names. The placeholder of a secret contains the name, so equal parameters
-    // would otherwise look different.
+    // Blank the service's name before looking for services with equal parameters. The placeholder of a secret contains
+    // that name, so equal parameters would otherwise look different.
     const nameless = { ...service, name: { ...service.name, value: '' } };
     const uses = buildServiceResources(nameless, [], '').primitives.flatMap(listUnshareableUnitsAndStorage);
     const found = uses.flatMap(({ words, key = words, detail, help, onlyApart }) => {
@@ -221,8 +221,8 @@ export function validateServiceDefinitions(
   const used = reportConflictingServices(services, groups);
   return [
     ...used,
-    // Skip the fsid check after a conflict between services. Two NFS services, for example, both number their exports
-    // from 1, which would only cause a second error.
+    // Look for duplicate NFS fsids only if no services conflict. Two conflicting NFS services both number their exports
+    // from 1, so the same mistake would otherwise be reported twice.
     ...(used.length === 0 ? reportDuplicateFsids(services) : []),
     ...reportStartOrderCycles(services),
     ...services.flatMap(reportUnsupportedAgent),
@@ -253,8 +253,9 @@ function reportStartOrderCycles(services: readonly Service[]): Diagnostic[] {
 }
 
 /**
- * Matches the agents that must run as a promotable clone. Their metadata has the action `promote` (resource-agents
- * 4.12, Pacemaker 2.1.5). drbd and pgsqlms come from other projects, whose documentation requires the same.
+ * Matches the resource agents that must run as a promotable clone, because their metadata has the action `promote`
+ * (resource-agents 4.12, Pacemaker 2.1.5). The third-party agents drbd and pgsqlms are included because their
+ * documentation requires a promotable clone.
  */
 const promoted =
   /^ocf:(?:linbit:drbd|pacemaker:Stateful|heartbeat:(?:drbd|galera|mariadb|redis|mpathpersist|sg_persist|rabbitmq-server-ha|conntrackd|Stateful|pgsqlms))$/;

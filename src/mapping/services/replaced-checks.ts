@@ -222,9 +222,11 @@ function replaceCheckWithGroupMember(found: AskedService, isSpeaking: boolean): 
   const { name: instance } = group.source;
   const id = service.name.value;
   const failing = `Pacemaker restarts ${id} when it fails, and moves it to another node if it keeps failing. With Keepalived, the check moved the VIPs at once.`;
-  // The advice is a pcs command, because an `nfs` service has no `meta` setting in kp2pcm.yaml.
+  // The user is advised to set migration-threshold with pcs, because kp2pcm.yaml has no `meta` setting for an `nfs`
+  // service.
   const patient = `No action is needed unless the first failure should move the VIPs. In that case, run \`pcs resource meta ${service.what.kind === 'nfs' ? `${id}-server` : id} migration-threshold=1\`.`;
-  // Pacemaker starts a member of a group only after the members before it.
+  // Pacemaker starts the members of a resource group in order. A failed service therefore keeps the VIPs down only if
+  // the service comes before them.
   const { place, what } = service;
   const startsFirst = place.kind === 'follows' && place.start === 'before' && what.kind !== 'ganesha';
   const withoutService = startsFirst ? 'the VIPs are down too' : 'the VIPs stay up without it';

@@ -249,8 +249,8 @@ export const keepalivedInScript: Rule = {
     const found = cluster.configurations.flatMap((configuration) =>
       (configuration.actingScripts ?? []).flatMap((script) => {
         const isReplaced = script.check !== undefined && gone.has(`script ${script.check}`);
-        // A vrrp_script that a Pacemaker resource replaces no longer runs, so its commands matter only if they stopped
-        // Keepalived. A failure of the resource then counts as a failure of that script.
+        // A vrrp_script no longer runs once a Pacemaker resource replaces it. Warn about such a script only if it used
+        // to stop Keepalived, and describe the resource's failure as a failure of the script.
         if (isReplaced && script.call?.verb !== 'stop') return [];
         const effective = isReplaced ? { ...script, call: { verb: 'stop' as const, fails: true } } : script;
         const said = explainScriptThatControlsKeepalived(effective, configuration, cluster);
@@ -363,8 +363,8 @@ function explainScriptThatControlsKeepalived(
 }
 
 /**
- * Describes how a vrrp_script that stops Keepalived behaves after the migration. If the script also exits with an
- * error, that failure still moves the VIPs, provided that the script's weight is large enough.
+ * Describes how a vrrp_script that stops Keepalived behaves after the migration, when stopping Keepalived no longer
+ * moves the VIPs. They move only if the script also exits with an error and its weight is large enough.
  */
 function explainCheckThatStopsKeepalived(
   { check, call }: ActingScript,

@@ -25,7 +25,7 @@ interface StandbyCheck {
 
 /**
  * Reports the checks that fail on every standby node because notify scripts stop the tested service there.
- * @param inPacemaker converts an election to the one that the migrated cluster will hold
+ * @param inPacemaker Changes the model of a VRRP election so that it behaves like the migrated cluster.
  */
 export function reportChecksThatFailOnStandby(
   elections: readonly ElectionGroup[],
@@ -104,8 +104,8 @@ function describeIneffectiveWeight(
   { object, stopped }: StandbyCheck,
 ): Effect | undefined {
   if (stopped.state !== 'backup') return undefined;
-  // kp2pcm may only have guessed which service the check tests. The simulation treats the guess as a fact, and the
-  // warning says that it is a guess.
+  // kp2pcm may only have guessed which service a vrrp_script tests. The simulated election assumes that the guess is
+  // right. The warning tells the user that it is a guess.
   const group = mapTrackedObjects(given, (tracked) =>
     tracked.map((one) =>
       one.stopped && one.name === object.name ? { ...one, stopped: { ...one.stopped, isGuess: false } } : one,

@@ -191,10 +191,10 @@ const processes: CheckKind<TrackedProcess> = {
 
 /**
  * Returns an ocf:pacemaker:ping resource that sets a node attribute to 1 while a host answers, and to 0 otherwise.
- * Every second it sends three packets within half a second, and one answer is enough.
- * A failure is detected in 2 to 4 s (calculated, not measured): up to 1 s until the next monitor, 1.5 s for the
- * answers, and 1 s of dampening.
- * fping is turned off because its options differ from those of ping.
+ * - Each monitor sends three packets within half a second. One answer is enough.
+ * - Detecting a failure takes 2 to 4 s (calculated): up to 1 s until the next monitor, 1.5 s for the answers, and 1 s
+ * of dampening.
+ * - fping is turned off, because its options differ from those of ping.
  */
 function createPingAgent(
   host: string,
@@ -467,9 +467,9 @@ function reportPingSlowerThanBfd({ name, session, directive }: Partial<BfdInstan
 const name = 'first-report';
 
 /**
- * Keeps a node that has just started from taking over a resource group before the node's checks have a result.
- * Keepalived waits too: for the first success of a check with weight 0, and otherwise for three advert intervals, which
- * is enough for most checks.
+ * The mapping rule that keeps a newly started node from taking over the VIPs before its checks have a result.
+ * This imitates Keepalived, which waits for the first success of each check with weight 0. For other checks, Keepalived
+ * waits three advert intervals, which is usually enough for a result.
  */
 export const firstReport: Rule<PlacementContext> = {
   name,

@@ -77,7 +77,10 @@ export function explainTrackEntryTranslation(
   );
 }
 
-/** Records for the report how a group's blocks of one kind, such as track_script, and their entries were translated. */
+/**
+ * Records for the migration report how the track_script, track_interface or similar blocks of one VRRP instance or sync
+ * group were translated.
+ */
 function explainTrackBlocksOfGroup(
   { kind, states, fidelity = 'equivalent', isPart, entryReason }: CheckKind,
   group: MovingGroup,
@@ -108,9 +111,9 @@ function explainTrackBlocksOfGroup(
 }
 
 /**
- * Records for the report how each defining block of one kind, such as vrrp_script, was translated.
+ * Records for the migration report how each vrrp_script, track_file or similar block was translated.
  * A block that no instance tracks is marked "not needed".
- * A block that a real server's health check uses is skipped, because the rule for virtual servers handles it.
+ * A block that a real server's health check uses is left to the mapping rule for virtual servers.
  */
 function explainCheckBlocksOnAllNodes(
   kind: CheckKind,
@@ -203,8 +206,8 @@ export interface CheckKind<One extends Definition = Definition> {
   readonly attributePrefix?: string;
   checksIn(context: RuleContext): readonly ObjectCheck<One>[];
   /**
-   * Returns the objects of this kind that a node defines.
-   * @param tracked the names of all tracked objects of this kind
+   * Returns the definitions, such as vrrp_script blocks, that one node has for this kind of tracked object.
+   * @param tracked The names of all tracked objects of this kind.
    */
   definedIn(configuration: NodeConfiguration, tracked: readonly string[]): readonly One[];
   /**
@@ -218,8 +221,8 @@ export interface CheckKind<One extends Definition = Definition> {
    */
   readonly keyword?: string;
   /**
-   * True for a special case of another kind of check, such as track scripts that only ping. The rule of the general
-   * kind then reports on the `track_…` blocks and on all other objects.
+   * True if this kind of check is a special case of a general kind, as ping-only scripts are of track scripts. The
+   * `track_…` blocks and all remaining objects are then reported by the mapping rule of the general kind.
    */
   readonly isPart?: true;
   /**
@@ -266,14 +269,15 @@ export type WatchingAgent = Omit<PrimitiveParts, 'id' | 'origin'> & {
 };
 
 /**
- * A comparison of a node attribute that tells whether a tracked object is up, or whether it is down. The comparison is
- * false until the first check has set the attribute. The mapping rule `first-report` covers that time.
+ * A comparison of a node attribute that tests for one state (up or down) of a tracked object.
+ * The comparison is false until the object's first check has set the attribute. Until then, the mapping rule
+ * `first-report` keeps the node from taking over.
  */
 type AttributeState = readonly [LocationRule['operation'], value: string, words: string];
 
 /**
- * Creates the mapping rule for one kind of tracked object.
- * @param besides returns further contributions of the same rule
+ * Creates the mapping rule that translates one kind of tracked object, such as scripts or interfaces.
+ * @param besides Returns additional resources, constraints or messages for the rule to add to the plan.
  */
 export function createTrackedObjectMappingRule(kind: CheckKind, besides: Rule['apply'] = () => []): Rule {
   return {
@@ -344,8 +348,8 @@ function buildLocationRulesFromWeights(
       const known = checks.get(getCheckKeyForTrackEntry(rule.effect));
       return known && !known.check.notCountedBy?.has(group.id) ? [{ ...known, ...rule }] : [];
     });
-  // Location rules are sorted in the order of the cluster's list of checks. Rules for tracked files and interfaces keep
-  // the order in which the group's instances list them.
+  // Sort the location rules in the cluster-wide order of their checks. Rules for tracked files and interfaces are not
+  // sorted, and stay in the order of keepalived.conf.
   if (!kind.runsWhereTracked) rules.sort((one, other) => one.place - other.place);
   return rules.flatMap(({ check: { variants }, ...rule }) =>
     variants

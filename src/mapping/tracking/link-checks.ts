@@ -26,8 +26,9 @@ const common: Omit<CheckKind<Definition>, 'agent'> = {
 };
 
 /**
- * How the standard and the fast profile monitor a tracked interface. Their resource agents give 0 and 1 opposite
- * meanings, so each has its own node attribute. With a shared attribute, a change of profile would stop the VIPs.
+ * How the standard and the fast profile each monitor a tracked interface.
+ * The two profiles use different node attributes, because their resource agents give 0 and 1 opposite meanings. With a
+ * shared attribute, a change of profile would read "link up" as "link down" and stop the VIPs.
  */
 export const linkChecks: Readonly<Record<AgentProfile, CheckKind<Definition>>> = {
   standard: {
