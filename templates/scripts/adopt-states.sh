@@ -7,7 +7,7 @@ initialize_notify_agent_states() {
   for id in "${planned_ids[@]}"; do
     owner=${active_node[${plan["group $id"]:-none}]:-}
     if [[ ${plan["agent $id"]:-} != ocf:kp2pcm:notify || -z $owner ]]; then continue; fi
-    # When a running cluster is updated, existing notify resources already know their state. After a rollback none does.
+    # A cluster update skips existing notify resources, because they have already recorded the node's VRRP state.
     if [[ $changing == yes && " $earlier_ids " == *" $id "* ]]; then continue; fi
     for node in "${nodes[@]}"; do
       state=BACKUP

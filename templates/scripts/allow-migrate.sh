@@ -1,6 +1,5 @@
-# Old releases of Pacemaker cannot safely migrate a resource that has allow-migrate.
-
-# Removes allow-migrate from the plan's resources if any node has a Pacemaker that mishandles it. Any node can be DC.
+# Removes allow-migrate from the plan's resources if any node runs an old Pacemaker that mishandles live migration. One
+# such node is enough, because any node can become the DC.
 disable_unsafe_live_migration() { # FILE
   local node_output setting
   setting=$(IFS='|' && printf '%s' "${planned_ids[*]//./\\.}")

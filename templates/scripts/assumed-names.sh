@@ -3,8 +3,8 @@
 hooks[more_usage]+=' describe_peer_option'
 hooks[after_options]+=' replace_assumed_node_names'
 
-# Node names that an earlier run has saved keep their order only if the script's header still has these names and the
-# same addresses and priorities in ASSUMED.
+# The node names and the hints in ASSUMED, as written in this script. The real node names that a previous run has saved
+# are reused in the same order only if that run had the same value here.
 names_as_written="${nodes[*]} ${ASSUMED[*]}"
 
 describe_peer_option() {
@@ -44,8 +44,8 @@ list_unique_words() { # "WORD..."
   awk '{ for (at = 1; at <= NF; at++) if (!seen[$at]++) printf "%s%s", (at > 1 ? " " : ""), $at }' <<<"$1"
 }
 
-# Assigns the real node names to NODE1, NODE2 and so on. A variable gets the name of the only node that has its address
-# or priority. The rest are assigned in order, this machine first, as the presumed source of the translated file.
+# Assigns the real node names to NODE1, NODE2 and so on, by the IP address or VRRP priority that ASSUMED lists. The
+# remaining names are assigned in order. This machine is first, because keepalived.conf presumably came from it.
 match_node_names() { # "NAME..." GIVEN-NAME-OR-GAP...
   local entry variable clue found index free=" $1 " names=("${@:2}")
   # shellcheck disable=SC2086 # one word for each name

@@ -1,6 +1,6 @@
 # This part keeps the IPVS services of the load balancers running after Keepalived has stopped.
 
-# The checker is a systemd unit that runs Keepalived without VRRP to check real servers. ldirectord plans lack it.
+# This systemd unit runs Keepalived without VRRP, to check the real servers. Plans with ldirectord do not use it.
 CHECKER_UNIT=keepalived-checker.service
 
 # keepalived-checker.service starts only after Keepalived has been killed, because it would stop keepalived.service.

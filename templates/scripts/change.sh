@@ -1,6 +1,6 @@
 # This part changes a cluster that already runs an earlier plan. Only the differences between the plans are applied.
 
-# `changing` is yes if an earlier run, of this plan or another, has completed the cutover.
+# `changing` is yes if this run updates a cluster that has already taken the VIPs over from Keepalived.
 changing=no
 # When a new plan replaces an earlier one, these hold the nodes that leave the cluster, the earlier plan's CIB file, the
 # resources that are removed from the CIB without being stopped, and the systemd units among those resources.
@@ -40,7 +40,7 @@ preview_plan_update() {
     if [[ " ${nodes[*]} " == *" $node "* ]]; then continue; fi
     if [[ -d $WORK_DIR/backup/$node ]] || grep -qsx "$node" "$WORK_DIR/added-nodes"; then leaving_nodes+="$node "; fi
   done
-  # The new plan is applied to the CIB from before the migration, like the earlier plan, so that both can be compared.
+  # The old and the new plan must have the same base to be compared, so both start from the pre-migration CIB.
   cp "$WORK_DIR/new.xml" "$NEW_CIB"
   CIB_file=$NEW_CIB cibadmin --replace --scope configuration --xml-file "$WORK_DIR/before.xml"
   inspect_existing_cluster "$WORK_DIR/before.xml" "$leaving_nodes"
@@ -77,8 +77,8 @@ print_plan_function() { # SCRIPT
   sed -n '/^plan() {$/,/^}$/p' "$1"
 }
 
-# Writes first.xml and next.xml, the two CIBs that are loaded in turn to update the cluster. first.xml pins the groups
-# to their nodes, because a new check reports on one node before the others and could cause a move.
+# Writes first.xml and next.xml, the two CIBs that are loaded in turn to update the cluster. first.xml pins each
+# resource group to its node. Otherwise the node where a new health check reports first could attract the group.
 merge_plan_into_live_cib() {
   local kind text group address id node file
   local -A place=()
@@ -193,8 +193,8 @@ update_cluster_to_new_plan() {
   copy_state_files_to_nodes
 }
 
-# Updates the CIB with a patch. If the configuration has changed meanwhile, the cluster rejects the patch and it is
-# computed again. The patch gets the current num_updates, which status changes also raise and Pacemaker 3.0.2 checks.
+# Updates the CIB with a patch, and retries with a new patch if the configuration has changed meanwhile. Pacemaker 3.0.2
+# also rejects a patch whose status counter num_updates is stale, so the current value is filled in.
 apply_cib_patch() { # first|next
   local updates
   for _ in {1..5}; do
@@ -212,7 +212,7 @@ apply_cib_patch() { # first|next
   die "Pacemaker has refused the change. See above."
 }
 
-# Re-enables the systemd units that the cluster no longer runs, if enabled before the migration. They keep running.
+# Re-enables the systemd units that the new plan drops, if they were enabled before the migration. They keep running.
 reenable_units_removed_from_plan() {
   local unit node
   for unit in $left_units; do

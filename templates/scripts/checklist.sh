@@ -86,7 +86,7 @@ get_check_state() { # ATTRIBUTE-OR-SERVICE NODE
   esac
 }
 
-# Reports each health check on each node. It must be healthy on one node, or on two if the VIPs cannot run without it.
+# Reports each health check's result on each node. A check must pass on one node, or on two if the VIPs require it.
 report_track_check_results() {
   local item name node state able places patience=${patience:-10}
   for item in ${plan[watched]}; do
@@ -125,7 +125,7 @@ check_cluster() {
   report_check "all nodes are online: ${nodes[*]}" "not all of ${nodes[*]} are online" are_all_nodes_online
   for node in "${nodes[@]}"; do
     state=${pacemaker["node $node"]:-}
-    # The message does not advise ending maintenance mode, which would stop a VIP whose checks fail on every node.
+    # The advice is never to end maintenance mode: Pacemaker would then stop a VIP whose checks fail on every node.
     case $state in
       standby) not_ok "$node is on standby, so nothing can move there (pcs node unstandby $node)" ;;
       maintenance) not_ok "$node is in maintenance mode, so nothing can move to it or away from it" ;;
@@ -187,7 +187,7 @@ check_constraints() {
     /<rsc_location .*\/>|<\/rsc_location>/ { print found, end }')
 }
 
-# Checks what starts at boot. A disabled cluster may be intended, so it is a failure only if migrate.sh created it.
+# Checks that Keepalived does not start at boot, and that the cluster does if migrate.sh created it.
 check_services_enabled_at_boot() {
   local node text
   for node in "${reachable_nodes[@]}"; do

@@ -9,7 +9,8 @@ declare -A links_of=() # Maps each node to its `addr=` arguments for pcs.
 
 assume_no_cluster() { cluster[state]=none; }
 
-# Finds the nodes' existing cluster. Debian's default cluster or an unfinished one is replaced only if it is empty.
+# Fills the array `cluster` with the nodes' existing cluster. Two kinds of cluster count as absent if they have no
+# resources: Debian's default cluster, and a cluster whose creation by migrate.sh was interrupted.
 find_cluster() {
   local node name
   collect_node_facts
@@ -51,7 +52,7 @@ find_cluster() {
   fi
 }
 
-# True if all nodes with a corosync.conf form one cluster, and no member has lost that file (pcs could not add it).
+# True if all nodes that have a corosync.conf form one cluster, and that file lists no node that lacks the file.
 are_nodes_in_same_cluster() { # NAME
   local node inside=${facts["${cluster[inside]%% *} member"]}
   for node in ${cluster[inside]}; do
@@ -133,7 +134,7 @@ create_cluster() {
   write_state_file making-cluster "$CLUSTER_NAME $TOKEN 0"
   if ! run "${setup_command[@]::4}" "${words[@]}"; then
     find_cluster
-    # pcs has created nothing, so the marker is removed: a cluster that the next run finds was made by someone else.
+    # If pcs created nothing, the state file making-cluster goes, or the next run would claim somebody else's cluster.
     if [[ -z ${cluster[inside]}${cluster[spare]} ]]; then remove_state_files making-cluster; fi
     # On busy machines, pcs can time out although the cluster has been created.
     if [[ ${cluster[state]} != there ]]; then die "pcs failed to create the cluster. See above."; fi
@@ -142,8 +143,8 @@ create_cluster() {
   run pcs cluster start --all
 }
 
-# By default, Pacemaker waits 20 s before it elects the first DC. The short dc-deadtime is removed after that election,
-# because it could get a slow node fenced.
+# Sets dc-deadtime to 1 s, because Pacemaker otherwise waits 20 s before it elects the first DC. The setting is removed
+# after that election, because it could get a slow node fenced.
 node_shorten_first_election() {
   local cib=/var/lib/pacemaker/cib/cib.xml
   if [[ -e $cib ]]; then return 0; fi
@@ -242,7 +243,7 @@ update_corosync_settings() {
     # The next pcs command copies this node's corosync.conf to all nodes.
     run on_node "$this_node" node_set_links "${names[*]}" "${link_timers[@]}"
     run pcs cluster config update totem token="$TOKEN" token_coefficient=0
-    # Without a reload, Corosync up to 3.1.10 derives the link timers from the previous token.
+    # Corosync up to 3.1.10 needs a reload, or it derives its link timers from the old token timeout.
     run pcs cluster reload corosync
   elif ((token > TOKEN)); then
     warn "Corosync's token is $token ms in this cluster, so a failover takes about $((token * 22 / 10000)) s. To make" \

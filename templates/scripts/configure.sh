@@ -2,7 +2,7 @@
 NEW_CIB=$WORK_DIR/new.xml
 # The queued commands that will edit the copy of the CIB. Each command is preceded by its number of words.
 queued=()
-# With `yes`, cluster properties that an administrator has set are kept. With `all`, the plan sets no property.
+# `yes` keeps the cluster properties that an administrator has set. `all` keeps every cluster property unchanged.
 keeps_properties=no
 # Lists the cluster's nodes that are not in the plan, each followed by a space.
 other_nodes=
@@ -83,7 +83,7 @@ set_properties() { # NAME=VALUE...
   if ((${#set[@]} > 0)); then queue_cib_command pcs -f "$NEW_CIB" property set "${force[@]}" "${set[@]}"; fi
 }
 
-# Edits a CIB file. When a running cluster is updated, it does so even in a dry run, whose preview needs the file.
+# Runs a command that edits a CIB file. A dry run skips it, unless the file is needed to preview a cluster update.
 edit_cib_file() { if [[ $changing == yes ]]; then "$@"; else run "$@"; fi; } # COMMAND...
 
 # Turns off check_link_status, with which newer releases of IPaddr2 fail a VIP whose link is down. Only the plan's own
@@ -122,7 +122,7 @@ check_new_configuration() { # PREVIOUS-CONFIGURATION
   write_state_file pushed "$(compute_plan_checksum)"
 }
 
-# Removes the rest of an earlier plan, such as one that an interrupted rollback.sh has left in the cluster.
+# Finishes removing a previous plan's resources from the CIB, for example after an interrupted rollback.sh.
 finish_plan_removal() {
   if [[ -e $WORK_DIR/pushed && $(<"$WORK_DIR/pushed") != "$(compute_plan_checksum)" ]] && in_maintenance; then
     write_state_file removing-plan

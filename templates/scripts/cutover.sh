@@ -47,7 +47,7 @@ hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
     write_state_file cutover-begun
     copy_state_files_to_nodes
   fi
-  # The groups are pinned and refreshed before Keepalived stops. That is slow, and Keepalived can still fail over.
+  # Pinning and refreshing the resource groups is slow, so it is done while Keepalived runs and can still fail over.
   pin_groups "${moving_groups[@]}"
   # The refresh makes Pacemaker forget that it found the VIPs running. The pinning constraints prevent a new probe.
   for group in "${moving_groups[@]}"; do run crm_resource --refresh --resource "$group"; done
@@ -71,8 +71,8 @@ hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
   run_functions "${hooks[when_managed]}"
 }
 
-# Pins each group to its active node and disables its probes, so that Pacemaker runs a start although the VIPs are up.
-# The agents accept that. The start is needed because only then does Pacemaker record the parameters for a later stop.
+# Pins each resource group to its active node and disables probes, so that Pacemaker starts VIPs that are already up.
+# The agents accept such a start. Without it, Pacemaker would not record the parameters that it needs for a later stop.
 pin_groups() { # GROUP...
   local group id owner constraints=
   for group in "$@"; do
@@ -107,12 +107,12 @@ remove_cutover_constraints() {
   wait_until_idle
 }
 
-# Simulates what Pacemaker will do once the groups are unpinned and managed. Exits at a move, unless --accept-moves.
+# Simulates the end of the cutover. Exits if Pacemaker would then move a resource, unless --accept-moves is given.
 check_predicted_moves() { # ERROR-MESSAGE...
   local copy=$scratch/prediction.xml moves found
   cibadmin --query >"$copy"
   CIB_file=$copy cibadmin --delete-all --force --xpath '//rsc_location[starts-with(@id,"kp-cutover-")]'
-  # No check runs in maintenance mode, so any check results (kp_* attributes) are left from an earlier migration.
+  # Health checks do not run in maintenance mode, so their kp_* node attributes are stale and are left out.
   if in_maintenance; then
     CIB_file=$copy cibadmin --delete-all --force --xpath "//transient_attributes//nvpair[starts-with(@name,'kp_')]"
   fi
@@ -173,9 +173,9 @@ mask_keepalived() {
   run on_nodes "${nodes[*]}" systemctl mask "$KEEPALIVED_UNIT" || true
 }
 
-# Removes stale copies of VIPs that a plan has added: those that Pacemaker now runs on another node or interface, and
-# those that it no longer has. A VIP that Pacemaker should run but runs nowhere is kept. With `in-place`, a VIP that has
-# yet to start on another node is kept too.
+# Removes a VIP from the nodes and interfaces where Pacemaker does not run it, if a kp2pcm plan has put it there. A VIP
+# of the current plan that Pacemaker runs nowhere is kept. With `in-place`, a VIP is removed only from wrong interfaces
+# of the node on which it runs.
 remove_leftover_vips() { # [in-place]
   local resource node place left runs
   collect_node_facts

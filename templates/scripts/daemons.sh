@@ -1,6 +1,5 @@
-# Daemons that Keepalived's scripts have started are in Keepalived's control group, and would be killed with it.
-
-# Moves daemons out of Keepalived's control group before SIGSTOP. node_signal_unit moves newer ones before SIGKILL.
+# Moves daemons that Keepalived's scripts have started out of its control group, or they would be killed with it. This
+# runs before SIGSTOP. node_signal_unit repeats it before SIGKILL, for daemons that have started since.
 move_daemons_out_of_keepalived_cgroup() {
   run on_nodes "${nodes[*]}" node_detach_daemons "$KEEPALIVED_UNIT" ||
     die "The cutover would kill daemons that Keepalived's scripts have started. Keepalived has not been touched."
@@ -19,7 +18,7 @@ node_list_keepalived_descendants() { # UNIT
       if [[ $state == Z* || /proc/$pid/exe -ef /proc/${main#*=}/exe ]]; then continue; fi
       if [[ -p $(tail -z -n 1 "/proc/$pid/cmdline" 2>/dev/null | tr -d '\0') ]]; then continue; fi
       kind=daemon
-      # Keepalived also adopts orphaned daemons. Unlike those, a script leads a process group but not a session.
+      # Keepalived is the parent of its scripts and of orphaned daemons. A script leads a process group but no session.
       if [[ /proc/$parent/exe -ef /proc/${main#*=}/exe && $leader == "$pid" && $session != "$pid" ]]; then kind=script; fi
       echo "$kind $pid $seconds $name"
     done
@@ -32,7 +31,7 @@ node_detach_daemons() { # UNIT [resume]
   for attempt in {1..30}; do
     mapfile -t pids < <(node_list_keepalived_descendants "$1" | awk '$1 == "daemon" { print $2 }')
     if ((${#pids[@]} == 0)); then return 0; fi
-    # Checks start short-lived commands all the time, so only a process that the previous attempt also saw counts.
+    # Track scripts keep starting short-lived commands. The loop ends if no process is left from the last attempt.
     if ((attempt > 5)) && ! grep -qxF "$previous" < <(printf '%s\n' "${pids[@]}"); then return 0; fi
     previous=$(printf '%s\n' "${pids[@]}")
     busctl call org.freedesktop.systemd1 /org/freedesktop/systemd1 org.freedesktop.systemd1.Manager \

@@ -1,15 +1,15 @@
 # This part serves only clusters that were migrated by releases before 0.3.0, or by plain scripts. They have one state
 # directory for each plan. A first migration calls none of these functions.
 
-# Describes an old release's state directory, unless it is retired. Its modification time serves as its serial number.
+# Prints `legacy`, then `MTIME DIRECTORY PLAN` for an old release's state files, unless their rollback.sh is disabled.
 node_describe_legacy_state() { # DIRECTORY
   echo legacy
   if grep -qs '^0\{64\} ' "$1/backup/SHA256SUMS"; then return 0; fi
   find "$1" -maxdepth 1 \( -name pushed -o -name made-cluster -o -name planned.xml \) -printf "%T@ $1 ${1##*/}\n"
 }
 
-# Disables the rollback.sh of an earlier release. MESSAGE is added to the backup's checksums as a missing file, so that
-# script prints it and stops. Without MESSAGE, the old state files are removed and only the backup stays.
+# Disables the rollback.sh of an earlier release: MESSAGE is listed as a file in the backup's checksums, so that the old
+# script fails its verification and prints MESSAGE. Without MESSAGE, deletes the old state files but not the backup.
 node_retire_legacy_state() { # WORK-DIRECTORY [MESSAGE]
   local directory sums
   for directory in $(node_list_plan_directories "$1"); do
@@ -35,7 +35,7 @@ convert_legacy_state() {
   fi
 }
 
-# Old scripts do not record --agents. It was `fast` if the CIB has kp2pcm's agents and no ethmonitor, else `standard`.
+# Guesses the --agents value of an old migration: `fast` if the CIB has kp2pcm's agents and no ethmonitor resource.
 guess_legacy_profile() { # CIB-FILE
   if grep -qs 'provider="kp2pcm"' "$1" && ! grep -q '"ethmonitor_' "$1"; then echo fast; else echo standard; fi
 }

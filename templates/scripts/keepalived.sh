@@ -88,7 +88,7 @@ run_synchronized_on_nodes() { # TIMES "NODE..." FUNCTION ARGUMENT...
       break
     fi
     echo go >&8
-    # After the first round Keepalived is suspended, and a node resumes it after 3 s. The timeout must be shorter.
+    # Each node resumes its suspended Keepalived after 3 s without a reply, so later rounds must time out sooner.
     patience=2
   done
   exec 7>&- 8>&-

@@ -117,8 +117,8 @@ enter_maintenance_for_rollback() {
   if [[ -n $control_node && -n $own_resources ]]; then
     if [[ $dry_run == no ]] && ! in_maintenance; then
       strays=any
-      # Keepalived will move the VIPs back to their preferred nodes. If Pacemaker can migrate them without downtime,
-      # manual moves are cleared so that it does that first.
+      # Keepalived would move the VIPs back to their preferred nodes, with downtime. If Pacemaker can live-migrate them,
+      # the constraints of manual moves are cleared, so that Pacemaker moves the VIPs there first.
       if on_node "$control_node" cibadmin --query --xpath '//nvpair[@name="allow-migrate"]' >/dev/null 2>&1; then
         clear_manual_moves
       fi
@@ -174,7 +174,7 @@ keep_stop_or_destroy_cluster() {
           run on_nodes "${reachable_nodes[*]}" systemctl stop pacemaker.service corosync.service
       fi
       run on_nodes "${reachable_nodes[*]}" pcs cluster disable
-      # If the plan is partly removed, `holding-still` stays. It tells migrate.sh that kp2pcm set maintenance mode.
+      # The state file holding-still records that kp2pcm set maintenance mode. It stays if the plan is half removed.
       if [[ -n $own_resources && ! -e $WORK_DIR/removing-plan ]]; then remove_state_files holding-still; fi
       say "The cluster is stopped${own_resources:+, in maintenance mode}. To migrate again, run migrate.sh."
       ;;

@@ -71,7 +71,7 @@ copy_plan_scripts_to_nodes() {
   rm -rf "$coming"
   mkdir "$coming"
   find "$scratch/scripts" -type f -exec install -t "$coming" {} +
-  # The previous plan's scripts are kept for an undo, unless their run was interrupted and left planned.xml.
+  # The previous plan's scripts are kept so that this update can be undone, unless their own run was interrupted.
   if [[ $changing == yes && -e $WORK_DIR/scripts && ! -e $WORK_DIR/planned.xml ]] &&
     ! cmp -s "$coming/migrate.sh" "$WORK_DIR/scripts/migrate.sh"; then
     rm -rf "$WORK_DIR/scripts-before"
@@ -84,7 +84,7 @@ copy_plan_scripts_to_nodes() {
   if declare -F record_node_names >/dev/null; then record_node_names; fi
   sort -u <(print_planned_vips) <(print_vips_of_earlier_plans) >"$WORK_DIR/places.new"
   mv "$WORK_DIR/places.new" "$WORK_DIR/all-places"
-  # The VIP list `places` stays empty. An old check.sh would advise deleting each VIP in it that its own plan lacks.
+  # Older check.sh scripts read `places` and would advise deleting VIPs that they do not know, so it stays empty.
   : >"$WORK_DIR/places"
   copy_state_files_to_nodes
   check_rollback_on_nodes

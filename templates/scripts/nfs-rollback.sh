@@ -1,4 +1,3 @@
-# Gives the running NFS server back to systemd and to Keepalived's scripts.
 hooks[before_return]+=' move_nfs_state_to_local_disk return_nfs_server_to_systemd'
 hooks[at_end]+=' warn_if_nfs_state_on_shared_disk'
 

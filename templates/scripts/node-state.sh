@@ -40,8 +40,8 @@ node_find_addresses() { # KEY...
 node_print_facts() { # KEEPALIVED-UNIT KEY...
   local key=none cib=/var/lib/pacemaker/cib/cib.xml
   node_find_addresses "${@:2}" | sed 's/^/address-of /'
-  # Lists the systemd units that start Keepalived as `starter`, except targets, which do so only while it is enabled.
-  # Only Pacemaker's unit is queried for the cluster, because it starts Corosync's.
+  # Prints the state of Keepalived's and Pacemaker's units, and `starter UNIT` for each unit that starts Keepalived.
+  # Targets are left out, as they start only enabled units. Corosync is left out, as Pacemaker's unit starts it.
   {
     systemctl show --property=ActiveState,UnitFileState,WantedBy,RequiredBy,BoundBy,TriggeredBy "$1"
     systemctl show --property=ActiveState,UnitFileState pacemaker.service |
@@ -76,7 +76,7 @@ runs_keepalived() { # NODE
   [[ ${facts["$1 ActiveState"]:-} == @(active|activating|reloading) ]]
 }
 
-# True if migrate.sh created the cluster: its authkey hash, or during setup its name and token, match the saved ones.
+# True if migrate.sh created the cluster, judging by the saved Corosync authkey hash (during setup: name and token).
 is_cluster_created_by_migration() {
   local noted node file=$WORK_DIR/made-cluster
   if [[ ! -e $file ]]; then file=$WORK_DIR/making-cluster; fi

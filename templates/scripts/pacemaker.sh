@@ -12,8 +12,8 @@ read_cluster_property() { # NAME
   on_node "${control_node:-$this_node}" crm_attribute --type crm_config --name "$1" --query --quiet 2>/dev/null || true
 }
 
-# crm_verify also fails on mere warnings, such as a deprecated property name. Its last line then contains `Warnings
-# found` (up to Pacemaker 2), `(with warnings)` (3.0.0) or `may need attention` (since 3.0.2).
+# True if crm_verify accepts the CIB or only warns. It also exits with an error for warnings, so its last line is
+# searched for `Warnings found` (up to Pacemaker 2), `(with warnings)` (3.0.0) or `may need attention` (since 3.0.2).
 is_cib_valid() { # --live-check, or --xml-file FILE
   complaints=$(crm_verify -V "$@" 2>&1) || [[ ${complaints##*$'\n'} == *@([Ww]arnings|need attention)* ]]
 }
@@ -62,7 +62,7 @@ node_print_cluster_status() {
     /<\/resource>/ { id = "" }
     /<node name=/ { node = value("name") }
     /<node name=/ && id != "" { print "runs " id "\t" node }
-    # Deleted resources on offline nodes are not listed, because Pacemaker probes those nodes again when they rejoin.
+    # A deleted resource that still counts as running is printed only for online nodes. A rejoining node is probed.
     /<node name=/ && id != "" && gone && online[node] { print "remembered\t" id }
     /<node name=/ && / online=/ {
       online[node] = / online="true"/

@@ -1,7 +1,7 @@
 # A placeholder is a copy of a VIP on lo, which serves clients while no node holds the VIP itself. VIPs written as
 # IP%INTERFACE get none: a link-local address does not work on lo, and a VIP that belongs on lo is already there.
 
-# Moves VIPs to lo, where they keep answering. A starting Keepalived would delete them until it becomes MASTER.
+# Moves VIPs to lo, where they keep answering. On their own interface, a starting Keepalived would delete them.
 node_move_vips_to_lo() { # KEY INTERFACE/LENGTH...
   local address addresses length interface
   mapfile -t addresses < <(printf '%s\n' "$@" | grep -v '[%/]')
@@ -24,7 +24,7 @@ node_move_vips_to_lo() { # KEY INTERFACE/LENGTH...
   done
 }
 
-# While arp_ignore is set, an interface does not answer ARP requests for an address on lo.
+# Sets an interface's arp_ignore and saves the old value. Only with 0 does it answer ARP for an address on lo.
 node_set_arp_ignore() { # VALUE INTERFACE
   local file=/proc/sys/net/ipv4/conf/$2/arp_ignore
   if [[ $(<"$file") == "$1" ]]; then return 0; fi

@@ -15,9 +15,10 @@ declare -A plan=([watched]='' [properties]='' [other_ids]='' [debian]='' [fedora
   [notified_units]='' [balancers]='' [balanced_by]='')
 # parameter_of maps `ID NAME[@NODE]` to a resource parameter. leaving maps a VIP to the vmac or ipvlan that it leaves.
 declare -A parameter_of=() leaving=()
-# In order: all resource IDs, the plan's VIPs, their groups, VIPs that only earlier plans had, each IP[%INTERFACE].
+# These arrays hold the IDs of all planned resources, the IDs of the VIPs, the resource groups of the VIPs, the VIPs
+# that only previous plans had, and each VIP's address as IP[%INTERFACE].
 planned_ids=() resources=() moving_groups=() former_vips=() vip_keys=()
-# What the plan needs on the nodes. READ_AS is its Keepalived release, and the range of releases with the same parser.
+# The plan's requirements on the nodes. READ_AS has the assumed Keepalived version and the range that parses alike.
 READ_AS=() needed_files=() requirements=() secrets=()
 
 declare_keepalived_release() { READ_AS=("$1" "$3" "${5:-}"); } # RELEASE from RELEASE [before RELEASE]
@@ -138,7 +139,7 @@ read_vips_of_all_plans() {
   done < <(print_planned_vips && print_vips_of_earlier_plans)
 }
 
-# Prints the VIPs of earlier plans from `all-places`. That file is stale once any rollback.sh has removed `places`.
+# Prints the VIPs of previous plans. A rollback deletes the state file `places`, after which nothing is printed.
 print_vips_of_earlier_plans() {
   { cat "$WORK_DIR/places" && cat "$WORK_DIR/all-places"; } 2>/dev/null || true
 }

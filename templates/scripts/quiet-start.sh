@@ -77,7 +77,7 @@ node_list_included_files() { # DEPTH FILE...
   done
 }
 
-# Bind-mounts copies without notify lines over Keepalived's files. A timer or a reboot undoes this if rollback.sh dies.
+# Bind-mounts copies without notify lines over Keepalived's files. If rollback.sh dies, a timer or reboot unmounts them.
 node_hide_notify_scripts() { # UNIT SECONDS
   local files file count=0 directory=/run/kp2pcm-quiet-start keyword='notify(_master|_backup|_fault)?\s'
   local line="^\s*(@\S+\s+)?$keyword"
@@ -86,7 +86,7 @@ node_hide_notify_scripts() { # UNIT SECONDS
   files=$(node_list_included_files 0 "${file:-/etc/keepalived/keepalived.conf}" | sort -u) || return 1
   if [[ -z $files ]]; then return 1; fi
   mapfile -t files <<<"$files"
-  # A notify line that cannot be removed cancels this: notify_backup without notify_master would leave a service down.
+  # Gives up unless every notify line can be removed: notify_backup without notify_master would leave a service down.
   if grep -E "^[^#!]*\b$keyword" < <(grep -hvE "$line" "${files[@]}") >/dev/null; then return 1; fi
   install -d -m 700 "$directory"
   printf '%s\n' "${files[@]}" >"$directory/files"

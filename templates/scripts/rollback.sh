@@ -57,7 +57,7 @@ check_keepalived() {
   fi
 }
 
-# Runs keepalived --config-test. A message is fatal if it is new since the backup and would cost an instance its VIPs.
+# Runs keepalived --config-test. An error that is new since the backup is fatal if an instance would lose its VIPs.
 node_check_keepalived() { # UNIT BACKUP ADDRESS...
   local state
   state=$(systemctl show --property=LoadState "$1")
@@ -109,7 +109,7 @@ start_keepalived_on_active_nodes() {
   fi
 }
 
-# wait_for_keepalived_vips lists here the VIPs that are not on exactly one node, and fails if there are any.
+# The VIPs that are down or active on several nodes. wait_for_keepalived_vips sets this variable.
 missing_vips=
 
 wait_for_keepalived_vips() { # RESOURCE...

@@ -17,7 +17,8 @@ node_mark_route() { # FAMILY DESTINATION WORD...
   fi
 }
 
-# Sets protocol 18 on routes that pass from the agent Route to ip-route. Otherwise they would stay behind at a move.
+# Sets Keepalived's route protocol, 18, on routes whose resource changes from the agent Route to ip-route. Otherwise
+# ip-route would leave them behind when the VIPs move.
 hand_routes_to_ip_route_agent() {
   local id name value
   for id in "${planned_ids[@]}"; do

@@ -100,7 +100,7 @@ quote_words() {
   printf '%s' "${words[*]}"
 }
 
-# Logs and runs a command that changes something. A dry run only prints it. Its output must contain no secret.
+# Logs and runs a command that changes something. A dry run only prints it. The command must not print secrets.
 run() {
   log_description_and_run "$(quote_words "$@")" "$@"
 }

@@ -39,7 +39,7 @@ escape_xml() { # TEXT
   sed 's/&/\&amp;/g; s/</\&lt;/g; s/"/\&quot;/g' <<<"$1"
 }
 
-# Fills the secrets into a copy of a CIB file. In a command line, every user could read them.
+# Writes the secrets into a copy of a CIB file. They are not passed as arguments, which every user could see with ps.
 insert_secrets() { # FROM TO
   local text at word secret
   check_secrets

@@ -1,6 +1,5 @@
 # This part handles the services that the cluster runs. Only the cluster may start and stop their systemd units.
 
-# Prints the systemd units that the cluster runs on a node, one per line.
 list_cluster_units() { # NODE
   local id unit around
   for id in "${planned_ids[@]}"; do

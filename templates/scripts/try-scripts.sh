@@ -99,7 +99,6 @@ node_script_tests_if_keepalived_runs() {
     grep -E "$query.*$name|${name}status\b|/(keepalived|vrrp)\.pid\b" >/dev/null
 }
 
-# Prints why the kernel refuses to execute a file, or nothing.
 node_explain_exec_error() { # FILE
   local line interpreter
   line=$(head -c 256 "$1" | tr -d '\0' | sed -n 1p)
@@ -123,7 +122,7 @@ node_check_needed_files() {
   done
 }
 
-# Checks that a file is accessible to its user with only that user's group, which is how Keepalived runs a script.
+# Checks that USER can execute or read a file without supplementary groups, which is how Keepalived runs a script.
 node_check_file() { # USER GROUP run|read|look FILE
   local reason user=${1:-root} sign=-x file=$4
   if [[ -z $1 ]] && id -u keepalived_script >/dev/null 2>&1; then user=keepalived_script; fi

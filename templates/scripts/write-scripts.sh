@@ -8,7 +8,7 @@ print_shared_script_header() { # N
   awk -v last="$1" '/^CLUSTER_NAME=/ && ++seen == last { exit } /^# Written by kp2pcm /, 0' "$0"
 }
 
-# Prints the named sections of this script. The last matching heading counts, since embedded files may hold any line.
+# Prints the named sections of this script. An embedded file may repeat a section heading, so the last match is used.
 print_script_sections() { # NAME...
   local name
   for name in "$@"; do

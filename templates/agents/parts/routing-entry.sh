@@ -4,8 +4,8 @@
 # - `add_or_delete_route_or_rule add|del WORD ...`, which calls ip;
 # - `list_entries [WORD ...]`, which prints all or the matching entries, one per line, without volatile fields.
 #
-# The state file holds the lines that ip has listed in addition since the agent added its route or rule. The agent
-# therefore never claims or removes a route or rule that another program has added.
+# The state file holds the lines that appeared in the output of ip when the agent added its route or rule. The agent
+# treats only those lines as its own, so it never removes a route or rule that another program has added.
 #
 # If the kernel rejects the route or rule, the start fails and writes `absent` to the state file. Monitors then report
 # no failure. With `op start on-fail=ignore`, the rest of the resource group still runs, as it did in Keepalived. The
