@@ -9,8 +9,7 @@ declare -A links_of=() # Maps each node to its `addr=` arguments for pcs.
 
 assume_no_cluster() { cluster[state]=none; }
 
-# Fills the array `cluster` with the nodes' existing cluster. Two kinds of cluster count as absent if they have no
-# resources: Debian's default cluster, and a cluster whose creation by migrate.sh was interrupted.
+# Finds the nodes' cluster. Debian's default cluster and a half-created one count as absent if they have no resources.
 find_cluster() {
   local node name
   collect_node_facts

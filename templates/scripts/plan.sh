@@ -15,8 +15,7 @@ declare -A plan=([watched]='' [properties]='' [other_ids]='' [debian]='' [fedora
   [notified_units]='' [balancers]='' [balanced_by]='')
 # parameter_of maps `ID NAME[@NODE]` to a resource parameter. leaving maps a VIP to the vmac or ipvlan that it leaves.
 declare -A parameter_of=() leaving=()
-# These arrays hold the IDs of all planned resources, the IDs of the VIPs, the resource groups of the VIPs, the VIPs
-# that only previous plans had, and each VIP's address as IP[%INTERFACE].
+# These arrays list all resource IDs, the VIPs, their resource groups, VIPs of previous plans only, and IP[%INTERFACE].
 planned_ids=() resources=() moving_groups=() former_vips=() vip_keys=()
 # The plan's requirements on the nodes. READ_AS has the assumed Keepalived version and the range that parses alike.
 READ_AS=() needed_files=() requirements=() secrets=()
