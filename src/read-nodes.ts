@@ -11,8 +11,11 @@ import { commandContainsPassword } from './keepalived/secrets.ts';
 import { guessServicesCheckedByScripts } from './keepalived/services/script-services.ts';
 import { findChecksOfServicesStoppedByNotify } from './keepalived/services/stopped-checks.ts';
 import { readMountsAndNfsExports } from './keepalived/services/storage-commands.ts';
-import { findScriptsActingOnKeepalived, type ReadScript } from './keepalived/tracking/keepalived-calls.ts';
-import { understand } from './keepalived/understand.ts';
+import {
+  findScriptsThatStartStopOrTestKeepalived,
+  type ReadScript,
+} from './keepalived/tracking/keepalived-calls.ts';
+import { interpretKeepalivedConf } from './keepalived/understand.ts';
 import {
   mergeRedundantMessages,
   reportConditionsMatchingNoNode,
@@ -38,7 +41,7 @@ export function readNodeConfigurations({ nodes, files, options }: TranslateInput
     if (other) return { name, path, text, unread: [other], diagnostics: [] };
     const ast = parse(text.logical);
     const file = path === '-' ? '<stdin>' : path;
-    const { value, ...understood } = understand(
+    const { value, ...understood } = interpretKeepalivedConf(
       ast.value,
       name,
       file,
@@ -48,7 +51,7 @@ export function readNodeConfigurations({ nodes, files, options }: TranslateInput
     const read = createScriptReader(node, files);
     const configuration: NodeConfiguration = {
       ...value,
-      actingScripts: findScriptsActingOnKeepalived(value, read),
+      actingScripts: findScriptsThatStartStopOrTestKeepalived(value, read),
       stoppedChecks: findChecksOfServicesStoppedByNotify(value, read),
       scriptServices: guessServicesCheckedByScripts(value, read),
       storage: readMountsAndNfsExports(value, read),
@@ -144,13 +147,13 @@ function limitWarningsAndNotes(diagnostics: readonly Diagnostic[]): readonly Dia
 }
 
 /** Drops the suggested correction from a message if the corrected line would reveal a password in a command. */
-function dropSuggestionWithPassword(diagnostic: Diagnostic): Diagnostic {
+function dropSuggestionThatRevealsPassword(diagnostic: Diagnostic): Diagnostic {
   const { suggestion, ...others } = diagnostic;
   return suggestion && commandContainsPassword(suggestion.text) ? others : diagnostic;
 }
 
 /** Sorts messages by source position. Drops duplicates, and messages that a more specific one supersedes. */
 export function sortAndDeduplicateDiagnostics(diagnostics: readonly Diagnostic[]): Diagnostic[] {
-  const sorted = mergeRedundantMessages(sortDiagnostics(diagnostics)).map(dropSuggestionWithPassword);
+  const sorted = mergeRedundantMessages(sortDiagnostics(diagnostics)).map(dropSuggestionThatRevealsPassword);
   return [...new Map(sorted.map((diagnostic) => [JSON.stringify(diagnostic), diagnostic])).values()];
 }

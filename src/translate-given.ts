@@ -133,9 +133,9 @@ function isFileIntact(
 function addCauseOfMissingInstance(translation: Translation, [first]: readonly NodeInput[]): Translation {
   if (!first) return translation;
   const mistake = findMalformedVrrpInstanceLine(first.path, translation);
-  const detail = explainMissingInstance(first.path, translation);
+  const detail = describeWhyFileHasNoVrrpInstance(first.path, translation);
   const addCause = (error: Diagnostic) =>
-    mistake ? mergeErrorWithCausingWarning(error, mistake) : { ...error, ...(detail && { detail }) };
+    mistake ? mergeNoInstanceErrorWithItsCause(error, mistake) : { ...error, ...(detail && { detail }) };
   const diagnostics = translation.diagnostics
     .filter((reported) => reported !== mistake)
     .map((reported) =>
@@ -166,7 +166,7 @@ function findMalformedVrrpInstanceLine(
  * Merges the error "no vrrp_instance" with the warning that explains it, such as one about a malformed vrrp_instance
  * line. The resulting error begins with the text of the warning.
  */
-function mergeErrorWithCausingWarning(error: Diagnostic, mistake: Diagnostic): Diagnostic {
+function mergeNoInstanceErrorWithItsCause(error: Diagnostic, mistake: Diagnostic): Diagnostic {
   const detail = [mistake.detail, `${error.summary}.`].filter((text) => text !== undefined).join(' ');
   return { ...mistake, code: error.code, severity: error.severity, detail };
 }
@@ -175,7 +175,10 @@ function mergeErrorWithCausingWarning(error: Diagnostic, mistake: Diagnostic): D
  * Explains why a keepalived.conf has no vrrp_instance, for example because the file is empty. Returns undefined if the
  * file has other blocks, since the omission may then be intended.
  */
-function explainMissingInstance(path: string, { sources, diagnostics }: Translation): string | undefined {
+function describeWhyFileHasNoVrrpInstance(
+  path: string,
+  { sources, diagnostics }: Translation,
+): string | undefined {
   if (findMissingIncludes(path, diagnostics).length > 0) return 'Its included files were not found.';
   const lines = sources.find(({ name }) => name === path)?.lines ?? [];
   const comment = lines.findIndex((line) => /^\s*[#!].*\bvrrp_instance\s/.test(line));
@@ -192,12 +195,12 @@ function reportNodeWithoutInstance({ name, path }: NodeInput, translation: Trans
   const remedy = lost[0]?.help ?? 'fetch the file again';
   const error = report(useFindings.idleNode, {
     summary: `${path} has no vrrp_instance, so ${name} could never hold a VIP`,
-    detail: explainMissingInstance(path, translation),
+    detail: describeWhyFileHasNoVrrpInstance(path, translation),
     notes: lost.map(({ summary, at }) => ({ text: summary, ...(at && { at }) })),
     help: `${remedy}; if ${name} is not meant to hold VIPs, add --bystander ${name}`,
   });
   const mistake = findMalformedVrrpInstanceLine(path, translation);
-  return mistake ? mergeErrorWithCausingWarning(error, mistake) : error;
+  return mistake ? mergeNoInstanceErrorWithItsCause(error, mistake) : error;
 }
 
 /** Reports node names that are not valid or that are used twice. */

@@ -126,7 +126,7 @@ export function suggestKeyword(word: string, table: DirectiveTable, release?: Re
   const meant = getOwnProperty(misprintedKeywords, word);
   if (meant !== undefined && lookUpKeyword(table, meant, release)) return meant;
   const known = table.filter((spec) => release === undefined || isSupportedByRelease(release, spec));
-  return findNearestKeyword(word, known)?.keyword;
+  return findMostSimilarKeyword(word, known)?.keyword;
 }
 
 let everywhere: readonly PlacedKeyword[] | undefined;
@@ -146,7 +146,7 @@ export function findBlocksWithKeyword(word: string, release?: Release) {
     );
   const homes = blocksWithKeyword(word);
   if (homes.length > 0) return homes;
-  const near = findNearestKeyword(
+  const near = findMostSimilarKeyword(
     word,
     known.map(({ spec }) => spec),
   );
@@ -171,7 +171,10 @@ export function findSimilarName(word: string, names: readonly string[]): string 
   return best && best.distance < (second?.distance ?? limit + 1) ? best.name : undefined;
 }
 
-function findNearestKeyword(word: string, candidates: readonly DirectiveSpec[]): DirectiveSpec | undefined {
+function findMostSimilarKeyword(
+  word: string,
+  candidates: readonly DirectiveSpec[],
+): DirectiveSpec | undefined {
   const folded = normaliseCaseAndDashes(word);
   let best: DirectiveSpec | undefined;
   let bestDistance = folded.length <= 3 ? 2 : 3;
@@ -247,7 +250,10 @@ export function describeEffectOfMissingValue({ args, minArgs }: DirectiveSpec): 
 }
 
 /** Describes which releases of Keepalived support a keyword. */
-export function describeSupportingReleases({ since, until }: Pick<DirectiveSpec, 'since' | 'until'>): string {
+export function describeReleasesWithKeyword({
+  since,
+  until,
+}: Pick<DirectiveSpec, 'since' | 'until'>): string {
   const from = since.startsWith('<=')
     ? `${since.slice(2)} or before`
     : since.startsWith('>')

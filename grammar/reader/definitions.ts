@@ -70,7 +70,7 @@ export function expandDefinitions(line: MappedText, scope: DefinitionScope): Sub
     const replacement = resolveDefinition(name, match[2] ?? '', scope, at, diagnostics);
     if (replacement === undefined || (replacement.length > 1 && end !== current.text.length)) {
       if (replacement === undefined && match[1] !== undefined)
-        diagnostics.push(reportUndefinedDefinition(match[0], at));
+        diagnostics.push(reportUndefinedDollarName(match[0], at));
       searchFrom = end;
       continue;
     }
@@ -188,7 +188,7 @@ function reportLineTooLarge(limit: string, at: Span): Diagnostic {
   });
 }
 
-function reportUndefinedDefinition(use: string, at: Span): Diagnostic {
+function reportUndefinedDollarName(use: string, at: Span): Diagnostic {
   return report(readerFindings.undefinedDefinition, {
     summary: `${use} is not defined at this point`,
     detail: 'Keepalived does not replace the name. Outside quotes, it reads the braces as a block.',
@@ -254,7 +254,7 @@ function expandNumberSequence(parameters: string, hexadecimal: boolean): Round[]
 
 function expandLstValues(parameters: string): Round[] | string {
   const items = splitLstParameters(parameters);
-  const [names, ...values] = items?.map(splitBracedGroup) ?? [];
+  const [names, ...values] = items?.map(splitLstTupleIntoValues) ?? [];
   if (!names || values.length === 0) return 'names and values must follow, with commas between them';
   const rounds: Round[] = [];
   for (const members of values) {
@@ -283,7 +283,7 @@ function splitLstParameters(parameters: string): string[] | undefined {
   }
 }
 
-function splitBracedGroup(item: string): string[] {
+function splitLstTupleIntoValues(item: string): string[] {
   const inner = /^\{(.*)\}$/s.exec(item)?.[1];
   return inner === undefined ? [item] : inner.split(',').map((member) => member.trim());
 }
@@ -310,14 +310,14 @@ export function expandBraces(pattern: string): string[] {
   const open = [pattern];
   while (open.length > 0 && open.length + done.length <= bracesLimit) {
     const next = open.shift() ?? '';
-    const group = findFirstBraceGroup(next);
+    const group = findFirstBraceAlternatives(next);
     if (!group) done.push(next);
     else open.unshift(...group.alternatives.map((part) => group.before + part + group.after));
   }
   return done;
 }
 
-function findFirstBraceGroup(
+function findFirstBraceAlternatives(
   text: string,
 ): { before: string; alternatives: string[]; after: string } | undefined {
   for (let start = text.indexOf('{'); start >= 0; start = text.indexOf('{', start + 1)) {

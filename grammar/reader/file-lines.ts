@@ -168,7 +168,7 @@ export function createLineCursor(name: string, content: FileContent & { kind: 't
         line++;
       }
       const { text: unread, column } = rest;
-      const taken = countCharactersThatFit(unread, bytes);
+      const taken = countCharactersWithinByteLimit(unread, bytes);
       rest = taken < unread.length ? { text: unread.slice(taken), column: column + taken } : undefined;
       const [piece = '', afterNul] = unread.slice(0, taken).split('\0', 2);
       const isDropped =
@@ -181,7 +181,7 @@ export function createLineCursor(name: string, content: FileContent & { kind: 't
 }
 
 /** Returns how many characters of a line fit into a buffer of `most` bytes. */
-export function countCharactersThatFit(text: string, most: number): number {
+export function countCharactersWithinByteLimit(text: string, most: number): number {
   // A UTF-16 code unit needs at most three bytes in UTF-8, so a short line fits without counting.
   if (text.length * 3 <= limits.lineBytes) return text.length;
   let bytes = 0;

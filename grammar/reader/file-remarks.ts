@@ -1,13 +1,17 @@
 import { type Diagnostic, report, type Span } from '../source/diagnostic.ts';
 import type { FileContent } from '../source/file-tree.ts';
 import type { Release } from '../source/release.ts';
-import { countCharactersThatFit, getLineBufferSize, releaseDropsOverlongOrNulLines } from './file-lines.ts';
+import {
+  countCharactersWithinByteLimit,
+  getLineBufferSize,
+  releaseDropsOverlongOrNulLines,
+} from './file-lines.ts';
 import { readerFindings } from './findings.ts';
 
 type Text = FileContent & { kind: 'text' };
 
 /** Checks a whole file for a wrong encoding, a byte order mark, an overlong line and NUL bytes. */
-export function checkFileContent(name: string, content: Text, release: Release): Diagnostic[] {
+export function checkEncodingAndLineLengths(name: string, content: Text, release: Release): Diagnostic[] {
   const { text } = content;
   const remarks = content.encoding === 'latin1' ? [reportNonUtf8Bytes(name, content)] : [];
   if (text.startsWith('\uFEFF')) {
@@ -87,7 +91,7 @@ function findFirstLongLine(text: string, bytes: number): number | undefined {
   for (let start = 0; start < text.length; ) {
     const feed = text.indexOf('\n', start);
     const end = feed < 0 ? text.length : feed;
-    if (countCharactersThatFit(text.slice(start, end), bytes) < end - start) return start;
+    if (countCharactersWithinByteLimit(text.slice(start, end), bytes) < end - start) return start;
     start = end + 1;
   }
   return undefined;

@@ -70,7 +70,7 @@ function globToRegExp(segment: string): RegExp {
   for (const [sign, quoted, negation, set] of segment.matchAll(signs)) {
     if (sign === '*') parts.push('');
     else if (sign === '?') parts.push(`${parts.pop()}.`);
-    else if (set === undefined) parts.push(parts.pop() + escapeCharacter(quoted ?? sign));
+    else if (set === undefined) parts.push(parts.pop() + escapeCharacterForRegExp(quoted ?? sign));
     else parts.push(`${parts.pop()}[${negation && '^'}${convertCharacterSetToRegExp(set)}]`);
   }
   const [first = '', ...others] = parts;
@@ -89,11 +89,11 @@ const classes: Readonly<Record<string, string>> = {
 function convertCharacterSetToRegExp(set: string): string {
   return set.replace(/\[:([a-z]+):\]|(.)-(.)|(.)/gsu, (_, name, from, to, single) => {
     if (name !== undefined) return getOwnProperty(classes, name) ?? '';
-    if (single !== undefined) return escapeCharacter(single);
-    return from <= to ? `${escapeCharacter(from)}-${escapeCharacter(to)}` : '';
+    if (single !== undefined) return escapeCharacterForRegExp(single);
+    return from <= to ? `${escapeCharacterForRegExp(from)}-${escapeCharacterForRegExp(to)}` : '';
   });
 }
 
-function escapeCharacter(character: string): string {
+function escapeCharacterForRegExp(character: string): string {
   return `\\u{${character.codePointAt(0)?.toString(16)}}`;
 }

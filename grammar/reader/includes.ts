@@ -14,7 +14,7 @@ import {
   releaseSupportsSyntax,
   reportUnsupportedSyntax,
 } from './file-lines.ts';
-import { checkFileContent } from './file-remarks.ts';
+import { checkEncodingAndLineLengths } from './file-remarks.ts';
 import { readerFindings } from './findings.ts';
 import { limits } from './logical-text.ts';
 import { getParentDirectory, mapNodePathToLocalCopy, resolvePath } from './paths.ts';
@@ -85,7 +85,7 @@ export function openMainFile(
     );
   const elsewhere =
     content.link === undefined ? [] : [reportFileReadFromLocalMachine(content.link, undefined, name)];
-  const diagnostics = [...elsewhere, ...checkFileContent(name, content, release)];
+  const diagnostics = [...elsewhere, ...checkEncodingAndLineLengths(name, content, release)];
   return { value: createLineCursor(name, content, release), diagnostics };
 }
 
@@ -143,7 +143,7 @@ export function openInclude(request: IncludeRequest): Reported<readonly FileCurs
   const diagnostics: Diagnostic[] = [];
   const lack = wildcard ? classifyGlobFailure(glob, paths, files) : undefined;
   if (lack && (paths.length === 0 || isFatalIncludeProblem(keyword, lack)))
-    diagnostics.push(reportNoMatchingFile(keyword, pattern, lack, at));
+    diagnostics.push(reportIncludeMatchesNoFile(keyword, pattern, lack, at));
   if (isElsewhere && paths.some((found) => files.read(found).kind !== 'missing'))
     diagnostics.push(reportFileReadFromLocalMachine(pattern, at));
   if (glob !== path) diagnostics.push(reportUnsupportedSyntax(release, 'includeBraces', at));
@@ -158,7 +158,7 @@ export function openInclude(request: IncludeRequest): Reported<readonly FileCurs
       cursors.push(createLineCursor(found, content, release));
       if (content.link !== undefined)
         diagnostics.push(reportFileReadFromLocalMachine(content.link, at, found));
-      diagnostics.push(...checkFileContent(found, content, release));
+      diagnostics.push(...checkEncodingAndLineLengths(found, content, release));
     } else diagnostics.push(reportUnreadableInclude(keyword, found, content, at));
   }
   return { value: diagnostics.some(({ severity }) => severity === 'error') ? [] : cursors, diagnostics };
@@ -201,11 +201,16 @@ function isFatalIncludeProblem(keyword: string, kind: Unreadable | GlobFailure):
   return (getOwnProperty<RegExp>(letters, kind) ?? /[rmwba]$/).test(keyword);
 }
 
-function reportNoMatchingFile(keyword: string, pattern: string, lack: GlobFailure, at: Span): Diagnostic {
+function reportIncludeMatchesNoFile(
+  keyword: string,
+  pattern: string,
+  lack: GlobFailure,
+  at: Span,
+): Diagnostic {
   const isStrict = isFatalIncludeProblem(keyword, lack);
   const isPart = isStrict && lack === 'alternative';
   const summary = isPart ? `an alternative of ${pattern} does not exist` : `no file matches ${pattern}`;
-  if (isStrict) return reportStrictIncludeFailure(keyword, summary, at);
+  if (isStrict) return reportIncludeThatStopsKeepalived(keyword, summary, at);
   const detail =
     lack === 'no-match'
       ? 'Keepalived continues without logging it.'
@@ -213,7 +218,7 @@ function reportNoMatchingFile(keyword: string, pattern: string, lack: GlobFailur
   return report(readerFindings.includeMatchesNothing, { summary, detail, at, help: copyTheTree });
 }
 
-function reportStrictIncludeFailure(keyword: string, summary: string, at: Span): Diagnostic {
+function reportIncludeThatStopsKeepalived(keyword: string, summary: string, at: Span): Diagnostic {
   const detail = `${keyword} makes Keepalived exit.`;
   return report(readerFindings.strictIncludeFails, { summary, detail, at });
 }
@@ -235,7 +240,8 @@ function reportUnreadableInclude(keyword: string, path: string, content: Unread,
   const summary = `the included file ${path} ${describeUnreadableFile(content)}`;
   const help = suggestFixForUnreadableFile(content);
   if (help !== undefined) return report(readerFindings.includeForbidden, { summary, at, help });
-  if (isFatalIncludeProblem(keyword, content.kind)) return reportStrictIncludeFailure(keyword, summary, at);
+  if (isFatalIncludeProblem(keyword, content.kind))
+    return reportIncludeThatStopsKeepalived(keyword, summary, at);
   return report(readerFindings.includeNotRead, {
     summary,
     detail:
@@ -284,7 +290,7 @@ export function includedFiles(files: FileTree, paths: readonly string[]): Readon
  * copy contains the included lines, and in this case also the include line, which the children process again.
  * Measured with 2.2.4, 2.2.7 and 2.2.8. Release 2.1.5 makes no copy and reads the file once.
  */
-export function readsInlineIncludeTwice(release: Release): boolean {
+export function releaseReadsMidLineIncludeTwice(release: Release): boolean {
   return isReleaseAtLeast(release, '2.2.0') && !isReleaseAtLeast(release, '2.3.0');
 }
 
@@ -307,7 +313,7 @@ export function reportIncludeReadTwice(
 }
 
 function describeEffectOfIncludeReadTwice(release: Release): string {
-  if (readsInlineIncludeTwice(release))
+  if (releaseReadsMidLineIncludeTwice(release))
     return 'Keepalived gets every address, route and rule in the file twice.';
   if (isReleaseAtLeast(release, '2.4.0'))
     return 'From 2.3.3 on Keepalived drops the second of two equal addresses.';

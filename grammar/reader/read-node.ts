@@ -31,7 +31,7 @@ import {
   openInclude,
   openMainFile,
   type ReadRequest,
-  readsInlineIncludeTwice,
+  releaseReadsMidLineIncludeTwice,
   reportIncludeReadTwice,
   reportIncludesReadInReverseOrder,
 } from './includes.ts';
@@ -201,7 +201,11 @@ class LineReader {
         const conditional = this.applyConfigIdCondition(current);
         if (!conditional) return;
         current = conditional;
-        if (current.text === '' || this.consumeDefinition(current) || this.consumeSeqOrLstLoop(current))
+        if (
+          current.text === '' ||
+          this.tryParseAndStoreDefinition(current) ||
+          this.consumeSeqOrLstLoop(current)
+        )
           return;
       }
       if (!current.text.includes('$') || !releaseSupportsSyntax(this.release, 'definition')) break;
@@ -256,7 +260,7 @@ class LineReader {
     return undefined;
   }
 
-  private consumeDefinition(line: MappedText): boolean {
+  private tryParseAndStoreDefinition(line: MappedText): boolean {
     const definition = parseDefinition(line.text);
     if (!definition || !this.checkSyntaxSupport('definition', line)) return false;
     const { name, value } = definition;
@@ -322,7 +326,7 @@ class LineReader {
     const again = isTwice ? openFiles().value : [];
     const isQueued = this.supplies.some((supply) => 'queue' in supply && supply.queue.length > 0);
     if (included.value.length > 0 && defersIncludesUntilLoopEnds(this.release) && isQueued)
-      this.reportOnce(reportIncludesReadInReverseOrder(at));
+      this.addDiagnosticUnlessDuplicate(reportIncludesReadInReverseOrder(at));
     if (this.opened + included.value.length + again.length > limits.includedFiles)
       this.stopAtSizeLimit(
         line,
@@ -344,12 +348,15 @@ class LineReader {
     if (this.includeAsItStood || this.file?.besideCopy) return false;
     if (this.depth > 0 && readByParentOnly.has(this.rootKeyword)) return false;
     const texts = cursors.map((cursor) => cursor.text);
-    this.reportOnce(reportIncludeReadTwice(this.release, texts, at));
-    return readsInlineIncludeTwice(this.release);
+    this.addDiagnosticUnlessDuplicate(reportIncludeReadTwice(this.release, texts, at));
+    return releaseReadsMidLineIncludeTwice(this.release);
   }
 
   /** Adds a diagnostic unless it was already added. Otherwise every round of a `~SEQ` would repeat the message. */
-  private reportOnce(diagnostic: Diagnostic | undefined, key = JSON.stringify(diagnostic?.at)): void {
+  private addDiagnosticUnlessDuplicate(
+    diagnostic: Diagnostic | undefined,
+    key = JSON.stringify(diagnostic?.at),
+  ): void {
     if (!diagnostic || this.said.has(diagnostic.code + key)) return;
     this.diagnostics.push(diagnostic);
     this.said.add(diagnostic.code + key);
@@ -371,7 +378,11 @@ class LineReader {
   /** True if the release supports a syntax feature. If it does not, the first use of the feature is reported. */
   private checkSyntaxSupport(form: FormName, line: MappedText): boolean {
     const isTaken = releaseSupportsSyntax(this.release, form);
-    if (!isTaken) this.reportOnce(reportUnsupportedSyntax(this.release, form, getSourceSpan(line)), form);
+    if (!isTaken)
+      this.addDiagnosticUnlessDuplicate(
+        reportUnsupportedSyntax(this.release, form, getSourceSpan(line)),
+        form,
+      );
     return isTaken;
   }
 

@@ -41,7 +41,7 @@ export function toKeepalivedOptionValue(version: Release): string | undefined {
 
 /** True if `release` is the same as `version` or newer. */
 export function isReleaseAtLeast(release: Release, version: Release): boolean {
-  return toSortableNumber(release) >= toSortableNumber(version);
+  return releaseToSortableNumber(release) >= releaseToSortableNumber(version);
 }
 
 /**
@@ -86,7 +86,7 @@ export function findEquivalentReleases(release: Release): {
 const ordinals = new Map<Release, number>();
 
 /** Converts a release to a number that can be compared with `<` and `>`. */
-function toSortableNumber(release: Release): number {
+function releaseToSortableNumber(release: Release): number {
   const known = ordinals.get(release);
   if (known !== undefined) return known;
   const [major = 0, minor = 0, patch = 0] = release.split('.').map(Number);

@@ -148,7 +148,11 @@ function parseRecordedArguments(
  * Warns about each option that was used for the previous output directory but is not given this time. An option is
  * reported only if leaving it out changes the migration plan.
  */
-export async function reportOmittedOptions(plan: Plan, directory: string, session: TranslationRequest) {
+export async function reportOptionsDroppedSinceLastRun(
+  plan: Plan,
+  directory: string,
+  session: TranslationRequest,
+) {
   const found = parseRecordedArguments(readChecksumsHeader(directory).given ?? '');
   if ('problem' in found) return [];
   const messages: Diagnostic[] = [];
@@ -172,7 +176,7 @@ export async function reportOmittedOptions(plan: Plan, directory: string, sessio
  * Explains why an output directory is out of date: a generated file was edited, the configuration has changed, or the
  * directory was written by another version of kp2pcm.
  */
-export function explainOutdatedDirectory(
+export function reportWhyOutputIsOutdated(
   directory: string,
   output: string,
   stored: Plan | undefined,

@@ -7,7 +7,7 @@ import { renderRecursiveDiffAsMarkdown, renderRecursiveDiffAsText } from '../dif
 import { emitArtefacts } from '../emit/artefacts.ts';
 import { thisBuild } from '../emit/build-identity.ts';
 import { formatTerminalSafeJson } from '../shell/quote-text.ts';
-import { explainOutdatedDirectory } from './bundle-origin.ts';
+import { reportWhyOutputIsOutdated } from './bundle-origin.ts';
 import {
   findOutputDirectories,
   formatRelativePath,
@@ -42,7 +42,7 @@ export async function runTreeDiff(session: Session): Promise<CommandResult> {
     const after = inNew.has(directory) ? loadOutputDirectory(directory, createSessionIn(newTop)) : undefined;
     if (before && 'exitCode' in before) return before;
     if (after && 'exitCode' in after) return after;
-    const state = after && (await regenerateInMemory(directory, after, createSessionIn(newTop)));
+    const state = after && (await regenerateOutputFilesInMemory(directory, after, createSessionIn(newTop)));
     // Manual edits of generated files are reported only for NEW. Those in OLD are not part of the change under review.
     const comparison = compareDirectory({
       directory,
@@ -66,7 +66,7 @@ export async function runTreeDiff(session: Session): Promise<CommandResult> {
 }
 
 /** Regenerates the files of an output directory in memory, to detect whether the stored files are out of date. */
-async function regenerateInMemory(
+async function regenerateOutputFilesInMemory(
   directory: string,
   stored: Compared,
   session: Session,
@@ -82,6 +82,6 @@ async function regenerateInMemory(
   const { plan, input } = translated;
   const artefacts = emitArtefacts(plan, undefined, input.options.pcs);
   if (diffArtefacts(stored.artefacts, artefacts).length === 0) return {};
-  const reasons = explainOutdatedDirectory(path, directory, stored.plan, plan).map(({ summary }) => summary);
+  const reasons = reportWhyOutputIsOutdated(path, directory, stored.plan, plan).map(({ summary }) => summary);
   return { regenerated: { files: { plan, artefacts, build: thisBuild }, reasons } };
 }

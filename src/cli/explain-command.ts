@@ -20,10 +20,10 @@ export function runExplain({ words: [word] }: Session): CommandResult {
     return toCommandResult(
       catalogue.map(({ code, severity, title }) => `${code}  ${severity.padEnd(8)} ${title}\n`).join(''),
     );
-  return /^(?:KP)?\d\w*$|^KP/i.test(word) ? explainCode(word) : explainKeyword(word);
+  return /^(?:KP)?\d\w*$|^KP/i.test(word) ? showHelpForMessageCode(word) : showHelpForKeepalivedKeyword(word);
 }
 
-function explainCode(word: string): CommandResult {
+function showHelpForMessageCode(word: string): CommandResult {
   const wanted = word.toUpperCase().replace(/^(?:KP)?(?=\d{3}$)/, 'KP');
   const finding = catalogue.find(({ code }) => code === wanted);
   if (finding) {
@@ -43,7 +43,7 @@ function explainCode(word: string): CommandResult {
   });
 }
 
-function explainKeyword(word: string): CommandResult {
+function showHelpForKeepalivedKeyword(word: string): CommandResult {
   const found = findKeywords(word);
   if (found.length > 0) return toCommandResult(renderKeywordPages(found));
   const lists = findBlocksAcceptingOption(word);

@@ -39,7 +39,7 @@ function findHostsInDirectory(directory: string, cwd: string): HostFile[] {
       searched.has(name) || (!name.startsWith('.') && findKeepalivedConf(join(absolute, name)) !== undefined),
   );
   return [
-    ...findHostFiles(absolute).map((name) => ({
+    ...findKeepalivedConfigFiles(absolute).map((name) => ({
       name: deriveHostNameFromPath(join(absolute, name)),
       path: join(directory, name),
     })),
@@ -51,7 +51,7 @@ function findHostsInDirectory(directory: string, cwd: string): HostFile[] {
  * Returns all *.conf files of a directory, and any other file that contains a vrrp_instance. Backup copies such as
  * lb1.conf.bak are skipped.
  */
-function findHostFiles(directory: string): string[] {
+function findKeepalivedConfigFiles(directory: string): string[] {
   const files = (listDirectory(directory) ?? []).filter(
     (name) =>
       !name.startsWith('.') &&

@@ -83,7 +83,7 @@ export async function restoreRecordedCommand(
       help,
     });
   const [chosen, ...others] =
-    candidates.length > 1 ? await keepCandidatesSharingVipWithPlan(candidates, directory) : candidates;
+    candidates.length > 1 ? await filterWorkingDirectoriesByPlanVips(candidates, directory) : candidates;
   if (chosen && others.length === 0) return chosen;
   return failWithUsageError(useFindings.notRemembered, {
     summary: `'${shown}' was written from ${files.join(', ')}, and these files exist in ${distinct.map((cwd) => `'${formatRelativePath(session.io.cwd, cwd)}'`).join(' and in ')}`,
@@ -101,7 +101,7 @@ function listDirectoriesUpToGitRoot(directory: string): string[] {
  * Narrows down the possible working directories of a recorded command when several clusters use the same file names. A
  * candidate is kept if its configuration files share a VIP with the plan.json in the output directory.
  */
-async function keepCandidatesSharingVipWithPlan(
+async function filterWorkingDirectoriesByPlanVips(
   candidates: readonly Session[],
   directory: string,
 ): Promise<Session[]> {

@@ -168,7 +168,7 @@ const common = { 'Input:': input, 'Cluster:': cluster };
 /** The translation options that `kp2pcm survey` accepts, because they can apply to all clusters at once. */
 const surveyFlags = ['--keepalived', '--agents', '--fencing', '--manage-services'];
 
-function selectOptions(rows: OptionRows, names: readonly string[]): OptionRows {
+function pickOptionDefinitionsByName(rows: OptionRows, names: readonly string[]): OptionRows {
   return Object.fromEntries(
     Object.entries(rows).filter(([flags]) => names.includes(flags.replace(/ .*/, ''))),
   );
@@ -230,7 +230,7 @@ export const commandForms = {
     options: {
       'Options:': {
         ...createFormatOption(diffFormats),
-        ...selectOptions({ ...reading, ...cluster }, surveyFlags),
+        ...pickOptionDefinitionsByName({ ...reading, ...cluster }, surveyFlags),
       },
     },
   },

@@ -42,7 +42,7 @@ export async function runRegenerate(session: Session): Promise<CommandResult> {
   }
   return {
     exitCode: results.reduce((worst, { exitCode }) => Math.max(worst, exitCode), 0),
-    output: lines.join('') + summarizeResults(results),
+    output: lines.join('') + summarizeRegeneratedDirectories(results),
     diagnostics: results.flatMap(({ diagnostics = [] }) => diagnostics),
     sources: results.flatMap(({ sources = [] }) => sources),
   };
@@ -69,7 +69,7 @@ async function regenerateDirectory(directory: string, session: Session): Promise
   };
 }
 
-function summarizeResults(results: readonly DirectoryResult[]): string {
+function summarizeRegeneratedDirectories(results: readonly DirectoryResult[]): string {
   const counts = outcomes.flatMap((wanted) => {
     const count = results.filter(({ outcome }) => outcome === wanted).length;
     return count > 0 ? `${count} ${wanted}` : [];

@@ -42,7 +42,8 @@ export async function runSurvey(given: Session): Promise<CommandResult> {
   const clusters: SurveyedCluster[] = [];
   for (const group of groups) {
     const members = group.hosts.map(({ file }) => file);
-    const translation = group.status === 'ambiguous' ? undefined : await translateHosts(members, session);
+    const translation =
+      group.status === 'ambiguous' ? undefined : await translateConfigsOfOneCluster(members, session);
     clusters.push(
       summarizeHostGroupAsCluster(group, translation && { ...translation, command: writeCommand(members) }),
     );
@@ -61,7 +62,7 @@ async function readHostFile(file: HostFile, session: Session): Promise<SurveyedH
 }
 
 /** Translates the hosts of one cluster, with the same arguments as the kp2pcm command that the survey suggests. */
-async function translateHosts(
+async function translateConfigsOfOneCluster(
   hosts: readonly HostFile[],
   session: Session,
 ): Promise<Pick<Translation, 'plan' | 'diagnostics'>> {

@@ -19,9 +19,9 @@ import type { Plan } from '../plan/plan.ts';
 import { describeNodes, initCompanion } from '../translate.ts';
 import { type Artefact, artefactNames, targetNames } from '../translation.ts';
 import {
-  explainOutdatedDirectory,
   listArgumentsToRecord,
-  reportOmittedOptions,
+  reportOptionsDroppedSinceLastRun,
+  reportWhyOutputIsOutdated,
   restoreRecordedArguments,
 } from './bundle-origin.ts';
 import { renderOutputComparison } from './diff-command.ts';
@@ -50,8 +50,12 @@ export async function runTranslate(given: Session): Promise<CommandResult> {
     });
   const request = directory === undefined ? session : addPlanFromOutputDirectory(session, directory);
   const finish =
-    directory === undefined ? printSelectedFile : check ? checkOutputDirectory : replaceOutputDirectory;
-  const result = await runCommandOnTranslatedPlan(request, finish);
+    directory === undefined
+      ? printFileChosenByEmitOption
+      : check
+        ? checkOutputDirectory
+        : replaceOutputDirectory;
+  const result = await translateThenRunSubcommand(request, finish);
   // Hide messages that need no action from the terminal output, unless --strict or --fail-on is given. With those
   // options, any message may be the reason for the exit code.
   const { diagnostics: format = 'human', strict, failOn } = given.options;
@@ -64,7 +68,7 @@ export async function runTranslate(given: Session): Promise<CommandResult> {
  * need manual work or are unknown.
  */
 export function runCheck(session: Session): Promise<CommandResult> {
-  return runCommandOnTranslatedPlan(session, (plan) => {
+  return translateThenRunSubcommand(session, (plan) => {
     const named = (['approximate', 'manual', 'unknown'] as const).flatMap((kind) =>
       groupDirectivesByReason(plan.fates, kind).map(({ directives, moreCount }) => {
         const more = moreCount > 0 ? ` and ${moreCount} more` : '';
@@ -89,7 +93,7 @@ async function runCommandOnInputFiles(session: Session, show: typeof initCompani
 }
 
 /** Translates the input files, and passes the plan to `finish`, which produces the output. */
-async function runCommandOnTranslatedPlan(
+async function translateThenRunSubcommand(
   session: TranslationRequest,
   finish: (plan: Plan, session: TranslationRequest) => CommandResult | Promise<CommandResult>,
 ): Promise<CommandResult> {
@@ -134,7 +138,10 @@ function reportInexactTranslation(plan: Plan, said: readonly Diagnostic[]): Diag
 }
 
 /** Prints the file that --emit selects. */
-function printSelectedFile(plan: Plan, { options: { emit = 'migrate.sh', pcs } }: Session): CommandResult {
+function printFileChosenByEmitOption(
+  plan: Plan,
+  { options: { emit = 'migrate.sh', pcs } }: Session,
+): CommandResult {
   const target = targetNames.find((name) => name === emit);
   if (target) {
     const { value, diagnostics } = emitTarget(plan, target, pcs);
@@ -150,7 +157,7 @@ async function replaceOutputDirectory(plan: Plan, session: TranslationRequest): 
   const { output = '', overwrite, pcs } = options;
   const directory = resolve(io.cwd, output);
   const artefacts = emitArtefacts(plan, undefined, pcs);
-  const missed = await reportOmittedOptions(plan, directory, session);
+  const missed = await reportOptionsDroppedSinceLastRun(plan, directory, session);
   const result = writeOutputDirectory(directory, artefacts, {
     overwrite,
     given: listArgumentsToRecord(session),
@@ -239,7 +246,7 @@ function checkOutputDirectory(plan: Plan, session: Session): CommandResult {
     committed.artefacts.some((artefact) => artefact.name === name && artefact.text === text),
   );
   if (committed.artefacts.length === 0 || isOnlyMode) return result;
-  return { ...result, diagnostics: explainOutdatedDirectory(directory, output, committed.plan, plan) };
+  return { ...result, diagnostics: reportWhyOutputIsOutdated(directory, output, committed.plan, plan) };
 }
 
 /** True if Windows line endings are the only difference between the stored and the new files. */

@@ -16,7 +16,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { mayBeEditedWithoutChecksum } from '../earlier-releases/directories-without-checksums.ts';
+import { isAssumedEditedIfChecksumMissing } from '../earlier-releases/directories-without-checksums.ts';
 import { gitAttributesName, isUnmodifiedGitAttributes } from '../emit/git-attributes.ts';
 import { checksumsFile, checksumsName, computeSha256 } from '../emit/scripts.ts';
 import { planFormat } from '../plan/plan.ts';
@@ -164,10 +164,10 @@ function moveStagedFilesIntoPlace(
   try {
     for (const [copy, name] of copies) {
       former.set(copy, false);
-      preserveExistingFile(join(directory, name), join(directory, copy));
+      backUpFileByHardLinkOrCopy(join(directory, name), join(directory, copy));
     }
     for (const { name } of files) {
-      former.set(name, preserveExistingFile(join(directory, name), join(staging, `former-${name}`)));
+      former.set(name, backUpFileByHardLinkOrCopy(join(directory, name), join(staging, `former-${name}`)));
       rename(join(staging, name), join(directory, name));
     }
   } catch (error) {
@@ -194,7 +194,7 @@ function describeSystemError(error: unknown): string {
  * Keeps a hard link to a file, or a copy of it, so that the file can be replaced atomically and restored later. Returns
  * false if the file does not exist.
  */
-function preserveExistingFile(target: string, keep: string): boolean {
+function backUpFileByHardLinkOrCopy(target: string, keep: string): boolean {
   if (!lstatIfExists(target)) return false;
   try {
     linkSync(target, keep);
@@ -247,7 +247,7 @@ function findEditedFiles(directory: string, artefacts: readonly Artefact[]): Edi
     const text = readTextFile(join(directory, name));
     const checksum = checksums.get(name);
     if (text === next || computeSha256(text) === checksum) return [];
-    if (checksum === undefined) return mayBeEditedWithoutChecksum(name) ? [{ name, text }] : [];
+    if (checksum === undefined) return isAssumedEditedIfChecksumMissing(name) ? [{ name, text }] : [];
     return [{ name, text, checksum }];
   });
 }

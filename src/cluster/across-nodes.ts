@@ -26,7 +26,7 @@ import { describeEffectOfSharedSourceAddress } from './cluster-nodes.ts';
 import type { FailoverCluster, FailoverGroup, FailoverInstance, Member } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
 import { computePrioritiesWhenChecksSucceed, type HealthyPriority } from './healthy-priorities.ts';
-import { createDifferentClustersTest } from './host-groups.ts';
+import { createSeparateClustersPredicate } from './host-groups.ts';
 
 export const splitBrainIsFixed = 'The migration fixes this: Pacemaker runs the VIPs on one node only.';
 
@@ -145,7 +145,7 @@ function reportDifferentAuthentication(
 /**
  * Reports track_script entries that only some nodes have. The other nodes keep the VIPs even if their service is down.
  */
-function reportScriptsTrackedOnSomeNodesOnly({ name, members }: FailoverInstance): Diagnostic[] {
+function reportTrackScriptMismatch({ name, members }: FailoverInstance): Diagnostic[] {
   const scripts = new Set(
     members.flatMap(({ configured }) => configured.trackScripts.map((trackScript) => trackScript.name)),
   );
@@ -331,11 +331,11 @@ function reportDuplicateConfig({ of, copy }: Copy): Diagnostic {
 
 /** Reports nodes whose file seems to belong to another node, judging by the file name or by router_id. */
 function reportConfigsSwappedBetweenNodes(configurations: readonly NodeConfiguration[]): Diagnostic | [] {
-  const byFile = findConfigsNamingAnotherNode(
+  const byFile = findConfigsWithSwappedNodeNames(
     configurations,
     ({ file }) => nodeNameOfFile(file) ?? nodeNameOfDirectory(`/${file}`),
   );
-  const byRouterId = findConfigsNamingAnotherNode(configurations, ({ directives }) => {
+  const byRouterId = findConfigsWithSwappedNodeNames(configurations, ({ directives }) => {
     const line = findRouterIdDirective(directives);
     return line && getKeywordArgument(line);
   });
@@ -366,7 +366,7 @@ function findRouterIdDirective(directives: NodeConfiguration['directives']) {
  * Finds probably swapped configurations: those whose file name or router_id is the name of a different node. If several
  * configurations name the same node, they are not returned, because they are probably copies of one file.
  */
-function findConfigsNamingAnotherNode(
+function findConfigsWithSwappedNodeNames(
   configurations: readonly NodeConfiguration[],
   nameIn: (configuration: NodeConfiguration) => string | undefined,
 ) {
@@ -398,7 +398,7 @@ export function checkConsistencyAcrossNodes(cluster: FailoverCluster): Diagnosti
   const { release } = first;
   const active = configurations.filter(({ instances }) => instances.length > 0);
   const priorityOf = computePrioritiesWhenChecksSucceed(cluster);
-  const areSeparate = createDifferentClustersTest(cluster.configurations);
+  const areSeparate = createSeparateClustersPredicate(cluster.configurations);
   const ofGroups = groups.flatMap(({ name, instances, syncGroups }) => {
     const ranking = { priorityOf, hasWeight: (member: Member) => hasWeightedTrackEntry(member, syncGroups) };
     const nodes = new Set(instances.flatMap(({ members }) => members.map(({ node }) => node)));
@@ -409,18 +409,18 @@ export function checkConsistencyAcrossNodes(cluster: FailoverCluster): Diagnosti
     return instances.flatMap((instance) =>
       [
         reportIncompleteSyncGroup(name, instance, nodes),
-        reportDifferentRouterIds(instance),
+        reportDifferentVirtualRouterIds(instance),
         reportDifferentVipLists(instance, false, release),
         reportDifferentVipLists(instance, true, release),
         ...reportDifferentPrefixLengths(instance),
         reportEqualPriorities(instance, release, ranking),
         reportMisleadingMasterState(instance, ranking),
         reportDifferentAdvertIntervals(instance),
-        reportMissingInstance(instance, without),
+        reportInstanceMissingOnNodes(instance, without),
         reportDifferentInstanceNames(instance),
         reportDifferentVrrpVersions(instance),
         reportDifferentAuthentication(instance, configurations),
-        ...reportScriptsTrackedOnSomeNodesOnly(instance),
+        ...reportTrackScriptMismatch(instance),
         reportIneffectiveNopreempt(instance, ranking),
       ].filter((found) => found !== undefined),
     );
@@ -455,7 +455,7 @@ function reportIncompleteSyncGroup(
   });
 }
 
-function reportDifferentRouterIds({ name, members }: FailoverInstance) {
+function reportDifferentVirtualRouterIds({ name, members }: FailoverInstance) {
   const ids = new Set(members.map(({ configured }) => configured.virtualRouterId.value));
   if (ids.size < 2) return undefined;
   return report(clusterFindings.routerIdsDiffer, {
@@ -631,7 +631,7 @@ function reportDifferentAdvertIntervals({ name, members }: FailoverInstance): Di
   });
 }
 
-function reportMissingInstance(
+function reportInstanceMissingOnNodes(
   { name, members }: FailoverInstance,
   without: readonly string[],
 ): Diagnostic | undefined {

@@ -56,11 +56,14 @@ function addPlaceholderPeerNodes(
     .map((name, index): ClusterNode => ({ name, named: false, addresses: others[index] ?? [] }));
   return {
     value: [...given.map((node) => ({ ...node, addresses: own })), ...assumed],
-    diagnostics: only.instances.length > 0 ? [reportUnknownPeers(only, assumed)] : [],
+    diagnostics: only.instances.length > 0 ? [reportMissingPeerConfigs(only, assumed)] : [],
   };
 }
 
-function reportUnknownPeers(configuration: NodeConfiguration, assumed: readonly ClusterNode[]): Diagnostic {
+function reportMissingPeerConfigs(
+  configuration: NodeConfiguration,
+  assumed: readonly ClusterNode[],
+): Diagnostic {
   const master = configuration.instances.some(({ state }) => state.value === 'MASTER');
   const [first] = configuration.instances;
   const names = assumed.map(({ name }) => name).join(', ');
@@ -106,7 +109,7 @@ type Link = readonly (IpAddress | undefined)[];
 function rankCorosyncLinks(instances: readonly FailoverInstance[], nodes: readonly string[]): Link[] {
   const candidates = instances
     .map((instance) => ({
-      row: listSourceAddresses(nodes, instance),
+      row: listAdvertSourceAddressPerNode(nodes, instance),
       nic: instance.members[0]?.configured.interface.value,
     }))
     .filter(({ row }) => row.every((address) => address !== undefined));
@@ -141,7 +144,7 @@ function chooseCorosyncLinks(rows: readonly Link[], nodes: number): string[][] {
  * Returns the address from which each node sends the adverts of an instance, or undefined for a node without that
  * instance. The nodes exchange adverts, so these addresses are on the same network.
  */
-function listSourceAddresses(nodes: readonly string[], { members }: FailoverInstance): Link {
+function listAdvertSourceAddressPerNode(nodes: readonly string[], { members }: FailoverInstance): Link {
   return nodes.map((name) => {
     const member = members.find(({ node }) => node === name);
     return (

@@ -11,11 +11,11 @@ import {
   type ElectionGroup,
   type ElectionMember,
   listEffectiveTrackedObjects,
-  mapTrackedObjects,
   settle,
   startsAsMaster,
   type TrackedKind,
   type TrackedObject,
+  transformTrackLists,
   usualConditions,
   yieldsWhenBothHavePriority255,
 } from '../keepalived/election.ts';
@@ -127,23 +127,21 @@ function buildElectionCandidatesOfNode(group: FailoverGroup, electing: ElectingN
     ...[...tied].flatMap(([syncGroup, some]) => {
       if (!syncGroup) return [];
       const { countsMemberWeights, directive } = syncGroup;
-      const tracked = listTrackedObjects(syncGroup, definitions);
+      const tracked = resolveTrackEntriesToChecks(syncGroup, definitions);
       const from = [directive.directive.span];
       const entries = { tracked, countsMemberWeights: countsMemberWeights.value, from };
       return { node, members: buildMembers(some), syncGroup: entries };
     }),
     ...(tied.get(undefined) ?? []).map((instance) => ({ node, members: buildMembers([instance]) })),
   ];
-  return contenders.map((contender) =>
-    markChecksOfServicesStoppedByNotify(contender, electing.stoppedChecks),
-  );
+  return contenders.map((contender) => flagChecksWhoseServiceNotifyStops(contender, electing.stoppedChecks));
 }
 
 /**
  * Finds the tracked checks that test a service which a notify script stops, and records that script in their `stopped`
  * field. If several notify scripts stop the service, one from the check's own instance or sync group is preferred.
  */
-function markChecksOfServicesStoppedByNotify(
+function flagChecksWhoseServiceNotifyStops(
   contender: Contender,
   stoppedChecks: readonly StoppedCheck[],
 ): Contender {
@@ -187,7 +185,7 @@ function buildInstanceElectionSettings(
   // An entry for the instance's own interface is kept, because Keepalived up to 1.4 applies its weight as well.
   const isWatched = ({ kind, name }: TrackedObject) =>
     kind === 'interface' && name !== vrrp.interface.value && watched.some((other) => other.name === name);
-  const entries = listTrackedObjects(vrrp, definitions).filter((entry) => !isWatched(entry));
+  const entries = resolveTrackEntriesToChecks(vrrp, definitions).filter((entry) => !isWatched(entry));
   return {
     instance,
     priority: priority.value,
@@ -212,7 +210,7 @@ function buildInstanceElectionSettings(
 }
 
 /** Returns the track_* entries of an instance or sync group, each combined with the block that defines the check. */
-function listTrackedObjects(source: TrackLists, definitions: Definitions): TrackedObject[] {
+function resolveTrackEntriesToChecks(source: TrackLists, definitions: Definitions): TrackedObject[] {
   const lists: Readonly<Record<TrackedKind, readonly TrackEntry[]>> = {
     script: source.trackScripts,
     interface: source.trackInterfaces,
@@ -347,13 +345,13 @@ function reportIneffectiveCheck(group: ElectionGroup, index: number, object: Tra
   const enough = describeWeightNeededForFailover(group, index, object);
   return report(clusterFindings.checkMovesNothing, {
     summary: `${keywords[kind]} ${name} never moves ${group.name} away from ${node}`,
-    detail: `The VIPs stay on that node when the check fails: ${explainWhyCheckCausesNoFailover(group, index, object)}.`,
+    detail: `The VIPs stay on that node when the check fails: ${describeWhyCheckCausesNoFailover(group, index, object)}.`,
     at: from[0],
     help: `to cause a failover, give the check ${enough}weight 0; with weight 0, a node releases the VIPs while the check fails`,
   });
 }
 
-function explainWhyCheckCausesNoFailover(
+function describeWhyCheckCausesNoFailover(
   { contenders }: ElectionGroup,
   index: number,
   object: TrackedObject,
@@ -378,7 +376,7 @@ function describeWeightNeededForFailover(group: ElectionGroup, index: number, ob
   const failed = after(usualConditions, { kind: 'fails', node, object });
   const isEnough = (weight: number) => {
     // Try the weight on all nodes that track the check, as if it were set in the block that defines the check.
-    const changed = mapTrackedObjects(group, (tracked) =>
+    const changed = transformTrackLists(group, (tracked) =>
       tracked.map((candidate) =>
         isSameTrackedObject(candidate, object) ? { ...candidate, weight } : candidate,
       ),

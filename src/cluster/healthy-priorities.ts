@@ -1,4 +1,4 @@
-import { effectivePriority, usualConditions } from '../keepalived/election.ts';
+import { computeEffectivePriority, usualConditions } from '../keepalived/election.ts';
 import { buildVrrpElectionModels } from './election-groups.ts';
 import type { FailoverCluster, Member } from './failover-cluster.ts';
 
@@ -14,7 +14,7 @@ export function computePrioritiesWhenChecksSucceed(cluster: FailoverCluster): He
     group.contenders.flatMap((contender) =>
       contender.members.map((member) => {
         const [instanceLine] = member.from;
-        return [instanceLine, effectivePriority(group, contender, member, usualConditions)] as const;
+        return [instanceLine, computeEffectivePriority(group, contender, member, usualConditions)] as const;
       }),
     ),
   );

@@ -32,7 +32,7 @@ export function groupHostsIntoClusters<T extends Host>(hosts: readonly T[]): T[]
  * the two forms a cluster with some other node. A node without any partner gives false, because it may belong to the
  * same cluster and merely have a mistyped VIP.
  */
-export function createDifferentClustersTest(
+export function createSeparateClustersPredicate(
   configurations: readonly NodeConfiguration[],
 ): (one: string, other: string) => boolean {
   const groups = groupHostsIntoClusters(configurations).filter((group) => group.length > 1);

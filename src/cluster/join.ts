@@ -15,7 +15,7 @@ import type {
   MemberOf,
 } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
-import { createDifferentClustersTest } from './host-groups.ts';
+import { createSeparateClustersPredicate } from './host-groups.ts';
 import { checkAdvertsReachAllNodes } from './unicast-peers.ts';
 
 /** Merges the configurations of all nodes into one model of the cluster, and reports where the nodes disagree. */
@@ -117,7 +117,7 @@ type Members = MemberOf<VrrpInstance>[];
  * differ, another function reports that mistake.
  */
 function matchInstancesAcrossNodes(configurations: readonly NodeConfiguration[]): FailoverInstance[] {
-  const areSeparate = createDifferentClustersTest(configurations);
+  const areSeparate = createSeparateClustersPredicate(configurations);
   const drafts = new Set<Members>();
   const index = new Map<string, Set<Members>>();
   for (const [place, { node, instances }] of configurations.entries()) {
@@ -140,7 +140,7 @@ function matchInstancesAcrossNodes(configurations: readonly NodeConfiguration[])
     const entries = mergeVipsAcrossNodes(members);
     const addresses = entries.filter((entry) => !isAddressRejectedByKernel(entry.first));
     const unassignable = entries.filter((entry) => isAddressRejectedByKernel(entry.first));
-    return { name: chooseInstanceName(members), virtualRouterId, members, addresses, unassignable };
+    return { name: chooseMostCommonInstanceName(members), virtualRouterId, members, addresses, unassignable };
   });
 }
 
@@ -177,7 +177,7 @@ function findMatchingInstance(
 }
 
 /** Returns the name that most nodes use for an instance. A tie is broken alphabetically. */
-function chooseInstanceName(members: Members): string {
+function chooseMostCommonInstanceName(members: Members): string {
   const named = [...groupByKey(members, ({ configured }) => configured.name)];
   const [[name] = ['']] = named.sort(
     ([a, some], [b, more]) => more.length - some.length || compareText(a, b),

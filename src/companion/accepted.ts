@@ -12,13 +12,13 @@ export function downgradeAcceptedWarnings(
   accepted: readonly AcceptedMessage[],
 ): Diagnostic[] {
   const noted = diagnostics.map((diagnostic): Diagnostic => {
-    const entry = accepted.find((candidate) => matchesWarning(candidate, diagnostic));
+    const entry = accepted.find((candidate) => acceptedEntryMatchesWarning(candidate, diagnostic));
     if (!entry) return diagnostic;
     const note = { text: `accepted: ${entry.reason}`, at: entry.message.at };
     return { ...diagnostic, severity: 'note', notes: [...diagnostic.notes, note] };
   });
   const idle = accepted.filter(
-    (entry) => !diagnostics.some((diagnostic) => matchesWarning(entry, diagnostic)),
+    (entry) => !diagnostics.some((diagnostic) => acceptedEntryMatchesWarning(entry, diagnostic)),
   );
   return [...noted, ...idle.map(reportUnmatchedAcceptedWarning)];
 }
@@ -28,10 +28,10 @@ export function isAcceptedWarning(
   diagnostic: Diagnostic,
   accepted: readonly AcceptedMessage[] = [],
 ): boolean {
-  return accepted.some((entry) => matchesWarning(entry, diagnostic));
+  return accepted.some((entry) => acceptedEntryMatchesWarning(entry, diagnostic));
 }
 
-function matchesWarning(
+function acceptedEntryMatchesWarning(
   { message, about = '' }: AcceptedMessage,
   { code, severity, summary }: Diagnostic,
 ): boolean {

@@ -2,26 +2,26 @@ import type { Span } from '../../grammar/source/diagnostic.ts';
 import { type FenceKind, fenceKinds } from './choices.ts';
 import { parameters } from './parameters.ts';
 import {
-  acceptItemOrList,
-  chooseShapeByYamlType,
-  defineEnumShape,
-  defineFixedKeyMappingShape,
-  defineFreeKeyMappingShape,
-  defineListShape,
-  defineNameToObjectMappingShape,
-  defineStringShape,
+  addSourcePositionToValidator,
+  chooseValidatorByYamlType,
+  convertValidatorResult,
+  createEnumValidator,
+  createFixedKeyMappingValidator,
+  createFreeKeyMappingValidator,
+  createItemOrListValidators,
+  createListValidator,
+  createNamedObjectsValidator,
+  createStringValidator,
+  defineOptionalYamlKey,
+  defineOptionalYamlListKey,
+  defineRequiredYamlKey,
   type Located,
+  nameValidatorInJsonSchema,
   nodeName,
-  optionalField,
-  optionalListField,
   type Read,
-  requiredField,
   resourceName,
   type Shape,
   time,
-  withResultConverter,
-  withSchemaName,
-  withSourcePosition,
 } from './shape.ts';
 
 export type CompanionFencing =
@@ -54,41 +54,50 @@ export interface FenceLevels {
  * Validates the name by which a fencing device knows a node. The name must not contain spaces, semicolons or colons,
  * because Pacemaker splits pcmk_host_map at these characters.
  */
-const plug = defineStringShape({
+const plug = createStringValidator({
   takes: 'a name without spaces, `;`, `:` and `\\`',
   pattern: /^[^\s;:\\]+$/,
   numbers: true,
 });
 
-const fencedNodes = chooseShapeByYamlType<readonly FencedNode[]>({
-  ...acceptItemOrList(
-    withResultConverter(withSourcePosition(defineStringShape(nodeName)), (node): FencedNode => ({ node })),
+const fencedNodes = chooseValidatorByYamlType<readonly FencedNode[]>({
+  ...createItemOrListValidators(
+    convertValidatorResult(
+      addSourcePositionToValidator(createStringValidator(nodeName)),
+      (node): FencedNode => ({ node }),
+    ),
   ),
-  mapping: defineFreeKeyMappingShape(nodeName, plug, (node, name) => ({ node, plug: name })),
+  mapping: createFreeKeyMappingValidator(nodeName, plug, (node, name) => ({ node, plug: name })),
 });
 
-const device = defineFixedKeyMappingShape(
+const device = createFixedKeyMappingValidator(
   {
-    kind: optionalField(defineEnumShape(Object.keys(fenceKinds) as FenceKind[]), 'A common kind of device.'),
-    agent: optionalField(
-      withSourcePosition(
-        defineStringShape({ takes: 'the name of a fence agent', pattern: /^[A-Za-z0-9_][A-Za-z0-9_/:-]*$/ }),
+    kind: defineOptionalYamlKey(
+      createEnumValidator(Object.keys(fenceKinds) as FenceKind[]),
+      'A common kind of device.',
+    ),
+    agent: defineOptionalYamlKey(
+      addSourcePositionToValidator(
+        createStringValidator({
+          takes: 'the name of a fence agent',
+          pattern: /^[A-Za-z0-9_][A-Za-z0-9_/:-]*$/,
+        }),
       ),
       'The name of any other fence agent, such as `fence_apc_snmp`.',
     ),
-    nodes: requiredField(
+    nodes: defineRequiredYamlKey(
       fencedNodes,
       'The node or list of nodes that the device can fence. If the device uses other names, such as plug numbers or VM names, map each node to its name on the device.',
     ),
-    parameters: optionalListField(
+    parameters: defineOptionalYamlListKey(
       parameters,
       "The agent's parameters. Give a password as a reference to a secret.",
     ),
-    delay: optionalField(
-      withSourcePosition(time),
+    delay: defineOptionalYamlKey(
+      addSourcePositionToValidator(time),
       'How long this device waits before it fences. If two nodes lose contact, the node whose device has the delay keeps running.',
     ),
-    monitor: optionalField(
+    monitor: defineOptionalYamlKey(
       time,
       'How often the cluster checks whether the device responds. The default is 60s.',
     ),
@@ -96,31 +105,39 @@ const device = defineFixedKeyMappingShape(
   { oneOf: [['kind', 'agent']] },
 );
 
-const level = chooseShapeByYamlType(acceptItemOrList(withSourcePosition(defineStringShape(resourceName))));
+const level = chooseValidatorByYamlType(
+  createItemOrListValidators(addSourcePositionToValidator(createStringValidator(resourceName))),
+);
 
-const levels = defineFreeKeyMappingShape(
+const levels = createFreeKeyMappingValidator(
   nodeName,
-  defineListShape(level),
+  createListValidator(level),
   (node, all): FenceLevels => ({ node, levels: all }),
 );
 
-const settings = defineFixedKeyMappingShape({
-  devices: requiredField(
-    defineNameToObjectMappingShape(resourceName, withSchemaName('device', 'A fencing device', device)),
+const settings = createFixedKeyMappingValidator({
+  devices: defineRequiredYamlKey(
+    createNamedObjectsValidator(
+      resourceName,
+      nameValidatorInJsonSchema('device', 'A fencing device', device),
+    ),
     'The fencing devices. Each key is a name of your choice.',
   ),
-  levels: optionalListField(
+  levels: defineOptionalYamlListKey(
     levels,
     'The devices to try for each node, in order. All devices in a nested list must succeed.',
   ),
 });
 
 /** The schema of the `fencing` key of kp2pcm.yaml, which is either `none` or a mapping with the fencing devices. */
-export const fencing: Shape<CompanionFencing> = chooseShapeByYamlType<CompanionFencing>({
-  scalar: withResultConverter(defineEnumShape(['none']), (_, { at }) => ({ kind: 'none', at })),
-  mapping: withResultConverter(withSchemaName('fencing', 'Fencing', settings), (read, { at }) => ({
-    kind: 'devices',
-    at,
-    ...read,
-  })),
+export const fencing: Shape<CompanionFencing> = chooseValidatorByYamlType<CompanionFencing>({
+  scalar: convertValidatorResult(createEnumValidator(['none']), (_, { at }) => ({ kind: 'none', at })),
+  mapping: convertValidatorResult(
+    nameValidatorInJsonSchema('fencing', 'Fencing', settings),
+    (read, { at }) => ({
+      kind: 'devices',
+      at,
+      ...read,
+    }),
+  ),
 });

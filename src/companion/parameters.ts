@@ -2,17 +2,17 @@ import type { Span } from '../../grammar/source/diagnostic.ts';
 import { companionFindings } from './findings.ts';
 import {
   anyText,
-  chooseShapeByYamlType,
-  defineFixedKeyMappingShape,
-  defineFreeKeyMappingShape,
-  defineStringShape,
+  chooseValidatorByYamlType,
+  convertValidatorResult,
+  createFixedKeyMappingValidator,
+  createFreeKeyMappingValidator,
+  createStringValidator,
+  defineOptionalYamlKey,
   type Located,
-  optionalField,
+  nameValidatorInJsonSchema,
   parameterName,
   path,
   type Shape,
-  withResultConverter,
-  withSchemaName,
 } from './shape.ts';
 
 export interface Parameter {
@@ -37,18 +37,18 @@ export type SecretReference =
 export const secretName =
   /^(?!.*(?:script|file|path)$).*(?:[Pp]ass(?:w|phrase|$|_)|[Pp]wd|[Ss]ecret|(?:^|_)[Tt]oken$|[Aa]pi_?[Kk]ey|private_key|^community$)/;
 
-const secretReference: Shape<SecretReference> = withSchemaName(
+const secretReference: Shape<SecretReference> = nameValidatorInJsonSchema(
   'secretReference',
   'A reference to a secret',
-  withResultConverter(
-    defineFixedKeyMappingShape(
+  convertValidatorResult(
+    createFixedKeyMappingValidator(
       {
-        file: optionalField(
+        file: defineOptionalYamlKey(
           path,
           'A file on the node where you run the script. Its first line is the secret.',
         ),
-        environment: optionalField(
-          defineStringShape({ takes: 'the name of a variable', pattern: /^[A-Za-z_][A-Za-z0-9_]*$/ }),
+        environment: defineOptionalYamlKey(
+          createStringValidator({ takes: 'the name of a variable', pattern: /^[A-Za-z_][A-Za-z0-9_]*$/ }),
           'An environment variable that contains the secret when you run the script.',
         ),
       },
@@ -83,11 +83,11 @@ function toAgentParameter({ value: name, at }: Located<string>, value: Value): P
   return { name, value, at };
 }
 
-const textOrReference = chooseShapeByYamlType<Value>({ scalar: anyText, mapping: secretReference });
+const textOrReference = chooseValidatorByYamlType<Value>({ scalar: anyText, mapping: secretReference });
 const secrets = { pattern: secretName, shape: onlyReference };
 
 /** The schema of an agent's parameters. A secret must be given as the name of a file or an environment variable. */
-export const parameters = defineFreeKeyMappingShape(
+export const parameters = createFreeKeyMappingValidator(
   parameterName,
   textOrReference,
   toAgentParameter,
@@ -95,4 +95,4 @@ export const parameters = defineFreeKeyMappingShape(
 );
 
 /** The schema of a resource's meta attributes, which never hold secrets. */
-export const metaAttributes = defineFreeKeyMappingShape(parameterName, anyText, toAgentParameter);
+export const metaAttributes = createFreeKeyMappingValidator(parameterName, anyText, toAgentParameter);

@@ -1,28 +1,28 @@
 import { metaAttributes, type Parameter, parameters } from './parameters.ts';
 import {
-  acceptItemOrList,
-  chooseShapeByYamlType,
-  defineEnumShape,
-  defineFixedKeyMappingShape,
-  defineFreeKeyMappingShape,
-  defineIntegerShape,
-  defineListShape,
-  defineNameToObjectMappingShape,
-  defineStringShape,
+  addSourcePositionToValidator,
+  chooseValidatorByYamlType,
+  convertValidatorResult,
+  createEnumValidator,
+  createFixedKeyMappingValidator,
+  createFreeKeyMappingValidator,
+  createIntegerValidator,
+  createItemOrListValidators,
+  createListValidator,
+  createNamedObjectsValidator,
+  createStringValidator,
+  defineOptionalYamlKey,
+  defineOptionalYamlListKey,
+  defineRequiredYamlKey,
   instanceName,
   type Located,
   line,
-  optionalField,
-  optionalListField,
+  nameValidatorInJsonSchema,
   path,
   type Read,
-  requiredField,
   resourceName,
   type Shape,
   time,
-  withResultConverter,
-  withSchemaName,
-  withSourcePosition,
   yes,
 } from './shape.ts';
 
@@ -84,163 +84,172 @@ export interface ServiceOperation {
   readonly checkLevel?: number;
 }
 
-const filesystem = withSchemaName(
+const filesystem = nameValidatorInJsonSchema(
   'filesystem',
   'A file system',
-  defineFixedKeyMappingShape({
-    device: requiredField(line, 'The block device, or another source that mount(8) accepts.'),
-    directory: requiredField(path, 'The mount point.'),
-    type: requiredField(line, 'The type of the file system.'),
-    options: optionalField(line, 'Options of mount(8).'),
+  createFixedKeyMappingValidator({
+    device: defineRequiredYamlKey(line, 'The block device, or another source that mount(8) accepts.'),
+    directory: defineRequiredYamlKey(path, 'The mount point.'),
+    type: defineRequiredYamlKey(line, 'The type of the file system.'),
+    options: defineOptionalYamlKey(line, 'Options of mount(8).'),
   }),
 );
 
-const nfsExport = withSchemaName(
+const nfsExport = nameValidatorInJsonSchema(
   'export',
   'An export',
-  defineFixedKeyMappingShape({
-    directory: requiredField(path, 'The exported directory.'),
-    clients: requiredField(line, 'The clients that may mount it, as in exports(5): `10.0.0.0/24`, `*`.'),
-    options: optionalField(line, 'Options of exports(5).'),
-    fsid: optionalField(
-      withSourcePosition(
-        defineStringShape({ takes: 'a number or a UUID', pattern: /^[0-9A-Fa-f-]+$/, numbers: true }),
+  createFixedKeyMappingValidator({
+    directory: defineRequiredYamlKey(path, 'The exported directory.'),
+    clients: defineRequiredYamlKey(
+      line,
+      'The clients that may mount it, as in exports(5): `10.0.0.0/24`, `*`.',
+    ),
+    options: defineOptionalYamlKey(line, 'Options of exports(5).'),
+    fsid: defineOptionalYamlKey(
+      addSourcePositionToValidator(
+        createStringValidator({ takes: 'a number or a UUID', pattern: /^[0-9A-Fa-f-]+$/, numbers: true }),
       ),
       'The ID by which clients recognise the export. It is the same on all nodes. The default is a unique number, usually the position in the list.',
     ),
   }),
 );
 
-const nfs = withSchemaName(
+const nfs = nameValidatorInJsonSchema(
   'nfs',
   'An NFS server',
-  defineFixedKeyMappingShape({
-    filesystem: optionalField(
+  createFixedKeyMappingValidator({
+    filesystem: defineOptionalYamlKey(
       filesystem,
       'The file system to mount before the server starts. Omit this key if the data is on every node.',
     ),
-    state: optionalField(
+    state: defineOptionalYamlKey(
       path,
       'The directory in which the server stores the locks of its clients. The default is `nfsinfo` in the directory of the file system.',
     ),
-    exports: requiredField(defineListShape(nfsExport), 'The exports, in this order.'),
+    exports: defineRequiredYamlKey(createListValidator(nfsExport), 'The exports, in this order.'),
   }),
 );
 
-const ganesha = withSchemaName(
+const ganesha = nameValidatorInJsonSchema(
   'ganesha',
   'An NFS-Ganesha server',
-  defineFixedKeyMappingShape({
-    filesystem: optionalField(
+  createFixedKeyMappingValidator({
+    filesystem: defineOptionalYamlKey(
       filesystem,
       'The file system to mount before the VIPs start. Omit this key if the data is on every node.',
     ),
-    state: optionalField(
+    state: defineOptionalYamlKey(
       path,
       'The directory in which the server records its clients, so that they keep their locks after a failover. The default is `ganesha` in the directory of the file system.',
     ),
   }),
 );
 
-const nginx = withSchemaName(
+const nginx = nameValidatorInJsonSchema(
   'nginx',
   'An nginx server',
-  defineFixedKeyMappingShape({
-    configuration: optionalField(path, 'The configuration file. The default is /etc/nginx/nginx.conf.'),
-    status: optionalField(line, 'The URL of a status page, which is checked every 30 s.'),
-    program: optionalField(path, 'The nginx executable. The default is /usr/sbin/nginx.'),
+  createFixedKeyMappingValidator({
+    configuration: defineOptionalYamlKey(
+      path,
+      'The configuration file. The default is /etc/nginx/nginx.conf.',
+    ),
+    status: defineOptionalYamlKey(line, 'The URL of a status page, which is checked every 30 s.'),
+    program: defineOptionalYamlKey(path, 'The nginx executable. The default is /usr/sbin/nginx.'),
   }),
 );
 
-const operation = withSchemaName(
+const operation = nameValidatorInJsonSchema(
   'operation',
   'An operation',
-  defineFixedKeyMappingShape({
-    interval: optionalField(time, 'How often a monitor operation runs.'),
-    timeout: optionalField(time, 'How long the operation may take.'),
-    'on-fail': optionalField(
-      defineEnumShape(['ignore', 'block', 'stop', 'restart', 'standby', 'fence']),
+  createFixedKeyMappingValidator({
+    interval: defineOptionalYamlKey(time, 'How often a monitor operation runs.'),
+    timeout: defineOptionalYamlKey(time, 'How long the operation may take.'),
+    'on-fail': defineOptionalYamlKey(
+      createEnumValidator(['ignore', 'block', 'stop', 'restart', 'standby', 'fence']),
       'What the cluster does if the operation fails.',
     ),
-    'check-level': optionalField(
-      defineIntegerShape(0, 100),
+    'check-level': defineOptionalYamlKey(
+      createIntegerValidator(0, 100),
       'How thorough the monitor is (OCF_CHECK_LEVEL), if the agent has several levels.',
     ),
   }),
 );
 
 const defineOperationSchema = (name: ServiceOperation['name']): Shape<ServiceOperation> =>
-  withResultConverter(operation, ({ 'on-fail': onFail, 'check-level': checkLevel, ...times }) => ({
+  convertValidatorResult(operation, ({ 'on-fail': onFail, 'check-level': checkLevel, ...times }) => ({
     name,
     ...times,
     ...(onFail && { onFail }),
     ...(checkLevel !== undefined && { checkLevel }),
   }));
 
-const { scalar: oneMonitor, list: monitors } = acceptItemOrList(defineOperationSchema('monitor'));
+const { scalar: oneMonitor, list: monitors } = createItemOrListValidators(defineOperationSchema('monitor'));
 
 /** The schema of the `operations` key of a service in kp2pcm.yaml. */
-const operations: Shape<readonly ServiceOperation[]> = withSchemaName(
+const operations: Shape<readonly ServiceOperation[]> = nameValidatorInJsonSchema(
   'operations',
   'The operations',
-  withResultConverter(
-    defineFixedKeyMappingShape({
-      monitor: optionalListField(
-        chooseShapeByYamlType({ mapping: oneMonitor, list: monitors }),
+  convertValidatorResult(
+    createFixedKeyMappingValidator({
+      monitor: defineOptionalYamlListKey(
+        chooseValidatorByYamlType({ mapping: oneMonitor, list: monitors }),
         'One monitor operation, or a list of several with different intervals.',
       ),
-      start: optionalField(defineOperationSchema('start'), 'The start operation.'),
-      stop: optionalField(defineOperationSchema('stop'), 'The stop operation.'),
+      start: defineOptionalYamlKey(defineOperationSchema('start'), 'The start operation.'),
+      stop: defineOptionalYamlKey(defineOperationSchema('stop'), 'The stop operation.'),
     }),
     ({ monitor, start, stop }) => [...monitor, ...(start ? [start] : []), ...(stop ? [stop] : [])],
   ),
 );
 
-const instance = withSourcePosition(defineStringShape(instanceName));
-const weight = defineIntegerShape(1, 253, 'INFINITY');
-const neededAlways = withResultConverter(
+const instance = addSourcePositionToValidator(createStringValidator(instanceName));
+const weight = createIntegerValidator(1, 253, 'INFINITY');
+const neededAlways = convertValidatorResult(
   instance,
   (name): NeededBy => ({ instance: name, score: 'INFINITY' }),
 );
 
-const shape = defineFixedKeyMappingShape(
+const shape = createFixedKeyMappingValidator(
   {
-    follows: optionalField(
+    follows: defineOptionalYamlKey(
       instance,
       'The vrrp_instance or vrrp_sync_group whose VIPs the service moves with. The service becomes a member of their resource group.',
     ),
-    clone: optionalField(yes, 'The service runs on every node.'),
-    agent: optionalField(
-      withSourcePosition(
-        defineStringShape({
+    clone: defineOptionalYamlKey(yes, 'The service runs on every node.'),
+    agent: defineOptionalYamlKey(
+      addSourcePositionToValidator(
+        createStringValidator({
           takes: 'an agent such as ocf:heartbeat:apache or systemd:httpd',
           pattern: /^[A-Za-z0-9_]+:[A-Za-z0-9_.@:-]+$/,
         }),
       ),
       'The resource agent, with its class.',
     ),
-    nginx: optionalField(nginx, 'An nginx server, with the agent `ocf:heartbeat:nginx`.'),
-    filesystem: optionalField(filesystem, 'A file system that is mounted on the node that holds the VIPs.'),
-    nfs: optionalField(
+    nginx: defineOptionalYamlKey(nginx, 'An nginx server, with the agent `ocf:heartbeat:nginx`.'),
+    filesystem: defineOptionalYamlKey(
+      filesystem,
+      'A file system that is mounted on the node that holds the VIPs.',
+    ),
+    nfs: defineOptionalYamlKey(
       nfs,
       'A kernel NFS server. The file system, the server and the exports start before the VIPs.',
     ),
-    ganesha: optionalField(
+    ganesha: defineOptionalYamlKey(
       ganesha,
       'An NFS-Ganesha server, which starts after the VIPs and stops before them. Its exports are defined in /etc/ganesha/ganesha.conf.',
     ),
-    start: optionalField(
-      defineEnumShape(['before', 'after']),
+    start: defineOptionalYamlKey(
+      createEnumValidator(['before', 'after']),
       'Whether the service starts before or after the VIPs. The default is `before` for a file system and `after` for other services.',
     ),
-    after: optionalListField(
-      chooseShapeByYamlType(acceptItemOrList(instance)),
+    after: defineOptionalYamlListKey(
+      chooseValidatorByYamlType(createItemOrListValidators(instance)),
       'Clones and instances that start before this clone if they start at the same time.',
     ),
-    'needed-by': optionalListField(
-      chooseShapeByYamlType({
-        ...acceptItemOrList(neededAlways),
-        mapping: defineFreeKeyMappingShape(
+    'needed-by': defineOptionalYamlListKey(
+      chooseValidatorByYamlType({
+        ...createItemOrListValidators(neededAlways),
+        mapping: createFreeKeyMappingValidator(
           instanceName,
           weight,
           (name, score): NeededBy => ({ instance: name, score }),
@@ -248,12 +257,12 @@ const shape = defineFixedKeyMappingShape(
       }),
       'Instances that may run only on nodes where this clone runs. Alternatively, map each instance to a weight, which is added to the score of every node where the clone runs.',
     ),
-    parameters: optionalListField(parameters, "The agent's parameters."),
-    operations: optionalListField(
+    parameters: defineOptionalYamlListKey(parameters, "The agent's parameters."),
+    operations: defineOptionalYamlListKey(
       operations,
       'Intervals and timeouts of the monitor, start and stop operations.',
     ),
-    meta: optionalListField(
+    meta: defineOptionalYamlListKey(
       metaAttributes,
       'Meta attributes of the resource, such as `migration-threshold` or `resource-stickiness`.',
     ),
@@ -272,7 +281,7 @@ const shape = defineFixedKeyMappingShape(
   },
 );
 
-const service = withResultConverter(shape, (read): Omit<Service, 'name'> | undefined => {
+const service = convertValidatorResult(shape, (read): Omit<Service, 'name'> | undefined => {
   const { agent, nginx: web, filesystem: disk, nfs: server, ganesha: user } = read;
   const { follows, start, after, 'needed-by': neededBy } = read;
   const what: ServiceKind | undefined =
@@ -288,7 +297,7 @@ const service = withResultConverter(shape, (read): Omit<Service, 'name'> | undef
 });
 
 /** The schema of the `services` key of kp2pcm.yaml, which maps user-chosen names to services. */
-export const services: Shape<readonly Service[]> = defineNameToObjectMappingShape(
+export const services: Shape<readonly Service[]> = createNamedObjectsValidator(
   resourceName,
-  withSchemaName('service', 'A service', service),
+  nameValidatorInJsonSchema('service', 'A service', service),
 );

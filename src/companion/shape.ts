@@ -125,15 +125,15 @@ export class Reading {
 }
 
 /** Wraps a validator so that its result includes the position of the value in kp2pcm.yaml. */
-export function withSourcePosition<T>(shape: Shape<T>): Shape<Located<T>> {
-  return withResultConverter(shape, (value, { at }) => ({ value, at }));
+export function addSourcePositionToValidator<T>(shape: Shape<T>): Shape<Located<T>> {
+  return convertValidatorResult(shape, (value, { at }) => ({ value, at }));
 }
 
 /**
  * Gives a validator a name. Its schema then becomes an entry in `$defs` of the JSON Schema, and gets its own section in
  * the documentation.
  */
-export function withSchemaName<T>(name: string, title: string, shape: Shape<T>): Shape<T> {
+export function nameValidatorInJsonSchema<T>(name: string, title: string, shape: Shape<T>): Shape<T> {
   return {
     ...shape,
     schema: { $ref: `#/$defs/${name}` },
@@ -142,7 +142,7 @@ export function withSchemaName<T>(name: string, title: string, shape: Shape<T>):
 }
 
 /** Wraps a validator so that each valid result is passed through the function `make`. */
-export function withResultConverter<T, U>(
+export function convertValidatorResult<T, U>(
   shape: Shape<T>,
   make: (read: T, value: YamlValue) => U | undefined,
 ): Shape<U> {
@@ -165,10 +165,10 @@ interface Pattern {
 }
 
 /** Returns a validator for a string that must match a pattern. */
-export function defineStringShape({ takes, pattern, numbers }: Pattern): Shape<string> {
+export function createStringValidator({ takes, pattern, numbers }: Pattern): Shape<string> {
   const written: JsonSchema = { type: 'string', pattern: pattern.source };
   const schema = numbers ? { anyOf: [written, { type: 'integer', minimum: 0 }] } : written;
-  return defineScalarShape(takes, schema, (value, reading) => {
+  return createScalarValidator(takes, schema, (value, reading) => {
     const type = detectScalarType(value);
     if (type === 'nothing') return reading.reportWrongType(value, takes);
     if (!pattern.test(value.text)) return reportInvalidValue(value, takes, reading);
@@ -185,16 +185,16 @@ export function defineStringShape({ takes, pattern, numbers }: Pattern): Shape<s
  * The validator for agent parameters, which are always strings. It accepts any non-empty YAML scalar and returns its
  * original text.
  */
-export const anyText: Shape<string> = defineScalarShape(
+export const anyText: Shape<string> = createScalarValidator(
   'a single value',
   { type: ['string', 'number', 'boolean'] },
   (value, reading) =>
     detectScalarType(value) === 'nothing' ? reading.reportWrongType(value, 'a single value') : value.text,
 );
 
-export function defineEnumShape<const T extends string>(words: readonly T[]): Shape<T> {
+export function createEnumValidator<const T extends string>(words: readonly T[]): Shape<T> {
   const takes = `one of ${words.join(', ')}`;
-  return defineScalarShape(takes, { enum: words }, (value, reading) => {
+  return createScalarValidator(takes, { enum: words }, (value, reading) => {
     const found = words.find((word) => word === value.text);
     if (found !== undefined) return found;
     if (detectScalarType(value) === 'nothing') return reading.reportWrongType(value, takes);
@@ -209,14 +209,14 @@ export function defineEnumShape<const T extends string>(words: readonly T[]): Sh
 }
 
 /** The validator for a flag that accepts only `true`. To turn the flag off, the user omits the key. */
-export const yes: Shape<true> = defineScalarShape('true', { const: true }, (value, reading) =>
+export const yes: Shape<true> = createScalarValidator('true', { const: true }, (value, reading) =>
   detectScalarType(value) === 'flag' && /^true$/i.test(value.text)
     ? true
     : reportInvalidValue(value, 'true', reading),
 );
 
 /** Returns a validator for an integer in a range. If `word` is given, such as INFINITY, that word is accepted too. */
-export function defineIntegerShape<const Word extends string = never>(
+export function createIntegerValidator<const Word extends string = never>(
   minimum: number,
   maximum: number,
   word?: Word,
@@ -224,7 +224,7 @@ export function defineIntegerShape<const Word extends string = never>(
   const number = `a whole number from ${minimum} to ${maximum}`;
   const schema = { type: 'integer', minimum, maximum };
   const takes = word === undefined ? number : `${number}, or ${word}`;
-  return defineScalarShape(
+  return createScalarValidator(
     takes,
     word === undefined ? schema : { anyOf: [{ const: word }, schema] },
     (value, reading) => {
@@ -235,7 +235,7 @@ export function defineIntegerShape<const Word extends string = never>(
   );
 }
 
-function defineScalarShape<T>(
+function createScalarValidator<T>(
   takes: string,
   schema: JsonSchema,
   read: (value: YamlScalar, reading: Reading) => T | undefined,
@@ -283,19 +283,19 @@ export const nodeName = {
 export const instanceName = { takes: 'the name of an instance', pattern: /^\S(?:[\s\S]*\S)?$/ };
 
 /** The validator for a duration in Pacemaker's units. A number without a unit means seconds. */
-export const time = defineStringShape({
+export const time = createStringValidator({
   takes: 'a time such as 10s, 500ms or 2min',
   pattern: /^\d{1,9}(?:us|ms|s|sec|m|min|h|hr)?$/,
   numbers: true,
 });
 
-export const path = defineStringShape({ takes: 'an absolute path', pattern: /^\/[^\r\n]*$/ });
+export const path = createStringValidator({ takes: 'an absolute path', pattern: /^\/[^\r\n]*$/ });
 
 /** The validator for a non-empty string without line breaks. */
-export const line = defineStringShape({ takes: 'a single line of text', pattern: /^[^\r\n]+$/ });
+export const line = createStringValidator({ takes: 'a single line of text', pattern: /^[^\r\n]+$/ });
 
 /** Returns a validator for a YAML list that has at least one item. */
-export function defineListShape<T>(item: Shape<T>): Shape<readonly T[]> {
+export function createListValidator<T>(item: Shape<T>): Shape<readonly T[]> {
   const takes = 'a list';
   return {
     takes,
@@ -323,7 +323,7 @@ export function defineListShape<T>(item: Shape<T>): Shape<readonly T[]> {
  * value, except that `special.shape` is used for keys that match `special.pattern`. The validator returns a list, whose
  * items `entryOf` builds from each key and value.
  */
-export function defineFreeKeyMappingShape<T, Entry>(
+export function createFreeKeyMappingValidator<T, Entry>(
   name: Pattern,
   shape: Shape<T>,
   entryOf: (name: Located<string>, value: T) => Entry,
@@ -364,11 +364,11 @@ export function defineFreeKeyMappingShape<T, Entry>(
  * Returns a validator for a YAML mapping from user-chosen names to objects. Each resulting object gets its key as the
  * field `name`.
  */
-export function defineNameToObjectMappingShape<T>(
+export function createNamedObjectsValidator<T>(
   name: Pattern,
   shape: Shape<T>,
 ): Shape<readonly ({ name: Located<string> } & T)[]> {
-  return defineFreeKeyMappingShape(name, shape, (key, value) => ({ name: key, ...value }));
+  return createFreeKeyMappingValidator(name, shape, (key, value) => ({ name: key, ...value }));
 }
 
 /** The definition of one predefined key of a YAML mapping, such as `cluster.name`. */
@@ -381,16 +381,19 @@ interface Field<T, Sure extends boolean = boolean> {
   readonly what: string;
 }
 
-export function requiredField<T>(shape: Shape<T>, what: string): Field<T, true> {
+export function defineRequiredYamlKey<T>(shape: Shape<T>, what: string): Field<T, true> {
   return { shape, sure: true, what };
 }
 
-export function optionalField<T>(shape: Shape<T>, what: string): Field<T, false> {
+export function defineOptionalYamlKey<T>(shape: Shape<T>, what: string): Field<T, false> {
   return { shape, sure: false, what };
 }
 
 /** Defines an optional key whose value defaults to an empty list. */
-export function optionalListField<T>(shape: Shape<readonly T[]>, what: string): Field<readonly T[], true> {
+export function defineOptionalYamlListKey<T>(
+  shape: Shape<readonly T[]>,
+  what: string,
+): Field<readonly T[], true> {
   return { shape, sure: true, otherwise: [], what };
 }
 
@@ -412,7 +415,7 @@ interface KeyRules {
 }
 
 /** Returns a validator for a YAML mapping with predefined keys, each of which has its own validator. */
-export function defineFixedKeyMappingShape<const F extends Fields>(
+export function createFixedKeyMappingValidator<const F extends Fields>(
   fields: F,
   rules: KeyRules = {},
 ): Shape<ReadFields<F>> {
@@ -501,7 +504,7 @@ function buildMappingSchema(
 /**
  * Combines several validators into one, which picks among them by the type of the YAML value: scalar, list or mapping.
  */
-export function chooseShapeByYamlType<T>(shapes: {
+export function chooseValidatorByYamlType<T>(shapes: {
   readonly scalar?: Shape<T>;
   readonly list?: Shape<T>;
   readonly mapping?: Shape<T>;
@@ -523,9 +526,9 @@ export function chooseShapeByYamlType<T>(shapes: {
  * Returns the validators for a key that takes either a single item or a list of items. Pass the result to
  * `chooseValidatorByYamlType`.
  */
-export function acceptItemOrList<T>(item: Shape<T>) {
+export function createItemOrListValidators<T>(item: Shape<T>) {
   return {
-    scalar: withResultConverter(item, (single): readonly T[] => [single]),
-    list: defineListShape(item),
+    scalar: convertValidatorResult(item, (single): readonly T[] => [single]),
+    list: createListValidator(item),
   };
 }

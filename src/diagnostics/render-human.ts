@@ -28,11 +28,11 @@ const wide: readonly (readonly [number, number])[] = [
 ];
 
 /** Returns the number of terminal columns that the text occupies. Combining marks have no width. */
-export function displayWidth(text: string): number {
-  return [...text].reduce((columns, character) => columns + characterWidth(character), 0);
+export function measureTerminalColumns(text: string): number {
+  return [...text].reduce((columns, character) => columns + measureCharacterColumns(character), 0);
 }
 
-function characterWidth(character: string): number {
+function measureCharacterColumns(character: string): number {
   const code = character.codePointAt(0) ?? 0;
   if (code < 0x300) return 1;
   if (/^[\p{Mn}\p{Me}]$/u.test(character)) return 0;
@@ -94,7 +94,7 @@ function expandTabsAndEscapeControls(line: string): string {
     const shown =
       character === '\t' ? ' '.repeat(tabStop - (columns % tabStop)) : escapeToSingleLine(character);
     drawn += shown;
-    columns += displayWidth(shown);
+    columns += measureTerminalColumns(shown);
   }
   return drawn;
 }
@@ -102,9 +102,9 @@ function expandTabsAndEscapeControls(line: string): string {
 function underlineSpan(line: string, column: number, endColumn: number): [text: string, underline: string] {
   const before = expandTabsAndEscapeControls(line.slice(0, column - 1));
   const whole = expandTabsAndEscapeControls(line);
-  const start = displayWidth(before);
+  const start = measureTerminalColumns(before);
   const end = Math.max(
-    displayWidth(expandTabsAndEscapeControls(line.slice(0, Math.max(column, endColumn - 1)))),
+    measureTerminalColumns(expandTabsAndEscapeControls(line.slice(0, Math.max(column, endColumn - 1)))),
     start + 1,
   );
   // In a long line, skip the beginning so that the marked position stays visible. An ellipsis marks the omitted text.
@@ -120,7 +120,7 @@ function dropLeadingColumns(text: string, columns: number): string {
   let offset = 0;
   for (const character of text) {
     if (passed >= columns) break;
-    passed += characterWidth(character);
+    passed += measureCharacterColumns(character);
     offset += character.length;
   }
   return ' '.repeat(Math.max(0, passed - columns)) + text.slice(offset);
@@ -130,7 +130,7 @@ function truncateToColumns(text: string, columns: number): string {
   let shown = 0;
   let offset = 0;
   for (const character of text) {
-    shown += characterWidth(character);
+    shown += measureCharacterColumns(character);
     if (shown > columns) return `${text.slice(0, offset)}…`;
     offset += character.length;
   }

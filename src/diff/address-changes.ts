@@ -8,8 +8,8 @@ import { findPreferredNode } from '../verify/placement-model.ts';
  * Returns the old plan with its resource groups renamed to their names in the new plan. Groups are matched by their
  * VIPs, as in migrate.sh, because VRRP instances can be renamed or can swap names.
  */
-export function renameGroupsAsInNewPlan(before: Plan, after: Plan): Plan {
-  const names = mapOldToNewGroupNames(before, after);
+export function renameResourceGroupsAsInNewPlan(before: Plan, after: Plan): Plan {
+  const names = mapOldToNewResourceGroupNames(before, after);
   if ([...names].every(([old, fresh]) => old === fresh)) return before;
   const naming = ['id', 'group', 'resource'];
   return JSON.parse(JSON.stringify(before), (field, value) =>
@@ -18,7 +18,7 @@ export function renameGroupsAsInNewPlan(before: Plan, after: Plan): Plan {
 }
 
 /** Maps the name of each resource group in the old plan to its name in the new plan. */
-export function mapOldToNewGroupNames(before: Plan, after: Plan): ReadonlyMap<string, string> {
+export function mapOldToNewResourceGroupNames(before: Plan, after: Plan): ReadonlyMap<string, string> {
   const later = new Set(after.instances.map(({ group }) => group));
   const holders = groupByAddress(listVips(after));
   const pairs = before.instances.flatMap(({ group: old, addresses }) => {
@@ -55,7 +55,7 @@ interface Member {
  * migrate.sh. Each VIP that changes gets a line, and one last line lists the unchanged VIPs.
  */
 export function describeVipChanges(earlier: Plan, after: Plan): string[] {
-  const before = renameGroupsAsInNewPlan(earlier, after);
+  const before = renameResourceGroupsAsInNewPlan(earlier, after);
   const [old, fresh] = [listVips(before), listVips(after)];
   const formerOnes = matchNewVipsToOldVips(fresh, old);
   const kept = new Set([...formerOnes.values()].map(({ address }) => address));
@@ -182,7 +182,7 @@ function explainVipRestart(former: Member, now: Member, node: string | undefined
     .slice(0, members.indexOf(resource) + 1)
     .filter((id) => !others.has(id))
     .map((id) => {
-      const [old, fresh] = [former, now].map(({ plan }) => getParametersOnNode(plan, id, node));
+      const [old, fresh] = [former, now].map(({ plan }) => getResourceParametersOnNode(plan, id, node));
       // A resource that manages a list of VIPs does not restart when the list changes. It only adds and removes the
       // changed VIPs.
       if (!old || !fresh || [listAgent, migratingAgent].includes(fresh['agent'] ?? '')) return undefined;
@@ -192,7 +192,11 @@ function explainVipRestart(former: Member, now: Member, node: string | undefined
     .find((why) => why !== undefined);
 }
 
-function getParametersOnNode(plan: Plan, id: string, node?: string): Primitive['attributes'] | undefined {
+function getResourceParametersOnNode(
+  plan: Plan,
+  id: string,
+  node?: string,
+): Primitive['attributes'] | undefined {
   const resource = getPlanResourceIndex(plan).primitive(id);
   const own = resource?.attributesOnNodes?.find((onNode) => onNode.node === node)?.attributes;
   return resource && { agent: resource.agent, ...resource.attributes, ...own };

@@ -5,7 +5,7 @@ import { describeNewAndFixedConfigProblems } from './fault-changes.ts';
 import type { ComparedCluster, Comparison } from './render.ts';
 import { copyNewWordingIntoOldPlan, describeRewordedManualSteps } from './rewording.ts';
 import { describeCodeChanges, isSameBuild, type WrittenFiles } from './script-changes.ts';
-import { describeNewInexactDirectives, summarizeChanges } from './summary.ts';
+import { describeNewInexactTranslations, summarizeChanges } from './summary.ts';
 
 /** The old or the new version in a `kp2pcm diff`: the generated files and, if available, the plan. */
 export interface Compared extends WrittenFiles {
@@ -44,7 +44,7 @@ export function getClusterNameAndNodes({ cluster, nodes }: Plan): ComparedCluste
 
 function describePlanChanges(before: Plan, after: Plan) {
   const changes = comparePlans(before, after);
-  const losses = describeNewInexactDirectives(before, after);
+  const losses = describeNewInexactTranslations(before, after);
   const faults = describeNewAndFixedConfigProblems(before, after);
   return {
     summary: summarizeChanges(before, after, changes),

@@ -69,52 +69,52 @@ function flattenPlan(plan: Plan) {
   const times = { 'totem token': `${tokenMs} ms`, 'expected failover': `${failoverMs} ms` };
   return {
     node: plan.nodes.map(({ name: node, addresses, variable = '' }) =>
-      createComparableElement(node, dropEmptyValues({ addresses: addresses.join(' '), variable })),
+      createPlanElementForDiff(node, dropEmptyValues({ addresses: addresses.join(' '), variable })),
     ),
     cluster: [
-      createComparableElement('settings', { name, ...times, 'quorum policy': quorumPolicy, fencing }),
+      createPlanElementForDiff('settings', { name, ...times, 'quorum policy': quorumPolicy, fencing }),
     ],
     property: plan.properties.map(({ name: property, value }) =>
-      createComparableElement(property, { value }),
+      createPlanElementForDiff(property, { value }),
     ),
     resource: plan.resources.map((resource) =>
-      createComparableElement(resource.id, flattenResource(resource)),
+      createPlanElementForDiff(resource.id, convertResourceToDiffFields(resource)),
     ),
     constraint: makeKeysUnique([
-      ...plan.constraints.map(flattenConstraint),
+      ...plan.constraints.map(convertConstraintToDiffFields),
       ...plan.colocations.map(({ resource, with: other, score }) =>
-        createComparableElement(`${resource} with ${other}`, { score: `${score}` }),
+        createPlanElementForDiff(`${resource} with ${other}`, { score: `${score}` }),
       ),
       ...(plan.followed ?? []).map(({ group, resource }) =>
-        createComparableElement(`${group} where ${resource} is promoted`, {}),
+        createPlanElementForDiff(`${group} where ${resource} is promoted`, {}),
       ),
       ...plan.orders.map(({ first, second, action, secondAction, strength, symmetrical }) => {
         const then = secondAction === undefined ? second : `${secondAction} ${second}`;
-        return createComparableElement(`${action} ${first} then ${then}`, {
+        return createPlanElementForDiff(`${action} ${first} then ${then}`, {
           strength,
           symmetrical: `${symmetrical}`,
         });
       }),
     ]),
     'fencing level': plan.fencingLevels.map(({ id, node, level, devices }) =>
-      createComparableElement(`${node}, level ${level}`, { devices: devices.join(' ') }, id),
+      createPlanElementForDiff(`${node}, level ${level}`, { devices: devices.join(' ') }, id),
     ),
     alert: plan.alerts.map(({ id, path, options, recipients }) => {
       const fields = { path, recipients: recipients.map(({ value }) => value).join(' ') };
-      return createComparableElement(id, dropEmptyValues({ ...fields, ...prefixKeys('option ', options) }));
+      return createPlanElementForDiff(id, dropEmptyValues({ ...fields, ...prefixKeys('option ', options) }));
     }),
     file: plan.files.map(({ path, mode, content, node }) =>
-      createComparableElement(node === undefined ? path : `${path} on ${node}`, { mode, content }),
+      createPlanElementForDiff(node === undefined ? path : `${path} on ${node}`, { mode, content }),
     ),
     'manual step': makeKeysUnique(
       plan.manualSteps.map(({ title, instruction, when }) =>
-        createComparableElement(title, { when, instruction }),
+        createPlanElementForDiff(title, { when, instruction }),
       ),
     ),
   };
 }
 
-function createComparableElement(name: string, fields: Item['fields'], key = name): Item {
+function createPlanElementForDiff(name: string, fields: Item['fields'], key = name): Item {
   return { key, name, fields };
 }
 
@@ -131,7 +131,7 @@ function makeKeysUnique(items: readonly Item[]): Item[] {
   });
 }
 
-function flattenResource(resource: Resource): Item['fields'] {
+function convertResourceToDiffFields(resource: Resource): Item['fields'] {
   const { kind } = resource;
   const meta = prefixKeys('meta ', resource.meta);
   if (kind === 'group') return { kind, members: resource.members.join(' '), ...meta };
@@ -148,20 +148,20 @@ function flattenResource(resource: Resource): Item['fields'] {
  * Converts a location constraint to string fields for comparison. Constraints are matched by resource and node instead
  * of by ID, because the ID that pcs generates changes with the score.
  */
-function flattenConstraint(constraint: Constraint): Item {
+function convertConstraintToDiffFields(constraint: Constraint): Item {
   const { kind, resource, node } = constraint;
-  if (kind === 'avoids') return createComparableElement(`${resource} avoids ${node}`, {});
+  if (kind === 'avoids') return createPlanElementForDiff(`${resource} avoids ${node}`, {});
   const score = kind === 'score-attribute' ? `the value of ${constraint.attribute}` : `${constraint.score}`;
-  if (kind === 'prefers') return createComparableElement(`${resource} prefers ${node}`, { score });
+  if (kind === 'prefers') return createPlanElementForDiff(`${resource} prefers ${node}`, { score });
   const there = node === undefined ? '' : ` on ${node}`;
   if (kind === 'unreported')
-    return createComparableElement(`${resource} while a check has not reported${there}`, {
+    return createPlanElementForDiff(`${resource} while a check has not reported${there}`, {
       score,
       checks: constraint.attributes.join(', '),
     });
   const name = `${resource} scored by ${constraint.attribute}${there}`;
-  if (kind === 'score-attribute') return createComparableElement(name, { score });
-  return createComparableElement(name, { score, when: `${constraint.operation} ${constraint.value}` });
+  if (kind === 'score-attribute') return createPlanElementForDiff(name, { score });
+  return createPlanElementForDiff(name, { score, when: `${constraint.operation} ${constraint.value}` });
 }
 
 function prefixKeys(prefix: string, record: Readonly<Record<string, string>>): Record<string, string> {

@@ -19,11 +19,11 @@ export function copyNewWordingIntoOldPlan(before: Plan, after: Plan): Plan {
   return {
     ...before,
     fates: [...before.fates, ...after.fates.filter((outcome) => earlierOutcomes.has(toOutcomeKey(outcome)))],
-    manualSteps: replaceOldItemsByKey(
+    manualSteps: replaceOldTextsWithRewordedOnes(
       before.manualSteps.map((item) => ({ item, key: `${item.when} ${identifyOld(item.from)}` })),
       after.manualSteps.map((item) => ({ item, key: `${item.when} ${identifyNew(item.from)}` })),
     ),
-    faults: replaceOldItemsByKey(
+    faults: replaceOldTextsWithRewordedOnes(
       (before.faults ?? []).map((item) => ({ item, key: identifyOld(item.from) })),
       (after.faults ?? []).map((item) => ({ item, key: identifyNew(item.from) })),
     ),
@@ -73,7 +73,10 @@ interface KeyedItem<T> {
  * counterpart is the item with the same key. Several items with one key are paired in order, but only if both plans
  * have equally many of them.
  */
-function replaceOldItemsByKey<T>(earlier: readonly KeyedItem<T>[], later: readonly KeyedItem<T>[]): T[] {
+function replaceOldTextsWithRewordedOnes<T>(
+  earlier: readonly KeyedItem<T>[],
+  later: readonly KeyedItem<T>[],
+): T[] {
   const earlierByKey = groupByKey(earlier, ({ key }) => key);
   const laterByKey = groupByKey(later, ({ key }) => key);
   return earlier.map((entry) => {

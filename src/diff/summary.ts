@@ -9,7 +9,7 @@ import { formatSeconds } from '../plan/failover-time.ts';
 import type { Fate, FateKind, Plan, PlanInstance, Primitive } from '../plan/plan.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { findPreferredNode, PlacementModel } from '../verify/placement-model.ts';
-import { mapOldToNewGroupNames, renameGroupsAsInNewPlan } from './address-changes.ts';
+import { mapOldToNewResourceGroupNames, renameResourceGroupsAsInNewPlan } from './address-changes.ts';
 import type { PlanChange } from './compare-plans.ts';
 
 /** Where a resource group moves when its active node fails, or when a check fails on that node. */
@@ -46,11 +46,11 @@ function simulateFailovers(plan: Plan): Failover[] {
     // Each resource group is simulated with only its own checks and constraints, so that the run time grows linearly
     // with the size of the plan.
     const part = { ...plan, resources: [...(group ? [group] : []), ...watching], constraints: own };
-    return simulateGroupFailovers({ ...part, instances: [], colocations: [] }, id, watching);
+    return simulateResourceGroupFailovers({ ...part, instances: [], colocations: [] }, id, watching);
   });
 }
 
-function simulateGroupFailovers(plan: Plan, group: string, checks: readonly Primitive[]): Failover[] {
+function simulateResourceGroupFailovers(plan: Plan, group: string, checks: readonly Primitive[]): Failover[] {
   const objects = checks.flatMap((check) => {
     const object = convertCheckResourceToTrackedObject(check);
     return object ? [{ check: check.id, object }] : [];
@@ -120,24 +120,24 @@ const mostSentences = 10;
  */
 export function summarizeChanges(before: Plan, after: Plan, changes: readonly PlanChange[]): string[] {
   if (changes.length === 0) return [];
-  const former = renameGroupsAsInNewPlan(before, after);
+  const former = renameResourceGroupsAsInNewPlan(before, after);
   const checks = describeChangedChecks(former, after);
   const [oldTime, time] = [before, after].map(({ cluster }) => formatSeconds(cluster.failoverMs));
   const failover = `If a node fails, its VIPs are up on another node after about ${time}`;
   const changed = [
     ...describeChangedFailovers(former, after),
     ...describeChangedNodes(before, after),
-    ...describeRenamedGroups(before, after),
-    ...describeChangedGroups(former, after),
+    ...describeRenamedResourceGroups(before, after),
+    ...describeChangedResourceGroups(former, after),
     ...checks,
     ...(oldTime === time ? [] : [`${failover} instead of ${oldTime}.`]),
     ...describeChangedSettings(before, after),
-    ...describeRemainingPlanChanges(before, after, changes),
+    ...describeResourceAndFileChanges(before, after, changes),
   ];
   const same = [
     ...describeNodesWithoutConfigFile(after),
     ...(checks.length === 0 ? ['The checks stay the same.'] : []),
-    ...explainPendingCheckScoreChange(before, after),
+    ...describeNoCheckResultPenaltyChange(before, after),
     ...(oldTime === time ? [`${failover}, as before.`] : []),
   ];
   const shown = [...changed, ...same].slice(0, mostSentences);
@@ -148,7 +148,7 @@ export function summarizeChanges(before: Plan, after: Plan, changes: readonly Pl
 }
 
 /** Describes new directives that are not translated exactly, each with the reason. */
-export function describeNewInexactDirectives(before: Plan, after: Plan): string[] {
+export function describeNewInexactTranslations(before: Plan, after: Plan): string[] {
   const describeOutcome = ({ path, fate, reason }: Fate) =>
     `${path} is ${fate === 'manual' ? 'a manual step' : fate}: ${reason}`;
   const known = new Set(before.fates.map(describeOutcome));
@@ -202,8 +202,8 @@ function describeNodesWithoutConfigFile({ nodes }: Plan): string[] {
   return formatSentenceAboutNames(assumed, `is assumed: ${why}`, `are assumed: ${why}`);
 }
 
-function describeRenamedGroups(before: Plan, after: Plan): string[] {
-  const names = mapOldToNewGroupNames(before, after);
+function describeRenamedResourceGroups(before: Plan, after: Plan): string[] {
+  const names = mapOldToNewResourceGroupNames(before, after);
   return before.instances.flatMap(({ group }) => {
     const fresh = names.get(group) ?? group;
     const isRenamed = fresh !== group && after.instances.some((instance) => instance.group === fresh);
@@ -212,7 +212,7 @@ function describeRenamedGroups(before: Plan, after: Plan): string[] {
 }
 
 /** Describes new resource groups, and changes to the active node, priorities or preemption of existing ones. */
-function describeChangedGroups(before: Plan, after: Plan): string[] {
+function describeChangedResourceGroups(before: Plan, after: Plan): string[] {
   const formerOnes = new Map(before.instances.map((instance) => [instance.group, instance]));
   return after.instances.flatMap((now) => {
     const former = formerOnes.get(now.group);
@@ -281,7 +281,7 @@ function describeChangedChecks(before: Plan, after: Plan): string[] {
  * penalises a node whose checks have no result yet. kp2pcm derives its score from the other scores, so the user would
  * not expect the change.
  */
-function explainPendingCheckScoreChange(before: Plan, after: Plan): string[] {
+function describeNoCheckResultPenaltyChange(before: Plan, after: Plan): string[] {
   const getUnreportedScores = ({ constraints }: Plan) =>
     new Map(
       constraints.flatMap((constraint) =>
@@ -314,7 +314,7 @@ const areas: readonly PlanChange['area'][] = ['resource', 'file', 'alert', 'fenc
 const ownPlace = ['ip', 'addresses', 'cidr_netmask', 'nic'];
 
 /** Lists the changed resources, files, alerts, fencing levels and manual steps that the rest of the summary omits. */
-function describeRemainingPlanChanges(before: Plan, after: Plan, changes: readonly PlanChange[]): string[] {
+function describeResourceAndFileChanges(before: Plan, after: Plan, changes: readonly PlanChange[]): string[] {
   const described = new Set(
     [before, after].flatMap((plan) => [
       ...buildHealthCheckTableRows(plan).flatMap(({ id }) => [id, `${id}-clone`]),

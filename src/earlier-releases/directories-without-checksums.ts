@@ -17,6 +17,6 @@ export function isOutputDirectoryWithoutChecksums(
  * True if a generated file that has no recorded checksum must be assumed to be edited. That applies to every file but
  * plan.json, which nobody edits by hand.
  */
-export function mayBeEditedWithoutChecksum(name: string): boolean {
+export function isAssumedEditedIfChecksumMissing(name: string): boolean {
   return name !== 'plan.json';
 }

@@ -15,6 +15,6 @@ export function addMissingPlanListFields<StoredPlan extends object>(plan: Stored
  * True for the resource agents that, in older kp2pcm releases, learned of changes from a background process (the
  * watcher). In the current release these agents poll instead.
  */
-export function usedWatcherInEarlierReleases(agent: string): boolean {
+export function wasEventDrivenInOlderReleases(agent: string): boolean {
   return agent === 'ocf:kp2pcm:track-file' || agent === 'ocf:kp2pcm:track-process';
 }

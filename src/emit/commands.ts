@@ -23,7 +23,7 @@ import {
   type ScriptCommand,
 } from './command-words.ts';
 import { needsPcsForceOption } from './forced-property.ts';
-import { buildConstraintsWithPromotedResource } from './target-head.ts';
+import { buildConstraintsToFollowPromotedNode } from './target-head.ts';
 
 /**
  * Computes the plan ID as a hash of what a rollback depends on: the nodes, resources, VIPs and load balancers. Changing
@@ -75,7 +75,7 @@ export function buildOrderedPcsCommands(plan: PlanBody, pcs: PcsDialect = 'porta
     ...buildPropertyCommands(plan).flatMap((command) => addHeadingToFirstCommand([command])),
     ...outermost.flatMap((resource) => {
       const primitives = listMemberPrimitives(plan, resource.id).flatMap((member) => [
-        buildResourceCreateCommand(member, canCloneInCreateCommand(resource, member)),
+        buildResourceCreateCommand(member, canPcsResourceCreateAlsoClone(resource, member)),
         ...buildPerNodeParameterCommands(member, word),
       ]);
       return addHeadingToFirstCommand(
@@ -83,7 +83,7 @@ export function buildOrderedPcsCommands(plan: PlanBody, pcs: PcsDialect = 'porta
           ...primitives,
           ...(primitives.some(({ words }) => words.at(-1) === 'clone')
             ? []
-            : buildGroupOrCloneCommands(resource)),
+            : buildResourceGroupOrCloneCommands(resource)),
           ...buildLocationCommands(locations.get(resource.id) ?? [], word, pcs),
         ],
         resource.kind === 'clone' ? byId.get(resource.of)?.origin.why : resource.origin.why,
@@ -105,7 +105,7 @@ export function buildOrderedPcsCommands(plan: PlanBody, pcs: PcsDialect = 'porta
         return buildPcsCommand(['constraint', ...words], origin);
       }),
       ...(plan.followed ?? []).flatMap((followed) =>
-        buildConstraintsWithPromotedResource(followed, plan).map((words) =>
+        buildConstraintsToFollowPromotedNode(followed, plan).map((words) =>
           buildPcsCommand(words, followed.origin),
         ),
       ),
@@ -172,12 +172,12 @@ function buildPropertyCommands({ properties }: PlanBody): ScriptCommand[] {
  * True if `pcs resource create` can clone the primitive in the same command. A clone with meta attributes needs a
  * separate command, because newer versions of pcs print a warning for the combined form.
  */
-function canCloneInCreateCommand(around: Resource, { attributesOnNodes: own }: Primitive): boolean {
+function canPcsResourceCreateAlsoClone(around: Resource, { attributesOnNodes: own }: Primitive): boolean {
   return around.kind === 'clone' && !hasNameValuePairs(around.meta) && !own;
 }
 
 /** Returns the commands that put existing primitives into a group or a clone. */
-function buildGroupOrCloneCommands(resource: Resource): ScriptCommand[] {
+function buildResourceGroupOrCloneCommands(resource: Resource): ScriptCommand[] {
   if (resource.kind === 'primitive') return [];
   const { id, kind, meta, origin } = resource;
   // Newer versions of pcs warn if the clone's options are not preceded by the keyword `meta`.

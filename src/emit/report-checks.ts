@@ -1,5 +1,5 @@
 import { getOwnProperty, groupByKey } from '../../grammar/source/grouped.ts';
-import { usedWatcherInEarlierReleases } from '../earlier-releases/stored-plans.ts';
+import { wasEventDrivenInOlderReleases } from '../earlier-releases/stored-plans.ts';
 import type { Plan, Primitive } from '../plan/plan.ts';
 
 /**
@@ -55,7 +55,7 @@ function describeCheckTiming({ agent, operations, attributes }: Primitive): stri
   const monitor = operations.find(({ name }) => name === 'monitor');
   const formatThreshold = (name: string, times = '1') => (times === '1' ? '' : `, ${name} ${times}`);
   const { interval, command, fall, rise } = attributes;
-  const mayUseWatcher = agent === 'ocf:kp2pcm:track' || usedWatcherInEarlierReleases(agent);
+  const mayUseWatcher = agent === 'ocf:kp2pcm:track' || wasEventDrivenInOlderReleases(agent);
   // kp2pcm sets a monitor interval of 30 s on checks that its background process (the watcher) updates immediately. For
   // those checks, the report says "on every change" instead of giving the interval.
   if (mayUseWatcher && command === undefined && monitor?.options['interval'] === '30s')

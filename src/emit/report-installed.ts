@@ -65,11 +65,7 @@ const fastUses: Readonly<Record<string, string>> = {
   'track-interface': 'monitors links',
 };
 
-function describeAgentPurposeAndAlternative(
-  plan: Plan,
-  { origin }: Primitive,
-  offer: CheckOffer | undefined,
-) {
+function describeAgentAndHowToAvoidIt(plan: Plan, { origin }: Primitive, offer: CheckOffer | undefined) {
   const fastUse = profileOf(plan) === 'fast' ? getOwnProperty(fastUses, origin.rule) : undefined;
   if (fastUse) return { does: fastUse, without: 'Run kp2pcm with `--agents standard`.' };
   const [does, without] = getOwnProperty(agentUses, origin.rule) ?? [origin.why, 'Remove the directive.'];
@@ -84,7 +80,7 @@ function listUsedKp2pcmAgents(plan: Plan) {
     .primitives.filter(({ agent }) => agent.startsWith('ocf:kp2pcm:'))
     .map((resource) => ({
       resource,
-      ...describeAgentPurposeAndAlternative(plan, resource, offers.get(resource.id)),
+      ...describeAgentAndHowToAvoidIt(plan, resource, offers.get(resource.id)),
     }));
   const fifoLines = uses.flatMap(({ resource: { origin } }) =>
     origin.rule === 'notify-fifo' ? origin.from : [],

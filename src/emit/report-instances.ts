@@ -1,5 +1,5 @@
 import { groupByKey } from '../../grammar/source/grouped.ts';
-import { displayWidth } from '../diagnostics/render-human.ts';
+import { measureTerminalColumns } from '../diagnostics/render-human.ts';
 import { getPlanResourceIndex, listMemberPrimitives } from '../plan/contents.ts';
 import type { Plan, PlanAddress, PlanInstance, PlanInstanceNode, Primitive } from '../plan/plan.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
@@ -189,7 +189,7 @@ export function drawCluster(plan: Plan): string[] {
       ...everywhere,
     ];
   });
-  const widths = boxes.flat().map((line) => displayWidth(escapeToSingleLine(line)));
+  const widths = boxes.flat().map((line) => measureTerminalColumns(escapeToSingleLine(line)));
   const width = Math.min(boxColumns, Math.max(12, ...widths));
   const perRow = Math.max(1, Math.floor((pageColumns + 2) / (width + 6)));
   const rows = Array.from({ length: Math.ceil(boxes.length / perRow) }, (_, row) =>
@@ -220,7 +220,7 @@ export function buildClusterDrawingLegend(drawing: readonly string[]) {
  * lists the group's VIPs and services. Other boxes get blank lines instead, so that all boxes line up.
  */
 function drawResourceGroupOnNode(instance: PlanInstance, node: string, plan: Plan): string[] {
-  const inside = drawGroupMembers(instance, plan);
+  const inside = drawResourceGroupMembers(instance, plan);
   const score = instance.nodes.find((holder) => holder.node === node)?.score;
   const title = score === undefined ? '' : `${instance.group}  ${score}`;
   const holders = findPreferredNodes(plan, instance);
@@ -229,7 +229,7 @@ function drawResourceGroupOnNode(instance: PlanInstance, node: string, plan: Pla
 }
 
 /** Returns one line for each VIP and service of a resource group, in start order. */
-function drawGroupMembers({ group, addresses }: PlanInstance, plan: Plan): string[] {
+function drawResourceGroupMembers({ group, addresses }: PlanInstance, plan: Plan): string[] {
   const held = groupByKey(addresses, ({ resource }) => resource);
   const lines = listMemberPrimitives(plan, group).flatMap(
     (member) =>
@@ -271,9 +271,9 @@ function drawNodeBoxesSideBySide(boxes: readonly (readonly string[])[], width: n
 
 function padOrTruncate(text = '', width: number): string {
   let shown = escapeToSingleLine(text);
-  if (displayWidth(shown) > width) {
-    while (displayWidth(shown) > width - 1) shown = shown.slice(0, -1);
+  if (measureTerminalColumns(shown) > width) {
+    while (measureTerminalColumns(shown) > width - 1) shown = shown.slice(0, -1);
     shown += '~';
   }
-  return shown + ' '.repeat(width - displayWidth(shown));
+  return shown + ' '.repeat(width - measureTerminalColumns(shown));
 }

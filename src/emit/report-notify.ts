@@ -17,7 +17,7 @@ const times: Readonly<Record<string, string>> = {
  * Returns one table row for each notify script: its instance or sync group, when it runs, and its command. The row
  * names the nodes if the script does not run on all of them.
  */
-export function reportNotifyScripts(plan: Plan) {
+export function buildNotifyScriptTableRows(plan: Plan) {
   const nodes = plan.nodes.filter(({ file }) => file !== undefined).map(({ name }) => name);
   return getPlanResourceIndex(plan).notifiers.flatMap(({ group, agent }) =>
     Object.entries(times).flatMap(([event, when]) =>
@@ -56,7 +56,7 @@ const releasingEvents = ['backup', 'fault', 'stop'];
  * Finds nodes that have some, but not all, of notify_backup, notify_fault and notify_stop. A service that notify_master
  * starts would keep running in the states that have no script. Nodes that lack the same scripts are reported together.
  */
-export function reportMissingNotifyScripts(plan: Plan) {
+export function findNodesMissingNotifyScripts(plan: Plan) {
   const nodes = plan.nodes.filter(({ file }) => file !== undefined).map(({ name }) => name);
   const formatScriptNames = (events: readonly string[]) =>
     events

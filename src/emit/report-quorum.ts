@@ -37,7 +37,7 @@ function explainNoQuorumPolicy(
       singleNodeStart: 'A node that starts alone activates the VIPs, as with Keepalived.',
     };
   const majority = countNodesNeededForQuorum(nodeCount);
-  const stop = explainNoQuorumPolicyStop(nodeCount, fencing, comparison);
+  const stop = describeStopOnQuorumLoss(nodeCount, fencing, comparison);
   const partitions = {
     stop,
     freeze:
@@ -76,7 +76,7 @@ export function describeMajorityRequirement(
 
 const countNodesNeededForQuorum = (nodeCount: number) => Math.floor(nodeCount / 2) + 1;
 
-function explainNoQuorumPolicyStop(
+function describeStopOnQuorumLoss(
   nodeCount: number,
   fencing: ClusterSettings['fencing'],
   comparison: string,

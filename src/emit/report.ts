@@ -27,10 +27,10 @@ import {
 } from './report-instances.ts';
 import {
   buildExampleNotifyCommand,
+  buildNotifyScriptTableRows,
+  findNodesMissingNotifyScripts,
   isNotifyScriptDirective,
   listNotifyCommands,
-  reportMissingNotifyScripts,
-  reportNotifyScripts,
 } from './report-notify.ts';
 import {
   findManualDirectivesWithoutInstructions,
@@ -144,7 +144,7 @@ function listServicesThatCouldReplaceNotifyScripts(plan: Plan) {
 export function renderMigrationReport(plan: Plan): Artefact {
   const text = renderTemplate(
     'MIGRATION.md',
-    replaceAndEscapeNestedStrings(createExamplePathReplacer(plan), buildReportTemplateData(plan)),
+    replaceAndEscapeNestedStrings(createExampleScriptPathReplacer(plan), buildReportTemplateData(plan)),
   );
   // An omitted section of MIGRATION.md leaves extra blank lines, which are collapsed here. Values quoted from
   // keepalived.conf are not affected, because their line feeds have already been escaped.
@@ -159,7 +159,7 @@ export function renderPlanJson(plan: Plan): Artefact {
 /** Builds the data for MIGRATION.md.hbs and its partials. Every field is always present, even if it is empty. */
 function buildReportTemplateData(plan: Plan) {
   const { cluster, nodes, fates, files } = plan;
-  const notifyScripts = reportNotifyScripts(plan);
+  const notifyScripts = buildNotifyScriptTableRows(plan);
   const drawing = drawCluster(plan);
   const belongsInNotifySection = (fate: Fate) => notifyScripts.length > 0 && isNotifyScriptDirective(fate);
   const withoutScripts = fates.filter((fate) => !belongsInNotifySection(fate));
@@ -203,7 +203,7 @@ function buildReportTemplateData(plan: Plan) {
     unknown: groupDirectivesByReason(others, 'unknown'),
     ignored: groupDirectivesByReason(others, 'ignored'),
     fates: formatDirectiveCounts(plan),
-    ...reportQuorumAndFencing(plan),
+    ...buildQuorumAndFencingSection(plan),
     files: files
       .filter((file) => !isAgentFile(file))
       .map(({ path, mode, why, node = '' }) => ({ path, mode, why, node })),
@@ -230,7 +230,7 @@ function listDecisionsForAdministrator(plan: Plan) {
     })),
   ];
   const minority = describeMajorityRequirement(plan.cluster, plan.nodes.length);
-  const unstopped = reportMissingNotifyScripts(plan);
+  const unstopped = findNodesMissingNotifyScripts(plan);
   const faults = (plan.faults ?? []).map(({ summary, detail, help = '', from }) => ({
     summary,
     detail,
@@ -254,7 +254,7 @@ function listDecisionsForAdministrator(plan: Plan) {
   };
 }
 
-function reportQuorumAndFencing(plan: Plan) {
+function buildQuorumAndFencingSection(plan: Plan) {
   const { cluster, nodes, fencingLevels, secrets } = plan;
   return {
     quorumPolicy: cluster.quorumPolicy,
@@ -270,7 +270,7 @@ function reportQuorumAndFencing(plan: Plan) {
  * Returns a function that replaces the example path /usr/local/bin/check in a text with the path of a real script from
  * this configuration.
  */
-function createExamplePathReplacer({ scripts = [] }: Plan): (text: string) => string {
+function createExampleScriptPathReplacer({ scripts = [] }: Plan): (text: string) => string {
   const own = scripts.find(isCustomScriptRunAsRoot)?.path;
   if (own === undefined) return (text) => text;
   return (text) => text.replace(/\/usr\/local\/bin\/check(?![\w./-])/g, () => own);

@@ -130,7 +130,7 @@ function listFailbackDelays(plan: Plan): string[][] {
  * Lists what the generated scripts must know besides the pcs commands, such as required files, packages and secrets.
  * Each item is a call of a shell function in templates/scripts/plan.sh.
  */
-export function listShellCallsDescribingPlan(plan: Plan): CommandWord[][] {
+export function listShellCallsDeclaringRequirements(plan: Plan): CommandWord[][] {
   const { release, scripts = [], secrets, balancers = [], nodes } = plan;
   const { addresses, primitives } = getPlanResourceIndex(plan);
   const word = createNodeNameArgumentBuilder(nodes);

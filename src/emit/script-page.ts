@@ -13,7 +13,7 @@ import {
 import { buildOrderedPcsCommands } from './commands.ts';
 import { wrapText } from './escaped-text.ts';
 import { explainQuorum } from './report-quorum.ts';
-import { listShellCallsDescribingPlan } from './script-needs.ts';
+import { listShellCallsDeclaringRequirements } from './script-needs.ts';
 
 const width = 112;
 
@@ -25,7 +25,7 @@ export function buildScriptHeaderTemplateData(plan: Plan, pcs: PcsDialect) {
   const { nodes, cluster, files, instances, planId } = plan;
   const word = createNodeNameArgumentBuilder(nodes);
   const commands = buildOrderedPcsCommands(plan, pcs);
-  const needs = listShellCallsDescribingPlan(plan);
+  const needs = listShellCallsDeclaringRequirements(plan);
   const takeoverMs = Math.max(0, ...instances.map(({ failoverMs }) => failoverMs));
   return {
     planId,

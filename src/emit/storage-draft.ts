@@ -49,7 +49,7 @@ export function proposeDiskAndNfsServices(
       ? warnAboutExampleMountValues(serverDisk)
       : ['No notify script mounts a disk. If the data is on a shared disk, add the key filesystem.']),
     ...(exports.length > 0
-      ? describeNewFsids(exports)
+      ? warnAboutExportsWithoutFsid(exports)
       : [
           'The export is an example, because /etc/exports is not among the given files. Copy the real ones from exportfs -s, with their fsid.',
         ]),
@@ -72,7 +72,7 @@ function isExportUnderMountPoint(
 }
 
 /** Drops the values of a mount that kp2pcm.yaml cannot use: shell variables, the type `auto` and relative directories. */
-function dropUnusableMountValues({ device, directory, type }: Partial<MountEntry>) {
+function dropUnusableMountParameters({ device, directory, type }: Partial<MountEntry>) {
   const keep = (value: string | undefined) => (value === 'auto' || value?.includes('$') ? undefined : value);
   return {
     device: keep(device),
@@ -82,7 +82,7 @@ function dropUnusableMountValues({ device, directory, type }: Partial<MountEntry
 }
 
 function warnAboutExampleMountValues(disk: Partial<MountEntry>): string[] {
-  const unknown = Object.entries(dropUnusableMountValues(disk)).flatMap(([key, value]) =>
+  const unknown = Object.entries(dropUnusableMountParameters(disk)).flatMap(([key, value]) =>
     value === undefined ? key : [],
   );
   if (unknown.length === 0) return [];
@@ -95,14 +95,18 @@ function warnAboutExampleMountValues(disk: Partial<MountEntry>): string[] {
 const bootOptions = /^(?:defaults|auto|noauto|nofail|_netdev|x-.*)$/;
 
 function draftFilesystemYaml(disk: Partial<MountEntry>): string[] {
-  const { device = '/dev/vg0/data', directory = '/srv/data', type = 'ext4' } = dropUnusableMountValues(disk);
+  const {
+    device = '/dev/vg0/data',
+    directory = '/srv/data',
+    type = 'ext4',
+  } = dropUnusableMountParameters(disk);
   const options = (disk.options?.split(',') ?? []).filter((option) => !bootOptions.test(option)).join(',');
   const values = Object.entries({ device, directory, type, options }).filter(([, value]) => value !== '');
   return ['filesystem:', ...indent(values.map(([key, value]) => `${key}: ${quoteYaml(value)}`))];
 }
 
 /** Returns a remark for each exported directory that has no fsid yet, because a new fsid affects connected clients. */
-function describeNewFsids(exports: readonly ExportEntry[]): string[] {
+function warnAboutExportsWithoutFsid(exports: readonly ExportEntry[]): string[] {
   const directories = new Set(exports.map(({ directory }) => directory));
   for (const { directory, options } of exports)
     if (/(?:^|,)fsid=/.test(options)) directories.delete(directory);

@@ -177,7 +177,7 @@ export interface ElectionGroup {
  * Returns a copy of the election data in which the function `change` has been applied to the tracked scripts, files and
  * interfaces of every VRRP instance and sync group.
  */
-export function mapTrackedObjects(
+export function transformTrackLists(
   group: ElectionGroup,
   change: (tracked: readonly TrackedObject[]) => readonly TrackedObject[],
 ): ElectionGroup {
@@ -266,7 +266,7 @@ export function listPriorityAndAppliedWeights(
 }
 
 /** Returns the priority that an instance advertises. Adjustments cannot move it below 1 or above 254. */
-export function effectivePriority(
+export function computeEffectivePriority(
   { clamps }: Pick<ElectionGroup, 'clamps'>,
   contender: Contender,
   member: ElectionMember,
@@ -332,7 +332,7 @@ function findChecksBrokenByNotifyScripts(contender: Contender): SelfStoppedCheck
  * Returns a copy of the election group in which notify scripts stop no services, so every service runs on every node.
  */
 export function assumeAllServicesRunning(group: ElectionGroup): ElectionGroup {
-  return mapTrackedObjects(group, (tracked) => tracked.map(({ stopped: _, ...object }) => object));
+  return transformTrackLists(group, (tracked) => tracked.map(({ stopped: _, ...object }) => object));
 }
 
 /** True if an instance or sync group checks a service that its own notify scripts stop, on any node. */
@@ -377,7 +377,7 @@ export function areSetsEqual(
  * Returns the checks whose service is still stopped after an event. A service counts as started again when its check
  * has recovered or its node has come back.
  */
-export function filterChecksOfStillStoppedServices(
+export function dropChecksOfRestartedServices(
   stopped: ReadonlySet<string> = new Set(),
   before: Conditions,
   now: Conditions,
@@ -396,7 +396,7 @@ export function filterChecksOfStillStoppedServices(
  * has stopped. That script may belong to an instance in this election or to any other instance.
  * @param own These checks were already failing before the event, because of notify scripts in this election.
  */
-export function addStoppedServicesToConditions(
+export function applyStoppedServicesToChecks(
   { contenders }: ElectionGroup,
   own: ReadonlySet<string> | undefined,
   now: Conditions,
@@ -409,7 +409,7 @@ export function addStoppedServicesToConditions(
     ),
   );
   const ofOthers = others.filter((key) => now.stopped?.has(key));
-  return { ...now, stopped: new Set([...filterChecksOfStillStoppedServices(own, before, now), ...ofOthers]) };
+  return { ...now, stopped: new Set([...dropChecksOfRestartedServices(own, before, now), ...ofOthers]) };
 }
 
 /** The settings of an instance that determine its VRRP timers. */
@@ -499,7 +499,7 @@ function runElection(
     if (known && known.withinMs < state.withinMs) ends.set(key, state);
     if (seen.has(key)) continue;
     seen.add(key);
-    const next = election.findNextStates(state);
+    const next = election.simulateNextElectionStep(state);
     if (next.length === 0) ends.set(key, state);
     else waiting.push(...next);
   }
@@ -530,7 +530,7 @@ class ElectionRound {
       members: new Map(
         contender.members.map((member) => [
           member.instance,
-          { member, priority: effectivePriority(group, contender, member, conditions) },
+          { member, priority: computeEffectivePriority(group, contender, member, conditions) },
         ]),
       ),
     }));
@@ -544,7 +544,7 @@ class ElectionRound {
    * Returns the possible sets of masters after the next step of the election. The list is empty if the election is
    * stable.
    */
-  findNextStates({ masters, withinMs }: Settled): Settled[] {
+  simulateNextElectionStep({ masters, withinMs }: Settled): Settled[] {
     const yielding = masters.filter((index) => masters.some((other) => this.yieldsToMaster(index, other)));
     if (yielding.length > 0) {
       const removeMasters = (gone: readonly number[]) => ({

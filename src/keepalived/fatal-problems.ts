@@ -20,7 +20,7 @@ import { isLinkLocal, toIpAddressKey } from './words/ip-address.ts';
 import { isValidInterfaceName } from './words/reading-log.ts';
 
 /** Reports the instance settings that make Keepalived exit. */
-export function findFatalProblems(
+export function findSettingsThatMakeKeepalivedExit(
   instances: readonly VrrpInstance[],
   { dynamicInterfaces }: GlobalDefinitions,
   release: Release,

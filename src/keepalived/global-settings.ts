@@ -20,7 +20,7 @@ import {
   type Reading,
   type ReadingLog,
   readBoolean,
-  readLenientInteger,
+  readIntegerArgumentIgnoringSuffix,
   readSecondsAsMs,
   type Setting,
 } from './words/reading-log.ts';
@@ -41,7 +41,7 @@ export function readGlobalDefs(blocks: readonly BoundDirective[], log: ReadingLo
   const [alertOfAll, alertOfVrrp] = [readBooleanSetting('smtp_alert'), readBooleanSetting('smtp_alert_vrrp')];
   const readInterval = (keyword: string) => log.readLastSetting(globals, keyword, 0, readSecondsAsMs);
   const vmacPrefix = findFirstLineWithValue(globals, 'vmac_prefix', log);
-  const version = log.readLastSetting(globals, 'vrrp_version', 2, readLenientInteger);
+  const version = log.readLastSetting(globals, 'vrrp_version', 2, readIntegerArgumentIgnoringSuffix);
   // The migration does not need the following global_defs settings. They are read only to report repeated lines and
   // invalid values.
   findFirstLineWithValue(globals, 'vmac_addr_prefix', log);
@@ -79,12 +79,17 @@ export function readGlobalDefs(blocks: readonly BoundDirective[], log: ReadingLo
     startupScript: readStartupOrShutdownScript(globals, 'startup_script', log),
     shutdownScript: readStartupOrShutdownScript(globals, 'shutdown_script', log),
     vrrpVersion: { ...version, value: version.value === 3 ? 3 : 2 } as Setting<2 | 3>,
-    downTimerAdverts: log.readLastSetting(globals, 'vrrp_down_timer_adverts', 3, readLenientInteger),
+    downTimerAdverts: log.readLastSetting(
+      globals,
+      'vrrp_down_timer_adverts',
+      3,
+      readIntegerArgumentIgnoringSuffix,
+    ),
     /** The default user for scripts. Releases up to 1.2 run all scripts as root. */
     scriptUser:
       scriptUser.from || !isReleaseAtLeast(log.release, '1.3.0')
         ? scriptUser
-        : findUserImposedByScriptSecurity(globals.children, log.release),
+        : findDefaultUserOfEnableScriptSecurity(globals.children, log.release),
   };
 }
 
@@ -125,7 +130,7 @@ const needsUser = /notify_fifo(?:_script)?$|^(?:startup|shutdown)_script$/;
  * Returns undefined if a FIFO, startup or shutdown line without a user comes before enable_script_security. Keepalived
  * has then already chosen the default user.
  */
-function findUserImposedByScriptSecurity(
+function findDefaultUserOfEnableScriptSecurity(
   lines: readonly BoundDirective[],
   release: Release,
 ): Setting<ScriptUser> | undefined {
@@ -162,7 +167,7 @@ function readGlobalDefsScript(globals: BlockContent, keyword: string, log: Readi
   if (!from) return undefined;
   const { argv, rest } = parseScriptLine(from.directive.text, log.release);
   const before = globals.children.slice(0, globals.children.indexOf(from));
-  const user = findUserImposedByScriptSecurity(before, log.release)?.value;
+  const user = findDefaultUserOfEnableScriptSecurity(before, log.release)?.value;
   if (argv.length > 0)
     return { argv, from, ...(user && { user }), ...resolveScriptUser(rest, from, globals) };
   log.markDirectiveIgnored(from, 'Keepalived cannot split the command into words, and ignores the script.');
@@ -170,7 +175,7 @@ function readGlobalDefsScript(globals: BlockContent, keyword: string, log: Readi
 }
 
 function readStartupOrShutdownScript(globals: BlockContent, keyword: string, log: ReadingLog) {
-  const timeout = log.readLastSetting(globals, `${keyword}_timeout`, 10, readLenientInteger);
+  const timeout = log.readLastSetting(globals, `${keyword}_timeout`, 10, readIntegerArgumentIgnoringSuffix);
   const script = readGlobalDefsScript(globals, keyword, log);
   return script && { ...script, timeoutSeconds: timeout.value };
 }

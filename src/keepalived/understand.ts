@@ -1,12 +1,12 @@
 import type { ConfigurationAst } from '../../grammar/ast/nodes.ts';
 import type { Diagnostic, Reported } from '../../grammar/source/diagnostic.ts';
 import { defaultRelease, type Release } from '../../grammar/source/release.ts';
-import { checkVrrpProcessStarts, findFatalProblems } from './fatal-problems.ts';
+import { checkVrrpProcessStarts, findSettingsThatMakeKeepalivedExit } from './fatal-problems.ts';
 import { readGlobalDefs } from './global-settings.ts';
 import {
   checkDontTrackPrimary,
   checkInterfaceSettings,
-  findMiscopiedInterfaceNames,
+  reportLookalikeInterfaceNames,
 } from './instances/interfaces.ts';
 import {
   applyKeepalivedRulesToSyncGroups,
@@ -21,17 +21,17 @@ import type { NodeConfiguration, SyncGroup, VrrpInstance } from './node-configur
 import { StaticReader } from './routing/static-entries.ts';
 import { maskSecrets } from './secrets.ts';
 import { Definitions } from './tracking/tracked-objects.ts';
-import { bindDirectives } from './words/bind.ts';
+import { assignDirectivesToBlocks } from './words/bind.ts';
 import { type BoundDirective, walkDirectiveTree } from './words/bound-directive.ts';
 import { removeFollowUpMessages } from './words/one-mistake-one-message.ts';
 import { ReadingLog } from './words/reading-log.ts';
-import { applyOldQuoteRules } from './words/words-before-quotes.ts';
+import { splitQuotesLikeOldKeepalived } from './words/words-before-quotes.ts';
 
 /**
  * Interprets a syntax tree as the given release of Keepalived does. The diagnostics report where Keepalived's
  * interpretation may differ from what the author intended.
  */
-export function understand(
+export function interpretKeepalivedConf(
   ast: ConfigurationAst,
   node: string,
   file: string,
@@ -39,9 +39,9 @@ export function understand(
   lacksFiles = false,
 ): Reported<NodeConfiguration> {
   const release = given ?? defaultRelease;
-  const words = applyOldQuoteRules(ast, release);
+  const words = splitQuotesLikeOldKeepalived(ast, release);
   const { ast: shown, secrets, passwords } = maskSecrets(words.value);
-  const bound = bindDirectives(shown, release);
+  const bound = assignDirectivesToBlocks(shown, release);
   const log = new ReadingLog(release);
   const blocks = bound.value.filter((block) => block.kind === 'keyword' && !block.verdict);
   const globals = readGlobalDefs(blocks, log);
@@ -55,7 +55,7 @@ export function understand(
   // is defined above it.
   for (const block of blocks) {
     const keyword = block.directive.words[0].value;
-    definitions.readTrackableBlock(block);
+    definitions.readScriptFileProcessOrBfdBlock(block);
     statics.readStaticOrTrackGroupBlock(block);
     if (keyword === 'vrrp_instance') {
       const context = { globals, definitions, preferences, interfacesTaken, log };
@@ -79,7 +79,7 @@ export function understand(
     trackFiles: [...definitions.trackFiles.values()],
     trackProcesses: [...definitions.trackProcesses.values()],
     bfdInstances: definitions.bfdInstances,
-    ...statics.finaliseEntries(new Set(instances.map(({ name }) => name))),
+    ...statics.collectStaticAddressesRoutesAndRules(new Set(instances.map(({ name }) => name))),
     ...readLvsConfiguration(blocks, globals.scriptUser?.value, definitions, log),
     instances: applySyncGroupSettings(instances, syncGroups, globals, log),
     syncGroups: applyKeepalivedRulesToSyncGroups(syncGroups, instances, log),
@@ -90,9 +90,9 @@ export function understand(
   // If Keepalived never starts its VRRP process, other errors in the instances do not matter.
   const fatal =
     checkVrrpProcessStarts(shown, instances, release) ??
-    findFatalProblems(instances, globals, release, !given);
+    findSettingsThatMakeKeepalivedExit(instances, globals, release, !given);
   const said = [words.diagnostics, bound.diagnostics, dropMessagesOfUnusedScripts(log.diagnostics, value)];
-  const mistakes = [findMiscopiedInterfaceNames(bound.value), findCommonMistakes(ast, value)];
+  const mistakes = [reportLookalikeInterfaceNames(bound.value), findCommonMistakes(ast, value)];
   const diagnostics = [...said, fatal, ...mistakes].flat();
   return { value, diagnostics: removeFollowUpMessages(diagnostics, shown) };
 }

@@ -48,7 +48,7 @@ import type { Rule, RuleContext } from './rule.ts';
 import { firstStageRules, secondStageRules } from './rules.ts';
 import { checkCorosyncLinkAddresses, validateServiceDefinitions } from './services/companion-checks.ts';
 import { reportUnknownAndDuplicateNames } from './services/companion-names.ts';
-import { attachPromotableCloneToFollow } from './services/service.ts';
+import { copyFollowsSettingToResourceGroup } from './services/service.ts';
 import { collectChecksForTrackedObjects } from './tracking/check-kinds.ts';
 
 /** The warning about passwords in script commands shows the first such command and at most this many others. */
@@ -97,7 +97,7 @@ export function buildPlan(
 ): Reported<PlanBody | undefined> {
   const ids = new ElementIds();
   const named = mapInstancesToResourceGroups(cluster, ids, options).map((group) =>
-    attachPromotableCloneToFollow(mergeAddressResources(group, ids), options.companion),
+    copyFollowsSettingToResourceGroup(mergeAddressResources(group, ids), options.companion),
   );
   const groups = named.filter(
     ({ addresses, heldElsewhere }) => addresses.length > 0 || heldElsewhere.length === 0,
@@ -116,13 +116,13 @@ export function buildPlan(
   const offers = manageServices ? [] : findChecksReplaceableByAgents(found, surroundings);
   const context: RuleContext = { cluster, options, groups, emptied, checks, services, ids };
   const firstStage = applyTranslationRules(firstStageRules, context);
-  const constraints = concatenateListFromRuleResults(firstStage, 'constraints');
+  const constraints = mergePlanListFromTranslationRules(firstStage, 'constraints');
   const made = [...firstStage, ...applyTranslationRules(secondStageRules, { ...context, constraints })];
   const value = assemblePlan(context, made, readerLines.flat(), offers);
   return {
     value,
     diagnostics: [
-      ...concatenateListFromRuleResults(made, 'diagnostics'),
+      ...mergePlanListFromTranslationRules(made, 'diagnostics'),
       ...(companion ? validateKp2pcmYaml(companion, context, value) : []),
       ...reportCommandPasswords(cluster.configurations),
       ...reportValuesNotStorableInCib(value),
@@ -151,15 +151,15 @@ function assemblePlan(
   offers: readonly CheckOffer[],
 ): PlanBody {
   const { cluster, options, groups } = context;
-  const { resources, orders } = enableLiveMigration(addGroupMembersAndCloneInterleave(made), groups);
+  const { resources, orders } = enableLiveMigration(completeResourceGroupsAndClones(made), groups);
   const instances = groups.map(summariseResourceGroupForPlan);
   const outcomesByRule = made.flatMap(({ outcomes = [], rule }) =>
     outcomes.map((outcome) => ({ ...outcome, rule })),
   );
   const names = pickNamesForExampleCommands({ instances, resources });
   const outcomes = decideOutcomes(cluster.configurations, readerLines, outcomesByRule, names);
-  const balancers = concatenateListFromRuleResults(made, 'balancers');
-  const followed = concatenateListFromRuleResults(made, 'followed');
+  const balancers = mergePlanListFromTranslationRules(made, 'balancers');
+  const followed = mergePlanListFromTranslationRules(made, 'followed');
   const scripts = findScriptFilesRequiredOnNodes(context);
   const files = new Set(cluster.configurations.map(({ file }) => file));
   return {
@@ -169,21 +169,21 @@ function assemblePlan(
     nodes: buildPlanNodes(cluster, options),
     cluster: mergeClusterSettings(made),
     instances,
-    properties: concatenateListFromRuleResults(made, 'properties'),
+    properties: mergePlanListFromTranslationRules(made, 'properties'),
     resources,
-    constraints: makeRuleIdsUnique(concatenateListFromRuleResults(made, 'constraints'), resources),
-    colocations: concatenateListFromRuleResults(made, 'colocations'),
-    orders: [...concatenateListFromRuleResults(made, 'orders'), ...orders],
+    constraints: makeRuleIdsUnique(mergePlanListFromTranslationRules(made, 'constraints'), resources),
+    colocations: mergePlanListFromTranslationRules(made, 'colocations'),
+    orders: [...mergePlanListFromTranslationRules(made, 'orders'), ...orders],
     ...(followed.length > 0 && { followed }),
-    fencingLevels: concatenateListFromRuleResults(made, 'fencingLevels'),
-    alerts: concatenateListFromRuleResults(made, 'alerts'),
+    fencingLevels: mergePlanListFromTranslationRules(made, 'fencingLevels'),
+    alerts: mergePlanListFromTranslationRules(made, 'alerts'),
     ...(balancers.length > 0 && { balancers }),
     ...(offers.length > 0 && { offers }),
-    secrets: concatenateListFromRuleResults(made, 'secrets'),
+    secrets: mergePlanListFromTranslationRules(made, 'secrets'),
     ...(scripts.length > 0 && { scripts }),
     files: collectFilesToInstall(made),
     manualSteps: [
-      ...concatenateListFromRuleResults(made, 'manualSteps'),
+      ...mergePlanListFromTranslationRules(made, 'manualSteps'),
       ...createManualStepsForUntranslatedLines(outcomes),
     ],
     fates: outcomes,
@@ -191,7 +191,7 @@ function assemblePlan(
 }
 
 /** Concatenates the lists with this name, such as `resources`, from the results of all translation rules. */
-function concatenateListFromRuleResults<Name extends Exclude<keyof Contribution, 'cluster'>>(
+function mergePlanListFromTranslationRules<Name extends Exclude<keyof Contribution, 'cluster'>>(
   made: readonly Contribution[],
   name: Name,
 ) {
@@ -260,16 +260,16 @@ function mergeClusterSettings(made: readonly Contribution[]): ClusterSettings {
  * Also sets interleave on clones that appear in colocation or order constraints. Without interleave, restarting a clone
  * on one node would restart its dependent resources on all nodes.
  */
-function addGroupMembersAndCloneInterleave(made: readonly Contribution[]): Resource[] {
-  const groupMeta = groupByKey(concatenateListFromRuleResults(made, 'groupMeta'), ({ group }) => group);
-  const joining = groupByKey(concatenateListFromRuleResults(made, 'groupMembers'), ({ group }) => group);
+function completeResourceGroupsAndClones(made: readonly Contribution[]): Resource[] {
+  const groupMeta = groupByKey(mergePlanListFromTranslationRules(made, 'groupMeta'), ({ group }) => group);
+  const joining = groupByKey(mergePlanListFromTranslationRules(made, 'groupMembers'), ({ group }) => group);
   const needed = new Set(
     made.flatMap(({ colocations = [], orders = [] }) => [
       ...colocations.flatMap((colocation) => [colocation.resource, colocation.with]),
       ...orders.flatMap(({ first, second }) => [first, second]),
     ]),
   );
-  return concatenateListFromRuleResults(made, 'resources').map((resource) => {
+  return mergePlanListFromTranslationRules(made, 'resources').map((resource) => {
     if (resource.kind === 'clone' && needed.has(resource.id))
       return { ...resource, meta: { interleave: 'true', ...resource.meta } };
     if (resource.kind !== 'group') return resource;

@@ -124,7 +124,7 @@ export function attachOutcomeToDirectives(
   return directives.flatMap((directive) => (directive ? [{ ...words, directive }] : []));
 }
 
-export function createSourceAttribution(
+export function describeOriginOfPlanElement(
   rule: string,
   fidelity: Origin['fidelity'],
   why: string,
@@ -190,7 +190,10 @@ export function createPrimitive(parts: PrimitiveParts): Primitive {
  * Returns operations that make Pacemaker ignore a failed start, monitor or stop, so that the resource cannot
  * affect the VIPs. With `restartsAfterFailure`, Pacemaker does restart the resource after a failed monitor.
  */
-export function createFailureIgnoringOperations(interval: string, restartsAfterFailure = false): Operation[] {
+export function buildOperationsThatIgnoreFailures(
+  interval: string,
+  restartsAfterFailure = false,
+): Operation[] {
   const always = { timeout: '20s', 'on-fail': 'ignore' };
   return [
     { name: 'monitor', options: { interval, ...(restartsAfterFailure ? { timeout: '20s' } : always) } },

@@ -12,7 +12,7 @@ import {
   type PageFile,
   readChosenFiles,
   readDroppedFiles,
-  toTextContent,
+  wrapTextAsFileContent,
 } from './file-set.ts';
 import { DiagnosticList } from './messages.tsx';
 import type { Translated } from './translated.ts';
@@ -171,7 +171,7 @@ function FileAndNodeNameFields({ file, files, translated, onChange, onFiles }: F
   );
 }
 
-const emptyFile: PageFile = { path: 'keepalived.conf', content: toTextContent('') };
+const emptyFile: PageFile = { path: 'keepalived.conf', content: wrapTextAsFileContent('') };
 
 interface ConfigurationsProps {
   readonly title: string;
@@ -232,7 +232,7 @@ export function ConfigurationFilesSection({ title, translated, files, onFiles }:
           file={file}
           diagnostics={diagnostics}
           place={place}
-          onText={(text) => updateSelectedFile({ content: toTextContent(text) })}
+          onText={(text) => updateSelectedFile({ content: wrapTextAsFileContent(text) })}
         />
         {files.length > 0 && (
           <FileAndNodeNameFields {...{ file, files, translated, onFiles }} onChange={updateSelectedFile} />

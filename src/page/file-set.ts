@@ -81,7 +81,11 @@ export type PageOptions = Omit<TranslateOptions, 'companion' | 'earlierPlan' | '
   readonly bystander?: readonly string[];
 };
 
-export const toTextContent = (text: string): FileContent => ({ kind: 'text', text, encoding: 'utf-8' });
+export const wrapTextAsFileContent = (text: string): FileContent => ({
+  kind: 'text',
+  text,
+  encoding: 'utf-8',
+});
 
 export function getFileText({ content }: PageFile): string {
   return content.kind === 'text' ? content.text.replaceAll('\r\n', '\n') : '';

@@ -23,14 +23,14 @@ export function mergeDuplicateKeepalivedProblems(diagnostics: readonly Diagnosti
  * Ranks a problem by severity: split brain (0), a node that can never take over (1), then the rest, such as an
  * ineffective check (2).
  */
-const rankBySeverity = ({ code }: Diagnostic) =>
+const getProblemSeverityRank = ({ code }: Diagnostic) =>
   /^KP2(?:03|04|08|13|14|15)$/.test(code) ? 0 : /^KP(?:146|158|222|223|358)$/.test(code) ? 1 : 2;
 
 /** Extracts the problems of the existing Keepalived setup from the messages, with the most severe problem first. */
 export function listExistingKeepalivedProblems(diagnostics: readonly Diagnostic[]): FailoverFault[] {
   const found = diagnostics.flatMap(({ suggestion: _, ...said }) => (said.isOfToday ? said : []));
   return mergeDuplicateKeepalivedProblems(found)
-    .sort((one, other) => rankBySeverity(one) - rankBySeverity(other))
+    .sort((one, other) => getProblemSeverityRank(one) - getProblemSeverityRank(other))
     .map(({ summary, detail = '', help, at, notes }) => ({
       // MIGRATION.md lists problems as statements, so "did you mean X?" becomes "probably X is meant".
       summary: summary.replace(/; did you mean (.*)\?$/, '; probably $1 is meant'),

@@ -37,7 +37,7 @@ export function explainWhyHostsMayBeSeveralClusters(hosts: readonly Host[]): str
   );
   for (const listed of groupByKey(entries, ({ vip }) => toIpAddressKey(vip)).values()) {
     const holders = [...new Map(listed.map((holder) => [holder.host, holder])).values()];
-    const signs = listSignsOfSeveralClusters(holders);
+    const signs = listEvidenceOfSeparateClusters(holders);
     if (signs.length > 0)
       return `${holders.length} hosts have the VIP ${listed[0].vip.text}, but ${signs.join(', and ')}. They may be one misconfigured cluster, or several clusters on separate networks.`;
   }
@@ -53,7 +53,7 @@ export function explainWhyHostsMayBeSeveralClusters(hosts: readonly Host[]): str
  * Lists the signs that the hosts which share one VIP are really several clusters. A single host with different settings
  * is no such sign, because a second cluster needs at least two hosts.
  */
-function listSignsOfSeveralClusters(holders: readonly Holder[]): string[] {
+function listEvidenceOfSeparateClusters(holders: readonly Holder[]): string[] {
   if (holders.length < 4) return [];
   const countSharedValues = (readValue: (holder: Holder) => unknown): number =>
     [...groupByKey(holders, readValue).values()].filter((alike) => alike.length > 1).length;

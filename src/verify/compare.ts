@@ -1,6 +1,6 @@
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
 import {
-  addStoppedServicesToConditions,
+  applyStoppedServicesToChecks,
   type ClusterEvent,
   type Conditions,
   type ElectionGroup,
@@ -13,8 +13,8 @@ import { getPlanResourceIndex, servicesOf } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 import {
   type Deviation,
-  findKnownDifferencesFromKeepalived,
   findResourceGroupForElection,
+  listReportedBehaviourDifferences,
 } from './deviations.ts';
 import { keepPossibleEvents, listSubsets, type Scenario } from './scenarios.ts';
 
@@ -197,7 +197,7 @@ export class GroupHistory {
     else if (agreeing.length > 0) this.belief = agreeing;
     else {
       const expected = listPossibleMasterNodes(election, possible);
-      const announcedBy = this.findKnownDifferencesThatExplainPlacement();
+      const announcedBy = this.findReportedCausesOfPlacementMismatch();
       if (!announcedBy) this.continues = false;
       return { expected, found: (isEarly && early) || placement, isEarly, before, announcedBy };
     }
@@ -231,7 +231,7 @@ export class GroupHistory {
    * Finds the smallest set of known differences that, applied to the model of Keepalived, reproduces Pacemaker's
    * behaviour after every event so far.
    */
-  private findKnownDifferencesThatExplainPlacement(): readonly Deviation[] | undefined {
+  private findReportedCausesOfPlacementMismatch(): readonly Deviation[] | undefined {
     const bySize = listSubsets(this.group.deviations).sort((a, b) => a.length - b.length);
     for (const chosen of bySize) {
       const election = applyKnownDifferencesToElection(this.group, chosen);
@@ -262,7 +262,7 @@ function simulateNextVrrpElection(
 ): readonly ElectionState[] {
   const started = [...(last?.away ?? [])].filter((node) => !conditions.away.has(node));
   const next = belief.flatMap(({ masters, stopped }) =>
-    settle(election, addStoppedServicesToConditions(election, stopped, conditions, last), masters, {
+    settle(election, applyStoppedServicesToChecks(election, stopped, conditions, last), masters, {
       started,
     }),
   );
@@ -363,7 +363,7 @@ export class Comparison {
       return {
         election,
         id: instance.group,
-        deviations: findKnownDifferencesFromKeepalived(election, instance, subject),
+        deviations: listReportedBehaviourDifferences(election, instance, subject),
       };
     });
   }

@@ -5,8 +5,8 @@ import {
   type ElectionGroup,
   type ElectionMember,
   listEffectiveTrackedObjects,
-  mapTrackedObjects,
   type TrackedObject,
+  transformTrackLists,
 } from '../keepalived/election.ts';
 import { listMemberPrimitives, servicesOf } from '../plan/contents.ts';
 import {
@@ -57,11 +57,11 @@ const changes: Readonly<Record<string, Change>> = {
   // If a service runs in the resource group of another VRRP instance, a check of that service succeeds only on the node
   // that runs that group.
   KP356: (group) =>
-    mapTrackedObjects(group, (tracked) =>
+    transformTrackLists(group, (tracked) =>
       tracked.map((object) =>
         object.asks === undefined || object.stopped
           ? object
-          : { ...object, stopped: createStoppedService(object.asks) },
+          : { ...object, stopped: createStoppedServiceRecord(object.asks) },
       ),
     ),
   // All instances of a sync group get the priority and preemption of its first instance.
@@ -74,7 +74,7 @@ const changes: Readonly<Record<string, Change>> = {
   KP204: (group) => overrideInstanceSettings(group, () => ({ advertised: [] })),
   KP214: (group) => overrideInstanceSettings(group, () => ({ version: 3 })),
   KP382: (group) =>
-    mapTrackedObjects(group, (tracked) =>
+    transformTrackLists(group, (tracked) =>
       tracked.flatMap(({ inPacemaker, ...object }) =>
         inPacemaker === 'success' ? [] : { ...object, weight: inPacemaker ?? object.weight },
       ),
@@ -82,7 +82,7 @@ const changes: Readonly<Record<string, Change>> = {
   KP208: (group) => overrideInstanceSettings(group, () => ({ advertIntervalMs: 1000 })),
 };
 
-const createStoppedService = (unit: string) =>
+const createStoppedServiceRecord = (unit: string) =>
   ({ unit, state: 'backup', isOwn: false, isGuess: false, isNoticedFirst: false, by: [] }) as const;
 
 interface Announcements {
@@ -91,7 +91,7 @@ interface Announcements {
 }
 
 /** Returns the differences from Keepalived that the translation's messages describe for one instance or sync group. */
-export function findKnownDifferencesFromKeepalived(
+export function listReportedBehaviourDifferences(
   group: ElectionGroup,
   instance: PlanInstance,
   { plan, diagnostics }: Announcements,
@@ -127,7 +127,7 @@ export function adaptElectionToPacemakerBehaviour(
   translation: Announcements,
 ): ElectionGroup {
   const instance = findResourceGroupForElection(group, translation.plan);
-  const deviations = instance ? findKnownDifferencesFromKeepalived(group, instance, translation) : [];
+  const deviations = instance ? listReportedBehaviourDifferences(group, instance, translation) : [];
   return deviations.reduce((election, { applied }) => applied(election), group);
 }
 
@@ -191,7 +191,7 @@ function replaceChecksWithServices(
     const score = isMember ? 'INFINITY' : needed?.score;
     return score === undefined ? [] : [{ id: service.id, score, places, isMember }];
   });
-  return mapTrackedObjects(group, (tracked) => {
+  return transformTrackLists(group, (tracked) => {
     const counted = new Set<string>();
     return tracked.flatMap((object): TrackedObject[] => {
       const service = services.find(({ places }) =>

@@ -6,8 +6,8 @@ import {
   type ClusterEvent,
   type Conditions,
   computePriorityAdjustment,
+  dropChecksOfRestartedServices,
   type ElectionGroup,
-  filterChecksOfStillStoppedServices,
   findChecksOfStoppedServices,
   getTrackedObjectState,
   listTrackedObjects,
@@ -51,14 +51,14 @@ export interface WatchedAttribute {
  */
 type Writes = (state: number, parameters: Primitive['attributes']) => string;
 
-const writeOneOnFailure: Writes = (state) => (state === 0 ? '1' : '0');
-const writeOneOnSuccess: Writes = (state) => (state === 0 ? '0' : '1');
+const encodeCheckFailureAsOne: Writes = (state) => (state === 0 ? '1' : '0');
+const encodeCheckSuccessAsOne: Writes = (state) => (state === 0 ? '0' : '1');
 
 const writersByAgent: Readonly<Record<string, Writes>> = {
-  'ocf:kp2pcm:track': writeOneOnFailure,
-  'ocf:kp2pcm:track-process': writeOneOnFailure,
-  'ocf:heartbeat:ethmonitor': writeOneOnSuccess,
-  'ocf:pacemaker:ping': writeOneOnSuccess,
+  'ocf:kp2pcm:track': encodeCheckFailureAsOne,
+  'ocf:kp2pcm:track-process': encodeCheckFailureAsOne,
+  'ocf:heartbeat:ethmonitor': encodeCheckSuccessAsOne,
+  'ocf:pacemaker:ping': encodeCheckSuccessAsOne,
   // `verify` compares only stable states, in which every preempt_delay has expired.
   'ocf:kp2pcm:preempt-delay': () => '0',
   'ocf:kp2pcm:track-file': (value, { weight = '1', reverse = 'false' }) => {
@@ -84,7 +84,7 @@ export function listNodeAttributesSetByChecks(
     if (services.includes(resource)) return listFailCountAttributes(resource, plan, objects);
     const attribute = attributes['name'];
     if (attribute === undefined) return [];
-    const nodes = listAllowedNodes(resource, plan);
+    const nodes = listNodesAllowedToRunClone(resource, plan);
     const noticedWithinMs = createFailureDetectionEstimator(resource);
     const writes = writersByAgent[agent];
     if (!writes) return [];
@@ -111,7 +111,7 @@ function computeAttributesOfHealthyNodes(plan: Plan): ReadonlyMap<string, Attrib
     const { agent, attributes } = resource;
     const value = writersByAgent[agent]?.(agent === 'ocf:kp2pcm:track-file' ? 0 : 1, attributes);
     if (value === undefined) continue;
-    const nodes = listAllowedNodes(resource, plan);
+    const nodes = listNodesAllowedToRunClone(resource, plan);
     for (const [node, own] of byNode) if (nodes.includes(node)) own[attributes['name'] ?? ''] = value;
   }
   return byNode;
@@ -147,7 +147,7 @@ function listFailCountAttributes(
   const interval = service.operations.find(({ name }) => name === 'monitor')?.options['interval'];
   if (!object || interval === undefined) return [];
   const operation = `${service.id}#monitor_${parseDurationMs(interval)}`;
-  const nodes = listAllowedNodes(service, plan);
+  const nodes = listNodesAllowedToRunClone(service, plan);
   const counted = {
     object,
     nodes,
@@ -202,7 +202,7 @@ function startsAtSourcePosition(span: Span, place: Place): boolean {
   return span.file === place.file && span.line === place.line && span.column === place.column;
 }
 
-function listAllowedNodes({ id }: Primitive, plan: Plan): string[] {
+function listNodesAllowedToRunClone({ id }: Primitive, plan: Plan): string[] {
   const locations = getPlanResourceIndex(plan).locations.get(`${id}-clone`) ?? [];
   const banned = locations.filter(({ kind }) => kind === 'avoids').map(({ node }) => node);
   return plan.nodes.map(({ name }) => name).filter((name) => !banned.includes(name));
@@ -280,7 +280,11 @@ export class RunningServices {
    * Returns the simulated failures, plus the checks that fail because their service is not running on the node.
    * @param when With 'at once', only the checks that fail before the next VRRP election are added.
    */
-  failChecksOfStoppedServices(conditions: Conditions, placements: Placements, when?: 'at once'): Conditions {
+  addCheckFailuresOfStoppedServices(
+    conditions: Conditions,
+    placements: Placements,
+    when?: 'at once',
+  ): Conditions {
     if (this.elections.length + this.members.length === 0) return conditions;
     const runsOnNode = (group: string, node: string) => placements.get(group)?.nodes.includes(node) ?? false;
     let stopped = new Set(conditions.stopped);
@@ -300,8 +304,8 @@ export class RunningServices {
   /** Returns which nodes are down and which checks fail after an event. */
   applyEvent({ conditions: before, placements }: PacemakerState, event: ClusterEvent): Conditions {
     const now = after(before, event);
-    return this.failChecksOfStoppedServices(
-      { ...now, stopped: filterChecksOfStillStoppedServices(before.stopped, before, now) },
+    return this.addCheckFailuresOfStoppedServices(
+      { ...now, stopped: dropChecksOfRestartedServices(before.stopped, before, now) },
       placements,
       'at once',
     );
@@ -312,7 +316,7 @@ export class RunningServices {
    * no check result has changed.
    */
   updateChecksAfterServicesMove({ conditions, placements }: PacemakerState): Conditions | undefined {
-    const now = this.failChecksOfStoppedServices(conditions, placements);
+    const now = this.addCheckFailuresOfStoppedServices(conditions, placements);
     return areSetsEqual(now.stopped, conditions.stopped) ? undefined : now;
   }
 }
@@ -353,10 +357,10 @@ export class PlacementModel implements Scheduler {
   }
 
   start(): ModelledState {
-    const early = this.placeAllGroups(usualConditions, new Map(), () => true);
-    const conditions = this.running.failChecksOfStoppedServices(usualConditions, new Map(), 'at once');
+    const early = this.chooseNodesForAllResourceGroups(usualConditions, new Map(), () => true);
+    const conditions = this.running.addCheckFailuresOfStoppedServices(usualConditions, new Map(), 'at once');
     return {
-      ...this.placeGroupsUntilStable(this.placeAllGroups(conditions, new Map())),
+      ...this.placeGroupsUntilStable(this.chooseNodesForAllResourceGroups(conditions, new Map())),
       early: early.placements,
     };
   }
@@ -365,9 +369,9 @@ export class PlacementModel implements Scheduler {
     const conditions = this.running.applyEvent(before, event);
     const early =
       event.kind === 'returns' &&
-      this.placeAllGroups(conditions, before.placements, (name) => name === event.node);
+      this.chooseNodesForAllResourceGroups(conditions, before.placements, (name) => name === event.node);
     const settled = this.placeGroupsUntilStable(
-      this.placeAllGroups(conditions, (early || before).placements),
+      this.chooseNodesForAllResourceGroups(conditions, (early || before).placements),
     );
     const state = { ...settled, ...(early && { early: early.placements }) };
     return quorate ? state : { ...state, placements: this.placeGroupsWithoutQuorum(before, event) };
@@ -380,7 +384,7 @@ export class PlacementModel implements Scheduler {
   private placeGroupsUntilStable(state: ModelledState, left = maxSettleRounds): ModelledState {
     const changed = left > 0 && this.running.updateChecksAfterServicesMove(state);
     return changed
-      ? this.placeGroupsUntilStable(this.placeAllGroups(changed, state.placements), left - 1)
+      ? this.placeGroupsUntilStable(this.chooseNodesForAllResourceGroups(changed, state.placements), left - 1)
       : state;
   }
 
@@ -407,7 +411,7 @@ export class PlacementModel implements Scheduler {
    * Chooses a node for every resource group.
    * @param isSilent Returns true for a node whose checks have no result yet.
    */
-  private placeAllGroups(
+  private chooseNodesForAllResourceGroups(
     conditions: Conditions,
     before: Placements,
     isSilent?: (node: string) => boolean,
@@ -440,7 +444,10 @@ export class PlacementModel implements Scheduler {
           broken: group.members.findIndex((id) => hasResourceFailedOnNode(this.plan, id, node.attributes)),
         }))
         .filter(({ sum }) => sum >= 0);
-      return [group.id, this.placeGroup(group, places, before.get(group.id)?.nodes[0])] as const;
+      return [
+        group.id,
+        this.chooseNodeForResourceGroup(group, places, before.get(group.id)?.nodes[0]),
+      ] as const;
     });
     return { conditions, scores, placements: new Map(placements) };
   }
@@ -449,7 +456,7 @@ export class PlacementModel implements Scheduler {
    * Chooses the node for a resource group. If a member has failed on every node, that member and all later members stay
    * stopped.
    */
-  private placeGroup(
+  private chooseNodeForResourceGroup(
     { members }: Group,
     places: readonly Candidate[],
     holder: string | undefined,

@@ -1,10 +1,10 @@
 import {
-  addStoppedServicesToConditions,
   after,
+  applyStoppedServicesToChecks,
   type ClusterEvent,
   type Conditions,
+  computeEffectivePriority,
   type ElectionGroup,
-  effectivePriority,
   isInFault,
   listMasterNodes,
   listPriorityAndAppliedWeights,
@@ -16,7 +16,7 @@ import {
 import { formatSeconds } from '../plan/failover-time.ts';
 import { type FailoverFault, formatFileAndLine, type Plan } from '../plan/plan.ts';
 import { GroupHistory, listLiveNodesWithVips, type VerificationSubject } from './compare.ts';
-import { findKnownDifferencesFromKeepalived, findResourceGroupForElection } from './deviations.ts';
+import { findResourceGroupForElection, listReportedBehaviourDifferences } from './deviations.ts';
 import {
   listNodeAttributesSetByChecks,
   type ModelledState,
@@ -101,7 +101,7 @@ export function simulate(subject: VerificationSubject, events: readonly ClusterE
       const { election, history } = group;
       const placement = now.placements.get(history.group.id);
       if (!placement) throw new Error(`the model has no group ${history.group.id}`);
-      const known = addStoppedServicesToConditions(
+      const known = applyStoppedServicesToChecks(
         election,
         group.settled.stopped,
         conditions,
@@ -120,7 +120,7 @@ export function simulate(subject: VerificationSubject, events: readonly ClusterE
       if (divergence) group.differs = (divergence.announcedBy ?? []).map(({ code }) => `message ${code}`);
       const holders = nodesOf(group.settled.masters);
       const agrees = holders.join() === placement.nodes.join();
-      const settledConditions = addStoppedServicesToConditions(election, group.settled.stopped, conditions);
+      const settledConditions = applyStoppedServicesToChecks(election, group.settled.stopped, conditions);
       return {
         group: history.group.id,
         keepalived: describePlacement(
@@ -164,7 +164,7 @@ function createInitialElectionStates(subject: VerificationSubject) {
   return subject.elections.flatMap((election) => {
     const instance = findResourceGroupForElection(election, subject.plan);
     if (!instance) return [];
-    const deviations = findKnownDifferencesFromKeepalived(election, instance, subject);
+    const deviations = listReportedBehaviourDifferences(election, instance, subject);
     const history = new GroupHistory({ election, id: instance.group, deviations });
     const settled: Settled = { masters: [], withinMs: 0 };
     return { election, history, settled, differs: undefined as readonly string[] | undefined };
@@ -228,7 +228,7 @@ function describePriorities(election: ElectionGroup, conditions: Conditions): Ma
       const [member] = members;
       if (conditions.away.has(node) || !member) return [node, 'is down'];
       if (isInFault(contender, conditions)) return [node, 'is in FAULT'];
-      const total = effectivePriority(election, contender, member, conditions);
+      const total = computeEffectivePriority(election, contender, member, conditions);
       const sum = formatSum(listPriorityAndAppliedWeights(contender, member, conditions), total);
       return [node, member.preempts ? sum : `${sum} (nopreempt)`];
     }),

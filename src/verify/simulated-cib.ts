@@ -107,7 +107,7 @@ export function reduceVipCount(cib: string, plan: Plan): { readonly cib: string;
  * Removes from a CIB all resources that are not in the given part of the plan, together with their constraints and
  * history.
  */
-export function removeOtherResourcesFromCib(cib: string, part: Plan): string {
+export function restrictCibToResourcesOfPlan(cib: string, part: Plan): string {
   const kept = new Set(part.resources.map(({ id }) => id));
   const removeElements = (text: string, element: string, references: string): string =>
     text.replace(

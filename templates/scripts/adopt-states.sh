@@ -16,10 +16,10 @@ initialize_notify_agent_states() {
     done
   done
   # shellcheck disable=SC2086 # two words for each
-  for node in "${!states[@]}"; do run on_node "$node" node_adopt_notify_states ${states[$node]}; done
+  for node in "${!states[@]}"; do run on_node "$node" node_record_current_vrrp_states ${states[$node]}; done
 }
 
-node_adopt_notify_states() { # CLONE STATE...
+node_record_current_vrrp_states() { # CLONE STATE...
   while (($# > 0)); do
     OCF_RESKEY_tell=$1 /usr/lib/ocf/resource.d/kp2pcm/notify adopt "$2"
     shift 2

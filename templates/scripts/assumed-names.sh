@@ -33,7 +33,7 @@ replace_assumed_node_names() {
     read -ra names <<<"$(list_unique_words "${names[*]} ${peers//,/ }")"
   fi
   if ((${#names[@]} == ${#nodes[@]})); then
-    match_node_names "${names[*]}" "${given[@]}"
+    assign_real_names_to_plan_nodes "${names[*]}" "${given[@]}"
   elif [[ $dry_run == no || -n $peers ]]; then
     die "The plan has ${#nodes[@]} nodes, but only these names are known: ${names[*]}. Name each other node with" \
       "--peer NAME. Nothing has been changed."
@@ -46,7 +46,7 @@ list_unique_words() { # "WORD..."
 
 # Assigns the real node names to NODE1, NODE2 and so on, by the IP address or VRRP priority that ASSUMED lists. The
 # remaining names are assigned in order. This machine is first, because keepalived.conf presumably came from it.
-match_node_names() { # "NAME..." GIVEN-NAME-OR-GAP...
+assign_real_names_to_plan_nodes() { # "NAME..." GIVEN-NAME-OR-GAP...
   local entry variable clue found index free=" $1 " names=("${@:2}")
   # shellcheck disable=SC2086 # one word for each name
   set_node_names $1

@@ -12,6 +12,6 @@ main() {
   take_lock_and_open_log backup
   find_this_node
   set_reachable_nodes "${nodes[@]}"
-  if [[ $dry_run == no ]]; then find_newest_state && fetch_newest_state; fi
+  if [[ $dry_run == no ]]; then find_newest_state_files && fetch_newest_state_files; fi
   step_backup
 }

@@ -9,10 +9,10 @@ hooks[when_managed]+=' start_real_server_checkers'
 start_real_server_checkers() {
   local node
   if [[ ${plan[balanced_by]} != keepalived ]]; then return 0; fi
-  for node in ${plan[balancers]}; do run on_node "$node" node_start_checker "$CHECKER_UNIT"; done
+  for node in ${plan[balancers]}; do run on_node "$node" node_start_real_server_checker "$CHECKER_UNIT"; done
 }
 
-node_start_checker() { # CHECKER-UNIT
+node_start_real_server_checker() { # CHECKER-UNIT
   systemctl daemon-reload
   systemctl enable "$1"
   node_exclude_failed_servers systemctl start "$1"
@@ -42,7 +42,7 @@ node_exclude_failed_servers() { # START-COMMAND...
   done
   if [[ -n $spared ]]; then
     file=$(mktemp /run/kp2pcm.weights.XXXXXX) &&
-      { declare -f node_restore_weights && echo "node_restore_weights ${spared@Q}"; } >"$file" &&
+      { declare -f node_restore_real_server_weights && echo "node_restore_real_server_weights ${spared@Q}"; } >"$file" &&
       systemd-run --quiet --on-active=5min bash "$file" ||
       echo "No timer could be started to restore these weights:$spared"
   fi
@@ -50,7 +50,7 @@ node_exclude_failed_servers() { # START-COMMAND...
 }
 
 # Restores the weight of each listed real server that still has the weight 0.
-node_restore_weights() { # LINES-OF-IPVSADM
+node_restore_real_server_weights() { # LINES-OF-IPVSADM
   local line
   while read -r line; do
     if [[ -n $line && $(ipvsadm --save -n) == *"${line%% -w *} -w 0"* ]]; then ipvsadm --restore <<<"-e${line#-a}"; fi
@@ -81,7 +81,7 @@ stop_real_server_checks() {
   for node in ${plan[balancers]}; do
     if ! is_reachable "$node"; then continue; fi
     if [[ ${plan[balanced_by]} == keepalived ]]; then
-      run on_node "$node" node_remove_checker "$CHECKER_UNIT" "/etc/systemd/system/$CHECKER_UNIT" \
+      run on_node "$node" node_remove_real_server_checker "$CHECKER_UNIT" "/etc/systemd/system/$CHECKER_UNIT" \
         /etc/keepalived/keepalived-checker.conf
     else
       run on_node "$node" node_kill_ldirectord /run/ldirectord.ldirectord-kp2pcm.cf.pid
@@ -91,7 +91,7 @@ stop_real_server_checks() {
 
 # Kills keepalived-checker.service and removes its files. All of its processes are suspended first. If only the parent
 # died, the child would remove the IPVS services that Keepalived is about to take over.
-node_remove_checker() { # CHECKER-UNIT FILE...
+node_remove_real_server_checker() { # CHECKER-UNIT FILE...
   systemctl disable "$1" 2>/dev/null || true
   if systemctl is-active --quiet "$1"; then
     systemctl kill --signal=SIGSTOP "$1"

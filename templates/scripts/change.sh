@@ -8,12 +8,12 @@ leaving_nodes='' earlier_plan='' taken_over='' left_units=''
 
 find_earlier_plan() {
   local own=$WORK_DIR
-  find_newest_state
+  find_newest_state_files
   if [[ -z ${newest[directory]} || -z $this_node ]]; then return 0; fi
   if [[ $dry_run == yes ]]; then set_work_dir "$scratch/state"; fi
-  fetch_newest_state
+  fetch_newest_state_files
   collect_node_facts
-  if [[ -e $WORK_DIR/base.xml || -e $WORK_DIR/pushed && ! -s $WORK_DIR/pushed ]]; then convert_legacy_state; fi
+  if [[ -e $WORK_DIR/base.xml || -e $WORK_DIR/pushed && ! -s $WORK_DIR/pushed ]]; then recreate_pre_migration_cib_file; fi
   find_cib_ids_of_earlier_plans
   if ! has_earlier_plan || is_cutover_under_way; then
     set_work_dir "$own"
@@ -54,20 +54,20 @@ preview_plan_update() {
       sed -n 's/^[-+] /&/p'
   fi
   if is_cluster_created_by_migration; then dry_run=yes update_corosync_settings; fi
-  warn_of_profile_change
+  warn_if_agents_option_changed
   say "Effect on the VIPs:"
   report_vip_changes
   exit_if_problems_found "The cluster has not been changed."
 }
 
-find_installed_agent_profile() {
+find_previous_agents_option() {
   sed -n 's/^AGENTS=\([a-z]*\).*/\1/p; /^cluster() {$/q' "$WORK_DIR/scripts/migrate.sh" 2>/dev/null | grep . ||
-    guess_legacy_profile "$WORK_DIR/new.xml"
+    guess_agents_option_of_old_release "$WORK_DIR/new.xml"
 }
 
-warn_of_profile_change() {
+warn_if_agents_option_changed() {
   local profile
-  profile=$(find_installed_agent_profile)
+  profile=$(find_previous_agents_option)
   if [[ $profile == "$AGENTS" ]]; then return 0; fi
   warn "The cluster has the $profile profile, and this script converts it to the $AGENTS profile. To keep the profile," \
     "stop here and translate again with: kp2pcm --agents $profile"
@@ -111,7 +111,7 @@ merge_plan_into_live_cib() {
     if declare -F insert_secrets >/dev/null; then insert_secrets "$file" "$file"; fi
     die_unless_cib_is_valid "$file" "Pacemaker refuses the changed configuration. The cluster has not been changed."
   done
-  dry_run=no CIB_file=$scratch/first.xml pin_groups "${moving_groups[@]}" >/dev/null
+  dry_run=no CIB_file=$scratch/first.xml pin_resource_groups_to_active_node "${moving_groups[@]}" >/dev/null
 }
 
 # Prints where each VIP is now and where crm_simulate puts it. A VIP that would go down is a problem that stops the

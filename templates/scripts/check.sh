@@ -35,7 +35,7 @@ test_node_failover() { # NODE
     if [[ $running != *" ${plan["members $group"]%%[ /]*} "* ]]; then continue; fi
     place=${holders[${plan["members $group"]%% *}]:-no node}
     went_to[$group]=$place
-    report_check "$group has left $1" "$1 is on standby, but $group is on $place" test "$place" != "$1"
+    run_check_and_print_ok_or_failure "$group has left $1" "$1 is on standby, but $group is on $place" test "$place" != "$1"
   done
   end_standby
   wait_until_idle
@@ -47,7 +47,7 @@ test_node_failover() { # NODE
     if [[ -n ${plan["delay $group"]:-} ]]; then wait_for_failback "$group" "$1"; fi
     place=${pacemaker["runs $first"]:-no node}
     text="$group went to ${went_to[$group]} and is on $place"
-    report_check "$text, as it should be" "$text, but should be on $wanted" test "$place" = "$wanted"
+    run_check_and_print_ok_or_failure "$text, as it should be" "$text, but should be on $wanted" test "$place" = "$wanted"
   done
   wait_until_idle
   run_functions "${hooks[place_checks]}"
@@ -74,9 +74,9 @@ print_brief_status() {
 }
 
 # Exits if the cluster has another plan than this check.sh, which would report the differences as failures.
-exit_if_cluster_has_other_plan() {
+exit_if_cluster_plan_differs() {
   local message
-  find_newest_state
+  find_newest_state_files
   message=$(describe_plan_mismatch check.sh)
   if [[ -z $message ]]; then return 0; fi
   if [[ ${option[brief]:-} != yes ]]; then die "$message"; fi
@@ -102,7 +102,7 @@ main() {
   read_vips_of_all_plans
   find_this_node
   find_reachable_nodes
-  exit_if_cluster_has_other_plan
+  exit_if_cluster_plan_differs
   if ((${#reachable_nodes[@]} < ${#nodes[@]})); then not_ok "not every node answers"; fi
   if [[ ${option[brief]:-} == yes ]]; then
     print_brief_status
@@ -111,7 +111,7 @@ main() {
   run_functions "${hooks[place_checks]} report_track_check_results ${hooks[more_checks]}"
   if [[ ${option[drill]:-} == yes ]]; then
     if ((problems > 0)); then die "The failover test does not run while a check fails."; fi
-    check_no_other_run
+    check_no_concurrent_kp2pcm_script
     for node in "${nodes[@]}"; do test_node_failover "$node"; done
   fi
   if ((problems > 0)); then die "$problems check(s) failed."; fi

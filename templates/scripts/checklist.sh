@@ -1,4 +1,4 @@
-hooks[place_checks]='check_vips check_groups'
+hooks[place_checks]='check_vips check_resource_groups'
 hooks[more_checks]='check_cluster check_services_enabled_at_boot check_fencing'
 
 quiet=no # With yes, only failed checks are printed.
@@ -9,12 +9,12 @@ ok() {
 }
 
 not_ok() {
-  count_problem
+  increment_problem_count
   faults+=("$*")
   say "NOT OK  $*"
 }
 
-report_check() { # SUCCESS-TEXT FAILURE-TEXT COMMAND...
+run_check_and_print_ok_or_failure() { # SUCCESS-TEXT FAILURE-TEXT COMMAND...
   if "${@:3}"; then ok "$1"; else not_ok "$2"; fi
 }
 
@@ -23,8 +23,8 @@ check_vips() {
   collect_node_facts
   for resource in "${resources[@]}"; do
     fault=$(describe_vip_problem "$resource" "${holders[$resource]:-}")
-    if [[ $fault == *' is down' ]]; then fault+=$(explain_why_vip_is_down "$resource"); fi
-    report_check "${plan["address $resource"]} is on ${holders[$resource]:-} and nowhere else" "$fault" test -z "$fault"
+    if [[ $fault == *' is down' ]]; then fault+=$(print_why_vip_is_down "$resource"); fi
+    run_check_and_print_ok_or_failure "${plan["address $resource"]} is on ${holders[$resource]:-} and nowhere else" "$fault" test -z "$fault"
     if [[ -n ${placeholders[$resource]:-} ]]; then
       not_ok "${plan["address $resource"]} has a placeholder on lo of ${placeholders[$resource]}"
     fi
@@ -37,19 +37,19 @@ check_vips() {
   done
 }
 
-explain_why_vip_is_down() { # RESOURCE
+print_why_vip_is_down() { # RESOURCE
   local item node
   if ((${#pacemaker[@]} == 0)); then return 0; fi
   for item in ${plan[watched]}; do
     if [[ ${plan["needed $item"]} != *" ${plan["group $1"]:-} "* ]]; then continue; fi
     for node in "${nodes[@]}"; do
-      if [[ $(get_check_state "$item" "$node") != failing ]]; then continue 2; fi
+      if [[ $(get_health_check_result_on_node "$item" "$node") != failing ]]; then continue 2; fi
     done
     printf ', because %s fails on every node' "${plan["tracker $item"]}"
   done
 }
 
-check_groups() {
+check_resource_groups() {
   local group resource holding best place
   read_cluster_status "$this_node"
   for group in "${moving_groups[@]}"; do
@@ -68,13 +68,13 @@ check_groups() {
     for resource in ${pacemaker["parts $group"]:-}; do
       if [[ -n ${plan["address $resource"]:-} ]]; then continue; fi
       place=${pacemaker["runs $resource"]:-no node}
-      report_check "$resource runs there too" "$resource of $group runs on $place, apart from its group" \
+      run_check_and_print_ok_or_failure "$resource runs there too" "$resource of $group runs on $place, apart from its group" \
         test "$place" = "$holding"
     done
   done
 }
 
-get_check_state() { # ATTRIBUTE-OR-SERVICE NODE
+get_health_check_result_on_node() { # ATTRIBUTE-OR-SERVICE NODE
   local value=${pacemaker["attribute $2 $1"]:-}
   if [[ " ${pacemaker["runs $1"]:-} " == *" $2 "* ]]; then value=runs; fi
   case $value in
@@ -96,12 +96,12 @@ report_track_check_results() {
     for node in "${nodes[@]}"; do
       if [[ -n ${plan["avoids $name-clone $node"]:-} ]]; then continue; fi
       places+="$node "
-      state=$(get_check_state "$item" "$node")
+      state=$(get_health_check_result_on_node "$item" "$node")
       # An agent that has just started needs a moment for its first result.
       while [[ $state == 'not known' ]] && ((patience-- > 0)); do
         sleep 1
         read_cluster_status "$this_node"
-        state=$(get_check_state "$item" "$node")
+        state=$(get_health_check_result_on_node "$item" "$node")
       done
       if [[ $state == healthy ]]; then
         ok "$name is healthy on $node"
@@ -122,7 +122,7 @@ report_track_check_results() {
 
 check_cluster() {
   local moves node state
-  report_check "all nodes are online: ${nodes[*]}" "not all of ${nodes[*]} are online" are_all_nodes_online
+  run_check_and_print_ok_or_failure "all nodes are online: ${nodes[*]}" "not all of ${nodes[*]} are online" are_all_nodes_online
   for node in "${nodes[@]}"; do
     state=${pacemaker["node $node"]:-}
     # The advice is never to end maintenance mode: Pacemaker would then stop a VIP whose checks fail on every node.
@@ -132,17 +132,17 @@ check_cluster() {
     esac
   done
   warn_of_hostnames_in_corosync_conf
-  report_check "the cluster has quorum" "the cluster has no quorum" test -n "${pacemaker[quorum]:-}"
-  report_check "no action has failed" "actions have failed. See pcs status" test -z "${pacemaker[failure]:-}"
-  report_check "the cluster is not in maintenance mode" "the cluster is in maintenance mode, so it manages nothing" \
+  run_check_and_print_ok_or_failure "the cluster has quorum" "the cluster has no quorum" test -n "${pacemaker[quorum]:-}"
+  run_check_and_print_ok_or_failure "no action has failed" "actions have failed. See pcs status" test -z "${pacemaker[failure]:-}"
+  run_check_and_print_ok_or_failure "the cluster is not in maintenance mode" "the cluster is in maintenance mode, so it manages nothing" \
     test "$(read_cluster_property maintenance-mode)" != true
   if cibadmin --query --xpath "//rsc_location[starts-with(@id,'kp-cutover-')]" >/dev/null 2>&1; then
     not_ok "the cutover has left temporary constraints. Run migrate.sh --step cutover again"
   fi
   check_constraints
   moves=$(list_pending_moves --live-check)
-  report_check "nothing is about to move" "Pacemaker is about to do this:"$'\n'"$moves" test -z "$moves"
-  report_check "crm_verify accepts the configuration" "crm_verify -LV complains" is_cib_valid --live-check
+  run_check_and_print_ok_or_failure "nothing is about to move" "Pacemaker is about to do this:"$'\n'"$moves" test -z "$moves"
+  run_check_and_print_ok_or_failure "crm_verify accepts the configuration" "crm_verify -LV complains" is_cib_valid --live-check
 }
 
 warn_of_hostnames_in_corosync_conf() {

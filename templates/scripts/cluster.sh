@@ -138,13 +138,13 @@ create_cluster() {
     # On busy machines, pcs can time out although the cluster has been created.
     if [[ ${cluster[state]} != there ]]; then die "pcs failed to create the cluster. See above."; fi
   fi
-  run on_nodes "${nodes[*]}" node_shorten_first_election || true
+  run on_nodes "${nodes[*]}" node_shorten_first_dc_election || true
   run pcs cluster start --all
 }
 
 # Sets dc-deadtime to 1 s, because Pacemaker otherwise waits 20 s before it elects the first DC. The setting is removed
 # after that election, because it could get a slow node fenced.
-node_shorten_first_election() {
+node_shorten_first_dc_election() {
   local cib=/var/lib/pacemaker/cib/cib.xml
   if [[ -e $cib ]]; then return 0; fi
   install -o hacluster -g haclient -m 600 <(cibadmin --empty) "$cib"
@@ -219,7 +219,7 @@ step_cluster() {
   copy_state_files_to_nodes
 }
 
-lacks_link_timers() {
+corosync_conf_lacks_link_timers() {
   local timer=${link_timers[0]:-} file=/etc/corosync/corosync.conf
   [[ -n $timer && -e $file ]] && ! grep -q "knet_${timer/=/: }" "$file"
 }
@@ -236,11 +236,11 @@ update_corosync_settings() {
   done
   if [[ ! $token =~ ^[0-9]+$ ]]; then
     return 0
-  elif [[ $token == "$TOKEN" && ${#names[@]} == 0 ]] && ! lacks_link_timers; then
+  elif [[ $token == "$TOKEN" && ${#names[@]} == 0 ]] && ! corosync_conf_lacks_link_timers; then
     return 0
   elif is_cluster_created_by_migration; then
     # The next pcs command copies this node's corosync.conf to all nodes.
-    run on_node "$this_node" node_set_links "${names[*]}" "${link_timers[@]}"
+    run on_node "$this_node" node_write_corosync_link_settings "${names[*]}" "${link_timers[@]}"
     run pcs cluster config update totem token="$TOKEN" token_coefficient=0
     # Corosync up to 3.1.10 needs a reload, or it derives its link timers from the old token timeout.
     run pcs cluster reload corosync
@@ -252,7 +252,7 @@ update_corosync_settings() {
 
 # Edits corosync.conf. Replaces node names with IP addresses, and writes the timers into the `interface` section of each
 # link. A missing section is added, because pcs writes one only for a link with options.
-node_set_links() { # "NODE=ADDRESS..." NAME=VALUE...
+node_write_corosync_link_settings() { # "NODE=ADDRESS..." NAME=VALUE...
   local file=/etc/corosync/corosync.conf new=$1 lines
   shift
   lines=$(printf '        knet_%s\n' "${@/=/: }")

@@ -16,7 +16,7 @@ queue_plan_command() { # PROGRAM WORD...
   if [[ $1 == cibadmin ]]; then
     queue_cib_command env CIB_file="$NEW_CIB" "$@"
   elif [[ "$2 $3" == 'property set' ]]; then
-    set_properties "${@:4}"
+    set_cluster_properties "${@:4}"
   elif [[ "$dry_run $changing $2 $3 ${5:-}" == 'yes yes resource create ocf:kp2pcm:'* ]]; then
     # --force is needed, because a dry run has not installed the agent.
     queue_cib_command pcs --force -f "$NEW_CIB" "${@:2}"
@@ -55,7 +55,7 @@ run_queued_commands() {
 }
 
 # Sets the properties that the administrator has not set. Since Pacemaker 3.0.2, stonith-enabled is fencing-enabled.
-set_properties() { # NAME=VALUE...
+set_cluster_properties() { # NAME=VALUE...
   local planned names name value version kept force=() set=()
   if [[ $1 == --force ]]; then force=("$1") && shift; fi
   if [[ $keeps_properties == all ]]; then return 0; fi

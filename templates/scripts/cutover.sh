@@ -48,7 +48,7 @@ hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
     copy_state_files_to_nodes
   fi
   # Pinning and refreshing the resource groups is slow, so it is done while Keepalived runs and can still fail over.
-  pin_groups "${moving_groups[@]}"
+  pin_resource_groups_to_active_node "${moving_groups[@]}"
   # The refresh makes Pacemaker forget that it found the VIPs running. The pinning constraints prevent a new probe.
   for group in "${moving_groups[@]}"; do run crm_resource --refresh --resource "$group"; done
   wait_until_idle
@@ -56,7 +56,7 @@ hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
     if declare -F move_daemons_out_of_keepalived_cgroup >/dev/null; then move_daemons_out_of_keepalived_cgroup; fi
     # Keepalived is disabled before it is killed, because a reboot would otherwise start it beside Pacemaker.
     run on_nodes "${nodes[*]}" systemctl disable "$KEEPALIVED_UNIT"
-    run on_nodes "${nodes[*]}" node_forbid_restart "$KEEPALIVED_UNIT"
+    run on_nodes "${nodes[*]}" node_disable_systemd_auto_restart "$KEEPALIVED_UNIT"
     # Failover is not possible from here until maintenance mode ends. Keepalived must stop on all nodes at once, or the
     # last one would take all VIPs. SIGTERM would make it remove its static addresses and IPVS services.
     log_description_and_run "SIGSTOP, then SIGKILL, to $KEEPALIVED_UNIT on ${nodes[*]} at the same moment" \
@@ -73,7 +73,7 @@ hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
 
 # Pins each resource group to its active node and disables probes, so that Pacemaker starts VIPs that are already up.
 # The agents accept such a start. Without it, Pacemaker would not record the parameters that it needs for a later stop.
-pin_groups() { # GROUP...
+pin_resource_groups_to_active_node() { # GROUP...
   local group id owner constraints=
   for group in "$@"; do
     owner=${active_node[$group]:-}

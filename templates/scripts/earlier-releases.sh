@@ -10,7 +10,7 @@ node_describe_legacy_state() { # DIRECTORY
 
 # Disables the rollback.sh of an earlier release: MESSAGE is listed as a file in the backup's checksums, so that the old
 # script fails its verification and prints MESSAGE. Without MESSAGE, deletes the old state files but not the backup.
-node_retire_legacy_state() { # WORK-DIRECTORY [MESSAGE]
+node_disable_old_rollback_script() { # WORK-DIRECTORY [MESSAGE]
   local directory sums
   for directory in $(node_list_plan_directories "$1"); do
     sums=$directory/backup/SHA256SUMS
@@ -27,7 +27,7 @@ node_retire_legacy_state() { # WORK-DIRECTORY [MESSAGE]
 
 # Recreates before.xml, the CIB from before the migration. kp2pcm 0.2.0 called that file base.xml. kp2pcm 0.1.0 did not
 # keep it (its state file `pushed` is empty), but a cluster that 0.1.0 created began with an empty CIB.
-convert_legacy_state() {
+recreate_pre_migration_cib_file() {
   if [[ -e $WORK_DIR/base.xml ]]; then
     mv "$WORK_DIR"/{base,before}.xml
   elif is_cluster_created_by_migration; then
@@ -36,7 +36,7 @@ convert_legacy_state() {
 }
 
 # Guesses the --agents value of an old migration: `fast` if the CIB has kp2pcm's agents and no ethmonitor resource.
-guess_legacy_profile() { # CIB-FILE
+guess_agents_option_of_old_release() { # CIB-FILE
   if grep -qs 'provider="kp2pcm"' "$1" && ! grep -q '"ethmonitor_' "$1"; then echo fast; else echo standard; fi
 }
 

@@ -16,7 +16,7 @@ check_failover() {
           sub(/ *\).*/, ""); print $NF }' <<<"$actions")
         if [[ ${target:-$node} == "$node" ]]; then target= && break; fi
       done
-      report_check "if $node fails, $group moves to $target" \
+      run_check_and_print_ok_or_failure "if $node fails, $group moves to $target" \
         "no failover: if $node fails, Pacemaker starts $resource on no other node (crm_simulate -sL --node-fail $node)" \
         test -n "$target"
     done

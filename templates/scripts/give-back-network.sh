@@ -19,7 +19,7 @@ hand_fifos_vmacs_routes_to_keepalived() {
   done
   run on_nodes "${reachable_nodes[*]}" node_reset_notify_agents "${fifos[@]}"
   mapfile -t words < <(printf %s "$interfaces" | sort -u)
-  if ((${#words[@]} > 0)); then run on_nodes "${reachable_nodes[*]}" node_unmark_vmacs "${words[@]}"; fi
+  if ((${#words[@]} > 0)); then run on_nodes "${reachable_nodes[*]}" node_clear_vmac_interface_aliases "${words[@]}"; fi
 }
 
 # Stops the FIFO readers and deletes the recorded VRRP states. Keepalived starts its own readers afterwards.
@@ -33,7 +33,7 @@ node_reset_notify_agents() { # FIFO-RESOURCE...
 
 # Removes the interface alias with which the vmac agent marks a macvlan as its own. Keepalived reuses the interface, and
 # a later migration must treat it as Keepalived's.
-node_unmark_vmacs() { # INTERFACE...
+node_clear_vmac_interface_aliases() { # INTERFACE...
   local interface
   for interface in "$@"; do
     if ip link show dev "$interface" >/dev/null 2>&1; then ip link set dev "$interface" alias ''; fi

@@ -1,4 +1,4 @@
-hooks[place_checks]=${hooks[place_checks]/check_groups/check_vips_on_unreachable_nodes check_groups}
+hooks[place_checks]=${hooks[place_checks]/check_resource_groups/check_vips_on_unreachable_nodes check_resource_groups}
 
 # An unreachable node may still hold VIPs, for example after it has lost its own address. An ARP probe detects that.
 check_vips_on_unreachable_nodes() {

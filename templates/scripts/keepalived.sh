@@ -1,6 +1,6 @@
 # Adds a systemd drop-in, so that a killed Keepalived is not restarted and ExecStopPost, which often removes the VIPs,
 # does not run. The drop-in is in /run, so it is gone at the next boot. Its name sorts after override.conf.
-node_forbid_restart() { # UNIT
+node_disable_systemd_auto_restart() { # UNIT
   if [[ $(systemctl show --property=Restart,ExecStopPost "$1") == Restart=no ]]; then return 0; fi
   mkdir -p "/run/systemd/system/$1.d"
   printf '[Service]\nRestart=no\nRestartForceExitStatus=\nExecStopPost=\n' >"/run/systemd/system/$1.d/zzzz-kp2pcm.conf"
@@ -11,7 +11,7 @@ node_forbid_restart() { # UNIT
   fi
 }
 
-node_allow_restart() { # UNIT
+node_restore_systemd_auto_restart() { # UNIT
   if [[ -e /run/systemd/system/$1.d/zzzz-kp2pcm.conf ]]; then
     rm -f "/run/systemd/system/$1.d/zzzz-kp2pcm.conf"
     systemctl daemon-reload
@@ -42,11 +42,11 @@ node_kill_keepalived() { # UNIT any|asleep
   local process
   process=$(systemctl show --property=MainPID "$1")
   if [[ $2 == any ]] || grep -qs '^State:.T' "/proc/${process#MainPID=}/status"; then
-    node_forbid_restart "$1"
+    node_disable_systemd_auto_restart "$1"
     node_signal_unit SIGKILL "$1"
     node_wait_until_stopped "$1"
   fi
-  node_allow_restart "$1"
+  node_restore_systemd_auto_restart "$1"
   node_restore_arp_ignore
 }
 

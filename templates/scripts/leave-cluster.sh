@@ -73,10 +73,10 @@ assume_cluster_state_for_dry_run() {
   local resource node
   say "This dry run assumes that the nodes are in a cluster that migrate.sh created."
   for node in "${nodes[@]}"; do
-    assume_node_state "$node" offline
+    override_cached_node_status "$node" offline
     if [[ ,${option[without]:-}, == *",$node,"* ]]; then left_out+="$node " && continue; fi
     set_reachable_nodes "${reachable_nodes[@]}" "$node"
-    assume_node_state "$node" online
+    override_cached_node_status "$node" online
   done
   control_node=${reachable_nodes[0]:-}
   own_resources=${planned_ids[*]}
@@ -188,11 +188,11 @@ keep_stop_or_destroy_cluster() {
   if [[ $cluster_choice != keep ]]; then run on_nodes "${reachable_nodes[*]}" rm -rf /run/resource-agents/kp2pcm; fi
 }
 
-report_remaining_work() {
+finish_rollback_and_print_advice() {
   local node
   write_state_file left-out "$left_out"
   copy_state_files_to_nodes
-  if [[ ${newest[legacy]} == yes ]]; then run on_nodes "${reachable_nodes[*]}" node_retire_legacy_state "$WORK_DIR"; fi
+  if [[ ${newest[legacy]} == yes ]]; then run on_nodes "${reachable_nodes[*]}" node_disable_old_rollback_script "$WORK_DIR"; fi
   for node in $left_out; do
     if [[ -n $control_node ]]; then
       warn "$node was left out. The cluster keeps running on the other nodes, so that $node gets the configuration" \

@@ -106,7 +106,7 @@ prepare_dry_run() {
 
 clean_up() {
   local status=$?
-  if [[ $has_unconfirmed_agents == yes ]]; then remove_unused_agents "$(find_installed_agent_profile)"; fi
+  if [[ $has_unconfirmed_agents == yes ]]; then remove_unused_agents "$(find_previous_agents_option)"; fi
   if ((status != 0)); then warn "$advice"; fi
   rm -rf "$scratch"
 }
@@ -129,7 +129,7 @@ main() {
     prepare_dry_run
   else
     find_reachable_nodes
-    check_no_other_run
+    check_no_concurrent_kp2pcm_script
   fi
   if ((${#reachable_nodes[@]} > 0)); then find_earlier_plan; fi
   read_vips_of_all_plans
@@ -154,7 +154,7 @@ main() {
         # The state files and the scripts must be on every node in case this run is interrupted.
         if [[ $changing == yes && -e $WORK_DIR/scripts ]]; then copy_state_files_to_nodes; else copy_plan_scripts_to_nodes; fi
         if [[ ${newest[legacy]} == yes ]]; then
-          on_nodes "${nodes[*]}" node_retire_legacy_state "$WORK_DIR" \
+          on_nodes "${nodes[*]}" node_disable_old_rollback_script "$WORK_DIR" \
             "Do not move this backup. The cluster has another plan. Run $rollback_command"
         fi
       else

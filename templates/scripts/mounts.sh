@@ -17,7 +17,7 @@ check_mounts() {
       if [[ $node == "$active" ]]; then continue; fi
       if on_node "$node" node_has_mounted "${parameter_of["$id device"]:-}" "$directory"; then others+=" $node"; fi
     done
-    report_check "$directory is mounted on no other node" \
+    run_check_and_print_ok_or_failure "$directory is mounted on no other node" \
       "$directory or its device is mounted on$others, where $id does not run" test -z "$others"
   done
 }

@@ -93,13 +93,13 @@ configure_nfs_nodes() {
   if [[ -z ${nfs[notifier]} ]]; then return 0; fi
   sources=${parameter_of["${nfs[notifier]} source_host"]:-}
   # shellcheck disable=SC2086 # one word for each VIP
-  run on_nodes "$(list_nfs_nodes)" node_name_nfs_vips ${sources//,/ }
+  run on_nodes "$(list_nfs_nodes)" node_add_nfs_vips_to_etc_hosts ${sources//,/ }
   if [[ -z ${nfs[state]} ]]; then run on_nodes "$(list_nfs_nodes)" node_link_statd_directory /var/lib/nfs; fi
 }
 
 # Adds each VIP without a host name to /etc/hosts, because sm-notify refuses to send from such an address. Any name
 # works, because clients recognise the server by its address.
-node_name_nfs_vips() { # VIP...
+node_add_nfs_vips_to_etc_hosts() { # VIP...
   local vip
   for vip in "$@"; do
     if getent hosts "$vip" >/dev/null; then continue; fi

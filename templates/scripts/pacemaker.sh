@@ -72,7 +72,7 @@ node_print_cluster_status() {
     /<attribute name=/ { print "attribute " node " " value("name") "\t" value("value") }'
 }
 
-assume_node_state() { pacemaker["node $1"]=$2; } # NODE online|offline
+override_cached_node_status() { pacemaker["node $1"]=$2; } # NODE online|offline
 
 is_online() { # NODE
   [[ ${pacemaker["node $1"]:-offline} != offline ]]

@@ -64,7 +64,7 @@ node_restore_arp_ignore() {
   rm /run/kp2pcm.undo
 }
 
-node_remove_placeholders() { # ADDRESS...
+node_remove_temporary_vips_from_lo() { # ADDRESS...
   local address
   for address in "$@"; do
     if [[ $address == *:* ]]; then node_remove_address "$address" lo/128; else node_remove_address "$address" lo/32; fi
@@ -84,7 +84,7 @@ remove_temporary_vips_from_lo() { # taken|elsewhere|all
     done
   done
   # shellcheck disable=SC2086 # one word for each address
-  for node in "${!released[@]}"; do run on_node "$node" node_remove_placeholders ${released[$node]}; done
+  for node in "${!released[@]}"; do run on_node "$node" node_remove_temporary_vips_from_lo ${released[$node]}; done
 }
 
 # Deletes one address. promote_secondaries is on meanwhile, or the kernel would delete the subnet's other addresses.

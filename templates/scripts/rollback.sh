@@ -17,12 +17,12 @@ By default, the script stops and disables a cluster that migrate.sh created. Wit
 END
 }
 
-load_and_check_state() {
+load_and_check_state_files() {
   local message
-  find_newest_state
+  find_newest_state_files
   message=$(describe_plan_mismatch rollback.sh)
   if [[ -n $message ]]; then die "$message"; fi
-  fetch_newest_state
+  fetch_newest_state_files
   if [[ ! -s $WORK_DIR/backup/SHA256SUMS ]]; then
     warn "There is no backup in $WORK_DIR. Assuming that Keepalived was enabled and running on ${nodes[*]}."
   elif ! (cd "$WORK_DIR/backup" && sha256sum --check --quiet SHA256SUMS); then
@@ -159,7 +159,7 @@ verify_rollback() {
   collect_node_facts
   for resource in "${resources[@]}"; do
     place=${holders[$resource]:-}${placeholders[$resource]:+ and lo of ${placeholders[$resource]}}
-    reason=$(explain_why_vip_is_down "$resource")
+    reason=$(print_why_vip_is_down "$resource")
     if ! is_vip_in_keepalived_config "$resource"; then reason=", and Keepalived's configuration does not mention it"; fi
     if [[ -n $place && $place != *' '* ]]; then
       say "${plan["address $resource"]} is on $place"
@@ -181,7 +181,7 @@ verify_rollback() {
   done
   exit_if_problems_found "Check Keepalived: journalctl -u $KEEPALIVED_UNIT"
   remove_state_files places all-places
-  report_remaining_work
+  finish_rollback_and_print_advice
   say "Keepalived holds the VIPs${absent:+, except ${absent% }}."
 }
 
@@ -197,9 +197,9 @@ main() {
     assume_cluster_state_for_dry_run
   else
     find_this_node
-    check_no_other_run
+    check_no_concurrent_kp2pcm_script
     find_reachable_nodes
-    load_and_check_state
+    load_and_check_state_files
     read_vips_of_all_plans
     include_vips_of_earlier_plans
     collect_node_facts

@@ -77,10 +77,10 @@ die() {
 
 if ((BASH_VERSINFO[0] * 100 + BASH_VERSINFO[1] < 404)); then die "This script needs bash 4.4, not $BASH_VERSION."; fi
 
-count_problem() { problems=$((problems + 1)); }
+increment_problem_count() { problems=$((problems + 1)); }
 
 problem() {
-  count_problem
+  increment_problem_count
   warn "$*"
 }
 
@@ -152,7 +152,7 @@ take_lock_and_open_log() { # SCRIPT
 }
 
 # Each run locks its own node before it checks the others. If two runs start at the same moment, both stop.
-check_no_other_run() {
+check_no_concurrent_kp2pcm_script() {
   local busy
   busy=$(on_nodes "${nodes[*]}" node_print_if_locked "$LOCK_FILE" "$lock_token" 2>/dev/null | xargs || true)
   if [[ -n $busy ]]; then die "Another kp2pcm script is running on $busy. Nothing has been changed."; fi

@@ -1,6 +1,6 @@
 # This part handles the services that the cluster runs. Only the cluster may start and stop their systemd units.
 
-list_cluster_units() { # NODE
+list_systemd_units_run_by_cluster() { # NODE
   local id unit around
   for id in "${planned_ids[@]}"; do
     if [[ ${plan["agent $id"]:-} != systemd:* ]]; then continue; fi
@@ -12,13 +12,13 @@ list_cluster_units() { # NODE
   done
 }
 
-hooks[preflight]+=' check_units'
+hooks[preflight]+=' check_systemd_units_are_ready'
 
-check_units() {
+check_systemd_units_are_ready() {
   local node key unit more node_output
   for node in "${reachable_nodes[@]}"; do
     # shellcheck disable=SC2046 # one word for each unit
-    node_output=$(on_node "$node" node_list_systemd_unit_problems $(list_cluster_units "$node")) ||
+    node_output=$(on_node "$node" node_list_systemd_unit_problems $(list_systemd_units_run_by_cluster "$node")) ||
       die "$node does not report the state of its systemd units."
     while read -r key unit more; do report_systemd_unit_problem "$node" "$key" "$unit" "$more"; done <<<"$node_output"
   done
@@ -100,7 +100,7 @@ hooks[at_end]+=' reenable_systemd_units'
 reenable_systemd_units() {
   local node unit id
   for node in "${reachable_nodes[@]}"; do
-    for unit in $(list_cluster_units "$node"); do
+    for unit in $(list_systemd_units_run_by_cluster "$node"); do
       if [[ $dry_run == yes ]]; then
         say "+ enable $unit on $node if it was enabled before the migration"
       elif [[ $(on_node "$node" systemctl show --property=UnitFileState "$unit") != UnitFileState=disabled ]]; then

@@ -21,18 +21,18 @@ copy_state_files_to_nodes() {
   write_state_file serial "$(($(cat "$WORK_DIR/serial" 2>/dev/null || echo 0) + 1))"
   for node in "${reachable_nodes[@]}"; do
     if [[ $node == "$this_node" ]]; then continue; fi
-    node_pack_state "$WORK_DIR" "${state_files[@]}" |
-      on_node_with_input /dev/stdin "$node" node_unpack_state "$WORK_DIR" "${state_files[@]}" ||
+    node_archive_state_files "$WORK_DIR" "${state_files[@]}" |
+      on_node_with_input /dev/stdin "$node" node_extract_state_files "$WORK_DIR" "${state_files[@]}" ||
       warn "$WORK_DIR could not be copied to $node."
   done
 }
 
-node_pack_state() { # DIRECTORY NAME...
+node_archive_state_files() { # DIRECTORY NAME...
   tar -C "$1" -cf - -T <(cd "$1" && ls -d "${@:2}" 2>/dev/null)
 }
 
 # Replaces the state files with the tar archive on standard input. If the archive is incomplete, the old files stay.
-node_unpack_state() { # DIRECTORY NAME...
+node_extract_state_files() { # DIRECTORY NAME...
   umask 077
   rm -rf "$1/coming"
   mkdir -p "$1/coming"
@@ -47,15 +47,15 @@ node_unpack_state() { # DIRECTORY NAME...
 # The node, directory and plan of the newest state files. `legacy` is yes if any node has an old release's directory.
 declare -A newest=([node]='' [directory]='' [plan]='' [legacy]=no)
 
-find_newest_state() {
-  query_nodes "${reachable_nodes[*]}" node_describe_state "$WORK_DIR"
+find_newest_state_files() {
+  query_nodes "${reachable_nodes[*]}" node_list_state_file_copies "$WORK_DIR"
   read -r 'newest[node]' _ 'newest[directory]' 'newest[plan]' < <(awk -v here="$this_node" '
     $2 != "legacy" && ($2 > newest || $2 == newest && $1 == here) { newest = $2; found = $0 }
     END { print found }' <<<"$node_output")
   if grep -qx '[^ ]* legacy' <<<"$node_output"; then newest[legacy]=yes; fi
 }
 
-# If the cluster has another plan than this script, prints which script to run instead. Call find_newest_state first.
+# If the cluster has another plan than this script, prints which script to run instead. Call find_newest_state_files first.
 describe_plan_mismatch() { # SCRIPT
   local command="KP_WORK_DIR=${newest[directory]} bash ${newest[directory]}/scripts/$1"
   if [[ -z ${newest[plan]} || ${newest[plan]} == "$PLAN_ID" ]]; then return 0; fi
@@ -64,14 +64,14 @@ describe_plan_mismatch() { # SCRIPT
     "changed. Run on ${newest[node]}: $command"
 }
 
-fetch_newest_state() {
+fetch_newest_state_files() {
   if [[ -z ${newest[directory]} || "${newest[node]} ${newest[directory]}" == "$this_node $WORK_DIR" ]]; then return 0; fi
-  on_node "${newest[node]}" node_pack_state "${newest[directory]}" "${state_files[@]}" |
-    node_unpack_state "$WORK_DIR" "${state_files[@]}"
+  on_node "${newest[node]}" node_archive_state_files "${newest[directory]}" "${state_files[@]}" |
+    node_extract_state_files "$WORK_DIR" "${state_files[@]}"
 }
 
 # Prints a line `SERIAL DIRECTORY PLAN` for each copy of the state files on this node.
-node_describe_state() { # DIRECTORY
+node_list_state_file_copies() { # DIRECTORY
   local directory
   if [[ -e $1/serial ]]; then echo "$(grep . "$1/serial" || echo 0) $1 $(cat "$1/plan" 2>/dev/null)"; fi
   for directory in $(node_list_plan_directories "$1"); do node_describe_legacy_state "$directory"; done

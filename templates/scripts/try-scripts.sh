@@ -42,7 +42,7 @@ wait_for_first_check_results() {
     seconds=${parameter_of["$id timeout"]:-10}
     for node in "${nodes[@]}"; do
       if [[ -n ${plan["avoids $id-clone $node"]:-} ]]; then continue; fi
-      while [[ $(get_check_state "$item" "$node") == 'not known' ]] && ((SECONDS < began + ${seconds%.*} + 10)); do
+      while [[ $(get_health_check_result_on_node "$item" "$node") == 'not known' ]] && ((SECONDS < began + ${seconds%.*} + 10)); do
         sleep 1
         read_cluster_status "$this_node"
       done
@@ -70,7 +70,7 @@ node_run_check_script_once() { # ID COMMAND USER GROUP TIMEOUT
   eval "words=($2)"
   if [[ -z $3 ]] && id -u keepalived_script &>/dev/null; then user=keepalived_script; fi
   file=$(type -P -- "${words[0]}") || return 0
-  if [[ -n $(node_explain_exec_error "$file") ]]; then
+  if [[ -n $(node_print_why_file_cannot_execute "$file") ]]; then
     return 0
   elif node_script_tests_if_keepalived_runs < <(echo "${words[*]}" && grep -I '' "$file"); then
     echo "problem the check $1 tests whether Keepalived runs. After the cutover it would fail on every node, and" \
@@ -99,7 +99,7 @@ node_script_tests_if_keepalived_runs() {
     grep -E "$query.*$name|${name}status\b|/(keepalived|vrrp)\.pid\b" >/dev/null
 }
 
-node_explain_exec_error() { # FILE
+node_print_why_file_cannot_execute() { # FILE
   local line interpreter
   line=$(head -c 256 "$1" | tr -d '\0' | sed -n 1p)
   read -r interpreter _ <<<"${line#'#!'}"
@@ -118,12 +118,12 @@ node_explain_exec_error() { # FILE
 node_check_needed_files() {
   local at
   for ((at = 0; at < ${#needed_files[@]}; at += 5)); do
-    if [[ ${needed_files[at]} == "$this_node" ]]; then node_check_file "${needed_files[@]:at+1:4}"; fi
+    if [[ ${needed_files[at]} == "$this_node" ]]; then node_check_user_can_access_file "${needed_files[@]:at+1:4}"; fi
   done
 }
 
 # Checks that USER can execute or read a file without supplementary groups, which is how Keepalived runs a script.
-node_check_file() { # USER GROUP run|read|look FILE
+node_check_user_can_access_file() { # USER GROUP run|read|look FILE
   local reason user=${1:-root} sign=-x file=$4
   if [[ -z $1 ]] && id -u keepalived_script >/dev/null 2>&1; then user=keepalived_script; fi
   if [[ $3 == read ]]; then sign=-r; fi
@@ -136,7 +136,7 @@ node_check_file() { # USER GROUP run|read|look FILE
   elif ! chroot --userspec="$user${2:+:$2}" --groups='' / test "$sign" "$file"; then
     echo "problem the user $user may not use $4. Check the permissions of the file and of its directories."
   elif [[ $3 == run ]]; then
-    node_explain_exec_error "$file" |
+    node_print_why_file_cannot_execute "$file" |
       while read -r reason; do
         echo "warn $4 $reason, so it has never run. Keepalived and the cluster both count such a check as successful."
       done

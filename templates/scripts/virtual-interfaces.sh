@@ -46,7 +46,7 @@ move_vips_off_vmac_interfaces() {
     leaves[$owner]+=" $resource ${parameter_of["$resource ip"]} ${plan["place $resource $owner"]%/*}"
   done
   # shellcheck disable=SC2086 # three words for each address
-  for node in "${!leaves[@]}"; do run on_node "$node" node_leave_virtual_interfaces ${leaves[$node]}; done
+  for node in "${!leaves[@]}"; do run on_node "$node" node_move_vips_to_base_interface ${leaves[$node]}; done
   # Keepalived also creates its VMAC interfaces on BACKUP nodes, so they are deleted on every node.
   for key in "${!parameter_of[@]}"; do
     if [[ "${plan["agent ${key%% *}"]:-} $key" == 'ocf:kp2pcm:vmac '*' interface'* ]]; then
@@ -58,7 +58,7 @@ move_vips_off_vmac_interfaces() {
 
 # Each VIP is first added to the new interface, so that no packet is lost. The old interfaces then stop answering ARP
 # (arp_ignore 8), and are deleted a second later.
-node_leave_virtual_interfaces() { # RESOURCE ADDRESS INTERFACE...
+node_move_vips_to_base_interface() { # RESOURCE ADDRESS INTERFACE...
   local words=("$@") at old length places=()
   for ((at = 0; at < $#; at += 3)); do
     read -r old length < <(ip -o addr show to "${words[at + 1]}" | awk -v new="${words[at + 2]}" '

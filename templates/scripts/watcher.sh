@@ -6,7 +6,7 @@ check_watchers() {
   local node
   for node in "${reachable_nodes[@]}"; do
     if [[ ${pacemaker["node $node"]:-} != online ]] || ! needs_watcher "$node"; then continue; fi
-    report_check "the watcher runs on $node" \
+    run_check_and_print_ok_or_failure "the watcher runs on $node" \
       "the watcher is dead or hangs on $node, so a lost link moves no VIP. See systemctl status kp2pcm-watcher" \
       on_node "$node" node_has_live_watcher
   done

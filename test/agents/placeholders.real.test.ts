@@ -69,7 +69,7 @@ describe.skipIf(!isPossible || !requireTool('ping'))('a placeholder', () => {
     onNode(host, `node_move_vips_to_lo ${held[0]} eth0/24 ${held[1]} eth0/64`);
     expect(host.run(['ip', '-o', 'address', 'show', 'dev', 'eth0']).output).not.toMatch(/198\.51|db8:9/);
     expect(answers()).toEqual([true, true]);
-    onNode(host, `node_remove_placeholders ${held.join(' ')}`);
+    onNode(host, `node_remove_temporary_vips_from_lo ${held.join(' ')}`);
     expect(found()).toEqual(alone);
   });
 
@@ -97,7 +97,7 @@ describe.skipIf(!isPossible || !requireTool('ping'))('a placeholder', () => {
     const ping = ['ping', '-q', '-c', '1', '-W', '1'];
     for (const address of ['198.51.100.10', '198.51.100.11'])
       expect(spawnSync('nsenter', ['-t', `${client.pid}`, '-n', ...ping, address]).status, address).toBe(0);
-    onNode(host, 'node_remove_placeholders 198.51.100.10');
+    onNode(host, 'node_remove_temporary_vips_from_lo 198.51.100.10');
     expect(read()).toBe('1\n0\n');
   });
 

@@ -315,7 +315,7 @@ function leavingFunctions(folder: string): string {
   ];
   const functions = names.map((name) => functionOf(plan, `node_${name}`, 'migrate.sh')).join('\n');
   // /run is that of this machine.
-  return `${functions.replaceAll('/run/', `${folder}/`)}\nnode_leave_virtual_interfaces vip 192.0.2.10 eth0`;
+  return `${functions.replaceAll('/run/', `${folder}/`)}\nnode_move_vips_to_base_interface vip 192.0.2.10 eth0`;
 }
 
 function translateTwo(text: string): { readonly plan: Plan } {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { parse } from '../../grammar/parse.ts';
 import { preprocessNodeConfiguration } from '../../grammar/reader/read-node.ts';
 import { mergeNodeConfigurations } from '../../src/cluster/join.ts';
-import { understand } from '../../src/keepalived/understand.ts';
+import { interpretKeepalivedConf } from '../../src/keepalived/understand.ts';
 import { memoryTree } from '../memory-tree.ts';
 import { type InstanceText, vrrpInstance } from '../vrrp-instance.ts';
 
@@ -11,7 +11,7 @@ function joinTexts(texts: Record<string, string>, named = true) {
   const inputs = Object.keys(texts).map((name) => ({ name, path: name, named }));
   const configurations = inputs.map(({ name, path }) => {
     const { value } = preprocessNodeConfiguration({ path, configId: name, files });
-    return understand(parse(value.logical).value, name, path).value;
+    return interpretKeepalivedConf(parse(value.logical).value, name, path).value;
   });
   const { value, diagnostics } = mergeNodeConfigurations(inputs, configurations);
   const groups = value.groups.map(({ name, instances }) => ({

@@ -6,7 +6,7 @@ import { isReleaseAtLeast, type Release } from '../../grammar/source/release.ts'
 import { createDiskFileTree } from '../../src/cli/disk-file-tree.ts';
 import { buildConfigDocument } from '../../src/emit/config-document.ts';
 import type { NodeConfiguration } from '../../src/keepalived/node-configuration.ts';
-import { understand } from '../../src/keepalived/understand.ts';
+import { interpretKeepalivedConf } from '../../src/keepalived/understand.ts';
 import { askDaemon, checkerProcess, type Verdict } from './ask-daemon.ts';
 import { documentReading, documentServers } from './document-reading.ts';
 import { type Explanation, explanations } from './explained.ts';
@@ -87,7 +87,7 @@ export function readFile(file: string, configId: string, release: Release): Read
     release,
   });
   const ast = parse(source.logical);
-  const { value: configuration, diagnostics } = understand(ast.value, configId, path, release);
+  const { value: configuration, diagnostics } = interpretKeepalivedConf(ast.value, configId, path, release);
   const remarks = [...found, ...ast.diagnostics, ...diagnostics];
   const [node] = buildConfigDocument([{ configuration, diagnostics: [] }]).nodes as [ConfigNode];
   return {

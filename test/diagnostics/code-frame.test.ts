@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { displayWidth, renderCodeFrame } from '../../src/diagnostics/render-human.ts';
+import { measureTerminalColumns, renderCodeFrame } from '../../src/diagnostics/render-human.ts';
 
 const at = (line: number, column: number, endColumn: number, endLine = line) => ({
   file: 'a.conf',
@@ -20,7 +20,7 @@ function underlined(lines: readonly string[], span: ReturnType<typeof at>): stri
   let found = '';
   for (const character of source) {
     if (column >= start && column < end) found += character;
-    column += displayWidth(character);
+    column += measureTerminalColumns(character);
   }
   return found;
 }
@@ -50,7 +50,7 @@ test('a place in a very long line is shown with a part of the line', () => {
   const line = `${'x'.repeat(5000)} priority ${'y'.repeat(5000)}`;
   const frame = renderCodeFrame([line], at(1, 5002, 5010));
   expect(underlined([line], at(1, 5002, 5010))).toBe('priority');
-  for (const { text } of frame) expect(displayWidth(text)).toBeLessThan(110);
+  for (const { text } of frame) expect(measureTerminalColumns(text)).toBeLessThan(110);
 });
 
 test('a place of several lines is underlined to the end of its first', () => {

@@ -70,10 +70,12 @@ describe.skipIf(!requireTool('pcs'))('pcs', () => {
     const file = write('old', (node) => [`lb${node}`, ...links(node).slice(1)], transport);
     // Nothing else of that part, which also removes the file of this machine.
     const [text = ''] =
-      /^node_set_links\(\) \{[\s\S]*?^\}$/m.exec(readFileSync('templates/scripts/cluster.sh', 'utf8')) ?? [];
+      /^node_write_corosync_link_settings\(\) \{[\s\S]*?^\}$/m.exec(
+        readFileSync('templates/scripts/cluster.sh', 'utf8'),
+      ) ?? [];
     const own = text.replace('file=/etc/corosync/corosync.conf', 'file=$FILE');
     expect(own).not.toMatch(/\/etc\//);
-    const program = `${own}\nnode_set_links "$@"`;
+    const program = `${own}\nnode_write_corosync_link_settings "$@"`;
     const arguments_ = ['-euc', program, 'bash', 'lb1=192.0.2.1 lb2=192.0.2.2', ...timers.slice(1)];
     execFileSync('bash', arguments_, { env: { ...process.env, FILE: file }, stdio: 'pipe' });
     // The order of lines in a section does not matter.

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { reportMissingNotifyScripts } from '../../src/emit/report-notify.ts';
+import { findNodesMissingNotifyScripts } from '../../src/emit/report-notify.ts';
 import { planNodes } from '../memory-tree.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
 
@@ -9,7 +9,7 @@ function adviceFor(...nodes: readonly string[]): string[] {
     const lines = states.split(' ').map((state) => `notify_${state} /opt/volume-${state}`);
     return [`lb${index + 1}`, vrrpInstance({ priority: 150 - index, lines })];
   });
-  return reportMissingNotifyScripts(planNodes(Object.fromEntries(texts)).plan).map(
+  return findNodesMissingNotifyScripts(planNodes(Object.fromEntries(texts)).plan).map(
     ({ of, lacks }) => `${of}: ${lacks}`,
   );
 }

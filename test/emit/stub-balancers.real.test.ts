@@ -34,10 +34,10 @@ describe('scripts of nodes that balance, with stubs for their tools', () => {
     const { world } = worldOf('lvs/kept-checker');
     const { output } = world.run('migrate.sh', ['--dry-run']);
     const lines = output.split('\n').filter((line) => line.startsWith('+'));
-    const starts = lines.filter((line) => line.includes('node_start_checker'));
+    const starts = lines.filter((line) => line.includes('node_start_real_server_checker'));
     expect(starts).toEqual([
-      `+ on_node dir1 node_start_checker ${checker}`,
-      `+ on_node dir2 node_start_checker ${checker}`,
+      `+ on_node dir1 node_start_real_server_checker ${checker}`,
+      `+ on_node dir2 node_start_real_server_checker ${checker}`,
     ]);
     const lastStop = lines.findLastIndex((line) =>
       /disable --now keepalived\.service|then SIGKILL|node_stop_but/.test(line),

@@ -121,7 +121,7 @@ step_preflight`,
     // Here the nodes share them.
     world.edit(
       'migrate.sh',
-      /^node_retire_legacy_state\(\) \{.*/m,
+      /^node_disable_old_rollback_script\(\) \{.*/m,
       '$&\n  if [[ $this_node != lb1 ]]; then return 0; fi',
     );
     killBefore(world, "'systemctl is-active --quiet pacemaker.service'");

@@ -107,7 +107,7 @@ describe('migrate.sh sets in an empty cluster', () => {
     expect(
       world.call(
         'migrate.sh',
-        'keeps_properties=yes\nset_properties stonith-enabled=false no-quorum-policy=ignore\nrun_queued_commands',
+        'keeps_properties=yes\nset_cluster_properties stonith-enabled=false no-quorum-policy=ignore\nrun_queued_commands',
       ).status,
     ).toBe(0);
     expect(world.calls('pcs').flatMap(({ words }) => words.slice(4))).toEqual(expected);

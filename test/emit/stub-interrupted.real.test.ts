@@ -35,7 +35,9 @@ it('a migration after a rollback adopts the notify states, although the earlier 
   world.lay('work/new.xml', resources.map(({ id }) => `<primitive id="${id}"/>\n`).join(''));
   for (const marker of ['pushed', 'cutover-begun']) world.lay(`work/${marker}`, '');
   const { output } = world.run('migrate.sh', ['--step', 'configure,cutover', '--yes', '--no-rollback']);
-  expect(output).toMatch(/That plan is removed first[\s\S]*node_adopt_notify_states notify-\S+ MASTER/);
+  expect(output).toMatch(
+    /That plan is removed first[\s\S]*node_record_current_vrrp_states notify-\S+ MASTER/,
+  );
 });
 
 describe('a cutover that was interrupted', () => {

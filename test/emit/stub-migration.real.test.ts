@@ -34,7 +34,7 @@ describe('the scripts of a pair, with stand-ins for all that they call', () => {
     const world = new ReactingWorld(planOf('pair'));
     worlds.push(world);
     const functions = scriptParts['earlier-releases'].match(/^\w+(?=\(\) \{)/gm) ?? [];
-    expect(functions).toContain('node_retire_legacy_state');
+    expect(functions).toContain('node_disable_old_rollback_script');
     for (const script of ['migrate.sh', 'rollback.sh']) {
       const starts = new RegExp(`^(${functions.join('|')})\\(\\) \\{`, 'gm');
       world.edit(script, starts, '$& echo $1 >>"$STUB_WORLD/legacy-calls";');

@@ -288,8 +288,10 @@ describe('migrate.sh with stubs for its tools', () => {
     const { output } = world.run('migrate.sh', ['--step', 'cutover', '--dry-run']);
     const at = (text: string) => output.indexOf(text);
     expect(at('then SIGKILL')).toBeGreaterThan(0);
-    expect(at('node_leave_virtual_interfaces VI_1_ip1 192.0.2.50 eth0')).toBeGreaterThan(at('then SIGKILL'));
-    expect(at('maintenance-mode --update false')).toBeGreaterThan(at('node_leave_virtual_interfaces'));
+    expect(at('node_move_vips_to_base_interface VI_1_ip1 192.0.2.50 eth0')).toBeGreaterThan(
+      at('then SIGKILL'),
+    );
+    expect(at('maintenance-mode --update false')).toBeGreaterThan(at('node_move_vips_to_base_interface'));
   });
 
   it('takes the steps with blanks between them too', () => {

@@ -105,7 +105,10 @@ function inWorld(script: string): string {
       .replace('unset -f pcs cibadmin', 'make_stand_ins')
       .replace('/#ocf//usr/lib/ocf/resource.d}', '/#ocf/$STUB_WORLD/agents}')
       .replace(/^(node_install_file\(\) \{).*$/m, '$1\n  set -- "$STUB_WORLD/files/$STUB_NODE$$1" "${@:2}"')
-      .replace(/^(node_unpack_state\(\) \{).*$/m, '$1\n  set -- "$STUB_WORLD/copies/$STUB_NODE" "${@:2}"')
+      .replace(
+        /^(node_extract_state_files\(\) \{).*$/m,
+        '$1\n  set -- "$STUB_WORLD/copies/$STUB_NODE" "${@:2}"',
+      )
   );
 }
 

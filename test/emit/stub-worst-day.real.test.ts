@@ -181,7 +181,7 @@ describe.each(Object.entries(earlierChecks))('an archived rollback.sh of %s', (_
     );
     expect(begin(world).status).toBe(0);
     const end = (text: string) =>
-      world.call('migrate.sh', `node_retire_legacy_state "$STUB_WORLD/work" ${text}`).status;
+      world.call('migrate.sh', `node_disable_old_rollback_script "$STUB_WORLD/work" ${text}`).status;
     expect(end("'Run bash /var/lib/kp2pcm/cluster/scripts/rollback.sh'")).toBe(0);
     const refused = begin(world);
     expect(refused.status).toBe(1);
@@ -218,10 +218,10 @@ describe('the notes of the nodes', () => {
       utimesSync(join(world.folder, 'lb1/cluster', name), tomorrow, tomorrow);
     const { output } = world.call(
       'migrate.sh',
-      `eval "there_$(declare -f node_describe_state)"
-node_describe_state() { there_node_describe_state "$STUB_WORLD/$STUB_NODE/cluster"; }
+      `eval "there_$(declare -f node_list_state_file_copies)"
+node_list_state_file_copies() { there_node_describe_state "$STUB_WORLD/$STUB_NODE/cluster"; }
 this_node=lb1 reachable_nodes=(lb1 lb2)
-find_newest_state
+find_newest_state_files
 echo "\${newest[node]} \${newest[plan]}"`,
     );
     expect(output).toBe('lb2 newest\n');
@@ -234,8 +234,8 @@ echo "\${newest[node]} \${newest[plan]}"`,
     const { output } = world.call(
       'migrate.sh',
       `this_node=lb1
-node_pack_state "$STUB_WORLD/new" backup | head -c 5000 |
-  on_node_with_input /dev/stdin lb2 node_unpack_state any backup 2>/dev/null || echo refused`,
+node_archive_state_files "$STUB_WORLD/new" backup | head -c 5000 |
+  on_node_with_input /dev/stdin lb2 node_extract_state_files any backup 2>/dev/null || echo refused`,
     );
     expect(output).toBe('refused\n');
     expect(world.read('copies/lb2/backup/unit')).toBe('old\n');

@@ -3,12 +3,12 @@ import {
   after,
   type ClusterEvent,
   type Contender,
+  computeEffectivePriority,
   computeMasterDownTimeMs,
   computePriorityAdjustment,
   computeSkewTimeMs,
   type ElectionGroup,
   type ElectionMember,
-  effectivePriority,
   happens,
   listMasterNodes,
   settle,
@@ -89,7 +89,7 @@ describe('the effective priority', () => {
       : usualConditions;
     const [contender] = election.contenders;
     if (!contender) throw new Error('no contender');
-    return effectivePriority(clamps ? {} : { clamps: false }, contender, own, conditions);
+    return computeEffectivePriority(clamps ? {} : { clamps: false }, contender, own, conditions);
   };
 
   it('stays between 1 and 254, unless it is asked as it is', () => {

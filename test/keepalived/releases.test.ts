@@ -4,14 +4,14 @@ import { preprocessNodeConfiguration } from '../../grammar/reader/read-node.ts';
 import type { Release } from '../../grammar/source/release.ts';
 import { listImplicitlyTrackedInterfaces } from '../../src/keepalived/instances/interfaces.ts';
 import type { NodeConfiguration } from '../../src/keepalived/node-configuration.ts';
-import { understand } from '../../src/keepalived/understand.ts';
+import { interpretKeepalivedConf } from '../../src/keepalived/understand.ts';
 import { memoryTree } from '../memory-tree.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
 
 function understood(text: string, release: Release) {
   const files = memoryTree({ 'keepalived.conf': text });
   const { value } = preprocessNodeConfiguration({ path: 'keepalived.conf', configId: 'lb1', files, release });
-  return understand(parse(value.logical).value, 'lb1', 'keepalived.conf', release);
+  return interpretKeepalivedConf(parse(value.logical).value, 'lb1', 'keepalived.conf', release);
 }
 
 const instance = (lines: string) => vrrpInstance({ lines, addresses: [] });

@@ -3,7 +3,7 @@ import { preprocessNodeConfiguration } from '../../grammar/reader/read-node.ts';
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
 import { defaultRelease, type Release } from '../../grammar/source/release.ts';
 import type { NodeConfiguration, VrrpInstance } from '../../src/keepalived/node-configuration.ts';
-import { understand } from '../../src/keepalived/understand.ts';
+import { interpretKeepalivedConf } from '../../src/keepalived/understand.ts';
 import { mergeRedundantMessages } from '../../src/keepalived/words/one-mistake-one-message.ts';
 import { memoryTree } from '../memory-tree.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
@@ -20,7 +20,7 @@ export function understandText(
 } {
   const files = memoryTree({ 'keepalived.conf': text });
   const { value } = preprocessNodeConfiguration({ path: 'keepalived.conf', configId: 'lb1', files, release });
-  const outcome = understand(parse(value.logical).value, 'lb1', 'keepalived.conf', release);
+  const outcome = interpretKeepalivedConf(parse(value.logical).value, 'lb1', 'keepalived.conf', release);
   const diagnostics = mergeRedundantMessages(outcome.diagnostics);
   return {
     value: outcome.value,

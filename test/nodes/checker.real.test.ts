@@ -28,7 +28,7 @@ const { plan } = planNodes(vrrpPair({ before: `${before.join('\n')}\n` }));
 
 /** Of three real servers one runs, one is silent, and one recovers while Keepalived is replaced. */
 const script = `cd ${folder}
-${['node_exclude_failed_servers', 'node_restore_weights'].map((name) => functionOf(plan, name, 'migrate.sh')).join('\n')}
+${['node_exclude_failed_servers', 'node_restore_real_server_weights'].map((name) => functionOf(plan, name, 'migrate.sh')).join('\n')}
 systemd-run() { timer=("\${@:3}"); }
 serve() { python3 -IS -c 'import socket, sys, time; s = socket.create_server((sys.argv[1], 80), backlog=999); time.sleep(999)' "$1" & }
 start() { keepalived --check --use-file="$PWD/checker.conf" --pid=/run/$1.pid --checkers_pid=/run/$1-checker.pid; }

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
-  adaptCibToVersion,
+  adaptCibToPacemakerVersion,
   CrmSimulation,
   createProgramRunner,
 } from '../../src/cli/verify/crm-simulation.ts';
@@ -99,7 +99,7 @@ export async function verifyWithCrmSimulate(
   const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-verify-'));
   try {
     const [version = ''] = /\d[\d.]+/.exec(spawnSync('crm_simulate', ['--version']).output.join('')) ?? [];
-    const cib = adaptCibToVersion(version, renderCibXml(tested));
+    const cib = adaptCibToPacemakerVersion(version, renderCibXml(tested));
     const real = new CrmSimulation(cib, subject, {
       run: createProgramRunner(process.env),
       directory: folder,

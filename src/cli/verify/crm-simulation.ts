@@ -22,7 +22,7 @@ import {
   bringNodeBackOnline,
   hasRuleUsingNodeAttribute,
   reduceVipCount,
-  removeOtherResourcesFromCib,
+  restrictCibToResourcesOfPlan,
   setNodeAttributes,
   setOnlineNodes,
 } from '../../verify/simulated-cib.ts';
@@ -110,7 +110,7 @@ interface Change {
  * fencing-enabled, as migrate.sh would do, because crm_verify rejects the old name.
  * It also removes XML comments, which quote keepalived.conf and could confuse later text searches in the CIB.
  */
-export function adaptCibToVersion(version: string, cib: string): string {
+export function adaptCibToPacemakerVersion(version: string, cib: string): string {
   const bare = cib.replace(/\s*<!--[\s\S]*?-->/g, '');
   const isRenamed = version.localeCompare('3.0.2', 'en', { numeric: true }) >= 0;
   return isRenamed ? bare.replace(' name="stonith-enabled"', ' name="fencing-enabled"') : bare;
@@ -145,11 +145,11 @@ export class CrmSimulation implements Scheduler {
   async start(): Promise<PacemakerState> {
     this.started ??= this.simulateInitialClusterStart();
     const { early, ...started } = await this.started;
-    return { ...(await this.simulateUntilServicesAreStable(started)), ...(early && { early }) };
+    return { ...(await this.simulateUntilNoResourceMoves(started)), ...(early && { early }) };
   }
 
   private async simulateInitialClusterStart(): Promise<SimulatedState> {
-    const conditions = this.running.failChecksOfStoppedServices(usualConditions, new Map(), 'at once');
+    const conditions = this.running.addCheckFailuresOfStoppedServices(usualConditions, new Map(), 'at once');
     const { plan } = this.small;
     const nodes = plan.nodes.map(({ name }) => name);
     const startCluster = async (cib: string) => {
@@ -181,7 +181,7 @@ export class CrmSimulation implements Scheduler {
     wholeCib: string,
     placements: PacemakerState['placements'],
   ): PartState {
-    const cib = removeOtherResourcesFromCib(wholeCib, plan);
+    const cib = restrictCibToResourcesOfPlan(wholeCib, plan);
     const ids = new Set(plan.resources.map(({ id }) => id));
     const watched = this.watched.filter(({ attribute, isCounted }) =>
       isCounted
@@ -208,17 +208,20 @@ export class CrmSimulation implements Scheduler {
     }
     const from = before as SimulatedState;
     if (event.kind === 'returns') {
-      const early = await this.simulateChangeForAllGroups(from, conditions, { quorate, silent: event.node });
-      const state = await this.simulateChangeForAllGroups(early, conditions, {
+      const early = await this.simulateChangeForWholeCluster(from, conditions, {
+        quorate,
+        silent: event.node,
+      });
+      const state = await this.simulateChangeForWholeCluster(early, conditions, {
         quorate,
         updated: [event.node],
       });
-      return { ...(await this.simulateUntilServicesAreStable(state, quorate)), early: early.placements };
+      return { ...(await this.simulateUntilNoResourceMoves(state, quorate)), early: early.placements };
     }
     const flag = event.kind === 'dies' ? '--node-fail' : event.kind === 'leaves' ? '--node-down' : undefined;
     const change = flag === undefined ? { updated: [event.node] } : { injected: [flag, event.node] };
-    return this.simulateUntilServicesAreStable(
-      await this.simulateChangeForAllGroups(from, conditions, { quorate, ...change }),
+    return this.simulateUntilNoResourceMoves(
+      await this.simulateChangeForWholeCluster(from, conditions, { quorate, ...change }),
       quorate,
     );
   }
@@ -227,7 +230,7 @@ export class CrmSimulation implements Scheduler {
    * Repeats the simulation until no resource moves any more. One run is not enough: after a service has moved to
    * another node, its health checks give different results, which can move further resource groups.
    */
-  private async simulateUntilServicesAreStable(
+  private async simulateUntilNoResourceMoves(
     state: SimulatedState,
     quorate = true,
     left = maxSettleRounds,
@@ -235,14 +238,14 @@ export class CrmSimulation implements Scheduler {
     const changed = left > 0 && this.running.updateChecksAfterServicesMove(state);
     if (!changed) return state;
     const updated = this.small.plan.nodes.map(({ name }) => name).filter((name) => !changed.away.has(name));
-    return this.simulateUntilServicesAreStable(
-      await this.simulateChangeForAllGroups(state, changed, { quorate, updated }),
+    return this.simulateUntilNoResourceMoves(
+      await this.simulateChangeForWholeCluster(state, changed, { quorate, updated }),
       quorate,
       left - 1,
     );
   }
 
-  private async simulateChangeForAllGroups(
+  private async simulateChangeForWholeCluster(
     before: SimulatedState,
     conditions: Conditions,
     change: Change,

@@ -39,7 +39,7 @@ export function formatCommandsForPlainScript(plan: Plan, pcs: PcsDialect) {
   return {
     clusterCommands: layOutStep('cluster', (words) => adaptSetupCommandForPlainScript(words, namesCluster)),
     namesCluster,
-    planCommands: layOutStep('configure', redirectToCibFile),
+    planCommands: layOutStep('configure', addCibFileOptionToCommand),
   };
 }
 
@@ -79,7 +79,7 @@ function adaptSetupCommandForPlainScript(words: CommandWord[], namesCluster: boo
   return words[2] === 'setup' ? [...written, '--start', '--wait=120'] : written;
 }
 
-function redirectToCibFile([program = '', ...rest]: CommandWord[]): CommandWord[] {
+function addCibFileOptionToCommand([program = '', ...rest]: CommandWord[]): CommandWord[] {
   return program === 'pcs' ? [program, '-f', 'new.xml', ...rest] : ['CIB_file=new.xml', program, ...rest];
 }
 

@@ -67,7 +67,7 @@ function buildSystemctlCommands({ agent, origin }: Primitive) {
  * agent would see a state change during the migration and run a notify script.
  * The result also has one VIP for each resource group. The node that holds this VIP is the MASTER.
  */
-export function listNotifyStateInitCommands(plan: Plan) {
+export function listCommandsToSetInitialVrrpState(plan: Plan) {
   const { notifiers } = getPlanResourceIndex(plan);
   return plan.instances.flatMap(({ group, addresses: [first] }) => {
     const adoptions = notifiers
@@ -90,7 +90,7 @@ export function hasNotifyScripts(plan: Plan): boolean {
  * Returns the commands that set the protocol of each ocf:heartbeat:Route route to 18, the number by which Keepalived
  * recognises its own routes.
  */
-export function listRouteProtocolCommands(plan: Plan): string[] {
+export function listCommandsToTagRoutesForKeepalived(plan: Plan): string[] {
   const keywords = { device: 'dev', gateway: 'via', source: 'src', table: 'table' };
   return getPlanResourceIndex(plan)
     .primitives.filter(({ agent }) => agent === 'ocf:heartbeat:Route')

@@ -15,10 +15,10 @@ import {
   getCorosyncDropInPath,
   hasNotifyScripts,
   listCleanupCommands,
+  listCommandsToSetInitialVrrpState,
+  listCommandsToTagRoutesForKeepalived,
   listManagedSystemdUnits,
-  listNotifyStateInitCommands,
   listResourcesToStartAtCutover,
-  listRouteProtocolCommands,
 } from './handover.ts';
 
 type ScriptName = Extract<ArtefactName, `${string}.sh`>;
@@ -94,8 +94,8 @@ function buildPlainScriptTemplateData(plan: Plan, pcs: PcsDialect) {
     hasNotifyScripts: hasNotifyScripts(plan),
     waiting: listResourcesToStartAtCutover(plan),
     units,
-    notifiers: listNotifyStateInitCommands(plan),
-    routeMarks: listRouteProtocolCommands(plan),
+    notifiers: listCommandsToSetInitialVrrpState(plan),
+    routeMarks: listCommandsToTagRoutesForKeepalived(plan),
     cleanups: listCleanupCommands(plan),
     leftRunning: describeServicesUnmanagedAfterRollback(plan),
     files: plan.files.map(({ node, why, ...file }) => ({

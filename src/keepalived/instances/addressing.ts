@@ -18,7 +18,7 @@ import {
   getValueUsedByKeepalived,
   type Reading,
   type ReadingLog,
-  readLenientInteger,
+  readIntegerArgumentIgnoringSuffix,
   readStrictInteger,
   type Setting,
 } from '../words/reading-log.ts';
@@ -55,7 +55,7 @@ export function readInstanceAddressSettings(
     version,
     sourceAddress: readSourceAddress(block, family, log),
     unicastPeers: readUnicastPeers(block, family, log),
-    addresses: dropDuplicateAndSurplusVips(
+    addresses: dropDuplicateVipsAndVipsOverLimit(
       [...addresses.filter((address) => checkVipMatchesInstanceFamily(address, family, log)), ...excluded],
       log,
     ),
@@ -135,7 +135,7 @@ function readVrrpVersion(
       else own = { value: 3, from: line };
       continue;
     }
-    const given = getValueUsedByKeepalived(readLenientInteger(line));
+    const given = getValueUsedByKeepalived(readIntegerArgumentIgnoringSuffix(line));
     const earlier = own?.value ?? (given === 2 && isDecided && family === 'ipv6' ? 3 : undefined);
     if (given === undefined || (earlier !== undefined && earlier !== given)) {
       const reason = given === undefined ? 'neither 2 nor 3' : `the instance has version ${earlier} already`;
@@ -216,7 +216,7 @@ const maxAddressesInOldReleases = 20;
  * Returns the VIPs of an instance, without those that Keepalived drops as duplicates or as too many. The addresses of
  * virtual_ipaddress come before those of virtual_ipaddress_excluded.
  */
-function dropDuplicateAndSurplusVips(
+function dropDuplicateVipsAndVipsOverLimit(
   addresses: readonly VirtualAddress[],
   log: ReadingLog,
 ): VirtualAddress[] {

@@ -10,8 +10,8 @@ import {
   type Reading,
   type ReadingLog,
   readBoolean,
+  readIntegerArgumentIgnoringSuffix,
   readLeadingInteger,
-  readLenientInteger,
   type Setting,
 } from '../words/reading-log.ts';
 import { overrideSettingInStrictMode } from './strict-mode.ts';
@@ -42,10 +42,15 @@ export interface Announcement {
  * function that parses its line.
  */
 const basicGarpSettings = {
-  delaySeconds: ['master_delay', 5, 0, readLenientInteger],
+  delaySeconds: ['master_delay', 5, 0, readIntegerArgumentIgnoringSuffix],
   repeat: ['master_repeat', 5, 1, readGarpRepeatCount],
   // An invalid garp_master_refresh turns the periodic gratuitous ARPs off.
-  refreshSeconds: ['master_refresh', 0, 0, (line: BoundDirective) => readLenientInteger(line, 0)],
+  refreshSeconds: [
+    'master_refresh',
+    0,
+    0,
+    (line: BoundDirective) => readIntegerArgumentIgnoringSuffix(line, 0),
+  ],
   refreshRepeat: ['master_refresh_repeat', 1, 0, readGarpRepeatCount],
 } as const;
 
@@ -75,7 +80,7 @@ export function readGarpSettings(
   const readLowerPrioritySetting = (keyword: string, fallback: Setting<number>) => {
     const standard = strict ? 0 : fallback.value;
     return overrideSettingInStrictMode(
-      log.readLastSetting(block, `${prefix}_${keyword}`, standard, readLenientInteger),
+      log.readLastSetting(block, `${prefix}_${keyword}`, standard, readIntegerArgumentIgnoringSuffix),
       0,
       { strict, log },
     );

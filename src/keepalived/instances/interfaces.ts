@@ -117,11 +117,11 @@ function checkLinkbeatInterfaceLine(from: BoundDirective, log: ReadingLog): void
  * Reports interface names that look correct but are not. Examples are `eth0@if5`, copied from the output of `ip`, and a
  * name with a non-Latin letter that looks like a Latin one.
  */
-export function findMiscopiedInterfaceNames(directives: readonly BoundDirective[]): Diagnostic[] {
+export function reportLookalikeInterfaceNames(directives: readonly BoundDirective[]): Diagnostic[] {
   return [...walkDirectiveTree(directives)]
     .filter(({ verdict }) => !verdict)
     .flatMap(findInterfaceNamesInLine)
-    .flatMap(reportMiscopiedInterfaceName);
+    .flatMap(reportLookalikeInterfaceName);
 }
 
 const keywords = new Set([
@@ -142,7 +142,7 @@ function findInterfaceNamesInLine({ kind, spec, directive }: BoundDirective): Wo
   return words.filter((_, index) => options.has(words[index - 1]?.value ?? ''));
 }
 
-function reportMiscopiedInterfaceName(word: Word): Diagnostic | [] {
+function reportLookalikeInterfaceName(word: Word): Diagnostic | [] {
   const { value, span: at } = word;
   const [, name] = /^([^@]+)@[^@]+$/.exec(value) ?? [];
   const latin = name === undefined ? replaceLookalikeLetters(value) : undefined;

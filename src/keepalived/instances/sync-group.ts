@@ -14,7 +14,7 @@ import { ownerPriority, readNotifyPriorityChanges, type VrrpInstance } from './v
  * it should drop only those with a weight (see vrrp_complete_instance in Keepalived's source). The bug does not affect
  * tracked interfaces and processes.
  */
-function releaseDropsUnweightedChecks(list: keyof TrackLists, release: Release): boolean {
+function hasBugThatDropsUnweightedChecks(list: keyof TrackLists, release: Release): boolean {
   return (
     isReleaseAtLeast(release, '2.1.0') &&
     !isReleaseAtLeast(release, list === 'trackScripts' ? '2.2.0' : '2.2.2')
@@ -31,7 +31,7 @@ function reportChecksDroppedByReleaseBug(
   log: ReadingLog,
 ): void {
   for (const list of ['trackScripts', 'trackFiles', 'trackBfds'] as const) {
-    if (!releaseDropsUnweightedChecks(list, log.release)) continue;
+    if (!hasBugThatDropsUnweightedChecks(list, log.release)) continue;
     const counted = new Set(group?.[list].map(({ name }) => name));
     for (const { name, weight, from } of instance[list]) {
       if (weight !== 0 || counted.has(name)) continue;
@@ -72,7 +72,7 @@ export function readSyncGroup(
 }
 
 /** Maps each instance name to its sync group. An instance belongs to the first group that lists it. */
-function indexGroupsByMember(groups: readonly SyncGroup[]): ReadonlyMap<string, SyncGroup> {
+function indexSyncGroupsByInstanceName(groups: readonly SyncGroup[]): ReadonlyMap<string, SyncGroup> {
   const pairs = groups.flatMap((group) => group.members.map((name): [string, SyncGroup] => [name, group]));
   return new Map(pairs.reverse());
 }
@@ -89,7 +89,7 @@ export function applyKeepalivedRulesToSyncGroups(
   const names = new Set(instances.map(({ name }) => name));
   for (const group of groups) reportUndefinedSyncGroupMembers(group, names, log);
   const kept = groups.filter((group) => doesKeepalivedKeepSyncGroup(group, names, log));
-  const groupOf = indexGroupsByMember(kept);
+  const groupOf = indexSyncGroupsByInstanceName(kept);
   const owners = new Set(
     instances.filter(({ priority }) => priority.value === ownerPriority).map(({ name }) => name),
   );
@@ -172,7 +172,7 @@ export function applySyncGroupSettings(
   globals: GlobalDefinitions,
   log: ReadingLog,
 ): VrrpInstance[] {
-  const groupOf = indexGroupsByMember(groups);
+  const groupOf = indexSyncGroupsByInstanceName(groups);
   return instances.map((instance) => {
     const { notifiesPriorityChanges, trackFiles, trackBfds, trackInterfaces, priority, name } = instance;
     const group = groupOf.get(name);
@@ -192,7 +192,7 @@ export function applySyncGroupSettings(
       if (entry.weight !== 1) return removeWeights([entry]);
       // Some releases have a bug that removes a track_file line with weight 1, instead of changing its weight to 0. For
       // those releases, the warning about the changed weight is left out because it would be wrong.
-      return releaseDropsUnweightedChecks('trackFiles', log.release)
+      return hasBugThatDropsUnweightedChecks('trackFiles', log.release)
         ? [{ ...entry, weight: 0 }]
         : removeWeights([entry], fileWeightResetMessage);
     };

@@ -20,7 +20,7 @@ import {
   type ReadingLog,
   readBoolean,
   readIntegerArgument,
-  readLenientInteger,
+  readIntegerArgumentIgnoringSuffix,
   readSecondsAsMs,
   reportInvalidInterfaceName,
   type Setting,
@@ -44,7 +44,7 @@ function readAcceptAndNotifySettings(facts: InstanceFacts, hasVirtualInterface: 
   // The migration does not need the following instance settings. They are read only to report repeated lines and
   // invalid values.
   log.findFlagLine(block, 'linkbeat_use_polling');
-  log.readLastSetting(block, 'debug', 0, readLenientInteger);
+  log.readLastSetting(block, 'debug', 0, readIntegerArgumentIgnoringSuffix);
   log.readLastSetting(block, 'skip_check_adv_addr', false, readSkipCheckAdvAddr);
   const adverts = { lower_prio_no_advert: true, higher_prio_send_advert: false };
   for (const [keyword, inStrict] of Object.entries(adverts))
@@ -269,7 +269,7 @@ function readAdvertSendingSettings(facts: InstanceFacts) {
   const vrf = log.readFirstSetting(block, 'vrf', (line) => ({ value: line }));
   if (vrf && (!isUnicast || hasInterface))
     reportSettingWithoutEffect(vrf, 'it is for unicast instances without an interface', log);
-  log.readLastSetting(block, 'old_unicast_checksum', undefined, readOldUnicastChecksum);
+  log.readLastSetting(block, 'old_unicast_checksum', undefined, readOldUnicastChecksumKeyword);
   const fault = log.findFlagLine(block, 'unicast_fault_no_peer');
   if (fault && !isUnicast) {
     log.reportProblemOnLine(fault, keepalivedFindings.alwaysInFault, {
@@ -318,7 +318,7 @@ function readMulticastGroup({
   return { value: undefined };
 }
 
-function readOldUnicastChecksum(line: BoundDirective): Reading<undefined> {
+function readOldUnicastChecksumKeyword(line: BoundDirective): Reading<undefined> {
   const [word = 'never'] = getKeywordArguments(line);
   return word === 'never' ? { value: undefined } : { problem: 'the only valid value is never' };
 }
@@ -353,7 +353,7 @@ export function readVrrpInstance(block: BoundDirective, context: InstanceContext
     authenticatesHeaders && isReleaseAtLeast(log.release, '2.0.0'),
     log,
   );
-  const own = log.readLastSetting(block, 'interface', undefined, readInterface);
+  const own = log.readLastSetting(block, 'interface', undefined, readInstanceInterfaceName);
   const facts: InstanceFacts = {
     ...context,
     block,
@@ -371,7 +371,7 @@ export function readVrrpInstance(block: BoundDirective, context: InstanceContext
     block,
     'down_timer_adverts',
     globals.downTimerAdverts.value,
-    readLenientInteger,
+    readIntegerArgumentIgnoringSuffix,
   );
   const untracked = log.findFlagLine(block, 'dont_track_primary');
   return {
@@ -409,7 +409,7 @@ export function readVrrpInstance(block: BoundDirective, context: InstanceContext
 }
 
 /** Reads the interface of an instance. Keepalived refuses the loopback interface and aliases such as eth0:1. */
-function readInterface(bound: BoundDirective): Reading<string | undefined> {
+function readInstanceInterfaceName(bound: BoundDirective): Reading<string | undefined> {
   const name = getKeywordArgument(bound);
   if (name.length > 15) return { problem: 'longer than 15 characters' };
   if (name !== 'lo' && isValidInterfaceName(name)) return { value: name };

@@ -26,8 +26,8 @@ import {
   ReadingLog,
   readBoolean,
   readIntegerArgument,
+  readIntegerArgumentIgnoringSuffix,
   readLeadingInteger,
-  readLenientInteger,
 } from '../words/reading-log.ts';
 import type { CheckDefaults, ServerContext } from './virtual-service.ts';
 
@@ -105,7 +105,7 @@ function readCheckTiming(block: BoundDirective, server: CheckDefaults, log: Read
       block,
       ['retry', 'nb_get_retry'],
       server.retry ?? kind.retry,
-      readLenientInteger,
+      readIntegerArgumentIgnoringSuffix,
     ).value,
     delayBeforeRetryMs: log.readLastSetting(
       block,
@@ -133,14 +133,14 @@ function readCheckerConnectionSettings(
   return {
     /** The address to check. It is undefined if the last connect_ip is invalid, so that the check can never connect. */
     address: log.readLastSetting(block, 'connect_ip', server.address, readAddress).value,
-    port: log.readLastSetting(block, 'connect_port', server.port, readLenientInteger).value,
+    port: log.readLastSetting(block, 'connect_port', server.port, readIntegerArgumentIgnoringSuffix).value,
     bindAddress: log.readLastSetting(block, 'bindto', undefined, readAddress).value,
     /** The source port of the check. 0 means any port. */
-    bindPort: log.readLastSetting(block, 'bind_port', 0, readLenientInteger).value,
+    bindPort: log.readLastSetting(block, 'bind_port', 0, readIntegerArgumentIgnoringSuffix).value,
     bindInterface: log.readLastSetting(block, 'bind_if', undefined, readInterfaceName).value,
     connectTimeoutMs: readConnectTimeout(block, connectTimeoutMs, log),
     /** The firewall mark of the check's packets. 0 means no mark. */
-    firewallMark: log.readLastSetting(block, 'fwmark', 0, readLenientInteger).value,
+    firewallMark: log.readLastSetting(block, 'fwmark', 0, readIntegerArgumentIgnoringSuffix).value,
   };
 }
 
@@ -207,7 +207,7 @@ function readHttpCheckSettings(block: BoundDirective, log: ReadingLog) {
      * The Host header of the HTTP check. If it is undefined, Keepalived uses the virtualhost of the real or virtual
      * server, or else the IP address.
      */
-    virtualHost: readKeywordWithNameValue(block, 'virtualhost', log),
+    virtualHost: readNameAfterKeyword(block, 'virtualhost', log),
     enableSni: log.readLastSetting(block, 'enable_sni', false, readBoolean).value,
     fastRecovery: log.readLastSetting(block, 'fast_recovery', false, readBoolean).value,
     urls: findLinesByKeyword(block, 'url').flatMap((url) => readHttpCheckUrlBlock(url, log) ?? []),
@@ -221,7 +221,7 @@ function readHttpCheckSettings(block: BoundDirective, log: ReadingLog) {
  * Returns the name that follows a keyword such as virtualhost or helo_name. If the name is missing, Keepalived logs the
  * line and ignores it.
  */
-export function readKeywordWithNameValue(
+export function readNameAfterKeyword(
   block: BoundDirective,
   keyword: string,
   log: ReadingLog,
@@ -262,7 +262,7 @@ function readHttpCheckUrlBlock(block: BoundDirective, log: ReadingLog) {
     }),
     statusCodes: readStatusCodes(block, log),
     /** The Host header for this url. If it is undefined, the header of the health check is used. */
-    virtualHost: readKeywordWithNameValue(block, 'virtualhost', log),
+    virtualHost: readNameAfterKeyword(block, 'virtualhost', log),
     regex: readBodyRegex(block, log),
   };
 }
@@ -386,13 +386,15 @@ interface CheckerContext extends ServerContext {
 }
 
 /** A health check of a real server. The server is up only if all of its checks succeed. */
-export type Checker = NonNullable<ReturnType<typeof readChecker>> | ReturnType<typeof readSmtpChecks>[number];
+export type Checker =
+  | NonNullable<ReturnType<typeof readHealthCheckBlock>>
+  | ReturnType<typeof readSmtpChecks>[number];
 
 export type HttpCheck = Extract<Checker, { readonly kind: 'HTTP_GET' | 'SSL_GET' }>;
 export type CheckedUrl = HttpCheck['urls'][number];
 
 /** Reads the health checks of a real server in file order, and leaves out those that Keepalived drops. */
-export function readCheckers(block: BoundDirective, context: CheckerContext): Checker[] {
+export function readHealthChecksOfRealServer(block: BoundDirective, context: CheckerContext): Checker[] {
   const silent = new ReadingLog();
   const followed = new Set<string>();
   let { connectTimeoutMs } = context;
@@ -401,7 +403,7 @@ export function readCheckers(block: BoundDirective, context: CheckerContext): Ch
     connectTimeoutMs = readConnectTimeout({ children: [child] }, connectTimeoutMs, silent);
     if (child.directive.words[0].value === 'SMTP_CHECK')
       return readSmtpChecks(child, { ...context, connectTimeoutMs });
-    const checker = readChecker(child, followed, context);
+    const checker = readHealthCheckBlock(child, followed, context);
     const isKept =
       checker &&
       (!('connection' in checker) || checkLinkLocalAddressHasBindIf(checker.connection, child, context.log));
@@ -413,7 +415,7 @@ export function readCheckers(block: BoundDirective, context: CheckerContext): Ch
  * Reads one health check block of a real server, such as TCP_CHECK.
  * @param followed - This set holds the names of the BFD sessions that the server's preceding BFD_CHECK blocks use.
  */
-function readChecker(directive: BoundDirective, followed: Set<string>, context: CheckerContext) {
+function readHealthCheckBlock(directive: BoundDirective, followed: Set<string>, context: CheckerContext) {
   const { defaults, destination, log } = context;
   const readNetworkCheck = <Kind extends string>(kind: Kind) => ({
     kind,
@@ -436,9 +438,9 @@ function readChecker(directive: BoundDirective, followed: Set<string>, context: 
       return requests && { ...readNetworkCheck(keyword), ...requests };
     }
     case 'MISC_CHECK':
-      return readMiscCheck(directive, context);
+      return readMiscCheckBlock(directive, context);
     case 'FILE_CHECK':
-      return readFileCheck(directive, context);
+      return readFileCheckBlock(directive, context);
     case 'BFD_CHECK':
       return readBfdCheck(directive, followed, context);
     default:
@@ -462,7 +464,7 @@ function readSmtpChecks(block: BoundDirective, context: CheckerContext) {
     kind: 'SMTP_CHECK' as const,
     directive: block,
     ...readCheckTiming({ ...block, children }, defaults, log),
-    heloName: readKeywordWithNameValue(block, 'helo_name', log) ?? 'smtpchecker.keepalived.org',
+    heloName: readNameAfterKeyword(block, 'helo_name', log) ?? 'smtpchecker.keepalived.org',
   };
   const notSaid = -1;
   const given = readCheckerConnectionSettings(block, { address: undefined, port: 0 }, notSaid, log);
@@ -506,7 +508,10 @@ function readDnsQuery(block: BoundDirective, log: ReadingLog) {
   return { recordType, name: name ?? '' };
 }
 
-function readMiscCheck(block: BoundDirective, { defaults, destination, scriptUser, log }: CheckerContext) {
+function readMiscCheckBlock(
+  block: BoundDirective,
+  { defaults, destination, scriptUser, log }: CheckerContext,
+) {
   const { value: argv, from: line = block } = log.readLastSetting<readonly string[]>(
     block,
     'misc_path',
@@ -528,14 +533,14 @@ function readMiscCheck(block: BoundDirective, { defaults, destination, scriptUse
     argv,
     ...readCheckTiming(block, defaults, log),
     /** The timeout of the MISC_CHECK command. With 0, the delay_loop of the virtual server is the timeout. */
-    timeoutMs: log.readLastSetting(block, 'misc_timeout', 0, readLenientInteger).value * 1000,
+    timeoutMs: log.readLastSetting(block, 'misc_timeout', 0, readIntegerArgumentIgnoringSuffix).value * 1000,
     /** True if the exit code of the command sets the weight of the real server. */
     dynamic: log.findFlagLine(block, 'misc_dynamic') !== undefined,
     user: log.readLastSetting(block, 'user', scriptUser, readScriptUserAndGroup).value,
   };
 }
 
-function readFileCheck(block: BoundDirective, { files, log }: CheckerContext) {
+function readFileCheckBlock(block: BoundDirective, { files, log }: CheckerContext) {
   const file = log.readLastSetting(
     block,
     'track_file',

@@ -20,9 +20,14 @@ import {
   ReadingLog,
   readBoolean,
   readIntegerArgument,
-  readLenientInteger,
+  readIntegerArgumentIgnoringSuffix,
 } from '../words/reading-log.ts';
-import { readCheckDefaults, readCheckers, readConnectTimeout, readKeywordWithNameValue } from './checker.ts';
+import {
+  readCheckDefaults,
+  readConnectTimeout,
+  readHealthChecksOfRealServer,
+  readNameAfterKeyword,
+} from './checker.ts';
 import { forwardingDefault, readForwardingMethodLine, resolveForwardingMethod } from './forwarding-method.ts';
 import type { CheckDefaults, Forwarding, Protocol, ServerContext, Service } from './virtual-service.ts';
 
@@ -47,15 +52,15 @@ function readRealServer(block: BoundDirective, address: ServerAddress, context: 
   return {
     directive: block,
     ...address,
-    weight: log.readLastSetting(block, 'weight', inherited.weight, readLenientInteger).value,
+    weight: log.readLastSetting(block, 'weight', inherited.weight, readIntegerArgumentIgnoringSuffix).value,
     forwarding:
       resolveForwardingMethod(block, context.methodBefore, log) ?? context.forwarding ?? forwardingDefault,
     /**
      * The connection limit of the real server (uthreshold), or 0 for no limit. A server that exceeds the limit gets no
      * new connections until their number falls below lthreshold.
      */
-    upperThreshold: log.readLastSetting(block, 'uthreshold', 0, readLenientInteger).value,
-    lowerThreshold: log.readLastSetting(block, 'lthreshold', 0, readLenientInteger).value,
+    upperThreshold: log.readLastSetting(block, 'uthreshold', 0, readIntegerArgumentIgnoringSuffix).value,
+    lowerThreshold: log.readLastSetting(block, 'lthreshold', 0, readIntegerArgumentIgnoringSuffix).value,
     inhibitOnFailure: log.readLastSetting(
       block,
       'inhibit_on_failure',
@@ -66,9 +71,9 @@ function readRealServer(block: BoundDirective, address: ServerAddress, context: 
     notifyDown: readFirstNotifyScript(block, 'notify_down', scriptUser, log),
     ...defaults,
     smtpAlert: log.readLastSetting(block, 'smtp_alert', context.smtpAlert ?? true, readBoolean).value,
-    virtualHost: readKeywordWithNameValue(block, 'virtualhost', log),
+    virtualHost: readNameAfterKeyword(block, 'virtualhost', log),
     snmpName: readSnmpName(block, log),
-    checkers: readCheckers(block, { ...context, defaults, destination: address }),
+    checkers: readHealthChecksOfRealServer(block, { ...context, defaults, destination: address }),
   };
 }
 
@@ -94,7 +99,7 @@ type Granularity = string | number;
  * - The first line that implies IPv4 or IPv6 decides the address family. Later lines must have the same family, except
  * for servers with the forwarding method TUN.
  */
-function readServersAndFamilyInFileOrder(
+function readRealServersAndAddressFamily(
   block: BoundDirective,
   service: Service,
   context: Omit<RealServerContext, 'methodBefore'>,
@@ -247,13 +252,13 @@ type GivenVirtualServer = NonNullable<ReturnType<typeof readVirtualServerLines>>
  */
 function readVirtualServerLines(block: BoundDirective, context: ServerContext) {
   const { log, scriptUser, smtpAlert } = context;
-  const service = readVirtualServerAddressOrMark(block, context);
+  const service = readVirtualServerAddressOrFwmark(block, context);
   if (!service) return undefined;
   const forwarding = resolveForwardingMethod(block, undefined, log);
   const checks = readCheckDefaults(block, daemonDefaults, log);
   const inhibitOnFailure = log.findFlagLine(block, 'inhibit_on_failure') !== undefined;
-  const weight = log.readLastSetting(block, 'weight', 1, readLenientInteger).value;
-  const { granularities, ...servers } = readServersAndFamilyInFileOrder(block, service, {
+  const weight = log.readLastSetting(block, 'weight', 1, readIntegerArgumentIgnoringSuffix).value;
+  const { granularities, ...servers } = readRealServersAndAddressFamily(block, service, {
     ...context,
     inherited: { ...checks, weight, inhibitOnFailure },
     forwarding,
@@ -295,13 +300,13 @@ function readVirtualServerLines(block: BoundDirective, context: ServerContext) {
     omega: log.findFlagLine(block, 'omega') !== undefined,
     /** The ha_suspend line, which makes health checks run only while this host holds the VIP. */
     haSuspend: log.findFlagLine(block, 'ha_suspend'),
-    quorum: log.readLastSetting(block, 'quorum', 1, (bound) => readLenientInteger(bound, 1)),
-    hysteresis: log.readLastSetting(block, 'hysteresis', 0, readLenientInteger),
+    quorum: log.readLastSetting(block, 'quorum', 1, (bound) => readIntegerArgumentIgnoringSuffix(bound, 1)),
+    hysteresis: log.readLastSetting(block, 'hysteresis', 0, readIntegerArgumentIgnoringSuffix),
     quorumUp: readFirstNotifyScript(block, 'quorum_up', scriptUser, log),
     quorumDown: readFirstNotifyScript(block, 'quorum_down', scriptUser, log),
     smtpAlert: log.readLastSetting(block, 'smtp_alert', smtpAlert ?? false, readBoolean).value,
     /** The Host header for HTTP checks that do not set their own. */
-    virtualHost: readKeywordWithNameValue(block, 'virtualhost', log),
+    virtualHost: readNameAfterKeyword(block, 'virtualhost', log),
     snmpName: readSnmpName(block, log),
     ...servers,
   };
@@ -325,7 +330,7 @@ function readPersistenceEngine(bound: BoundDirective): Reading<string> {
   return { problem: 'longer than 15 characters', instead: name.slice(0, 15) };
 }
 
-function readVirtualServerAddressOrMark(
+function readVirtualServerAddressOrFwmark(
   block: BoundDirective,
   { groups, log }: ServerContext,
 ): Service | undefined {
@@ -466,7 +471,7 @@ export function readVirtualServer(block: BoundDirective, context: ServerContext)
     sorryServer: settling.resolveSorryServer(forwarding ?? forwardingDefault, realServers),
     realServers: realServers.map((server) => ({
       ...server,
-      port: settling.resolveServerPort(server, server.directive),
+      port: settling.resolveRealOrSorryServerPort(server, server.directive),
     })),
   };
 }
@@ -492,7 +497,7 @@ class VirtualServerResolver {
   resolveProtocol(): Protocol | undefined {
     const { value, from } = this.given.protocol;
     if (listVirtualServerPorts(this.given.service).length > 0)
-      return value ?? this.reportAndReturnDefaultValue('protocol', 'UDP', 'add: protocol TCP');
+      return value ?? this.warnAboutMissingSettingAndUseDefault('protocol', 'UDP', 'add: protocol TCP');
     const ignoredBecause = 'A firewall mark matches every protocol.';
     if (from)
       this.reportSettingChangedByKeepalived(
@@ -508,7 +513,7 @@ class VirtualServerResolver {
     const { value, from } = this.given.scheduler;
     return from
       ? value
-      : this.reportAndReturnDefaultValue(
+      : this.warnAboutMissingSettingAndUseDefault(
           'lb_algo',
           value,
           'add: lb_algo wlc, or the scheduler that was meant',
@@ -532,7 +537,7 @@ class VirtualServerResolver {
     const { service, persistenceTimeoutS } = this.given;
     if (persistenceTimeoutS > 0 || !listVirtualServerPorts(service).includes(0)) return persistenceTimeoutS;
     const why = ', since it has no port';
-    return this.reportAndReturnDefaultValue(
+    return this.warnAboutMissingSettingAndUseDefault(
       'persistence_timeout',
       persistenceDefaultS,
       'give it a port',
@@ -584,7 +589,11 @@ class VirtualServerResolver {
     const { withoutMethod, sorryServer } = this.given;
     const isNeeded = realServers.some((server) => withoutMethod.has(server));
     if (!isNeeded && (!sorryServer || sorryServer.forwarding)) return undefined;
-    this.reportAndReturnDefaultValue('lb_kind', 'NAT', 'add: lb_kind NAT, or the method that was meant');
+    this.warnAboutMissingSettingAndUseDefault(
+      'lb_kind',
+      'NAT',
+      'add: lb_kind NAT, or the method that was meant',
+    );
     return forwardingDefault;
   }
 
@@ -605,7 +614,7 @@ class VirtualServerResolver {
         `the sorry server is also a real server, and gets its setting: inhibit_on_failure is ${inhibitOnFailure ? 'on' : 'off'}`,
         'give both the same setting',
       );
-    return { ...sorry, inhibitOnFailure, port: this.resolveServerPort(sorry, from) };
+    return { ...sorry, inhibitOnFailure, port: this.resolveRealOrSorryServerPort(sorry, from) };
   }
 
   resolveQuorum(realServers: readonly RealServer[]): number {
@@ -635,7 +644,7 @@ class VirtualServerResolver {
    * or TUN, the server therefore gets the port of the virtual server, or 0 for a firewall mark. The port stays as
    * configured if the virtual server uses a virtual_server_group.
    */
-  resolveServerPort(
+  resolveRealOrSorryServerPort(
     { address, port, forwarding }: Pick<RealServer, 'address' | 'port' | 'forwarding'>,
     line: BoundDirective,
   ): number {
@@ -670,7 +679,12 @@ class VirtualServerResolver {
   }
 
   /** Warns that a setting is missing, and returns the default that Keepalived uses. */
-  private reportAndReturnDefaultValue<const T>(keyword: string, value: T, help: string, why = ''): T {
+  private warnAboutMissingSettingAndUseDefault<const T>(
+    keyword: string,
+    value: T,
+    help: string,
+    why = '',
+  ): T {
     const { service, directive } = this.given;
     const name =
       service.kind === 'group'

@@ -66,7 +66,7 @@ export type VirtualServerGroup = NonNullable<ReturnType<typeof readVirtualServer
 export function readVirtualServerGroup(block: BoundDirective, log: ReadingLog) {
   const name = getKeywordArgument(block);
   const ranges: Exclude<ReturnType<typeof readAddressRange>, string>[] = [];
-  const marks: Exclude<ReturnType<typeof readGroupFirewallMark>, string>[] = [];
+  const marks: Exclude<ReturnType<typeof readFwmarkOfVirtualServerGroup>, string>[] = [];
   for (const entry of block.children) {
     if (entry.kind !== 'entry' || entry.verdict) continue;
     const { words } = entry.directive;
@@ -76,7 +76,7 @@ export function readVirtualServerGroup(block: BoundDirective, log: ReadingLog) {
       log.addDiagnostic(reportMissingValue(entry.directive, 'fwmark', log.release));
       continue;
     }
-    const read = isMark ? readGroupFirewallMark(entry) : readAddressRange(entry);
+    const read = isMark ? readFwmarkOfVirtualServerGroup(entry) : readAddressRange(entry);
     if (typeof read === 'string') {
       log.reportProblemOnLine(entry, keepalivedFindings.groupEntryDropped, {
         ignoredBecause: `Keepalived ignores the entry: ${read}.`,
@@ -104,7 +104,7 @@ export function readVirtualServerGroup(block: BoundDirective, log: ReadingLog) {
   return undefined;
 }
 
-function readGroupFirewallMark(from: BoundDirective) {
+function readFwmarkOfVirtualServerGroup(from: BoundDirective) {
   const [, number = '', word] = from.directive.words.map(({ value }) => value);
   const mark = readFirewallMark(number);
   if (mark === undefined) return `'${number}' is not a firewall mark`;
@@ -133,7 +133,7 @@ function computeLastAddressOfNetwork(text: string, first: IpAddress): IpAddress 
   if (!isLength) return `'${length}' is not a prefix length`;
   const mask = (1n << BigInt(bits - Number(length))) - 1n;
   if ((first.value & mask) !== 0n) return `${text} is an address within its network, not the network`;
-  return createAddressInSameFamily(first, first.value | mask);
+  return createIpAddressFromNumber(first, first.value | mask);
 }
 
 /** Returns the last address of a range such as `10.0.0.5-10.0.0.9`, `10.0.0.5-9` or `fd00::5-9`, or an error text. */
@@ -152,9 +152,9 @@ function parseLastAddressOfRange(text: string, first: IpAddress): IpAddress | st
   if (number > limit) return `'${end}' is too large`;
   const mask = BigInt(limit);
   if ((first.value & mask) >= BigInt(number)) return `'${end}' is before the first address`;
-  return createAddressInSameFamily(first, (first.value & ~mask) | BigInt(number));
+  return createIpAddressFromNumber(first, (first.value & ~mask) | BigInt(number));
 }
 
-function createAddressInSameFamily({ family }: IpAddress, value: bigint): IpAddress {
+function createIpAddressFromNumber({ family }: IpAddress, value: bigint): IpAddress {
   return { family, value, text: formatIpAddress(family, value) };
 }

@@ -4,8 +4,8 @@ import { type Diagnostic, joinSpans, report, type Span } from '../../../grammar/
 import { quoteText } from '../../shell/quote-text.ts';
 import {
   type BoundDirective,
-  createIndentToColumn,
-  getSourceOfWords,
+  createSpacesUpToColumn,
+  getPositionAndTextOfWords,
   getWordSourceText,
   walkDirectiveTree,
 } from '../words/bound-directive.ts';
@@ -66,7 +66,7 @@ export function findInvalidCharacters(directives: readonly BoundDirective[]): Di
     parseConflictMarker(bound)
       ? []
       : (checkTypographicQuotes(bound) ??
-        checkHiddenCharacters(bound) ??
+        checkForInvisibleOrFullWidthChars(bound) ??
         checkSingleQuotes(bound) ??
         checkCStyleComment(bound) ??
         checkForEqualsSignAfterKeyword(bound) ??
@@ -85,7 +85,7 @@ function checkTypographicQuotes({ directive }: BoundDirective): Diagnostic | und
   const first = words.findIndex(({ value, quoted }) => !quoted && openers.test(value));
   if (first < 0) return undefined;
   const closer = words.findLastIndex(({ value }, index) => index >= first && closers.test(value));
-  const found = getSourceOfWords(directive, first, closer < 0 ? first : closer);
+  const found = getPositionAndTextOfWords(directive, first, closer < 0 ? first : closer);
   const inner = found?.text.replace(openers, '').replace(closers, '');
   const isSure = closer >= 0 && inner !== undefined && !/["“”„‟«»]/.test(inner);
   const sign = words[first]?.value.slice(0, 1) ?? '';
@@ -99,7 +99,7 @@ function checkTypographicQuotes({ directive }: BoundDirective): Diagnostic | und
   });
 }
 
-function checkHiddenCharacters(bound: BoundDirective): Diagnostic | undefined {
+function checkForInvisibleOrFullWidthChars(bound: BoundDirective): Diagnostic | undefined {
   const isScript = bound.kind === 'keyword' && bound.spec?.type === 'script';
   for (const [index, word] of bound.directive.words.entries()) {
     const found = word.quoted && !isScript ? undefined : detectHiddenCharacters(word.value);
@@ -130,7 +130,7 @@ function checkHiddenCharacters(bound: BoundDirective): Diagnostic | undefined {
 function findWordsWithHiddenCharacters(directive: Directive, first: number) {
   const isPlain = ({ value, quoted }: Word) => quoted || detectHiddenCharacters(value) === undefined;
   const behind = directive.words.findIndex((word, index) => index > first && isPlain(word));
-  return getSourceOfWords(directive, first, (behind < 0 ? directive.words.length : behind) - 1);
+  return getPositionAndTextOfWords(directive, first, (behind < 0 ? directive.words.length : behind) - 1);
 }
 
 function checkSingleQuotes({ kind, spec, directive }: BoundDirective): Diagnostic | undefined {
@@ -141,7 +141,7 @@ function checkSingleQuotes({ kind, spec, directive }: BoundDirective): Diagnosti
   const closer = words.findIndex(
     ({ value }, index) => index >= first && /.'$/.test(index === first ? value : `.${value}`),
   );
-  const found = getSourceOfWords(directive, first, closer < 0 ? first : closer);
+  const found = getPositionAndTextOfWords(directive, first, closer < 0 ? first : closer);
   const inner = found?.text.slice(1, -1) ?? '';
   const isSure = found !== undefined && closer >= 0 && !/['"]/.test(inner);
   const text = /^[^\s#!{}]+$/.test(inner) ? inner : `"${inner}"`;
@@ -213,14 +213,14 @@ function checkForStrayCommas({ kind, directive }: BoundDirective): Diagnostic | 
       word.value.slice(0, -1),
     );
   }
-  const found = getSourceOfWords(directive, 0, last);
+  const found = getPositionAndTextOfWords(directive, 0, last);
   const parts = (found?.text ?? '').split(',').flatMap((part) => part.trim() || []);
   const at = found?.at ?? directive.span;
   return reportInvalidPunctuation(
     at,
     parts.length > 1 ? 'commas do not separate entries' : `the comma is part of '${words[last]?.value}'`,
     parts.length > 1 ? 'write each entry on a line of its own' : 'remove the comma',
-    found ? parts.join(`\n${createIndentToColumn(at)}`) : undefined,
+    found ? parts.join(`\n${createSpacesUpToColumn(at)}`) : undefined,
   );
 }
 
@@ -242,7 +242,7 @@ function checkTrailingSemicolon({ kind, spec, directive }: BoundDirective): Diag
 function checkForDashBeforeListEntry({ kind, directive }: BoundDirective): Diagnostic | undefined {
   const [head, second] = directive.words;
   if (kind !== 'entry' || head.value !== '-' || !second) return undefined;
-  const found = getSourceOfWords(directive, 0, directive.words.length - 1);
+  const found = getPositionAndTextOfWords(directive, 0, directive.words.length - 1);
   const text = found?.text.replace(/^-[ \t]+/, '');
   return reportInvalidPunctuation(
     found?.at ?? head.span,

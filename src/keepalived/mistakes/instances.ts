@@ -5,11 +5,11 @@ import { unicastKeywords } from '../instances/vrrp-instance.ts';
 import type { VrrpInstance } from '../node-configuration.ts';
 import {
   type BoundDirective,
-  createIndentToColumn,
+  createSpacesUpToColumn,
   findLinesByKeyword,
   getArgumentPosition,
   getKeywordArgument,
-  getSourceOfWords,
+  getPositionAndTextOfWords,
   getWordSourceText,
   walkDirectiveTree,
 } from '../words/bound-directive.ts';
@@ -24,7 +24,7 @@ export function findInstanceMistakes(instance: VrrpInstance): Diagnostic[] {
     checkAdvertIntervalRounding(instance),
     checkAuthentication(instance),
     checkUnicastWithoutPeers(instance),
-    checkTrackInterfaceNamesPrimary(instance),
+    reportTrackingOfInstanceInterface(instance),
   ].flat();
 }
 
@@ -139,7 +139,7 @@ function checkUnicastWithoutPeers({ directive, unicastPeers, name }: VrrpInstanc
   });
 }
 
-function checkTrackInterfaceNamesPrimary({
+function reportTrackingOfInstanceInterface({
   directive,
   interface: own,
   trackInterfaces,
@@ -209,7 +209,7 @@ function checkNetmaskNotation({ directive }: BoundDirective): Diagnostic | [] {
   const last = convertNetmaskToPrefixLength(mask) === undefined ? index : 0;
   // Only the word `netmask` or `mask` may stand between the address and its netmask.
   if (last > 2 || (last === 2 && !/^(?:net)?mask$/i.test(words[1]?.value ?? ''))) return [];
-  const found = getSourceOfWords(directive, 0, last);
+  const found = getPositionAndTextOfWords(directive, 0, last);
   return report(mistakeFindings.prefixNotMeant, {
     summary: `${convertNetmaskToPrefixLength(mask) === undefined ? follows?.value : mask} is a netmask, which Keepalived does not accept`,
     detail: 'Keepalived logs a message and uses /32.',
@@ -254,7 +254,7 @@ function checkSeveralAddressesOnLine({ directive }: BoundDirective): Diagnostic 
     words.some(({ value }) => convertNetmaskToPrefixLength(value))
   )
     return [];
-  const found = getSourceOfWords(directive, 0, words.length - 1);
+  const found = getPositionAndTextOfWords(directive, 0, words.length - 1);
   const second = words[1]?.value ?? '';
   return report(keepalivedFindings.surplusWords, {
     summary: `${second} is the second address of its line`,
@@ -263,7 +263,7 @@ function checkSeveralAddressesOnLine({ directive }: BoundDirective): Diagnostic 
     help: 'put each address on a line of its own',
     suggestion: found && {
       at: found.at,
-      text: words.map(({ value }) => value).join(`\n${createIndentToColumn(found.at)}`),
+      text: words.map(({ value }) => value).join(`\n${createSpacesUpToColumn(found.at)}`),
     },
   });
 }

@@ -12,7 +12,7 @@ import {
 } from '../tracking/vrrp-script.ts';
 import {
   type BoundDirective,
-  createIndentToColumn,
+  createSpacesUpToColumn,
   findLinesByKeyword,
   getArgumentPosition,
   getKeywordArgument,
@@ -115,7 +115,7 @@ export function warnAboutKeepalivedScriptAccount(
   const { user: account } = scriptUser.value;
   const filterByAccount = (scripts: readonly ScriptWithUser[]) =>
     scripts.filter(({ user, from }) => user?.user === account && !idle.has(from));
-  const moving = filterByAccount(listScriptsOutsideLvs(configuration));
+  const moving = filterByAccount(listVrrpAndGlobalDefsScripts(configuration));
   const scripts = [...moving, ...filterByAccount(listLvsScripts(configuration))];
   const [first] = scripts;
   if (!first) return [];
@@ -132,7 +132,7 @@ export function warnAboutKeepalivedScriptAccount(
   });
 }
 
-function listScriptsOutsideLvs({
+function listVrrpAndGlobalDefsScripts({
   scripts,
   globals,
   instances,
@@ -192,7 +192,7 @@ export function findTrackingMistakes(blocks: readonly BoundDirective[]): Diagnos
         // it.
         if (/[,;]/.test(name) || above.has(definition)) return [];
         const suggests = definition !== undefined || ++undefinedNames <= maxNamesWithSuggestions;
-        return suggests ? explainUndefinedTrackEntry(entry, defined, spoilt) : [];
+        return suggests ? reportUndefinedNameInTrackBlock(entry, defined, spoilt) : [];
       });
     });
   });
@@ -219,7 +219,7 @@ function indexTrackableBlocksByName(
  * Reports why a name in a track_* block is undefined: its definition comes later in the file, or something is misspelt.
  * @param spoilt - These top-level blocks have an unknown keyword, so one of them may be the misspelt definition.
  */
-function explainUndefinedTrackEntry(
+function reportUndefinedNameInTrackBlock(
   entry: BoundDirective,
   { keyword, definitions }: Defined,
   spoilt: readonly BoundDirective[],
@@ -308,7 +308,7 @@ function reportUntrackedScript(
   const [close, child] = [owner?.directive.block?.close, owner?.children[0]?.directive.span];
   const isDefinedBefore = owner !== undefined && directives.indexOf(directive) < directives.indexOf(owner);
   const isCertain = others.length === 0 && isDefinedBefore && close && child && child.line < close.line;
-  const indent = child ? createIndentToColumn(child) : '';
+  const indent = child ? createSpacesUpToColumn(child) : '';
   const lines = [`${indent}track_script {`, `${indent}${indent}${name}`, `${indent}}`, ''].join('\n');
   return report(mistakeFindings.neverTracked, {
     summary: `vrrp_script ${name} never runs: no instance tracks it`,
@@ -318,7 +318,7 @@ function reportUntrackedScript(
     suggestion: isCertain
       ? {
           at: { ...close, endLine: close.line, endColumn: close.column },
-          text: `${lines.slice(close.column - 1)}${createIndentToColumn(close)}`,
+          text: `${lines.slice(close.column - 1)}${createSpacesUpToColumn(close)}`,
         }
       : undefined,
   });

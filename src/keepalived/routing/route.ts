@@ -64,7 +64,7 @@ export interface EntryContext {
  */
 export function readAddressFamilyOption(words: EntryWords, family: Family): undefined {
   const { last } = words;
-  words.requireAddressFamily(family);
+  words.setOrCheckAddressFamily(family);
   const lost = words.peekWord();
   words.skipWord();
   if (lost === undefined) return;
@@ -79,7 +79,7 @@ export function readAddressFamilyOption(words: EntryWords, family: Family): unde
 export function readRealmsOption(words: EntryWords): readonly NamedNumber[] | undefined {
   const realms = readRealms(words);
   if (!realms) words.markListEntryInvalid(`realms ${words.last.value} cannot be used`);
-  words.requireAddressFamily('ipv4');
+  words.setOrCheckAddressFamily('ipv4');
   return realms;
 }
 
@@ -88,13 +88,13 @@ export function readRealmsOption(words: EntryWords): readonly NamedNumber[] | un
  * `all` if an earlier word of the line has already decided between IPv4 and IPv6.
  * @param shown - The text that the error message puts before the refused word.
  */
-export function readNetworkOption(
+export function readNetworkPrefixOfRouteOrRule(
   words: EntryWords,
   option: string,
   shown = '',
 ): Network | 'default' | undefined {
   const network = words.readNetwork(option);
-  if (network !== 'default') words.requireAddressFamily(network?.family);
+  if (network !== 'default') words.setOrCheckAddressFamily(network?.family);
   else if (words.family !== undefined)
     words.markListEntryInvalid(
       `${shown}${words.last.value} is after an address or a family: it must come first`,
@@ -102,9 +102,9 @@ export function readNetworkOption(
   return network;
 }
 
-function readAddressOption(words: EntryWords, what: string): IpAddress | undefined {
+function readIpAddressOfRouteOption(words: EntryWords, what: string): IpAddress | undefined {
   const address = words.readAddress(what);
-  words.requireAddressFamily(address?.family);
+  words.setOrCheckAddressFamily(address?.family);
   return address;
 }
 
@@ -394,17 +394,17 @@ const preferences: Readonly<Record<string, number>> = { low: 3, medium: 0, high:
 const routeOptions: Readonly<Record<string, RouteOptionReader>> = {
   inet: (words) => readAddressFamilyOption(words, 'ipv4'),
   inet6: (words) => readAddressFamilyOption(words, 'ipv6'),
-  src: (words) => ({ preferredSource: readAddressOption(words, 'src') }),
+  src: (words) => ({ preferredSource: readIpAddressOfRouteOption(words, 'src') }),
   via(words) {
-    if (words.consumeWordIf('inet')) words.requireAddressFamily('ipv4');
-    else if (words.consumeWordIf('inet6')) words.requireAddressFamily('ipv6');
-    return { gateway: readAddressOption(words, 'via') };
+    if (words.consumeWordIf('inet')) words.setOrCheckAddressFamily('ipv4');
+    else if (words.consumeWordIf('inet6')) words.setOrCheckAddressFamily('ipv6');
+    return { gateway: readIpAddressOfRouteOption(words, 'via') };
   },
   from(words) {
     const network = words.readNetwork('from');
     if (network === 'default' || network?.family === 'ipv4')
       return words.markListEntryInvalid('from is for IPv6 only');
-    words.requireAddressFamily(network?.family);
+    words.setOrCheckAddressFamily(network?.family);
     return { sourceSelector: network };
   },
   as(words) {
@@ -421,11 +421,11 @@ const routeOptions: Readonly<Record<string, RouteOptionReader>> = {
   realms: (words) => ({ realms: readRealmsOption(words) }),
   onlink: () => ({ onLink: true }),
   expires(words) {
-    words.requireAddressFamily('ipv6');
+    words.setOrCheckAddressFamily('ipv6');
     return { expiresSeconds: words.readInteger('expires') };
   },
   pref(words) {
-    words.requireAddressFamily('ipv6');
+    words.setOrCheckAddressFamily('ipv6');
     const text = words.readWord();
     const preference = getOwnProperty(preferences, text) ?? readStrictInteger(text, 0, 255);
     if (preference !== undefined) return { preference };
@@ -497,7 +497,7 @@ export function parseRouteType(word: string): string | undefined {
 function readRouteDestination(words: EntryWords, word: string): Partial<Draft> {
   const type = word === 'to' ? undefined : parseRouteType(word);
   if (type === undefined && word !== 'to') words.unreadWord();
-  const destination = readNetworkOption(words, 'destination');
+  const destination = readNetworkPrefixOfRouteOrRule(words, 'destination');
   // Up to 2.3.1, a route with an explicit type such as blackhole behaves as if it also had the option `add` (measured
   // with 2.2.7).
   return { destination, ...(type !== undefined && { type, hasType: true }) };

@@ -202,7 +202,7 @@ export function readIproute2NameOrNumber(words: EntryWords, space: NameSpace): N
   // A name in an iproute2 file cannot contain whitespace or #.
   else if (typeof value === 'string' && /[\s#]/.test(value))
     words.markListEntryInvalid(`${space.what} ${value} is not a valid name for ${space.file}`);
-  else reportNamesNeedingLookupOnHost([value], words, space);
+  else reportNamesNeedingEtcIproute2([value], words, space);
   return value ?? 0;
 }
 
@@ -213,7 +213,7 @@ export function readRealms(words: EntryWords): readonly NamedNumber[] | undefine
   );
   const usable = values.filter((value) => value !== undefined);
   if (usable.length < values.length) return undefined;
-  reportNamesNeedingLookupOnHost(usable, words, routingNames.realm);
+  reportNamesNeedingEtcIproute2(usable, words, routingNames.realm);
   return usable;
 }
 
@@ -223,7 +223,7 @@ function resolveIproute2NameOrNumber(text: string, space: NameSpace): NamedNumbe
   return getOwnProperty(space.known, text) ?? text;
 }
 
-function reportNamesNeedingLookupOnHost(
+function reportNamesNeedingEtcIproute2(
   values: readonly NamedNumber[],
   words: EntryWords,
   space: NameSpace,

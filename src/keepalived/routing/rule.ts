@@ -11,7 +11,7 @@ import {
   parseRouteType,
   readAddressFamilyOption,
   readInterfaceOption,
-  readNetworkOption,
+  readNetworkPrefixOfRouteOrRule,
   readRealmsOption,
   reportUndefinedTrackGroup,
   resolveProtocolAndTrackGroup,
@@ -42,8 +42,8 @@ type OptionReader = (words: EntryWords, rule: Draft) => Partial<Draft> | undefin
 const options: Readonly<Record<string, OptionReader>> = {
   inet: (words) => readAddressFamilyOption(words, 'ipv4'),
   inet6: (words) => readAddressFamilyOption(words, 'ipv6'),
-  from: (words) => ({ source: readNetworkOption(words, 'from', 'from ') }),
-  to: (words) => ({ destination: readNetworkOption(words, 'to', 'to ') }),
+  from: (words) => ({ source: readNetworkPrefixOfRouteOrRule(words, 'from', 'from ') }),
+  to: (words) => ({ destination: readNetworkPrefixOfRouteOrRule(words, 'to', 'to ') }),
   table(words, rule) {
     const table = readIproute2NameOrNumber(words, routingNames.table);
     return table === 0

@@ -20,7 +20,7 @@ interface TrackGroup {
 }
 
 /** The static addresses, routes and rules, which exist while Keepalived runs, in every VRRP state. */
-export type StaticEntries = ReturnType<StaticReader['finaliseEntries']>;
+export type StaticEntries = ReturnType<StaticReader['collectStaticAddressesRoutesAndRules']>;
 
 /** Reads an entry of static_ipaddress. An address that the kernel never assigns is marked as ignored. */
 function readStaticAddress(entry: BoundDirective, context: EntryContext): VirtualAddress | undefined {
@@ -76,7 +76,7 @@ export class StaticReader {
    * Returns the static addresses, routes and rules and the track groups, after all blocks have been read. Members of a
    * track_group that are not a vrrp_instance are reported and removed.
    */
-  finaliseEntries(instances: ReadonlySet<string>) {
+  collectStaticAddressesRoutesAndRules(instances: ReadonlySet<string>) {
     const trackGroups = this.found.trackGroups.map(({ name, directive, members }): TrackGroup => {
       for (const unknown of members.filter((member) => !instances.has(member)))
         this.context.log.reportProblemOnLine(directive, keepalivedFindings.unknownMember, {

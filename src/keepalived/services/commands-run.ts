@@ -84,7 +84,11 @@ class ScriptEvaluation {
       while (rest !== '') {
         rest = this.consumeCaseLabel(rest);
         const { index: end, 0: next } = operator.exec(rest) ?? { index: rest.length, 0: '' };
-        this.evaluateCommand(this.expandVariables(rest.slice(0, end)), joint, before + index + 1);
+        this.evaluateShellCommandOrKeyword(
+          this.expandVariables(rest.slice(0, end)),
+          joint,
+          before + index + 1,
+        );
         if (next.startsWith(';') && next !== ';') this.endCaseBranch();
         joint = next;
         rest = rest.slice(end + next.length).trim();
@@ -116,39 +120,39 @@ class ScriptEvaluation {
     if (block?.subject !== undefined) Object.assign(block, { runs: false, isBetween: true });
   }
 
-  private evaluateCommand(text: string, joint: string, line: number): void {
+  private evaluateShellCommandOrKeyword(text: string, joint: string, line: number): void {
     const [, first = '', more = ''] = /^(\S*)\s*(.*)$/.exec(text) ?? [];
     const top = this.blocks.at(-1);
     if (/^(?:fi|esac|\})$/.test(first)) this.blocks.pop();
     else if (first === 'case') {
       const [, subject = '', rest = ''] = /^(.*?) in\b\s*(.*)$/.exec(more) ?? [];
       this.blocks.push({ subject, runs: false, earlier: false, isBetween: true });
-      this.evaluateCommand(this.consumeCaseLabel(rest), ';', line);
+      this.evaluateShellCommandOrKeyword(this.consumeCaseLabel(rest), ';', line);
     } else if (first === '{') {
-      this.blocks.push({ runs: this.wouldRunAfterAndOrOperator(joint), earlier: false });
-      this.evaluateCommand(more, ';', line);
+      this.blocks.push({ runs: this.wouldNextShellCommandRun(joint), earlier: false });
+      this.evaluateShellCommandOrKeyword(more, ';', line);
     } else if (first === 'if') {
       this.blocks.push({ runs: true, earlier: false });
-      this.evaluateCommand(more, ';', line);
+      this.evaluateShellCommandOrKeyword(more, ';', line);
     } else if (first === 'elif' && top) {
       top.runs = logicalNot(top.earlier);
-      this.evaluateCommand(more, ';', line);
+      this.evaluateShellCommandOrKeyword(more, ';', line);
     } else if (/^(?:then|else)$/.test(first) && top) {
       this.enterIfOrCaseBranch(top, first === 'then' ? this.status : true);
-      this.evaluateCommand(more, ';', line);
+      this.evaluateShellCommandOrKeyword(more, ';', line);
     } else if (/^(?:do|!)$/.test(first)) {
-      this.evaluateCommand(more, joint, line);
+      this.evaluateShellCommandOrKeyword(more, joint, line);
       if (first === '!') this.status = logicalNot(this.status);
     } else if (text !== '') this.evaluateSimpleCommand(text, joint, line);
   }
 
   /** True if the next command runs, given the operator before it and the result of the previous command. */
-  private wouldRunAfterAndOrOperator(joint: string): Truth {
+  private wouldNextShellCommandRun(joint: string): Truth {
     return joint === '&&' ? this.status : joint === '||' ? logicalNot(this.status) : true;
   }
 
   private evaluateSimpleCommand(text: string, joint: string, line: number): void {
-    const needs = this.wouldRunAfterAndOrOperator(joint);
+    const needs = this.wouldNextShellCommandRun(joint);
     const runs = this.blocks.reduce((all, block) => logicalAnd(all, block.runs), needs);
     const [, name, value = ''] = /^(?:(?:export|local|readonly) )?(\w+)=(\S*)$/.exec(text) ?? [];
     const [, each, values = ''] = /^for (\w+) in (.*)$/.exec(text) ?? [];

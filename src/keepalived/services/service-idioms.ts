@@ -83,21 +83,21 @@ interface CheckForm {
    */
   readonly allows: RegExp;
   readonly valued?: RegExp;
-  recognise(operands: readonly string[], options: readonly string[]): Idiom | undefined;
+  identifyCheckedServiceOrHost(operands: readonly string[], options: readonly string[]): Idiom | undefined;
 }
 
 const signalZero: CheckForm = {
   needs: /^(?:-0|-s 0|--signal 0)$/,
   allows: /^(?:-0|-s 0|--signal 0|-q|--quiet|-e|-x|--exact)$/,
   valued: /^(?:-s|--signal)$/,
-  recognise: recogniseProcessCheck,
+  identifyCheckedServiceOrHost: recogniseProcessCheck,
 };
 
 const ping: CheckForm = {
   needs: /^-c ?\d+$/,
   allows: /^-[cWwiIst] ?\S+$|^-n$|^-[46q][46qn]*$/,
   valued: /^-[cWwiIst]$/,
-  recognise([host = '', ...more], options) {
+  identifyCheckedServiceOrHost([host = '', ...more], options) {
     if (more.length > 0 || !/^[\w.:%-]+$/.test(host)) return undefined;
     const [source] = options.flatMap((option) => /^-I ?(.+)/.exec(option)?.[1] ?? []);
     return { kind: 'ping', host, ...(source !== undefined && { source }) };
@@ -108,12 +108,12 @@ const ping: CheckForm = {
 const checkForms: Readonly<Record<string, CheckForm>> = {
   killall: signalZero,
   pkill: signalZero,
-  pidof: { allows: /^-[sxq]+$/, recognise: recogniseProcessCheck },
+  pidof: { allows: /^-[sxq]+$/, identifyCheckedServiceOrHost: recogniseProcessCheck },
   // Without -x, pgrep also matches part of a process name. kp2pcm still assumes that the argument is the whole name.
-  pgrep: { allows: /^-[xcl]+$|^--exact$/, recognise: recogniseProcessCheck },
+  pgrep: { allows: /^-[xcl]+$|^--exact$/, identifyCheckedServiceOrHost: recogniseProcessCheck },
   systemctl: {
     allows: /^(?:-q|--quiet|--no-pager)$/,
-    recognise([verb = '', name = '', ...more]) {
+    identifyCheckedServiceOrHost([verb = '', name = '', ...more]) {
       const unit =
         more.length === 0 && /^(?:is-active|status)$/.test(verb) ? parseServiceUnitName(name) : undefined;
       return unit === undefined ? undefined : { kind: 'service', unit, isGuess: false };
@@ -138,7 +138,7 @@ export function recogniseServiceOrPingCheck(
   const [program = '', ...rest] = normaliseCommand(check.argv);
   const form = getOwnProperty(checkForms, program);
   if (!form) return undefined;
-  const { needs, allows, valued, recognise } = form;
+  const { needs, allows, valued, identifyCheckedServiceOrHost: recognise } = form;
   const { options, operands } = splitOptionsAndOperands(rest, valued);
   const isKnown = options.every((option) => allows.test(option));
   return isKnown && (!needs || options.some((option) => needs.test(option)))

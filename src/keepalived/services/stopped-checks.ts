@@ -35,7 +35,7 @@ export function findChecksOfServicesStoppedByNotify(
     findServicesStoppedByNotify(owner, read).map((stop) => ({ owner: owner.directive, stop })),
   );
   if (stops.length === 0) return [];
-  const all = listChecksWithTestsServicePredicate(configuration, read);
+  const all = listChecksWithServiceMatchers(configuration, read);
   // Thousands of instances may stop the same service, so the checks are examined only once per service.
   return [...groupByKey(stops, ({ stop }) => stop.unit)].flatMap(([unit, stopping]) => {
     const asking = all.flatMap(({ asksFor, ...check }) => {
@@ -107,28 +107,25 @@ const controlFlowCommand = /^(?:exit|return|sleep|set|true|false|test|done|\[\[?
 const localRequest = /\b(?:curl|wget|nc|ncat|dev\/tcp)\b.*(?:\blocalhost\b|\b127\.0\.|[[ ]::1\b)/;
 
 /** Returns the checks of a node, each with a function that tells whether the check tests a given service. */
-function listChecksWithTestsServicePredicate(
-  { scripts, trackProcesses }: NodeConfiguration,
-  read: ReadScript,
-) {
+function listChecksWithServiceMatchers({ scripts, trackProcesses }: NodeConfiguration, read: ReadScript) {
   return [
     ...scripts.map((script) => ({
       kind: 'script' as const,
       name: script.name,
-      asksFor: createScriptTestsServicePredicate(script, read),
+      asksFor: createServiceMatcherForVrrpScript(script, read),
       failsAfterMs: script.intervalMs * script.fall,
     })),
     ...trackProcesses.map((tracked) => ({
       kind: 'process' as const,
       name: tracked.name,
       asksFor: (unit: string) =>
-        isCheckOfAnyListedService(tracked, listServiceAliases(unit)) ? 'only' : undefined,
+        doesCheckTestOneOfServices(tracked, listServiceAliases(unit)) ? 'only' : undefined,
       failsAfterMs: tracked.terminateDelayMs,
     })),
   ];
 }
 
-function createScriptTestsServicePredicate(
+function createServiceMatcherForVrrpScript(
   { name, argv }: VrrpScript,
   read: ReadScript,
 ): (unit: string) => Answer | undefined {
@@ -147,7 +144,7 @@ function createScriptTestsServicePredicate(
     const checksUnit = (command: string) =>
       findCommandInShellCode(
         command,
-        (words) => isCheckOfAnyListedService({ argv: words }, names) || undefined,
+        (words) => doesCheckTestOneOfServices({ argv: words }, names) || undefined,
       ) ?? false;
     if (commands.some(checksUnit))
       return commands.every((command) => checksUnit(command) || controlFlowCommand.test(command))
@@ -159,7 +156,7 @@ function createScriptTestsServicePredicate(
   };
 }
 
-function isCheckOfAnyListedService(
+function doesCheckTestOneOfServices(
   check: Parameters<typeof recogniseServiceOrPingCheck>[0],
   names: readonly string[],
 ): boolean {

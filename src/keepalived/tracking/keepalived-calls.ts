@@ -115,7 +115,7 @@ type Command = Omit<ActingScript, 'call' | 'at'> & Pick<NotifyScript, 'argv'>;
  * Finds the scripts of a node that start, stop or test Keepalived. If kp2pcm has no copy of a real server's notify_down
  * script, that script is also returned, because it might stop Keepalived.
  */
-export function findScriptsActingOnKeepalived(
+export function findScriptsThatStartStopOrTestKeepalived(
   configuration: NodeConfiguration,
   read: ReadScript,
 ): ActingScript[] {

@@ -6,9 +6,9 @@ import { keepalivedFindings } from '../findings.ts';
 import {
   type BlockContent,
   type BoundDirective,
-  createIndentToColumn,
+  createSpacesUpToColumn,
   findListBlockEntries,
-  getSourceOfWords,
+  getPositionAndTextOfWords,
 } from '../words/bound-directive.ts';
 import { getValueUsedByKeepalived, type ReadingLog, readLeadingInteger } from '../words/reading-log.ts';
 import type { Definitions } from './tracked-objects.ts';
@@ -53,10 +53,15 @@ export function readTrackLists(
   const { scripts, trackFiles, trackProcesses, vrrpBfds, misnamed } = definitions;
   const readListOfDefinedObjects = (
     keyword: TrackKeyword,
-    known: Parameters<typeof createTrackedNameLookup>[0],
+    known: Parameters<typeof createTrackDefinitionLookup>[0],
     definition: string,
   ) =>
-    readTrackEntries(block, keyword, createTrackedNameLookup(known, keyword, definition, misnamed, log), log);
+    readTrackEntries(
+      block,
+      keyword,
+      createTrackDefinitionLookup(known, keyword, definition, misnamed, log),
+      log,
+    );
   const fileDefinition = isReleaseAtLeast(log.release, '2.1.0') ? 'track_file' : 'vrrp_track_file';
   return {
     trackScripts: readListOfDefinedObjects('track_script', scripts, 'vrrp_script'),
@@ -103,7 +108,7 @@ function readTrackEntries(
  * are put on separate lines.
  */
 function suggestTrackEntryFix({ directive }: BoundDirective): { at: Span; text: string } | undefined {
-  const found = getSourceOfWords(directive, 0, directive.words.length - 1);
+  const found = getPositionAndTextOfWords(directive, 0, directive.words.length - 1);
   if (!found) return undefined;
   const { at, text } = found;
   const weighted = /^(\S+)[ \t]+(?:weight[=:][ \t]*)?([+-]?\d+)$/.exec(text);
@@ -112,14 +117,14 @@ function suggestTrackEntryFix({ directive }: BoundDirective): { at: Span; text: 
   const areNames = names.every(
     (name) => /^[A-Za-z_][\w.-]*$/.test(name) && !/^(?:weight|(?:no)?reverse)$/.test(name),
   );
-  return areNames ? { at, text: names.join(`\n${createIndentToColumn(at)}`) } : undefined;
+  return areNames ? { at, text: names.join(`\n${createSpacesUpToColumn(at)}`) } : undefined;
 }
 
 /**
  * Returns a function that finds the definition, such as a vrrp_script, for a name in a track_* block. As in Keepalived,
  * only definitions earlier in the file are found.
  */
-function createTrackedNameLookup(
+function createTrackDefinitionLookup(
   definitions: ReadonlyMap<string, Weight & { readonly isDisabled?: boolean }>,
   keyword: TrackKeyword,
   definition: string,

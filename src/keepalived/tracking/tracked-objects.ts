@@ -1,7 +1,7 @@
 import { rootTable } from '../../../grammar/directives/index.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { GlobalDefinitions } from '../global-settings.ts';
-import { findValidSynonymOfLineKeyword } from '../words/bind.ts';
+import { findEquivalentValidKeyword } from '../words/bind.ts';
 import {
   type BoundDirective,
   findLinesByKeyword,
@@ -15,8 +15,8 @@ import {
   getValueUsedByKeepalived,
   type Reading,
   type ReadingLog,
+  readIntegerArgumentIgnoringSuffix,
   readLeadingInteger,
-  readLenientInteger,
   readSecondsAsMs,
   readStrictDecimal,
   readStrictInteger,
@@ -43,7 +43,7 @@ function readTrackFile(block: BoundDirective, log: ReadingLog) {
     path,
     // The weight of a track_file multiplies the number in the tracked file. With weight 0, any number other than 0
     // means FAULT.
-    ...readWeightOfTrackableBlock(block, 'track_file', log),
+    ...readWeightOfFileProcessOrBfdBlock(block, 'track_file', log),
     initial: readInitFileSetting(block, log),
   };
 }
@@ -102,7 +102,7 @@ function readTrackProcess(block: BoundDirective, log: ReadingLog) {
     fullCommand:
       argv.length > 1 || argumentMatch !== undefined || log.findFlagLine(block, 'full_command') !== undefined,
     ...readTrackProcessQuorum(block, log),
-    ...readWeightOfTrackableBlock(block, 'vrrp_track_process', log),
+    ...readWeightOfFileProcessOrBfdBlock(block, 'vrrp_track_process', log),
     terminateDelayMs: readDelayMs('terminate_delay'),
     forkDelayMs: readDelayMs('fork_delay'),
   };
@@ -127,7 +127,7 @@ function readTrackProcessQuorum(block: BoundDirective, log: ReadingLog) {
   let quorumMax: number | undefined;
   for (const line of findLinesByKeyword(block, 'quorum', 'quorum_max')) {
     const isLeast = line.directive.words[0].value === 'quorum';
-    const reading = readLenientInteger(line);
+    const reading = readIntegerArgumentIgnoringSuffix(line);
     const value = getValueUsedByKeepalived(reading);
     let problem = value === undefined && 'problem' in reading ? reading.problem : undefined;
     if (value !== undefined && isLeast && value > (quorumMax ?? Infinity)) problem = 'above quorum_max';
@@ -176,7 +176,11 @@ const weightRules = {
 } as const;
 
 /** Reads the `weight N [reverse]` lines of a track_file, vrrp_track_process or bfd_instance block. */
-function readWeightOfTrackableBlock(block: BoundDirective, kind: keyof typeof weightRules, log: ReadingLog) {
+function readWeightOfFileProcessOrBfdBlock(
+  block: BoundDirective,
+  kind: keyof typeof weightRules,
+  log: ReadingLog,
+) {
   const [limit, fallback, firstWins, keepsReverse] = weightRules[kind];
   let weight: number = fallback;
   let reverse = false;
@@ -237,7 +241,7 @@ function readBfdInstance(
     name,
     directive: block,
     // The weight of a bfd_instance is the default for the track_bfd lines that have no weight.
-    ...readWeightOfTrackableBlock(block, 'bfd_instance', log),
+    ...readWeightOfFileProcessOrBfdBlock(block, 'bfd_instance', log),
     /** Whether Keepalived notifies its VRRP process and its checker process when the BFD session goes up or down. */
     informs: { vrrp: vrrp !== undefined || !checker, checker: checker !== undefined || !vrrp },
     /**
@@ -347,7 +351,7 @@ export class Definitions {
     const misnamed = blocks.filter(
       ({ verdict, directive }) =>
         verdict?.kind === 'unknown' &&
-        findValidSynonymOfLineKeyword(directive, rootTable, log.release) !== undefined,
+        findEquivalentValidKeyword(directive, rootTable, log.release) !== undefined,
     );
     this.misnamed = new Set(misnamed.map((block) => getKeywordArgument(block)));
     this.globals = globals;
@@ -355,20 +359,20 @@ export class Definitions {
   }
 
   /** Reads a vrrp_script, track_file, vrrp_track_process or bfd_instance block, and skips any other block. */
-  readTrackableBlock(block: BoundDirective): void {
+  readScriptFileProcessOrBfdBlock(block: BoundDirective): void {
     const { log } = this;
     const keyword = block.directive.words[0].value;
     if (keyword === 'vrrp_script') {
-      registerTrackableBlockByName(
+      registerScriptFileOrProcessByName(
         this.scripts,
         readVrrpScript(block, this.globals.scriptUser?.value, log),
         keyword,
         log,
       );
     } else if (keyword === 'track_file' || keyword === 'vrrp_track_file') {
-      registerTrackableBlockByName(this.trackFiles, readTrackFile(block, log), keyword, log);
+      registerScriptFileOrProcessByName(this.trackFiles, readTrackFile(block, log), keyword, log);
     } else if (keyword === 'vrrp_track_process') {
-      registerTrackableBlockByName(this.trackProcesses, readTrackProcess(block, log), keyword, log);
+      registerScriptFileOrProcessByName(this.trackProcesses, readTrackProcess(block, log), keyword, log);
     } else if (keyword === 'bfd_instance') {
       const bfd = readBfdInstance(block, this.bfdInstances, log);
       if (bfd) this.bfdInstances.push(bfd);
@@ -381,7 +385,7 @@ export class Definitions {
  * Stores a vrrp_script, track_file or vrrp_track_process under its name. A second block with the same name is reported
  * and not stored, because Keepalived uses the first.
  */
-function registerTrackableBlockByName<
+function registerScriptFileOrProcessByName<
   T extends { readonly name: string; readonly directive: BoundDirective },
 >(known: Map<string, T>, found: T | undefined, keyword: string, log: ReadingLog): void {
   if (!found) return;

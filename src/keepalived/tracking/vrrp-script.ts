@@ -8,7 +8,7 @@ import {
   getArgumentPosition,
   getKeywordArgument,
   getKeywordArguments,
-  getSourceOfWords,
+  getPositionAndTextOfWords,
 } from '../words/bound-directive.ts';
 import {
   getAllowedRange,
@@ -16,8 +16,8 @@ import {
   parseSecondsAsMs,
   type Reading,
   type ReadingLog,
+  readIntegerArgumentIgnoringSuffix,
   readLeadingInteger,
-  readLenientInteger,
 } from '../words/reading-log.ts';
 
 const operators = /^(?:\|\|?|&&?|;|(?:\d|&)?>>?(?:&\d|.*)|<[^<>]*|2>&1)$/;
@@ -290,7 +290,7 @@ export function readVrrpScript(block: BoundDirective, inherited: ScriptUser | un
   };
 }
 
-const readRiseOrFallCount = (bound: BoundDirective) => readLenientInteger(bound, 1);
+const readRiseOrFallCount = (bound: BoundDirective) => readIntegerArgumentIgnoringSuffix(bound, 1);
 
 /** Matches the directories that are symbolic links into /usr on nearly all current distributions. */
 const linkedDirectory = /^\/(?:bin|sbin|lib|lib64)\//;
@@ -327,7 +327,7 @@ export function reportUnquotedCommand(
 ): void {
   const { words } = line.directive;
   const [, , surplus] = words;
-  const found = getSourceOfWords(line.directive, 1, words.length - 1);
+  const found = getPositionAndTextOfWords(line.directive, 1, words.length - 1);
   const command = [...argv, ...rest];
   // Releases up to 1.4 run every command through a shell, so the suggestion needs no `sh -c` for them.
   const needsShell = isReleaseAtLeast(log.release, '2.0.0') && findShellSyntax(command) !== undefined;
@@ -391,7 +391,7 @@ const noInterval: Reading<number> = { problem: 'not greater than 0', instead: 10
 
 /** Reads an interval in whole seconds, as releases up to 2.3.1 do. They ignore decimals, and replace 0 with 1. */
 function readIntegerInterval(bound: BoundDirective): Reading<number> {
-  const reading = readLenientInteger(bound);
+  const reading = readIntegerArgumentIgnoringSuffix(bound);
   const toMilliseconds = (seconds: number) => Math.max(1, seconds) * 1000;
   if ('value' in reading) return reading.value === 0 ? noInterval : { value: toMilliseconds(reading.value) };
   if (reading.instead === undefined) return reading;

@@ -83,7 +83,11 @@ function reportInvalidBlockName(directive: Directive, keyword: string, summary: 
 }
 
 /** Builds the warning that Keepalived skips a server's block because its address is invalid. */
-function reportSkippedServer(directive: Directive, keyword: string, problem: string): Diagnostic {
+function reportSkippedVirtualOrRealServer(
+  directive: Directive,
+  keyword: string,
+  problem: string,
+): Diagnostic {
   return report(keepalivedFindings.serverSkipped, {
     summary: `${keyword} ${problem.replace(/: .*$/, '')}`,
     detail: 'Keepalived logs a message and skips the whole block.',
@@ -115,7 +119,7 @@ function reportDuplicateBlockName(directive: Directive, earlier: Directive, key:
   });
 }
 
-function reportDuplicateGroupBlock(directive: Directive, earlier: Directive, path: string): Diagnostic {
+function reportSecondGroupMemberList(directive: Directive, earlier: Directive, path: string): Diagnostic {
   return report(keepalivedFindings.skippedBlock, {
     summary: `a second group in ${path} is skipped`,
     detail: `Keepalived uses the first list. It treats the end of the second list as the end of ${path}, so the rest of that block is lost.`,
@@ -289,7 +293,7 @@ function suggestKeywordCorrection({
   const [{ value, span }] = directive.words;
   const split = detectKeywordSplitBySpace(directive, table, release);
   if (split) return { at: split.at, help: `write ${split.text} as one word`, suggestion: split };
-  const name = findValidSynonymOfLineKeyword(directive, table, release);
+  const name = findEquivalentValidKeyword(directive, table, release);
   if (name !== undefined) {
     const detail = describeEffectOfWrongKeywordName(keywords, release);
     return { detail, help: `write '${name}' here`, suggestion: { at: span, text: name } };
@@ -306,7 +310,7 @@ function suggestKeywordCorrection({
  * If a line uses a keyword from another Keepalived release or from another block, returns the equivalent keyword that
  * is valid here.
  */
-export function findValidSynonymOfLineKeyword(
+export function findEquivalentValidKeyword(
   { words }: Directive,
   table: DirectiveTable,
   release: Release,
@@ -354,7 +358,7 @@ function reportKeywordOfOtherRelease(
     : `is known since ${first ?? `after ${spec.since.slice(1)}`}`;
   const option = isGone ? toKeepalivedOptionValue(until) : first && toKeepalivedOptionValue(first);
   const other = option && `use --keepalived ${option} if the host runs such a release`;
-  const name = findValidSynonymOfLineKeyword(directive, table, release);
+  const name = findEquivalentValidKeyword(directive, table, release);
   const isOnlyNew = other !== undefined && !isGone;
   const remedy = name !== undefined ? [`write '${name}'`] : isOnlyNew ? [] : ['delete the line'];
   return report(keepalivedFindings.keywordOfOtherRelease, {
@@ -376,8 +380,11 @@ function reportKeywordOfOtherRelease(
  * tree, because Keepalived opens blocks only for known keywords. The content of an unknown keyword's block becomes part
  * of the surrounding block, and its `}` closes the surrounding block.
  */
-export function bindDirectives(ast: ConfigurationAst, release: Release): Reported<readonly BoundDirective[]> {
-  return new Binder(release).bindDirectives(ast);
+export function assignDirectivesToBlocks(
+  ast: ConfigurationAst,
+  release: Release,
+): Reported<readonly BoundDirective[]> {
+  return new Binder(release).assignDirectivesToBlocks(ast);
 }
 
 /**
@@ -410,7 +417,7 @@ class Binder {
     this.release = release;
   }
 
-  bindDirectives(ast: ConfigurationAst): Reported<readonly BoundDirective[]> {
+  assignDirectivesToBlocks(ast: ConfigurationAst): Reported<readonly BoundDirective[]> {
     this.walkStatements(ast.statements);
     return { value: this.root.children, diagnostics: this.diagnostics };
   }
@@ -603,10 +610,11 @@ class Binder {
 
   /** Returns the reason why Keepalived skips a whole block, or undefined if it reads the block. */
   private findReasonToSkipBlock(directive: Directive, spec: DirectiveSpec): string | undefined {
-    if (spec.keyword === 'group') return this.checkForDuplicateGroupBlock(directive);
+    if (spec.keyword === 'group') return this.checkForSecondGroupMemberList(directive);
     if (isVirtualOrRealServerKeyword(spec)) {
       const problem = findServerHeaderProblem(directive);
-      if (problem !== undefined) this.diagnostics.push(reportSkippedServer(directive, spec.keyword, problem));
+      if (problem !== undefined)
+        this.diagnostics.push(reportSkippedVirtualOrRealServer(directive, spec.keyword, problem));
       return problem;
     }
     if (spec.keyword !== 'vrrp_instance' && spec.keyword !== 'vrrp_sync_group') return undefined;
@@ -630,13 +638,13 @@ class Binder {
    * Reports a second `group { }` list of instances in a block such as vrrp_sync_group. Keepalived skips that list and
    * the rest of the surrounding block.
    */
-  private checkForDuplicateGroupBlock(directive: Directive): string | undefined {
+  private checkForSecondGroupMemberList(directive: Directive): string | undefined {
     const { children, path } = this.frame;
     const earlier = children.find(
       (child) => child.directive.words[0].value === 'group' && child.children.length > 0,
     );
     if (!earlier) return undefined;
-    this.diagnostics.push(reportDuplicateGroupBlock(directive, earlier.directive, path));
+    this.diagnostics.push(reportSecondGroupMemberList(directive, earlier.directive, path));
     return 'A second group block is skipped as a whole.';
   }
 }

@@ -115,7 +115,7 @@ export function getWordSourceText({ value, quoted, span }: Word): string | undef
  * Returns the position and source text of consecutive words. Returns undefined if the words do not appear literally on
  * one line of keepalived.conf.
  */
-export function getSourceOfWords({ text, words }: Directive, first: number, last: number) {
+export function getPositionAndTextOfWords({ text, words }: Directive, first: number, last: number) {
   const [from, to] = [words[first], words[last]];
   if (!from || !to || from.span.file !== to.span.file || from.span.line !== to.span.line) return undefined;
   const at = joinSpans(from.span, to.span);
@@ -137,6 +137,6 @@ function findWordOffset(words: readonly Word[], index: number, text: string): nu
 }
 
 /** Returns as many spaces as are needed to indent a new line to the column of the given source position. */
-export function createIndentToColumn(at: Span): string {
+export function createSpacesUpToColumn(at: Span): string {
   return ' '.repeat(at.column - 1);
 }

@@ -156,7 +156,7 @@ export class EntryWords {
   }
 
   /** Sets the address family of the VIP, route or rule. Mixing IPv4 and IPv6 makes the whole list entry invalid. */
-  requireAddressFamily(family: Family | undefined): void {
+  setOrCheckAddressFamily(family: Family | undefined): void {
     if (family === undefined || this.family === family) return;
     if (this.family === undefined) this.family = family;
     else this.markListEntryInvalid('it mixes IPv4 and IPv6');

@@ -208,7 +208,7 @@ export function mergeRedundantMessages(diagnostics: readonly Diagnostic[]): Diag
   }
   return diagnostics
     .filter((diagnostic) => !dropped.has(diagnostic))
-    .map((diagnostic) => (gained.get(diagnostic) ?? []).reduce(mergeMessages, diagnostic))
+    .map((diagnostic) => (gained.get(diagnostic) ?? []).reduce(mergeTwoDiagnostics, diagnostic))
     .map((diagnostic) => (diagnostic.code === template ? { ...diagnostic, notes } : diagnostic));
 }
 
@@ -243,7 +243,7 @@ function findSupersedingMessage(
   if (causes.has(code)) return errors.find((other) => other.at === at);
   const meaning = here.find((other) => other !== diagnostic && explanatoryCodes.has(other.code));
   if (meaning?.code === conflict)
-    return isAboutConflictMarker(diagnostic) || code === overridden ? meaning : undefined;
+    return isAboutGitConflictMarker(diagnostic) || code === overridden ? meaning : undefined;
   if (!rejectionCodes.has(code)) return undefined;
   return (
     meaning ?? here.find((other) => other.code === code && !suggestion && other.suggestion !== undefined)
@@ -259,7 +259,7 @@ function mentionsSameWord({ summary }: Diagnostic, other: Diagnostic): boolean {
   return quoted !== undefined && summary.includes(quoted);
 }
 
-function isAboutConflictMarker({ summary, code }: Diagnostic): boolean {
+function isAboutGitConflictMarker({ summary, code }: Diagnostic): boolean {
   return rejectionCodes.has(code) && /[<>=|]{7}/.test(summary);
 }
 
@@ -268,12 +268,12 @@ function spansOverlap(one: Span, other: Span): boolean {
   return one.column < other.endColumn && other.column < one.endColumn;
 }
 
-function mergeMessages(one: Diagnostic, other: Diagnostic): Diagnostic {
+function mergeTwoDiagnostics(one: Diagnostic, other: Diagnostic): Diagnostic {
   if (causes.has(one.code)) return copySuggestionIfMissing(one, other);
   if (fatalCodes.has(one.code)) return mergeCauseIntoError(one, other);
   // `isOfToday` marks a problem of the existing Keepalived setup, which the report must list. The merged message
   // therefore keeps that flag.
-  return { ...appendDetailOfOtherMessage(one, other), ...(other.isOfToday && { isOfToday: true }) };
+  return { ...appendDetailToDiagnostic(one, other), ...(other.isOfToday && { isOfToday: true }) };
 }
 
 function copySuggestionIfMissing(diagnostic: Diagnostic, { help, suggestion }: Diagnostic): Diagnostic {
@@ -281,7 +281,7 @@ function copySuggestionIfMissing(diagnostic: Diagnostic, { help, suggestion }: D
   return { ...diagnostic, suggestion, ...(help !== undefined && { help }) };
 }
 
-function appendDetailOfOtherMessage(diagnostic: Diagnostic, { detail }: Diagnostic): Diagnostic {
+function appendDetailToDiagnostic(diagnostic: Diagnostic, { detail }: Diagnostic): Diagnostic {
   const known = diagnostic.detail ?? '';
   if (detail === undefined || !characterMistakeCodes.has(diagnostic.code) || known.includes(detail))
     return diagnostic;

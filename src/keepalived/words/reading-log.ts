@@ -87,7 +87,7 @@ export class ReadingLog {
       if ('problem' in reading) {
         // Sample files often set 0 where Keepalived does not allow it. No warning is needed if Keepalived then falls
         // back to 0 anyway.
-        if (areArgumentAndFallbackZero(bound, reading.instead ?? setting.value))
+        if (isInvalidZeroReplacedByZero(bound, reading.instead ?? setting.value))
           this.markDirectiveIgnored(
             bound,
             `The value is invalid (${reading.problem}), but Keepalived falls back to 0 anyway.`,
@@ -176,7 +176,7 @@ export class ReadingLog {
  * True if the line has the invalid argument 0 and the value that Keepalived uses instead is also 0. Only 0 is compared,
  * because the argument and Keepalived's value may have different units.
  */
-function areArgumentAndFallbackZero(bound: BoundDirective, used: unknown): boolean {
+function isInvalidZeroReplacedByZero(bound: BoundDirective, used: unknown): boolean {
   const [text = '', ...more] = getKeywordArguments(bound);
   return used === 0 && more.length === 0 && /^0+(?:\.0*)?$/.test(text);
 }
@@ -210,7 +210,7 @@ export function readLeadingInteger(text: string, low: number, high: number): Rea
  * Parses the first argument of a line as an integer within the keyword's limits, and tolerates trailing characters as
  * in `5x`. `instead` is the fallback for a number outside the limits.
  */
-export function readLenientInteger(bound: BoundDirective, instead?: number): Reading<number> {
+export function readIntegerArgumentIgnoringSuffix(bound: BoundDirective, instead?: number): Reading<number> {
   const reading = readLeadingInteger(getKeywordArgument(bound), ...getAllowedRange(bound));
   return 'problem' in reading && instead !== undefined ? { instead, ...reading } : reading;
 }

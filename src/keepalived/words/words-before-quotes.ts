@@ -19,7 +19,10 @@ const joinsWords =
  * Imitates Keepalived up to 1.2.19, which reads each double quote as a separate word (measured with 1.2.13 and 1.2.19).
  * For example, `auth_pass "x"` sets the password to `"`. For later releases, the syntax tree is returned unchanged.
  */
-export function applyOldQuoteRules(ast: ConfigurationAst, release: Release): Reported<ConfigurationAst> {
+export function splitQuotesLikeOldKeepalived(
+  ast: ConfigurationAst,
+  release: Release,
+): Reported<ConfigurationAst> {
   if (isReleaseAtLeast(release, '1.2.20')) return { value: ast, diagnostics: [] };
   const diagnostics: Diagnostic[] = [];
   const statements = mapDirectives(ast.statements, undefined, (directive) => [

@@ -13,7 +13,7 @@ import type { TranslateOptions } from '../../translation.ts';
 import {
   assignOutcome,
   type Contribution,
-  createSourceAttribution,
+  describeOriginOfPlanElement,
   findGlobalDefsLines,
   listSourcePositions,
   type RuleOutcome,
@@ -38,7 +38,7 @@ export const instance: Rule = {
   apply({ cluster, groups, emptied }) {
     const known = new Set([...groups, ...emptied].map(({ source }) => source));
     const empty = cluster.groups.filter((group) => !known.has(group)).flatMap(listInstanceConfigsOfAllNodes);
-    const listeners = listStateReportChannels(cluster);
+    const listeners = listEnabledSnmpAndDbusChannels(cluster);
     return [
       ...groups.map(buildPacemakerResourceGroup),
       { outcomes: emptied.flatMap(assignOutcomesIfAllVipsAreDuplicates) },
@@ -57,7 +57,7 @@ function buildPacemakerResourceGroup(group: MovingGroup): Contribution {
       ? `sync group ${source.name}: ${names} move together`
       : `instance ${source.name}: ${hasAddresses ? 'its VIPs move together' : 'the scripts, routes and rules of its active node'}`;
   const lines = instances.map(({ directive }) => directive);
-  const origin = createSourceAttribution(name, 'equivalent', why, lines);
+  const origin = describeOriginOfPlanElement(name, 'equivalent', why, lines);
   return {
     resources: [
       {
@@ -69,7 +69,7 @@ function buildPacemakerResourceGroup(group: MovingGroup): Contribution {
       },
     ],
     outcomes: instances.flatMap((configured) => assignInstanceOutcomes(configured, group)),
-    ...(!hasAddresses && reportUnknownActiveNode(group, lines)),
+    ...(!hasAddresses && warnThatMasterCannotBeDetected(group, lines)),
   };
 }
 
@@ -77,7 +77,7 @@ function buildPacemakerResourceGroup(group: MovingGroup): Contribution {
  * Warns that a resource group without VIPs may change nodes during the migration. migrate.sh identifies the current
  * MASTER by its VIPs.
  */
-function reportUnknownActiveNode(
+function warnThatMasterCannotBeDetected(
   { id, source }: MovingGroup,
   lines: readonly BoundDirective[],
 ): Contribution {
@@ -126,7 +126,7 @@ function assignInstanceOutcomes(configured: VrrpInstance, { id, addresses }: Mov
 
 function assignOutcomesIfAllVipsAreDuplicates({ source, heldElsewhere }: MovingGroup): RuleOutcome[] {
   const isLeft = heldElsewhere.some(({ otherInterface }) => otherInterface !== undefined);
-  if (isLeft) return listInstanceConfigsOfAllNodes(source).flatMap(assignOutcomesForManuallyCreatedGroup);
+  if (isLeft) return listInstanceConfigsOfAllNodes(source).flatMap(assignOutcomesForManualResourceGroup);
   return listInstanceConfigsOfAllNodes(source).flatMap(({ directive }) => [
     ...assignOutcome(
       [directive],
@@ -146,7 +146,7 @@ function assignOutcomesIfAllVipsAreDuplicates({ source, heldElsewhere }: MovingG
  * Assigns outcomes to the lines of a vrrp_instance whose resource group the administrator must create manually. The
  * suggested pcs commands create only the VIPs, the resource group and its location scores.
  */
-function assignOutcomesForManuallyCreatedGroup({ directive, priority }: VrrpInstance): RuleOutcome[] {
+function assignOutcomesForManualResourceGroup({ directive, priority }: VrrpInstance): RuleOutcome[] {
   const carried = findLinesByKeyword(directive, ...carriedKeywords);
   const wayOut =
     'After you have created the VIP resources, add what the group needs: a location rule for a check or a link, `resource-stickiness` for nopreempt (`pcs resource meta`), or a resource for a route.';
@@ -170,7 +170,7 @@ function assignOutcomesForManuallyCreatedGroup({ directive, priority }: VrrpInst
  * Lists the notification channels (SNMP traps and D-Bus signals) that are enabled for the state changes of all
  * instances.
  */
-function listStateReportChannels({ configurations }: FailoverCluster): string[] {
+function listEnabledSnmpAndDbusChannels({ configurations }: FailoverCluster): string[] {
   const listeners = { enable_traps: 'SNMP traps', enable_dbus: 'D-Bus signals' };
   return Object.entries(listeners).flatMap(([keyword, messages]) =>
     configurations.some((configuration) => findGlobalDefsLines(configuration, keyword).length > 0)
@@ -238,7 +238,7 @@ export const syncGroup: Rule = {
       outcomes: assignSyncGroupOutcomes(context),
       diagnostics: [
         ...reportWeightsIgnoredInSyncGroups(context),
-        ...reportWeightsOnSomeSyncGroupMembers(context),
+        ...warnOfUnequalWeightsInSyncGroup(context),
       ],
     };
   },
@@ -302,7 +302,7 @@ function supportsTrackingInSyncGroups({ keepalived = defaultRelease }: Translate
  * Warns about weights that apply to only some members of a sync group. Keepalived moves a sync group only if
  * all members would move.
  */
-function reportWeightsOnSomeSyncGroupMembers({ groups, options }: RuleContext): Diagnostic[] {
+function warnOfUnequalWeightsInSyncGroup({ groups, options }: RuleContext): Diagnostic[] {
   return groups.flatMap(({ id, source }) =>
     [...getEffectiveTracking(source).partial].map((from) =>
       report(pacemakerFindings.partialWeight, {

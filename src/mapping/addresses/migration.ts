@@ -32,7 +32,7 @@ export function enableLiveMigration(
     }
     const [first, second] = migrating;
     if (first && second && behind && behind.agent !== 'ocf:kp2pcm:notify')
-      orders.push(orderMigrationAfterStop(first, behind));
+      orders.push(delayVipMigrationUntilServiceStops(first, behind));
   }
   return { resources: resources.map((resource) => marked.get(resource) ?? resource), orders };
 }
@@ -50,7 +50,7 @@ function supportsLiveMigration({ agent, attributes }: Primitive): boolean {
  * on both nodes until the service has stopped, and forever if the stop fails.
  * The constraint is optional, because a mandatory one would stop the VIPs whenever the service restarts.
  */
-function orderMigrationAfterStop(first: Primitive, behind: Primitive): Order {
+function delayVipMigrationUntilServiceStops(first: Primitive, behind: Primitive): Order {
   return {
     id: `${first.id}-leaves-after-${behind.id}`,
     first: behind.id,

@@ -12,7 +12,7 @@ import {
   assignOutcome,
   type Contribution,
   createPrimitive,
-  createSourceAttribution,
+  describeOriginOfPlanElement,
   listFilesForAgent,
   listSourcePositions,
   type RuleOutcome,
@@ -27,7 +27,7 @@ import { chooseAddressAgent, findVipOptionRejectedByKernel } from './address-age
 import { buildGratuitousArpParameters } from './announcement.ts';
 
 /** Returns the report's sentences about VIP options that the translation handles without any loss. */
-function describeLosslessVipOptions({ address, unusual, preferredLft }: VirtualAddress): string[] {
+function describeFullyTranslatedVipOptions({ address, unusual, preferredLft }: VirtualAddress): string[] {
   if (address.family === 'ipv6')
     return [
       unusual.includes('-nodad')
@@ -286,7 +286,7 @@ function translateAddressList(
       ...(nics.size === 1 && nic !== undefined && { nic }),
       ...(isMigrating && hasIpv6 && { nodad: 'true' }),
     },
-    origin: createSourceAttribution(name, fidelity, `VIPs of ${group.source.name}`, from),
+    origin: describeOriginOfPlanElement(name, fidelity, `VIPs of ${group.source.name}`, from),
   });
   return { resources: [resource], outcomes: assignOutcome(from, fidelity, reason) };
 }
@@ -323,12 +323,17 @@ function translateAddress(group: MovingGroup, moving: MovingAddress): Contributi
   const reasons = [
     `Becomes the resource ${moving.id}: ${what}.`,
     ...(whyAgent === undefined ? [] : [whyAgent]),
-    ...describeLosslessVipOptions(first),
+    ...describeFullyTranslatedVipOptions(first),
   ];
   const resource = createAddressResource(group, moving, {
     agent,
     attributes: { ...buildAddressAttributes(first, nic, label.suffix), ...attributes },
-    origin: createSourceAttribution(name, chooseFidelity([...losses, ...labelsLost]), `VIP ${what}`, from),
+    origin: describeOriginOfPlanElement(
+      name,
+      chooseFidelity([...losses, ...labelsLost]),
+      `VIP ${what}`,
+      from,
+    ),
   });
   return {
     resources: [resource],

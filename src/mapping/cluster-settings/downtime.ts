@@ -17,7 +17,7 @@ const duplicateDetectionMs = 2000;
 
 /** Estimates the longest downtime of any VIP if the cluster uses the given agent profile (standard or fast). */
 export function estimateDowntime(context: RuleContext, profile: AgentProfile, tokenMs: number): Downtime {
-  const groups = context.groups.map((group) => convertGroupToAgentProfile(group, profile));
+  const groups = context.groups.map((group) => switchResourceGroupAgentProfile(group, profile));
   const services = context.options.companion?.services ?? [];
   const waitsForService = services.some(({ place }) => place.kind === 'follows' && place.start === 'before');
   return {
@@ -55,7 +55,7 @@ export function estimatePlannedMoveMs(group: MovingGroup, waitsForService = fals
 }
 
 /** Returns the resource group as kp2pcm would translate it with the given agent profile (standard or fast). */
-function convertGroupToAgentProfile(group: MovingGroup, profile: AgentProfile): MovingGroup {
+function switchResourceGroupAgentProfile(group: MovingGroup, profile: AgentProfile): MovingGroup {
   if (group.profile === profile) return group;
   if (profile === 'fast')
     return mergeAddressResources({ ...group, profile, form: 'migrating' }, new ElementIds());

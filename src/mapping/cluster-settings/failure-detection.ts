@@ -6,7 +6,7 @@ import { type BoundDirective, findLinesByKeyword } from '../../keepalived/words/
 import { formatSeconds, pauseFactor, restMs, tokenFactor } from '../../plan/failover-time.ts';
 import type { Downtime, Property } from '../../plan/plan.ts';
 import { isVipWithoutOptionsOrLabel } from '../addresses/virtual-address.ts';
-import { assignOutcome, createSourceAttribution, type RuleOutcome } from '../contribution.ts';
+import { assignOutcome, describeOriginOfPlanElement, type RuleOutcome } from '../contribution.ts';
 import { getDefaultWorkaroundForKeyword } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
@@ -45,7 +45,7 @@ export const failureDetection: Rule = {
           standard: estimateDowntime(context, 'standard', tokenMs),
           fast: estimateDowntime(context, 'fast', tokenMs),
         },
-        origins: { token: createSourceAttribution(name, fidelity, why, lines) },
+        origins: { token: describeOriginOfPlanElement(name, fidelity, why, lines) },
       },
       properties: isFast ? [transitionDelay] : [],
       outcomes: assignTimerOutcomes(context, fidelity, tokenMs),
@@ -75,7 +75,7 @@ export const failureDetection: Rule = {
 const transitionDelay: Property = {
   name: 'transition-delay',
   value: '100ms',
-  origin: createSourceAttribution(
+  origin: describeOriginOfPlanElement(
     name,
     'equivalent',
     'without this delay, half of all failovers take a second longer',

@@ -8,7 +8,7 @@ import type { ClusterSettings, ManualStep, Origin, PlanSecret, Primitive } from 
 import {
   type Contribution,
   createPrimitive,
-  createSourceAttribution,
+  describeOriginOfPlanElement,
   listSourcePositions,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
@@ -31,7 +31,7 @@ export const fencing: Rule = {
     if (wish !== 'none') {
       const why = 'a device from kp2pcm.yaml fences an unresponsive node before its VIPs move';
       return {
-        ...setFencingMode('devices', why, configured.at),
+        ...buildFencingModeSetting('devices', why, configured.at),
         ...buildStonithResources(context, configured),
       };
     }
@@ -41,8 +41,8 @@ export const fencing: Rule = {
   },
 };
 
-function setFencingMode(to: 'none' | 'devices', why: string, at: Span | undefined): Contribution {
-  const origin = createSourceAttribution(rule, 'equivalent', why, [at]);
+function buildFencingModeSetting(to: 'none' | 'devices', why: string, at: Span | undefined): Contribution {
+  const origin = describeOriginOfPlanElement(rule, 'equivalent', why, [at]);
   return {
     cluster: { fencing: to, origins: { fencing: origin } },
     properties: [{ name: 'stonith-enabled', value: String(to === 'devices'), origin }],
@@ -59,7 +59,7 @@ function disableFencing({ options }: RuleContext, settingAt: Span | undefined): 
       'Keepalived had no fencing either. An isolated node may still hold the VIPs after another node has taken them over (split brain).',
     help: 'add fencing devices to kp2pcm.yaml, especially if the service behind the VIPs has data on shared disks',
   });
-  const off = setFencingMode('none', why, settingAt);
+  const off = buildFencingModeSetting('none', why, settingAt);
   const soon = 'a starting node waits three seconds for the other nodes, about as long as Keepalived did';
   return {
     ...off,
@@ -67,7 +67,7 @@ function disableFencing({ options }: RuleContext, settingAt: Span | undefined): 
     // be fenced.
     properties: [
       ...(off.properties ?? []),
-      { name: 'dc-deadtime', value: '3s', origin: createSourceAttribution(rule, 'equivalent', soon, []) },
+      { name: 'dc-deadtime', value: '3s', origin: describeOriginOfPlanElement(rule, 'equivalent', soon, []) },
     ],
     manualSteps: [
       {
@@ -117,14 +117,14 @@ function buildStonithResources(
         node: node.value,
         level: index + 1,
         devices: level.map(({ value }) => value),
-        origin: createSourceAttribution(rule, 'equivalent', `level ${index + 1} for ${node.value}`, [
+        origin: describeOriginOfPlanElement(rule, 'equivalent', `level ${index + 1} for ${node.value}`, [
           node.at,
         ]),
       })),
     ),
     manualSteps: devices.flatMap((device) => (device.kind === 'sbd' ? [createSbdSetupStep(device)] : [])),
     diagnostics: [
-      ...devices.flatMap(reportMissingParameters),
+      ...devices.flatMap(reportMissingFenceDeviceParameters),
       ...uncovered.map(({ name }) =>
         report(pacemakerFindings.nodeWithoutDevice, {
           summary: `kp2pcm.yaml has no fencing device for ${name}`,
@@ -170,7 +170,7 @@ function buildStonithResource(
       agent: `stonith:${program.replace(/^stonith:/, '')}`,
       attributes: { ...presets, ...attributes, ...buildPcmkHostListOrMap(nodes), ...waits },
       operations: [{ name: 'monitor', options: { interval: monitor } }],
-      origin: createSourceAttribution(rule, 'equivalent', `fences ${whom}${reason}`, [name.at]),
+      origin: describeOriginOfPlanElement(rule, 'equivalent', `fences ${whom}${reason}`, [name.at]),
     }),
     secrets,
   };
@@ -186,7 +186,7 @@ function buildPcmkHostListOrMap(nodes: readonly FencedNode[]): Record<string, st
   return { pcmk_host_map: nodes.map(({ node, plug }) => `${node.value}:${plug ?? node.value}`).join(';') };
 }
 
-function reportMissingParameters({ name, kind, parameters }: FenceDevice): Diagnostic | [] {
+function reportMissingFenceDeviceParameters({ name, kind, parameters }: FenceDevice): Diagnostic | [] {
   if (kind === undefined) return [];
   const given = new Set(parameters.map((parameter) => parameter.name));
   const missing = fenceKinds[kind].needs.filter((needed) => !given.has(needed));
@@ -221,7 +221,7 @@ export const quorum: Rule = {
     const configured = context.options.companion?.cluster.quorum;
     const chosen = context.options.quorum;
     const at = chosen === undefined ? configured?.at : undefined;
-    const origin = createSourceAttribution(name, fidelity, why, [at]);
+    const origin = describeOriginOfPlanElement(name, fidelity, why, [at]);
     return {
       cluster: { quorumPolicy: policy, origins: { quorum: origin } },
       properties: [{ name: 'no-quorum-policy', value: policy, origin }],

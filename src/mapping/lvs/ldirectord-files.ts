@@ -120,7 +120,7 @@ type Case = readonly [words: string, command: Pick<NotifyScript, 'argv' | 'user'
  * Generates the script that ldirectord calls for MISC_CHECK, or returns undefined if there is no such check. ldirectord
  * has only one check command per service, so the script selects the command of each real server by its arguments.
  */
-function buildCheckScript(servers: readonly VirtualServer[]): string | undefined {
+function buildMiscCheckWrapperScript(servers: readonly VirtualServer[]): string | undefined {
   const cases = servers.flatMap((server) =>
     server.realServers.flatMap(({ address, port, checkers }) => {
       const check = checkers.find((checker) => checker.kind === 'MISC_CHECK');
@@ -140,7 +140,7 @@ function buildCheckScript(servers: readonly VirtualServer[]): string | undefined
  * ldirectord calls it with `start` when a service loses its last server, and with `stop` when a server returns.
  * Services with a firewall mark are left out, because ldirectord does not pass the mark.
  */
-function buildQuorumScript(served: readonly Served[]): string | undefined {
+function buildQuorumUpDownScript(served: readonly Served[]): string | undefined {
   const cases = served.flatMap(({ server, services }) =>
     services
       .filter((service) => !isFirewallMark(service))
@@ -448,7 +448,7 @@ function formatVirtualServerSections({ server, services }: Served, mail: Setting
 }
 
 /** Returns why ldirectord cannot serve a virtual server, or undefined if it can. */
-function findReasonLdirectordCannotServe(server: VirtualServer): string | undefined {
+function findWhyVirtualServerIsUnsupported(server: VirtualServer): string | undefined {
   const { protocol, families, realServers, sorryServer } = server;
   const [family = 'ipv4', second] = families;
   if (protocol === 'SCTP') return 'ldirectord balances TCP, UDP and firewall marks, not SCTP';
@@ -564,7 +564,7 @@ export function buildLdirectordFiles(
 ) {
   const losses = new Losses();
   const refused = servers.flatMap((server) => {
-    const what = findReasonLdirectordCannotServe(server);
+    const what = findWhyVirtualServerIsUnsupported(server);
     return what === undefined ? [] : [{ directive: server.directive, what }];
   });
   const mail = buildMailSettings(directives);
@@ -575,8 +575,8 @@ export function buildLdirectordFiles(
   );
   return {
     text: `${[[head, ...mail.global].join('\n'), ...sections].join('\n\n')}\n`,
-    checkScript: buildCheckScript(checked),
-    quorumScript: buildQuorumScript(served),
+    checkScript: buildMiscCheckWrapperScript(checked),
+    quorumScript: buildQuorumUpDownScript(served),
     losses: [...losses.found.values()],
     refused,
   };

@@ -11,7 +11,7 @@ import {
   type Contribution,
   createClone,
   createPrimitive,
-  createSourceAttribution,
+  describeOriginOfPlanElement,
   type RuleOutcome,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
@@ -41,7 +41,7 @@ export const ldirectord: Rule = {
         { name: 'stop', options: { timeout: '15s' } },
         { name: 'monitor', options: { interval: '20s', timeout: '10s' } },
       ],
-      origin: createSourceAttribution(
+      origin: describeOriginOfPlanElement(
         name,
         'approximate',
         `checks and balances the services of ${ldirectordFilePath}`,
@@ -52,12 +52,12 @@ export const ldirectord: Rule = {
     const clone = createClone(agent);
     const nodes = serving.map(({ node }) => node);
     const constraints = banFromOtherNodes(clone.id, nodes, cluster, (node) =>
-      createSourceAttribution(name, 'exact', `the configuration of ${node} has no virtual_server`, []),
+      describeOriginOfPlanElement(name, 'exact', `the configuration of ${node} has no virtual_server`, []),
     );
     // A node that rejoins the cluster takes over the VIPs only after ldirectord has started there. If ldirectord fails
     // to start, the node still takes over the VIPs.
     const orders = groups.flatMap((group) => {
-      const origin = createSourceAttribution(name, 'equivalent', '', []);
+      const origin = describeOriginOfPlanElement(name, 'equivalent', '', []);
       return colocateWithClone({ id: '', resource: group.id, with: clone.id, score: 0, origin }, group)
         .orders;
     });
@@ -92,7 +92,7 @@ function configureLdirectordOnNode(configuration: NodeConfiguration): Contributi
       content === undefined ? [] : [{ node, path, mode, content, why }],
     ),
     balancers: [
-      { node, keeper: 'ldirectord', origin: createSourceAttribution(name, 'approximate', why, servers) },
+      { node, keeper: 'ldirectord', origin: describeOriginOfPlanElement(name, 'approximate', why, servers) },
     ],
     outcomes: [
       ...assignVirtualServerOutcomes(configuration, losses),

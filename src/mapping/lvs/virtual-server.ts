@@ -21,7 +21,7 @@ import {
   assignOutcome,
   attachOutcomeToDirectives,
   type Contribution,
-  createSourceAttribution,
+  describeOriginOfPlanElement,
   findGlobalDefsLines,
   listSourcePositions,
   type RuleOutcome,
@@ -51,7 +51,7 @@ export const virtualServer: Rule = {
     );
     if (options.lvs === 'ldirectord' || serving.length === 0) return { outcomes: ofIdle };
     return [
-      ...serving.map(keepHealthCheckerOnNode),
+      ...serving.map(planKeepalivedAsLvsHealthChecker),
       {
         // If every node needs keepalived-checker.service, the plan lists that unit file once instead of once per node.
         files:
@@ -66,7 +66,7 @@ export const virtualServer: Rule = {
 };
 
 /** Returns the part of the plan that keeps Keepalived running as the health checker on one node. */
-function keepHealthCheckerOnNode(configuration: NodeConfiguration): Contribution {
+function planKeepalivedAsLvsHealthChecker(configuration: NodeConfiguration): Contribution {
   const file = buildLvsOnlyKeepalivedConf(configuration);
   if (!file) return {};
   const { node, virtualServers } = configuration;
@@ -88,7 +88,7 @@ function keepHealthCheckerOnNode(configuration: NodeConfiguration): Contribution
       },
     ],
     balancers: [
-      { node, keeper: 'keepalived', origin: createSourceAttribution(name, 'equivalent', why, servers) },
+      { node, keeper: 'keepalived', origin: describeOriginOfPlanElement(name, 'equivalent', why, servers) },
     ],
     manualSteps: password.map((line) => ({
       title: `Add the password for the health checker of ${node}`,

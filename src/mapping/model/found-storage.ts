@@ -24,7 +24,7 @@ export function findStorageManagedByScripts(group: MovingGroup, { configurations
       return {
         script,
         commands: commands.map((command) =>
-          command.kind === 'mount' ? { ...command, ...completeFromFstab(command, storages) } : command,
+          command.kind === 'mount' ? { ...command, ...completeMountFromFstab(command, storages) } : command,
         ),
       };
     });
@@ -67,7 +67,7 @@ function isSingleNodeFilesystem({ device = '', type = '' }: Partial<MountEntry>)
   return !sharedTypes.test(type) && !/^\/\/|:\//.test(device);
 }
 
-function completeFromFstab(
+function completeMountFromFstab(
   mount: Partial<MountEntry>,
   storages: readonly NodeStorage[],
 ): Partial<MountEntry> {

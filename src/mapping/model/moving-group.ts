@@ -146,7 +146,7 @@ export function mapInstancesToResourceGroups(
         const place = known.length > 0 ? `-${Object.values(interfaces).sort()[0]}` : '';
         return [{ id: ids.reserveId(`vip-${address.first.address.text}${place}`), address, ...moving }];
       });
-      if (kept) vmacs.push(...createVmacIfUsed(own, instance, kept, ids));
+      if (kept) vmacs.push(...planVmacResourceIfItHasVips(own, instance, kept, ids));
       return own;
     });
     return { id, source, addresses, heldElsewhere, nodes, vmacs };
@@ -191,7 +191,7 @@ function findVmacSharedByAllNodes(
 /**
  * Describes the resource for an instance's virtual MAC interface. Returns an empty list if no VIP is on that interface.
  */
-function createVmacIfUsed(
+function planVmacResourceIfItHasVips(
   addresses: readonly Pick<MovingAddress, 'address' | 'interfaces'>[],
   instance: FailoverInstance,
   kept: KeptVmac,

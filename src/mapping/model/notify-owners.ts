@@ -51,7 +51,7 @@ export function listInstancesAndSyncGroup(group: MovingGroup): NotifyOwner[] {
  * Returns the instances and sync groups that have a notify script or a FIFO to notify. Scripts that a cluster service
  * replaces are left out.
  */
-export function findInstancesAndGroupsWithNotify(
+export function findInstancesAndSyncGroupsToNotify(
   cluster: FailoverCluster,
   groups: readonly MovingGroup[],
   replaced: ReadonlySet<NotifyScript>,

@@ -5,7 +5,7 @@ import type { Origin, PlanBody } from '../../plan/plan.ts';
 import { convertPositionToSpan } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from './moving-group.ts';
-import { findGroupByName, groupNeededByListByResourceGroup } from './named-groups.ts';
+import { findResourceGroupByVrrpName, mapNeededByToResourceGroups } from './named-groups.ts';
 
 function listSystemdUnitsOfService({ what }: Service): string[] {
   if (what.kind === 'filesystem') return [];
@@ -82,11 +82,11 @@ export interface PlacedService extends Service {
  */
 export function linkServiceToResourceGroups(service: Service, groups: readonly MovingGroup[]): PlacedService {
   const { place } = service;
-  const needing = groupNeededByListByResourceGroup(place.kind === 'clone' ? place.neededBy : [], groups);
+  const needing = mapNeededByToResourceGroups(place.kind === 'clone' ? place.neededBy : [], groups);
   return {
     ...service,
     units: listSystemdUnitsOfService(service),
-    home: place.kind === 'follows' ? findGroupByName(groups, place.instance.value) : undefined,
+    home: place.kind === 'follows' ? findResourceGroupByVrrpName(groups, place.instance.value) : undefined,
     needing: needing.map(({ group, needed: [first] }) => ({ ...first, group })),
   };
 }
@@ -95,7 +95,11 @@ export function linkServiceToResourceGroups(service: Service, groups: readonly M
  * Creates a service definition, like one in kp2pcm.yaml, for a systemd unit that --manage-services has found. The
  * caller adds the placement and the operations.
  */
-export function createServiceForUnit(id: string, at: Span, found: NonNullable<PlacedService['found']>) {
+export function createServiceDefinitionForUnit(
+  id: string,
+  at: Span,
+  found: NonNullable<PlacedService['found']>,
+) {
   const what = { kind: 'agent', agent: { value: `systemd:${found.unit}`, at } } as const;
   return { name: { value: id, at }, what, parameters: [], meta: [], units: [found.unit], found };
 }

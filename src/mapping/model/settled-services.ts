@@ -16,11 +16,11 @@ import { findCustomScriptPath } from '../../keepalived/tracking/keepalived-calls
 import type { TrackedProcess } from '../../keepalived/tracking/tracked-objects.ts';
 import { ElementIds } from '../../plan/element-ids.ts';
 import type { CheckOffer } from '../../plan/plan.ts';
-import { createSourceAttribution, formatInterval } from '../contribution.ts';
+import { describeOriginOfPlanElement, formatInterval } from '../contribution.ts';
 import { isNotifyEventSupported, type MovingGroup } from './moving-group.ts';
-import { findInstancesAndGroupsWithNotify, listInstancesAndSyncGroup } from './notify-owners.ts';
+import { findInstancesAndSyncGroupsToNotify, listInstancesAndSyncGroup } from './notify-owners.ts';
 import {
-  createServiceForUnit,
+  createServiceDefinitionForUnit,
   findWhereServiceRuns,
   linkServiceToResourceGroups,
   type PlacedService,
@@ -36,9 +36,9 @@ import {
 } from './tracking.ts';
 
 /** A vrrp_script or vrrp_track_process, together with the service or host that it tests. */
-type AnalysedCheck = ReturnType<typeof identifyWhatChecksTest>[number];
+type AnalysedCheck = ReturnType<typeof identifyServicesTestedByChecks>[number];
 
-function identifyWhatChecksTest({ scripts, processes }: Checks, { groups, companion }: Surroundings) {
+function identifyServicesTestedByChecks({ scripts, processes }: Checks, { groups, companion }: Surroundings) {
   const declared = new Map(companion?.checks?.map(({ name, service }) => [name.value, service]));
   // The track_script and track_process entries are indexed by the check that they name, because a configuration may
   // have thousands of checks and groups.
@@ -176,7 +176,7 @@ export function sumWeightsToColocationScore(
  * For an unrecognised script, the service is guessed from names such as `check_nginx.sh`. The guess matters only for a
  * service that runs on one node, where the check would fail on all others. Cloned services are therefore not guessed.
  */
-function findServicesTestedBy(
+function findServicesTestedByCheck(
   { kind, name, idiom, check: { variants } }: AnalysedCheck,
   services: readonly PlacedService[],
 ): FoundService[] {
@@ -225,7 +225,7 @@ function convertChecksToClones(
     if (why) return [{ ...check, unit, why } as const];
     own.add(unit);
     clones.set(check, {
-      service: createCloneForCheck(check, unit, ids.reserveId(unit), at),
+      service: defineClonedServiceForCheck(check, unit, ids.reserveId(unit), at),
       unit,
       isGuess: false,
     });
@@ -234,7 +234,12 @@ function convertChecksToClones(
   return { clones, staying };
 }
 
-function createCloneForCheck(check: AnalysedCheck, unit: string, id: string, at: Span): PlacedService {
+function defineClonedServiceForCheck(
+  check: AnalysedCheck,
+  unit: string,
+  id: string,
+  at: Span,
+): PlacedService {
   const { kind, name, nodes, tracked, intervalMs } = check;
   const why = `runs ${unit} on every node where ${kind === 'script' ? 'vrrp_script' : 'vrrp_track_process'} ${name} checked it`;
   // A negative Keepalived weight becomes a positive colocation score. Penalising nodes without the service has the same
@@ -245,10 +250,10 @@ function createCloneForCheck(check: AnalysedCheck, unit: string, id: string, at:
     score: first?.weight ? Math.abs(first.weight) : ('INFINITY' as const),
   }));
   return {
-    ...createServiceForUnit(id, at, {
+    ...createServiceDefinitionForUnit(id, at, {
       unit,
       nodes,
-      origin: createSourceAttribution('managed-service', 'approximate', why, []),
+      origin: describeOriginOfPlanElement('managed-service', 'approximate', why, []),
     }),
     place: { kind: 'clone', after: [], neededBy: needing },
     needing,
@@ -394,9 +399,9 @@ function convertNotifyScriptsToServices(
     if (!home || !at || waitingFor(unit, group)) return [];
     const why = `runs ${unit} on the node that holds the VIPs of ${group}, as its notify scripts did`;
     const lines = scripts.map(({ from }) => from);
-    const origin = createSourceAttribution('notified-service', 'equivalent', why, lines);
+    const origin = describeOriginOfPlanElement('notified-service', 'equivalent', why, lines);
     return {
-      ...createServiceForUnit(ids.reserveId(unit), at, { unit, nodes: home.nodes, origin }),
+      ...createServiceDefinitionForUnit(ids.reserveId(unit), at, { unit, nodes: home.nodes, origin }),
       place: { kind: 'follows', instance: { value: home.source.name, at }, start: 'after' },
       home,
       needing: [],
@@ -439,10 +444,10 @@ export function replaceScriptsWithClusterServices(
   const { cluster, groups, companion } = surroundings;
   const own = (companion?.services ?? []).map((service) => linkServiceToResourceGroups(service, groups));
   const units = own.flatMap((service) => service.units);
-  const asking = identifyWhatChecksTest(found, surroundings);
+  const asking = identifyServicesTestedByChecks(found, surroundings);
   const stopped = cluster.configurations.flatMap(({ stoppedChecks = [] }) => stoppedChecks);
   const waitingFor = (unit: string, group: string) =>
-    asking.find((check) => mayCheckBlockServiceStart(check, unit, group, stopped));
+    asking.find((check) => canTrackScriptPreventServiceStart(check, unit, group, stopped));
   const notified = ids ? convertNotifyScriptsToServices(groups, new Set(units), waitingFor, ids) : [];
   const called = findServiceCommands(groups, [...own, ...notified]);
   const storageScripts = findNotifyScriptsReplacedByStorage(cluster, groups, own).filter(
@@ -452,22 +457,22 @@ export function replaceScriptsWithClusterServices(
     [...called.filter(({ isLeft }) => isLeft), ...storageScripts].map(({ script }) => script),
   );
   const told = new Set(
-    findInstancesAndGroupsWithNotify(cluster, groups, replaced).map(({ group }) => group.id),
+    findInstancesAndSyncGroupsToNotify(cluster, groups, replaced).map(({ group }) => group.id),
   );
 
   const servicesOf = (check: AnalysedCheck) => [
-    ...findServicesTestedBy(check, own),
+    ...findServicesTestedByCheck(check, own),
     ...findCheckedServicesStoppedByNotify(check, notified, stopped),
   ];
   const isTaken = (check: AnalysedCheck) =>
-    [...servicesOf(check), ...findServicesTestedBy(check, notified)].length > 0;
+    [...servicesOf(check), ...findServicesTestedByCheck(check, notified)].length > 0;
   const stoppedUnits = new Set(stopped.map(({ stop }) => stop.unit));
   const isStopped = (check: AnalysedCheck, unit: string) =>
     stoppedUnits.has(unit) || mayBeStoppedByNotifyScript(check, replaced);
   const { clones, staying } = convertChecksToClones(asking, isTaken, isStopped, ids);
   const findFinalServices = (check: AnalysedCheck) => [clones.get(check) ?? servicesOf(check)].flat();
   const asked = matchChecksToServices(asking, findFinalServices, told);
-  const findGroupsByRole = createResourceGroupLookupByCheck(asked);
+  const findGroupsByRole = indexResourceGroupsByCheck(asked);
   const covered = asking.filter((check) => {
     const notCountedBy = findGroupsByRole(buildTrackedObjectKey(check), 'member', 'needed-by');
     return notCountedBy.size > 0 && check.tracked.every(({ group }) => notCountedBy.has(group.id));
@@ -514,7 +519,7 @@ export function replaceScriptsWithClusterServices(
  * Returns a function that finds the IDs of the resource groups in which a check is translated in a given way. For
  * example, `member` means that the tested service is in the group, and `needed-by` that the group is colocated with it.
  */
-function createResourceGroupLookupByCheck(asked: readonly AskedService[]) {
+function indexResourceGroupsByCheck(asked: readonly AskedService[]) {
   const askedBy = groupByKey(asked, buildTrackedObjectKey);
   return (check: string, ...becoming: readonly AskedService['becomes'][]) =>
     new Set(
@@ -549,7 +554,7 @@ function findCheckedServicesStoppedByNotify(
 ): FoundService[] {
   return notified.flatMap((service) =>
     service.units.flatMap((unit) => {
-      const answers = classifyWhetherCheckTestsOnlyUnit(check, unit, stopped);
+      const answers = matchCheckAgainstSystemdUnit(check, unit, stopped);
       return answers.size > 0 ? [{ service, unit, isGuess: answers.has('also') }] : [];
     }),
   );
@@ -560,11 +565,7 @@ function findCheckedServicesStoppedByNotify(
  * nodes. `only` means that the check tests just that unit, and `also` that it tests other things too. The set is empty
  * if neither is certain.
  */
-function classifyWhetherCheckTestsOnlyUnit(
-  check: AnalysedCheck,
-  unit: string,
-  stopped: readonly StoppedCheck[],
-) {
+function matchCheckAgainstSystemdUnit(check: AnalysedCheck, unit: string, stopped: readonly StoppedCheck[]) {
   if (check.isDeclared && !isCheckUnrelatedToService(check.idiom, unit)) return new Set<Answer>(['only']);
   const own = stopped.filter(
     ({ kind, name, stop }) => kind === check.kind && name === check.name && stop.unit === unit,
@@ -576,7 +577,7 @@ function classifyWhetherCheckTestsOnlyUnit(
  * True if adding a systemd unit to the resource group could cause a deadlock with a check. The check would ban the
  * group from every node until the unit runs, but the unit would start only after the group's VIPs.
  */
-function mayCheckBlockServiceStart(
+function canTrackScriptPreventServiceStart(
   check: AnalysedCheck,
   unit: string,
   id: string,
@@ -585,7 +586,7 @@ function mayCheckBlockServiceStart(
   const effects = check.tracked.find(({ group }) => group.id === id)?.effects ?? [];
   if (!effects.some(({ weight }) => weight === 0) || isCheckUnrelatedToService(check.idiom, unit))
     return false;
-  const answers = classifyWhetherCheckTestsOnlyUnit(check, unit, stopped);
+  const answers = matchCheckAgainstSystemdUnit(check, unit, stopped);
   return !answers.has('only') || answers.has('also') || effects.some(({ reverse }) => reverse);
 }
 
@@ -611,7 +612,7 @@ function mergePingCheckAcrossNodes({
 export function findChecksReplaceableByAgents(found: Checks, surroundings: Surroundings): CheckOffer[] {
   const { asked, gone } = replaceScriptsWithClusterServices(found, surroundings, new ElementIds()).services;
   const replaced = new Set(asked.filter(({ service }) => service.found).map(buildTrackedObjectKey));
-  const becoming = identifyWhatChecksTest(found, surroundings).filter(
+  const becoming = identifyServicesTestedByChecks(found, surroundings).filter(
     (check) =>
       gone.has(buildTrackedObjectKey(check)) &&
       (replaced.has(buildTrackedObjectKey(check)) || check.idiom?.kind === 'ping'),

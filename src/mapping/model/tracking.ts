@@ -148,7 +148,7 @@ function computeEffectiveTracking(group: FailoverGroup) {
      * The weighted track entries that only some instances of a sync group have. In Keepalived, such an entry alone
      * cannot cause a failover.
      */
-    partial: findWeightsOnSomeSyncGroupMembers(group, own, [...links, ...shared]),
+    partial: findUnequalWeightsInSyncGroup(group, own, [...links, ...shared]),
   };
 }
 
@@ -222,7 +222,7 @@ export const partialExample =
  * Finds the weighted track entries that only some instances of a sync group have.
  * @param others These track entries apply to all instances of the sync group.
  */
-function findWeightsOnSomeSyncGroupMembers(
+function findUnequalWeightsInSyncGroup(
   group: FailoverGroup,
   own: readonly TrackEffect[],
   others: readonly TrackEffect[],

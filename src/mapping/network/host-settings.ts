@@ -11,7 +11,7 @@ import {
   assignOutcome,
   cloneOnNodes,
   createPrimitive,
-  createSourceAttribution,
+  describeOriginOfPlanElement,
   findGlobalDefsLines,
   type RuleOutcome,
 } from '../contribution.ts';
@@ -64,11 +64,11 @@ function buildHostSettingClone(setting: HostSetting, { cluster, ids, groups }: R
     id: ids.reserveId(name),
     agent: `ocf:kp2pcm:${name}`,
     attributes: { [parameter]: words },
-    origin: createSourceAttribution(name, 'equivalent', does, lines),
+    origin: describeOriginOfPlanElement(name, 'equivalent', does, lines),
   });
   const concerned = [...new Set(having.map(({ group }) => group))];
   const orders = concerned.map(({ id }) => {
-    const origin = createSourceAttribution(
+    const origin = describeOriginOfPlanElement(
       name,
       'equivalent',
       `${id} stops before ${resource.id} does`,
@@ -194,12 +194,12 @@ const promotion: HostSetting = {
     // This early return saves time, because most instances have no promote_secondaries line and a sync group can have a
     // thousand instances.
     if (from === undefined) return undefined;
-    return value || findVipsLeavingVirtualInterface(instance, group).length > 0 ? from : undefined;
+    return value || findVipsMovedOffMacvlanOrIpvlan(instance, group).length > 0 ? from : undefined;
   },
   listValues: (instance, group, node) => {
     const { interface: own, promotesSecondaries } = instance;
     if (promotesSecondaries.value) return own.value === undefined ? [] : [own.value];
-    return findVipsLeavingVirtualInterface(instance, group).flatMap(
+    return findVipsMovedOffMacvlanOrIpvlan(instance, group).flatMap(
       ({ interfaces }) => getOwnProperty(interfaces, node) ?? [],
     );
   },
@@ -210,7 +210,7 @@ const promotion: HostSetting = {
  * interface. Keepalived 2.2.7 automatically sets promote_secondaries on the interfaces that it creates (observed for
  * macvlan, not tested for ipvlan).
  */
-function findVipsLeavingVirtualInterface({ addresses }: VrrpInstance, group: MovingGroup): MovingAddress[] {
+function findVipsMovedOffMacvlanOrIpvlan({ addresses }: VrrpInstance, group: MovingGroup): MovingAddress[] {
   return group.addresses.filter(
     ({ leaves, address }) =>
       leaves !== undefined && address.entries.some(({ configured }) => addresses.includes(configured)),

@@ -122,7 +122,7 @@ function buildRouteSection(route: Route): NetworkdSection {
     encap: route.encapsulation,
     expires: route.expiresSeconds,
     append: route.placement === 'append',
-    ...flagTableNameUnknownToNetworkd(table),
+    ...detectUnsupportedRoutingTableName(table),
     'mtu lock': mtu?.locked,
     'advmss lock': advmss?.locked,
     ...{ reordering, cwnd, ssthresh, congctl, rtt, rttvar, rto_min: metrics.rtoMin, hoplimit, window },
@@ -132,7 +132,7 @@ function buildRouteSection(route: Route): NetworkdSection {
 
 const toNetworkdBoolean = (value: number | undefined) => (value === 0 ? 'no' : value !== undefined);
 
-function flagTableNameUnknownToNetworkd(table: NamedNumber | undefined): Record<string, boolean> {
+function detectUnsupportedRoutingTableName(table: NamedNumber | undefined): Record<string, boolean> {
   const isKnown = typeof table !== 'string' || ['default', 'main', 'local'].includes(table);
   return { [`table ${table} by its name`]: !isKnown };
 }
@@ -169,7 +169,7 @@ function buildRuleSection(rule: RoutingRule): NetworkdSection {
     protocol: protocol !== ownProtocol && protocol,
     [`tos ${tos} by its name`]: typeof tos === 'string',
     [`suppress_ifgroup ${suppressGroup} by its name`]: typeof suppressGroup === 'string',
-    ...flagTableNameUnknownToNetworkd(table),
+    ...detectUnsupportedRoutingTableName(table),
   });
 }
 

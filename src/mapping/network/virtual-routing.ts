@@ -23,10 +23,10 @@ import {
 } from '../../keepalived/words/ip-address.ts';
 import {
   assignOutcome,
+  buildOperationsThatIgnoreFailures,
   type Contribution,
-  createFailureIgnoringOperations,
   createPrimitive,
-  createSourceAttribution,
+  describeOriginOfPlanElement,
   requireManualStep,
 } from '../contribution.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
@@ -369,10 +369,10 @@ function buildRouteOrPolicyRuleResources<Entry extends Route | RoutingRule>(
         : { ...parametersOf(first), ...(!isEverywhere && { nodes: nodes.join(' ') }) },
       // A route or rule that cannot be added or removed must not move or block the VIPs. If somebody deletes it,
       // Pacemaker adds it again only if Keepalived tracked it.
-      operations: createFailureIgnoringOperations('10s', tracked),
+      operations: buildOperationsThatIgnoreFailures('10s', tracked),
       // migration-threshold=0 keeps the VIPs on their node, no matter how often the route or rule is deleted.
       meta: { 'migration-threshold': '0' },
-      origin: createSourceAttribution(`virtual-${kind}`, 'equivalent', why, from),
+      origin: describeOriginOfPlanElement(`virtual-${kind}`, 'equivalent', why, from),
     });
     const reasons = [
       `${resource.id} adds the ${kind} on the active node, after ${after}.`,

@@ -7,7 +7,7 @@ import {
   assignOutcome,
   attachOutcomeToDirectives,
   createPrimitive,
-  createSourceAttribution,
+  describeOriginOfPlanElement,
   findGlobalDefsLines,
   listSourcePositions,
   type RuleOutcome,
@@ -36,7 +36,7 @@ export const vmac: Rule = {
         members: vmacs.map((movingVmac) => movingVmac.id),
       })),
       outcomes: [
-        ...assignKeptVmacOutcomes(context),
+        ...assignOutcomesForPreservedVmacs(context),
         // Only the use_vmac and use_vmac_addr lines of a vrrp_instance get an outcome here. The option use_vmac on a
         // VIP line is handled where that VIP is translated. A use_ipvlan line gets the default outcome of its keyword.
         ...attachOutcomeToDirectives(
@@ -91,7 +91,7 @@ function buildVmacResource({ id, instance, mac, interfaces, bases, families }: M
         ),
       })),
     }),
-    origin: createSourceAttribution(
+    origin: describeOriginOfPlanElement(
       name,
       'equivalent',
       `${Object.values(interfaces)[0] ?? ''} with the virtual MAC address ${mac}, which carries the VIPs`,
@@ -107,7 +107,7 @@ function buildVmacResource({ id, instance, mac, interfaces, bases, families }: M
  * Assigns outcomes to use_vmac and its related settings, including those in global_defs, if the cluster keeps the
  * virtual MAC interface.
  */
-function assignKeptVmacOutcomes({ cluster, groups }: RuleContext): RuleOutcome[] {
+function assignOutcomesForPreservedVmacs({ cluster, groups }: RuleContext): RuleOutcome[] {
   const keeping = groups.filter(({ vmacs }) => vmacs.length > 0);
   if (keeping.length === 0) return [];
   const assignRefreshOutcome = (lines: readonly BoundDirective[], held: readonly MovingGroup[]) => {

@@ -119,7 +119,7 @@ export function findCloudCliCall(
 export const cloudReason =
   'The script runs once, and nothing checks its result. If it fails, the cloud address stays on the previous node.';
 
-function describeCloudWorkaround(
+function describeCloudAgentReplacement(
   { agent, parameters = {}, fixed }: CloudCall,
   script: NotifyScript,
   owner: string,
@@ -159,7 +159,7 @@ export function reportCloudCliCallsInNotifyScripts(
     if (!call) return [];
     const { agent, remark } = call;
     const [first, ...others] = own;
-    const instruction = `${cloudReason} ${describeCloudWorkaround(call, first, owner.name)}${remark ? ` ${remark}` : ''}`;
+    const instruction = `${cloudReason} ${describeCloudAgentReplacement(call, first, owner.name)}${remark ? ` ${remark}` : ''}`;
     const from = listSourcePositions(own.map((script) => script.from));
     const finding = report(pacemakerFindings.cloudAddressByScript, {
       summary: `a notify script moves the cloud address of ${owner.name}`,

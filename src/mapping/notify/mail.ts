@@ -14,7 +14,7 @@ import { isStoredUnchangedInCib } from '../carried-values.ts';
 import {
   assignOutcome,
   attachOutcomeToDirectives,
-  createSourceAttribution,
+  describeOriginOfPlanElement,
   findGlobalDefsLines,
   type RuleOutcome,
 } from '../contribution.ts';
@@ -30,7 +30,10 @@ type MailRecipient = ReturnType<typeof listMailRecipients>[number];
  * Returns the mail settings in a node's global_defs, including each line of notification_email. Lines with the keywords
  * in `further` are included too.
  */
-function findMailLines(sender: NodeConfiguration, ...further: readonly string[]): BoundDirective[] {
+function findGlobalMailSettingLines(
+  sender: NodeConfiguration,
+  ...further: readonly string[]
+): BoundDirective[] {
   const keywords = ['notification_email', ...settings.map(({ keyword }) => keyword), ...further];
   return [...walkDirectiveTree(findGlobalDefsLines(sender, ...keywords))].filter(({ verdict }) => !verdict);
 }
@@ -185,8 +188,7 @@ export const mail: Rule<PlacementContext> = {
     const { cluster, groups } = context;
     // Keepalived sends mail only if smtp_alert is on and notification_email has a recipient.
     const isSendingMail = (configuration: NodeConfiguration) =>
-      listInstancesAndGroupsWithSmtpAlert(configuration).length > 0 &&
-      listMailRecipients(configuration).length > 0;
+      listVrrpBlocksWithSmtpAlertOn(configuration).length > 0 && listMailRecipients(configuration).length > 0;
     const sending = cluster.configurations.filter(isSendingMail);
     // The mail alert detects a failover by the start and stop of VIP resources, so resource groups without VIPs are
     // left out.
@@ -240,7 +242,7 @@ function buildAlert(
     path: mailAlertPath,
     options: Object.fromEntries(Object.entries(options).filter(([, value]) => value !== '')),
     recipients: recipients.map(({ address }) => ({ id: ids.reserveId('mail-recipient'), value: address })),
-    origin: createSourceAttribution(
+    origin: describeOriginOfPlanElement(
       name,
       'approximate',
       'sends mail when a group starts or stops on a node',
@@ -275,7 +277,7 @@ function findSmtpAlertLines(configuration: NodeConfiguration): BoundDirective[] 
 }
 
 /** Returns the instances and sync groups that have smtp_alert turned on, by their own line or by global_defs. */
-function listInstancesAndGroupsWithSmtpAlert({ instances, syncGroups }: NodeConfiguration) {
+function listVrrpBlocksWithSmtpAlertOn({ instances, syncGroups }: NodeConfiguration) {
   return [...instances, ...syncGroups].filter(({ smtpAlert }) => smtpAlert.value);
 }
 
@@ -313,7 +315,7 @@ function assignOutcomesForNodeSendingMail(
       .flatMap(({ directive }) => findLinesByKeyword(directive, 'smtp_alert')),
   );
   const recipients = listMailRecipients(configuration);
-  const nothing = !listInstancesAndGroupsWithSmtpAlert(configuration).some(({ directive }) =>
+  const nothing = !listVrrpBlocksWithSmtpAlertOn(configuration).some(({ directive }) =>
     followed.has(directive),
   )
     ? noGroup
@@ -332,7 +334,7 @@ function assignOutcomesForNodeSendingMail(
         ? attachOutcomeToDirectives([line], nothing ?? (unfollowed.has(line) ? noGroup : atMoves))
         : assignSmtpAlertOffOutcome(line),
     ),
-    ...findMailLines(configuration, 'router_id').flatMap((line) =>
+    ...findGlobalMailSettingLines(configuration, 'router_id').flatMap((line) =>
       attachOutcomeToDirectives([line], nothing ?? chooseMailSettingOutcome(line, recipients, lost)),
     ),
   ];
@@ -378,13 +380,13 @@ function markMailSettingsNotNeeded(configuration: NodeConfiguration): RuleOutcom
     : '';
   const asked = findSmtpAlertLines(configuration);
   const reason =
-    listInstancesAndGroupsWithSmtpAlert(configuration).length > 0
+    listVrrpBlocksWithSmtpAlertOn(configuration).length > 0
       ? 'Keepalived sent no mail about the VIPs, because notification_email has no recipient.'
       : asked.some(isBooleanSettingOn)
         ? 'Every instance has smtp_alert off, so Keepalived sent no mail about the VIPs.'
         : 'No instance has smtp_alert, so Keepalived sent no mail about the VIPs.';
   return [
-    ...assignOutcome(findMailLines(configuration), 'not-needed', `${reason}${rest}`),
+    ...assignOutcome(findGlobalMailSettingLines(configuration), 'not-needed', `${reason}${rest}`),
     ...asked.flatMap((line) =>
       isBooleanSettingOn(line)
         ? assignOutcome([line], 'not-needed', reason)
@@ -402,7 +404,7 @@ function reportSmtpAlertWithoutVip(
   configuration: NodeConfiguration,
   followed: ReadonlySet<BoundDirective>,
 ): Diagnostic[] {
-  return listInstancesAndGroupsWithSmtpAlert(configuration)
+  return listVrrpBlocksWithSmtpAlertOn(configuration)
     .filter(({ directive }) => !followed.has(directive))
     .map(({ name: owner, directive }) =>
       report(pacemakerFindings.mailWithoutGroup, {

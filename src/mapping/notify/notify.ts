@@ -7,12 +7,12 @@ import { type BoundDirective, findLinesByKeyword } from '../../keepalived/words/
 import type { ManualStep } from '../../plan/plan.ts';
 import {
   assignOutcome,
+  buildOperationsThatIgnoreFailures,
   type Contribution,
   cloneOnNodes,
   createClone,
-  createFailureIgnoringOperations,
   createPrimitive,
-  createSourceAttribution,
+  describeOriginOfPlanElement,
   findGlobalDefsLines,
   listSourcePositions,
   type RuleOutcome,
@@ -21,7 +21,7 @@ import { pacemakerFindings } from '../findings.ts';
 import { hasFifo, isNotifyEventSupported, type MovingGroup } from '../model/moving-group.ts';
 import {
   buildNotifyParameters,
-  findInstancesAndGroupsWithNotify,
+  findInstancesAndSyncGroupsToNotify,
   listInstancesAndSyncGroup,
   listNotifyFifos,
   listScriptUserAndGroup,
@@ -41,7 +41,7 @@ export const notify: Rule<PlacementContext> = {
   sentence:
     'a notify script is run by a cloned agent that tracks the state of each node; a member of the resource group notifies that agent when the group moves',
   apply(context) {
-    const owners = findInstancesAndGroupsWithNotify(
+    const owners = findInstancesAndSyncGroupsToNotify(
       context.cluster,
       context.groups,
       context.services.replaced,
@@ -50,7 +50,7 @@ export const notify: Rule<PlacementContext> = {
     return [
       ...owners.map((owner) => buildNotifyResources(owner, context)),
       ...owners.flatMap((owner) => reportCloudCliCallsInNotifyScripts(owner, context.options.companion)),
-      { outcomes: markUnusedNotifyDeletedNotNeeded(owners, context) },
+      { outcomes: assignBareNotifyDeletedOutcomes(owners, context) },
       ...context.cluster.groups
         .filter((group) => !moving.has(group))
         .map(reportNotifyScriptsWithoutResourceGroup),
@@ -70,8 +70,8 @@ function buildNotifyResources(owner: NotifyOwner, context: PlacementContext): Co
     id,
     agent: 'ocf:kp2pcm:notify',
     attributes: buildNotifyParameters(owner, cluster, constraints, watched.ruleWords),
-    operations: createFailureIgnoringOperations('5s'),
-    origin: createSourceAttribution(
+    operations: buildOperationsThatIgnoreFailures('5s'),
+    origin: describeOriginOfPlanElement(
       name,
       'equivalent',
       `runs the notify scripts of ${kind} ${owner.name}`,
@@ -82,8 +82,8 @@ function buildNotifyResources(owner: NotifyOwner, context: PlacementContext): Co
     id: member,
     agent: 'ocf:kp2pcm:notify',
     attributes: { tell: id },
-    operations: createFailureIgnoringOperations('10s'),
-    origin: createSourceAttribution(
+    operations: buildOperationsThatIgnoreFailures('10s'),
+    origin: describeOriginOfPlanElement(
       name,
       'equivalent',
       `notifies ${id} when the group starts or stops on a node`,
@@ -95,11 +95,11 @@ function buildNotifyResources(owner: NotifyOwner, context: PlacementContext): Co
     resources: [scripts, messenger, createClone(scripts)],
     orders: watched.orders,
     groupMembers: [{ group: group.id, place: 'notify', members: [member] }],
-    outcomes: assignScriptOutcomes(owner, id, options.companion),
+    outcomes: assignNotifyScriptOutcomes(owner, id, options.companion),
   };
 }
 
-function assignScriptOutcomes(
+function assignNotifyScriptOutcomes(
   { members }: NotifyOwner,
   id: string,
   companion: Companion | undefined,
@@ -124,7 +124,7 @@ function assignScriptOutcomes(
  * Marks `notify_deleted` lines without a command as not needed if their instance has neither a script nor a FIFO to
  * notify.
  */
-function markUnusedNotifyDeletedNotNeeded(
+function assignBareNotifyDeletedOutcomes(
   told: readonly NotifyOwner[],
   { groups }: RuleContext,
 ): RuleOutcome[] {
@@ -208,7 +208,7 @@ export const notifyFifo: Rule = {
     const variants = groupByKey(fifos, ({ attributes }) => JSON.stringify(attributes));
     return [
       ...[...variants.values()].map((variant) => buildNotifyFifoResource(variant, context)),
-      { outcomes: configurations.flatMap(assignPriorityChangeAndFifoScriptOutcomes) },
+      { outcomes: configurations.flatMap(assignOutcomesOfAuxiliaryFifoLines) },
       ...context.emptied.map((group) => reportStateChangesMissingFromFifo(group, context)),
     ];
   },
@@ -247,7 +247,7 @@ function buildNotifyFifoResource(
   const id = ids.reserveId(`fifo-${path.replace(/^.*\//, '')}`);
   const lines = variant.flatMap((fifo) => fifo.lines);
   const why = `creates the FIFO ${path}${hasReader ? ' and starts its reader' : ''}`;
-  const origin = createSourceAttribution(fifoRuleName, 'equivalent', why, lines);
+  const origin = describeOriginOfPlanElement(fifoRuleName, 'equivalent', why, lines);
   const agent = createPrimitive({ id, agent: 'ocf:kp2pcm:fifo', attributes, origin });
   // A node whose keepalived.conf was not given is assumed to have the same notify FIFO, so the FIFO resource runs there
   // too.
@@ -280,7 +280,7 @@ function findFifoLines(configuration: NodeConfiguration) {
 }
 
 /** Assigns outcomes to the `notify_priority_changes` lines, and to FIFO scripts that have no FIFO. */
-function assignPriorityChangeAndFifoScriptOutcomes(configuration: NodeConfiguration): RuleOutcome[] {
+function assignOutcomesOfAuxiliaryFifoLines(configuration: NodeConfiguration): RuleOutcome[] {
   const keywords = ['vrrp_notify_priority_changes', 'notify_priority_changes'];
   const owners = [...configuration.instances, ...configuration.syncGroups];
   const changes = [

@@ -1,6 +1,6 @@
 import { groupByKey } from '../../../grammar/source/grouped.ts';
 import type { Order } from '../../plan/plan.ts';
-import { createSourceAttribution } from '../contribution.ts';
+import { describeOriginOfPlanElement } from '../contribution.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import type { AskedService, SettledServices } from '../model/settled-services.ts';
 import { createOptionalStartOrder } from '../ordering.ts';
@@ -19,14 +19,10 @@ export function linkNotifyAgentToClonedServices(
   const replaced = asked.filter((check) => check.group === group && check.becomes === 'needed-by');
   const services = [...groupByKey(replaced, ({ service }) => service.name.value)];
   return {
-    ruleWords: services.flatMap(([id, [check]]) => [
-      id,
-      'service',
-      ...convertWeightToServiceStateAndScore(check),
-    ]),
+    ruleWords: services.flatMap(([id, [check]]) => [id, 'service', ...convertWeightToNotifyAgentRule(check)]),
     orders: services.map(([id, [{ definitions }]]) => {
       const why = `${notifier} starts after ${id}, so that a node does not report FAULT while it is starting`;
-      const origin = createSourceAttribution('notify', 'equivalent', why, definitions);
+      const origin = describeOriginOfPlanElement('notify', 'equivalent', why, definitions);
       return createOptionalStartOrder(`${id}-clone`, `${notifier}-clone`, origin);
     }),
   };
@@ -36,10 +32,7 @@ export function linkNotifyAgentToClonedServices(
  * Converts a check's weight to the service state in which it applies, and a score. A positive weight raises the
  * priority while the service runs. A negative weight lowers the priority while the service is down.
  */
-function convertWeightToServiceStateAndScore({
-  score,
-  effects,
-}: AskedService): [state: string, score: string] {
+function convertWeightToNotifyAgentRule({ score, effects }: AskedService): [state: string, score: string] {
   const raises = score !== 'INFINITY' && effects.every(({ weight }) => weight > 0);
   return raises ? ['started', `${score}`] : ['stopped', `-${score}`];
 }

@@ -8,7 +8,7 @@ import {
   type Contribution,
   cloneOnNodes,
   createPrimitive,
-  createSourceAttribution,
+  describeOriginOfPlanElement,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
@@ -31,7 +31,7 @@ export const preemption: Rule = {
     return groups.map((group) => {
       const { sticky, exact } = decideStickiness(group);
       const stickiness = sticky ? computeStickiness(group) : 0;
-      const mixture = exact ? undefined : explainMixedPreemption(group, sticky);
+      const mixture = exact ? undefined : describeInconsistentNopreempt(group, sticky);
       const atStart = findInstancesPreemptingAtStartup(group);
       const starting = new Set(atStart.map(({ configured }) => configured));
       const effect = sticky
@@ -93,7 +93,7 @@ function computeStickiness(group: MovingGroup): number {
  * Explains how failback changes in the migration if only some nodes or instances have nopreempt. Pacemaker cannot
  * reproduce such a mix, because one resource-stickiness applies to the whole resource group on all nodes.
  */
-function explainMixedPreemption({ source }: MovingGroup, sticky: boolean) {
+function describeInconsistentNopreempt({ source }: MovingGroup, sticky: boolean) {
   const listInstanceNames = (preempts: boolean) =>
     source.instances
       .filter(({ members }) => members.every(({ configured }) => configured.preempts.value === preempts))
@@ -102,8 +102,13 @@ function explainMixedPreemption({ source }: MovingGroup, sticky: boolean) {
   const instances = listInstanceConfigsOfAllNodes(source);
   const { example, where, ...details } =
     holding.length + preempting.length === source.instances.length
-      ? describeNopreemptOnSomeInstances(source.name, holding.join(' and '), preempting.join(' and '), sticky)
-      : describeNopreemptOnSomeNodes(source.name, instances, sticky);
+      ? describeNopreemptMismatchInSyncGroup(
+          source.name,
+          holding.join(' and '),
+          preempting.join(' and '),
+          sticky,
+        )
+      : describeNopreemptMismatchBetweenNodes(source.name, instances, sticky);
   const at = instances.find(({ preempts }) => !preempts.value)?.preempts.from?.directive.span;
   return {
     example,
@@ -116,7 +121,7 @@ function explainMixedPreemption({ source }: MovingGroup, sticky: boolean) {
  * Describes a sync group in which only some instances have nopreempt. Keepalived moves a sync group only if
  * all members would move, so one member with nopreempt prevents the failback (observed with 2.2.7).
  */
-function describeNopreemptOnSomeInstances(
+function describeNopreemptMismatchInSyncGroup(
   group: string,
   holding: string,
   preempting: string,
@@ -134,7 +139,11 @@ function describeNopreemptOnSomeInstances(
   };
 }
 
-function describeNopreemptOnSomeNodes(group: string, instances: readonly VrrpInstance[], sticky: boolean) {
+function describeNopreemptMismatchBetweenNodes(
+  group: string,
+  instances: readonly VrrpInstance[],
+  sticky: boolean,
+) {
   const [best, example] = sticky
     ? [
         'The node with the highest priority has nopreempt, so in Pacemaker no node takes the VIPs back.',
@@ -219,7 +228,7 @@ function buildPreemptDelayResources(
         ...(watch !== '' && { watch }),
       },
       operations: '2s',
-      origin: createSourceAttribution(name, 'equivalent', purpose, lines),
+      origin: describeOriginOfPlanElement(name, 'equivalent', purpose, lines),
     });
     const nodes = alike.map(({ node }) => node);
     const onNodes = cloneOnNodes(
@@ -243,7 +252,7 @@ function buildPreemptDelayResources(
     // comparison `ne 0` is true for an unset attribute, so the location rule treats the node as waiting.
     operation: 'ne',
     value: '0',
-    origin: createSourceAttribution(
+    origin: describeOriginOfPlanElement(
       name,
       'equivalent',
       'a waiting node does not take the group from another node',
@@ -308,14 +317,14 @@ function describeManualFailback(group: MovingGroup): string {
   return `No action is needed if the group may move in these cases. Otherwise set nopreempt and state BACKUP on all nodes, and translate again. You then fail back manually: \`pcs resource move ${id} ${best?.node}\`, then \`pcs resource clear ${id}\`.`;
 }
 
-const toSentence = (clause: string) => `${clause[0]?.toUpperCase()}${clause.slice(1)}.`;
+const formatClauseAsSentence = (clause: string) => `${clause[0]?.toUpperCase()}${clause.slice(1)}.`;
 
 function reportPreemptDelays(
   group: MovingGroup,
   isWaiting: boolean,
   reasons: readonly string[],
 ): Contribution {
-  const text = reasons.map(toSentence);
+  const text = reasons.map(formatClauseAsSentence);
   const { waiting } = computeBaseScores(group);
   if (isWaiting)
     text.unshift(
@@ -335,7 +344,7 @@ function reportPreemptDelays(
   if (!delay || reasons.length === 0) return { outcomes };
   const inPart = report(pacemakerFindings.preemptDelayInPart, {
     summary: `preempt_delay does not apply to every failback of ${group.source.name}`,
-    detail: reasons.map(toSentence).join(' '),
+    detail: reasons.map(formatClauseAsSentence).join(' '),
     at: delay.from?.directive.span,
     help: 'if that matters, use nopreempt and move the group back manually',
   });

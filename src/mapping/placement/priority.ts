@@ -9,7 +9,7 @@ import type { Constraint } from '../../plan/plan.ts';
 import {
   assignOutcome,
   banFromOtherNodes,
-  createSourceAttribution,
+  describeOriginOfPlanElement,
   type RuleOutcome,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
@@ -38,26 +38,31 @@ export const priority: Rule = {
           resource: group.id,
           node,
           score,
-          origin: createSourceAttribution(name, fidelity, explainLocationScore(group, entry), from),
+          origin: describeOriginOfPlanElement(
+            name,
+            fidelity,
+            describeReasonForLocationScore(group, entry),
+            from,
+          ),
         };
       });
       const why =
         'does not configure the instance; without this ban it would take over when the other nodes fail';
       const bans = banFromOtherNodes(group.id, group.nodes, cluster, (node) =>
-        createSourceAttribution(name, 'exact', `${node} ${why}`, lines),
+        describeOriginOfPlanElement(name, 'exact', `${node} ${why}`, lines),
       );
       const differing = reportDifferingPriorities(group);
       const clamps = reportPriorityOutOfRange(group);
       return {
         constraints: [...preferences, ...bans],
-        outcomes: assignPriorityOutcomes(group, scores, differing.length > 0, clamps.length > 0),
+        outcomes: recordHowPrioritiesWereTranslated(group, scores, differing.length > 0, clamps.length > 0),
         diagnostics: [...differing, ...clamps],
       };
     });
   },
 };
 
-function explainLocationScore(
+function describeReasonForLocationScore(
   { id, following }: MovingGroup,
   { priority: given, score, instance }: NodeScore,
 ): string {
@@ -71,7 +76,7 @@ function explainLocationScore(
     : `priority ${given}, raised so that no score can fall below zero`;
 }
 
-function assignPriorityOutcomes(
+function recordHowPrioritiesWereTranslated(
   { id, source, following }: MovingGroup,
   scores: readonly NodeScore[],
   differ: boolean,

@@ -8,7 +8,7 @@ import type { Located } from '../../companion/shape.ts';
 import { parseIpAddress, toIpAddressKey } from '../../keepalived/words/ip-address.ts';
 import type { PlanNode, Primitive } from '../../plan/plan.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
-import { findGroupByName } from '../model/named-groups.ts';
+import { findResourceGroupByVrrpName } from '../model/named-groups.ts';
 import { dataAgents, parseSystemdUnit, sharedTypes } from '../model/placed-service.ts';
 import { buildServiceResources, reportDuplicateFsids } from './service-resources.ts';
 
@@ -125,7 +125,10 @@ function areInSameResourceGroup(
   groups: readonly MovingGroup[],
 ) {
   if (place.kind !== 'follows' || other.kind !== 'follows') return false;
-  return findGroupByName(groups, place.instance.value) === findGroupByName(groups, other.instance.value);
+  return (
+    findResourceGroupByVrrpName(groups, place.instance.value) ===
+    findResourceGroupByVrrpName(groups, other.instance.value)
+  );
 }
 
 function findServiceSourceLocation({ name, what }: Service) {
@@ -138,7 +141,7 @@ function listUnshareableUnitsAndStorage({ agent, attributes }: Primitive): Use[]
   const unit = parseSystemdUnit(agent);
   return [
     unit === undefined ? [] : { key: `unit ${unit}`, words: `runs ${agent}`, help: oneClone },
-    identifyOncePerNodeServer(unit === undefined ? agent : `unit ${unit}`, attributes),
+    identifyNfsOrWebServerInstance(unit === undefined ? agent : `unit ${unit}`, attributes),
     agent === 'ocf:heartbeat:Filesystem'
       ? identifyMountedDiskAndDirectory(attributes)
       : identifyUnshareableDataStore(agent, attributes),
@@ -152,7 +155,10 @@ const usualApache = /^\/etc\/(?:httpd\/conf\/httpd|apache2\/(?:apache2|httpd))\.
  * Recognises a server of which a node can run only one copy: the NFS server, or nginx or Apache with a given
  * configuration file. Two web servers with the same configuration would share one PID file.
  */
-function identifyOncePerNodeServer(program: string, { configfile = '' }: Primitive['attributes']): Use | [] {
+function identifyNfsOrWebServerInstance(
+  program: string,
+  { configfile = '' }: Primitive['attributes'],
+): Use | [] {
   if (/^(?:ocf:heartbeat:nfsserver|unit nfs-(?:(?:kernel-)?server|ganesha))$/.test(program))
     return {
       words: 'runs the NFS server',

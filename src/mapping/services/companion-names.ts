@@ -7,7 +7,7 @@ import type { NeededBy } from '../../companion/services.ts';
 import type { Located } from '../../companion/shape.ts';
 import type { PlanBody, Resource } from '../../plan/plan.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
-import { groupNeededByListByResourceGroup } from '../model/named-groups.ts';
+import { mapNeededByToResourceGroups } from '../model/named-groups.ts';
 import { getEffectiveTracking } from '../model/tracking.ts';
 
 /** Reports the names in kp2pcm.yaml that refer to nothing, and the names that are used twice. */
@@ -73,7 +73,7 @@ function reportConflictingColocationScores(
   neededBy: readonly NeededBy[],
   groups: readonly MovingGroup[],
 ): Diagnostic[] {
-  return groupNeededByListByResourceGroup(neededBy, groups).flatMap(({ needed }) =>
+  return mapNeededByToResourceGroups(neededBy, groups).flatMap(({ needed }) =>
     needed.flatMap(({ instance, score }, place) => {
       const other = needed.slice(0, place).find((earlier) => earlier.score !== score);
       if (!other) return [];

@@ -14,7 +14,7 @@ import {
   type SettledServices,
 } from '../model/settled-services.ts';
 import type { Rule } from '../rule.ts';
-import { explainCheckBlockTranslation, explainTrackEntryTranslation } from '../tracking/check-rule.ts';
+import { recordHowCheckBlockWasTranslated, recordHowTrackLineWasTranslated } from '../tracking/check-rule.ts';
 import { findDependencyCycles } from './companion-checks.ts';
 import { buildServiceColocations, translateServiceToResources } from './service.ts';
 
@@ -38,13 +38,13 @@ interface ServiceWords {
  * Records for the report what becomes of each line of a vrrp_script or vrrp_track_process block, when a Pacemaker
  * resource for the checked service replaces that block.
  */
-function explainCheckReplacedByService(
+function recordCheckLinesReplacedByService(
   definitions: readonly BoundDirective[],
   { id, unit, weight, interval, where = 'on every node', failing, left, patient }: ServiceWords,
 ): RuleOutcome[] {
   const counts = `A single failed monitor of ${id} counts as a failure. Pacemaker tries the service on that node again after 60 s.`;
   return definitions.flatMap((definition) =>
-    explainCheckBlockTranslation(definition, {
+    recordHowCheckBlockWasTranslated(definition, {
       fate: 'approximate',
       reason: `Pacemaker runs ${unit} ${where}, as the service ${id} of the cluster. It starts, restarts and stops the service, whereas the check only tested whether it was running.`,
       wayOut: left,
@@ -69,19 +69,19 @@ export const coveredCheck: Rule = {
     const replaced = asked.filter(({ becomes }) => becomes === 'needed-by');
     return [...groupByKey(replaced, buildTrackedObjectKey).values()].map((groups) => ({
       outcomes: [
-        ...(gone.has(buildTrackedObjectKey(groups[0])) ? explainCheckBlockReplacedByClone(groups[0]) : []),
-        ...groups.flatMap(explainTrackEntriesAsColocation),
+        ...(gone.has(buildTrackedObjectKey(groups[0])) ? recordCheckBlockReplacedByClone(groups[0]) : []),
+        ...groups.flatMap(recordTrackLinesReplacedByColocation),
       ],
       diagnostics: [
         groups[0].service.found
-          ? reportCheckBecomesService(groups[0], formatNodeNames(groups[0].nodes, cluster))
+          ? reportCheckReplacedBySystemdResource(groups[0], formatNodeNames(groups[0].nodes, cluster))
           : reportCheckReplacedByClone(groups),
       ],
     }));
   },
 };
 
-function explainCheckBlockReplacedByClone({ service, unit, definitions }: AskedService): RuleOutcome[] {
+function recordCheckBlockReplacedByClone({ service, unit, definitions }: AskedService): RuleOutcome[] {
   const id = service.name.value;
   const [leave, patient] = service.found
     ? [
@@ -92,7 +92,7 @@ function explainCheckBlockReplacedByClone({ service, unit, definitions }: AskedS
         `remove ${id} from kp2pcm.yaml and translate again`,
         `set migration-threshold in \`meta\` of ${id} in kp2pcm.yaml, and translate again`,
       ];
-  return explainCheckReplacedByService(definitions, {
+  return recordCheckLinesReplacedByService(definitions, {
     id,
     unit,
     weight: service.found
@@ -103,7 +103,7 @@ function explainCheckBlockReplacedByClone({ service, unit, definitions }: AskedS
   });
 }
 
-function explainTrackEntriesAsColocation({
+function recordTrackLinesReplacedByColocation({
   group,
   effects,
   service: { name, found },
@@ -115,10 +115,10 @@ function explainTrackEntriesAsColocation({
     `${group.id} is colocated with ${name.value}-clone, with the score ${score}${found ? '' : ', as set in kp2pcm.yaml'}.`,
     `In keepalived.conf, the check has ${weight === 'INFINITY' ? 'weight 0, which corresponds to the score INFINITY' : `the weight ${weight}`}. To keep the same effect, write that value under needed-by of ${name.value}.`,
   );
-  return effects.flatMap((effect) => explainTrackEntryTranslation(effect, group, words));
+  return effects.flatMap((effect) => recordHowTrackLineWasTranslated(effect, group, words));
 }
 
-function reportCheckBecomesService(
+function reportCheckReplacedBySystemdResource(
   { name, unit, idiom, definitions, tracked }: AskedService,
   nodes: string,
 ): Diagnostic {
@@ -166,7 +166,7 @@ function reportCheckReplacedByClone(groups: readonly [AskedService, ...AskedServ
  * Warns that notify scripts will not be called when a service fails, because Pacemaker now monitors that service in
  * place of the Keepalived check.
  */
-function reportNotifyScriptsMissServiceFailure({ service, group, definitions }: AskedService): Diagnostic {
+function warnServiceFailureSkipsNotifyScripts({ service, group, definitions }: AskedService): Diagnostic {
   const name = service.name.value;
   return report(pacemakerFindings.coveredNotTold, {
     summary: `the notify scripts and FIFOs of ${group.source.name} are not notified when ${name} fails`,
@@ -187,13 +187,13 @@ export const memberCheck: Rule = {
       ...asked
         .filter(({ becomes }) => becomes === 'member')
         .map((object) =>
-          replaceCheckWithGroupMember(
+          replaceCheckWithServiceInVipGroup(
             object,
             gone.has(buildTrackedObjectKey(object)) && !needed.has(buildTrackedObjectKey(object)),
           ),
         ),
       ...distant.map(reportCheckOfSingleNodeService),
-      { diagnostics: reportMutuallyWaitingInstances(distant) },
+      { diagnostics: reportDeadlockBetweenVrrpInstances(distant) },
     ];
   },
 };
@@ -217,7 +217,7 @@ function describeDefaultNfsMonitorInterval(id: string): FateInWords {
   );
 }
 
-function replaceCheckWithGroupMember(found: AskedService, isSpeaking: boolean): Contribution {
+function replaceCheckWithServiceInVipGroup(found: AskedService, isSpeaking: boolean): Contribution {
   const { name, service, unit, group, effects, definitions, isTold } = found;
   const { name: instance } = group.source;
   const id = service.name.value;
@@ -233,7 +233,7 @@ function replaceCheckWithGroupMember(found: AskedService, isSpeaking: boolean): 
   const entry = buildDirectiveOutcome('approximate', `${id} is a member of ${group.id}. ${failing}`, patient);
   return {
     outcomes: [
-      ...explainCheckReplacedByService(isSpeaking ? definitions : [], {
+      ...recordCheckLinesReplacedByService(isSpeaking ? definitions : [], {
         id,
         unit,
         weight: `No weight is needed, because ${id} runs on the node that holds the VIPs.`,
@@ -243,7 +243,7 @@ function replaceCheckWithGroupMember(found: AskedService, isSpeaking: boolean): 
         left: `If ${unit} should run on every node, ${describeHowToCloneService(found)}. Add \`needed-by: ${instance}\`, and translate again.`,
         patient,
       }),
-      ...effects.flatMap((effect) => explainTrackEntryTranslation(effect, group, entry)),
+      ...effects.flatMap((effect) => recordHowTrackLineWasTranslated(effect, group, entry)),
     ],
     diagnostics: [
       report(pacemakerFindings.checkCovered, {
@@ -251,7 +251,7 @@ function replaceCheckWithGroupMember(found: AskedService, isSpeaking: boolean): 
         detail: `The check is no longer used for ${instance}, because Pacemaker monitors ${id} itself on the node that holds the VIPs. ${failing} If no node can run ${id}, ${withoutService}.`,
         at: definitions[0]?.directive.span,
       }),
-      ...(isTold ? [reportNotifyScriptsMissServiceFailure(found)] : []),
+      ...(isTold ? [warnServiceFailureSkipsNotifyScripts(found)] : []),
     ],
   };
 }
@@ -273,7 +273,7 @@ function reportCheckOfSingleNodeService(found: AskedService): Contribution {
   const nowhere = `The VIPs of ${instance} may only run where ${id} runs, and ${id} only starts where the VIPs are. Neither can therefore move to another node.`;
   const better = 'With this weight, the active node always has an advantage over the others.';
   return {
-    outcomes: effects.flatMap((effect) => explainTrackEntryTranslation(effect, group, entry)),
+    outcomes: effects.flatMap((effect) => recordHowTrackLineWasTranslated(effect, group, entry)),
     diagnostics: [
       report(pacemakerFindings.checkOfFollowing, {
         summary: `${asks} ${id} on every node, but that service runs only where ${place} is active`,
@@ -291,7 +291,7 @@ function reportCheckOfSingleNodeService(found: AskedService): Contribution {
  * Reports VRRP instances that would deadlock in Pacemaker. For example, A tracks a service that starts only with the
  * VIPs of B, and B tracks a service that starts only with the VIPs of A.
  */
-function reportMutuallyWaitingInstances(distant: readonly AskedService[]): Diagnostic[] {
+function reportDeadlockBetweenVrrpInstances(distant: readonly AskedService[]): Diagnostic[] {
   const waits = distant.flatMap(({ group, home, effects, isGuess }) => {
     const at = effects.find(({ weight }) => weight === 0)?.from[0]?.directive.span;
     return isGuess || !at ? [] : [{ name: group.source.name, value: home.source.name, at }];
@@ -327,12 +327,12 @@ export const managedService: Rule = {
     return [
       ...own.flatMap((placed) => translateServiceToResources(placed, context)),
       ...context.groups.flatMap(({ id }) => needing.get(id) ?? []),
-      { diagnostics: staying.map(reportUnreplacedCheck) },
+      { diagnostics: staying.map(reportCheckNotReplacedByService) },
     ];
   },
 };
 
-function reportUnreplacedCheck({
+function reportCheckNotReplacedByService({
   name: check,
   unit,
   why,

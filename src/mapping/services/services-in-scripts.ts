@@ -36,7 +36,7 @@ export const notifiedService: Rule = {
 };
 
 /** Returns what the report says about a notify script that is replaced by a Pacemaker resource for its service. */
-function explainNotifyScriptReplacedByService({
+function describeNotifyScriptReplacedByService({
   script,
   call,
   service,
@@ -112,7 +112,7 @@ export const coveredScript: Rule = {
     // Nodes may share one keepalived.conf. Group the notify scripts by source line, so that each line is reported once.
     const lines = groupByKey(against, ({ script }) => formatFileAndLine(script.from.directive.span));
     const starts = {
-      outcomes: replaced.flatMap(explainNotifyScriptReplacedByService),
+      outcomes: replaced.flatMap(describeNotifyScriptReplacedByService),
       diagnostics: [
         ...[...groupByKey(replaced, ({ service }) => service).values()].map(([first]) =>
           reportNotifyScriptsReplacedByService(first, formatNodeNames(first.group.nodes, cluster)),
@@ -253,7 +253,7 @@ export const keepalivedInScript: Rule = {
         // to stop Keepalived, and describe the resource's failure as a failure of the script.
         if (isReplaced && script.call?.verb !== 'stop') return [];
         const effective = isReplaced ? { ...script, call: { verb: 'stop' as const, fails: true } } : script;
-        const said = explainScriptThatControlsKeepalived(effective, configuration, cluster);
+        const said = describeScriptThatControlsKeepalived(effective, configuration, cluster);
         return said ? [{ ...script, said }] : [];
       }),
     );
@@ -302,7 +302,10 @@ function reportScriptsThatControlKeepalived(
  * Returns the advice to use a failing vrrp_script instead of a command that stops Keepalived. If an instance preempts,
  * the advice adds that the VIPs will then fail back automatically.
  */
-function suggestCheckInsteadOfStop(change: string, { configurations }: FailoverCluster): string {
+function suggestCheckInsteadOfStoppingKeepalived(
+  change: string,
+  { configurations }: FailoverCluster,
+): string {
   const preempts = configurations.some(({ instances }) =>
     instances.some((instance) => instance.preempts.value),
   );
@@ -330,7 +333,7 @@ const statusQueryMeaning: Meaning = {
   help: 'remove the check before the migration. It never caused a failover, because a stopped Keepalived runs no checks',
 };
 
-function explainScriptThatControlsKeepalived(
+function describeScriptThatControlsKeepalived(
   script: ActingScript,
   configuration: NodeConfiguration,
   cluster: FailoverCluster,
@@ -350,10 +353,10 @@ function explainScriptThatControlsKeepalived(
     finding: pacemakerFindings.scriptStopsKeepalived,
     does: 'stops Keepalived to give up the VIPs',
     effect: `With Pacemaker, stopping Keepalived moves nothing, so this failover of ${names.length > 3 ? 'all instances' : names.join(', ')} would no longer happen.`,
-    help: suggestCheckInsteadOfStop(change, cluster),
+    help: suggestCheckInsteadOfStoppingKeepalived(change, cluster),
   };
-  if (call) return check === undefined ? stop : explainCheckThatStopsKeepalived(script, configuration, stop);
-  if (!isBalancingOnlyToItself(script, configuration, cluster)) return undefined;
+  if (call) return check === undefined ? stop : describeCheckThatStopsKeepalived(script, configuration, stop);
+  if (!doesNodeForwardOnlyToItself(script, configuration, cluster)) return undefined;
   return {
     ...stop,
     finding: pacemakerFindings.serverMayStopKeepalived,
@@ -366,7 +369,7 @@ function explainScriptThatControlsKeepalived(
  * Describes how a vrrp_script that stops Keepalived behaves after the migration, when stopping Keepalived no longer
  * moves the VIPs. They move only if the script also exits with an error and its weight is large enough.
  */
-function explainCheckThatStopsKeepalived(
+function describeCheckThatStopsKeepalived(
   { check, call }: ActingScript,
   { instances, syncGroups }: NodeConfiguration,
   lost: Meaning,
@@ -406,7 +409,7 @@ function suggestTrackScriptForRealServer({ checkers }: NonNullable<ActingScript[
  * True if a virtual server has only this real server, and no other node uses that real server. Each node then forwards
  * only to itself, so a notify_down script is probably meant to cause a failover.
  */
-function isBalancingOnlyToItself(
+function doesNodeForwardOnlyToItself(
   { server }: ActingScript,
   configuration: NodeConfiguration,
   { configurations }: FailoverCluster,

@@ -5,13 +5,13 @@ import {
   assumeAllServicesRunning,
   type Conditions,
   type Contender,
+  computeEffectivePriority,
   type ElectionGroup,
-  effectivePriority,
   listEffectiveTrackedObjects,
-  mapTrackedObjects,
   type StoppedService,
   settle,
   type TrackedObject,
+  transformTrackLists,
   usualConditions,
 } from '../../keepalived/election.ts';
 import { pacemakerFindings } from '../findings.ts';
@@ -43,7 +43,7 @@ export function reportChecksThatFailOnStandby(
           ? describeBlockedTakeover(group, checks)
           : describeIneffectiveWeight(group, checks[0]);
       return effect
-        ? reportStandbyCheck(group, checks, effect, left.has(formatTrackedObjectKey(checks[0])))
+        ? warnAboutCheckFailingOnStandby(group, checks, effect, left.has(formatTrackedObjectKey(checks[0])))
         : [];
     });
   });
@@ -106,7 +106,7 @@ function describeIneffectiveWeight(
   if (stopped.state !== 'backup') return undefined;
   // kp2pcm may only have guessed which service a vrrp_script tests. The simulated election assumes that the guess is
   // right. The warning tells the user that it is a guess.
-  const group = mapTrackedObjects(given, (tracked) =>
+  const group = transformTrackLists(given, (tracked) =>
     tracked.map((one) =>
       one.stopped && one.name === object.name ? { ...one, stopped: { ...one.stopped, isGuess: false } } : one,
     ),
@@ -122,7 +122,9 @@ function describeIneffectiveWeight(
   if (leaves(group, failed) || !leaves(assumeAllServicesRunning(group), running)) return undefined;
   const priorities = group.contenders.flatMap((contender) => {
     const [member] = contender.members;
-    return member ? [`${contender.node} has ${effectivePriority(group, contender, member, failed)}`] : [];
+    return member
+      ? [`${contender.node} has ${computeEffectivePriority(group, contender, member, failed)}`]
+      : [];
   });
   return {
     summary: `a failure of ${stopped.unit} never moves ${group.name} away from ${holder.node}`,
@@ -130,7 +132,7 @@ function describeIneffectiveWeight(
   };
 }
 
-function reportStandbyCheck(
+function warnAboutCheckFailingOnStandby(
   { name }: ElectionGroup,
   checks: readonly [StandbyCheck, ...StandbyCheck[]],
   { summary, detail }: Effect,

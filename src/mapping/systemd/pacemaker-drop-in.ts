@@ -18,8 +18,8 @@ export const processScripts: Rule = {
       // If every node gets the same systemd drop-in, the plan lists the drop-in only once.
       files: isShared ? configurations.slice(0, 1).flatMap(buildPacemakerDropIn) : own,
       outcomes: cluster.configurations.flatMap((node) => [
-        ...explainStartupAndShutdownScripts(node),
-        ...explainStartupDelayTranslation(node),
+        ...recordStartupAndShutdownScriptOutcomes(node),
+        ...recordHowStartupDelayWasTranslated(node),
       ]),
     };
   },
@@ -62,7 +62,7 @@ function buildPacemakerDropIn({ globals }: NodeConfiguration): PlanFile[] {
   return [{ path: dropInPath, mode: '0644', content, why }];
 }
 
-function explainStartupDelayTranslation({ globals }: NodeConfiguration): RuleOutcome[] {
+function recordHowStartupDelayWasTranslated({ globals }: NodeConfiguration): RuleOutcome[] {
   const reason = `A drop-in for pacemaker.service on this node (${dropInPath}) delays the start of Pacemaker by the same time. During the delay, the node is a member of the cluster but takes no VIP.`;
   return [globals.startupDelayMs, globals.delayAfterBootMs].flatMap(({ value, from }) =>
     value > 0
@@ -86,7 +86,7 @@ function formatScriptCommand(script: NonNullable<NodeConfiguration['globals']['s
   return words.map((word) => (/^[\w./-]+$/.test(word) ? word : quoteForSystemd(word))).join(' ');
 }
 
-function explainStartupAndShutdownScripts(configuration: NodeConfiguration): RuleOutcome[] {
+function recordStartupAndShutdownScriptOutcomes(configuration: NodeConfiguration): RuleOutcome[] {
   const { globals } = configuration;
   return (['startup', 'shutdown'] as const).flatMap((when) => {
     const script = when === 'startup' ? globals.startupScript : globals.shutdownScript;

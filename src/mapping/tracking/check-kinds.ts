@@ -14,7 +14,7 @@ import type { AgentProfile, Constraint } from '../../plan/plan.ts';
 import {
   assignOutcome,
   type Contribution,
-  createSourceAttribution,
+  describeOriginOfPlanElement,
   retriedAfterFailure,
 } from '../contribution.ts';
 import { getDefaultWorkaroundForKeyword } from '../default-outcomes/index.ts';
@@ -37,13 +37,13 @@ import { formatUmask } from '../script-umask.ts';
 import {
   type CheckKind,
   createTrackedObjectMappingRule,
-  explainTrackEntryTranslation,
+  recordHowTrackLineWasTranslated,
   type WatchingAgent,
 } from './check-rule.ts';
 import { linkChecks, trackInterface } from './link-checks.ts';
 
-const markAsExactTranslation = (reason: string) => ({ fate: 'exact', reason }) as const;
-const markAsNotNeeded = (reason: string) => ({ fate: 'not-needed', reason }) as const;
+const createExactTranslationOutcome = (reason: string) => ({ fate: 'exact', reason }) as const;
+const createNotNeededOutcome = (reason: string) => ({ fate: 'not-needed', reason }) as const;
 
 const describeDefaultWeight = (block: string) =>
   `This becomes the score of the location rule, unless the ${block} entry has its own weight.`;
@@ -92,16 +92,16 @@ const scripts: CheckKind<VrrpScript & { readonly umask?: string | undefined }> =
     fate: 'equivalent',
     reason: `The agent ${id} runs the script on each node and sets the attribute ${attribute}.`,
     lines: {
-      script: markAsExactTranslation(`${id} runs this command exactly as written, without a shell.`),
-      interval: markAsExactTranslation(
+      script: createExactTranslationOutcome(`${id} runs this command exactly as written, without a shell.`),
+      interval: createExactTranslationOutcome(
         `This becomes the monitor interval of ${id}. Each monitor runs the script.`,
       ),
-      timeout: markAsExactTranslation(`${id} kills the script after this time and counts a failure.`),
-      rise: markAsExactTranslation(`This becomes a parameter of ${id}.`),
-      fall: markAsExactTranslation(`This becomes a parameter of ${id}.`),
-      weight: markAsExactTranslation(describeDefaultWeight('track_script')),
-      user: markAsExactTranslation(`${id} runs the command as this user.`),
-      init_fail: markAsNotNeeded(
+      timeout: createExactTranslationOutcome(`${id} kills the script after this time and counts a failure.`),
+      rise: createExactTranslationOutcome(`This becomes a parameter of ${id}.`),
+      fall: createExactTranslationOutcome(`This becomes a parameter of ${id}.`),
+      weight: createExactTranslationOutcome(describeDefaultWeight('track_script')),
+      user: createExactTranslationOutcome(`${id} runs the command as this user.`),
+      init_fail: createNotNeededOutcome(
         'This setting has no effect in Keepalived 2. The first result decides, as in the cluster.',
       ),
     },
@@ -196,7 +196,7 @@ const processes: CheckKind<TrackedProcess> = {
  * of dampening.
  * - fping is turned off, because its options differ from those of ping.
  */
-function createPingAgent(
+function createPingResourceDefinition(
   host: string,
   source: string | undefined,
   attribute: string,
@@ -220,7 +220,7 @@ function createPingAgent(
   };
 }
 
-const isDown = markAsExactTranslation(
+const isDown = createExactTranslationOutcome(
   'Keepalived never opens this session, so it is always down. The scores take that into account.',
 );
 
@@ -234,7 +234,7 @@ const sessions: CheckKind<BfdInstance> = {
   hasOwnAttributes: true,
   agent: ({ name, session }, attribute) =>
     session &&
-    createPingAgent(
+    createPingResourceDefinition(
       session.neighbor.text,
       session.source?.text,
       attribute,
@@ -262,7 +262,7 @@ const sessions: CheckKind<BfdInstance> = {
         idle_tx: differs,
         multiplier: differs,
       },
-      rest: markAsNotNeeded(`${id} uses ping, which has no session.`),
+      rest: createNotNeededOutcome(`${id} uses ping, which has no session.`),
     };
   },
 };
@@ -286,7 +286,12 @@ const pings: CheckKind<VrrpScript | TrackedProcess> = {
   agent: ({ name, argv }, attribute) => {
     const idiom = recogniseServiceOrPingCheck({ argv });
     if (idiom?.kind !== 'ping') return undefined;
-    return createPingAgent(idiom.host, idiom.source, attribute, `${idiom.host} for vrrp_script ${name}`);
+    return createPingResourceDefinition(
+      idiom.host,
+      idiom.source,
+      attribute,
+      `${idiom.host} for vrrp_script ${name}`,
+    );
   },
   states: { up: ['eq', '1', 'gets an answer'], down: ['lt', '1', 'gets no answer'] },
   noun: 'script',
@@ -301,8 +306,8 @@ const pings: CheckKind<VrrpScript | TrackedProcess> = {
       lines: {
         script: `${id} pings the same host.`,
         weight: describeDefaultWeight('track_script'),
-        user: markAsNotNeeded('The agent runs as root, as all resource agents do.'),
-        init_fail: markAsNotNeeded(
+        user: createNotNeededOutcome('The agent runs as root, as all resource agents do.'),
+        init_fail: createNotNeededOutcome(
           'Until the first ping has a result, the node does not take the resource group from another node.',
         ),
       },
@@ -325,7 +330,7 @@ export function collectChecksForTrackedObjects(
   const needed = [...trackings.flatMap(({ links }) => links), ...trackings.flatMap(({ watched }) => watched)];
   const byKind = groupByKey(needed, ({ kind }) => kind);
   const checksOf = <One extends Definition>(kind: CheckKind<One>) =>
-    buildChecksOfKind(kind, byKind.get(kind.kind) ?? [], cluster, ids);
+    buildChecksForTrackedObjectKind(kind, byKind.get(kind.kind) ?? [], cluster, ids);
   return {
     scripts: checksOf(scripts),
     links: checksOf(linkChecks[profile]),
@@ -335,7 +340,7 @@ export function collectChecksForTrackedObjects(
   };
 }
 
-function buildChecksOfKind<One extends Definition>(
+function buildChecksForTrackedObjectKind<One extends Definition>(
   kind: CheckKind<One>,
   effects: readonly TrackEffect[],
   { configurations, nodes }: FailoverCluster,
@@ -440,7 +445,7 @@ function translateUnopenedBfdSession(group: MovingGroup, effect: TrackEffect): C
       ? 'so it has no effect'
       : `and the score of ${id} on ${node} takes that into account`;
   const reason = `Keepalived never opens this session. It is always down, ${counts}.`;
-  const origin = createSourceAttribution(
+  const origin = describeOriginOfPlanElement(
     'track-bfd',
     'exact',
     `the BFD session ${name} is never up on this node`,
@@ -450,7 +455,7 @@ function translateUnopenedBfdSession(group: MovingGroup, effect: TrackEffect): C
     constraints: isBanned
       ? [{ kind: 'avoids', id: deriveLocationConstraintId(id, node, score), resource: id, node, origin }]
       : [],
-    outcomes: explainTrackEntryTranslation(effect, group, { fate: 'exact', reason }),
+    outcomes: recordHowTrackLineWasTranslated(effect, group, { fate: 'exact', reason }),
   };
 }
 
@@ -505,7 +510,7 @@ export const firstReport: Rule<PlacementContext> = {
           score: computeBaseScores(group).unreported,
           attributes,
           ...(!isAlike && { node }),
-          origin: createSourceAttribution(name, 'equivalent', why, []),
+          origin: describeOriginOfPlanElement(name, 'equivalent', why, []),
         };
       });
       return { constraints };

@@ -10,7 +10,7 @@ import {
   attachOutcomeToDirectives,
   cloneOnNodes,
   createPrimitive,
-  createSourceAttribution,
+  describeOriginOfPlanElement,
   type PrimitiveParts,
   type RuleOutcome,
 } from '../contribution.ts';
@@ -43,7 +43,7 @@ type DefinitionOutcome = FateInWords & {
   readonly rest?: FateInWords;
 };
 
-export function explainCheckBlockTranslation(
+export function recordHowCheckBlockWasTranslated(
   directive: BoundDirective,
   { lines, rest, ...own }: DefinitionOutcome,
 ): RuleOutcome[] {
@@ -63,7 +63,7 @@ export function explainCheckBlockTranslation(
  * Records for the report how an entry of a block such as track_script was translated. If only some instances of a sync
  * group have the entry, the translation is "approximate", because Pacemaker applies the weight to the whole group.
  */
-export function explainTrackEntryTranslation(
+export function recordHowTrackLineWasTranslated(
   { from }: TrackEffect,
   { source }: MovingGroup,
   words: FateInWords,
@@ -81,7 +81,7 @@ export function explainTrackEntryTranslation(
  * Records for the migration report how the track_script, track_interface or similar blocks of one VRRP instance or sync
  * group were translated.
  */
-function explainTrackBlocksOfGroup(
+function recordHowTrackBlocksWereTranslated(
   { kind, states, fidelity = 'equivalent', isPart, entryReason }: CheckKind,
   group: MovingGroup,
   checks: PlacedChecks,
@@ -102,7 +102,7 @@ function explainTrackBlocksOfGroup(
         effect.kind === kind && !effect.isNeverUp && checks.get(getCheckKeyForTrackEntry(effect))?.check;
       if (!check || check.notCountedBy?.has(id) || check.spokenForIn?.has(id)) return [];
       const rule = `This becomes a ${states ? 'location rule' : 'score'} of ${id}: ${describeWeightAsLocationRule(effect, states)}.`;
-      return explainTrackEntryTranslation(effect, group, {
+      return recordHowTrackLineWasTranslated(effect, group, {
         fate: fidelity,
         reason: entryReason?.(effect, id) ?? rule,
       });
@@ -115,7 +115,7 @@ function explainTrackBlocksOfGroup(
  * A block that no instance tracks is marked "not needed".
  * A block that a real server's health check uses is left to the mapping rule for virtual servers.
  */
-function explainCheckBlocksOnAllNodes(
+function recordCheckBlockOutcomesForAllNodes(
   kind: CheckKind,
   checks: readonly ObjectCheck<Definition>[],
   { cluster, groups, services }: RuleContext,
@@ -131,9 +131,9 @@ function explainCheckBlocksOnAllNodes(
       const variants = byName.get(name)?.flatMap((check) => check.variants) ?? [];
       const variant = variants.find(({ nodes }) => nodes.includes(configuration.node));
       if (variant && kind.outcome)
-        return explainCheckBlockTranslation(directive, kind.outcome({ ...variant, definition }));
+        return recordHowCheckBlockWasTranslated(directive, kind.outcome({ ...variant, definition }));
       if (kind.unwatched && neverUp.has(name) && !kind.agent(definition, ''))
-        return explainCheckBlockTranslation(directive, kind.unwatched);
+        return recordHowCheckBlockWasTranslated(directive, kind.unwatched);
       const object = `${kind.kind} ${name}`;
       if (kind.isPart || services.gone.has(object) || checked.has(object)) return [];
       const reason = 'No instance with VIPs tracks this check, so it has no effect.';
@@ -292,10 +292,10 @@ export function createTrackedObjectMappingRule(kind: CheckKind, besides: Rule['a
         ),
         ...context.groups.map((group) => ({
           constraints: buildLocationRulesFromWeights(kind, group, places),
-          outcomes: explainTrackBlocksOfGroup(kind, group, places),
+          outcomes: recordHowTrackBlocksWereTranslated(kind, group, places),
         })),
         {
-          outcomes: explainCheckBlocksOnAllNodes(kind, checks, context),
+          outcomes: recordCheckBlockOutcomesForAllNodes(kind, checks, context),
           diagnostics: reportChecksThatDifferBetweenNodes(kind, checks),
         },
         ...[besides(context)].flat(),
@@ -317,7 +317,7 @@ function buildCheckClone(
   const made = agent(variant.definition, variant.attribute);
   if (!made) return {};
   const { does, fidelity = 'equivalent', ...parts } = made;
-  const origin = createSourceAttribution(rule, fidelity, does, variant.directives);
+  const origin = describeOriginOfPlanElement(rule, fidelity, does, variant.directives);
   return cloneOnNodes(
     createPrimitive({ ...parts, id: variant.id, origin }),
     variant.nodes,
@@ -370,11 +370,11 @@ function buildLocationRule(
   const onNode = node !== undefined && { node };
   const why = describeWeightAsLocationRule(effect, states);
   if (!states) {
-    const origin = createSourceAttribution(rule, 'exact', why, effect.from);
+    const origin = describeOriginOfPlanElement(rule, 'exact', why, effect.from);
     return { kind: 'score-attribute', id, resource, attribute, ...onNode, origin };
   }
   const { score, when } = convertWeightToScore(effect);
   const [operation, value] = states[when];
-  const origin = createSourceAttribution(rule, fidelity, why, effect.from);
+  const origin = describeOriginOfPlanElement(rule, fidelity, why, effect.from);
   return { kind: 'rule', id, resource, score, attribute, operation, value, ...onNode, origin };
 }

@@ -59,7 +59,7 @@ export const linkChecks: Readonly<Record<AgentProfile, CheckKind<Definition>>> =
   },
 };
 
-const explainDontTrackPrimary: Rule['apply'] = ({ groups }) => ({
+const recordHowDontTrackPrimaryWasTranslated: Rule['apply'] = ({ groups }) => ({
   outcomes: assignOutcome(
     groups
       .flatMap(({ source }) => listInstanceConfigsOfAllNodes(source))
@@ -83,7 +83,10 @@ export const trackInterface: Rule = {
   sentence: common.sentence,
   apply(context) {
     const profile = chooseAgentProfile(context.options);
-    const links = createTrackedObjectMappingRule(linkChecks[profile], explainDontTrackPrimary).apply(context);
+    const links = createTrackedObjectMappingRule(
+      linkChecks[profile],
+      recordHowDontTrackPrimaryWasTranslated,
+    ).apply(context);
     return [...[links].flat(), { files: profile === 'fast' ? [watcherFile] : [] }];
   },
 };

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
-  addStoppedServicesToConditions,
   after,
+  applyStoppedServicesToChecks,
   type ClusterEvent,
   type Conditions,
   type ElectionGroup,
@@ -61,7 +61,7 @@ export async function playSequence(
     const next = step === 'parts' ? settleApart : settle;
     const settled = groups.map((group, place) =>
       (beliefs[place] ?? []).flatMap(({ masters, stopped }) =>
-        next(group, addStoppedServicesToConditions(group, stopped, now, last), masters),
+        next(group, applyStoppedServicesToChecks(group, stopped, now, last), masters),
       ),
     );
     const timersMs = Math.max(...settled.flat().map((outcome) => outcome.withinMs));

@@ -8,8 +8,8 @@ on_node_with_input() { (node_here=$2 && "${@:3}") <"$1"; }
 sleep() { :; }
 
 # All nodes have the same state files.
-node_pack_state() { :; }
-node_unpack_state() { :; }
+node_archive_state_files() { :; }
+node_extract_state_files() { :; }
 
 # The state files of this machine are not those of the nodes.
 eval "$(declare -f node_remove_agent_states | sed "s,/run/resource-agents,$HA_RSCTMP,")"

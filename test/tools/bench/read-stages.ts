@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { createLexer, parse } from '../../../grammar/parse.ts';
 import { preprocessNodeConfiguration } from '../../../grammar/reader/read-node.ts';
 import { defaultRelease } from '../../../grammar/source/release.ts';
-import { understand } from '../../../src/keepalived/understand.ts';
-import { bindDirectives } from '../../../src/keepalived/words/bind.ts';
+import { interpretKeepalivedConf } from '../../../src/keepalived/understand.ts';
+import { assignDirectivesToBlocks } from '../../../src/keepalived/words/bind.ts';
 
 // Reads the file that is named and writes the processor's time of each stage in milliseconds: `reading.mjs` runs it.
 
@@ -22,8 +22,8 @@ const [node, lines] = timed(() => preprocessNodeConfiguration({ path: 'a.conf', 
 const [ast, parsing] = timed(() => parse(node.value.logical));
 // The parser has a lexer inside: its share is measured once more, by itself.
 const [, lexing] = timed(() => lexer.tokenize(node.value.logical.text));
-const [, binding] = timed(() => bindDirectives(ast.value, defaultRelease));
-const [configuration, understanding] = timed(() => understand(ast.value, 'a', 'a.conf'));
+const [, binding] = timed(() => assignDirectivesToBlocks(ast.value, defaultRelease));
+const [configuration, understanding] = timed(() => interpretKeepalivedConf(ast.value, 'a', 'a.conf'));
 const errors = [...node.diagnostics, ...configuration.diagnostics].filter(
   ({ severity }) => severity === 'error',
 );
