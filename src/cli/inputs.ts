@@ -237,7 +237,7 @@ export async function readKp2pcmYaml(
   const found = report(companionFindings.foundByItself, {
     summary: `${name} was found and is used`,
     detail: `It is in the common directory of the given configurations${isEmpty ? ', and is empty' : ''}.`,
-    help: 'no action is needed; --companion FILE would read another file, and --no-companion none',
+    help: 'no action is needed; to read another file use --companion FILE, and to read no file use --no-companion',
   });
   return {
     path,

@@ -70,7 +70,7 @@ export function describeMajorityRequirement(
   const advice =
     fencing === 'devices'
       ? 'Keep this rule: without it, nodes that lose contact could all fence each other.'
-      : 'To keep that behaviour, run kp2pcm with `--quorum ignore`.';
+      : 'To keep that behaviour, run kp2pcm with `--quorum ignore`, but never if the nodes share a disk.';
   return `If fewer than ${majority} of the ${nodeCount} nodes are up, all VIPs are down. With Keepalived, one node was enough. ${advice}`;
 }
 

@@ -136,8 +136,7 @@ function explainLocationScores({ instances }: Plan): string {
     priority === undefined ? [] : [score - priority],
   );
   const [added = 0] = known;
-  const reason =
-    'keeps the total above zero when failed checks lower it, because Pacemaker bans a node below zero';
+  const reason = 'keeps the total above zero when rules lower it, because Pacemaker bans a node below zero';
   if (added % 1000 !== 0 || known.some((other) => other !== added))
     return `${start}, adjusted for what the group tracks or follows. An added thousand ${reason}. ${rule}`;
   if (added === 0) return `${start}. ${rule}`;

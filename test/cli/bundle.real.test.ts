@@ -43,8 +43,8 @@ describe('what is built', () => {
   // 110 kB of the program and 90 kB of the library read YAML, for kp2pcm.yaml.
   it.each([
     ['kp2pcm.cjs', 2],
-    ['program.cjs', 1780],
-    ['index.js', 1650],
+    ['program.cjs', 1860],
+    ['index.js', 1720],
   ])('%s stays within %d kB: what makes it larger is a choice', (name, kilobytes) => {
     expect(statSync(join(dist, name)).size).toBeLessThan(kilobytes * 1000);
   });

@@ -59,6 +59,12 @@ esac
 `;
 
 describe('the translation', () => {
+  it('repeats the warning about a mount without fencing as a task of the report', () => {
+    const steps = translate(pairWith([tracked, ...mounting])).plan?.manualSteps ?? [];
+    const step = steps.find(({ title }) => title === 'Let the cluster manage the disk');
+    expect(step?.instruction).toMatch(/mounts \/dev\/sdb1.*destroys the data/);
+  });
+
   it('names an NFS server, and warns of a mount without fencing', () => {
     expect(storageCodes(pairWith([tracked, ...mounting]))).toEqual(['KP500', 'KP501']);
   });

@@ -46,7 +46,7 @@ describe.skipIf(!ready)('the page in a browser', () => {
     const open = await browser.open();
     const input = (await open.page.$('input[type=file]')) as ElementHandle<HTMLInputElement>;
     await input.uploadFile(join(browser.folder, 'lb1.conf'));
-    await open.waitForText('The configuration of node2 is assumed');
+    await open.waitForText('The configuration of node2 is only assumed');
     await open.click('button', 'Switch off lb1');
     await open.waitForText('Pacemaker moves the VIPs to node2');
     await open.page.evaluate((text) => {
@@ -194,7 +194,7 @@ describe.skipIf(!ready)('the page in a browser', () => {
     writeFileSync(file, html);
     const open = await browser.open(file);
     const plan = JSON.parse(await kp2pcm('--emit', 'plan', 'lb1.conf', 'lb2.conf'));
-    await open.waitForText(`Migration ${plan.planId}`);
+    await open.waitForText(`The plan ID is ${plan.planId}`);
     expectQuiet(open);
   });
 

@@ -152,7 +152,7 @@ function assignTimerOutcomes(
     ...instances.map(({ version }) => version.from),
     globals.vrrpVersion.from,
   ]);
-  const reason = `This line no longer affects when an unresponsive node is considered failed. Corosync's token timeout now sets that time: ${tokenMs} ms for the whole cluster.`;
+  const reason = `VRRP's timers no longer decide when a silent node is considered failed. Corosync's token timeout does: ${tokenMs} ms for the whole cluster.`;
   return [
     ...assignOutcome(
       timers,

@@ -50,7 +50,7 @@ function buildFencingModeSetting(to: 'none' | 'devices', why: string, at: Span |
 }
 
 function disableFencing({ options }: RuleContext, settingAt: Span | undefined): Contribution {
-  const why = 'fencing is off, because no fencing device is configured';
+  const why = 'no fencing device is configured';
   const isExplicit = settingAt !== undefined || options.fencing === 'none';
   const unsafe = (options.companion?.services ?? []).filter(risksDataLossOnSplitBrain);
   const warning = report(pacemakerFindings.fencingOff, {
@@ -73,7 +73,7 @@ function disableFencing({ options }: RuleContext, settingAt: Span | undefined): 
       {
         title: 'Decide on fencing',
         instruction:
-          'Fencing is off. As with Keepalived, a node that hangs may keep the VIPs while another node takes them over (split brain). If the nodes have IPMI, a hypervisor or a cloud API, add fencing devices to kp2pcm.yaml (`kp2pcm init` prints a draft). You can also create the devices later with `pcs stonith create` and then switch fencing on. Fencing is required if there is data on shared disks.',
+          'Fencing is off. As with Keepalived, a node that hangs may keep the VIPs while another node takes them over (split brain). If the nodes have IPMI, a hypervisor or a cloud API, add fencing devices to kp2pcm.yaml (`kp2pcm init` prints a draft). You can also add fencing to the running cluster later, as docs/fencing.md describes. Fencing is required if there is data on shared disks.',
         when: 'after',
         from: [],
       },

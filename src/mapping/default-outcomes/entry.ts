@@ -55,4 +55,4 @@ export type OutcomeEntry = CommonFields &
 
 /** The workaround for all timers that Corosync's token timeout replaces. */
 export const adjustToken =
-  'No action is needed unless failover is too slow or starts too early. In that case, set `token` under `cluster` in kp2pcm.yaml and translate again. With a token below 400 ms, a node that pauses briefly is considered failed.';
+  'No action is needed unless failover is too slow or starts too early. In that case, set `token` under `cluster` in kp2pcm.yaml and translate again. Use at least 400 ms, or 3000 ms with fencing. Otherwise a node that pauses briefly is considered failed.';

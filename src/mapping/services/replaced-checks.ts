@@ -130,7 +130,7 @@ function reportCheckReplacedBySystemdResource(
     at: definitions[0]?.directive.span,
     help: isGuess
       ? `verify the name of the unit with systemctl status ${unit} on ${nodes}, and disable it there. If the name is wrong, make the check test the right unit with systemctl is-active`
-      : `disable ${unit} in systemd on ${nodes}, without stopping it, at the point that MIGRATION.md names`,
+      : `disable ${unit} in systemd on ${nodes}, without stopping it; make the backup first, as MIGRATION.md describes`,
   });
 }
 

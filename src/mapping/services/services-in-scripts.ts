@@ -180,7 +180,7 @@ export const serviceInScript: Rule = {
       const inFiles = scripts.filter(({ argv }) => findCustomScriptPath(argv) !== undefined);
       const step: ManualStep = {
         title: `Remove ${names.join(', ')} from the notify scripts of ${group.source.name}`,
-        instruction: `Check ${[...new Set(inFiles.map(({ argv }) => findCustomScriptPath(argv)))].join(', ')} on every node. Remove all commands that start, stop or restart ${names.join(', ')}, or that mount or unmount a disk for it. Put them back before a rollback. The cluster does this work, and the scripts still run.`,
+        instruction: `Check ${[...new Set(inFiles.map(({ argv }) => findCustomScriptPath(argv)))].join(', ')} on every node. Remove all commands that start, stop or restart ${names.join(', ')}, or that mount or unmount a disk for it. Pacemaker now does that work, and the rest of each script still runs. Before a rollback, put the commands back.`,
         when: 'before',
         from: listSourcePositions(inFiles.map(({ from }) => from)),
       };

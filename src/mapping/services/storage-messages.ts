@@ -1,6 +1,6 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { groupByKey } from '../../../grammar/source/grouped.ts';
-import { assignOutcome, type Contribution } from '../contribution.ts';
+import { assignOutcome, type Contribution, listSourcePositions } from '../contribution.ts';
 import { findStorageManagedByScripts, isSamePath } from '../model/found-storage.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { getFilesystemOfService, type StorageScript } from '../model/storage-scripts.ts';
@@ -14,7 +14,20 @@ import { storageFindings } from './storage-findings.ts';
  */
 export function reportStorageInNotifyScripts(context: RuleContext): Contribution {
   const { storageScripts } = context.services;
+  const unmanaged = context.groups.flatMap((group) => reportUnmanagedStorage(group, context));
   return {
+    manualSteps: unmanaged.flatMap(({ severity, summary, detail, help, at }) =>
+      severity === 'warning' && at
+        ? [
+            {
+              title: 'Let the cluster manage the disk',
+              instruction: `Warning: ${summary}. ${detail} Fix: ${help}. See docs/nfs.md.`,
+              when: 'before' as const,
+              from: listSourcePositions([at]),
+            },
+          ]
+        : [],
+    ),
     outcomes: storageScripts.flatMap(({ script, group, services }) =>
       assignOutcome(
         [script.from],
@@ -26,7 +39,7 @@ export function reportStorageInNotifyScripts(context: RuleContext): Contribution
       ...[...groupByKey(storageScripts, ({ group }) => group).values()].map(([first]) =>
         reportReplacedStorageScripts(first),
       ),
-      ...context.groups.flatMap((group) => reportUnmanagedStorage(group, context)),
+      ...unmanaged,
     ],
   };
 }
