@@ -106,7 +106,7 @@ const cluster: OptionRows = {
     'none: use no fencing, even with fence devices or a shared disk in kp2pcm.yaml (default: fencing as set in kp2pcm.yaml)',
     ['none'],
   ],
-  '--manage-services': 'let Pacemaker run the services that track scripts check or notify scripts start',
+  '--manage-services': 'let Pacemaker run a service if a track script checks it or a notify script starts it',
   '--lvs <checker>': [
     `the health checker for virtual servers: ${joinChoicesWithOr(lvsKeepers)} (default: keepalived)`,
     lvsKeepers,

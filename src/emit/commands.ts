@@ -162,7 +162,7 @@ function buildPropertyCommands({ properties }: PlanBody): ScriptCommand[] {
   ].flatMap((some, forced) => {
     if (some.length === 0) return [];
     const words = some.map(({ name, value }) => `${name}=${value}`);
-    const why = some.map(({ origin }) => origin.why).join('; ');
+    const why = some.map(({ name, origin }) => `${name}: ${origin.why}.`).join(' ');
     const from = some.flatMap(({ origin }) => origin.from);
     return [buildPcsCommand(['property', 'set', ...(forced ? ['--force'] : []), ...words], { why, from })];
   });

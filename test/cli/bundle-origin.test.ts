@@ -102,7 +102,7 @@ describe('an option with which a directory was written before, and that is missi
     expect(
       stderr,
     ).toContain(`warning[KP461]: 'migration' was last written with --manage-services, but this time without it
-   This changes the plan. The meaning of the option: let Pacemaker run the services that track scripts check or notify scripts start.
+   This changes the plan. The meaning of the option: let Pacemaker run a service if a track script checks it or a notify script starts it.
    help: to keep the option, write the directory again with --manage-services
 `);
     expect(readFileSync(path('migration', 'migrate.sh'), 'utf8')).toContain('ocf:kp2pcm:track');

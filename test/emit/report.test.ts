@@ -365,7 +365,7 @@ describe('the first page', () => {
     expect(text).toContain(
       "iputils-arping, bc, fence-agents (these are Debian's names; Ubuntu 24.04 uses resource-agents-base and resource-agents-extra; RHEL uses iputils, fence-agents-all)",
     );
-    expect(text).toContain('on lb1, in the file /root/ipmi.');
+    expect(text).toContain('on lb1, write each password or key into the file /root/ipmi.');
   });
 
   test('says by how much the scores are above the priorities', () => {

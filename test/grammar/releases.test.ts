@@ -67,7 +67,7 @@ describe('a release', () => {
         // What Keepalived refuses makes no other plan.
         .filter((path) => path.endsWith('.ts') && !path.endsWith('fatal-problems.ts'))
         .flatMap((path) => [
-          ...readFileSync(`${room}/${path}`, 'utf8').matchAll(/isAtLeast\([^()]*, '([\d.]+)'\)/g),
+          ...readFileSync(`${room}/${path}`, 'utf8').matchAll(/isReleaseAtLeast\([^()]*, '([\d.]+)'\)/g),
         ])
         .map(([, release]) => release),
     );

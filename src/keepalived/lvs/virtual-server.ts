@@ -29,6 +29,7 @@ import {
   readNameAfterKeyword,
 } from './checker.ts';
 import { forwardingDefault, readForwardingMethodLine, resolveForwardingMethod } from './forwarding-method.ts';
+import { readScheduler } from './scheduler.ts';
 import type { CheckDefaults, Forwarding, Protocol, ServerContext, Service } from './virtual-service.ts';
 
 /** The settings that a real server inherits from its virtual server and from the rest of the file. */
@@ -374,58 +375,6 @@ function reportDroppedVirtualServer(block: BoundDirective, problem: string, log:
     detail: 'Keepalived logs a message and continues without this virtual server.',
     help: 'complete it, or delete it',
   });
-}
-
-/**
- * A flag of an IPVS scheduler. For the schedulers sh and mh, flag-1 is sh-fallback or mh-fallback, and flag-2 is
- * sh-port or mh-port.
- */
-type SchedulerFlag = 'flag-1' | 'flag-2' | 'flag-3';
-
-const schedulers = new Set('rr wrr lc wlc lblc sh mh dh fo ovf lblcr sed nq twos'.split(' '));
-
-const schedulerKeywords = ['lb_algo', 'lvs_sched'];
-
-/** Maps each flag keyword to its IPVS flag. The sh and mh schedulers have their own names for two flags (ip_vs.h). */
-const flags: Readonly<Record<string, SchedulerFlag>> = {
-  'flag-1': 'flag-1',
-  'flag-2': 'flag-2',
-  'flag-3': 'flag-3',
-  'sh-fallback': 'flag-1',
-  'sh-port': 'flag-2',
-  'mh-fallback': 'flag-1',
-  'mh-port': 'flag-2',
-};
-
-/** Reads the scheduler of a virtual server and its flags. */
-function readScheduler(block: BoundDirective, log: ReadingLog) {
-  const scheduler = log.readLastSetting(block, schedulerKeywords, 'wlc', readSchedulerName);
-  const set = new Set<SchedulerFlag>();
-  let current = '';
-  for (const line of findLinesByKeyword(block, ...schedulerKeywords, ...Object.keys(flags), 'hashed')) {
-    const keyword = line.directive.words[0].value;
-    const flag = flags[keyword];
-    if (schedulerKeywords.includes(keyword))
-      current = getValueUsedByKeepalived(readSchedulerName(line)) ?? current;
-    else if (flag && (keyword.startsWith('flag') || keyword.startsWith(`${current}-`))) set.add(flag);
-    else if (keyword === 'hashed')
-      log.markDirectiveIgnored(line, 'Keepalived knows this flag but ignores it.');
-    else {
-      const named = keyword.slice(0, 2);
-      log.reportProblemOnLine(line, keepalivedFindings.orderDependent, {
-        ignoredBecause: `${keyword} has an effect only after lb_algo ${named}.`,
-        summary: `${keyword} is ignored: there is no lb_algo ${named} before it`,
-        detail: 'The flag belongs to one scheduler, which must be named first. Keepalived ignores the line.',
-        help: `put it after lb_algo ${named}, or delete it`,
-      });
-    }
-  }
-  return { scheduler, schedulerFlags: [...set].sort() };
-}
-
-function readSchedulerName(bound: BoundDirective): Reading<string> {
-  const name = getKeywordArgument(bound);
-  return schedulers.has(name) ? { value: name } : { problem: 'not a scheduler that Keepalived knows' };
 }
 
 export type VirtualServer = NonNullable<ReturnType<typeof readVirtualServer>>;

@@ -111,7 +111,7 @@ function chooseCorosyncTokenTimeout(
     isFencingEnabled(context) && derivedMs < fencedTokenMs
       ? {
           tokenMs: fencedTokenMs,
-          reason: 'Corosync’s default, so that a node that pauses briefly is not fenced',
+          reason: 'the token timeout is Corosync’s default, so that a node that pauses briefly is not fenced',
         }
       : { tokenMs: derivedMs };
   const keptMs = findTokenTimeoutOfPreviousPlan(context, failoverMs) ?? usual.tokenMs;

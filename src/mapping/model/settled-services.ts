@@ -241,7 +241,7 @@ function defineClonedServiceForCheck(
   at: Span,
 ): PlacedService {
   const { kind, name, nodes, tracked, intervalMs } = check;
-  const why = `runs ${unit} on every node where ${kind === 'script' ? 'vrrp_script' : 'vrrp_track_process'} ${name} checked it`;
+  const why = `runs ${unit} as a clone, and replaces ${kind === 'script' ? 'vrrp_script' : 'vrrp_track_process'} ${name}`;
   // A negative Keepalived weight becomes a positive colocation score. Penalising nodes without the service has the same
   // effect as preferring nodes with it.
   const needing = tracked.map(({ group, effects: [first] }) => ({

@@ -502,7 +502,7 @@ export const firstReport: Rule<PlacementContext> = {
         .slice(0, isAlike ? 1 : undefined)
         .filter((onNode) => onNode.attributes.length > 0);
       const constraints = reporting.map(({ node, attributes }): Constraint => {
-        const why = `until all checks have reported, ${isAlike ? 'a node' : node} does not take the group from another node; the penalty outweighs any difference in priority`;
+        const why = `${isAlike ? 'a node' : node} loses points until its link monitors and checks have reported, so it cannot take the group too early`;
         return {
           kind: 'unreported',
           id: `${group.id}-unreported${isAlike ? '' : `-${node}`}`,
