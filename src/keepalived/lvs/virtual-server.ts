@@ -1,11 +1,6 @@
 import { keepalivedFindings } from '../findings.ts';
 import { readFirstNotifyScript } from '../instances/notify-scripts.ts';
-import {
-  type BoundDirective,
-  findLinesByKeyword,
-  getKeywordArgument,
-  getKeywordArguments,
-} from '../words/bound-directive.ts';
+import { type BoundDirective, getKeywordArgument, getKeywordArguments } from '../words/bound-directive.ts';
 import {
   type Family,
   formatIpv4,

@@ -60,7 +60,7 @@ function disableFencing({ options }: RuleContext, settingAt: Span | undefined): 
     help: 'add fencing devices to kp2pcm.yaml, especially if the service behind the VIPs has data on shared disks',
   });
   const off = buildFencingModeSetting('none', why, settingAt);
-  const soon = 'a starting node waits three seconds for the other nodes, about as long as Keepalived did';
+  const soon = 'a starting node waits 3 s for the others, about as long as Keepalived did';
   return {
     ...off,
     // dc-deadtime is shortened only without fencing. With fencing, a node that merely boots more slowly might
@@ -256,7 +256,7 @@ function chooseQuorumPolicy(context: RuleContext): Choice {
   const areTwo = cluster.nodes.length <= 2;
   if (areTwo && !isFencingEnabled(context)) {
     const why =
-      'two nodes without fencing: as with Keepalived, one node can run the VIPs alone, even at boot';
+      'one node of the pair can run the VIPs alone, as with Keepalived';
     return { policy: 'ignore', why, fidelity: 'equivalent' };
   }
   const why = areTwo
