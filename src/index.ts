@@ -73,6 +73,13 @@ export {
 export { assumedNodeName, isNodeName, nodeNameOfDirectory, nodeNameOfFile } from './node-name.ts';
 export { type AddressForm, addressFormsOf, profileOf, servicesOf } from './plan/contents.ts';
 export type * from './plan/plan.ts';
+// Earlier releases published the types of these functions under other names.
+export type {
+  buildDirectiveOutcome as fateInWords,
+  formatFileAndLine as lineOf,
+  needsWorkaround as isLoss,
+  toSourcePosition as placeOf,
+} from './plan/plan.ts';
 export { fateKinds, planFormat } from './plan/plan.ts';
 export { quoteText } from './shell/quote-text.ts';
 export { type Description, type Draft, describeNodes, initCompanion, translate } from './translate.ts';

@@ -1,16 +1,17 @@
-"""Applies the differences between two plans to the live configuration, and keeps the changes that were made by hand.
+"""Brings what a new plan changes into the configuration that runs, and keeps what people have changed there.
 
   merge-plans.py LIVE FIRST NEXT NEW EARLIER...
 
-An interrupted run leaves several EARLIER plans, and the one closest to LIVE is used. The result is written to NEXT.
-FIRST is the same, but has the resources that must start at the end of their group, because Pacemaker would restart
-all members that follow them. The program prints these lines:
-  say TEXT             a warning
-  had FILE             the earlier plan that was used
-  release ID...        resources that Pacemaker must forget without stopping them, because another resource, agent or
-                       systemd takes over, a stop would run notify scripts, or Pacemaker has not started them itself
-  units NAME...        the units that systemd takes over
-  group NAME ADDRESS   an existing VIP and its new group; VIPs that stay in their group come first
+After a run that was interrupted the cluster may have one plan or the other: it is the one that LIVE is most like. NEXT
+becomes LIVE with the difference to the new plan. FIRST is the same, with what has to start at the end of its group,
+since Pacemaker would start again what stands behind it. Prints
+
+  say TEXT
+  had FILE             the earlier plan
+  release ID...        Pacemaker must forget them, and not stop them: another resource, another agent or systemd takes
+                       over, or their stop would run notify scripts, or it does not know how they were started
+  units NAME...        those that systemd takes over
+  group NAME ADDRESS   an address that it has, and that runs: first those that it had before
 """
 import re
 import sys
@@ -18,8 +19,8 @@ import xml.etree.ElementTree as tree
 
 PARTS = "crm_config", "resources", "constraints", "fencing-topology", "alerts"
 REFERENCES = "rsc", "with-rsc", "first", "then", "reference"
-# These properties are not compared, because the cluster sets them itself or migrate.sh sets them temporarily.
-IGNORED = ("have-watchdog", "dc-version", "cluster-infrastructure", "cluster-name", "last-lrm-refresh",
+# What the cluster sets itself, and what migrate.sh sets for a while.
+PASSING = ("have-watchdog", "dc-version", "cluster-infrastructure", "cluster-name", "last-lrm-refresh",
            "maintenance-mode")
 
 
@@ -27,39 +28,39 @@ def say(element, text):
     print("say", element.get("id"), text)
 
 
-def vips_of(resource):
-    """Returns the VIPs of a resource."""
+def held(resource):
+    """The addresses that a resource has."""
     if resource.get("type") not in ("IPaddr2", "vip", "address", "addresses"):
         return set()
     values = [pair.get("value") for pair in resource.iter("nvpair") if pair.get("name") in ("ip", "addresses")]
     return {word.split("/")[0] for value in values for word in value.split()}
 
 
-def agents_of(configuration):
-    """Returns the agent of each group member. Pacemaker restarts a member whose agent changes."""
+def agents(configuration):
+    """The agent of each member of a group. With another one Pacemaker would stop the member and start it again."""
     return {(one.get("id"), one.get("provider"), one.get("type")) for one in configuration.findall(".//group/primitive")}
 
 
-def locate_vips(configuration):
-    """Maps each VIP to its group and its resource."""
+def homes(configuration):
+    """By address, its group and its resource."""
     return {address: (group.get("id"), one.get("id")) for group in configuration.iter("group") for one in group
-            for address in vips_of(one)}
+            for address in held(one)}
 
 
-def match_groups(old, new):
-    """Maps each old group name to the new group that has most of its VIPs."""
-    before, after = locate_vips(old), locate_vips(new)
+def renamed_groups(old, new):
+    """By its name before: a group is the one that had most of its addresses."""
+    before, after = homes(old), homes(new)
     pairs = [(before[address][0], after[address][0]) for address in before if address in after]
     names = {}
     for one, other in sorted(set(pairs), key=lambda pair: (-pairs.count(pair), pair[0] != pair[1], pair)):
         if one not in names and other not in names.values():
             names[one] = other
-    # A group that is removed must not be mistaken for a new group with the same name.
+    # One that goes must not be taken for another with its name.
     return {**{one: one + "-goes" for one, _ in before.values() if one not in names and one in names.values()}, **names}
 
 
-def rename_groups(configuration, names):
-    # The ID of a resource that holds several VIPs is a prefix followed by the group's name.
+def rename(configuration, names):
+    # A shared resource of addresses has the name behind it.
     pattern = re.compile("(ip-|vips-|)(%s)(-.*|)" % "|".join(sorted(map(re.escape, names), key=len, reverse=True)))
     for element in configuration.iter():
         for attribute in {"id", *REFERENCES}.intersection(element.keys()):
@@ -68,16 +69,16 @@ def rename_groups(configuration, names):
                 element.set(attribute, found.group(1) + names[found.group(2)] + found.group(3))
 
 
-def index_elements(configuration):
-    """Maps the identifying key of each element to its parent's key and the element."""
+def index(configuration):
+    """Each element by what it is recognised by, with that of its parent."""
     found = {None: (None, configuration)}
 
     def add(element, home):
         key = element.tag, element.get("id", home)
-        # pcs puts the score into a constraint's ID, so resource and node identify the constraint instead.
+        # pcs puts the score into the id.
         if element.tag == "rsc_location" and element.get("node") and not key[1].startswith(("cli-", "kp-")):
             key = element.get("rsc"), element.get("node")
-        if element.get("name") not in IGNORED:
+        if element.get("name") not in PASSING:
             found.setdefault(key, (home, element))
             for child in element:
                 add(child, key)
@@ -89,7 +90,7 @@ def index_elements(configuration):
 
 
 def merge(old, new, live):
-    was, wanted, now = map(index_elements, (old, new, live))
+    was, wanted, now = map(index, (old, new, live))
     for key, (home, element) in wanted.items():
         (former_home, former), (place, found) = was.get(key, (None, None)), now.get(key, (None, None))
         if found is None and former is None and home in now:
@@ -103,10 +104,10 @@ def merge(old, new, live):
                 now[place][1].remove(found)
                 now[home][1].append(found)
                 now[key] = home, found
-            merge_attributes(former, element, found)
-    planned = {address for address in locate_vips(new) if not address.startswith("fe80")}
+            change(former, element, found)
+    planned = {address for address in homes(new) if not address.startswith("fe80")}
     for key, (place, found) in list(now.items()):
-        if key not in wanted and key not in was and vips_of(found) and vips_of(found) <= planned:
+        if key not in wanted and key not in was and held(found) and held(found) <= planned:
             say(found, "is removed, because its VIP is now part of the plan.")
             now[place][1].remove(found)
             del now[key]
@@ -124,10 +125,10 @@ def merge(old, new, live):
         del now[key]
 
 
-def merge_attributes(old, new, running):
+def change(old, new, running):
     for name in sorted({*old.keys(), *new.keys()}):
         was, wanted, now = (one.get(name) for one in (old, new, running))
-        # The old order of the VIPs is kept, because a new order would restart the resource.
+        # A list of addresses in another order would start again.
         if new.get("name") in ("ip", "addresses") and sorted(was.split()) == sorted(wanted.split()):
             wanted = was
         is_secret = (wanted or "").startswith("@secret:")
@@ -141,11 +142,11 @@ def merge_attributes(old, new, running):
             running.set(name, wanted)
 
 
-def remove_dangling(parent, known, planned):
-    """Removes references to deleted resources, and the elements that become empty. The schema rejects both."""
+def tidy(parent, known, planned):
+    """The schema refuses what names a resource that is gone, and what that leaves empty."""
     for one in list(parent):
         before = len(one)
-        remove_dangling(one, known, planned)
+        tidy(one, known, planned)
         names = [one.get(name) for name in REFERENCES] + [one.get("id") if one.tag.endswith("_ref") else None]
         is_empty = before and not len(one) and one.tag != "acl_role"
         if is_empty or not known.issuperset(names):
@@ -154,24 +155,24 @@ def remove_dangling(parent, known, planned):
             parent.remove(one)
 
 
-def describe_members(configuration):
-    """Maps each group member to its group and parameters. A change of either restarts the member."""
+def members(configuration):
+    """With all that makes one start again if it changes."""
     return {one.get("id"): (group.get("id"), *map(tree.tostring, one.findall("instance_attributes")))
             for group in configuration.iter("group") for one in group.findall("primitive")}
 
 
 def sort_groups(configuration, order, last):
-    """Sorts the members of each group: first in the plan's order, then those added by hand, then those in `last`."""
+    """As the plan has them, then what somebody has added, and in the end those that are `last`."""
     for group in configuration.iter("group"):
         group[:] = sorted(group, key=lambda one: (
             one.tag != "primitive", one.get("id") in last, order.get(one.get("id"), len(order))))
 
 
-def flatten(configuration):
-    return {(home, *sorted(element.items())) for home, element in index_elements(configuration).values()}
+def elements(configuration):
+    return {(home, *sorted(element.items())) for home, element in index(configuration).values()}
 
 
-def group_ids_of(configuration):
+def groups(configuration):
     return {one.get("id") for one in configuration.iter("group")}
 
 
@@ -179,27 +180,26 @@ def main(live, first, following, *plans):
     cib = tree.parse(live)
     configuration, before = (one.getroot().find("configuration") for one in (cib, tree.parse(live)))
     new, *earlier = (tree.parse(file).getroot().find("configuration") for file in plans)
-    old = min(earlier, key=lambda plan: len(flatten(plan) ^ flatten(before)))
+    old = min(earlier, key=lambda plan: len(elements(plan) ^ elements(before)))
     print("had", plans[1 + earlier.index(old)])
-    names = match_groups(old, new)
+    names = renamed_groups(old, new)
     for one in old, configuration:
-        rename_groups(one, names)
-    taken = group_ids_of(configuration) & group_ids_of(new) - group_ids_of(old)
+        rename(one, names)
+    taken = groups(configuration) & groups(new) - groups(old)
     if taken:
         sys.exit("A group that was created by hand has the name of a VRRP instance: " + " ".join(taken))
-    former, planned = describe_members(configuration), locate_vips(old)
+    former, planned = members(configuration), homes(old)
     merge(old, new, configuration)
-    known = {None, *(one.get("id") for one in configuration.iter() if not one.tag.endswith("_ref"))}
-    remove_dangling(configuration, known, {one.get("id") for plan in (old, new) for one in plan.iter()})
+    tidy(configuration, {None, *(one.get("id") for one in configuration.iter() if not one.tag.endswith("_ref"))},
+         {one.get("id") for plan in (old, new) for one in plan.iter()})
 
-    was, now = locate_vips(before), locate_vips(configuration)
-    left = {one.get("id") for one in configuration.iter("primitive")}
+    was, now, left = homes(before), homes(configuration), {one.get("id") for one in configuration.iter("primitive")}
     others = {one for address, (_, one) in was.items() if now.get(address, (None, one))[1] != one}
-    others |= {one for one, _, _ in agents_of(before) - agents_of(configuration) if one in left}
+    others |= {one for one, _, _ in agents(before) - agents(configuration) if one in left}
     found = {one.get("id") for one in cib.iter("lrm_rsc_op")
              if (one.get("operation"), one.get("rc-code")) == ("monitor", "0")}
     released = [one for one in before.iter("primitive") if one.get("id") in others
-                or one.get("id") + "_last_0" in found and planned.keys() & vips_of(one)
+                or one.get("id") + "_last_0" in found and planned.keys() & held(one)
                 or one.get("id") not in left and (one.get("class") == "systemd" or one.get("type") == "notify")]
     units = {one.get("type") for one in released if one.get("class") == "systemd"}
     print("release", *(one.get("id") for one in released))
@@ -210,7 +210,7 @@ def main(live, first, following, *plans):
             print("group", group, address)
 
     order = {one.get("id"): place for place, one in enumerate(new.iter("primitive"))}
-    starting = [name for name, parts in describe_members(configuration).items() if former.get(name) != parts]
+    starting = [name for name, parts in members(configuration).items() if former.get(name) != parts]
     for file, last in (first, starting), (following, ()):
         sort_groups(configuration, order, last)
         cib.write(file)

@@ -1,6 +1,6 @@
-"""Runs the commands on standard input, each of which is preceded by its number of words. The argument is pcs's path.
+"""Runs the commands on standard input, each with the number of its words before it. The argument is the path of pcs.
 
-pcs spends most of its time starting up, so this program loads it once and forks for each command.
+pcs takes longer to start than to work: this process loads it once, and a copy of it does each command.
 """
 import contextlib
 import os

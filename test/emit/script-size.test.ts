@@ -54,6 +54,13 @@ it.each([
   expect(linesOf(text)).toBeLessThanOrEqual(4000);
 });
 
+// Shorten the scripts or the agents when this fails. Do not raise the limit: people have to review these lines.
+it('the whole migrate.sh of the sample pair, with the agent for its check, has at most 5,200 lines', () => {
+  const text = emitMigrate(planOf('start/haproxy-pair'));
+  expect(text).toContain('/usr/lib/ocf/resource.d/kp2pcm/track');
+  expect(linesOf(text)).toBeLessThanOrEqual(5200);
+});
+
 it('migrate.sh has each part once, although the scripts that it carries share many', () => {
   const headings = emitMigrate(planOf('start/haproxy-pair')).match(/^# === [^=]*(?= =)/gm) ?? [];
   expect(headings).toContain('# === rollback');
