@@ -16,7 +16,14 @@ export interface ProofSettings {
   readonly scripts: string;
   /** True to save the minutes that `check.sh --drill` takes. */
   readonly skipsDrill: boolean;
+  /**
+   * True to let no node die. Only such a run checks that the disk is free after the rollback, because the shared kernel
+   * keeps the file system of a dead node open.
+   */
+  readonly skipsDeath: boolean;
 }
+
+const deathEvent = 'the active node dies, is fenced and returns';
 
 /** Runs the whole proof and returns its failures. The list is empty if the proof succeeds. */
 export async function proveKernelNfs(settings: ProofSettings): Promise<string[]> {
@@ -31,7 +38,7 @@ export async function proveKernelNfs(settings: ProofSettings): Promise<string[]>
 
 async function runEvents(
   cluster: LiveCluster,
-  { servers, files, scripts, skipsDrill }: ProofSettings,
+  { servers, files, scripts, skipsDrill, skipsDeath }: ProofSettings,
 ): Promise<string[]> {
   // The client needs no cluster, and each daemon slows the kernel down.
   await cluster.run(clientNode, 'systemctl stop pacemaker corosync pcsd pcsd-ruby cron');
@@ -43,7 +50,7 @@ async function runEvents(
   for (const [version, count] of Object.entries(files))
     clients.push(await startClient(cluster, version, count));
   const events = listEvents(cluster, servers, scripts, clients).filter(
-    ([event]) => !(skipsDrill && event === 'check.sh --drill'),
+    ([event]) => !(skipsDrill && event === 'check.sh --drill') && !(skipsDeath && event === deathEvent),
   );
   const failures: string[] = [];
   for (const [index, [event, run]] of events.entries()) {
@@ -62,7 +69,9 @@ async function runEvents(
       failures.push(...(await client.finishEvent(event, (index + 1) / events.length, active)));
   }
   for (const client of clients) failures.push(...(await client.readBack()));
-  if (!(await canReleaseDisk(cluster))) failures.push('The disk stays in use after the rollback.');
+  if (!skipsDeath) say('Not checked: that the disk is free after the rollback. Use --skip-death for that.');
+  else if (await canReleaseDisk(cluster)) say('The disk is free after the rollback.');
+  else failures.push('The disk stays in use after the rollback.');
   const history = await mounts.stop();
   say(`The disk was mounted on: ${history.join(', ')}`);
   return history.some((nodes) => nodes.includes(' '))
@@ -134,7 +143,7 @@ function listEvents(
     ['migrate.sh', migrate],
     ['the restart that MIGRATION.md asks for', restart],
     ['a planned move', move],
-    ['the active node dies, is fenced and returns', kill],
+    [deathEvent, kill],
     ['check.sh --drill', () => runScript('check.sh --drill')],
     ['rollback.sh', () => runScript('rollback.sh')],
   ] as const;

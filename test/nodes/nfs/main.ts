@@ -1,5 +1,6 @@
-// npm run prove:nfs -- [--nodes 2|3] [--files N] [--files-v3 N] [--skip-drill]: migrates the example of docs/nfs.md in a user-mode kernel
-// while clients of NFS 4.2 and NFS 3 write files. A version with 0 files has no client. Run it as root.
+// npm run prove:nfs -- [--nodes 2|3] [--files N] [--files-v3 N] [--skip-drill] [--skip-death]: migrates
+// the example of docs/nfs.md in a user-mode kernel while clients of NFS 4.2 and NFS 3 write files.
+// A version with 0 files has no client. Run it as root.
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -32,12 +33,13 @@ async function main(): Promise<number> {
       files: { type: 'string', default: '100000' },
       'files-v3': { type: 'string', default: '10000' },
       'skip-drill': { type: 'boolean', default: false },
+      'skip-death': { type: 'boolean', default: false },
       scripts: { type: 'string' },
     },
   });
   const counts = [['4.2', values.files] as const, ['3', values['files-v3']] as const];
   if (!/^[23]$/.test(values.nodes) || counts.some(([, count]) => !/^\d{1,6}$/.test(count))) {
-    say('usage: npm run prove:nfs -- [--nodes 2|3] [--files N] [--files-v3 N] [--skip-drill]');
+    say('usage: npm run prove:nfs -- [--nodes 2|3] [--files N] [--files-v3 N] [--skip-drill] [--skip-death]');
     return 2;
   }
   const why = whyNoCluster();
@@ -55,6 +57,7 @@ async function main(): Promise<number> {
     files,
     scripts: values.scripts,
     skipsDrill: values['skip-drill'],
+    skipsDeath: values['skip-death'],
   });
   say(failures.length === 0 ? 'The proof has succeeded.' : `FAILED:\n${failures.join('\n')}`);
   return failures.length === 0 ? 0 : 1;
