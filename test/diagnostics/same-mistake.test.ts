@@ -17,7 +17,9 @@ it('what is wrong in the same way in many places is one message with all places'
   const text = shown(lb1);
   expect(text.match(/unknown keyword 'colour'/g)).toHaveLength(1);
   const [, second, ...others] = places.map((line) => `lb1.conf:${line}`);
-  expect(text).toContain(`note: the same applies to ${[second, ...others.slice(0, 9)].join(', ')} and 2 more\n`);
+  expect(text).toContain(
+    `note: the same applies to ${[second, ...others.slice(0, 9)].join(', ')} and 2 more\n`,
+  );
 });
 
 it('one typo in many places is one message', () => {

@@ -255,8 +255,7 @@ function chooseQuorumPolicy(context: RuleContext): Choice {
   }
   const areTwo = cluster.nodes.length <= 2;
   if (areTwo && !isFencingEnabled(context)) {
-    const why =
-      'one node of the pair can run the VIPs alone, as with Keepalived';
+    const why = 'one node of the pair can run the VIPs alone, as with Keepalived';
     return { policy: 'ignore', why, fidelity: 'equivalent' };
   }
   const why = areTwo
