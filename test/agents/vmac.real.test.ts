@@ -306,10 +306,10 @@ describe.skipIf(!hasAddresses)('the cutover of a virtual MAC address', () => {
 function leavingFunctions(folder: string): string {
   const { plan } = translateTwo(configurationOf('use_vmac', oneAddress));
   const names = [
-    'move_vips_off_vmac_interfaces',
+    'move_vips_to_base_interface',
     'set_arp_ignore',
     'restore_arp_ignore',
-    'list_placeholders',
+    'list_temporary_vips_on_lo',
     'remove_address',
     'delete_unused_interfaces',
   ];

@@ -47,7 +47,7 @@ describe('a cutover that was interrupted', () => {
     world.lay('maintenance-mode', 'true\n');
     world.lay('work/cutover-begun', '');
     const { output } = world.run('migrate.sh', ['--step', 'cutover', '--yes', '--no-rollback']);
-    expect(output).toContain('node_adopt_notify_state');
+    expect(output).toContain('node_record_current_vrrp_states');
     expect(output).not.toContain('SIGKILL');
   });
 

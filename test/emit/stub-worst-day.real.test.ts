@@ -219,7 +219,7 @@ describe('the notes of the nodes', () => {
     const { output } = world.call(
       'migrate.sh',
       `eval "there_$(declare -f node_list_state_file_copies)"
-node_list_state_file_copies() { there_node_describe_state "$STUB_WORLD/$STUB_NODE/cluster"; }
+node_list_state_file_copies() { there_node_list_state_file_copies "$STUB_WORLD/$STUB_NODE/cluster"; }
 this_node=lb1 reachable_nodes=(lb1 lb2)
 find_newest_state_files
 echo "\${newest[node]} \${newest[plan]}"`,
