@@ -16,10 +16,7 @@ export interface ProofSettings {
   readonly scripts: string;
   /** True to save the minutes that `check.sh --drill` takes. */
   readonly skipsDrill: boolean;
-  /**
-   * True to let no node die. Only such a run checks that the disk is free after the rollback, because the shared kernel
-   * keeps the file system of a dead node open.
-   */
+  /** True to let no node die. That rules out a dead node as the reason why the disk stays in use. */
   readonly skipsDeath: boolean;
 }
 
@@ -69,9 +66,7 @@ async function runEvents(
       failures.push(...(await client.finishEvent(event, (index + 1) / events.length, active)));
   }
   for (const client of clients) failures.push(...(await client.readBack()));
-  if (!skipsDeath) say('Not checked: that the disk is free after the rollback. Use --skip-death for that.');
-  else if (await canReleaseDisk(cluster)) say('The disk is free after the rollback.');
-  else failures.push('The disk stays in use after the rollback.');
+  if (!(await canReleaseDisk(cluster))) failures.push('The disk stays in use after the rollback.');
   const history = await mounts.stop();
   say(`The disk was mounted on: ${history.join(', ')}`);
   return history.some((nodes) => nodes.includes(' '))
