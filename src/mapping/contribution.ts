@@ -298,6 +298,10 @@ export function listFilesForAgent(agent: string): PlanFile[] {
   return name ? collectAgentFiles(name as AgentName) : [];
 }
 
+/**
+ * Formats a monitor interval. Fractions of a millisecond are rounded up, because Pacemaker treats an interval of 0 as a
+ * probe.
+ */
 export function formatInterval(milliseconds: number): string {
-  return milliseconds % 1000 === 0 ? `${milliseconds / 1000}s` : `${milliseconds}ms`;
+  return milliseconds % 1000 === 0 ? `${milliseconds / 1000}s` : `${Math.ceil(milliseconds)}ms`;
 }

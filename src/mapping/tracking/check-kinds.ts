@@ -15,6 +15,7 @@ import {
   assignOutcome,
   type Contribution,
   describeOriginOfPlanElement,
+  formatInterval,
   retriedAfterFailure,
 } from '../contribution.ts';
 import { getDefaultWorkaroundForKeyword } from '../default-outcomes/index.ts';
@@ -53,14 +54,6 @@ const describeDefaultWeight = (block: string) =>
  * notified it of each change.
  */
 const pollInterval = '1s';
-
-/**
- * Formats a monitor interval. Fractions of a millisecond are rounded up, because Pacemaker treats an interval of 0 as a
- * probe.
- */
-function formatInterval(intervalMs: number): string {
-  return intervalMs % 1000 === 0 ? `${intervalMs / 1000}s` : `${Math.ceil(intervalMs)}ms`;
-}
 
 const scripts: CheckKind<VrrpScript & { readonly umask?: string | undefined }> = {
   rule: 'track-script',
