@@ -5,7 +5,10 @@ import { quoteText } from '../src/shell/quote-text.ts';
 
 const folder = import.meta.dirname;
 
-/** A run ends with the commands that repeat what failed, and with what it did not test. */
+/**
+ * Vitest's global setup. At the end of the test run, it prints a command to rerun each failed test, and a message about
+ * tests that did not run.
+ */
 export default function tellAtTheEnd({ vitest }: TestProject): () => void {
   return () => {
     const lines = [...repeatingCommands(vitest), ...whatIsLeftOut(vitest)];
@@ -38,7 +41,7 @@ function whatIsLeftOut(vitest: Vitest): string[] {
   return missing.length > 0 ? [`Tests were skipped.${lacking}`] : [];
 }
 
-/** The programs and files of programs.txt that this machine does not have. */
+/** Returns the programs and files that are listed in test/programs.txt but are not installed on this machine. */
 function missingPrograms(): string[] {
   const lines = readFileSync(join(folder, 'programs.txt'), 'utf8').split('\n');
   const names = lines.flatMap((line) => (/^[^#\s]/.test(line) ? [line.replace(/ .*/, '')] : []));

@@ -4,21 +4,27 @@ import { createDiskFileTree } from '../src/cli/disk-file-tree.ts';
 import type { TranslateInput } from '../src/translation.ts';
 
 /**
- * Configurations that are not part of the project, to run its laws over: the folder that the environment variable
- * KP2PCM_CORPUS names, with `single/*.conf` (a node each), `clusters/NAME/*.conf` (the nodes of a cluster),
- * `multi/NAME/keepalived.conf` (with files that it includes) and, if there, `manifest.json` with what Keepalived says.
+ * A test case from the corpus, an optional collection of Keepalived configurations outside this repository.
+ * The environment variable KP2PCM_CORPUS names the corpus directory, which contains:
+ * - `single/*.conf`: independent files, each for one node.
+ * - `clusters/NAME/*.conf`: one file for each node of a cluster.
+ * - `multi/NAME/keepalived.conf`: a configuration with its included files.
+ * - `manifest.json` (optional): the real Keepalived's verdict on each file.
  */
 export interface CorpusCase {
-  /** Path of the file or the cluster's folder below the corpus; `@a,b` behind it if it is read for named nodes. */
+  /**
+   * The path of the file or cluster directory, relative to the corpus. If one file is read for two nodes (using its
+   * `@id` lines), the node names are appended, as in `single/x.conf @lb1,lb2`.
+   */
   readonly name: string;
-  /** Paths of the files below the corpus. */
+  /** The paths of the configuration files, relative to the corpus directory. */
   readonly files: readonly string[];
   readonly input: TranslateInput;
 }
 
 export const corpusFolder = process.env['KP2PCM_CORPUS'];
 
-/** Every case of the corpus; none without one. */
+/** All test cases in the directory that KP2PCM_CORPUS names. The list is empty if that variable is not set. */
 export const corpusCases: readonly CorpusCase[] = corpusFolder === undefined ? [] : casesIn(corpusFolder);
 
 function casesIn(root: string): CorpusCase[] {
@@ -58,7 +64,10 @@ function loneCase(root: string, path: string): CorpusCase {
   };
 }
 
-/** A file with `@id` lines once more, read for the first two nodes that it names. */
+/**
+ * Returns a two-node test case for a file that has conditional `@id` lines, using the first two IDs as node names.
+ * Returns an empty list if the file has fewer than two IDs.
+ */
 function conditionalCase(root: string, path: string): CorpusCase[] {
   const text = readFileSync(join(root, path), 'latin1');
   const ids = [...new Set([...text.matchAll(/^[ \t]*@\^?([A-Za-z0-9][\w.-]*)/gm)].map(([, id]) => id ?? ''))];

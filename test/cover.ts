@@ -1,15 +1,19 @@
-/** Something that shows kinds of what it is made of. */
+/** A test input that may be selected for a slow test. `kinds` names the features that the input exercises. */
 interface Candidate {
   readonly kinds: ReadonlySet<string>;
-  /** What it costs to try it. */
+  /** The size of the input, as an estimate of how long it takes to test. */
   readonly length: number;
 }
 
-/** Few and short ones that together have every kind of all, but for the known: always the one that adds most for its length. */
+/**
+ * Selects a few short test inputs that together exercise every feature that any of the candidates exercises. Features
+ * listed in `alreadyCovered` are ignored.
+ */
 export function cover<T extends Candidate>(candidates: readonly T[], known: readonly string[] = []): T[] {
   const left = new Set(candidates.flatMap(({ kinds }) => [...kinds]));
   for (const kind of known) left.delete(kind);
   const chosen: T[] = [];
+  // Greedily select the input that covers the most remaining features per unit of length.
   while (left.size > 0) {
     const gain = ({ kinds, length }: T) => [...kinds].filter((kind) => left.has(kind)).length / length;
     const best = candidates
@@ -18,7 +22,7 @@ export function cover<T extends Candidate>(candidates: readonly T[], known: read
     for (const kind of best[0].kinds) left.delete(kind);
     chosen.push(best[0]);
   }
-  // What later ones have too, an early one need not show.
+  // Drop each selected input whose features are all covered by the other selected inputs.
   return chosen.reduce((kept, candidate) => {
     const others = new Set([
       ...known,

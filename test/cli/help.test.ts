@@ -6,7 +6,7 @@ const { write, kp2pcm } = useWorkplace();
 
 type CommandName = (typeof commandNames)[number];
 
-/** Returns the description of each option in the printed help, by its flags. */
+/** Runs `--help` for a command. Returns a map from the flags of each option to the option's description. */
 async function readHelp(command: CommandName): Promise<Map<string, string>> {
   const { stdout } = await kp2pcm(command === 'translate' ? ['--help'] : [command, '--help']);
   const rows = stdout.replace(/\n {3,}/g, ' ').matchAll(/^ {2}(-.*?) {2,}(.*)$/gm);

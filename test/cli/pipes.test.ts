@@ -4,7 +4,10 @@ import { configuration, useWorkplace } from './cli-run.ts';
 
 const { write, path, kp2pcm } = useWorkplace();
 
-/** Runs kp2pcm with a text in `pipe`. As with <(…), whoever opens that again finds it empty. */
+/**
+ * Runs kp2pcm with a named pipe called `pipe` in its working directory. The first read of the pipe returns `text`.
+ * Later reads return nothing, as with the shell's process substitution `<(…)`.
+ */
 function withPipe(text: string, argv: readonly string[]) {
   write({ text });
   execFileSync('mkfifo', [path('pipe')]);

@@ -10,7 +10,10 @@ const read = (name: string): string => readFileSync(path(name), 'utf8');
 const edit = (name: string, from: string | RegExp, to: string): void =>
   write({ [name]: read(name).replace(from, to) });
 
-/** Writes a pair and its output directory, from the directory of the cluster. All pairs have the same file names. */
+/**
+ * Writes the configurations of two nodes (a.conf and b.conf) into `directory`. Then runs kp2pcm in that directory to
+ * generate the output directory `out`.
+ */
 async function addCluster(directory: string, cluster: number, ...options: string[]): Promise<void> {
   write({
     [`${directory}/a.conf`]: pairConfiguration({ cluster, priority: 150 }),
@@ -158,7 +161,8 @@ describe('the .gitattributes of an output directory', () => {
 
 test('after an upgrade that changes the plan, --check does not blame the configuration', async () => {
   await addCluster('.', 1);
-  // As in a directory of 0.2.0: no checksum of the script code, and a plan that this build no longer makes.
+  // Imitate an output directory of kp2pcm 0.2.0. Its plan differs from the plan that the current version generates, and
+  // its kp2pcm.sha256 has no checksum of the script code.
   edit('out/plan.json', /"timeout": "\d+s"/, '"timeout": "77s"');
   write({ 'out/kp2pcm.sha256': '# kp2pcm 0.2.0 ["--fencing=none","a.conf","b.conf"]\n' });
   const { exitCode, stderr } = await kp2pcm(['--check', '-o', 'out']);

@@ -13,7 +13,10 @@ const check = (command = '/bin/true') => `vrrp_script chk {\nscript "${command}"
 const weighted = check().replace('}', 'weight -60\n}');
 const tracked = 'track_script {\nchk\n}';
 
-/** What differs, the two files, the code, and the text at the place and at the first note. */
+/**
+ * Test cases in which the configurations of two nodes disagree. Each row has a title, the two configurations, the
+ * expected diagnostic code, and the two pieces of text that the diagnostic and its first note must point to.
+ */
 const rows: readonly (readonly [string, string, string, string, string, string])[] = [
   [
     'identifiers',
@@ -147,7 +150,10 @@ const rows: readonly (readonly [string, string, string, string, string, string])
   ],
 ];
 
-/** What is said of equal or crossed priorities, by what the daemons did (2.2.7, two on one wire). */
+/**
+ * The expected messages describe what two real Keepalived 2.2.7 daemons on one network did. The cases have either equal
+ * priorities, or `state MASTER` on the node with the lower priority.
+ */
 it.each([
   ['KP205', usual(), usual(), 'The VIPs stay on the active node, both with Keepalived and with Pacemaker'],
   [

@@ -10,7 +10,10 @@ import { vrrpInstance } from '../vrrp-instance.ts';
 const judge = ownJudge();
 const peers = 'unicast_peer {\n198.18.0.2\n}';
 
-/** The lines of both nodes, which differ only in priority. The stage has 198.18.0.1. */
+/**
+ * Test cases: a title, and lines that go into the vrrp_instance of both nodes. Each case sets a source address that the
+ * node does not have, because Keepalived's sandbox has the address 198.18.0.1.
+ */
 const rows: readonly (readonly [string, string])[] = [
   ['an address that the other node has', `unicast_src_ip 198.18.0.9\n${peers}`],
   ['a virtual address', `unicast_src_ip 192.0.2.1\n${peers}`],

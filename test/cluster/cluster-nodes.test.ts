@@ -8,7 +8,10 @@ interface Sending {
   readonly keyword?: string;
 }
 
-/** An instance that sends from an address to its peers; without peers by multicast. */
+/**
+ * Returns a vrrp_instance that sends adverts from `source` to the unicast `peers`. If there are no peers, the instance
+ * uses multicast.
+ */
 function sending(source: string, peers: readonly string[], { id = 1, priority, keyword }: Sending = {}) {
   const from = source === '' ? [] : [`${keyword ?? 'unicast_src_ip'} ${source}`];
   const to = peers.length > 0 ? ['unicast_peer {', ...peers, '}'] : [];
@@ -20,13 +23,16 @@ const [one, two, three] = ['10.0.0.1', '10.0.0.2', '10.0.0.3'];
 const low = { priority: 90 };
 const mcast = { keyword: 'mcast_src_ip' };
 
-/** What is said of addresses, and nothing of links or missing peers that follows from it. */
+/**
+ * Translates the configurations and returns only the diagnostics about source addresses and unicast peers. These
+ * include KP210 and KP365, which a wrong address could cause as a side effect.
+ */
 function said(texts: Readonly<Record<string, string>>, keepalived?: '2.0.20') {
   const { diagnostics } = translateNodes(texts, keepalived ? { keepalived } : {});
   return diagnostics.filter(({ code }) => /^KP(?:210|215|22\d|365)$/.test(code));
 }
 
-/** The files, and the summaries of all messages about them. */
+/** Test cases by title. Each has the configurations of the nodes and the summaries of the expected diagnostics. */
 const rows: Readonly<Record<string, readonly [Readonly<Record<string, string>>, readonly string[]]>> = {
   'the same source on both nodes': [
     { lb1: sending(one, [two]), lb2: sending(one, [two], low) },
@@ -86,7 +92,7 @@ const rows: Readonly<Record<string, readonly [Readonly<Record<string, string>>, 
 
 describe('of the addresses of adverts', () => {
   it.each(Object.entries(rows))('one message for an instance: %s', (_, [texts, summaries]) => {
-    // Links that cross are another matter.
+    // Ignore KP365, because this test is about the addresses of adverts and not about the choice of Corosync links.
     const found = said(texts).filter(({ code }) => code !== 'KP365');
     expect(found.map(({ summary }) => summary)).toEqual(summaries);
   });
@@ -100,7 +106,8 @@ describe('of the addresses of adverts', () => {
         help: expect.stringMatching(/own address; .* remove VI_1 from its file/),
       }),
     ]);
-    // Up to 2.0 the socket is not bound to the address.
+    // Expect a different warning for Keepalived 2.0 and older. These releases do not bind their socket to the source
+    // address, so a node that lacks the address can still become MASTER.
     expect(said(texts, '2.0.20')[0]?.detail).toContain('several nodes can be master');
   });
 

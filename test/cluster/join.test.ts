@@ -23,7 +23,7 @@ function joinTexts(texts: Record<string, string>, named = true) {
   return { cluster: value, groups, codes: diagnostics.map(({ code }) => code), diagnostics };
 }
 
-/** A node's instance, the addresses as usual without a length. */
+/** Returns the text of a vrrp_instance with the defaults for these tests. Its default VIP has no prefix length. */
 const instance = (told: InstanceText = {}) =>
   vrrpInstance({ id: 51, name: 'VI_1', priority: 100, addresses: ['10.0.0.5'], ...told });
 

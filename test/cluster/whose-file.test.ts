@@ -16,7 +16,10 @@ function node({ routerId, priority = 100, rest = '' }: NodeText): string {
   return vrrpInstance({ before, priority, lines: rest });
 }
 
-/** What is said besides that there is no fencing; `nodes` is the path of each node's file. */
+/**
+ * Translates the files and returns the code and summary of each diagnostic, except for KP303 (no fencing). `nodes` maps
+ * each node name to the path of its configuration file.
+ */
 function said(nodes: Readonly<Record<string, string>>, files: Readonly<Record<string, string>>) {
   const inputs = Object.entries(nodes).map(([name, path]) => ({ name, path, named: true }));
   const { diagnostics } = translateGiven({ nodes: inputs, files: memoryTree(files), options: {} });

@@ -9,7 +9,10 @@ export const scripts =
 export const formatTrackScript = (...entries: readonly string[]) =>
   `track_script {\n${entries.join('\n')}\n}`;
 
-/** Returns a configuration with two instances that track both checks. Each instance prefers a different node. */
+/**
+ * Returns a keepalived.conf with two VRRP instances that have the given priorities. Both instances track the scripts
+ * that check haproxy and nginx.
+ */
 export const buildTwoInstanceConfiguration = ([first, second]: readonly [number, number], more = '') =>
   scripts +
   vrrpInstance({ id: 1, priority: first, lines: [formatTrackScript('ha', 'ng'), more] }) +

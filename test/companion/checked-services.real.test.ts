@@ -46,7 +46,7 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a service in 
   );
 
   it.each([
-    // What can run nowhere the addresses do without.
+    // With weight 0, expect a difference when nginx fails on both nodes: Pacemaker then runs the VIPs without nginx.
     [0, 'without their service'],
     [-20, 'Keepalived keeps the VIPs on lb1, Pacemaker moves the VIPs to lb2'],
   ])(

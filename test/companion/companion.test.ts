@@ -8,7 +8,7 @@ import { fullCompanion } from './full-companion.ts';
 const read = (text: string) => readCompanion(text, 'kp2pcm.yaml');
 const said = (text: string) => read(text).diagnostics.map(({ code, summary }) => `${code} ${summary}`);
 
-/** A device with one more line. */
+/** Returns a kp2pcm.yaml with one IPMI fencing device. `line` is added to the settings of the device. */
 const device = (line: string) =>
   `fencing:\n  devices:\n    d:\n      kind: ipmi\n      nodes: lb1\n      ${line}\n`;
 

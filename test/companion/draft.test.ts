@@ -5,7 +5,7 @@ import { translatedCases, translationInput } from '../fixtures.ts';
 
 const cases = translatedCases.filter(({ name }) => !name.startsWith('companion/'));
 
-/** The same text with every proposal taken up. */
+/** Accepts every suggestion in the kp2pcm.yaml from `kp2pcm init`, by removing the leading "# " from each line. */
 const takenUp = (text: string) => text.replace(/^# /gm, '');
 
 describe('kp2pcm init', () => {

@@ -1,4 +1,4 @@
-/** The text of a kp2pcm.yaml that uses every key. */
+/** The content of a kp2pcm.yaml that uses every supported key, as a JavaScript object. */
 export const fullCompanion = {
   cluster: { name: 'web', token: '1500ms', quorum: 'stop' },
   nodes: {

@@ -10,7 +10,10 @@ import { codesOf, memoryTree } from '../memory-tree.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
 import { companionOf } from './companion-of.ts';
 
-/** A pair with these lines in its instance. The copy of each node has these files. */
+/**
+ * Returns the translation input for two identical nodes. `lines` are added to their vrrp_instance. `files` are
+ * additional files on each node, such as /etc/exports.
+ */
 function pairWith(lines: readonly string[], files: Readonly<Record<string, string>> = {}): TranslateInput {
   const check = 'vrrp_script chk {\nscript "systemctl is-active nfs-server"\ninterval 2\n}\n';
   const own = { ...files, '/etc/keepalived/keepalived.conf': check + vrrpInstance({ id: 50, lines }) };

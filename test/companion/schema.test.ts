@@ -7,7 +7,8 @@ import { fieldsOf, noteFields } from '../docs/schema-fields.ts';
 import { fullCompanion } from './full-companion.ts';
 
 const schema = companionSchema();
-// A schema of JSON Schema may forbid a key with `false`, which says nothing of a type.
+// Turn off Ajv's strictTypes and strictRequired checks. They would reject valid parts of the schema, such as a rule
+// that forbids a key with `false` and declares no type.
 const validate = new Ajv2020({
   allErrors: true,
   strict: true,
@@ -19,7 +20,10 @@ const isRead = (text: string) => readCompanion(text, 'kp2pcm.yaml').value !== un
 
 type Json = string | number | boolean | null | readonly Json[] | { readonly [key: string]: Json };
 
-/** Values that some place takes and most do not. */
+/**
+ * Values to insert at random positions in kp2pcm.yaml. They are a mix, so that some changed files are valid and most
+ * are not.
+ */
 const odd: readonly Json[] = [
   ...[
     '',
@@ -59,7 +63,7 @@ function keysOf(value: Json): string[] {
 }
 
 interface Change {
-  /** Of the places in the document, counted in their order. */
+  /** The index of the key or list item to change. All keys and list items are counted in document order. */
   readonly place: number;
   readonly how: 'replace' | 'remove' | 'rename' | 'add';
   readonly key: string;
@@ -100,7 +104,7 @@ function changed(document: Json, { place, how, key, value }: Change): Json {
           : [[name, value]];
       },
     );
-    // fromEntries defines `__proto__` as a key like any other.
+    // Use Object.fromEntries, because it treats `__proto__` as an ordinary key.
     return Object.fromEntries(entries);
   };
   return visit(document);
@@ -139,7 +143,7 @@ describe('the schema of kp2pcm.yaml', () => {
       }),
       { numRuns: 250 },
     );
-    // Neither answer may be the only one.
+    // Make sure that the random changes produced both valid and invalid documents, or the test would prove little.
     expect(Math.min(taken, refused)).toBeGreaterThan(20);
   });
 });

@@ -6,7 +6,10 @@ import { codesOf, memoryTree } from '../memory-tree.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
 import { companionOf } from './companion-of.ts';
 
-/** A pair whose only check runs a script file. The copies of the nodes contain the file if `content` is given. */
+/**
+ * Returns the translation input for two nodes whose only track script runs `file`. If `content` is given, the input
+ * also contains that script file for each node.
+ */
 function pairWith(file: string, content?: string, options: TranslateOptions = {}): TranslateInput {
   const text = `vrrp_script chk {\nscript ${file}\n}\n${vrrpInstance({ id: 50, lines: 'track_script {\nchk\n}' })}`;
   const names = ['lb1', 'lb2'];

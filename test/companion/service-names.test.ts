@@ -4,7 +4,10 @@ import { vrrpInstance } from '../vrrp-instance.ts';
 import { formatTrackScript } from './checked-pair.ts';
 import { companionOf } from './companion-of.ts';
 
-/** The codes about services and checks, and whether the check still counts for VI_1. */
+/**
+ * Translates two nodes that track `script`, with the given `services` in kp2pcm.yaml. Returns the diagnostic codes
+ * about services and checks, and whether the script still affects where VI_1 runs.
+ */
 function translated(script: string, services: string) {
   const node = (first: number, second: number) =>
     `vrrp_script chk {\nscript "${script}"\n}\n${vrrpInstance({ id: 1, priority: first, lines: formatTrackScript('chk') })}${vrrpInstance({ id: 2, priority: second, lines: formatTrackScript('chk') })}`;
@@ -16,7 +19,8 @@ function translated(script: string, services: string) {
   return { codes, counts: made.plan.constraints.some(({ id }) => id === 'VI_1-check-chk') };
 }
 
-// Each runs where the addresses are and nowhere else: a check that counts would keep them from every other node.
+// Each of these services runs only on the node that holds the VIP, so its track script fails on all other nodes. kp2pcm
+// must therefore stop using the script, or the VIP could never fail over.
 it.each([
   ['killall -0 httpd', 'agent: "ocf:heartbeat:apache"'],
   ['pidof postgres', 'agent: "ocf:heartbeat:pgsql"'],

@@ -7,33 +7,37 @@ import { endOfDump } from './old-dumps.ts';
 import type { Reading } from './reading.ts';
 import type { DaemonRun, Stage } from './stage.ts';
 
-/** `accepted`: it runs. `refused`: it exits. The others are faults of Keepalived itself. */
+/**
+ * How Keepalived reacts to a configuration. It either runs (`accepted`) or exits with an error (`refused`). `crashes`
+ * and `never ends` are caused by bugs in Keepalived.
+ */
 export type Verdict = 'accepted' | 'refused' | 'crashes' | 'never ends';
 
 export interface Question {
   readonly file: string;
   readonly configId: string;
   readonly named: NamedThings;
-  /** The file must have its place there. */
+  /** The sandbox in which Keepalived runs. The configuration file must already have been copied into it. */
   readonly stage: Stage;
-  /** Whether to ask for virtual servers too. */
+  /** True if the file has LVS configuration, so that Keepalived's checker process must be run too. */
   readonly hasServers: boolean;
 }
 
 /**
- * Asks Keepalived what it makes of a file: first its own test of the whole file, then a run of its VRRP part, then one of
- * its checkers.
+ * Runs the real Keepalived on a configuration file. Returns whether Keepalived accepts the file, and the values that it
+ * parsed. The steps are `--config-test`, a dump of the VRRP process, and a dump of the LVS checker process.
  */
 export async function askDaemon(question: Question): Promise<{ verdict: Verdict; reading?: Reading }> {
   const { file, configId, named, stage, hasServers } = question;
   const { release } = stage.judge;
   const words = isReleaseAtLeast(release, '1.3.0') ? ['--config-id', configId] : [];
   const interfaces = [...named.interfaces];
-  // Each round adds what Keepalived missed; a name that cannot be made is missed forever.
+  // Run `--config-test`, create the interfaces that it reports as missing, and try again. Stop after three rounds,
+  // because some interfaces can never be created.
   const canTest = isReleaseAtLeast(release, '2.0.4');
   for (let round = 0; canTest && round < 3; round++) {
     const test = await stage.run(file, ['--config-test', ...words]);
-    // 2.2.7 has a test that hangs where Keepalived itself does not.
+    // Skip the configuration test after a timeout. In 2.2.7 it can hang on a file with which the daemon runs normally.
     if (test.timedOut) break;
     if (hasCrashed(test)) return { verdict: 'crashes' };
     const missing = missingInterfaces(test.output).filter((name) => !interfaces.includes(name));
@@ -42,7 +46,7 @@ export async function askDaemon(question: Question): Promise<{ verdict: Verdict;
       stage.setInterfaces(interfaces);
       continue;
     }
-    // Before 2.2 a word that the parent process does not know has the status of a refusal.
+    // Trust the exit status only from Keepalived 2.2 on. Older releases also report failure for a mere unknown keyword.
     if (isReleaseAtLeast(release, '2.2.0') && isRefusal(test)) return { verdict: 'refused' };
     break;
   }
@@ -50,14 +54,16 @@ export async function askDaemon(question: Question): Promise<{ verdict: Verdict;
   const log = ['--dont-fork', '--log-console', '--log-detail', '--dump-conf', ...words];
   const isEnough = (output: string) => hasSaidEnough(output, release);
   const run = await stage.run(file, ['--vrrp', ...noBfd, ...log], isEnough, dumpMs);
-  // Up to 2.0 the parent runs on when its VRRP process has refused to.
+  // Up to Keepalived 2.0, the parent process keeps running after its VRRP process has rejected the configuration. For
+  // these releases, a timeout therefore means that the file was refused.
   const waits = !isReleaseAtLeast(release, '2.1.0');
-  // Interfaces are the last of a dump; with very many the time is over before they are all there.
+  // Treat a dump that has reached the list of interfaces as complete. That list comes last, and with very many
+  // interfaces the time limit expires before it ends.
   if (!isEnough(run.output) && !hasReachedInterfaces(run.output))
     return { verdict: run.timedOut && !waits ? 'never ends' : 'refused' };
   const sessions = named.hasBfd && isReleaseAtLeast(release, '2.2.0') ? await askForSessions(question) : '';
   const reading = new Map(daemonReading(run.output, sessions, named.users, release));
-  // The names of other releases' dumps are others.
+  // Read the virtual servers only from Keepalived 2.2 on, because older releases use other field names in the dump.
   if (hasServers && isReleaseAtLeast(release, '2.2.0')) {
     const options = ['--check', ...noBfd, ...log];
     const { output, timedOut } = await stage.run(file, options, hasCheckersSaidEnough, dumpMs);
@@ -68,21 +74,32 @@ export async function askDaemon(question: Question): Promise<{ verdict: Verdict;
   return { verdict: 'accepted', reading };
 }
 
-/** The BFD process is another one, whose dump would run into that of the VRRP process. */
+/**
+ * Runs Keepalived to get the configuration dump of its BFD process. This needs a separate run, because the dumps of the
+ * BFD and VRRP processes would be mixed up in one log.
+ */
 async function askForSessions({ file, configId, stage }: Question): Promise<string> {
   const options = ['--check', '--dont-fork', '--log-console', '--log-detail', '--dump-conf'];
   const words = [...options, '--config-id', configId];
-  // A process without a session says nothing after its dump, and its time runs out.
+  // If no BFD session is configured, nothing marks the end of the dump. The run then ends at its time limit.
   return (await stage.run(file, words, hasSaidSessions)).output;
 }
 
-/** Tens of thousands of servers would take minutes. */
+/**
+ * The time limit for a configuration dump. Without it, a dump of tens of thousands of LVS servers would take minutes.
+ */
 const dumpMs = 15_000;
 
-/** A reading without this key has nothing about servers. */
+/**
+ * The key that records whether Keepalived's LVS checker process ran. If the key is missing from the parsed values, they
+ * contain no data about virtual servers.
+ */
 export const checkerProcess = 'checker process';
 
-/** Of the process of checkers alone: it is started again, and crashes again. */
+/**
+ * The log message for a crash of Keepalived's LVS checker process. The exit status does not show such a crash, because
+ * the parent process keeps running and restarts the checker.
+ */
 const crash = 'exited due to segmentation fault';
 
 export function hasCheckersSaidEnough(output: string): boolean {
@@ -91,7 +108,10 @@ export function hasCheckersSaidEnough(output: string): boolean {
   );
 }
 
-/** Without anything for VRRP in the file Keepalived starts no process for it, and there is no dump to wait for. */
+/**
+ * True if Keepalived has logged its complete VRRP dump. Also true if Keepalived reports that it has nothing to run,
+ * because no dump will follow in that case.
+ */
 function hasSaidEnough(output: string, release: Release): boolean {
   const isEnd = isReleaseAtLeast(release, '2.2.0') ? isWhole(output) : endOfDump.test(output);
   return isEnd || output.includes('keepalived has no configuration to run');
@@ -101,11 +121,14 @@ function hasCrashed({ status, signal }: DaemonRun): boolean {
   return signal === 'SIGSEGV' || status === 128 + 11;
 }
 
-/** Statuses of the configuration test: 0 clean, 5 and 6 complaints with which Keepalived runs. */
+/**
+ * True if the exit status of `keepalived --config-test` means that the file is rejected. Status 0 means no problems.
+ * Statuses 5 and 6 mean problems that do not prevent Keepalived from running.
+ */
 function isRefusal({ status }: DaemonRun): boolean {
   if (status === undefined || status === stageFailed) throw new Error('the stage could not be set');
   return ![0, 5, 6].includes(status);
 }
 
-/** stage.sh ends with it. */
+/** The exit status of stage.sh when it cannot set up the sandbox for Keepalived. */
 const stageFailed = 99;

@@ -1,5 +1,6 @@
-// npm run compare:checker-file -- DIRECTORY…: sets what the real daemon's checkers read of every configuration there next to
-// what they read of the file that kp2pcm leaves of it.
+// Usage: npm run compare:checker-file -- DIRECTORY…
+// For each keepalived.conf in the directories, kp2pcm generates a reduced file with only the LVS part. This script
+// checks that the real Keepalived reads the same LVS configuration from both files.
 import { existsSync } from 'node:fs';
 import { compareCheckerFile } from './checker-file.ts';
 import { configIdsOf, configurationFiles } from './configuration-files.ts';

@@ -7,7 +7,10 @@ import { Stage } from './stage.ts';
 
 const judge = ownJudge();
 
-/** Without those where Keepalived itself mixes the checkers of two servers up. */
+/**
+ * The LVS configurations to test. lvs-defects.conf is excluded, because it triggers a Keepalived bug that mixes up the
+ * health checkers of two servers.
+ */
 const files = ['configurations', '../../fixtures/lvs']
   .flatMap((name) => configurationFiles(fileURLToPath(new URL(name, import.meta.url))))
   .filter((file) => /lvs/.test(file) && !file.endsWith('/lvs-defects.conf'));

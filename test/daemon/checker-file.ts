@@ -10,19 +10,25 @@ import { namedThings } from './named-things.ts';
 import { logEntries } from './old-dumps.ts';
 import type { Stage } from './stage.ts';
 
-/** What Keepalived makes of a configuration and of the file that is left of it for the checkers. */
+/**
+ * The result of comparing two configuration dumps of Keepalived. One dump is of the original keepalived.conf. The other
+ * is of the LVS-only file that kp2pcm generates from it.
+ */
 export interface CheckerFileComparison {
   readonly file: string;
   readonly configId: string;
-  /** Of the dump of the checkers' process. */
+  /** The number of lines that Keepalived's checker process dumped for the original file. */
   readonly lines: number;
-  /** Lines that only one of the two dumps has, in order. */
+  /** The lines that appear in only one of the two dumps, prefixed with `-` (original file) or `+` (LVS-only file). */
   readonly differences: readonly string[];
-  /** Neither could be asked: Keepalived crashes, or does not end its dump in time. */
+  /** True if a dump is missing, because Keepalived crashed or did not finish in time. */
   readonly unknown: boolean;
 }
 
-/** Undefined where there is nothing to balance. */
+/**
+ * Checks that Keepalived reads the same LVS configuration from `file` and from the LVS-only file that kp2pcm generates.
+ * Returns undefined if `file` has errors or no virtual servers.
+ */
 export async function compareCheckerFile(
   file: string,
   configId: string,
@@ -36,7 +42,10 @@ export async function compareCheckerFile(
   return { file, configId, lines: original?.length ?? 0, differences, unknown };
 }
 
-/** The dumps of both, as far as Keepalived gives them. */
+/**
+ * Returns Keepalived's dumps of the original file and of the generated LVS-only file. A dump is undefined if Keepalived
+ * did not complete it.
+ */
 async function dumpsOf(file: string, configId: string, stage: Stage) {
   const { release } = stage.judge;
   const read = readFile(file, configId, release);
@@ -71,7 +80,10 @@ async function dumpOf(file: string, configId: string, stage: Stage): Promise<str
   return start < 0 || end < start ? undefined : entries.slice(start, end);
 }
 
-/** Lines that one dump has and the other has not, each with its sign; the order of the dump counts for those in both. */
+/**
+ * Returns the lines that only the original dump has (prefixed with `-`) and those that only the other dump has (`+`).
+ * If both dumps have the same lines in a different order, returns one message that says so.
+ */
 function differenceOf(original: readonly string[], left: readonly string[]): string[] {
   const [before, after] = [original, left].map((lines) =>
     lines.filter((line) => dumped.test(line) && !passing.test(line)),
@@ -90,10 +102,16 @@ function differenceOf(original: readonly string[], left: readonly string[]): str
   return ['the same lines in another order'];
 }
 
-/** Other messages, of whatever process, begin at the margin. */
+/**
+ * Matches a line of Keepalived's configuration dump: a heading or an indented line. Other log messages are not
+ * indented.
+ */
 const dumped = /^(?: |------<)/;
 
-/** Of VRRP, or not in the file that kp2pcm writes. */
+/**
+ * Matches dump lines that the comparison ignores. They show VRRP settings, or other settings that kp2pcm deliberately
+ * leaves out of the LVS-only file.
+ */
 const passing = new RegExp(
   [
     'VRRP|vrrp| Gratuitous | LVS syncd syncid = ',

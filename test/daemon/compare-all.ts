@@ -4,14 +4,16 @@ import { explanations } from './explained.ts';
 import type { Judge } from './judge.ts';
 import { Stage } from './stage.ts';
 
-/** What came out of several files, each for every node that it distinguishes. */
+/** The results of comparing kp2pcm with Keepalived on several files. A file with `@id` lines has several results. */
 export interface Summary {
   readonly comparisons: readonly FileComparison[];
-  /** How often each explanation was needed, by its name. */
+  /** For each known difference between kp2pcm and Keepalived (see explained.ts), how many times it occurred. */
   readonly uses: ReadonlyMap<string, number>;
 }
 
-/** So many daemons at once: each is waited for more than it works. */
+/**
+ * How many Keepalived daemons run in parallel. This may exceed the number of CPUs, because most time is spent waiting.
+ */
 const stages = 6;
 
 export async function compareAll(
@@ -41,7 +43,10 @@ export async function compareAll(
   return { comparisons, uses };
 }
 
-/** A dump that was cut short on a busy machine shows as a difference: then Keepalived is asked once more, and given time. */
+/**
+ * Compares how kp2pcm and Keepalived parse a file, and retries once with a longer wait if they disagree. On a busy
+ * machine, Keepalived's dump can be cut short, which looks like a difference.
+ */
 async function comparePatiently(file: string, configId: string, stage: Stage): Promise<FileComparison> {
   const first = await compareFile(file, configId, stage);
   if (first.unexplained.length === 0 && !first.lacksServers) return first;
@@ -56,7 +61,7 @@ async function comparePatiently(file: string, configId: string, stage: Stage): P
 
 const patientMs = 2000;
 
-/** The counts in one line. */
+/** Formats the totals as one line: the numbers of files, instances, compared values and differences. */
 export function summaryLine({ comparisons }: Summary): string {
   const total = (count: (comparison: FileComparison) => number) =>
     comparisons.reduce((sum, comparison) => sum + count(comparison), 0);
@@ -73,7 +78,7 @@ export function summaryLine({ comparisons }: Summary): string {
   ].join(', ');
 }
 
-/** A comparison's unexplained differences, as lines; empty without any. */
+/** Formats the unexpected differences between kp2pcm and Keepalived for one file. Returns '' if there are none. */
 export function shownDifferences({ file, configId, verdict, unexplained }: FileComparison): string {
   if (unexplained.length === 0) return '';
   const head = `${file} as ${configId} (Keepalived: ${verdict})`;

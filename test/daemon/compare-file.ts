@@ -15,37 +15,37 @@ import { asDumped } from './old-dumps.ts';
 import { type ConfigNode, compareReadings, type Difference, type Reading } from './reading.ts';
 import type { Stage } from './stage.ts';
 
-/** A file as the project reads it for one node. */
+/** The result of parsing a keepalived.conf with kp2pcm for one node. */
 export interface ReadFile {
   readonly release: Release;
   readonly configuration: NodeConfiguration;
-  /** The same in `--emit config`. */
+  /** The configuration in the format that `kp2pcm --emit config` prints. */
   readonly node: ConfigNode;
-  /** The configuration after includes, definitions and conditions. */
+  /** The configuration text after includes, `$NAME` definitions and `@id` conditions have been expanded. */
   readonly text: string;
-  /** Everything that the project says, and of this the errors for which it refuses the file. */
+  /** All diagnostics that kp2pcm reports for the file. The field `errors` contains only those that reject the file. */
   readonly remarks: readonly Diagnostic[];
   readonly errors: readonly Diagnostic[];
-  /** Files that it includes, seen from its folder. */
+  /** The paths of the included files, relative to the directory of the main file. */
   readonly included: readonly string[];
 }
 
 export interface FileComparison {
   readonly file: string;
   readonly configId: string;
-  /** Keepalived's. */
+  /** Whether Keepalived accepted the file, refused it, crashed or hung. */
   readonly verdict: Verdict;
   readonly instances: number;
-  /** Of which values were compared. */
+  /** The number of LVS virtual servers whose values were compared. */
   readonly virtualServers: number;
   readonly compared: number;
-  /** Keepalived did not end its dump of the virtual servers in time, or crashed at it. */
+  /** True if Keepalived crashed or timed out before it had dumped all LVS virtual servers. */
   readonly lacksServers: boolean;
   readonly unexplained: readonly Difference[];
   readonly explained: readonly { readonly difference: Difference; readonly by: Explanation }[];
 }
 
-/** Lets the project and Keepalived read a file for one node, and sets the two readings side by side. */
+/** Parses a file for one node with both kp2pcm and the real Keepalived, and compares the resulting values. */
 export async function compareFile(file: string, configId: string, stage: Stage): Promise<FileComparison> {
   const { release } = stage.judge;
   const read = readFile(file, configId, release);
@@ -101,7 +101,10 @@ export function readFile(file: string, configId: string, release: Release): Read
   };
 }
 
-/** Finds the explanation of a difference: it says so itself, or the difference is gone with its adjustment. */
+/**
+ * Returns a function that looks up a difference between kp2pcm and Keepalived in the list of known differences
+ * (explained.ts). An entry matches if its `explains` returns true, or if its `adjust` makes the difference disappear.
+ */
 function explainer(
   read: ReadFile,
   differencesOf: (node: ConfigNode) => readonly Difference[],

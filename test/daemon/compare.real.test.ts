@@ -10,7 +10,10 @@ const [own, fixtures] = ['configurations', '../../fixtures'].map((name) =>
   configurationFiles(fileURLToPath(new URL(name, import.meta.url))),
 ) as [string[], string[]];
 
-/** The nodes of a fixture have nearly the same file: the first is enough. KP2PCM_ALL=yes in the environment takes all. */
+/**
+ * The configuration files to compare. Only the first file of each fixture is used, because the files of its other nodes
+ * are nearly identical. Set KP2PCM_ALL=yes to use all files.
+ */
 const files = [
   ...own,
   ...fixtures.filter(
@@ -43,7 +46,7 @@ describe.skipIf(!judge)('the real daemon', () => {
     expect(summary.comparisons.filter(({ lacksServers }) => lacksServers)).toEqual([]);
     const withServers = summary.comparisons.filter(({ file }) => file.includes('/lvs-'));
     expect(withServers.length).toBeGreaterThan(7);
-    // A file that Keepalived refuses would be compared by its verdict alone.
+    // Make sure that Keepalived accepted every LVS file, because no values are compared for a rejected file.
     expect(withServers.filter(({ virtualServers }) => virtualServers === 0)).toEqual([]);
   });
 

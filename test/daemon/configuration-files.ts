@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** Every `*.conf` file at or below a path, sorted. */
+/** Returns the sorted paths of all `*.conf` files in a directory tree. If `path` is a file, returns only that file. */
 export function configurationFiles(path: string): string[] {
   if (!statSync(path).isDirectory()) return [path];
   const names = readdirSync(path, { recursive: true, encoding: 'utf8' });
@@ -11,7 +11,10 @@ export function configurationFiles(path: string): string[] {
     .map((name) => join(path, name));
 }
 
-/** The nodes that a file distinguishes by `@id` lines, at most three of them, and one that it does not know. */
+/**
+ * Returns the values of Keepalived's `--config-id` with which to test a file. These are `node1` and up to three IDs
+ * from the file's `@id` lines.
+ */
 export function configIdsOf(file: string): string[] {
   const text = readFileSync(file, 'latin1');
   const ids = [...text.matchAll(/^\s*@\^?([\w.-]+)[ \t]/gm)].map(([, id = '']) => id);

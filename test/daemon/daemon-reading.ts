@@ -8,8 +8,8 @@ type Fields = DumpedObject['fields'];
 type Lists = DumpedObject['lists'];
 
 /**
- * Brings the dumps that `keepalived -d` writes to its log, of the VRRP and of the BFD process, into the form of `--emit
- * config`. Users get the names of the stage.
+ * Converts the VRRP and BFD dumps of `keepalived -d` to the field names of `kp2pcm --emit config`, so that the two can
+ * be compared. `users` lists the accounts in the test sandbox and is used to turn user IDs into names.
  */
 export function daemonReading(
   output: string,
@@ -61,9 +61,9 @@ function instanceOf({ name, fields, lists }: DumpedObject, users: readonly strin
     usesVmacForAddresses: fields.has('Use VMAC for VIPs on other interfaces'),
     virtualRouterId: fields.get('Virtual Router ID'),
     version: fields.get('VRRP Version'),
-    // A sync group starts its members together, whatever their own state.
+    // Ignore the `state` of an instance in a sync group, because Keepalived starts all members in the same state.
     state: fields.has('Sync group') ? null : fields.get('Wantstate'),
-    // 1.2.19 fills in the default after the dump.
+    // Replace priority 0 with the default of 100, because Keepalived 1.2.19 applies the default only after the dump.
     priority: fields.get('Priority') === '0' ? 100 : fields.get('Priority'),
     advertIntervalMs: Number(amount) * (unit === 'sec' ? 1000 : 1),
     downTimerAdverts: fields.get('Down timer adverts'),
@@ -137,7 +137,7 @@ function trackListsOf(lists: Lists) {
   };
 }
 
-/** `NAME weight 5 reverse`, for some with a sign behind the name. */
+/** Parses a dump line for a tracked object, such as `NAME weight 5 reverse`. A comma or colon may follow the name. */
 export function trackEntryOf(line: string) {
   const [, name, weight] = /^(.*?)[,:]? weight (.*)$/.exec(line) ?? [];
   return { name, ...weightOf(weight) };
@@ -166,13 +166,16 @@ function notifyScriptsOf(fields: Fields, users: readonly string[]) {
   return Object.fromEntries(scripts);
 }
 
-/** `'COMMAND' 'WORD', uid:gid 0:0`, or another thing with its owner. */
+/**
+ * Parses a dump value such as `'COMMAND' 'ARG', uid:gid 0:0` into the command and its user. The path of a FIFO is
+ * dumped in the same format.
+ */
 export function commandOf(text: string, users: readonly string[]) {
   const [, argv = text, ids = ''] = /^(.*), uid:gid (\d+:\d+)$/s.exec(text) ?? [];
   return { argv, user: userName(ids, users) };
 }
 
-/** `USER:GROUP` for numbers of the stage. */
+/** Converts a numeric `UID:GID` to `USER:GROUP`. `users` lists the accounts that were created in the test sandbox. */
 export function userName(ids: string, users: readonly string[]): string {
   return ids
     .split(':')
@@ -184,7 +187,7 @@ function fifoOf(name: string, globals: Fields, users: readonly string[]) {
   const [fifo, script] = [globals.get(name), globals.get(`${name} script`)];
   if (fifo === undefined) return null;
   const { argv: path, user } = commandOf(fifo, users);
-  // The path is the last argument of the script.
+  // Remove the FIFO's path from the script's command, because Keepalived appends it as the last argument.
   return {
     path,
     user,
@@ -198,7 +201,7 @@ function scriptOf({ name, fields }: DumpedObject, users: readonly string[]) {
     name,
     argv: checkOf(fields.get('Command')),
     intervalMs: interval,
-    // 0 means the interval.
+    // Use the interval if the timeout is 0, as Keepalived does.
     timeoutMs: milliseconds(fields.get('Timeout')) || interval,
     rise: fields.get('Rise'),
     fall: fields.get('Fall'),
@@ -207,7 +210,10 @@ function scriptOf({ name, fields }: DumpedObject, users: readonly string[]) {
   };
 }
 
-/** `</path` runs nothing: it is a test whether the file can be opened. Ports are files to a shell alone. */
+/**
+ * Converts a dumped vrrp_script command to the form that kp2pcm uses. Only a command like `</path` changes: it tests
+ * whether a file can be opened, so it becomes `test -r /path`. A path in /dev/tcp or /dev/udp needs a shell instead.
+ */
 function checkOf(command = ''): string {
   const [, opened] = /^<\s*(.*)$/.exec(command) ?? [];
   if (opened === undefined) return command;
@@ -248,7 +254,7 @@ function sessionOf({ name, fields }: DumpedObject) {
   };
 }
 
-/** Of seconds, or of microseconds with their unit. */
+/** Converts a duration from Keepalived's dump to milliseconds. The text is in seconds, unless it ends with ` us`. */
 export function milliseconds(text = '0'): number {
   return Number.parseFloat(text) * (text.endsWith(' us') ? 0.001 : 1000);
 }
@@ -259,8 +265,8 @@ function splitField(line: string): [string, string] {
 }
 
 /**
- * An entry as dumped, `10.0.0.5/24 brd … dev eth0 scope …`. A virtual MAC has an interface of its own, `dev vrrp.51@eth0`:
- * there stands the configured one in its place.
+ * Normalizes an address line of Keepalived's dump, such as `10.0.0.5/24 dev eth0`. Adds the prefix length if it is
+ * missing. Replaces a VMAC device, such as `vrrp.51@eth0`, with the interface that keepalived.conf names.
  */
 function sameEntry(line: string, device?: string, own?: string): string {
   const [address = '', ...words] = line.split(' ');
@@ -272,7 +278,10 @@ function sameEntry(line: string, device?: string, own?: string): string {
   return [`${address}${length}`, ...rest].join(' ');
 }
 
-/** Routes or rules without the sign that they are installed. The end of a long one is repeated, with one more space before it. */
+/**
+ * Normalizes the routes or rules in Keepalived's dump by removing status suffixes such as `[installed]`. Also drops
+ * lines that start with a space, because they only repeat the end of a long line.
+ */
 function sameRoutes(lines: readonly string[] = []): string[] {
   const whole = lines.filter((line) => !line.startsWith(' '));
   return whole.map((line) =>

@@ -2,18 +2,24 @@ import { commandOf, milliseconds, trackEntryOf, userName } from './daemon-readin
 import { logEntries } from './old-dumps.ts';
 import { type Reading, valuesOf } from './reading.ts';
 
-/** The line after which a dump of the checker process is complete. */
+/** The log message that Keepalived's LVS checker process prints after it has finished its configuration dump. */
 export const endOfCheckerDump = 'Activating BFD healthchecker';
 
-/** Brings the dump of the checker process into the form of `--emit config`. Users get the names of the stage. */
+/**
+ * Converts the dump of Keepalived's LVS checker process to the field names of `kp2pcm --emit config`. `users` lists the
+ * accounts in the test sandbox and is used to turn user IDs into names.
+ */
 export function daemonServers(output: string, users: readonly string[]): Reading {
   return new ServerDump(users).read(logEntries(output));
 }
 
-/** A part of the document; fields of parts within it have both names, `connection port`. */
+/**
+ * The fields of one object in Keepalived's dump, such as a real server. A nested field has a key with a space:
+ * `connection port` stands for `connection.port`.
+ */
 type Part = Record<string, unknown>;
 
-/** Where the fields of virtual and real servers are in the document. */
+/** Maps the field names of virtual and real servers in Keepalived's dump to those of `kp2pcm --emit config`. */
 const serverFields: Readonly<Record<string, string>> = {
   VirtualHost: 'virtualHost',
   'SNMP name': 'snmpName',
@@ -46,7 +52,7 @@ const serverFields: Readonly<Record<string, string>> = {
   'initial weight': 'weight',
 };
 
-/** The same of checkers. */
+/** Maps the field names of health checkers in Keepalived's dump to those of `kp2pcm --emit config`. */
 const checkerFields: Readonly<Record<string, string>> = {
   Alpha: 'alpha',
   'Delay loop': 'repetition delayLoopMs',
@@ -76,7 +82,7 @@ const checkerFields: Readonly<Record<string, string>> = {
   'Tracked file': 'trackFile',
 };
 
-/** What changes while Keepalived runs, and what says the same as another line. */
+/** Fields of Keepalived's dump that are not compared, because they show runtime state or repeat another field. */
 const passing = new Set([
   ...['alive', 'quorum_state_up', 'reloaded', 'RS set', 'num failed checkers', 'Hashed'],
   ...['effective weight', 'previous effective_weight', 'Enabled', 'Up', 'Has run', 'Current weight'],
@@ -84,21 +90,27 @@ const passing = new Set([
   ...['Last errno', 'Reloaded', 'Failed URL', 'Require reply', 'Regex options'],
 ]);
 
-/** Two fields in one line, and what stands between them. */
+/**
+ * Dump lines that contain two values, such as `quorum = 1, hysteresis = 0`. Each entry lists the name of the first
+ * value, the separator, and the name of the second value.
+ */
 const pairs: Readonly<Record<string, readonly [string, string, string]>> = {
   quorum: ['quorum', ', hysteresis = ', 'hysteresis'],
   'connection limit range': ['lowerThreshold', ' -> ', 'upperThreshold'],
   'Regex min offset': ['regex minOffset', ', max_offset = ', 'regex maxOffset'],
 };
 
-/** What a checker that something else starts has in place of timers. */
+/**
+ * Matches the huge numbers that Keepalived dumps for unset timers and retry counts. They occur in health checkers that
+ * react to events instead of polling.
+ */
 const unset = /^(?:18446744073709551615 us|4294967295)$/;
 
 const families: Readonly<Record<string, readonly string[]>> = {
   ...{ inet: ['ipv4'], inet6: ['ipv6'], 'IPv4 & IPv6': ['ipv4', 'ipv6'] },
 };
 
-/** Goes through the lines of the dump; each belongs to the part whose head came last. */
+/** Parses the LVS dump of Keepalived line by line. Each field is added to the most recent server, checker or URL. */
 class ServerDump {
   private readonly users: readonly string[];
   private readonly groups: { readonly name: string; addresses: Part[]; fwmarks: Part[] }[] = [];
@@ -148,7 +160,7 @@ class ServerDump {
       this.virtualServers.push(server);
       this.part = server;
     } else if (sorryAddress !== undefined) {
-      // All that follows is the sorry server's, however far in it stands.
+      // Store the following fields in the sorry server, because they belong to it regardless of their indentation.
       const sorryServer = { address: sorryAddress, port: sorryPort };
       this.part['sorryServer'] = sorryServer;
       this.part = sorryServer;
@@ -189,7 +201,7 @@ class ServerDump {
     else this.readField(entry, checkerFields);
   }
 
-  /** `NAME = VALUE`, `NAME is ON`, `NAME unset`, or a name alone, which is on. */
+  /** Parses one field of the dump. The forms are `NAME = VALUE`, `NAME is ON`, `NAME unset`, and a bare `NAME` (on). */
   private readField(entry: string, fields: Readonly<Record<string, string>>): void {
     const [, name = '', value, state] =
       /^ {3,5}(?:default )?(\S.*?)(?:(?: = |: )(.*)|(?: is)? (ON|OFF|(?:un)?set))?$/s.exec(entry) ?? [];
@@ -213,7 +225,10 @@ class ServerDump {
 
 const checksums: Readonly<Record<string, string>> = { checksum: 'csum', 'remote checksum': 'remcsum' };
 
-/** `DR`, or `TUN, type = GUE, port = 5, no checksum`; a method that is not set has all its bits, ` 0x7`. */
+/**
+ * Parses an LVS forwarding method from Keepalived's dump, such as `DR` or `TUN, type = GUE, port = 5, no checksum`.
+ * Keepalived dumps `0x7` if no method is set.
+ */
 function forwardingOf(text: string): Part {
   const [method, type, ...rest] = text.split(', ');
   if (method !== 'TUN') return { method: method?.endsWith('0x7') ? null : method };

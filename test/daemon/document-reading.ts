@@ -9,12 +9,16 @@ type Instance = ConfigNode['instances'][number];
 type Address = Instance['addresses'][number];
 type Checker = ConfigNode['virtualServers'][number]['realServers'][number]['checkers'][number];
 
-/** What the processes for VRRP and BFD tell of a document. `user` runs the scripts that name none. */
+/**
+ * Returns the values that Keepalived's VRRP and BFD processes should dump, given the output of `kp2pcm --emit config`
+ * for one node. `user` is the default user for scripts.
+ */
 export function documentReading(document: ConfigNode, user: string): Reading {
   const node = asRun(document, user);
   const { instances, syncGroups, bfdInstances, staticAddresses, staticRoutes, staticRules } = node;
   const bfdSessions = bfdInstances.flatMap(({ weight, reverse, ...bfd }) => (bfd.session ? bfd : []));
-  // Without any of these Keepalived starts no process for VRRP.
+  // Expect only BFD sessions if there are no instances and no static addresses, routes or rules. Keepalived starts no
+  // VRRP process in that case.
   if ([instances, staticAddresses, staticRoutes, staticRules].every(({ length }) => length === 0))
     return new Map(valuesOf({ bfdSessions }));
   const holders = [...instances, ...syncGroups];
@@ -25,7 +29,7 @@ export function documentReading(document: ConfigNode, user: string): Reading {
       ...node,
       instances: instances.map(toldInstance),
       syncGroups: syncGroups.flatMap((group) => toldGroup(group, instances)),
-      // Keepalived forgets what nothing tracks.
+      // Leave out scripts and files that no instance or sync group tracks, because Keepalived discards them.
       scripts: node.scripts.filter(({ name }) => isTracked('trackScripts', name)),
       trackFiles: node.trackFiles
         .filter(({ name }) => isTracked('trackFiles', name))
@@ -37,13 +41,16 @@ export function documentReading(document: ConfigNode, user: string): Reading {
       staticAddresses: staticAddresses.map((held) => shownAddress(held)),
       staticRoutes: staticRoutes.map(shownRoute),
       staticRules: staticRules.map(shownRule),
-      // Another process has them.
+      // Leave out the virtual servers, because the LVS checker process dumps them and the VRRP process does not.
       virtualServers: null,
     }),
   );
 }
 
-/** Commands with the place of their program, and all that has a user with the one that it gets. */
+/**
+ * Returns a copy of the configuration in which commands look as they do in Keepalived's dump. Each program gets its
+ * absolute path, and a missing user or group gets its default.
+ */
 function asRun<T>(part: T, standard: string): T {
   const run = (_key: string, value: unknown) => {
     if (typeof value !== 'object' || value === null || !('user' in value && 'group' in value)) return value;
@@ -67,7 +74,7 @@ function toldInstance(instance: Instance) {
   return {
     ...instance,
     virtualInterface: made?.kind === 'ipvlan' ? { ...made, mode: made.mode ?? 'bridge' } : made,
-    // A sync group starts its members together, whatever their own state.
+    // Ignore the `state` of an instance in a sync group, because Keepalived starts all members in the same state.
     state: instance.syncGroup === null ? instance.state : null,
     addresses: held(false),
     excludedAddresses: held(true),
@@ -77,7 +84,10 @@ function toldInstance(instance: Instance) {
   };
 }
 
-/** Keepalived removes a group that no instance belongs to. */
+/**
+ * Converts a sync group to the form in Keepalived's dump. Returns an empty list for a group without members, because
+ * Keepalived removes such a group.
+ */
 function toldGroup(group: ConfigNode['syncGroups'][number], instances: readonly Instance[]) {
   const members = group.members.filter((member) =>
     instances.some(({ name, syncGroup }) => name === member && syncGroup === group.name),
@@ -93,13 +103,16 @@ function weightOf({ name, weight, reverse }: Instance['trackFiles'][number]) {
   return { name, weight, reverse };
 }
 
-/** Keepalived drops use_vmac from an address where the instance says so. */
+/**
+ * True if Keepalived keeps the `use_vmac` option of a single VIP. Keepalived drops the option if a setting of the whole
+ * instance already puts that VIP on a virtual interface.
+ */
 function hasOwnVmac(instance: Instance, { device, address, usesVmac }: Address): boolean {
   const isOwn = device === instance.interface && address.includes(':') === (instance.family === 'ipv6');
   return usesVmac && !(isOwn ? instance.virtualInterface : instance.usesVmacForAddresses);
 }
 
-/** An address as Keepalived's dump spells it. */
+/** Formats an address and its options as they appear in Keepalived's configuration dump. */
 function shownAddress(
   held: Omit<Address, 'usesVmac' | 'excluded'> & { readonly trackGroup?: string | null },
   withVmac = false,
@@ -125,7 +138,10 @@ function shownAddress(
   ].join(' ');
 }
 
-/** What the process of the checkers tells. */
+/**
+ * Returns the values that Keepalived's LVS checker process should dump, given the output of `kp2pcm --emit config` for
+ * one node.
+ */
 export function documentServers(document: ConfigNode, user: string): Reading {
   const { virtualServers } = asRun(document, user);
   const checkers = virtualServers.flatMap(({ realServers }) =>
@@ -146,7 +162,7 @@ export function documentServers(document: ConfigNode, user: string): Reading {
           trackBfds: own.flatMap((checker) => (checker.kind === 'BFD_CHECK' ? checker.bfdInstance : [])),
         })),
       })),
-      // Keepalived adds what follows files at the end.
+      // Put the FILE_CHECK checkers last, because Keepalived dumps them after all other checkers.
       checkers: [...checkers.filter((checker) => !isFile(checker)), ...checkers.filter(isFile)].map(
         toldChecker,
       ),
@@ -161,7 +177,7 @@ function toldChecker(checker: Checker) {
   const repetition = { ...checker.repetition, delayBeforeRetryMs: retry === 0 ? null : delayBeforeRetryMs };
   if ('urls' in checker) return { ...checker, repetition, urls: checker.urls.map(toldUrl) };
   if (checker.kind !== 'UDP_CHECK') return { ...checker, repetition };
-  // Of what is sent and received there is only the length.
+  // Compare only the lengths of the UDP payload and reply, because the dump parser does not read their content.
   const bytes = (digits: string | null) => (digits ?? '').length / 2;
   const { payload, reply } = checker;
   const told = reply && { ...reply, pattern: bytes(reply.pattern), mask: reply.pattern?.includes('x') };

@@ -1,6 +1,9 @@
 import { inNewTerms, logEntries, timestamp } from './old-dumps.ts';
 
-/** An object of Keepalived's dump: its fields (`NAME = VALUE` and plain lines) and its lists. */
+/**
+ * One object in Keepalived's configuration dump, such as a VRRP instance. `fields` has its `NAME = VALUE` lines and
+ * flags. `lists` has its indented lists, such as the VIPs.
+ */
 export interface DumpedObject {
   readonly kind: string;
   readonly name: string;
@@ -10,16 +13,16 @@ export interface DumpedObject {
 
 export interface Dump {
   readonly objects: readonly DumpedObject[];
-  /** Lines below a heading that belong to no object, without their indentation. */
+  /** Maps each heading of the dump to the lines below it that are not part of an object. Indentation is removed. */
   readonly sections: ReadonlyMap<string, readonly string[]>;
 }
 
-/** The line after which a dump holds interfaces only. */
+/** The heading of the last section in Keepalived's configuration dump, which lists the network interfaces. */
 const interfaceHeading = '------< Interfaces >------';
 
 const objectHead = /^ ((?:VRRP |Static |BFD )?(?:Instance|Script|Sync Group|Track \w+)|Name) = (.*)$/s;
 
-/** Takes the dump that `keepalived -d` writes to its log apart. */
+/** Parses the configuration dump that `keepalived -d` writes to its log. */
 export function parseDump(output: string): Dump {
   const objects: DumpedObject[] = [];
   const sections = new Map<string, string[]>();
@@ -44,7 +47,7 @@ export function parseDump(output: string): Dump {
       const [, name = '', value] = /^ {3}(.*?)(?: = (.*))?$/s.exec(text) ?? [];
       const heading = /^(.*?) ?(?:\(\d+\))? ?:$/.exec(name)?.[1];
       list = [];
-      // In old dumps a line may be both.
+      // Store the line as a list heading, and also as a field if it has a value. In old releases, one line can be both.
       lists.set(heading ?? name, list);
       if (heading === undefined || value !== undefined) fields.set(name, value ?? '');
     } else if (text.startsWith(' ')) section.push(text.trimStart());
@@ -56,20 +59,24 @@ export function hasReachedInterfaces(output: string): boolean {
   return output.includes(interfaceHeading);
 }
 
-/** Whether a dump is whole: something else follows its interfaces. Without an instance nothing ever does. */
+/**
+ * True if Keepalived's VRRP dump is complete, that is, a normal log message follows its last section (the interfaces).
+ * Without a VRRP instance no such message comes, so the heading of that section is enough.
+ */
 export function isWhole(output: string): boolean {
   const start = output.indexOf(interfaceHeading);
   if (start < 0) return false;
   if (!output.includes('------< VRRP Topology >------')) return true;
-  // The last line may not be there as a whole.
+  // Drop the last line, because Keepalived may not have finished writing it.
   const lines = output.slice(start).split('\n').slice(1, -1);
-  // The parent process may write between its lines, but not of instances or their sockets.
+  // Look only for messages about instances or their sockets, which come after the dump. Other messages prove nothing,
+  // because Keepalived's parent process can log them in the middle of the dump.
   return lines.some(
     (line) => timestamp.test(line) && /^(?:\(|VRRP sockpool)/.test(line.replace(timestamp, '')),
   );
 }
 
-/** Whether the BFD process has finished: it logs its sessions only after its dump. */
+/** True if Keepalived's BFD process has finished its dump. The first log message about a session marks the end. */
 export function hasSaidSessions(output: string): boolean {
   return /^[^\n]*\d{4}: (?:\(\S+\) |sendto\(\))/m.test(output.split('------< BFD Topology >------')[1] ?? '');
 }

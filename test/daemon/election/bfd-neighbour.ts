@@ -3,7 +3,9 @@ import { mkdirSync, openSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { inNamespace } from './namespace.ts';
 
-/** The other end of the nodes' BFD sessions: a daemon in the namespace of the bridge. */
+/**
+ * The BFD peer of all test nodes. It is an extra Keepalived daemon in the network namespace that contains the bridge.
+ */
 export class BfdNeighbour {
   private readonly hub: ChildProcess;
   private readonly folder: string;
@@ -15,7 +17,7 @@ export class BfdNeighbour {
     this.folder = join(folder, 'neighbour');
   }
 
-  /** @param numbers those of the nodes */
+  /** Starts the BFD peer with one session for each node. `nodeNumbers` has the N of each node's address 192.0.2.N. */
   async start(numbers: readonly number[]): Promise<void> {
     if (this.daemon) return;
     await inNamespace(this.hub, ['link set lo up', 'address add 192.0.2.254/24 dev br0']);
@@ -39,7 +41,7 @@ export class BfdNeighbour {
     this.daemon = spawn('nsenter', words, { stdio: ['ignore', log, log] });
   }
 
-  /** Without an answer a node's session goes down. */
+  /** Allows or blocks the BFD packets to one node. Blocking them makes that node's BFD session go down. */
   async answer(number: number, answers: boolean): Promise<void> {
     if (answers !== this.silent.has(number)) return;
     if (answers) this.silent.delete(number);

@@ -16,7 +16,10 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const played = new Map<Story, Promise<readonly string[]>>();
 
-/** The sequences of a story in which daemon and model differ, with what each says. */
+/**
+ * Runs every event sequence of a scenario on real Keepalived daemons. Returns a message for each sequence in which the
+ * daemons behave differently from kp2pcm's model of the VRRP election.
+ */
 async function play(story: Story): Promise<string[]> {
   const cluster = await NamespaceCluster.open(join(folder, `cluster-${stories.indexOf(story)}`), story.nodes);
   try {
@@ -32,7 +35,7 @@ async function play(story: Story): Promise<string[]> {
 }
 
 describe.skipIf(!ready)('Keepalived holds the address where the model says', () => {
-  // The daemons usually wait: all clusters at once take no longer than the longest story.
+  // Start all scenarios in parallel. They mostly wait for timers, so together they take as long as the slowest one.
   beforeAll(() => {
     for (const story of stories) played.set(story, play(story));
   });

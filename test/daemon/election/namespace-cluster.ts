@@ -6,7 +6,10 @@ import type { ClusterEvent, ObjectName } from '../../../src/keepalived/election.
 import { BfdNeighbour } from './bfd-neighbour.ts';
 import { closeNamespace, inNamespace, namespace } from './namespace.ts';
 
-/** A node: a network namespace, held by a process that sleeps, and perhaps a daemon. */
+/**
+ * A simulated node. It consists of a network namespace, a sleeping process that keeps the namespace alive, and
+ * Keepalived while that is running.
+ */
 interface NamespaceNode {
   readonly name: string;
   readonly number: number;
@@ -16,9 +19,11 @@ interface NamespaceNode {
 }
 
 /**
- * Real keepalived daemons, one in a network namespace for each node, joined by a bridge in one more. Every node has eth0
- * on the bridge with 192.0.2.N, and eth1, which leads to far1 on the same node. A script is good while its file lies in the
- * node's folder. BFD sessions lead to 192.0.2.254.
+ * A test cluster of real Keepalived daemons. Each node is a network namespace, and a bridge connects the nodes.
+ * - Node N has the address 192.0.2.N on eth0, which is connected to the bridge.
+ * - Each node also has a veth pair, eth1 and far1, for tests of track_interface.
+ * - A track script succeeds while a file with its name exists in the node's directory.
+ * - The BFD peer of all nodes is 192.0.2.254.
  */
 export class NamespaceCluster {
   private readonly hub: ChildProcess;
@@ -31,7 +36,10 @@ export class NamespaceCluster {
     this.neighbour = new BfdNeighbour(hub, folder);
   }
 
-  /** @param texts the nodes' configurations; `@DIR@` in them becomes the node's directory */
+  /**
+   * Creates the namespaces and the network, but does not start Keepalived. `texts` maps each node name to its
+   * keepalived.conf, in which `@DIR@` is replaced with the node's directory.
+   */
   static async open(folder: string, texts: Readonly<Record<string, string>>): Promise<NamespaceCluster> {
     const hub = await namespace();
     const nodes: NamespaceNode[] = [];
@@ -59,7 +67,9 @@ export class NamespaceCluster {
     return new NamespaceCluster(hub, nodes, folder);
   }
 
-  /** All nodes as new: no daemon, no address left over, every check good. */
+  /**
+   * Resets all nodes: kills Keepalived, removes leftover VIPs, brings the links up and makes the given checks succeed.
+   */
   async reset(checks: readonly ObjectName[]): Promise<void> {
     await this.connect(true);
     if (checks.some(({ kind }) => kind === 'bfd'))
@@ -73,7 +83,10 @@ export class NamespaceCluster {
     }
   }
 
-  /** Ends when a node that returns has found its place in the election. */
+  /**
+   * Applies an event, such as a crash or a failing track script, to a node. If the event starts Keepalived, waits until
+   * Keepalived has entered a VRRP state.
+   */
   async happen(event: ClusterEvent): Promise<void> {
     const node = this.nodes.find(({ name }) => name === event.node);
     if (!node) throw new Error(`no node ${event.node}`);
@@ -82,7 +95,10 @@ export class NamespaceCluster {
     else await this.setObject(node, event.object, event.kind === 'recovers');
   }
 
-  /** Whether the nodes receive each other's adverts. Their links stay up, so that no instance is in FAULT. */
+  /**
+   * Connects the nodes to the bridge, or disconnects them to cause a split brain. Their links stay up, so no VRRP
+   * instance enters the FAULT state.
+   */
   connect(together: boolean): Promise<void> {
     const port = (number: number) => `link set p${number} ${together ? 'master br0' : 'nomaster'}`;
     return inNamespace(
@@ -91,12 +107,12 @@ export class NamespaceCluster {
     );
   }
 
-  /** The nodes that have this address now, as their kernels say. */
+  /** Returns the names of the nodes on which this IP address is currently configured. */
   holdersOf(address: string): string[] {
     return this.nodes.filter(({ holder }) => localAddresses(holder).has(address)).map(({ name }) => name);
   }
 
-  /** What the daemons logged, for a failure. */
+  /** Returns the last 40 lines of each node's Keepalived log, for use in the message of a failed test. */
   logs(): string {
     const lines = (folder: string) =>
       readFileSync(join(folder, 'log'), 'utf8').split('\n').slice(-40).join('\n');
@@ -117,13 +133,14 @@ export class NamespaceCluster {
   private async setObject(node: NamespaceNode, { kind, name }: ObjectName, good: boolean): Promise<void> {
     if (kind === 'interface') await this.setLink(node, name, good);
     else if (kind === 'bfd') await this.neighbour.answer(node.number, good);
-    // In a namespace of its own Keepalived takes no process for running: the kernel tells the first namespace only.
+    // Do nothing for a tracked process. Keepalived cannot see processes start or stop here, because the kernel sends
+    // process events only to the initial network namespace.
     else if (kind === 'process') return;
     else if (good) writeFileSync(join(node.folder, name), '0\n');
     else rmSync(join(node.folder, name), { force: true });
   }
 
-  /** A link loses its carrier at the other end of the cable. */
+  /** Simulates plugging in or unplugging a node's cable, by setting the other end of the veth pair up or down. */
   private setLink({ number, holder }: NamespaceNode, name: string, up: boolean): Promise<void> {
     const state = up ? 'up' : 'down';
     return name === 'eth0'
@@ -140,9 +157,9 @@ async function happenToDaemon(node: NamespaceNode, kind: 'dies' | 'leaves' | 're
 
 async function startDaemon(node: NamespaceNode): Promise<void> {
   const { folder, holder } = node;
-  // One that was asked to stop may not have come to it yet.
+  // Kill the previous daemon first, because it may still be shutting down after SIGTERM.
   killDaemon(node);
-  // A log of its own for each start, in which its first state is not that of the one before.
+  // Truncate the log, so that the wait below does not match a state change from the previous start.
   const log = openSync(join(folder, 'log'), 'w');
   const words = ['-n', '-l', '-D', '-P', '-f', join(folder, 'keepalived.conf')];
   const files = ['-p', join(folder, 'pid'), '-r', join(folder, 'vrrp.pid'), '-b', join(folder, 'bfd.pid')];
@@ -154,10 +171,16 @@ async function startDaemon(node: NamespaceNode): Promise<void> {
     await sleep(50);
 }
 
-/** A daemon that has found no place by then says so in the comparison. */
+/**
+ * How long to wait for a new Keepalived to enter its first VRRP state. After this time the test simply continues, and
+ * fails later if the VIP is on the wrong node.
+ */
 const startMs = 20_000;
 
-/** Parent and children at once: a child whose parent ends first removes its addresses. */
+/**
+ * Simulates a crash by killing Keepalived and its child processes. The parent is frozen first and killed last, because
+ * a child that sees its parent die would remove the VIPs.
+ */
 function killDaemon(node: NamespaceNode): void {
   const { pid } = node.daemon ?? {};
   delete node.daemon;
@@ -165,11 +188,11 @@ function killDaemon(node: NamespaceNode): void {
   signal(pid, 'SIGSTOP');
   const doomed = [pid, ...childrenOf(pid)];
   for (const one of doomed.toReversed()) signal(one, 'SIGKILL');
-  // A daemon that finds another one's identifier does not start.
+  // Remove the PID files, because they could prevent the next Keepalived from starting.
   for (const name of ['pid', 'vrrp.pid', 'bfd.pid']) rmSync(join(node.folder, name), { force: true });
 }
 
-/** One that has ended by itself meanwhile is as good as killed. */
+/** Sends a signal to a process. It is not an error if the process has already exited. */
 function signal(pid: number, name: NodeJS.Signals): void {
   try {
     process.kill(pid, name);
@@ -187,7 +210,7 @@ function childrenOf(pid: number): number[] {
   }
 }
 
-/** Read from /proc, so that looking costs no process. */
+/** Returns the IPv4 addresses in a process's network namespace. Reads /proc, which is cheaper than running `ip`. */
 function localAddresses({ pid }: ChildProcess): Set<string> {
   const text = readFileSync(`/proc/${pid}/net/fib_trie`, 'utf8');
   return new Set([...text.matchAll(/\|-- (\S+)\n\s+\/32 host LOCAL/g)].map(([, address]) => address ?? ''));

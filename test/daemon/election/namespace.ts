@@ -7,7 +7,9 @@ process.on('exit', () => {
   for (const holder of holders) holder.kill('SIGKILL');
 });
 
-/** A network namespace, which lives as long as the process that holds it. */
+/**
+ * Creates a network namespace and returns a sleeping process inside it. The namespace exists until that process exits.
+ */
 export async function namespace(): Promise<ChildProcess> {
   const holder = spawn('unshare', ['--net', 'sh', '-c', 'echo made; exec sleep 3600'], {
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -20,7 +22,9 @@ export async function namespace(): Promise<ChildProcess> {
   return holder;
 }
 
-/** Commands of ip(8) in the namespace of a process. Other clusters continue meanwhile. */
+/**
+ * Runs `ip` commands in the network namespace of a process. It is asynchronous, so that parallel tests are not blocked.
+ */
 export async function inNamespace({ pid }: ChildProcess, commands: readonly string[]): Promise<void> {
   const ip = spawn('nsenter', ['-t', `${pid}`, '-n', 'ip', '-batch', '-'], {
     stdio: ['pipe', 'ignore', 'pipe'],
@@ -30,7 +34,7 @@ export async function inNamespace({ pid }: ChildProcess, commands: readonly stri
   if (code !== 0) throw new Error(`ip ${commands.join('; ')}: ${said}`);
 }
 
-/** The same, and everything waits. */
+/** Runs `ip` commands in the network namespace of a process, and blocks until they have finished. */
 export function inNamespaceSync({ pid }: ChildProcess, commands: readonly string[]): void {
   execFileSync('nsenter', ['-t', `${pid}`, '-n', 'ip', '-batch', '-'], { input: `${commands.join('\n')}\n` });
 }

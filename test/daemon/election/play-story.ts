@@ -14,31 +14,39 @@ import {
 import { translateNodes } from '../../memory-tree.ts';
 import type { NamespaceCluster } from './namespace-cluster.ts';
 
-/** Configurations and what happens to them. */
+/** A test scenario for the VRRP election: a keepalived.conf for each node, and sequences of events such as failures. */
 export interface Story {
-  /** What it shows. */
+  /** The test title, which states the behavior of Keepalived that the scenario demonstrates. */
   readonly name: string;
   readonly nodes: Readonly<Record<string, string>>;
-  /** Each starts without a running Keepalived. */
+  /** The event sequences to run. Before each sequence, Keepalived is stopped on all nodes. */
   readonly sequences: readonly Sequence[];
 }
 
 /**
- * Events one after the other; those in a list of their own happen at once. The network `parts` so that no node hears
- * another, and `heals`.
+ * The steps of a test, in order. A step is one event, a list of simultaneous events, or a change of the network:
+ * `parts` isolates all nodes from each other, and `heals` reconnects them.
  */
 export type Sequence = readonly (ClusterEvent | readonly ClusterEvent[] | 'parts' | 'heals')[];
 
-/** How long nothing may change before it counts as settled, beyond the time that the timers may take. */
+/**
+ * How long the VIPs must stay on the same nodes before the election counts as finished. The test waits this long in
+ * addition to Keepalived's own timers.
+ */
 const quietMs = 1500;
-/** A script's interval and run, before its result counts. */
+/**
+ * The time that Keepalived may need to notice a new result of a track script: the script's interval plus its run time.
+ */
 const detectionMs = 1600;
 const patienceMs = 40_000;
 
-/** An address of each instance, by the order of instances in `texts`. */
+/** Returns the VIP that the test configurations give to a VRRP instance. Index 0 (VI_1) has 203.0.113.1. */
 const addressOf = (instance: number) => `203.0.113.${instance + 1}`;
 
-/** Plays one sequence to the daemons and to the model. Gives a sentence for the first step at which they differ. */
+/**
+ * Applies a sequence of events to real Keepalived daemons and to kp2pcm's model of the VRRP election. Returns a
+ * description of the first step at which they disagree, or undefined if they always agree.
+ */
 export async function playSequence(
   story: Story,
   cluster: NamespaceCluster,
@@ -90,7 +98,8 @@ function electionsOf({ nodes }: Story): readonly ElectionGroup[] {
 }
 
 /**
- * A node that has started must not take the address only to give it back: verify wants the same of Pacemaker.
+ * Returns a node that held a VIP only briefly during a test step, if there is one. A node that has just started must
+ * not take the VIP and then give it back. `kp2pcm verify` requires the same of Pacemaker.
  */
 function hastyHolder(before: readonly string[], { found, passed }: Observation): string | undefined {
   return [...passed]
@@ -99,7 +108,9 @@ function hastyHolder(before: readonly string[], { found, passed }: Observation):
     .flatMap(({ on, place }) => on.filter((node) => !`${before[place]}+${found[place]}`.includes(node)))[0];
 }
 
-/** The result of an election in which no node receives the others' adverts. */
+/**
+ * Computes the possible results of a VRRP election during a split brain, when no node receives adverts from another.
+ */
 function settleApart(group: ElectionGroup, conditions: Conditions, masters: Masters): readonly Settled[] {
   const nodes = [...new Set(group.contenders.map(({ node }) => node))];
   return nodes.reduce<readonly Settled[]>(
@@ -117,7 +128,10 @@ function settleApart(group: ElectionGroup, conditions: Conditions, masters: Mast
   );
 }
 
-/** How long Keepalived may need to notice an event: until a script's next run. It notices links and files at once. */
+/**
+ * Returns how long Keepalived may need to notice an event. Changes of track scripts and BFD sessions take some time.
+ * All other events need no extra time.
+ */
 function noticeMs(event: ClusterEvent): number {
   return 'object' in event && /script|bfd/.test(event.object.kind) ? detectionMs : 0;
 }
@@ -141,7 +155,7 @@ function observe(
   return groups.map((group) => {
     const instances = new Set(group.contenders.flatMap(({ members }) => members.map((m) => m.instance)));
     const places = [...instances].map((name) => Number(/\d+$/.exec(name)?.[0] ?? 1) - 1);
-    // A daemon that was killed leaves its addresses behind.
+    // Ignore nodes on which Keepalived is not running, because a killed daemon leaves its VIPs configured.
     const found = places.map((place) =>
       cluster
         .holdersOf(addressOf(place))
@@ -156,11 +170,17 @@ function observe(
 interface Observation {
   readonly agrees: boolean;
   readonly found: readonly string[];
-  /** All that was seen on the way, groups apart from each other by a bar. */
+  /**
+   * Every placement of the VIPs that was seen while waiting. `n1|n2` means that the first group of VIPs was on n1 and
+   * the second on n2.
+   */
   readonly passed: ReadonlySet<string>;
 }
 
-/** Waits until the expected nodes have the addresses, and have had them for longer than any timer. */
+/**
+ * Waits until the VIPs are on the expected nodes and stay there, and until Keepalived's timers have expired. After a
+ * timeout, returns the actual placement with `agrees: false`.
+ */
 async function settledHolders(
   look: () => string[],
   wanted: readonly (readonly string[])[],
@@ -184,7 +204,9 @@ async function settledHolders(
   }
 }
 
-/** What is tracked, but for interfaces. */
+/**
+ * Returns the scripts, files, processes and BFD sessions that the instances and sync groups track, without duplicates.
+ */
 function checksOf(groups: readonly ElectionGroup[]): TrackedObject[] {
   const objects: TrackedObject[] = groups.flatMap(({ contenders }) =>
     contenders.flatMap(({ members, syncGroup }) => [

@@ -147,7 +147,10 @@ const interfaces: Story = {
 const syncGroup = (lines = '', members = ['VI_1', 'VI_2']) =>
   `vrrp_sync_group G {\n  group {\n    ${members.join('\n    ')}\n  }\n  ${lines}\n}\n`;
 
-/** Two instances that are tied together. */
+/**
+ * Returns a keepalived.conf for each node, with two VRRP instances in one sync group. The two lists give the priorities
+ * of the first and the second instance on each node.
+ */
 function tied(
   first: readonly number[],
   second: readonly number[],
