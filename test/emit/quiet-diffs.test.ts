@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { quietDiffs } from '../tools/quiet-diffs.ts';
 
 test.each([
-  // The report names the line that needs the agent for checks.
+  // A new comment changes one line of the report, because the report cites a line number of keepalived.conf.
   ['a comment', 1],
   ['another priority', 6],
   ['a further address, on both nodes', 25],

@@ -4,11 +4,11 @@ import { describe, expect, it } from 'vitest';
 import { quoteWord } from '../../src/emit/command-words.ts';
 import { hostileTexts } from './sample-plans.ts';
 
-/** What a shell makes of a line of words. */
+/** Lets a real shell parse a line of arguments, and returns the words that the shell produces. */
 function wordsOf(shell: string, line: string, environment: Record<string, string> = {}): string[] {
   const output = execFileSync(shell, ['-c', `printf '%s\\0' ${line}`], {
     encoding: 'utf8',
-    // With a socket there bash would take itself for a remote shell and read ~/.bashrc.
+    // Give the shell no standard input. If that is a socket, bash assumes a remote login and reads ~/.bashrc.
     stdio: ['ignore', 'pipe', 'inherit'],
     env: { PATH: process.env['PATH'], LC_ALL: 'C.UTF-8', ...environment },
   });
@@ -24,7 +24,7 @@ const anyWord = fc.oneof(withoutNul, nasty, fc.constantFrom(...hostileTexts));
 describe.each(['/bin/sh', '/bin/bash'])('quoteWord and %s', (shell) => {
   it('give back every text unchanged, whatever is in it', () => {
     fc.assert(
-      // Many at once, since the start of a shell takes longer than all of them.
+      // Test 500 words with one shell process, because starting the shell takes longer than parsing them all.
       fc.property(fc.array(anyWord, { minLength: 500, maxLength: 500 }), (words) => {
         expect(wordsOf(shell, words.map((word) => quoteWord(word)).join(' '))).toEqual(words);
       }),

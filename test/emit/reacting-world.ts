@@ -56,7 +56,7 @@ export class ReactingWorld extends CorosyncWorld {
     this.lay('groups-without-vip', others.map(({ id }) => `${id}\n`).join(''));
     this.lay('addresses', '');
     this.lay('asleep/status', 'State:\tT (stopped)\n');
-    // The node attributes are set so that every health check succeeds.
+    // Set the node attributes to values that mean that every health check succeeds.
     const values = listChecksThatAffectPlacement(plan).map(
       ([, name, , bad]) => `<attribute name="${name}" value="${bad === '0' ? 1 : 0}"/>\n`,
     );
@@ -115,7 +115,10 @@ export class ReactingWorld extends CorosyncWorld {
     return Object.assign(world, this, { folder });
   }
 
-  /** A hash of the simulated state. A script behaves the same way in two worlds with the same hash. */
+  /**
+   * A hash of the files that hold the state of the simulated nodes. If two simulations have the same hash, a script
+   * behaves the same way in both.
+   */
   get state(): string {
     const hash = createHash('sha256');
     for (const name of readdirSync(this.folder, { recursive: true, encoding: 'utf8' }).sort()) {
@@ -150,7 +153,7 @@ export class ReactingWorld extends CorosyncWorld {
 
   override remove(): void {
     spawnSync('umount', ['--quiet', join(this.folder, 'work')], { stdio: 'ignore' });
-    // All copies of a world share the answers directory of the original.
+    // Remove the cache of query results too. All copies of these simulated nodes share the cache of the original.
     rmSync(`${this.folder}-answers`, { recursive: true, force: true });
     super.remove();
   }

@@ -2,10 +2,13 @@ import { execFileSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 import { findEquivalentReleases, type Release } from '../../grammar/source/release.ts';
 
-/** What the preflight says of a node with a release, where the plan was read for another. */
+/**
+ * Returns the output of preflight on a node that has the Keepalived version `installed`, when the plan was translated
+ * for the version `plannedRelease`.
+ */
 function said(readAs: Release, installed: string): string {
   const { from, before = '' } = findEquivalentReleases(readAs);
-  // All else that the function asks is in order.
+  // Stub everything else that node_preflight checks, so that only the Keepalived version can cause a message.
   const program = `set -euo pipefail
     node_list_missing_programs() { :; }; command() { false; }; systemctl() { echo LoadState=loaded; }; pgrep() { :; }
     firewall-cmd() { false; }

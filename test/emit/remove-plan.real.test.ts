@@ -10,7 +10,10 @@ import { requireTool } from '../require-tool.ts';
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-remove-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** What people have made of the plan's group: each of these makes Pacemaker refuse that it goes alone. */
+/**
+ * Constraints, tags and ACLs that an administrator has added to the CIB. Pacemaker refuses to delete the plan's
+ * resource group VI_WEB while any of them refers to it.
+ */
 const references = `<rsc_order id="own-order"><resource_set id="own-set">
 <resource_ref id="VI_WEB"/><resource_ref id="db"/></resource_set></rsc_order>
 <rsc_location id="cli-prefer-VI_WEB" rsc="VI_WEB" node="lb2" score="INFINITY"/>

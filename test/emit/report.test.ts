@@ -26,7 +26,7 @@ const headings = [
   '## Outcomes of the directives',
 ];
 
-/** The cells of a table's row: a backslash keeps a bar inside its cell. */
+/** Splits a row of a Markdown table into cells. A bar that is escaped with a backslash does not end a cell. */
 function cells(row: string): string[] {
   return row.split(/(?<!\\)\|/).slice(1, -1);
 }

@@ -1,9 +1,14 @@
-# shellcheck shell=bash disable=SC1091,SC2034,SC2154,SC2261 # name, last and text are those of the stand-in that calls
-# What the stand-ins do in a world that reacts. The state is in files that they answer from: `addresses`, `on` and `boot`
-# with a file for each unit, which has text if it runs or starts at boot, and the cluster's settings. What is over becomes
-# an empty file, since removing one takes a process.
-# `planned` has a line `ADDRESS NODE:INTERFACE;... LENGTH RESOURCE GROUP NODE...` for each address, the best node first; `planned-next`
-# is that of a plan which the cluster has not yet. `cib` is what the cluster is configured with.
+# shellcheck shell=bash disable=SC1091,SC2034,SC2154,SC2261 # name, last and text are variables of stand_in
+# Simulates how Keepalived, Pacemaker and systemd react to the commands of the generated scripts. ReactingWorld appends
+# this file to stand-ins.sh.
+
+# The simulated state is kept in these files in $STUB_WORLD:
+#   addresses     The VIPs that each node has now.
+#   on/, boot/    One file per node and systemd unit. It is not empty if the unit is running (on) or enabled (boot).
+#   planned       One line per VIP: ADDRESS NODE:INTERFACE;... LENGTH RESOURCE GROUP NODE..., preferred node first.
+#   planned-next  The same for a plan that has not been applied to the cluster yet.
+#   cib           The current configuration of the cluster.
+# The functions empty a file instead of deleting it, because `rm` would start a process.
 
 no_configuration='<configuration><crm_config/><nodes/><resources/><constraints/></configuration>'
 
@@ -20,7 +25,8 @@ take_away() { # NODE ADDRESS INTERFACE, the last two as patterns
   printf %s "$left" >"$STUB_WORLD/addresses"
 }
 
-# One rule for both: the best node where it runs has an address, and the others give back what they had by it.
+# Places the VIPs as Keepalived or Pacemaker would. Each VIP goes to the most preferred node on which that daemon runs.
+# The other nodes release the VIP if the same daemon had added it there.
 rule() { # keepalived|pacemaker
   local address interface length resource group nodes node owner line
   while read -r address interface length resource group nodes; do
@@ -43,7 +49,7 @@ rule() { # keepalived|pacemaker
   done <"$STUB_WORLD/planned"
 }
 
-# Pacemaker has resources, and looks after them.
+# True if Pacemaker has resources and is not in maintenance mode.
 is_managed() {
   [[ -s $STUB_WORLD/primitives && ! (-e $STUB_WORLD/maintenance-mode && $(<"$STUB_WORLD/maintenance-mode") == true*) ]]
 }
@@ -53,14 +59,15 @@ react() {
   if is_managed; then rule pacemaker; fi
 }
 
-# VRRP takes seconds to miss one that is asleep.
+# Lets the daemons place the VIPs now, unless a Keepalived process is frozen by SIGSTOP. In that case nothing moves,
+# because VRRP needs seconds to notice a frozen node.
 react_at_once() {
   local file
   for file in "$STUB_WORLD"/on/*-asleep; do if [[ -s $file ]]; then return 0; fi; done
   react
 }
 
-# All that a daemon has on a node when it ends in the usual way.
+# Removes all VIPs from a node, as Keepalived or Pacemaker does when it stops cleanly.
 leave() { # NODE
   local address
   while read -r address _; do take_away "$1" "$address" '[!l]*'; done <"$STUB_WORLD/planned"
@@ -74,12 +81,13 @@ end_cluster() {
   done
 }
 
-# What crm_mon says: Pacemaker finds what it has not started, unless it is told not to look.
+# Prints the XML status that crm_mon would show. A resource is shown as running on each node that has its VIP, because
+# Pacemaker also detects a VIP that it did not start.
 tell_status() { # planned|planned-next
   local address resource group nodes node last='' same=''
   echo '<x with_quorum="true">'
   for node in $ALL_NODES; do
-    # A part of a cluster that has split sees only itself.
+    # If the test simulates a network partition, list only the local node as online.
     if [[ -e $STUB_WORLD/split && $node != "$STUB_NODE" ]]; then continue; fi
     if [[ -s $STUB_WORLD/on/$node-pacemaker ]]; then echo "<node name=\"$node\" online=\"true\" standby=\"false\"/>"; fi
   done
@@ -87,7 +95,7 @@ tell_status() { # planned|planned-next
     while read -r address _ _ resource group nodes; do
       if [[ $group != "$last" ]]; then echo "${last:+</group>}<group id=\"$group\">"; fi
       last=$group
-      # One that has many addresses.
+      # List a resource only once, even if it manages several VIPs.
       if [[ $resource == "$same" ]]; then continue; fi
       same=$resource
       echo "<resource id=\"$resource\">"
@@ -95,12 +103,12 @@ tell_status() { # planned|planned-next
       echo '</resource>'
     done <"$STUB_WORLD/$1"
     echo '</group>'
-    # A group without a VIP runs on the first node.
+    # Show each resource group that has no VIP as running on the first node.
     while read -r group; do
       printf '%s\n' "<group id=\"$group\">" "<resource id=\"master-$group\">" "<node name=\"${ALL_NODES%% *}\"/>" \
         '</resource>' '</group>'
     done <"$STUB_WORLD/groups-without-vip"
-    # Services and checks run everywhere.
+    # Show each cloned resource, such as a health check, as running on every node where Pacemaker runs.
     while read -r resource; do
       echo "<resource id=\"$resource\">"
       for node in $ALL_NODES; do if [[ -s $STUB_WORLD/on/$node-pacemaker ]]; then echo "<node name=\"$node\"/>"; fi; done
@@ -111,18 +119,20 @@ tell_status() { # planned|planned-next
   echo '</x>'
 }
 
-# What systemd says of a unit, in `text`.
+# Sets the variable `text` to the properties that `systemctl show` would print for a systemd unit.
 find_unit() { # UNIT
   local active=inactive enabled=disabled loaded=loaded
   if [[ -s $STUB_WORLD/on/$STUB_NODE-$1 ]]; then active=active; fi
   if [[ -s $STUB_WORLD/boot/$STUB_NODE-$1 ]]; then enabled=enabled; fi
   if [[ -s $STUB_WORLD/masked/$STUB_NODE-$1 ]]; then enabled=masked loaded=masked; fi
   text="ActiveState=$active"$'\n'"UnitFileState=$enabled"$'\n'"LoadState=$loaded"$'\nRestart=no'
-  # In place of its number a way from /proc to what that would say.
+  # Make a frozen Keepalived look stopped. The scripts read /proc/PID/status, so report a relative path as the PID. The
+  # path leads to the prepared file `asleep/status`.
   if [[ -s $STUB_WORLD/on/$STUB_NODE-asleep ]]; then text+=$'\n'"MainPID=..$STUB_WORLD/asleep"; fi
 }
 
-# Its units start again as they are enabled, and what was in memory is gone.
+# Simulates the reboot of a node. The node loses its VIPs and its files in /run. Keepalived and Pacemaker start again if
+# they are enabled.
 restart_node() { # NODE
   local unit file
   take_away "$1" '*' '*'
@@ -134,7 +144,7 @@ restart_node() { # NODE
   react
 }
 
-# The second best node of each address becomes the best.
+# Swaps the two most preferred nodes of each VIP, as a change of priorities would.
 swap_nodes() {
   local text='' words
   while read -ra words; do text+="${words[*]:0:5} ${words[6]:-} ${words[5]} ${words[*]:7}"$'\n'; done <"$STUB_WORLD/planned"
@@ -155,7 +165,8 @@ configure() { # FILE
   while read -r _ _ _ text _; do echo "<primitive id=\"$text\">"; done <"$STUB_WORLD/planned" >"$STUB_WORLD/primitives"
 }
 
-# No two nodes may have an address, not even for a moment. The first time tells why.
+# Detects a split brain: a VIP that is on two nodes, even for a moment. Writes the first command that caused one to the
+# file `doubles`.
 note_doubles() {
   local holder address interface found=' '
   if [[ -e $STUB_WORLD/doubles ]]; then return 0; fi
@@ -173,10 +184,10 @@ change_world() { # ARGUMENT...
   case "$name $*" in
     'systemctl mask '*) echo yes >"$masked-${last%.service}" ;;
     'systemctl '*unmask' '*) : >"$masked-${last%.service}" ;;
-    # systemd refuses both.
+    # Ignore `systemctl start` and `systemctl enable` for a masked unit, because systemd refuses both.
     'systemctl start '* | 'systemctl enable '*) if [[ -s $masked-${last%.service} ]]; then return 0; fi ;;&
     'systemctl start keepalived.service')
-      # What it finds of its own it removes.
+      # Remove the VIPs that are already on the node, as Keepalived does when it starts.
       if [[ ! -s $on-keepalived ]]; then leave "$STUB_NODE"; fi
       echo yes >"$on-keepalived"
       react
@@ -238,9 +249,10 @@ change_world() { # ARGUMENT...
   esac
 }
 
-# The nodes do things at the same time, and change the world one after the other.
+# Runs a command under a lock, so that nodes that work in parallel change the simulated state one at a time. The lock is
+# one byte in the pipe on file descriptor 18.
 in_turn() { # COMMAND...
-  # Whoever had the byte may have been killed.
+  # Wait at most 10 seconds for the lock, because the process that holds it may have been killed.
   read -r -t 10 -u 18 || true
   "$@"
   echo >&18
@@ -254,21 +266,22 @@ change_and_note() { # ARGUMENT...
 answer_call() { # ARGUMENT...
   if [[ -n ${CIB_file:-} ]]; then
     case "$name $*" in
-      # How it will be.
+      # For a CIB file, let crm_mon show the status that the cluster will have under the next plan.
       'crm_mon '*) if [[ -s $STUB_WORLD/planned-next ]]; then tell_status planned-next >"$STUB_WORLD/status"; fi ;;
       'cibadmin --modify '*kp-cutover-*) echo "$last" >"$STUB_WORLD/pins-next" ;;
     esac
     return 0
   fi
-  # The first call of a script is its own.
+  # Save the process ID of the script, so that a test can kill it. The first stub call always comes from the script's
+  # main process.
   if [[ ! -s $STUB_WORLD/main ]]; then echo $$ >"$STUB_WORLD/main"; fi
   if [[ -f $STUB_WORLD/fault-before ]]; then . "$STUB_WORLD/fault-before"; fi
   in_turn change_and_note "$@"
   if [[ -f $STUB_WORLD/fault ]]; then . "$STUB_WORLD/fault"; fi
 }
 
-# What only looks at the world says the same of the same world: it is asked once for all plays, which differ from a point
-# on. `answers` is their directory.
+# Answers a read-only query of the nodes from a cache in the directory `answers`, and fills the cache on a miss. The key
+# is the query and the simulated state. This saves time, because many test runs begin with the same steps.
 answer_again() { # "NODE NODE..." COMMAND...
   local asked="$*" file
   if [[ " node_print_facts node_preflight node_check_keepalived " != *" $2 "* ]]; then return 1; fi

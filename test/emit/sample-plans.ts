@@ -50,7 +50,7 @@ interface SampleAddress {
   readonly ip: string;
   readonly prefix: number;
   readonly extra?: Record<string, string>;
-  /** The only interface on which the scripts search for this VIP. */
+  /** If set, the scripts search for this VIP only on this interface. */
   readonly only?: string;
 }
 
@@ -96,7 +96,8 @@ function resourcesOf({ name, addresses, stickiness, interface: nic = 'eth0' }: S
     ({ ip, prefix, extra, only }, index): Primitive => ({
       kind: 'primitive',
       id: `${name}_ip${index + 1}`,
-      // pcs rejects two IPaddr2 resources with the same IP address, so such a VIP uses kp2pcm's agent.
+      // Use kp2pcm's agent for a VIP that may exist on several interfaces, because pcs rejects two IPaddr2 resources
+      // with the same IP address.
       agent: only === undefined ? 'ocf:heartbeat:IPaddr2' : 'ocf:kp2pcm:address',
       attributes: { ip, cidr_netmask: `${prefix}`, nic: only ?? nic, ...extra },
       operations: [{ name: 'monitor', options: { interval: '10s', timeout: '20s' } }],
@@ -488,7 +489,10 @@ const serviceOf = (id: string): Resource[] => [
   },
 ];
 
-/** A plan with one cloned service that the VIPs prefer, one that they require, and an alert program. */
+/**
+ * A sample plan with fence devices, an alert, and two cloned resources. The VIP prefers a node that runs `web`, and
+ * requires a node that runs `db`.
+ */
 const related = planOf({
   nodes: [buildNode('lb1'), buildNode('lb2')],
   instances: [
@@ -541,7 +545,9 @@ const related = planOf({
   },
 });
 
-/** Text with every character that a configuration can contain and that a shell would interpret. */
+/**
+ * Strings that test quoting. They contain the characters that are special to a shell and can occur in keepalived.conf.
+ */
 export const hostileTexts = [
   `it's "quoted"`,
   '$(touch /tmp/kp2pcm-injected)',

@@ -54,7 +54,8 @@ it.each([
   expect(linesOf(text)).toBeLessThanOrEqual(4000);
 });
 
-// Shorten the scripts or the agents when this fails. Do not raise the limit: people have to review these lines.
+// If this test fails, shorten the scripts or the agents. Do not raise the limit, because administrators have to review
+// every line of migrate.sh.
 it('the whole migrate.sh of the sample pair, with the agent for its check, has at most 5,200 lines', () => {
   const text = emitMigrate(planOf('start/haproxy-pair'));
   expect(text).toContain('/usr/lib/ocf/resource.d/kp2pcm/track');

@@ -4,13 +4,13 @@ import { scriptParts } from '../../templates/scripts/index.ts';
 const namesIn = (text: string, pattern: RegExp) =>
   [...text.matchAll(pattern)].flatMap(([, words = '']) => words.match(/(?<=^| |')[A-Za-z_]\w*/g) ?? []);
 
-/** `NAME=VALUE COMMAND` holds for that command alone. */
+/** Matches the `NAME=VALUE` in `NAME=VALUE COMMAND`. Such an assignment applies only to that one command. */
 const forOneCommand = /(?<=\s)(?<!\blocal .*)(?:\w+=[^\s;('"]* )+(?=[a-z_]+(?:[\s;]|$))/g;
 const assignment = /(?<=^|\s)([A-Za-z_]\w*)(?:\[.*?\])?\+?=/gm;
 const input = /\b(?:read(?: -\w+(?: "[^"]*")?)+|mapfile -t|for(?= \w+ in )) ((?:(?!in )[\w'[\]]+ ?)+)/g;
 const expansion = /(?:\$\{?[!#]?|\(\()([A-Za-z_]\w*)/g;
 
-/** The variables that a part sets, and those that it reads; those that are local where they stand are left out. */
+/** Lists the global shell variables that a script part sets and reads. Local variables are left out. */
 function variablesOf(part: string) {
   const code = part.replace(/^ *#.*/gm, '').replace(forOneCommand, '');
   const pieces = code.split(/^(\w+\(\) \{(?:.*; \}.*|[\s\S]*?^\})$)/m);
@@ -33,9 +33,10 @@ const shared = [...new Set(parts.flatMap(({ reads }) => reads))]
     variable,
     owners: parts.filter(({ sets }) => sets.includes(variable)).map(({ name }) => name),
   }))
-  // The others are of the first page, of bash, or of awk.
+  // Skip the variables that no script part sets. They belong to the plan-specific top of the script, to bash or to awk.
   .filter(({ owners }) => owners.length > 0)
-  // These two are of the first page as well. The part assumed-names only puts the real names into them.
+  // Skip `nodes` and `CLUSTER_NAME`, which the plan-specific top of the script defines. The script part assumed-names
+  // only replaces their values with the real names.
   .filter(
     ({ variable, owners }) =>
       !(/^(?:nodes|CLUSTER_NAME)$/.test(variable) && owners.join() === 'assumed-names'),

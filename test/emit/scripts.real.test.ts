@@ -18,7 +18,7 @@ const templateLines = new Set(
     .flatMap((name) => readFileSync(new URL(name, templates), 'utf8').split('\n')),
 );
 
-/** Those that together have every line of the templates that any plan leads to. */
+/** A small selection of generated scripts. Together they contain every template line that any test plan uses. */
 const scripts = cover(
   allPlans.flatMap(([plan, content]) =>
     emitScripts(content).map(({ name, text }) => ({
@@ -32,7 +32,7 @@ const scripts = cover(
 for (const { name, text } of scripts) writeFileSync(join(folder, name), text);
 const names = scripts.map(({ name }) => name);
 
-/** What a program says of all of them; it begins each complaint with the name of the file. */
+/** Runs a linter on all selected scripts and returns its output. Each message names the file that it is about. */
 function saidBy(program: string, ...options: readonly string[]): string {
   const { stdout, stderr } = spawnSync(program, [...options, ...names], { cwd: folder, encoding: 'utf8' });
   return stdout + stderr;

@@ -1,16 +1,18 @@
-# shellcheck shell=bash disable=SC1091,SC2015,SC2034 # what a test lays out, and what it reads
-# Functions that stand for the programs that the scripts call. Every bash reads them first (BASH_ENV), and they start no
-# process: that would take most of the time. Each call writes down the node, its name and its arguments, NUL between
-# them, and answers from the files of the world that the test has laid out.
+# shellcheck shell=bash disable=SC1091,SC2015,SC2034 # the tests provide the hook file and read the variables
+# Stubs for the programs that the generated scripts call. Every bash process of a test loads this file through BASH_ENV.
+# The stubs are shell functions, because starting processes would take most of the test time.
+# Each stub appends the node, the program name and the arguments to the file `calls`, separated by NUL characters. It
+# then answers from the files that the test has written to the directory $STUB_WORLD.
 
 stand_in() { # PROGRAM ARGUMENT...
   local name=$1 last=${*: -1} address holder interface length device line text
   printf '%s\0' "$STUB_NODE" "$name" ${CIB_file:+--on-a-file} "${@:2}" '' >>"$STUB_WORLD/calls"
   shift
-  # What else a call does, where a test has laid it out: it may change the world, or `exit`, which ends a command of run.
+  # Run the test's hook, if there is one. The hook can change the simulated state, or call `exit` to end a command that
+  # the script started with `run`.
   if [[ -f $STUB_WORLD/hook ]]; then . "$STUB_WORLD/hook"; fi
   case $name in
-    # The last of a pipe, so that no script ends here.
+    # The ssh stub may use `exit` and `exec`. It runs in a subshell, so it does not end the calling script.
     ssh)
       if is_listed unreachable "$1"; then exit 255; fi
       STUB_NODE=$1
@@ -20,7 +22,8 @@ stand_in() { # PROGRAM ARGUMENT...
     getent) grep " $last$" "$STUB_WORLD/hosts" || return 2 ;;
     mountpoint) is_listed mounts "$STUB_NODE $last" ;;
     pgrep) answer keepalived-processes ;;
-    # The machine is all of its nodes at once: of the lock of another one the world says whether it is held.
+    # Let `flock -n` fail if the test has created the file `locked`. A real lock would not work, because all simulated
+    # nodes run on one machine.
     flock) [[ $1 != -n || ! -e $STUB_WORLD/locked ]] ;;
     ip)
       device="$* "
@@ -81,7 +84,7 @@ stand_in() { # PROGRAM ARGUMENT...
         printf '%s\n' "$last" >"$STUB_WORLD/$4"
       fi
       ;;
-    # The file that is new, from which a world that reacts takes what it is given.
+    # Print the name of the new CIB file instead of a patch. For `cibadmin --patch`, rules.sh then loads that file.
     crm_diff) if [[ $(<"$2") != "$(<"$4")" ]]; then echo "$4"; fi ;;
     cibadmin)
       case $* in
@@ -100,7 +103,8 @@ answer() { # FILE
   if [[ -f $STUB_WORLD/$1 ]]; then IFS= read -r -d '' text <"$STUB_WORLD/$1" || printf %s "$text"; fi
 }
 
-# Unless the test has laid out another answer, another node starts all resources.
+# Prints what crm_simulate would show if a node failed. By default all resources move to another node. A test can
+# provide different output in the file `failover`.
 simulate_failure() { # NODE
   local line
   if [[ -f $STUB_WORLD/failover ]]; then answer failover && return 0; fi
@@ -113,11 +117,12 @@ is_listed() { # FILE LINE
   [[ -f $STUB_WORLD/$1 && $'\n'$(<"$STUB_WORLD/$1")$'\n' == *$'\n'"$2"$'\n'* ]]
 }
 
-# The connection to a node in the place of the scripts' own, which starts a bash there and gives it all functions: a
-# process of this shell has them already. In a subshell or the right side of a pipe an `if` round it would turn `set -e`
-# off; and of a process substitution that has ended before `wait` bash 5.2 forgets the status, so it says that itself.
+# Runs a command on a simulated node, with FILE as its input. This replaces the scripts' ssh connection, which starts a
+# new bash and sends it all functions. A child of this shell already has the functions.
 reach() { # FILE NODE COMMAND...
   local status
+  # Run the command in a process substitution. In a subshell or a pipeline, an `if` around this function would turn off
+  # `set -e`. The process prints its own exit status, because bash 5.2 loses it if the process ends before `wait`.
   {
     read -r status < <(exec 6>&1 >&5 5>&- && trap 'echo "$?" >&6' EXIT && on_this_node "${@:2}") || true
   } <"$1" 5>&1
@@ -133,19 +138,22 @@ on_this_node() { # NODE COMMAND...
   "${@:2}"
 }
 
-# Nothing changes while a script waits, but by a hook, and a second passes at once.
+# Stub for `sleep` that returns at once and adds one second to the shell's clock. The simulated state changes during the
+# wait only if the test's hook changes it.
 sleep() {
   stand_in sleep "$@"
   SECONDS=$((SECONDS + 1))
 }
 
-# Whoever reads the one byte of 18 may change the world.
+# Create the lock that protects the simulated state: a pipe on file descriptor 18 that contains one byte. The process
+# that has read the byte holds the lock.
 if [[ ! -e /dev/fd/18 ]]; then
   exec 18<> <(:)
   echo >&18
 fi
 
-# Also after a script has used their names itself.
+# Defines a stub function for each program. The scripts call this again after they have temporarily defined their own
+# functions named pcs and cibadmin.
 make_stand_ins() {
   local path
   for path in "$STUB_WORLD"/bin/* df corosync-quorumtool busctl systemd-run mount umount; do

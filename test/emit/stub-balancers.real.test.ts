@@ -20,7 +20,7 @@ function worldOf(fixture: string): { readonly world: StubWorld; readonly plan: P
   return { world, plan };
 }
 
-/** The calls of systemctl on a node, in order, without queries. */
+/** Lists the systemctl calls on a node in order, except the read-only calls `show` and `is-active`. */
 const unitCalls = (world: StubWorld, node: string) =>
   world
     .calls('systemctl')
@@ -58,7 +58,7 @@ describe('scripts of nodes that balance, with stubs for their tools', () => {
       `install /etc/systemd/system/${checker} on dir1`,
       `install /etc/systemd/system/${checker} on dir2`,
     ]);
-    // The text arrives unchanged, whatever is in it.
+    // Check that migrate.sh contains the checker's configuration unchanged, even with special shell characters in it.
     const first = plan.files.find(({ path }) => path.endsWith('keepalived-checker.conf'));
     const script = readFileSync(`${world.folder}/scripts/migrate.sh`, 'utf8');
     expect(first?.content).toContain('$(reboot)/`reboot`?a=b&c=#!{}');

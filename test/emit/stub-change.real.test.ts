@@ -18,7 +18,10 @@ const pair = (priority: number): Plan => {
   return planNodes({ lb1, lb2: vrrpInstance({ priority: 100 }) }).plan;
 };
 
-/** A cluster that has the first plan, and the scripts of a second one with the same id. */
+/**
+ * Simulated nodes that have been migrated with a first plan. Their scripts have then been replaced with those of a
+ * second plan, which has a different priority.
+ */
 let first: ReactingWorld;
 
 function migrated(): ReactingWorld {
@@ -28,7 +31,7 @@ function migrated(): ReactingWorld {
 }
 
 const change = (world: ReactingWorld, script = 'migrate.sh') => world.run(script, ['--yes']);
-/** Once, before the script calls this. */
+/** Kills the script just before its first command that matches the shell pattern `call`. */
 const killBefore = (world: ReactingWorld, call: string) =>
   world.lay(
     'fault-before',
@@ -53,7 +56,7 @@ describe('a change of the plan', () => {
     expect(before).not.toBe(text);
     expect(change(world).output).toMatch(undo);
     expect(world.read('work/scripts-before/migrate.sh')).toBe(before);
-    // Not after a run that has changed nothing, on whichever node.
+    // Check that a run that changes nothing does not print the undo command, and that lb2 will not print it either.
     expect(world.run('migrate.sh', ['--yes', '--step', 'check']).output).toMatch(/^ok .*\nDone\.$/m);
     expect(world.read('copies/lb2/undo-untold')).toBeUndefined();
     world.endFault();
@@ -103,10 +106,14 @@ step_preflight`,
     },
   );
 
-  /** With the notes of an early release, and after a run that has stopped in the step cluster. */
+  /**
+   * Returns simulated nodes that have the state files of an early kp2pcm release, and on which a later migrate.sh was
+   * killed in the cluster step.
+   */
   function stopped(release: '0.1.0' | '0.2.0'): ReactingWorld {
     const world = migrated();
-    // They were in a directory of the plan, without a number.
+    // Give the state files the layout of the early releases: a directory named after the plan ID, with no serial
+    // number.
     const old = join(world.folder, '0123456789ab');
     renameSync(join(world.folder, 'work'), old);
     for (const name of ['serial', 'plan', 'places']) rmSync(join(old, name));
@@ -116,9 +123,9 @@ step_preflight`,
       world.lay('0123456789ab/pushed', '');
       world.lay('0123456789ab/before.xml', world.read('cib') ?? '');
     }
-    // This node has its notes where the scripts look for them.
+    // Let lb1 extract state files into the directory where the scripts read them. Only lb2 keeps using `copies`.
     world.edit('migrate.sh', /set -- "\$STUB_WORLD\/copies\/\$STUB_NODE"/, '[[ $STUB_NODE == lb1 ]] || $&');
-    // Here the nodes share them.
+    // Disable the old rollback script only on lb1, because the simulated nodes share the old state directory.
     world.edit(
       'migrate.sh',
       /^node_disable_old_rollback_script\(\) \{.*/m,
@@ -151,7 +158,7 @@ describe('an address that a change moves', () => {
   const plan = pair(150);
   const address = '192.0.2.1/24 dev eth0';
 
-  /** lb1 has it, and Pacemaker is about to start it on lb2. */
+  /** Returns simulated nodes on which lb1 still holds the VIP, while Pacemaker's status already shows it on lb2. */
   function moving(): StubWorld {
     const world = new StubWorld(plan);
     worlds.push(world);
@@ -204,7 +211,8 @@ echo "\${active_node[*]}"`,
     world.lay('hook', 'if [[ $name == sleep ]]; then cp "$STUB_WORLD/forgotten" "$STUB_WORLD/status"; fi\n');
     expect(world.call('migrate.sh', 'node_clear_resource_history VI_1')).toMatchObject({ status: 0 });
     expect(world.calls('sleep')).toHaveLength(1);
-    // It would wait for the old check, which cannot stop in maintenance mode.
+    // Check that the script does not use `crm_resource --wait`. That would wait for the deleted health check, which
+    // cannot stop in maintenance mode.
     expect(world.calls('crm_resource').flatMap(({ words }) => words)).not.toContain('--wait');
   });
 

@@ -20,7 +20,7 @@ function worldOf(which: string | Plan): { readonly world: StubWorld; readonly pl
   return { world, plan };
 }
 
-/** A world in which the migration is complete. */
+/** Returns simulated nodes after a complete migration: Keepalived is stopped and the cluster is healthy. */
 function migrated(which: string | Plan): StubWorld {
   const { world, plan } = worldOf(which);
   world.layUnit('inactive', 'disabled');
@@ -144,7 +144,7 @@ describe('check.sh with stubs for its tools', () => {
     const world = migrated('pair');
     const fixed = (id: string, resource: string, score: string, node = 'lb2') =>
       `  <rsc_location id="${id}" rsc="${resource}" node="${node}" score="${score}"/>`;
-    // As crm_resource 2.1.5 writes it for --lifetime.
+    // Build a ban with an end time, in the form that `crm_resource --lifetime` writes in Pacemaker 2.1.5.
     const until = (id: string, end: string) => `  <rsc_location id="${id}" rsc="VI_1" role="Started">
     <rule id="${id}-rule" score="-INFINITY" boolean-op="and">
       <expression id="${id}-expr" attribute="#uname" operation="eq" value="lb1" type="string"/>
@@ -156,7 +156,8 @@ describe('check.sh with stubs for its tools', () => {
       fixed('cli-ban-VI_1_ip1-on-lb2', 'VI_1_ip1', '-INFINITY'),
       until('cli-ban-VI_1-on-lb1', '2999-01-01 00:00:00Z'),
       fixed('mine', 'VI_1', '-INFINITY'),
-      // None of these: over, somebody else's, outweighed by a check, and what migrate.sh does for other nodes.
+      // check.sh must not report the next four constraints: an expired ban, a ban of a resource that is not in the
+      // plan, a low score that a health check outweighs, and migrate.sh's own ban from a node outside the plan.
       until('cli-ban-VI_1-on-lb2', '2001-01-01 00:00:00 +01:00'),
       fixed('cli-ban-db-on-lb2', 'db', '-INFINITY'),
       fixed('slight', 'VI_1', '50'),

@@ -29,7 +29,7 @@ describe('migrate.sh takes a cluster for its own', () => {
     const failed = stepCluster(world);
     expect(failed.output).toMatch(/pcs failed to create the cluster/);
     expect(failed.status).toBe(1);
-    // Manually, with the very command that the script has shown.
+    // Simulate an administrator who creates the cluster by hand, with the same command that migrate.sh has printed.
     world.layCluster(made);
     const before = world.clusterCommands().length;
     expect(stepCluster(world)).toMatchObject({ status: 0 });
@@ -53,7 +53,7 @@ describe('migrate.sh takes a cluster for its own', () => {
     world.layCluster({ ...made, token });
     world.lay('hook', '');
     expect(stepCluster(world)).toMatchObject({ status: 0 });
-    // What the step cluster itself proposes.
+    // Set Corosync's token to the value of the plan, as the cluster step of migrate.sh advises.
     world.layCluster(made);
     expect(destroy(world).output).toMatch(
       expected === 'destroy' ? /The cluster has been destroyed/ : /a cluster that migrate\.sh did not create/,
@@ -97,9 +97,9 @@ describe('migrate.sh sets in an empty cluster', () => {
   it.each([
     ['stonith-enabled', 'true', ['no-quorum-policy=ignore']],
     ['fencing-enabled', 'true', ['no-quorum-policy=ignore']],
-    // Fencing is on by default.
+    // A watchdog timeout means that the cluster uses fencing, because stonith-enabled is true by default.
     ['stonith-watchdog-timeout', '10s', ['no-quorum-policy=ignore']],
-    // What pcs stonith sbd disable leaves.
+    // A watchdog timeout of 0 does not mean fencing. `pcs stonith sbd disable` leaves this value behind.
     ['stonith-watchdog-timeout', '0', ['stonith-enabled=false', 'no-quorum-policy=ignore']],
   ])('no other fencing than it has: %s=%s', (name, value, expected) => {
     const world = worldOf('pair');
@@ -224,7 +224,7 @@ update_corosync_settings`;
     ]);
     world.lay('runtime.config.totem.token', 'runtime.config.totem.token (u32) = 1318\n');
     expect(changes()).toEqual([]);
-    // Of a release without timers.
+    // Remove the knet timers from corosync.conf, as if an earlier kp2pcm release had created the cluster.
     world.lay(file, world.read(file)?.replaceAll(/.*knet_.*\n/g, '') ?? '');
     expect(changes()).toEqual(update);
     expect(world.read(file)).toMatch(/knet_ping_interval: 200/);
@@ -249,7 +249,10 @@ describe('a cluster that only some of the nodes belong to', () => {
   const all = samplePlans['three nodes']?.nodes.map(({ name }) => name) ?? [];
   const [first = '', second = '', third = ''] = all;
 
-  /** Two of three nodes have one, and pcs can add the third. */
+  /**
+   * Returns three simulated nodes, of which only `members` belong to a cluster. `pcs cluster node add` adds the
+   * remaining node.
+   */
   function partial(members: readonly string[]): CorosyncWorld {
     const world = worldOf('three nodes');
     world.layCluster({ name: 'db', members });
@@ -296,7 +299,7 @@ describe('a cluster that only some of the nodes belong to', () => {
       'migrate.sh',
       `mkdir "$WORK_DIR"\nthis_node=${first} changing=yes cluster[inside]='${first} ' cluster[missing]='${third} '\nadd_missing_nodes`,
     );
-    // The plan of this call names no address for it.
+    // Check that the script looks up the IP address of the new node, because the plan does not contain one.
     expect(world.clusterCommands()[0]).toContain(`node add ${third} addr=192.0.2.3 --start`);
     const calls = world.calls().map(({ node, words }) => `${node} ${words.slice(0, 3).join(' ')}`);
     const disabled = calls.indexOf(`${third} disable keepalived.service`);

@@ -8,7 +8,10 @@ afterEach(() => {
   for (const world of worlds.splice(0)) world.remove();
 });
 
-/** gw1 has the group. On standby it loses it to gw2; after its return it has it again when the script has slept so often. */
+/**
+ * Returns simulated nodes for a failover drill. The resource group starts on gw1 and moves to gw2 when gw1 goes on
+ * standby. It fails back after check.sh has called `sleep` the given number of times.
+ */
 function returning(sleeps: number): CorosyncWorld {
   const plan = planOf('pairs/preempt-delay');
   const world = new CorosyncWorld(plan);
@@ -38,7 +41,7 @@ describe('check.sh --drill with preempt_delay', () => {
     const { status, output } = returning(3).run('check.sh', ['--drill', '--yes']);
     expect(output).toMatch(/gw1 takes GATEWAY back after up to 4 s \(preempt_delay\)/);
     expect(output).toMatch(/ok +GATEWAY went to gw2 and is on gw1, as it should be/);
-    // gw2 had nothing to take back.
+    // Check that the drill does not wait for a failback to gw2, which did not hold the group at the start.
     expect(output).not.toMatch(/gw2 takes/);
     expect(status).toBe(0);
   });

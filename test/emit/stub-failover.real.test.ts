@@ -14,7 +14,10 @@ afterEach(() => {
 
 const pair = samplePlans['pair'] as Plan;
 
-/** The result of check.sh --brief on a healthy pair, after these files of the world have been replaced. */
+/**
+ * Runs `check.sh --brief` on two healthy simulated nodes. `files` replaces files from which the stubs answer, so that a
+ * test can inject a fault.
+ */
 function checkBriefly(files: Readonly<Record<string, string>>, plan = pair) {
   const world = new StubWorld(plan);
   worlds.push(world);
@@ -25,7 +28,7 @@ function checkBriefly(files: Readonly<Record<string, string>>, plan = pair) {
   return world.run('check.sh', ['--brief']);
 }
 
-/** A hook that lets a program on lb2 print this text when it gets these arguments. */
+/** Returns shell code for the stubs' hook file. The code prints `text` when the command `call` runs on lb2. */
 const answerOnStandbyNode = (call: string, text: string) =>
   `if [[ "$STUB_NODE $name $*" == 'lb2 ${call}' ]]; then echo '${text}'; fi\n`;
 
@@ -132,7 +135,8 @@ describe('check.sh asks whether a failover would work', () => {
 
 describe('check.sh and the watcher of the fast profile', () => {
   const { plan } = planNodes(vrrpPair({ addresses: ['192.0.2.50/24'] }), { agents: 'fast' });
-  // The uptime of a healthy watcher is ahead, so that a busy machine does not age it.
+  // A heartbeat holds the system uptime. Give the healthy watcher a heartbeat in the future, so that it does not expire
+  // on a slow test machine.
   const now = Math.floor(uptime());
 
   it.each([

@@ -17,13 +17,16 @@ function planOf(name: string): Plan {
   return plan;
 }
 
-/** Notes after which calls nobody answers for an address. */
+/**
+ * Shell code that detects downtime. It runs after each stub call, and writes the call to the file `lost` if a VIP is on
+ * no node.
+ */
 const noteLosses = `for address in 192.0.2.50 192.0.2.51; do
   if [[ $(<"$STUB_WORLD/addresses") != *" $address "* ]]; then echo "$address: $name $*" >>"$STUB_WORLD/lost"; fi
 done
 `;
 
-/** The first change happens on both nodes at the same time. */
+/** Sorts the first two commands of a list. They run on both nodes in parallel, so their order varies. */
 const inOrder = ([first = '', second = '', ...more]: readonly string[]) => [
   ...[first, second].sort(),
   ...more,
@@ -50,13 +53,13 @@ describe('the scripts of a pair, with stand-ins for all that they call', () => {
     worlds.push(world);
     world.lay('fault', noteLosses);
     const before = world.read('addresses');
-    // With the connection that the scripts make themselves.
+    // Use the scripts' own code for ssh connections, not the faster replacement that the other tests use.
     const connection = { KP_SSH: 'eval stand_in ssh' };
     const migrated = world.run('migrate.sh', ['--yes'], connection);
     expect(migrated.output).toMatch(/^== check$[\s\S]*^Done\.$/m);
     expect(migrated.status).toBe(0);
     expect(world.read('addresses')).toBe(before);
-    // The package of Keepalived, installed again, starts nothing.
+    // Check that Keepalived's systemd unit is masked, so that reinstalling the package cannot start Keepalived.
     for (const node of ['lb1', 'lb2']) expect(world.read(`masked/${node}-keepalived`)).toBe('yes\n');
     const made = plan.commands.filter(({ step, argv }) => step === 'cluster' && argv[1] === 'cluster');
     expect(made).toHaveLength(1);

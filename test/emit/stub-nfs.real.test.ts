@@ -9,7 +9,10 @@ import { StubWorld } from './stub-world.ts';
 const plan = planOf('companion/nfs-three-nodes');
 const liveExport = '/data/share  192.0.2.0/24(sync,wdelay,hide,fsid=1,sec=sys,rw)\n';
 
-/** Stand-ins for the programs that the NFS functions call. The file `disk` has a line `NODE DIRECTORY` for each mount of the shared disk. */
+/**
+ * Stubs for the programs that the scripts' NFS functions call. The `findmnt` stub reads the file `disk`, which has a
+ * line `NODE DIRECTORY` for each mount of the shared disk.
+ */
 const standIns = `
 findmnt() {
   if [[ $1 == --fstab ]]; then grep -s . "$STUB_WORLD/fstab-options"; return; fi
@@ -25,7 +28,7 @@ let world: StubWorld;
 
 beforeEach(() => {
   world = new StubWorld(plan);
-  // The scripts must use files in the test's directory instead of those of this machine.
+  // Edit the scripts so that they use files in the test's directory, not the system files of this machine.
   for (const script of ['migrate.sh', 'rollback.sh', 'check.sh']) {
     world.edit(script, /(?<=[ >="])(?:\/etc\/hosts|\/var\/lib\/nfs)(?![\w.-])/g, '$STUB_WORLD/$STUB_NODE$&');
     world.edit(
@@ -48,7 +51,7 @@ beforeEach(() => {
 });
 afterEach(() => world.remove());
 
-/** Runs functions of a script while node1 is the active node. */
+/** Runs shell commands that call functions of a generated script, with node1 as the active NFS server. */
 function callIn(script: string, commands: string) {
   const state = `collect_node_functions; find_this_node; find_reachable_nodes; collect_node_facts; changing=no
     pacemaker+=(['runs nfs-fs']=node1 ['runs nfs-server']=node1)`;
@@ -64,7 +67,7 @@ const listUnitChanges = () =>
 describe('the preflight for an NFS server', () => {
   function runPreflight() {
     const { output, status } = callIn('migrate.sh', 'check_nfs_server; exit "$problems"');
-    // No test machine has the device.
+    // Remove the message that /dev/sdb1 does not exist, because a test machine does not have the shared disk.
     return { status, output: output.replace(/^.* the device \/dev\/sdb1 does not exist\..*\n/gm, '') };
   }
 
@@ -124,7 +127,7 @@ describe('the cutover of an NFS server', () => {
     expect(world.read('node2/etc/hosts')).toBe('127.0.0.1 localhost\n');
   });
 
-  /** A link stands in for the mount that the agent makes when it starts the server. */
+  /** Simulates how the nfsserver agent mounts /var/lib/nfs from the shared disk. A symbolic link replaces the mount. */
   function mountSharedState(): void {
     const [local, shared] = [join(world.folder, 'node1/var/lib/nfs'), join(world.folder, 'data/nfsinfo')];
     renameSync(local, shared);

@@ -12,7 +12,10 @@ afterEach(() => {
   for (const world of worlds.splice(0)) world.remove();
 });
 
-/** Nodes on which migrate.sh is the only script. */
+/**
+ * Returns simulated nodes on which migrate.sh is the only script. The other generated scripts are moved to `emitted/`,
+ * so that tests can compare with them.
+ */
 function createWorld(plan: Plan): StubWorld {
   const world = new StubWorld(plan);
   worlds.push(world);
@@ -143,7 +146,8 @@ describe('assumed node names', () => {
     expect(runOn(world, 'lb1', 'migrate.sh', ['--dry-run', '--step', 'cluster']).output).toContain(
       '+ pcs cluster setup lb1-lb2 lb2 addr=192.0.2.2 lb1 addr=192.0.2.1 ',
     );
-    // A script of the output directory has no names of its own, and the written one needs no state files.
+    // Check that both copies of rollback.sh know the real node names. The copy from the output directory reads them
+    // from the state files. The copy that migrate.sh wrote contains them, so it works without state files.
     expect(runOn(world, 'lb1', '../emitted/rollback.sh', ['--dry-run']).output).toContain("'lb2 lb1'");
     rmSync(join(world.folder, 'work'), { recursive: true });
     expect(runOn(world, 'lb1', 'rollback.sh', ['--dry-run']).output).toContain("'lb2 lb1'");

@@ -22,13 +22,13 @@ function worldOf(change: (plan: Plan) => Partial<Plan>): StubWorld {
   return world;
 }
 
-/** What preflight warns of, without the mark. */
+/** Runs the preflight step of migrate.sh and returns its warnings without the prefix `!! `. */
 function warnings(world: StubWorld, ...options: readonly string[]): string[] {
   const { output } = world.run('migrate.sh', ['--step', 'preflight', '--no-rollback', ...options]);
   return output.match(/(?<=^!! ).*/gm) ?? [];
 }
 
-/** Clones of services, each in the place of a check. */
+/** Returns a function that adds a Pacemaker resource for each of the given systemd units to a plan. */
 function running(units: readonly string[]): (plan: Plan) => Partial<Plan> {
   return ({ resources }) => {
     const some = resources.find((resource) => resource.kind === 'primitive') as Primitive;
@@ -71,7 +71,7 @@ it('preflight stops where a database that an address follows is promoted on anot
   );
   world.lay('addresses', world.addressesOn('db2'));
   expect(warnings(world).join()).not.toMatch(/redis-clone/);
-  // Galera is promoted on all nodes.
+  // Now report the database as promoted on both nodes, as Galera is. The VIP may then be on either node.
   world.lay('hook', `if [[ "$name $1" == 'crm_resource --locate' ]]; then echo '${located}Promoted'; fi\n`);
   for (const node of ['db1', 'db2']) {
     world.lay('addresses', world.addressesOn(node));
@@ -86,7 +86,8 @@ it('preflight warns where firewalld keeps the cluster out, and not where a zone 
   const said = (zones: string) => {
     world.lay('firewall', zones);
     const text = world.call('migrate.sh', 'this_node=lb1 reachable_nodes=(lb2)\ncheck_nodes').output;
-    // It would drop the rules that exist at run time only, perhaps that of VRRP.
+    // Check that preflight never advises `firewall-cmd --reload`. A reload drops the rules that are not permanent, and
+    // the rule that allows VRRP may be one of them.
     expect(text).not.toContain('--reload');
     return text.replaceAll('!! ', '');
   };
@@ -94,7 +95,8 @@ it('preflight warns where firewalld keeps the cluster out, and not where a zone 
   const missing = /^lb2: firewalld .* --add-service=high-availability/m;
   expect(said(`${zone}trusted\n  target: ACCEPT\n  services: \n`)).toMatch(missing);
   expect(said(zone.replace('ssh', 'high-availability ssh'))).not.toMatch(missing);
-  // What the next boot brings. A zone that nothing uses accepts all, as everywhere.
+  // The remaining cases test firewalld's permanent configuration, which applies after the next boot. The zone `trusted`
+  // always accepts all traffic, but it counts only if it is in use.
   const trusted = (sources: string) => `trusted\n  target: ACCEPT\n  interfaces: \n  sources: ${sources}\n\n`;
   const atBoot = (permanent: string, byDefault = 'public') =>
     world.lay(
@@ -125,7 +127,8 @@ it('preflight says what explain says of vrf where Corosync gets an address in on
   const world = worldOf(() => ({}));
   const [links] = /(?<=addr=)\S+/.exec(world.run('migrate.sh', ['--dry-run']).output) ?? [];
   expect(links).toBeDefined();
-  // As iproute2 6.1 shows it, but for the kind: bridge_slave.
+  // Build the output of `ip -d addr show` for an interface that belongs to a VRF or a bridge. The format is that of
+  // iproute2 6.1 for a bridge port.
   const shown = (kind: string) => `2: vlan20@eth0: <UP> mtu 1500 master blue state UP
     link/ether 02:00:00:00:00:01 brd ff:ff:ff:ff:ff:ff
     ${kind}_slave table 10 numtxqueues 1
@@ -169,7 +172,7 @@ it('preflight names each script that a node lacks or may not run', () => {
     script('lb2', 'cat', 5),
     script('lb2', 'no-such-program', 6),
   ];
-  // This file exists and is not executable.
+  // Use this test file as an example of a file that exists but is not executable.
   const plain = fileURLToPath(import.meta.url);
   const ofNobody = { ...script('lb2', 'cat', 8), user: 'no-such-account' };
   const world = worldOf(() => ({ scripts: [...scripts, script('lb2', plain, 7), ofNobody] }));
@@ -220,7 +223,7 @@ it('preflight says before the password that pcs makes no cluster of nodes with d
   expect(warnings(world).join('\n')).not.toContain('the same versions');
   const versionOfLb2 = (program: string, text: string) =>
     world.lay('hook', `if [[ "$name $* $STUB_NODE" == "${program} lb2" ]]; then echo "${text}"; exit; fi\n`);
-  // RHEL's packages have their revision in it, which pcs does not compare.
+  // Check that preflight ignores the package revision that RHEL adds to the version, because pcs ignores it too.
   versionOfLb2('crm_resource --version', 'Pacemaker 2.1.5-9.el9');
   expect(warnings(world).join('\n')).not.toContain('the same versions');
   versionOfLb2('corosync -v', "Corosync Cluster Engine, version '3.1.9'");
@@ -234,7 +237,7 @@ it('backup.sh notes which services systemd starts at boot, and rollback.sh enabl
   expect(world.run('backup.sh', []).status).toBe(0);
   world.lay('enabled-units', '');
   world.lay('haproxy.service', 'UnitFileState=disabled\n');
-  // A second backup does not forget what the first has seen.
+  // Run backup.sh again after haproxy has been disabled. The backup must still say that haproxy was enabled.
   expect(world.run('backup.sh', []).status).toBe(0);
   const { output } = world.call('rollback.sh', 'reachable_nodes=(lb2)\nreenable_systemd_units');
   expect(output).toMatch(/nginx\.service on lb2, .*: systemctl enable --now nginx\.service/);

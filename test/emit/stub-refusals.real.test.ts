@@ -4,7 +4,7 @@ import { StubWorld } from './stub-world.ts';
 
 const worlds: StubWorld[] = [];
 
-/** Two nodes, of which lb1 holds the addresses. */
+/** Returns two simulated nodes on which Keepalived runs. lb1 holds the VIPs. */
 function pair(): StubWorld {
   const plan = samplePlans['pair'];
   if (!plan) throw new Error('no sample plan');
@@ -35,7 +35,8 @@ describe('migrate.sh refuses', () => {
     const world = pair();
     world.lay('locked', '');
     for (const script of ['migrate.sh', 'rollback.sh']) {
-      // The machine is all of its nodes at once, and finds its own token in the other's lock.
+      // Make the script recognise the lock as its own only on lb1. All simulated nodes share one lock file, so the
+      // script would otherwise find its own token on lb2 too.
       world.edit(script, /\$\(<"\$1"\) == "\$2"/, '$STUB_NODE == lb1');
       const { status, output } = world.run(script, ['--yes']);
       expect(output).toMatch(/Another kp2pcm script is running on lb2\. Nothing has been changed/);
@@ -117,7 +118,7 @@ describe('migrate.sh in a cluster with more nodes than the plan has', () => {
     const { output } = world.run('migrate.sh', ['--step', 'configure', '--yes']);
     expect(output).toMatch(/The cluster has other nodes \(db1\), so its properties are kept/);
     const other = pair();
-    // Nodes of Pacemaker Remote are among them.
+    // Repeat the test with more nodes outside the plan. far1 and guest1 represent Pacemaker Remote nodes.
     other.lay('status', members('lb1', 'lb2', 'db1', 'far1', 'guest1'));
     const more = other.run('migrate.sh', ['--step', 'configure', '--yes']).output;
     for (const name of ['db1', 'far1', 'guest1']) expect(more).toContain(`location VI_1 avoids ${name}\n`);
@@ -167,7 +168,7 @@ describe('rollback.sh', () => {
       program: 'ip',
       words: ['addr', 'del', '192.0.2.50/32', 'dev', 'lo'],
     });
-    // The world has it forever.
+    // Expect rollback.sh to fail, because the `ip` stub never really removes the placeholder address from lo.
     expect(output).toMatch(/192\.0\.2\.50 is on lb1 and lo of lb1[\s\S]*Check Keepalived: journalctl/);
     expect(status).toBe(1);
   });
@@ -188,7 +189,7 @@ describe('rollback.sh', () => {
     world.lay('maintenance-mode', 'true\n');
     world.lay('primitives', '<primitive id="VI_1_ip1">\n<primitive id="db">\n');
     world.edit('rollback.sh', /(node_clear_resource_history\(\)[^}]*)\{1\.\.50\}/, '$1{1..3}');
-    // Pacemaker says `removed` since 3.0.2.
+    // Build the status of a deleted resource that still runs. Pacemaker marks it `orphaned`, or `removed` since 3.0.2.
     const orphan = (id: string, node: string, word = 'orphaned') =>
       `<resource id="${id}" role="Started" ${word}="true">\n<node name="${node}" id="1"/>\n</resource>\n`;
     const status = members('lb1', 'lb2').replace('</x>', '');

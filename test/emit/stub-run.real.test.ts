@@ -14,7 +14,7 @@ function worldOf(name: string): { readonly world: StubWorld; readonly plan: Plan
   return { world, plan };
 }
 
-/** The pair, with its first address on an interface of Keepalived's. */
+/** Returns two simulated nodes. The first VIP is on vrrp.51, the interface that Keepalived creates for `use_vmac`. */
 function leavingWorld() {
   const sample = samplePlans['pair'];
   if (!sample) throw new Error('no sample plan');
@@ -77,7 +77,8 @@ describe('migrate.sh with stubs for its tools', () => {
     expect(output).toMatch(/already has this configuration/);
     expect(status).toBe(0);
     expect(pcsCalls(world)).toHaveLength(before);
-    // The same addresses with another priority: not what the cluster has.
+    // Change a priority in migrate.sh. The VIPs stay the same, but the script must notice that the cluster has a
+    // different configuration.
     world.edit('migrate.sh', /lb1=1150/, 'lb1=1160');
     expect(configure().output).toMatch(/and this plan did not create them/);
   });

@@ -1,4 +1,5 @@
-// What migrate.sh finds around Keepalived on a node: its unit, its scripts, and other users of Corosync.
+// Tests how migrate.sh handles the environment of Keepalived on a node: its systemd unit, its track and notify scripts,
+// and other software that uses Corosync.
 import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';

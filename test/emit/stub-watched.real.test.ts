@@ -11,7 +11,7 @@ afterEach(() => {
 
 const pair = samplePlans['pair'] as Plan;
 
-/** The same pair, whose addresses may not be where the check is bad. */
+/** The sample plan for two nodes, changed so that the VIPs may not run on a node where chk_haproxy fails. */
 const needing: Plan = {
   ...pair,
   constraints: pair.constraints.map((constraint) =>
@@ -21,7 +21,10 @@ const needing: Plan = {
   ),
 };
 
-/** What check.sh says of the checks where all else is well, after a change of what Pacemaker knows. */
+/**
+ * Runs check.sh on a healthy cluster whose crm_mon status has been edited by `change`. Returns the exit status and the
+ * output lines about chk_haproxy.
+ */
 function checked(
   change: (status: string) => string,
   plan = pair,

@@ -15,14 +15,18 @@ import type { Plan } from '../../src/plan/plan.ts';
 
 const standIns = readFileSync(new URL('stand-ins.sh', import.meta.url), 'utf8');
 
-/** For what starts a program without bash; no call may reach the program of this machine. */
+/**
+ * An executable file that forwards to the stub function of the same name. Callers other than bash cannot see shell
+ * functions, and would otherwise run the real program of this machine.
+ */
 const program = `#!/bin/bash
 stand_in "\${0##*/}" "$@"
 `;
 
 /**
- * pcs is a program of Python, and the scripts load it once for many commands. Those for a file answer nothing, and need a
- * bash only where a test does something at them; in a world that reacts the file is what all of them make of it.
+ * The stub for pcs. It is written in Python, because the scripts load pcs as a Python program once for many commands.
+ * The stub handles `pcs -f FILE` without starting bash, unless the test has a hook. If the file `planned-cib` exists,
+ * the stub copies it to FILE and ignores the hook.
  */
 const pythonProgram = `#! /usr/bin/python3 -IS
 import os, sys
@@ -62,8 +66,8 @@ export interface StubRun {
 }
 
 /**
- * The files of each node are in the world, which anybody may write, and whoever runs the test is root. No other machine is
- * reached for.
+ * Rewrites a generated script so that it can run in a test. System paths such as /etc/corosync point into the test's
+ * directory, the current user counts as root, and no ssh connection is made.
  */
 function inWorld(script: string): string {
   return (
@@ -98,7 +102,7 @@ function inWorld(script: string): string {
         /^(query_nodes\(\) \{).*$/m,
         '$1\n  if [[ -v answers ]] && answer_again "$@"; then return 0; fi',
       )
-      // A busy machine is not a node that does not answer.
+      // Lengthen two timeouts, so that a slow test machine is not mistaken for a node that does not answer.
       .replace('patience=2\n', 'patience=10\n')
       .replace('read -r -t 3 _', 'read -r -t 15 _')
       .replace('scratch=$(mktemp -d)', 'scratch=$STUB_WORLD/scratch; rm -rf "$scratch"; mkdir "$scratch"')
@@ -112,7 +116,10 @@ function inWorld(script: string): string {
   );
 }
 
-/** A machine's worth of stubs round the scripts of one plan. */
+/**
+ * Simulated nodes on which the generated scripts of one plan can run. Programs such as pcs, systemctl and ssh are
+ * stubs, which record their calls and answer from files in a temporary directory.
+ */
 export class StubWorld {
   readonly folder = mkdtempSync(join(tmpdir(), 'kp2pcm-stubs-'));
   private readonly plan: Plan;
@@ -134,7 +141,7 @@ export class StubWorld {
     this.layScripts(plan);
     this.lay('hosts', plan.nodes.map(({ name }, index) => `192.0.2.${index + 1} ${name}\n`).join(''));
     this.layUnit('active', 'enabled');
-    // The watcher is alive, and its last sign of life never gets old.
+    // Give kp2pcm's watcher process a heartbeat far in the future, so that the scripts always consider it alive.
     this.lay('heartbeat', '1 9999999999\n');
     this.lay('arp_ignore', '0\n');
     this.lay('promote_secondaries', '1\n');
@@ -146,7 +153,7 @@ export class StubWorld {
       writeFileSync(join(this.folder, 'scripts', name), inWorld(text));
   }
 
-  /** Every address of the plan as the plan wants it, on one node. */
+  /** Returns the content of the stubs' file `addresses` for the case that the given node holds all VIPs of the plan. */
   addressesOn(node: string): string {
     const addresses = this.plan.instances.flatMap((instance) => instance.addresses);
     return addresses
@@ -156,24 +163,24 @@ export class StubWorld {
       .join('');
   }
 
-  /** What systemd says of Keepalived's unit, on every node. */
+  /** Sets the ActiveState and UnitFileState that the systemctl stub reports for Keepalived on every node. */
   layUnit(active: string, enabled: string): void {
     const more = 'LoadState=loaded\nRestart=no\n';
     this.lay('unit', `ActiveState=${active}\nUnitFileState=${enabled}\n${more}`);
   }
 
-  /** Writes a file that the stubs answer from. */
+  /** Writes a file in the test's directory, for example one from which a stub reads its answer. */
   lay(name: string, text: string): void {
     mkdirSync(dirname(join(this.folder, name)), { recursive: true });
     writeFileSync(join(this.folder, name), text);
   }
 
-  /** Lets the scripts reach the program of this machine. */
+  /** Removes the stubs of the named programs, so that the scripts run the real programs of this machine. */
   unstub(...names: readonly string[]): void {
     for (const name of names) rmSync(join(this.folder, 'bin', name));
   }
 
-  /** Changes a script, as an editor would. */
+  /** Replaces text in a generated script. */
   edit(script: string, from: RegExp, to: string): void {
     const path = join(this.folder, 'scripts', script);
     writeFileSync(path, readFileSync(path, 'utf8').replace(from, to));
@@ -183,7 +190,7 @@ export class StubWorld {
     return this.start([join(this.folder, 'scripts', script), ...words], environment);
   }
 
-  /** Commands that use the functions of a script, which is itself not run. */
+  /** Runs shell commands that can call the functions of a generated script. The script's `main` is not run. */
   call(script: string, commands: string): StubRun {
     const functions = (this.read(`scripts/${script}`) ?? '').replace(/\nmain "\$@"\n$/, '\n');
     const planned = 'if declare -F read_plan >/dev/null; then read_plan; fi';
@@ -191,7 +198,10 @@ export class StubWorld {
     return this.run('alone', []);
   }
 
-  /** Runs a script whose output has no reader, as in a lost session. Its own status is the last line. */
+  /**
+   * Runs a script with its output going to a closed pipe, as after a lost ssh session. The last line of the returned
+   * output is the script's exit status.
+   */
   runUnread(script: string, words: readonly string[]): StubRun {
     const program = 'bash "$@" 2>&1 | sleep 0; echo "${PIPESTATUS[0]}"';
     return this.start(['-c', program, 'bash', join(this.folder, 'scripts', script), ...words], {});
@@ -200,7 +210,7 @@ export class StubWorld {
   private start(words: readonly string[], environment: Record<string, string>): StubRun {
     const result = spawnSync('bash', words, {
       encoding: 'utf8',
-      // Not a socket: bash would take itself for a remote shell.
+      // Give bash no standard input. If that is a socket, bash assumes a remote login and reads ~/.bashrc.
       stdio: ['ignore', 'pipe', 'pipe'],
       env: {
         PATH: `${join(this.folder, 'bin')}:${process.env['PATH']}`,
@@ -216,7 +226,10 @@ export class StubWorld {
     return { status: result.status, output: result.stdout + result.stderr };
   }
 
-  /** The words that a shell makes of the commands of pcs for a file that a dry run has shown. */
+  /**
+   * Finds the `pcs -f FILE` commands in the output of a dry run, and lets bash split each of them into words. The words
+   * `-f FILE` are left out.
+   */
   shownWords(output: string): string[][] {
     const word = /(?:\$'(?:\\[\s\S]|[^'\\])*'|'[^']*'|\\[\s\S]|[^'\\\n])*/;
     const shown = output.match(new RegExp(`(?<=^\\+ )pcs -f ${word.source}$`, 'gm')) ?? [];
@@ -224,7 +237,9 @@ export class StubWorld {
     return splitRecords(spawnSync('bash', ['-c', read], { encoding: 'utf8' }).stdout);
   }
 
-  /** What a program has received, call by call: the node, then its arguments. */
+  /**
+   * Lists the recorded calls of one stubbed program, or of all programs, with the node and the arguments of each call.
+   */
   calls(
     program?: string,
   ): { readonly node: string; readonly program: string; readonly words: readonly string[] }[] {
@@ -235,7 +250,7 @@ export class StubWorld {
     return program === undefined ? all : all.filter((call) => call.program === program);
   }
 
-  /** The calls that change a node or the cluster, in order. */
+  /** Lists the recorded commands that change a node or the cluster, in the order in which they ran. */
   changes(): string[] {
     const changing =
       /: (?:systemctl (?:start|stop|enable|disable|kill) |ip addr (?:add|del) |pcs (?:cluster|property|host) |cibadmin --replace |crm_attribute --type .*--update |apt-get )/;
@@ -254,13 +269,16 @@ export class StubWorld {
   }
 }
 
-/** Words end with NUL, records with one more; node and program are never empty, so a record begins after two. */
+/**
+ * Splits a log of stub calls into one list of words per call. Each word ends with a NUL character, and each call ends
+ * with one more.
+ */
 function splitRecords(text: string): string[][] {
   const records: string[][] = [];
   let record: string[] = [];
   const words = text.split('\0');
   for (const [index, word] of words.entries()) {
-    // An empty word inside a record is followed by more of it; the record's end by a node's name.
+    // Treat an empty word as the end of a call if the call already has two words, or if the text ends here.
     if (word === '' && (index === words.length - 1 || record.length >= 2)) {
       if (record.length > 0) records.push(record);
       record = [];

@@ -14,7 +14,7 @@ afterEach(() => {
 const plan = samplePlans['pair'];
 if (!plan) throw new Error('no sample plan');
 
-/** Two nodes, with the addresses on lb1, by Keepalived or by Pacemaker. */
+/** Returns two simulated nodes. lb1 holds the VIPs, and either Keepalived or Pacemaker manages them. */
 function pair(manager: 'Keepalived' | 'Pacemaker' = 'Keepalived'): StubWorld {
   const world = new StubWorld(plan as NonNullable<typeof plan>);
   worlds.push(world);
@@ -63,7 +63,7 @@ if said=$(on_nodes 'lb1 lb2 lb3 lb4' node_try | sort); then echo lost; else echo
   });
 
   it('is given up in time, whatever connections root shares', () => {
-    // Words of the command count before those of any file.
+    // Check the options on the ssh command line, because they override those in any ssh configuration file.
     const { output } = pair().call('check.sh', 'echo "$ssh_options"');
     expect(output).toContain(' -o ControlPath=none ');
     expect(output).toMatch(/ -o ServerAliveInterval=5 -o ServerAliveCountMax=3$/m);
@@ -75,7 +75,8 @@ it('the cutover lets Keepalived go on if VRRP has moved a group, and then keeps 
   world.lay('maintenance-mode', 'true\n');
   world.lay('work/cutover-begun', '');
   world.lay('moved', 'lb2 192.0.2.50 eth0 24\nlb2 192.0.2.51 eth0 32\n');
-  // Both nodes run the hook at once and then read the addresses, so the file is replaced in one step.
+  // Let the hook move the VIPs to lb2 by replacing the file `addresses` atomically. Both nodes run the hook in
+  // parallel, and neither may read a half-written file.
   world.lay(
     'hook',
     `case "$name $*" in
@@ -128,7 +129,7 @@ describe('rollback.sh on the worst day', () => {
   ])('takes no address that Keepalived could not have: %s', (_, file, text, message) => {
     const world = pair('Pacemaker');
     world.lay(file, text);
-    // Before the question, for which there is no terminal.
+    // Run rollback.sh without --yes and without a terminal. It must find the problem before it asks for confirmation.
     const { status, output } = world.run('rollback.sh', []);
     expect(output).toMatch(message);
     expect(output).toMatch(/Nothing has been changed/);
@@ -160,7 +161,10 @@ describe('rollback.sh on the worst day', () => {
   });
 });
 
-/** How they begin, before they change anything. */
+/**
+ * For each early kp2pcm release, the shell code with which its rollback.sh verifies the backup before it changes
+ * anything.
+ */
 const earlierChecks = {
   '0.1.0': `if ! (cd "$1/backup" && sha256sum --check --quiet SHA256SUMS); then exit 1; fi`,
   '0.2.0': `if [[ ! -s $1/backup/SHA256SUMS ]]; then echo 'no backup'; elif ! (cd "$1/backup" && sha256sum --check --quiet SHA256SUMS); then exit 1; fi`,

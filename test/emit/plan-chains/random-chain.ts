@@ -33,7 +33,10 @@ export interface Step {
   /** The names of the edits that were made to the configuration since the previous step. */
   readonly edits: readonly string[];
   readonly event?: Event;
-  /** If set, migrate.sh is killed before the nth changing command that matches a pattern, such as `--patch 2`. */
+  /**
+   * If set, migrate.sh is killed during this step. The value is a pattern and a count. For example, `--patch 2` kills
+   * the script just before the second cluster-changing command that contains `--patch`.
+   */
   readonly killBefore?: string;
 }
 
@@ -66,7 +69,10 @@ class Random {
   }
 }
 
-/** The last octets of the VIPs. There are few, so that a manually added VIP sometimes appears in a later plan too. */
+/**
+ * The last octets that the generated VIPs can have. The list is short on purpose, so that a VIP that was added by hand
+ * sometimes appears in a later plan too.
+ */
 const lastNumbers = Array.from({ length: 14 }, (_, index) => index + 10);
 const names = ['VI_1', 'VI_2', 'VI_3', 'VI_WEB', 'VI_WEB-2'];
 
@@ -176,7 +182,7 @@ function applyRandomEdits(setup: Setup, random: Random): Pick<Step, 'setup' | 'e
 function randomEvent(setup: Setup, random: Random): Event {
   const kind = random.pick(['resource', 'score', 'value', 'refresh', 'address', 'standby', 'check'] as const);
   if (kind === 'address') return { kind, address: `192.0.2.${random.pick(unusedNumbers(setup))}` };
-  // The last node never fails, so that it can always run all resources.
+  // Never choose the last node for standby or a failed check, so that one node can always run all resources.
   if (kind === 'standby' || kind === 'check') return { kind, node: random.pick(setup.nodes.slice(0, -1)) };
   return { kind };
 }
@@ -200,7 +206,7 @@ export function randomChain(seed: number, length: number): Step[] {
   while (steps.length <= length) {
     const [before, last] = [steps.at(-2), steps.at(-1) as Step];
     let next = applyRandomEdits(last.setup, random);
-    // After an interrupted run, the next step uses the same plan, the previous plan or a new one.
+    // If migrate.sh was killed in the last step, sometimes retry the same plan or go back to the plan before it.
     if (last.killBefore !== undefined && random.isOneIn(3)) next = { setup: last.setup, edits: ['the same'] };
     else if (last.killBefore !== undefined && before && random.isOneIn(2))
       next = { setup: before.setup, edits: ['back'] };

@@ -1,17 +1,19 @@
-# shellcheck shell=bash disable=SC2154 # this is put into migrate.sh before its last line, and uses its variables
-# A cluster of files in WORLD: Pacemaker's tools work on its configuration, `live.xml`, and cluster.py does what its
-# nodes would do, which have the addresses in `addresses`. The agents, too, keep their states there.
+# shellcheck shell=bash disable=SC2154 # this file is inserted into migrate.sh and uses its variables
+# Stubs that let migrate.sh run against a simulated cluster, which consists of files in the directory $WORLD. The test
+# inserts this file before the last line of migrate.sh.
+# The real Pacemaker tools work on the CIB in `live.xml`. cluster.py simulates the nodes and lists their VIPs in the
+# file `addresses`. The resource agents keep their state files in `states`.
 export CIB_file=$WORLD/live.xml HA_RSCTMP=$WORLD/states
 
 find_this_node() { this_node=${nodes[0]}; }
 on_node_with_input() { (node_here=$2 && "${@:3}") <"$1"; }
 sleep() { :; }
 
-# All nodes have the same state files.
+# Do not copy state files between nodes, because all simulated nodes share one directory.
 node_archive_state_files() { :; }
 node_extract_state_files() { :; }
 
-# The state files of this machine are not those of the nodes.
+# Make node_remove_agent_states delete files in the test directory, not in /run/resource-agents of this machine.
 eval "$(declare -f node_remove_agent_states | sed "s,/run/resource-agents,$HA_RSCTMP,")"
 
 node_print_facts() { # KEEPALIVED-UNIT KEY...
@@ -28,7 +30,8 @@ node_remove_address() { # ADDRESS INTERFACE/LENGTH
   "$CLUSTER" "$WORLD" remove "$node_here $1 ${2/\// }"
 }
 
-# One that changes the cluster, or the last of a run that is interrupted.
+# Records a command that changes the live cluster. If the test has chosen this command with KILL_BEFORE, kills
+# migrate.sh before the command runs.
 count_change() {
   if [[ $CIB_file != "$WORLD/live.xml" ]]; then return 0; fi
   echo "$*" >>"$WORLD/changes"
@@ -38,13 +41,14 @@ count_change() {
   fi
 }
 
-# cibadmin is a function of the script too while the plan speaks.
+# Define the cibadmin stub again after each call of for_each_pcs_or_cibadmin_command, because that function replaces
+# cibadmin with a function of its own and then unsets it.
 eval "while_the_plan_speaks() $(declare -f for_each_pcs_or_cibadmin_command | tail -n +2)"
 for_each_pcs_or_cibadmin_command() {
   while_the_plan_speaks "$@"
   cibadmin() {
     if [[ $* != *--query* ]]; then count_change cibadmin "$@"; fi
-    # As Pacemaker 3.0.2.
+    # Reject a patch whose source or target version has no num_updates, as Pacemaker 3.0.2 does.
     if [[ $1 == --patch ]] && grep -E '<(source|target) ' "${!#}" | grep -v ' num_updates="[0-9]'; then
       echo 'cibadmin: CIB API call failed: Invalid argument' >&2
       return 70
@@ -53,13 +57,14 @@ for_each_pcs_or_cibadmin_command() {
   }
 }
 
-# pcs takes seconds for what it is known to make of the commands.
+# If the test has already rendered the planned configuration, load that file instead of running the pcs commands. pcs
+# would take seconds to produce the same result.
 if [[ -e $WORLD/plan/configuration.xml ]]; then
   run_queued_commands() {
     CIB_file=$NEW_CIB cibadmin --replace --scope configuration --xml-file "$WORLD/plan/configuration.xml"
   }
 else
-  # This machine does not have the units of the nodes.
+  # Add --force when pcs creates a systemd resource, because the systemd unit is not installed on the test machine.
   eval "queue_for_nodes() $(declare -f queue_cib_command | tail -n +2)"
   queue_cib_command() {
     if [[ $* == 'pcs '*' resource create '*' systemd:'* ]]; then set -- pcs --force "${@:2}"; fi

@@ -11,7 +11,10 @@ import { requireTool } from '../../require-tool.ts';
 import { vrrpPair } from '../../vrrp-instance.ts';
 import { elementsOf, parseXml, type XmlElement } from '../../xml.ts';
 
-/** Every kind of service and of fencing device, with all its keys in the settings file. */
+/**
+ * The content of a kp2pcm.yaml that uses each kind of fence device, and the filesystem, nfs and nginx services with all
+ * their keys.
+ */
 const everyKind = {
   fencing: {
     devices: Object.fromEntries(
@@ -52,7 +55,7 @@ const planOf = (companion: object): Plan =>
 const ofCompanion = planOf(everyKind);
 const plans = [ofCompanion, ...fixtureSubjects.flatMap((subject) => translationOf(subject).plan ?? [])];
 
-/** By agent, all primitives that any plan has of it. */
+/** The primitive resources of all test plans, grouped by resource agent. systemd resources are left out. */
 const primitives = new Map<string, Primitive[]>();
 for (const resource of plans.flatMap(({ resources }) => resources)) {
   if (resource.kind !== 'primitive' || resource.agent.startsWith('systemd:')) continue;
@@ -61,7 +64,7 @@ for (const resource of plans.flatMap(({ resources }) => resources)) {
 
 const known = new Map<string, XmlElement | undefined>();
 
-/** What the agent says of itself; undefined where it is not installed. */
+/** Returns the XML metadata of a resource agent from a cache, or undefined if the agent is not installed. */
 function metadataOf(agent: string): XmlElement | undefined {
   if (!known.has(agent)) known.set(agent, askMetadata(agent));
   return known.get(agent);
@@ -82,14 +85,14 @@ function parametersOf(metadata: XmlElement): Set<string | undefined> {
 
 const ofOtherPackages = ['ocf:heartbeat:ldirectord', 'ocf:pacemaker:ping', 'stonith:fence_xvm'];
 
-/** Of every fencing device, read by Pacemaker itself. */
+/** Matches the fence device parameters that Pacemaker reads itself. Fence agents do not list them in their metadata. */
 const ofPacemaker =
   /^(?:pcmk_(?:host_(?:list|map|check|argument)|delay_(?:base|max)|action_limit|\w+_(?:action|timeout|retries))|provides|stonith-timeout|priority)$/;
 
 describe.skipIf(!requireTool('crm_resource'))('the metadata of the agent', () => {
   it.each([...primitives])('has every parameter that plans give it: %s', (agent, all) => {
     const metadata = metadataOf(agent);
-    // Whether an agent of another package is there is asked below.
+    // Skip an agent that is not installed. The next test checks which agents may be missing.
     if (!metadata) return;
     const parameters = parametersOf(metadata);
     const given = new Set(

@@ -14,7 +14,10 @@ texts = json.load(sys.stdin)
 json.dump([yaml.safe_load(text) for text in texts], sys.stdout)
 `;
 
-/** What PyYAML reads, which Ansible uses; a text that Ansible would not evaluate begins with UNSAFE. */
+/**
+ * Parses YAML documents with PyYAML, the parser that Ansible uses. A string that is tagged `!unsafe` gets the prefix
+ * UNSAFE.
+ */
 function read(texts: readonly string[]): unknown[] {
   const input = JSON.stringify(texts);
   return JSON.parse(execFileSync('/usr/bin/python3', ['-c', reader], { input, encoding: 'utf8' }));

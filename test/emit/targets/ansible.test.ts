@@ -118,7 +118,7 @@ function contentOfVariables(read: Record<string, never>) {
   };
 }
 
-/** Who reads them does not care in which order they stand. */
+/** Sorts objects by their content, so that two lists can be compared regardless of their order. */
 function inOrder(list: readonly unknown[]): unknown[] {
   return [...list].sort((a, b) => (JSON.stringify(sorted(a)) < JSON.stringify(sorted(b)) ? -1 : 1));
 }
@@ -168,7 +168,7 @@ function asTheRoleHasIt(plan: Plan) {
   return {
     name: plan.cluster.name,
     totem: { token: `${plan.cluster.tokenMs}`, token_coefficient: '0' },
-    // The role cannot set it: ansible-properties.real.test.ts.
+    // Leave out transition-delay, because the ha_cluster role cannot set it. See ansible-properties.real.test.ts.
     properties: Object.fromEntries(
       Object.entries(properties).filter(([name]) => name !== 'transition-delay'),
     ),

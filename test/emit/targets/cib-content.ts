@@ -141,16 +141,16 @@ const idOf = ({ attributes }: XmlElement): string => attributes['id'] ?? '';
 
 function primitiveOfCib(element: XmlElement) {
   const { class: family, provider, type } = element.attributes;
-  // Reload operations are ignored. pcs copies them from the agent's metadata, but the plan does not contain them.
+  // Ignore reload operations. pcs copies them from the agent's metadata, but the plan does not contain them.
   const wanted = elementsOf(element, 'op').filter(({ attributes }) => !reloads.has(attributes['name'] ?? ''));
   const operations = wanted.map((operation) => {
     const { id: _, name = '', interval, ...rest } = operation.attributes;
     return {
       name,
       ...rest,
-      // These are parameters that the operation passes to the agent, such as OCF_CHECK_LEVEL.
+      // Include the parameters that the operation passes to the agent, such as OCF_CHECK_LEVEL.
       ...pairsOf(operation, 'instance_attributes'),
-      // crmsh omits the unit if the value is zero.
+      // Normalise an interval of `0` to `0s`, because crmsh omits the unit if the value is zero.
       interval: interval === '0' ? '0s' : interval,
     };
   });
@@ -187,7 +187,7 @@ function constraintsOfCib(cib: XmlElement) {
       const [rule] = elementsOf(element, 'rule');
       if (!rule) return { id: idOf(element), resource, node, score };
       const expressions = elementsOf(rule, 'expression').map(({ attributes: { id: _, ...rest } }) => rest);
-      // `and` is the default operator, and newer versions write it explicitly.
+      // Treat a missing `boolean-op` as `and`, which is the default. Only newer versions write it explicitly.
       const all = rule.attributes['boolean-op'] ?? 'and';
       const { score: number, 'score-attribute': scoreAttribute } = rule.attributes;
       const scored = scoreAttribute === undefined ? { score: number } : { scoreAttribute };
