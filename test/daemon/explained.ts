@@ -5,22 +5,25 @@ import type { ReadFile } from './compare-file.ts';
 import type { ConfigNode, Difference } from './reading.ts';
 
 /**
- * A way in which the project means to differ from Keepalived that is asked, as a rule keepalived 2.2.7. Each must have a
- * configuration of the project's own that shows it: one that shows nowhere no longer applies and fails the test.
+ * An intended difference between how kp2pcm and the real Keepalived (usually 2.2.7) parse a configuration. At least one
+ * test configuration must show each difference. Otherwise the test fails, because the explanation is obsolete.
  */
 export interface Explanation {
   readonly name: string;
   readonly why: string;
-  /** The releases that it holds for; all if not said. */
+  /** True if the difference exists in the given Keepalived release. If omitted, it exists in all releases. */
   readonly applies?: (release: Release) => boolean;
-  /** Both may also read the same, by chance. */
+  /** True if the difference depends on a random number, so a test run does not always show it. */
   readonly isChance?: true;
-  /** What the project would have understood without the deviation: differences that this removes are explained. */
+  /**
+   * Changes kp2pcm's parse result so that it imitates Keepalived. Any difference that disappears after this change
+   * counts as explained.
+   */
   readonly adjust?: (node: ConfigNode) => ConfigNode;
   readonly explains?: (difference: Difference, read: ReadFile) => boolean;
 }
 
-/** Errors with which the project means to refuse what Keepalived runs, or at least reads. */
+/** Predicates that recognise the errors with which kp2pcm deliberately rejects a file that Keepalived accepts. */
 const deliberate = {
   strayClose: ({ code }: Diagnostic) => code === 'KP040',
   includeLoop: ({ code }: Diagnostic) => code === 'KP012',
@@ -28,7 +31,10 @@ const deliberate = {
   vrrpNotStarted: ({ code }: Diagnostic) => code === 'KP121',
 } as const;
 
-/** The project refuses for this reason, and for no other than these. */
+/**
+ * Returns a predicate that is true if kp2pcm rejected the configuration for the given reason, and all its errors are
+ * deliberate rejections.
+ */
 function refusedFor(reason: keyof typeof deliberate): NonNullable<Explanation['explains']> {
   const reasons = Object.values(deliberate);
   return ({ key, ours }, { errors }) =>
@@ -229,7 +235,10 @@ function isBareCommandOfUser({ argv, user }: Call): boolean {
   return user !== null && user !== 'root' && !(argv[0] ?? '').includes('/');
 }
 
-/** The document without the scripts that a daemon drops, and without what tracks them. */
+/**
+ * Returns a node's parsed configuration without the scripts that Keepalived would drop. The track_script entries that
+ * refer to those scripts are removed too.
+ */
 function withoutScripts(node: ConfigNode, isDropped: (call: Call) => boolean): ConfigNode {
   const dropped = new Set(node.scripts.filter(isDropped).map(({ name }) => name));
   const isCall = (part: unknown): part is Call =>
@@ -242,7 +251,10 @@ function withoutScripts(node: ConfigNode, isDropped: (call: Call) => boolean): C
   return JSON.parse(JSON.stringify(node, left));
 }
 
-/** What fits into a frame of 1500 bytes behind the headers, and 255 at most. */
+/**
+ * Returns how many VIPs fit into one VRRP advert: as many as a 1500-byte frame holds after its headers, but at most
+ * 255.
+ */
 function advertised(family: Family): number {
   const headers = family === 'ipv4' ? 14 + 20 + 8 + 8 : 14 + 40 + 8;
   return Math.min(255, Math.floor((1500 - headers) / (getAddressBitLength(family) / 8)));

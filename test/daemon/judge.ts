@@ -2,15 +2,18 @@ import { spawnSync } from 'node:child_process';
 import { isReleaseAtLeast, type Release, releaseNamed } from '../../grammar/source/release.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
 
-/** A daemon to compare with. */
+/** A real Keepalived binary that the tests compare kp2pcm with. */
 export interface Judge {
-  /** The folder that it was unpacked into, with its libraries; absent: the machine's own. */
+  /** The directory into which Keepalived and its libraries were unpacked. Absent for the installed Keepalived. */
   readonly root?: string;
-  /** The release that it says it is, as which the project then reads. */
+  /** The version that `keepalived --version` prints. kp2pcm parses the configurations as this version would. */
   readonly release: Release;
 }
 
-/** The machine's own daemon, if it can be asked and is one whose reading the project takes for its own. */
+/**
+ * Returns the installed Keepalived if the tests can run it and its version is 2.2.x. The tests need 2.2.x because
+ * kp2pcm imitates that version by default.
+ */
 export function ownJudge(): Judge | undefined {
   const judge = findJudge();
   if (!judge || isOwnRelease(judge)) return judge;
@@ -24,7 +27,10 @@ function isOwnRelease({ release }: Judge): boolean {
   return isReleaseAtLeast(release, '2.2.0') && !isReleaseAtLeast(release, '2.3.0');
 }
 
-/** Keepalived that can be asked here: it is there, and we may make namespaces. */
+/**
+ * Finds the Keepalived that is unpacked in `root`, or else the installed one, and reads its version. Returns undefined
+ * if a required tool is missing or the tests do not run as root.
+ */
 export function findJudge(root?: string): Judge | undefined {
   const tools = [
     'unshare',

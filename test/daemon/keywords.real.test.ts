@@ -12,7 +12,10 @@ const ready = requireTool('keepalived');
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-daemon-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** What a block needs in addition to the tested keyword, so that Keepalived reads that keyword as it should. */
+/**
+ * The opening lines for each kind of block. They include the settings that Keepalived requires in that block, so that
+ * only the keyword under test can cause an error.
+ */
 const heads: Readonly<Record<string, string>> = {
   vrrp_instance: 'vrrp_instance V {\ninterface lo\nvirtual_router_id 5',
   vrrp_sync_group: 'vrrp_sync_group G {\ngroup {\nV\nW\n}',
@@ -27,7 +30,7 @@ const heads: Readonly<Record<string, string>> = {
   real_server: 'real_server 10.9.9.2 80 {',
 };
 
-/** A check without a url crashes Keepalived (measured with 2.2.7). */
+/** A url block to put into every HTTP_GET and SSL_GET check, because Keepalived 2.2.7 crashes without one. */
 const url = 'url {\npath /\nstatus_code 200\n}';
 
 const neededIn: Readonly<Record<string, readonly string[]>> = {
@@ -52,7 +55,9 @@ interface ConfigTest {
 
 const tested = new Map<string, ConfigTest>();
 
-/** What Keepalived says of a configuration that it only tests, and whether it died of it; asked once for each. */
+/**
+ * Runs `keepalived --config-test` on the text. Returns the output and whether Keepalived crashed. Results are cached.
+ */
 function configTest(text: string): ConfigTest {
   const known = tested.get(text);
   if (known) return known;
@@ -66,7 +71,10 @@ function configTest(text: string): ConfigTest {
   return result;
 }
 
-/** The keyword without any word, with what its block cannot do without. */
+/**
+ * Returns configuration text with the keyword and no arguments. A block keyword also gets its braces and any required
+ * content.
+ */
 function alone({ keyword, body }: DirectiveSpec): string {
   if (body === 'nothing') return keyword;
   return `${keyword} {\n${keyword.endsWith('_GET') ? url : ''}\n}`;
@@ -97,11 +105,12 @@ function installedVersion(): string {
   return /v(\d+\.\d+\.\d+)/.exec(stdout + stderr)?.[1] ?? '0.0.0';
 }
 
-// Keepalived starts once for each keyword: a minute for each test, and more next to other work.
+// Use a long timeout, because these tests start Keepalived once for each keyword. One test takes about a minute, and
+// longer on a busy machine.
 describe.skipIf(!ready)('the installed keepalived', { timeout: 400_000 }, () => {
   const version = ready ? installedVersion() : '0.0.0';
   const known = placedKeywords.filter(({ spec }) => isAtMost(spec.since, version));
-  // Builds without iptables do not know it, Debian's among them.
+  // Allow `vrrp_ipsets` to be unknown, because Keepalived builds without iptables, such as Debian's, lack it.
   const optional = new Set(['vrrp_ipsets']);
 
   it('runs, so that the tests below test something', () => {
@@ -131,7 +140,8 @@ describe.skipIf(!ready)('the installed keepalived', { timeout: 400_000 }, () => 
     expect(understood.map(({ path }) => path.join('/'))).toEqual([]);
   });
 
-  // Which missing word is fatal is Keepalived's habit in the release that was measured.
+  // Run this test only with Keepalived 2.2.7. kp2pcm's keyword tables record which missing arguments are fatal in that
+  // release, and other releases may differ.
   it.skipIf(version !== '2.2.7')('exits for a missing word exactly where the tables say so', () => {
     const differing = known.filter(({ path, spec }) => {
       const line = spec.keyword === 'bfd_instance' ? 'bfd_instance {\nneighbor_ip 10.0.0.2\n}' : alone(spec);
@@ -142,10 +152,11 @@ describe.skipIf(!ready)('the installed keepalived', { timeout: 400_000 }, () => 
     expect(differing.map(({ path }) => path.join('/'))).toEqual([]);
   });
 
-  // Keepalived looks at no number here; and nb_get_retry is reported as deprecated whatever follows.
+  // Exclude these keywords from the range tests. Keepalived does not check the range of the two regex offsets, and it
+  // reports nb_get_retry as deprecated for every value.
   const unbounded = new Set(['regex_min_offset', 'regex_max_offset', 'nb_get_retry']);
 
-  // What a reader of numbers takes has changed between releases.
+  // Run the range tests only with Keepalived 2.2.7, because the accepted numbers differ between releases.
   describe.skipIf(version !== '2.2.7')('asked for numbers', () => {
     const bounded = known.filter(
       ({ spec }) => (spec.limits ?? /^u?int\b/.test(spec.type)) && !unbounded.has(spec.keyword),
@@ -153,7 +164,10 @@ describe.skipIf(!ready)('the installed keepalived', { timeout: 400_000 }, () => 
     const raisesZero = ({ spec }: PlacedKeyword) => spec.range?.startsWith('0 becomes 1') ?? false;
     const rangeOf = ({ spec }: PlacedKeyword) => spec.limits ?? getNumericLimits(spec);
 
-    /** Gives each keyword a number, if there is one for it, and says which were complained of. A block is asked at once. */
+    /**
+     * Tests each numeric keyword with the value that `numberOf` returns, and reports whether Keepalived complained. All
+     * keywords of one block are tested in a single run of Keepalived.
+     */
     const askAbout = (numberOf: (row: PlacedKeyword) => number | undefined) => {
       const blocks = new Map<string, { told: string; line: string }[]>();
       for (const row of bounded) {

@@ -8,16 +8,24 @@ import { configurationFiles } from './configuration-files.ts';
 
 const folder = fileURLToPath(new URL('configurations', import.meta.url));
 const roots = ['virtual_server', 'virtual_server_group', 'SSL'];
-/** Keepalived that is asked, 2.2.7, does not know them. */
+/** Keywords that cannot be compared with the real Keepalived, because the tests use 2.2.7 and they are newer. */
 const newer = new Set(['sni_name', 'tls_compliant']);
-/** A host of an SMTP_CHECK has the keywords of the checker itself; the checks of one url are those of the other. */
+/**
+ * Maps equivalent keyword paths to one path, so that only one of them needs a test. For example, `SSL_GET/url` becomes
+ * `HTTP_GET/url`, and every keyword under `SMTP_CHECK/host` becomes `SMTP_CHECK/host`.
+ */
 const twin = (path: string) =>
   path.replace(/SMTP_CHECK\/host\/.*/, 'SMTP_CHECK/host').replace('SSL_GET/', 'HTTP_GET/');
-/** Connection and repetition keywords are read in one place for all checkers: TCP_CHECK and MISC_CHECK show them. */
+/**
+ * Matches the connection and retry keywords of all checkers except TCP_CHECK and MISC_CHECK. All checkers share the
+ * code that parses these keywords, so testing those two checkers is enough.
+ */
 const inherited =
   /^virtual_server\/real_server\/(?!TCP_CHECK|MISC_CHECK)\w+\/(?:connect_\w+|bind\w+|fwmark|retry|delay_\w+|warmup|alpha|log_all_failures)$/;
 
-/** The LVS keywords that have an effect, as kp2pcm reads them, in the configurations that Keepalived reads too. */
+/**
+ * Returns the paths of the keywords that the LVS test configurations use. Lines that have no effect are not counted.
+ */
 function countingKeywords(): Set<string> {
   const files = configurationFiles(folder).filter((file) => file.includes('/lvs-'));
   const paths = files.flatMap((file) => {
@@ -36,7 +44,7 @@ describe('the configurations that are compared with Keepalived', () => {
     const expected = placedKeywords
       .filter(({ path, spec }) => roots.includes(path[0] ?? '') && !newer.has(spec.keyword))
       .map(({ path }) => path.join('/'))
-      // Keepalived knows it and never does anything with it.
+      // Skip the shared checker keywords. Also skip `hashed`, which Keepalived accepts but never uses.
       .filter((path) => path !== 'virtual_server/hashed' && !inherited.test(path));
     expect(expected.length).toBeGreaterThan(90);
     expect(expected.map(twin).filter((path) => !counting.has(path))).toEqual([]);

@@ -1,5 +1,6 @@
-// npm run compare:daemon -- [--root DIR] DIRECTORY…: sets the project's reading of every configuration there next to the real
-// daemon's: the machine's own, or that of another release in DIR (test/daemon/fetch-release.sh makes such directories).
+// Usage: npm run compare:daemon -- [--root DIR] DIRECTORY…
+// Compares how kp2pcm and the real Keepalived parse every configuration in the given directories. The installed
+// Keepalived is used by default. `--root` selects another release, unpacked by test/daemon/fetch-release.sh.
 import { existsSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { compareAll, shownDifferences, summaryLine } from './compare-all.ts';

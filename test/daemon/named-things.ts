@@ -3,32 +3,34 @@ import type { VirtualServer } from '../../src/keepalived/lvs/virtual-server.ts';
 import type { NodeConfiguration, ScriptUser } from '../../src/keepalived/node-configuration.ts';
 import { routingFiles } from './routing-files.ts';
 
-/** The user id of the first stand-in user; the others follow. */
+/** The uid of the first stub user in Keepalived's test sandbox. Further users get the following numbers. */
 export const firstUserId = 3000;
 
-/** The folder in which Keepalived finds a program that is named without a path. */
+/** The only directory on Keepalived's PATH in the test sandbox. Programs that are named without a path go here. */
 const programFolder = '/usr/bin';
 
-/** The account that scripts run as by default; enable_script_security insists on it. */
+/** The user that Keepalived runs scripts as by default. With enable_script_security, this user must exist. */
 const scriptAccount = 'keepalived_script';
 
-/** What a configuration names of the machine that it runs on. */
+/** The interfaces, users and files that a keepalived.conf expects to find on its host. */
 export interface NamedThings {
   readonly interfaces: readonly string[];
   readonly users: readonly string[];
-  /** Absolute paths. */
+  /** The absolute paths of the scripts and programs that the configuration runs. */
   readonly programs: readonly string[];
-  /** Of files that are tracked. */
+  /** The directories that contain the tracked files and the notify FIFOs. */
   readonly folders: readonly string[];
-  /** Files of the host, by path, that names in routes and rules are looked up in. */
+  /** The contents of lookup files such as /etc/iproute2/rt_tables, by path. Routes and rules use their names. */
   readonly files: ReadonlyMap<string, string>;
-  /** There is something for the BFD process to read. */
+  /** True if the configuration has a bfd_instance block. */
   readonly hasBfd: boolean;
 }
 
 /**
- * Interfaces are guessed from the text (Keepalived names those that are still missing); users and programs are those
- * that the project understood. If it misreads one, Keepalived misses it and drops the script: a difference.
+ * Lists the interfaces, users and files that a configuration needs, so that the test sandbox can provide stubs.
+ * Interfaces are guessed from the text. If one is missed, Keepalived's log names it.
+ * Users and programs come from kp2pcm's parse result. If kp2pcm parses a name wrongly, Keepalived does not find it and
+ * drops the script, so the comparison reports a difference.
  */
 export function namedThings(text: string, configuration: NodeConfiguration): NamedThings {
   const { startupScript, shutdownScript, notifyFifo, vrrpNotifyFifo } = configuration.globals;
@@ -62,17 +64,22 @@ export function namedThings(text: string, configuration: NodeConfiguration): Nam
   };
 }
 
-/** Where Keepalived says that a program is: it searches PATH for a bare name, and any other path starts at its folder, /. */
+/**
+ * Returns the absolute path that Keepalived reports for a command in the test sandbox. A bare name is found in PATH. A
+ * relative path starts at Keepalived's working directory, which is `/`.
+ */
 export function programPath(command: string): string {
   return command.includes('/') ? posix.resolve('/', command) : `${programFolder}/${command}`;
 }
 
-/** Where a tracked file is to Keepalived. */
+/**
+ * Returns the absolute path of a tracked file or FIFO. A relative path starts at Keepalived's working directory, `/`.
+ */
 export function folderPath(path: string): string {
   return posix.resolve('/', path);
 }
 
-/** The commands that a virtual server, its real servers and their checkers run. */
+/** Lists the scripts that an LVS virtual server runs: quorum scripts, notify scripts and MISC_CHECK commands. */
 function callsOf({
   quorumUp,
   quorumDown,
@@ -93,7 +100,7 @@ function namesOf(user: ScriptUser | undefined): string[] {
   return user ? [user.user, ...(user.group === undefined ? [] : [user.group])] : [];
 }
 
-/** The user of a script that names none. */
+/** Returns the user that runs a script for which the configuration specifies no user. */
 export function defaultUser(named: NamedThings): string {
   return named.users.includes(scriptAccount) ? scriptAccount : 'root';
 }
@@ -108,11 +115,11 @@ function interfacesIn(text: string): string[] {
   const named = [
     ...text.matchAll(/(?:^|\s)(?:interface|dev|[io]if|default_interface|track_interface\n\{)\s+(\S+)/g),
   ];
-  // eth0 is the default_interface.
+  // Always include eth0, because it is the default value of default_interface.
   return usableInterfaces(['eth0', ...named.map(([, name = '']) => name)]);
 }
 
-/** Complaints of Keepalived about interfaces that do not exist. */
+/** Returns the names of the interfaces that Keepalived's log reports as missing. */
 export function missingInterfaces(output: string): string[] {
   const complaints = [
     /interface (\S+) (?:\S+ )*doesn't exist/g,
@@ -124,7 +131,10 @@ export function missingInterfaces(output: string): string[] {
   );
 }
 
-/** No host has an interface whose name is an address. */
+/**
+ * Returns the names for which the test sandbox should create an interface. Drops duplicates, `lo`, invalid names, and
+ * names that are really IPv4 addresses.
+ */
 function usableInterfaces(names: readonly string[]): string[] {
   const plain = names.map((name) => name.replaceAll('"', ''));
   return [...new Set(plain)].filter(

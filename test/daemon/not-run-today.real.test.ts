@@ -34,7 +34,8 @@ const noInterface = '(A) Unknown interface!';
 const hasAccount = spawnSync('id', ['keepalived_script']).status === 0;
 
 describe.skipIf(!judge)('the installed keepalived', () => {
-  // With the account on this machine it would run the scripts.
+  // Skip this test if the user keepalived_script exists on this machine. Keepalived would then keep the scripts instead
+  // of removing them.
   it.skipIf(hasAccount).each([
     ['script security alone', tracking(secure), true],
     ['no script security', tracking(), false],

@@ -1,14 +1,20 @@
 import { isReleaseAtLeast, type Release } from '../../grammar/source/release.ts';
 import type { Reading } from './reading.ts';
 
-// How the dumps of other releases differ from that of 2.2.
+// Helpers that make the configuration dumps of other Keepalived releases comparable with the dump of 2.2.
 
-/** Where a dump holds nothing more about instances, scripts and groups; 1.2.19 continues with its first log line. */
+/**
+ * Matches the line that follows the instances, scripts and sync groups in Keepalived's configuration dump. This is the
+ * heading of the interface list or, in Keepalived 1.2.19, a log message.
+ */
 export const endOfDump = /------< (?:Interfaces|NIC) >------|Using LinkWatch kernel netlink reflector/;
 
 export const timestamp = /^\w{3} \w{3} [ \d]\d \d\d:\d\d:\d\d \d{4}: /;
 
-/** The entries of the log; a line feed within a value does not end one. 1.2 writes no time before them. */
+/**
+ * Splits Keepalived's log into entries. Each entry starts with a timestamp and can span several lines. Keepalived 1.2
+ * writes no timestamps, so there each line is an entry.
+ */
 export function logEntries(output: string): string[] {
   const lines = output.split('\n');
   if (!lines.some((line) => timestamp.test(line))) return lines;
@@ -27,32 +33,36 @@ const newTerms: readonly (readonly [RegExp, string])[] = [
   [/^ {3}Preempt (enabled|disabled)/, '   Preempt = $1'],
 ];
 
-/** A line of an old dump in the words of 2.2. */
+/** Rewrites a line from an old Keepalived's configuration dump in the wording that Keepalived 2.2 uses. */
 export function inNewTerms(line: string): string {
   const term = newTerms.find(([old]) => old.test(line));
   return term ? line.replace(...term) : line;
 }
 
-/** What a release's dump does not tell, or tells in a way that cannot be compared. */
+/**
+ * The settings that cannot be compared, because Keepalived's configuration dump omits them or prints them in an
+ * unusable form. An entry with `until` applies only to releases before that version.
+ */
 const untold: readonly { readonly until?: Release; readonly key: RegExp }[] = [
   { key: /^(?:name|file)$|^instances .*: (?:family|virtualInterface (?:name|mac))$/ },
   { key: /: (?:initial \w+|persistenceEngine)$/ },
-  // The dump names all options that there are.
+  // Ignore the regex options, because Keepalived's dump lists all possible options, not just the enabled ones.
   { key: /: regex options\b/ },
   { until: '2.2.3', key: /: downTimerAdverts$/ },
   { until: '2.2.0', key: /: multicastGroup$|^bfdSessions\b/ },
-  // What is written there is not what came of it: weights in a sync group, for example, are dropped later.
+  // Ignore these settings before Keepalived 2.0, because its dump shows the configured values and not the effective
+  // ones. For example, weights in a sync group are dropped only after the dump is written.
   { until: '2.0.0', key: /: (?:sourceAddress|track.*|preempt.*|state)$/ },
   { until: '2.0.0', key: /^scripts .*: (?:user|argv)$|: notifyScripts / },
 ];
 
-/** A reading without what the dump of a release does not tell. */
+/** Removes the settings that cannot be compared with the configuration dump of the given Keepalived release. */
 export function asDumped(reading: Reading, release: Release): Reading {
   const keys = untold
     .filter(({ until }) => !until || !isReleaseAtLeast(release, until))
     .map(({ key }) => key);
   const told = [...reading].filter(([key]) => !keys.some((pattern) => pattern.test(key)));
   if (isReleaseAtLeast(release, '2.1.0')) return new Map(told);
-  // The lifetime of an IPv6 address.
+  // Remove the lifetime options from IPv6 addresses, because they cannot be compared before Keepalived 2.1.
   return new Map(told.map(([key, value]) => [key, value.replace(/ (?:deprecated|preferred_lft \S+)$/, '')]));
 }

@@ -1,31 +1,34 @@
 import type { ConfigDocument } from '../../src/emit/config-document.ts';
 
-/** A node in `--emit config`. */
+/** The parsed configuration of one node, as `kp2pcm --emit config` prints it. */
 export type ConfigNode = ConfigDocument['nodes'][number];
 
 /**
- * How kp2pcm or Keepalived reads a configuration, value by value: `instances VI_1: priority` → `100`. The names are those of
- * `--emit config`; Keepalived's dump is brought into its form, and then both are compared.
+ * A parsed configuration as a flat map of settings, for example `instances VI_1: priority` → `100`. The keys come from
+ * `kp2pcm --emit config`. Keepalived's configuration dump is converted to the same form for comparison.
  */
 export type Reading = ReadonlyMap<string, string>;
 
 export interface Difference {
   readonly key: string;
-  /** `(absent)` when only Keepalived has the value. */
+  /** The value that kp2pcm parsed, or `(absent)` if only Keepalived has this setting. */
   readonly ours: string;
-  /** `(absent)` when only we have it. */
+  /** The value that Keepalived parsed, or `(absent)` if only kp2pcm has this setting. */
   readonly daemon: string;
 }
 
 export interface ReadingComparison {
   readonly differences: readonly Difference[];
-  /** How many values stood against each other. */
+  /** The number of settings that were compared. */
   readonly compared: number;
 }
 
 const absent = '(absent)';
 
-/** Every key of either reading, in the order of ours, then of what only Keepalived has. */
+/**
+ * Compares the settings that kp2pcm parsed with those that Keepalived parsed, and returns the differences. Settings
+ * that only Keepalived has come last.
+ */
 export function compareReadings(ours: Reading, daemon: Reading): ReadingComparison {
   const keys = [...new Set([...ours.keys(), ...daemon.keys()])];
   const differences = keys.flatMap((key) => {
@@ -36,16 +39,20 @@ export function compareReadings(ours: Reading, daemon: Reading): ReadingComparis
   return { differences, compared: keys.length };
 }
 
-/** A dump leaves out much of what is off, or 0. */
+/** Values that all count as equal, because Keepalived's dump often omits a setting that is off or 0. */
 const nothing = new Set([absent, '', '0', 'false']);
 
-/** All values of a part of the document. An entry of a list has its name, or else its number. */
+/**
+ * Flattens part of the `--emit config` output into key-value pairs. In a key, a list item is identified by its name, or
+ * by its position if it has no unique name.
+ */
 export function valuesOf(part: unknown, place = ''): [string, string][] {
   if (part === null || part === undefined) return [];
   if (typeof part !== 'object') return [[place, sameValue(String(part), place)]];
   if (!Array.isArray(part))
     return Object.entries(part).flatMap(([key, value]) => valuesOf(value, `${place} ${key}`.trim()));
-  // The name of a checker is what it asks for.
+  // Ignore the `name` of items that have a `kind`, which are LVS checkers. In a DNS_CHECK, `name` is the domain to
+  // query and does not identify the checker.
   const given = part.map((entry) => (entry?.kind === undefined ? entry?.name : undefined));
   const names = given.map((name, index) => (given.indexOf(name) === index && name) || `${index + 1}`);
   const entries = part.flatMap((entry, index) => valuesOf(entry, `${place} ${names[index]}:`));
@@ -59,12 +66,12 @@ const words: Readonly<Record<string, string>> = {
 
 function sameValue(text: string, place: string): string {
   if (!place.endsWith('Ms')) return words[text.toLowerCase()] ?? text;
-  // Keepalived prints these in seconds with six digits.
+  // Round these two delays to six significant digits, because Keepalived's dump prints no more than that.
   const digits = /(?:preempt|startup)DelayMs$/.test(place) ? 6 : 9;
   return String(Number(Number(text).toPrecision(digits)));
 }
 
-/** A command as Keepalived prints it. */
+/** Formats a command as Keepalived's dump does, with each argument in single quotes. */
 export function shownCommand(argv: readonly string[]): string {
   return argv.map((word) => `'${word}'`).join(' ');
 }

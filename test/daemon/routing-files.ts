@@ -5,15 +5,19 @@ import { walkDirectiveTree } from '../../src/keepalived/words/bound-directive.ts
 type Kind = keyof typeof routingNames;
 
 /**
- * The number that the stage gives to a name of a routing table, a realm and so on: the same for every file, and below any
- * limit. Two names of one configuration that share a number would only hide a difference between them.
+ * Returns a made-up number for the name of a routing table, realm or similar, for use in the test sandbox. The number
+ * is a hash of the name, small enough to be valid everywhere. A collision cannot fail a test; it can only hide a mix-up
+ * of the two names.
  */
 export function numberOfName(kind: Kind, name: string): number {
   const sum = [...name].reduce((hash, character) => (hash * 31 + character.charCodeAt(0)) % 50, 0);
   return (kind === 'transport' ? 60 : 100) + sum;
 }
 
-/** Files of the host by which Keepalived finds names that stand somewhere in a configuration's routes and rules. */
+/**
+ * Builds lookup files such as /etc/iproute2/rt_tables for the test sandbox. They define every name that the
+ * configuration's routes and rules use, so that Keepalived can resolve it.
+ */
 export function routingFiles({ directives }: NodeConfiguration): Map<string, string> {
   const files = new Map<string, string>();
   const words = new Set<string>();
@@ -22,7 +26,8 @@ export function routingFiles({ directives }: NodeConfiguration): Map<string, str
     if (bound.kind === 'entry' && (kind === 'route' || kind === 'rule'))
       for (const { value } of bound.directive.words) for (const name of value.split('/')) words.add(name);
   }
-  // A name may be any word of such a file; a number or an address is never looked up.
+  // Treat every word of a route or rule as a possible name. Skip numbers and IP addresses, because Keepalived never
+  // looks them up.
   const names = [...words].filter((name) => /^[^\s\d#.:][^\s#.:]*$/.test(name));
   for (const [kind, { file, known }] of Object.entries(routingNames)) {
     const lines = names

@@ -7,7 +7,7 @@ type Nexthop = Route['nexthops'][number];
 type Metric = Route['metrics']['mtu'];
 type Text = string | number | null | undefined;
 
-/** A route as Keepalived's dump spells it, without the sign that it is installed. */
+/** Formats a route as Keepalived's configuration dump does, but without the marker for an installed route. */
 export function shownRoute(route: Route): string {
   const { metrics, realms } = route;
   return line(
@@ -27,7 +27,7 @@ export function shownRoute(route: Route): string {
     route.family === 'ipv4' && route.onLink ? 'onlink' : '',
     shownRealms(realms, realmsOf(realms) >>> 16 > 0),
     option('expires', route.expiresMs === null ? null : `${route.expiresMs / 1000}sec`),
-    // The dump has no space before the sign that it is locked.
+    // Append `lock` without a space, because Keepalived's dump prints it that way for congctl.
     option('congctl', metrics.congctl && `${metrics.congctl.value}${metrics.congctl.locked ? 'lock' : ''}`),
     shownTime('rtt', metrics.rttMs),
     shownTime('rttvar', metrics.rttvarMs),
@@ -46,7 +46,8 @@ export function shownRoute(route: Route): string {
     option('pref', route.preference === null ? null : (preferences[route.preference] ?? 'unknown')),
     option('fastopen_no_cookie', metrics.fastopenNoCookie),
     route.ttlPropagate === null ? '' : `ttl-propagate ${route.ttlPropagate ? 'en' : 'dis'}abled`,
-    // The dump asks the route's realms how to write those of a nexthop.
+    // Choose between `realm A` and `realms A/B` from the realms of the route, not those of the nexthop. Keepalived's
+    // dump does the same.
     ...route.nexthops.map((nexthop) => shownNexthop(nexthop, realmsOf(realms) >>> 16 > 0)),
     route.tracked ? '' : 'no_track',
     option('track_group', route.trackGroup),
@@ -55,7 +56,7 @@ export function shownRoute(route: Route): string {
 
 const preferences: Readonly<Record<number, string>> = { 0: 'medium', 1: 'high', 3: 'low' };
 
-/** A rule as Keepalived's dump spells it. */
+/** Formats a routing rule as Keepalived's configuration dump does. */
 export function shownRule(rule: Rule): string {
   const { source, destination, fwmark, fwmarkMask: mask } = rule;
   const range = (value: Rule['userIds']) => value && `${value.first}-${value.last}`;
@@ -109,7 +110,7 @@ function shownNumber(kind: Parameters<typeof numberOfName>[0], value: Text): Tex
   return typeof value === 'string' ? numberOfName(kind, value) : value;
 }
 
-/** Without the length of a single address. */
+/** Formats a network as Keepalived's dump does: a single address is printed without `/32` or `/128`. */
 function shownNetwork(network: string | null): string {
   return network?.replace(network.includes(':') ? /\/128$/ : /\/32$/, '') ?? '';
 }
@@ -133,7 +134,7 @@ function shownMetric(name: string, metric: Metric): string {
   return metric ? `${name} ${metric.locked ? 'lock ' : ''}${metric.value}` : '';
 }
 
-/** Six significant digits, as %g prints. */
+/** Formats a time metric of a route, such as rtt. It has six significant digits, like Keepalived's `%g` format. */
 function shownTime(name: string, metric: Metric): string {
   if (!metric) return '';
   const digits = (value: number) => String(Number(value.toPrecision(6)));
@@ -176,7 +177,9 @@ function shownEncapsulation(encapsulation: Route['encapsulation']): string {
   );
 }
 
-/** The bytes as sent, read as a number of this machine's. */
+/**
+ * Formats the ILA locator of a route as Keepalived's dump does: its eight bytes as one little-endian decimal number.
+ */
 function shownLocator(locator: string | null): string {
   const groups = (locator ?? '0:0:0:0').split(':').map((group) => BigInt(`0x${group}`));
   const bytes = groups.flatMap((group) => [group >> 8n, group & 255n]);

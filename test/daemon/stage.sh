@@ -1,7 +1,8 @@
 #!/bin/sh
-# Becomes Keepalived, as process 1 of namespaces of its own: STAGE ARGUMENTS-OF-KEEPALIVED…
-# STAGE is a folder that holds keepalived, what it needs, and a list of the interfaces to make.
-# Nothing of it outlives the process: interfaces and mounts go with the namespaces.
+# Usage: stage.sh ROOT KEEPALIVED-ARGUMENTS…
+# Sets up a test sandbox and runs Keepalived in it as process 1. The caller must create new namespaces first.
+# ROOT is the chroot directory. It contains Keepalived, the files that it needs, and a list of interfaces to create.
+# The interfaces and mounts disappear with the namespaces when Keepalived exits.
 stage=$1
 shift
 ip link set lo up

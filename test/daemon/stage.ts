@@ -23,58 +23,62 @@ import { firstUserId, type NamedThings } from './named-things.ts';
 const entrance = fileURLToPath(new URL('stage.sh', import.meta.url));
 const standIn = fileURLToPath(new URL('ipvs-stand-in.c', import.meta.url));
 const configurationFolder = '/etc/keepalived';
-/** A run is killed after so long; a configuration that is still being read then never ends. */
+/** The time after which a Keepalived run is killed. If it is still parsing by then, it counts as an endless loop. */
 const runMs = 8000;
 
-/** A daemon that has said enough has said all when it says nothing more for so long: on a busy machine a dump comes in pieces. */
+/**
+ * Keepalived's configuration dump counts as complete after this long without new output. The wait is needed because the
+ * dump arrives in pieces on a busy machine.
+ */
 const usualQuietMs = 300;
 
 /** If Keepalived never stops logging, its dump is considered complete after this time. */
 const talkMs = 5000;
 
 export interface DaemonRun {
-  /** Exit status; undefined when a signal or the time limit ended it. */
+  /** Keepalived's exit status, or undefined if a signal or the time limit stopped it. */
   readonly status: number | undefined;
   readonly signal: string | undefined;
-  /** It was still running at the end of its time. */
+  /** True if Keepalived was killed because it reached the time limit. */
   readonly timedOut: boolean;
   readonly output: string;
 }
 
 /**
- * A folder that the real daemon takes for its whole machine: its own program and libraries, and stand-ins for every
- * program, user and interface that a configuration names, so that none of them being missing here colours what the
- * daemon makes of the text. Needs root.
+ * A chroot sandbox in which tests run the real Keepalived. It needs root. The sandbox has a stub for every program,
+ * user and interface that a configuration names. Without the stubs, Keepalived would drop parts of the configuration.
  */
 export class Stage {
   readonly judge: Judge;
   private readonly root = mkdtempSync(join(tmpdir(), 'compare-daemon-'));
   private readonly added: string[] = [];
-  /** How long a daemon's silence lasts before it counts as the end of what it has to say. */
+  /** How long Keepalived must print nothing before its output counts as complete. */
   quietMs = usualQuietMs;
 
   constructor(judge: Judge) {
     this.judge = judge;
-    // Scripts run as users other than root, which must reach them.
+    // Make the chroot directory readable for all users, because some scripts do not run as root.
     chmodSync(this.root, 0o755);
     for (const folder of ['run', 'tmp', 'proc', 'dev', 'etc', 'usr/bin', 'usr/sbin']) {
       mkdirSync(join(this.root, folder), { recursive: true });
     }
-    // Where 1.x and 2.0 write the number of their process.
+    // Create /var/run, because Keepalived 1.x and 2.0 write their PID files there.
     mkdirSync(join(this.root, 'var'));
     symlinkSync('/run', join(this.root, 'var/run'));
     execFileSync('mknod', [join(this.root, 'dev/null'), 'c', '1', '3']);
     const { daemon, libraries } = judge.root === undefined ? ownProgram() : programIn(judge.root);
     this.install(daemon, '/usr/sbin/keepalived');
-    // 2.4 asks `ip` for its version through a shell, and crashes where there is none.
+    // Install a shell for Keepalived 2.4 and later. They run `ip` through /bin/sh to get its version, and crash if
+    // there is no shell.
     if (isReleaseAtLeast(judge.release, '2.4.0'))
       this.install(inRoot(judge.root ?? '/', '/usr/bin/dash'), '/bin/sh');
     for (const library of libraries) this.install(inRoot(judge.root ?? '/', library), library);
-    // The stand-in is compiled against the libraries of this machine.
+    // Preload the IPVS stub only for the installed Keepalived, because the stub is compiled for this machine's
+    // libraries.
     if (judge.root === undefined) this.preload(standIn);
   }
 
-  /** Compiles a library and puts it before all others of every program on the stage. */
+  /** Compiles a C file into a shared library, and makes every program in the sandbox preload it. */
   private preload(source: string): void {
     const library = `/usr/lib/${basename(source, '.c')}.so`;
     mkdirSync(join(this.root, dirname(library)), { recursive: true });
@@ -89,14 +93,15 @@ export class Stage {
   }
 
   /**
-   * Puts a configuration on the stage, with what it names. If it includes others, its whole folder comes too, and every
-   * file that it was seen to include: paths from that folder.
+   * Copies a keepalived.conf into the sandbox, and creates stubs for the programs, users and interfaces that it names.
+   * If it includes other files, its whole directory and the included files are copied too. The paths in `included` are
+   * relative to that directory.
    */
   place(file: string, named: NamedThings, included: readonly string[]): void {
     this.clear();
     const folder = join(this.root, configurationFolder);
     mkdirSync(folder, { recursive: true });
-    // Debian's 2.3 does not start without it.
+    // Copy keepalived.config-opts if it exists, because Debian's Keepalived 2.3 does not start without it.
     const build = join(this.judge.root ?? '/', configurationFolder, 'keepalived.config-opts');
     if (existsSync(build)) copyFileSync(build, join(folder, basename(build)));
     if (included.length > 0) cpSync(dirname(file), folder, { recursive: true });
@@ -120,7 +125,10 @@ export class Stage {
     this.setInterfaces(named.interfaces);
   }
 
-  /** One end of a pair of virtual cables for each interface, with an address of each family that no file would give it. */
+  /**
+   * Writes the `ip` commands that create the sandbox's interfaces. Each interface is one end of a veth pair. It gets an
+   * IPv4 and an IPv6 address that no test configuration uses.
+   */
   setInterfaces(names: readonly string[]): void {
     const lines = names.flatMap((name, index) => [
       `link add name "${name}" type veth peer name cable-${index}`,
@@ -132,7 +140,7 @@ export class Stage {
     writeFileSync(join(this.root, 'interfaces'), lines.map((line) => `${line}\n`).join(''));
   }
 
-  /** Keepalived refuses to read what is executable. */
+  /** Sets all files in the directory tree to mode 644, because Keepalived refuses executable configuration files. */
   private makeReadable(folder: string): void {
     for (const entry of readdirSync(folder, { withFileTypes: true })) {
       const path = join(folder, entry.name);
@@ -145,7 +153,7 @@ export class Stage {
     try {
       this.makeFolder(join(this.root, path));
     } catch {
-      // A name that no directory can have: then Keepalived finds none either.
+      // Ignore a path that cannot be a directory. It could not exist on a real host either.
     }
   }
 
@@ -158,11 +166,12 @@ export class Stage {
       chmodSync(place, 0o755);
       this.added.push(place);
     } catch {
-      // A name that no file can have (a directory above it is a file, or it is too long): then Keepalived finds none either.
+      // Ignore a path that cannot be created, for example because it is too long. It could not exist on a real host
+      // either.
     }
   }
 
-  /** Makes a folder and those above it, and notes the first new one for the clearing. */
+  /** Creates a directory with its parents. Records the topmost new directory, so that it can be removed later. */
   private makeFolder(folder: string): void {
     const first = mkdirSync(folder, { recursive: true });
     if (first !== undefined) this.added.push(first);
@@ -174,7 +183,10 @@ export class Stage {
     }
   }
 
-  /** Runs Keepalived on the placed file until it ends, its time is over, or its output so far is enough. */
+  /**
+   * Runs Keepalived in the sandbox with the given configuration file. The run ends when Keepalived exits, when the time
+   * limit is reached, or shortly after `isEnough` returns true for the output.
+   */
   run(
     file: string,
     options: readonly string[],
@@ -185,7 +197,7 @@ export class Stage {
     const configuration = `${configurationFolder}/${basename(file)}`;
     const namespace = isReleaseAtLeast(this.judge.release, '1.2.24') ? ['-s', 'own'] : [];
     const daemon = [entrance, this.root, '-f', configuration, ...namespace, ...options];
-    // The outer limit is for a run whose own process was killed meanwhile: nothing may be left behind.
+    // Also wrap the command in `timeout`, so that Keepalived is stopped even if the test process is killed.
     const words = ['--signal=KILL', String((2 * limitMs) / 1000), 'unshare', ...own, '/bin/sh', ...daemon];
     return new Promise((resolve, reject) => {
       const child = spawn('timeout', words, { stdio: ['ignore', 'pipe', 'pipe'], detached: true });
@@ -223,7 +235,7 @@ export class Stage {
   }
 }
 
-/** A daemon's program, and the libraries that it loads. */
+/** The paths of a Keepalived binary and of the shared libraries that it loads. */
 interface Program {
   readonly daemon: string;
   readonly libraries: readonly string[];
@@ -234,7 +246,10 @@ function ownProgram(): Program {
   return { daemon, libraries: pathsIn(execFileSync('ldd', [daemon], { encoding: 'utf8' })) };
 }
 
-/** Asks the folder's own loader, since the machine's would look for the libraries here. */
+/**
+ * Finds the Keepalived binary and its libraries in an unpacked release. Uses the dynamic loader of that release,
+ * because `ldd` would list this machine's libraries.
+ */
 function programIn(root: string): Program {
   const program = '/usr/sbin/keepalived';
   const loader = ['/lib64/ld-linux-x86-64.so.2', '/lib/ld-linux-aarch64.so.1'].find((path) =>
@@ -242,7 +257,7 @@ function programIn(root: string): Program {
   );
   if (loader === undefined) throw new Error(`${root} holds no loader of programs`);
   const linked = pathsIn(execFileSync('chroot', [root, loader, '--list', program], { encoding: 'utf8' }));
-  // Up to glibc 2.33 the accounts are looked up by a library of its own, which is loaded at run time.
+  // Add libnss_files, which the loader does not list. glibc up to 2.33 loads it at run time to look up users.
   const accounts = linked
     .filter((path) => path.includes('/libc.so'))
     .map((path) => join(dirname(path), 'libnss_files.so.2'))
@@ -250,7 +265,9 @@ function programIn(root: string): Program {
   return { daemon: join(root, program), libraries: [loader, ...linked, ...accounts] };
 }
 
-/** A file of another root, whose absolute links start there. */
+/**
+ * Resolves a path inside a chroot directory. Follows symbolic links, and treats absolute targets as relative to `root`.
+ */
 function inRoot(root: string, path: string): string {
   const place = join(root, path);
   const target = lstatSync(place, { throwIfNoEntry: false })?.isSymbolicLink()

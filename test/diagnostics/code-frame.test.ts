@@ -9,7 +9,7 @@ const at = (line: number, column: number, endColumn: number, endLine = line) => 
   endColumn,
 });
 
-/** The text above the tildes, found by columns of the terminal. */
+/** Renders the source excerpt of a diagnostic and returns the text that its `~~~` line underlines in a terminal. */
 function underlined(lines: readonly string[], span: ReturnType<typeof at>): string {
   const frame = renderCodeFrame(lines, span);
   const source = frame.at(-2)?.text ?? '';

@@ -7,7 +7,9 @@ import type { TranslateOptions } from '../../src/translation.ts';
 import { planNodes } from '../memory-tree.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
 
-/** Of VI_WEB, which prefers lb1, and VI_API, which prefers lb2. */
+/**
+ * Settings for a two-node test cluster with two VRRP instances. By default, VI_WEB prefers lb1 and VI_API prefers lb2.
+ */
 interface Pair {
   readonly web?: readonly string[];
   readonly api?: readonly string[];

@@ -24,17 +24,20 @@ const nodes = {
   lb2: vrrpInstance({ before, lines, interface: 'ens3', priority: 100 }),
 };
 
-/** The parts of a plan that say what the cluster and its nodes get. */
+/** The fields of a plan that describe what is deployed to the cluster and its nodes. */
 const deployedParts = [
   ...['nodes', 'cluster', 'properties', 'resources', 'constraints', 'colocations', 'orders'],
   ...['fencingLevels', 'alerts', 'files', 'manualSteps'],
 ] as const;
 
-/** Explanations, places in the source, estimates for the report, generated ids, and the tags of union types. */
+/**
+ * Matches the paths of plan fields whose changes need not be reported: explanations, source locations, downtime
+ * estimates, generated ids and `kind` tags.
+ */
 const withoutMeaning =
   /\/(?:origins?|why|from|file|downtime|kind)(?:\/|$)|^\/(?:constraints|colocations|orders|alerts\/\d+\/recipients)\/\d+\/id$/;
 
-/** Every copy of a JSON value in which exactly one leaf differs, with the path of that leaf. */
+/** Yields one copy of a JSON value for each of its leaves, with only that leaf changed. Also yields the leaf's path. */
 function* changeEachLeaf(value: unknown, path: string): Generator<readonly [string, unknown]> {
   if (typeof value === 'string') yield [path, `${value}x`];
   else if (typeof value === 'number') yield [path, value + 1];

@@ -5,7 +5,7 @@ import { samplePlans } from '../emit/sample-plans.ts';
 
 const plan = samplePlans['pair'] as Plan;
 
-/** The plan with every origin moved to another line and another reason. */
+/** Returns a copy of a plan with different source line numbers, explanations and rule names. */
 function moved<T>(value: T): T {
   return JSON.parse(JSON.stringify(value), (name, field) => {
     if (name === 'line') return field + 100;

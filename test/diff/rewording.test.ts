@@ -11,7 +11,7 @@ const check = {
 const texts = vrrpPair(check);
 const { plan } = planNodes(texts, { agents: 'standard' });
 
-/** Returns the plan as a version with other sentences and other comments would have written it. */
+/** Returns a copy of the plan with different messages and comments, as an older kp2pcm might have written it. */
 function rewordPlan(original: Plan): Plan {
   return {
     ...original,

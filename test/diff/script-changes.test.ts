@@ -13,7 +13,7 @@ interface Side {
   readonly build?: BuildIdentity;
 }
 
-/** Returns an output directory whose rollback.sh has the layout of 0.2.0. */
+/** Builds an in-memory output directory for a comparison. Its rollback.sh has the layout that kp2pcm 0.2.0 wrote. */
 function writtenWith({
   priority = 150,
   code = 'true',

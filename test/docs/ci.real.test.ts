@@ -10,8 +10,8 @@ import { pairConfiguration } from '../example-clusters.ts';
 import { requireTool } from '../require-tool.ts';
 import { type CommentService, serviceToken, startCommentService } from './comment-service.ts';
 
-// The recipes of docs/ci.md run as they stand there, with the real npm, git and curl, in a repository of three clusters.
-// Only the API for comments is a stand-in.
+// These tests run the CI examples of docs/ci.md unchanged, with the real npm, git and curl. The test repository holds
+// three clusters. Only the API for pull request comments is mocked.
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-ci-'));
@@ -25,7 +25,7 @@ interface Run {
   readonly output: string;
 }
 
-/** Runs a script as a CI service does, in the checkout. */
+/** Runs a shell script in the test repository, in the same way as a CI service runs a step. */
 function run(script: string, variables: Readonly<Record<string, string>> = {}): Promise<Run> {
   const env = { ...process.env, no_proxy: '127.0.0.1', npm_config_offline: 'true', ...variables };
   return new Promise((resolve) => {
@@ -35,7 +35,7 @@ function run(script: string, variables: Readonly<Record<string, string>> = {}): 
   });
 }
 
-/** Runs commands of the author of a pull request, who has the current build. */
+/** Runs shell commands as the author of a pull request would, and expects success. `kp2pcm` is the current build. */
 async function runAsAuthor(script: string): Promise<void> {
   const ran = await run(`kp2pcm() { ${folder}/current/package/dist/kp2pcm.cjs "$@"; }\n${script}`);
   expect(ran).toMatchObject({ status: 0 });
@@ -52,7 +52,7 @@ async function openPullRequest(kind: 'github' | 'gitlab'): Promise<CommentServic
   return service;
 }
 
-/** Runs all steps of the workflow on the merge commit, and returns their exit codes. */
+/** Runs all steps of the example GitHub workflow on the pull request's merge commit, and returns their exit codes. */
 async function runGithubJob({ url }: CommentService): Promise<number[]> {
   await runAsAuthor('git checkout -q --detach main; git merge -q --no-ff -m merge change');
   const temporary = mkdtempSync(join(folder, 'runner-'));
@@ -76,7 +76,7 @@ async function runGithubJob({ url }: CommentService): Promise<number[]> {
   return statuses;
 }
 
-/** Runs the job in the same checkout each time, as a reused runner does. */
+/** Runs the example GitLab job. Every call uses the same checkout, like a runner that is reused between jobs. */
 function runGitlabJob({ url }: CommentService): Promise<Run> {
   return run(gitlab.migration.script.join('\n'), {
     CI_API_V4_URL: url,
@@ -90,7 +90,10 @@ function runGitlabJob({ url }: CommentService): Promise<Run> {
   });
 }
 
-/** Makes the package of the current build, and that of another build whose rollback.sh has one more line of code. */
+/**
+ * Builds two npm packages of kp2pcm, to test an upgrade. One is the current build. The other generates a rollback.sh
+ * with one extra line of code.
+ */
 function makePackages(): void {
   const [current, other] = ['current', 'other'].map((name) => join(folder, name, 'package')) as [
     string,
@@ -123,7 +126,8 @@ describe.skipIf(!isReady)('the recipes for pull requests', () => {
           pairConfiguration({ cluster, priority }),
         );
     }
-    // One directory is written from the top of the repository, and the others from the directory of their cluster.
+    // Run kp2pcm from the repository root for one cluster, and from the cluster's directory for the other two. The CI
+    // examples must work with both kinds of relative path.
     await runAsAuthor(`git init -q -b main; git config user.email a@example.org; git config user.name a
       mkdir tools; cp ../current.tgz tools/kp2pcm.tgz
       kp2pcm --fencing none -o clusters/web/migration clusters/web/*.conf

@@ -14,7 +14,7 @@ export interface CommentService {
   close(): void;
 }
 
-/** The token, project and pull request that the stand-in accepts. */
+/** The only access token that the mock GitHub and GitLab API accepts. */
 export const serviceToken = 'token-of-the-test';
 
 const routes = {
@@ -32,7 +32,10 @@ const routes = {
   },
 };
 
-/** Starts a stand-in for the comments of one pull request on the loopback address. It begins with a comment of another bot. */
+/**
+ * Starts a local mock of the GitHub or GitLab API for the comments on one pull request. The pull request already has
+ * one comment from another bot.
+ */
 export async function startCommentService(kind: keyof typeof routes): Promise<CommentService> {
   const { list, one, isAuthorized, readBody } = routes[kind];
   const comments: Comment[] = [{ id: 1, user: { type: 'Bot' }, body: 'Coverage is unchanged.' }];

@@ -21,7 +21,7 @@ import { fixturePlans, planOf } from './fixture-plans.ts';
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const read = (path: string) => readFileSync(`${root}${path}`, 'utf8');
 
-/** Something of everything that the reader does. */
+/** An example for grammar/README.md that shows the main syntax features of keepalived.conf. */
 const shownConfiguration = `$SITE=berlin            ! a definition
 vrrp_instance $SITE {   # and its use
   priority 150!was 100
@@ -30,7 +30,10 @@ vrrp_instance $SITE {   # and its use
 }
 `;
 
-/** One line that passes every stage of the reader; the definition before it is what it needs. */
+/**
+ * An example for grammar/README.md. Its second line needs every stage of the parser, and the first line defines a
+ * variable for it.
+ */
 const shownLine = `$NET=192.0.2
 @lb1 ~SEQ(i, 10, 11) virtual_server \${NET}.$i 80 { lb_algo rr } ! two of them
 `;
@@ -157,7 +160,7 @@ it.each([
   expect(read(`docs/${name}.md`)).toMatch(words);
 });
 
-/** As GitHub makes them of headings. */
+/** Returns the link anchors that GitHub generates for the headings of a Markdown document. */
 function anchorsOf(document: string): string[] {
   return [...document.matchAll(/^#+ (.+)$/gm)].map((match) =>
     (match[1] ?? '')

@@ -14,14 +14,18 @@ function read(path: string): string {
   return readFileSync(`${root}${path}`, 'utf8');
 }
 
-/** Returns the contents of the code blocks in these languages, without the indentation that they have in a list. */
+/**
+ * Returns the code blocks of a Markdown file that are in the given languages. Indented blocks lose their indentation.
+ */
 function findCodeBlocks(path: string, ...languages: string[]): string[] {
   return [...read(path).matchAll(/^( *)```(\w*)\n([\s\S]*?)^\1```$/gm)]
     .filter(([, , language = '']) => languages.includes(language))
     .map(([, indentation, , text = '']) => text.replace(new RegExp(`^${indentation}`, 'gm'), ''));
 }
 
-/** Writes a MASTER's configuration and a matching one for the BACKUP, under all names that the manual uses. */
+/**
+ * Writes the given MASTER configuration and a matching BACKUP configuration, under all file names that the manual uses.
+ */
 function writePair(master: string): void {
   const backup = master.replace('state MASTER', 'state BACKUP').replace(/priority \d+/, 'priority 90');
   workplace.write({
@@ -95,7 +99,8 @@ it.each([
   if (page === 'fencing')
     workplace.write({ 'kp2pcm.yaml': findCodeBlocks('docs/fencing.md', 'yaml').join('') });
   await workplace.kp2pcm(translation);
-  // verify needs Pacemaker's tools, and an absolute path names a file on a node.
+  // Collect the kp2pcm commands that the page shows. Skip `verify`, which needs Pacemaker's tools. Also skip commands
+  // with an absolute path, because that file exists only on a cluster node.
   const commands = findCodeBlocks(`docs/${page}.md`, 'sh', 'console')
     .flatMap((block) => [...block.matchAll(/^(?:\$ )?kp2pcm ([^>#\n]+)/gm)])
     .map(([, words = '']) => words.trim())

@@ -2,7 +2,7 @@ import type { Plan } from '../../src/plan/plan.ts';
 import { translate } from '../../src/translate.ts';
 import { translatedCases, translationInput } from '../fixtures.ts';
 
-/** The plan of every fixture that is translated, by the fixture's name. */
+/** The migration plans of all fixtures that kp2pcm can translate, by fixture name. */
 export const fixturePlans: ReadonlyMap<string, Plan> = new Map(
   translatedCases.map((fixture) => {
     const { plan } = translate(translationInput(fixture));
@@ -11,7 +11,7 @@ export const fixturePlans: ReadonlyMap<string, Plan> = new Map(
   }),
 );
 
-/** The plan of one fixture. */
+/** Returns the migration plan of the named fixture, or throws if there is no such fixture. */
 export function planOf(name: string): Plan {
   const plan = fixturePlans.get(name);
   if (!plan) throw new Error(`there is no fixture ${name}`);

@@ -9,7 +9,7 @@ import { fieldsOf, noteFields } from './schema-fields.ts';
 const schema = JSON.parse(readFileSync(new URL('../../docs/plan.schema.json', import.meta.url), 'utf8'));
 const validate = new Ajv2020({ allErrors: true, strict: true }).compile(schema);
 
-/** As a reader of plan.json gets them. */
+/** The plans of all fixtures after a round trip through JSON, as a program that reads plan.json would see them. */
 const plans = [...fixturePlans].map(([name, plan]) => ({
   name,
   plan: JSON.parse(JSON.stringify(plan)),

@@ -1,4 +1,4 @@
-/** As much of JSON Schema as the documented formats use. */
+/** The subset of JSON Schema that the schemas in docs/ use. */
 export interface Schema {
   readonly $ref?: string;
   readonly oneOf?: readonly Schema[];
@@ -12,7 +12,7 @@ export interface DocumentSchema extends Schema {
   readonly $defs: Readonly<Record<string, Schema>>;
 }
 
-/** `fate.reason`, `cluster.origins.name`: every field that the schema has a name for. */
+/** Lists the paths of all fields that a JSON schema defines, for example `cluster.origins.name`. */
 export function fieldsOf({ $defs, properties }: DocumentSchema): string[] {
   const inside = (name: string, fields: Schema['properties'] = {}): string[] =>
     Object.entries(fields).flatMap(([field, { properties: inner }]) => [
@@ -25,7 +25,7 @@ export function fieldsOf({ $defs, properties }: DocumentSchema): string[] {
   ];
 }
 
-/** Walks a value along its schema and notes each field that it has. */
+/** Walks a JSON value together with its schema, and adds the path of each field in the value to `seen`. */
 export function noteFields(
   value: unknown,
   schema: DocumentSchema,
@@ -59,7 +59,9 @@ function definitionOf(reference: string, { $defs }: DocumentSchema): Schema | un
   return $defs[nameOf(reference)];
 }
 
-/** Of several kinds of objects the field `kind` tells which it is. */
+/**
+ * True if the `kind` field of an object matches the given schema. Used to choose among the alternatives of a `oneOf`.
+ */
 function isOf(value: unknown, definition: Schema | undefined): boolean {
   if (typeof value !== 'object' || value === null) return false;
   const { kind } = value as { kind?: unknown };

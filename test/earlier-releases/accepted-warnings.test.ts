@@ -6,7 +6,8 @@ import { undoRewording } from '../../src/earlier-releases/warning-lines/rewordin
 import { translate } from '../../src/index.ts';
 import { translatedCases, translationInput } from '../fixtures.ts';
 
-// Each line has a fixture, a code, and the first line of the warning as it was released. Never regenerate this file.
+// Each line of released-warnings.txt has a fixture name, a warning code, and the warning's first line in a released
+// version. Never regenerate that file, because the test needs the old wording.
 const text = readFileSync(new URL('released-warnings.txt', import.meta.url), 'utf8');
 const released = [...text.matchAll(/^(\S+) (\S+) (.*)$/gm)].map(([, fixture = '', code = '', line = '']) => ({
   fixture,

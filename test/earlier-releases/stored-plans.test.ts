@@ -6,7 +6,7 @@ import { vrrpPair } from '../vrrp-instance.ts';
 
 const { plan } = planNodes(vrrpPair(), { agents: 'fast' });
 
-/** The same plan as an earlier build stored it: without a profile, and with the old name of the VIP agent. */
+/** The test plan as an earlier kp2pcm stored it: without the `agents` field, and with the old name of the VIP agent. */
 const earlierPlan: Plan = JSON.parse(
   JSON.stringify({ ...plan, agents: undefined }).replaceAll('ocf:kp2pcm:vip', 'ocf:kp2pcm:IPaddr2'),
 );

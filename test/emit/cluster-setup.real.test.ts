@@ -13,7 +13,10 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const { pair, IPv6: ipv6 } = samplePlans as Readonly<Record<string, Plan>>;
 
-/** The pair with as many links as Corosync has, of both families. */
+/**
+ * Returns a copy of the plan with eight Corosync links, which is the maximum. The links alternate between IPv4 and
+ * IPv6.
+ */
 function manyLinks({ format: _, planId: __, commands: ___, ...body }: Plan): Plan {
   const links = [1, 2, 3, 4, 5, 6, 7, 8];
   const address = (link: number, node: number) =>
@@ -68,7 +71,8 @@ describe.skipIf(!requireTool('pcs'))('pcs', () => {
     const wanted = ['transport', 'knet', ...Array.from({ length: count }, () => timers).flat()];
     const right = write('right', links, wanted);
     const file = write('old', (node) => [`lb${node}`, ...links(node).slice(1)], transport);
-    // Nothing else of that part, which also removes the file of this machine.
+    // Extract only the function under test from cluster.sh. Other code in that file would delete this machine's real
+    // corosync.conf.
     const [text = ''] =
       /^node_write_corosync_link_settings\(\) \{[\s\S]*?^\}$/m.exec(
         readFileSync('templates/scripts/cluster.sh', 'utf8'),
@@ -78,7 +82,7 @@ describe.skipIf(!requireTool('pcs'))('pcs', () => {
     const program = `${own}\nnode_write_corosync_link_settings "$@"`;
     const arguments_ = ['-euc', program, 'bash', 'lb1=192.0.2.1 lb2=192.0.2.2', ...timers.slice(1)];
     execFileSync('bash', arguments_, { env: { ...process.env, FILE: file }, stdio: 'pipe' });
-    // The order of lines in a section does not matter.
+    // Sort the lines in each section of corosync.conf before comparing, because their order does not matter.
     const sections = (path: string) =>
       readFileSync(path, 'utf8')
         .replace(/ *cluster_uuid.*\n/, '')

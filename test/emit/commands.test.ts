@@ -100,9 +100,10 @@ describe('the commands of a plan', () => {
       cluster(plan)[index]?.filter((word) => word.startsWith('addr='));
     const two = withAddresses(['192.0.2.1', '198.51.100.1'], ['192.0.2.2', '198.51.100.2', '203.0.113.2']);
     expect(addressesIn(two, 1)).toHaveLength(4);
-    // pcs itself talks over one.
+    // Expect only one address per node in `pcs host auth`, because pcs connects to each node through one address.
     expect(addressesIn(two, 0)).toEqual(['addr=192.0.2.1', 'addr=192.0.2.2']);
-    // Next to an address the name of another node may be of the other family, which Corosync refuses.
+    // Expect no addresses at all if one node has none. Corosync would use that node's name instead. The name might
+    // resolve to IPv6 while the other node uses IPv4, and Corosync rejects such a mix.
     expect(addressesIn(withAddresses(['192.0.2.1', '198.51.100.1'], []), 1)).toEqual([]);
   });
 });

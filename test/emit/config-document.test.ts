@@ -66,7 +66,8 @@ describe('what is understood of an address', () => {
     const group = fc.oneof(fc.constant(0), fc.integer({ min: 0, max: 0xffff }));
     fc.assert(
       fc.property(fc.array(group, { minLength: 8, maxLength: 8 }), (groups) => {
-        // Node leaves the rest to the C library, which has a third form for addresses that begin with 96 zeros.
+        // Skip addresses that begin with 96 zero bits. Node formats addresses with the C library, which prints these in
+        // a special form such as `::192.0.2.1`.
         fc.pre(groups.slice(0, 6).some((part) => part !== 0));
         const text = groups.map((part) => part.toString(16)).join(':');
         const address = parseIpAddress(text);
@@ -94,7 +95,8 @@ describe('what is understood of an instance', () => {
     expect(owner).toMatchObject({ trackScripts: [], trackInterfaces: [] });
     const group = 'vrrp_sync_group G {\ngroup {\nV\n}\n}\n';
     const member = nodeOf(group + script + instance('V', tracks)).instances[0];
-    // Keepalived says that it ignores the weight of the interface, and does not: test/daemon/election plays it.
+    // Expect the interface to keep its weight in a sync group. Keepalived logs that it ignores the weight, but still
+    // applies it. The tests in test/daemon/election confirm this with the real Keepalived.
     expect(member).toMatchObject({
       syncGroup: 'G',
       trackScripts: [],

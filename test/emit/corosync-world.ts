@@ -25,8 +25,8 @@ export class CorosyncWorld extends StubWorld {
   }
 
   /**
-   * Writes corosync.conf and authkey for the given nodes, as pcs would. A test can name another folder, from which a
-   * hook copies the files later.
+   * Writes corosync.conf and authkey for the given simulated nodes, as pcs would. To make the files appear later, a
+   * test can write them to another folder and copy them from there while the script runs.
    */
   layCluster({ name, members = this.names, token, key = name }: Corosync, on = members, folder = 'corosync') {
     const nodes = members.map((node) => `  node {\n    ring0_addr: ${node}\n    name: ${node}\n  }\n`);

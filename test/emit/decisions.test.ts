@@ -3,7 +3,7 @@ import { buildScriptHeaderTemplateData } from '../../src/emit/script-page.ts';
 import { translateAlone, translateNodes } from '../memory-tree.ts';
 import { vrrpInstance, vrrpPair } from '../vrrp-instance.ts';
 
-/** What the first page of migrate.sh asks an administrator to decide. */
+/** Returns the decisions that the header comment of migrate.sh asks the administrator to make. */
 function decisionsOf({ plan }: ReturnType<typeof translateNodes>): string[] {
   if (!plan) throw new Error('no plan');
   return buildScriptHeaderTemplateData(plan, 'portable').decisions.map((lines) => lines.join(' '));

@@ -7,7 +7,7 @@ import { vrrpPair } from '../vrrp-instance.ts';
 
 const emitMigrate = (plan: Plan) => emitScripts(plan, ['migrate.sh'])[0]?.text ?? '';
 
-/** The comment at the top of migrate.sh. */
+/** Returns the header comment of the migrate.sh that is generated for the plan. */
 const readHead = (plan: Plan) => emitMigrate(plan).split('\n\n')[0] ?? '';
 
 const simple = planNodes(vrrpPair(), { agents: 'standard' }).plan;

@@ -27,7 +27,7 @@ describe.skipIf(!ready)('the addresses of an instance that follows a database', 
     const set = (node: string, name: string, value: string) =>
       run('crm_attribute', '--node', node, '--name', name, '--update', value);
     for (const node of [primary, other]) set(node, 'ethmonitor_eth0', '1');
-    // One copy of the database is a little better.
+    // Give db2 a slightly higher promotion score, so that Pacemaker promotes the database there.
     set(primary, 'master-redis', '6');
     set(other, 'master-redis', '5');
     const [, after = ''] = run('crm_simulate', '-S', '-x', file, '--quorum=1').split(

@@ -30,8 +30,8 @@ virtual_server 10.9.9.10 80 {
 `;
 
 /**
- * Plays the part of systemctl: the unit is every keepalived here. It is stopped as with KillMode=control-group, Debian's:
- * each of its processes gets SIGTERM and SIGCONT (systemd.kill(5)).
+ * Returns a stub systemctl script, which treats all keepalived processes as one systemd unit. `stop` sends SIGTERM and
+ * SIGCONT to every process. This imitates KillMode=control-group, which Debian uses (see systemd.kill(5)).
  */
 const systemctl = (folder: string) => `#!/bin/bash
 main=$(<'${folder}/main')
@@ -50,7 +50,7 @@ case $* in
 esac
 `;
 
-/** Commands of IPVS over netlink (linux/ip_vs.h). */
+/** The numbers of the IPVS netlink commands, from linux/ip_vs.h. */
 const command = { newService: '1', delService: '3', newDest: '5', delDest: '7', newDaemon: '9' };
 
 describe.skipIf(!ownJudge())('the real keepalived, told to stop while it balances', () => {
@@ -97,7 +97,7 @@ describe.skipIf(!ownJudge())('the real keepalived, told to stop while it balance
     expect(parts.get('stop')).toEqual([]);
     const checker = parts.get('checker') ?? [];
     expect(checker).toEqual(expect.arrayContaining([command.newService, command.newDest]));
-    // Sender and receiver of connections, without an instance.
+    // Expect Keepalived to start both IPVS sync daemons (master and backup), although it now has no VRRP instance.
     expect(checker.filter((number) => number === command.newDaemon)).toHaveLength(2);
   });
 });

@@ -1,7 +1,8 @@
 #!/bin/bash
-# In namespaces of its own: FOLDER WAY. Runs the real keepalived of FOLDER/whole.conf as a unit of a systemctl that is
-# played here, stops it the usual way or as migrate.sh does, and starts the checker. What it told the kernel in each part
-# comes out, with the state of the address.
+# Usage: kept-services.sh FOLDER usual|migrate. Run it in new namespaces.
+# Starts the real Keepalived with FOLDER/whole.conf. Then stops it, either with a stub systemctl (`usual`) or as
+# migrate.sh does (`migrate`). Finally starts Keepalived again with only its LVS checkers.
+# Prints the IPVS commands that Keepalived sent to the kernel in each phase, and whether the VIP is present.
 set -euo pipefail
 folder=$1
 export PATH=$folder/bin:$PATH IPVS_COMMANDS=$folder/commands
@@ -27,7 +28,7 @@ done
 echo "address before: $(holds)"
 part start
 
-# No unit is here: every process is taken for one of it.
+# Override grep so that every process seems to belong to keepalived.service. The test has no real systemd unit.
 grep() { [[ ${2:-} == '/keepalived.service$' ]] || command grep "$@"; }
 # shellcheck source=/dev/null
 . "$folder/functions"
@@ -42,7 +43,7 @@ echo "address after: $(holds)"
 part stop
 
 LD_PRELOAD=$folder/recorder.so keepalived --dont-fork --check --log-console --no-syslog -f "$folder/checker.conf" >>"$folder/log" 2>&1 &
-# Until it has added the real server and both sync daemons, whatever else it says.
+# Wait until Keepalived has added the real server (IPVS command 5) and both sync daemons (IPVS command 9).
 for _ in {1..300}; do
   if (($(grep -cx '[59]' "$IPVS_COMMANDS") >= 3)); then break; fi
   sleep 0.1

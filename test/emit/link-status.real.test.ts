@@ -24,7 +24,10 @@ interface Primitive {
 describe.skipIf(!ready)('what IPaddr2 does with a link by itself', () => {
   const machine = new Machine(folder);
 
-  /** The resources of the plan after the function of migrate.sh, with an IPaddr2 that has this text. */
+  /**
+   * Runs migrate.sh's `disable_link_status_check` on the plan's CIB, and returns the resulting resources. `agent` is
+   * the content of the stub IPaddr2 file that the function inspects.
+   */
   function changedFor(plan: Plan, agent: string): Primitive[] {
     const world = new StubWorld(plan);
     try {

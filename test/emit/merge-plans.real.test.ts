@@ -24,11 +24,15 @@ const fileOf = (name: string, text: string): string => {
 
 const program = fileURLToPath(new URL('../../templates/scripts/merge-plans.py', import.meta.url));
 
-/** What migrate.sh makes of a cluster that runs the first plan, with these changes, for the second one. */
+/**
+ * Runs merge-plans.py to update a cluster from the plan `before` to the plan `after`. `live` can edit the cluster's CIB
+ * first, to simulate manual changes. Returns the script's output, the intermediate CIB and the final CIB.
+ */
 function merge(before: Plan, after: Plan, live: (cib: string) => string = (cib) => cib) {
   const [old, fresh] = [renderCibXml(before), renderCibXml(after)];
   const [first, next] = [join(folder, 'first.xml'), join(folder, 'next.xml')];
-  // The last is there after a run that was interrupted.
+  // Pass the new plan first, then the earlier plans. List the new plan among the earlier plans too, as happens after an
+  // interrupted run of migrate.sh.
   const plans = [fresh, old, fresh].map((text, index) => fileOf(`${index}.xml`, text));
   const words = [program, fileOf('live.xml', live(old)), first, next, ...plans];
   const { status, stdout, stderr } = spawnSync('/usr/bin/python3', words, { encoding: 'utf8' });
@@ -59,7 +63,7 @@ const membersIn = (cib: string) =>
 
 describe.skipIf(!requireTool('python3'))('the change from one plan to the next', () => {
   it('gives the configuration of the new plan, whatever the old one was', () => {
-    // One in four: all of them take a quarter of a minute.
+    // Test only every fourth fixture, because testing all of them takes about 15 seconds.
     const plans = [...fixturePlans].filter((_, index) => index % 4 === 0);
     for (const [index, [name, plan]] of plans.entries()) {
       const [former, before] = plans.at(index - 1) ?? [name, plan];

@@ -3,7 +3,10 @@ import { findNodesMissingNotifyScripts } from '../../src/emit/report-notify.ts';
 import { planNodes } from '../memory-tree.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
 
-/** The advice for nodes whose instance has the notify scripts of these states. */
+/**
+ * Returns the report's advice about missing notify scripts. Each argument lists the notify scripts that one node has,
+ * for example `'master backup'`.
+ */
 function adviceFor(...nodes: readonly string[]): string[] {
   const texts = nodes.map((states, index) => {
     const lines = states.split(' ').map((state) => `notify_${state} /opt/volume-${state}`);

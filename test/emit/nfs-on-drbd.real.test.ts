@@ -34,7 +34,7 @@ describe.skipIf(!['pcs', 'crm_simulate'].every(requireTool))('an NFS server on D
     run('crm_attribute', '--node', node, '--name', name, `--update=${value}`);
   const simulate = (...options: string[]) =>
     run('crm_simulate', '-S', '-x', file, '-O', file, '--quorum=1', ...options);
-  /** As `nfs-fs start lb1`, in the order in which Pacemaker runs them. */
+  /** Lists the actions in crm_simulate's output in execution order, in the form `nfs-fs start lb1`. */
   const listActions = (output: string) =>
     [
       ...output.matchAll(
@@ -46,7 +46,10 @@ describe.skipIf(!['pcs', 'crm_simulate'].every(requireTool))('an NFS server on D
   const members = ['nfs-fs', 'nfs-server', 'nfs-export-1', 'vip-192.0.2.1', 'nfs-notify'];
   const startOn = (node: string) => [`drbd promote ${node}`, ...members.map((id) => `${id} start ${node}`)];
 
-  /** @param scores the promotion scores of lb1 and lb2, which the agent of DRBD sets from the state of its disk */
+  /**
+   * Restores the initial CIB and sets the promotion scores of lb1 and lb2. In a real cluster, the DRBD agent sets these
+   * scores from the state of the disk.
+   */
   function reset(...scores: readonly string[]): void {
     copyFileSync(configured, file);
     for (const [index, score] of scores.entries()) setAttribute(`lb${index + 1}`, 'master-drbd', score);
@@ -55,7 +58,7 @@ describe.skipIf(!['pcs', 'crm_simulate'].every(requireTool))('an NFS server on D
   beforeAll(() => {
     writeFileSync(file, emitTarget(plan, 'cib.xml').value ?? '');
     run('crm_simulate', '-x', file, '-O', file, '--node-up', 'lb1', '--node-up', 'lb2');
-    // The scheduler treats every promotable agent alike.
+    // Use the Stateful agent in place of DRBD, because Pacemaker's scheduler treats all promotable agents alike.
     run('pcs', '-f', file, 'resource', 'create', 'drbd', 'ocf:pacemaker:Stateful', 'promotable');
     for (const { argv } of plan.commands)
       if (argv.includes('drbd-clone')) run('pcs', '-f', file, ...argv.slice(1));

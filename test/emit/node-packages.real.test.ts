@@ -3,7 +3,10 @@ import { describe, expect, it } from 'vitest';
 import { listAgentRequirements } from '../../src/emit/script-needs.ts';
 import { requireTool } from '../require-tool.ts';
 
-/** What a plan with this agent needs, besides what templates/scripts/packages.sh has for all. */
+/**
+ * Returns what migrate.sh needs for a plan with the given agent: the required programs and agents, or the Debian or
+ * Fedora packages. The result includes the basic items that every plan needs.
+ */
 function needed(agent: string, list: 'requirements' | 'debian' | 'fedora'): string[] {
   const program = `set -euo pipefail
     . templates/scripts/plan.sh

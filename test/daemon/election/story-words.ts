@@ -23,7 +23,10 @@ export const writes = (node: string, value: number, name = 'amount'): ClusterEve
   value,
 });
 
-/** Version 3 with short intervals, so that Keepalived's waits are short; nice, so that a busy machine delays it little. */
+/**
+ * The global_defs block of the election scenarios. VRRP version 3 allows short advert intervals, which keep the tests
+ * fast. `vrrp_priority -20` raises Keepalived's CPU priority, so that a busy machine hardly delays it.
+ */
 export const head = 'global_defs {\n  vrrp_version 3\n  script_user root\n  vrrp_priority -20\n}\n';
 
 export const script = (name: string, lines = '') =>
@@ -38,7 +41,7 @@ export const instance = (id: number, lines: string, interval = '0.25') =>
     addresses: [`203.0.113.${id}/32 dev eth0`],
   });
 
-/** The same text for each node but for its priority. */
+/** Returns a keepalived.conf for each of the nodes n1, n2 and so on. The files differ only in the priority. */
 export function nodes(priorities: readonly number[], before: string, lines: string): Record<string, string> {
   return Object.fromEntries(
     priorities.map((priority, index) => [

@@ -13,7 +13,10 @@ const equalThree: Story = {
   sequences: [[three, dies('n1')]],
 };
 
-/** Equal nodes whose adverts come from addresses that the configuration gives. */
+/**
+ * Returns configurations for nodes that all have priority 100. Each node gets one of the given `mcast_src_ip` lines,
+ * which sets the source address of its adverts.
+ */
 const equalFrom = (lines: readonly string[]) =>
   Object.fromEntries(
     lines.map((line, index) => [`n${index + 1}`, `${head}${instance(1, `priority 100\n  ${line}`)}`]),
@@ -40,11 +43,12 @@ const tieAtTheStart: Story = {
 const healed: Story = {
   name: 'after a partition the higher priority stays',
   nodes: nodes([150, 120, 90], '', 'nopreempt'),
-  // The best first: with nopreempt one that comes late, as on a busy machine, never takes the address back.
+  // Start the node with the highest priority first. If all nodes started together, a busy machine could delay that
+  // node, and with nopreempt it would never take over the VIP.
   sequences: [[returns('n1'), [returns('n2'), returns('n3')], 'parts', 'heals']],
 };
 
-/** Equal priorities, and masters that meet. */
+/** Election scenarios in which nodes have equal priorities, or in which several masters meet after a split brain. */
 export const tieStories: readonly Story[] = [
   equal,
   equalThree,

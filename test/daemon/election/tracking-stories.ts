@@ -43,7 +43,10 @@ const processText = (name: string, lines = '') =>
   `vrrp_track_process ${name} {\n  process kp2pcm-no-such-process\n  ${lines}\n}\n`;
 const tracking = (name: string) => `track_process {\n    ${name}\n  }`;
 
-/** Processes that never run: in a network namespace Keepalived notices no others. */
+/**
+ * A scenario in which the tracked process never runs. A process that starts or stops cannot be tested, because
+ * Keepalived gets no process events inside a network namespace.
+ */
 const deadProcess: Story = {
   name: 'a process that does not run is a fault',
   nodes: {
@@ -116,7 +119,10 @@ const returningLink: Story = {
   sequences: [[...both, dies('n1'), down('n1'), returns('n1'), up('n1')]],
 };
 
-/** A service that is a file: shell functions have the names of the commands. */
+/**
+ * Returns a vrrp_script block that runs `service haproxy status`. `service` is a stub shell function here: it reports
+ * haproxy as running if a marker file exists.
+ */
 const haproxy = (interval: number) =>
   `vrrp_script haproxy {\n  script "/bin/sh -c 'service() (test -e @DIR@/haproxy); service haproxy status'"\n  interval ${interval}\n}\n`;
 const does = (event: string, verb: string, command: string) =>
@@ -152,7 +158,10 @@ const stoppedInFault: Story = {
   sequences: [[...both, down('n2'), up('n2'), dies('n1')]],
 };
 
-/** Files, processes and BFD sessions; and what a node that has just started makes of all that is tracked. */
+/**
+ * Election scenarios with tracked files, processes and BFD sessions. They also cover how a node evaluates its checks
+ * just after it starts, and notify scripts that stop a tracked service.
+ */
 export const trackingStories: readonly Story[] = [
   returningScript,
   returningWeights,

@@ -24,7 +24,8 @@ describe.skipIf(!ready)('a real master gives up its VIP only if it tracks the li
       await cluster.happen(returns('lb2'));
       await holders().toEqual(['lb1']);
       await cluster.happen(down('lb1'));
-      // lb2 takes over in both cases, after three missed adverts. A master that tracks the link is in FAULT by then.
+      // Expect lb2 to take over in both cases, after three missed adverts. If lb1 tracks the failed link, it enters
+      // FAULT and releases the VIP. Otherwise both nodes hold the VIP.
       await holders().toEqual(isTracked ? ['lb2'] : ['lb1', 'lb2']);
     } finally {
       cluster.close();

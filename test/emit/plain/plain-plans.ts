@@ -8,6 +8,6 @@ export const plainTranslations = translatedCases.map((fixture) => {
   return { name: fixture.name, ...translate({ ...input, options: { ...input.options, plain: true } }) };
 });
 
-/** The fixtures that --plain does not refuse. */
+/** The plans of the fixtures that can be translated with --plain. */
 export const plainPlans: readonly { readonly name: string; readonly plan: Plan }[] =
   plainTranslations.flatMap(({ name, plan }) => (plan ? [{ name, plan }] : []));

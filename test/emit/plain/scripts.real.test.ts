@@ -24,7 +24,8 @@ const scripts = plainPlans.flatMap(({ name: fixture, plan }) => {
   return [...inDirectory, ...alone].map(({ name, text }) => ({
     name: `${fixture.replace('/', '-')}-${name}`,
     text,
-    // The first words of a line stand for the lines with values in them.
+    // Record which kinds of line the script contains, so that ShellCheck can run on a few scripts that cover all kinds.
+    // Lines with filled-in values are grouped by their first words.
     kinds: new Set(
       text
         .split('\n')
@@ -65,7 +66,7 @@ describe('the plain scripts', () => {
       mkdirSync(join(folder, 'options'), { recursive: true });
       const path = join(folder, 'options', name);
       writeFileSync(path, script?.text ?? '');
-      // Without a PATH, a script that went on could start no program.
+      // Set PATH to a directory without programs. If the script wrongly accepted the option, it could then do no harm.
       const { status, stderr } = spawnSync('/bin/bash', [path, '--dry-run'], {
         env: { PATH: folder },
         encoding: 'utf8',

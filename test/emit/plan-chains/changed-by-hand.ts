@@ -24,7 +24,7 @@ function toggleStandby(cib: string, node: string): string {
   );
 }
 
-/** Returns the CIB after a manual change with pcs, or after a resource refresh. */
+/** Returns the CIB as it would be after an administrator's action, such as adding a VIP or refreshing a resource. */
 export function changedByHand(cib: string, event: Event, id: string): string {
   switch (event.kind) {
     case 'resource':

@@ -9,17 +9,26 @@ const ready =
 
 const length = 3;
 
-/** Without it, what pcs is known to make of the commands: a plan with pcs takes four times as long. */
+/**
+ * True if every test builds its CIB with the real pcs, which is four times slower. By default, most tests use the CIB
+ * that kp2pcm renders itself.
+ */
 const allUsePcs = process.env['KP2PCM_CHAINS_PCS'] === 'yes';
 
-/** `7` is a seed, `7-90` are many, and `7:3` is only the third change of the chain of one. */
+/**
+ * Parses KP2PCM_CHAINS, which selects the random sequences of plans to test. `7` means seed 7, and `7-90` means seeds 7
+ * to 90. `7:3` means only the third plan change of seed 7.
+ */
 function chosenChains(text: string): { readonly seed: number; readonly change?: number }[] {
   const [, from = '1', to = from, change] = /^(\d+)(?:-(\d+))?(?::(\d+))?$/.exec(text) ?? [];
   const seeds = Array.from({ length: Number(to) - Number(from) + 1 }, (_, index) => Number(from) + index);
   return seeds.map((seed) => (change === undefined ? { seed } : { seed, change: Number(change) }));
 }
 
-/** What is wrong, with the shortest way to see it again. */
+/**
+ * Applies a random sequence of plans to a simulated cluster. Returns an empty string on success. Otherwise returns the
+ * problems and a command that reproduces them.
+ */
 async function play(seed: number, change?: number, usesPcs = allUsePcs): Promise<string> {
   const steps = randomChain(seed, length);
   const part = (at: number) => steps.slice(at - 1, at + 1);

@@ -13,7 +13,7 @@ import { type Event, type Step, translateSetup } from './random-chain.ts';
 const pathOf = (name: string) => fileURLToPath(new URL(name, import.meta.url));
 const standIns = readFileSync(pathOf('stand-ins.sh'), 'utf8');
 
-/** Where each address is: `lb1 eth0/24`. */
+/** Maps each VIP to its node, interface and prefix length, for example `lb1 eth0/24`. */
 type Places = ReadonlyMap<string, string>;
 
 interface Run {
@@ -21,7 +21,7 @@ interface Run {
   readonly output: string;
 }
 
-/** Nodes whose cluster is a file, and which one plan after the other is brought to. */
+/** A simulated Pacemaker cluster whose CIB is a file. Tests apply several plans to it, one after another. */
 class FileCluster {
   readonly folder = mkdtempSync(join(tmpdir(), 'kp2pcm-chain-'));
   private events = 0;
@@ -67,7 +67,7 @@ class FileCluster {
     );
   }
 
-  /** Runs migrate.sh of a plan, with the stand-ins for the nodes. */
+  /** Runs the `configure` step of the plan's migrate.sh. Stubs replace the commands that would run on the nodes. */
   async migrate(plan: Plan, killBefore = '. 0', after = ''): Promise<Run> {
     const [script] = emitScripts(plan, ['migrate.sh']);
     const text = (script?.text ?? '').replace(
@@ -100,9 +100,9 @@ class FileCluster {
     });
   }
 
-  /** What pcs is known to make of the plan's commands. */
+  /** Writes the CIB configuration that pcs would build for the plan, so that the test need not run the slow pcs. */
   private writeConfiguration(plan: Plan): void {
-    // Pacemaker's ids of nodes in a simulation are their names.
+    // Render the configuration and replace each node id with the node's name, because crm_simulate uses names as ids.
     const configuration = renderConfigurationXml(plan).join('\n');
     this.write(
       'plan/configuration.xml',
@@ -116,7 +116,8 @@ class FileCluster {
       const bad = this.read('bad');
       this.write('bad', bad.includes(line) ? bad.replace(line, '') : bad + line);
     } else this.write('live.xml', changedByHand(this.read('live.xml'), event, `own-${++this.events}`));
-    // Pacemaker has found what runs, and started nothing.
+    // Clear the record of resource starts after a refresh. Pacemaker then knows that the resources run, but no longer
+    // knows the parameters with which they were started.
     if (event.kind === 'refresh') this.write('started', '');
     execFileSync(pathOf('cluster.py'), [this.folder, 'react']);
   }
@@ -126,7 +127,7 @@ class FileCluster {
   }
 }
 
-/** What migrate.sh says that becomes of each address. */
+/** Parses the output of migrate.sh and returns the effect that it announces for each VIP, such as `stays`. */
 function announced(output: string): Map<string, string> {
   const [, text = ''] = output.split('Effect on the VIPs:\n');
   const said = new Map<string, string>();
@@ -140,7 +141,7 @@ function announced(output: string): Map<string, string> {
   return said;
 }
 
-/** What has become of it, in the same words. */
+/** Describes what really happened to a VIP, in the wording that migrate.sh uses to announce the effect. */
 function happened(address: string, before: Places, after: Places, events: readonly string[][]): string {
   const [was, is] = [before.get(address)?.split(' '), after.get(address)?.split(' ')];
   if (!was && !is) return 'stays down';
@@ -152,7 +153,7 @@ function happened(address: string, before: Places, after: Places, events: readon
   return wasAway ? `restarts on ${was[0]}` : 'stays';
 }
 
-/** Without what people have set. */
+/** Returns the content of a CIB as text for comparison, without the changes that the test made as an administrator. */
 function planned(cib: string): string {
   const own = (value: unknown) => {
     if (!Array.isArray(value)) return value;
@@ -162,7 +163,7 @@ function planned(cib: string): string {
   const properties = Object.entries({ ...content.properties, 'maintenance-mode': '' }).sort();
   return JSON.stringify({ ...content, properties }, (key, value) => {
     if (key === 'failure-timeout') return '';
-    // A list that runs stays as it is, in another order too.
+    // Sort the VIPs of a shared resource, because migrate.sh keeps their old order even if the new plan has another.
     return key === 'ip' || key === 'addresses' ? value.split(' ').sort().join(' ') : own(value);
   }).replaceAll('},{', '},\n{');
 }
@@ -175,7 +176,7 @@ function differences(one: string, other: string): string {
   ].join('\n');
 }
 
-/** What is wrong after a step. */
+/** Applies one plan change to the simulated cluster, and returns the problems that it finds afterwards. */
 async function playStep(cluster: FileCluster, { setup, event, killBefore }: Step): Promise<string[]> {
   const { plan } = translateSetup(setup);
   if (!plan) throw new Error('no plan');
@@ -221,7 +222,10 @@ async function playStep(cluster: FileCluster, { setup, event, killBefore }: Step
   return wrong;
 }
 
-/** What is wrong after the first step that something is wrong after. */
+/**
+ * Applies a sequence of plans to a simulated cluster. Stops at the first step with problems, and returns those
+ * problems.
+ */
 export async function playChain(
   steps: readonly Step[],
   usesPcs: boolean,
