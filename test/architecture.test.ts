@@ -8,19 +8,24 @@ const tests = filesOf('test', '.ts');
 const templates = ['.ts', '.hbs'].flatMap((suffix) => filesOf('templates', suffix));
 const buildScripts = ['.ts', '.mjs'].flatMap((suffix) => filesOf('build', suffix));
 
-/** What runs anywhere: everything but the command line and the page. */
+/**
+ * The source files that must run both in Node.js and in a browser: everything except the command line and the web page.
+ */
 const core = product.filter(({ path }) => !/^src\/(?:cli|page)\//.test(path));
 
 const imports = product.flatMap(importsOf);
 
-/** `src/mapping/cluster-settings/transport.ts` → `mapping`; a file directly in src is an area by itself. */
+/**
+ * Returns the source area of a file, which is usually its directory under src. For example, `src/mapping/rules.ts`
+ * belongs to `mapping`. A file directly in src is an area of its own.
+ */
 function roomOf(path: string): string {
   const [top = '', second = '', ...rest] = path.split('/');
   if (top !== 'src') return top;
   return rest.length > 0 ? second : `src/${second}`;
 }
 
-/** The areas that an area may import from, besides itself. */
+/** For each source area (a directory or a single file), lists the other areas that it may import from. */
 const mayUse: Readonly<Record<string, readonly string[]>> = {
   grammar: [],
   shell: [],
@@ -29,9 +34,9 @@ const mayUse: Readonly<Record<string, readonly string[]>> = {
   'earlier-releases': ['grammar'],
   companion: ['earlier-releases', 'grammar'],
   plan: ['earlier-releases', 'companion', 'grammar'],
-  // Its rule for checks puts the text of the agent into the plan.
+  // `mapping` imports `templates`, because it copies the source code of resource agents into the plan.
   mapping: ['plan', 'cluster', 'companion', 'keepalived', 'grammar', 'shell', 'templates'],
-  // The catalogue holds the findings of every stage.
+  // `diagnostics` imports many areas, because its catalogue collects the messages that each of them defines.
   diagnostics: [
     'earlier-releases',
     'shell',
@@ -42,9 +47,11 @@ const mayUse: Readonly<Record<string, readonly string[]>> = {
     'keepalived',
     'grammar',
   ],
-  // The election against a plan; who runs Pacemaker's scheduler is a matter of the command line.
+  // `verify` compares Keepalived's MASTER election with the placement in a plan. It does not start Pacemaker's
+  // scheduler itself. `cli` does that.
   verify: ['shell', 'plan', 'keepalived', 'grammar', 'src/quote-xml.ts'],
-  // The report asks the model of Pacemaker's scores where a group runs.
+  // `emit` imports `verify`, because the report uses its model of Pacemaker's scores to say where a resource group
+  // runs.
   emit: [
     'earlier-releases',
     'verify',
@@ -59,9 +66,10 @@ const mayUse: Readonly<Record<string, readonly string[]>> = {
     'src/quote-xml.ts',
     'src/version.ts',
   ],
-  // What fails over where is a matter of the model of Pacemaker's scores.
+  // `diff` imports `verify`, because it uses the model of Pacemaker's scores to compare the failover behaviour of two
+  // plans.
   diff: ['earlier-releases', 'emit', 'verify', 'keepalived', 'shell', 'plan', 'diagnostics', 'grammar'],
-  // Which of many hosts form a cluster, and the table about them.
+  // `survey` finds out which of many hosts form a cluster, and prints a table of those clusters.
   survey: [
     'diff',
     'emit',
@@ -117,7 +125,7 @@ const mayUse: Readonly<Record<string, readonly string[]>> = {
     'src/version.ts',
   ],
   'src/version.ts': [],
-  // It uses the library as everybody does.
+  // The web page may import only the public API, like any other user of the library.
   page: ['src/index.ts'],
   cli: [
     'earlier-releases',
@@ -140,7 +148,10 @@ const mayUse: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** The types of input and result, which all areas may use. */
+/**
+ * The file that defines the input and result types of a translation. Every source area except `grammar` may import
+ * these types.
+ */
 const contract = 'src/translation.ts';
 const mayRunContract = ['src/index.ts', 'cli'];
 
@@ -208,11 +219,11 @@ describe('the areas of the source', () => {
 });
 
 /**
- * The layers of src/mapping, from the lowest to the highest. A part is a file or a directory of src/mapping. It may import
- * parts of lower layers, but no other part of its own layer.
+ * The layers of src/mapping, from the lowest to the highest. Each layer lists files and directories. They may import
+ * from lower layers, but not from other members of their own layer.
  */
 const mappingLayers: readonly (readonly string[])[] = [
-  // Message codes, paths, and the encoding of agent parameters.
+  // The lowest layer defines message codes, file paths, and the encoding of resource agent parameters.
   [
     'findings.ts',
     'checker-unit.ts',
@@ -221,14 +232,16 @@ const mappingLayers: readonly (readonly string[])[] = [
     'script-arguments.ts',
     'script-umask.ts',
   ],
-  // What a rule returns, and the outcome of a line that no rule handles.
+  // This layer defines the result type of translation rules, and the default outcome for directives that no rule
+  // handles.
   ['contribution.ts', 'default-outcomes'],
-  // The facts about groups, checks and services that are computed before any rule runs.
+  // This layer computes facts about resource groups, health checks and services before any translation rule runs.
   ['model', 'carried-values.ts', 'outcomes.ts'],
   ['rule.ts', 'ordering.ts'],
-  // The rules, by subject.
+  // This layer contains the translation rules, grouped by topic.
   ['addresses', 'placement', 'tracking', 'network', 'notify', 'lvs', 'systemd', 'needed-scripts.ts'],
-  // The downtime depends on the agents of the VIPs, and services replace checks.
+  // These two need a higher layer, because they build on other translation rules. `cluster-settings` estimates the
+  // downtime from the agents chosen for the VIPs. `services` replaces track scripts with Pacemaker resources.
   ['cluster-settings', 'services'],
   ['rules.ts'],
   ['build-plan.ts'],
@@ -277,11 +290,14 @@ describe('the core', () => {
   });
 });
 
-/** Lines that a file may have without a reason. A source has a whole subject: length does not frighten, hunting does. */
+/**
+ * Returns the maximum number of lines for a file. Product code has a high limit, because one long file on a topic is
+ * easier to read than many small files.
+ */
 const limitOf = (path: string) =>
   path.startsWith('test/') ? 400 : path.startsWith('templates/') ? 300 : 700;
 
-/** Longer ones, each with the reason why it is one thing. */
+/** The files that may exceed the line limit, each with the reason why it is not split. */
 const longFiles: Readonly<Record<string, string>> = {
   'templates/agents/vip': 'an OCF agent is one file by nature',
   'templates/agents/notify': 'the same',
@@ -337,7 +353,7 @@ describe('the package', () => {
 
   it('names exact versions', () => {
     const { devDependencies, dependencies } = JSON.parse(read('package.json'));
-    // The bundle holds what it needs: who installs it fetches one package.
+    // Expect no runtime dependencies. The build bundles all libraries, so that users download only one package.
     expect(dependencies).toBeUndefined();
     expect(Object.values<string>(devDependencies).filter((range) => !/^\d+\.\d+\.\d+$/.test(range))).toEqual(
       [],

@@ -3,7 +3,10 @@ import { companionSchema } from '../../src/companion/companion.ts';
 import { type Blocks, markdownTable } from './marked-blocks.ts';
 import { type DocumentSchema, schemaFieldBlocks } from './schema-fields.ts';
 
-/** The generated parts of docs/companion.md: its keys, and the kinds of fencing devices. */
+/**
+ * Returns the generated sections of docs/companion.md: the tables of kp2pcm.yaml keys, and the table of fencing device
+ * kinds.
+ */
 export function companionBlocks(): Blocks {
   const rows = Object.entries(fenceKinds).map(([kind, { agent, what, presets, needs }]) => [
     `\`${kind}\``,

@@ -5,7 +5,10 @@ import { preprocessNodeConfiguration } from '../../grammar/reader/read-node.ts';
 import type { Span } from '../../grammar/source/diagnostic.ts';
 import type { Blocks } from './marked-blocks.ts';
 
-/** Returns the generated parts of grammar/README.md: the result of each stage for a small example, and the grammar as EBNF. */
+/**
+ * Returns the generated sections of grammar/README.md. They show a small example configuration after each parsing
+ * stage, and the grammar in EBNF.
+ */
 export function grammarBlocks(text: string, line: string): Blocks {
   const { value, diagnostics } = read(text);
   const { tokens } = createLexer(false).tokenize(value.logical.text);
@@ -48,7 +51,7 @@ function toCodeBlock(text: string): string {
   return `\`\`\`\n${text.trimEnd()}\n\`\`\``;
 }
 
-/** Joins token names, with one line of output for each line of the logical text. */
+/** Joins token names with spaces. A token that ends a line of the configuration also ends the line of output. */
 function joinTokenNames(tokens: readonly { readonly name: string; readonly ends: boolean }[]): string {
   return tokens.map(({ name, ends }) => `${name}${ends ? '\n' : ' '}`).join('');
 }
@@ -66,7 +69,7 @@ function statementLines(statement: Statement, indent: string): string[] {
   return [`${indent}directive ${words.join(' ')}`, ...inside];
 }
 
-/** Returns a production of the parser as a line of EBNF. */
+/** Formats one grammar rule of the parser as a line of EBNF. */
 function formatProduction(rule: ISerializedGast & { readonly name?: string }): string {
   return `${rule.name} = ${formatSequence(partsOf(rule))} ;`;
 }

@@ -38,7 +38,7 @@ function itemOf(part: Part): Item {
   }
 }
 
-/** The style of the diagrams. Its colours are legible on both light and dark pages. */
+/** The CSS of the railroad diagrams. The colours are legible on both light and dark pages. */
 const style = `svg { background: #fff }
 path { stroke: #555; stroke-width: 2; fill: none }
 rect { stroke: #555; stroke-width: 2; fill: #eef4fb }

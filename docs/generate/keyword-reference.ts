@@ -21,7 +21,10 @@ import {
 } from '../../src/mapping/default-outcomes/index.ts';
 import { type Blocks, markdownTable } from './marked-blocks.ts';
 
-/** Returns the tables of docs/keywords.md: one for each block, in the order of the grammar, and one for each kind of list entry. */
+/**
+ * Returns the generated sections of docs/keywords.md. Each block of keepalived.conf gets a table of its keywords. Each
+ * kind of list entry, such as an address or a route, gets a table of its options.
+ */
 export function keywordBlocks(): Blocks {
   const all = listKeywordsWithPaths();
   const blocks = all.filter(({ spec }) => spec.children !== undefined);
@@ -70,13 +73,19 @@ function describeAlias({ aliasOf, deprecated, meaning }: DirectiveSpec): string 
   return deprecated ? `${same} *Deprecated.*` : same;
 }
 
-/** Returns a remark if a repeated keyword does not follow the general rule, which the top of the page states. */
+/**
+ * Returns a remark that says whether Keepalived uses the first or the last occurrence of a repeated keyword. The remark
+ * is empty if the keyword follows the general rule, which is explained at the top of docs/keywords.md.
+ */
 function describeRepetition({ body, repeat }: DirectiveSpec): string {
   if (repeat === (body === 'nothing' ? 'last-wins' : 'adds-up')) return '';
   return repeat === 'first-wins' ? ' *The first one is used.*' : ' *The last one is used.*';
 }
 
-/** Returns a remark if Keepalived ignores the keyword without its value. For most keywords it exits instead. */
+/**
+ * Returns the remark "Ignored without a value" if Keepalived ignores this keyword when its value is missing. For most
+ * other keywords, a missing value makes Keepalived exit.
+ */
 function formatMissingValueRemark(spec: DirectiveSpec): string {
   const ignored =
     spec.body === 'nothing' && spec.minArgs === 0 && describeEffectOfMissingValue(spec) !== undefined;
@@ -93,7 +102,10 @@ function notesOf({ notes }: DirectiveSpec): string {
   return notes === undefined ? '' : ` ${toSentence(notes)}`;
 }
 
-/** Turns a text into a sentence. A keyword or an option at its beginning stays in lower case. */
+/**
+ * Formats a text as a Markdown sentence, with a capital letter and a full stop. A first word such as `use_vmac` is not
+ * capitalised, because it is a keyword or an option.
+ */
 function toSentence(text: string): string {
   const begun = /^[a-z]+(?: |$)/.test(text) ? text.charAt(0).toUpperCase() + text.slice(1) : text;
   return `${escapeMarkdown(begun)}.`;
@@ -117,18 +129,27 @@ function escapeMarkdown(text: string): string {
   return text.replace(/[<>*]/g, '\\$&');
 }
 
-/** Returns the possible outcomes of a keyword, followed by the name of the note that explains them. */
+/**
+ * Returns the "In Pacemaker" table cell of a keyword. The cell lists the possible outcomes of translating the keyword,
+ * and names the footnote that explains them.
+ */
 function outcomeCell(path: readonly string[]): string {
   return `${listPossibleOutcomes(path).join(', ')} (${noteName(noteOf(path))})`;
 }
 
-/** Returns the note for a keyword, which has the reason and the workaround of its default outcome. */
+/**
+ * Returns the text of a keyword's footnote in docs/keywords.md. It explains the default result of translating the
+ * keyword, and gives a workaround if there is one.
+ */
 function noteOf(path: readonly string[]): string {
   const { reason, wayOut } = getDefaultOutcomeForKeyword(path);
   return wayOut === undefined ? reason : `${reason} **Workaround:** ${wayOut}`;
 }
 
-/** The keywords that share each note. A note is named after its first keyword, so that adding a note changes no other row. */
+/**
+ * Maps the text of each footnote to the keywords that share it. A footnote is named after its first keyword instead of
+ * being numbered, so that adding a footnote does not change other table rows.
+ */
 const notes = groupByKey(
   listKeywordsWithPaths().map(({ path }) => path),
   noteOf,
@@ -138,7 +159,7 @@ function noteName(note: string): string {
   return notes.get(note)?.[0]?.join('/') ?? '';
 }
 
-/** Returns the table of notes in docs/keywords.md. */
+/** Returns the table of footnotes in docs/keywords.md. */
 function notesTable(): string {
   return markdownTable(
     ['Note', 'Reason'],

@@ -1,7 +1,10 @@
 import { lookUpKeyword, rootTable } from '../../grammar/directives/index.ts';
 import type { DirectiveSpec, DirectiveTable } from '../../grammar/directives/spec.ts';
 
-/** Returns the keywords in the path of an outcome, or undefined if a name with a slash makes the path ambiguous. */
+/**
+ * Extracts the keywords from the path of a directive. For example, `vrrp_instance VI_1/priority` gives `vrrp_instance`
+ * and `priority`. Returns undefined if the path cannot be parsed, which happens when a name contains a slash.
+ */
 export function keywordsOf(path: string): string[] | undefined {
   const keywords: string[] = [];
   let table: DirectiveTable | undefined = rootTable;
@@ -10,7 +13,8 @@ export function keywordsOf(path: string): string[] | undefined {
     const spec: DirectiveSpec | undefined = lookUpKeyword(table, part.split(' ')[0] ?? '');
     if (!spec) return undefined;
     keywords.push(spec.keyword);
-    // The rest of the path is an entry of a list, which counts under the keyword of that list.
+    // Stop at a keyword that has no nested keywords, such as virtual_ipaddress. The rest of the path is a list entry,
+    // such as an IP address.
     if (spec.body !== 'block') return keywords;
     table = spec.children;
   }

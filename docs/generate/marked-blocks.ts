@@ -1,12 +1,12 @@
-/** The generated parts of a document, by name. */
+/** The generated sections of a Markdown document. Each key is the NAME in a `<!-- generated: NAME -->` marker. */
 export type Blocks = Readonly<Record<string, string>>;
 
 const marked = /^<!-- generated: ([a-z-]+) -->\n[\s\S]*?^<!-- end of generated -->$/gm;
 
 /**
- * Puts generated text between the marks `<!-- generated: NAME -->` and `<!-- end of generated -->` of a document.
+ * Puts generated text between the markers `<!-- generated: NAME -->` and `<!-- end of generated -->` of a document.
  *
- * @throws if a mark has no text, or a text has no mark, because a part of the document would then become outdated unnoticed
+ * @throws if a marker has no text or a text has no marker. Otherwise a section could become outdated without anyone noticing.
  */
 export function fillMarkedBlocks(document: string, blocks: Blocks): string {
   const unused = new Set(Object.keys(blocks));

@@ -4,12 +4,18 @@ import type { Origin, Plan } from '../../src/plan/plan.ts';
 import { keywordsOf } from './keywords-of.ts';
 import { type Blocks, markdownTable } from './marked-blocks.ts';
 
-/** Returns the table of docs/rules.md. It has the description of each rule, and what the rule has created in the given plans. */
+/**
+ * Returns the table of translation rules for docs/rules.md. Each row describes one rule and lists the Pacemaker
+ * elements that the rule created in the given plans.
+ */
 export function ruleBlocks(plans: readonly Plan[]): Blocks {
   return { rules: renderRulesTable(collectCreatedElements(plans), collectHandledKeywords(plans)) };
 }
 
-/** Returns the kinds of element that each rule has created in the plans, by rule name. */
+/**
+ * Maps the name of each translation rule to the kinds of Pacemaker element, such as "location ban", that the rule
+ * created in the given plans.
+ */
 function collectCreatedElements(plans: readonly Plan[]): ReadonlyMap<string, ReadonlySet<string>> {
   const elements = new Map<string, Set<string>>();
   const add = ({ rule }: Origin, element: string) =>
@@ -34,7 +40,10 @@ const constraintNames = {
   unreported: 'location rule',
 } as const;
 
-/** Returns each pair of a rule and a keyword that it has handled, such as `mail vrrp_instance/smtp_alert`. */
+/**
+ * Collects which translation rule handled which keyword in the given plans. Each result is a string "RULE
+ * KEYWORD_PATH", such as `mail vrrp_instance/smtp_alert`.
+ */
 function collectHandledKeywords(plans: readonly Plan[]): ReadonlySet<string> {
   const fates = plans.flatMap((plan) => plan.fates);
   return new Set(fates.map(({ rule, path }) => `${rule} ${keywordsOf(path)?.join('/')}`));

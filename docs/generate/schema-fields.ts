@@ -104,7 +104,10 @@ const shortNames: Readonly<Record<string, string>> = {
   rule: 'location rule',
 };
 
-/** Returns the type name for a reference. It is the title without its article and subtitle: "A sync group" gives "sync group". */
+/**
+ * Returns a readable type name for a `$ref` of a JSON Schema. The name comes from the title of the referenced
+ * definition, if it has one. For example, the title "A sync group" gives "sync group".
+ */
 function findTypeName(reference: string, { $defs }: DocumentSchema): string {
   const name = reference.split('/').at(-1) ?? '';
   const title = $defs[name]?.title;

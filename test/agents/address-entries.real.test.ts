@@ -13,7 +13,10 @@ const notRunning = 7;
 
 afterEach(closeHosts);
 
-/** Entries with each option, alone and together, and of those without effect. */
+/**
+ * Entries of virtual_ipaddress for the tests. They cover the address options, both alone and combined, including
+ * options that have no effect.
+ */
 const entries = [
   '192.0.2.10/24',
   '192.0.2.12 peer 192.0.2.112',
@@ -68,7 +71,7 @@ const addressesOf = (plan: Plan): Primitive[] =>
     resource.kind === 'primitive' && resource.agent.endsWith(':vip') ? [resource] : [],
   );
 
-/** What the agent of the plan answers, by resource. */
+/** Runs one action of the vip agent for each resource. Returns the exit statuses by resource ID. */
 function callAll(host: RoutingHost, action: string, resources: readonly Primitive[]) {
   return Object.fromEntries(
     resources.map(({ id, agent, attributes }) => {
@@ -91,7 +94,7 @@ describe.skipIf(!isPossible || !requireTool('keepalived'))('ocf:kp2pcm:vip next 
     const wanted = resources.filter(
       ({ attributes }) => !refused.some((entry) => entry.startsWith(`${attributes['ip']}/`)),
     );
-    // What holds for each of them by itself is asked of some.
+    // To save time, run some of the checks below on every sixth resource only.
     const few = wanted.filter((_, index) => index % 6 === 0);
     const theirs = await openHost();
     const ours = await openHost();
@@ -101,7 +104,8 @@ describe.skipIf(!isPossible || !requireTool('keepalived'))('ocf:kp2pcm:vip next 
     expect(callAll(ours, 'start', wanted)).toEqual(allAnswer(wanted, success));
     const [added, daemons] = [addresses(ours), addresses(theirs)];
     expect(added.length - before.length).toBe(entries.length + excluded.length);
-    // Those without options share a resource, and are added first.
+    // Compare the addresses in sorted order. The order differs from Keepalived's, because VIPs without options share
+    // one resource and are added first.
     expect(added.toSorted()).toEqual(daemons.toSorted());
     expect(callAll(ours, 'monitor', wanted)).toEqual(allAnswer(wanted, success));
     expect(callAll(ours, 'start', few)).toEqual(allAnswer(few, success));
@@ -126,13 +130,19 @@ describe.skipIf(!isPossible || !requireTool('keepalived'))('ocf:kp2pcm:vip next 
   }, 300_000);
 });
 
-/** A command with the functions of rollback.sh. /run is that of this machine. */
+/**
+ * Runs a shell command on the test host, with the functions of rollback.sh defined. Paths under /run are redirected to
+ * a temporary directory, because the test host shares /run with the real machine.
+ */
 function onNode(host: RoutingHost, plan: Plan, command: string) {
   const text = functionsOf(plan, 'rollback.sh').replaceAll('/run/', `${host.folder}/`) + command;
   return host.run(['bash', '--norc', '-c', text]);
 }
 
-/** Where they are, as node_move_vips_to_lo takes them. */
+/**
+ * Builds a shell command that finds the given VIPs on the node and moves them to the loopback interface. The sed call
+ * converts "eth0 24" to "eth0/24", the format that node_move_vips_to_lo expects.
+ */
 const makeRoom = (keys: string) =>
   `node_move_vips_to_lo $(node_find_addresses ${keys} | sed -E 's: ([0-9]+)$:/\\1:')`;
 
@@ -157,7 +167,7 @@ describe.skipIf(!isPossible)('the scripts and an address with a peer', () => {
 describe.skipIf(!isPossible || !requireTool('keepalived'))(
   'the scripts and the same address elsewhere',
   () => {
-    /** What the tables of a script call the addresses on a node. */
+    /** Returns the keys by which rollback.sh identifies the VIPs on a node, such as `192.0.2.11` or `fe80::10%eth0`. */
     function keysOn(plan: Plan, node: string): string[] {
       const list = `for resource in "\${resources[@]}"; do echo "\${plan["key $resource ${node}"]}"; done`;
       const { stdout } = spawnSync('bash', ['-c', functionsOf(plan, 'rollback.sh') + list], {
@@ -198,7 +208,8 @@ describe.skipIf(!isPossible || !requireTool('keepalived'))(
         expect({ status, log }).toEqual({ status: 0, log: '' });
         return output.trimEnd().split('\n').sort();
       };
-      // As a bridge for containers has it.
+      // Put the same link-local address as a VIP on an unrelated interface, as can happen with a Docker bridge. The
+      // scripts must leave that address alone.
       host.ip([
         'link add docker0 type veth peer name far2',
         'address add fe80::10/64 dev docker0 nodad',

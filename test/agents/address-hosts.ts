@@ -15,7 +15,10 @@ export async function closeHosts(): Promise<void> {
   for (const host of hosts.splice(0)) await host.close();
 }
 
-/** All addresses in the order of the kernel, as ip shows them. A lifetime goes down while it is read. */
+/**
+ * Returns all IP addresses of the host as lines of `ip address show`, in the kernel's order. Details that change over
+ * time, such as the remaining preferred lifetime, are masked so that results can be compared.
+ */
 export function addresses(host: RoutingHost): string[] {
   return host
     .run(['ip', '-d', '-o', 'address', 'show'])
@@ -27,15 +30,18 @@ export function addresses(host: RoutingHost): string[] {
 
 export type Parameters = Readonly<Record<string, string>>;
 
-/** An address with an option. */
+/** Sample parameters of the vip agent: a single VIP with the option `scope link`. */
 export const settings = { ip: '198.51.100.10', cidr_netmask: '24', nic: 'eth0', scope: 'link' };
 
-/** @param parameters or a list of addresses */
+/**
+ * Runs an action of the vip agent on the host. `parameters` is either the agent's parameters or a space-separated list
+ * of VIPs for eth0.
+ */
 export function call(host: RoutingHost, action: string, parameters: Parameters | string) {
   const own = typeof parameters === 'string' ? { ip: parameters, nic: 'eth0', nodad: 'true' } : parameters;
   return host.call('vip', action, 'ip-VI_1', own);
 }
 
-/** Those that the tests add, with their prefix lengths. */
+/** Returns the host's addresses in the ranges that the tests use for VIPs, such as `198.51.100.1/24`. */
 export const ownOf = (host: RoutingHost) =>
   addresses(host).flatMap((line) => /(?:198\.51\.\d+\.\d+|2001:db8:9::\S+)\/\d+/.exec(line)?.[0] ?? []);

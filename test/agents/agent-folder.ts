@@ -10,10 +10,13 @@ declare module 'vitest' {
   }
 }
 
-/** Run once before all tests: writes each agent as it is installed, one executable file. Returns what removes them. */
+/**
+ * Writes each resource agent as an executable file into a temporary directory. Vitest calls this function once before
+ * all tests. Returns a cleanup function that removes the directory.
+ */
 export default function writeAgents(project: TestProject): () => void {
   const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-agents-'));
-  // ocf-tester asks for the metadata as another user.
+  // Make the directory readable for everyone, because ocf-tester runs the meta-data action as another user.
   chmodSync(folder, 0o755);
   for (const [name, text] of Object.entries(agentText))
     writeFileSync(join(folder, name), text, { mode: 0o755 });

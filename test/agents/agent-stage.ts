@@ -15,20 +15,23 @@ import { inject } from 'vitest';
 import { type AgentName, agentText } from '../../templates/agents/index.ts';
 import { endWatcher } from './watching-process.ts';
 
-/** What Pacemaker makes of an agent's exit status. */
+/** The OCF exit statuses that the tests expect from resource agents. */
 export const statuses = { running: 0, notInstalled: 5, notConfigured: 6, notRunning: 7 } as const;
 
-/** A directory in which an agent runs as in Pacemaker, with an attrd_updater that records its arguments. */
+/**
+ * Runs a resource agent in a temporary directory, with the environment variables that Pacemaker would set. A stub of
+ * attrd_updater records the node attributes that the agent sets.
+ */
 export class AgentStage {
   readonly folder = mkdtempSync(join(tmpdir(), 'kp2pcm-agent-'));
-  /** What scripts of the test write to, whatever user they run as. */
+  /** The path of a file to which test scripts write their output. Every user may write to this file. */
   readonly record = join(this.folder, 'record');
-  /** Further variables in the environment of each call. */
+  /** Extra environment variables for every call of the agent. */
   readonly variables: Record<string, string> = {};
   protected agent: string;
   private readonly usual: Readonly<Record<string, string>>;
 
-  /** @param usual parameters that a call has if it does not say otherwise */
+  /** @param defaultParameters the resource parameters for every call of the agent, unless the call overrides them */
   constructor(agent: AgentName, usual: Readonly<Record<string, string>>) {
     this.agent = agentFile(agent);
     this.usual = usual;
@@ -41,14 +44,17 @@ export class AgentStage {
 
   program(name: string, text: string): string {
     const path = join(this.folder, name);
-    // The one before may still run, and be called at any time.
+    // Replace the file atomically with a rename, because a background process may run the old version at any time.
     writeFileSync(`${path}.new`, text);
     chmodSync(`${path}.new`, 0o755);
     renameSync(`${path}.new`, path);
     return path;
   }
 
-  /** @param instance the resource's name */
+  /**
+   * Runs one action of the agent, and returns its exit status and standard error. `instance` is the name of the
+   * Pacemaker resource.
+   */
   call(
     action: string,
     parameters: Readonly<Record<string, string>> = {},
@@ -78,7 +84,10 @@ export class AgentStage {
     return this.call('monitor', { CRM_meta_interval: '1000', ...parameters }, shell);
   }
 
-  /** The lines of the record, once there are so many; a little later, to see one too many. */
+  /**
+   * Waits up to 10 seconds until the test scripts have written the given number of lines, and returns all their lines.
+   * It waits 300 ms longer than necessary, so that the test also sees unexpected extra lines.
+   */
   recorded(lines: number): string[] {
     const read = () => readFileSync(this.record, 'utf8').split('\n').slice(0, -1);
     for (let tries = 0; tries < 100 && read().length < lines; tries++) pause(100);
@@ -86,7 +95,10 @@ export class AgentStage {
     return read();
   }
 
-  /** The values of an attribute that attrd_updater has received so far; `gone` where it deleted it. */
+  /**
+   * Returns all values that the agent has set for a node attribute, oldest first. A deletion of the attribute appears
+   * as the value `gone`.
+   */
   attributes(name = 'kp_test'): string[] {
     const path = join(this.folder, 'attributes');
     if (!existsSync(path)) return [];
@@ -101,7 +113,8 @@ export class AgentStage {
 
   close(): void {
     endWatcher(join(this.folder, 'state'));
-    // Scripts in the background may still write to the old name.
+    // Rename the directory before deleting it, so that background scripts cannot create new files in it during the
+    // deletion.
     renameSync(this.folder, `${this.folder}.over`);
     rmSync(`${this.folder}.over`, { recursive: true });
   }
@@ -111,13 +124,13 @@ export function pause(milliseconds: number): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, milliseconds);
 }
 
-/** The installed files that are shell scripts. */
+/** The names of all agents that are shell scripts. The only other installed file is watcher.py. */
 export const shellAgents = Object.keys(agentText).filter((name) => name !== 'watcher.py') as (
   | AgentName
   | 'mail'
 )[];
 
-/** An agent as it is installed; agent-folder.ts has written it. */
+/** Returns the path of an agent's executable file. agent-folder.ts writes these files before the tests start. */
 export function agentFile(name: keyof typeof agentText): string {
   return join(inject('agentFolder'), name);
 }

@@ -107,7 +107,7 @@ describe.skipIf(!isPossible || !requireTool('nft') || !requireTool('ping'))('ocf
     }).status;
   const tables = (host: RoutingHost) => host.run(['nft', 'list', 'tables']).output;
   const targets = ['192.0.2.1', '192.0.2.10', '192.0.2.11', '2001:db8::1', '2001:db8::10', '2001:db8::11'];
-  /** The host's own addresses that answer, to itself. */
+  /** Pings each test address from the host itself, and returns the addresses that reply. */
   const answering = (host: RoutingHost) =>
     targets.filter((target) => host.run(['ping', '-q', '-c', '1', '-W', '1', target]).status === 0);
   const withAddresses = async () => {
@@ -179,7 +179,7 @@ describe.skipIf(!isPossible || !requireTool('nft') || !requireTool('ping'))('ocf
       for (const text of [shown(daemon), shown(host)]) {
         expect(text).toMatch(/hook input priority filter - 1; policy accept;/);
         expect(text).toMatch(/nd-neighbor-solicit,\s+nd-neighbor-advert/);
-        // Neighbours are found before anything is dropped.
+        // Check that the rule that accepts IPv6 neighbour discovery comes before the rules that drop packets.
         expect(text).toMatch(/chain in(?:put)? \{[^}]*icmpv6 type (?:[@\w-]+|\{[^}]*\}) accept\s+ip/);
       }
     },

@@ -17,7 +17,10 @@ afterEach(async () => {
 
 const wrongMac = '02:00:5e:10:00:77';
 
-/** A host on the same network, which remembers another one for an address. */
+/**
+ * Creates a client on the host's network. The client's neighbour cache has a wrong MAC address for the given IP
+ * address, as it would after a failover.
+ */
 async function neighbourOf(host: RoutingHost, address: string) {
   const client = await namespace();
   clients.push(client);
@@ -40,12 +43,15 @@ async function neighbourOf(host: RoutingHost, address: string) {
 const macOf = (host: RoutingHost) =>
   /link\/ether (\S+)/.exec(host.run(['ip', 'link', 'show', 'eth0']).output)?.[1] ?? 'none';
 
-/** The process that announces, which may be none. */
+/**
+ * Finds the background process that sends gratuitous ARP or neighbour advertisements for the VIPs. Returns undefined if
+ * there is no PID file for that process.
+ */
 function announcerOf(host: RoutingHost) {
   const pidFile = join(host.folder, 'state/vip-ip-VI_1.pid');
   if (!existsSync(pidFile)) return undefined;
   const process = `/proc/${readFileSync(pidFile, 'utf8').trim()}`;
-  // After its end it stays listed until the init process has reaped it.
+  // Do not count a zombie as running. A process that has exited stays in /proc until init reaps it.
   const runs = () => existsSync(process) && !readFileSync(`${process}/stat`, 'utf8').includes(') Z ');
   return { process, runs };
 }
@@ -95,12 +101,14 @@ describe.skipIf(!isPossible)('the migration of ocf:kp2pcm:vip', () => {
     const parameters = { ...list, arp_count: '2' };
     const mark = join(host.folder, 'state/vip-ip-VI_1.state-migrated');
     expect(call(host, 'migrate_from', parameters)).toMatchObject({ status: success, log: '' });
-    // At once: the next action is the old node's stop.
+    // Check without waiting. The client must know the new MAC address when migrate_from returns, because Pacemaker
+    // stops the VIP on the old node next.
     expect(known()).toContain(macOf(host));
     expect(addresses(host)).toHaveLength(before.length + 2);
     await expect.poll(() => announcerOf(host)?.runs()).toBe(false);
 
-    // The old node has answered until it gave the address up.
+    // Give the client the wrong MAC address again. This simulates the old node, which answers ARP requests until it
+    // removes the VIP.
     mislead();
     expect(call(host, 'monitor', parameters).status).toBe(success);
     expect(existsSync(mark)).toBe(true);
@@ -120,7 +128,8 @@ describe.skipIf(!isPossible)('the migration of ocf:kp2pcm:vip', () => {
     const host = await openHost();
     const { known } = await neighbourOf(host, '192.0.2.10');
     call(host, 'migrate_from', { ...list, arp_count: '1', arp_after: 'last' });
-    // Without the wait it would have ended long before.
+    // Wait long enough for a gratuitous ARP to arrive. None should be sent yet, because the agent must wait for the
+    // route.
     expect(host.run(['sleep', '0.7']).status).toBe(success);
     expect(known()).toContain(wrongMac);
     host.call('ip-route', 'migrate_from', 'last', { destination: '203.0.113.0/24', options: 'dev eth0' });
@@ -160,7 +169,10 @@ describe.skipIf(!isPossible)('the migration of ocf:kp2pcm:vip', () => {
 });
 
 describe.skipIf(!isPossible)('an address that ip does not delete', () => {
-  /** Calls the agent with an ip that refuses some commands. */
+  /**
+   * Runs the stop action of the vip agent with a wrapper around `ip` that rejects some `ip address` subcommands.
+   * `rejectedCommands` is a regular expression, such as `del|change`.
+   */
   function stopWithout(host: RoutingHost, refused: string, parameters: Readonly<Record<string, string>>) {
     const bin = join(host.folder, 'bin');
     mkdirSync(bin);

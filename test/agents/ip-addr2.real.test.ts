@@ -240,7 +240,8 @@ describe.skipIf(!isPossible)('ocf:kp2pcm:vip with options', () => {
     const host = await openHost();
     const parameters = { ip, cidr_netmask, nic: 'eth0', nodad: 'true' };
     host.ip([`address add ${ip}/64 dev far0 nodad`]);
-    // With detection it would fail, or still be tentative.
+    // Check that the agent skips duplicate address detection. Otherwise the start would fail, or the address would
+    // still be tentative.
     expect(call(host, 'start', parameters)).toMatchObject({ status: success, log: '' });
     expect(host.run(['ip', '-6', 'addr', 'show', 'dev', 'eth0', 'tentative']).output).toBe('');
     expect(call(host, 'monitor', parameters).status).toBe(success);
@@ -291,7 +292,8 @@ describe.skipIf(!isPossible)('ocf:kp2pcm:vip with options', () => {
     ])
       for (const text of hostileTexts.filter((value) => value !== '')) {
         const { status } = call(host, 'start', { ...settings, [parameter]: text });
-        // The kernel takes nearly anything for a label.
+        // Expect the start to fail for every parameter except iflabel, because the kernel accepts almost any text as an
+        // address label.
         if (parameter !== 'iflabel') expect(status).not.toBe(success);
         else if (status === success) expect(addresses(host).join('\n')).toContain(`eth0:${text}\\ `);
         call(host, 'stop', { ...settings, [parameter]: text });

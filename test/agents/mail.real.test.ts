@@ -34,7 +34,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 const setAttribute = (name: string, value: string) => writeFileSync(join(folder, 'attributes', name), value);
 const mails = () => (existsSync(join(folder, 'mails')) ? readFileSync(join(folder, 'mails'), 'utf8') : '');
 
-/** What every event of a test has unless it says otherwise. */
+/** The default Pacemaker alert event of these tests: a VIP resource has started successfully on lb1. */
 const event = {
   kind: 'resource',
   rsc: 'vip-192.0.2.10',
@@ -47,7 +47,10 @@ const event = {
 
 const options = { watch: 'vip-192.0.2.10 vip-192.0.2.10 INSTANCE VI_1', sender: 'lb@example.com' };
 
-/** Runs the alert as Pacemaker does; asynchronously, for a server in this process to answer. */
+/**
+ * Runs the mail alert agent with the environment variables that Pacemaker would set. The call is asynchronous, so that
+ * a mock SMTP server in the test process can answer the agent.
+ */
 async function alert(
   about: Partial<typeof event>,
   given: Readonly<Record<string, string>> = options,

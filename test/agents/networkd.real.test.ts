@@ -61,7 +61,11 @@ const filesOf = (text: string) => generateNetworkdFiles(understandText(text).val
 
 afterEach(closeHosts, 60_000);
 
-/** networkd without udev, on a /sys that cannot be written, as in a container; it sees no configuration but this. */
+/**
+ * Runs systemd-networkd on the test host for 8 seconds, with the drop-in files that kp2pcm generates from the given
+ * keepalived.conf. Private mounts hide the network configuration of the real machine. As in a container, there is no
+ * udev and /sys is read-only.
+ */
 function runNetworkd(host: RoutingHost, text: string): void {
   const own: Readonly<Record<string, string>> = {
     eth0: 'Address=192.0.2.1/24\n[Address]\nAddress=2001:db8::1/64\nDuplicateAddressDetection=none\n',
@@ -89,11 +93,15 @@ ${copies.join('\n')}
 timeout -s KILL 8 ${networkd} || true`;
   const { status, log } = host.run(['unshare', '-m', '/bin/sh', '-c', script]);
   expect(status, log).toBe(0);
-  // Whatever it cannot read it ignores with a warning.
+  // Check that the log has no warning about a line of the generated files. networkd does not fail on an invalid line,
+  // but only logs a warning.
   expect(log).not.toMatch(/\.conf:\d+/);
 }
 
-/** networkd marks a rule as its own, and names a table also where the rule refuses, which then counts for nothing. */
+/**
+ * Returns the host's routes and policy rules, without two harmless differences between networkd and the `ip` command.
+ * networkd sets its own `proto` value. It also adds `lookup main` to `prohibit` rules, where it has no effect.
+ */
 const routing = (host: RoutingHost) =>
   host
     .routing()
@@ -111,7 +119,8 @@ describe('the lines for systemd-networkd', () => {
       expect(log).toBe('');
       expect(filesOf(entries).map(({ needsUnit }) => needsUnit)).toEqual([false, false]);
       const byNetworkd = await openHost();
-      // It does not take over what is there: "Numerical result out of range" (252).
+      // Remove the existing addresses first, because networkd 252 cannot take them over. It reports "Numerical result
+      // out of range".
       byNetworkd.ip(['address flush dev eth0', 'address flush dev eth1']);
       runNetworkd(byNetworkd, entries);
       const sorted = (host: RoutingHost) =>

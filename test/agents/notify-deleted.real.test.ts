@@ -4,7 +4,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { requireTool } from '../require-tool.ts';
 import { AgentStage } from './agent-stage.ts';
 
-/** The clone `agent` as the plan makes it, and the last member of the group, which tells it. */
+/** The CIB XML of the notify clone under test. In a real cluster, this clone runs the notify scripts on every node. */
 const clone = `<clone id="agent-clone"><primitive id="agent" class="ocf" provider="kp2pcm" type="notify"/></clone>`;
 const teller = `<group id="VI_1"><primitive id="master-VI_1" class="ocf" provider="kp2pcm" type="notify">
 <instance_attributes id="p"><nvpair id="t" name="tell" value="agent"/></instance_attributes></primitive></group>`;
@@ -27,7 +27,7 @@ beforeEach(() => {
     CRM_meta_on_node: 'lb1',
     CRM_meta_interval: '5000',
   });
-  // The real one, on a file in place of a cluster.
+  // Let the cibadmin stub run the real cibadmin on a CIB file, so that the test needs no cluster.
   const cib = `CIB_file=${stage.folder}/cib.xml PATH=\${PATH#*:}`;
   stage.program(
     'bin/cibadmin',
@@ -40,7 +40,7 @@ beforeEach(() => {
 
 afterEach(() => stage.close());
 
-/** What the scripts write when the clone stops, with so many lines as are expected. */
+/** Starts and stops the notify clone. Returns the lines that the notify scripts wrote because of the stop, sorted. */
 function stop(deleted: string, lines: number): string[] {
   const parameters = {
     deleted,
@@ -49,7 +49,7 @@ function stop(deleted: string, lines: number): string[] {
   };
   stage.call('start', parameters);
   stage.recorded(1);
-  // Pacemaker may stop what is no longer configured without its parameters.
+  // Call stop without the script parameters, because Pacemaker may omit them when it stops a deleted resource.
   expect(stage.call('stop').status).toBe(0);
   return stage
     .recorded(1 + lines)

@@ -5,7 +5,10 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { requireRoot, requireTool } from '../require-tool.ts';
 import { AgentStage } from './agent-stage.ts';
 
-/** Two nodes and a clone. The resource `web2` has a similar name and always runs. */
+/**
+ * A CIB with two nodes and a clone of the resource `web`. A second resource, `web2`, never fails. It checks that the
+ * agent does not confuse resources with similar names.
+ */
 const configuration = `<cib validate-with="pacemaker-3.0" epoch="1" num_updates="0" admin_epoch="0" have-quorum="1">
 <configuration>
   <crm_config><cluster_property_set id="options">
@@ -63,7 +66,7 @@ describe.skipIf(!requireRoot('the agent runs the scripts as their user') || !req
       failOn('lb1');
       callAgent('monitor', rules);
       expect(stage.recorded(2)).toEqual(['BACKUP 150', 'FAULT 150']);
-      // Pacemaker stops the failed service.
+      // Simulate the next cluster transition, in which Pacemaker stops the failed `web` resource.
       simulate('--simulate');
       callAgent('monitor', rules);
       startBoth();

@@ -12,7 +12,8 @@ beforeEach(() => {
   stage.program('bin/attrd_updater', '#!/bin/sh\nexit 105\n');
   stage.program('bin/crm_attribute', '#!/bin/sh\necho off\n');
   stage.program('bin/logger', `#!/bin/sh\necho "$*" >>${file('log')}\n`);
-  // The VIP is always on this node. Each call is one round of waiting for it to leave.
+  // This stub of `ip` always reports that the VIP is on this node. It also counts its calls, so that a test can see how
+  // often the agent polled for the removal of the VIP.
   stage.program('bin/ip', `#!/bin/sh\necho >>${file('waits')}\necho 2: eth0\n`);
 });
 afterEach(() => stage.close());

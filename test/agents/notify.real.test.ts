@@ -18,7 +18,8 @@ beforeEach(() => {
   stage = new AgentStage('notify', { CRM_meta_on_node: 'lb1' });
   ({ folder, record } = stage);
   for (const name of ['attributes', 'addresses']) mkdirSync(join(folder, name));
-  // The attribute daemon's answer as pacemaker 2.1.5 prints it, from a file for each attribute.
+  // This stub of attrd_updater answers queries in the output format of Pacemaker 2.1.5. It reads the value of each node
+  // attribute from a file.
   program(
     'bin/attrd_updater',
     `#!/bin/sh\n[ -f "${folder}/attributes/$3" ] || exit 105\nprintf 'name="%s" host="lb1" value="%s"\\n' "$3" "$(cat "${folder}/attributes/$3")"\n`,
@@ -35,7 +36,9 @@ afterEach(() => stage.close());
 
 const setAttribute = (name: string, value: string) => writeFileSync(join(folder, 'attributes', name), value);
 
-/** A script that writes its first argument and the others, in one line. */
+/**
+ * Creates a script that appends its arguments as one line to the test's output file. Returns the path of the script.
+ */
 function recorder(): string {
   return program('recorder', `#!/bin/sh\necho "$*" >>${record}\n`);
 }
@@ -47,7 +50,10 @@ type Parameters = Readonly<Record<string, string>>;
 const call = (action: string, id: string, parameters: Parameters, shell?: string) =>
   stage.call(action, parameters, shell, id);
 
-/** Every script records itself, so that a test sees which have run, and in which order. */
+/**
+ * Returns agent parameters with a notify script for every state. Each script logs its arguments, so that a test can see
+ * which scripts ran and in which order.
+ */
 function allScripts(): Record<string, string> {
   const events = ['master', 'backup', 'fault', 'stop'];
   const path = recorder();
@@ -65,7 +71,10 @@ const clone = (action: string, parameters: Parameters, shell?: string) =>
 const member = (action: string) => call(action, 'master-VI_1', { tell: 'notify-VI_1' });
 
 const of = (state: string) => [state.toLowerCase(), `any INSTANCE VI_1 ${state} 150`];
-/** Scripts of one change run at the same time: in which order they write is chance. */
+/**
+ * Sorts each pair of output lines. Each state change runs two notify scripts in parallel, so their two lines can appear
+ * in either order.
+ */
 const byChange = (lines: readonly string[]) =>
   lines.flatMap((_, index) =>
     index % 2 === 0
@@ -121,7 +130,8 @@ describe('the agent ocf:kp2pcm:notify', () => {
     member('start');
     recorded(8);
     setAttribute('kp_link_eth0', '0');
-    // The group is still here: it is Pacemaker that takes it away.
+    // The link is now down, but this monitor must not report FAULT yet. The node stays MASTER until Pacemaker stops the
+    // resource group.
     clone('monitor', scripts);
     member('stop');
     expectChanges('BACKUP', 'FAULT', 'BACKUP', 'MASTER', 'FAULT');
@@ -165,7 +175,8 @@ describe('the agent ocf:kp2pcm:notify', () => {
   it('continues from the state that Keepalived has left', () => {
     const scripts = allScripts();
     expect(member('adopt').status).toBe(0);
-    // Pacemaker finds the group here, and the clone starts before or after.
+    // Simulate Pacemaker's probe, which must find the group member already running after `adopt`. The notify clone may
+    // start before or after this probe.
     expect(member('monitor').status).toBe(0);
     clone('start', scripts);
     member('start');
@@ -300,7 +311,7 @@ describe('the agent ocf:kp2pcm:notify', () => {
   it('writes into FIFOs the lines that Keepalived writes, in order, and does not wait for a reader', () => {
     const [one, two] = [join(folder, 'one'), join(folder, 'two')];
     execFileSync('mkfifo', [one, two]);
-    // The first has a reader, the second has none.
+    // Start a reader for the first FIFO only. The second FIFO checks that the agent does not block without a reader.
     const reader = `exec 3<>${one}; for i in 1 2 3; do IFS= read -r line <&3 && echo "$line" >>${record}; done`;
     const held = spawnSync('/bin/sh', ['-c', `(${reader}) >/dev/null 2>&1 & sleep 0.3`]);
     expect(held.status).toBe(0);

@@ -18,7 +18,10 @@ afterEach(async () => {
   await closeHosts();
 });
 
-/** Addresses of networks in which the host has no address of its own, as where public addresses are scarce. */
+/**
+ * The VIPs of these tests. The host has no other address in their subnets, which is common where public addresses are
+ * scarce.
+ */
 const held = ['198.51.100.10', '2001:db8:9::10'];
 
 function plan(): Plan {
@@ -29,7 +32,7 @@ function plan(): Plan {
 function onNode(host: RoutingHost, command: string) {
   const script = emitScripts(plan(), ['rollback.sh'])[0]?.text ?? '';
   const functions = script.match(/^node_\w+\(\) \{[\s\S]*?^\}$/gm) ?? [];
-  // /run is that of this machine.
+  // Redirect /run to a temporary directory, because the test host shares /run with the real machine.
   const text = [...functions, command].join('\n').replaceAll('/run/', `${host.folder}/`);
   const words = ['bash', '--norc', '-euo', 'pipefail', '-c', text];
   expect(host.run(words)).toMatchObject({ status: 0, log: '' });
@@ -50,7 +53,8 @@ describe.skipIf(!isPossible || !requireTool('ping'))('a placeholder', () => {
       'link set far0 up',
       'address add 198.51.100.99/24 dev far0',
       'address add 2001:db8:9::99/64 dev far0 nodad',
-      // Neighbour entries of hosts that communicate: an address on lo does not answer neighbour discovery.
+      // Add the neighbour entry by hand, as if the client had already talked to the VIP. This is needed because Linux
+      // does not answer neighbour discovery for an IPv6 address on lo.
       `neighbour add 2001:db8:9::10 lladdr ${hostMac} dev far0 nud permanent`,
     ]);
     const found = () => [...host.routing(), host.run(['ip', '-o', 'address']).output];
@@ -92,7 +96,8 @@ describe.skipIf(!isPossible || !requireTool('ping'))('a placeholder', () => {
       'cd /proc/sys/net/ipv4/conf; echo 1 >all/arp_ignore; echo 0 >eth0/promote_secondaries',
     ]);
     onNode(host, 'node_move_vips_to_lo 198.51.100.10 eth0/24');
-    // As a second run begins.
+    // Simulate the start of a second run of the script, which calls node_restore_arp_ignore. The VIPs must still answer
+    // afterwards.
     onNode(host, 'node_restore_arp_ignore');
     const ping = ['ping', '-q', '-c', '1', '-W', '1'];
     for (const address of ['198.51.100.10', '198.51.100.11'])

@@ -5,7 +5,10 @@ import { AgentStage, statuses } from './agent-stage.ts';
 
 let stage: AgentStage;
 
-/** Answers queries for attributes from files, as attrd_updater prints them, and records its arguments. */
+/**
+ * Returns the text of an attrd_updater stub. The stub answers queries with values from files, and records the arguments
+ * of all other calls.
+ */
 const attributeDaemon = (folder: string) => `#!/bin/sh
 if [ "$1" = -Q ]; then
   [ -f "${folder}/daemon/$3" ] || exit 105
@@ -24,7 +27,8 @@ beforeEach(() => {
   });
   mkdirSync(join(stage.folder, 'daemon'));
   stage.program('bin/attrd_updater', attributeDaemon(stage.folder));
-  // The last word is the address that is asked for.
+  // This stub of `ip` takes its last argument as an IP address. It prints that address only if the test has created a
+  // marker file for it.
   stage.program(
     'bin/ip',
     `#!/bin/sh\nfor address; do :; done\n[ ! -f "${stage.folder}/has $address" ] || echo "2: eth0 inet $address/24"\n`,
@@ -37,7 +41,9 @@ const isTold = (attribute: string, value: string) =>
 const gets = (address: string) => writeFileSync(join(stage.folder, `has ${address}`), '');
 const loses = (address: string) => rmSync(join(stage.folder, `has ${address}`));
 
-/** As if the node had been waiting for so long. */
+/**
+ * Rewrites the agent's state file, so that the preempt delay appears to have started the given number of seconds ago.
+ */
 function hasWaited(seconds: number): void {
   const state = join(stage.folder, 'state', 'preempt-delay-agent.state');
   expect(existsSync(state)).toBe(true);

@@ -35,7 +35,7 @@ const routesOf = ({ resources }: Plan, own = 'ocf:heartbeat:Route') =>
     resource.kind === 'primitive' && resource.agent === own ? [resource] : [],
   );
 
-/** Pacemaker's own agent. */
+/** Starts each route resource with the standard agent ocf:heartbeat:Route. */
 function startAll(host: RoutingHost, routes: readonly Primitive[]): void {
   for (const { id, attributes } of routes) {
     const parameters = Object.entries(attributes).map(([name, value]) => [`OCF_RESKEY_${name}`, value]);
@@ -48,7 +48,10 @@ function startAll(host: RoutingHost, routes: readonly Primitive[]): void {
   }
 }
 
-/** What rollback.sh runs on each node before Keepalived starts. */
+/**
+ * Runs the step of rollback.sh that marks the cluster's routes as Keepalived's own. A real rollback runs this step on
+ * each node before it starts Keepalived.
+ */
 function markAll(host: RoutingHost, plan: Plan): void {
   const here = 'run() { "$@"; }; on_nodes() { "${@:2}"; }; reachable_nodes=(lb1)';
   const script = `${functionsOf(plan, 'rollback.sh')}${here}\nhand_fifos_vmacs_routes_to_keepalived\n`;

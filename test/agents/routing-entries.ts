@@ -1,4 +1,4 @@
-/** Entries of virtual_routes that the kernel of the tests takes, one for each option and kind. */
+/** Entries of virtual_routes that the kernel accepts. Together they cover the route options and route types. */
 export const routeEntries = [
   '198.51.100.0/24 dev eth0',
   '198.51.101.0/24 via 192.0.2.254',
@@ -52,16 +52,17 @@ export const routeEntries = [
   '2001:db8:9::/48 dev eth0 mtu 1400 hoplimit 4 advmss 1340',
   '2001:db8:a::/48 dev eth0 encap ip6 id 5 dst 2001:db8::1',
   'default6 via 2001:db8::2 dev eth0',
-  // Two with one destination: IPv6 makes one route of two hops of them.
+  // The next two routes have the same destination. For IPv6, the kernel merges them into one route with two next hops.
   '2001:db8:b::/48 via 2001:db8::2 dev eth0',
   '2001:db8:b::/48 via 2001:db8::3 dev eth0',
-  // What exists already, from another program and from a Keepalived that was killed.
+  // The test adds routes to the next three destinations in advance. They simulate routes from another program, and a
+  // route that a killed Keepalived left behind.
   '198.51.140.0/24 via 192.0.2.254 dev eth0',
   '198.51.141.0/24 via 192.0.2.254 dev eth0',
   'append 198.51.142.0/24 via 192.0.2.254 dev eth0',
 ] as const;
 
-/** Entries that Keepalived asks for and the kernel refuses. */
+/** Entries of virtual_routes that Keepalived tries to add, but that the kernel rejects. */
 export const refusedRoutes = [
   'local 198.51.143.1 dev eth0',
   '198.51.144.0/24 via 198.51.200.1',
@@ -70,7 +71,7 @@ export const refusedRoutes = [
   'add 198.51.147.0/24 via 192.0.2.254 dev eth0',
 ] as const;
 
-/** Routes that the host has before. */
+/** The `ip` commands for routes that already exist on the host before Keepalived or the agents start. */
 export const hostRoutes = [
   'route add 198.51.140.0/24 via 192.0.2.9',
   'route add 198.51.142.0/24 via 192.0.2.9',
@@ -79,7 +80,7 @@ export const hostRoutes = [
 
 export const leftOver = 'route add 198.51.141.0/24 via 192.0.2.254 dev eth0 proto 18 scope global';
 
-/** Entries of virtual_rules, one for each option and action. */
+/** Entries of virtual_rules that together cover the options and actions of policy routing rules. */
 export const ruleEntries = [
   'from 192.0.2.10 table 100',
   'from 192.0.2.0/24 to 198.51.100.0/24 lookup 100 preference 50',

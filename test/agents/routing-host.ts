@@ -16,7 +16,10 @@ import type { AgentName } from '../../templates/agents/index.ts';
 import { closeNamespace, inNamespaceSync, namespace } from '../daemon/election/namespace.ts';
 import { agentFile } from './agent-stage.ts';
 
-/** A host of its own: eth0 with 192.0.2.1 and 2001:db8::1, eth1 with 203.0.113.1, and nothing that the kernel adds later. */
+/**
+ * A simulated host in its own network namespace. It has eth0 with 192.0.2.1 and 2001:db8::1, and eth1 with 203.0.113.1.
+ * The kernel adds no addresses to these interfaces automatically.
+ */
 export class RoutingHost {
   readonly folder = mkdtempSync(join(tmpdir(), 'kp2pcm-routing-'));
   private readonly holder: ChildProcess;
@@ -28,7 +31,8 @@ export class RoutingHost {
 
   static async open(): Promise<RoutingHost> {
     const host = new RoutingHost(await namespace());
-    // Without link-local addresses, which would come when they like.
+    // Turn off automatic IPv6 link-local addresses (addrgenmode none), because they would appear at an unpredictable
+    // time during a test.
     const links = ['eth0', 'eth1'].flatMap((name, number) => [
       `link add ${name} type veth peer name far${number}`,
       `link set ${name} addrgenmode none`,
@@ -45,7 +49,7 @@ export class RoutingHost {
     inNamespaceSync(this.holder, commands);
   }
 
-  /** A program in the host's network. */
+  /** Runs a program in the host's network namespace, and returns its exit status and output. */
   run(argv: readonly string[], environment: Readonly<Record<string, string>> = {}) {
     const { status, stdout, stderr } = spawnSync('nsenter', ['-t', `${this.holder.pid}`, '-n', ...argv], {
       encoding: 'utf8',
@@ -54,7 +58,9 @@ export class RoutingHost {
     return { status, output: stdout, log: stderr };
   }
 
-  /** A shipped agent, as Pacemaker calls it. */
+  /**
+   * Runs one action of a kp2pcm resource agent on this host, with the environment variables that Pacemaker would set.
+   */
   call(
     agent: AgentName,
     action: string,
@@ -67,7 +73,10 @@ export class RoutingHost {
     return this.run(['/bin/sh', agentFile(agent), action], environment);
   }
 
-  /** What the kernel routes by: every route of every table and every policy rule, but not what addresses bring along. */
+  /**
+   * Returns the routes of all routing tables and all policy rules, as sorted lines. Entries that the kernel created
+   * itself (`proto kernel`) are left out.
+   */
   routing(): string[] {
     const shown = ['-4', '-6'].flatMap((family) => [
       this.run(['ip', '-d', family, '-o', 'route', 'show', 'table', 'all']).output,
@@ -80,11 +89,15 @@ export class RoutingHost {
       .sort();
   }
 
-  /** A keepalived that has become master, or has said something else. */
+  /**
+   * Starts Keepalived on this host and waits until its log contains `expectedLogText`. By default, it waits until
+   * Keepalived is MASTER.
+   */
   async startDaemon(configuration: string, until = 'Entering MASTER STATE'): Promise<void> {
     const file = (name: string) => join(this.folder, name);
     writeFileSync(file('keepalived.conf'), configuration);
-    // Of one that was killed: until init has reaped it, the next one considers it running and ends.
+    // Remove the PID files of an earlier Keepalived that was killed. If that process is still a zombie, the new
+    // Keepalived would think that it is running and exit.
     for (const name of ['pid', 'vrrp']) rmSync(file(name), { force: true });
     const log = openSync(file('log'), 'w');
     const words = [
@@ -103,7 +116,8 @@ export class RoutingHost {
       stdio: ['ignore', log, log],
     });
     await this.logged(until);
-    // Announced once the addresses, routes and rules are there.
+    // Also wait until Keepalived logs that it announces the VIPs. It does that only after it has added the addresses,
+    // routes and rules.
     if (until.includes('MASTER')) await this.logged('Sending/queueing ', until);
   }
 
@@ -116,7 +130,10 @@ export class RoutingHost {
     await ended;
   }
 
-  /** As the cutover by adoption does: every process is suspended, then killed. */
+  /**
+   * Kills Keepalived so that it cannot remove its VIPs, as migrate.sh does when Pacemaker adopts them. All Keepalived
+   * processes get SIGSTOP first and then SIGKILL.
+   */
   async killDaemon(): Promise<void> {
     const { daemon } = this;
     delete this.daemon;
@@ -129,7 +146,10 @@ export class RoutingHost {
     await ended;
   }
 
-  /** Waits until the log has the text, behind another one if that is given. */
+  /**
+   * Waits until Keepalived's log contains `text`. If `after` is given, only the part of the log from that string
+   * onwards is searched.
+   */
   async logged(text: string, after = ''): Promise<void> {
     const path = join(this.folder, 'log');
     for (let tries = 0; tries < 1000; tries++) {
@@ -140,7 +160,10 @@ export class RoutingHost {
     throw new Error(`keepalived does not say ${text}:\n${readFileSync(path, 'utf8')}`);
   }
 
-  /** All in its network, but the one that holds it. */
+  /**
+   * Returns the PIDs of all processes in the host's network namespace, except the process that keeps the namespace
+   * alive.
+   */
   private processes(): number[] {
     const networkOf = (pid: string | number) => {
       try {
@@ -157,11 +180,13 @@ export class RoutingHost {
   }
 
   async close(): Promise<void> {
-    // What a stop would tidy up, which takes its time, goes with the namespace.
+    // Kill Keepalived, because a clean stop is slow. Its addresses and routes disappear with the network namespace
+    // anyway.
     if (this.daemon?.exitCode === null) await this.killDaemon();
-    // What agents have left in the background would write into the folder again.
+    // Kill the background processes of the agents, because they could write to the temporary directory while it is
+    // deleted.
     for (let left = this.processes(); left.length > 0; left = this.processes())
-      // Some end by themselves meanwhile.
+      // Ignore errors from kill, because some of the processes may have exited in the meantime.
       spawnSync('kill', ['-KILL', ...left.map(String)]);
     closeNamespace(this.holder);
     rmSync(this.folder, { recursive: true, force: true });

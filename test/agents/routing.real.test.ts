@@ -37,7 +37,7 @@ function readEntries(routes: readonly string[], rules: readonly string[]) {
   return instance;
 }
 
-/** One of the kp2pcm agents with what it takes for an entry. */
+/** A Pacemaker resource for one entry of virtual_routes or virtual_rules, with its agent and parameters. */
 interface Resource {
   readonly agent: 'ip-route' | 'rule';
   readonly id: string;
@@ -59,7 +59,9 @@ const ruleResource = (rule: RoutingRule, index: number): Resource => ({
   parameters: toPolicyRuleAgentParameters(rule),
 });
 
-/** What each agent answers, by entry. */
+/**
+ * Runs one agent action for each resource. Returns the exit statuses, keyed by the resource's line in keepalived.conf.
+ */
 function callAll(action: string, resources: readonly Resource[]): Record<string, number | null> {
   return Object.fromEntries(
     resources.map(({ agent, id, entry, parameters }) => [
@@ -100,7 +102,7 @@ describe.skipIf(!isPossible)('the agents ocf:kp2pcm:ip-route and ocf:kp2pcm:rule
       expect(answer('monitor')).toBe(success);
       expect(answer('stop')).toBe(success);
       expect(recurring().status).toBe(notRunning);
-      // What another program has added is still there.
+      // Check that the agent did not remove the other program's route or rule. This deletion fails if it did.
       host.ip([other.replace(' add ', ' del ')]);
     },
   );

@@ -1,7 +1,7 @@
 import { emitScripts } from '../../src/emit/scripts.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 
-/** A function of a script, as it has it. */
+/** Returns the source code of one shell function from a generated script, such as migrate.sh. */
 export function functionOf(plan: Plan, name: string, script: string): string {
   const text = emitScripts(plan).find((artefact) => artefact.name === script)?.text ?? '';
   const [found] = new RegExp(`^${name}\\(\\) \\{[\\s\\S]*?^\\}$`, 'm').exec(text) ?? [];
@@ -9,7 +9,10 @@ export function functionOf(plan: Plan, name: string, script: string): string {
   return found;
 }
 
-/** All functions of a script, which has read its plan and does nothing yet. */
+/**
+ * Returns the source code of a generated script, with the final call of `main` replaced by `read_plan`. A test can
+ * append a command to it to call any function of the script.
+ */
 export function functionsOf(plan: Plan, script: string): string {
   const text = emitScripts(plan).find(({ name }) => name === script)?.text ?? '';
   return `${text.replace(/\nmain "\$@"\n$/, '\n')}read_plan\n`;

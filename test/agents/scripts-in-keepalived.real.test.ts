@@ -25,7 +25,8 @@ describe.skipIf(!isPossible || !requireTool('keepalived'))('Keepalived, which th
         backup: `echo >${file('ran')}\n`,
       };
       for (const [name, text] of Object.entries(scripts)) writeFileSync(file(name), text, { mode: 0o755 });
-      // A build with libmagic runs a script without #! through the shell, and so do the agents beside it.
+      // Find out whether Keepalived was built with libmagic. Such a build runs a script without a #! line through the
+      // shell, and the kp2pcm agents on the same node then do so too.
       const hasLibmagic = readFileSync('/usr/sbin/keepalived').includes('libmagic');
       const checks = hasLibmagic ? ['crlf'] : ['bare', 'crlf'];
       await host.startDaemon(`global_defs {\nscript_user root\n${line}\n}

@@ -53,7 +53,10 @@ beforeAll(async () => {
 });
 afterAll(() => host?.close());
 
-/** Addresses but the virtual one, without what the kernel counts or has still to find out. */
+/**
+ * Returns the host's IP addresses except the VIP, as sorted lines. Details that change over time, such as lifetimes and
+ * the `tentative` flag, are masked so that results can be compared.
+ */
 function addresses(): string[] {
   const { output } = host.run(['ip', '-o', 'address', 'show']);
   const lines = output.split('\n').map((line) =>
@@ -118,7 +121,7 @@ describe('the script for static entries', () => {
       await host.startDaemon(configuration);
       const withDaemon = [addresses(), host.routing()];
       await host.stopDaemon();
-      // Keepalived 2.2.7 does not find it again by its peer.
+      // Delete the address with a peer by hand, because Keepalived 2.2.7 fails to remove it when it stops.
       host.run('ip address del 198.18.9.104 peer 198.18.9.105/32 dev eth0'.split(' '));
       expect([addresses(), host.routing()]).toEqual(before);
       expect(withDaemon).not.toEqual(before);
@@ -128,7 +131,8 @@ describe('the script for static entries', () => {
       expect([addresses(), host.routing()]).toEqual(withDaemon);
       expect(host.run([path, 'stop'])).toMatchObject({ status: 0, log: '' });
       expect([addresses(), host.routing()]).toEqual(before);
-      // As at the cutover: nothing is gone for a moment, and the unit can start over what is there.
+      // Simulate the cutover to Pacemaker by killing Keepalived. The static addresses and routes must remain, and the
+      // script must start successfully although they already exist.
       await host.startDaemon(configuration);
       await host.killDaemon();
       expect([addresses(), host.routing()]).toEqual(withDaemon);

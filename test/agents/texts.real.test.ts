@@ -5,7 +5,10 @@ import type { AgentName } from '../../templates/agents/index.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
 import { AgentStage, agentFile, shellAgents } from './agent-stage.ts';
 
-/** What an agent wants, for ocf-tester; the others have it in tests of their own. */
+/**
+ * The resource parameters with which ocf-tester runs each agent. Agents that are not listed here are skipped, because
+ * most have an ocf-tester test in their own test file.
+ */
 const parameters: Readonly<Partial<Record<AgentName, readonly string[]>>> = {
   'preempt-delay': ['name=kp_test', 'delay=60', 'addresses=192.0.2.1', 'watch=kp_link lt 1'],
   'promote-secondaries': ['interfaces=kp2pcm-none'],

@@ -23,7 +23,8 @@ describe.each(shellAgents)('the agent %s', (name) => {
     );
     const read = [...agentText[name].matchAll(/OCF_RESKEY_(\w+):-/g)].map(([, parameter]) => parameter);
     const own = read.filter((parameter) => !parameter?.startsWith('CRM_'));
-    // One text has three names, and the list has a parameter of its own in clusters of earlier releases.
+    // The agents vip, address and addresses share their code, but not all their parameters. Expect the parameter
+    // `addresses` only in the metadata of the agent `addresses`, and the other parameters only in the other two.
     const isList = name === 'addresses';
     const known =
       isList || name === 'address' || name === 'vip'

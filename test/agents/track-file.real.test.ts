@@ -29,7 +29,10 @@ afterEach(() => stage.close());
 
 const write = (text: string) => writeFileSync(file, text);
 
-/** What is in a file, and the value that strtol and Keepalived make of it; undefined: not used. */
+/**
+ * Pairs of the content of a tracked file and the number that Keepalived reads from it with strtol. `undefined` means
+ * that Keepalived ignores the content and keeps the previous number.
+ */
 const contents: readonly (readonly [string, number | undefined])[] = [
   ['20\n', 20],
   ['-20', -20],
@@ -115,7 +118,8 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a file', () => {
   it('tracks nothing while the directory is not there, as Keepalived does, and begins when it comes', async () => {
     const folder = join(stage.folder, 'later');
     file = join(folder, 'drain');
-    // With weight 0 the number 0 would be a fault.
+    // Resource `a` checks that a missing directory is not treated as a file that contains 0. With weight 0 and
+    // `reverse`, such a file would cause a FAULT.
     stage.start('a', { file, weight: '0', reverse: 'true' });
     stage.start('b', { file });
     for (const name of ['a', 'b']) await stage.told(name, ['0']);
@@ -137,7 +141,7 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a file', () => {
     write('5\n');
     stage.start('a', { file, init: '-12' });
     expect(readFileSync(file, 'utf8')).toBe('5\n');
-    // A file from before the boot.
+    // Backdate the file, because the agent overwrites only a file that was written before the last boot.
     utimesSync(file, 1, 1);
     stage.start('a', { file, init: '0', overwrite: 'true' });
     expect(readFileSync(file, 'utf8')).toBe('0\n');
@@ -175,7 +179,10 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a file', () => {
   });
 });
 
-/** What the election makes of a value, as the agent writes it. */
+/**
+ * Returns the node attribute value that the agent should set for a number in a tracked file. It is the priority
+ * adjustment that Keepalived would apply, or -INFINITY for a FAULT.
+ */
 function shown(value: number, weight: number, reverse: boolean): string {
   const adjustment = computePriorityAdjustment({ kind: 'file', weight, reverse }, value);
   return adjustment === 'fault' ? '-INFINITY' : `${adjustment}`;

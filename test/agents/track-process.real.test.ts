@@ -9,7 +9,7 @@ import { TrackingStage } from './tracking-stage.ts';
 
 let stage: TrackingStage;
 const started: ChildProcess[] = [];
-/** No other process has this name. */
+/** A process name that no other process on this machine uses. */
 const own = `kp2pcm-${process.pid}`;
 
 beforeEach(() => {
@@ -21,9 +21,12 @@ afterEach(() => {
   stage.close();
 });
 
-/** A process with this command line. */
+/**
+ * Starts an idle bash process for the agent to track. Its command line begins with `argv0` and ends with the given
+ * arguments.
+ */
 async function run(argv0: string, ...words: string[]): Promise<ChildProcess> {
-  // bash takes what follows its script for arguments, and keeps the words of its command line.
+  // Use `bash -c` as the dummy process, because it accepts any extra arguments and keeps them in its command line.
   const script = 'read -r; exit';
   const child = spawn('/bin/bash', ['-c', script, ...words], { argv0, stdio: ['pipe', 'ignore', 'ignore'] });
   started.push(child);
@@ -57,7 +60,7 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a process', () => 
       [[own, ...script, 'two'], 'initial', false],
       [[own, ...script, 'one', 'two', 'three'], 'initial', false],
       [[own], 'partial', true],
-      // The kernel's name is the program's.
+      // The mode `name` compares the kernel's process name. That is the name of the executable (bash), not argv[0].
       [[own], 'name', false],
       [['bash'], 'name', true],
     ];
@@ -117,7 +120,8 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a process', () => 
   it('forgets a change that does not last', async () => {
     const child = await run(own);
     stage.start('a', { process: own, match: 'command', terminate_delay: '4' });
-    // It shows when the monitors run.
+    // Track the same process without a delay in resource `b`. Its attribute shows when the agent has noticed each
+    // change.
     stage.start('b', { process: own, match: 'command' });
     for (const name of ['a', 'b']) await stage.told(name, ['0']);
     await end(child);

@@ -18,13 +18,16 @@ afterEach(() => stage.close());
 const file = (name: string) => join(stage.folder, name);
 const valuesOf = (resource: string) => stage.attributes(`kp_${resource}`);
 
-/** A zombie is not. */
+/** True if the process exists and is not a zombie. */
 function isAlive(pid: string): boolean {
   const stat = `/proc/${pid}/stat`;
   return existsSync(stat) && !/\) [ZX] /.test(readFileSync(stat, 'utf8'));
 }
 
-/** Starts the resource `a` with a check that ends with each of these digits in turn. At `-` the script is missing. */
+/**
+ * Runs the track script of resource `a` once for each character of `results`. A digit is the script's exit status, and
+ * `-` means that the script is missing. The first run is the start action, and the others are monitors.
+ */
 function playResults(results: string, parameters: Readonly<Record<string, string>> = {}): void {
   for (const [run, result] of [...results].entries()) {
     if (result === '-') rmSync(file('check'), { force: true });
@@ -45,7 +48,8 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a command', () => 
     ['10101', ['1']],
     ['100', ['1', '0']],
     ['-1', ['absent', '1']],
-    // A script that was briefly missing needs all its failures again.
+    // In the next two cases the script is missing for one run. That resets the failure count, so two failures
+    // afterwards do not reach `fall 3`.
     ['011-011', ['0', 'absent', '0']],
     ['0-11', ['0', 'absent', '0']],
   ])('with rise 2 and fall 3 turns the results %s into %j', (results, values) => {
@@ -168,7 +172,7 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a command', () => 
 });
 
 describe.skipIf(!requireTool('flock'))('the attribute of ocf:kp2pcm:track', () => {
-  // The cluster is in a transition until the test ends it.
+  // Simulate a busy cluster: the crm_resource stub blocks until the test deletes the file `transition`.
   beforeEach(() => {
     writeFileSync(file('transition'), '');
     stage.program('bin/crm_resource', `#!/bin/sh\nwhile [ -e ${file('transition')} ]; do sleep 0.05; done\n`);

@@ -14,7 +14,7 @@ function open(agent: AgentName): void {
   stage = new AgentStage(agent, { name: 'kp_test', user: 'root' });
 }
 
-/** What is tracked, as a plan may have it. */
+/** Valid sample parameters of the track agent, for each thing that it can track. */
 const kinds = {
   command: { command: '/bin/true 80', interval: '0.5', timeout: '5', rise: '2' },
   interface: { interface: 'eth0' },

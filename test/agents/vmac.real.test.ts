@@ -33,8 +33,10 @@ async function openHost(): Promise<RoutingHost> {
 }
 
 /**
- * Another machine on the segment of eth0, which the host knows: to ask for it the host would send, with this address as the
- * sender's, an ARP request from eth0, and the machine would learn the MAC address of eth0 from that, with Keepalived too.
+ * Creates a client machine on the network of the host's eth0.
+ * The host gets a permanent ARP entry for the client, so that it never sends an ARP request. Such a request would go
+ * out from eth0 with the VIP as its sender. The client would then learn the MAC address of eth0 instead of the virtual
+ * MAC address. Keepalived has the same problem.
  */
 async function openClient(host: RoutingHost): Promise<ChildProcess> {
   const client = await namespace();
@@ -53,13 +55,16 @@ afterEach(async () => {
   for (const host of hosts.splice(0)) await host.close();
 });
 
-/** @param lists the blocks of addresses */
+/**
+ * Returns a keepalived.conf with one VRRP instance. `vmacLines` is its use_vmac directive, and `addressBlocks` has its
+ * blocks of VIPs.
+ */
 const configurationOf = (use: string, lists: string, state = 'MASTER', priority = 255) =>
   vrrpInstance({ id: 51, priority, lines: [`state ${state}`, use, lists], addresses: [] });
 
 const oneAddress = 'virtual_ipaddress {\n192.0.2.10/24\n}';
 
-/** What the plan gives the agent. */
+/** Returns the parameters of the vmac agent for the first VMAC interface in a keepalived.conf. */
 function parametersOf(configuration: string, families = 'ipv4'): Record<string, string> {
   const [made] = mapInstancesToVirtualInterfaces(understandText(configuration).value).values();
   if (made?.mac === undefined) throw new Error('no virtual MAC address is read');
@@ -67,8 +72,9 @@ function parametersOf(configuration: string, families = 'ipv4'): Record<string, 
 }
 
 /**
- * The interface as ip shows it, and the settings that the kernel has for it and for the one below. Not rp_filter of all
- * others: 2.2.7 gives the value of `all` to each but the last, which then has less than before.
+ * Returns the `ip link` details of a VMAC interface, and the sysctl settings of that interface and its parent eth0.
+ * The rp_filter setting of other interfaces is left out because of a bug in Keepalived 2.2.7. It copies the value of
+ * `all` to every interface except the last one.
  */
 function made(host: RoutingHost, name: string): string[] {
   const link = host.run(['ip', '-o', '-d', 'link', 'show', 'dev', name]).output;
@@ -122,7 +128,7 @@ describe.skipIf(!isPossible)('ocf:kp2pcm:vmac next to Keepalived', () => {
     const ours = await openHost();
     for (const host of [theirs, ours]) {
       host.run(prepare);
-      // From which Keepalived sends its adverts.
+      // Add a link-local address, because Keepalived needs it as the source address of IPv6 VRRP adverts.
       host.ip(['address add fe80::1/64 dev eth0 nodad']);
     }
     await theirs.startDaemon(configuration);
@@ -214,7 +220,7 @@ describe.skipIf(!isPossible)('ocf:kp2pcm:vmac', () => {
   });
 });
 
-/** Pings from the client every 10 ms until it is ended. */
+/** Starts to ping the VIP from the client every 10 ms. The ping runs until the test calls `stop()` on the result. */
 function ping(client: ChildProcess) {
   const words = ['-t', `${client.pid}`, '-n', 'ping', '-i', '0.01', '192.0.2.10'];
   const pinger = spawn('nsenter', words, { stdio: ['ignore', 'pipe', 'inherit'] });
@@ -224,12 +230,18 @@ function ping(client: ChildProcess) {
   });
   const answered = () => output.split(' bytes from ').length - 1;
   return {
-    /** So that what was done before is followed by probes, however fast the machine is. */
+    /**
+     * Waits for more than 20 further ping replies. This ensures that pings are sent after the previous test step, even
+     * on a fast machine.
+     */
     async moreAnswers() {
       const before = answered();
       await expect.poll(answered).toBeGreaterThan(before + 20);
     },
-    /** How many did not come back before the last that did: one may be under way. */
+    /**
+     * Stops the ping and returns the number of lost packets. Packets sent after the last reply do not count as lost,
+     * because they may still be in transit.
+     */
     async end() {
       const ended = new Promise((resolve) => pinger.once('close', resolve));
       pinger.kill('SIGINT');
@@ -267,7 +279,8 @@ describe.skipIf(!hasAddresses)('the cutover of a virtual MAC address', () => {
     await probes.moreAnswers();
     expect(await probes.end()).toEqual({ lost: 0 });
     expect(neighbour(host, client)).toMatch(/00:00:5e:00:01:33/);
-    // It moves away, in the order of the group, and comes back.
+    // Simulate a failover away from this node and a failback. The VIP and the VMAC interface stop and start in the
+    // order of their resource group.
     expect(callAddress(host, 'stop', 'vrrp.51').status).toBe(success);
     expect(call(host, 'monitor', parameters).status).toBe(success);
     expect(call(host, 'stop', parameters).status).toBe(success);
@@ -289,7 +302,8 @@ describe.skipIf(!hasAddresses)('the cutover of a virtual MAC address', () => {
     await probes.moreAnswers();
     expect(neighbour(host, client)).toMatch(/00:00:5e:00:01:33/);
     await host.killDaemon();
-    // crm_resource starts the address with what the cluster knows of it.
+    // Write a CIB file that defines the VIP resource. The script starts the VIP with crm_resource, which reads the
+    // parameters from the CIB.
     const cib = join(host.folder, 'cib.xml');
     writeFileSync(cib, cibWith({ ...address, nic: 'eth0' }));
     const { status, log } = host.run(['bash', '-euc', leavingFunctions(host.folder)], { CIB_file: cib });
@@ -302,7 +316,7 @@ describe.skipIf(!hasAddresses)('the cutover of a virtual MAC address', () => {
   });
 });
 
-/** As migrate.sh has it. */
+/** Builds a shell script that moves the VIP from the VMAC interface to eth0, using the functions of migrate.sh. */
 function leavingFunctions(folder: string): string {
   const { plan } = translateTwo(configurationOf('use_vmac', oneAddress));
   const names = [
@@ -314,7 +328,7 @@ function leavingFunctions(folder: string): string {
     'delete_unused_interfaces',
   ];
   const functions = names.map((name) => functionOf(plan, `node_${name}`, 'migrate.sh')).join('\n');
-  // /run is that of this machine.
+  // Redirect /run to a temporary directory, because the test host shares /run with the real machine.
   return `${functions.replaceAll('/run/', `${folder}/`)}\nnode_move_vips_to_base_interface vip 192.0.2.10 eth0`;
 }
 

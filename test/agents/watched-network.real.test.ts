@@ -8,15 +8,21 @@ import type { RoutingHost } from './routing-host.ts';
 
 afterEach(closeHosts);
 
-/** No monitor runs in these tests, so only the watcher can report a change. */
+/**
+ * Polling options for a link change that must be reported quickly. The test runs no monitor action, so only the watcher
+ * process can report the change.
+ */
 const atOnce = { timeout: 2_500, interval: 20 };
 
-/** Runs a resource of ocf:kp2pcm:track for each interface, and returns what Pacemaker is told of it. */
+/**
+ * Starts a resource of ocf:kp2pcm:track for each interface. Returns a function that lists the node attribute values
+ * reported so far for an interface.
+ */
 function trackLinks(host: RoutingHost, names: readonly string[]): (name: string) => string[] {
   const record = join(host.folder, 'attributes');
   const updater = join(host.folder, 'attrd_updater');
   writeFileSync(updater, `#!/bin/sh\necho "$2 $4" >>${record}\n`, { mode: 0o755 });
-  // /sys shows the links of the network in which it has been mounted.
+  // Mount a new /sys for the agent, because /sys shows the interfaces of the network namespace in which it was mounted.
   const start = ['unshare', '--mount', 'sh', '-c', 'mount -t sysfs none /sys && exec /bin/sh "$0" start'];
   for (const [place, name] of names.entries()) {
     const started = host.run([...start, agentFile('track')], {
@@ -37,7 +43,11 @@ function trackLinks(host: RoutingHost, names: readonly string[]): (name: string)
 
 const route = { destination: '203.0.113.0/24', options: 'dev eth0 src 198.51.100.7' };
 
-/** Starts the addresses where Pacemaker believes that they run, or has been told to leave them alone. */
+/**
+ * Starts the VIPs with the vip agent, and installs a crm_mon stub that reports them as running on this node. With
+ * `unmanagedState`, the stub also reports that Pacemaker does not manage them. Returns a function that runs the monitor
+ * action.
+ */
 function startAddresses(
   host: RoutingHost,
   list: string,
@@ -84,7 +94,7 @@ describe.skipIf(!isPossible || !requireTool('python3'))('what the kernel tells t
     await expect.poll(() => told('none')).toEqual(['1']);
     host.ip(['link set eth0 down', 'link set far1 down', 'link del peer']);
     for (const name of ['eth0', 'eth1', odd]) await expect.poll(() => told(name), atOnce).toEqual(['0', '1']);
-    // What flaps is not back.
+    // Make the link flap. The watcher must not report a link as up until it stays up.
     host.run(['sh', '-c', 'for state in up down up down; do ip link set eth0 $state; sleep 0.1; done']);
     host.ip(['link set eth0 up', 'link set far1 up', ...pair('none')]);
     for (const name of ['eth0', 'eth1']) await expect.poll(() => told(name)).toEqual(['0', '1', '0']);
@@ -133,7 +143,8 @@ describe.skipIf(!isPossible || !requireTool('python3'))('what the kernel tells t
     for (const meanwhile of [`rm ${state}`, `sed -i '1s/.*/198.51.100.2\\/24%eth0/' ${state}`]) {
       startAddresses(host, '198.51.100.1/24');
       await expect.poll(() => existsSync(join(host.folder, 'state/kp2pcm/heartbeat'))).toBe(true);
-      // As its agent does: with the lock, for which the call of the monitor then waits.
+      // Delete the VIP while holding the lock of the state file, as the vip agent does. Wait until the watcher's
+      // monitor call blocks on that lock, and then remove or change the state file.
       const stopped = host.run([
         'sh',
         '-c',

@@ -17,7 +17,7 @@ afterEach(() => stage.close());
 const check = { interface: 'lo' };
 const monitor = () => stage.of('monitor', 'a', { ...check, CRM_meta_interval: '30000' });
 
-/** All processes that run the program, also one that nobody knows any more. */
+/** Returns the PIDs of all watcher.py processes of this test, including any that the heartbeat file no longer names. */
 function running(): number[] {
   return readdirSync('/proc')
     .filter((pid) => isWatcher(pid, stage.stateFolder))
@@ -42,7 +42,7 @@ describe.skipIf(!requireTool('python3'))('the watcher', () => {
     const second = stage.watcher ?? Number.NaN;
     expect(second).not.toBe(first);
     process.kill(second, 'SIGSTOP');
-    // As if it had said nothing for long.
+    // Write a very old timestamp into the heartbeat file, so that the watcher appears to hang.
     writeFileSync(join(stage.stateFolder, 'kp2pcm/heartbeat'), `${second} 0\n`);
     expect(monitor()).toEqual({ status: statuses.running, log: '' });
     expect(running()).toEqual([stage.watcher]);
@@ -118,7 +118,10 @@ interface Beliefs {
   readonly leader?: string;
 }
 
-/** Lets Pacemaker believe something of lb1, whose only address is `vip`, and returns what it is asked for then. */
+/**
+ * Installs stubs of the Pacemaker tools that report the given cluster status to the watcher. Returns the crm_resource
+ * and attrd_updater commands that the watcher runs in response.
+ */
 async function askedFor(beliefs: Beliefs): Promise<string[]> {
   const { isOn = 'lb1', isManaged = true, maintenance, leader = 'S_IDLE' } = beliefs;
   const file = (name: string) => join(stage.folder, name);
@@ -133,7 +136,8 @@ ${isOn && `<node name="${isOn}" id="1"/>`}</resource></group></resources></pacem
   stage.program('bin/crm_resource', `#!/bin/sh\n${record}\n`);
   stage.program('bin/attrd_updater', `#!/bin/sh\n${record}\n`);
   stage.program('bin/crm_mon', `#!/bin/sh\necho >>${file('looks')}\ncat ${file('cluster.new')}\n`);
-  // A look may have begun with what was there before.
+  // Discard the commands from the watcher's first two crm_mon queries, because a query may have started with the
+  // previous cluster status.
   for (const looks of [2, 4]) {
     for (const name of ['asked', 'looks']) writeFileSync(file(name), '');
     await expect.poll(() => readFileSync(file('looks'), 'utf8').length).toBeGreaterThanOrEqual(looks);

@@ -138,7 +138,7 @@ describe('why a bundle differs', () => {
       'another release',
       () => {
         replaceFirstLine('# kp2pcm 0.1.9 ["lb1.conf","lb2.conf"]\n');
-        // Only a comment of the configuration, which plan.json has with its line.
+        // Add only a blank line to the configuration. This changes the line numbers in plan.json, but not the cluster.
         write({ 'lb1.conf': `\n${configuration(150)}` });
       },
       `kp2pcm 0.1.9 wrote 'migration', and this is ${version}: this alone may explain the difference`,

@@ -15,13 +15,13 @@ const sample = ['fixtures/start/haproxy-pair/lb1.conf', 'fixtures/start/haproxy-
 
 beforeAll(() => {
   execFileSync(process.execPath, ['build/build.mjs', dist], { cwd: root, stdio: 'pipe' });
-  // Two seconds on an idle machine, many times that next to other runs.
+  // The timeout is long because the build, which takes two seconds on an idle machine, is much slower under load.
 }, 120_000);
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const { NODE_OPTIONS: _options, ...env } = process.env;
 
-/** Runs the file as a shell does: by its first line. */
+/** Executes a file directly, so that its #! line selects the interpreter. Returns the exit status and the output. */
 function run(program: string, words: readonly string[]) {
   const { status, stdout, stderr } = spawnSync(program, words, { cwd: root, encoding: 'utf8', env });
   return { status, stdout, stderr };
@@ -40,7 +40,7 @@ function bash(script: string, variables: Readonly<Record<string, string>> = {}) 
 }
 
 describe('what is built', () => {
-  // 110 kB of the program and 90 kB of the library read YAML, for kp2pcm.yaml.
+  // These size limits include the YAML parser for kp2pcm.yaml, which takes 110 kB in program.cjs and 90 kB in index.js.
   it.each([
     ['kp2pcm.cjs', 2],
     ['program.cjs', 1860],
@@ -60,7 +60,7 @@ describe('what is built', () => {
   it('holds a library that asks for no module of Node', () => {
     const modules = /(?:\bfrom|\bimport|\brequire\s*\(|\bimport\s*\()\s*["'](?:node:|fs|path|process)/g;
     expect(read(join(dist, 'index.js')).match(modules) ?? []).toEqual([]);
-    // The program does: so the pattern finds what it looks for.
+    // Check that the regular expression works: it must match program.cjs, which does import Node.js modules.
     expect(read(join(dist, 'program.cjs'))).toMatch(modules);
   });
 
@@ -100,7 +100,7 @@ describe('the command as it is published', () => {
   });
 
   it('writes all of a long output into a pipe, and is silent when its reader goes away', () => {
-    // More than a pipe holds.
+    // Use 250 VRRP instances, so that the output is larger than the buffer of a pipe.
     const instances = Array.from({ length: 250 }, (_, index) => vrrpInstance({ id: index + 1 }));
     const [FILE, LOG] = [join(folder, 'long.conf'), join(folder, 'errors')];
     writeFileSync(FILE, instances.join(''));
@@ -149,7 +149,7 @@ describe('the command as it is published', () => {
 });
 
 describe.skipIf(process.platform !== 'linux')('the command on Node', () => {
-  // The oldest that package.json allows, and the newest that there is.
+  // Test the oldest Node.js version that package.json allows, and the latest release.
   it.each(['18', 'latest'])(
     '%s prints the same',
     async (release) => {

@@ -46,7 +46,7 @@ async function runInProcess(argv: readonly string[], world: CliWorld & { cwd: st
 }
 
 export interface Workplace {
-  /** Returns the absolute path of a name in the test directory. */
+  /** Returns the absolute path of a file in the test's temporary directory. */
   path(...names: string[]): string;
   /** Writes files into the test directory, creating subdirectories as needed. */
   write(files: Readonly<Record<string, string>>): void;
