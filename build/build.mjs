@@ -1,5 +1,5 @@
-// Builds the published files in dist/: the command kp2pcm.cjs with its program and code cache, the library index.js,
-// and the browser page. `node build/build.mjs FOLDER` writes them to another folder.
+// Builds the files that kp2pcm publishes: the command line program, the library and the browser page.
+// The files go to dist/, or to another folder with `node build/build.mjs FOLDER`.
 import { execFileSync } from 'node:child_process';
 import { chmodSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -35,7 +35,7 @@ const program = await build({
   // The bundled code is wrapped in a function, so that src/cli/load-program.ts can pass `require` and `module` to it.
   banner: { js: '(function (require, module, exports) {' },
   footer: { js: '})' },
-  // A script that V8 runs from its code cache cannot use import(), so lazy imports become calls of require().
+  // Turn each import() into a call of require(). The program runs from V8's code cache, where import() does not work.
   supported: { 'dynamic-import': false },
   // The Commander library imports child_process only to start external subcommands. kp2pcm has no such subcommands,
   // so an empty module replaces child_process and saves 4 ms at start-up.
@@ -68,7 +68,10 @@ function escapeNonAsciiCharacters(path) {
   writeFileSync(path, escaped);
 }
 
-/** Writes V8's code cache after running the most common command, a translation to standard output, on a few samples. */
+/**
+ * Writes V8's code cache, a file of compiled code that makes kp2pcm start faster. V8 caches only the functions that
+ * have run, so a few sample configurations are translated first.
+ */
 async function writeCodeCache() {
   const outfile = join(folder, 'write-code-cache.cjs');
   await build({ ...commonJs, entryPoints: ['src/cli/write-code-cache.ts'], outfile });

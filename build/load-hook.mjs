@@ -4,7 +4,10 @@ import { generateChecksumModule, generateRawTextModule, generateTemplateModule }
 
 const modulesByExtension = { '.hbs': generateTemplateModule, '.checksum': generateChecksumModule };
 
-/** The module hook with which Node can import templates, .checksum files and `FILE?raw`. register.mjs installs it. */
+/**
+ * Lets Node import Handlebars templates, .checksum files and the text of a file (`FILE?raw`). Node calls this hook for
+ * every import once register.mjs has installed it.
+ */
 export async function load(url, context, nextLoad) {
   const { pathname, search } = new URL(url);
   const moduleOf = search === '?raw' ? generateRawTextModule : modulesByExtension[extname(pathname)];

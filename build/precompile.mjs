@@ -27,8 +27,8 @@ export function generateRawTextModule(path) {
 }
 
 /**
- * Returns the ES module for an import of a template. Its default export is `{ main, partials }`: the precompiled
- * template, and the modules of the partials that it includes, by name.
+ * Compiles a Handlebars template into the source code of an ES module. The module exports `{ main, partials }`, where
+ * `main` is the compiled template and `partials` holds the templates that it includes.
  */
 export function generateTemplateModule(path) {
   const ast = Handlebars.parse(readFileSync(path, 'utf8'), { srcName: basename(path) });
@@ -59,8 +59,8 @@ export function computeScriptCodeChecksum(directory) {
 }
 
 /**
- * Returns the ES module for an import of script-code.checksum. The module exports the checksum of templates/, which is
- * computed during the build to save time at run time.
+ * Returns the source code of an ES module that exports the checksum of all files in templates/. A program gets this
+ * module by importing script-code.checksum, and so need not compute the checksum at run time.
  * @param {string} path
  * @returns {string}
  */

@@ -5,7 +5,8 @@ export function createViteTemplatePlugin() {
   return {
     name: 'kp2pcm-templates',
     enforce: 'pre',
-    // Vitest must not cache a .checksum module on disk, because its value changes with the files in templates/.
+    // Turn off Vitest's disk cache for imports of .checksum files. Such an import gives the checksum of templates/, so
+    // a cached value would be wrong after a template is edited.
     configureVitest({ experimental_defineCacheKeyGenerator: defineCacheKey }) {
       defineCacheKey(({ id }) => (id.endsWith('.checksum') ? false : undefined));
     },

@@ -55,7 +55,7 @@ function buildDirective(node: CstNode, logical: LogicalText): Directive {
   const open = all.find(({ image }) => image.startsWith('"') && !isQuoted(image));
   const words = all.filter((token) => token !== open).map((token) => buildWord(token, logical));
   const block = getChildNodes(node, 'block')[0];
-  // A line that starts with an unclosed quote has no words. Keepalived reads an empty keyword there.
+  // If the line starts with an unclosed quote and so has no words, use an empty keyword, as Keepalived does.
   const [first = buildEmptyWordForUnclosedQuote(open, logical), ...rest] = words;
   const last = rest.at(-1) ?? first;
   return {
@@ -99,7 +99,7 @@ function buildEmptyWordForUnclosedQuote(open: IToken | undefined, logical: Logic
 }
 
 function getTokenSourceSpan(token: IToken, logical: LogicalText): Span {
-  // The token of a brace includes the following line feed, which must not be part of the span.
+  // Leave the line feed out of the source range. The lexer makes it part of the token of a `{` or `}`.
   const length = token.image.endsWith('\n') ? 1 : token.image.length;
   const line = logical.lines[getFirstTokenLineIndex([token])];
   if (!line) throw new Error('a token outside the logical text');
@@ -107,7 +107,7 @@ function getTokenSourceSpan(token: IToken, logical: LogicalText): Span {
   return getSourceSpan(line, start, start + length);
 }
 
-/** Returns the zero-based number of the line in the parser's input on which the first of the tokens starts. */
+/** Returns the line, counted from 0, on which the first token starts in the preprocessed keepalived.conf. */
 function getFirstTokenLineIndex([token]: readonly IToken[]): number {
   return (token?.startLine ?? 1) - 1;
 }
@@ -120,8 +120,8 @@ function getChildTokens(node: CstNode, name: string): IToken[] {
   return (node.children[name] ?? []) as IToken[];
 }
 
-// The lexer reads the preprocessed keepalived.conf, which has no comments and has one directive, list entry or brace
-// per line. The lexer treats keywords as ordinary words. They are looked up in the keyword tables later.
+// The tokens below describe keepalived.conf after preprocessing. That text has no comments, and each line holds one
+// directive, list entry or brace. Keywords get no tokens of their own: they are ordinary words for the lexer.
 
 const LineEnd = createToken({ name: 'LineEnd', pattern: /\n/, start_chars_hint: ['\n'] });
 
@@ -134,7 +134,7 @@ const Blank = createToken({
   line_breaks: false,
 });
 
-// The line reader has already put every brace on its own line, so a brace token includes the line feed.
+// Match a brace together with the line feed after it. Preprocessing has put every brace of a block on its own line.
 const LeftBrace = createToken({
   name: 'LeftBrace',
   pattern: /\{\n/,
@@ -148,17 +148,16 @@ const RightBrace = createToken({
   line_breaks: true,
 });
 
-// The character codes that can start a word. Without this list, the lexer of the Chevrotain library is three times
-// slower, because it cannot derive the codes from a negated character class.
-// Chevrotain looks up each code below 256 separately, and higher codes in ranges of 255. So one code from each such
-// range is enough.
+// List the character codes that can start a word, as a hint for the Chevrotain lexer. Without the hint, the lexer is
+// three times slower, because it cannot derive the codes from a pattern such as `[^ ]`.
 const asciiStarts = Array.from({ length: 256 }, (_, code) => code).filter(
   (code) => !' \t\f\v\r\n'.includes(String.fromCharCode(code)),
 );
+// For character codes from 256 up, Chevrotain uses one lookup entry for every 255 codes. List one code for each entry.
 const bucketStarts = Array.from({ length: 257 }, (_, bucket) => Math.max(256, 255 * (bucket + 1)));
 /**
- * Matches a plain word, a quoted word, or an unclosed quote. One token type covers all three, because every token type
- * adds to the start-up time. A backslash does not escape the closing quote.
+ * Matches a plain word, a word in double quotes, or an unclosed quote with the rest of its line. A backslash does not
+ * escape the closing quote. All three share one token type, because more token types make kp2pcm start more slowly.
  */
 const WordToken = createToken({
   name: 'Word',
@@ -206,7 +205,10 @@ export class KeepalivedParser extends CstParser {
   }
 }
 
-/** Creates the lexer. `skipValidations` saves start-up time, and only the tests run with validations. */
+/**
+ * Creates the lexer for keepalived.conf. `skipValidations` turns off Chevrotain's checks of the token definitions,
+ * which saves start-up time. The tests leave the checks on.
+ */
 export function createLexer(skipValidations: boolean): Lexer {
   return new Lexer(allTokens, {
     ensureOptimizations: true,

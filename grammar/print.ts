@@ -3,9 +3,7 @@ import { readByParentOnly } from './reader/read-node.ts';
 
 /**
  * Prints a syntax tree as keepalived.conf. Parsing the result gives the same tree, apart from the positions.
- * @throws RangeError if a line cannot be written so that Keepalived reads it back unchanged. That applies to a line
- * with an unquoted comment sign that cannot be escaped, a line that looks like an include, condition, sequence or
- * definition, a line with a NUL, and a line that ends in a carriage return or in a space and a backslash.
+ * @throws RangeError if Keepalived would read a printed line differently, for example as a comment or an include.
  */
 export function printConfiguration({ statements }: ConfigurationAst, { indent = '    ' } = {}): string {
   const lines = statements.flatMap((statement) => {
@@ -29,19 +27,21 @@ export function joinWordsIntoLine(words: readonly Word[]): string {
     .join(' ');
 }
 
-/** Matches a first word that makes Keepalived read a line as an `@id` condition, a loop, a definition or an include. */
+/**
+ * Matches a word that has a special meaning for Keepalived at the start of a line: an `@id` condition, a `~SEQ` or
+ * `~LST` loop, a `$NAME=` definition or `include`. Such a word must be printed in quotes.
+ */
 const lineReaderWordPattern = /^(?:@|~(?:SEQ|LST)|\$\w+=|include[rmwba]?$)/;
 
 /**
- * Matches a line that Keepalived would read as an `@id` condition, a loop, a `$NAME=` definition or an include. The
- * printer refuses such a line, because it would change its meaning when it is read back. For example, preprocessing
- * turns `@a @b x` into the ordinary words `@b x`, and a second reading would take `@b` as a condition.
+ * Matches a line that Keepalived would read as an `@id` condition, a loop, a `$NAME=` definition or an include.
+ * A directive with such a text cannot be printed, because Keepalived would not read it back as a directive.
  */
 const lineReaderLinePattern = /^(?:@|~(?:SEQ|LST)|\$\w+=|include[rmwba]?(?:\s|$))/;
 
 /**
  * Prints one statement and its block as lines of keepalived.conf.
- * @param escapes True if `\#` and `\!` can stand for literal characters in this block, as they can in global_defs.
+ * @param allowsEscapes True if Keepalived reads `\#` and `\!` as literal characters here, as it does in global_defs.
  */
 function printStatement(statement: Statement, indent: string, escapes: boolean): string[] {
   if (statement.kind === 'stray-close') return ['}'];
@@ -61,6 +61,7 @@ function printDirectiveUpToOpeningBrace({ text, block }: Directive, escapes: boo
 
 /** Escapes each unquoted `#` and `!` in a line with a backslash, so that Keepalived does not read it as a comment. */
 function escapeCommentSigns(text: string, escapes: boolean): string {
+  // Refuse a line that Keepalived would not read back unchanged, such as a line with a NUL or a final carriage return.
   if (/[ \t]\\$|\r$|\0/.test(text) || lineReaderLinePattern.test(text))
     throw new RangeError(`this text cannot be written as a line of keepalived.conf: ${text}`);
   return text.replace(commentSigns, (found) => {

@@ -15,7 +15,7 @@ export function collectBundledLicences(metafiles, root) {
   const directories = new Set(
     inputs.flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? []),
   );
-  /** @type {Record<string, string[]>} by their texts, which several packages may share */
+  /** @type {Record<string, string[]>} Maps each licence text to the names of the packages that use it. */
   const licences = {};
   for (const directory of [...directories].sort()) {
     const name = readdirSync(join(root, directory)).find((file) => /^licen[cs]e/i.test(file));

@@ -20,7 +20,10 @@ export function renderManPage(): string {
   ].join('\n');
 }
 
-/** Returns the help of a subcommand. The Input and Cluster options are replaced by a reference to the main help. */
+/**
+ * Returns the `--help` text of a subcommand for the man page. The option groups "Input" and "Cluster" are replaced by
+ * one sentence, because the man page already lists them for the main command.
+ */
 function readCommandHelp(name: string): string {
   return getHelpText(name).replace(/^Input:\n[\s\S]*/m, 'The Input and Cluster options above apply too.\n');
 }

@@ -48,7 +48,8 @@ export function writeExecutable(target: string, dist: string, processor: Process
   const builder = join(fetchNode(own), 'bin/node');
   const node = fetchNode(processor);
   const run = (...words: string[]) => execFileSync(builder, words, { cwd: folder, stdio: 'pipe' });
-  // Node stores the file name of the main script in the executable, so the name must not contain a local path.
+  // Give the main script a relative file name. Node stores that name in the executable, which must not contain a path
+  // of the build machine.
   const main = 'kp2pcm.cjs';
   // program.cjs is a function expression that takes `require`, `module` and `exports`. The main script calls it.
   const program = readFileSync(join(dist, 'program.cjs'), 'utf8');
@@ -62,7 +63,7 @@ export function writeExecutable(target: string, dist: string, processor: Process
     disableExperimentalSEAWarning: true,
     // V8's code cache saves a fifth of the run time, but works only on the processor type on which it was built.
     useCodeCache: processor === own,
-    // The executable ignores NODE_OPTIONS, which users set for other programs.
+    // Make the executable ignore the variable NODE_OPTIONS, because a user's value is meant for other Node programs.
     execArgvExtension: 'none',
   };
   writeFileSync(join(folder, 'settings.json'), JSON.stringify(settings));

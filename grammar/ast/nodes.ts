@@ -18,7 +18,8 @@ export interface Directive {
   /** The words of the line. There is at least one: the keyword, or the first word of a list entry. */
   readonly words: readonly [Word, ...Word[]];
   /**
-   * The text of the line, without comments and with `$NAME` definitions expanded. Script commands are parsed from it.
+   * The text of the line, without comments and with each `$NAME` replaced by its value. kp2pcm parses the command of a
+   * track script or notify script from this text.
    */
   readonly text: string;
   /** The position of a quote that is never closed. Keepalived drops the rest of the line from there. */
@@ -48,9 +49,8 @@ export interface ConfigurationAst {
 }
 
 /**
- * Returns a copy of a syntax tree in which the callback `change` has transformed every directive. The callback can pass
- * a context value down the tree: it receives the value of the surrounding block, and returns the new directive and the
- * value for the block below.
+ * Returns a copy of a syntax tree in which every directive is replaced by the result of the callback `change`.
+ * The callback also receives a context value from the enclosing block, and returns the context for nested directives.
  */
 export function mapDirectives<Around>(
   statements: readonly Statement[],
@@ -70,9 +70,9 @@ export function mapDirectives<Around>(
 /** Describes a place where a closing brace is missing before a line. */
 export interface MissingClose {
   readonly before: Directive;
-  /** The blocks that should have been closed where the closing brace is missing, innermost first. */
+  /** The blocks that are still open because the closing brace is missing. The innermost block comes first. */
   readonly open: readonly Directive[];
-  /** The block that should contain the line after the missing brace. Absent if that line belongs at the top level. */
+  /** The block in which the line after the missing brace belongs. Absent if that line belongs at the top level. */
   readonly owner?: Directive;
 }
 
@@ -113,9 +113,9 @@ export function findMissingClosingBraces(statements: readonly Statement[]): read
 }
 
 /**
- * Given the index of an unmatched closing brace, finds the top-level block that an earlier brace closed by mistake.
- * Such a block is followed by lines that are invalid at the top level, and the first of these lines would be valid
- * inside the block.
+ * Finds the top-level block that an extra `}` closed too early. The remaining lines of such a block end up at the top
+ * level, where their keywords are invalid, and its real `}` closes nothing.
+ * @param strayBraceIndex The index of the statement that is the `}` that closes nothing.
  */
 export function findBlockClosedTooEarly(
   statements: readonly Statement[],

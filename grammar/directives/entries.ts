@@ -225,8 +225,8 @@ const fileWeights = { min: -254, max: 254, taken: 254 };
 
 /**
  * The valid weights in track_script, track_file and the other track_* lists (measured with 2.2.7 and 2.4.3).
- * The field `taken` is the largest absolute value that Keepalived accepts. An accepted weight is clamped to the range
- * from `min` to `max`. A rejected weight is replaced by the weight of the defining block, such as vrrp_script.
+ * Keepalived accepts a weight up to plus or minus `taken`, and then clamps it to the range `min` to `max`.
+ * If Keepalived rejects a weight, it uses the weight from the definition instead, such as the vrrp_script block.
  */
 export const trackWeights = {
   track_interface: scriptWeights,

@@ -39,16 +39,16 @@ export function isSupportedByRelease(
 }
 
 /**
- * Returns the first Keepalived release that supports a keyword, given the `since` field of the keyword table. Returns
- * undefined if the field is only a bound, such as `<=1.2.1` or `>2.4.3`.
+ * Returns the Keepalived release that introduced a keyword, given the `since` field of its table row.
+ * Returns undefined if the exact release is unknown, which the table writes as `<=1.2.1` or `>2.4.3`.
  */
 export function parseFirstSupportedRelease(since: string | undefined): Release | undefined {
   return since === undefined || /^[<>]/.test(since) ? undefined : (since as Release);
 }
 
 /**
- * Returns the lowest and highest number that Keepalived accepts for a keyword, in the keyword's unit. If the table row
- * has no limits, the limits of a 32-bit integer apply.
+ * Returns the lowest and highest number that Keepalived accepts as the value of a keyword, such as 1 and 255 for
+ * `priority`. If the keyword has no limits of its own, the range of a 32-bit integer is returned.
  */
 export function getNumericLimits({ type, limits }: DirectiveSpec): readonly [low: number, high: number] {
   const [least, greatest] = type === 'int' ? [-2_147_483_648, 2_147_483_647] : [0, 4_294_967_295];
@@ -62,7 +62,7 @@ export interface PlacedKeyword {
   readonly spec: DirectiveSpec;
 }
 
-/** Returns every keyword of keepalived.conf with its path, in the order of the keyword tables. */
+/** Returns every keyword of keepalived.conf with the blocks around it, such as `['vrrp_instance', 'priority']`. */
 export function listKeywordsWithPaths(table = rootTable, block: readonly string[] = []): PlacedKeyword[] {
   return table.flatMap((spec) => {
     const path = [...block, spec.keyword];
@@ -78,8 +78,9 @@ const misprintedKeywords: Readonly<Record<string, string>> = {
 };
 
 /**
- * Pairs of keywords that name the same feature in different blocks, such as vrrp_script and track_script. Simple
- * keywords that differ only by the prefix vrrp_ need no pair here, because `findEquivalentKeyword` tries that prefix.
+ * Pairs of keywords that users confuse, because one feature has different names in different blocks. For example, a
+ * top-level vrrp_script is called track_script inside a vrrp_instance.
+ * Pairs such as vrrp_version and version are not listed, because `findEquivalentKeyword` tries the prefix vrrp_ itself.
  */
 const namesByBlock: readonly (readonly [string, string])[] = [
   ['vrrp_script', 'track_script'],
@@ -92,9 +93,9 @@ const namesByBlock: readonly (readonly [string, string])[] = [
 ];
 
 /**
- * Returns the keyword to suggest when `word` is not valid in a block or in a Keepalived release. The result has the
- * same purpose as `word`, or is undefined. For example, `vrrp_script` inside a vrrp_instance gives `track_script`.
- * @param hasWords True if the line has arguments, as in `vrrp_script NAME`.
+ * Suggests a replacement for a keyword that is not valid in this block or in this Keepalived release. For example,
+ * `vrrp_script` inside a vrrp_instance gives `track_script`. Returns undefined if no keyword has the same purpose.
+ * @param hasArguments True if the line has arguments, as in `vrrp_script NAME`.
  */
 export function findEquivalentKeyword(
   word: string,
@@ -107,7 +108,8 @@ export function findEquivalentKeyword(
   const renamed = known.find(({ keyword, aliasOf = keyword }) => aliasOf === thing);
   if (renamed) return renamed.keyword;
   const listed = namesByBlock.flatMap((names) => (names.includes(word) ? names : []));
-  // vrrp_priority sets the priority of a process, so it is not another name for the priority of an instance.
+  // Also try the keyword with and without the prefix vrrp_. Skip `priority`, because vrrp_priority is the nice value of
+  // a process and has nothing to do with the priority of a VRRP instance.
   const prefixed = /^(?:vrrp_)?priority$/.test(word) ? [] : [`vrrp_${word}`, word.replace(/^vrrp_/, '')];
   return known.find(({ keyword, body, args }) =>
     body === 'nothing'
@@ -132,10 +134,9 @@ export function suggestKeyword(word: string, table: DirectiveTable, release?: Re
 let everywhere: readonly PlacedKeyword[] | undefined;
 
 /**
- * Returns the blocks in which a misplaced keyword is valid, as paths such as `virtual_server/real_server`. The path of
- * the top level is an empty string.
- * If the word is not a keyword of any block, the function returns the blocks of the most similar keyword. It returns an
- * empty list if no keyword is similar.
+ * Returns the blocks in which a keyword is valid, so that a message can say where a misplaced keyword belongs. A block
+ * is written as a path such as `virtual_server/real_server`, and the top level as an empty string.
+ * If the word is misspelt, the most similar keyword is used. The list is empty if no keyword is similar.
  */
 export function findBlocksWithKeyword(word: string, release?: Release) {
   everywhere ??= listKeywordsWithPaths();

@@ -54,8 +54,8 @@ export type EntryKind =
 type Repeat = 'last-wins' | 'first-wins' | 'adds-up';
 
 /**
- * Describes one keyword of keepalived.conf in one block. The rest of the program takes the syntax of keepalived.conf
- * from tables of these rows.
+ * Describes one keyword of keepalived.conf: its arguments, its default and the Keepalived releases that support it.
+ * Each block, such as vrrp_instance, has a table of these descriptions.
  */
 export interface DirectiveSpec {
   readonly keyword: string;
@@ -64,14 +64,14 @@ export interface DirectiveSpec {
   /** The syntax of the arguments, in the style of a manual page: `<UINT>`, `[BOOL]`. */
   readonly args?: string;
   /**
-   * The minimum number of arguments. Keepalived exits if the keyword has fewer. The minimum is 0 for a required
-   * argument if Keepalived only logs its absence and ignores the line (measured with 2.2.7).
+   * The minimum number of arguments. Keepalived exits if the keyword has fewer.
+   * The minimum is 0 if Keepalived only logs a missing argument and ignores the line (measured with 2.2.7).
    */
   readonly minArgs: number;
   readonly default?: string;
   /** The lowest and, optionally, the highest value of a numeric keyword, in the unit of its argument type. */
   readonly limits?: readonly [low: number, high?: number];
-  /** A description of any limits on a keyword's value that are not a numeric range, such as `at most 15 characters`. */
+  /** A text that describes further limits on the keyword's value, such as `at most 15 characters`. */
   readonly range?: string;
   readonly repeat: Repeat;
   /**
@@ -88,13 +88,15 @@ export interface DirectiveSpec {
   readonly meaning: string;
   /** The keywords that are valid inside the block, if `body` is `block`. */
   readonly children?: DirectiveTable;
-  /** The kind of the list entries, if `body` is `entries`. */
+  /** What each line in the keyword's braces holds, such as an address or a route. Set only if `body` is `entries`. */
   readonly entry?: EntryKind;
 }
 
 export type DirectiveTable = readonly DirectiveSpec[];
 
-/** The default properties of a keyword, by argument type. A table row can override them. */
+/**
+ * Default fields for each argument type. For example, a `flag` keyword is `off` unless its table row says otherwise.
+ */
 const defaultsByType: Readonly<Record<string, Partial<DirectiveSpec>>> = {
   flag: { default: 'off' },
   bool: { args: '[BOOL]', default: 'false' },
@@ -102,15 +104,13 @@ const defaultsByType: Readonly<Record<string, Partial<DirectiveSpec>>> = {
 };
 
 /**
- * Parses a table with one row for each keyword. An indented line continues the previous row:
+ * Parses a text table of keepalived.conf keywords. Each row describes one keyword, for example:
  *
  *     priority <UINT> | uint | <=1.2.1 | Base priority. The highest priority wins the election.
  *       | default: 100 | limits: 1..255
  *
- * The first four cells are the keyword with its arguments, the argument type, the first release and the meaning.
- * Further cells set other fields of `DirectiveSpec` by name. A keyword with braces has `block`, `entries of KIND` or
- * `words` in place of the type. One argument is required unless the arguments begin with a square bracket. A line
- * that consists of an interpolated table includes the rows of that table.
+ * A row starts with four cells: the keyword with its arguments, the argument type, the first Keepalived release and
+ * the meaning. Each further cell sets a field of `DirectiveSpec`.
  */
 export function parseKeywordTable(
   strings: TemplateStringsArray,
@@ -118,8 +118,10 @@ export function parseKeywordTable(
 ): DirectiveTable {
   return splitTableRows(String.raw({ raw: strings }, ...tables.keys())).flatMap((row) => {
     const [head = '', kind = '', since = '', meaning = '', ...cells] = row.split(' | ');
+    // If a row is only `${otherTable}`, insert all rows of that other table.
     if (kind === '') return tables[Number(head)] ?? [];
     const [keyword, args = defaultsByType[kind]?.args] = splitAtFirstSeparator(head, ' ');
+    // For a keyword with braces, the second cell is `block`, `words` or `entries of KIND` instead of an argument type.
     const [body, entry] = splitAtFirstSeparator(kind, ' of ');
     const hasBraces = body === 'block' || body === 'entries' || body === 'words';
     const { children, ...facts } = parseNamedCells(cells);
@@ -127,6 +129,7 @@ export function parseKeywordTable(
       keyword,
       body: hasBraces ? body : 'nothing',
       type: !hasBraces ? kind : args === undefined ? 'none' : 'string',
+      // Require one argument, unless the first argument is in square brackets and therefore optional.
       minArgs: args === undefined || args.startsWith('[') ? 0 : 1,
       repeat: hasBraces ? 'adds-up' : 'last-wins',
       since,
@@ -145,7 +148,10 @@ export function splitTableRows(text: string): string[] {
   return text.trim().replace(/\n +/g, ' ').split('\n');
 }
 
-/** Parses the named cells of a table row, such as `limits: 1..255` and `deprecated`, into an object. */
+/**
+ * Parses the `name: value` cells of a row in a keyword table into an object.
+ * For example, `limits: 1..255` becomes `{ limits: [1, 255] }`.
+ */
 export function parseNamedCells(cells: readonly string[]): Record<string, unknown> {
   const facts = cells.map((cell) => {
     const [name, value = ''] = splitAtFirstSeparator(cell, ': ');

@@ -30,10 +30,11 @@ log_all_failures | bool | 2.0.11 | Log each failure, not only the last retry.
 `;
 
 /**
- * Returns the connection and timing keywords of one kind of LVS health check, each with the Keepalived release that
- * added it to this kind of check.
- * @param releases Lists, by release, the keywords that this check gained in a different release than most checks.
- * @param since This release added all keywords that `releases` does not list.
+ * Returns the connection and timing keywords, such as connect_port and retry, for one kind of LVS health check.
+ * Keepalived added some of these keywords to different checks in different releases, so the caller can override the
+ * first release of a keyword.
+ * @param keywordsByRelease For example, `{ '1.2.20': 'retry' }` means that this check has had `retry` since 1.2.20.
+ * @param since If given, the first release of all other keywords.
  */
 function buildLvsCheckKeywordTable(
   releases: Readonly<Record<string, string>>,
@@ -119,7 +120,7 @@ regex_stack <START> <MAX> | uints | 2.0.7 | Stack of the regex JIT compiler. | m
   | default: the default of PCRE2
 `;
 
-/** The keywords that HTTP_GET and SSL_GET share. Both supported delay_before_retry earlier than most other checks. */
+/** The keywords that are valid in both HTTP_GET and SSL_GET health checks. */
 const httpKeywords = parseKeywordTable`
 ${buildLvsCheckKeywordTable({ '<=1.2.1': 'delay_before_retry' })}
 nb_get_retry <UINT> | uint | <=1.2.1 | Old spelling of retry. | deprecated | aliasOf: retry
@@ -136,7 +137,10 @@ tls_compliant | bool | 2.2.8 | Require that the server closes TLS as the standar
 `;
 const ofChecker = tlsCompliant.map((row) => ({ ...row, default: 'checker' }));
 
-/** Builds the keyword table of HTTP_GET or SSL_GET from the extra keywords of the check and of its url block. */
+/**
+ * Builds the keyword table of the health check HTTP_GET or SSL_GET. The arguments are the keywords that only SSL_GET
+ * has, directly in the check and inside its `url` block.
+ */
 const buildHttpCheckKeywords = (own: DirectiveTable, ofUrl: DirectiveTable) => parseKeywordTable`
 ${httpKeywords}
 ${own}

@@ -234,7 +234,7 @@ auth_hmac | block | 2.4.0 | HMAC extension of adverts. | notes: replaces authent
   | children: ${authHmacKeywords}
 `;
 
-/** The instance keywords for the master's VIPs, routes and rules, and for gratuitous ARP. */
+/** The keywords of vrrp_instance that configure VIPs, virtual routes, virtual rules and gratuitous ARP. */
 const addressKeywords = parseKeywordTable`
 virtual_ipaddress | entries of address | <=1.2.1 | Virtual IP addresses (VIPs) that the master holds and lists
     in its adverts. The first one sets the address family.

@@ -25,7 +25,7 @@ interface DefinitionScope {
 interface Substituted {
   /** The line after each single-line `$NAME` definition has been replaced by its value. */
   readonly line: MappedText;
-  /** If the line ends with a multi-line `$NAME` definition, these are the further lines of that definition. */
+  /** If the line ends with a `$NAME` whose value has several lines, this field holds all but the first of them. */
   readonly following: readonly MappedText[];
   readonly diagnostics: readonly Diagnostic[];
 }
@@ -163,7 +163,7 @@ function findDefinitionCycle(line: string, definitions: DefinitionScope['definit
   const listUsedNames = (texts: readonly string[]) =>
     texts.flatMap((text) => [...text.matchAll(everyUse)].map((match) => match[1] ?? match[3] ?? ''));
   const states = new Map<string, 'open' | 'done'>();
-  // The search keeps its own stack, because a chain of definitions can be deeper than the call stack.
+  // Search depth-first with a loop. Recursion could overflow the call stack on a long chain of definitions.
   const path = [{ name: '', unvisited: listUsedNames([line]) }];
   for (let top = path.at(-1); top; top = path.at(-1)) {
     const name = top.unvisited.pop();
@@ -215,8 +215,9 @@ export function isSeqOrLstLoop(line: string): boolean {
 }
 
 /**
- * Parses the loop header of a `~SEQ(VAR, …)`, `~SEQx(VAR, …)` or `~LST(VAR, …)` line. Returns the rounds of the loop
- * and the offset of the text to repeat. If Keepalived would drop the line, returns the reason as a string.
+ * Parses a line with one of Keepalived's loops, `~SEQ`, `~SEQx` or `~LST`, such as `~SEQ(N, 1, 3) text`.
+ * Returns the variable values of each iteration, and the offset at which the text to repeat starts.
+ * If the loop is invalid, returns the reason as a string.
  */
 export function parseSeqOrLstLoop(line: string) {
   const head = /^~(SEQx?|LST)[ \t]*\(/.exec(line);
@@ -267,8 +268,8 @@ function expandLstValues(parameters: string): Round[] | string {
 }
 
 /**
- * Splits the parameters of `~LST` at the commas outside braces. Items may be empty. Returns undefined if a brace is
- * misplaced.
+ * Splits the parameters of a `~LST` loop at their commas, but keeps each group in braces together. For example, `{A,B},
+ * {1,2}` gives `{A,B}` and `{1,2}`. Returns undefined if a brace is misplaced.
  */
 function splitLstParameters(parameters: string): string[] | undefined {
   const items: string[] = [];

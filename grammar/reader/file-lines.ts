@@ -15,8 +15,6 @@ import {
 /**
  * Removes the comment and the surrounding whitespace from a line, as Keepalived does. `#` and `!` start a comment
  * anywhere outside double quotes. If a comment starts inside a word, the result includes a warning.
- * Since Keepalived 2.0, `\#` and `\!` stand for the literal characters. Those releases also keep a backslash that ends
- * the line; 2.0 to 2.3 do so even if the backslash is part of the removed comment.
  * Measured with 1.2.19, 1.2.24, 1.3.9, 2.0.19, 2.1.5, 2.2.7, 2.3.4 and a build of 2.4.3.
  */
 export function stripComment(line: MappedText, release: Release) {
@@ -24,10 +22,12 @@ export function stripComment(line: MappedText, release: Release) {
   if (!isReleaseAtLeast(release, '1.2.20')) return { line: stripCommentInOldReleases(line) };
   // Most lines have no comment sign and no backslash, so they only need to be trimmed.
   if (!/[#!\\]/.test(text)) return { line: trimBlanks(line) };
+  // Since Keepalived 2.0, `\#` and `\!` stand for the literal characters and start no comment.
   const escapes = isReleaseAtLeast(release, '2.0.0');
   const kept: MappedText[] = [];
   let [from, comment, quoted, continued] = [0, -1, false, false];
   for (const { 0: sign, index } of text.matchAll(escapes ? /\\.?|["#!]/gs : /["#!]/g)) {
+    // Keep a backslash that ends the line. Keepalived 2.0 to 2.3 keep it even if it is part of a comment.
     if (sign === '\\') continued = comment < 0 || !isReleaseAtLeast(release, '2.4.0');
     else if (comment >= 0) continue;
     else if (sign === '"') quoted = !quoted;
@@ -46,7 +46,10 @@ export function stripComment(line: MappedText, release: Release) {
   };
 }
 
-/** Returns a warning if a comment sign cuts off a password or a word, and undefined for an ordinary comment. */
+/**
+ * Returns a warning if `#` or `!` starts a comment inside a password or another word, as in `auth_pass pa#ss`. Returns
+ * undefined for an ordinary comment.
+ */
 function reportValueCutOffByComment(line: MappedText, comment: number): Diagnostic | undefined {
   const [before, after] = [line.text.slice(0, comment), line.text.slice(comment + 1)];
   const startsWord = /(?:^|[ \t])$/.test(before);
@@ -79,7 +82,10 @@ function trimBlanks(line: MappedText): MappedText {
   return sliceMappedText(line, start, end);
 }
 
-/** Removes a comment as Keepalived up to 1.2.19 does: `#` or `!` at the start of a word begins one, even in quotes. */
+/**
+ * Removes the comment from a line as Keepalived 1.2.19 and older do. In those releases, `#` or `!` starts a comment
+ * only at the start of a word, but does so even inside quotes.
+ */
 function stripCommentInOldReleases(line: MappedText): MappedText {
   const comment = /(?:^|[ \t\f\v\r"])[#!]/.exec(line.text);
   return trimBlanks(comment ? sliceMappedText(line, 0, comment.index + comment[0].length - 1) : line);
@@ -89,12 +95,13 @@ const isSpaceOrTab = (code: number) => code === 0x20 || code === 0x09;
 
 /** The result of splitting a line at a brace. */
 interface BracedLine {
-  /** The lines that result from the split. Each brace of a block gets its own line, and some lines may be empty. */
+  /** The parts of the split line. For example, `global_defs {` gives `global_defs` and `{`. A part may be empty. */
   readonly lines: readonly MappedText[];
   /** The text after the first brace of a line. It is processed next, as a new line. */
   readonly rest?: MappedText;
   /**
-   * Set if the line uses braces in a way that the selected Keepalived release does not support. Includes the position.
+   * Set if the selected Keepalived release does not support the way in which the line uses braces, such as a whole
+   * block on one line. The value names that syntax and its position.
    */
   readonly odd?: { readonly form: FormName; readonly at: MappedText };
 }
@@ -108,9 +115,9 @@ export function splitAtFirstBrace(line: MappedText): BracedLine {
 }
 
 /**
- * Splits a line at its braces as releases before 1.4 do (measured with 1.2.19, 1.2.24 and 1.3.9). A } closes a block
- * only if it is the first word of its line. A block starts at its keyword, with or without a {. Words after the { on
- * the same line are dropped.
+ * Splits a line at its braces as Keepalived before 1.4 does (measured with 1.2.19, 1.2.24 and 1.3.9).
+ * In those releases, a `}` closes a block only if it is the first word of its line. A block starts at its keyword even
+ * if the `{` is missing. Any words after a `{` on the same line are dropped.
  */
 export function splitBracesInOldReleases(line: MappedText): BracedLine {
   const { text } = line;
@@ -134,8 +141,8 @@ export function splitBracesInOldReleases(line: MappedText): BracedLine {
     const brace = sliceMappedText(line, text.length - 1);
     return { lines: [line, brace], odd: { form: 'gluedBrace', at: line } };
   }
-  // Keepalived before 1.4 reads a } at the end of a line as an ordinary word. The } is quoted, so that kp2pcm's parser
-  // does the same.
+  // Put quotes around a `}` that ends the line, so that kp2pcm's parser reads it as an ordinary word. Keepalived before
+  // 1.4 does not close a block there either.
   if (!/(?:^|[ \t])\}$/.test(text)) return { lines: [line] };
   const at = getSourceSpan(line, text.length - 1);
   const kept = concatMappedTexts([
@@ -182,7 +189,8 @@ export function createLineCursor(name: string, content: FileContent & { kind: 't
 
 /** Returns how many characters of a line fit into a buffer of `most` bytes. */
 export function countCharactersWithinByteLimit(text: string, most: number): number {
-  // A UTF-16 code unit needs at most three bytes in UTF-8, so a short line fits without counting.
+  // Skip counting the bytes if the line is too short to fill Keepalived's line buffer. Each character of a JavaScript
+  // string takes at most three bytes in UTF-8.
   if (text.length * 3 <= limits.lineBytes) return text.length;
   let bytes = 0;
   for (let index = 0; index < text.length; index++) {
@@ -206,9 +214,9 @@ export function getLineBufferSize(release: Release): number {
 const unknownWord = 'This release treats the line as an unknown keyword and ignores it.';
 
 /**
- * Syntax features that were added to Keepalived's line reader over time. Each has the release that added it, and a
- * description of what older releases do instead. The release numbers come from Keepalived's source code, and were
- * confirmed by running 2.0.19, 2.1.5 and 2.3.4.
+ * The syntax features of keepalived.conf that old Keepalived releases lack, such as `@id` conditions. `since` is the
+ * release that added the feature, and `before` says what older releases do with such a line.
+ * The release numbers come from Keepalived's source code, and were confirmed by running 2.0.19, 2.1.5 and 2.3.4.
  */
 const forms = {
   condition: { name: 'an @id line', since: '1.3.0', before: unknownWord },

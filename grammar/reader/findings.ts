@@ -1,6 +1,6 @@
 import { collectMessageCodes, defineMessageTypes } from '../source/diagnostic.ts';
 
-/** The messages about reading files and about includes, `$NAME` definitions, loops and comments. */
+/** The errors, warnings and notes that kp2pcm can report while it reads and preprocesses keepalived.conf. */
 export const readerFindings = defineMessageTypes({
   unreadableFile: `KP001 error: the configuration file cannot be read
     The main file is missing, is a directory, is not text, has no read permission, or is too large to be a configuration. Keepalived would not start with this file either. Give the path of a keepalived.conf.`,
@@ -64,7 +64,7 @@ export const missingIncludes = collectMessageCodes(
   readerFindings.includeMatchesNothing,
 );
 
-/** The codes of the messages that report an included file that is missing or may belong to another node. */
+/** The codes of the warnings that an included file is missing, or that kp2pcm may have read another node's file. */
 export const doubtfulIncludes: ReadonlySet<string> = new Set([
   ...missingIncludes,
   readerFindings.includeFromThisMachine.code,

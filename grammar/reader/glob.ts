@@ -14,8 +14,8 @@ interface Directories {
 }
 
 /**
- * Returns the paths that match a glob(7) pattern with braces, in the order of glibc's GLOB_BRACE. The alternatives in
- * braces keep their order, and the matches of each alternative are sorted. A wildcard does not match a leading dot.
+ * Returns the paths that match a glob pattern such as `{b,a}/x*.conf`, in the same order as glibc's glob(). Here, the
+ * sorted matches in `b` come before the sorted matches in `a`. A wildcard does not match a leading dot.
  */
 export function findPathsMatchingGlob(pattern: string, directories: Directories): string[] {
   return expandBraces(pattern).flatMap((alternative) => matchGlobWithoutBraces(alternative, directories));
@@ -75,8 +75,8 @@ function globToRegExp(segment: string): RegExp {
   }
   const [first = '', ...others] = parts;
   const last = others.length > 0 ? `.*${others.pop()}` : '';
-  // Translate each `*` of the glob into a regular expression that matches as little as possible and, thanks to a
-  // lookahead, never backtracks. Otherwise a pattern with many stars would take a very long time to match.
+  // Translate each `*` of the glob except the last into a lookahead, which cannot backtrack. With a plain `.*` for each
+  // star, a glob with many stars could take a very long time to match.
   const between = others.map((part, index) => `(?=(.*?${part}))\\${index + 1}`).join('');
   return new RegExp(`^${first}${between}${last}$`, 'su');
 }

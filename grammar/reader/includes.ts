@@ -39,8 +39,8 @@ function describeUnreadableFile({ kind, mode, form, link }: Unread): string {
 }
 
 /**
- * Returns advice on how to get a readable copy of a file that kp2pcm cannot read. Returns undefined if Keepalived could
- * not read the file either.
+ * Returns advice on how to get a readable copy of a file that kp2pcm cannot read, such as "unpack it". Returns
+ * undefined if a new copy would not help, for example because the path is a directory.
  */
 function suggestFixForUnreadableFile({ kind, form, link }: Unread): string | undefined {
   if (link !== undefined)
@@ -90,9 +90,9 @@ export function openMainFile(
 }
 
 /**
- * Selects how an absolute include path is resolved. With `own-tree`, it is resolved in the copy of the node's files, in
- * which the directory of the main file stands for /etc/keepalived. With `this-machine`, it is resolved on the machine
- * where kp2pcm runs, which may not be the node.
+ * Selects where kp2pcm looks for a file that an include line names by its absolute path:
+ * - `own-tree`: in the files copied from the node. The directory of keepalived.conf stands for /etc/keepalived.
+ * - `this-machine`: at that path on the machine where kp2pcm runs, which may not be the node.
  */
 export type AbsoluteIncludes = 'own-tree' | 'this-machine';
 
@@ -167,10 +167,10 @@ export function openInclude(request: IncludeRequest): Reported<readonly FileCurs
 type GlobFailure = 'no-match' | 'missing' | 'alternative';
 
 /**
- * Classifies why a glob pattern fails to find files, as Keepalived does (measured with 2.2.7):
- * - `alternative`: one of several alternatives in braces names a file or directory that does not exist
- * - `missing`: the only alternative names a file or directory that does not exist
- * - `no-match`: nothing matches for another reason
+ * Returns the reason why an include pattern fails, or undefined if it does not (measured with Keepalived 2.2.7):
+ * - `alternative`: the pattern has braces, as in `{a,b}.conf`, and one of its files or directories does not exist
+ * - `missing`: the pattern has no alternatives, and names a file or directory that does not exist
+ * - `no-match`: no file matches for any other reason
  */
 function classifyGlobFailure(
   pattern: string,
@@ -189,12 +189,12 @@ function classifyGlobFailure(
 }
 
 /**
- * True if a problem with an included file makes Keepalived exit. That depends on the include keyword:
- * - includea: every problem
- * - includer, includem, includew and includeb: an unreadable file
- * - includem and includew: also a missing file
- * - includew: also a pattern without matches
- * - includeb: also a missing alternative in braces
+ * True if a problem with an included file makes Keepalived exit. Plain `include` never exits, but its variants do:
+ * - includer: if the file is unreadable
+ * - includem: if the file is unreadable or missing
+ * - includew: if the file is unreadable or missing, or if a wildcard matches nothing
+ * - includeb: if the file is unreadable, or if an alternative in braces is missing
+ * - includea: in all these cases
  */
 function isFatalIncludeProblem(keyword: string, kind: Unreadable | GlobFailure): boolean {
   const letters = { alternative: /[ba]$/, 'no-match': /[wa]$/, missing: /[mwa]$/ } as const;
@@ -284,10 +284,10 @@ export function includedFiles(files: FileTree, paths: readonly string[]): Readon
 }
 
 /**
- * True if this Keepalived release reads an included file twice when `include` is not the first word of its line, for
- * example after a brace, an `@id`, a `~SEQ` or a definition.
- * Since 2.2.0, Keepalived's parent process writes a temporary copy of the configuration for its child processes. The
- * copy contains the included lines, and in this case also the include line, which the children process again.
+ * True if this Keepalived release reads an included file twice when `include` is not the first word of its line, as in
+ * `virtual_ipaddress { include vips.conf`.
+ * Since 2.2.0, Keepalived's parent process writes a copy of the configuration for its child processes. The copy has
+ * both the content of the file and such an include line, so the child processes include the file again.
  * Measured with 2.2.4, 2.2.7 and 2.2.8. Release 2.1.5 makes no copy and reads the file once.
  */
 export function releaseReadsMidLineIncludeTwice(release: Release): boolean {
@@ -300,9 +300,8 @@ export function reportIncludeReadTwice(
   at: Span,
 ): Diagnostic | undefined {
   if (!isReleaseAtLeast(release, '2.2.0')) return undefined;
-  // Keepalived crashes if an included file is read twice and has a line that starts with #. Keepalived's child
-  // processes mistake such a line for a marker that the parent process wrote into its temporary copy of the
-  // configuration.
+  // Also warn of a crash if a line of the included file starts with `#`. When Keepalived reads the file the second
+  // time, it mistakes such a line for one of its own internal markers, and crashes.
   const crashes = texts.some((text) => /^#/m.test(text));
   return report(readerFindings.includeReadTwice, {
     summary: 'an include that is not first on its line is read twice',

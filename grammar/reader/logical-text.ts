@@ -1,9 +1,8 @@
 import type { Span } from '../source/diagnostic.ts';
 
 /**
- * A piece of a line, with its position in the source file. If the piece was copied verbatim from the file, each
- * character has its own position. If it is the value of a `$NAME` definition, all characters have the position of that
- * `$NAME`.
+ * A piece of a line, with its position in the source file. In text copied from the file, each character has its own
+ * position. In text that replaced a `$NAME`, all characters have the position of that `$NAME`.
  */
 interface Run {
   /** The offset in the line at which this piece of text starts. */
@@ -18,7 +17,7 @@ export interface MappedText {
   readonly runs: readonly Run[];
 }
 
-/** Creates a text with source positions from characters that appear unchanged in a file at `line` and `column`. */
+/** Attaches a source position to text that was copied unchanged from a file. The text starts at `line` and `column`. */
 export function mapVerbatimTextToSource(
   text: string,
   file: string,
@@ -30,8 +29,8 @@ export function mapVerbatimTextToSource(
 }
 
 /**
- * Creates a text with source positions from generated characters, such as the value of a `$NAME` definition. All
- * characters get the same source position.
+ * Attaches a source position to text that kp2pcm inserted into a line, such as the value that replaces a `$NAME`. All
+ * characters get the same position.
  */
 export function mapGeneratedTextToSource(text: string, place: Span): MappedText {
   return { text, runs: [{ start: 0, place, verbatim: false }] };
@@ -40,7 +39,7 @@ export function mapGeneratedTextToSource(text: string, place: Span): MappedText 
 export function sliceMappedText(mapped: MappedText, from: number, to = mapped.text.length): MappedText {
   if (from === 0 && to === mapped.text.length) return mapped;
   const [only] = mapped.runs;
-  // Fast path: nearly every line is one unchanged piece of a file, so no loop over its pieces is needed.
+  // Skip the loop below if the whole line comes from one place in a file. That is true of nearly every line.
   if (only && mapped.runs.length === 1) {
     const place = advanceSourceColumn(only, from);
     return { text: mapped.text.slice(from, to), runs: [{ start: 0, place, verbatim: only.verbatim }] };
@@ -71,7 +70,7 @@ export function concatMappedTexts(parts: readonly MappedText[]): MappedText {
   return { text, runs };
 }
 
-/** Returns the range in the source file from which a line, or its characters from `from` to `to`, came. */
+/** Returns where a preprocessed line stands in its source file. `from` and `to` select a part of the line. */
 export function getSourceSpan(mapped: MappedText, from = 0, to = mapped.text.length): Span {
   const [run] = mapped.runs;
   if (mapped.runs.length === 1 && run?.verbatim) {
@@ -81,8 +80,8 @@ export function getSourceSpan(mapped: MappedText, from = 0, to = mapped.text.len
   }
   const first = getSourceSpanAtOffset(mapped, from, false);
   const last = getSourceSpanAtOffset(mapped, Math.max(from, to - 1), true);
-  // After `$NAME` substitution, the end of a source range can lie in another file, or before the start of the range. In
-  // that case, return only the start position.
+  // Return only the position of the first character if the last character is in another file or on an earlier line.
+  // That can happen after a `$NAME` has been replaced by its value.
   if (first.file !== last.file || last.endLine < first.line) return first;
   return { ...first, endLine: last.endLine, endColumn: Math.max(last.endColumn, first.column) };
 }
@@ -119,7 +118,7 @@ export interface LogicalText {
 /** A line that preprocessing removes, such as a `$NAME=` definition or an include. The parser never receives it. */
 export interface ReaderLine {
   readonly kind: 'definition' | 'include' | 'condition' | 'sequence';
-  /** A short label for the line, without any value: `$NAME`, `include conf.d/x.conf` or `@lb2`. */
+  /** A short label that identifies the line, such as `$NAME` for `$NAME=value`, `@lb2` or `include conf.d/x.conf`. */
   readonly label: string;
   /** False if the line has no effect, because its condition is false or its included file is missing. */
   readonly effective: boolean;
@@ -136,8 +135,8 @@ export const limits = {
    */
   lineBytes: 1022,
   /**
-   * The number of characters at the start of an input file that must contain a Keepalived keyword. A larger file
-   * without one is refused.
+   * kp2pcm refuses a main configuration file if it reads more than this many characters without finding a Keepalived
+   * keyword. Such a file is probably something else, such as a log.
    */
   charactersWithoutKeyword: 1024 * 1024,
   nestedBlocks: 64,

@@ -3,7 +3,7 @@ import { findPathsMatchingGlob } from './glob.ts';
 
 /** Creates a file tree from file contents that are already in memory, keyed by path. */
 export function memoryFileTree(files: ReadonlyMap<string, FileContent>): FileTree {
-  /** The names in each directory. Relative paths start in the directory `''`. */
+  /** Maps each directory to the names of its files and subdirectories. The key `''` is the current directory. */
   const directories = new Map<string, Set<string>>();
   for (const path of files.keys()) {
     const names = path.split('/');

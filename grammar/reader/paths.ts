@@ -20,8 +20,8 @@ export function resolvePath(directory: string, path: string): string {
 }
 
 /**
- * Returns the directory that a configuration file has on the node, which is the value of `${_PWD}`. kp2pcm reads a
- * local copy of the files, and assumes that the node keeps the main file in /etc/keepalived.
+ * Returns the directory in which a configuration file is stored on the node, for use as the value of `${_PWD}`.
+ * kp2pcm reads only a copy of the files, so it assumes that the node's keepalived.conf is in /etc/keepalived.
  */
 export function resolveDirectoryOnHost(mainPath: string, path: string): string {
   const directory = getParentDirectory(path);
@@ -35,8 +35,8 @@ export function resolveDirectoryOnHost(mainPath: string, path: string): string {
 }
 
 /**
- * Maps an absolute path on a node to the path in the local copy of the node's files. The directory of the main file
- * stands for /etc/keepalived.
+ * Converts an absolute path on a node to the matching path in the files copied from that node. For example, if the main
+ * file is lb1/keepalived.conf, then /etc/keepalived/vips.conf becomes lb1/vips.conf.
  */
 export function mapNodePathToLocalCopy(mainPath: string, absolute: string): string {
   const parts = splitPath(resolvePath('/', absolute).slice(1));

@@ -63,22 +63,24 @@ interface OpenFile {
   /** The chain of includes that leads to this file, from the main file to this file itself. */
   readonly open: readonly string[];
   /**
-   * True if Keepalived reads this included file twice and this is the duplicate. See `releaseReadsMidLineIncludeTwice`.
+   * True for the second reading of a file. Keepalived 2.2 reads an included file twice if `include` is not the first
+   * word of its line.
    */
   readonly besideCopy: boolean;
 }
 
 interface Queued {
   readonly line: MappedText;
-  /** The loop variables of a `~SEQ` or `~LST` round, which take effect from this line on. */
+  /** The values that the variables of a `~SEQ` or `~LST` loop have in the iteration that produced this line. */
   readonly round?: Round;
-  /** True if the line comes from a multi-line definition. */
+  /** True if the line is part of the value of a `$NAME` definition that has several lines. */
   readonly ofDefinition?: true;
 }
 
 /**
- * The top-level keywords that only Keepalived's parent process reads, and in whose lines `\#` and `\!` work as escapes.
- * In all other lines, a child process strips comments a second time, and takes the unescaped `#` or `!` as a comment.
+ * The top-level keywords that only Keepalived's parent process reads.
+ * The escapes `\#` and `\!` work only in these lines and blocks. All other lines also go to a child process, which
+ * strips comments a second time, after the backslash is gone.
  */
 export const readByParentOnly = new Set([
   'global_defs',
@@ -89,10 +91,9 @@ export const readByParentOnly = new Set([
 ]);
 
 /**
- * Reads the configuration of one node in the same steps as Keepalived's line reader: comments, `@id` conditions,
- * `$NAME=` definitions, `~SEQ` and `~LST` loops, substitution, includes and braces.
- * The function returns a result for any input. If the text exceeds a size or nesting limit, the result has an error
- * diagnostic.
+ * Preprocesses the keepalived.conf of one node as Keepalived does. It removes comments, applies `@id` conditions,
+ * expands `$NAME` definitions and loops, reads included files, and puts each brace on its own line.
+ * Bad input, such as a file that is too large, produces an error diagnostic instead of an exception.
  */
 export function preprocessNodeConfiguration(request: ReadRequest): Reported<NodeText> {
   return new LineReader(request).readAllLines();
@@ -109,7 +110,7 @@ class LineReader {
   private readonly supplies: LineSource[] = [];
   /** The file from which the reader most recently took a line. */
   private file: OpenFile | undefined;
-  /** True if the current line already started with `include` before any `@id`, loop or `$NAME` in it was processed. */
+  /** True if `include` was the first word of the current line as it was written. False for `@lb1 include x.conf`. */
   private includeAsItStood = false;
   private readonly said = new Set<string>();
   private recording: { readonly name: string; readonly lines: string[] } | undefined;
@@ -141,8 +142,9 @@ class LineReader {
   }
 
   /**
-   * Adds the files of an include line to the reader's input. Keepalived before 2.1 reads included files immediately.
-   * Later releases first finish the pending lines of a loop or multi-line definition.
+   * Adds files to the input that remains to be read. Keepalived before 2.1 reads an included file immediately.
+   * If the include line is inside a loop or a multi-line definition, later releases finish that loop or definition
+   * first.
    */
   private queueFilesForReading(cursors: readonly FileCursor[], besideCopy: boolean): void {
     const isReadLater = (supply: LineSource) => 'cursor' in supply && (besideCopy || !supply.besideCopy);
@@ -181,7 +183,8 @@ class LineReader {
     if (remark) this.diagnostics.push(remark);
     this.file = file;
     const root = this.depth === 0 ? (/^[^ \t{]*/.exec(line.text)?.[0] ?? '') : this.rootKeyword;
-    // Since 2.2, Keepalived's parent process strips the comments, and its child processes strip them a second time.
+    // Strip comments a second time where Keepalived does so. Since 2.2, its parent process strips them, and then passes
+    // most lines to child processes, which strip them again.
     const isOnce = !isReleaseAtLeast(this.release, '2.2.0') || readByParentOnly.has(root);
     const stripped = isOnce ? line : stripComment(line, this.release).line;
     this.includeAsItStood = isInclude(stripped.text);
@@ -194,8 +197,8 @@ class LineReader {
       return;
     }
     let current = line;
-    // Process the line again as long as `$NAME` substitution changes it. Since Keepalived 2.4, the substituted text is
-    // no longer checked for an `@id` condition, a definition or a loop.
+    // Repeat until replacing each `$NAME` no longer changes the line. Before Keepalived 2.4, the replaced text may
+    // itself be an `@id` condition, a definition or a loop, so check for those again in each round.
     for (let round = 0; round < limits.nestedIncludes; round++) {
       if (round === 0 || !isReleaseAtLeast(this.release, '2.4.0')) {
         const conditional = this.applyConfigIdCondition(current);
@@ -341,8 +344,8 @@ class LineReader {
   }
 
   /**
-   * True if Keepalived reads the files of an include line twice, which happens if `include` is not the first word of
-   * the line. It never happens in blocks that only Keepalived's parent process reads, such as global_defs.
+   * True if Keepalived reads the files of an include line twice. Release 2.2 does so if `include` is not the first word
+   * of the line, except in a few blocks such as global_defs. Also adds a warning about such a line.
    */
   private isIncludeReadTwice(cursors: readonly FileCursor[], at: Span): boolean {
     if (this.includeAsItStood || this.file?.besideCopy) return false;
@@ -352,7 +355,7 @@ class LineReader {
     return releaseReadsMidLineIncludeTwice(this.release);
   }
 
-  /** Adds a diagnostic unless it was already added. Otherwise every round of a `~SEQ` would repeat the message. */
+  /** Adds a diagnostic unless it was already added. Otherwise a `~SEQ` loop would repeat it in every iteration. */
   private addDiagnosticUnlessDuplicate(
     diagnostic: Diagnostic | undefined,
     key = JSON.stringify(diagnostic?.at),
@@ -387,7 +390,7 @@ class LineReader {
   }
 
   private appendPreprocessedLine(line: MappedText): void {
-    // Form feeds and similar characters separate words, so a line that contains nothing else is blank.
+    // Skip blank lines. Form feeds, vertical tabs and carriage returns count as spaces, as they do for Keepalived.
     if (/^[ \t\f\v\r]*$/.test(line.text)) return;
     if (line.text === '{') this.depth++;
     else if (line.text === '}') this.depth = Math.max(0, this.depth - 1);
@@ -412,7 +415,8 @@ class LineReader {
    */
   private countExpandedLines(count: number, line: MappedText): void {
     this.expandedLines += count;
-    // The nesting depth of loops and multi-line definitions is the number of open line sources that are not files.
+    // Estimate how deeply loops and multi-line definitions are nested. Each level adds one entry to the stack of line
+    // sources, which also holds the files.
     const isTooDeep = this.supplies.length - this.opened > limits.nestedExpansions;
     if (!isTooDeep && this.expandedLines <= limits.expandedLines) return;
     // A `$NAME` definition that refers to itself generates lines endlessly. Report that cause instead of the size

@@ -43,15 +43,18 @@ export interface Finding {
   readonly title: string;
   /** The text that `kp2pcm explain` prints: what Keepalived does, why it matters, and what to do. */
   readonly explanation: string;
-  /** True if the problem already affects failover under Keepalived. MIGRATION.md lists such problems first. */
+  /**
+   * True if the problem already affects failover under Keepalived, before any migration. MIGRATION.md lists such
+   * problems first.
+   */
   readonly isOfToday?: true;
 }
 
 /**
- * Parses a table of message definitions. Each definition has the form `KP107 warning: title`, with the explanation on
- * the next line. The word `today`, as in `KP117 warning today: title`, marks a problem that affects the existing
- * Keepalived failover.
- * @throws SyntaxError if a definition has another form
+ * Creates message types from texts. A text starts with a line such as `KP107 warning: title`, and has the explanation
+ * on its second line.
+ * `warning today` instead of `warning` marks a problem that already affects failover under Keepalived.
+ * @throws SyntaxError if a text has another form
  */
 export function defineMessageTypes<Name extends string>(
   texts: Readonly<Record<Name, string>>,
@@ -104,9 +107,8 @@ export interface ReportDetails {
   readonly summary: string;
   readonly detail?: string | undefined;
   /**
-   * A sentence that tells the user whether the migration fixes a Keepalived problem. If this field is set, the message
-   * counts as a problem that affects failover today. Without it, the message for such a problem says that the migration
-   * changes nothing.
+   * A sentence that tells the user whether the migration fixes the problem. It is appended to `detail`.
+   * Setting this field also marks the problem as one that already affects failover under Keepalived.
    */
   readonly after?: string | undefined;
   readonly isMinor?: boolean;
@@ -117,7 +119,7 @@ export interface ReportDetails {
   readonly suggestion?: { readonly at: Span; readonly text: string | undefined } | undefined;
 }
 
-/** The sentence that ends a message about a Keepalived problem that remains after the migration. */
+/** The default last sentence of a message about a problem that already exists under Keepalived. */
 export const sameAfterMigration = 'The migration does not change this.';
 
 export function report(finding: Finding, details: ReportDetails): Diagnostic {
@@ -154,8 +156,7 @@ export function sortDiagnostics(diagnostics: readonly Diagnostic[]): Diagnostic[
 
 /**
  * The maximum number of messages that one stage, such as the parser, reports for one configuration. Without a limit, a
- * file that is not a configuration could produce millions of messages, which take minutes and gigabytes to list. The
- * list of directives and their translation outcomes is never shortened.
+ * file that is not a keepalived.conf could produce millions of messages.
  */
 export const findingsPerStage = 1000;
 

@@ -13,7 +13,7 @@ export type FileContent = (
       readonly kind: 'text';
       readonly text: string;
       readonly encoding: 'utf-8' | 'latin1';
-      /** The offsets in the text of characters that were not valid UTF-8 in the file, if they are known. */
+      /** The offsets in `text` at which the file had bytes that are not valid UTF-8. */
       readonly foreignAt?: readonly number[];
     }
   | {
@@ -27,25 +27,26 @@ export type FileContent = (
     }
 ) & {
   /**
-   * Set if the file is a symbolic link that points outside the files copied from the node. The value is the link's
-   * target. Any content then comes from the machine that runs kp2pcm, not from the node.
+   * The target of the symbolic link, if the file is a link that points outside the files copied from the node.
+   * The content of such a file comes from the machine that runs kp2pcm, not from the node.
    */
   readonly link?: string;
 };
 
 /**
- * Access to configuration files that depends neither on Node nor on a disk. Paths are POSIX paths, and are also the
- * file names that users see. Relative paths start at the common directory of all input files.
+ * An interface for reading configuration files, either from a disk or from memory in a browser.
+ * Paths use forward slashes, and messages show them unchanged. A relative path starts at the directory that contains
+ * all input files.
  */
 export interface FileTree {
   read(path: string): FileContent;
-  /** Returns the paths that match a glob(7) pattern with braces. The matches of each alternative are sorted. */
+  /** Returns the paths that match a glob pattern. The pattern may have alternatives in braces, as in `{a,b}.conf`. */
   match(pattern: string): readonly string[];
 }
 
 /**
- * Decodes the bytes of a file as text. A few NUL bytes are kept in the text, and `checkEncodingAndLineLengths` reports
- * them.
+ * Decodes the bytes of a file as text, or returns the kind `binary` if the file is not text.
+ * A file counts as binary if it has a known format such as gzip, or if more than a tenth of its bytes are NUL.
  */
 export function decodeText(bytes: Uint8Array): FileContent {
   const form = detectBinaryFormat(bytes);
@@ -78,7 +79,7 @@ function decodeUtf16(bytes: Uint8Array): FileContent {
   }
 }
 
-/** Matches a valid sequence of multi-byte UTF-8 characters, in a string that has one character per byte. */
+/** Matches bytes that form valid non-ASCII UTF-8 characters. The bytes are given as a Latin-1 string. */
 const encodedLetters =
   /^(?:[\xc2-\xdf][\x80-\xbf]|(?:\xe0[\xa0-\xbf]|\xed[\x80-\x9f]|[\xe1-\xec\xee\xef][\x80-\xbf])[\x80-\xbf]|(?:\xf0[\x90-\xbf]|\xf4[\x80-\x8f]|[\xf1-\xf3][\x80-\xbf])[\x80-\xbf]{2})+$/;
 
@@ -158,7 +159,7 @@ const suggestConversionToUtf8 = (encoding: string) =>
 
 /** The binary formats that users may give by mistake. Each has a name for messages, and advice on how to convert it. */
 const forms = {
-  // UTF-16 with a byte order mark is refused only if it is damaged.
+  // kp2pcm can read UTF-16 that has a byte order mark, so this message is shown only if such a file is damaged.
   'UTF-16': {
     name: 'damaged UTF-16, or UTF-16 with lines in another encoding',
     remedy: 'copy it again with scp, which does not change the encoding',

@@ -2,9 +2,9 @@
 export type Release = `${number}.${number}.${number}`;
 
 /**
- * Maps each Keepalived release series, such as 2.2, to its last release.
- * The series 1.2 is an exception and maps to 1.2.19. Distributions shipped releases up to 1.2.19 for years, whereas
- * 1.2.20 and later read a configuration mostly as 1.3 does.
+ * Maps each Keepalived release series, such as 2.2, to its last release, such as 2.2.8.
+ * As an exception, 1.2 maps to 1.2.19. Distributions shipped releases up to 1.2.19 for years, and later 1.2 releases
+ * already behave much like 1.3.
  */
 const lastOfSeries = {
   '1.2': '1.2.19',
@@ -32,7 +32,10 @@ export function releaseNamed(text: string): Release | undefined {
   return text === known ? lastOfSeries[known] : (text as Release);
 }
 
-/** Returns the value of --keepalived that selects at least the given release: a series such as `2.2` if possible. */
+/**
+ * Returns the value that a help text suggests for the option --keepalived, given the release that a feature needs.
+ * The value is shortened where possible: 2.1.0 gives `2.1`, because `--keepalived 2.1` means the newer release 2.1.5.
+ */
 export function toKeepalivedOptionValue(version: Release): string | undefined {
   const name = series.find((candidate) => version.startsWith(`${candidate}.`));
   if (name === undefined) return undefined;
@@ -45,9 +48,9 @@ export function isReleaseAtLeast(release: Release, version: Release): boolean {
 }
 
 /**
- * The Keepalived releases that changed how a configuration is read, in ascending order. Add a release here whenever a
- * version test in kp2pcm makes the migration plan depend on it. Releases that only added or removed keywords are
- * recorded in the keyword tables instead.
+ * The Keepalived releases that changed how a configuration is read, oldest first.
+ * If you write code that makes the migration plan depend on a Keepalived release, add that release here. A release that
+ * only added or removed keywords belongs in the keyword tables instead.
  */
 export const changedReleases: readonly Release[] = [
   '1.2.20',

@@ -69,8 +69,8 @@ export function readChecksumsText(directory: string): string {
 }
 
 /**
- * Parses the kp2pcm version and the recorded arguments from the first line of kp2pcm.sha256. Both are undefined if
- * kp2pcm 0.1.0 wrote the output directory.
+ * Reads the first line of kp2pcm.sha256 in an output directory. That line records the kp2pcm version and the command
+ * line arguments that wrote the directory. kp2pcm 0.1.0 recorded neither, so both may be undefined.
  */
 function readChecksumsHeader(directory: string) {
   const [, writtenBy, given] =
@@ -86,8 +86,8 @@ export function readRecordedKp2pcmVersion(directory: string): BuildIdentity | un
 }
 
 /**
- * Returns the input files and options with which an output directory was written.
- * @param shown Error messages use this name for the directory.
+ * Returns the input files and options of the kp2pcm command that wrote an output directory.
+ * @param displayName The name of the directory in error messages.
  */
 export function readRecordedArguments(
   directory: string,
@@ -105,7 +105,10 @@ export function readRecordedArguments(
     : found;
 }
 
-/** Completes a `--check` command that names no files with the files and options recorded in the output directory. */
+/**
+ * Fills in the input files and options when the user runs `kp2pcm --check -o DIR` without files. They are taken from
+ * kp2pcm.sha256, which records the command that wrote DIR.
+ */
 export function restoreRecordedArguments(session: Session, directory: string): Session | CommandResult {
   const { output = '' } = session.options;
   const nameThem = `name the files: kp2pcm --check -o ${quoteText(output)} lb1.conf lb2.conf`;
@@ -134,7 +137,8 @@ function parseRecordedArguments(
   const words = tryReadOrUndefined((): unknown => JSON.parse(text));
   if (!Array.isArray(words) || !words.every((word) => typeof word === 'string'))
     return { problem: 'it has no list of arguments' };
-  // Treat every recorded positional argument as a file name, even if a later kp2pcm has a subcommand of that name.
+  // The arguments in kp2pcm.sha256 are only options and input files. Tell the parser that every name is a file, so that
+  // an input file called `survey` is not mistaken for the subcommand `survey`.
   const parsed = parseArguments(words, () => true);
   if (parsed.kind === 'wrong') return { problem: parsed.problem };
   if (parsed.kind === 'show' || parsed.invocation.command !== 'translate')
@@ -195,8 +199,8 @@ export function reportWhyOutputIsOutdated(
     if (altered === '' || (stored && comparePlans(stored, plan).length > 0)) addReason(changed);
     return messages;
   }
-  // Check whether the Keepalived configuration itself has changed. Comparing the whole plans would not show that,
-  // because another build of kp2pcm may translate the same configuration into a different plan.
+  // Another build of kp2pcm wrote the directory, so the plans may differ even for the same input. To find out whether
+  // the user changed something, compare only the Keepalived configurations in the two plans.
   const hasChanged = stored !== undefined && haveDifferentKeepalivedConfigs(stored, plan);
   if (hasChanged) addReason(changed);
   const describe = (one: BuildIdentity): string =>

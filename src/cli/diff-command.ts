@@ -102,7 +102,7 @@ function resolveDiffArgument(word: string, cwd: string): DiffSide {
   const names = listDirectory(path);
   if (!names) return { word, files: [], problem: 'cannot be read' };
   if (names.includes('plan.json')) return { word, files: [] };
-  // A directory with a keepalived.conf is one node's /etc/keepalived. Its other files are includes, not further nodes.
+  // Treat a directory that has a keepalived.conf as one node. Its other files are included files, not further nodes.
   if (findKeepalivedConf(path) !== undefined) return { word, files: [path] };
   const directories = names.filter((name) => findKeepalivedConf(join(path, name)) !== undefined);
   const isConfiguration = (name: string) =>
@@ -115,8 +115,8 @@ function resolveDiffArgument(word: string, cwd: string): DiffSide {
 }
 
 /**
- * Maps the name of each node's old configuration file to the name of its new file, if both are in the same directory.
- * Without these aliases, `diff old.conf new.conf` would report every generated line that mentions a file name.
+ * Maps each node's old file name to its new file name, such as old.conf to new.conf, if both are in one directory.
+ * `diff` shows the old file under the new name. Otherwise every generated line that mentions the file would differ.
  */
 function mapOldFileNamesToNew(
   before: readonly NodeInput[],
@@ -127,7 +127,7 @@ function mapOldFileNamesToNew(
     const alias = after.find((node) => node.name === name)?.path;
     if (alias !== undefined && posix.dirname(alias) === posix.dirname(path)) aliases.set(path, alias);
   }
-  // Keep the real names of all old files if two of them would get the same new name.
+  // Return an empty map if two old files map to the same new file name, because they could no longer be told apart.
   return new Set(aliases.values()).size === aliases.size ? aliases : new Map();
 }
 
@@ -149,8 +149,8 @@ async function loadOrTranslateDiffArgument(
     const { plan } = translated;
     return { plan, artefacts: emitArtefacts(plan, undefined, request.options.pcs), build: thisBuild };
   }
-  // The translation has failed. `diff` shows the OLD files under the names of the NEW ones, so the errors could name
-  // the wrong file. Translate again with the real file names.
+  // The translation has failed. If the OLD files were shown under the names of the NEW files, the errors would point to
+  // the wrong file. So translate again with the real file names.
   const { aliases, ...own } = request;
   if (aliases) return loadOrTranslateDiffArgument(side, own);
   const summary = `'${word}' cannot be translated, so there is nothing to compare`;

@@ -43,7 +43,7 @@ export async function runTreeDiff(session: Session): Promise<CommandResult> {
     if (before && 'exitCode' in before) return before;
     if (after && 'exitCode' in after) return after;
     const state = after && (await regenerateOutputFilesInMemory(directory, after, createSessionIn(newTop)));
-    // Manual edits of generated files are reported only for NEW. Those in OLD are not part of the change under review.
+    // Ignore manual edits of generated files in the OLD tree, because they are not part of the change under review.
     const comparison = compareDirectory({
       directory,
       before: before && { ...before, edited: [] },

@@ -19,7 +19,7 @@ import { tryReadOrUndefined } from './if-readable.ts';
 /** The result of resolving the symbolic links in a path. */
 interface Followed {
   readonly path: string;
-  /** The target of a symbolic link in the path, if the target is missing or outside the files copied from the node. */
+  /** Set if the path contains a symbolic link whose target was not copied from the node. The value is that target. */
   readonly link?: string;
 }
 
@@ -27,10 +27,11 @@ interface Followed {
 const mostLinks = 40;
 
 /**
- * Returns a function that resolves symbolic links in files that were copied from a node. The target of an absolute link
- * is looked up in the copy, because it is a path on the node. `rsync -a` and `tar` leave such targets unchanged.
- * @param copied These directories contain the input files.
- * @param trees These directories are copies of a node's /etc/keepalived.
+ * Returns a function that resolves symbolic links in files that were copied from a node.
+ * `rsync -a` and `tar` keep an absolute link target such as /etc/keepalived/a.conf unchanged. That target is a path on
+ * the node, so the function looks for it among the copied files.
+ * @param inputDirectories The directories that contain the input files.
+ * @param trees The directories that are copies of a node's /etc/keepalived.
  */
 export function createSymlinkResolver(
   copied: readonly string[],
@@ -59,7 +60,8 @@ export function createSymlinkResolver(
       const inTree = place && (isInsideDirectory(place, node.top) ? place : join(node.top, target));
       const own = inTree === undefined ? undefined : resolveLinks(inTree);
       if (own && (inTree === target || existsSync(own.path))) return own;
-      // An absolute link to another input file must have been created on this machine, so it is followed unchanged.
+      // If the absolute target lies in an input directory, such as /home/me/configs, it is a path on this machine and
+      // not on the node, so follow it. That is not certain if /etc/keepalived is itself inside an input directory.
       if (isCopied(target) && !copied.some((directory) => isInsideDirectory('/etc/keepalived', directory)))
         return resolveLinks(target);
       return { path: own?.path ?? target, link: target };
@@ -86,8 +88,8 @@ function isInsideDirectory(path: string, directory: string): boolean {
 export const maxFileBytes = 32 * 1024 * 1024;
 
 /**
- * A file from the command line. It is either a path on disk, with advice to show if the file is unreadable, or the
- * content that was read from a pipe.
+ * An input file that is named on the command line. A file on disk has a `path`, and may have a `remedy` to show if it
+ * is unreadable. A pipe has already been read, so it has its `content` instead.
  */
 export type GivenFile =
   | { readonly path: string; readonly remedy?: string | undefined }
@@ -139,7 +141,8 @@ export function createDiskFileTree(options: DiskFileTreeOptions): FileTree {
           } catch (error) {
             const reason = classifyReadError(error, path);
             if (link === undefined && reason.kind !== 'forbidden') return [];
-            // Return an unreadable directory as a glob match, so that it gets reported instead of appearing empty.
+            // Add the unreadable directory itself to the glob matches, so that the user gets an error about it.
+            // Otherwise the directory would seem to be empty.
             contents.set(directory, { ...reason, ...(link !== undefined && { link }) });
             closed.push(directory);
             return [];
@@ -147,8 +150,7 @@ export function createDiskFileTree(options: DiskFileTreeOptions): FileTree {
         },
         exists(path) {
           const { path: place, link } = locate(path);
-          // A dangling symbolic link among the copied files counts as existing, because its target may exist on the
-          // node.
+          // Count a broken symbolic link as an existing file. Its target was not copied, but may exist on the node.
           return link !== undefined || existsSync(place);
         },
         isDirectory: (path) => statIfExists(locate(path).path)?.isDirectory() ?? false,
@@ -160,9 +162,9 @@ export function createDiskFileTree(options: DiskFileTreeOptions): FileTree {
 
 /**
  * Returns the content of a file, or the reason why the file cannot be read.
- * A file from the command line may be a pipe. An included file must be a regular file, as in Keepalived, because
- * reading a pipe or device might never end.
- * Keepalived refuses executable files. This function accepts them, because copying may have changed the file mode.
+ * A file named on the command line may be a pipe. An included file must be a regular file, because reading a pipe or
+ * device might never end.
+ * Unlike Keepalived, this function accepts executable files, because copying may have changed the file mode.
  */
 export function readFileContent(path: string, role: 'named' | 'included'): FileContent {
   try {

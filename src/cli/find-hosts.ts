@@ -29,10 +29,11 @@ function findHostsInDirectory(directory: string, cwd: string): HostFile[] {
   const absolute = resolve(cwd, directory);
   const main = findKeepalivedConf(absolute);
   if (main !== undefined) return [{ name: deriveHostNameFromPath(main), path: directory }];
-  // A directory that contains etc/keepalived belongs to one host. Its other files are includes, not further hosts.
+  // Treat a directory that contains etc/keepalived as one host. Its other files are not further hosts.
   if (statIfExists(join(absolute, 'etc/keepalived'))?.isDirectory())
     return [{ name: basename(absolute), path: join(directory, 'etc/keepalived/keepalived.conf') }];
-  // Follow a symbolic link only if its target directory has a keepalived.conf, so that the search cannot loop.
+  // Search all real subdirectories. Follow a symbolic link only if it leads to a directory with a keepalived.conf. The
+  // search ends at such a directory, so links cannot make it loop forever.
   const searched = new Set(listSubdirectories(absolute));
   const subdirectories = (listDirectory(absolute) ?? []).filter(
     (name) =>

@@ -26,8 +26,8 @@ interface Inputs {
   /** The absolute path of the common directory of all files. */
   readonly root: string;
   /**
-   * Maps a short display name of each input directory to its absolute path. The map is filled only if the input files
-   * have no common directory other than `/`.
+   * Maps the short name that messages show for an input directory, such as `lb1`, to its absolute path.
+   * The map is empty unless the only common directory of the input files is `/`.
    */
   readonly directories: ReadonlyMap<string, string>;
   /** Maps the display name of each input file to its absolute path. The path is undefined for standard input. */
@@ -48,7 +48,7 @@ interface Given {
   readonly name: string | undefined;
   /** The absolute path to open, or undefined for standard input. */
   readonly path?: string;
-  /** The absolute path from which the node name and the displayed file name are derived. Absent for a pipe. */
+  /** The absolute path of the file, which is used to name the node and the file in messages. Absent for a pipe. */
   readonly place?: string;
   /** True if the command line argument is a directory in which keepalived.conf was found. */
   readonly isDirectory?: boolean;
@@ -136,15 +136,16 @@ export function findKeepalivedConf(directory: string): string | undefined {
 }
 
 /**
- * Decides where to look for a file that an include line names by its absolute path: in the copy of the node's files, or
- * on the machine that runs kp2pcm. A single keepalived.conf outside etc/keepalived uses this machine, because nothing
- * shows that its directory is a copy of the node's /etc/keepalived.
+ * Decides where to look for a file that an include line names by its absolute path.
+ * If the input looks like a copy of the node's /etc/keepalived, the file is looked up in that copy. Otherwise it is
+ * looked up on the machine that runs kp2pcm.
  */
 function chooseRootForAbsoluteIncludes(
   { place = '', isDirectory }: Given,
   isOnly: boolean,
 ): AbsoluteIncludes {
   const isTree = isDirectory || /\/etc\/keepalived\/[^/]+$/.test(place);
+  // If a keepalived.conf is one of several input files, assume that its directory is the copy of one node's files.
   return isTree || (!isOnly && place.endsWith('/keepalived.conf')) ? 'own-tree' : 'this-machine';
 }
 
@@ -193,7 +194,8 @@ function getInputFileDisplayPath(
 }
 
 /**
- * Returns the nodes that use a configuration file. Several nodes can share a file only if it is the only input file.
+ * Returns the nodes that use a configuration file. Usually that is one node. With --nodes, several nodes share the only
+ * input file.
  */
 function listNodesUsingFile(
   file: Given,
@@ -211,7 +213,7 @@ function listNodesUsingFile(
   return [{ ...input, name, named: false }];
 }
 
-/** The name of the settings file that kp2pcm searches for in the common directory of the configurations. */
+/** The name of kp2pcm's settings file. kp2pcm looks for it in the directory that contains all input files. */
 export const companionName = 'kp2pcm.yaml';
 
 /**
@@ -265,7 +267,7 @@ export function reportMisnamedOrMisplacedYaml(
   );
   return directories.flatMap((directory) => {
     const names = listDirectory(directory) ?? [];
-    // If a directory has a kp2pcm.yaml, files with similar names are probably backup copies and get no warning.
+    // Do not warn about similar file names if the directory also has a real kp2pcm.yaml. They are probably backups.
     const isNamed = names.includes(companionName);
     const meant = isNamed
       ? [companionName].filter(() => directory !== root)
@@ -285,11 +287,12 @@ export function reportMisnamedOrMisplacedYaml(
 
 function resemblesKp2pcmYaml(name: string): boolean {
   const [, stem = ''] = /^([a-z\d]+)[^.]*(?:\.(?:ya?ml|json|txt))+(?:\.\w+)?~?$/i.exec(name) ?? [];
-  // findSimilarName treats names with different digits as unrelated, so the digits are removed before the comparison.
+  // Compare without digits, so that kp3pcm.yaml counts as a misspelling. `findSimilarName` would treat two names that
+  // differ only in a digit as unrelated.
   return findSimilarName(stem.replace(/\d/g, ''), ['kppcm']) !== undefined;
 }
 
-/** Returns the name of a file for generated output, which must not contain absolute paths of this machine. */
+/** Returns the file name to show in generated files. It is relative, so that they contain no path of this machine. */
 function toDisplayName(path: string, root: string): string {
   const way = posix.relative(root, path.split(sep).join('/'));
   return way.startsWith('../') || root === '/' ? posix.basename(path) : way;
