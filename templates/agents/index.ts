@@ -28,7 +28,7 @@ import vip from './vip?raw';
 import vmac from './vmac?raw';
 import watcher from './watcher.py?raw';
 
-/** The shell code that several agents share, keyed by the name in their lines `. parts/NAME.sh`. */
+/** The shell code that several agents share. The key NAME stands for the file `parts/NAME.sh`. */
 const parts: Readonly<Record<string, string>> = {
   announcement,
   'location-rule': locationRule,
@@ -43,7 +43,10 @@ const parts: Readonly<Record<string, string>> = {
   'word-lists': wordLists,
 };
 
-/** The shell code that only clusters of earlier releases need, keyed by the name in `. earlier-releases/NAME.sh`. */
+/**
+ * The shell code that keeps clusters of earlier kp2pcm releases working. The key NAME stands for the file
+ * `earlier-releases/NAME.sh`.
+ */
 const compatibilityParts: Readonly<Record<string, string>> = {
   notify: earlierNotify,
   'old-watcher': oldWatcher,
@@ -51,7 +54,7 @@ const compatibilityParts: Readonly<Record<string, string>> = {
   vip: earlierVip,
 };
 
-/** The small Python programs that agents embed, keyed by the name in `$(cat parts/NAME.py)`. */
+/** The small Python programs that are embedded in agents. The key NAME stands for the file `parts/NAME.py`. */
 const programs: Readonly<Record<string, string>> = { announce, 'as-shown': asShown };
 
 /**
@@ -73,14 +76,14 @@ function createAlias(name: string): string {
 const earlierAgentNames = { address: createAlias('vip'), addresses: createAlias('vip') } as const;
 
 /**
- * Some agents are aliases that only load another agent. Returns that other agent, which must be installed too, or
+ * Returns the name of the agent that an alias loads, such as `track` for `track-file`. Both must be installed. Returns
  * undefined if the given agent is not an alias.
  */
 export function agentBehind(name: AgentName): AgentName | undefined {
   return /^\. "\$\{0%\/\*\}\/([\w-]+)"/m.exec(agentText[name])?.[1] as AgentName | undefined;
 }
 
-/** The text of each file that a migration can install: the agents `ocf:kp2pcm:NAME`, the mail alert and the watcher. */
+/** The source code of kp2pcm's OCF agents, its mail alert agent and its watcher daemon, keyed by name. */
 export const agentText = {
   vip: inlineParts(vip),
   ...earlierAgentNames,
@@ -107,8 +110,8 @@ export function agentPath(name: AgentName): string {
 }
 
 /**
- * The path of the watcher daemon, which passes kernel events to the agents. The agents start it only if it is
- * installed.
+ * The path of kp2pcm's watcher daemon, which calls the OCF agents when a link changes or a VIP is deleted. The daemon
+ * is optional: the agents start it only if this file exists.
  */
 export const watcherPath = '/usr/lib/ocf/resource.d/kp2pcm/watcher.py';
 

@@ -1,4 +1,4 @@
-# Gives each VIP of a resource with several VIPs its own ID, RESOURCE/ADDRESS, so that it can be checked separately.
+# Registers each VIP of a multi-VIP resource under the ID RESOURCE/ADDRESS, so that each VIP is checked separately.
 register_vip_list() { # RESOURCE ADDRESS/LENGTH[%INTERFACE[:LABEL]]...
   local entry id node interface
   for entry in "${@:2}"; do

@@ -5,7 +5,7 @@ print_planned_vips() {
   done
 }
 
-# Prints each INTERFACE/PREFIX on which the node has the VIP, except for the one that the plan specifies.
+# Prints INTERFACE/PREFIX wherever the node has the VIP on a wrong interface or with a wrong prefix length.
 list_unplanned_vip_interfaces() { # RESOURCE NODE
   local place
   for place in ${facts["$2 has $1"]:-}; do

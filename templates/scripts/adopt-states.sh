@@ -1,4 +1,4 @@
-# Gives the notify agent each node's current VRRP state, so that the takeover does not run the notify scripts again.
+# Tells the notify agent which nodes are MASTER and BACKUP, so that it does not rerun the scripts that Keepalived ran.
 hooks[after_stop]+=' initialize_notify_agent_states'
 
 initialize_notify_agent_states() {
@@ -7,7 +7,7 @@ initialize_notify_agent_states() {
   for id in "${planned_ids[@]}"; do
     owner=${active_node[${plan["group $id"]:-none}]:-}
     if [[ ${plan["agent $id"]:-} != ocf:kp2pcm:notify || -z $owner ]]; then continue; fi
-    # A cluster update skips existing notify resources, because they have already recorded the node's VRRP state.
+    # When a running cluster is updated, skip the existing notify resources. They already know each node's state.
     if [[ $changing == yes && " $earlier_ids " == *" $id "* ]]; then continue; fi
     for node in "${nodes[@]}"; do
       state=BACKUP

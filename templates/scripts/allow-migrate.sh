@@ -1,5 +1,5 @@
-# Removes allow-migrate from the plan's resources if any node runs an old Pacemaker that mishandles live migration. One
-# such node is enough, because any node can become the DC.
+# Removes allow-migrate from the planned resources in a CIB file if any node runs a Pacemaker with live migration bugs.
+# One such node is enough, because any node can become the Designated Controller (DC).
 disable_unsafe_live_migration() { # FILE
   local node_output setting
   setting=$(IFS='|' && printf '%s' "${planned_ids[*]//./\\.}")
@@ -12,8 +12,8 @@ disable_unsafe_live_migration() { # FILE
     "with a few tenths of a second of downtime. Run migrate.sh again after you have updated Pacemaker."
 }
 
-# Prints Pacemaker's version if it mishandles an interrupted migration. That applies up to 2.0.4, and to 2.1.5 unless
-# the distribution has fixed it.
+# Prints this node's Pacemaker version if that version mishandles an interrupted live migration. The bug affects all
+# versions up to 2.0.4, and 2.1.5 unless the distribution has patched it.
 node_print_version_if_migration_unsafe() {
   local version package
   version=$(crm_resource --version 2>/dev/null | awk 'NR == 1 { sub(/-.*/, "", $2); print $2 }') || true

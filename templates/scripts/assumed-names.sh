@@ -1,10 +1,10 @@
-# This part replaces the node names that kp2pcm had to assume with the real ones, so that nobody has to edit a script.
-# Each entry of ASSUMED is a variable name, optionally followed by `address ADDRESS` or `priority INSTANCE NUMBER`.
+# If kp2pcm did not know a node's name, it has guessed one, such as node2. This code puts the real names in at run time.
+# The array ASSUMED has an entry for each guessed name, such as `NODE2` or, with a hint, `NODE2 address 192.0.2.2`.
 hooks[more_usage]+=' describe_peer_option'
 hooks[after_options]+=' replace_assumed_node_names'
 
-# The node names and the hints in ASSUMED, as written in this script. The real node names that a previous run has saved
-# are reused in the same order only if that run had the same value here.
+# Identifies the node list that kp2pcm generated, before any guessed name is replaced. It is saved with the real node
+# names, so that a later run can tell whether the saved names belong to the same node list.
 names_as_written="${nodes[*]} ${ASSUMED[*]}"
 
 describe_peer_option() {
@@ -16,7 +16,7 @@ replace_assumed_node_names() {
   if ((${#ASSUMED[@]} == 0)); then validate_option peer "${nodes[*]}" && return 0; fi
   { read -ra recorded && read -r recorded_for; } 2>/dev/null <"$WORK_DIR/node-names" || true
   find_this_node
-  # Nodes named on kp2pcm's command line keep their names. Nodes with an assumed name get an empty entry in `given`.
+  # Blank out the names that kp2pcm has only guessed, so that `given` keeps just the names that the user has supplied.
   for entry in "${ASSUMED[@]%% *}"; do given[${entry#NODE} - 1]=; done
   read -ra names <<<"$(list_unique_words "${this_node:-$(uname -n)} ${peers//,/ } ${given[*]}")"
   if ((${#recorded[@]} == ${#nodes[@]})) &&
@@ -24,8 +24,8 @@ replace_assumed_node_names() {
     if [[ $recorded_for == "$names_as_written" ]]; then set_node_names "${recorded[@]}" && return 0; fi
     names=("${recorded[@]}")
   fi
-  # Node names that come from file names, or that the user has edited in, are kept. The default names node1 and node2
-  # are kept only if they resolve.
+  # Keep the script's node names if this node is one of them, unless they include a name like node2 that does not
+  # resolve. Such names are probably real: they come from file names, or the user has edited them in.
   if [[ -z $peers && -n $this_node ]] &&
     { [[ " ${nodes[*]/#"$this_node"/}" != *' node'[0-9]* ]] || getent hosts "${nodes[@]}" >/dev/null; }; then return 0; fi
   if ((${#names[@]} < ${#nodes[@]})) && [[ -z $peers && -t 0 ]]; then
@@ -44,9 +44,9 @@ list_unique_words() { # "WORD..."
   awk '{ for (at = 1; at <= NF; at++) if (!seen[$at]++) printf "%s%s", (at > 1 ? " " : ""), $at }' <<<"$1"
 }
 
-# Assigns the real node names to NODE1, NODE2 and so on, by the IP address or VRRP priority that ASSUMED lists. The
-# remaining names are assigned in order. This machine is first, because keepalived.conf presumably came from it.
-assign_real_names_to_plan_nodes() { # "NAME..." GIVEN-NAME-OR-GAP...
+# Decides which real node is NODE1, NODE2 and so on. A node is recognised by its IP address or VRRP priority, if known.
+# The other nodes fill the free positions in order, starting with this machine, where keepalived.conf likely came from.
+assign_real_names_to_plan_nodes() { # "REAL-NAME..." KNOWN-NAME-OR-EMPTY...
   local entry variable clue found index free=" $1 " names=("${@:2}")
   # shellcheck disable=SC2086 # one word for each name
   set_node_names $1
@@ -68,7 +68,7 @@ assign_real_names_to_plan_nodes() { # "NAME..." GIVEN-NAME-OR-GAP...
   set_node_names "${names[@]}"
 }
 
-# Prints an empty line if this node has the given IP address, or the given priority in keepalived.conf.
+# Tests if this node has the given IP address or VRRP priority. If so, prints a line, which on_nodes tags with the node.
 node_print_if_has_address_or_priority() { # "address ADDRESS" or "priority INSTANCE NUMBER"
   if [[ $1 == address* ]]; then
     if [[ -n $(ip -o addr show to "${1#* }") ]]; then echo; fi
@@ -78,7 +78,7 @@ node_print_if_has_address_or_priority() { # "address ADDRESS" or "priority INSTA
   fi
 }
 
-# If the cluster's name was derived from the assumed node names, it is derived again from the real ones.
+# Validates and sets the real node names. A cluster name that was built from the previous node names is rebuilt.
 set_node_names() { # NAME...
   local name entry number
   for name in "$@"; do
@@ -96,7 +96,7 @@ set_node_names() { # NAME...
   done
 }
 
-# Joins the sorted host names, as kp2pcm does. If pcs would reject the result as too long, only the first name is used.
+# Prints a cluster name made of the sorted host names, such as lb1-lb2. If that is too long for pcs, prints lb1-cluster.
 derive_cluster_name() { # NAME...
   local hosts
   hosts=$(printf '%s\n' "${@%%.*}" | sort -u)

@@ -1,9 +1,9 @@
 # This part keeps the IPVS services of the load balancers running after Keepalived has stopped.
 
-# This systemd unit runs Keepalived without VRRP, to check the real servers. Plans with ldirectord do not use it.
+# The systemd unit that runs Keepalived without VRRP, only to check the LVS real servers. ldirectord does not need it.
 CHECKER_UNIT=keepalived-checker.service
 
-# keepalived-checker.service starts only after Keepalived has been killed, because it would stop keepalived.service.
+# Start the LVS health checker only after the cutover: its systemd unit conflicts with keepalived.service and stops it.
 hooks[when_managed]+=' start_real_server_checkers'
 
 start_real_server_checkers() {
@@ -18,13 +18,13 @@ node_start_real_server_checker() { # CHECKER-UNIT
   node_exclude_failed_servers systemctl start "$1"
 }
 
-# Starts Keepalived without sending traffic to failed real servers. Keepalived first adds every real server to IPVS, so
-# each server that was missing from a working service gets the weight 0 until its check removes it. In case the server
-# has just recovered, a timer restores its weight after five minutes.
+# Runs the command that starts Keepalived, and keeps traffic away from failed LVS real servers meanwhile. A starting
+# Keepalived adds all real servers to IPVS before it checks them. A server that was not in IPVS before has probably
+# failed, so it gets the weight 0. A timer restores the weight after five minutes, in case the server is healthy.
 node_exclude_failed_servers() { # START-COMMAND...
   local known new spared='' pid file patience=100
   if [[ ! -e /proc/net/ip_vs ]] || ! known=$(ipvsadm --save -n 2>/dev/null); then patience=0; fi
-  # With inhibit_on_failure, a failed server has the weight 0. A starting Keepalived does not change that weight.
+  # Warn about real servers that already have the weight 0 (inhibit_on_failure), because Keepalived may not reset it.
   sed -nE 's/^-a .* -r ([^ ]+) .*-w 0( .*)?$/\1/p' <<<"${known:-}" |
     sed 's/$/ has the weight 0. If it keeps that weight after it recovers: ipvsadm --edit-server/'
   "$@" &
@@ -49,7 +49,7 @@ node_exclude_failed_servers() { # START-COMMAND...
   wait "$pid"
 }
 
-# Restores the weight of each listed real server that still has the weight 0.
+# Sets each given LVS real server back to its original weight, if its weight in IPVS is still 0.
 node_restore_real_server_weights() { # LINES-OF-IPVSADM
   local line
   while read -r line; do
@@ -89,8 +89,8 @@ stop_real_server_checks() {
   done
 }
 
-# Kills keepalived-checker.service and removes its files. All of its processes are suspended first. If only the parent
-# died, the child would remove the IPVS services that Keepalived is about to take over.
+# Kills keepalived-checker.service and removes its files. Its processes are suspended first. Otherwise a child process
+# could notice its parent's death and remove the IPVS services, which the restored Keepalived must take over.
 node_remove_real_server_checker() { # CHECKER-UNIT FILE...
   systemctl disable "$1" 2>/dev/null || true
   if systemctl is-active --quiet "$1"; then

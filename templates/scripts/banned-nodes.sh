@@ -1,4 +1,4 @@
-# True if the plan bans a group from all nodes but one. No failover is expected of such a group.
+# Prints a note and returns true if the resource group may run on only one node, so that it cannot fail over.
 report_if_group_has_one_allowed_node() { # GROUP ACTIVE-NODE
   local candidate candidates=0
   for candidate in "${nodes[@]}"; do

@@ -1,9 +1,9 @@
 # This part changes a cluster that already runs an earlier plan. Only the differences between the plans are applied.
 
-# `changing` is yes if this run updates a cluster that has already taken the VIPs over from Keepalived.
+# `yes` if this run updates a cluster that has already been migrated. `no` during the first migration from Keepalived.
 changing=no
-# When a new plan replaces an earlier one, these hold the nodes that leave the cluster, the earlier plan's CIB file, the
-# resources that are removed from the CIB without being stopped, and the systemd units among those resources.
+# An update removes `leaving_nodes` from the cluster. `earlier_plan` is the CIB file of the configuration it replaces.
+# `taken_over` lists resources that leave the CIB but keep running, and `left_units` lists their systemd units.
 leaving_nodes='' earlier_plan='' taken_over='' left_units=''
 
 find_earlier_plan() {
@@ -24,7 +24,7 @@ find_earlier_plan() {
   fi
 }
 
-# True if Keepalived still holds the VIPs, or if the cutover of this plan has begun and is not finished.
+# True if the cluster is in maintenance mode because the cutover from Keepalived to Pacemaker is not finished.
 is_cutover_under_way() {
   local node
   if ! in_maintenance; then return 1; fi
@@ -40,7 +40,7 @@ preview_plan_update() {
     if [[ " ${nodes[*]} " == *" $node "* ]]; then continue; fi
     if [[ -d $WORK_DIR/backup/$node ]] || grep -qsx "$node" "$WORK_DIR/added-nodes"; then leaving_nodes+="$node "; fi
   done
-  # The old and the new plan must have the same base to be compared, so both start from the pre-migration CIB.
+  # Build the new configuration on top of the pre-migration CIB, like the previous one, so that the two can be compared.
   cp "$WORK_DIR/new.xml" "$NEW_CIB"
   CIB_file=$NEW_CIB cibadmin --replace --scope configuration --xml-file "$WORK_DIR/before.xml"
   inspect_existing_cluster "$WORK_DIR/before.xml" "$leaving_nodes"
@@ -77,14 +77,14 @@ print_plan_function() { # SCRIPT
   sed -n '/^plan() {$/,/^}$/p' "$1"
 }
 
-# Writes first.xml and next.xml, the two CIBs that are loaded in turn to update the cluster. first.xml pins each
-# resource group to its node. Otherwise the node where a new health check reports first could attract the group.
+# Writes two CIB files, first.xml and next.xml, that update the cluster in two stages. first.xml also pins each resource
+# group to its current node, or the group could move to whichever node first reports the result of a new check.
 merge_plan_into_live_cib() {
   local kind text group address id node file
   local -A place=()
   collect_node_facts
   cibadmin --query >"$scratch/live.xml"
-  # [np]*.xml matches the earlier plan's CIB, new.xml, and also planned.xml if an interrupted run has left it.
+  # The pattern matches new.xml (the CIB of the last completed run) and planned.xml (left by an interrupted run).
   merge_plans "$scratch"/{live,first,next,planned}.xml "$WORK_DIR"/[np]*.xml >"$scratch/merge-output"
   while read -r kind text; do
     case $kind in
@@ -99,7 +99,7 @@ merge_plan_into_live_cib() {
         # After an interrupted run, the VIP can be on both its old and its new node.
         if [[ $node == *' '* ]]; then node=${pacemaker["runs ${id%%/*}"]:-${node%% *}}; fi
         if [[ -z $node || ${place[$group]:-} == "$node" ]]; then continue; fi
-        # If the new plan merges groups that run on different nodes, the merged group starts on its final node.
+        # If groups from different nodes are merged into one, prefer the node to which the merged group would fail back.
         if [[ -z ${place[$group]:-} || -z ${plan["stays $group"]:-} && $node == "$(find_preferred_node "$group")" ]]; then
           place[$group]=$node
           set_active_node "$group" "$node"
@@ -114,13 +114,12 @@ merge_plan_into_live_cib() {
   dry_run=no CIB_file=$scratch/first.xml pin_resource_groups_to_active_node "${moving_groups[@]}" >/dev/null
 }
 
-# Prints where each VIP is now and where crm_simulate puts it. A VIP that would go down is a problem that stops the
-# change.
+# Prints how the update will affect each VIP, according to crm_simulate. Reports a problem if a VIP would go down.
 report_vip_changes() {
   local resource id now later why cost stay='' actions node value joining=()
   for node in ${cluster[missing]}; do joining+=(--node-up "$node"); done
   actions=$(crm_simulate --simulate --xml-file "$scratch/first.xml" "${joining[@]}" --save-output "$scratch/after.xml")
-  # The simulation assumes that all checks succeed on a node that joins.
+  # For the simulation, mark all health checks as successful on each node that joins the cluster.
   for node in ${cluster[missing]}; do
     for id in ${plan[watched]}; do
       case $id in kp_*) value=0 ;; ethmonitor_*) value=1 ;; *) continue ;; esac
@@ -161,7 +160,7 @@ report_vip_changes() {
 update_cluster_to_new_plan() {
   local node remembered
   read_cluster_status "$this_node"
-  # A run that was interrupted in maintenance mode can leave deleted resources in Pacemaker's history.
+  # Find deleted resources that are still in Pacemaker's history after an interrupted run. They are cleaned up below.
   remembered=${pacemaker[remembered]:-}
   if [[ $earlier_plan == */planned.xml ]]; then mv "$earlier_plan" "$WORK_DIR/new.xml"; fi
   copy_plan_scripts_to_nodes
@@ -193,8 +192,8 @@ update_cluster_to_new_plan() {
   copy_state_files_to_nodes
 }
 
-# Updates the CIB with a patch, and retries with a new patch if the configuration has changed meanwhile. Pacemaker 3.0.2
-# also rejects a patch whose status counter num_updates is stale, so the current value is filled in.
+# Applies first.xml or next.xml to the live CIB as a patch. If the CIB has changed meanwhile, it tries again. The patch
+# gets the current value of the CIB's counter num_updates, because Pacemaker 3.0.2 rejects an outdated value.
 apply_cib_patch() { # first|next
   local updates
   for _ in {1..5}; do
@@ -212,7 +211,7 @@ apply_cib_patch() { # first|next
   die "Pacemaker has refused the change. See above."
 }
 
-# Re-enables the systemd units that the new plan drops, if they were enabled before the migration. They keep running.
+# Enables the systemd units that Pacemaker no longer manages, if they were enabled before the migration.
 reenable_units_removed_from_plan() {
   local unit node
   for unit in $left_units; do

@@ -73,7 +73,7 @@ print_brief_status() {
   echo "OK - ${#resources[@]} addresses, ${#nodes[@]} nodes"
 }
 
-# Exits if the cluster has another plan than this check.sh, which would report the differences as failures.
+# Exits if this check.sh was generated for a different cluster configuration, because it would report false failures.
 exit_if_cluster_plan_differs() {
   local message
   find_newest_state_files

@@ -31,7 +31,7 @@ check_vips() {
   done
   for resource in "${former_vips[@]}"; do
     for node in ${holders[$resource]:-}; do
-      # The message suggests no command to delete the VIP, because clients may still use it.
+      # Report the leftover VIP, but do not suggest deleting it, because clients may still use it.
       not_ok "$resource of an earlier plan is still on $node (${facts["$node has $resource"]}), and will not move."
     done
   done
@@ -80,13 +80,14 @@ get_health_check_result_on_node() { # ATTRIBUTE-OR-SERVICE NODE
   case $value in
     "${plan["bad $1"]}") echo failing ;;
     '') echo 'not known' ;;
-    # Keepalived also ignores a check whose command or user does not exist.
+    # A check whose command or user does not exist is not a failure, because Keepalived ignores such a check too.
     absent) echo 'not tracked, because its command or its user does not exist,' ;;
     *) echo healthy ;;
   esac
 }
 
-# Reports each health check's result on each node. A check must pass on one node, or on two if the VIPs require it.
+# Reports each health check's result on each node. It is a failure if a check passes on no node. If the VIPs cannot run
+# without the check, it must pass on at least two nodes, or no failover is possible.
 report_track_check_results() {
   local item name node state able places patience=${patience:-10}
   for item in ${plan[watched]}; do
@@ -125,7 +126,7 @@ check_cluster() {
   run_check_and_print_ok_or_failure "all nodes are online: ${nodes[*]}" "not all of ${nodes[*]} are online" are_all_nodes_online
   for node in "${nodes[@]}"; do
     state=${pacemaker["node $node"]:-}
-    # The advice is never to end maintenance mode: Pacemaker would then stop a VIP whose checks fail on every node.
+    # Do not suggest ending a node's maintenance mode, because Pacemaker could then stop a VIP whose checks fail.
     case $state in
       standby) not_ok "$node is on standby, so nothing can move there (pcs node unstandby $node)" ;;
       maintenance) not_ok "$node is in maintenance mode, so nothing can move to it or away from it" ;;
@@ -162,7 +163,7 @@ warn_of_hostnames_in_corosync_conf() {
   done
 }
 
-# Reports manual constraints that override the plan's scores. Only a manual move without an expiry counts as a failure.
+# Reports pins and bans that an administrator has added. Only a manual move that never expires counts as a failure.
 check_constraints() {
   local id resource node score end seconds text planned
   while IFS='|' read -r id resource node score end; do
@@ -176,7 +177,7 @@ check_constraints() {
       say "note    ${end:+until $end }a manual move $text. To undo it: crm_resource --clear --resource $resource"
     elif [[ $score == *INFINITY && $score != "$planned" && " ${nodes[*]} " == *" $node "* ]]; then
       if [[ -n ${plan["avoids $resource $node"]:-} ]]; then continue; fi
-      # A manual constraint may have replaced the plan's score for the node, so the suggested command restores it.
+      # Print how to delete the constraint, and how to restore the planned location score that it may have replaced.
       say "note    a constraint that is not from the plan $text. To undo it: pcs constraint delete" \
         "$id${planned:+; pcs constraint location $resource prefers $node=$planned}"
     fi
@@ -187,7 +188,7 @@ check_constraints() {
     /<rsc_location .*\/>|<\/rsc_location>/ { print found, end }')
 }
 
-# Checks that Keepalived does not start at boot, and that the cluster does if migrate.sh created it.
+# Checks that Keepalived is stopped and disabled. A cluster that migrate.sh has created must also start at boot.
 check_services_enabled_at_boot() {
   local node text
   for node in "${reachable_nodes[@]}"; do

@@ -1,6 +1,6 @@
-# Describes the existing cluster. `state` is none, there (all nodes are members), partial (the other nodes have no
-# cluster) or foreign (the nodes' clusters differ), and `text` explains it to the user. `inside` and `missing` list the
-# nodes with and without a cluster. `spare` lists the nodes whose unused cluster may be destroyed.
+# Describes the Pacemaker cluster that the nodes already have. `text` is an explanation for the user.
+# `state` is `none`, `there` (all nodes are members), `partial` (some are) or `foreign` (nodes in different clusters).
+# `inside` lists the members, `missing` the other nodes, and `spare` the nodes whose empty cluster may be destroyed.
 declare -A cluster=([state]='' [text]='' [inside]='' [missing]='' [spare]='')
 password=
 auth_command=() setup_command=()
@@ -9,7 +9,7 @@ declare -A links_of=() # Maps each node to its `addr=` arguments for pcs.
 
 assume_no_cluster() { cluster[state]=none; }
 
-# Finds the nodes' cluster. Debian's default cluster and a half-created one count as absent if they have no resources.
+# Fills the array `cluster` for the nodes. An empty cluster left by Debian's packages or an interrupted run is ignored.
 find_cluster() {
   local node name
   collect_node_facts
@@ -51,7 +51,7 @@ find_cluster() {
   fi
 }
 
-# True if all nodes that have a corosync.conf form one cluster, and that file lists no node that lacks the file.
+# True if the nodes agree on the cluster's name and members, and every member still has its corosync.conf.
 are_nodes_in_same_cluster() { # NAME
   local node inside=${facts["${cluster[inside]%% *} member"]}
   for node in ${cluster[inside]}; do
@@ -82,7 +82,7 @@ read_password() {
   fi
 }
 
-# Runs pcs host auth on a node. Without a password it does nothing, because the nodes are then already authenticated.
+# Runs `pcs host auth` on a node. It is skipped if no password was needed, because the nodes are already authenticated.
 authenticate_nodes() { # ON-NODE COMMAND...
   if [[ $dry_run == no && -z $password ]]; then return 0; fi
   log_description_and_run "$(quote_words "${@:2}") (the password on standard input)" \
@@ -92,7 +92,7 @@ authenticate_nodes() { # ON-NODE COMMAND...
 destroy_unused_clusters() {
   if [[ -z ${cluster[spare]} ]]; then return 0; fi
   say "${cluster[spare]% }: removing a cluster without resources, left by Debian's packages or by an interrupted run."
-  # The cluster is killed, because a clean stop can take 20 s. Without corosync.conf, systemd cannot restart it.
+  # Kill the cluster, because a clean stop can take 20 s. Delete corosync.conf first, so that systemd cannot restart it.
   run on_nodes "${cluster[spare]}" bash -c 'rm -f /etc/corosync/corosync.conf; pcs cluster kill; pcs cluster destroy'
 }
 
@@ -111,8 +111,8 @@ parse_cluster_setup_command() { # PROGRAM WORD...
   done
 }
 
-# Prints a node's IP address, or nothing. IPv4 is preferred, because all nodes need the same family. With names in
-# corosync.conf, a rewrite of /etc/hosts by cloud-init could split the cluster.
+# Prints a node's IP address for corosync.conf, or nothing. IPv4 is preferred, because all nodes need the same family.
+# An address is safer than a host name there, because cloud-init may rewrite /etc/hosts and so split the cluster.
 resolve_node_address() { # NODE
   { getent ahosts "$1" || true; } | awk '
     $1 !~ /^127\.|^::1$/ && (found == "" || found ~ /:/ && $1 !~ /:/) { found = $1 }
@@ -133,7 +133,7 @@ create_cluster() {
   write_state_file making-cluster "$CLUSTER_NAME $TOKEN 0"
   if ! run "${setup_command[@]::4}" "${words[@]}"; then
     find_cluster
-    # If pcs created nothing, the state file making-cluster goes, or the next run would claim somebody else's cluster.
+    # If pcs created nothing, delete the marker file, or a later run would take any cluster for one that we created.
     if [[ -z ${cluster[inside]}${cluster[spare]} ]]; then remove_state_files making-cluster; fi
     # On busy machines, pcs can time out although the cluster has been created.
     if [[ ${cluster[state]} != there ]]; then die "pcs failed to create the cluster. See above."; fi
@@ -167,7 +167,7 @@ add_missing_nodes() {
       say "Checking whether $node has joined the cluster anyway."
   done
   if [[ $dry_run == yes ]]; then return 0; fi
-  # pcs also fails if it only times out while the node starts, so the membership is checked again.
+  # Check the membership again, because pcs also reports a failure if it only timed out while the node was starting.
   find_cluster
   if [[ ${cluster[state]} == there ]]; then return 0; fi
   for node in ${cluster[missing]}; do sed -i "/^$node\$/d" "$WORK_DIR/added-nodes"; done
@@ -189,9 +189,9 @@ step_cluster() {
     marks=${facts["$this_node marks"]:-}
     write_state_file made-cluster "${marks##* }"
   fi
-  # The state file making-cluster is removed, so that a cluster that somebody creates later is not mistaken for ours.
+  # Delete the marker file, so that a cluster that somebody else creates later is not mistaken for one that we created.
   remove_state_files making-cluster
-  # A rollback may have stopped and disabled the cluster that an earlier run created.
+  # Start the cluster if an earlier run created it and it is not running, as is the case after a rollback.
   if is_cluster_created_by_migration && ! on_nodes "${nodes[*]}" systemctl is-active --quiet pacemaker.service; then
     run pcs cluster start --all || true
   fi
@@ -212,7 +212,7 @@ step_cluster() {
       run pcs cluster enable --all ||
         die "Neither the cluster nor Keepalived would start at boot after the cutover. See above."
     else
-      # An existing cluster is not enabled at boot, because some administrators start it manually on purpose.
+      # Only warn for a cluster that we did not create, because some administrators start it manually on purpose.
       warn "Neither the cluster nor Keepalived will start when $node boots. Run: pcs cluster enable $node"
     fi
   done
@@ -224,8 +224,8 @@ corosync_conf_lacks_link_timers() {
   [[ -n $timer && -e $file ]] && ! grep -q "knet_${timer/=/: }" "$file"
 }
 
-# Updates Corosync's token timeout, link timers and node addresses if migrate.sh created the cluster. For any other
-# cluster, it only warns if the token timeout is longer than planned. A failover takes about 2.2 times that timeout.
+# Updates Corosync's token timeout, link timers and node addresses, but only if migrate.sh has created the cluster. For
+# other clusters, it warns if the token timeout is longer than planned, because that makes a failover slower.
 update_corosync_settings() {
   local token node address names=()
   token=$(corosync-cmapctl -g runtime.config.totem.token 2>/dev/null | awk '{ print $NF }') || true
@@ -242,7 +242,7 @@ update_corosync_settings() {
     # The next pcs command copies this node's corosync.conf to all nodes.
     run on_node "$this_node" node_write_corosync_link_settings "${names[*]}" "${link_timers[@]}"
     run pcs cluster config update totem token="$TOKEN" token_coefficient=0
-    # Corosync up to 3.1.10 needs a reload, or it derives its link timers from the old token timeout.
+    # Reload Corosync, because up to version 3.1.10 it would keep link timers that are based on the old token timeout.
     run pcs cluster reload corosync
   elif ((token > TOKEN)); then
     warn "Corosync's token is $token ms in this cluster, so a failover takes about $((token * 22 / 10000)) s. To make" \
@@ -250,8 +250,8 @@ update_corosync_settings() {
   fi
 }
 
-# Edits corosync.conf. Replaces node names with IP addresses, and writes the timers into the `interface` section of each
-# link. A missing section is added, because pcs writes one only for a link with options.
+# Edits corosync.conf: replaces node names with IP addresses, and writes the knet ping timers for each link. The timers
+# go into the link's `interface` section, which is added if pcs has not written one.
 node_write_corosync_link_settings() { # "NODE=ADDRESS..." NAME=VALUE...
   local file=/etc/corosync/corosync.conf new=$1 lines
   shift

@@ -1,8 +1,8 @@
-# Step 5, configure. The plan's commands edit a copy of the CIB, which is checked and then loaded in a single update.
+# Step 5, configure: runs the generated pcs commands on a copy of the CIB, checks the copy, and loads it in one update.
 NEW_CIB=$WORK_DIR/new.xml
-# The queued commands that will edit the copy of the CIB. Each command is preceded by its number of words.
+# The commands that will edit the copy of the CIB, as one flat array: a word count, that many words, and so on.
 queued=()
-# `yes` keeps the cluster properties that an administrator has set. `all` keeps every cluster property unchanged.
+# Says which cluster properties stay unchanged: `no` for none, `yes` for those that an administrator has set, or `all`.
 keeps_properties=no
 # Lists the cluster's nodes that are not in the plan, each followed by a space.
 other_nodes=
@@ -18,7 +18,7 @@ queue_plan_command() { # PROGRAM WORD...
   elif [[ "$2 $3" == 'property set' ]]; then
     set_cluster_properties "${@:4}"
   elif [[ "$dry_run $changing $2 $3 ${5:-}" == 'yes yes resource create ocf:kp2pcm:'* ]]; then
-    # --force is needed, because a dry run has not installed the agent.
+    # Use --force, because pcs would reject kp2pcm's resource agent, which a dry run does not install.
     queue_cib_command pcs --force -f "$NEW_CIB" "${@:2}"
   elif [[ ${5:-} == ocf:heartbeat:IPaddr2 && " $* " == *' nodad=true '* ]]; then
     queue_ipv6_vip_creation "$NEW_CIB" "${@:2}"
@@ -42,10 +42,10 @@ run_commands_sequentially() { # NUMBER-OF-WORDS PROGRAM WORD...
   done
 }
 
-# Runs the queued pcs commands. grep hides harmless warnings, such as pcs 0.12's about the rule syntax of pcs 0.11.
+# Runs the queued pcs commands. Harmless warnings, such as those about deprecated rule syntax, are hidden.
 run_queued_commands() {
   if [[ $dry_run == yes && $changing == no ]]; then return 0; fi
-  # run_commands is faster than one pcs process per command, but only scripts with many commands include it.
+  # Use the faster run_commands if it is defined. kp2pcm includes it only in scripts with many pcs commands.
   if declare -F run_commands >/dev/null; then
     printf '%s\0' "${queued[@]}" | run_commands "$(type -P pcs)"
   else
@@ -54,7 +54,7 @@ run_queued_commands() {
     { grep -vE 'node existence|^Warning: Agent|multiple arguments' || true; } | { tee -a "$log_file" || true; }
 }
 
-# Sets the properties that the administrator has not set. Since Pacemaker 3.0.2, stonith-enabled is fencing-enabled.
+# Queues a command that sets the cluster properties, except for those that `keeps_properties` protects.
 set_cluster_properties() { # NAME=VALUE...
   local planned names name value version kept force=() set=()
   if [[ $1 == --force ]]; then force=("$1") && shift; fi
@@ -62,12 +62,12 @@ set_cluster_properties() { # NAME=VALUE...
   version=$(crm_resource --version 2>/dev/null | awk 'NR == 1 { print $2 }') || true
   for planned in "$@"; do
     names=${planned%%=*}
-    if [[ $names == stonith-enabled ]]; then
+    if [[ $names == stonith-enabled ]]; then # Pacemaker 3.0.2 has renamed stonith-enabled to fencing-enabled.
       names='stonith-enabled fencing-enabled stonith-watchdog-timeout fencing-watchdog-timeout'
       if printf '%s\n' 3.0.2 "$version" | sort -VC; then planned=fencing-enabled=${planned#*=}; fi
     fi
     kept=
-    # A plan that enables fencing overrides the existing setting, because data may depend on fencing.
+    # Keep a value that the administrator has set. The exception is turning fencing on, because data may depend on it.
     if [[ $keeps_properties == yes && $planned != *-enabled=true ]]; then
       for name in $names; do
         value=$(read_cluster_property "$name")
@@ -83,11 +83,11 @@ set_cluster_properties() { # NAME=VALUE...
   if ((${#set[@]} > 0)); then queue_cib_command pcs -f "$NEW_CIB" property set "${force[@]}" "${set[@]}"; fi
 }
 
-# Runs a command that edits a CIB file. A dry run skips it, unless the file is needed to preview a cluster update.
+# Runs a command that edits a CIB file. A dry run skips the command, except when it previews an update of the cluster.
 edit_cib_file() { if [[ $changing == yes ]]; then "$@"; else run "$@"; fi; } # COMMAND...
 
-# Turns off check_link_status, with which newer releases of IPaddr2 fail a VIP whose link is down. Only the plan's own
-# link checks may move a VIP.
+# Sets check_link_status=false on the IPaddr2 resources in a CIB file. Otherwise newer releases of IPaddr2 would fail a
+# VIP whose link is down. Only the link checks that kp2pcm has configured may move a VIP.
 disable_link_status_check() { # FILE
   local agent=${OCF_ROOT:-/usr/lib/ocf}/resource.d/heartbeat/IPaddr2 ids
   local begin='<instance_attributes ' pair='<nvpair id="\1-check_link_status" name="check_link_status" value="false"\/>'
@@ -96,7 +96,7 @@ disable_link_status_check() { # FILE
   edit_cib_file sed -i -E "/( provider=\"heartbeat\"| type=\"IPaddr2\"){2}/,/$begin/s/${begin}id=\"(${ids//./\\.})-.*\">/&$pair/" "$1"
 }
 
-# True if an earlier run has loaded this plan. Exits if the CIB has the plan's resource IDs from any other source.
+# True if an earlier run has loaded this configuration. Exits if other resources in the CIB already use the same IDs.
 is_plan_already_loaded() { # FILE
   if ! grep -qFf <(printf ' id="%s"\n' "${planned_ids[@]}") "$1"; then return 1; fi
   if [[ ! -e $WORK_DIR/pushed || $(<"$WORK_DIR/pushed") != "$(compute_plan_checksum)" ]]; then
@@ -115,7 +115,7 @@ check_new_configuration() { # PREVIOUS-CONFIGURATION
   die_unless_cib_is_valid "$NEW_CIB" "Pacemaker refuses the configuration in $NEW_CIB. The cluster has not been changed."
   moves=$(list_pending_moves --xml-file "$NEW_CIB")
   if [[ -n $moves ]]; then die "The cluster has not been changed. With $NEW_CIB it would do this:"$'\n'"$moves"; fi
-  # Loading the new CIB replaces the whole configuration, and would overwrite anybody else's change since the copy.
+  # Abort if somebody has changed the live CIB since it was copied, because loading the copy would undo that change.
   if ! cibadmin --query --scope configuration | cmp -s - "$1"; then
     die "The cluster's configuration was changed in the meantime. Run the step again."
   fi
@@ -147,7 +147,7 @@ inspect_existing_cluster() { # FILE ["LEAVING-NODE... "]
     fi
   done
   if [[ $changing == yes ]]; then
-    # When a running cluster is updated, the new plan sets cluster properties only if the earlier plan did.
+    # In an update, set cluster properties only if the migration set them before. Otherwise they are not ours to change.
     keeps_properties=all
     for key in ${plan[properties]}; do
       if grep -q " name=\"$key\"" "$WORK_DIR/new.xml" && ! grep -q " name=\"$key\"" "$1"; then keeps_properties=; fi
@@ -166,7 +166,7 @@ inspect_existing_cluster() { # FILE ["LEAVING-NODE... "]
 build_configuration() {
   local node id
   for_each_pcs_or_cibadmin_command plan queue_plan_command
-  # The plan's resources are banned from cluster nodes outside the plan, because Keepalived did not run there.
+  # Ban the new resources from the cluster nodes on which Keepalived did not run.
   for node in $other_nodes; do
     for id in "${planned_ids[@]}"; do
       if [[ -n ${plan["group $id"]:-} || " ${planned_ids[*]} " == *" $id-clone "* ]]; then continue; fi
@@ -190,7 +190,7 @@ step_configure() {
     cibadmin --query --scope configuration >"$scratch/live.xml"
     if is_plan_already_loaded "$scratch/live.xml"; then return 0; fi
     mv "$scratch/live.xml" "$before"
-    # Maintenance mode is only accepted if an interrupted rollback.sh has left it on.
+    # Refuse to continue in maintenance mode, unless a kp2pcm script such as an interrupted rollback.sh turned it on.
     if in_maintenance && [[ ! -e $WORK_DIR/holding-still ]]; then
       die "The cluster is in maintenance mode, which this script did not turn on. Turn it off first."
     fi

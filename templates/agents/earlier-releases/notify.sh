@@ -1,5 +1,5 @@
-# The notify agent of earlier kp2pcm releases did not write the file `announced`, which holds the VRRP state whose
-# notify scripts ran last. If that file is missing, the node's current state is written to it.
+# Creates the file `announced` if it is missing, as it is after an upgrade from an earlier kp2pcm release. That file
+# tells the notify agent for which VRRP state it has last run the notify scripts.
 
 initialize_last_notified_state() { # STATE
   if [ ! -f "$shared_folder/announced" ]; then printf '%s\n' "$1" >"$shared_folder/announced"; fi

@@ -1,14 +1,13 @@
-# This part takes over the checks that the daemon of earlier kp2pcm releases, the old watcher, is still running.
+# Earlier kp2pcm releases ran all checks in one daemon, watch.py. After an upgrade, this code takes its checks over.
 #
-# Those releases ran all checks in one program, kp2pcm/watch.py, which keeps a file for each resource. That old watcher
-# exits early and deletes those files unless the installed agent `track` contains the text "/watch.py".
+# Keep the text "/watch.py" in the agent `track`. The legacy daemon watch.py searches the installed agent for that text.
+# If the text is missing, the daemon exits before its checks have been taken over.
 
 is_checked_by_old_watcher() { # RESOURCE
   [ -s "$watcher_folder/track/$1" ]
 }
 
-# The old watcher keeps one file per resource. Emptying that file makes the watcher stop the resource's check and leave
-# the node attribute unchanged.
+# Stops one check in watch.py, the daemon of earlier kp2pcm releases, by emptying the file that describes the check.
 stop_check_in_old_watcher() { # RESOURCE
   if ! is_checked_by_old_watcher "$1"; then return 0; fi
   : >"$watcher_folder/track/$1"

@@ -1,8 +1,7 @@
-# This part repeats a check between two monitor operations, in clusters that earlier kp2pcm releases have created. Those
-# releases ran all checks in a separate daemon, and set a monitor interval of 30 seconds, which is too slow for a check.
+# Clusters created by earlier kp2pcm releases monitor a track resource only every 30 seconds, because a separate daemon
+# ran the checks. That is too slow for a check, so this code repeats the check between two monitor operations.
 
-# The number of seconds between two checks in a cluster that an earlier release has created. It is empty in other
-# clusters.
+# The seconds between two runs of the check. It is set only in clusters that an earlier kp2pcm release has created.
 repeat_interval=
 if [ "$kind" = command ]; then
   repeat_interval=${OCF_RESKEY_interval:-}
@@ -28,8 +27,8 @@ repeat_check() {
   while sleep "$repeat_interval" && is_descriptor_of_file 7 "$state_file.repeat" && read_state; do run_check 0; done
 }
 
-# Handles the two extra actions `repeat` and `watch`, and then exits. Returns for any other action. The VIP agent of
-# earlier releases calls `watch` to start the watcher daemon.
+# Runs a non-OCF action and exits: `repeat` runs the check in a loop, and `watch` starts kp2pcm's watcher daemon. For
+# any other action, the function returns. Only the VIP agent of earlier kp2pcm releases calls `watch`.
 handle_repeat_or_watch_action() { # ACTION
   case $1 in
     repeat) repeat_check ;;

@@ -1,5 +1,5 @@
-# Compatibility with earlier releases of kp2pcm: their clusters call this agent by the names `address` and `addresses`.
-# Under those names it has different defaults, and `addresses` takes its list from the parameter of the same name.
+# Clusters created by earlier kp2pcm releases call the VIP agent by its old names, `address` and `addresses`. This code
+# keeps the defaults and the parameters that the agent had under those names.
 
 case $agent in
   address) preferred_lft=${preferred_lft:-forever} ;;

@@ -26,16 +26,16 @@ require_numeric_parameters() { # NUMBER...
 # hosts accept only one of the two.
 announcer=$(cat parts/announce.py)
 
-# Sends the first gratuitous ARP or neighbour advertisement at once, and the others in the background. If the variable
-# `awaited` names a route or rule resource, nothing is sent until that resource has started.
+# Announces each VIP COUNT times with gratuitous ARP or neighbour advertisements. The repeats run in the background. If
+# the variable `awaited` holds the ID of a route or rule resource, the announcements wait until it has started.
 announce_addresses() { # COUNT ADDRESS/LENGTH%INTERFACE...
-  # A monitor with nothing to announce must not interrupt the announcements that the start action began.
+  # Return early if there is nothing to send, so that announcements that are still running are not interrupted.
   if [ "$1" -eq 0 ] || [ "$#" -eq 1 ]; then return 0; fi
   mkdir -p "$state_folder"
   "$python" -IS -c "$announcer" "$pid_file" "${awaited:-}" "$arp_interval" "$@" </dev/null >/dev/null 2>&1 9>&- || :
 }
 
-# Stops the background announcements. After the VIPs have moved, they would draw clients away from the new active node.
+# Stops the background process that sends gratuitous ARP, so that it does not attract clients after the VIPs have moved.
 stop_announcements() {
   rm -f "$pid_file"
 }

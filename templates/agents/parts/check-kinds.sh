@@ -1,8 +1,8 @@
-# This part implements the four kinds of check: script, interface, file and process. Each function check_KIND updates
-# the variables that check-result.sh saves between monitor operations.
+# This file implements the four kinds of check of the track agent: script, interface, file and process. The functions
+# check_command, check_interface, check_file and check_process each run one check and set its result.
 
-# Runs a track script. The variable `memory` keeps its result after rise and fall have been applied, even while the
-# script file is missing.
+# Runs a track script once, and sets the check's result according to Keepalived's rise and fall counts. The variable
+# `memory` keeps the last valid result (0 or 1), so that it survives while the script file is missing.
 check_command() {
   run_file=$state_file.run
   status=137 problem=
@@ -33,14 +33,14 @@ run_command() { # COMMAND ARGUMENT ...
   case $status in 124 | 137) ;; *) return ;; esac
   read_uptime_in_hundredths
   if [ "$((now - started_at + 1))" -lt "$(seconds_to_hundredths "${OCF_RESKEY_timeout:-10}")" ]; then return; fi
-  # A child process of the script may have ignored SIGTERM.
+  # Kill the script's whole process group, because a child process may have ignored SIGTERM.
   kill -s KILL -- "-$process_group"
   problem='the script timed out'
   echo "$process_group killed" >"$run_file"
 }
 
-# True if the previous run of the check script has survived SIGKILL, as a process does that waits for a frozen file
-# system. Further runs would only pile up.
+# True if the previous run of the track script has survived SIGKILL, for example because it waits for a frozen file
+# system. The script is then not started again, because more stuck processes would pile up.
 is_previous_script_run_stuck() {
   read -r process_group last_run <"$run_file" && [ "$last_run" = killed ] &&
     grep -qs ") D [0-9]* $process_group " /proc/[0-9]*/stat
@@ -54,9 +54,9 @@ apply_rise_and_fall() { # 0|1 REASON
   set_check_result "$memory" "$2"
 }
 
-# A link counts as up only two seconds after it has come back. Corosync must find the other nodes first, or this node
-# would take the VIPs as if it were alone.
-# The delay also keeps a flapping link from restarting Pacemaker's transition-delay again and again.
+# Checks the link of a tracked interface. A link that comes back counts as up only after two seconds. Corosync needs
+# that time to find the other nodes, or this node would take the VIPs as if it were alone. The delay also keeps a
+# flapping link from restarting Pacemaker's transition-delay timer again and again.
 check_interface() {
   read -r flags <"/sys/class/net/$interface/flags" || flags=0
   read -r operstate <"/sys/class/net/$interface/operstate" || operstate=
@@ -73,7 +73,7 @@ check_file() {
 # Reads the number in a track_file. The variable `memory` keeps the last valid number between checks.
 read_tracked_file() { # PATH
   cd / || return
-  # Keepalived does not track a file whose directory is missing at the start.
+  # Ignore the tracked file if its directory is missing and the file has never been read, as Keepalived does.
   case $memory:$1 in -:?*/*) [ -d "${1%/*}" ] ;; esac || {
     set_check_result 0 'the directory is missing'
     return
@@ -95,8 +95,8 @@ read_tracked_file() { # PATH
   set_check_result "$(convert_number_to_score "$memory")" "the file contains the number $memory"
 }
 
-# Parses the standard input as Keepalived does, like strtol with base 0 on the first 127 bytes. Prints the number,
-# `empty`, or `unusable` for a number that exceeds 32 bits.
+# Reads a track_file from standard input and prints its number. Like Keepalived, it accepts decimal, octal and hex.
+# Prints the word `empty` for an empty file, and `unusable` for a number that exceeds 32 bits.
 parse_track_file_number() {
   head -c 127 | tr '\0\n\v\f\r\t' 'z     ' | awk '
     { text = tolower($0); sub(/^ */, "", text)
@@ -125,8 +125,8 @@ convert_number_to_score() { # NUMBER
 write_track_file_initial_value() { # FILE
   cd / || return
   if [ -z "$init" ] || { [ -e "$1" ] && [ "$overwrite" = false ]; }; then return; fi
-  # Keepalived overwrote the tracked file whenever it started. This agent overwrites only a file from before the boot.
-  # It also starts at the cutover and after configuration changes, and must then keep the application's value.
+  # Overwrite the tracked file only if it was last written before the boot. A newer file holds the application's current
+  # value, which must survive when this resource starts at the cutover or after a configuration change.
   if [ -f "$1" ] && ! is_older_than_boot "$1"; then return; fi
   if [ -e "$1" ] && [ ! -f "$1" ]; then
     log_to_pacemaker "the initial value is not written, because this is not a regular file: $1"
@@ -135,9 +135,8 @@ write_track_file_initial_value() { # FILE
   fi
 }
 
-# True if the file was last written before the boot. The clock may have been set since then, so the file must be older
-# than two estimates of the boot time: the kernel's btime, and the timestamp of a directory that systemd creates at
-# boot.
+# True if the file was last written before the boot. Setting the clock shifts the kernel's boot time (btime), so the
+# file must also be older than a directory that systemd creates at boot.
 is_older_than_boot() { # FILE
   written_at=$(stat -L -c %Y -- "$1") || return 1
   for booted_at in $(sed -n 's/^btime //p' /proc/stat) $(stat -c %Y /run/systemd/inaccessible 2>/dev/null); do
@@ -145,8 +144,8 @@ is_older_than_boot() { # FILE
   done
 }
 
-# Implements vrrp_track_process. The variable `memory` keeps the process count of the previous check. As in Keepalived,
-# fork_delay does not apply to the first matching process, because no tracked process has forked it.
+# Checks the number of running processes, like vrrp_track_process. `memory` holds the count from the previous check. As
+# in Keepalived, fork_delay does not apply when the first matching process starts.
 check_process() {
   count=$(call_with_split_arguments count_processes "$process") || return 0
   quorum=${OCF_RESKEY_quorum:-1} delay=${OCF_RESKEY_fork_delay:-0}

@@ -1,6 +1,6 @@
-# This part runs one check, saves its result between monitors, and reports the result to Pacemaker.
+# This file runs a health check of the track agent, saves the result in a file, and sends it to Pacemaker.
 #
-# The result file is one line with these fields. A field without a value is written as -.
+# The check's result is saved between monitors as one line with these fields. An empty field is written as -.
 #   value        the value of the node attribute
 #   memory       data from the previous run; its meaning depends on the kind of check
 #   streak       how many results in a row have contradicted the value
@@ -24,16 +24,15 @@ is_descriptor_of_file() { # DESCRIPTOR FILE
   [ "/proc/self/fd/$1" -ef "$2" ]
 }
 
-# Runs the check in a child process and waits for it only briefly. Pacemaker starts no failover while an action is
-# pending, so a slow or hanging check must not delay the action. As in Keepalived, a check is skipped while the previous
-# one is still running.
+# Runs the health check in the background, and waits at most SECONDS-TO-WAIT for it. The wait is short because Pacemaker
+# starts no failover while an action is pending. The check is skipped if its previous run has not finished.
 run_check() { # SECONDS-TO-WAIT [resend]
   exec 9>>"$state_file.lock"
-  # An interface check waits for a running check instead of being skipped, because the watcher daemon reports each link
-  # change only once.
+  # Take the lock that prevents two runs of this check at once. If the lock is busy, most checks are skipped. An
+  # interface check waits for the lock instead, because skipping it could miss a link change.
   if [ "$kind" = interface ]; then flock -w 10 9; else flock -n 9; fi || return 0
   run_in_background run_check_and_save_result "${2:-}"
-  # The background check holds the lock until it exits. Taking the lock again therefore waits for the check to finish.
+  # Wait for the background check to finish by taking its lock, which is released when the check exits.
   exec 9>>"$state_file.lock"
   flock -w "$1" 9 || :
   exec 9>&-
@@ -43,8 +42,7 @@ run_check_and_save_result() { # [resend]
   value=- memory=- streak=0 deadline=- reported=- attrd=- verified_at=0
   if [ -s "$state_file.result" ]; then read -r value memory streak deadline reported attrd verified_at <"$state_file.result"; fi
   if [ "$1" = resend ] || ! is_attrd_process_unchanged; then reported=-; fi
-  # If Pacemaker has lost the node attribute, it is sent again before the check script starts, because the script may
-  # run for a long time.
+  # Resend a lost node attribute before the track script runs, because the script may take a long time.
   if [ "$kind" = command ]; then send_result_to_pacemaker; fi
   "check_$kind"
   # If a stop or restart has removed the lock file during the check, the result is discarded.
@@ -56,8 +54,7 @@ run_check_and_save_result() { # [resend]
   fi
 }
 
-# False if pacemaker-attrd has restarted since it received the check's result. A restart loses all attributes of the
-# node.
+# True unless pacemaker-attrd has restarted since it received the check's result. A restart loses node attributes.
 is_attrd_process_unchanged() {
   if [ "$attrd" = - ]; then return 0; fi
   read -r program 2>/dev/null <"/proc/$attrd/comm" && [ "$program" = pacemaker-attrd ]

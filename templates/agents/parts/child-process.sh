@@ -31,16 +31,15 @@ resolve_user_and_group_ids() { # USER GROUP
   [ -n "$run_gid" ]
 }
 
-# Prints `--default-signal` if env has that option (coreutils 8.31 and later). The user's scripts need it, because a
-# shell makes its background processes ignore SIGINT and SIGQUIT.
+# Prints the option `--default-signal` if `env` supports it (coreutils 8.31 and later). The option restores SIGINT and
+# SIGQUIT for the user's scripts, because a shell makes its background processes ignore these signals.
 print_env_default_signal_option() {
   if env --default-signal true 2>/dev/null; then echo --default-signal; fi
 }
 
-# This shell code starts a check or notify script, as the script's user. It writes its parent's PID to descriptor 3. If
-# the script cannot be started, the reason also goes to descriptor 3, or to syslog for a background script.
-# A script without `#!` is refused unless Keepalived was built with libmagic, because only such a build runs it.
-# Debian's package is built without libmagic.
+# This shell code starts a track or notify script. It writes its parent's PID to descriptor 3, so that the agent can
+# kill the process group after a timeout. If the script cannot be started, the reason goes there too, or to syslog. A
+# script without `#!` runs only if Keepalived would run it, which needs a build with libmagic (Debian's has none).
 # shellcheck disable=SC2016 # the inner shell expands it
 launcher='
 report_unrunnable_script() {
@@ -72,9 +71,9 @@ END
 fi
 exec "$@" 3>&-'
 
-# Replaces this process with the script. The script runs in /, with Keepalived's umask, as its user with a single group,
-# and without the environment of Pacemaker or of an administrator's shell. WRAPPER is a command that gives the script
-# its own process group.
+# Replaces this process with the user's script, and runs it as Keepalived does: in /, with the configured umask, user
+# and group. The script does not inherit the agent's environment. WRAPPER is a command such as `setsid` that gives the
+# script its own process group.
 exec_script() { # check|background WRAPPER COMMAND ARGUMENT ...
   purpose=$1 wrapper=$2
   shift 2
@@ -87,14 +86,13 @@ exec_script() { # check|background WRAPPER COMMAND ARGUMENT ...
   exec env ${signal_option:-} -i PATH="$PATH" ${LANG:+LANG="$LANG"} $wrapper /bin/sh -c "$launcher" "$purpose" "$@"
 }
 
-# Replaces this process with a script whose exit status does not matter.
+# Replaces this process with a notify script or a FIFO reader script, whose exit status is ignored.
 exec_background_script() { # COMMAND ARGUMENT ...
   signal_option=$(print_env_default_signal_option)
   exec_script background setsid "$@" 3>/dev/null
 }
 
-# Repeats the command as long as it succeeds, at most `tries` times, with pauses of `pause_s` seconds (default 0.1).
-# During each pause the shell also reaps the children that have exited.
+# Waits until the command fails. The command is run at most `tries` times, every `pause_s` seconds (default 0.1).
 wait_while() { # COMMAND ARGUMENT ...
   while [ "$tries" -gt 0 ] && "$@"; do
     sleep "${pause_s:-0.1}"

@@ -21,8 +21,8 @@ read_service_state() { # RESOURCE
       /<\/resources>/ { print started ? "started" : "stopped" }'
 }
 
-# True if the rule matches on this node. Sets `attribute_value` to the current value of the attribute. With the
-# operation `service`, the rule tests the state of a resource instead of an attribute.
+# True if the condition of a location rule, such as `ATTRIBUTE eq 1`, holds on this node. Sets `attribute_value`. With
+# the operation `service`, ATTRIBUTE is a resource ID and VALUE is `started` or `stopped`.
 is_rule_matching() { # ATTRIBUTE OPERATION VALUE
   if [ "$2" = service ]; then
     [ "$(read_service_state "$1")" = "$3" ]

@@ -109,8 +109,8 @@ fail() { # REASON
   exit "$OCF_ERR_GENERIC"
 }
 
-# Exits because a parameter is invalid or this node lacks a requirement. A stop still succeeds, because a failed stop
-# would block the node.
+# Exits with an error because a parameter is invalid, or because a required program or user is missing on this node. The
+# stop action exits with success instead, because a failed stop would block the node.
 exit_with_validation_error() { # STATUS REASON
   case $action in
     stop)
@@ -123,8 +123,8 @@ exit_with_validation_error() { # STATUS REASON
   exit "$1"
 }
 
-# Exits with OCF_ERR_CONFIGURED because a parameter is invalid. A probe reports "not running" instead. Pacemaker also
-# probes nodes that have no value for a per-node parameter, and that error would stop the resource on all nodes.
+# Exits with OCF_ERR_CONFIGURED for an invalid parameter, which makes Pacemaker stop the resource on all nodes. A probe
+# exits with "not running" instead, because Pacemaker also probes nodes for which the parameter is not set.
 reject_configuration() { # REASON
   if [ "$action" = monitor ] && [ "${OCF_RESKEY_CRM_meta_interval:-0}" -eq 0 ]; then exit "$OCF_NOT_RUNNING"; fi
   exit_with_validation_error "$OCF_ERR_CONFIGURED" "$1"
@@ -144,8 +144,8 @@ require_programs() { # PROGRAM ...
   done
 }
 
-# Runs a function in the background with its output closed, because Pacemaker waits for every process that has the
-# agent's output open. This needs exec: when it redirects a function call, the shell keeps a copy of the descriptors.
+# Runs a function in the background. Its output is closed, or Pacemaker would wait for the background process to end.
+# The redirection uses exec, because the shell keeps copies of the descriptors when it redirects a function call.
 run_in_background() { # FUNCTION ARGUMENT ...
   (
     exec </dev/null >/dev/null 2>&1
@@ -174,12 +174,12 @@ write_state() { # WORD ...
   printf '%s\n' "$*" >"$state_file.new" && mv -f "$state_file.new" "$state_file"
 }
 
-# Locks the agent's state file, so that no other action runs while the agent restores a deleted VIP or route.
+# Locks the resource's state file, so that a stop cannot run while the agent is restoring a deleted VIP or route.
 lock_state() {
   mkdir -p "$state_folder"
   exec 9>"$state_file.lock"
   flock -w 10 9 || log_to_pacemaker 'another process has held the lock for 10 seconds; continuing without the lock'
-  # SELinux confines ip and would log a denial for each lock descriptor that ip inherits.
+  # Close the lock descriptors for each call of `ip`, because SELinux would log a denial for each inherited one.
   ip() { command ip "$@" 8>&- 9>&-; }
 }
 
@@ -187,7 +187,7 @@ is_started() {
   [ -f "$state_file" ]
 }
 
-# An agent overrides this function with the work of its recurring monitor. A probe calls only `is_started`.
+# An agent overrides this function to do extra work in each recurring monitor. Pacemaker's probes do not call it.
 monitor() { :; }
 
 # An agent overrides this function to apply changed parameters without a restart. Pacemaker calls it only if the
@@ -199,8 +199,7 @@ reload() { exit "$OCF_ERR_UNIMPLEMENTED"; }
 migrate_to() { :; }
 migrate_from() { start; }
 
-# An agent overrides this function to clean up before a start or monitor fails on an invalid parameter or a missing
-# requirement.
+# An agent overrides this function to clean up when a start or monitor is about to fail because `validate` has failed.
 clean_up_after_validation_error() { :; }
 
 main() { # ACTION

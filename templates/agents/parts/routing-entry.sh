@@ -1,15 +1,15 @@
-# This part manages one routing entry, which is a route or a policy rule. The agent that includes it must define:
-# - `ip_arguments`, the word list that describes the entry to ip;
-# - `entry_name`, the name of the entry in messages;
+# This code is shared by the agents ip-route and rule. It manages one route or policy rule. The agent must define:
+# - `ip_arguments`, the shell-quoted arguments of ip that describe the route or rule;
+# - `entry_name`, the name of the route or rule in messages;
 # - `add_or_delete_route_or_rule add|del WORD ...`, which calls ip;
-# - `list_entries [WORD ...]`, which prints all or the matching entries, one per line, without volatile fields.
+# - `list_routes_or_rules [WORD ...]`, which prints the matching ones, one per line, without fields that change.
 #
-# The state file holds the lines that appeared in the output of ip when the agent added its route or rule. The agent
-# treats only those lines as its own, so it never removes a route or rule that another program has added.
+# When the agent adds a route or rule, it saves the new lines of `ip route show` or `ip rule show` in its state file.
+# Those lines identify the route or rule later, so the agent never removes one that another program has added.
 #
-# If the kernel rejects the route or rule, the start fails and writes `absent` to the state file. Monitors then report
-# no failure. With `op start on-fail=ignore`, the rest of the resource group still runs, as it did in Keepalived. The
-# state is also `absent` on a node that the parameter `nodes` does not list.
+# The word `absent` in the state file means that the resource runs without its route or rule, and monitors succeed. This
+# happens on a node that the parameter `nodes` does not list, or after the kernel has rejected the route or rule. In the
+# second case the start fails, but `on-fail=ignore` lets the rest of the group run, as in Keepalived.
 
 family=${OCF_RESKEY_family:-ipv4}
 nodes=${OCF_RESKEY_nodes:-}
@@ -37,7 +37,7 @@ print_line_difference() {
   done
 }
 
-# True if the kernel still has the route or rule, that is, if ip lists every line that is saved in the state file.
+# True if the kernel still has the route or rule that the agent has added.
 is_route_or_rule_in_kernel() {
   lines=$(list_entries)
   while IFS= read -r line; do has_line "$lines" "$line" || return 1; done <"$state_file"
@@ -55,7 +55,7 @@ is_this_node_in_nodes_parameter() {
 
 is_route_or_rule_started() { # WORD ...
   [ -f "$state_file" ] || return 1
-  # A route with an expiry time may disappear without being a failure.
+  # Do not report a failure for a route with an expiry time, because that route is meant to disappear.
   case " $* " in *' expires '*) return 0 ;; esac
   is_route_or_rule_skipped || is_route_or_rule_in_kernel
 }
@@ -82,14 +82,14 @@ add_route_or_rule() { # WORD ...
   if [ -n "$added" ]; then write_state "$added"; else exit_with_route_or_rule_error; fi
 }
 
-# True if the kernel already has exactly one matching route or rule, and sets `added` to its line. The agent can then
-# take it over without interrupting traffic. With several matches, the agent must delete and add its own to identify it.
+# True if exactly one existing route or rule matches the configured one. The agent can then take it over without
+# interrupting traffic. Sets `added` to the line that ip prints for it.
 can_adopt_existing_route_or_rule() { # WORD ...
   case $problem in *'File exists'*) ;; *) return 1 ;; esac
   added=$(list_entries "$@")
   case $added in '' | *"$NEWLINE"*) return 1 ;; esac
-  # For IPv6, and for `ip route add`, the kernel also reports "File exists" for a route that is merely similar. An
-  # existing IPv6 route is therefore taken over only if its protocol shows that Keepalived added it.
+  # "File exists" does not always prove that the existing route is identical: for IPv6 and for `ip route add`, a similar
+  # route causes it too. So take over an IPv6 route only if its protocol shows that Keepalived added it.
   case ${placement:-}:$family:$added in
     add:*) return 1 ;;
     *:ipv6:*' proto 18'* | *:ipv6:*' proto keepalived'*) ;;
@@ -113,7 +113,7 @@ remove_route_or_rule() { # WORD ...
 
 start() { call_with_split_arguments add_route_or_rule "$ip_arguments"; }
 
-# A failure to add the route or rule is ignored here, because it would abort the live migration of the whole group.
+# Adds the route or rule in a live migration. A failure is ignored, because it would abort the whole group's migration.
 migrate_from() { (start) || :; }
 
 stop() {
@@ -125,8 +125,8 @@ stop() {
 is_started() {
   validate
   if call_with_split_arguments is_route_or_rule_started "$ip_arguments"; then return 0; fi
-  # The kernel deletes a route together with its address or link. Like Keepalived, the agent then adds the route again.
-  # It does so in a recurring monitor or when the watcher daemon calls it, but not in a probe.
+  # Add a missing route or rule again, as Keepalived does. The kernel deletes a route when its address or link goes
+  # away. Only a recurring monitor or a call from kp2pcm's watcher daemon does this. A probe changes nothing.
   if [ "${OCF_RESKEY_CRM_meta_interval:-0}" -eq 0 ] && [ -z "${STATE_CHECKSUM:-}" ]; then return 1; fi
   lock_state
   [ -f "$state_file" ] || return 1

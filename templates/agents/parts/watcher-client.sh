@@ -4,7 +4,7 @@
 watcher_program=${0%/*}/watcher.py
 watcher_folder=$state_folder/kp2pcm
 
-# Starts the watcher if it is installed. Replaces a watcher whose heartbeat is more than 20 seconds old.
+# Starts kp2pcm's watcher daemon if it is installed. A running daemon is replaced if it has hung for over 20 seconds.
 ensure_watcher() {
   if [ ! -f "$watcher_program" ]; then return 0; fi
   remove_old_watcher_if_unused

@@ -1,7 +1,6 @@
-# This part handles parameters that are lists of shell-quoted words. Each list is split once, without filename
-# expansion.
+# This file splits resource parameters that hold shell-quoted words, such as `/bin/check 'two words'`, into arguments.
 
-# Pacemaker does not preserve line feeds in parameters. A list of shell-quoted words writes $NEWLINE for a line feed.
+# A parameter can contain `$NEWLINE` in place of a line feed, because Pacemaker does not preserve real line feeds.
 # shellcheck disable=SC2034 # used by eval
 NEWLINE='
 '
@@ -14,8 +13,8 @@ call_with_split_arguments() { # FUNCTION WORDS
   "$callee" "$@"
 }
 
-# True if WORDS can be split and the words pass the optional test. The function runs in a subshell, because a syntax
-# error would otherwise end the agent.
+# True if WORDS is a valid list of shell-quoted words. If TEST-FUNCTION is given, it must also succeed for these words.
+# The body is a subshell, because a quoting error in WORDS would otherwise terminate the agent.
 is_word_list() ( # WORDS [TEST-FUNCTION]
   call_with_split_arguments "${2:-true}" "$1"
 ) 2>/dev/null
