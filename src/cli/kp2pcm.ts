@@ -2,6 +2,7 @@
 import { version } from '../version.ts';
 import { loadProgram } from './load-program.ts';
 
-// --version is answered without loading the program, because other tools call it and wait for the result.
+// For `kp2pcm --version`, print the version at once and skip loading the rest of kp2pcm. Other tools run this command
+// and wait for it, so it should be fast.
 if (process.argv.length === 3 && process.argv[2] === '--version') process.stdout.write(`${version}\n`);
 else loadProgram(__dirname).program.start();

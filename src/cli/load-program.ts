@@ -12,10 +12,8 @@ const programName = 'program.cjs';
 export const codeCacheName = 'program.cache';
 
 /**
- * Loads the bundled program from a directory, using V8's code cache if it is there. The build has wrapped the program
- * in a function of `require`, `module` and `exports`.
- * Without the cache, compilation takes over a third of a short run (30 of 85 ms on Node 20). V8 ignores a cache from
- * another V8 version, and then compiles as usual.
+ * Loads program.cjs, the bundled code of kp2pcm, from a directory. V8's code cache is used if it exists, because
+ * compiling takes over a third of a short run (30 of 85 ms on Node 20).
  * @returns the program, and the script object from which the build creates the cache
  */
 export function loadProgram(directory: string): { readonly program: Program; readonly script: Script } {
@@ -26,8 +24,10 @@ export function loadProgram(directory: string): { readonly program: Program; rea
   // The bundled program is pure ASCII, and Latin-1 is the fastest way to decode it.
   const source = readFileSync(filename, 'latin1');
   const cachedData = tryReadOrUndefined(() => readFileSync(join(directory, codeCacheName)));
+  // Pass the code cache to V8. If another V8 version wrote the cache, V8 ignores it and compiles as usual.
   const script = new Script(source, { filename, ...(cachedData && { cachedData }) });
   const module = { exports: {} as Program };
+  // Run the program. The build has wrapped it in a function that takes `require`, `module` and `exports`.
   script.runInThisContext()(createRequire(filename), module, module.exports);
   return { program: module.exports, script };
 }

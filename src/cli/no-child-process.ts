@@ -1,3 +1,4 @@
-// The build substitutes this empty module for the import of node:child_process in Commander. Only `verify` starts other
-// programs, and it loads the real module itself.
+// This module is empty on purpose. The Commander library imports node:child_process, but kp2pcm does not use that part
+// of Commander, so the build replaces the import with this module. `kp2pcm verify` does start other programs, and loads
+// the real module itself.
 export {};

@@ -98,8 +98,9 @@ function listDirectoriesUpToGitRoot(directory: string): string[] {
 }
 
 /**
- * Narrows down the possible working directories of a recorded command when several clusters use the same file names. A
- * candidate is kept if its configuration files share a VIP with the plan.json in the output directory.
+ * Decides which of several directories kp2pcm was run from when it wrote an output directory. This is needed if each of
+ * them has input files with the same names, such as lb1.conf. A directory is kept if its input files have a VIP that is
+ * also in the plan.json of the output directory.
  */
 async function filterWorkingDirectoriesByPlanVips(
   candidates: readonly Session[],
@@ -112,8 +113,8 @@ async function filterWorkingDirectoriesByPlanVips(
     const request = addPlanFromOutputDirectory(candidate, directory);
     const translated = await translateFiles(request);
     const stored = new Set(request.earlierPlan ? listVips(request.earlierPlan) : []);
-    // Keep a candidate working directory even if its configuration files cannot be translated. Their VIPs are then
-    // unknown, so they might be the right files.
+    // Keep this directory if its configuration files have a VIP from plan.json. Also keep it if the files cannot be
+    // translated, because their VIPs cannot be compared in that case.
     if ('exitCode' in translated || listVips(translated.plan).some((vip) => stored.has(vip)))
       kept.push(candidate);
   }
@@ -121,10 +122,9 @@ async function filterWorkingDirectoriesByPlanVips(
 }
 
 /**
- * Rewrites the messages about one output directory, so that they can be printed together with those about other output
- * directories. File names become relative to the user's working directory. A message without a source position gets the
- * name of the output directory as a prefix.
- * @param restored This command, reconstructed from the output directory, produced the messages.
+ * Makes the file names in warnings and errors relative to the user's working directory. This is needed when one command
+ * processes several output directories. A message that points to no file gets its output directory as a prefix.
+ * @param restored The working directory and options of the translation that produced the messages.
  */
 export function makeMessagePathsRelativeToCwd(
   { diagnostics = [], sources = [], pathOf = (file) => file }: Omit<CommandResult, 'exitCode'>,

@@ -41,7 +41,8 @@ export async function runPage(session: Session): Promise<CommandResult> {
       ...(names.length > 0 && { nodes: names.join(', ') }),
     };
   });
-  // Embed only the translation options. Node names and kp2pcm.yaml are already part of the embedded files.
+  // Embed the translation options in the HTML page. Leave out --nodes and --companion, because the node names and
+  // kp2pcm.yaml are embedded together with the files.
   const options = Object.fromEntries(
     Object.entries(session.options).filter(
       ([name]) => !unrecordedOptions.has(name) && !/^(?:nodes|companion)$/.test(name),
@@ -54,7 +55,10 @@ export async function runPage(session: Session): Promise<CommandResult> {
   return { exitCode: exitCodes.done, output: filled, diagnostics, sources, pathOf };
 }
 
-/** True if a file has a line that is too long to embed in the page. Password masking would truncate such a line. */
+/**
+ * True if a file has a line that is too long to embed in the HTML page. The page gets a copy of the file with masked
+ * passwords, and long lines are cut off in that copy.
+ */
 function hasLongLine(files: FileTree, name: string): boolean {
   const content = files.read(name);
   return content.kind === 'text' && content.text.split('\n').some(({ length }) => length > shownCharacters);

@@ -41,7 +41,10 @@ export interface Options extends Omit<TranslateOptions, 'companion' | 'earlierPl
   readonly seed?: number;
 }
 
-/** The values of `--emit`, and the file that each one prints. The file name is accepted as a value too. */
+/**
+ * Maps each value of `--emit` to the file that it prints: `--emit report` prints MIGRATION.md. The user can also give
+ * the file name, as in `--emit MIGRATION.md`.
+ */
 export const emitted = {
   migrate: 'migrate.sh',
   backup: 'backup.sh',
@@ -290,8 +293,8 @@ function parseNodeNames(list: string, previous: unknown = []): unknown {
 }
 
 /**
- * Parses the value of --keepalived. For `2.2`, the default series, it returns an empty string, which means the same as
- * omitting the option. Otherwise `2.2` would select one particular 2.2.x release.
+ * Parses the value of --keepalived into an exact Keepalived release. The default value `2.2` is an exception: it gives
+ * an empty string, so that `--keepalived 2.2` has the same effect as omitting the option.
  */
 function parseKeepalivedRelease(text: string): Release | '' {
   if (text === '2.2') return '';
@@ -341,8 +344,8 @@ const helpColumns = 94;
 
 /**
  * Parses a command line, given without the program name. This function never prints and never exits.
- * @param isFile Tests whether an argument is an existing configuration file. If a file has the name of a subcommand
- * that was added after the first release, such as `survey`, the argument means the file.
+ * @param isFile Tests whether an argument is an existing configuration file. If a file named `survey` or `regenerate`
+ * exists, that argument means the file and not the subcommand.
  */
 export function parseArguments(
   argv: readonly string[],
@@ -460,7 +463,7 @@ function findOptionConflict({ command, words, options }: Invocation): string | u
 
 /**
  * Returns an error text if `regenerate`, `survey` or `diff --recursive` is given an option that it does not support.
- * Commander itself accepts every translation option that comes before the subcommand.
+ * The Commander library does not catch such an option if it comes before the subcommand, as in `kp2pcm --plain survey`.
  */
 function findUnsupportedOption(command: Invocation['command'], options: Options): string | undefined {
   const own = listCommandOptions(command).filter(({ heading }) => heading === 'Options:');

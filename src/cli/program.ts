@@ -1,4 +1,4 @@
-// These are the exports of the bundled program. `start` runs the command, and the build calls `runCli` to fill V8's
-// code cache.
+// The build bundles this module and its imports into program.cjs. The kp2pcm command calls `start`. The build calls
+// `runCli` for some sample translations, so that V8 compiles the code that goes into the code cache.
 export { runCli } from './run.ts';
 export { start } from './start.ts';

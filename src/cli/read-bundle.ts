@@ -14,8 +14,8 @@ import type { TranslationRequest } from './translate-files.ts';
 import { findFilesFailingChecksum } from './write-bundle.ts';
 
 /**
- * Adds the plan.json of an existing output directory to a translation request. The new plan then keeps the previous
- * --agents profile, cluster name and Corosync token timeout.
+ * Reads the plan.json of an existing output directory and adds it to the input of a new translation. This lets the new
+ * translation keep the previous --agents profile, cluster name and Corosync token timeout.
  */
 export function addPlanFromOutputDirectory(session: Session, directory: string): TranslationRequest {
   return { ...session, earlierPlan: tryReadOrUndefined(() => readOutputDirectory(directory).plan) };
@@ -37,7 +37,7 @@ export function loadOutputDirectory(directory: string, { io }: Session): OutputD
   }
 }
 
-/** The readable contents of an output directory. */
+/** The generated files that were read from an output directory, and the parsed plan.json if it is usable. */
 interface OutputDirectory extends Compared {
   /** The reason why an existing plan.json cannot be used. */
   readonly planProblem?: string;
@@ -52,8 +52,8 @@ export function readOutputDirectory(directory: string): OutputDirectory {
     const path = join(directory, name);
     const stats = statSync(path, { throwIfNoEntry: false });
     if (!stats) return [];
-    // Normalise the encoding and line endings of plan.json, but not those of the scripts. Windows line endings or
-    // UTF-16 break a script, so they must show up as a difference.
+    // Read the scripts exactly as they are. Windows line endings or UTF-16 break a script, so a comparison must show
+    // them as a difference. Only plan.json has its encoding and line endings normalised.
     const text = name === 'plan.json' ? readNormalizedText(path) : readFileSync(path, 'utf8');
     // Windows has no executable bit to compare.
     const mode = process.platform === 'win32' ? {} : { executable: (stats.mode & 0o111) !== 0 };

@@ -20,8 +20,8 @@ interface DirectoryResult extends CommandResult {
 }
 
 /**
- * Runs `kp2pcm regenerate [--check] [DIRS…]`, which writes or checks every output directory with its recorded
- * arguments.
+ * Runs `kp2pcm regenerate [--check] [DIRS…]`. It writes every output directory under DIRS again, with the same input
+ * files and options as last time. With --check, it only reports the output directories that are out of date.
  */
 export async function runRegenerate(session: Session): Promise<CommandResult> {
   const { cwd } = session.io;

@@ -67,7 +67,8 @@ export async function runCli(argv: readonly string[], io: CliIo): Promise<number
             readOnce: createCachingReader(io),
           });
     const { diagnostics = [], output, remark, exitCode } = result;
-    // On a terminal, the output comes before the messages. Otherwise a long script would scroll them off the screen.
+    // On a terminal, print the command's output before the warnings and errors. If a long script came last, it would
+    // scroll them off the screen.
     if (output && io.stdout.isTTY) io.stdout.write(output);
     const messages = renderDiagnostics(result, presentation, io);
     if (messages !== '') io.stderr.write(messages);
@@ -89,8 +90,9 @@ export async function runCli(argv: readonly string[], io: CliIo): Promise<number
 }
 
 /**
- * True if a path is a configuration file or a directory with a keepalived.conf. An empty file does not count: in
- * `kp2pcm survey DIR > survey`, the file that the shell creates must not hide the command `survey`.
+ * True if a path is a configuration file or a directory with a keepalived.conf. An empty file does not count. For
+ * `kp2pcm survey DIR > survey`, the shell first creates an empty file named `survey`, and kp2pcm must still read that
+ * word as the subcommand.
  */
 function isConfigurationPath(path: string): boolean {
   const status = statIfExists(path);

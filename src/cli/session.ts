@@ -40,7 +40,7 @@ export const exitCodes = {
   done: 0,
   /**
    * The exit code if `diff` or `--check` finds a difference, or if `--strict` or `--fail-on` fails the command.
-   * `verify` uses it if Pacemaker differs from Keepalived in a way that the translation did not warn about.
+   * `verify` also exits with this code if it finds an unexpected difference between Pacemaker and Keepalived.
    */
   different: 1,
   wrongUse: 2,
@@ -70,8 +70,8 @@ export function failWithUsageError(...message: Parameters<typeof report>): Comma
 }
 
 /**
- * Returns a successful command result that prints the given text. If the text is undefined, the result has the exit
- * code for input that cannot be translated.
+ * Returns the result of a command that succeeds and prints the given text. If there is no text, the command fails with
+ * exit code 3, which means that the configuration cannot be translated.
  */
 export function toCommandResult(output: string | undefined): CommandResult {
   return output === undefined

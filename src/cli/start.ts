@@ -20,8 +20,8 @@ const createOutputWriter = (stream: NodeJS.WriteStream & { readonly fd: number }
 });
 
 /**
- * Writes a text to a file completely or not at all, so that nobody can run half a script. Node's own stream does not
- * check for partial writes.
+ * Writes text to an output stream that is redirected to a file. If the write fails halfway, the partial text is removed
+ * again, so that nobody can run half a script. Node's own write method does not check for partial writes.
  */
 function writeAllOrNothing(stream: NodeJS.WriteStream & { readonly fd: number }, text: string): void {
   const { fd } = stream;
@@ -42,8 +42,9 @@ function readInstalledPage(): string | undefined {
 }
 
 /**
- * Runs the command line with the arguments and streams of this process.
- * @param page returns the HTML page. The single executable passes its embedded copy.
+ * Runs kp2pcm with the command line arguments and the standard streams of this process.
+ * @param readHtmlPage Returns the text of kp2pcm.html, for `kp2pcm page`. The standalone executable of kp2pcm has that
+ * file built in, so it passes its own function.
  */
 export function start(page: () => string | undefined = readInstalledPage): void {
   process.stdout.on('error', exitOnWriteError);

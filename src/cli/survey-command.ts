@@ -54,22 +54,26 @@ export async function runSurvey(given: Session): Promise<CommandResult> {
 async function readHostFile(file: HostFile, session: Session): Promise<SurveyedHost | SkippedHost> {
   const given = await openInputFiles({ ...session, words: [formatHostArgument(file)] });
   if ('exitCode' in given) return { ...file, reason: given.diagnostics?.[0]?.summary ?? 'it cannot be read' };
-  // Resolve the absolute includes of HOST/keepalived.conf inside the directory HOST, as a translation would.
+  // For a file HOST/keepalived.conf, look for included files with absolute paths inside the directory HOST. A normal
+  // translation of that host looks there too.
   const nodes = given.input.nodes.map((node) =>
     node.path === 'keepalived.conf' ? { ...node, absoluteIncludes: 'own-tree' as const } : node,
   );
   return readHostConfiguration(file, { ...given.input, nodes });
 }
 
-/** Translates the hosts of one cluster, with the same arguments as the kp2pcm command that the survey suggests. */
+/**
+ * Translates the configurations of one cluster that `kp2pcm survey` has found. The arguments are the same as in the
+ * command that the survey report suggests for this cluster.
+ */
 async function translateConfigsOfOneCluster(
   hosts: readonly HostFile[],
   session: Session,
 ): Promise<Pick<Translation, 'plan' | 'diagnostics'>> {
   const words = hosts.map(formatHostArgument);
   const { root } = resolveInputs({ words, cwd: session.io.cwd }).value;
-  // If there is no kp2pcm.yaml, act as if --no-companion were given. Otherwise the translation of each cluster would
-  // scan the directory of all hosts for a misspelt kp2pcm.yaml.
+  // If there is no kp2pcm.yaml, act as if --no-companion were given. This skips the search for a misspelt kp2pcm.yaml,
+  // which would list the same large directory of hosts again for every cluster.
   const hasCompanion = statIfExists(join(root, companionName)) !== undefined;
   const options = hasCompanion ? session.options : { ...session.options, companion: false as const };
   const translated = await translateFiles({ ...session, words, options });

@@ -84,7 +84,7 @@ export function runInit(session: Session): Promise<CommandResult> {
   return runCommandOnInputFiles(session, initCompanion);
 }
 
-/** Opens the input files and passes them to `show`, which produces the output. */
+/** Opens the input files and passes them to `produceOutput`, which returns the text to print. */
 async function runCommandOnInputFiles(session: Session, show: typeof initCompanion): Promise<CommandResult> {
   const given = await openInputFiles(session);
   if ('exitCode' in given) return given;
@@ -92,7 +92,10 @@ async function runCommandOnInputFiles(session: Session, show: typeof initCompani
   return { ...toCommandResult(text), diagnostics, sources, pathOf: given.pathOf };
 }
 
-/** Translates the input files, and passes the plan to `finish`, which produces the output. */
+/**
+ * Translates the input files into a migration plan. Then calls `produceOutput` with that plan, for example to print
+ * migrate.sh or to write the output directory.
+ */
 async function translateThenRunSubcommand(
   session: TranslationRequest,
   finish: (plan: Plan, session: TranslationRequest) => CommandResult | Promise<CommandResult>,
@@ -202,8 +205,9 @@ function reportBackupOfReplacedFile(copy: string): Diagnostic {
 }
 
 /**
- * Reports a generated file that the user has edited, and lists the changed lines. The file is compared with the text
- * that kp2pcm originally wrote. If kp2pcm can no longer reproduce that text, it uses the text that it would write now.
+ * Reports a generated file that the user has edited, and lists the changed lines. To find those lines, kp2pcm generates
+ * the original text again from the stored plan.json. If that does not reproduce the original, the file is compared with
+ * the newly generated text.
  */
 function reportEditedFile(
   { name, text, checksum }: EditedFile,
@@ -241,7 +245,8 @@ function checkOutputDirectory(plan: Plan, session: Session): CommandResult {
   const result = renderOutputComparison(committed, { plan, artefacts, build: thisBuild }, session);
   if (result.exitCode === exitCodes.done) return { exitCode: exitCodes.done };
   const directory = resolve(session.io.cwd, output);
-  // If the generated files differ only in an executable bit, do not blame the kp2pcm version or the configuration.
+  // Check whether all files have the expected text, so that only an executable bit differs. In that case, leave out the
+  // message that names a new kp2pcm version or a changed configuration as the cause.
   const isOnlyMode = artefacts.every(({ name, text }) =>
     committed.artefacts.some((artefact) => artefact.name === name && artefact.text === text),
   );

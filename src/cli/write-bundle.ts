@@ -25,7 +25,10 @@ import { tryReadOrUndefined } from './if-readable.ts';
 
 /** The result of writing an output directory. Unless the kind is `written`, the directory is unchanged. */
 type WriteResult =
-  /** `copies` lists the backup copies of replaced files that may have been edited. */
+  /**
+   * The files were written. Before a file that the user may have edited is replaced, a backup such as migrate.sh.old is
+   * made. `copies` has the names of these backups.
+   */
   | { readonly kind: 'written'; readonly copies: readonly string[] }
   | { readonly kind: 'foreign'; readonly name: string }
   | { readonly kind: 'edited'; readonly files: readonly EditedFile[] }
@@ -35,7 +38,10 @@ type NewFile = Pick<Artefact, 'text' | 'executable'> & { readonly name: string }
 
 interface WriteOptions {
   readonly overwrite?: boolean | undefined;
-  /** The command line arguments to record in kp2pcm.sha256. */
+  /**
+   * The command line arguments of this run. They are saved in the checksum file kp2pcm.sha256.
+   * `kp2pcm regenerate` uses them to repeat the run.
+   */
   readonly given?: readonly string[] | undefined;
   /** The text to write to .gitattributes. An existing .gitattributes that the user wrote is never replaced. */
   readonly gitAttributes?: string;
@@ -103,8 +109,9 @@ function makeDirectory(directory: string): string | undefined {
 }
 
 /**
- * Returns the name of the first file that would be overwritten although kp2pcm did not write it. Names such as
- * backup.sh are common, so existing files count as kp2pcm's only if the directory has a plan.json from kp2pcm.
+ * Looks for an existing file that has the name of a generated file but was not written by kp2pcm, and returns its name.
+ * The user may have a backup.sh of their own, for example. Files count as written by kp2pcm only if the directory also
+ * has a plan.json from kp2pcm.
  */
 function findFileNotWrittenByKp2pcm(directory: string, artefacts: readonly Artefact[]): string | undefined {
   const own = hasKp2pcmPlanFile(directory);
@@ -184,7 +191,10 @@ function moveStagedFilesIntoPlace(
   }
 }
 
-/** Returns the text of a system error without its code, system call and path, such as `permission denied`. */
+/**
+ * Returns only the description in a system error message. For example, `EACCES: permission denied, open '/x'` becomes
+ * `permission denied`.
+ */
 function describeSystemError(error: unknown): string {
   const message = error instanceof Error ? error.message : String(error);
   return /^[A-Z]+: ([^,]+), /.exec(message)?.[1] ?? message;
@@ -257,7 +267,10 @@ function readTextFile(path: string): string {
   return readFileSync(path, 'utf8').replaceAll('\r\n', '\n');
 }
 
-/** Lists the numbers of the added or changed lines of a file. For a shell assignment, the variable is named too. */
+/**
+ * Describes which lines of a file were added or changed, such as `lines 3, 12 (PEER)`. If a line assigns a shell
+ * variable, the name of the variable follows in parentheses.
+ */
 export function describeChangedLines(edited: string, original: string): string {
   const known = new Set(original.split('\n'));
   const changed = edited.split('\n').flatMap((line, index) => {

@@ -1,5 +1,5 @@
-// The build runs this program. It translates the given files, and saves the code that V8 has compiled as the code
-// cache.
+// The build runs this program to create V8's code cache, which makes kp2pcm start faster. The program translates the
+// given sample files, and then saves the code that V8 compiled while doing so.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { codeCacheName, loadProgram } from './load-program.ts';

@@ -40,8 +40,8 @@ export function joinNodeNames(members: readonly Member[], between = ', '): strin
 }
 
 /**
- * Returns the source positions for a message about several nodes. The first node's line is the main position, and each
- * other node gets a note.
+ * Returns the configuration lines that a warning about several nodes points to. The warning itself points to the line
+ * of the first node. The line of each other node is attached as a note.
  */
 export function locateLineOnEachNode(
   members: readonly Member[],
@@ -143,7 +143,8 @@ function reportDifferentAuthentication(
 }
 
 /**
- * Reports track_script entries that only some nodes have. The other nodes keep the VIPs even if their service is down.
+ * Reports track_script entries that only some nodes have. A node without the entry keeps the VIPs even if the checked
+ * service is down.
  */
 function reportTrackScriptMismatch({ name, members }: FailoverInstance): Diagnostic[] {
   const scripts = new Set(
@@ -169,8 +170,9 @@ function reportTrackScriptMismatch({ name, members }: FailoverInstance): Diagnos
 }
 
 /**
- * Reports a nopreempt that is set, or missing, only on the lowest-priority nodes of an instance. Unless a check has a
- * weight, those nodes can never preempt another node, so their setting has no effect.
+ * Reports an instance in which the lowest-priority node has a different nopreempt setting than the other nodes. The
+ * setting has no effect on that node, because the node with the lowest priority never preempts. Nothing is reported if
+ * a check has a weight, because the priorities can then change.
  */
 function reportIneffectiveNopreempt(
   { name, members }: FailoverInstance,
@@ -186,7 +188,8 @@ function reportIneffectiveNopreempt(
   const hasNopreempt = ({ configured }: Member) => !configured.preempts.value;
   const isLacking = able.every(hasNopreempt);
   if (!isLacking && able.some(hasNopreempt)) return undefined;
-  // Do not report nopreempt as missing on a node that has the line, even if `state MASTER` makes Keepalived ignore it.
+  // To decide whether nopreempt is missing on a node, look for the line itself. A node with `state MASTER` may have the
+  // line although Keepalived ignores it, and calling it missing would be wrong.
   const hasIneffectiveSetting = (member: Member) =>
     isLacking
       ? findLinesByKeyword(member.configured.directive, 'nopreempt').length === 0
@@ -221,7 +224,10 @@ function reportIneffectiveNopreempt(
   );
 }
 
-/** Tells for each node of an instance its priority while all checks succeed, and whether any check has a weight. */
+/**
+ * Two functions that describe the priority of a node in a VRRP instance. `priorityOf` returns the priority while all
+ * checks succeed. `hasWeight` is true if a weighted check can change that priority.
+ */
 interface Ranking {
   readonly priorityOf: HealthyPriority;
   readonly hasWeight: (member: Member) => boolean;
@@ -281,8 +287,9 @@ export function removeNodesWithDuplicateConfig(
 }
 
 /**
- * Finds pairs of nodes that were given the same configuration by mistake. Separate files with identical directives can
- * be intended. They count as a mistake only if they set an advert source address, which two nodes cannot share.
+ * Finds pairs of nodes that were given the same configuration by mistake. One file that is given for both nodes counts
+ * as a mistake. Two identical files count only if they set a source address for adverts, such as unicast_src_ip,
+ * because two nodes cannot share that address.
  */
 function findDuplicateConfigs(configurations: readonly NodeConfiguration[]): Copy[] {
   return configurations.flatMap((copy, index) => {
@@ -363,8 +370,9 @@ function findRouterIdDirective(directives: NodeConfiguration['directives']) {
 }
 
 /**
- * Finds probably swapped configurations: those whose file name or router_id is the name of a different node. If several
- * configurations name the same node, they are not returned, because they are probably copies of one file.
+ * Finds configurations that were probably swapped between nodes, such as lb2.conf given for the node lb1. The hint is a
+ * file name or router_id that names a different node. If several configurations name the same node, they are probably
+ * copies of one file, and are not returned.
  */
 function findConfigsWithSwappedNodeNames(
   configurations: readonly NodeConfiguration[],
@@ -402,7 +410,8 @@ export function checkConsistencyAcrossNodes(cluster: FailoverCluster): Diagnosti
   const ofGroups = groups.flatMap(({ name, instances, syncGroups }) => {
     const ranking = { priorityOf, hasWeight: (member: Member) => hasWeightedTrackEntry(member, syncGroups) };
     const nodes = new Set(instances.flatMap(({ members }) => members.map(({ node }) => node)));
-    // An instance is not reported as missing on hosts that belong to another cluster.
+    // List the nodes that lack these instances. Leave out hosts that seem to belong to another cluster, because they
+    // are not expected to have the instances.
     const without = active
       .map(({ node }) => node)
       .filter((node) => !nodes.has(node) && [...nodes].some((own) => !areSeparate(own, node)));
@@ -646,8 +655,8 @@ function reportInstanceMissingOnNodes(
 }
 
 /**
- * Returns the source positions of a setting, such as `priority`, for a message about several nodes. The message points
- * to the line of the first node, and has a note for each other node.
+ * Returns the configuration lines that a warning about one setting, such as `priority`, points to. The warning itself
+ * points to the line of the first node. Each other node gets a note such as "priority of lb2 is 100".
  */
 function locateSettingOnEachNode(
   members: readonly Member[],

@@ -31,9 +31,9 @@ export function buildClusterNodes(
 }
 
 /**
- * Adds a placeholder node for each unicast peer when the configuration of only one node is given. With several peers,
- * all addresses come from one vrrp_instance. Another instance may list the peers in a different order, so its addresses
- * cannot be matched to the nodes.
+ * Adds a placeholder node for each unicast peer, for the case that only one node's configuration is given. If there are
+ * several peers, their addresses are all taken from a single vrrp_instance. Another instance may list the peers in a
+ * different order, so it is unknown which of its addresses belongs to which peer.
  */
 function addPlaceholderPeerNodes(
   given: readonly ClusterNode[],
@@ -48,7 +48,8 @@ function addPlaceholderPeerNodes(
   const sources = only.instances.map(({ sourceAddress }) => [sourceAddress.value, undefined]);
   const known = count === 1 ? [...rows, ...sources] : rows.slice(0, 1);
   const [own = [], ...others] = chooseCorosyncLinks(known, count + 1);
-  // The placeholder peers are called node2, node3 and so on. A name that the real node already has is skipped.
+  // Name the placeholder nodes node2, node3 and so on. Skip a name if the node whose configuration was given already
+  // has that name.
   const names = Array.from({ length: count + 1 }, (_, index) => `node${index + 2}`);
   const assumed = names
     .filter((name) => name !== given[0]?.name)
@@ -102,9 +103,9 @@ export const mostLinks = 8;
 type Link = readonly (IpAddress | undefined)[];
 
 /**
- * Returns the candidate Corosync links, best first. Each VRRP instance gives one candidate: the advert source addresses
- * of its nodes. If there are more candidates than Corosync allows, one link per network interface comes first, so that
- * every interface is used.
+ * Returns the possible Corosync links, best first. Each VRRP instance provides one possible link, made of the addresses
+ * from which its nodes send adverts. Corosync allows only eight links. If there are more, the list starts with one link
+ * per network interface, so that no interface is left out.
  */
 function rankCorosyncLinks(instances: readonly FailoverInstance[], nodes: readonly string[]): Link[] {
   const candidates = instances
@@ -188,8 +189,9 @@ interface WrongSource {
 }
 
 /**
- * Finds, for each instance, the advert source addresses that are VIPs or that several nodes use. A shared address is
- * returned with all its nodes, because the configurations do not show which node really has the address.
+ * Finds the source addresses for adverts (such as unicast_src_ip) that cannot work, for each instance. An address
+ * cannot work if it is a VIP or if several nodes configure it. In the second case all those nodes are returned, because
+ * the configurations do not show which of them really has the address.
  */
 export function findUnusableSourceAddresses(
   instances: readonly FailoverInstance[],
@@ -238,8 +240,9 @@ function bindsToSourceAddress({ unicastPeers }: VrrpInstance, release: Release):
 }
 
 /**
- * Describes what Keepalived does if several nodes configure the same advert source address (observed with 2.2.7). The
- * node that really has the address ignores the others, because Linux drops packets from a local address.
+ * Describes what goes wrong in Keepalived if several nodes configure the same source address for adverts. The behaviour
+ * was observed with Keepalived 2.2.7. The node that really has the address receives no adverts from the others, because
+ * Linux drops incoming packets whose source is a local address.
  */
 export function describeEffectOfSharedSourceAddress(configured: VrrpInstance, release: Release): string {
   return bindsToSourceAddress(configured, release)

@@ -40,17 +40,23 @@ interface Definition {
   readonly directive: BoundDirective;
   /** True for a BFD instance that has no session and therefore can never be up. */
   readonly isNeverUp?: boolean;
-  /** Set if the vrrp_script stops Keepalived itself. `fails` is true if the script then also exits with an error. */
+  /**
+   * Present if the vrrp_script runs a command that stops Keepalived. `fails` is true if the script exits with an error
+   * after that command.
+   */
   readonly stop?: { readonly fails: boolean } | undefined;
   readonly idiom?: Idiom | undefined;
 }
 
-/** The blocks, such as vrrp_script, that a node's track_* lists can refer to, by kind of check and by name. */
+/**
+ * The blocks that define a node's checks, such as vrrp_script blocks. They are looked up first by the kind of check
+ * (such as `script`) and then by the name that a track_* entry uses.
+ */
 type Definitions = Readonly<Record<TrackedKind, ReadonlyMap<string, readonly Definition[]>>>;
 
 const groupByName = (definitions: readonly Definition[]) => groupByKey(definitions, ({ name }) => name);
 
-/** Builds the model of the VRRP election for each failover group of the cluster. */
+/** Builds a model of the VRRP election for each sync group, and for each instance that is in no sync group. */
 export function buildVrrpElectionModels({ groups, configurations }: FailoverCluster): ElectionGroup[] {
   // Group the vrrp_script blocks of all nodes by name, because Pacemaker runs same-named scripts as one cloned
   // resource.
@@ -110,8 +116,8 @@ interface ElectingNode {
 }
 
 /**
- * Returns the candidates with which one node takes part in a VRRP election. Each sync group on the node is one
- * candidate, followed by one for each instance outside a sync group.
+ * Returns one node's candidates in a VRRP election. A sync group is a single candidate, because its instances become
+ * master together. Each instance outside a sync group is a separate candidate.
  */
 function buildElectionCandidatesOfNode(group: FailoverGroup, electing: ElectingNode): Contender[] {
   const { node, syncGroups, definitions } = electing;
@@ -138,8 +144,9 @@ function buildElectionCandidatesOfNode(group: FailoverGroup, electing: ElectingN
 }
 
 /**
- * Finds the tracked checks that test a service which a notify script stops, and records that script in their `stopped`
- * field. If several notify scripts stop the service, one from the check's own instance or sync group is preferred.
+ * Marks each check whose service is stopped by a notify script. For example, chk_haproxy is marked if notify_backup
+ * stops haproxy. The notify script is recorded in the check's `stopped` field. If several notify scripts stop the
+ * service, a script of the same instance or sync group is preferred.
  */
 function flagChecksWhoseServiceNotifyStops(
   contender: Contender,
@@ -154,7 +161,8 @@ function flagChecksWhoseServiceNotifyStops(
     const found = stoppedChecks.filter(({ kind, name }) => kind === object.kind && name === object.name);
     const isOwn = ({ owner }: StoppedCheck) => blocks.has(owner.directive.span);
     const check = found.find(isOwn) ?? found[0];
-    // A check with `reverse` expects the service to be down, so a notify script that stops the service does no harm.
+    // Leave the check unmarked if stopping its service does no harm. For example, a check with `reverse` expects the
+    // service to be down.
     if (!check || object.reverse || (object.weight === 0 && check.stop.startsInFault)) return object;
     const { unit, state, from, at } = check.stop;
     const isNoticedFirst = !takesAtStart && check.failsAfterMs < longestMs;
@@ -180,9 +188,9 @@ function buildInstanceElectionSettings(
   const settings = [priority, preempts, virtualRouterId, advertIntervalMs, vrrp.version];
   const lines = [vrrp.directive, ...[...settings, ...vrrp.addresses].map(({ from }) => from)];
   const { tracked: watched, untracked } = listTrackedAndUntrackedInterfaces(vrrp, release);
-  // Ignore a track_interface entry for an interface that Keepalived monitors even without the entry. A failure of that
-  // interface causes FAULT, so the entry's weight has no effect.
-  // An entry for the instance's own interface is kept, because Keepalived up to 1.4 applies its weight as well.
+  // Keepalived automatically monitors some interfaces, such as the `dev` of a VIP, and enters FAULT if one fails. A
+  // weight in track_interface cannot change that, so drop the track_interface entries for these interfaces.
+  // Never drop the entry for the instance's `interface`, because Keepalived up to 1.4 does apply that weight.
   const isWatched = ({ kind, name }: TrackedObject) =>
     kind === 'interface' && name !== vrrp.interface.value && watched.some((other) => other.name === name);
   const entries = resolveTrackEntriesToChecks(vrrp, definitions).filter((entry) => !isWatched(entry));
@@ -240,8 +248,9 @@ function resolveTrackEntriesToChecks(source: TrackLists, definitions: Definition
 }
 
 /**
- * The maximum number of weighted checks on a node for which all combinations of failures are tried. With more checks,
- * each one is assumed to be able to cause a failover.
+ * To find out whether a weighted check can cause a failover, kp2pcm tries every combination of failed checks on a node.
+ * This is the maximum number of checks for that search. With more checks, kp2pcm assumes that each of them can cause a
+ * failover.
  */
 const triedWeights = 7;
 
@@ -249,19 +258,19 @@ const triedWeights = 7;
 const highestWeight = 253;
 
 /**
- * Reports weighted checks that can never cause a failover, whatever else fails on the same node. A check that causes a
- * failover only after the migration is left to a separate message.
- * @param inPacemaker Converts the model of a VRRP election into a model of the migrated cluster.
+ * Reports weighted checks whose failure never causes a failover, for example because the weight is too small. A check
+ * is reported only if this is true both with Keepalived and after the migration to Pacemaker.
+ * @param toPacemakerModel Returns how the given VRRP election will behave after the migration.
  */
 export function reportChecksThatNeverCauseFailover(
   { nodes }: FailoverCluster,
   elections: readonly ElectionGroup[],
   inPacemaker: (group: ElectionGroup) => ElectionGroup,
 ): Diagnostic[] {
-  // Report no ineffective weights unless every node's configuration was given, because all priorities must be known.
+  // Skip this analysis if the configuration of a node is missing, because it needs the priorities of all nodes.
   if (nodes.length < 2 || nodes.some(({ file }) => file === undefined)) return [];
-  // Judge the weights as if every checked service ran on all nodes. A separate message reports checks that always fail
-  // on the backup nodes.
+  // Analyse the weights under the assumption that no notify script stops a checked service. If a notify script does,
+  // the check always fails on the backup nodes, and a different warning reports that.
   return elections.flatMap((group) =>
     reportIneffectiveChecks(assumeAllServicesRunning(group), () =>
       assumeAllServicesRunning(inPacemaker(group)),
@@ -271,8 +280,8 @@ export function reportChecksThatNeverCauseFailover(
 
 function reportIneffectiveChecks(group: ElectionGroup, inPacemaker: () => ElectionGroup): Diagnostic[] {
   const counted = group.contenders.map(listWeightedChecks);
-  // Do not judge the weights if a check is a track_file or has `reverse`. A tracked file can change the priority by any
-  // amount, and with `reverse` a failure can raise the priority.
+  // Skip this analysis if a check is a track_file or has `reverse`, because the effect on the priority is harder to
+  // predict. A tracked file can change the priority by any amount. With `reverse`, a failure can raise the priority.
   if (counted.flat().some(({ kind, reverse }) => kind === 'file' || reverse)) return [];
   if (counted.every((objects) => objects.length === 0)) return [];
   const holders = settle(group, usualConditions, []).map(({ masters }) => masters);
@@ -291,8 +300,8 @@ const isSameTrackedObject = (one: TrackedObject, other: TrackedObject) =>
   one.kind === other.kind && one.name === other.name;
 
 /**
- * Returns the weighted checks of one node's instance or sync group, without duplicates. Checks on a node with priority
- * 255 are included, although Keepalived ignores their weights.
+ * Returns the checks that have a weight in one node's instance or sync group, each check once. This also works for a
+ * node with priority 255, although Keepalived ignores weights on such a node.
  */
 function listWeightedChecks(contender: Contender): TrackedObject[] {
   const members = contender.members.map((member) => ({
@@ -368,14 +377,15 @@ function describeWhyCheckCausesNoFailover(
 }
 
 /**
- * Describes which weights would make a failed check cause a failover, such as "a weight below -50". Weights with the
- * same sign as the current one are preferred. Returns an empty string if no weight is enough.
+ * Describes the weight that a check needs so that its failure causes a failover, such as "a weight below -50". A weight
+ * with the same sign as the configured weight is tried first. Returns an empty string if no weight is enough.
  */
 function describeWeightNeededForFailover(group: ElectionGroup, index: number, object: TrackedObject): string {
   const node = group.contenders[index]?.node ?? '';
   const failed = after(usualConditions, { kind: 'fails', node, object });
   const isEnough = (weight: number) => {
-    // Try the weight on all nodes that track the check, as if it were set in the block that defines the check.
+    // Build a copy of the election in which the check has the weight under test on every node. This is the effect of
+    // changing `weight` in the block that defines the check, such as its vrrp_script.
     const changed = transformTrackLists(group, (tracked) =>
       tracked.map((candidate) =>
         isSameTrackedObject(candidate, object) ? { ...candidate, weight } : candidate,

@@ -5,7 +5,7 @@ import type {
   VrrpInstance,
 } from '../keepalived/node-configuration.ts';
 
-/** The configurations of all nodes, joined into groups that fail over together. */
+/** The whole Keepalived cluster: its nodes, their configurations, and the groups of VIPs that fail over together. */
 export interface FailoverCluster {
   /** The nodes from the command line, followed by placeholders for peers whose configuration was not given. */
   readonly nodes: readonly ClusterNode[];
@@ -18,7 +18,7 @@ export interface FailoverCluster {
 
 export interface ClusterNode {
   readonly name: string;
-  /** False if the node name is an assumption that the administrator must confirm. */
+  /** False if kp2pcm had to guess the node name, so that the administrator must confirm it. */
   readonly named: boolean;
   /** The node's fixed IP addresses, taken from its advert source address or from unicast_peer on the other nodes. */
   readonly addresses: readonly string[];
@@ -33,7 +33,7 @@ export interface FailoverGroup {
   readonly instances: readonly FailoverInstance[];
 }
 
-/** One node's configuration of a VRRP instance, sync group or VIP that several nodes share. */
+/** A VRRP instance, sync group or VIP as it is configured on one node, together with the name of that node. */
 export interface MemberOf<T> {
   readonly node: string;
   readonly configured: T;
@@ -62,7 +62,7 @@ export function listInstanceConfigsWithNodeNames({ instances }: Pick<FailoverGro
   return instances.flatMap(({ members }) => members);
 }
 
-/** Returns the vrrp_instance blocks of a failover group from all nodes, without the node names. */
+/** Returns every node's vrrp_instance blocks for a group of instances that fail over together. */
 export function listInstanceConfigsOfAllNodes(group: Pick<FailoverGroup, 'instances'>): VrrpInstance[] {
   return listInstanceConfigsWithNodeNames(group).map(({ configured }) => configured);
 }

@@ -18,8 +18,8 @@ export function computePrioritiesWhenChecksSucceed(cluster: FailoverCluster): He
       }),
     ),
   );
-  // Key the priorities by the source position object of each vrrp_instance line. Nodes that share a file still get
-  // different keys, because a Map compares objects by identity and each node has its own position objects.
+  // Store each priority under the object that holds the position of its vrrp_instance line. This works even if two
+  // nodes share one file: each node has its own position objects, and a Map compares objects by identity.
   const byInstanceLine = new Map(entries);
   return ({ configured }) =>
     byInstanceLine.get(configured.directive.directive.span) ?? configured.priority.value;

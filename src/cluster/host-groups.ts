@@ -5,9 +5,9 @@ import { type IpAddress, isLinkLocal, toIpAddressKey } from '../keepalived/words
 type Host = Pick<NodeConfiguration, 'instances'>;
 
 /**
- * Groups hosts into probable clusters. Hosts that share a VIP form one group. A host that shares no VIP, perhaps
- * because of a typo, joins the group with which it would exchange adverts, provided there is only one such group.
- * @returns the groups in the order of their first hosts, without hosts that have no vrrp_instance
+ * Guesses which hosts form a cluster. Hosts that share a VIP are one cluster. A host may share no VIP because of a
+ * typo. Such a host is added to the cluster with which it would exchange adverts, if there is exactly one.
+ * @returns one list of hosts per cluster, in input order. Hosts without a vrrp_instance are left out.
  */
 export function groupHostsIntoClusters<T extends Host>(hosts: readonly T[]): T[][] {
   const active = hosts.filter(({ instances }) => instances.length > 0);
@@ -15,8 +15,8 @@ export function groupHostsIntoClusters<T extends Host>(hosts: readonly T[]): T[]
   for (const sharing of indexHostsByInstanceKeys(active, listVipKeys).values()) sets.merge(sharing);
   const hasPartner = new Set(sets.partition(active).flatMap((group) => (group.length > 1 ? group : [])));
   for (const electing of indexHostsByInstanceKeys(active, listVrrpElectionKeys).values()) {
-    // Do not merge two groups of hosts that each share a VIP internally, even if they use the same virtual_router_id.
-    // Many unrelated clusters use the same id.
+    // Count the clusters that these hosts already belong to because of shared VIPs. If there are several, keep them
+    // separate, because unrelated clusters often use the same virtual_router_id.
     const established = new Set(
       electing.filter((host) => hasPartner.has(host)).map((host) => sets.find(host)),
     );
@@ -28,9 +28,9 @@ export function groupHostsIntoClusters<T extends Host>(hosts: readonly T[]): T[]
 }
 
 /**
- * Returns a function that tests whether two nodes are certainly in different clusters. The test is true only if each of
- * the two forms a cluster with some other node. A node without any partner gives false, because it may belong to the
- * same cluster and merely have a mistyped VIP.
+ * Returns a function that is true if two nodes certainly belong to different clusters. For example, it is true for lb1
+ * and db1 if lb1 shares a VIP with lb2, and db1 shares another VIP with db2. It is false if one of the two nodes has no
+ * partner at all, because that node may just have a mistyped VIP.
  */
 export function createSeparateClustersPredicate(
   configurations: readonly NodeConfiguration[],
@@ -66,8 +66,8 @@ function listVipKeys(instance: VrrpInstance): string[] {
 }
 
 /**
- * Returns lookup keys for a VRRP instance, such as its virtual_router_id with its network. Instances that share a key
- * probably take part in the same election.
+ * Returns strings that identify a VRRP instance across hosts, such as its virtual_router_id combined with the network
+ * of its VIPs. Two hosts that have one of these strings in common probably exchange adverts.
  */
 function listVrrpElectionKeys(instance: VrrpInstance): string[] {
   const election = `${instance.family} ${instance.virtualRouterId.value}`;

@@ -110,23 +110,24 @@ function groupBySyncGroup(
 type Members = MemberOf<VrrpInstance>[];
 
 /**
- * Finds the VRRP instances on different nodes that take part in the same election. Such instances have the same address
- * family and virtual_router_id, and are on the same network segment. The segment is inferred from the interface, the
- * instance name and the VIPs, because interface names may differ between hosts.
- * Instances that share a VIP are also matched, because Pacemaker cannot run one VIP twice. If their virtual_router_ids
- * differ, another function reports that mistake.
+ * Finds the VRRP instances on different nodes that take part in the same election. Two instances match if they have the
+ * same address family and virtual_router_id, and seem to be on the same network. Interface names may differ between
+ * hosts, so the instance name and the VIPs also serve as hints for the network.
+ * Two instances that share a VIP match even if their virtual_router_ids differ, because Pacemaker cannot run one VIP
+ * twice.
  */
 function matchInstancesAcrossNodes(configurations: readonly NodeConfiguration[]): FailoverInstance[] {
   const areSeparate = createSeparateClustersPredicate(configurations);
   const drafts = new Set<Members>();
   const index = new Map<string, Set<Members>>();
   for (const [place, { node, instances }] of configurations.entries()) {
-    // Nodes of different clusters are never matched, because unrelated clusters often use the same virtual_router_id.
+    // Never match an instance with one on the same node, or on a host of another cluster. Unrelated clusters often use
+    // the same virtual_router_id.
     const isExcluded = (other: string): boolean => other === node || areSeparate(node, other);
     for (const instance of instances) {
       const keys = listInstanceLookupKeys(instance);
-      // The nodes are processed in order, and each instance is matched with those of the nodes already processed. The
-      // first node has nothing to match with, so the search is skipped there.
+      // Look for the same VRRP instance on the nodes that were processed earlier. Skip the search for the first node,
+      // because there are no earlier nodes.
       const draft = (place === 0 ? undefined : findMatchingInstance(index, isExcluded, keys)) ?? [];
       drafts.add(draft);
       draft.push({ node, configured: instance });
@@ -169,8 +170,9 @@ function findMatchingInstance(
     const found = [...(index.get(key) ?? [])].filter(
       (members) => !members.some((member) => isExcluded(member.node)),
     );
-    // Several candidates are acceptable if they were found by instance name or by VIP. If they were found only by
-    // virtual_router_id or interface, the match is ambiguous, and the loop tries the next lookup key.
+    // If exactly one instance matches this lookup key, return it. If several match, return the first only if the key
+    // has an instance name or a VIP, which is strong evidence. A virtual_router_id or an interface is too weak for
+    // that, so the loop goes on to the next key.
     if (found.length === 1 || (found.length > 1 && /name|address/.test(key))) return found[0];
   }
   return undefined;
@@ -186,9 +188,8 @@ function chooseMostCommonInstanceName(members: Members): string {
 }
 
 /**
- * Merges the VIP lists that an instance has on its nodes into one list, in order of first appearance.
- * A VIP counts once for each interface that it is on. Interface names may differ between nodes, so the first interface
- * of a VIP on one node is paired with its first interface on the other nodes, and so on.
+ * Merges the VIP lists that an instance has on its nodes into one list, in order of first appearance. An address that a
+ * node configures on two interfaces counts as two VIPs.
  */
 function mergeVipsAcrossNodes(members: Members): FailoverAddress[] {
   const keys = new Map<MemberOf<VirtualAddress>, string>();
@@ -200,6 +201,7 @@ function mergeVipsAcrossNodes(members: Members): FailoverAddress[] {
       const devices = interfaces.get(text) ?? [];
       if (!devices.includes(device)) devices.push(device);
       interfaces.set(text, devices);
+      // Identify the interface by its position among this address's interfaces, because nodes may name it differently.
       keys.set({ node, configured: address }, `${text} ${devices.indexOf(device)}`);
     }
   }

@@ -4,10 +4,10 @@ import type { VrrpInstance } from '../keepalived/node-configuration.ts';
 import type { BoundDirective } from '../keepalived/words/bound-directive.ts';
 
 /**
- * Determines which interfaces of an instance Keepalived tracks implicitly, and which ones it uses without tracking
- * them.
- * This function follows vrrp_complete_instance in Keepalived's vrrp.c step by step. It deliberately shares no code with
- * src/mapping, so that `verify` can detect mistakes there.
+ * Lists the network interfaces that an instance uses, in two groups: those that Keepalived monitors even without a
+ * track_interface entry, and those that it does not monitor automatically.
+ * The logic follows vrrp_complete_instance in Keepalived's vrrp.c. It shares no code with the translation in
+ * src/mapping, so that `kp2pcm verify` can detect mistakes in the translation.
  */
 export function listTrackedAndUntrackedInterfaces(
   instance: VrrpInstance,
@@ -15,8 +15,8 @@ export function listTrackedAndUntrackedInterfaces(
 ): { readonly tracked: TrackedObject[]; readonly untracked: string[] } {
   const trackingLines = new Map<string, BoundDirective | undefined>();
   const addInterface = (name: string | undefined, isTracked: boolean, line: BoundDirective) => {
-    // The loopback interface is skipped, because it is always up. If an instance uses an interface in several lines,
-    // no_track on a later line does not cancel the tracking that an earlier line has caused.
+    // Skip the loopback interface, because it is always up. Also skip an interface that an earlier line already tracks,
+    // because no_track on a later line does not turn the tracking off.
     if (name === undefined || name === 'lo' || trackingLines.get(name)) return;
     trackingLines.set(name, isTracked ? line : undefined);
   };

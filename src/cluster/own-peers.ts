@@ -16,8 +16,8 @@ interface OwnAddress {
 
 /**
  * Reports each unicast_peer address that the same keepalived.conf also uses as a source address or as a VIP.
- * @param reported These instances are skipped, because another message already covers their source address.
- * @param fixed These VIPs have priority 255 on some node, so they are permanent addresses and valid as peers.
+ * @param skippedInstances Instances that already have a warning about their source address.
+ * @param permanentVips The VIPs of instances with priority 255. A node owns these permanently, so they are valid peers.
  */
 export function reportPeersThatAreLocalAddresses(
   { instances }: NodeConfiguration,
@@ -42,8 +42,8 @@ export function reportPeersThatAreLocalAddresses(
     const listsAllNodes = found.length < peers.length && !instance.sourceAddress.value;
     return listsAllNodes ? [] : found.slice(0, 1);
   });
-  // Two instances in one file may each list the other's address as a unicast peer. That is one mistake, so only the
-  // instance further down in the file is reported.
+  // Two instances in one file may each list the other's address as a unicast peer. That is a single mistake, so report
+  // only the instance that comes later in the file.
   const byInstance = new Map(conflicts.map((conflict, place) => [conflict.instance, { ...conflict, place }]));
   const isReportedLater = (instance: VrrpInstance, { instance: other }: OwnAddress, place: number) => {
     const counterpart = byInstance.get(other);

@@ -33,7 +33,8 @@ export function checkAdvertsReachAllNodes(cluster: FailoverCluster): Diagnostic[
   const wrong = findUnusableSourceAddresses(instances, configurations);
   const unsure = new Set(listInstanceConfigsOfAllNodes({ instances: [...wrong.keys()] }));
   const isWhole = configurations.length > 1 && configurations.length === cluster.configurations.length;
-  // A node with priority 255 (the VRRP address owner) has its VIPs permanently, so its peers may send adverts to them.
+  // Collect the VIPs of instances with priority 255, because these VIPs are valid in unicast_peer. Priority 255 means
+  // that the node owns the addresses permanently.
   const owners = listInstanceConfigsOfAllNodes({ instances }).filter(
     ({ priority }) => priority.value === ownerPriority,
   );
@@ -113,9 +114,9 @@ function reportUnlistedPeers(name: string, members: readonly Member[]): Diagnost
 }
 
 /**
- * Reports an instance whose unicast_peer lists and source addresses, taken over all nodes, contain fewer distinct
- * addresses than there are nodes. Some node must then be missing from every list. This test also works without
- * unicast_src_ip.
+ * Reports an instance whose unicast_peer lists must be incomplete, because there are fewer addresses than nodes. For
+ * example, two nodes both list only 10.0.0.2. The count covers the peers and source addresses of all nodes, and also
+ * works without unicast_src_ip.
  */
 function reportTooFewPeerAddresses(name: string, members: readonly Member[]): Diagnostic | [] {
   const known = members.flatMap(({ configured: { sourceAddress, unicastPeers } }) => [
@@ -142,8 +143,8 @@ const noAdverts =
 const listAll = 'list the addresses of all other nodes in unicast_peer on every node';
 
 /**
- * Reports unicast peers that belong to none of the nodes whose keepalived.conf was given. Nodes are recognised by their
- * source address, so nothing is reported unless every instance has a known source address.
+ * Reports unicast_peer addresses of nodes whose keepalived.conf was not given. kp2pcm recognises the address of a node
+ * by its unicast_src_ip or mcast_src_ip. If any instance lacks that setting, nothing is reported.
  */
 function reportPeersWithoutConfigFile(
   configurations: readonly NodeConfiguration[],

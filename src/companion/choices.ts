@@ -1,15 +1,15 @@
-// This file lists the values that kp2pcm.yaml can choose from. It is separate from the YAML reader, which is loaded
-// only if a kp2pcm.yaml exists.
+// This file lists the quorum policies and the kinds of fencing device that kp2pcm.yaml accepts. They have a file of
+// their own, so that other code can use them without loading the YAML parser.
 
 /** The values of no-quorum-policy. Pacemaker 3 renamed `suicide` to `fence`. */
 export const quorumPolicies = ['ignore', 'stop', 'freeze', 'suicide', 'fence', 'demote'] as const;
 export type QuorumPolicy = (typeof quorumPolicies)[number];
 
 /**
- * Defines a kind of fencing device that kp2pcm.yaml can select by a short name.
- * @param needs The fence agent requires these parameters, according to its metadata and manual page. Cloud agents and
- * fence_sbd require none, because they find their settings themselves.
- * @param presets kp2pcm sets these parameter values by default.
+ * Defines a kind of fencing device that the user can select in kp2pcm.yaml, as in `kind: ipmi`.
+ * @param needs The parameters that the fence agent requires, according to its metadata and manual page. Cloud agents
+ * and fence_sbd require none, because they find their settings themselves.
+ * @param presets The parameter values that kp2pcm sets by default.
  */
 const defineFencingDeviceType = (
   agent: string,

@@ -86,7 +86,10 @@ function toAgentParameter({ value: name, at }: Located<string>, value: Value): P
 const textOrReference = chooseValidatorByYamlType<Value>({ scalar: anyText, mapping: secretReference });
 const secrets = { pattern: secretName, shape: onlyReference };
 
-/** The schema of an agent's parameters. A secret must be given as the name of a file or an environment variable. */
+/**
+ * The validator for the `parameters` of a resource agent or fence agent in kp2pcm.yaml. For a secret such as a
+ * password, the user must name a file or an environment variable that contains it.
+ */
 export const parameters = createFreeKeyMappingValidator(
   parameterName,
   textOrReference,

@@ -27,7 +27,10 @@ const blanks = /[\u00a0\u2002-\u200b\u202f\u3000]/g;
 const doubleQuotes = /[“”„‟«»]/g;
 const singleQuotes = /[‘’‚‛‹›]/g;
 
-/** True if an unquoted text contains a typographic space or begins with a typographic quote. */
+/**
+ * True if an unquoted YAML value contains a special space, such as a no-break space, or begins with a typographic quote
+ * such as “.
+ */
 export function hasTypographicQuoteOrSpace(text: string): boolean {
   return text.search(blanks) >= 0 || /^[“”„‟«»‘’‚‛‹›]/.test(text);
 }

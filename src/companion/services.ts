@@ -39,7 +39,7 @@ export interface Service {
 export type ServicePlace =
   | {
       readonly kind: 'follows';
-      /** The name of the vrrp_instance or vrrp_sync_group that the service follows. */
+      /** The name of the vrrp_instance or vrrp_sync_group whose VIPs this service moves with in a failover. */
       readonly instance: Located<string>;
       /**
        * Whether the service starts before or after the VIPs. An NFS service is split: some of its resources start
@@ -54,8 +54,9 @@ export type ServicePlace =
     };
 
 /**
- * A VRRP instance that depends on a cloned service. On each node where the service runs, `score` is added to the
- * location score of the instance. With INFINITY, the instance can run only on those nodes.
+ * A VRRP instance that needs a service which runs as a Pacemaker clone. The instance prefers the nodes where the
+ * service is running, and `score` is the strength of that preference. With INFINITY, the instance can run only on those
+ * nodes.
  */
 export interface NeededBy {
   readonly instance: Located<string>;

@@ -65,12 +65,12 @@ export interface Located<T> {
 export type JsonSchema = Readonly<Record<string, unknown>>;
 
 /**
- * A shape is a validator for the value of one key in kp2pcm.yaml. It provides both the parsing function and the JSON
- * Schema, so that kp2pcm and editors accept the same files. A test checks that the two agree.
+ * A validator for the value of one key in kp2pcm.yaml. It provides both the parsing function and the JSON Schema, so
+ * that kp2pcm and editors accept the same files. A test checks that the two agree.
  */
 export interface Shape<T> {
   readonly schema: JsonSchema;
-  /** The named sub-schemas that this shape refers to. They go into `$defs` of the JSON Schema. */
+  /** The JSON Schema definitions that `schema` refers to with `$ref`, by name. They are published under `$defs`. */
   readonly parts: Readonly<Record<string, JsonSchema>>;
   /** A description of the expected value, such as `a list`, for error messages of the form "KEY takes …". */
   readonly takes: string;
@@ -78,7 +78,7 @@ export interface Shape<T> {
   read(value: YamlValue, reading: Reading): T | undefined;
 }
 
-/** The TypeScript type of the setting that a validator (a `Shape`) produces from a YAML value. */
+/** The TypeScript type that a validator returns for a valid YAML value, such as `string` for `Validator<string>`. */
 export type Read<S> = S extends Shape<infer T> ? T : never;
 
 /** The state of reading kp2pcm.yaml: the path of the current key, and the messages reported so far. */
@@ -130,8 +130,8 @@ export function addSourcePositionToValidator<T>(shape: Shape<T>): Shape<Located<
 }
 
 /**
- * Gives a validator a name. Its schema then becomes an entry in `$defs` of the JSON Schema, and gets its own section in
- * the documentation.
+ * Wraps a validator so that its JSON Schema becomes a named definition under `$defs`. Each such definition gets its own
+ * section in the documentation of kp2pcm.yaml.
  */
 export function nameValidatorInJsonSchema<T>(name: string, title: string, shape: Shape<T>): Shape<T> {
   return {
@@ -141,7 +141,7 @@ export function nameValidatorInJsonSchema<T>(name: string, title: string, shape:
   };
 }
 
-/** Wraps a validator so that each valid result is passed through the function `make`. */
+/** Wraps a validator so that each valid result is passed through the function `convert`. */
 export function convertValidatorResult<T, U>(
   shape: Shape<T>,
   make: (read: T, value: YamlValue) => U | undefined,
@@ -157,7 +157,7 @@ export function convertValidatorResult<T, U>(
 
 /** The format that a string value or a key must have. */
 interface Pattern {
-  /** A description of the format, for error messages of the form "KEY takes …". */
+  /** The format in words, such as `an absolute path`. Error messages use it to say what a key expects. */
   readonly takes: string;
   readonly pattern: RegExp;
   /** True if an unquoted integer is accepted too, such as `10` for ten seconds. */
@@ -319,9 +319,8 @@ export function createListValidator<T>(item: Shape<T>): Shape<readonly T[]> {
 }
 
 /**
- * Returns a validator for a YAML mapping whose keys the user chooses, such as agent parameters. `shape` validates each
- * value, except that `special.shape` is used for keys that match `special.pattern`. The validator returns a list, whose
- * items `entryOf` builds from each key and value.
+ * Returns a validator for a YAML mapping whose keys the user chooses, such as agent parameters. The validator returns a
+ * list with one item per key, which `buildEntry` creates.
  */
 export function createFreeKeyMappingValidator<T, Entry>(
   name: Pattern,
@@ -349,6 +348,7 @@ export function createFreeKeyMappingValidator<T, Entry>(
             summary: `'${key}' is not ${name.takes}`,
             at,
           });
+        // Keys that match a special pattern, such as `password`, have their own validator.
         const own = special?.pattern.test(key) ? special.shape : shape;
         const read = own.read(inner, reading.descendIntoYamlKey(key));
         return read === undefined ? undefined : entryOf({ value: key, at }, read);

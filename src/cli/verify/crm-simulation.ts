@@ -86,7 +86,7 @@ interface SimulatedPart {
 
 interface PartState extends Pick<PacemakerState, 'placements'> {
   readonly part: SimulatedPart;
-  /** The path of the CIB file that holds the simulated state of these resource groups. */
+  /** The path of a temporary CIB file with the current state of this part of the simulated cluster. */
   readonly file: string;
 }
 
@@ -99,16 +99,16 @@ interface Change {
   readonly quorate: boolean;
   /** The options of crm_simulate that make a node fail or leave the cluster. */
   readonly injected?: readonly string[];
-  /** The name of a node that has just started, so that its health checks have not set their node attributes yet. */
+  /** The name of a node that has just started. Its health checks have not set any node attributes yet. */
   readonly silent?: string;
   /** The nodes whose node attributes must be updated in the CIB before the next simulation. */
   readonly updated?: readonly string[];
 }
 
 /**
- * Prepares cib.xml for the installed Pacemaker version. For 3.0.2 and later, it renames stonith-enabled to
- * fencing-enabled, as migrate.sh would do, because crm_verify rejects the old name.
- * It also removes XML comments, which quote keepalived.conf and could confuse later text searches in the CIB.
+ * Adapts cib.xml to the installed Pacemaker version. For Pacemaker 3.0.2 and later, stonith-enabled is renamed to
+ * fencing-enabled, because crm_verify rejects the old name. migrate.sh does the same.
+ * XML comments are removed too. They quote keepalived.conf, and later text searches in the CIB could match them.
  */
 export function adaptCibToPacemakerVersion(version: string, cib: string): string {
   const bare = cib.replace(/\s*<!--[\s\S]*?-->/g, '');
@@ -117,10 +117,9 @@ export function adaptCibToPacemakerVersion(version: string, cib: string): string
 }
 
 /**
- * Simulates a cluster with crm_simulate. The CIB that one run writes is the input of the next run. Only Pacemaker's
- * scheduler runs, so neither resource agents nor root are needed.
- * To save time, results are cached, and independent resource groups get separate CIB files after the cluster has
- * started.
+ * Simulates a Pacemaker cluster by running crm_simulate once per step. Each run writes a CIB, which is the input of the
+ * next run. No resource agents are run, and root is not needed.
+ * To save time, results are cached. Resource groups that do not affect each other are simulated separately.
  */
 export class CrmSimulation implements Scheduler {
   private readonly place: { readonly run: RunProgram; readonly directory: string };
@@ -132,8 +131,8 @@ export class CrmSimulation implements Scheduler {
 
   /**
    * Prepares the simulation of a cluster.
-   * @param cib The simulation starts from this CIB, but replaces its nodes and status sections.
-   * @param place Provides the function that runs external programs, and the directory for temporary files.
+   * @param cib The cluster configuration as XML. The simulation replaces its `nodes` and `status` sections.
+   * @param workspace A function that runs crm_simulate, and a directory for temporary files.
    */
   constructor(cib: string, { plan, elections }: VerificationSubject, place: CrmSimulation['place']) {
     this.place = place;
@@ -174,7 +173,8 @@ export class CrmSimulation implements Scheduler {
   }
 
   /**
-   * Extracts the CIB and the resource placements of some independent resource groups from those of the whole cluster.
+   * Returns the simulated state of only those resource groups that are in `plan`. Their CIB and their current nodes are
+   * taken from the state of the whole cluster.
    */
   private extractStateOfResourceGroups(
     plan: Plan,
@@ -259,8 +259,8 @@ export class CrmSimulation implements Scheduler {
   }
 
   /**
-   * Simulates one change, such as a node failure, for one set of independent resource groups. The result is cached,
-   * keyed by the previous resource placements and the input of the scheduler.
+   * Simulates how some resource groups react to one change, such as a node failure. The result is cached, so
+   * crm_simulate does not run again when the same change happens in the same cluster state.
    */
   private simulateChangeForResourceGroups(
     { part, file: from, placements }: PartState,
@@ -295,8 +295,8 @@ export class CrmSimulation implements Scheduler {
 
   /** Runs crm_simulate on a CIB. Returns the resulting placements, and the file that contains the resulting CIB. */
   private async runCrmSimulate(cib: string, plan: Plan, injected: readonly string[] = [], quorate = true) {
-    // Set have-quorum="0" only in the CIB of a run without quorum. Pacemaker 2.1.5 would ignore `--quorum=1` for a CIB
-    // that contains this value.
+    // To simulate the loss of quorum, set have-quorum="0" in the CIB. Never set it for a simulation with quorum,
+    // because Pacemaker 2.1.5 would then ignore the option `--quorum=1`.
     const file = this.writeTemporaryCibFile(
       quorate ? cib : cib.replace(/ have-quorum="[^"]*"/, ' have-quorum="0"'),
     );
