@@ -23,7 +23,7 @@ node_copy_files() { # DIRECTORY PATH...
   { find "${@:2}" -type l -printf '%p -> %l\n' 2>/dev/null || true; } >"$1/links"
 }
 
-# Replaces the backup atomically. Once the cutover has begun the old backup is kept, as it shows Keepalived running.
+# Backs up every node's configuration. After the cutover has begun, the old backup of the running Keepalived is kept.
 step_backup() {
   local directory=$WORK_DIR/backup node left
   if [[ -e $WORK_DIR/cutover-begun && -s $directory/SHA256SUMS ]]; then
@@ -38,10 +38,10 @@ step_backup() {
     mkdir "$directory.new/$node"
     on_node "$node" node_backup "$KEEPALIVED_UNIT" | tar -C "$directory.new/$node" -xf - ||
       die "The backup is not complete. See above."
-    # Services that were enabled at the previous backup stay listed. They may since have been disabled for the cluster.
+    # Append the previous backup's list of enabled systemd units, because some may have been disabled since then.
     cat "$directory/$node/services" >>"$directory.new/$node/services" 2>/dev/null || true
   done
-  # A node that `rollback.sh --without` has skipped keeps its old backup, because it has not been restored yet.
+  # Keep the old backup of a node that `rollback.sh --without` has skipped, because the node is not restored yet.
   left=$(cat "$WORK_DIR/left-out" 2>/dev/null || true)
   for node in $left; do
     if [[ -d $directory/$node ]]; then rm -rf "$directory.new/$node" && mv "$directory/$node" "$directory.new"; fi

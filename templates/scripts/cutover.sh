@@ -47,18 +47,18 @@ hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
     write_state_file cutover-begun
     copy_state_files_to_nodes
   fi
-  # Pinning and refreshing the resource groups is slow, so it is done while Keepalived runs and can still fail over.
+  # Pin the groups to their active nodes now. This is slow, and Keepalived can still fail over in the meantime.
   pin_resource_groups_to_active_node "${moving_groups[@]}"
-  # The refresh makes Pacemaker forget that it found the VIPs running. The pinning constraints prevent a new probe.
+  # Clear each group's operation history, so that Pacemaker considers its VIPs stopped and will start them in place.
   for group in "${moving_groups[@]}"; do run crm_resource --refresh --resource "$group"; done
   wait_until_idle
   if [[ -n $1 ]]; then
     if declare -F move_daemons_out_of_keepalived_cgroup >/dev/null; then move_daemons_out_of_keepalived_cgroup; fi
-    # Keepalived is disabled before it is killed, because a reboot would otherwise start it beside Pacemaker.
+    # Disable Keepalived before killing it, because a reboot would otherwise start it beside Pacemaker.
     run on_nodes "${nodes[*]}" systemctl disable "$KEEPALIVED_UNIT"
     run on_nodes "${nodes[*]}" node_disable_systemd_auto_restart "$KEEPALIVED_UNIT"
-    # Failover is not possible from here until maintenance mode ends. Keepalived must stop on all nodes at once, or the
-    # last one would take all VIPs. SIGTERM would make it remove its static addresses and IPVS services.
+    # Kill Keepalived on all nodes at the same moment, because the last one running would take all VIPs. SIGKILL is used
+    # because Keepalived removes its addresses and LVS virtual servers when it gets SIGTERM.
     log_description_and_run "SIGSTOP, then SIGKILL, to $KEEPALIVED_UNIT on ${nodes[*]} at the same moment" \
       run_synchronized_on_nodes 2 "${nodes[*]}" node_suspend_and_kill "$KEEPALIVED_UNIT" "${facts[all]:-}" "${vip_keys[@]}" || case $? in
       2) die "Keepalived still holds the VIPs. Run the script again." ;;
@@ -71,8 +71,9 @@ hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
   run_functions "${hooks[when_managed]}"
 }
 
-# Pins each resource group to its active node and disables probes, so that Pacemaker starts VIPs that are already up.
-# The agents accept such a start. Without it, Pacemaker would not record the parameters that it needs for a later stop.
+# Adds location constraints that keep each resource group on its active node. They also disable probes, so Pacemaker
+# believes that the VIPs are down and runs their start action. This is harmless for a VIP that is already up. It is
+# needed because Pacemaker records a resource's parameters at the start, and uses them later to stop the resource.
 pin_resource_groups_to_active_node() { # GROUP...
   local group id owner constraints=
   for group in "$@"; do
@@ -95,7 +96,6 @@ start_maintenance() {
   wait_until_idle
 }
 
-# When maintenance mode ends, Pacemaker starts the resources whose history was cleared, on their pinned nodes.
 end_maintenance() {
   run crm_attribute --type crm_config --name maintenance-mode --update false
   remove_state_files holding-still
@@ -112,7 +112,7 @@ check_predicted_moves() { # ERROR-MESSAGE...
   local copy=$scratch/prediction.xml moves found
   cibadmin --query >"$copy"
   CIB_file=$copy cibadmin --delete-all --force --xpath '//rsc_location[starts-with(@id,"kp-cutover-")]'
-  # Health checks do not run in maintenance mode, so their kp_* node attributes are stale and are left out.
+  # Delete the health check results (kp_* node attributes) from the CIB copy. In maintenance mode, they are stale.
   if in_maintenance; then
     CIB_file=$copy cibadmin --delete-all --force --xpath "//transient_attributes//nvpair[starts-with(@name,'kp_')]"
   fi
@@ -121,10 +121,9 @@ check_predicted_moves() { # ERROR-MESSAGE...
   moves=$(list_pending_moves --xml-file "$copy" "${found[@]}")
   if ((${#found[@]} > 0)); then moves=$(grep -v '^ *\* Restart ' <<<"$moves" || true); fi
   if [[ -z $moves ]]; then return 0; fi
-  # The list of failed actions usually shows why an agent cannot work on a node.
   crm_mon -1 --include=none,failures || true
   say "$moves"
-  # The simulation prints Stop only if the resource starts on no other node.
+  # Refuse if a VIP would stay down. crm_simulate prints Stop only for a resource that starts on no other node.
   if grep -qFf <(printf '* Stop %s (\n' "${resources[@]%%/*}") < <(tr -s ' ' <<<"$moves"); then
     die "Pacemaker would stop a VIP and start it on no other node. No option overrides this. The VIPs are still up." \
       "Fix the cause (pcs status --full, crm_simulate -sL), then run: pcs resource cleanup"
@@ -134,11 +133,11 @@ check_predicted_moves() { # ERROR-MESSAGE...
   if [[ ${option["accept-moves"]:-} != yes ]]; then die "$*"; fi
 }
 
-# Suspends all of Keepalived's processes, then kills them. If only the parent died, its child would remove the VIPs. If
-# another node is not ready, Keepalived is resumed before its peers consider it failed.
-node_suspend_and_kill() { # UNIT EARLIER-FACTS KEY...
+# Suspends all of Keepalived's processes with SIGSTOP, so that none can remove the VIPs. Kills them once Keepalived is
+# suspended on every node. If that is not confirmed within 3 s, Keepalived is resumed instead.
+node_suspend_and_kill() { # UNIT EXPECTED-VIP-LOCATIONS VIP...
   local there state=asleep
-  # SIGPIPE is ignored, so that Keepalived is also resumed if the connection breaks.
+  # Ignore SIGPIPE. If the ssh connection breaks, this function must go on and resume the Keepalived that it suspends.
   trap '' PIPE
   echo ready
   read -r _
@@ -173,15 +172,15 @@ mask_keepalived() {
   run on_nodes "${nodes[*]}" systemctl mask "$KEEPALIVED_UNIT" || true
 }
 
-# Removes a VIP from the nodes and interfaces where Pacemaker does not run it, if a kp2pcm plan has put it there. A VIP
-# of the current plan that Pacemaker runs nowhere is kept. With `in-place`, a VIP is removed only from wrong interfaces
-# of the node on which it runs.
+# Removes leftover copies of VIPs, which are on a node or interface where Pacemaker has not started the VIP. The
+# argument `in-place` limits this to the node where Pacemaker runs the VIP.
 remove_leftover_vips() { # [in-place]
   local resource node place left runs
   collect_node_facts
   read_cluster_status "$this_node"
   for resource in "${resources[@]}" "${former_vips[@]}"; do
     runs=${pacemaker["runs ${resource%%/*}"]:-${active_node[${plan["group $resource"]:-none}]:-}}
+    # Keep a VIP of the current plan that Pacemaker runs on no node, because this may be its only copy.
     if [[ -z $runs && -n ${plan["group $resource"]:-} ]]; then continue; fi
     for node in ${holders[$resource]:-}; do
       if runs_keepalived "$node"; then continue; fi
@@ -193,6 +192,7 @@ remove_leftover_vips() { # [in-place]
         continue
       fi
       for place in $left; do
+        # Remove the address only if a kp2pcm plan has put it on this node and interface.
         if [[ -z ${plan["noted $node ${parameter_of["$resource ip"]} $place"]:-} ]]; then continue; fi
         run on_node "$node" node_remove_address "${parameter_of["$resource ip"]}" "$place"
       done

@@ -1,5 +1,5 @@
-# Moves daemons that Keepalived's scripts have started out of its control group, or they would be killed with it. This
-# runs before SIGSTOP. node_signal_unit repeats it before SIGKILL, for daemons that have started since.
+# Moves daemons that Keepalived's scripts have started out of Keepalived's control group. Otherwise the cutover would
+# kill them together with Keepalived. node_signal_unit repeats this just before SIGKILL, for newer daemons.
 move_daemons_out_of_keepalived_cgroup() {
   run on_nodes "${nodes[*]}" node_detach_daemons "$KEEPALIVED_UNIT" ||
     die "The cutover would kill daemons that Keepalived's scripts have started. Keepalived has not been touched."
@@ -18,7 +18,7 @@ node_list_keepalived_descendants() { # UNIT
       if [[ $state == Z* || /proc/$pid/exe -ef /proc/${main#*=}/exe ]]; then continue; fi
       if [[ -p $(tail -z -n 1 "/proc/$pid/cmdline" 2>/dev/null | tr -d '\0') ]]; then continue; fi
       kind=daemon
-      # Keepalived is the parent of its scripts and of orphaned daemons. A script leads a process group but no session.
+      # Count the process as a script if it is a child of Keepalived and has a new process group but no new session.
       if [[ /proc/$parent/exe -ef /proc/${main#*=}/exe && $leader == "$pid" && $session != "$pid" ]]; then kind=script; fi
       echo "$kind $pid $seconds $name"
     done
@@ -26,12 +26,12 @@ node_list_keepalived_descendants() { # UNIT
 
 # Moves the daemons that Keepalived's scripts have started into a separate systemd scope, so that they survive when
 # Keepalived is killed. It retries, because systemd moves them with a delay and refuses if one of them has just exited.
-node_detach_daemons() { # UNIT [resume]
+node_detach_daemons() { # UNIT [resume, to also send SIGCONT to the daemons]
   local attempt pids previous=
   for attempt in {1..30}; do
     mapfile -t pids < <(node_list_keepalived_descendants "$1" | awk '$1 == "daemon" { print $2 }')
     if ((${#pids[@]} == 0)); then return 0; fi
-    # Track scripts keep starting short-lived commands. The loop ends if no process is left from the last attempt.
+    # Stop retrying if all processes found are new. They are short-lived commands of track scripts, not daemons.
     if ((attempt > 5)) && ! grep -qxF "$previous" < <(printf '%s\n' "${pids[@]}"); then return 0; fi
     previous=$(printf '%s\n' "${pids[@]}")
     busctl call org.freedesktop.systemd1 /org/freedesktop/systemd1 org.freedesktop.systemd1.Manager \

@@ -1,15 +1,17 @@
-# This part serves only clusters that were migrated by releases before 0.3.0, or by plain scripts. They have one state
-# directory for each plan. A first migration calls none of these functions.
+# These functions are needed only for clusters that were migrated by kp2pcm before 0.3.0, or by its plain scripts. Such
+# a cluster has a separate directory of state files for each plan.
 
-# Prints `legacy`, then `MTIME DIRECTORY PLAN` for an old release's state files, unless their rollback.sh is disabled.
+# Describes a state directory of an old kp2pcm release. Prints the line `legacy`, then `MTIME DIRECTORY PLAN` lines.
 node_describe_legacy_state() { # DIRECTORY
   echo legacy
+  # Skip a directory whose rollback.sh has been disabled. Its checksum list has an entry that consists of zeros.
   if grep -qs '^0\{64\} ' "$1/backup/SHA256SUMS"; then return 0; fi
   find "$1" -maxdepth 1 \( -name pushed -o -name made-cluster -o -name planned.xml \) -printf "%T@ $1 ${1##*/}\n"
 }
 
-# Disables the rollback.sh of an earlier release: MESSAGE is listed as a file in the backup's checksums, so that the old
-# script fails its verification and prints MESSAGE. Without MESSAGE, deletes the old state files but not the backup.
+# Makes the rollback.sh of an old kp2pcm release fail with MESSAGE. That script verifies its backup with sha256sum. This
+# function adds MESSAGE to the checksum list as the name of a missing file, which sha256sum then prints.
+# If no MESSAGE is given, the function deletes the old release's state files instead.
 node_disable_old_rollback_script() { # WORK-DIRECTORY [MESSAGE]
   local directory sums
   for directory in $(node_list_plan_directories "$1"); do
@@ -25,8 +27,8 @@ node_disable_old_rollback_script() { # WORK-DIRECTORY [MESSAGE]
   done
 }
 
-# Recreates before.xml, the CIB from before the migration. kp2pcm 0.2.0 called that file base.xml. kp2pcm 0.1.0 did not
-# keep it (its state file `pushed` is empty), but a cluster that 0.1.0 created began with an empty CIB.
+# Recreates before.xml, the CIB from before the migration, if an old kp2pcm release did the migration. Release 0.2.0
+# saved that CIB as base.xml. Release 0.1.0 did not save it, so an empty CIB is used if kp2pcm created the cluster.
 recreate_pre_migration_cib_file() {
   if [[ -e $WORK_DIR/base.xml ]]; then
     mv "$WORK_DIR"/{base,before}.xml
@@ -35,9 +37,9 @@ recreate_pre_migration_cib_file() {
   fi
 }
 
-# Guesses the --agents value of an old migration: `fast` if the CIB has kp2pcm's agents and no ethmonitor resource.
+# Prints the value of --agents (fast or standard) that an old migration probably used, judging by its CIB.
 guess_agents_option_of_old_release() { # CIB-FILE
   if grep -qs 'provider="kp2pcm"' "$1" && ! grep -q '"ethmonitor_' "$1"; then echo fast; else echo standard; fi
 }
 
-is_script_unable_to_unmask_keepalived() { ! grep -q node_unmask_keepalived "$1"; } # SCRIPT
+is_script_unable_to_unmask_keepalived() { ! grep -q node_unmask_keepalived "$1"; } # PATH-OF-MIGRATE.SH

@@ -1,7 +1,6 @@
 hooks[more_checks]+=' check_failover check_node_health'
 
-# Asks Pacemaker's scheduler what it does if an active node fails. Its answer covers standby, bans, fail counts, failing
-# checks, unmanaged resources and missing fencing.
+# Simulates the failure of each active node with crm_simulate, and checks that its groups would start on another node.
 check_failover() {
   local node group parts resource actions target
   for node in "${nodes[@]}"; do
@@ -26,7 +25,7 @@ check_failover() {
       if [[ " ${pacemaker[unmanaged]} " == *" $resource "* ]]; then not_ok "Pacemaker does not manage $resource"; fi
     done
   fi
-  # The quorum is checked separately, because the simulation assumes that the cluster keeps it.
+  # Check that the cluster keeps its quorum if one more node fails. crm_simulate does not check that.
   if [[ $(read_cluster_property no-quorum-policy) != ignore ]] && corosync-quorumtool -s 2>/dev/null | awk '
     /^Total votes:/ { votes = $3 } /^Quorum:/ { needed = $2 } END { exit !(votes && votes <= needed) }'; then
     not_ok "no failover: the cluster loses its quorum if another node fails (corosync-quorumtool -s)"
@@ -40,7 +39,7 @@ check_node_health() {
     places=()
     for resource in "${resources[@]}"; do
       if [[ -n ${plan["avoids ${plan["group $resource"]} $node"]:-} ]]; then continue; fi
-      # The agent vmac creates its interface only on the active node.
+      # If the plan uses the vmac agent, skip nodes that do not hold the VIP. They do not have the VMAC interface.
       if [[ " ${plan[*]} " == *':kp2pcm:vmac '* && ${holders[$resource]:-} != "$node" ]]; then continue; fi
       places+=("${parameter_of["$resource ip"]} ${plan["place $resource $node"]%/*}")
     done
@@ -50,7 +49,7 @@ check_node_health() {
 
 node_find_disk_and_link_faults() { # "VIP INTERFACE"...
   local interface link
-  # Corosync and Pacemaker need /dev/shm for each connection, and the agents keep their state in /run.
+  # Report full file systems. Corosync and Pacemaker need space in /dev/shm, and the resource agents in /run.
   { df -Pk /dev/shm /run /var/lib/pacemaker 2>/dev/null || true; } |
     awk 'NR > 1 && $4 < 4096 { print "the file system " $6 " is full, so the cluster cannot work there" }'
   for interface in $(printf '%s\n' "${@#* }" | sort -u | grep -vx -e - -e lo); do

@@ -1,4 +1,4 @@
-# This part handles VIPs that follow a database. They run where the administrator's database resource is promoted.
+# This part handles VIPs that are colocated with the promoted (primary) instance of an existing database resource.
 declare -A followed=()
 # pcs 0.10.10 is the first release that accepts the role name Promoted.
 oldest_pcs=0.10.10
@@ -9,7 +9,7 @@ record_database_colocation() { # PROGRAM WORD...
 
 hooks[preflight]+=' check_vips_are_on_promoted_node'
 
-# The VIP must already be on the promoted node, or the cutover would move the VIP or the database.
+# Checks that each VIP is already on its database's promoted node. Otherwise the cutover would move one of them.
 check_vips_are_on_promoted_node() {
   local group resource promoted holder member=${cluster[inside]%% *}
   for_each_pcs_or_cibadmin_command plan record_database_colocation

@@ -1,4 +1,4 @@
-# This part releases what the kp2pcm agents have set up on the nodes, because Keepalived manages it after a rollback.
+# During a rollback, this part hands FIFOs, VMAC interfaces and routes from the resource agents back to Keepalived.
 hooks[before_return]+=' hand_fifos_vmacs_routes_to_keepalived'
 hooks[after_return]+=' remove_no_accept_rules'
 
@@ -22,7 +22,7 @@ hand_fifos_vmacs_routes_to_keepalived() {
   if ((${#words[@]} > 0)); then run on_nodes "${reachable_nodes[*]}" node_clear_vmac_interface_aliases "${words[@]}"; fi
 }
 
-# Stops the FIFO readers and deletes the recorded VRRP states. Keepalived starts its own readers afterwards.
+# Stops the scripts that read the notify FIFOs, which Keepalived starts again. Also deletes the saved VRRP states.
 node_reset_notify_agents() { # FIFO-RESOURCE...
   local id agent=/usr/lib/ocf/resource.d/kp2pcm/fifo
   for id in "$@"; do
@@ -40,7 +40,7 @@ node_clear_vmac_interface_aliases() { # INTERFACE...
   done
 }
 
-# Removes the no-accept agent's firewall rules. The restarted Keepalived has its own for no_accept and strict mode.
+# Removes the firewall rules of the no-accept resource agent. After a rollback, Keepalived adds such rules itself.
 remove_no_accept_rules() {
   local id
   for id in "${planned_ids[@]}"; do
@@ -50,7 +50,7 @@ remove_no_accept_rules() {
   done
 }
 
-node_stop_no_accept_agent() { # RESOURCE
+node_stop_no_accept_agent() { # NO-ACCEPT-RESOURCE
   local agent=/usr/lib/ocf/resource.d/kp2pcm/no-accept
   if [[ -x $agent ]]; then OCF_RESOURCE_INSTANCE=$1 "$agent" stop; fi
 }

@@ -1,6 +1,6 @@
 hooks[place_checks]=${hooks[place_checks]/check_resource_groups/check_vips_on_unreachable_nodes check_resource_groups}
 
-# An unreachable node may still hold VIPs, for example after it has lost its own address. An ARP probe detects that.
+# Sends an ARP probe for each group's first VIP, to find out whether a node that ssh cannot reach holds that VIP too.
 check_vips_on_unreachable_nodes() {
   local group resource node interface answer
   if ((${#reachable_nodes[@]} == ${#nodes[@]})); then return 0; fi

@@ -1,5 +1,5 @@
-# Adds a systemd drop-in, so that a killed Keepalived is not restarted and ExecStopPost, which often removes the VIPs,
-# does not run. The drop-in is in /run, so it is gone at the next boot. Its name sorts after override.conf.
+# Adds a systemd drop-in that keeps systemd from restarting a killed Keepalived. It also disables ExecStopPost, which
+# often removes the VIPs. The drop-in lasts until the next boot, and its name makes it win over override.conf.
 node_disable_systemd_auto_restart() { # UNIT
   if [[ $(systemctl show --property=Restart,ExecStopPost "$1") == Restart=no ]]; then return 0; fi
   mkdir -p "/run/systemd/system/$1.d"
@@ -23,7 +23,7 @@ node_unmask_keepalived() { # UNIT
   if [[ $(systemctl show --property=LoadState "$1") == LoadState=masked ]]; then systemctl --quiet unmask "$1"; fi
 }
 
-# Prints the configuration file that Keepalived's options name. Prints nothing if Keepalived reads the default file.
+# Prints the path given with -f or --use-file in /etc/default/keepalived or /etc/sysconfig/keepalived, if there is one.
 node_find_config_file() {
   cat /etc/default/keepalived /etc/sysconfig/keepalived 2>/dev/null |
     sed -nE 's/^[A-Z_]+=.*(-f *|--use-file[= ])([^ "]+).*/\2/p' || true
@@ -36,8 +36,8 @@ node_test_keepalived_config() {
   { keepalived --config-test ${file:+--use-file="$file"} 2>&1 || true; } | sort -u
 }
 
-# Kills Keepalived, which leaves its VIPs up. With `asleep`, only a Keepalived that an interrupted cutover left
-# suspended is killed. If it were resumed, it would consider its peers failed and take their VIPs.
+# Kills Keepalived with SIGKILL, so that the VIPs stay up. With the argument `asleep`, Keepalived is killed only if it
+# is suspended. An interrupted cutover can leave it suspended, and it would take its peers' VIPs if it were resumed.
 node_kill_keepalived() { # UNIT any|asleep
   local process
   process=$(systemctl show --property=MainPID "$1")
@@ -65,10 +65,10 @@ node_wait_until_stopped() { # UNIT
   return 1
 }
 
-# Runs a function on several nodes, which wait for each other TIMES times. Each time, the function prints a line and
-# reads a reply, which is sent once all nodes have printed theirs. If a node is late, or prints `moved` because a VIP
-# has moved, no reply is sent. The function must then undo its work, and the exit status is 2.
-run_synchronized_on_nodes() { # TIMES "NODE..." FUNCTION ARGUMENT...
+# Runs a function on several nodes in lockstep. At each synchronization point, the function prints a line and waits for
+# the reply `go`. The reply is sent when all nodes have printed their line.
+# Returns 2 without replying if a node is too slow, or if it prints `moved` to report that a VIP has moved.
+run_synchronized_on_nodes() { # NUMBER-OF-SYNC-POINTS "NODE..." FUNCTION ARGUMENT...
   local directory node pid turn patience=30 status=0 fifos=() pids=()
   directory=$(mktemp -d)
   mkfifo "$directory/replies"
@@ -79,7 +79,7 @@ run_synchronized_on_nodes() { # TIMES "NODE..." FUNCTION ARGUMENT...
     on_node_with_input "$directory/to-$node" "$node" "${@:3}" >&7 &
     pids+=("$!")
   done
-  # With tee -p, a lost connection to one node does not keep the reply from the other nodes.
+  # Send all output of descriptor 8 to every node. With -p, tee keeps writing to the other nodes if one disconnects.
   exec 8> >(exec tee -p "${fifos[@]}" >/dev/null)
   for ((turn = 0; turn < $1; turn++)); do
     if ! timeout "$patience" head -n "${#pids[@]}" <&7 | { ! grep -qx moved; }; then
@@ -88,7 +88,7 @@ run_synchronized_on_nodes() { # TIMES "NODE..." FUNCTION ARGUMENT...
       break
     fi
     echo go >&8
-    # Each node resumes its suspended Keepalived after 3 s without a reply, so later rounds must time out sooner.
+    # From now on, wait only 2 s for the nodes. They have suspended Keepalived, and resume it by themselves after 3 s.
     patience=2
   done
   exec 7>&- 8>&-

@@ -1,8 +1,6 @@
 own_resources='' foreign_resources=''
-# Lists the unreachable nodes that --without excludes from the rollback.
-left_out=
-# The node on which the rollback runs its Pacemaker commands. It is empty if Pacemaker runs nowhere.
-control_node=
+left_out=     # The unreachable nodes that the option --without excludes from the rollback.
+control_node= # The node on which the rollback runs its Pacemaker commands. It is empty if Pacemaker runs nowhere.
 cluster_choice=keep
 
 # Finds a node where Pacemaker answers, preferably this one. A Pacemaker that has just started gets 20 s to answer.
@@ -64,7 +62,7 @@ choose_keep_stop_or_destroy_cluster() {
       die "This script does not destroy a cluster that migrate.sh did not create."
     fi
   elif [[ -z ${option["keep-cluster"]:-}$foreign_resources && (-z $left_out || -z $control_node) ]] && is_cluster_created_by_migration; then
-    # With --without, the cluster keeps running, so that the skipped node gets the new configuration when it rejoins.
+    # Stop the cluster, unless a node is unreachable. That node must find a running cluster to learn of the rollback.
     cluster_choice=stop
   fi
 }
@@ -100,14 +98,14 @@ warn_of_manually_added_cib_elements() {
   fi
 }
 
-# Deletes the constraints of manual moves, which would pin the plan's groups if the cluster is used again.
+# Deletes the constraints that `pcs resource move` has left. They would pin the groups if the cluster is used again.
 clear_manual_moves() {
   run on_node "$control_node" cibadmin --delete-all --force --xpath \
     "//rsc_location[starts-with(@id,\"cli-\")][contains(\" ${planned_ids[*]} $earlier_ids \",concat(\" \",@rsc,\" \"))]"
 }
 
-# Turns maintenance mode on, so that the VIPs stay up when the cluster stops. A moving group is allowed to arrive first.
-# A Keepalived that somebody has started beside Pacemaker is killed.
+# Turns maintenance mode on, so that the VIPs stay up when the cluster stops. It first waits for running moves to end.
+# It also kills any Keepalived that somebody has started beside Pacemaker.
 enter_maintenance_for_rollback() {
   local node strays=asleep
   if [[ -n $own_resources ]]; then
@@ -117,15 +115,15 @@ enter_maintenance_for_rollback() {
   if [[ -n $control_node && -n $own_resources ]]; then
     if [[ $dry_run == no ]] && ! in_maintenance; then
       strays=any
-      # Keepalived would move the VIPs back to their preferred nodes, with downtime. If Pacemaker can live-migrate them,
-      # the constraints of manual moves are cleared, so that Pacemaker moves the VIPs there first.
+      # If Pacemaker can move VIPs without downtime (allow-migrate), clear the constraints of `pcs resource move`. The
+      # VIPs then return to their preferred nodes now. Otherwise Keepalived would move them later, with downtime.
       if on_node "$control_node" cibadmin --query --xpath '//nvpair[@name="allow-migrate"]' >/dev/null 2>&1; then
         clear_manual_moves
       fi
       run on_node "$control_node" crm_resource --wait --timeout=30 || true
     fi
     run on_node "$control_node" crm_attribute --type crm_config --name maintenance-mode --update true
-    # This wait can time out, because Pacemaker also waits for starts that maintenance mode blocks.
+    # Wait for running actions to end. Ignore a timeout, because maintenance mode can block pending actions forever.
     run on_node "$control_node" crm_resource --wait --timeout=30 || true
   fi
   for node in "${reachable_nodes[@]}"; do
@@ -139,8 +137,8 @@ enter_maintenance_for_rollback() {
   run on_nodes "${reachable_nodes[*]}" node_kill_keepalived "$KEEPALIVED_UNIT" "$strays"
 }
 
-# Sets maintenance mode in the CIB on the disk of an offline node, which would otherwise take the VIPs when it starts
-# alone. crm_attribute also raises the CIB's version, so the nodes agree on this CIB when they start.
+# Turns maintenance mode on in the CIB file of a node that is currently not in the cluster. Otherwise Pacemaker would
+# take the VIPs if it started on that node later.
 node_store_maintenance_mode() { # CONTROL-NODE
   if systemctl is-active --quiet pacemaker.service; then
     echo "$this_node and $1 have lost contact (split brain). Stopping the cluster on $this_node."
@@ -148,6 +146,7 @@ node_store_maintenance_mode() { # CONTROL-NODE
     crm_resource --wait --timeout=30 || true
     systemctl stop pacemaker.service corosync.service
   fi
+  # Edit the CIB file with crm_attribute, which also raises the CIB's version, so that this CIB wins at the next start.
   export CIB_file=/var/lib/pacemaker/cib/cib.xml
   if ! crm_attribute --type crm_config --name maintenance-mode --update true; then
     systemctl disable pacemaker.service corosync.service
@@ -167,14 +166,14 @@ keep_stop_or_destroy_cluster() {
       say "The cluster keeps running without the VIPs. Its properties stay as they were set."
       ;;
     stop)
-      # pcs cluster stop fails if a node is unreachable. systemctl then stops the cluster on the other nodes.
+      # Stop the cluster. pcs fails if a node is unreachable, so fall back to systemctl on the reachable nodes.
       if [[ -n $control_node ]]; then
         clear_manual_moves
         run on_node "$control_node" pcs cluster stop --all ||
           run on_nodes "${reachable_nodes[*]}" systemctl stop pacemaker.service corosync.service
       fi
       run on_nodes "${reachable_nodes[*]}" pcs cluster disable
-      # The state file holding-still records that kp2pcm set maintenance mode. It stays if the plan is half removed.
+      # Delete the marker file which says that kp2pcm set maintenance mode, unless the CIB has only a part of the plan.
       if [[ -n $own_resources && ! -e $WORK_DIR/removing-plan ]]; then remove_state_files holding-still; fi
       say "The cluster is stopped${own_resources:+, in maintenance mode}. To migrate again, run migrate.sh."
       ;;
@@ -184,7 +183,7 @@ keep_stop_or_destroy_cluster() {
       say "The cluster has been destroyed."
       ;;
   esac
-  # Pacemaker does not stop the watcher in maintenance mode. The watcher exits when its directory is removed.
+  # Stop kp2pcm's link watcher daemon by deleting its state directory. Pacemaker does not stop it in maintenance mode.
   if [[ $cluster_choice != keep ]]; then run on_nodes "${reachable_nodes[*]}" rm -rf /run/resource-agents/kp2pcm; fi
 }
 

@@ -1,9 +1,9 @@
 all_steps='preflight backup prepare cluster configure cutover check'
 advice='Nothing has been changed.'
 scratch= # This temporary directory is removed at exit.
-# Updating a running cluster installs the agents before the user confirms, since pcs needs them for the preview.
+# `yes` while resource agents are installed only to preview an update. They are removed again if the user declines.
 has_unconfirmed_agents=no
-# The rollback command shown in messages. It sets KP_WORK_DIR, because earlier releases have another default.
+# The rollback command shown in messages. It sets KP_WORK_DIR, because older kp2pcm releases use another directory.
 rollback_command="KP_WORK_DIR=$WORK_DIR bash $WORK_DIR/scripts/rollback.sh"
 
 usage() {
@@ -66,12 +66,12 @@ report_cluster_name_and_token_changes() {
 # Copies the scripts of this plan to every node. From then on, the cluster is rolled back with this plan's rollback.sh.
 copy_plan_scripts_to_nodes() {
   local coming=$WORK_DIR/scripts.new
-  # rollback.sh is written first, because the running script may be in a directory that is replaced below.
+  # Write rollback.sh beside this script now, because this script's directory may be renamed or deleted below.
   write_rollback_script
   rm -rf "$coming"
   mkdir "$coming"
   find "$scratch/scripts" -type f -exec install -t "$coming" {} +
-  # The previous plan's scripts are kept so that this update can be undone, unless their own run was interrupted.
+  # Keep the previous plan's scripts, which can undo this update. Skip that if their own run was interrupted.
   if [[ $changing == yes && -e $WORK_DIR/scripts && ! -e $WORK_DIR/planned.xml ]] &&
     ! cmp -s "$coming/migrate.sh" "$WORK_DIR/scripts/migrate.sh"; then
     rm -rf "$WORK_DIR/scripts-before"
@@ -84,7 +84,7 @@ copy_plan_scripts_to_nodes() {
   if declare -F record_node_names >/dev/null; then record_node_names; fi
   sort -u <(print_planned_vips) <(print_vips_of_earlier_plans) >"$WORK_DIR/places.new"
   mv "$WORK_DIR/places.new" "$WORK_DIR/all-places"
-  # Older check.sh scripts read `places` and would advise deleting VIPs that they do not know, so it stays empty.
+  # Empty the VIP list that check.sh of older releases reads. That script would advise deleting the new plan's VIPs.
   : >"$WORK_DIR/places"
   copy_state_files_to_nodes
   check_rollback_on_nodes
@@ -143,15 +143,15 @@ main() {
     if [[ "$changing $step" == 'no cutover' ]]; then
       advice+=" If Keepalived was stopped above, failover is not possible until then."
     fi
-    # When a running cluster is updated, the steps backup and prepare run before the confirmation. The preview needs the
-    # agents, and installing them affects nothing.
+    # Ask the user for confirmation once, after preflight. An update of a running cluster asks only after the `prepare`
+    # step, because pcs needs the new resource agents to show what will change.
     if [[ $step != preflight && $asked == no && "$changing $step" != yes\ @(backup|prepare) ]]; then
       confirm_before_changes
       asked=yes
       if [[ $dry_run == no ]]; then
         # A closed terminal or pipe must not stop the migration halfway.
         trap '' HUP PIPE
-        # The state files and the scripts must be on every node in case this run is interrupted.
+        # Copy the state files and scripts to every node, so that any node can roll back if this run is interrupted.
         if [[ $changing == yes && -e $WORK_DIR/scripts ]]; then copy_state_files_to_nodes; else copy_plan_scripts_to_nodes; fi
         if [[ ${newest[legacy]} == yes ]]; then
           on_nodes "${nodes[*]}" node_disable_old_rollback_script "$WORK_DIR" \
@@ -193,7 +193,7 @@ node_set_password() {
   if [[ $(getent shadow hacluster | cut -d: -f2) == [*!]* ]]; then chpasswd <<<"$line"; fi
 }
 
-# Writes a file atomically. The command install gives the file the SELinux context of its directory.
+# Writes a file atomically. It uses `install`, which gives the file the SELinux context of its directory.
 node_install_file() { # PATH MODE CONTENT
   install -D -m "$2" <(printf '%s' "$3") "$1.kp2pcm-new"
   mv -f "$1.kp2pcm-new" "$1"
@@ -222,12 +222,12 @@ step_check() {
     exit_if_problems_found "The cluster has the new plan, but not all of it is running."
     run_functions "report_track_check_results ${hooks[more_checks]}"
     if ((problems > 0)); then warn "The change is in place. The failed checks above are not part of it."; fi
-    # The previous and the current migrate.sh are identical if this run has undone an interrupted update.
+    # Print how to undo the update, unless the previous migrate.sh is identical to this one and would change nothing.
     if [[ -e $WORK_DIR/undo-untold && -e $WORK_DIR/scripts-before/migrate.sh ]] &&
       ! cmp -s "$WORK_DIR"/scripts{,-before}/migrate.sh; then
       say "To undo the change: KP_WORK_DIR=$WORK_DIR bash $WORK_DIR/scripts-before/migrate.sh"
     fi
   fi
-  # The command that undoes an update is printed only once. After a later run, it would undo an older update.
+  # Delete the marker file that makes this step print the undo command, so that later runs do not print it again.
   if [[ -e $WORK_DIR/undo-untold ]]; then remove_state_files undo-untold && copy_state_files_to_nodes; fi
 }

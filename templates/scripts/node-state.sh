@@ -1,8 +1,7 @@
-# `facts` maps `NODE NAME` to what a node has reported, and `all` to the raw output. The NAMEs ActiveState,
-# UnitFileState and starter describe Keepalived's systemd unit. cluster, cluster-runs, cluster-boot, member, address,
-# resource and marks describe the node's cluster. `has VIP` lists the VIP's interfaces there, as eth0/24.
+# Holds what each node has reported about its VIPs, Keepalived and its cluster. node_print_facts prints these facts. For
+# example, facts[lb1 ActiveState] is the state of Keepalived's systemd unit on lb1.
 declare -A facts=()
-# These map each VIP to the nodes that hold it, and to the nodes that have a placeholder for it on lo.
+# `holders` maps each VIP to the nodes that hold it. `placeholders` maps it to the nodes that have it on lo for now.
 declare -A holders=() placeholders=()
 
 collect_node_facts() {
@@ -27,8 +26,8 @@ collect_node_facts() {
 
 assume_vip_is_on_node() { holders[$1]=$2 facts["$2 has $1"]=${plan["place $1 $2"]}; } # VIP NODE
 
-# Prints a line `KEY INTERFACE PREFIX-LENGTH` for each of these addresses that is up on this node.
-node_find_addresses() { # KEY...
+# Prints `ADDRESS INTERFACE PREFIX-LENGTH` for each of the given addresses that is up on this node.
+node_find_addresses() { # IP[%INTERFACE]...
   # For an address with a peer, ip prints the prefix length after the peer: `inet 192.0.2.10 peer 192.0.2.11/32`.
   { printf '%s\n' "$@" && ip -o addr show; } | awk '
     NF == 1 { wanted[$1]; next }
@@ -37,7 +36,7 @@ node_find_addresses() { # KEY...
     address[1] "%" $2 in wanted { print address[1] "%" $2, $2, place[2] }'
 }
 
-node_print_facts() { # KEEPALIVED-UNIT KEY...
+node_print_facts() { # KEEPALIVED-UNIT VIP...
   local key=none cib=/var/lib/pacemaker/cib/cib.xml
   node_find_addresses "${@:2}" | sed 's/^/address-of /'
   # Prints the state of Keepalived's and Pacemaker's units, and `starter UNIT` for each unit that starts Keepalived.
@@ -50,12 +49,13 @@ node_print_facts() { # KEEPALIVED-UNIT KEY...
     $1 ~ /State$|^cluster-/ { print $1, $2; next }
     { for (at = 2; at <= NF; at++) if ($at ~ /\./ && $at !~ /\.target$/) print "starter", $at }'
   if [[ -e $cib ]]; then node_list_resources <"$cib" | sed 's/^/resource /'; fi
-  # If cloud-init gets manage_etc_hosts from its user data, as on Proxmox, only the header of /etc/hosts shows that.
+  # Report whether cloud-init rewrites /etc/hosts at boot. On Proxmox, only a comment in /etc/hosts reveals this.
   if [[ ! -e /etc/cloud/cloud-init.disabled ]] &&
     grep -qsiE "^(# Your system .*')?manage_etc_hosts(' as|:) +(true|template)" \
       /etc/hosts /etc/cloud/cloud.cfg{,.d/*.cfg}; then echo 'cloud-init yes'; fi
   if [[ ! -r /etc/corosync/corosync.conf ]]; then return 0; fi
   if [[ -r /etc/corosync/authkey ]]; then key=$(sha256sum </etc/corosync/authkey); fi
+  # Print the cluster's members and name, and a fingerprint called `marks` that includes the hash of Corosync's authkey.
   awk -v key="${key%% *}" '
     BEGIN { cluster = token = coefficient = "-" }
     $1 == "cluster_name:" { cluster = $2 }
@@ -76,7 +76,7 @@ runs_keepalived() { # NODE
   [[ ${facts["$1 ActiveState"]:-} == @(active|activating|reloading) ]]
 }
 
-# True if migrate.sh created the cluster, judging by the saved Corosync authkey hash (during setup: name and token).
+# True if migrate.sh created the cluster. It compares each node's Corosync setup with a fingerprint saved at creation.
 is_cluster_created_by_migration() {
   local noted node file=$WORK_DIR/made-cluster
   if [[ ! -e $file ]]; then file=$WORK_DIR/making-cluster; fi

@@ -62,7 +62,7 @@ node_print_cluster_status() {
     /<\/resource>/ { id = "" }
     /<node name=/ { node = value("name") }
     /<node name=/ && id != "" { print "runs " id "\t" node }
-    # A deleted resource that still counts as running is printed only for online nodes. A rejoining node is probed.
+    # Report a deleted resource that crm_mon still shows as running. Ignore offline nodes, whose status is out of date.
     /<node name=/ && id != "" && gone && online[node] { print "remembered\t" id }
     /<node name=/ && / online=/ {
       online[node] = / online="true"/

@@ -1,11 +1,12 @@
-# A placeholder is a copy of a VIP on lo, which serves clients while no node holds the VIP itself. VIPs written as
-# IP%INTERFACE get none: a link-local address does not work on lo, and a VIP that belongs on lo is already there.
+# During a rollback, a temporary copy of each VIP on lo (a "placeholder") serves clients until Keepalived adds the VIP.
+# Link-local VIPs get no copy, because they do not work on lo. Neither do other VIPs that are written as IP%INTERFACE.
 
-# Moves VIPs to lo, where they keep answering. On their own interface, a starting Keepalived would delete them.
-node_move_vips_to_lo() { # KEY INTERFACE/LENGTH...
+# Moves VIPs to lo, where they keep answering. A starting Keepalived would delete them from their usual interface.
+# An IPv6 VIP on lo serves only the clients that already have it in their neighbour cache.
+node_move_vips_to_lo() { # VIP INTERFACE/LENGTH...
   local address addresses length interface
   mapfile -t addresses < <(printf '%s\n' "$@" | grep -v '[%/]')
-  # arp_ignore is left alone if lo has other addresses, because a real server of LVS must not answer ARP for those.
+  # Let the interfaces answer ARP for VIPs on lo. Skip this if lo has other addresses, as on a real server of LVS.
   if [[ -z $(ip -o -4 addr show dev lo | awk '$4 !~ /^127/') ]]; then
     for interface in all $(node_find_addresses "$@" | awk '$2 != "lo" { print $2 }'); do
       node_set_arp_ignore 0 "$interface"
@@ -24,7 +25,7 @@ node_move_vips_to_lo() { # KEY INTERFACE/LENGTH...
   done
 }
 
-# Sets an interface's arp_ignore and saves the old value. Only with 0 does it answer ARP for an address on lo.
+# Sets an interface's arp_ignore and saves the old value. With the value 0, it answers ARP for addresses on lo too.
 node_set_arp_ignore() { # VALUE INTERFACE
   local file=/proc/sys/net/ipv4/conf/$2/arp_ignore
   if [[ $(<"$file") == "$1" ]]; then return 0; fi
@@ -32,9 +33,7 @@ node_set_arp_ignore() { # VALUE INTERFACE
   echo "$1" >"$file"
 }
 
-# Adds a low-priority route to the VIP's network, so that replies still go out after the VIP has moved to lo. An
-# interface that loses its last IPv4 address loses all routes, so it gets a temporary address that is unique to the
-# node. No other interface gets one, because Keepalived might send its adverts from that address.
+# Adds a low-priority route to a VIP's subnet. The kernel may drop its own route when the rollback moves the VIP to lo.
 node_add_fallback_subnet_route() { # ADDRESS
   local version=-4 interface place network spare
   if [[ $1 == *:* ]]; then version=-6; fi
@@ -42,6 +41,8 @@ node_add_fallback_subnet_route() { # ADDRESS
   ip -o addr show to "$1" | awk '$2 != "lo" && $5 != "peer" { print $2, $4 }' | while read -r interface place; do
     network=$(ip "$version" route show exact "$place" dev "$interface" proto kernel | awk 'NR == 1 { print $1 }')
     if [[ -z $network ]]; then continue; fi
+    # Add a temporary address if the interface has only VIPs, because losing its last IPv4 address deletes its routes.
+    # Other interfaces must not get this address, because Keepalived might send its adverts from it.
     if [[ $version == -4 ]] &&
       ! grep -qvwFf <(node_list_temporary_vips_on_lo) <<<"$(ip -o -4 addr show dev "$interface")"; then
       echo "ip addr del $spare dev $interface" >>/run/kp2pcm.undo
@@ -56,11 +57,10 @@ node_list_temporary_vips_on_lo() {
   sed -n 's/^# //p' /run/kp2pcm.undo
 }
 
-# Once the last placeholder is gone, undoes the changes to arp_ignore, routes and temporary addresses.
+# Undoes the temporary changes to arp_ignore, routes and addresses. Does nothing while a VIP is still parked on lo.
 node_restore_arp_ignore() {
   if [[ ! -e /run/kp2pcm.undo ]] || grep -qwFf <(node_list_temporary_vips_on_lo) <<<"$(ip -o addr show dev lo)"; then return 0; fi
-  # Errors are ignored, because an interface may no longer exist.
-  tac /run/kp2pcm.undo | bash --norc 2>/dev/null || true
+  tac /run/kp2pcm.undo | bash --norc 2>/dev/null || true # Errors are ignored, because an interface may no longer exist.
   rm /run/kp2pcm.undo
 }
 
@@ -72,7 +72,8 @@ node_remove_temporary_vips_from_lo() { # ADDRESS...
   node_restore_arp_ignore
 }
 
-# Removes the temporary copies on lo of the VIPs that any node (`taken`) or another node (`elsewhere`) now holds.
+# Removes the temporary copies of VIPs that a rollback has put on lo. With `taken`, a copy is removed only if its VIP is
+# up again on some node. With `elsewhere`, that must be a different node from the one with the copy.
 remove_temporary_vips_from_lo() { # taken|elsewhere|all
   local resource node held
   local -A released=()
@@ -87,7 +88,7 @@ remove_temporary_vips_from_lo() { # taken|elsewhere|all
   for node in "${!released[@]}"; do run on_node "$node" node_remove_temporary_vips_from_lo ${released[$node]}; done
 }
 
-# Deletes one address. promote_secondaries is on meanwhile, or the kernel would delete the subnet's other addresses.
+# Deletes one address. It turns promote_secondaries on briefly, so that the subnet's other addresses are not deleted.
 node_remove_address() { # ADDRESS INTERFACE/LENGTH
   local promoted words=() interface=${2%/*}
   read -ra words < <(ip -o addr show dev "$interface" to "$1" | awk -v bits="${2#*/}" '

@@ -1,27 +1,23 @@
-# This part learns the plan by running plan() with pcs and cibadmin replaced by functions that record their arguments.
+# This part reads the plan. It runs plan() with pcs and cibadmin replaced by functions that only record their arguments.
 
-# The table `plan` has the keys below. A VIP is an entry of `resources` or `former_vips`. Lists are separated by spaces.
-#   agent ID, group ID, property NAME, score GROUP NODE: as in the pcs commands. avoids ID NODE: yes for a ban.
-#   members GROUP: its VIPs. stays GROUP: yes if it does not fail back. delay GROUP: its preempt_delay in seconds.
-#   address VIP: its name in messages. place VIP NODE: its interface and prefix, such as eth0/24.
-#   key VIP NODE: the text under which the node reports the VIP. resource KEY NODE: the VIP for such a key.
-#   noted NODE IP PLACE: yes if a plan has put the address there. No other address is ever removed.
-#   watched: the attributes and services that decide where groups run. tracker ITEM: the resource behind such an item.
-#   bad ITEM: the value that means failure. needed ITEM: the groups that cannot run without the item.
-#   properties: their names. other_ids: the IDs of alerts and fencing levels. debian, fedora: the packages to install.
-#   checked_units, notified_units: the systemd units that replace checks, and those that replace notify scripts.
-#   balancers: the nodes that run IPVS. balanced_by: the program that checks their real servers.
+# Holds the facts of the migration plan. A key is a word followed by its arguments, and lists are separated by spaces.
+# For example, plan[agent ID] is the agent of a resource, and plan[members GROUP] lists the VIPs of a resource group.
+# plan[place VIP NODE] is the VIP's interface and prefix length, such as eth0/24. plan[key VIP NODE] is its address.
 declare -A plan=([watched]='' [properties]='' [other_ids]='' [debian]='' [fedora]='' [checked_units]=''
   [notified_units]='' [balancers]='' [balanced_by]='')
-# parameter_of maps `ID NAME[@NODE]` to a resource parameter. leaving maps a VIP to the vmac or ipvlan that it leaves.
+# parameter_of[ID NAME] is the value of a resource parameter. The key `ID NAME@NODE` holds the value for one node.
+# leaving[VIP] is `vmac` or `ipvlan` if the cutover moves the VIP from such an interface to the base interface.
 declare -A parameter_of=() leaving=()
-# These arrays list all resource IDs, the VIPs, their resource groups, VIPs of previous plans only, and IP[%INTERFACE].
+# planned_ids lists the IDs of all resources in the plan. `resources` lists only the VIPs, and moving_groups lists their
+# resource groups. former_vips lists the VIPs that an earlier plan had and this plan does not have.
+# vip_keys lists the addresses of all these VIPs, each written as IP or IP%INTERFACE.
 planned_ids=() resources=() moving_groups=() former_vips=() vip_keys=()
-# The plan's requirements on the nodes. READ_AS has the assumed Keepalived version and the range that parses alike.
+# Preflight checks that the nodes have these files, programs and secrets. READ_AS holds the Keepalived version that the
+# plan was made for, followed by the range of versions that interpret keepalived.conf in the same way.
 READ_AS=() needed_files=() requirements=() secrets=()
 
 declare_keepalived_release() { READ_AS=("$1" "$3" "${5:-}"); } # RELEASE from RELEASE [before RELEASE]
-# Declares a file that preflight must check. Usage: needs_file on NODE to run|read|look FILE [as USER [GROUP]]
+# Adds a file that preflight must check. Usage: require_file on NODE to run|read|look FILE [as USER [GROUP]]
 needs_file() { needed_files+=("$2" "${7:-}" "${8:-}" "$4" "$5"); }
 needs_programs() { requirements+=("$@"); }       # PROGRAM|AGENT...
 needs_debian_packages() { plan[debian]+=" $*"; } # PACKAGE...
@@ -33,6 +29,8 @@ declare_vip_moves_to_base_interface() { leaving[$1]=$2; }                      #
 needs_secret() { secrets+=("$@"); }                                            # PLACEHOLDER file|environment SOURCE
 declare_load_balancer_nodes() { plan[balanced_by]=$1 plan[balancers]=${*:2}; } # keepalived|ldirectord NODE...
 
+# Records a health check: its node attribute or service, the resource behind it, and the value that means failure.
+# The remaining arguments are the resource groups that cannot run on a node where the check fails.
 declare_health_check() { # ATTRIBUTE-OR-SERVICE RESOURCE BAD-VALUE GROUP...
   plan[watched]+=" $1"
   plan["tracker $1"]=$2
@@ -89,7 +87,7 @@ record_plan_command() { # PROGRAM WORD...
 set_parameter() { parameter_of["$1 $2"]=$3; }                # ID NAME VALUE
 register_vip() { resources+=("$1") && plan["group $1"]=$2; } # VIP GROUP
 
-# A VIP that is link-local, on lo, or on several interfaces is identified together with its interface, as IP%INTERFACE.
+# Finds the VIPs among the plan's resources, and records the group, address and interface of each VIP in `plan`.
 register_plan_vips() {
   local resource group address node interface key list
   local -A uses=()
@@ -108,6 +106,7 @@ register_plan_vips() {
     for node in "${nodes[@]}"; do
       interface=${parameter_of["$resource nic@$node"]:-${parameter_of["$resource nic"]:--}}
       plan["place $resource $node"]=$interface/${parameter_of["$resource cidr_netmask"]}
+      # Identify the VIP as IP%INTERFACE if it is link-local, on lo, or on several interfaces.
       key=$address
       if [[ $interface == lo || $address == fe[89ab]?:* || ${uses[$address]} == xx* ]]; then
         key+=%$interface
@@ -120,7 +119,7 @@ register_plan_vips() {
   done
 }
 
-# Reads where this plan and all earlier plans since the migration have put VIPs.
+# Records each node and interface on which this or an earlier plan has put a VIP. No other address is ever removed.
 read_vips_of_all_plans() {
   local node address place key
   while read -r node address place; do

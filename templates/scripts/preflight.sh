@@ -19,14 +19,14 @@ node_preflight() { # VARIABLES
   if text=$(firewall-cmd --list-all-zones 2>/dev/null) && [[ ! $text =~ $open ]]; then
     echo "warn firewalld is running, and no zone allows the service high-availability. Run:" \
       "firewall-cmd --add-service=high-availability; firewall-cmd --permanent --add-service=high-availability"
-  # After a reboot, the zone `trusted` is active only if it is the default zone or has interfaces or sources.
+  # Check the permanent firewalld rules too. The zone `trusted` counts only if it is the default or is assigned.
   elif [[ -n $text && $(firewall-cmd --get-default-zone 2>/dev/null) != trusted ]] &&
     text=$(firewall-cmd --permanent --list-all-zones 2>/dev/null || true) && [[ ! $text =~ ${open#*|} ]] &&
     [[ ! $(sed -n '/^trusted\b/,/^$/p' <<<"$text") =~ (interfaces|sources):\ [^[:space:]] ]]; then
     echo "warn firewalld allows cluster traffic only until the next boot, which would cause a split brain. Run:" \
       "firewall-cmd --permanent --add-service=high-availability"
   fi
-  # `sort -V` puts 2.3.0~ before 2.3.0 and after every 2.2 release, so the ~ excludes the upper limit of the range.
+  # Check that Keepalived's version is in the range that the plan supports. The ~ makes `sort -V` exclude the upper end.
   version=$(keepalived --version 2>&1 | awk 'NR == 1 { sub("v", "", $2); print $2 }' || true)
   if [[ $version =~ ^[0-9.]+$ && -n ${READ_AS[*]} ]] &&
     ! printf '%s\n' "${READ_AS[1]}" "$version" "${READ_AS[2]:-99}~" | sort -VC; then
@@ -53,7 +53,7 @@ node_preflight() { # VARIABLES
   if ((${#needed_files[@]} > 0)); then node_check_needed_files; fi
 }
 
-# Warns of local additions to Keepalived's unit that the migration loses. Values may be secret, so they are not printed.
+# Warns of local settings in Keepalived's systemd unit that do not apply under Pacemaker. Secret values are not shown.
 node_report_unit_overrides() { # UNIT
   local key value lost='Under Pacemaker, scripts get only the variables in /etc/kp2pcm/environment.'
   {
@@ -75,7 +75,7 @@ node_report_unit_overrides() { # UNIT
 
 # Prints a problem if Keepalived or Corosync belongs to a setup that these scripts must not touch, such as a container.
 # This check runs first, because the other checks would give wrong advice for such a setup.
-node_find_unsupported_setup() { # UNIT " NODE... ", the nodes with a corosync.conf that migrate.sh has not made
+node_find_unsupported_setup() { # UNIT " NODES-WITH-EXISTING-COROSYNC-CONF "
   local process group found
   if [[ -d /etc/pve ]]; then
     echo "problem this is a Proxmox VE host. Its Corosync belongs to the hypervisor, and Pacemaker must not share or" \
@@ -86,7 +86,7 @@ node_find_unsupported_setup() { # UNIT " NODE... ", the nodes with a corosync.co
       "keep Keepalived. If the file is meant for Pacemaker, start the cluster first: pcs cluster start --all"
   fi
   for process in $(pgrep -x keepalived --ns $$ --nslist net 2>/dev/null || true); do
-    # A process that has just exited has no control group.
+    # Read the control group of the process. Skip the process if it has just exited.
     group=$(grep -sE '^0::|:name=systemd:' "/proc/$process/cgroup" | sort -t : -k 3 | tail -n 1) || continue
     if [[ $group/ == */@("$1"|keepalived-checker.service)/* ]]; then continue; fi
     found="problem a Keepalived runs outside of $1, process $process,"
@@ -109,7 +109,7 @@ check_nodes() {
   local node versions links='' naming=problem PCS=${PCS:+$PCS.} oldest_pcs=${oldest_pcs:-0.10.8}
   local lacking='problem & is missing. Install it (on RHEL from HighAvailability), or add --install.'
   if [[ ${option[install]:-} == yes ]]; then lacking='say & is missing. The prepare step installs packages.'; fi
-  # If corosync.conf gets IP addresses from the plan, an unresolved node name on another node is only a warning.
+  # Node names that do not resolve cause only a warning if the plan gives Corosync the IP addresses of the nodes.
   if ((${#links_of[@]} > 0)); then naming=warn; fi
   if [[ -z $this_node ]]; then
     problem "This machine is not one of the nodes (${nodes[*]}). Run the script on a node."
@@ -126,7 +126,7 @@ check_nodes() {
   query_nodes "${reachable_nodes[*]}" node_preflight \
     "$(declare -p nodes requirements needed_files READ_AS PCS oldest_pcs KEEPALIVED_UNIT naming lacking links)"
   print_messages_from_nodes
-  # The versions are compared without their package revisions, as pcs compares them.
+  # Compare the versions of pcs, Pacemaker and Corosync between the nodes. Like pcs, ignore the package revisions.
   versions=$(sed -nE 's/^[^ ]+ say (pcs [0-9].* Pacemaker [0-9].* Corosync [0-9].*)/\1/p' <<<"$node_output" | sort -u)
   if [[ ${cluster[state]} == none && $versions == *$'\n'* ]]; then
     problem "pcs needs the same versions on all nodes, but found ${versions//$'\n'/ and }. Upgrade the nodes first."
@@ -136,8 +136,8 @@ check_nodes() {
 declare -A active_node=()
 set_active_node() { active_node[$1]=$2; } # GROUP NODE
 
-# The active node of a group is the one node that holds all of its VIPs, or their placeholders after an interrupted run.
-# A VIP whose interface or prefix differs from the plan is a problem, because IPaddr2 would add it a second time.
+# Finds the active node of each resource group, which is the node that holds all of the group's VIPs. Reports a problem
+# if a VIP has another interface or prefix than planned, because IPaddr2 would add that VIP a second time.
 find_active_nodes() {
   local resource group node fault
   active_node=()
@@ -147,7 +147,7 @@ find_active_nodes() {
     fault=$(describe_vip_problem "$resource" "$node")
     node=${node%% *}
     if [[ -z $node && -e $WORK_DIR/cutover-begun ]]; then
-      # A node has rebooted during the cutover, so only Pacemaker can bring its VIPs up again.
+      # The VIP is down because a node has rebooted during the cutover. Let Pacemaker start it on the preferred node.
       node=$(find_preferred_node "$group")
     elif [[ -n ${leaving[$resource]:-} && $fault == *', the plan says '* ]]; then
       check_virtual_interface "$resource" "$node" "$fault"
@@ -176,7 +176,7 @@ step_preflight() {
   run_functions "${hooks[preflight]}"
   exit_if_problems_found "Nothing has been changed."
   if [[ ${cluster[state]} == foreign ]]; then problem "${cluster[text]}"; else say "${cluster[text]}"; fi
-  # In a cluster that migrate.sh created, the cluster step replaces the names with IP addresses.
+  # Warn of host names in corosync.conf. If migrate.sh created the cluster, it replaces them with IP addresses later.
   if ! is_cluster_created_by_migration; then warn_of_hostnames_in_corosync_conf; fi
   for node in "${nodes[@]}"; do
     text=${facts["$node starter"]:-}
@@ -188,7 +188,7 @@ step_preflight() {
     for node in "${nodes[@]}"; do
       if runs_keepalived "$node"; then
         problem "Pacemaker holds the VIPs, but Keepalived runs on $node. Run: systemctl disable --now $KEEPALIVED_UNIT"
-      # On a node that joins the cluster, the cluster step disables Keepalived.
+      # Keepalived must be disabled, except on a node that is about to join. migrate.sh disables it there by itself.
       elif [[ ${facts["$node UnitFileState"]:-} == enabled && " ${cluster[missing]}" != *" $node "* ]]; then
         problem "Keepalived would start at the next boot of $node: systemctl disable $KEEPALIVED_UNIT"
       fi
@@ -200,7 +200,7 @@ step_preflight() {
   find_active_nodes
   if [[ ! -e $WORK_DIR/cutover-begun ]]; then run_functions "${hooks[before_stop]}"; fi
   for resource in "${!placeholders[@]}"; do
-    # A VIP on lo, as on real servers of LVS, would be mistaken for the rollback's temporary copy and be removed.
+    # Report a VIP that is also on lo, as on a real server of LVS. The cutover would remove it from lo as a leftover.
     if [[ ! -e $WORK_DIR/pushed ]]; then
       problem "${plan["address $resource"]} is on lo of ${placeholders[$resource]}, and the cutover would remove it."
     fi

@@ -23,7 +23,7 @@ suppress_notify_scripts_at_start() {
     node=${holders[${plan["members $group"]%% *}]:-}
     if [[ -n $node && $node != "$(find_preferred_node "$group")" ]]; then displaced=$group; fi
   done
-  # Several active nodes elect a MASTER when they start. If that may move a VIP, the notify scripts must run.
+  # Leave the notify scripts on if Keepalived may move a VIP when it starts, because the services must move with it.
   if ((${#active[@]} > 1)) && [[ -n $displaced ]]; then
     warn "$displaced is not on its preferred node. Keepalived therefore runs its notify scripts when it starts, and" \
       "the services that they control are down for a few seconds."
@@ -37,8 +37,7 @@ suppress_notify_scripts_at_start() {
   done
 }
 
-# True if VRRP has moved a VIP to or from the node. A VIP that is down because Keepalived's files do not mention it does
-# not count as moved.
+# True if a VIP has moved to or from the node since Keepalived started. It ignores VIPs that Keepalived does not know.
 has_node_gained_or_lost_vip() { # NODE
   local resource now
   now=$(list_held_vips "$1")
@@ -49,8 +48,8 @@ has_node_gained_or_lost_vip() { # NODE
   return 1
 }
 
-# Turns Keepalived's notify scripts back on, on every node, because an interrupted run may have turned them off. If VRRP
-# has moved a VIP meanwhile, Keepalived is restarted so that it runs the scripts for its new state.
+# Turns Keepalived's notify scripts back on. This covers all nodes, because an interrupted run may have turned them off.
+# If a VIP has moved in the meantime, Keepalived is restarted so that it runs the scripts for its new state.
 restore_notify_scripts() {
   local node action
   if [[ $dry_run == no ]]; then collect_node_facts; fi
@@ -61,7 +60,7 @@ restore_notify_scripts() {
   done
 }
 
-# Prints these files and all files that they include. Fails at an include that only Keepalived can expand.
+# Prints the given Keepalived files and all files that they include. Fails if an include pattern contains $ or {.
 node_list_included_files() { # DEPTH FILE...
   local file pattern found
   if (($1 > 10)); then return 1; fi
@@ -77,7 +76,8 @@ node_list_included_files() { # DEPTH FILE...
   done
 }
 
-# Bind-mounts copies without notify lines over Keepalived's files. If rollback.sh dies, a timer or reboot unmounts them.
+# Turns Keepalived's notify scripts off, by bind-mounting a copy without notify lines over each configuration file. A
+# systemd timer removes the mounts after SECONDS, in case rollback.sh dies.
 node_hide_notify_scripts() { # UNIT SECONDS
   local files file count=0 directory=/run/kp2pcm-quiet-start keyword='notify(_master|_backup|_fault)?\s'
   local line="^\s*(@\S+\s+)?$keyword"
@@ -86,7 +86,7 @@ node_hide_notify_scripts() { # UNIT SECONDS
   files=$(node_list_included_files 0 "${file:-/etc/keepalived/keepalived.conf}" | sort -u) || return 1
   if [[ -z $files ]]; then return 1; fi
   mapfile -t files <<<"$files"
-  # Gives up unless every notify line can be removed: notify_backup without notify_master would leave a service down.
+  # Fail if a notify keyword shares its line with other settings. Hiding only some scripts could stop a service.
   if grep -E "^[^#!]*\b$keyword" < <(grep -hvE "$line" "${files[@]}") >/dev/null; then return 1; fi
   install -d -m 700 "$directory"
   printf '%s\n' "${files[@]}" >"$directory/files"
@@ -94,7 +94,6 @@ node_hide_notify_scripts() { # UNIT SECONDS
   systemd-run --quiet --collect --unit=kp2pcm-quiet-start --on-active="$2" bash "$directory/restore"
   for file in "${files[@]}"; do
     count=$((count + 1))
-    # The copy keeps the owner, the mode and the SELinux context.
     if ! { cp --preserve=all "$file" "$directory/$count" && sed -E "s/$line.*//" "$file" >"$directory/$count" &&
       mount --bind "$directory/$count" "$file"; }; then
       node_restore_notify_scripts "$1" reload

@@ -1,4 +1,4 @@
-# Deletes resources without stopping them, unlike pcs. Their history is cleared, or Pacemaker would stop them later.
+# Deletes resources from the CIB without stopping them. It also clears their history, or Pacemaker would stop them.
 node_remove_plan() { # "ID..." RESOURCE...
   cibadmin --delete-all --force --xpath "$(node_build_removal_xpath "$1")"
   node_clear_resource_history "${@:2}"
@@ -18,7 +18,7 @@ node_build_removal_xpath() { # "ID..."
 # Each resource is refreshed by name, because a general refresh would also clear the failures of other resources.
 node_clear_resource_history() { # RESOURCE...
   local id left
-  # The refresh fails for groups, clones and resources without history. The loop below catches real failures.
+  # Ignore errors, because a refresh also fails for groups, clones and resources without history.
   for id in "$@"; do crm_resource --refresh --resource "$id" 2>/dev/null || true; done
   # crm_resource --wait cannot be used, because it also waits for actions that maintenance mode blocks.
   for _ in {1..50}; do
@@ -45,7 +45,7 @@ list_cib_elements() { # FILE...
   grep -ohE '<(primitive|group|clone|rsc_[a-z]+) id="[^"]*"' "$@" 2>/dev/null || true
 }
 
-# The IDs of all CIB elements, and of the resources alone, that earlier runs of migrate.sh have added to the cluster.
+# earlier_ids lists the CIB elements that earlier runs of migrate.sh added. earlier_resources lists only the primitives.
 earlier_ids='' earlier_resources=()
 
 find_cib_ids_of_earlier_plans() {
@@ -61,7 +61,7 @@ has_earlier_plan() {
     grep -qxFf <(printf '%s\n' "${earlier_resources[@]:--}")
 }
 
-# The state file removing-plan tells a later migrate.sh that the cluster may have only a part of the plan.
+# Removes the plan from the CIB. It first writes a marker file, so that a later run can detect an interrupted removal.
 remove_plan() { # NODE
   write_state_file removing-plan
   copy_state_files_to_nodes
@@ -69,7 +69,7 @@ remove_plan() { # NODE
     "${earlier_resources[@]}"
 }
 
-# Deletes the files in which the agents record VIPs and routes. The watcher daemon would add a recorded VIP again.
+# Deletes the agents' state files for VIPs and routes. kp2pcm's watcher daemon would add such a VIP again otherwise.
 node_remove_agent_states() { # RESOURCE-OR-PATTERN...
   local id
   # shellcheck disable=SC2086 # the ID may be a glob pattern
@@ -81,8 +81,8 @@ remove_unused_agents() { # [PROFILE]
     on_nodes "${reachable_nodes[*]}" node_remove_unused_agents "${1:-}" || warn "Some unused agents are still installed."
 }
 
-# Deletes the kp2pcm agents that neither the CIB (live, or else on disk) nor another used agent needs. With the profile
-# `standard`, it also deletes the watcher daemon's files, which makes the daemon exit.
+# Deletes the kp2pcm resource agents that are not in use. An agent is in use if the CIB names it, or if an agent that is
+# in use calls it. With --agents standard, the link watcher daemon is not needed and is deleted too.
 node_remove_unused_agents() { # PROFILE
   local cib file used stored=/var/lib/pacemaker/cib/cib.xml
   cd /usr/lib/ocf/resource.d/kp2pcm 2>/dev/null || return 0

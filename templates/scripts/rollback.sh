@@ -1,6 +1,7 @@
-# The rollback must keep this order, or packets are lost. Pacemaker enters maintenance mode. Each VIP gets a placeholder
-# on lo of its active node. Keepalived starts there and becomes MASTER. The placeholders are removed, and Keepalived
-# starts on the other nodes. An IPv6 placeholder only serves clients that already have the VIP in their neighbour cache.
+# The rollback loses no packets because it keeps this order:
+# 1. Pacemaker enters maintenance mode, and each VIP moves to the loopback interface (lo), where it keeps answering.
+# 2. Keepalived starts on the active nodes, becomes MASTER, and adds the VIPs to their usual interfaces.
+# 3. The VIPs are removed from lo, and Keepalived starts on the other nodes.
 
 usage() {
   cat <<'END'
@@ -34,8 +35,7 @@ has_unit_property_in_backup() { # NODE PROPERTY=VALUE
   [[ ! -s $WORK_DIR/backup/$1/unit ]] || grep -qx "$2" "$WORK_DIR/backup/$1/unit"
 }
 
-# The VIPs whose address appears in Keepalived's files. Other VIPs may still be there, in another notation.
-named_vips=()
+named_vips=() # The VIPs that a text search finds in Keepalived's files. It misses addresses in another notation.
 is_vip_in_keepalived_config() { [[ " ${named_vips[*]} " == *" $1 "* ]]; }
 
 check_keepalived() {
@@ -57,11 +57,11 @@ check_keepalived() {
   fi
 }
 
-# Runs keepalived --config-test. An error that is new since the backup is fatal if an instance would lose its VIPs.
-node_check_keepalived() { # UNIT BACKUP ADDRESS...
+# Checks that Keepalived is installed, and reports the errors of keepalived --config-test that are new since the backup.
+node_check_keepalived() { # UNIT BACKUP-DIRECTORY VIP...
   local state
   state=$(systemctl show --property=LoadState "$1")
-  # For a masked unit, systemd does not show whether Keepalived is installed, so the program itself is looked for.
+  # Check that Keepalived is installed. systemd does not show that for a masked unit, so look for the program then.
   if [[ $state != *=loaded ]] && ! { [[ $state == *=masked ]] && command -v keepalived >/dev/null; }; then
     echo "problem the unit $1 does not exist, so it cannot take the VIPs. Is the package installed?"
     return 0
@@ -69,14 +69,14 @@ node_check_keepalived() { # UNIT BACKUP ADDRESS...
   node_test_keepalived_config | grep -vxFf <(cat "$2/$this_node/complaints" 2>/dev/null || true) | sed -E '
     s/^/warn Keepalived complains about its configuration: /
     /missing|No VIP|must be set|[Nn]on-existent|Unknown interface/s/^warn/problem/' || true
-  # An address in the backup also counts as a VIP of Keepalived, because it was up before the migration.
+  # Print the VIPs that appear in /etc/keepalived, or in the `ip addr` output that was saved before the migration.
   grep -RhowsiF -f <(printf '%s\n' "${@:3}") /etc/keepalived "$2"/*/addresses | sort -u | sed 's/^/names /' || true
 }
 
 node_start_keepalived_when_all_ready() { # UNIT
   echo ready
   read -r _
-  # Only scripts for LVS contain node_exclude_failed_servers. In other scripts, compgen prints nothing.
+  # Start Keepalived through the wrapper node_exclude_failed_servers if it is defined, which is only the case with LVS.
   $(compgen -A function node_exclude_failed_servers) systemctl start "$1"
 }
 
@@ -90,7 +90,7 @@ start_keepalived_on_active_nodes() {
     for resource in "${resources[@]}"; do
       for place in ${facts["$node has $resource"]:-}; do
         key=${plan["key $resource $node"]}
-        # A VIP that is active on two nodes gets its temporary copy on lo only on the first of them.
+        # If several nodes hold the VIP, only the first one moves it to lo. The suffix %no makes the others delete it.
         if [[ ${holders[$resource]%% *} != "$node" ]]; then key=${key%%\%*}%no; fi
         if [[ -n ${plan["noted $node ${parameter_of["$resource ip"]} $place"]:-} ]]; then
           room+=("$key" "$place")
@@ -109,8 +109,7 @@ start_keepalived_on_active_nodes() {
   fi
 }
 
-# The VIPs that are down or active on several nodes. wait_for_keepalived_vips sets this variable.
-missing_vips=
+missing_vips= # The VIPs that are down or active on several nodes. wait_for_keepalived_vips sets this variable.
 
 wait_for_keepalived_vips() { # RESOURCE...
   local resource end=$((SECONDS + TAKEOVER + 10))
@@ -125,13 +124,13 @@ wait_for_keepalived_vips() { # RESOURCE...
     if [[ -z $missing_vips ]]; then break; fi
     sleep 0.2
   done
-  # The VIPs' temporary copies on lo stay for another second, while Keepalived sends its first adverts.
+  # The VIPs are also on lo during the handover. Keep them there for a second, while Keepalived sends its first adverts.
   sleep 1
   remove_temporary_vips_from_lo taken
   [[ -z $missing_vips ]]
 }
 
-# Starts Keepalived on the active nodes, then on the others, which take the VIPs if a check fails on an active node.
+# Starts Keepalived on the active nodes first, so that the VIPs stay where they are, and then on the other nodes.
 return_vips_to_keepalived() {
   local node resource up=("${!holders[@]}" "${!placeholders[@]}") start=(systemctl start)
   if [[ -n ${plan[balancers]} ]]; then start=(node_exclude_failed_servers systemctl start); fi
@@ -213,7 +212,7 @@ main() {
     trap 'if (($? != 0)); then warn "Fix the cause and run rollback.sh again. It continues from here."; fi' EXIT
   fi
   enter_maintenance_for_rollback
-  # The nodes are queried again, because the VIPs could still move until maintenance mode began.
+  # Query the nodes again, because VIPs may have moved before maintenance mode began.
   if [[ $dry_run == no ]]; then collect_node_facts; fi
   run_functions "${hooks[before_return]}"
   return_vips_to_keepalived

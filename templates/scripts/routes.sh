@@ -1,4 +1,4 @@
-# This part hands routes of ocf:heartbeat:Route over to Keepalived, or to the agent ip-route, which behaves like it.
+# This part lets Keepalived (in a rollback) or the ip-route agent (in an update) adopt routes added by the Route agent.
 
 set_keepalived_route_protocol() { # RESOURCE
   local pair words=(-4 "${parameter_of["$1 destination"]}")

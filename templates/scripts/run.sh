@@ -5,7 +5,7 @@ export LC_ALL=C
 WORK_DIR=${KP_WORK_DIR:-/var/lib/kp2pcm/cluster}
 set_work_dir() { WORK_DIR=$1; } # DIRECTORY
 
-# A kp2pcm script holds this lock while it runs on a node, whichever plan it belongs to.
+# Every kp2pcm script locks this file, so that only one of them runs on a node at a time.
 LOCK_FILE=${KP_LOCK_FILE:-/run/kp2pcm.lock}
 
 # `$KP_SSH NODE bash --norc -s` must start a shell on the node without a prompt, as root or as a user with sudo. A dead
@@ -19,8 +19,7 @@ if [[ -w /run ]]; then export TMPDIR=/run; fi
 
 log_file=/dev/null problems=0 dry_run=no
 
-# Maps each given option to its value, or to `yes` if it takes none. The values of a repeated option are joined by
-# commas.
+# Maps each command-line option to its value, or to `yes` if it takes none. Repeated values are joined by commas.
 declare -A option=()
 
 parse_options() {
@@ -61,7 +60,7 @@ validate_option() { # OPTION "WORD..."
 }
 
 # Prints a line and logs it. A closed terminal or a full disk does not stop the script.
-say() {
+say() { # MESSAGE
   printf '%s\n' "$*" 2>/dev/null || true
   { printf '%(%F %T)T %s\n' -1 "$*" >>"$log_file"; } 2>/dev/null || true
 }
@@ -79,7 +78,7 @@ if ((BASH_VERSINFO[0] * 100 + BASH_VERSINFO[1] < 404)); then die "This script ne
 
 increment_problem_count() { problems=$((problems + 1)); }
 
-problem() {
+problem() { # MESSAGE-TO-PRINT-AND-COUNT
   increment_problem_count
   warn "$*"
 }
@@ -101,7 +100,7 @@ quote_words() {
 }
 
 # Logs and runs a command that changes something. A dry run only prints it. The command must not print secrets.
-run() {
+run() { # COMMAND ARGUMENT...
   log_description_and_run "$(quote_words "$@")" "$@"
 }
 
@@ -112,12 +111,12 @@ log_description_and_run() { # DESCRIPTION COMMAND...
   "${@:2}" 2>&1 </dev/null | sed -uE '/^ *([0-9]+ +)?</d' | { tee -a "$log_file" || true; }
 }
 
-# Parts of the script add their functions to these hooks, which are listed by the time at which they run.
-#   Start: more_usage, after_options. Preflight: preflight, before_stop. Cluster step: cluster_ready.
-#   Cutover: before_stop and after_stop (of Keepalived), simulate_options (prints options for crm_simulate),
-#     when_managed (Pacemaker manages the VIPs; it also runs after an interrupted cutover).
-#   Checks: place_checks (they also run while a node is on standby), more_checks.
-#   Rollback: before_return (of the VIPs), holders_started (Keepalived runs on the active nodes), after_return, at_end.
+# Maps each hook to the functions that run at that point of a script. Other parts of the script add their functions.
+# before_stop and after_stop run before and after Keepalived is stopped. Preflight runs before_stop too.
+# when_managed runs once Pacemaker manages the VIPs. The functions in simulate_options print options for crm_simulate.
+# place_checks verify where resources run, even while a node is on standby. more_checks are all other checks.
+# In a rollback, before_return and after_return run before and after Keepalived gets the VIPs back. holders_started runs
+# between them, when Keepalived has started on the active nodes.
 declare -A hooks=([preflight]='' [cluster_ready]='' [before_stop]='' [after_stop]='' [when_managed]=''
   [simulate_options]='' [place_checks]='' [more_checks]='' [before_return]='' [holders_started]='' [after_return]=''
   [at_end]='' [more_usage]='' [after_options]='')
@@ -142,9 +141,9 @@ take_lock_and_open_log() { # SCRIPT
   umask 077
   { mkdir -p "$WORK_DIR" && chmod 700 "$WORK_DIR"; } || warn "The directory $WORK_DIR is not writable."
   exec 9>>"$LOCK_FILE"
-  # The script waits for the lock, because a command of a killed run may still be running.
+  # Wait up to 90 s for the lock, because a command that an interrupted script has started may still hold it.
   if ! flock -w 90 9; then die "Another kp2pcm script is running on this node. It holds $LOCK_FILE."; fi
-  # The lock file holds a random token, so that the script knows its own lock if it reaches this node by another name.
+  # Write a unique token into the lock file. The search for locks on all nodes uses it to skip this script's own lock.
   lock_token="$(uname -n) $$ $RANDOM$RANDOM"
   printf '%s\n' "$lock_token" >"$LOCK_FILE"
   log_file=$WORK_DIR/$1.log

@@ -57,7 +57,7 @@ report_systemd_unit_problem() { # NODE KEY UNIT MORE
   esac
 }
 
-# Prints a line `KEY UNIT [DETAIL]` for each unit that is not ready to be run by the cluster.
+# Prints `PROBLEM UNIT [DETAIL]` for each systemd unit that is not ready for the cluster, such as `missing a.service`.
 node_list_systemd_unit_problems() { # UNIT...
   local unit key value real
   local -A is
@@ -87,16 +87,15 @@ node_list_systemd_unit_problems() { # UNIT...
   done
 }
 
-# Prints the unit that declares this name as an alias. systemd resolves an alias only while that unit is enabled.
+# Prints the systemd unit whose file has this name in an Alias= line. systemd knows an alias only for an enabled unit.
 node_resolve_unit_alias() { # UNIT
   { grep -lsE "^Alias=(.* )?${1//./\\.}( |$)" {/etc,/usr/lib,/lib}/systemd/system/*.service || true; } | sed 's#.*/##;q'
 }
 
 hooks[at_end]+=' reenable_systemd_units'
 
-# Re-enables and starts the cluster's systemd units that were enabled before the migration, according to the backup. A
-# unit that Keepalived's notify scripts control is not started. For a disabled unit that the backup does not list, it
-# prints a warning, because only the administrator can decide.
+# After a rollback, enables and starts the systemd units that Pacemaker ran, if they were enabled before the migration.
+# A unit that Keepalived's notify scripts control is enabled but not started.
 reenable_systemd_units() {
   local node unit id
   for node in "${reachable_nodes[@]}"; do

@@ -14,7 +14,7 @@ remove_state_files() { # NAME...
   for name in "$@"; do rm -rf "${WORK_DIR:?}/$name" || warn "$WORK_DIR/$name cannot be removed."; done
 }
 
-# Copies the state files to all nodes, so that the next script can run on any of them. `serial` marks the newest copy.
+# Copies the state files to all nodes, so that the next script can run on any node. Each copy gets a serial number.
 copy_state_files_to_nodes() {
   local node
   if [[ $dry_run == yes ]]; then return 0; fi
@@ -44,7 +44,7 @@ node_extract_state_files() { # DIRECTORY NAME...
   rmdir "$1/coming"
 }
 
-# The node, directory and plan of the newest state files. `legacy` is yes if any node has an old release's directory.
+# Says which node and directory have the most recent copy of the state files, and which plan that copy belongs to.
 declare -A newest=([node]='' [directory]='' [plan]='' [legacy]=no)
 
 find_newest_state_files() {
@@ -55,7 +55,7 @@ find_newest_state_files() {
   if grep -qx '[^ ]* legacy' <<<"$node_output"; then newest[legacy]=yes; fi
 }
 
-# If the cluster has another plan than this script, prints which script to run instead. Call find_newest_state_files first.
+# Prints which script to run instead, if the cluster runs a different plan. Call find_newest_state_files first.
 describe_plan_mismatch() { # SCRIPT
   local command="KP_WORK_DIR=${newest[directory]} bash ${newest[directory]}/scripts/$1"
   if [[ -z ${newest[plan]} || ${newest[plan]} == "$PLAN_ID" ]]; then return 0; fi

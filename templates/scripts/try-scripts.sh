@@ -2,15 +2,15 @@
 hooks[before_stop]+=' run_check_scripts_once'
 hooks[when_managed]+=' wait_for_first_check_results'
 
-# Runs each check script once, on the node whose VIPs depend on it. Pacemaker runs no check until Keepalived has been
-# killed, and a script that works only under Keepalived would then take the VIPs down.
+# Runs each track script once, on the active nodes whose VIPs depend on it. This finds a script that works only under
+# Keepalived. After the cutover, such a script would fail and Pacemaker would stop the VIPs.
 run_check_scripts_once() {
   local item id group node name words
   query_nodes "${reachable_nodes[*]}" node_find_foreground_scripts "$KEEPALIVED_UNIT"
   print_messages_from_nodes
   for item in $(list_check_attributes); do
     id=${plan["tracker $item"]}
-    # A check with `weight 0 reverse` is skipped, because its success is what bans a node.
+    # Skip a track script with `weight 0 reverse`, because such a script has to fail on a healthy node.
     if [[ ${plan["bad $item"]} != 1 ]]; then continue; fi
     for node in $(for group in ${plan["needed $item"]}; do echo "${active_node[$group]:-}"; done | sort -u); do
       if ! is_reachable "$node" || [[ -n ${plan["avoids $id-clone $node"]:-} ]]; then continue; fi
@@ -32,7 +32,7 @@ list_check_attributes() {
   done
 }
 
-# Waits for each check's first result before the groups are unpinned. A node without a result has a lower score.
+# Waits for each track script's first result on every node. A node without a result has a lower score and may lose VIPs.
 wait_for_first_check_results() {
   local item id node seconds began=$SECONDS
   if [[ $dry_run == yes ]]; then return 0; fi
@@ -50,7 +50,7 @@ wait_for_first_check_results() {
   done
 }
 
-# Reports long-running children of Keepalived. They get SIGTERM when Keepalived dies, even in another control group.
+# Reports scripts that Keepalived started long ago and that still run, because killing Keepalived would end them too.
 node_find_foreground_scripts() { # UNIT
   local kind pid seconds name
   node_list_keepalived_descendants "$1" | sort -rnk 3 | sort -su -k 1,1 -k 4 | while read -r kind pid seconds name; do
@@ -63,7 +63,7 @@ node_find_foreground_scripts() { # UNIT
   done
 }
 
-# Prints a problem if the check fails now, or would fail without Keepalived.
+# Runs a track script once, and reports a problem if it fails or if it tests whether Keepalived is running.
 node_run_check_script_once() { # ID COMMAND USER GROUP TIMEOUT
   local words file status=0 user=${3:-root}
   # eval is safe here, because kp2pcm has quoted each word of the command.
@@ -143,8 +143,7 @@ node_check_user_can_access_file() { # USER GROUP run|read|look FILE
   fi
 }
 
-# Reports the lines of a script that start or stop Keepalived. Returns 1 for the mode `look`, in which a file is only
-# scanned and its permissions are not checked. src/keepalived/tracking/keepalived-calls.ts has the same patterns.
+# Reports the lines of a script that start or stop Keepalived, using the patterns of keepalived-calls.ts in kp2pcm.
 node_scan_for_keepalived_calls() { # run|read|look FILE
   local line text of='([^;&|]*[ /])?keepalived(\.service)?($|[ ;&|)`])'
   local start='systemctl ([^;&|]* )?((reload-or-)?(re)?start|enable --now) '$of
@@ -158,5 +157,5 @@ node_scan_for_keepalived_calls() { # run|read|look FILE
     s~.*('"$end"'|keepalived.*xargs ([^;&]* )?kill).*~warn stops Keepalived, which moves no VIP under Pacemaker.~
     /^(problem|warn) /!s/.*//' | grep -n . |
     while IFS=: read -r line text; do echo "${text%% *} $2:$line ${text#* }"; done || true
-  [[ $1 != look ]]
+  [[ $1 != look ]] # Return 1 for the mode `look`, which tells the caller to do no further checks on this file.
 }

@@ -1,7 +1,8 @@
 # This part moves VIPs from the interfaces that Keepalived has created (use_vmac, use_ipvlan) to the base interface.
 declare -A found_on=()
 
-# Reports a VIP that must leave Keepalived's interface. The administrator has to accept that with --accept-new-mac.
+# Reports a problem for a VIP that the cutover moves off a use_vmac or use_ipvlan interface, unless --accept-new-mac is
+# given. The VIP moves to the base interface, so its MAC address may change.
 check_virtual_interface() { # RESOURCE NODE FAULT
   local consequence interface more='' planned=${plan["place $1 $2"]}
   interface=$(list_unplanned_vip_interfaces "$1" "$2")
@@ -29,7 +30,8 @@ check_virtual_interface() { # RESOURCE NODE FAULT
 hooks[simulate_options]+=' assume_vips_on_base_interface'
 hooks[after_stop]+=' move_vips_off_vmac_interfaces'
 
-# Makes crm_simulate treat VIPs that leave a VMAC interface as running, because the cutover does not restart them.
+# Prints options that make crm_simulate treat the VIPs on VMAC interfaces as running. The cutover keeps these VIPs up,
+# but Pacemaker looks for them on the base interface and considers them stopped.
 assume_vips_on_base_interface() {
   local id
   for id in "${!found_on[@]}"; do
@@ -37,7 +39,7 @@ assume_vips_on_base_interface() {
   done
 }
 
-# Moves the VIPs and deletes Keepalived's interfaces, which are still there after Keepalived has been killed.
+# Moves the VIPs to the base interfaces, and deletes the VMAC interfaces that the killed Keepalived has left behind.
 move_vips_off_vmac_interfaces() {
   local resource node owner key names=("${found_on[@]}")
   local -A leaves=()
@@ -74,7 +76,6 @@ node_move_vips_to_base_interface() { # RESOURCE ADDRESS INTERFACE...
     node_remove_address "${places[@]:at:2}"
     node_delete_unused_interfaces "${places[at + 1]%/*}"
   done
-  # Interfaces that were not deleted get their arp_ignore setting back.
   node_restore_arp_ignore
 }
 

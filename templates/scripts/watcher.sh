@@ -12,7 +12,7 @@ check_watchers() {
   done
 }
 
-# The watcher runs only where the agent vip holds a VIP, or where the agent track monitors a link.
+# True if the node needs kp2pcm's watcher daemon, because a resource there relies on it to notice lost links or VIPs.
 needs_watcher() { # NODE
   local id
   for id in "${planned_ids[@]}"; do
@@ -24,7 +24,7 @@ needs_watcher() { # NODE
   return 1
 }
 
-# Each second the watcher writes its process ID and the node's uptime into a file.
+# True if the watcher daemon is alive. A live daemon writes its process ID and the uptime to a file every second.
 node_has_live_watcher() {
   local pid seen uptime
   read -r pid seen 2>/dev/null </run/resource-agents/kp2pcm/heartbeat || return 1

@@ -1,14 +1,14 @@
-# This part lets migrate.sh write rollback.sh and check.sh. They are assembled from sections of migrate.sh itself: its
-# header with the plan, the functions that all scripts share, and their own functions at the end of the file.
+# This part lets migrate.sh write rollback.sh and check.sh. It builds them by copying sections of migrate.sh itself.
 
 rollback_script= # This file is copied to every node.
 
-# Prints the header that all scripts share, up to the Nth line of this script that begins with CLUSTER_NAME=.
+# Prints the header of this script, which rollback.sh and check.sh share. The header ends before the line that sets
+# CLUSTER_NAME. Embedded files may contain such lines too, so the argument says which occurrence is the real one.
 print_shared_script_header() { # N
   awk -v last="$1" '/^CLUSTER_NAME=/ && ++seen == last { exit } /^# Written by kp2pcm /, 0' "$0"
 }
 
-# Prints the named sections of this script. An embedded file may repeat a section heading, so the last match is used.
+# Prints the named sections of this script. If an embedded file repeats a section's heading, the last match is used.
 print_script_sections() { # NAME...
   local name
   for name in "$@"; do
@@ -21,7 +21,7 @@ print_script_sections() { # NAME...
 
 is_script_of_this_plan() { [[ -f $1 ]] && grep -qsxF "PLAN_ID=$PLAN_ID" "$1"; } # FILE
 
-# Copies the scripts of this plan to $scratch/scripts. A script that is read from a pipe cannot copy itself.
+# Puts migrate.sh, check.sh and rollback.sh into $scratch/scripts, from where they are later copied to the nodes.
 copy_scripts_to_temp_directory() {
   local here fill=cat
   here=$(dirname -- "$0")
@@ -31,8 +31,7 @@ copy_scripts_to_temp_directory() {
   if is_script_of_this_plan "$0"; then
     "$fill" <"$0" >"$scratch/scripts/migrate.sh"
     print_check_script | "$fill" >"$scratch/scripts/check.sh"
-    # An output directory of kp2pcm already has a rollback.sh, which is used because it may have been reviewed or
-    # edited.
+    # Generate rollback.sh, unless kp2pcm's output directory has one. The user may have reviewed or edited that file.
     if [[ -z ${option[rollback]:-} ]] &&
       ! { [[ -e $here/kp2pcm.sha256 ]] && is_script_of_this_plan "$rollback_script"; }; then
       rollback_script=$scratch/rollback.sh
