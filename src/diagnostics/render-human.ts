@@ -78,8 +78,8 @@ export function renderCodeFrame(
 }
 
 /**
- * Returns the column at which the word at a source position ends, or 0 if the position already has an end column.
- * Positions from plan.json need this, because they record only where a directive starts.
+ * Returns the column where the word that starts at a source position ends. This is needed to underline a position from
+ * plan.json, which records only where a directive starts. Returns 0 if the position already has an end column.
  */
 function findEndOfWord(line: string, { column, endColumn }: Span): number {
   if (endColumn > column) return 0;
@@ -196,8 +196,8 @@ export interface HumanOptions {
  */
 const shownInFull: Record<Severity, number> = { error: 10, warning: 3, note: 2 };
 /**
- * How many repetitions of a message code are listed with one line each, after the first few were shown in full. Errors
- * have no limit, because each one must be fixed.
+ * When many messages have the same code, the first few are shown in full and the following ones get one line each. This
+ * is the maximum number of those one-line messages. Errors have no limit, because each error must be fixed.
  */
 const listed: Record<Severity, number> = { error: Number.POSITIVE_INFINITY, warning: 10, note: 5 };
 
@@ -278,7 +278,7 @@ function renderSuggestion(suggestion: { at: Span; text: string }, { sources, col
   return [`${margin}write:`, `${gutter} ${colours.added(drawn)}`];
 }
 
-/** Indents a text below the first line of a message, and keeps its line breaks. */
+/** Formats a paragraph of an error or warning, such as its help text, as indented lines. Line breaks are kept. */
 function renderParagraph(text: string, label = ''): string[] {
   const [first = '', ...others] = escapeInvisibleCharacters(text).replaceAll('\t', '  ').split('\n');
   const indent = margin + ' '.repeat(label.length);

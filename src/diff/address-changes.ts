@@ -5,8 +5,9 @@ import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { findPreferredNode } from '../verify/placement-model.ts';
 
 /**
- * Returns the old plan with its resource groups renamed to their names in the new plan. Groups are matched by their
- * VIPs, as in migrate.sh, because VRRP instances can be renamed or can swap names.
+ * Returns a copy of the old plan in which each resource group has the name that it has in the new plan. An old and a
+ * new group count as the same group if they share VIPs. migrate.sh matches groups in the same way, because the user may
+ * have renamed a VRRP instance or swapped two names.
  */
 export function renameResourceGroupsAsInNewPlan(before: Plan, after: Plan): Plan {
   const names = mapOldToNewResourceGroupNames(before, after);
@@ -51,8 +52,9 @@ interface Member {
 }
 
 /**
- * Describes what happens to each VIP when migrate.sh applies the new plan to a healthy cluster, in the same words as
- * migrate.sh. Each VIP that changes gets a line, and one last line lists the unchanged VIPs.
+ * Describes what happens to each VIP when migrate.sh applies the new plan to a healthy cluster. The result has one line
+ * for each VIP that changes, and a last line that lists the unchanged VIPs. The wording is the same as in the output of
+ * migrate.sh.
  */
 export function describeVipChanges(earlier: Plan, after: Plan): string[] {
   const before = renameResourceGroupsAsInNewPlan(earlier, after);
@@ -92,8 +94,8 @@ function listVips(plan: Plan): Member[] {
 const groupByAddress = (members: readonly Member[]) => groupByKey(members, ({ address }) => address.address);
 
 /**
- * Returns the name of a VIP as migrate.sh prints it. A VIP that is unique only per interface gets `%interface`
- * appended.
+ * Formats a VIP as migrate.sh prints it. If the address alone does not identify the VIP, the interface is appended, as
+ * in `fe80::1%eth0`.
  */
 function formatVipName({ address: { address, interfaces, byInterface } }: Member): string {
   return byInterface ? `${address}%${Object.values(interfaces)[0]}` : address;
@@ -124,7 +126,8 @@ function matchNewVipsToOldVips(fresh: readonly Member[], old: readonly Member[])
  * node.
  */
 function findNodeWithMostVips({ group }: PlanInstance, formers: readonly Member[]): string | undefined {
-  // If two nodes hold equally many VIPs, prefer the node that ran the resource group of the same name in the old plan.
+  // Sort the VIPs that were already in this resource group to the front. If two nodes hold equally many VIPs, the
+  // node that already runs this group is then chosen.
   const sorted = [...formers].sort(
     (a, b) => Number(b.instance.group === group) - Number(a.instance.group === group),
   );
@@ -164,17 +167,18 @@ function formatInterfaceAndPrefix({ address: { interfaces, prefixLength } }: Mem
 }
 
 /**
- * Returns the reason why Pacemaker restarts a VIP under the new plan, or undefined if it does not. A VIP restarts if
- * the parameters of its resource change, or those of a resource before it in the resource group.
- * Other VIPs are ignored here. migrate.sh moves a changed VIP to the end of the group, where its restart affects no
- * other VIP.
+ * Returns the reason why Pacemaker restarts a VIP when the new plan is applied, or undefined if the VIP keeps running.
+ * A VIP restarts if its resource gets new parameters. It also restarts if an earlier member of its resource group, such
+ * as a file system, gets new parameters.
  */
 function explainVipRestart(former: Member, now: Member, node: string | undefined): string | undefined {
   const { resource } = now.address;
-  // If the new plan manages the VIP with another Pacemaker resource, that resource takes over the VIP without a
-  // restart.
+  // Report no restart if the VIP belongs to a different Pacemaker resource in the new plan. The new resource takes over
+  // the VIP while the VIP stays up.
   if (former.address.resource !== resource) return undefined;
   const members = listMemberPrimitives(now.plan, now.instance.group).map(({ id }) => id);
+  // Ignore changes to the other VIPs of the group. migrate.sh moves a changed VIP to the end of the group, so that
+  // its restart does not affect any other VIP.
   const others = new Set(
     now.instance.addresses.map((address) => address.resource).filter((id) => id !== resource),
   );

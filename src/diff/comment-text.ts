@@ -1,8 +1,8 @@
 import { escapeMarkdownIncludingBackticks } from '../emit/render.ts';
 
 /**
- * The size limit for a pull request comment. GitHub accepts 65,536 characters, which leaves room for text that a
- * workflow adds.
+ * The maximum length of the pull request comment that kp2pcm writes. It is below GitHub's limit of 65,536 characters,
+ * so that a CI workflow can add text of its own.
  */
 export const commentCharacters = 60_000;
 

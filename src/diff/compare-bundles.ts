@@ -7,7 +7,7 @@ import { copyNewWordingIntoOldPlan, describeRewordedManualSteps } from './reword
 import { describeCodeChanges, isSameBuild, type WrittenFiles } from './script-changes.ts';
 import { describeNewInexactTranslations, summarizeChanges } from './summary.ts';
 
-/** The old or the new version in a `kp2pcm diff`: the generated files and, if available, the plan. */
+/** One of the two migrations that `kp2pcm diff` compares: its generated files and, if available, its plan. */
 export interface Compared extends WrittenFiles {
   readonly plan?: Plan;
 }

@@ -61,8 +61,8 @@ function compareFields(before: Item['fields'], after: Item['fields']): FieldChan
 }
 
 /**
- * Converts the nodes, resources, constraints and other elements of a plan to string fields, so that they can be
- * compared. The categories are in the order in which `kp2pcm diff` prints them.
+ * Converts each element of a plan (node, resource, constraint and so on) to a name and a set of string fields, which
+ * are easy to compare. The result is grouped by category, in the order in which `kp2pcm diff` prints the categories.
  */
 function flattenPlan(plan: Plan) {
   const { name, tokenMs, failoverMs, quorumPolicy, fencing } = plan.cluster;
@@ -119,8 +119,8 @@ function createPlanElementForDiff(name: string, fields: Item['fields'], key = na
 }
 
 /**
- * Appends a number to each repeated comparison key. Otherwise one of two plan elements with the same key, such as two
- * location rules on one node attribute, would be missed.
+ * Makes the keys of plan elements unique by appending a number to each repeated key. For example, two location rules on
+ * the same node attribute have the same key. Without the number, the comparison would see only one of them.
  */
 function makeKeysUnique(items: readonly Item[]): Item[] {
   const seen = new Map<string, number>();
@@ -217,7 +217,9 @@ const contextLines = 3;
  */
 const comparedLines = 4000;
 
-/** Returns the generated files that differ, in the order of `after`, followed by the removed ones. */
+/**
+ * Compares the old and the new generated files, and returns a diff for each file that differs. Removed files come last.
+ */
 export function diffArtefacts(
   before: readonly ComparedArtefact[],
   after: readonly ComparedArtefact[],
@@ -290,7 +292,8 @@ function computeHunks(before: string, after: string): string | undefined {
   if (before === '' || after === '') return diffAddedOrRemovedFile(before, after);
   const options = { context: contextLines, headerOptions: FILE_HEADERS_ONLY, maxEditLength: comparedLines };
   const patch = createTwoFilesPatch('a', 'b', before, after, undefined, undefined, options);
-  // Drop jsdiff's file headers. The caller writes its own, because jsdiff does not support /dev/null.
+  // Remove the `---` and `+++` header lines that the diff library writes. The caller writes these lines itself, because
+  // the library cannot name /dev/null for an added or removed file.
   return patch?.split('\n').slice(2).join('\n');
 }
 

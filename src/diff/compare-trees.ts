@@ -10,21 +10,27 @@ import type { Comparison } from './render.ts';
  * not have the directory.
  */
 export interface DirectoryPair {
-  /** The path of the output directory, relative to the top of both trees. */
+  /** The path of the output directory, relative to the root of the old or new directory tree that is compared. */
   readonly directory: string;
   readonly before?: Compared | undefined;
-  /** The generated files of the output directory, as they are stored in the new directory tree. */
+  /** The new version of the output directory: the generated files as they are on disk, without regenerating them. */
   readonly after?: Compared | undefined;
-  /** The files that kp2pcm would write now, if they differ from the stored ones, and why they differ. */
+  /**
+   * Present if the new version of the output directory is out of date. It holds the files that `kp2pcm regenerate`
+   * would write, and the reasons why they differ from the files on disk.
+   */
   readonly regenerated?: { readonly files: Compared; readonly reasons: readonly string[] };
-  /** The reason why kp2pcm cannot regenerate the output directory in the new directory tree. */
+  /** The error that prevents kp2pcm from regenerating the new version of the output directory, if there is one. */
   readonly problem?: string;
 }
 
 export interface ClusterComparison extends Comparison {
   readonly directory: string;
   readonly kind: 'added' | 'removed' | 'changed';
-  /** Whether the output directory in the new directory tree matches its input files. Absent if it was removed. */
+  /**
+   * Whether the new version of the output directory is up to date with its input files, such as keepalived.conf. Absent
+   * if the directory was removed.
+   */
   readonly state?: 'up-to-date' | 'out-of-date' | 'cannot-regenerate';
 }
 
@@ -35,8 +41,8 @@ export interface TreeComparison {
 }
 
 /**
- * Compares the old and the new version of one output directory. Returns undefined if the directory is unchanged and up
- * to date.
+ * Compares the old and the new version of one kp2pcm output directory. Returns undefined if there is nothing to report:
+ * the two versions are equal, and the new version does not need to be regenerated.
  */
 export function compareDirectory(pair: DirectoryPair): ClusterComparison | undefined {
   const { directory, before, after: stored, regenerated, problem } = pair;

@@ -1,9 +1,9 @@
 import type { Plan } from '../plan/plan.ts';
 
 /**
- * True if two plans were made from different Keepalived configurations. Only the directive paths and each instance's
- * name, priorities and states are compared, because the rest of a plan can vary with the kp2pcm release. A change to
- * any other value is therefore not detected.
+ * True if two plans were made from different Keepalived configurations. The function compares which directives are
+ * present, and the name, priorities and states of each VRRP instance. It does not detect changes to other values. The
+ * rest of a plan is not compared, because it can also change when kp2pcm is upgraded.
  */
 export function haveDifferentKeepalivedConfigs(before: Plan, after: Plan): boolean {
   return serializeDirectivesAndPriorities(before) !== serializeDirectivesAndPriorities(after);

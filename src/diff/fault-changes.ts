@@ -1,7 +1,10 @@
 import type { Plan } from '../plan/plan.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
 
-/** Returns a sentence for each problem in the Keepalived configuration that only the old or only the new plan has. */
+/**
+ * Compares the problems that kp2pcm found in the old and in the new keepalived.conf. Returns one sentence for each
+ * problem that is new or has been fixed.
+ */
 export function describeNewAndFixedConfigProblems(before: Plan, after: Plan): string[] {
   const listProblemsOnlyIn = (plan: Plan, other: Plan) => {
     const known = new Set(other.faults?.map(({ summary }) => summary));

@@ -13,7 +13,7 @@ const tableCharacters = 20_000;
  */
 const leastSectionCharacters = 1000;
 
-/** Renders the comparison of two trees of output directories for a terminal or a log. */
+/** Renders the result of `kp2pcm diff --recursive`, which compares many clusters, as text for a terminal or a log. */
 export function renderRecursiveDiffAsText(
   trees: TreeComparison,
   options: RenderOptions,
@@ -27,8 +27,8 @@ export function renderRecursiveDiffAsText(
 }
 
 /**
- * Renders the comparison of two trees of output directories as one pull request comment: a summary, a table, and a
- * section for each changed cluster.
+ * Renders the result of `kp2pcm diff --recursive`, which compares many clusters, as one pull request comment. The
+ * comment has a summary, a table, and a section for each changed cluster.
  */
 export function renderRecursiveDiffAsMarkdown(trees: TreeComparison, options: RenderOptions): string {
   const head = `${commentMarker}\n### What changes in the Pacemaker migration\n\n${summarizeChangedClusterCount(trees)}\n`;

@@ -16,7 +16,7 @@ export interface ComparedCluster {
 export interface Comparison {
   /** The name and the nodes of the cluster. Absent if neither the old nor the new version has a plan. */
   readonly cluster?: ComparedCluster;
-  /** Sentences that are shown before the summary, such as a warning that the output directory was not regenerated. */
+  /** Warnings that `kp2pcm diff` prints first, for example that the output directory is out of date. */
   readonly notices?: readonly string[];
   /** Sentences that describe what changes for the cluster. */
   readonly summary: readonly string[];
@@ -29,11 +29,14 @@ export interface Comparison {
   readonly artefacts: readonly ArtefactDiff[];
   /** The paths of generated files that are missing or were edited by hand, and so may not do what plan.json says. */
   readonly edited?: readonly string[];
-  /** Sentences about newly added keepalived.conf directives that kp2pcm cannot translate exactly. */
+  /** Warnings about directives that were added to keepalived.conf and that kp2pcm cannot translate exactly. */
   readonly losses?: readonly string[];
   /** Sentences about problems in the Keepalived configuration that the change introduces or fixes. */
   readonly faults?: readonly string[];
-  /** Sentences about changed script code, changed agents, and another version of kp2pcm. */
+  /**
+   * Sentences that tell the user about changes outside the cluster configuration. For example, the code of a generated
+   * script or resource agent has changed, or a different kp2pcm version wrote the new files.
+   */
   readonly code?: readonly string[];
 }
 
@@ -43,8 +46,8 @@ export interface RenderOptions {
 }
 
 /**
- * Returns the sentences that summarise a comparison. If the two versions configure the same cluster, the sentences say
- * which generated files differ.
+ * Returns the summary that `kp2pcm diff` prints, as a list of sentences. If the cluster configuration has not changed,
+ * the summary names the generated files that differ.
  */
 function listSummarySentences(
   { summary, changes, artefacts, edited = [], losses = [], faults = [], code = [], notices = [] }: Comparison,

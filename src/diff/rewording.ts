@@ -1,6 +1,6 @@
-// This file keeps `kp2pcm diff` from reporting a text that a newer kp2pcm merely words differently. That affects manual
-// steps and the problems found in keepalived.conf. They have no IDs in plan.json, so the old and the new text are
-// paired by the directives that they refer to.
+// A newer kp2pcm may use different words for the same manual step, or for the same problem in keepalived.conf. This
+// file keeps `kp2pcm diff` from reporting that as a change to the cluster. Steps and problems have no IDs in plan.json,
+// so an old and a new text are paired if they refer to the same directives.
 import { groupByKey } from '../../grammar/source/grouped.ts';
 import { joinWithAnd } from '../emit/report-instances.ts';
 import { formatFileAndLine, type Place, type Plan } from '../plan/plan.ts';
@@ -8,8 +8,8 @@ import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { removeComments } from './script-changes.ts';
 
 /**
- * Returns the old plan with its texts replaced by the new plan's wording of the same items. A comparison of the two
- * plans then finds only changes in meaning.
+ * Returns a copy of the old plan in which manual steps, problem descriptions and comments in installed files are worded
+ * as in the new plan. This keeps `kp2pcm diff` from reporting a change when a newer kp2pcm only uses different words.
  */
 export function copyNewWordingIntoOldPlan(before: Plan, after: Plan): Plan {
   const [identifyOld, identifyNew] = [createDirectivePathLookup(before), createDirectivePathLookup(after)];
@@ -36,8 +36,8 @@ export function copyNewWordingIntoOldPlan(before: Plan, after: Plan): Plan {
 }
 
 /**
- * Returns a sentence that names the manual steps that the newer kp2pcm words differently. The user should read them
- * again, because a new text may also ask for something new.
+ * Returns a sentence that lists the manual steps whose text differs between the old and the new kp2pcm version. The
+ * user should read these steps again, because the new text may contain new instructions.
  */
 export function describeRewordedManualSteps(before: Plan, reworded: Plan): string[] {
   const titles = reworded.manualSteps.flatMap(({ title, instruction }, index) => {
@@ -52,8 +52,8 @@ export function describeRewordedManualSteps(before: Plan, reworded: Plan): strin
 }
 
 /**
- * Returns a function that converts source positions to a key made of file names and directive paths. The key has no
- * line numbers, so it stays the same when lines move.
+ * Returns a function that identifies lines of keepalived.conf by their file names and directive paths instead of their
+ * line numbers. The resulting key stays the same when a directive moves to another line.
  */
 function createDirectivePathLookup({ fates }: Plan): (places: readonly Place[]) => string {
   const paths = new Map(
@@ -69,9 +69,9 @@ interface KeyedItem<T> {
 }
 
 /**
- * Replaces each manual step or configuration problem of the old plan with its counterpart in the new plan. The
- * counterpart is the item with the same key. Several items with one key are paired in order, but only if both plans
- * have equally many of them.
+ * Returns the manual steps or configuration problems of the old plan, each replaced by the item of the new plan that
+ * has the same key. If several items share a key, they are paired in order. If the two plans have a different number of
+ * items for a key, the old items are kept.
  */
 function replaceOldTextsWithRewordedOnes<T>(
   earlier: readonly KeyedItem<T>[],

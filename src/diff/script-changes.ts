@@ -3,7 +3,7 @@ import { type BuildIdentity, describeBuild } from '../emit/build-identity.ts';
 import { joinWithAnd } from '../emit/report-instances.ts';
 import type { ComparedArtefact, PlanChange } from './compare-plans.ts';
 
-/** Generated files, and the build of kp2pcm that wrote them. */
+/** The files that kp2pcm generated for one cluster, together with the kp2pcm version that generated them. */
 export interface WrittenFiles {
   readonly artefacts: readonly ComparedArtefact[];
   /** The kp2pcm build that wrote the generated files. Absent if it is not known. */
@@ -19,7 +19,8 @@ interface ScriptPair {
 }
 
 /**
- * Returns sentences about changes that the plan does not show: script code, resource agents, and the version of kp2pcm.
+ * Returns sentences for `kp2pcm diff` that say whether the code of the generated scripts or resource agents has
+ * changed, and whether a different kp2pcm version wrote the new files.
  */
 export function describeCodeChanges(
   before: WrittenFiles,
@@ -81,7 +82,10 @@ function pairChangedScripts(before: WrittenFiles, after: WrittenFiles): ScriptPa
   });
 }
 
-/** Returns the part of a script that does not depend on the plan. It is empty for a script without such a part. */
+/**
+ * Returns the code of a generated script from the comment "Below this line nothing depends on the plan" to the end.
+ * Returns an empty string if the script has no such comment.
+ */
 function extractPlanIndependentCode(script: string): string {
   const start = script.search(/^# Below this line nothing depends on the plan/m);
   return start < 0 ? '' : script.slice(start);

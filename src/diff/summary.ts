@@ -75,8 +75,8 @@ function simulateResourceGroupFailovers(plan: Plan, group: string, checks: reado
 }
 
 /**
- * Returns the Keepalived script, process, interface or BFD session that a Pacemaker resource checks, so that the
- * simulation can make it fail.
+ * Converts a Pacemaker health check resource back to the thing that Keepalived tracks: a script, process, interface or
+ * BFD session. The failover simulation needs this form to simulate a failure of the check.
  */
 function convertCheckResourceToTrackedObject({
   agent,
@@ -92,8 +92,8 @@ function convertCheckResourceToTrackedObject({
 }
 
 /**
- * Describes each node failure or check failure after which a resource group ends up on a different node under the new
- * plan than under the old one.
+ * Simulates node failures and check failures with the old plan and with the new plan. Returns a description of each
+ * failure after which the two plans put a resource group on different nodes.
  */
 function describeChangedFailovers(before: Plan, after: Plan): string[] {
   const keyOf = ({ group, cause }: Failover) => `${group} ${cause}`;
@@ -115,8 +115,8 @@ function describeFailoverResult({ from, to }: Failover, isPast = false): string 
 const mostSentences = 10;
 
 /**
- * Summarises the differences between two plans in at most ten sentences. Sentences about what stays the same come last.
- * The effect on each VIP is not included.
+ * Summarises the differences between two plans in at most ten sentences. The changes come first, followed by remarks
+ * such as "The checks stay the same." The effect on each VIP is left to describeVipChanges.
  */
 export function summarizeChanges(before: Plan, after: Plan, changes: readonly PlanChange[]): string[] {
   if (changes.length === 0) return [];
@@ -147,7 +147,10 @@ export function summarizeChanges(before: Plan, after: Plan, changes: readonly Pl
   return shown.map(escapeToSingleLine);
 }
 
-/** Describes new directives that are not translated exactly, each with the reason. */
+/**
+ * Lists the directives that kp2pcm cannot translate exactly, each with the reason. Directives for which the old plan
+ * already gave the same reason are left out.
+ */
 export function describeNewInexactTranslations(before: Plan, after: Plan): string[] {
   const describeOutcome = ({ path, fate, reason }: Fate) =>
     `${path} is ${fate === 'manual' ? 'a manual step' : fate}: ${reason}`;
@@ -169,7 +172,10 @@ function subtractNames(some: readonly string[], others: readonly string[]): stri
   return some.filter((name) => !others.includes(name));
 }
 
-/** Returns a sentence about the names in singular or plural, or no sentence if the list is empty. */
+/**
+ * Builds a sentence whose subject is a list of names, such as "lb2 and lb3 are new nodes of the cluster." The verb is
+ * singular or plural as needed. Returns an empty list if there are no names.
+ */
 function formatSentenceAboutNames(names: readonly string[], singular: string, several: string): string[] {
   return names.length === 0 ? [] : [`${joinWithAnd(names)} ${names.length === 1 ? singular : several}.`];
 }
@@ -241,8 +247,8 @@ function describeNewActiveNode(now: PlanInstance, holder?: string, old?: string)
 }
 
 /**
- * Describes how the node priorities of a resource group have changed.
- * @param staysOn This is the active node. It is given only if it is the same before and after the change.
+ * Returns a sentence that lists the nodes whose VRRP priority for a resource group differs between two plans.
+ * @param staysOn The node on which the group is active in both plans. Omit it if the active node changes.
  */
 function describeChangedPriorities(now: PlanInstance, former: PlanInstance, staysOn?: string): string[] {
   const changed = now.nodes.flatMap(({ node, priority }) => {
@@ -277,9 +283,9 @@ function describeChangedChecks(before: Plan, after: Plan): string[] {
 }
 
 /**
- * Returns an explanatory sentence if a constraint whose ID ends in `-unreported` has a new score. Such a constraint
- * penalises a node whose checks have no result yet. kp2pcm derives its score from the other scores, so the user would
- * not expect the change.
+ * Returns a sentence that explains why the `-unreported` constraints have a new score, if they have one. These
+ * constraints keep the VIPs away from a node whose checks have no result yet. kp2pcm computes their score from the
+ * other scores, so it can change in a way that surprises the user.
  */
 function describeNoCheckResultPenaltyChange(before: Plan, after: Plan): string[] {
   const getUnreportedScores = ({ constraints }: Plan) =>
@@ -308,12 +314,15 @@ function describeChangedSettings(before: Plan, after: Plan): string[] {
 const areas: readonly PlanChange['area'][] = ['resource', 'file', 'alert', 'fencing level', 'manual step'];
 
 /**
- * Changes to these parameters of a VIP resource are left out of the summary of `kp2pcm diff`, because its section
- * "Effect on the VIPs" already shows them.
+ * The parameters of a VIP resource that set its address, netmask and interface. `kp2pcm diff` shows changes to them
+ * under "Effect on the VIPs", so its summary does not repeat those changes.
  */
 const ownPlace = ['ip', 'addresses', 'cidr_netmask', 'nic'];
 
-/** Lists the changed resources, files, alerts, fencing levels and manual steps that the rest of the summary omits. */
+/**
+ * Returns sentences such as "Also added: resource web." They cover the changes to resources, files, alerts, fencing
+ * levels and manual steps that no other sentence of `kp2pcm diff` describes.
+ */
 function describeResourceAndFileChanges(before: Plan, after: Plan, changes: readonly PlanChange[]): string[] {
   const described = new Set(
     [before, after].flatMap((plan) => [

@@ -1,4 +1,4 @@
-// kp2pcm 0.1.0 wrote no kp2pcm.sha256 into its output directories.
+// This file handles output directories that kp2pcm 0.1.0 wrote. They lack the checksum file kp2pcm.sha256.
 
 /**
  * True if a directory that lacks kp2pcm.sha256 was written by kp2pcm 0.1.0. Commands that search a tree for output
@@ -14,8 +14,8 @@ export function isOutputDirectoryWithoutChecksums(
 }
 
 /**
- * True if a generated file that has no recorded checksum must be assumed to be edited. That applies to every file but
- * plan.json, which nobody edits by hand.
+ * Decides how to treat a generated file that has no recorded checksum. Returns true if kp2pcm must assume that the user
+ * has edited the file. Only plan.json is assumed to be unedited, because nobody edits it by hand.
  */
 export function isAssumedEditedIfChecksumMissing(name: string): boolean {
   return name !== 'plan.json';

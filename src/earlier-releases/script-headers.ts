@@ -1,5 +1,5 @@
-// Several builds have the version number 0.2.0 and record no checksum of their script code in kp2pcm.sha256. They can
-// only be told apart by a comment in their scripts.
+// This file tells apart the different kp2pcm builds that all have the version number 0.2.0. Those builds did not record
+// a checksum of their code in kp2pcm.sha256, so the checksum is read from a comment in the scripts that they generated.
 
 /**
  * True if two scripts come from different builds of kp2pcm 0.2.0: their header comments list the same files of
@@ -10,7 +10,10 @@ export function areFromDifferentBuilds(oneScript: string, otherScript: string): 
   return one !== undefined && one.parts === other?.parts && one.checksum !== other.checksum;
 }
 
-/** Parses the comment in which a script of kp2pcm 0.2.0 lists its files from templates/scripts and their checksum. */
+/**
+ * Parses a comment in a script that kp2pcm 0.2.0 generated. The comment lists the files of templates/scripts from which
+ * the script was assembled, and gives their checksum.
+ */
 function parseChecksumComment(
   script: string,
 ): { readonly checksum: string; readonly parts: string } | undefined {

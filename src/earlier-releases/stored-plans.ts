@@ -1,4 +1,5 @@
-// Every release writes plan.json in the same format version, but earlier releases wrote fewer fields.
+// This file helps to read a plan.json that an earlier kp2pcm release wrote. Such a file has the current format version,
+// but lacks the fields that were added later.
 
 /**
  * The value of --agents for a plan.json without the field `agents`. Releases before 0.3.0 always used kp2pcm's own

@@ -15,8 +15,8 @@ const how = [
 ];
 
 /**
- * The values that the generated YAML can contain. An empty list is omitted, and a field named `#` becomes a comment
- * above its list item.
+ * The types of the data from which ha_cluster.yml is written. Empty lists are not written. If a list item has a field
+ * named `#`, its value is written as a YAML comment above the item.
  */
 type Item = string | Fields | Fields[];
 type Value = string | Item[] | Fields;
@@ -63,7 +63,7 @@ function buildRoleVariables(plan: Plan): Fields {
   const timers = toNameValuePairs(computeKnetLinkTimers(cluster.tokenMs, linkCount));
   return {
     cluster_name: cluster.name,
-    // By default, the Ansible role does not install the fence agents for cloud providers.
+    // Ask the Ansible role to install the cloud fence agents if the plan uses one. By default, it does not.
     ...(primitives.some(({ agent }) => cloudAgent.test(agent)) && { install_cloud_agents: 'true' }),
     node_options: buildNodeAddressOptions(plan),
     transport: { type: 'knet', links: Array.from({ length: linkCount }, () => timers) },

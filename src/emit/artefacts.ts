@@ -6,9 +6,9 @@ import { scriptNames } from './script-parts.ts';
 import { emitScripts } from './scripts.ts';
 
 /**
- * Renders the requested output files of a plan, or all of them if `names` is absent. The same plan always gives the
- * same bytes. Skipping the other files halves the time of a small run.
- * @param pcs Pass the pcs syntax version that the plan was made for, because the plan does not store it.
+ * Renders the output files of a plan, such as migrate.sh and MIGRATION.md. The same plan always gives the same bytes.
+ * @param names The files to render. By default, all files are rendered. Asking for fewer can halve the run time.
+ * @param pcs The pcs syntax version that the plan was made for. It must be passed because the plan does not store it.
  */
 export function emitArtefacts(plan: Plan, names?: readonly ArtefactName[], pcs?: PcsDialect): Artefact[] {
   const wanted = (name: ArtefactName) => names === undefined || names.includes(name);

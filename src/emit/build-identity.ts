@@ -4,7 +4,10 @@ import { version } from '../version.ts';
 /** Identifies the kp2pcm build that generated a set of files. A checksum tells builds of the same version apart. */
 export interface BuildIdentity {
   readonly version: string;
-  /** The checksum of all shell code, templates and agents that kp2pcm ships. Releases up to 0.2.0 recorded none. */
+  /**
+   * A checksum over the shell code, templates and resource agents that are part of this kp2pcm build. It is absent for
+   * releases up to 0.2.0, which did not record it.
+   */
   readonly scriptCode?: string;
 }
 

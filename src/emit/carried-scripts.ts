@@ -29,9 +29,10 @@ export function formatLibraryFileAsSection(name: PartName): string {
 }
 
 /**
- * Renders the shell function with which migrate.sh prints another generated script, such as rollback.sh, byte for byte.
- * Text that both scripts have is copied from migrate.sh at run time. Only the rest is embedded in the function.
- * @param shared migrate.sh contains these files of templates/scripts.
+ * Generates a shell function for migrate.sh that prints the complete text of another script, such as rollback.sh. To
+ * keep migrate.sh short, the function does not repeat code that migrate.sh already contains. It reads that code from
+ * migrate.sh at run time.
+ * @param sectionsInMigrateScript The names of the files from templates/scripts that are included in migrate.sh.
  */
 export function renderFunctionThatPrintsScript(
   { name, page, parts }: Script,
@@ -40,8 +41,9 @@ export function renderFunctionThatPrintsScript(
   const sharedFrom = page.indexOf('\n# Written by kp2pcm ') + 1;
   const sharedTo = page.lastIndexOf('\n# Below this line') + 1;
   const lineNumber = page.split('\nCLUSTER_NAME=').length;
-  // Each piece of the embedded script is either literal text, or a list of sections to copy from migrate.sh. Adjacent
-  // pieces of the same kind are merged, so that one command prints them.
+  // Divide the script to be printed (such as rollback.sh) into pieces. A piece is either literal text or a list of
+  // sections that are copied from migrate.sh. Merge neighbouring pieces of the same kind, so that a single shell
+  // command prints them.
   const pieces: (string | PartName[])[] = [page.slice(sharedTo)];
   const appendPiece = (piece: string | PartName[]) => {
     const last = pieces.at(-1);

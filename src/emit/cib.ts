@@ -39,7 +39,10 @@ function listRuleExpressions(
   return [{ attribute, operation: rule.operation, value: rule.value }];
 }
 
-/** Returns the condition of a location rule as pcs arguments, without the `#uname eq NODE` test of a per-node rule. */
+/**
+ * Returns the condition of a location rule as a list of pcs arguments. If the rule applies to one node only, the caller
+ * must append the test `#uname eq NODE`.
+ */
 export function buildRuleCondition(rule: AttributeRule): string[] {
   const compared = listRuleExpressions(rule);
   const words = compared.flatMap(({ attribute, operation, value }) =>
@@ -55,9 +58,10 @@ export function formatRuleCondition(rule: AttributeRule): string {
 }
 
 /**
- * The default start and monitor timeout of each agent, from its metadata in resource-agents 4.7 (Debian 11) to 4.16
- * (Debian 13). `pcs resource create` copies these timeouts into the CIB. cib.xml and configure.crm must state them, or
- * Pacemaker would use 20 s. If an agent is missing here, the tests that run the fixtures through pcs fail.
+ * The default timeout for the start and monitor operations of each resource agent. The values come from the agents'
+ * metadata in Debian 11 to 13 (resource-agents 4.7 to 4.16). `pcs resource create` adds these timeouts by itself, but
+ * cib.xml and configure.crm must state them, or Pacemaker would use 20 s.
+ * If an agent is missing from this table, the tests that run the fixtures through pcs fail.
  */
 const advertisedTimeouts: Readonly<Record<string, string>> = {
   'ocf:heartbeat:IPaddr2': '20s',
@@ -94,14 +98,15 @@ export function listOperationsWithDefaults({ agent, operations }: Primitive): Op
 const schema = 'pacemaker-3.0';
 
 /**
- * The crm_feature_set attribute of cib.xml, without which `pcs -f cib.xml resource …` fails. The value is that of
- * Pacemaker 2.0.0, because Pacemaker rejects changes to a CIB whose feature set is newer than its own.
- * Tested with pcs 0.11.5 and Pacemaker 2.1.5: 3.0.14 and 3.1.0 work, while 3.0.0 and 3.16.2 fail.
+ * The value of the crm_feature_set attribute in cib.xml. Without this attribute, `pcs -f cib.xml resource …` fails. The
+ * value is the old feature set of Pacemaker 2.0.0, because Pacemaker refuses to change a CIB that has a newer feature
+ * set than Pacemaker itself.
+ * With pcs 0.11.5 and Pacemaker 2.1.5, the values 3.0.14 and 3.1.0 work, and 3.0.0 and 3.16.2 fail.
  */
 const featureSet = '3.1.0';
 
-// The instructions for the header comment of cib.xml. Their commands use short options, because an XML comment must not
-// contain two hyphens in a row.
+// The usage instructions that are written into a comment at the top of cib.xml. The commands in them use only short
+// options such as -x, because an XML comment must not contain `--`.
 const how = [
   'To check this file, run: crm_verify -x cib.xml. The status section is only there for that check, and is not loaded.',
   'To load it, run: pcs cluster cib-push cib.xml scope=configuration, or cibadmin -R -o configuration -x cib.xml. Both commands replace the whole cluster configuration. To load it while Keepalived still holds the VIPs, add maintenance-mode=true to crm_config first.',

@@ -15,13 +15,13 @@ interface VariableWord {
   readonly value: string;
   /** Literal text that follows the variable in the same argument, such as `=150` in `"$NODE2=150"`. */
   readonly suffix: string;
-  /** Literal text that precedes the variable in the same argument. */
+  /** Literal text before the shell variable in the same command argument, such as `token=` in `token="$TOKEN"`. */
   readonly prefix?: string;
 }
 
 /**
- * A command whose arguments may still refer to shell variables. plan.json stores it with the variables replaced by
- * their defaults.
+ * A command for a generated script. Its arguments may refer to shell variables, such as $CLUSTER_NAME. In plan.json,
+ * the same command is stored with each variable replaced by its default value.
  */
 export interface ScriptCommand extends Omit<Command, 'argv'> {
   readonly words: readonly CommandWord[];
@@ -37,8 +37,8 @@ export function expandVariablesToDefaults(words: readonly CommandWord[]): string
 }
 
 /**
- * Builds a command argument from a node name and literal text around it. If kp2pcm had to guess the node name, the
- * argument refers to a shell variable instead, which the user can edit.
+ * A function that returns a command argument containing a node name, such as `lb1=150`. If kp2pcm had to guess the node
+ * name, the argument uses a shell variable instead, such as `"$NODE1"=150`, so that the user can correct the name.
  */
 export type NodeWord = (name: string, suffix?: string, prefix?: string) => CommandWord;
 
@@ -52,17 +52,16 @@ export function createNodeNameArgumentBuilder(nodes: readonly PlanNode[]): NodeW
 }
 
 /**
- * Quotes a literal string or a variable reference for sh and bash.
- * @returns The result is one shell word. It expands to exactly the string, or to the variable's value with its literal
- * prefix and suffix.
- * @throws An error is thrown if the text contains a NUL character, which a program argument cannot hold.
+ * Quotes one command argument for sh and bash. The argument is a literal string, or a shell variable with literal text
+ * before and after it. The shell expands only that variable, and never splits the result into several words.
+ * @throws If the text contains a NUL character, which a program argument cannot hold.
  */
 export function quoteWord(word: CommandWord): string {
   if (typeof word === 'string') return quoteText(word);
   const { variable, suffix } = word;
   if (!/^[A-Z][A-Z0-9_]*$/.test(variable)) throw new RangeError(`not a variable of the scripts: ${variable}`);
-  // The optional field `prefix` is tested with `in` before it is read. The tests of the templates pass in objects that
-  // throw if a missing field is read.
+  // Check that the optional field `prefix` exists before reading it. The template tests pass in objects that throw an
+  // error when a missing field is read.
   const prefix = 'prefix' in word ? word.prefix : '';
   return `${prefix && quoteText(prefix)}"$${variable}"${suffix && quoteText(suffix)}`;
 }
@@ -75,7 +74,8 @@ export function hasLiteralShellCharacters(words: readonly CommandWord[]): boolea
 }
 
 /**
- * Formats the reason for a command or resource, and the configuration lines it comes from, as a one-line comment text.
+ * Returns the text of a one-line comment for a generated command or resource. The text says why it exists and which
+ * lines of keepalived.conf it comes from, in the form `REASON (lb1.conf:3, lb2.conf:4)`.
  */
 export function formatReasonWithConfigLines({ why, from }: Pick<ScriptCommand, 'why' | 'from'>): string {
   return escapeToSingleLine(from.length > 0 ? `${why} (${formatSourceLines(from)})` : why);

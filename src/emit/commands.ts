@@ -62,9 +62,9 @@ function toHexadecimal(value: number): string {
 }
 
 /**
- * Returns the commands that create and configure the cluster, in the order in which they must run. The commands for one
- * resource group or clone form a block with a heading. The generated scripts apply the configuration commands to a CIB
- * file, by inserting `-f FILE` after `pcs`.
+ * Returns the pcs commands that create and configure the cluster, in the order in which they must run. The first
+ * command for each resource group or clone carries a heading comment. The commands have no `-f FILE` option. The
+ * generated scripts add that option to collect the configuration in a CIB file.
  */
 export function buildOrderedPcsCommands(plan: PlanBody, pcs: PcsDialect = 'portable'): ScriptCommand[] {
   const word = createNodeNameArgumentBuilder(plan.nodes);
@@ -89,7 +89,7 @@ export function buildOrderedPcsCommands(plan: PlanBody, pcs: PcsDialect = 'porta
         resource.kind === 'clone' ? byId.get(resource.of)?.origin.why : resource.origin.why,
       );
     }),
-    // The commands do not set IDs for fencing levels, because the plan uses the IDs that pcs generates.
+    // Add the fencing levels without giving IDs. The IDs that pcs generates are already the ones in the plan.
     ...plan.fencingLevels.map(({ node, level, devices, origin }) =>
       buildPcsCommand(['stonith', 'level', 'add', `${level}`, word(node), ...devices], origin),
     ),
@@ -137,9 +137,10 @@ function addHeadingToFirstCommand(
 }
 
 /**
- * Maps each resource ID to the location constraints whose pcs commands come right after that resource is created. A
- * location rule is created only when two resources exist: the one that it places, and the one that sets its node
- * attribute.
+ * Decides where each location constraint goes in the list of pcs commands. The result maps a resource ID to the
+ * constraints that are created right after that resource.
+ * A constraint normally follows the resource that it places. If the constraint reads the result of a health check whose
+ * resource is created later, it follows that health check instead.
  */
 function groupConstraintsByResource(plan: PlanBody): ReadonlyMap<string, Constraint[]> {
   const { outermost, setting, clones } = getPlanResourceIndex(plan);
@@ -225,9 +226,9 @@ function formatOptionalClause(keyword: string, values: Values): string[] {
 }
 
 /**
- * Returns the number of Corosync links, which is the smallest number of addresses that any node has. With 0, Corosync
- * finds all nodes by name. Names and addresses are never mixed, because a name might resolve to another IP family than
- * the addresses in the same link.
+ * Returns the number of Corosync links. Each link needs an address on every node, so the node with the fewest addresses
+ * sets the number. A result of 0 means that Corosync finds all nodes by their host names. Host names are never mixed
+ * with addresses, because a name might resolve to IPv6 while the addresses are IPv4, or the reverse.
  */
 export function countCorosyncLinks(nodes: readonly PlanNode[]): number {
   return Math.min(...nodes.map(({ addresses }) => addresses.length));
@@ -297,7 +298,8 @@ function buildResourceCreateCommand(
 function buildPerNodeParameterCommands(primitive: Primitive, word: NodeWord): ScriptCommand[] {
   const { id, attributesOnNodes: own = [], origin } = primitive;
   return own.map(({ node, attributes }, index) => {
-    // The XML is split around the node name, because the generated script may hold that name in a shell variable.
+    // Get the XML before and after the node name separately. The name is inserted between the two parts, either
+    // literally or as a shell variable.
     const [before = '', after = ''] = renderPerNodeParametersXml(id, index, attributes);
     const xml = word(node, `${after}</primitive>`, `<primitive id=${quoteXml(id)}>${before}`);
     const why = `${Object.keys(attributes).join(', ')} of ${id} for one node; this needs cibadmin, because pcs cannot set a parameter per node`;
@@ -318,8 +320,8 @@ function buildLocationCommands(constraints: readonly Constraint[], word: NodeWor
     const { resource, origin } = constraint;
     if (constraint.kind === 'avoids')
       return [buildLocationCommand(resource, ['avoids', word(constraint.node)], origin)];
-    // The location rule that penalises a node whose checks have no result yet gets its own comment in the script,
-    // because its purpose is not obvious from the command.
+    // Put an explanatory comment above the location rule for nodes whose checks have no result yet. A reader of the
+    // generated script could not tell the purpose of this rule from its pcs command.
     const heading = constraint.kind === 'unreported' && { heading: origin.why };
     if (constraint.kind !== 'prefers')
       return [

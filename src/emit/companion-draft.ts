@@ -32,11 +32,12 @@ interface Mention {
   readonly unit: string;
   readonly group: MovingGroup;
   /**
-   * How the configuration line uses the systemd unit:
-   * `started`: a notify script only starts the unit.
-   * `started besides`: a notify script starts the unit and does other things too.
-   * `counted`: a check tests only the unit, with the same weight on all nodes.
-   * `asked besides`: a check tests more than the unit, or its weight differs between nodes.
+   * How a line of keepalived.conf uses the systemd unit.
+   * If the line is a notify script that starts the unit, the value is `started`. It is `started besides` if the script
+   * also does other things.
+   * If the line is a check of the unit, the value is `counted` when the check can be replaced by a colocation score. It
+   * is `asked besides` when the check must be kept, because it also tests other things or has different weights on the
+   * nodes.
    */
   readonly role: 'started' | 'started besides' | 'counted' | 'asked besides';
   readonly effects: readonly TrackEffect[];
@@ -49,7 +50,10 @@ interface Mention {
   readonly guess?: ScriptService | undefined;
 }
 
-/** Maps each systemd unit to the checks and notify scripts that mention it, ordered by group and then by line. */
+/**
+ * Finds the systemd units that keepalived.conf checks, or starts from a notify script. Returns a map from each unit
+ * name to the configuration lines that use the unit.
+ */
 function findServicesUsedByScripts(
   cluster: FailoverCluster,
   groups: readonly MovingGroup[],
@@ -79,7 +83,8 @@ function findCheckedServices(group: MovingGroup, { configurations }: FailoverClu
           object.name === name ? findServiceTestedByCheck(object, guess) : [],
         );
       });
-    // A check with `reverse` favours nodes where the service is down, so no service is suggested for it.
+    // Do not suggest that Pacemaker manages the service if its check has the `reverse` option. Such a check prefers the
+    // nodes on which the service is down.
     if (!asked || own.some(({ reverse }) => reverse)) return [];
     const isCounted = asked.isWhole && hasSameWeightOnAllNodes({ group, effects: own });
     return [{ ...asked, group, role: isCounted ? 'counted' : 'asked besides', effects: own }];
@@ -126,9 +131,10 @@ function findStartedServices(group: MovingGroup): Mention[] {
 const width = 100;
 
 /**
- * Generates a draft of kp2pcm.yaml. The draft sets the node addresses if they are known. Fencing devices and the services
- * found in scripts are suggested in commented-out lines, so the unedited draft does not change the translation.
- * @param settings the cluster settings of the plan, which are suggested unchanged; absent if there is no plan
+ * Generates the draft of kp2pcm.yaml for `kp2pcm init`. Only the node addresses are set, if they are known. Everything
+ * else, such as fencing devices and services, is suggested in commented-out lines. The draft therefore does not change
+ * the translation until the user edits it.
+ * @param settings The cluster name and token timeout to suggest. Absent if kp2pcm could not make a plan.
  */
 export function draftKp2pcmYaml(cluster: FailoverCluster, settings?: ClusterSettings): string {
   const sources = cluster.configurations.map(({ file }) => file).join(', ');
@@ -174,7 +180,8 @@ function commentOutYamlLines(lines: readonly string[]): string[] {
 }
 
 function draftNodesSection({ nodes }: FailoverCluster): string[] {
-  // The node addresses are written into the draft only if they are known for all nodes. Otherwise Corosync uses names.
+  // Write the node addresses into the generated kp2pcm.yaml only if every node has a known address. Otherwise write a
+  // commented-out example, and Corosync finds the nodes by their host names.
   const isKnown = nodes.every(({ addresses }) => addresses.length > 0);
   const head = isKnown
     ? 'The addresses that Corosync uses. These are the addresses from which the nodes send their VRRP advertisements. For a second Corosync link, add a second address to each node.'
@@ -230,8 +237,8 @@ function draftServicesSection(
   const taken = new Set(cluster.groups.map(({ name }) => name.toLowerCase()));
   const hasAddress = ({ instances }: FailoverGroup) =>
     instances.some(({ addresses }) => addresses.length > 0);
-  // The example service in the draft should follow an instance or sync group that has a VIP. Instances that have only
-  // virtual routes are skipped if possible.
+  // Choose the instance or sync group that the example service in the generated kp2pcm.yaml moves with. Prefer one that
+  // has a VIP over one that has only virtual routes.
   const moving = cluster.groups.find(hasAddress) ?? cluster.groups[0];
   // A node can run only one NFS server. If several instances use it, the draft suggests a clone instead of a server
   // that moves with the VIPs.
@@ -303,8 +310,8 @@ function draftSystemdServiceYaml(unit: string, mentions: readonly Mention[], tak
   const filterByRole = (...roles: Mention['role'][]) => mentions.filter(({ role }) => roles.includes(role));
   const starting = new Set(filterByRole('started', 'started besides').map(({ group }) => group.source.name));
   const [follows] = starting.size === 1 ? starting : [];
-  // If no notify command starts the service directly, a script that it calls might do so. The draft then warns about
-  // the notify scripts of the first instance that both checks the service and has such scripts.
+  // If keepalived.conf has no command that starts this service, a notify script file might start it. Find an instance
+  // that checks the service and has such files, so that the generated kp2pcm.yaml can ask the user to review them.
   const hiding = mentions.find(
     ({ group }) => starting.size === 0 && listNotifyScriptFiles(group).length > 0,
   )?.group;

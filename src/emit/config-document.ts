@@ -42,8 +42,8 @@ function copyFieldsAsJson<T extends object, Field extends keyof T>(thing: T, ...
 }
 
 /**
- * Copies the named settings of a parsed block, such as an instance's priority, to JSON. Only each value is kept,
- * without the directive that set it.
+ * Copies the named settings of a parsed keepalived.conf block, such as `priority`, into a JSON object. A parsed setting
+ * holds a value and the directive that set it. Only the value is copied.
  */
 function copySettingValuesAsJson<Field extends string, T extends Readonly<Record<Field, Setting<unknown>>>>(
   thing: T,
@@ -218,12 +218,10 @@ function realServerToJson(server: VirtualServer['realServers'][number]) {
   };
 }
 
-/**
- * Converts an LVS checker, such as TCP_CHECK, to JSON. Each case of the switch returns an object literal. TypeScript
- * infers a union of literals in which every member has all fields, so callers can read any field without testing
- * `kind`.
- */
+/** Converts an LVS checker, such as TCP_CHECK, to JSON. */
 function checkerToJson(checker: Checker) {
+  // Keep the `{ ...x }` form in every case. If all cases return object literals, TypeScript treats the fields of the
+  // other cases as optional, so callers can read a field such as `urls` without first testing `kind`.
   switch (checker.kind) {
     case 'TCP_CHECK':
     case 'PING_CHECK':

@@ -15,8 +15,8 @@ import { formatReasonWithConfigLines } from './command-words.ts';
 import { renderHeaderComment } from './target-head.ts';
 import { explainCorosyncTokenSetup } from './target-token.ts';
 
-// The instructions for the header comment of configure.crm. They avoid two hyphens in a row, because crmsh turns
-// comments into XML comments.
+// The usage instructions that are written into a comment at the top of configure.crm. They must not contain `--`,
+// because crmsh stores comments as XML comments, where `--` is not allowed.
 const how = [
   'To try this file in a shadow CIB, run: crm cib new kp2pcm, then crm -c kp2pcm configure load update configure.crm',
   'To load it, run: crm configure load update configure.crm. To load it while Keepalived still holds the VIPs, run crm configure property maintenance-mode=true first.',
@@ -130,8 +130,9 @@ function formatComment(text: string): string {
 }
 
 /**
- * True if crmsh can store a parameter value unchanged. crmsh 4.4 loses a backslash before a closing quote. In a value
- * with non-ASCII characters, it also drops everything after a double quote, because it parses the value as XML.
+ * True if crmsh can store a parameter value without corrupting it. crmsh 4.4 corrupts two kinds of value:
+ * - If a backslash comes before a closing quote, the backslash is lost.
+ * - If a value has non-ASCII characters, crmsh parses it as XML and drops everything after a double quote.
  */
 export function canCrmshStoreUnchanged(text: string): boolean {
   if (/^[ -~]*$/.test(text)) return !/\\$|\\"/.test(text);

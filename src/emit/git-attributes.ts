@@ -5,12 +5,12 @@ const head = `# Written by kp2pcm. If you change this file, kp2pcm leaves it alo
 `;
 
 /**
- * Renders the .gitattributes of an output directory. It lists each generated file by name, because the user may keep
- * other files there.
- * backup.sh, rollback.sh and check.sh are marked as generated, so that GitHub and GitLab collapse their long diffs.
- * Reviewers see the same changes in migrate.sh. With `--plain` these scripts are short and are not marked.
+ * Renders the .gitattributes file of an output directory. The file names each generated file instead of using a
+ * wildcard, because the user may keep other files in the directory.
  */
 export function renderGitAttributes(isPlain: boolean): string {
+  // Mark these three scripts as generated, so that GitHub and GitLab collapse their long diffs. Reviewers see the same
+  // changes in migrate.sh. With `--plain`, the scripts are short and are therefore not marked.
   const otherScripts = ['backup.sh', 'rollback.sh', 'check.sh'];
   const reviewed = ['MIGRATION.md', 'migrate.sh', ...(isPlain ? otherScripts : [])];
   const generated = [...(isPlain ? [] : otherScripts), 'plan.json', 'kp2pcm.sha256'];

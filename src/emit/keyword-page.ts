@@ -49,8 +49,8 @@ export function renderKeywordPages(placed: readonly PlacedKeyword[]): string {
 }
 
 /**
- * Renders the `kp2pcm explain` pages for an option such as `brd`, for each block (such as virtual_ipaddress) whose
- * lines accept that option.
+ * Renders the help that `kp2pcm explain` prints for an option inside a line, such as `brd` in a line of
+ * virtual_ipaddress. The help covers every keepalived.conf block that accepts the option.
  */
 export function renderOptionPages(word: string, lists: readonly PlacedKeyword[]): string {
   const pages = lists.flatMap(({ path, spec }) => {
@@ -153,7 +153,10 @@ export function suggestOptionWithDash(word: string): string | undefined {
   return findBlocksAcceptingOption(`-${word}`).length > 0 ? `-${word}` : undefined;
 }
 
-/** Suggests the paths of keywords that resemble an unknown word. The list is empty if no keyword is similar. */
+/**
+ * Returns "did you mean" suggestions for a word that is not a Keepalived keyword. Each suggestion is a path such as
+ * `vrrp_instance/priority`. The list is empty if no keyword is similar.
+ */
 export function suggestKeywords(word: string): readonly string[] {
   const parts = word.split('/');
   const last = parts.at(-1) ?? '';
@@ -163,8 +166,9 @@ export function suggestKeywords(word: string): readonly string[] {
   const homes = findBlocksWithKeyword(last);
   if (homes.length > 0)
     return homes.map(({ keyword, block }) => (block === '' ? keyword : `${block}/${keyword}`));
-  // Some keywords in Keepalived's manual were never accepted by its parser, and look unlike the real keyword. To find
-  // the real one, the keyword tables of all blocks are searched.
+  // As a last resort, ask for a suggestion in every block. This catches words that Keepalived's manual documents by
+  // mistake, where the parser expects a quite different keyword. suggestKeyword knows these mistakes, but corrects one
+  // only when it is given the block that contains the correct keyword.
   return listKeywordsWithPaths().flatMap(({ path, spec }) => {
     const meant = spec.children && suggestKeyword(last, spec.children);
     return meant === undefined ? [] : [[...path, meant].join('/')];

@@ -96,9 +96,9 @@ function assertSingleLineComment(text: unknown): string {
 }
 
 /**
- * The template helper `{{md text}}` escapes one of kp2pcm's own sentences as a single line of Markdown, which may be a
- * table cell. Text between two backticks stays a code span, unless it contains a bar or the backticks are inside a
- * word.
+ * Escapes a sentence as a single line of Markdown, but keeps its code spans (text between backticks). Templates call
+ * this as `{{md text}}`. A code span is escaped too if it is inside a word, or if it contains `|`, which would end a
+ * table cell.
  */
 function escapeMarkdownKeepingCodeSpans(text: unknown): string {
   const parts = collapseWhitespace(text).split(/((?<![\p{L}\p{N}\\`])`[^`|]+`(?![\p{L}\p{N}`]))/u);
@@ -106,8 +106,8 @@ function escapeMarkdownKeepingCodeSpans(text: unknown): string {
 }
 
 /**
- * The template helper `{{literal text}}` escapes text from the configuration as a single line of Markdown. Its
- * backticks are escaped too.
+ * Escapes a text, including its backticks, so that Markdown shows it literally on a single line. Templates call this as
+ * `{{literal text}}` for text that comes from keepalived.conf.
  */
 export function escapeMarkdownIncludingBackticks(text: unknown): string {
   return escapeMarkdown(collapseWhitespace(text));
@@ -131,8 +131,8 @@ function escapeMarkdown(text: string): string {
 }
 
 /**
- * The template helper `{{fenced text}}` writes one line of a fenced Markdown block. It rejects text that would end the
- * block.
+ * Returns a text for one line of a fenced Markdown code block. Throws if the text has a line break or would end the
+ * block. Templates call this as `{{fenced text}}`.
  */
 function assertSafeInMarkdownCodeBlock(text: unknown): string {
   if (typeof text !== 'string' || /\n|^\s*(?:```|~~~)/.test(text)) {
@@ -142,8 +142,9 @@ function assertSafeInMarkdownCodeBlock(text: unknown): string {
 }
 
 /**
- * The template helper `{{verbatim text "END"}}` writes whole lines into a here-document with a quoted delimiter, where
- * the shell expands nothing.
+ * Returns the text unchanged if it can be the body of a shell here-document. Throws if the text contains a NUL
+ * character, lacks a final line feed, or has a line equal to the delimiter. Templates call this as `{{verbatim text
+ * "END"}}`, and must quote the delimiter so that the shell expands nothing.
  */
 function assertSafeInHereDocument(text: unknown, delimiter: unknown): string {
   if (typeof text !== 'string' || typeof delimiter !== 'string') throw new TypeError('not a text');

@@ -3,8 +3,8 @@ import { wasEventDrivenInOlderReleases } from '../earlier-releases/stored-plans.
 import type { Plan, Primitive } from '../plan/plan.ts';
 
 /**
- * For each resource agent that performs a health check, a function that turns the agent's parameters into a description
- * for MIGRATION.md, such as `link of eth0`.
+ * Maps each health check agent to a function that describes what the agent checks, such as `link of eth0`. The function
+ * gets the parameters of the resource, and its result appears in MIGRATION.md.
  */
 const watched: Readonly<Record<string, (attributes: Primitive['attributes']) => string>> = {
   'ocf:kp2pcm:track': ({ interface: link, command = '', user }) =>
@@ -56,8 +56,8 @@ function describeCheckTiming({ agent, operations, attributes }: Primitive): stri
   const formatThreshold = (name: string, times = '1') => (times === '1' ? '' : `, ${name} ${times}`);
   const { interval, command, fall, rise } = attributes;
   const mayUseWatcher = agent === 'ocf:kp2pcm:track' || wasEventDrivenInOlderReleases(agent);
-  // kp2pcm sets a monitor interval of 30 s on checks that its background process (the watcher) updates immediately. For
-  // those checks, the report says "on every change" instead of giving the interval.
+  // Describe the timing as "on every change" if kp2pcm's background process (the watcher) reports changes for this
+  // check at once. Such a check is recognised by its monitor interval, which kp2pcm sets to 30 s.
   if (mayUseWatcher && command === undefined && monitor?.options['interval'] === '30s')
     return 'on every change';
   const every = interval === undefined ? monitor?.options['interval'] : `${interval}s`;

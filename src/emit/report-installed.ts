@@ -56,8 +56,8 @@ const agentUses: Readonly<Record<string, readonly [does: string, without: string
 };
 
 /**
- * With `--agents fast`, these Keepalived features use a kp2pcm agent even though the distribution has a suitable one.
- * The value says what the agent does.
+ * Maps a Keepalived feature to a short description of the kp2pcm resource agent that implements it, for MIGRATION.md.
+ * This table applies only with `--agents fast`, where kp2pcm's agents replace standard agents such as IPaddr2.
  */
 const fastUses: Readonly<Record<string, string>> = {
   'virtual-address': 'manages VIPs',
@@ -89,10 +89,10 @@ function listUsedKp2pcmAgents(plan: Plan) {
   return [...rows.values()].map((alike) => {
     const [{ resource, does, without }] = alike;
     const own = alike.flatMap((use) => use.resource.origin.from);
-    // For an instance without notify scripts, the notify agent only writes to a FIFO. The report then cites the
-    // configuration lines that define the FIFO.
+    // Cite the configuration lines that define the notify FIFO if the resource has no source lines of its own. That
+    // happens when an instance has no notify scripts and needs the notify agent only to write to the FIFO.
     const places = (own.length > 0 ? own : fifoLines).map(formatFileAndLine);
-    // All nodes usually have the same directive, so the report cites only the first file and line of each directive.
+    // Cite each directive only once in MIGRATION.md, although it usually appears in the keepalived.conf of every node.
     const directives = groupByKey(places, (place) => paths.get(place) ?? place);
     const lines = [...directives].map(([path, [first]]) => (path === first ? first : `${path} (${first})`));
     return { agent: resource.agent, does, without, lines: joinWithAnd(lines) };

@@ -58,8 +58,8 @@ function formatPriority(member: PlanInstanceNode | undefined): string {
 }
 
 /**
- * Describes whether a resource group fails back. If several nodes share the highest score, the group moves only when a
- * check changes a score.
+ * Returns a sentence for MIGRATION.md that says whether a resource group moves back to its preferred node after that
+ * node recovers. If several nodes have the same highest score, the sentence says that the group stays where it is.
  */
 function describeFailback({ preempts, nodes }: PlanInstance, holders: readonly string[]): string[] {
   if (nodes.length < 2) return [];
@@ -109,8 +109,9 @@ export function describeScoreFormula({ instances }: Pick<Plan, 'instances'>): st
 }
 
 /**
- * Lists the VIPs that are briefly down during a rollback: those that are link-local, on lo or on several interfaces.
- * rollback.sh keeps the other VIPs up with a temporary copy while Keepalived starts.
+ * Lists the VIPs that have a short downtime during a rollback. rollback.sh normally keeps a VIP up by adding a
+ * temporary copy of the address while Keepalived starts. It cannot do that for a VIP that is link-local, on lo, or on
+ * several interfaces.
  */
 export function listVipsDownDuringRollback(plan: Plan): string {
   const silent = getPlanResourceIndex(plan).addresses.flatMap(({ address, byInterface }) =>
@@ -147,8 +148,8 @@ export function describeClusterLayout(plan: Plan): string {
   const when = `When a failed node recovers, its resource groups ${back}`;
   if (spare.length > 1)
     return `The new cluster has several passive nodes (N+M): ${work} ${working.length === 1 ? 'is' : 'are'} active, and ${wait} are passive. ${when}.`;
-  // The layout names N-to-1 (resource groups fail back) and N+1 (they do not) are used only if all resource groups
-  // behave the same.
+  // Call the layout "N-to-1" if all resource groups fail back, and "N+1" if none does. If only some groups fail back,
+  // the layout has no name.
   const layout = isMixed ? 'In the new cluster,' : `The new cluster is ${returns ? 'N-to-1' : 'N+1'}:`;
   return `${layout} ${work} are active, and ${wait} is passive. ${when}.`;
 }
@@ -158,7 +159,10 @@ export function joinWithAnd(names: readonly string[]): string {
   return names.length < 2 ? (names[0] ?? '') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 }
 
-/** The maximum width of the ASCII drawing of the cluster, and of the text in the box of one node, in characters. */
+/**
+ * Two width limits for the ASCII drawing of the cluster, in characters. `pageColumns` limits the whole drawing, and
+ * `boxColumns` limits the text inside the box of one node.
+ */
 const pageColumns = 100;
 const boxColumns = 34;
 /**

@@ -2,7 +2,7 @@ import { groupByKey } from '../../grammar/source/grouped.ts';
 import { getPlanResourceIndex } from '../plan/contents.ts';
 import type { Fate, Plan, Primitive } from '../plan/plan.ts';
 
-/** For each notify event, the report's description of when the script runs. */
+/** Maps each kind of notify script (master, backup and so on) to the text in MIGRATION.md that says when it runs. */
 const times: Readonly<Record<string, string>> = {
   master: 'MASTER: the node has taken over the VIPs',
   backup:
@@ -49,12 +49,16 @@ export function buildExampleNotifyCommand(plan: Plan): string {
   return '';
 }
 
-/** The states in which a node has given up the VIPs. Keepalived runs only the script of the state that it enters. */
+/**
+ * The VRRP states in which a node does not hold the VIPs. Keepalived runs a different notify script for each of them,
+ * so a service must be stopped in all three scripts.
+ */
 const releasingEvents = ['backup', 'fault', 'stop'];
 
 /**
- * Finds nodes that have some, but not all, of notify_backup, notify_fault and notify_stop. A service that notify_master
- * starts would keep running in the states that have no script. Nodes that lack the same scripts are reported together.
+ * Finds nodes that have only some of the three scripts notify_backup, notify_fault and notify_stop. This is a risk: if
+ * the node enters a state that has no script, nothing stops the services that notify_master started. Nodes that lack
+ * the same scripts share one item of the result.
  */
 export function findNodesMissingNotifyScripts(plan: Plan) {
   const nodes = plan.nodes.filter(({ file }) => file !== undefined).map(({ name }) => name);
@@ -84,7 +88,7 @@ export function findNodesMissingNotifyScripts(plan: Plan) {
   });
 }
 
-/** True if the translated directive is a notify script, such as `notify` or notify_master. */
+/** True if a keepalived.conf directive defines a notify script, such as `notify` or `notify_master`. */
 export function isNotifyScriptDirective({ path }: Pick<Fate, 'path'>): boolean {
   return /\/notify(?:_(?:master|backup|fault|stop|deleted))?$/.test(path);
 }
@@ -111,7 +115,10 @@ function describeNotifyCommand(event: string, node: string, { attributes }: Prim
 
 const getNotifyParameterName = (event: string) => (event === 'any' ? 'notify' : `notify_${event}`);
 
-/** Returns the notify script that a resource of the notify agent runs on the given node, for each state change. */
+/**
+ * Lists the notify commands that one resource of kp2pcm's notify agent runs on a node. The list has one item for each
+ * event (master, backup and so on). Its `argv` is empty if the event has no script.
+ */
 export function listNotifyCommands(node: string, agent: Primitive) {
   return Object.keys(times).map((event) => ({
     id: agent.id,
@@ -121,8 +128,8 @@ export function listNotifyCommands(node: string, agent: Primitive) {
 }
 
 /**
- * Returns the unquoted arguments of a notify script on a node. Only single quotes are handled, which is enough for the
- * commands that kp2pcm recognises.
+ * Returns the command that a node runs for a notify event, split into arguments and without quotes. Only single quotes
+ * are understood. That is enough for the simple commands that kp2pcm looks for, such as `systemctl start haproxy`.
  */
 function parseNotifyCommand(node: string, event: string, { attributes }: Primitive): string[] {
   const words = (attributes[getNotifyParameterName(event)] ?? '').matchAll(/'([^']*)'|(\S+)/g);
@@ -131,15 +138,17 @@ function parseNotifyCommand(node: string, event: string, { attributes }: Primiti
 }
 
 /**
- * Splits an agent parameter into words and returns the words that apply to a node. The words keep their shell quotes.
+ * Returns the value that a parameter of kp2pcm's notify agent has on one node, as a list of shell words with their
+ * quotes. One parameter can hold a different value for each node.
  */
 function splitAgentParameterForNode(text = '', node = ''): string[] {
   return selectParameterValueForNode(text.match(/(?:'[^']*'|"[^"]*"|\\.|[^\s'"\\])+/g) ?? [], node);
 }
 
 /**
- * Selects one node's value from a parameter of the notify agent. The parameter has the form `DEFAULT… @node1 WORDS…
- * @node2 WORDS…`. A literal leading `@` is written as `@@`.
+ * Picks the words for one node from a parameter of kp2pcm's notify agent. For example, the parameter `up.sh @lb2
+ * other.sh` means `other.sh` on the node lb2, and `up.sh` on all other nodes. A word that really starts with `@` is
+ * written with `@@`.
  */
 function selectParameterValueForNode(words: readonly string[], node: string): string[] {
   const own = words.slice(words.indexOf(`@${node}`) + 1);

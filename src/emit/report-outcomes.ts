@@ -28,8 +28,9 @@ export function formatDirectiveCounts(plan: Pick<Plan, 'fates'>): string {
 const listedDirectives = 6;
 
 /**
- * Selects the directives that have the given outcome, and groups them by reason and workaround. Each directive path is
- * listed once, in the order of the plan.
+ * Selects the directives with one translation outcome, such as `approximate`, for a list in MIGRATION.md. Directives
+ * that have the same reason and the same workaround form one group. A directive that occurs several times is listed
+ * once.
  */
 export function groupDirectivesByReason(fates: readonly Fate[], kind: FateKind) {
   const own = fates.filter(({ fate }) => fate === kind);
@@ -59,8 +60,8 @@ export function isMissingInclude({ rule, fate, path }: Fate): boolean {
 }
 
 /**
- * Returns the directives that must be migrated by hand and that none of the plan's manual steps mentions. MIGRATION.md
- * lists the other ones with their step.
+ * Returns the directives that the user must migrate by hand, but for which the plan has no step with instructions.
+ * MIGRATION.md lists these directives separately.
  */
 export function findManualDirectivesWithoutInstructions({
   fates,
@@ -78,8 +79,9 @@ export function formatSourceLines(places: readonly Place[]): string {
 }
 
 /**
- * Returns the resources, constraints and cluster settings that only approximate Keepalived's behaviour, grouped by
- * reason. Those whose directives MIGRATION.md already lists as approximate are omitted.
+ * Returns the resources, constraints and cluster settings that do not behave exactly like Keepalived, grouped by
+ * reason. To avoid repetition in MIGRATION.md, an item is left out if all its directives are already listed as
+ * approximate.
  */
 export function listApproximatedResourcesAndSettings(plan: Plan) {
   const told = new Set(

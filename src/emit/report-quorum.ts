@@ -20,8 +20,10 @@ export function explainQuorum(
 }
 
 /**
- * Returns the sentences of MIGRATION.md about what no-quorum-policy does in a partition and when a single node starts.
- * @param comparison This text is appended to a sentence if Keepalived behaved the same way in a partition.
+ * Returns two explanations of the quorum policy for MIGRATION.md: what happens when the nodes lose contact, and what
+ * happens when a node starts alone.
+ * @param comparison Either ", as with Keepalived" or an empty string. It is appended to the sentences about split
+ * brain.
  */
 function explainNoQuorumPolicy(
   { quorumPolicy, fencing }: Pick<ClusterSettings, 'quorumPolicy' | 'fencing'>,

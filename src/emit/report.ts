@@ -112,8 +112,8 @@ function chooseNodeToRunMigrationOn(plan: Plan): string {
 }
 
 /**
- * Lists the services that notify scripts start today, and that Pacemaker would manage with --manage-services. Each
- * service comes with the ID of the resource that runs those notify scripts.
+ * Lists the services that are started by notify scripts, but that Pacemaker could manage directly if the user passed
+ * --manage-services. Each item also has the ID of the Pacemaker resource that runs the notify scripts.
  */
 function listServicesThatCouldReplaceNotifyScripts(plan: Plan) {
   const { primitives, primitive, notifiers } = getPlanResourceIndex(plan);
@@ -123,9 +123,9 @@ function listServicesThatCouldReplaceNotifyScripts(plan: Plan) {
     nodes: configured.map(({ name }) => listNotifyCommands(name, agent)),
   }));
   const run = new Set(primitives.flatMap(({ agent }) => listServiceNamesOfResourceAgent(agent)));
-  // Services are not suggested for a resource group that would still have a mandatory track_script or track_process
-  // after --manage-services. That check may need the service that the notify scripts start, so the option leaves those
-  // scripts in place.
+  // Find the resource groups whose notify scripts --manage-services would not replace, to leave them out of the result.
+  // These groups cannot run unless a track_script or track_process check succeeds. Such a check may depend on a service
+  // that a notify script starts. Checks that --manage-services itself replaces do not count.
   const offered = new Set(plan.offers?.map(({ check }) => primitive(check)?.attributes['name']));
   const waiting = plan.constraints.flatMap((rule) =>
     rule.kind === 'rule' &&
@@ -277,8 +277,8 @@ function createExampleScriptPathReplacer({ scripts = [] }: Plan): (text: string)
 }
 
 /**
- * Applies a text replacement to every string in the data for MIGRATION.md, and escapes control characters, because the
- * report is also read in terminals.
+ * Returns a copy of the data for MIGRATION.md in which every string, at any depth, has been passed through
+ * `replaceText`. Control characters are escaped as well, because people also read MIGRATION.md in a terminal.
  */
 function replaceAndEscapeNestedStrings<T>(named: (text: string) => string, value: T): T {
   if (typeof value === 'string') return escapeToSingleLine(named(value)) as T;

@@ -15,7 +15,7 @@ interface Requirement {
 
 const requirements: Readonly<Record<string, Requirement>> = {
   'ocf:kp2pcm:no-accept': { programs: ['nft'], debian: 'nftables', fedora: 'nftables' },
-  // Without arping and bc, ethmonitor reports that it is not installed.
+  // The ethmonitor agent needs the programs arping and bc. If one is missing, it fails with the error "not installed".
   'ocf:heartbeat:ethmonitor': {
     programs: ['arping', 'bc'],
     debian: 'iputils-arping bc',
@@ -46,12 +46,14 @@ function lookUpAgentProgramsAndPackages(agent: string): Requirement {
   const [, alone = 'all'] = packagedAlone.exec(agent) ?? [];
   const fencing = { debian: 'fence-agents', fedora: `fence-agents-${alone.replaceAll('_', '-')}` };
   const known = requirements[agent] ?? (device ? { programs: [device], ...fencing } : { programs: [] });
-  // An OCF agent must itself be installed on the nodes, unless it is a kp2pcm agent, which migrate.sh installs.
+  // Add the OCF agent itself to the required programs. kp2pcm's own agents are not added, because migrate.sh installs
+  // them.
   return /^ocf:(?!kp2pcm:)/.test(agent) ? { ...known, programs: [agent, ...known.programs] } : known;
 }
 
 /**
- * Lists the programs and packages that the given agents need, as calls of shell functions in templates/scripts/plan.sh.
+ * Returns the shell commands that tell a generated script which programs and packages the given resource agents need,
+ * such as `needs_programs arping bc`. These shell functions are defined in templates/scripts/plan.sh.
  */
 export function listAgentRequirements(agents: readonly string[]): string[][] {
   const all = [...new Set(agents)].sort().map(lookUpAgentProgramsAndPackages);
@@ -68,8 +70,8 @@ export function listAgentRequirements(agents: readonly string[]): string[][] {
 }
 
 /**
- * Lists the health checks and cloned services that decide where the resource groups run. Each item is a call of the
- * shell function declare_health_check in templates/scripts/plan.sh.
+ * Returns one `declare_health_check` shell command for each health check or cloned service that affects where a
+ * resource group runs. That shell function is defined in templates/scripts/plan.sh.
  */
 export function listChecksThatAffectPlacement(plan: Plan): string[][] {
   const { setting, clones } = getPlanResourceIndex(plan);
@@ -102,8 +104,8 @@ export function listChecksThatAffectPlacement(plan: Plan): string[][] {
 }
 
 /**
- * Returns the value that the node attribute of a location rule has when its health check fails. The value is 0 or 1, or
- * -INFINITY if the rule uses the attribute directly as its score.
+ * Returns the value that a health check writes to its node attribute when the check fails. The value is derived from
+ * the location rule that reads the attribute. It is 0 or 1, or -INFINITY if the rule uses the attribute as its score.
  */
 function findAttributeValueOfFailedCheck(rule: Exclude<AttributeRule, { kind: 'unreported' }>): string {
   if (rule.kind === 'score-attribute') return '-INFINITY';
@@ -113,8 +115,8 @@ function findAttributeValueOfFailedCheck(rule: Exclude<AttributeRule, { kind: 'u
 }
 
 /**
- * Returns a call of the shell function declare_preempt_delay for each resource group with a preempt_delay. If the nodes have
- * different delays, the call has the longest.
+ * Returns one `declare_preempt_delay` shell command for each resource group that has a preempt_delay. If the nodes have
+ * different delays, the longest delay is used.
  */
 function listFailbackDelays(plan: Plan): string[][] {
   return plan.constraints.flatMap((rule) => {
@@ -127,8 +129,9 @@ function listFailbackDelays(plan: Plan): string[][] {
 }
 
 /**
- * Lists what the generated scripts must know besides the pcs commands, such as required files, packages and secrets.
- * Each item is a call of a shell function in templates/scripts/plan.sh.
+ * Returns the shell commands that describe the plan to a generated script, such as `needs_file …` and `needs_secret …`.
+ * They name the required files, packages and secrets, the health checks, and similar facts. These shell functions are
+ * defined in templates/scripts/plan.sh.
  */
 export function listShellCallsDeclaringRequirements(plan: Plan): CommandWord[][] {
   const { release, scripts = [], secrets, balancers = [], nodes } = plan;

@@ -1,6 +1,6 @@
-// An `accepted` entry in kp2pcm.yaml quotes a part of a warning's first line. So that such entries keep working after a
-// warning is reworded, the tables in this directory record the current and the earlier wording. Several rewordings of
-// one message code are undone in table order.
+// Users accept a warning by quoting a part of its first line under `accepted` in kp2pcm.yaml. That quote must still
+// match after a new kp2pcm release changes the text of the warning. The tables in this directory therefore record the
+// current and the earlier text. If one message code has several table entries, they are applied in table order.
 import { clusterRewordings } from './cluster.ts';
 import { mappingRewordings } from './mapping.ts';
 import { outputRewordings } from './output.ts';

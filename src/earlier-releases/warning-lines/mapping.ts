@@ -1,6 +1,9 @@
 import type { Rewording } from './rewording.ts';
 
-/** The reworded warnings about VIPs, placement, networks and cluster settings. */
+/**
+ * The current and the earlier text of warnings about VIPs, placement, networks and cluster settings. A kp2pcm.yaml that
+ * accepts a warning by quoting its earlier text keeps working through this table.
+ */
 export const mappingRewordings: readonly Rewording[] = [
   { code: 'KP115', now: ' has no VIP', earlier: ' has no address' },
   { code: 'KP171', now: ' is not a VIP: ', earlier: ' is no VIP: ' },

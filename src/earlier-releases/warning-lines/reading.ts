@@ -1,6 +1,9 @@
 import type { Rewording } from './rewording.ts';
 
-/** The reworded warnings about the syntax and meaning of keepalived.conf. */
+/**
+ * The current and the earlier text of warnings about the syntax and meaning of keepalived.conf. A kp2pcm.yaml that
+ * accepts a warning by quoting its earlier text keeps working through this table.
+ */
 export const readingRewordings: readonly Rewording[] = [
   {
     code: 'KP051',

@@ -1,9 +1,9 @@
-/** A part of a warning's first line that has been reworded since a release. */
+/** A phrase in the first line of a warning, as kp2pcm prints it now and as earlier releases printed it. */
 export interface Rewording {
   readonly code: string;
   /**
-   * The current wording of a part of the warning. A placeholder such as `{name}` matches any text. A placeholder at the
-   * start or the end matches the whole rest of the line on that side.
+   * The phrase of the warning as the current release prints it. It may contain placeholders such as `{name}`, which
+   * match any text. A placeholder at the start or the end of the phrase matches up to the start or the end of the line.
    */
   readonly now: string;
   /** The wording in earlier releases. It has the same `{name}` placeholders as the current wording, in any order. */
@@ -13,14 +13,15 @@ export interface Rewording {
 const placeholder = /\{(\w+)\}/g;
 
 /**
- * Returns the first line of a warning with one rewording undone. A line without the current wording stays unchanged.
+ * Replaces one phrase in the first line of a warning with the phrase that earlier kp2pcm releases printed, for example
+ * "has no VIP" with "has no address". If the line does not contain the phrase, it is returned unchanged.
  */
 export function undoRewording(line: string, { now, earlier }: Rewording): string {
   const [opening = '', ...rest] = now.split(placeholder);
   if (rest.length === 0) return line.replaceAll(now, () => earlier);
 
-  // The texts between the placeholders are searched for one after another. That takes linear time, which a regular
-  // expression would not.
+  // Match a pattern such as `no node holds {vip}, because` by searching for its literal parts one after another. A
+  // regular expression is not used, because it could be very slow on a long line.
   const start = line.indexOf(opening);
   if (start < 0) return line;
   const values = new Map<string, string>();

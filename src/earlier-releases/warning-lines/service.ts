@@ -1,6 +1,9 @@
 import type { Rewording } from './rewording.ts';
 
-/** The reworded warnings about services, checks, notify scripts and load balancers. */
+/**
+ * The current and the earlier text of warnings about services, checks, notify scripts and load balancers. A kp2pcm.yaml
+ * that accepts a warning by quoting its earlier text keeps working through this table.
+ */
 export const serviceRewordings: readonly Rewording[] = [
   {
     code: 'KP342',

@@ -1,4 +1,7 @@
 import type { Rewording } from './rewording.ts';
 
-/** The reworded warnings about shared disks and NFS. */
+/**
+ * The current and the earlier text of warnings about shared disks and NFS. Add an entry when you change such a warning,
+ * so that users who accepted it by its earlier text are not warned again.
+ */
 export const storageRewordings: readonly Rewording[] = [];

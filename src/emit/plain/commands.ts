@@ -17,8 +17,8 @@ import { insertSecretVariables } from '../secret-variables.ts';
 const lineWidth = 120;
 
 /**
- * Lays out the plan's commands for the plain migrate.sh. Each command gets a comment with its reason and its source
- * lines.
+ * Formats the pcs commands of a plan for the simplified migrate.sh that `--plain` generates. Each command gets a
+ * comment that says why it is needed and which lines of keepalived.conf it comes from.
  */
 export function formatCommandsForPlainScript(plan: Plan, pcs: PcsDialect) {
   const commands = buildOrderedPcsCommands(plan, pcs);
@@ -44,9 +44,9 @@ export function formatCommandsForPlainScript(plan: Plan, pcs: PcsDialect) {
 }
 
 /**
- * Returns the lines of keepalived.conf that a pcs command comes from. Two kinds of command have no lines of their own:
- * - The command that creates a link monitor gets the lines of the next command, which creates its location rule.
- * - A location rule without lines gets those of the resource group that it places.
+ * Returns the lines of keepalived.conf that a pcs command comes from. If the plan records no lines for the command:
+ * - A command that creates a link monitor uses the lines of the next command, which is the monitor's location rule.
+ * - A command that creates a location rule uses the lines of the resource group to which the rule applies.
  */
 function findSourceLines(
   plan: Plan,
@@ -60,16 +60,17 @@ function findSourceLines(
 }
 
 function formatCommandComment({ words, why }: ScriptCommand, from: readonly Place[]): string {
-  // `pcs resource meta` gets its own comment. Otherwise it would repeat the comment of the preceding `pcs resource
-  // group add`.
+  // Use a fixed explanation for the command `pcs resource meta`. The explanation in the plan is the same as for the
+  // preceding `pcs resource group add`, so the generated script would show the same comment twice.
   const isGroupSettings = expandVariablesToDefaults(words).join(' ').startsWith('pcs resource meta ');
   const reason = isGroupSettings ? 'these settings control failback, and how failures move the group' : why;
   return escapeToSingleLine(from.length > 0 ? `${reason} (${formatSourceLines(from)})` : reason);
 }
 
 /**
- * Adapts a cluster setup command for the migrate.sh of `--plain`. Shell variables that this script does not define,
- * such as TOKEN, are replaced by their values. `pcs cluster setup` also gets --start.
+ * Adapts `pcs host auth` or `pcs cluster setup` for the simplified migrate.sh that `--plain` generates. That script
+ * defines fewer shell variables, so variables such as TOKEN are replaced by their values. `pcs cluster setup` also gets
+ * the option --start.
  */
 function adaptSetupCommandForPlainScript(words: CommandWord[], namesCluster: boolean): CommandWord[] {
   const isKept = (word: CommandWord) =>

@@ -14,12 +14,16 @@ export function formatShellCommand(...words: readonly string[]): string {
 }
 
 /**
- * Matches the agents that only monitor or prepare something. They can safely run while Keepalived still holds the VIPs.
+ * Matches the resource agents that Pacemaker may start while Keepalived still holds the VIPs. These are fence agents,
+ * health checks, and helpers that do not touch the VIPs.
  */
 const harmlessAgents =
   /^stonith:|^ocf:(?:heartbeat:ethmonitor|pacemaker:ping|kp2pcm:(?:track(?:-\w+)?|preempt-delay|promote-secondaries))$/;
 
-/** Lists the IDs of the resources that Pacemaker must not manage until it takes over the VIPs from Keepalived. */
+/**
+ * Lists the IDs of the resources, such as VIPs and services, that would conflict with a running Keepalived. Pacemaker
+ * must not manage these resources before the cutover.
+ */
 export function listResourcesToStartAtCutover(plan: Plan): string[] {
   return getPlanResourceIndex(plan)
     .outermost.filter(
@@ -63,9 +67,10 @@ function buildSystemctlCommands({ agent, origin }: Primitive) {
 }
 
 /**
- * Returns the commands that give the notify agent the initial state (MASTER or BACKUP) of a node. Without them, the
- * agent would see a state change during the migration and run a notify script.
- * The result also has one VIP for each resource group. The node that holds this VIP is the MASTER.
+ * Returns the commands that tell kp2pcm's notify agent whether a node is already MASTER or BACKUP. Without them, the
+ * agent would take the migration for a state change and run a notify script.
+ * The commands are grouped by resource group, and each group comes with one of its VIPs. migrate.sh finds the MASTER by
+ * looking for that VIP.
  */
 export function listCommandsToSetInitialVrrpState(plan: Plan) {
   const { notifiers } = getPlanResourceIndex(plan);
@@ -78,8 +83,8 @@ export function listCommandsToSetInitialVrrpState(plan: Plan) {
 }
 
 /**
- * True if keepalived.conf has notify scripts. It does not matter whether the cluster still runs them, or whether a
- * service managed by Pacemaker has replaced them.
+ * True if the original keepalived.conf has notify scripts. This includes scripts that no longer run after the migration
+ * because Pacemaker manages their service directly.
  */
 export function hasNotifyScripts(plan: Plan): boolean {
   const { notifiers, primitives } = getPlanResourceIndex(plan);
@@ -114,8 +119,9 @@ export function getCorosyncDropInPath({ cluster }: Plan): string {
 }
 
 /**
- * Returns the rollback commands that remove kp2pcm's packet filters, resource agents and systemd drop-ins from a node.
- * Stopping the cluster in maintenance mode leaves them behind.
+ * Returns the commands with which rollback.sh removes kp2pcm's packet filters, resource agents and systemd drop-ins
+ * from a node. They are needed because the rollback stops Pacemaker in maintenance mode, where Pacemaker cleans up
+ * nothing.
  */
 export function listCleanupCommands(plan: Plan): string[] {
   const filter = agentPath('no-accept');
@@ -136,8 +142,8 @@ export function listCleanupCommands(plan: Plan): string[] {
 }
 
 /**
- * Returns a warning about services with OCF agents, which the rollback cannot hand back to systemd. Returns '' if there
- * are none.
+ * Returns a warning for rollback.sh that lists the services that Pacemaker runs through OCF agents. The rollback cannot
+ * hand these services back to systemd, so nothing manages them afterwards. Returns '' if there are no such services.
  */
 export function describeServicesUnmanagedAfterRollback(plan: Plan): string {
   const ids = getPlanResourceIndex(plan).services.flatMap(({ id, agent }) =>

@@ -11,7 +11,10 @@ interface Obstacle {
   readonly origin: Pick<Origin, 'from'> | undefined;
 }
 
-/** Returns one error for each kind of feature in the plan that the plain scripts cannot migrate safely. */
+/**
+ * Checks whether the simplified scripts that `--plain` generates can migrate this plan safely. Returns one error for
+ * each unsupported feature, such as a load balancer.
+ */
 export function reportUnsupportedByPlainScripts(
   plan: Plan,
   diagnostics: readonly Diagnostic[] = [],
@@ -29,8 +32,9 @@ export function reportUnsupportedByPlainScripts(
     find(plan),
   );
   obstacles.push(...findChecksThatTestKeepalived(diagnostics));
-  // `--plain` does not support resource agents that contain Python. They are reported only if no other unsupported
-  // feature was found, because such an agent usually belongs to one of those features.
+  // Report resource agents that contain Python, which `--plain` does not support, only if there is no other error. Such
+  // an agent usually implements a feature that is already reported above, so the user would get two errors for one
+  // cause.
   const all = obstacles.length > 0 ? obstacles : findPythonAgents(plan);
   return [...groupByKey(all, ({ reason }) => reason).values()].map(([first]) =>
     reportUnsupportedFeature(first),
@@ -103,7 +107,7 @@ function findUnsupportedServices(plan: Plan): Obstacle[] {
   ];
 }
 
-/** The global_defs directives that the plain scripts do not support, each with the reason. */
+/** The global_defs directives that kp2pcm rejects when it is run with `--plain`, each with the reason. */
 const refusedSettings: readonly (readonly [path: RegExp, reason: string])[] = [
   [
     /^global_defs\/(\w*process_names?)\b/,

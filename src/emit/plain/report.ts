@@ -4,8 +4,8 @@ import { hasNotifyScripts } from './handover.ts';
 import { estimateElectionSeconds, getPlainScriptsStateDirectory, listHostNameArguments } from './scripts.ts';
 
 /**
- * Returns the data for the sections of MIGRATION.md about the `--plain` scripts, or null if the plan uses the full
- * scripts.
+ * Returns the values for the sections of MIGRATION.md that describe the simplified scripts of the `--plain` option.
+ * Returns null if that option was not used.
  */
 export function buildPlainScriptsReportData(plan: Plan) {
   if (!plan.plain) return null;

@@ -24,17 +24,17 @@ import {
 type ScriptName = Extract<ArtefactName, `${string}.sh`>;
 
 /**
- * Returns the directory in which the `--plain` scripts keep their state files on the nodes. Its name and layout are
- * those of kp2pcm 0.2.0, so the full migrate.sh needs no extra code to take over such a cluster (see
- * templates/scripts/earlier-releases.sh).
+ * Returns the directory on the nodes in which the scripts generated with `--plain` keep their state files. The
+ * directory has the same name and layout as in kp2pcm 0.2.0. A migrate.sh generated without `--plain` can therefore
+ * update such a cluster with the code that it already has for 0.2.0 (templates/scripts/earlier-releases.sh).
  */
 export function getPlainScriptsStateDirectory({ planId }: Plan): string {
   return `/var/lib/kp2pcm/${planId}`;
 }
 
 /**
- * Renders the short, linear scripts of `--plain`. If only migrate.sh is requested, rollback.sh is embedded in it, and
- * migrate.sh writes that file at run time.
+ * Renders the simplified scripts (migrate.sh, rollback.sh and so on) that kp2pcm generates with the `--plain` option.
+ * If only migrate.sh is requested, it contains the text of rollback.sh and writes that file when it runs.
  */
 export function emitPlainScripts(
   plan: Plan,
@@ -63,7 +63,7 @@ function buildPlainScriptTemplateData(plan: Plan, pcs: PcsDialect) {
     sources: escapeToSingleLine(plan.sources.join(', ')),
     version: describeBuild(thisBuild),
     state: getPlainScriptsStateDirectory(plan),
-    // The scripts without `--plain` use the same lock file and the same systemd drop-in for keepalived.service.
+    // Use the same lock file and keepalived.service drop-in as the scripts that kp2pcm generates without `--plain`.
     lockFile: '/run/kp2pcm.lock',
     dropIn: '/run/systemd/system/keepalived.service.d/zzzz-kp2pcm.conf',
     corosyncDropIn: getCorosyncDropInPath(plan),
@@ -102,8 +102,8 @@ function buildPlainScriptTemplateData(plan: Plan, pcs: PcsDialect) {
       ...file,
       why: escapeToSingleLine(why),
       /**
-       * For a file that is installed on one node only: the number of the positional shell parameter that holds the name
-       * of that node. Empty if all nodes get the file.
+       * Selects the node that gets this file: the number N of the shell argument $N that holds the name of that node.
+       * Empty if the file is installed on all nodes.
        */
       nodeArgument: node === undefined ? '' : `${nodes.findIndex(({ name }) => name === node) + 2}`,
     })),
@@ -117,8 +117,8 @@ export function estimateElectionSeconds({ instances }: Plan): number {
 }
 
 /**
- * Lists the nodes whose host names kp2pcm had to guess. migrate.sh and backup.sh take the real names as arguments, in
- * this order.
+ * Lists the command-line arguments of the generated migrate.sh and backup.sh. There is one argument for each node whose
+ * host name kp2pcm had to guess, so that the user can give the real name.
  */
 export function listHostNameArguments({ nodes }: Plan) {
   return nodes
