@@ -73,7 +73,7 @@ export {
 export { assumedNodeName, isNodeName, nodeNameOfDirectory, nodeNameOfFile } from './node-name.ts';
 export { type AddressForm, addressFormsOf, profileOf, servicesOf } from './plan/contents.ts';
 export type * from './plan/plan.ts';
-// Earlier releases published the types of these functions under other names.
+// Export the types of these functions under their old names, so that code written for earlier releases still compiles.
 export type {
   buildDirectiveOutcome as fateInWords,
   formatFileAndLine as lineOf,

@@ -18,8 +18,8 @@ import { listShellCallsDeclaringRequirements } from './script-needs.ts';
 const width = 112;
 
 /**
- * Builds the template data for the top of each generated script (its "first page"), which contains everything that is
- * specific to this cluster.
+ * Builds the template data for the top part of each generated script, such as migrate.sh. That part contains everything
+ * that is specific to this cluster, for example the node names and the pcs commands.
  */
 export function buildScriptHeaderTemplateData(plan: Plan, pcs: PcsDialect) {
   const { nodes, cluster, files, instances, planId } = plan;
@@ -49,7 +49,10 @@ export function buildScriptHeaderTemplateData(plan: Plan, pcs: PcsDialect) {
     planCommands: wrapCommandsAndHeadings(commands.filter(({ step }) => step === 'configure')),
     needs: needs.map(wrapCommand),
     literal: hasLiteralShellCharacters([...commands.flatMap(({ words }) => words), ...needs.flat()]),
-    /** The files to install on the nodes, except for resource agents, which migrate.sh embeds further down. */
+    /**
+     * The files that migrate.sh installs on the nodes. Resource agents are left out, because they have their own
+     * section.
+     */
     files: files
       .filter((file) => !isAgentFile(file))
       .map(({ node, ...file }) => ({
@@ -66,8 +69,8 @@ export function isAgentFile({ content }: Pick<PlanFile, 'content'>): boolean {
 }
 
 /**
- * Lays out commands for a template: the arguments are split into lines, and each block of commands gets its heading as
- * a comment.
+ * Prepares commands for a script template. Each long command is split into several lines. If a command has a heading,
+ * the heading becomes a shell comment above the command.
  */
 export function wrapCommandsAndHeadings(commands: readonly ScriptCommand[]) {
   return commands.map(({ heading, words }, index) => ({
@@ -102,8 +105,9 @@ export function listNodeNameShellVariables({ nodes }: Plan) {
 }
 
 /**
- * For each node whose name kp2pcm had to guess, returns its shell variable and its address or VRRP priority.
- * templates/scripts/assumed-names.sh uses these to identify the real node.
+ * Returns one hint for each node whose name kp2pcm had to guess. A hint has the shell variable for the node's name and,
+ * if known, the node's IP address or VRRP priority. A generated script uses the hints to find the real name of each
+ * node (see templates/scripts/assumed-names.sh).
  */
 function listHintsForGuessedNodeNames({ nodes, instances }: Plan): string[] {
   const [first] = instances;
@@ -126,8 +130,9 @@ function describeInstalledFiles(files: readonly PlanFile[]): string {
 }
 
 /**
- * Returns the script comment that explains how location scores are derived from Keepalived's priorities, based on the
- * first resource group. The text does not change when a priority changes.
+ * Returns a comment for the generated scripts that explains how Keepalived's priorities became Pacemaker location
+ * scores, for example "1150 stands for priority 150". Only the scores of the first resource group are examined. The
+ * text quotes no real priority, so that it stays the same when the user changes a priority.
  */
 function explainLocationScores({ instances }: Plan): string {
   const rule = 'The node with the highest total score runs the group.';

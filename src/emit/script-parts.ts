@@ -7,8 +7,8 @@ export const scriptNames = ['migrate.sh', 'backup.sh', 'rollback.sh', 'check.sh'
 export type ScriptName = (typeof scriptNames)[number];
 
 /**
- * A file in templates/scripts and the scripts that include it. If `when` is set, the file is included only for plans
- * that satisfy it.
+ * Says which generated scripts, such as migrate.sh, include a file from templates/scripts. If `when` is set, the file
+ * is included only if that function returns true for the migration plan.
  */
 interface Part {
   readonly name: PartName;
@@ -29,7 +29,10 @@ const runsUserScripts = ({ scripts = [], fates }: Plan) =>
   scripts.length > 0 ||
   fates.some(({ path }) => /\/(?:\w*script|notify\w*|misc_path|quorum_(?:up|down))$/.test(path));
 
-/** True if Keepalived has notify scripts that the cluster runs, or that a managed service replaces. */
+/**
+ * True if the migration takes over a Keepalived notify script. Either Pacemaker runs the script, or Pacemaker itself
+ * starts and stops the services that the script used to control.
+ */
 const hasNotifyScripts = (plan: Plan) =>
   plan.fates.some(({ rule }) => rule === 'covered-script') ||
   getPlanResourceIndex(plan).primitives.some(
@@ -51,8 +54,9 @@ const usesKp2pcmVipAgent = (plan: Plan) =>
 const hasNfsServer = usesAgent(/^ocf:heartbeat:nfsserver$/);
 
 /**
- * The files of templates/scripts, in the order in which they appear in a generated script. A file that appends to a
- * hook (a list of shell functions to call) must come after the files that set that hook.
+ * The files of templates/scripts, in the order in which they appear in a generated script.
+ * The order matters for hooks, which are shell variables that list functions to call. A file that adds a function to a
+ * hook must come after the file that first assigns the variable.
  */
 const parts: readonly Part[] = [
   { name: 'run', in: all },

@@ -29,10 +29,12 @@ export function computeSha256(text: string): string {
 }
 
 /**
- * Renders kp2pcm.sha256, which lists the checksums of the generated files below two comment lines. The first comment
- * has the kp2pcm version and the command line arguments. The second has the checksum of kp2pcm's script code, which
- * kp2pcm 0.2.0 could not parse on the first line.
- * @param given These are the command line arguments. They are omitted if the input files cannot be read again.
+ * Returns the text of kp2pcm.sha256, which lists the checksums of the generated files.
+ * The file starts with two comment lines. The first has the kp2pcm version and the command line arguments. The second
+ * has a checksum of the shell code that is built into kp2pcm. That checksum has its own line so that kp2pcm 0.2.0 can
+ * still parse the first line.
+ * @param commandLine The arguments with which kp2pcm was run. Omit them if the run cannot be repeated, for example
+ * because the configuration came from standard input.
  */
 export function checksumsFile(artefacts: readonly Artefact[], given?: readonly string[]): string {
   const words = given === undefined ? '' : ` ${formatTerminalSafeJson(given).replace(/\n */g, '')}`;
@@ -40,7 +42,10 @@ export function checksumsFile(artefacts: readonly Artefact[], given?: readonly s
   return `# kp2pcm ${thisBuild.version}${words}\n# script code ${thisBuild.scriptCode}\n${sums.join('')}`;
 }
 
-/** Renders the requested scripts of a plan, or all four by default. Each script contains the plan ID. */
+/**
+ * Generates migrate.sh, backup.sh, rollback.sh and check.sh for a migration plan, or only the scripts in `names`. Each
+ * script contains the ID of the plan.
+ */
 export function emitScripts(
   plan: Plan,
   names: readonly ScriptName[] = scriptNames,
@@ -62,7 +67,7 @@ export function emitScripts(
   });
 }
 
-/** A section of a generated script, with the titles under which the script's table of contents lists it. */
+/** A section of a generated script. `titles` are its entries in the table of contents at the top of the script. */
 interface Section {
   readonly titles: readonly string[];
   readonly text: string;
@@ -121,8 +126,8 @@ function renderInstallAgentsFunction(agents: readonly PlanFile[]): string {
 const sums = new Map<string, string>();
 
 /**
- * Returns the SHA-256 checksum of a text, with caching. The cache stays small, because most plans produce the same
- * script code.
+ * Returns the SHA-256 checksum of a script's code, and caches the result. The cache needs no size limit, because most
+ * migration plans produce identical code.
  */
 function computeCachedChecksum(text: string): string {
   const sum = sums.get(text) ?? computeSha256(text);

@@ -13,9 +13,10 @@ export interface StorageProposal {
 }
 
 /**
- * Proposes kp2pcm.yaml services for the disks and the NFS server that a VRRP instance or sync group uses.
- * @param hasServer If true, the proposal includes the NFS server. Only one instance or sync group can have it, because
- * a node runs only one NFS server.
+ * Drafts entries for the services of kp2pcm.yaml. The entries describe the disks and the NFS server that a VRRP
+ * instance or sync group uses.
+ * @param hasServer True to include the NFS server. A node runs only one NFS server, so this may be true for only one
+ * instance or sync group.
  */
 export function proposeDiskAndNfsServices(
   instance: string,
@@ -27,7 +28,7 @@ export function proposeDiskAndNfsServices(
     found.exports.some((entry) => isExportUnderMountPoint(entry, disk)),
   );
   const serverDisk = hasServer ? (exportedDisk ?? found.disks[0]) : undefined;
-  // Disks that are separate services are listed before the NFS server, so that they are mounted before it exports them.
+  // List the disks before the NFS server, so that Pacemaker mounts them before the server starts to export them.
   const disks = found.disks
     .filter((disk) => disk !== serverDisk)
     .map((disk) => ({
@@ -71,7 +72,10 @@ function isExportUnderMountPoint(
   return isSamePath(directory, mountPoint) || directory.startsWith(`${mountPoint?.replace(/\/+$/, '')}/`);
 }
 
-/** Drops the values of a mount that kp2pcm.yaml cannot use: shell variables, the type `auto` and relative directories. */
+/**
+ * Returns the device, directory and file system type of a mount. A value that is not usable in kp2pcm.yaml becomes
+ * undefined. Such values are shell variables, relative directories and the type `auto`.
+ */
 function dropUnusableMountParameters({ device, directory, type }: Partial<MountEntry>) {
   const keep = (value: string | undefined) => (value === 'auto' || value?.includes('$') ? undefined : value);
   return {
@@ -105,7 +109,10 @@ function draftFilesystemYaml(disk: Partial<MountEntry>): string[] {
   return ['filesystem:', ...indent(values.map(([key, value]) => `${key}: ${quoteYaml(value)}`))];
 }
 
-/** Returns a remark for each exported directory that has no fsid yet, because a new fsid affects connected clients. */
+/**
+ * Returns a warning for each exported directory that has no fsid option yet. kp2pcm gives such a directory a new fsid,
+ * and connected NFS clients may then have to mount it again.
+ */
 function warnAboutExportsWithoutFsid(exports: readonly ExportEntry[]): string[] {
   const directories = new Set(exports.map(({ directory }) => directory));
   for (const { directory, options } of exports)

@@ -4,10 +4,9 @@ import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { wrapText } from './escaped-text.ts';
 
 /**
- * Returns the pcs arguments for the constraints that keep a resource group on the node where a promotable resource is
- * promoted. They use the role name Promoted, which needs pcs 0.10.10.
- * Unless the group mounts a disk, it stops only after the demotion. A PostgreSQL standby thus still has the VIP through
- * which it receives the last data. The agent pgsqlms would otherwise refuse to promote the standby.
+ * Returns the pcs arguments for the constraints that make a resource group follow a promotable resource, such as a
+ * replicated database. The group then runs on the node where that resource is promoted.
+ * The constraints use the role name Promoted, which needs pcs 0.10.10 or later.
  */
 export function buildConstraintsToFollowPromotedNode(
   { id, group, resource }: Followed,
@@ -21,7 +20,10 @@ export function buildConstraintsToFollowPromotedNode(
   return [
     ['constraint', 'colocation', 'add', group, 'with', 'Promoted', resource, 'score=INFINITY', `id=${id}`],
     buildOrderConstraint('order', ['promote', resource], ['start', group]),
-    // A group that mounts a disk stops before the demotion, because DRBD cannot be demoted while its disk is mounted.
+    // If the group mounts a disk, stop it before the demotion, because DRBD cannot be demoted while its disk is
+    // mounted.
+    // Otherwise demote first, so that the VIP stays up during the demotion. A PostgreSQL standby receives the last data
+    // from the old primary through that VIP. Without that data, the agent pgsqlms refuses to promote the standby.
     mountsDisk(group, plan)
       ? buildOrderConstraint('order-back', stop, demote)
       : buildOrderConstraint('order-back', demote, stop),

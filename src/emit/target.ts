@@ -24,15 +24,15 @@ const how = [
 ];
 
 /**
- * Renders configure.sh, which contains only the pcs commands that configure the resources. It reads secrets from their
- * files or variables.
+ * Renders configure.sh, a script with only the pcs commands that configure the Pacemaker resources. The script contains
+ * no passwords. It reads them from files or environment variables when it runs.
  */
 function renderConfigureScript(plan: Plan, pcs: PcsDialect = 'portable'): string {
   const commands = buildOrderedPcsCommands(plan, pcs)
     .filter(({ step }) => step === 'configure')
     .map((command) => ({ ...command, words: insertSecretVariables(plan, command.words) }));
   return renderTemplate('configure.sh', {
-    // The header comment of configure.sh needs no instructions about secrets, because that script reads them itself.
+    // Pass no secrets, so that the header does not ask the user to fill them in. configure.sh reads them itself.
     head: renderHeaderComment(
       { ...plan, secrets: [] },
       [...how, explainCorosyncTokenSetup(plan)],
@@ -54,15 +54,15 @@ const writers: Readonly<Record<TargetName, (plan: Plan, pcs?: PcsDialect) => str
 };
 
 /**
- * Renders the plan in a format for an existing cluster, such as cib.xml or Ansible variables.
- * No text is returned if the format would alter a parameter value. For Ansible, that includes values that are invalid
- * in XML, because the Ansible role writes them into the CIB.
- * @param pcs The commands are written in this version of the pcs syntax.
+ * Renders the migration plan as input for an existing Pacemaker cluster, such as cib.xml or Ansible variables.
+ * Returns errors and no text if the chosen format cannot store the value of a resource parameter unchanged.
+ * @param pcs The pcs version whose syntax the commands use.
  */
 export function emitTarget(plan: Plan, name: TargetName, pcs?: PcsDialect): Reported<string | undefined> {
   const write = writers[name];
-  // install-files.sh contains no resource parameters, so there are no values to check.
+  // Skip the check of parameter values for install-files.sh, because that script contains no resource parameters.
   if (name === 'install-files.sh') return { value: write(plan), diagnostics: [] };
+  // Check the values for Ansible against the rules of XML too, because the Ansible role writes them into the CIB.
   const holds = name === 'configure.crm' ? canCrmshStoreUnchanged : isXmlText;
   const { primitives } = getPlanResourceIndex(plan);
   const refused = primitives.flatMap(({ id, attributes, attributesOnNodes = [], origin }) =>
@@ -82,7 +82,10 @@ export function emitTarget(plan: Plan, name: TargetName, pcs?: PcsDialect): Repo
   return { value: refused.length === 0 ? write(plan, pcs) : undefined, diagnostics: [...refused, ...lost] };
 }
 
-/** Warns if a resource has parameters that differ between nodes, because the Ansible role cannot set them. */
+/**
+ * Warns that the Ansible output leaves out the parameters of a resource that differ between nodes. The Ansible role
+ * ha_cluster supports only one value for all nodes.
+ */
 function reportOmittedNodeParameters({
   id,
   agent,

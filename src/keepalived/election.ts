@@ -19,11 +19,11 @@ export interface Conditions {
   /** The nodes that are down, or on which Keepalived is not running. */
   readonly away: ReadonlySet<string>;
   /**
-   * The failing checks, and the tracked files that do not contain 0. The key comes from `buildTrackedObjectMapKey`. The
-   * value is the number in the file, or 0 for a failing check.
+   * Lists the tracked objects that are not in their normal state. A failing check has the value 0. A tracked file is
+   * listed with the number that it contains, unless that number is 0. `buildTrackedObjectMapKey` builds the keys.
    */
   readonly unusual: ReadonlyMap<string, number>;
-  /** The checks that fail because a notify script has stopped the service that they test, as `NODE KIND NAME`. */
+  /** The checks that fail because a notify script has stopped the tested service. Example: `lb2 script chk_haproxy`. */
   readonly stopped?: ReadonlySet<string>;
 }
 
@@ -46,6 +46,7 @@ export function getTrackedObjectState(
   return stopped?.has(key) ? 0 : (unusual.get(key) ?? (object.kind === 'file' ? 0 : 1));
 }
 
+/** Returns the new conditions after an event. For example, after a node dies, that node is listed as down. */
 export function after(conditions: Conditions, event: ClusterEvent): Conditions {
   const away = new Set(conditions.away);
   const unusual = new Map(conditions.unusual);
@@ -77,25 +78,25 @@ export interface TrackedObject {
   readonly weight: number;
   readonly reverse: boolean;
   /**
-   * True if the line in the track_* block sets `weight` itself. This matters for a track_file line of an instance whose
-   * sync group lacks sync_group_tracking_weight. Keepalived ignores that line if it sets a non-zero weight, and uses
-   * weight 0 if it sets none.
+   * True if the track_* entry has its own `weight` option.
+   * This matters for track_file in a member of a sync group without sync_group_tracking_weight. Keepalived ignores such
+   * an entry if it has its own non-zero weight. If the entry has no `weight` option, Keepalived uses weight 0.
    */
   readonly ownWeight?: boolean;
   /** True for a BFD session that Keepalived never opens, and that is therefore always down. */
   readonly isNeverUp?: boolean;
   /**
-   * The effect that a track script has after the migration, if the script stops Keepalived when its test fails.
-   * Pacemaker reacts only to the script's exit code. The value is the weight of a failure, or `success` if the script
-   * always exits with 0.
+   * Set only for a track script that stops Keepalived when its test fails. Pacemaker looks only at the exit code of
+   * such a script. This field is the weight that a non-zero exit code has after the migration.
+   * The special value `success` means that the script always exits with 0, so Pacemaker never sees a failure.
    */
   readonly inPacemaker?: number | 'success';
-  /** The service that the check tests, if it tests nothing else. */
+  /** The systemd unit that this check tests, such as haproxy. It is set only if the check tests nothing else. */
   readonly asks?: string;
-  /** Set if notify scripts stop the checked service on nodes that do not hold the VIPs. */
+  /** Set if this check tests a service, such as haproxy, that notify scripts stop on every node without the VIPs. */
   readonly stopped?: StoppedService;
   /**
-   * The source positions of the line in the track_* block and of the definition that it names, such as a vrrp_script.
+   * The positions in keepalived.conf of the track_* entry and of the block that it refers to, such as a vrrp_script.
    */
   readonly from: readonly Span[];
 }
@@ -103,15 +104,20 @@ export interface TrackedObject {
 /** A service that notify scripts stop, so that it runs only on the node that holds the VIPs. */
 export interface StoppedService {
   readonly unit: string;
-  /** The first of the states BACKUP, FAULT and STOP in which a notify script stops the service. */
+  /**
+   * The VRRP state whose notify script stops the service. If several do, the order of choice is backup, fault, stop.
+   */
   readonly state: 'backup' | 'fault' | 'stop';
-  /** True if the same instance or sync group both tracks the service and has the notify script that stops it. */
+  /** True if the notify script that stops the service belongs to the instance or sync group that tracks the service. */
   readonly isOwn: boolean;
   /** True if the check only mentions the name of the service, and may really test something else. */
   readonly isGuess: boolean;
-  /** True if the check detects the stopped service before a node that has just started can become master. */
+  /**
+   * Tells which happens first after Keepalived starts on a node and a notify script stops this service there. True if
+   * the check that tracks the service fails first. False if the node can become master first.
+   */
   readonly isNoticedFirst: boolean;
-  /** The source positions of the notify directive, and of the line in the script that stops the service. */
+  /** The positions of the notify_* line in keepalived.conf and of the script's command that stops the service. */
   readonly by: readonly Span[];
 }
 
@@ -143,9 +149,9 @@ export interface ElectionMember {
   /** The source address of the adverts, if the configuration specifies it. */
   readonly sourceAddress?: bigint;
   readonly tracked: readonly TrackedObject[];
-  /** Interfaces that the instance uses but does not track by default. They may still be listed in track_interface. */
+  /** The network interfaces that the instance uses, but that Keepalived monitors only if track_interface lists them. */
   readonly untrackedLinks?: readonly string[];
-  /** The source positions of the instance's first line, and of the lines that affect the election. */
+  /** The positions in keepalived.conf of the vrrp_instance line and of the settings that affect the election. */
   readonly from: readonly Span[];
 }
 
@@ -174,8 +180,8 @@ export interface ElectionGroup {
 }
 
 /**
- * Returns a copy of the election data in which the function `change` has been applied to the tracked scripts, files and
- * interfaces of every VRRP instance and sync group.
+ * Returns a copy of an election group with modified lists of tracked objects (scripts, files, interfaces and so on).
+ * The function `change` receives the list of each VRRP instance and sync group, and returns the new list.
  */
 export function transformTrackLists(
   group: ElectionGroup,
@@ -192,13 +198,8 @@ export function transformTrackLists(
 const isAddressOwner = ({ priority }: ElectionMember): boolean => priority === ownerPriority;
 
 /**
- * Returns the checks and tracked files that affect an instance, with the weights that Keepalived really uses. These
- * rules were measured with Keepalived 2.2.7:
- * - An instance with priority 255 ignores its checks that have a weight.
- * - An instance whose sync group lacks sync_group_tracking_weight also ignores them, with two exceptions. Interfaces
- * and processes keep their weights, although Keepalived logs the opposite for interfaces. A track_file line without a
- * weight gets weight 0.
- * - The checks of a sync group apply to all its instances. They get weight 0 if any instance has priority 255.
+ * Returns the checks and tracked files that affect a VRRP instance, including those of its sync group. Each has the
+ * weight that Keepalived really uses, which can differ from the configured weight (measured with 2.2.7).
  */
 export function listEffectiveTrackedObjects(
   contender: Contender,
@@ -208,10 +209,16 @@ export function listEffectiveTrackedObjects(
   const weightsCount = !syncGroup || syncGroup.countsMemberWeights;
   const own = member.tracked.flatMap((object): TrackedObject[] => {
     if (object.weight === 0) return [object];
+    // Drop a weighted check if the instance has priority 255, because Keepalived never changes that priority.
     if (isAddressOwner(member)) return [];
+    // Keep the weight of an interface or process even in a sync group without sync_group_tracking_weight. Keepalived
+    // logs that it ignores the weight of such an interface, but it really uses that weight.
     if (weightsCount || object.kind === 'interface' || object.kind === 'process') return [object];
+    // In a sync group without sync_group_tracking_weight, drop the other weighted checks. The exception is a track_file
+    // entry without a `weight` option, which gets weight 0.
     return object.kind === 'file' && !object.ownWeight ? [{ ...object, weight: 0 }] : [];
   });
+  // Add the checks of the sync group. They get weight 0 if any instance in the group has priority 255.
   const hard = members.some(isAddressOwner);
   const shared = (syncGroup?.tracked ?? []).map((object) => (hard ? { ...object, weight: 0 } : object));
   // If both an instance and its sync group track the same script, file or other object, the instance's weight is used.
@@ -302,15 +309,19 @@ export function startsAsMaster(
 }
 
 /**
- * True if, in this Keepalived release, a master with priority 255 lowers its priority when another node also advertises
- * 255 (tested with 2.2.7). Before 2.0.0 and since 2.3.3, the higher source address wins, as for any equal priorities
- * (see vrrp_state_master_rx).
+ * True if this Keepalived release makes a master with priority 255 lower its priority when another node also advertises
+ * 255 (tested with 2.2.7).
+ * Releases before 2.0.0 and since 2.3.3 treat this as an ordinary tie, which the higher source address wins (see
+ * vrrp_state_master_rx in Keepalived's source).
  */
 export function yieldsWhenBothHavePriority255(release: Release): boolean {
   return isReleaseAtLeast(release, '2.0.0') && !isReleaseAtLeast(release, '2.3.3');
 }
 
-/** A check of a service that is stopped by the notify scripts of the same instance or sync group. */
+/**
+ * A check whose own instance or sync group stops the tested service. For example, an instance tracks haproxy, and its
+ * notify_backup script stops haproxy.
+ */
 type SelfStoppedCheck = TrackedObject & Required<Pick<TrackedObject, 'stopped'>>;
 
 /**
@@ -321,7 +332,10 @@ export function listTrackedObjects({ members, syncGroup }: Contender): readonly 
   return [...members.flatMap(({ tracked }) => tracked), ...(syncGroup?.tracked ?? [])];
 }
 
-/** Returns the checks that certainly test a service which a notify script of the same instance or sync group stops. */
+/**
+ * Returns the checks whose own instance or sync group stops the tested service in a notify script. A check is left out
+ * if kp2pcm only guesses which service it tests.
+ */
 function findChecksBrokenByNotifyScripts(contender: Contender): SelfStoppedCheck[] {
   return listTrackedObjects(contender).filter(
     (object): object is SelfStoppedCheck => object.stopped?.isOwn === true && !object.stopped.isGuess,
@@ -329,22 +343,22 @@ function findChecksBrokenByNotifyScripts(contender: Contender): SelfStoppedCheck
 }
 
 /**
- * Returns a copy of the election group in which notify scripts stop no services, so every service runs on every node.
+ * Returns a copy of the election group that simulates every checked service as running on all nodes. The copy ignores
+ * that notify scripts stop some of these services.
  */
 export function assumeAllServicesRunning(group: ElectionGroup): ElectionGroup {
   return transformTrackLists(group, (tracked) => tracked.map(({ stopped: _, ...object }) => object));
 }
 
-/** True if an instance or sync group checks a service that its own notify scripts stop, on any node. */
+/** True if, on any node, an instance or sync group tracks a service and also stops that service in a notify script. */
 export function notifyScriptsStopCheckedService({ contenders }: ElectionGroup): boolean {
   return contenders.some((contender) => findChecksBrokenByNotifyScripts(contender).length > 0);
 }
 
 /**
- * Returns the keys of the checks that fail because a notify script has stopped the service that they test.
- * Only becoming master restarts such a service. A node that the failed check has put into FAULT cannot become master,
- * so it stays in FAULT.
- * @param when With `at once`, a check on a backup counts only if it fails before that backup can become master.
+ * Returns the keys of the checks that fail because a notify script has stopped the tested service, such as haproxy.
+ * @param when Pass `at once` to get the state just before an election. A check on a backup node is then added only if
+ * it fails faster than that node can become master.
  */
 export function findChecksOfStoppedServices(
   group: ElectionGroup,
@@ -358,6 +372,8 @@ export function findChecksOfStoppedServices(
     for (const object of findChecksBrokenByNotifyScripts(contender)) {
       const { state, isNoticedFirst } = object.stopped;
       const key = buildTrackedObjectMapKey(contender.node, object);
+      // Clear the failure only on a master, because the service starts only when the node becomes master. A node that
+      // the failed check has put into FAULT can never become master, so it stays in FAULT.
       if (masters.includes(index)) stopped.delete(key);
       else if ((state === 'backup' && (isNoticedFirst || !when)) || (state === 'fault' && isFaulty))
         stopped.add(key);
@@ -374,8 +390,9 @@ export function areSetsEqual(
 }
 
 /**
- * Returns the checks whose service is still stopped after an event. A service counts as started again when its check
- * has recovered or its node has come back.
+ * Filters a set of checks that fail because the tested service is stopped. Returns only the checks whose service is
+ * still stopped after an event. A service counts as running again if the event made its check recover, or brought its
+ * node back up.
  */
 export function dropChecksOfRestartedServices(
   stopped: ReadonlySet<string> = new Set(),
@@ -392,9 +409,9 @@ export function dropChecksOfRestartedServices(
 }
 
 /**
- * Returns the input for an election after an event, with additional failing checks: those whose service a notify script
- * has stopped. That script may belong to an instance in this election or to any other instance.
- * @param own These checks were already failing before the event, because of notify scripts in this election.
+ * Prepares the conditions for simulating one VRRP election after an event. The result lists in `stopped` the checks
+ * that fail because a notify script has stopped the tested service.
+ * @param previouslyStopped The value of `stopped` in the previous result of the same election.
  */
 export function applyStoppedServicesToChecks(
   { contenders }: ElectionGroup,
@@ -403,6 +420,7 @@ export function applyStoppedServicesToChecks(
   before: Conditions = now,
 ): Conditions {
   if (!now.stopped && !own) return now;
+  // Also include the checks whose service was stopped by the notify script of a different instance or sync group.
   const others = contenders.flatMap((contender) =>
     listTrackedObjects(contender).flatMap((object) =>
       object.stopped?.isOwn === false ? buildTrackedObjectMapKey(contender.node, object) : [],
@@ -432,15 +450,18 @@ export function computeMasterDownTimeMs(timers: Timers, priority: number): numbe
   return timers.downTimerAdverts * timers.advertIntervalMs + computeSkewTimeMs(timers, priority);
 }
 
-/** The instances or sync groups that are master, as ascending indexes into `ElectionGroup.contenders`. */
+/** Identifies the current masters by their indexes in `ElectionGroup.contenders`, in ascending order. */
 export type Masters = readonly number[];
 
 /** A stable result of an election, which lasts until the next event. */
 export interface Settled {
   readonly masters: Masters;
-  /** The longest time from a failure or other event until the VRRP timers have produced this election result. */
+  /** The longest time that Keepalived needs to reach this result after an event, such as the failure of a node. */
   readonly withinMs: number;
-  /** The checks that fail because the group's notify scripts have stopped their service, as `NODE KIND NAME`. */
+  /**
+   * The checks that fail in this result because a notify script of the election group has stopped the tested service.
+   * Example: `lb2 script chk_haproxy`.
+   */
   readonly stopped?: ReadonlySet<string>;
 }
 
@@ -468,7 +489,8 @@ export function settle(
     const stopped = findChecksOfStoppedServices(group, ready, end.masters);
     if (end.masters.join() === before.join() && areSetsEqual(stopped, ready.stopped))
       return { ...end, stopped };
-    // Notify scripts have started or stopped services. That changes the priorities, so the election runs again.
+    // Run the election again, because notify scripts have started or stopped tracked services. That changes the results
+    // of the checks, and therefore the priorities.
     return settle(group, { ...ready, stopped }, end.masters).map((later) => ({
       ...later,
       withinMs: end.withinMs + later.withinMs,
@@ -551,8 +573,8 @@ class ElectionRound {
         masters: masters.filter((index) => !gone.includes(index)),
         withinMs,
       });
-      // If every master would yield to another one, only the first to receive an advert steps down. That depends on
-      // timing, so each master is tried in turn.
+      // Remove the masters that lose against another master. If all of them would lose, only the one that first
+      // receives an advert steps down. That could be any of them, so return one result for each.
       return yielding.length < masters.length
         ? [removeMasters(yielding)]
         : yielding.map((master) => removeMasters([master]));
@@ -564,8 +586,9 @@ class ElectionRound {
     const waits = wanting.map((index) => this.getTakeoverDelayMs(index, masters));
     const shortest = Math.min(...waits);
     const first = wanting.filter((_, place) => waits[place] === shortest);
-    // Any of the backups with the shortest timeout may advertise first and become master. The other backups stay
-    // backup, because the source address breaks a tie in priority only between two masters.
+    // Return one result for each backup whose timer expires first, because any of them may win the race to become
+    // master. The others then receive an advert with their own priority and stay backup. A higher source address does
+    // not help them, because VRRP compares source addresses only between two masters.
     return first.map((index) => ({
       masters: [...masters, index].sort((a, b) => a - b),
       withinMs: withinMs + shortest,
@@ -573,7 +596,8 @@ class ElectionRound {
   }
 
   /**
-   * True if one master steps down because of another master's advert. One losing instance demotes its whole sync group.
+   * True if the master at `index` steps down when it receives the adverts of the master at `other`. A sync group steps
+   * down as soon as one of its instances loses.
    */
   private yieldsToMaster(index: number, other: number): boolean {
     return this.pairCompetingInstances(index, other).some(([own, heard]) => {
@@ -584,14 +608,16 @@ class ElectionRound {
     });
   }
 
-  /** True if Keepalived has just started on this node. Such a node advertises first. */
+  /**
+   * True if Keepalived has just started on the node of this contender. Such a node sends its advert before the others.
+   */
   private hasJustStarted(index: number): boolean {
     return this.options.started.includes(this.entries[index]?.contender.node ?? '');
   }
 
   /**
-   * True if a backup would become master. That requires each of its instances to allow preemption and to have a higher
-   * priority than the current masters. Masters whose adverts the instance drops are ignored.
+   * True if the backup at `index` would take over from the current masters. Each of its instances must allow preemption
+   * and have a higher priority than every master. A master does not count if the backup drops its adverts.
    */
   private wantsToTakeOver(index: number, masters: Masters): boolean {
     return masters.every((master) =>
@@ -615,8 +641,9 @@ class ElectionRound {
   }
 
   /**
-   * Pairs each instance on one node with the same instance on another node, if the first accepts the adverts of the
-   * second.
+   * Returns the pairs of VRRP instances that compete between two nodes. In each pair, the first instance receives
+   * adverts, and the second is the instance of the same name that sends them. A pair is left out if the receiver drops
+   * those adverts.
    */
   private pairCompetingInstances(index: number, other: number) {
     const [own, heard] = [this.entries[index], this.entries[other]];

@@ -59,8 +59,9 @@ function findLastLineWithKeyword({ directive }: VrrpInstance, keyword: string): 
 }
 
 /**
- * Returns the source position at which an error about a keyword's value is shown. If the vrrp_instance lacks the
- * keyword, the position is that of a misspelling of the keyword, or else the first line of the vrrp_instance.
+ * Returns the position that an error message about a keyword of a vrrp_instance points to. Normally that is the
+ * keyword's value. If the keyword is missing, it is a word that looks like a misspelling of the keyword, or else the
+ * vrrp_instance line.
  */
 function findPositionOfKeywordValue(instance: VrrpInstance, keyword: string): Span {
   const given = findLastLineWithKeyword(instance, keyword);
@@ -181,8 +182,8 @@ function checkInstanceHasRequiredVip(instance: VrrpInstance, release: Release): 
 }
 
 /**
- * Reports unicast peers in strict mode. Keepalived exits on this combination if the instance has an `interface` line.
- * Releases 2.2.5 to 2.3 do not exit, because they test for peers before they have read unicast_peer.
+ * Reports an instance that has unicast peers, strict mode and an `interface` line, because Keepalived exits on this
+ * combination. Releases 2.2.5 to 2.3 do not exit, because they run this test before they have read unicast_peer.
  */
 function checkUnicastInStrictMode(instance: VrrpInstance, release: Release): Diagnostic | [] {
   const [peer] = instance.unicastPeers;
@@ -273,7 +274,11 @@ export function checkVrrpProcessStarts(
 /** The top-level keywords that make Keepalived's parent process start the VRRP process. */
 const startsVrrp = new Set(['vrrp_instance', 'static_ipaddress', 'static_routes', 'static_rules']);
 
-/** True if Keepalived's parent process finds a VRRP block. The parent reads global_defs and skips all other blocks. */
+/**
+ * True if Keepalived's parent process sees a top-level keyword, such as vrrp_instance, that makes it start VRRP.
+ * The function imitates the parent's parser, which skips the contents of every block except global_defs. A keyword that
+ * is inside an unclosed block is therefore not seen.
+ */
 function parentProcessFindsVrrpBlock(statements: readonly Statement[], release: Release): boolean {
   let table = rootTable;
   let skipped = 0;

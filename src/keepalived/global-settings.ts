@@ -119,21 +119,22 @@ function readMulticastGroup(
 }
 
 /**
- * Matches the global_defs keywords that take an optional user name, such as startup_script. At the first such line
- * without a user name, Keepalived chooses the default user for all scripts.
+ * Matches the global_defs keywords for scripts and FIFOs that take an optional user name, such as startup_script. When
+ * Keepalived first reads such a line without a user name, it chooses the default user for all scripts.
  */
 const needsUser = /notify_fifo(?:_script)?$|^(?:startup|shutdown)_script$/;
 
 /**
- * Returns the user keepalived_script if enable_script_security makes it the default user for scripts (since 1.3.6). If
- * that account does not exist, Keepalived drops the scripts instead of running them as root (tested with 2.2.7).
- * Returns undefined if a FIFO, startup or shutdown line without a user comes before enable_script_security. Keepalived
- * has then already chosen the default user.
+ * Returns the user keepalived_script if enable_script_security makes it the default user for scripts, and undefined
+ * otherwise. The keyword has this effect since Keepalived 1.3.6.
+ * If that account does not exist, Keepalived drops the scripts instead of running them as root (tested with 2.2.7).
  */
 function findDefaultUserOfEnableScriptSecurity(
   lines: readonly BoundDirective[],
   release: Release,
 ): Setting<ScriptUser> | undefined {
+  // Find the first line that makes Keepalived choose the default script user. If that is a line such as startup_script
+  // without a user name, a later enable_script_security no longer changes the choice.
   const from = lines.find(({ directive }) => {
     const keyword = directive.words[0].value;
     if (keyword === 'enable_script_security') return true;

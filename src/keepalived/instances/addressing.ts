@@ -48,6 +48,7 @@ export function readInstanceAddressSettings(
   const family = (decides && findImpliedAddressFamily(decides, families)) ?? 'ipv4';
   reportUnmonitoredInterfaces(block, [...addresses, ...excluded], log);
   const own = readVrrpVersion(block, decides, family, log);
+  // Use VRRP version 3 for an IPv6 instance, unless it sets `version 2` and is not in strict mode.
   const isRaised = family === 'ipv6' && (!own || (strict && own.value === 2));
   const version: Setting<2 | 3> = isRaised ? { ...own, value: 3 } : (own ?? globals.vrrpVersion);
   return {
@@ -63,8 +64,8 @@ export function readInstanceAddressSettings(
 }
 
 /**
- * For releases before 2.0, warns about each VIP on an interface that Keepalived does not monitor. Later releases go to
- * FAULT when the interface of a VIP is down.
+ * Warns about VIPs that would not fail over when their interface loses its link. This affects only Keepalived before
+ * 2.0, which monitors just the interfaces named by `interface` and track_interface.
  */
 function reportUnmonitoredInterfaces(
   block: BoundDirective,
@@ -117,9 +118,8 @@ function findImpliedAddressFamily(
 }
 
 /**
- * Reads the VRRP version of an instance from its first `version` line. native_ipv6 means version 3.
- * In an IPv6 instance, `version 2` counts only if it comes before the line that makes the instance IPv6, and only
- * without strict mode.
+ * Reads the VRRP version of an instance from its first `version` line. The keyword native_ipv6 also sets version 3.
+ * `version 2` is ignored if an earlier line, such as an IPv6 address, has already made the instance IPv6.
  */
 function readVrrpVersion(
   block: BoundDirective,
@@ -213,8 +213,8 @@ function checkVipMatchesInstanceFamily(
 const maxAddressesInOldReleases = 20;
 
 /**
- * Returns the VIPs of an instance, without those that Keepalived drops as duplicates or as too many. The addresses of
- * virtual_ipaddress come before those of virtual_ipaddress_excluded.
+ * Returns the VIPs that Keepalived really uses for an instance. Depending on the release, Keepalived drops duplicate
+ * VIPs, or all VIPs after the first 20. The result lists virtual_ipaddress before virtual_ipaddress_excluded.
  */
 function dropDuplicateVipsAndVipsOverLimit(
   addresses: readonly VirtualAddress[],
@@ -240,9 +240,9 @@ function dropDuplicateVipsAndVipsOverLimit(
 }
 
 /**
- * Removes duplicate VIPs as Keepalived does since 2.3.3. Older releases keep duplicates.
- * Two VIPs with the same IP address are both kept only if they are on different interfaces and at least one of them is
- * in virtual_ipaddress_excluded (see vip_is_duplicate in the source of 2.3.3 to 2.4.3).
+ * Removes duplicate VIPs of an instance, as Keepalived does since 2.3.3. Older releases keep duplicates.
+ * The same IP address may appear twice only on different interfaces, and only if at least one of the two entries is in
+ * virtual_ipaddress_excluded (see vip_is_duplicate in the source of 2.3.3 to 2.4.3).
  */
 function removeDuplicateAddresses(
   addresses: readonly VirtualAddress[],

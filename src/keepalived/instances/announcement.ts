@@ -38,8 +38,8 @@ export interface Announcement {
 }
 
 /**
- * Describes each garp_master_* setting by its keyword, its normal default, its default with vrrp_min_garp, and the
- * function that parses its line.
+ * A table of the garp_master_* settings. Each row has four columns: the keyword without its prefix, the normal default,
+ * the default when vrrp_min_garp is on, and the function that parses the value.
  */
 const basicGarpSettings = {
   delaySeconds: ['master_delay', 5, 0, readIntegerArgumentIgnoringSuffix],
@@ -55,9 +55,9 @@ const basicGarpSettings = {
 } as const;
 
 /**
- * Reads the gratuitous ARP settings of a vrrp_instance (garp_*) or of global_defs (vrrp_garp_*). For a vrrp_instance,
- * the caller passes the global settings as `inherited`.
- * In strict mode, a master sends no gratuitous ARPs when it receives an advert with a lower priority.
+ * Reads the gratuitous ARP settings of a vrrp_instance (garp_*) or of global_defs (vrrp_garp_*).
+ * @param inherited The settings of global_defs. Pass them only when reading a vrrp_instance.
+ * @param strict True for strict mode, in which an advert with a lower priority triggers no gratuitous ARPs.
  */
 export function readGarpSettings(
   block: BlockContent,
@@ -71,8 +71,8 @@ export function readGarpSettings(
     const [keyword, standard, least, reader] = basicGarpSettings[field];
     const fallback = inherited?.[field].value ?? standard;
     const given = log.readLastSetting<number>(block, `${prefix}_${keyword}`, fallback, reader);
-    // vrrp_min_garp reduces the gratuitous ARP settings to a minimum. It leaves a vrrp_garp_* setting unchanged if that
-    // setting has a non-default value or is set below the vrrp_min_garp line.
+    // If vrrp_min_garp is on, use the minimum value for this setting. As in Keepalived, the configured value wins if it
+    // differs from the default, or if its line comes after vrrp_min_garp.
     const isLater =
       given.from && minimum && block.children.indexOf(given.from) > block.children.indexOf(minimum);
     return minimum && !isLater && given.value === standard ? { value: least, from: minimum } : given;

@@ -11,7 +11,7 @@ export interface InstanceContext {
   /** The vrrp_script, track_file, vrrp_track_process and bfd_instance blocks above the vrrp_instance being read. */
   readonly definitions: Definitions;
   readonly preferences: RulePreferences;
-  /** The names of the VMAC and ipvlan interfaces that the vrrp_instance blocks earlier in the file use. */
+  /** The names of the VMAC and ipvlan interfaces that are already in use by earlier vrrp_instance blocks. */
   readonly interfacesTaken: ReadonlySet<string>;
   readonly log: ReadingLog;
 }

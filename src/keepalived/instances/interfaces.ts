@@ -48,8 +48,8 @@ export function checkInterfaceSettings(
 }
 
 /**
- * True if a delay from interface_up_down_delays is so long that the instance would fail over before the delay ends.
- * Keepalived shortens such a delay. If one missed advert already causes a failover, Keepalived shortens it to 0.
+ * True if Keepalived shortens a delay from interface_up_down_delays, because the instance would fail over before the
+ * delay ends. With `down_timer_adverts 1`, every delay above 0 is too long.
  */
 function isLinkDelayTooLong(delayMs: number, { downTimerAdverts, advertIntervalMs }: VrrpInstance): boolean {
   return delayMs > 0 && delayMs >= (downTimerAdverts.value - 1) * advertIntervalMs.value;
@@ -168,8 +168,9 @@ const lookalikes = new Map(
 );
 
 /**
- * Replaces non-Latin letters in an interface name with the Latin letters that look the same. Returns undefined if the
- * spelling seems intentional, because the name has no Latin letters or has other non-ASCII characters.
+ * Replaces non-Latin letters in an interface name with the Latin letters that look the same, such as Cyrillic е with e.
+ * Returns undefined if there is nothing to replace, or if the name seems to be non-Latin on purpose. That is the case
+ * if it has no Latin letter, or has non-ASCII characters that resemble no Latin letter.
  */
 function replaceLookalikeLetters(
   word: string,
@@ -193,9 +194,9 @@ export interface MadeInterface {
 
 /**
  * Returns the VMAC or ipvlan interface that Keepalived creates for each instance.
- * Default names are assigned in file order (seen with 2.2.7). For virtual router ID 51, the first name is `vrrp.51`. If
- * that is taken, an IPv6 instance gets `vrrp6.51`, and other instances get `vrrp1.51` and so on. The function cannot
- * detect that the host already has an interface with such a name.
+ * An interface without a configured name gets the first free default name, in file order (seen with 2.2.7). For virtual
+ * router ID 51, the candidates are `vrrp.51`, `vrrp6.51` (only for IPv6), `vrrp1.51`, `vrrp2.51` and so on.
+ * The result can be wrong if the host already has an unrelated interface with such a name.
  */
 export function mapInstancesToVirtualInterfaces({
   instances,
@@ -270,7 +271,10 @@ export function listImplicitlyTrackedInterfaces(instance: VrrpInstance) {
   );
 }
 
-/** Returns the additional interface whose link Keepalived monitors because this VIP is on it, if there is one. */
+/**
+ * Returns the interface that Keepalived monitors because this VIP is on it. Usually that is the VIP's `dev` option.
+ * Returns undefined if the VIP adds no interface to monitor.
+ */
 function findInterfaceTrackedForVip({ device }: VirtualAddress, instance: VrrpInstance): string | undefined {
   if (instance.tracksOwnInterface.value) return device;
   const own = instance.interface.value;

@@ -10,9 +10,10 @@ import { readNotifyScripts } from './notify-scripts.ts';
 import { ownerPriority, readNotifyPriorityChanges, type VrrpInstance } from './vrrp-instance.ts';
 
 /**
- * True if this Keepalived release has a bug that drops all tracked scripts, files or BFD sessions of an instance, when
- * it should drop only those with a weight (see vrrp_complete_instance in Keepalived's source). The bug does not affect
- * tracked interfaces and processes.
+ * True if this Keepalived release has a bug that drops checks without a weight.
+ * Where weights are not allowed, as with priority 255, Keepalived should drop only the checks that have a weight. With
+ * the bug, it drops all tracked scripts, files or BFD sessions of the instance (see vrrp_complete_instance in
+ * Keepalived's source). Tracked interfaces and processes are not affected.
  */
 function hasBugThatDropsUnweightedChecks(list: keyof TrackLists, release: Release): boolean {
   return (
@@ -22,8 +23,9 @@ function hasBugThatDropsUnweightedChecks(list: keyof TrackLists, release: Releas
 }
 
 /**
- * Warns about the tracked scripts, files and BFD sessions that some 2.1 and 2.2 releases drop by mistake from a sync
- * group member or an instance with priority 255. Those that the sync group also tracks still work, and get no warning.
+ * Warns about tracked scripts, files and BFD sessions that have no effect because of a bug in some 2.1 and 2.2
+ * releases. The bug affects members of a sync group and instances with priority 255.
+ * A check that the sync group also tracks still works, so it gets no warning.
  */
 function reportChecksDroppedByReleaseBug(
   instance: VrrpInstance,
@@ -78,8 +80,9 @@ function indexSyncGroupsByInstanceName(groups: readonly SyncGroup[]): ReadonlyMa
 }
 
 /**
- * Returns the sync groups as Keepalived runs them. Some old releases remove a group with only one instance, and a group
- * that contains an instance with priority 255 loses the weights in its track_* blocks.
+ * Returns the sync groups after applying two rules of Keepalived:
+ * - Some old releases remove a group that has only one instance.
+ * - If a member has priority 255, all track_* entries of the group get weight 0.
  */
 export function applyKeepalivedRulesToSyncGroups(
   groups: readonly SyncGroup[],
@@ -96,8 +99,8 @@ export function applyKeepalivedRulesToSyncGroups(
   return kept.map((group) => {
     const owner = group.members.find((name) => owners.has(name) && groupOf.get(name) === group);
     if (owner === undefined) return group;
-    // Weights cannot change the priority 255 of an address owner. If a sync group contains such an instance, everything
-    // that the group tracks gets weight 0.
+    // Give weight 0 to everything that this sync group tracks, as Keepalived does. One of its instances has priority
+    // 255, and weights must not change that priority.
     const resetWeightToZero = (entry: TrackEntry): TrackEntry => {
       if (entry.weight === 0) return entry;
       log.reportProblemOnLine(entry.from, keepalivedFindings.valueNotUsed, {
@@ -158,13 +161,9 @@ function doesKeepalivedKeepSyncGroup(group: SyncGroup, names: ReadonlySet<string
 }
 
 /**
- * Applies the settings of the sync groups to their instances, and removes the track weights that Keepalived ignores.
- * Keepalived ignores weights in an instance with priority 255, and in the members of a sync group without
- * sync_group_tracking_weight. In those instances:
- * - A tracked file with the default weight 1 gets weight 0.
- * - Files with other weights and BFD sessions with a weight are no longer tracked.
- * - Tracked processes keep their weights.
- * - Tracked interfaces keep their weights since 2.0 (measured with 2.2.7), and get weight 0 up to 1.4 (with 1.3.9).
+ * Returns the instances with the settings that they inherit from their sync groups.
+ * Also removes the track_* weights that Keepalived ignores. That affects an instance with priority 255, and the members
+ * of a sync group without sync_group_tracking_weight.
  */
 export function applySyncGroupSettings(
   instances: readonly VrrpInstance[],
@@ -190,12 +189,15 @@ export function applySyncGroupSettings(
       entries.flatMap((entry) => resetOrDropWeightedTrackEntry(entry, hard, { reason, group, log }));
     const removeFileWeight = (entry: TrackEntry) => {
       if (entry.weight !== 1) return removeWeights([entry]);
-      // Some releases have a bug that removes a track_file line with weight 1, instead of changing its weight to 0. For
-      // those releases, the warning about the changed weight is left out because it would be wrong.
+      // Give weight 0 to a tracked file with the default weight 1, and warn about that. Skip the warning for releases
+      // with a bug that drops the entry instead, because the warning would be wrong there.
       return hasBugThatDropsUnweightedChecks('trackFiles', log.release)
         ? [{ ...entry, weight: 0 }]
         : removeWeights([entry], fileWeightResetMessage);
     };
+    // Drop the files and BFD sessions that have a weight, except for files with weight 1. Leave tracked processes
+    // unchanged. Interfaces keep their weights since 2.0 (measured with 2.2.7), and get weight 0 up to 1.4 (measured
+    // with 1.3.9).
     const member = {
       ...settled,
       trackFiles: trackFiles.flatMap(removeFileWeight),
@@ -221,8 +223,9 @@ const linkWeightResetMessage = {
 };
 
 /**
- * Handles a line of a track_* block whose weight Keepalived ignores. The line either gets weight 0 or is dropped.
- * @param hard - If this warning text is given, the line gets weight 0. Otherwise the line is dropped.
+ * Returns what is left of a track_* entry when Keepalived ignores its weight, and warns the user.
+ * With `resetMessage`, the entry is kept with weight 0, and that message is the text of the warning. Without
+ * `resetMessage`, the entry is dropped and the result is empty.
  */
 function resetOrDropWeightedTrackEntry(
   entry: TrackEntry,

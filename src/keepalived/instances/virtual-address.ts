@@ -92,9 +92,9 @@ export function getIpv6PreferredLifetime({
 }
 
 /**
- * True if the kernel never assigns this address to an interface. Such addresses are 0.0.0.0, ::, ::1 outside lo, and
- * IPv6 multicast addresses without autojoin. Keepalived still announces such a VIP and monitors its interface (seen
- * with 2.2.7).
+ * True if the Linux kernel refuses to add this VIP to an interface. That applies to `0.0.0.0`, to `::`, to `::1` on any
+ * interface but lo, and to IPv6 multicast addresses without autojoin.
+ * Keepalived still announces such a VIP and monitors its interface (seen with 2.2.7).
  */
 export function isAddressRejectedByKernel({ address, device, unusual }: VirtualAddress): boolean {
   if (address.value === 0n) return true;
@@ -221,8 +221,8 @@ function reportInvalidOptionValue(option: string, word: Word, log: ReadingLog, i
 }
 
 /**
- * Warns that a VIP with the `peer` option is a point-to-point address, so its prefix length or broadcast address is not
- * used. Keepalived 2.2.7 logs this regardless of the order of the options.
+ * Warns that Keepalived ignores the prefix length or broadcast address of a VIP that has the `peer` option. Such a VIP
+ * is one end of a point-to-point link. The order of the options does not matter (seen with 2.2.7).
  */
 function reportIgnoredOnPointToPointVip(
   word: Word,

@@ -80,7 +80,10 @@ function getVmacOrIpvlanArguments(line: BoundDirective, { log }: InstanceFacts):
   );
 }
 
-/** Reads the first interface name and MAC address from use_vmac. Up to 2.2, only two arguments per line are used. */
+/**
+ * Reads the interface name and the MAC address from the use_vmac lines. If either is given twice, the first wins.
+ * Keepalived up to 2.2 reads only two arguments per line.
+ */
 function readVmac(lines: readonly BoundDirective[], facts: InstanceFacts): VirtualInterfaceOptions {
   const { log, strict } = facts;
   const read: VirtualInterfaceOptions = { kind: 'vmac' };
@@ -114,7 +117,7 @@ function parseMacAddress(text: string): readonly number[] | string {
   return isStandard ? 'in the range that the standard reserves' : octets;
 }
 
-/** Reads the first address, mode and interface name from use_ipvlan. */
+/** Reads the IP address, mode and interface name from use_ipvlan. If one of them is given twice, the first wins. */
 function readIpvlan(line: BoundDirective, facts: InstanceFacts): VirtualInterfaceOptions {
   const { log, family } = facts;
   const read: VirtualInterfaceOptions = { kind: 'ipvlan' };

@@ -81,8 +81,9 @@ export function readNotifyPriorityChanges(
 }
 
 /**
- * Reads accept and no_accept. In strict mode, only the address owner accepts packets by default. With VRRP version 2,
- * strict mode even overrides `accept`.
+ * Reads whether the master accepts packets that are addressed to its VIPs (accept or no_accept).
+ * The default is accept. In strict mode, the default is no_accept unless the priority is 255. With VRRP version 2,
+ * strict mode enforces no_accept for those priorities even if the instance has an `accept` line.
  */
 function readAcceptMode({ block, strict, isOwner, version, log }: InstanceFacts): Setting<boolean> {
   const given = log.readLastSetting<boolean>(block, ['accept', 'no_accept'], isOwner || !strict, (line) => ({
@@ -116,8 +117,8 @@ type State = 'MASTER' | 'BACKUP';
 
 /**
  * Reads the state, priority and preemption settings of an instance, which depend on each other.
- * @param startsByAdvert - True if the instance must start as BACKUP and wait for an advert, because it uses AH
- * authentication with Keepalived 2.0.0 or later. An instance with priority 255 still starts as MASTER.
+ * @param mustWaitForAdvert True if the instance uses AH authentication with Keepalived 2.0.0 or later. Such an instance
+ * starts as BACKUP despite `state MASTER`, unless it has priority 255.
  */
 function readStatePriorityAndPreemption(
   block: BoundDirective,
@@ -127,9 +128,9 @@ function readStatePriorityAndPreemption(
 ) {
   const written = readInitialVrrpState(block, log);
   const priority = readPriority(block, written?.value, log);
-  // Without a `state` line, an instance starts as MASTER if it has priority 255, and as BACKUP otherwise. In strict
-  // mode, the priority decides the initial state even if there is a `state` line. With AH authentication, the priority
-  // also overrides `state MASTER`.
+  // Derive the initial state from the priority: MASTER for 255, and BACKUP otherwise. Keepalived uses this state if
+  // there is no `state` line, and always in strict mode. With AH authentication, it also uses this state in place of
+  // `state MASTER`.
   const derived: State = priority.value === ownerPriority ? 'MASTER' : 'BACKUP';
   const isOverruled = strict || (startsByAdvert && written?.value === 'MASTER');
   const isKept = written && (!isOverruled || written.value === derived);
@@ -144,8 +145,8 @@ function readStatePriorityAndPreemption(
 }
 
 /**
- * Reads the initial state of an instance from its `state` lines. If there are several, `state MASTER` wins over a later
- * `state BACKUP`. An invalid value counts as BACKUP, and since 2.0 it even replaces a preceding `state MASTER`.
+ * Reads the initial state of an instance from its `state` lines. After `state MASTER`, a `state BACKUP` is ignored.
+ * An invalid value means BACKUP. Since Keepalived 2.0, an invalid value even overrides an earlier `state MASTER`.
  */
 function readInitialVrrpState(block: BoundDirective, log: ReadingLog): Setting<State> | undefined {
   let state: Setting<State> | undefined;
@@ -205,8 +206,8 @@ function readPriority(block: BoundDirective, state: State | undefined, log: Read
 
 /**
  * Reads nopreempt and preempt_delay. An instance with priority 255 always preempts.
- * Since 2.0.0, Keepalived ignores both keywords in an instance with `state MASTER`. In older releases, such an instance
- * takes the VIPs at once when Keepalived starts, and obeys both keywords afterwards (tested with 1.3.9 and 1.4.5).
+ * Since 2.0.0, Keepalived ignores both keywords in an instance with `state MASTER`. Older releases ignore them only at
+ * startup, when such an instance takes the VIPs at once (tested with 1.3.9 and 1.4.5).
  */
 function readPreemption(
   block: BoundDirective,
@@ -384,7 +385,7 @@ export function readVrrpInstance(block: BoundDirective, context: InstanceContext
     ...readAdvertSendingSettings(facts),
     ...readAcceptAndNotifySettings(facts, virtualInterface !== undefined),
     virtualInterface,
-    /** True if VIPs on other interfaces get their own virtual MAC interfaces. */
+    /** True if each VIP outside the instance's own interface also gets a virtual MAC interface (use_vmac_addr). */
     usesVmacForAddresses: log.readFlagSetting(block, 'use_vmac_addr'),
     /** True if the instance runs in strict mode. Without a strict_mode line, vrrp_strict in global_defs decides. */
     strict: strictMode.from ? strictMode : { ...globals.strict, value: strict },
@@ -438,9 +439,9 @@ function readAdvertInterval({ block, version, log }: InstanceFacts): Setting<num
 }
 
 /**
- * Returns a function that validates a line of track_interface and returns its default weight. Since 2.0.0, Keepalived
- * ignores a line that names the instance's own interface. Earlier releases accept such a line (tested with 1.3.9 and
- * 1.4.5).
+ * Returns a callback that validates one track_interface entry and returns the entry's default weight.
+ * The callback returns undefined for an entry that names the instance's own interface, because Keepalived ignores such
+ * an entry since 2.0.0. Earlier releases accept it (tested with 1.3.9 and 1.4.5).
  */
 function createTrackInterfaceValidator(block: BoundDirective, log: ReadingLog): DefaultWeight {
   const own = findLinesByKeyword(block, 'interface').at(-1);

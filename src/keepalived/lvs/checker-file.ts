@@ -15,16 +15,16 @@ export interface SyncDaemon {
    * instance, the daemon does both.
    */
   readonly instance: string | undefined;
-  /** The options `id`, `maxlen`, `port`, `ttl` and `group`, with their values as written in the configuration. */
+  /** The options of lvs_sync_daemon (`id`, `maxlen`, `port`, `ttl` and `group`), as pairs of name and value. */
   readonly options: readonly (readonly [string, string])[];
 }
 
 const optionNames: readonly string[] = ['id', 'maxlen', 'port', 'ttl', 'group'];
 
 /**
- * Reads the settings of the IPVS sync daemon. The first lvs_sync_daemon in global_defs wins. Otherwise the first
- * lvs_sync_daemon_interface of an instance is used, which is equivalent to `lvs_sync_daemon IFNAME inst NAME`
- * (according to the source of 2.2.7).
+ * Reads the settings of the IPVS sync daemon from the first lvs_sync_daemon line in global_defs.
+ * Without such a line, the first lvs_sync_daemon_interface in a vrrp_instance is used. That keyword means the same as
+ * `lvs_sync_daemon INTERFACE inst INSTANCE` (according to the source of 2.2.7).
  */
 export function readSyncDaemon({ directives, instances }: NodeConfiguration): SyncDaemon | undefined {
   const globals = findLinesByKeyword({ children: directives }, 'global_defs').flatMap(
@@ -58,14 +58,15 @@ export function readSyncDaemon({ directives, instances }: NodeConfiguration): Sy
 }
 
 /**
- * Builds an lvs_sync_daemon line that names no VRRP instance. With such a line, the node both sends and receives IPVS
- * connections, which the kernel allows. Returns no line if the Keepalived release requires an instance.
+ * Builds an lvs_sync_daemon line for a Keepalived that runs without VRRP, so the line names no VRRP instance. The node
+ * then both sends and receives IPVS connection states, which the kernel allows.
+ * Returns an empty list if the Keepalived release requires an instance name.
  */
 function buildSyncDaemonLineWithoutVrrp(
   daemon: SyncDaemon,
   { instances, release }: NodeConfiguration,
 ): Directive[] {
-  // The manual page of 2.1.5 is the first to allow lvs_sync_daemon without an instance.
+  // Build no line for releases before 2.1.5, because their manual pages say that lvs_sync_daemon needs a VRRP instance.
   if (!isReleaseAtLeast(release, '2.1.5')) return [];
   const options = listSyncDaemonOptions(daemon, instances).flat();
   return [buildDirective(daemon.directive.directive, ['lvs_sync_daemon', daemon.interface, ...options])];
@@ -85,8 +86,8 @@ export function listSyncDaemonOptions(
 }
 
 /**
- * The path of the file that holds the SSL key password. The generated keepalived.conf includes this file, because
- * kp2pcm must never write a password.
+ * The path of the file in which the administrator stores the password of the SSL key. kp2pcm never writes passwords, so
+ * the keepalived.conf that it generates has an include line for this file instead.
  */
 export const checkerSecretFile = '/etc/keepalived/keepalived-checker.secret';
 
@@ -95,13 +96,16 @@ export type CheckerFile = NonNullable<ReturnType<typeof buildLvsOnlyKeepalivedCo
 
 /** Records which lines of the original configuration were copied into the generated LVS-only keepalived.conf. */
 interface CopiedLines {
-  /** The lines that were copied unchanged, including the lines inside blocks. */
+  /** The lines of the user's keepalived.conf that were copied unchanged, at any level of nesting. */
   readonly kept: Set<BoundDirective>;
-  /** The `password` line of the SSL block. The generated file has an include of `checkerSecretFile` in its place. */
+  /**
+   * The original `password` line of the SSL block. It is not copied, but replaced by an include line that reads the
+   * password from a separate file.
+   */
   password?: BoundDirective;
   /**
-   * The lines that were not copied, because they contain a password other than that of the SSL key, or cannot be
-   * written as valid syntax.
+   * The lines that had to be left out of the generated keepalived.conf. Such a line either contains a password (except
+   * the SSL key's, which is handled separately) or cannot be written in valid syntax.
    */
   readonly unwritable: BoundDirective[];
 }
@@ -121,7 +125,8 @@ export function buildLvsOnlyKeepalivedConf(configuration: NodeConfiguration) {
     if (root.verdict) return [];
     const keyword = root.directive.words[0].value;
     if (keyword !== 'global_defs') {
-      // Top-level keywords that affect all of Keepalived, such as net_namespace, are also copied to the LVS-only file.
+      // Copy the load balancer's blocks, and the top-level keywords that affect all of Keepalived, such as
+      // net_namespace.
       const isOfParent = readByParentOnly.has(keyword) || keyword === 'child_wait_time';
       return roots.has(root) || isOfParent
         ? copyDirectiveToLvsOnlyConf(root, root, configuration, copied)
@@ -137,7 +142,8 @@ export function buildLvsOnlyKeepalivedConf(configuration: NodeConfiguration) {
     copied.kept.add(root);
     return [attachBlockToDirective(root.directive, inside)];
   });
-  // An lvs_sync_daemon_interface of an instance becomes an lvs_sync_daemon line in global_defs.
+  // If the sync daemon was set by lvs_sync_daemon_interface in a vrrp_instance, put an equivalent lvs_sync_daemon line
+  // into a new global_defs block. The generated file has no vrrp_instance to hold the setting.
   const moved = daemon?.directive.keywords[0] === 'global_defs' ? [] : sync;
   const statements = [
     ...moved.map((line) => attachBlockToDirective(buildDirective(line, ['global_defs']), [line])),
@@ -145,7 +151,8 @@ export function buildLvsOnlyKeepalivedConf(configuration: NodeConfiguration) {
   ];
   const text = printConfiguration(
     { kind: 'configuration', statements },
-    // Keepalived splits lines at 1023 bytes, so indentation could break a line that only just fits.
+    // Do not indent if any line is long. Keepalived splits lines at 1023 bytes, and indentation could exceed that
+    // limit.
     { indent: statements.some(hasLongLine) ? '' : '    ' },
   );
   return {
@@ -153,8 +160,8 @@ export function buildLvsOnlyKeepalivedConf(configuration: NodeConfiguration) {
     // placeholder word, which is replaced here.
     text: text.replace(new RegExp(`^( *)${secretPlace}$`, 'm'), `$1include ${checkerSecretFile}`),
     /**
-     * The lvs_sync_daemon or lvs_sync_daemon_interface line of the user's configuration, if the LVS-only
-     * keepalived.conf has a rewritten version of it that names no VRRP instance.
+     * The user's original line that configures the IPVS sync daemon. This field is set only if kp2pcm had to rewrite
+     * that line, because it depends on a VRRP instance and the generated keepalived.conf has no VRRP.
      */
     rewritten: sync.length > 0 ? daemon?.directive : undefined,
     ...copied,
@@ -162,8 +169,9 @@ export function buildLvsOnlyKeepalivedConf(configuration: NodeConfiguration) {
 }
 
 /**
- * Copies a line into the LVS-only keepalived.conf, together with those lines of its block that Keepalived reads. `root`
- * is the top-level block that contains the line.
+ * Copies a line and its block into the generated keepalived.conf that runs only the load balancer (LVS). Lines that
+ * Keepalived does not read are left out.
+ * @param root The top-level block that contains the line.
  */
 function copyDirectiveToLvsOnlyConf(
   bound: BoundDirective,
@@ -172,8 +180,8 @@ function copyDirectiveToLvsOnlyConf(
   copied: CopiedLines,
 ): Directive[] {
   const { directive, kind, spec, children, verdict } = bound;
-  // A setting is copied to the LVS-only keepalived.conf even if its value is invalid or a later line overrides it,
-  // because the line can still have an effect. A whole block that Keepalived ignores is not copied.
+  // Skip lines that Keepalived does not read, and whole blocks that it ignores. Do not skip a single setting that is
+  // invalid or overridden by a later line, because such a line can still have an effect.
   const isBlock = kind === 'keyword' && spec !== undefined && spec.body !== 'nothing';
   if (verdict || (isBlock && configuration.ignored.has(bound))) return [];
   const { block: _, ...line } = directive;
@@ -192,8 +200,8 @@ function copyDirectiveToLvsOnlyConf(
 }
 
 /**
- * The placeholder word that is later replaced with the include of the SSL password file. The word is not a Keepalived
- * keyword, so it cannot collide with a line from the user's configuration.
+ * A temporary word that marks where the generated keepalived.conf will include the file with the SSL password. It is
+ * not a Keepalived keyword, so no line copied from the user's configuration can be mistaken for it.
  */
 const secretPlace = 'kp2pcm_secret';
 
@@ -231,9 +239,9 @@ function buildDirective(
 }
 
 /**
- * True if the line can be written to a keepalived.conf so that Keepalived reads the same words again.
- * @param root - This is the top-level block that contains the line. It matters because Keepalived's rules for removing
- * comments differ between blocks.
+ * True if a line can be written to a keepalived.conf in such a way that Keepalived reads back the same words.
+ * @param root The top-level block that contains the line. It is needed because the characters that start a comment are
+ * handled differently in some blocks.
  */
 function canWriteDirectiveAsValidSyntax(directive: Directive, root: Directive): boolean {
   try {
@@ -259,10 +267,9 @@ function hasLongLine(statement: Statement): boolean {
 }
 
 /**
- * The global_defs keywords that are copied to the LVS-only keepalived.conf, because they affect Keepalived's checker
- * process (according to the source and the configuration dump of 2.2.7).
- * startup_script and shutdown_script are not copied. The migration of the VIPs already covers these scripts, so a copy
- * would run them twice.
+ * The global_defs keywords that affect Keepalived's health checks (according to the source and the configuration dump
+ * of 2.2.7). kp2pcm copies them into the generated keepalived.conf that runs only the load balancer.
+ * startup_script and shutdown_script are left out. They are migrated together with the VIPs, so they would run twice.
  */
 const checkerGlobals: ReadonlySet<string> = new Set(
   `

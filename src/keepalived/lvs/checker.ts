@@ -34,8 +34,8 @@ import type { CheckDefaults, ServerContext } from './virtual-service.ts';
 /** The longest connect_timeout, which Keepalived stores as a 32-bit number of microseconds. */
 const longestConnectMs = 4_294_967.295;
 /**
- * The upper limit for health check times other than connect_timeout. Keepalived stores them as 64-bit numbers of
- * microseconds, so no realistic value reaches the limit.
+ * The upper limit for the times of a health check, such as delay_loop and warmup. It is practically unlimited, because
+ * Keepalived stores these times as 64-bit numbers of microseconds. connect_timeout has its own, lower limit.
  */
 const longestMs = 1e16;
 const microsecondMs = 0.001;
@@ -78,8 +78,8 @@ export function readCheckDefaults(
 }
 
 /**
- * The default retry count and retry delay of each health check type that does not use 1 retry after 1 second. If
- * `delayMs` is missing, the retry delay is the value of delay_loop.
+ * The default number of retries and the default delay between them, by type of health check.
+ * A type that is not listed retries once, after 1 second. An entry without `delayMs` uses delay_loop as the delay.
  */
 const retryOfKind: Readonly<Record<string, { readonly retry: number; readonly delayMs?: number }>> = {
   HTTP_GET: { retry: 1, delayMs: 3000 },
@@ -145,8 +145,8 @@ function readCheckerConnectionSettings(
 }
 
 /**
- * Reads the connect_ip and bindto lines of a health check. Keepalived discards an invalid address, and an address that
- * would mix IPv4 and IPv6 between the two settings.
+ * Reads the connect_ip and bindto lines of a health check. Both addresses must be IPv4, or both must be IPv6.
+ * Keepalived discards an address that breaks this rule or is invalid.
  */
 function readConnectAndBindAddresses(
   block: BoundDirective,
@@ -198,7 +198,8 @@ function reportDroppedHealthCheck(checker: BoundDirective, problem: string, log:
 }
 
 /**
- * Reads the settings of HTTP_GET or SSL_GET. Returns undefined if the check has no url, so that Keepalived drops it.
+ * Reads the settings of an HTTP_GET or SSL_GET check. Returns undefined if the check has no url block with a path,
+ * because Keepalived drops such a check.
  */
 function readHttpCheckSettings(block: BoundDirective, log: ReadingLog) {
   const requests = {
@@ -304,7 +305,10 @@ const knownOptions = new Set([
 
 const parameters = ['regex_no_match', 'regex_options', 'regex_min_offset', 'regex_max_offset', 'regex_stack'];
 
-/** Reads the regex of a url and its options. Without a regex, the options are reported as having no effect. */
+/**
+ * Reads the regex that an HTTP check matches against the response body, and the regex_* options. If the url block has
+ * options but no regex, warns that the options have no effect.
+ */
 function readBodyRegex(block: BoundDirective, log: ReadingLog) {
   const pattern = log.readLastSetting<string | undefined>(block, 'regex', undefined, readRegexPattern).value;
   if (pattern === undefined) {
@@ -413,7 +417,7 @@ export function readHealthChecksOfRealServer(block: BoundDirective, context: Che
 
 /**
  * Reads one health check block of a real server, such as TCP_CHECK.
- * @param followed - This set holds the names of the BFD sessions that the server's preceding BFD_CHECK blocks use.
+ * @param usedBfdNames The BFD sessions that earlier BFD_CHECK blocks of this real server already track.
  */
 function readHealthCheckBlock(directive: BoundDirective, followed: Set<string>, context: CheckerContext) {
   const { defaults, destination, log } = context;
@@ -449,8 +453,9 @@ function readHealthCheckBlock(directive: BoundDirective, followed: Set<string>, 
 }
 
 /**
- * Reads an SMTP_CHECK, and returns one health check for each `host` block in it. One more check is returned if the
- * SMTP_CHECK has connection settings outside the `host` blocks, or has no `host` block.
+ * Reads an SMTP_CHECK, and returns one health check for each of its `host` blocks.
+ * The SMTP_CHECK itself also counts as a health check if it has no `host` block, or if it has its own connection
+ * settings, such as connect_ip.
  */
 function readSmtpChecks(block: BoundDirective, context: CheckerContext) {
   const { defaults, destination, connectTimeoutMs, log } = context;
@@ -473,8 +478,8 @@ function readSmtpChecks(block: BoundDirective, context: CheckerContext) {
   );
   const connections: Connection[] = [];
   if (hosts.length === 0 || saysWhere) {
-    // In an SMTP_CHECK without connect_ip, Keepalived accepts a bindto address of either family, even if the real
-    // server has the other family.
+    // Apply the real server's address and port as defaults only now, after bindto has been read. Without connect_ip,
+    // Keepalived accepts both IPv4 and IPv6 for bindto, whatever address the real server has.
     const own = {
       ...given,
       address: given.address ?? destination.address,
@@ -626,15 +631,16 @@ function readUdpPayloadAndReply(block: BoundDirective, log: ReadingLog) {
 }
 
 /**
- * Parses the hexadecimal bytes after `payload` or `require_reply`. Spaces may separate the bytes, and a single digit
- * before a space is a whole byte. In require_reply, x matches any digit.
+ * Parses the hexadecimal bytes after `payload` or `require_reply` in a UDP_CHECK. For example, `1 a2b3` means the bytes
+ * 01, a2 and b3. In require_reply, the letter x is a wildcard for one digit.
  */
 function readHexBytes(bound: BoundDirective, isPattern: boolean): Reading<string | undefined> {
   const text = getKeywordArguments(bound).join(' ').toLowerCase();
   const bytes = (text.match(/[^ \t][^ ]?/g) ?? []).map((digits) => digits.padStart(2, '0')).join('');
   if ((isPattern ? /[^0-9a-fx]/ : /[^0-9a-f]/).test(bytes))
     return { problem: `'${text}' is not hexadecimal`, instead: undefined, shown: 'nothing' };
-  // Keepalived rejects hexadecimal bytes that end in ff, because its parser uses 0xff to signal an invalid digit.
+  // Reject a value whose last byte is ff, as Keepalived does. Its parser mistakes that byte for its own error code
+  // 0xff.
   const problem = bytes === '' ? 'it has no bytes' : bytes.endsWith('ff') ? 'its last byte is ff' : undefined;
   return problem === undefined ? { value: bytes } : { problem, instead: undefined, shown: 'nothing' };
 }

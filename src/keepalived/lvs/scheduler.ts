@@ -3,8 +3,8 @@ import { type BoundDirective, findLinesByKeyword, getKeywordArgument } from '../
 import { getValueUsedByKeepalived, type Reading, type ReadingLog } from '../words/reading-log.ts';
 
 /**
- * A flag of an IPVS scheduler. For the schedulers sh and mh, flag-1 is sh-fallback or mh-fallback, and flag-2 is
- * sh-port or mh-port.
+ * One of the three generic flags of an IPVS scheduler. Their meaning depends on the scheduler. For example, with the
+ * scheduler sh, flag-1 means sh-fallback and flag-2 means sh-port.
  */
 type SchedulerFlag = 'flag-1' | 'flag-2' | 'flag-3';
 
@@ -12,7 +12,10 @@ const schedulers = new Set('rr wrr lc wlc lblc sh mh dh fo ovf lblcr sed nq twos
 
 const schedulerKeywords = ['lb_algo', 'lvs_sched'];
 
-/** Maps each flag keyword to its IPVS flag. The sh and mh schedulers have their own names for two flags (ip_vs.h). */
+/**
+ * Maps each scheduler flag keyword of a virtual_server to the generic IPVS flag that it sets. For example, sh-port is
+ * another name for flag-2 (see ip_vs.h).
+ */
 const flags: Readonly<Record<string, SchedulerFlag>> = {
   'flag-1': 'flag-1',
   'flag-2': 'flag-2',

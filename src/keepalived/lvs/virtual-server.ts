@@ -36,7 +36,7 @@ interface RealServerContext extends ServerContext {
    */
   readonly methodBefore: Forwarding | undefined;
   readonly forwarding: Forwarding | undefined;
-  /** The connect_timeout that the virtual_server sets above the real_server block. */
+  /** The connect_timeout of the virtual_server. Only lines that come before the real_server block count. */
   readonly connectTimeoutMs: number;
 }
 
@@ -129,7 +129,7 @@ function readRealServersAndAddressFamily(
       if (method?.method === 'TUN' || family === address.address.family) {
         const server = readRealServer(line, address, { ...context, methodBefore, connectTimeoutMs });
         realServers.push(server);
-        // Remember the real servers that get no forwarding method from their own block or from the lines above it.
+        // Remember a real server that has no forwarding method yet, so that a missing lb_kind can be reported later.
         if (!method) withoutMethod.add(server);
       } else reportWrongAddressFamily(line, log);
     }
@@ -141,8 +141,8 @@ function readRealServersAndAddressFamily(
   }
   if (!isTunnelled) family ??= sorryServer?.address.family;
   if (!family && service.kind !== 'group') {
-    // Real servers with the forwarding method TUN do not force an address family on the virtual server. If nothing else
-    // decides its family, it gets the common family of its servers, or IPv4 if their families differ.
+    // No line has decided between IPv4 and IPv6, because servers with the forwarding method TUN may use either. Use the
+    // family that all real and sorry servers share, or IPv4 if they differ.
     const all = [...(sorryServer ? [sorryServer] : []), ...realServers].map(({ address }) => address.family);
     family = all.every((used) => used === all[0]) ? (all[0] ?? 'ipv4') : 'ipv4';
   }
@@ -205,9 +205,9 @@ function reportWrongAddressFamily(line: BoundDirective, log: ReadingLog): void {
 }
 
 /**
- * Reads persistence_granularity, which is an IPv4 netmask or an IPv6 prefix length. If the virtual server has no
- * address family yet, a dot in the value means IPv4. For IPv4, Keepalived reads `24` as the netmask 0.0.0.24, because
- * it parses the value with getaddrinfo.
+ * Reads persistence_granularity, which is a netmask for IPv4 and a prefix length for IPv6. If the virtual server's
+ * address family is not known yet, a value with a dot is treated as IPv4.
+ * A prefix length does not work for IPv4. Keepalived parses `24` with getaddrinfo, which gives the netmask 0.0.0.24.
  */
 function readPersistenceGranularity(bound: BoundDirective, known: Family | undefined) {
   const text = getKeywordArgument(bound);
@@ -584,9 +584,10 @@ class VirtualServerResolver {
   }
 
   /**
-   * Returns the port that Keepalived uses for a real or sorry server. Only NAT can change the port of a packet. With DR
-   * or TUN, the server therefore gets the port of the virtual server, or 0 for a firewall mark. The port stays as
-   * configured if the virtual server uses a virtual_server_group.
+   * Returns the port that Keepalived uses for a real or sorry server.
+   * The forwarding methods DR and TUN cannot change the port of a packet. With them, Keepalived replaces the configured
+   * port with the port of the virtual server, or with 0 if the virtual server matches a firewall mark.
+   * If the virtual server uses a virtual_server_group, the configured port is always kept.
    */
   resolveRealOrSorryServerPort(
     { address, port, forwarding }: Pick<RealServer, 'address' | 'port' | 'forwarding'>,

@@ -88,7 +88,7 @@ export function readVirtualServerGroup(block: BoundDirective, log: ReadingLog) {
     else ranges.push(read);
   }
   const all = [...ranges.map(({ first }) => first.family), ...marks.map(({ family }) => family)];
-  /** The address families of the group's entries. A firewall mark without inet or inet6 adds no family. */
+  /** The address families (IPv4, IPv6) used in the virtual_server_group. A fwmark entry counts only if it names one. */
   const families = (['ipv4', 'ipv6'] as const).filter((family) => all.includes(family));
   let problem: string | undefined;
   if (all.length === 0) problem = 'it has no entries';

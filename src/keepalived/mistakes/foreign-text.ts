@@ -12,8 +12,8 @@ import {
 import { mistakeFindings } from './findings.ts';
 
 /**
- * Git's conflict markers and their descriptions. The marker of vertical bars appears only with merge.conflictStyle
- * diff3.
+ * Maps each marker of a Git merge conflict to the text that explains it in a warning. Git writes the marker `|||||||`
+ * only if merge.conflictStyle is diff3.
  */
 const marks = new Map([
   ['<<<<<<<', 'the conflict starts here'],
@@ -124,8 +124,8 @@ function checkForInvisibleOrFullWidthChars(bound: BoundDirective): Diagnostic | 
 }
 
 /**
- * Returns the source text of the consecutive words that contain invisible or lookalike characters, starting at the word
- * with index `first`. Indentation that was copied from a web page can form several such words.
+ * Returns the position and text of a run of consecutive words that all contain invisible or lookalike characters. The
+ * run starts at the word with index `first`. Such runs occur when indentation was copied from a web page.
  */
 function findWordsWithHiddenCharacters(directive: Directive, first: number) {
   const isPlain = ({ value, quoted }: Word) => quoted || detectHiddenCharacters(value) === undefined;
@@ -158,8 +158,7 @@ function checkSingleQuotes({ kind, spec, directive }: BoundDirective): Diagnosti
 function checkCStyleComment({ kind, verdict, directive }: BoundDirective): Diagnostic | undefined {
   const index = directive.words.findIndex(({ value, quoted }) => !quoted && /^\/[/*]/.test(value));
   const word = directive.words[index];
-  // If `//` follows the value of a keyword, it is not reported as a wrong comment marker. It does no harm there,
-  // because Keepalived ignores extra words.
+  // Do not report `//` after the value of a keyword. It does no harm there, because Keepalived ignores extra words.
   if (!word || (kind === 'keyword' && (index > 0 || !verdict))) return undefined;
   return reportInvalidPunctuation(
     word.span,
@@ -180,7 +179,8 @@ function checkForEqualsSignAfterKeyword({
   const glued = /^([A-Za-z_][\w-]*)[=:](.*)$/.exec(head.value);
   if (verdict?.kind === 'unknown' && glued) {
     const rest = glued[2] ?? '';
-    // If a space separates `keyword=` or `keyword:` from its value, the suggested fix only removes the `=` or `:`.
+    // Suggest a space in place of the `=` or `:`. If a space already follows, as in `priority= 100`, only remove the
+    // sign.
     const isTouched = second?.span.column === head.span.endColumn;
     const text = rest === '' && !isTouched ? glued[1] : `${glued[1]} ${rest}`;
     const sign = head.value[glued[1]?.length ?? 0] ?? '=';
@@ -228,7 +228,8 @@ function checkTrailingSemicolon({ kind, spec, directive }: BoundDirective): Diag
   const word = directive.words.at(-1);
   if (!word || word.quoted || !word.value.endsWith(';')) return undefined;
   const isAlone = word.value === ';' && directive.words.length > 1;
-  // A separate `;` after a value is harmless, and a `;` in a shell command is reported by another message.
+  // Do not report a `;` that is a separate word after a value, because it is harmless. Also skip a `;` at the end of a
+  // script command, because the warning about shell syntax covers it.
   if (kind === 'keyword' && (spec?.type === 'script' ? directive.words.length === 2 : isAlone))
     return undefined;
   return reportInvalidPunctuation(
@@ -283,8 +284,8 @@ const names: Readonly<Record<string, string>> = {
 function detectHiddenCharacters(word: string): { name: string; meant: string } | undefined {
   const seen = word.replace(blanks, ' ').replace(invisible, '');
   const narrow = seen.replace(/[\uff01-\uff5e]/g, (character) => character.normalize('NFKC'));
-  // Full-width characters are normal in Chinese and Japanese names. The suggested correction therefore replaces them
-  // with ASCII only if the rest of the word is ASCII.
+  // Replace full-width characters with ASCII only if the whole word then becomes ASCII. Otherwise the word may be a
+  // Chinese or Japanese name, in which such characters are normal.
   const meant = /^[ -~]*$/.test(narrow) ? narrow : seen;
   if (meant === word) return undefined;
   const [character = ''] = /[\u00a0\u1680\u2000-\u200f\u202f\u205f\u3000\u00ad\u2060\ufeff]/.exec(word) ??
@@ -319,8 +320,7 @@ export function detectTemplateOrPastedText(
   );
   const findFirstMatch = (sign: RegExp): Found | undefined => {
     for (const { file, line, content } of lines) {
-      // Only the first 1000 characters of a line are searched for template syntax and pasted prefixes, because
-      // Keepalived reads only about that many characters as one line.
+      // Search only the first 1000 characters of the line, because Keepalived's maximum line length is about the same.
       const [, before = '', text] = sign.exec(content.slice(0, 1000)) ?? [];
       if (text === undefined) continue;
       const column = before.length + 1;
@@ -346,9 +346,10 @@ const shellTemplateLanguage = 'envsubst or a shell';
 const mayBeTemplateOrCopy = /\{[{%]|<%|\$|^[ \t]*[^\s#!@].*vrrp_instance/m;
 
 /**
- * Matches the start of a line up to a point where template syntax such as `{{` would indicate an unrendered template.
- * The match never ends inside a comment or quotes. Lines with a command, a password or a router_id never match, because
- * their values may contain braces.
+ * The first part of each regular expression that detects template syntax such as `{{`. It matches the text from the
+ * start of the line up to that syntax.
+ * It prevents a match inside a comment or inside quotes. It also excludes lines with a command, a password or a
+ * router_id, because those values may contain braces even in a rendered file.
  */
 const before =
   '^(?!\\s*(?:script|notify\\w*|misc_path|quorum_(?:up|down)|auth_pass|password|router_id)\\b)((?:"[^"]*"|[^"#!])*?)';
