@@ -30,8 +30,8 @@ export interface NodeConfiguration extends StaticEntries, LvsConfiguration {
   readonly instances: readonly VrrpInstance[];
   readonly syncGroups: readonly SyncGroup[];
   /**
-   * The scripts that start or stop Keepalived. This field, `stoppedChecks`, `scriptServices` and `storage` are absent
-   * until the node's scripts have been analysed.
+   * The check and notify scripts that start, stop or test Keepalived. This field and the next three are filled in
+   * later, when kp2pcm analyses the node's script files.
    */
   readonly actingScripts?: readonly ActingScript[];
   readonly stoppedChecks?: readonly StoppedCheck[];
@@ -41,7 +41,10 @@ export interface NodeConfiguration extends StaticEntries, LvsConfiguration {
   readonly ignored: ReadonlyMap<BoundDirective, string>;
   /** The passwords in the configuration. In `directives`, each password is replaced with asterisks. */
   readonly secrets: readonly string[];
-  /** The passwords by source position, which are used to compare nodes. They must not appear in any output. */
+  /**
+   * Maps the position of each password in keepalived.conf to the password. kp2pcm needs the passwords only to check
+   * that the nodes agree, and must never print them.
+   */
   readonly passwords: ReadonlyMap<string, string>;
 }
 
@@ -66,7 +69,10 @@ export interface KeepalivedCall {
 export interface ActingScript {
   /** A label for messages, such as `vrrp_script chk_db` or `notify_fault of VI_1`. */
   readonly what: string;
-  /** The name of the vrrp_script or vrrp_track_process. It is absent for a notify script. */
+  /**
+   * The name of the vrrp_script or vrrp_track_process that this record describes. It is absent if the record describes
+   * a notify script.
+   */
   readonly check?: string;
   /** The real server whose notify_down line runs this script. It is absent for all other scripts. */
   readonly server?: RealServer | undefined;
@@ -81,14 +87,17 @@ export interface ActingScript {
 export interface ServiceStop {
   readonly unit: string;
   /**
-   * The VRRP state in which the notify script stops the service. If the script does so in several states, this is the
-   * first in the order BACKUP, FAULT, STOP.
+   * The VRRP state in which the notify script stops the service. If several states stop the service, BACKUP is
+   * preferred over FAULT, and FAULT over STOP.
    */
   readonly state: 'backup' | 'fault' | 'stop';
   readonly from: BoundDirective;
-  /** True if a notify script starts the service again in the FAULT state. */
+  /** True if a notify script starts this service when the instance or sync group enters the FAULT state. */
   readonly startsInFault: boolean;
-  /** The position of the stop command in the script file. */
+  /**
+   * The position of the command that stops the service. It is absent if the command is written directly in
+   * keepalived.conf and not in a script file.
+   */
   readonly at?: Span;
 }
 
@@ -100,19 +109,19 @@ export interface StoppedCheck {
   readonly owner: BoundDirective;
   readonly stop: ServiceStop;
   /**
-   * How the check relates to the stopped service:
-   * - `only`: the check tests this service and nothing else.
-   * - `also`: the check tests this service and other things.
-   * - `perhaps`: the check only mentions the service, or connects to the local host.
+   * Whether the check really tests the service that the notify script stops:
+   * - `only`: yes, and the check tests nothing else.
+   * - `also`: yes, and the check tests other things too.
+   * - `perhaps`: unknown, because the check only mentions the service or connects to the local host.
    */
   readonly asks: Answer;
-  /** The time between the stop of the service and the failure of the check. */
+  /** How many milliseconds Keepalived needs to mark the check as failed after the checked service has stopped. */
   readonly failsAfterMs: number;
 }
 
 export type Answer = 'only' | 'also' | 'perhaps';
 
-/** A guess at the systemd service that the script file of a vrrp_script checks. */
+/** kp2pcm's guess which systemd unit a vrrp_script checks, such as `nginx` for the script file check_nginx.sh. */
 export interface ScriptService {
   /** The name of the vrrp_script. */
   readonly script: string;
@@ -121,8 +130,8 @@ export interface ScriptService {
 }
 
 /**
- * The mounts and NFS exports that a node's notify scripts, /etc/fstab and /etc/exports describe. The lists are empty if
- * the user gave no copy of the node's files.
+ * The file system mounts and NFS exports of a node, as found in its notify scripts, /etc/fstab and /etc/exports. Script
+ * files and those two files are read only if the user gave kp2pcm a copy of the node's files.
  */
 export interface NodeStorage {
   readonly commands: ReadonlyMap<NotifyScript, readonly StorageCommand[]>;

@@ -40,9 +40,13 @@ const refused = collectMessageCodes(
   mistakeFindings.trackedNameMisspelt,
 );
 
-/** True if the message is about a line that Keepalived does not use as written. */
+/**
+ * True if the message says that Keepalived ignores a line of keepalived.conf, or reads it differently than it is
+ * written.
+ */
 export function reportsIgnoredOrMisreadLine({ code, suggestion }: Diagnostic): boolean {
-  // The message code prefixNotMeant is used both for a netmask, which Keepalived refuses, and for a missing prefix
-  // length, which Keepalived accepts. Only the message about a netmask has a suggestion.
+  // Messages with the code prefixNotMeant count only if they are about a netmask, which Keepalived refuses. The same
+  // code also reports a missing prefix length, which Keepalived accepts. Only the netmask message suggests a fix, so
+  // `suggestion` tells the two apart.
   return refused.has(code) || (code === mistakeFindings.prefixNotMeant.code && suggestion !== undefined);
 }

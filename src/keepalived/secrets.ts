@@ -12,9 +12,9 @@ const secretKeyword = /^(?:auth[_-]?pass\w*|\w*passw(?:or)?d\w*)$/i;
  * separately. All blocks are searched, because a missing brace can move a password line into any block.
  */
 export function maskSecrets(ast: ConfigurationAst) {
-  /** The secret words by source position, so that the passwords of different nodes can be compared. */
+  /** Maps the position of each password in keepalived.conf to the password, so that nodes can be compared later. */
   const passwords = new Map<string, string>();
-  // The callback's parameter `block` is the keyword of the block that contains the directive, such as auth_hmac.
+  // Mask the passwords in every line. `block` is the keyword of the block around the line, such as auth_hmac.
   const statements = mapDirectives<string>(ast.statements, '', (directive, block) => {
     const { words } = directive;
     // The parser reads the braces in a password such as `auth_pass a{b}c` as a block, so the content of a block after a
@@ -46,7 +46,10 @@ function maskPasswordsInDirective(
   return { ...directive, words: masked as [Word, ...Word[]], text };
 }
 
-/** Matches a word, quoted or not, that could be a literal password and not a variable, file name or option. */
+/**
+ * Matches the password itself in a command line, with or without quotes. A word that starts like a variable, a path or
+ * an option (`$`, `/`, `-`) is not taken for a password.
+ */
 const value = String.raw`(?!["']?[-/$<{@*])(?:"[^"]+"|'[^']+'|[^\s"']+)`;
 
 const name = 'pass(?:w(?:or)?d|phrase)?|pwd|secret|token|api[-_]?key';
@@ -75,8 +78,8 @@ const passwordPatterns = [
 
 /** Masks the passwords in a command line, as far as they can be recognised from options and variable names. */
 export function maskCommandPasswords(line: string): string {
-  // Most command lines contain nothing that could introduce a password. This quick test skips the slower password
-  // patterns for them.
+  // Return early if the line has no option, assignment or word that could introduce a password. This is true of most
+  // lines, and it saves running the slower regular expressions.
   if (!/\s-|[=:]|["\s](?:pass|pwd|secret|token)\s|clustercheck\s/i.test(line)) return line;
   return passwordPatterns.reduce((text, place) => text.replace(place, `$1${maskedSecret}`), line);
 }

@@ -18,8 +18,10 @@ import {
 } from './scripts.ts';
 
 /**
- * Finds common mistakes, and reports for each what Keepalived does and what was probably intended.
- * @param written - This syntax tree still contains the real passwords. The messages never repeat them.
+ * Finds common mistakes in one node's keepalived.conf. Each message says what Keepalived does with the line, and what
+ * the author probably intended.
+ * @param unmaskedAst - The syntax tree with the real passwords, which the password checks need. No message prints a
+ * password.
  */
 export function findCommonMistakes(
   written: ConfigurationAst,

@@ -126,7 +126,10 @@ function reportInvalidAuthType(line: BoundDirective): Diagnostic {
   });
 }
 
-/** Reports unicast keywords in an instance without peers, for which Keepalived uses multicast (measured with 2.2.7). */
+/**
+ * Warns if an instance has a unicast keyword, such as unicast_src_ip, but no unicast peers. Keepalived then sends its
+ * adverts by multicast (measured with 2.2.7).
+ */
 function checkUnicastWithoutPeers({ directive, unicastPeers, name }: VrrpInstance): Diagnostic | [] {
   if (unicastPeers.length > 0 || findLinesByKeyword(directive, 'unicast_fault_no_peer').length > 0) return [];
   const [first] = findLinesByKeyword(directive, ...unicastKeywords, 'unicast_ttl');
@@ -172,7 +175,10 @@ function checkMasterStateWithAhAuth({ directive, state: settled }: VrrpInstance)
   });
 }
 
-/** Finds VIP entries with a netmask, a missing prefix length, or several addresses on one line. */
+/**
+ * Reports three mistakes in the VIP lines of an instance: a netmask instead of a prefix length, a missing prefix
+ * length, and several addresses on one line.
+ */
 export function findAddressMistakes(blocks: readonly BoundDirective[]): Diagnostic[] {
   return blocks
     .filter(({ keywords, verdict }) => keywords[0] === 'vrrp_instance' && !verdict)
@@ -334,8 +340,8 @@ function reportTwoNodeConfigsInOneFile(
   second: BoundDirective,
   blocks: readonly BoundDirective[],
 ): Diagnostic {
-  // In a file that joins the configurations of two nodes, the second configuration probably begins at the second
-  // global_defs, or else at the repeated vrrp_instance.
+  // The user seems to have pasted the configurations of two nodes into one file. Guess where the second one begins: at
+  // a global_defs block between the two instances, or else at the repeated vrrp_instance.
   const between = blocks.slice(blocks.indexOf(first) + 1, blocks.indexOf(second));
   const part = between.find(({ directive }) => directive.words[0].value === 'global_defs') ?? second;
   const describeStateAndPriority = (block: BoundDirective) =>

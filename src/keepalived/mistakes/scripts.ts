@@ -43,8 +43,8 @@ function checkCommandForShellSyntax({ directive }: BoundDirective, release: Rele
   const isDevice = /^\/dev\/(?:tcp|udp)\//.test(parseInputRedirection(command) ?? '');
   const word = directive.words[1];
   if ((part === undefined && !isDevice) || !word) return [];
-  // Only shell syntax inside the quoted command is reported here. Shell syntax after the closing quote already gets the
-  // warning about unquoted arguments. A quote after a backslash does not count as the closing quote.
+  // Report nothing if the shell syntax comes after the closing quote of the command. That mistake already gets a
+  // warning about unquoted arguments. An escaped quote (\") is not the closing quote.
   if (part !== undefined && !word.value.includes(part) && !word.value.endsWith('\\')) return [];
   const isPlain = word.quoted && getWordSourceText(word) !== undefined && !/['\\]/.test(word.value);
   const line = isDevice ? `: ${word.value}` : word.value;
@@ -75,7 +75,8 @@ function checkScriptSecurity(
   lines: readonly BoundDirective[],
   release: Release,
 ): Diagnostic | [] {
-  // Keepalived logs no security violation for a disabled script, or for a `</path` check that only opens a file.
+  // Find the first script that really runs a program, because only such a script causes a security warning in
+  // Keepalived. A disabled script runs nothing, and a `</path` check only opens a file.
   const first = lines.find(({ directive }) => {
     const [command = ''] = parseScriptLine(directive.text, release).argv;
     return (
@@ -166,8 +167,8 @@ const definers: Readonly<Record<string, readonly [string, ...string[]]>> = {
 };
 
 /**
- * Spelling suggestions for undefined names in track_* blocks stop after this many names. A file with more is not a real
- * keepalived.conf.
+ * kp2pcm suggests a spelling for at most this many undefined names in track_* blocks. A file with more undefined names
+ * is not a real keepalived.conf.
  */
 const maxNamesWithSuggestions = 200;
 
@@ -216,8 +217,9 @@ function indexTrackableBlocksByName(
 }
 
 /**
- * Reports why a name in a track_* block is undefined: its definition comes later in the file, or something is misspelt.
- * @param spoilt - These top-level blocks have an unknown keyword, so one of them may be the misspelt definition.
+ * Explains why Keepalived finds no definition for a name in a track_* block. Either the definition comes later in the
+ * file, or the name or the keyword of the definition is misspelt.
+ * @param unknownBlocks - The top-level blocks with an unknown keyword, such as the misspelt `vrrp_scirpt chk`.
  */
 function reportUndefinedNameInTrackBlock(
   entry: BoundDirective,
@@ -266,8 +268,9 @@ function reportUndefinedNameInTrackBlock(
 }
 
 /**
- * Returns the vrrp_scripts that no track_script block names. A misspelt name in track_script counts as naming the
- * script. Returns an empty list if an included file is missing, because that file may contain the track_script block.
+ * Returns the vrrp_scripts that are defined but not listed in any track_script block. A script also counts as listed if
+ * its name is only misspelt there.
+ * If an included file is missing, the result is empty, because the missing file might track any script.
  */
 export function findUntrackedScripts(configuration: NodeConfiguration): VrrpScript[] {
   const { directives, scripts, instances, lacksFiles } = configuration;
@@ -285,7 +288,10 @@ export function findUntrackedScripts(configuration: NodeConfiguration): VrrpScri
   return scripts.filter(({ name }) => !meant.has(name));
 }
 
-/** Reports vrrp_scripts that no node tracks. If only some nodes track a script, the comparison of nodes reports it. */
+/**
+ * Warns about each vrrp_script that is not tracked on any node. A script that only some nodes track is reported
+ * elsewhere, as a difference between the nodes.
+ */
 export function reportScriptsTrackedNowhere(configurations: readonly NodeConfiguration[]): Diagnostic[] {
   const tracked = new Set(
     configurations.flatMap(({ instances }) =>

@@ -31,7 +31,7 @@ import {
   routingNames,
 } from './routing-configuration.ts';
 
-// This file begins with the helpers that routes share with rule.ts. Nexthops, metrics and the route itself follow.
+// This file parses the lines of virtual_routes and static_routes. rule.ts uses the first few functions too.
 
 /**
  * Looks up the parser for an option of a route or rule in `options`. If the option has two names, such as `table` and
@@ -52,8 +52,8 @@ export interface EntryContext {
   readonly log: ReadingLog;
   readonly preferences: RulePreferences;
   /**
-   * The names of the track_group blocks above the current line. The field is set only for static addresses, routes and
-   * rules, because only those can name a track_group.
+   * The names of the track_group blocks that are defined earlier in keepalived.conf. The field is set only while a
+   * static address, route or rule is parsed, because virtual ones have no track_group option.
    */
   readonly trackGroups?: readonly string[];
 }
@@ -84,9 +84,9 @@ export function readRealmsOption(words: EntryWords): readonly NamedNumber[] | un
 }
 
 /**
- * Reads a network, such as the destination of a route or the `from` of a rule. Keepalived refuses `default`, `any` and
- * `all` if an earlier word of the line has already decided between IPv4 and IPv6.
- * @param shown - The text that the error message puts before the refused word.
+ * Reads a network such as 10.0.0.0/8, which is the destination of a route or the `from` or `to` of a rule. Keepalived
+ * refuses the words `default`, `any` and `all` if an earlier word on the line already implies IPv4 or IPv6.
+ * @param messagePrefix - Text such as `from `, which the error message shows before the refused word.
  */
 export function readNetworkPrefixOfRouteOrRule(
   words: EntryWords,
@@ -181,6 +181,7 @@ type NexthopOptionReader = (words: EntryWords, nexthop: Nexthop) => Partial<Next
 
 const mixed = 'it mixes IPv4 and IPv6';
 
+/** Maps the keyword of each nexthop option, such as `via` or `weight`, to the function that parses its value. */
 const nexthopOptions: Readonly<Record<string, NexthopOptionReader>> = {
   via(words) {
     const isIpv4 = words.consumeWordIf('inet');
@@ -230,8 +231,8 @@ function readEncapsulation(words: EntryWords): Encapsulation | undefined {
 }
 
 /**
- * Reads the name and value pairs after `encap ip` or `encap ip6`, such as `id 5 dst 10.0.0.1`. The function stops
- * before a pair with an invalid value, so that pair is then parsed as an option of the route.
+ * Reads the tunnel attributes after `encap ip` or `encap ip6`, such as `id 5 dst 10.0.0.1`. Reading stops at the first
+ * attribute with an invalid value. The caller then parses that attribute as an ordinary route option.
  */
 function readTunnelAttributes(type: Tunnel['type'], words: EntryWords): Tunnel {
   const tunnel: Tunnel = { type };
@@ -306,7 +307,10 @@ function readMplsLabels(words: EntryWords): number[] {
   return [];
 }
 
-/** Reads an ILA locator, which consists of four groups of hexadecimal digits. */
+/**
+ * Reads the value after `encap ila` (Identifier Locator Addressing). It looks like half an IPv6 address, such as
+ * 2001:db8:0:1.
+ */
 function readIlaLocator(words: EntryWords): string | undefined {
   const text = words.peekWord();
   words.skipWord();
@@ -325,7 +329,8 @@ const numbers: Readonly<Record<string, readonly [keyof RouteMetrics, number]>> =
 };
 
 /**
- * Maps each route metric that is a time to its field in `RouteMetrics` and its number of kernel units per millisecond.
+ * The route metrics whose value is a time. Each has its field name in `RouteMetrics` and its scale. For example, the
+ * scale of rtt is 8, because the kernel counts rtt in eighths of a millisecond.
  */
 const times: Readonly<Record<string, readonly [keyof RouteMetrics, number]>> = {
   rtt: ['rtt', 8],
@@ -361,9 +366,10 @@ const lowMs = 200;
 const highMs = 120_000;
 
 /**
- * Parses the value of rtt, rttvar or rto_min, and returns milliseconds between 200 and 120000. The text is `300ms`,
- * `1.5s`, or a plain number in the kernel's unit. Returns undefined for a number above `120000 * unitsPerMs`.
- * @param unitsPerMs - One millisecond equals this many of the kernel's units for the metric.
+ * Converts the value of the route option rtt, rttvar or rto_min to milliseconds. The value may be `300ms`, `1.5s`, or a
+ * plain number in the kernel's unit. The result is limited to the range from 200 to 120000. Returns undefined if the
+ * text is invalid or its number is too large.
+ * @param unitsPerMs - The number of kernel units in one millisecond, such as 8 for rtt.
  */
 export function parseRouteTimeMetricAsMs(text: string, unitsPerMs: number): number | undefined {
   const unit = text.search(/[sS]/);
@@ -390,7 +396,10 @@ type RouteOptionReader = (words: EntryWords, route: Draft, name: string) => Part
 
 const preferences: Readonly<Record<string, number>> = { low: 3, medium: 0, high: 1 };
 
-/** The parsers of the route options, except for metrics, track_group, nexthop and the destination. */
+/**
+ * Maps the keyword of each route option, such as `via`, to the function that parses its value. Metrics, track_group,
+ * nexthop and the destination are parsed separately.
+ */
 const routeOptions: Readonly<Record<string, RouteOptionReader>> = {
   inet: (words) => readAddressFamilyOption(words, 'ipv4'),
   inet6: (words) => readAddressFamilyOption(words, 'ipv6'),
@@ -493,13 +502,16 @@ export function parseRouteType(word: string): string | undefined {
   return number === undefined || number > 255 ? undefined : (routeTypes[number - 1] ?? String(number));
 }
 
-/** Reads the destination of a route: `to DST`, `TYPE DST` or `DST`. No type may follow `to` (measured with 2.2.7). */
+/**
+ * Reads the destination network of a route. The word `to` or a route type such as `blackhole` may come before the
+ * network, but not both (measured with 2.2.7).
+ */
 function readRouteDestination(words: EntryWords, word: string): Partial<Draft> {
   const type = word === 'to' ? undefined : parseRouteType(word);
   if (type === undefined && word !== 'to') words.unreadWord();
   const destination = readNetworkPrefixOfRouteOrRule(words, 'destination');
-  // Up to 2.3.1, a route with an explicit type such as blackhole behaves as if it also had the option `add` (measured
-  // with 2.2.7).
+  // Remember whether the line names a route type such as blackhole. Keepalived up to 2.3.1 treats such a route as if it
+  // had the option `add` (measured with 2.2.7).
   return { destination, ...(type !== undefined && { type, hasType: true }) };
 }
 
@@ -508,8 +520,8 @@ function buildRouteFromParsedOptions(
   { destination = 'default', hasType, ...route }: Draft,
 ): Route {
   const { entry, family, log } = words;
-  // Since 2.3.2, Keepalived tracks a route even if the route has no `dev` option. Also since 2.3.2, a route type such
-  // as blackhole no longer implies the route option `add` (Keepalived commits a205e87e and 9309a4be).
+  // Keepalived 2.3.2 changed two things (its commits a205e87e and 9309a4be). A route without `dev` is now tracked too.
+  // A route type such as blackhole no longer implies the option `add`.
   const isNewer = isReleaseAtLeast(log.release, '2.3.2');
   const tracked = route.tracked && (isNewer || route.device !== undefined);
   if (route.tracked && !tracked) {

@@ -121,8 +121,8 @@ export interface RoutingRule {
 }
 
 /**
- * The preference that the next routing rule without a `preference` option gets, for each address family. Keepalived
- * decreases the number with each such rule in the file.
+ * One counter for IPv4 and one for IPv6, from which a routing rule without a `preference` option gets its preference.
+ * Keepalived starts at 16384 and counts down by one for each such rule.
  */
 export type RulePreferences = Record<Family, number>;
 
@@ -139,7 +139,10 @@ interface NameSpace {
   readonly known: Readonly<Record<string, number>>;
 }
 
-/** The routing values that may be given by name or by number, as in Keepalived 2.2.7. */
+/**
+ * Describes the route and rule options whose value may be a name or a number, as in `table main` and `table 254`. The
+ * limits and built-in names are those of Keepalived 2.2.7.
+ */
 export const routingNames = {
   table: {
     what: 'table',
@@ -192,8 +195,9 @@ export function parseCStyleUnsignedInteger(text: string): number | undefined {
 }
 
 /**
- * Reads a routing value, such as a table, that is given by number or by name. A name that must be looked up in a file
- * on the host stays a name, and the user gets a message about it.
+ * Reads the value of an option such as `table`, which may be a name or a number. A built-in name such as `main` becomes
+ * its number. Any other name is returned unchanged, and the user is told that a file such as /etc/iproute2/rt_tables
+ * must define it.
  */
 export function readIproute2NameOrNumber(words: EntryWords, space: NameSpace): NamedNumber {
   const value = resolveIproute2NameOrNumber(words.readWord(), space);

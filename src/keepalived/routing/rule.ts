@@ -31,14 +31,20 @@ type Draft = Partial<Omit<RoutingRule, 'family' | 'source' | 'destination' | 'pr
     readonly preference?: number | undefined;
     readonly source?: Network | 'default' | undefined;
     readonly destination?: Network | 'default' | undefined;
-    /** True if the rule has an option that is valid only if its action is a table lookup. */
+    /**
+     * True if the rule has `realms` or a suppress_* option. Keepalived accepts those only in a rule that looks up a
+     * routing table.
+     */
     readonly needsTable?: boolean;
   };
 
 /** Reads the argument of a rule option, and returns the fields of the rule that the option sets. */
 type OptionReader = (words: EntryWords, rule: Draft) => Partial<Draft> | undefined;
 
-/** The parsers of the rule options, except for track_group and actions such as goto and blackhole. */
+/**
+ * Maps the keyword of each rule option, such as `fwmark`, to the function that parses its value. track_group and
+ * actions such as goto and blackhole are parsed separately.
+ */
 const options: Readonly<Record<string, OptionReader>> = {
   inet: (words) => readAddressFamilyOption(words, 'ipv4'),
   inet6: (words) => readAddressFamilyOption(words, 'ipv6'),

@@ -22,7 +22,10 @@ interface TrackGroup {
 /** The static addresses, routes and rules, which exist while Keepalived runs, in every VRRP state. */
 export type StaticEntries = ReturnType<StaticReader['collectStaticAddressesRoutesAndRules']>;
 
-/** Reads an entry of static_ipaddress. An address that the kernel never assigns is marked as ignored. */
+/**
+ * Reads one line of static_ipaddress. If the kernel would refuse to put the address on an interface, the line is
+ * reported and marked as ignored.
+ */
 function readStaticAddress(entry: BoundDirective, context: EntryContext): VirtualAddress | undefined {
   const found = readVirtualAddress(entry, context);
   if (!found || !isAddressRejectedByKernel(found)) return found;
@@ -73,8 +76,8 @@ export class StaticReader {
   }
 
   /**
-   * Returns the static addresses, routes and rules and the track groups, after all blocks have been read. Members of a
-   * track_group that are not a vrrp_instance are reported and removed.
+   * Returns all static addresses, routes, rules and track groups. Call this method after the last block has been read.
+   * If a track_group lists a name that is not a vrrp_instance, that name is reported and removed.
    */
   collectStaticAddressesRoutesAndRules(instances: ReadonlySet<string>) {
     const trackGroups = this.found.trackGroups.map(({ name, directive, members }): TrackGroup => {

@@ -10,13 +10,13 @@ const logicalAnd = (one: Truth, other: Truth): Truth =>
 const logicalOr = (one: Truth, other: Truth): Truth =>
   logicalNot(logicalAnd(logicalNot(one), logicalNot(other)));
 
-/** An `if`, `case` or brace group of a shell script that is currently open. */
+/** An `if`, `case` or `{ … }` block of a shell script that the evaluation has entered and not yet left. */
 interface Block {
   /** The word that a `case` statement compares. It is absent for the other kinds of block. */
   readonly subject?: string;
   /** True if the shell would run the current branch of this `if`, `case` or brace group. */
   runs: Truth;
-  /** True if the shell would already have taken a branch above the current one in this `if` or `case` statement. */
+  /** True if an earlier branch of this `if` or `case` statement has matched, so that the shell skips the later ones. */
   earlier: Truth;
   /** True if a `case` statement expects its next pattern label. */
   isBetween?: boolean;
@@ -52,8 +52,8 @@ class ScriptEvaluation {
   private status: Truth;
 
   /**
-   * Starts the evaluation of a shell script or shell function with the arguments `given`.
-   * @param caller - A shell function inherits the variables and functions from this evaluation of the calling code.
+   * Prepares to evaluate a shell script or a shell function. `args` become $1, $2 and so on.
+   * @param caller - For a shell function, the code that calls it. Its variables and functions are copied.
    */
   constructor(given: readonly string[], caller?: ScriptEvaluation) {
     this.variables = new Map(caller?.variables);
@@ -62,8 +62,9 @@ class ScriptEvaluation {
   }
 
   /**
-   * Returns the commands that a shell script or the body of a shell function would run.
-   * @param before - This many lines of the script file come before the text that is evaluated.
+   * Returns the commands that a shell script, or the body of a shell function, would run.
+   * @param lineOffset - The number of lines above a function's body in the script file. It is added to all line
+   * numbers.
    */
   evaluateScript(script: string, before = 0): readonly Line[] {
     // Shell lines that end in a backslash are joined with the next line. A blank line is added for each removed line
@@ -97,7 +98,10 @@ class ScriptEvaluation {
     return this.found;
   }
 
-  /** Evaluates a `case` label such as `BACKUP|FAULT)` at the start of the text, and returns the text after it. */
+  /**
+   * If the text starts with a `case` pattern such as `BACKUP|FAULT)`, decides whether that branch runs. Returns the
+   * text without the pattern.
+   */
   private consumeCaseLabel(text: string): string {
     const block = this.blocks.at(-1);
     const [whole, label] = (block?.isBetween && /^\(?([^()]*)\)\s*/.exec(text)) || [];
@@ -200,7 +204,10 @@ function evaluateComparison(text: string): Truth {
   return sign === undefined ? undefined : sign === '!=' ? logicalNot(isSame) : isSame;
 }
 
-/** Matches a text against a shell pattern. Returns undefined if either is known only when the script runs. */
+/**
+ * True if the text matches a shell pattern such as `BACK*`. Returns undefined if kp2pcm cannot decide, for example
+ * because the text contains an unknown variable.
+ */
 function matchesShellPattern(text: string, pattern: string): Truth {
   if (/[$`]/.test(text + pattern) || !/^(?:[\w.*?-]|\[\w+\])*$/.test(pattern)) return undefined;
   const expression = pattern.replace(/[.*?]/g, (sign) => ({ '.': '\\.', '*': '.*', '?': '.' })[sign] ?? sign);
@@ -218,8 +225,8 @@ interface CommandRun {
 const maxScriptDepth = 4;
 
 /**
- * Returns the commands that a command line would run. If the command line calls a shell script of which a copy is
- * available, the result has the commands inside that script.
+ * Returns the commands that a command line would run. If the line calls a shell script and kp2pcm has a copy of that
+ * script, the call is replaced with the commands inside the script.
  */
 export function listExecutedCommands(words: readonly string[], read: ReadScript, depth = 0): CommandRun[] {
   const shell = words.findIndex((word) => /^(?:\/(?:usr\/)?bin\/)?(?:ba|da|k|z)?sh$/.test(word));

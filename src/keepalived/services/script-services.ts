@@ -10,8 +10,8 @@ import {
 } from './service-idioms.ts';
 
 /**
- * Guesses which systemd service each vrrp_script with a script file checks. A guess does not affect the migration until
- * the user confirms it in kp2pcm.yaml. `kp2pcm init` and the report only suggest it.
+ * For each vrrp_script that runs a script file, guesses which systemd unit the script checks. `kp2pcm init` and the
+ * report only suggest that unit. The migration uses it only after the user has confirmed it in kp2pcm.yaml.
  */
 export function guessServicesCheckedByScripts(
   { scripts }: NodeConfiguration,
@@ -22,7 +22,8 @@ export function guessServicesCheckedByScripts(
     if (file === undefined || recogniseServiceOrPingCheck(script)) return [];
     const asked = findSystemdUnitsCheckedByScript(script, read);
     const [unit, ...others] = asked.size > 0 ? asked : guessSystemdUnitsFromScriptName(script, file);
-    // A script that checks several services gets no guess, because one Pacemaker resource cannot replace it.
+    // Suggest a systemd unit only if the script seems to check exactly one. A script that checks several units cannot
+    // be replaced by a single Pacemaker resource.
     return unit === undefined || others.length > 0 ? [] : [{ script: script.name, file, unit }];
   });
 }
@@ -56,8 +57,8 @@ const usualUnits: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Returns the systemd units of the well-known servers, such as nginx, that the name of a script file mentions. If the
- * file name mentions none, the name of the vrrp_script is searched instead.
+ * Guesses from the file name of a check script which systemd units it checks, such as nginx for check_nginx.sh. If the
+ * file name mentions no well-known server, the name of the vrrp_script is tried instead.
  */
 function guessSystemdUnitsFromScriptName({ name }: VrrpScript, file: string): Set<string> {
   const [servers = []] = [file.replace(/^.*\//, ''), name]
@@ -67,7 +68,8 @@ function guessSystemdUnitsFromScriptName({ name }: VrrpScript, file: string): Se
       ),
     )
     .filter((found) => found.length > 0);
-  // A name such as `nfs-ganesha` also matches `nfs`, so only the longer match is kept.
+  // Keep only the longer of two overlapping server names. For example, check_nfs-ganesha.sh matches both `nfs` and
+  // `nfs-ganesha`, but checks only nfs-ganesha.
   const whole = servers.filter((server) => !servers.some((other) => other.startsWith(`${server}-`)));
   return new Set(whole.map((server) => usualUnits.get(server) ?? guessSystemdUnitOfProcess(server)));
 }

@@ -21,7 +21,7 @@ export function guessSystemdUnitOfProcess(name: string): string {
   return unitsOfProcesses.get(name) ?? name;
 }
 
-/** Groups of names for the same server: its resource agent, its systemd units and its process. */
+/** Each row lists the names under which one server is known, as a resource agent, a systemd unit or a process. */
 const serverAliases: readonly (readonly string[])[] = [
   ['apache', 'httpd', 'apache2'],
   ['mysql', 'mysqld', 'mariadb', 'mariadbd'],
@@ -33,12 +33,15 @@ const serverAliases: readonly (readonly string[])[] = [
 ];
 
 /**
- * The names of well-known servers and of their systemd units and processes. kp2pcm assumes that this list has every
- * name of these servers.
+ * The names of well-known servers such as nginx, including the names of their systemd units and processes. kp2pcm
+ * assumes that these servers have no other names.
  */
 export const knownServers = [...serverAliases.flat(), 'haproxy', 'nginx', 'postfix', 'redis', 'squid'];
 
-/** Returns all names that a check or notify script may use for the service of a resource agent. */
+/**
+ * Returns the names by which scripts may refer to the server that a resource agent manages. For example,
+ * ocf:heartbeat:apache gives apache, httpd and apache2.
+ */
 export function listServiceNamesOfResourceAgent(agent: string): string[] {
   const unit = agent.replace(/^.*:/, '').replace(/\.service$/, '');
   return [
@@ -67,9 +70,12 @@ export function normaliseForWholeWordSearch(text: string): string {
   return ` ${words.join(' ')} `;
 }
 
-/** A recognised kind of check command, which tests one service or one host and does nothing else. */
+/** The meaning of a simple check command that kp2pcm recognises, such as `pidof nginx` or `ping -c1 HOST`. */
 export type Idiom =
-  /** The command tests that a service runs. `isGuess` is true if the unit was guessed from a process name. */
+  /**
+   * The command tests that a systemd unit is running. `isGuess` is true if the command names only a process, as `pidof
+   * nginx` does, so that kp2pcm had to guess the unit.
+   */
   | { readonly kind: 'service'; readonly unit: string; readonly isGuess: boolean }
   /** The command tests that a host answers a ping. */
   | { readonly kind: 'ping'; readonly host: string; readonly source?: string };
@@ -78,8 +84,8 @@ interface CheckForm {
   /** An option that the command must have to count as a check, such as -0 for killall. */
   readonly needs?: RegExp;
   /**
-   * Matches the options, such as -q, that a command may have and still count as a plain check of one service or host.
-   * An option with a value is matched as `OPTION VALUE`.
+   * Matches the options that do not change the meaning of the check, such as -q. A command with any other option is not
+   * recognised. An option and its value are matched as one string, such as `-s 0`.
    */
   readonly allows: RegExp;
   readonly valued?: RegExp;
@@ -124,13 +130,14 @@ const checkForms: Readonly<Record<string, CheckForm>> = {
 };
 
 /**
- * Recognises a check that only tests one service or pings one host, such as `pidof nginx`. The program may have a full
- * path or be inside `sh -c`. Returns undefined for a command that may do more.
+ * Recognises a simple check that tests one service, such as `pidof nginx`, or pings one host. The command may use a
+ * full path or `sh -c`. Returns undefined if the command might do anything else.
  */
 export function recogniseServiceOrPingCheck(
   check: Pick<VrrpScript, 'argv'> | TrackedProcess,
 ): Idiom | undefined {
-  // A vrrp_track_process is recognised as a check that a service runs only if its quorum is 1 and it has no quorum_max.
+  // A vrrp_track_process is a simple service check only if it means "at least one such process is running". That is the
+  // case with quorum 1 and no quorum_max.
   if ('quorum' in check)
     return check.quorum === 1 && check.quorumMax === undefined
       ? recogniseProcessCheck(check.argv.slice(0, 1))
@@ -147,8 +154,8 @@ export function recogniseServiceOrPingCheck(
 }
 
 /**
- * True if a check certainly tests something other than this systemd unit. The result is false for a check of an
- * unfamiliar process name, because that process could belong to any unit.
+ * True if kp2pcm is sure that a check does not test the given systemd unit. kp2pcm is not sure about a check such as
+ * `pidof myapp`, because an unfamiliar process could belong to any unit.
  */
 export function isCheckUnrelatedToService(idiom: Idiom | undefined, unit: string): boolean {
   if (idiom?.kind !== 'service') return idiom !== undefined;
@@ -163,8 +170,9 @@ export interface ServiceCall {
 }
 
 /**
- * Recognises `systemctl start X`, `service X stop` and `/etc/init.d/X start`, also with a full path or inside `sh -c`.
- * A restart counts as a start, because the service runs afterwards. Returns undefined for a command that may do more.
+ * Parses a command that starts or stops exactly one service: `systemctl start X`, `service X stop` or `/etc/init.d/X
+ * start`. The command may use a full path or `sh -c`. A restart counts as a start. Returns undefined if the command
+ * might do anything else.
  */
 export function parseSingleServiceAction(argv: readonly string[]): ServiceCall | undefined {
   const [program, ...rest] = normaliseCommand(argv);
@@ -259,8 +267,8 @@ function splitOptionsAndOperands(words: readonly string[], valued?: RegExp) {
 }
 
 /**
- * Returns the name of a systemd service without `.service`. Returns undefined for other unit types, for command options
- * and for Keepalived itself, because the cluster must not run those as services.
+ * Turns `nginx.service` or `nginx` into `nginx`. Returns undefined for text that cannot become a cluster resource:
+ * another unit type such as `x.socket`, a command-line option, or keepalived itself.
  */
 function parseServiceUnitName(text: string): string | undefined {
   const unit = text.replace(/\.service$/, '');

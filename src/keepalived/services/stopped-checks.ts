@@ -25,7 +25,10 @@ import {
 /** The VRRP states in which a node does not hold the VIPs. */
 const statesWithoutVips = ['backup', 'fault', 'stop'] as const;
 
-/** Finds each vrrp_script and vrrp_track_process that checks a service which a notify script on the same node stops. */
+/**
+ * Finds the checks (vrrp_script or vrrp_track_process) that fail because a notify script stops the checked service. For
+ * example, notify_backup stops nginx while a vrrp_script runs `pidof nginx`.
+ */
 export function findChecksOfServicesStoppedByNotify(
   configuration: NodeConfiguration,
   read: ReadScript,
@@ -106,7 +109,10 @@ const controlFlowCommand = /^(?:exit|return|sleep|set|true|false|test|done|\[\[?
 /** Matches a request to a server on the local host. */
 const localRequest = /\b(?:curl|wget|nc|ncat|dev\/tcp)\b.*(?:\blocalhost\b|\b127\.0\.|[[ ]::1\b)/;
 
-/** Returns the checks of a node, each with a function that tells whether the check tests a given service. */
+/**
+ * Lists every vrrp_script and vrrp_track_process of a node. Each item includes a function that takes a systemd unit and
+ * answers whether this check tests that unit.
+ */
 function listChecksWithServiceMatchers({ scripts, trackProcesses }: NodeConfiguration, read: ReadScript) {
   return [
     ...scripts.map((script) => ({
@@ -139,7 +145,8 @@ function createServiceMatcherForVrrpScript(
   const asksAny = commands.some((command) => localRequest.test(command)) && !knownServers.some(isNamed);
   return (unit) => {
     const names = listServiceAliases(unit);
-    // A check script that starts the service itself is not counted, because it keeps the service running on every node.
+    // Ignore a check script that starts the service itself. Such a script undoes the stop by the notify script, so the
+    // service keeps running on every node.
     if (calls.some((call) => call.verb === 'start' && names.includes(call.unit))) return undefined;
     const checksUnit = (command: string) =>
       findCommandInShellCode(
@@ -150,8 +157,8 @@ function createServiceMatcherForVrrpScript(
       return commands.every((command) => checksUnit(command) || controlFlowCommand.test(command))
         ? 'only'
         : 'also';
-    // An unrecognised check script perhaps tests the service if it mentions the service's name or connects to the local
-    // host.
+    // kp2pcm found no command that tests the service. Answer "perhaps" if the script mentions the service's name or
+    // connects to the local host, unless it is a simple check of something else.
     return !recogniseServiceOrPingCheck({ argv }) && (asksAny || names.some(isNamed)) ? 'perhaps' : undefined;
   };
 }

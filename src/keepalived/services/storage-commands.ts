@@ -22,13 +22,16 @@ export function readMountsAndNfsExports(
 }
 
 /**
- * Matches ssh commands, and echo or printf into a file or pipe. Scripts are searched for these commands separately,
- * because they can change the system and `listExecutedCommands` leaves them out.
+ * Matches an ssh command, or an echo or printf that writes into a file or pipe. Such commands can change the system.
+ * `listExecutedCommands` omits them, so this pattern is applied to the text of the script instead.
  */
 const hiddenEffects =
   /\bssh\b|\b(?:echo|printf)\b[^\n;&]*(?:\|(?!\|)|>\s*(?!&|\/dev\/null|\/var\/log\/)[^\s>])/;
 
-/** Returns the storage commands that a notify script runs, in all VRRP states together. */
+/**
+ * Returns the mount, NFS and DRBD commands that a notify script runs. For a generic `notify` script, the result
+ * combines the commands of all VRRP states.
+ */
 function findStorageCommands(
   { event, argv }: NotifyScript,
   owner: string,

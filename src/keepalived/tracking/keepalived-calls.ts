@@ -2,8 +2,8 @@ import type { VirtualServer } from '../lvs/virtual-server.ts';
 import type { ActingScript, KeepalivedCall, NodeConfiguration, NotifyScript } from '../node-configuration.ts';
 import type { BoundDirective } from '../words/bound-directive.ts';
 
-// The shell function node_scan_for_keepalived_calls in templates/scripts/try-scripts.sh applies the same regular
-// expressions to the scripts on the nodes. A test checks that both give the same results.
+// The regular expressions below have a copy in the shell function node_scan_for_keepalived_calls
+// (templates/scripts/try-scripts.sh), which scans scripts on the nodes. A test checks that both copies agree.
 
 /**
  * The regex replacements that remove comments and printed text from a line of shell code, so that only its commands
@@ -12,12 +12,12 @@ import type { BoundDirective } from '../words/bound-directive.ts';
 const rewritings = [
   [/\s+/g, ' '],
   [/(^| )#.*/g, ''],
-  // Remove the quotes around single words and around a command that `sh -c` or ssh runs, so that the search for
-  // commands that start or stop Keepalived also covers that text.
+  // Remove the double quotes around single words, and the quotes around a command that `sh -c` or ssh runs. Otherwise a
+  // command such as `sh -c "pkill keepalived"` would be discarded as a message.
   [/"(\$\([^"]*\)|[^" ]*)"/g, '$1'],
   [/(-c|ssh [^"\x27;&|]*) ?(["\x27])([^"\x27]*)\2/g, ';$3;'],
-  // Quoted text with spaces and the arguments of echo, printf and logger are removed, because they are messages and not
-  // commands.
+  // Remove the remaining quoted text and the arguments of echo, printf and logger. They are only messages, so `echo
+  // systemctl stop keepalived` must not count as a command.
   [/"[^"]*"|\x27[^\x27]*\x27/g, ''],
   [/\b(echo|printf|logger) [^;&|]*/g, ''],
   [/(service |init\.d\/)keepalived (\w+)/g, 'systemctl $2 keepalived'],
@@ -31,7 +31,9 @@ const calls = {
   stop: /(systemctl ([^;&|]* )?(stop|kill|disable --now)|p?kill(all)?) ([^;&|]*[ /])?keepalived(\.service)?($|[ ;&|)`])|\bkill [^;&|]*(\$\(|`)[^)`]*keepalived|keepalived.*xargs ([^;&]* )?kill/,
 } as const;
 
-/** Matches a non-zero `exit` that comes before the current branch of the script ends. */
+/**
+ * Matches shell code that reaches a failing exit, such as `exit 1`, before any `fi`, `else` or other end of a branch.
+ */
 const thenFails = /^(?:(?!\b(?:fi|else|elif|esac|done|exit 0)\b|;;).)*?\bexit [1-9]/s;
 
 /**
@@ -52,15 +54,18 @@ export function findKeepalivedStartStopCommands(script: string): KeepalivedCall[
   });
 }
 
-/** A file that a command needs. A program must be executable, but an interpreter's script only has to be readable. */
+/**
+ * A file that a command needs, and the permission that it needs. In `python3 /opt/check.py`, python3 must be
+ * executable, but check.py only has to be readable.
+ */
 interface StartedFile {
   readonly path: string;
   readonly access: 'run' | 'read';
 }
 
 /**
- * Returns the programs and script files that a command runs. A program that a wrapper such as `timeout` starts comes
- * before the wrapper. Program names without a directory are not looked up in PATH.
+ * Returns the programs and script files that a command runs. For `timeout 5 /opt/check`, the result is /opt/check and
+ * then timeout. Program names are not looked up in PATH.
  */
 export function listExecutedFiles(argv: readonly string[]): StartedFile[] {
   const [program = ''] = argv;
@@ -77,8 +82,8 @@ export function listExecutedFiles(argv: readonly string[]): StartedFile[] {
 const wrapper = /^(?:\/(?:usr\/)?bin\/)?(?:timeout|nice|ionice|setsid|nohup|env|stdbuf|chrt)$/;
 
 /**
- * Returns the command that a wrapper such as `timeout` starts, or the first command of `sh -c`. Returns undefined
- * unless that command has an absolute path.
+ * Returns the inner command of a wrapper such as `timeout` or `sh -c`. For `timeout 5 /opt/check`, that is
+ * `/opt/check`. Returns undefined if there is no wrapper, or if the inner command has no absolute path.
  */
 function findCommandStartedByWrapper([program = '', ...rest]: readonly string[]):
   | readonly string[]
@@ -90,7 +95,7 @@ function findCommandStartedByWrapper([program = '', ...rest]: readonly string[])
   return /^\/[\w./@:+-]+$/.test(words[first] ?? '') ? words.slice(first) : undefined;
 }
 
-/** Matches interpreters, whose behaviour depends on the script file that they run. */
+/** Matches the name or path of a script interpreter, such as bash or /usr/bin/python3. */
 const interpreter =
   /^(?:\/(?:usr\/)?(?:local\/)?bin\/)?(?:(?:ba|da|k|z)?sh|(?:python|perl|ruby|php|node)[\d.]*)$/;
 
@@ -100,7 +105,10 @@ export function findCustomScriptPath([program = '', script = '']: readonly strin
   return program.startsWith('/') && !/^\/(?:usr\/)?s?bin\/[^/]+$/.test(program) ? program : undefined;
 }
 
-/** Reads a script from the copy of a node's files. Returns undefined if the copy does not contain the script. */
+/**
+ * Reads a script file from the copy of a node's files that the user gave to kp2pcm. Returns undefined if the file was
+ * not copied.
+ */
 export type ReadScript = (path: string) => { readonly name: string; readonly text: string } | undefined;
 
 /**
@@ -112,8 +120,8 @@ const asks = /^(?:\S*\/)?(?:killall|pkill|pidof|pgrep|systemctl)\s(?:[^;&|]*[\s/
 type Command = Omit<ActingScript, 'call' | 'at'> & Pick<NotifyScript, 'argv'>;
 
 /**
- * Finds the scripts of a node that start, stop or test Keepalived. If kp2pcm has no copy of a real server's notify_down
- * script, that script is also returned, because it might stop Keepalived.
+ * Finds the scripts of a node that start, stop or test Keepalived. The result also includes each notify_down script of
+ * a real server whose file kp2pcm cannot read, because such a script might stop Keepalived.
  */
 export function findScriptsThatStartStopOrTestKeepalived(
   configuration: NodeConfiguration,
@@ -158,8 +166,8 @@ function listCheckAndNotifyCommands(configuration: NodeConfiguration): Command[]
     ...trackProcesses
       .filter(({ name, quorum }) => watched.has(name) && quorum > 0)
       .map(({ name, argv: [program = ''], directive: from }) => {
-        // A vrrp_track_process is listed as the command `pidof PROCESS`, so that tracking the keepalived process is
-        // detected like a script that tests Keepalived.
+        // Treat a vrrp_track_process as the command `pidof PROCESS`. The search for checks that test Keepalived itself
+        // then also finds `process keepalived`.
         return { what: `vrrp_track_process ${name}`, check: name, argv: ['pidof', program], from };
       }),
     ...owners.flatMap(({ name, notifyScripts }) =>

@@ -29,7 +29,10 @@ export interface TrackEntry {
 /** The scripts, interfaces, files, processes and BFD sessions that an instance or sync group tracks. */
 export type TrackLists = ReturnType<typeof readTrackLists>;
 
-/** Returns the default weight for a name in a track_* block, or undefined if Keepalived ignores that line. */
+/**
+ * Takes a name from a track_* block, and returns the weight that applies if the line has no `weight` option. Returns
+ * undefined if Keepalived ignores the line, for example because the name is not defined.
+ */
 export type DefaultWeight = (name: string, entry: BoundDirective) => Weight | undefined;
 
 type Weight = Pick<TrackEntry, 'weight' | 'reverse'>;
@@ -199,8 +202,8 @@ function parseAndClampTrackWeight(
   }
   if ('problem' in reading)
     reportInvalidWeight('not a number from', `Keepalived logs a message and uses ${given}.`);
-  // Since 2.0, Keepalived changes a weight just outside the valid range to the nearest limit. Earlier releases use such
-  // a weight unchanged.
+  // Limit the weight to the valid range, as Keepalived does since 2.0. Earlier releases use a weight that is slightly
+  // too large or too small unchanged.
   const [least, most] = isReleaseAtLeast(log.release, '2.0.0') ? [min, max] : [-taken, taken];
   const used = Math.max(least, Math.min(most, given));
   if (used !== given) reportInvalidWeight('outside', `Keepalived logs a message and uses ${used}.`);
@@ -208,8 +211,9 @@ function parseAndClampTrackWeight(
 }
 
 /**
- * Reports an unexpected word on a line of a track_* block, and returns true if Keepalived still uses the line. Releases
- * up to 2.0.17 use every line of track_script and track_interface, whatever follows the name (tested with 1.3.9).
+ * Reports an unexpected word after the name in a track_* block, such as the 5 in `chk 5`. Returns true if Keepalived
+ * still uses the line. Only releases up to 2.0.17 do so, and only in track_script and track_interface (tested with
+ * 1.3.9).
  */
 function reportUnexpectedWordInTrackEntry(
   entry: BoundDirective,

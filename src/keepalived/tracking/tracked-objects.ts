@@ -28,7 +28,7 @@ export type TrackedFile = NonNullable<ReturnType<typeof readTrackFile>>;
 /** A vrrp_track_process block. */
 export type TrackedProcess = NonNullable<ReturnType<typeof readTrackProcess>>;
 
-/** Reads a track_file block. Returns undefined if the block names no file, so that Keepalived removes it. */
+/** Reads a track_file block. Returns undefined if the block has no `file` line, because Keepalived then discards it. */
 function readTrackFile(block: BoundDirective, log: ReadingLog) {
   const name = getKeywordArgument(block);
   const lines = findLinesByKeyword(block, 'file').filter(({ directive }) => directive.words.length > 1);
@@ -73,7 +73,10 @@ function readInitFileSetting(block: BoundDirective, log: ReadingLog) {
   return { value, overwrite };
 }
 
-/** Reads a vrrp_track_process block. Returns undefined if it names no process, so that Keepalived removes it. */
+/**
+ * Reads a vrrp_track_process block. Returns undefined if the block has no `process` line, because Keepalived then
+ * discards it.
+ */
 function readTrackProcess(block: BoundDirective, log: ReadingLog) {
   const name = getKeywordArgument(block);
   const argv = log.readFirstSetting(block, 'process', (line) => ({ value: getKeywordArguments(line) }));
@@ -163,11 +166,11 @@ function reportRemovedTrackFileOrProcess(
 }
 
 /**
- * The rules for the weight lines of each kind of definition. Each tuple contains:
- * - the largest weight
+ * How Keepalived reads the `weight` lines in each kind of block. The four values are:
+ * - the largest allowed weight
  * - the default weight
- * - true if the first non-default weight wins, and false if the last line wins
- * - true if `reverse` applies even when the number is invalid
+ * - which of several weight lines is used: true for the first that differs from the default, false for the last
+ * - whether the word `reverse` still applies if the number before it is invalid
  */
 const weightRules = {
   track_file: [254, 1, true, true],
@@ -221,9 +224,9 @@ export type BfdSession = NonNullable<ReturnType<typeof readBfdSession>>;
 const maxNameLength = 31;
 
 /**
- * Reads a bfd_instance block, or returns undefined if Keepalived skips it.
- * A block with invalid session settings is still returned, although its BFD session is never opened. A vrrp_instance
- * can track such a block, because Keepalived's VRRP process reads only the name and the weight.
+ * Reads a bfd_instance block. Returns undefined if Keepalived skips the block.
+ * A block with invalid settings, such as a wrong neighbor_ip, is still returned. Its BFD session never opens, but a
+ * vrrp_instance can still track it, because Keepalived's VRRP process reads only the name and the weight.
  */
 function readBfdInstance(
   block: BoundDirective,
@@ -298,7 +301,7 @@ function readBfdSession(block: BoundDirective, earlier: readonly BfdEndpoints[],
     neighbor.family === 'ipv4' ? 255 : 64,
     readBfdNumber,
   ).value;
-  // Keepalived limits max_hops to the TTL, and treats -1 as 255 (measured with 2.2.7).
+  // If max_hops is -1 or larger than the TTL, Keepalived uses the TTL instead (measured with 2.2.7).
   const maxHops = log.readLastSetting(block, 'max_hops', 0, readBfdNumber).value;
   return {
     neighbor,
@@ -339,9 +342,9 @@ export class Definitions {
   /** The BFD sessions that VRRP instances can track. Sessions that notify only the checker process are left out. */
   readonly vrrpBfds = new Map<string, BfdInstance>();
   /**
-   * The names of the blocks that use the keyword of another Keepalived release, such as track_file instead of
-   * vrrp_track_file. The wrong keyword already gets a warning. A track_* line that names such a block therefore gets no
-   * warning about an undefined name.
+   * The names of the definitions that Keepalived skips because their keyword is wrong for this release, such as
+   * track_file where vrrp_track_file is needed. kp2pcm already warns about the keyword, so it does not warn again when
+   * an instance tracks one of these names.
    */
   readonly misnamed: ReadonlySet<string>;
   private readonly globals: GlobalDefinitions;

@@ -36,7 +36,8 @@ export function findShellSyntax(argv: readonly string[]): string | undefined {
   const separator = rest.find((word) => operators.test(word) || gluedRedirection.test(word));
   if (separator !== undefined) return separator;
   if (argv.length > 1 && argv.some((word) => /.;$/.test(word))) return ';';
-  // A quoted argument with spaces, as in `awk '…'`, is code for that program and may contain `$`.
+  // Ignore a `$` inside an argument that contains spaces. Such an argument, as in `awk '{ print $1 }'`, is code for the
+  // called program and needs no shell.
   const isProgramText = (word: string) => /\s/.test(word) && command !== word;
   return argv.find((word) => /\$\(|`.+`|\$\{?\w/.test(word) && !isProgramText(word));
 }
@@ -128,8 +129,8 @@ export function parseScriptLine(line: string, release: Release): ScriptCall {
 }
 
 /**
- * Splits a script line into words, and leaves backslash escapes unchanged. Since 2.3.2, Keepalived resolves escapes
- * only later, when it splits the command into arguments.
+ * Splits a `script` or notify line of keepalived.conf into words, and keeps its backslashes. This imitates Keepalived
+ * 2.3.2 and later, which resolve backslash escapes only when they split the command into arguments.
  */
 function splitLineKeepingEscapes(line: string): string[] | undefined {
   const words: string[] = [];
@@ -148,9 +149,10 @@ function splitLineKeepingEscapes(line: string): string[] | undefined {
 const plainCommand = /^[\w./:@%+,=\- \t]*$/;
 
 /**
- * Parses a script directive as releases up to 2.0.5 do, which split the command only at whitespace. Releases up to 1.4
- * run the command through a shell, so redirections, variables and quotes work (tested with 1.2.19, 1.2.24 and 1.3.9,
- * but not with 1.4).
+ * Parses a script line for Keepalived 2.0.5 and older.
+ * - 2.0.0 to 2.0.5 split the command at whitespace, and treat no other character as special.
+ * - 1.x passes the command to a shell, so redirections, variables and quotes work (tested with 1.2.19, 1.2.24 and
+ * 1.3.9).
  */
 function parseScriptLineOfOldRelease(line: string, release: Release): ScriptCall {
   const words = line.match(/"[^"]*"|[^\s"]+/g) ?? [];
@@ -165,13 +167,13 @@ function parseScriptLineOfOldRelease(line: string, release: Release): ScriptCall
  */
 const shellWords = new Set(['[[', 'if', 'while', 'for', 'case', 'source', 'exit', 'export', 'set']);
 
-/** Matches shell syntax in the first word of a command: `~`, an assignment, a substitution or a final operator. */
+/** Matches a first word of a command that only a shell understands, such as `~/check`, `A=1`, `$CMD` or `check;`. */
 const shellSigns = /^~|^[A-Za-z_]\w*=|\$[\w{(]|`|.[;&|]$/;
 
 /**
- * True if Keepalived cannot find the program, because the first word of the command is shell syntax. Since 2.0,
- * Keepalived then logs `cannot be accessed` or `Cannot find script` and disables the script (tested with 2.2.7).
- * Earlier releases run the command through a shell.
+ * True if a command starts with shell syntax, such as `if` or `$CMD`, and this Keepalived release uses no shell.
+ * Since 2.0, Keepalived looks for a program with that name. It logs `cannot be accessed` or `Cannot find script`, and
+ * disables the script (tested with 2.2.7).
  */
 export function isProgramNameShellSyntax(command: string, release: Release): boolean {
   return isReleaseAtLeast(release, '2.0.0') && (shellWords.has(command) || shellSigns.test(command));
@@ -183,9 +185,10 @@ export function isProgramNameShellSyntax(command: string, release: Release): boo
 const copiedSigns = /^[“”„‟«‘’‚‛]|[\u00a0\u00ad\u2000-\u200f\u202f\u2060\u3000\ufeff]/;
 
 /**
- * Returns true if Keepalived disables a check because the name of its program cannot exist. The function also warns if
- * the cause is a typographic quote or an invisible character. `findScriptMistakes` warns if the cause is shell syntax.
- * @param summary - This text is the first line of the warning. It names the disabled check.
+ * Returns true if Keepalived disables a check because the first word of its command is clearly not a program.
+ * If that word contains a typographic quote or an invisible character, this function also adds a warning. If the word
+ * is shell syntax, the warning comes from `findScriptMistakes`.
+ * @param summary - The first line of the warning, such as "vrrp_script chk never runs".
  */
 export function reportDisabledCheck(
   line: BoundDirective,
@@ -203,7 +206,10 @@ export function reportDisabledCheck(
   return true;
 }
 
-/** Returns the path of a `</path` command, which runs no program and only tests that the file can be opened. */
+/**
+ * Returns `/path` for a check command of the form `</path`, and undefined for any other command. Such a check runs no
+ * program. It only tests that the file can be opened.
+ */
 export function parseInputRedirection(command: string): string | undefined {
   return /^<[ \t]*(\/.*)$/s.exec(command)?.[1];
 }
@@ -216,7 +222,9 @@ export interface ScriptUser {
 /** A vrrp_script, which is a check command that Keepalived runs periodically. */
 export type VrrpScript = NonNullable<ReturnType<typeof readVrrpScript>>;
 
-/** Reads a vrrp_script block. Returns undefined if it has no usable command, so that Keepalived removes it. */
+/**
+ * Reads a vrrp_script block. Returns undefined if the block has no usable command, because Keepalived then discards it.
+ */
 export function readVrrpScript(block: BoundDirective, inherited: ScriptUser | undefined, log: ReadingLog) {
   const name = getKeywordArgument(block);
   const argv = readLastScriptCommand(block, name, log);
@@ -245,8 +253,8 @@ export function readVrrpScript(block: BoundDirective, inherited: ScriptUser | un
       'Keepalived finds no program of this name, and disables the script: it has no effect.',
     );
   const initFail = log.findFlagLine(block, 'init_fail');
-  // Since 2.0, init_fail in a vrrp_script has no effect, because Keepalived resets the script's initial state when a
-  // track_script line names it (measured with 2.0.20 to 2.4.3).
+  // Warn about init_fail only for releases before 2.0. In later releases it has no effect, because Keepalived resets
+  // the script's initial state when an instance tracks the script (measured with 2.0.20 to 2.4.3).
   if (initFail && !isReleaseAtLeast(log.release, '2.0.0')) {
     log.reportProblemOnLine(initFail, keepalivedFindings.initFail, {
       summary: `vrrp_script ${name} counts as failed until it has succeeded`,
@@ -266,11 +274,11 @@ export function readVrrpScript(block: BoundDirective, inherited: ScriptUser | un
   return {
     name,
     directive: block,
-    /** The program and its arguments. A `</path` command becomes a test that the file can be opened. */
+    /** The program and its arguments. A check of the form `</path` is stored as a command such as `test -r /path`. */
     argv,
     /**
-     * True if the name of the script's program cannot exist. Keepalived then ignores the track_script lines that name
-     * this vrrp_script.
+     * True if Keepalived disables this vrrp_script because its command does not start with a program, as in `$CMD
+     * start`. Keepalived then ignores the track_script lines that name the script.
      */
     isDisabled,
     intervalMs,
@@ -329,7 +337,7 @@ export function reportUnquotedCommand(
   const [, , surplus] = words;
   const found = getPositionAndTextOfWords(line.directive, 1, words.length - 1);
   const command = [...argv, ...rest];
-  // Releases up to 1.4 run every command through a shell, so the suggestion needs no `sh -c` for them.
+  // Suggest `sh -c` only for Keepalived 2.0 and later. Earlier releases already run every command through a shell.
   const needsShell = isReleaseAtLeast(log.release, '2.0.0') && findShellSyntax(command) !== undefined;
   const arePlain = command.every((word) => !/["'\\]/.test(word) && !(needsShell && /\s/.test(word)));
   const whole = command.map((word) => (/^\S+$/.test(word) ? word : `'${word}'`)).join(' ');
@@ -354,8 +362,8 @@ export function readCheckCommand(line: BoundDirective, owner: string, log: Readi
   // a password.
   const dropped = commandContainsPassword(line.directive.text) ? 'the arguments' : `'${rest.join(' ')}'`;
   const detail = `Keepalived drops ${dropped}: only the first word after ${line.directive.words[0].value} is the command line.`;
-  // The warning about unquoted arguments normally says that the check behaves the same after the migration. That
-  // sentence is left out if Keepalived disables the check, because a separate warning describes that case.
+  // Add the sentence that the check behaves the same after the migration, unless a typographic quote or an invisible
+  // character disables the check. A disabled check gets a separate warning.
   const after =
     copiedSigns.test(argv[0] ?? '') && isReleaseAtLeast(log.release, '2.0.0')
       ? undefined
@@ -382,8 +390,8 @@ function readVrrpScriptCommand(
   // translated check does the same.
   if (/^\/dev\/(?:tcp|udp)\/[\w.:-]+\/\w+$/.test(opened ?? '')) return ['/bin/sh', '-c', `<${opened}`];
   if (opened !== undefined) return ['test', '-r', opened];
-  // If a command starts with `<` but no absolute path follows, Keepalived treats it as a program name and finds no such
-  // program.
+  // Return no command if the text is empty, or starts with `<` without an absolute path. Keepalived would look for a
+  // program named `<…`, and would not find one.
   return command === '' || command.startsWith('<') ? undefined : argv;
 }
 

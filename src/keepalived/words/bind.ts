@@ -29,22 +29,23 @@ interface OpenBlock {
   readonly path: string;
   readonly keywords: readonly string[];
   readonly children: BoundDirective[];
-  /** The pair of braces in the syntax tree whose { made Keepalived enter this block. It is absent at the top level. */
+  /** The `{ … }` in the syntax tree that opened this block. It is absent for the top level of the file. */
   block?: Block;
   /** True if the block's keyword has been read, but its `{` has not. */
   awaitsBrace: boolean;
   /**
-   * True if Keepalived's VRRP process has already reached the end of this block. The VRRP process skips blocks such as
-   * virtual_server by counting braces. The checker process parses them, and may find their end further down.
+   * True if this block has already ended for Keepalived's VRRP process, but not yet for its checker process. The two
+   * can disagree about a malformed virtual_server, because the VRRP process only counts its braces, while the checker
+   * process parses its content.
    */
   leftByVrrp?: boolean;
   /** The reason why Keepalived skips the whole block, if it does. */
   readonly skipped?: string;
-  /** True if the } of this skipped block also closes the surrounding block. */
+  /** True if Keepalived, when it skips this block, also takes its } as the end of the surrounding block. */
   readonly endsParent?: boolean;
   /**
-   * The first line in this block after which Keepalived finds an unexpected {, such as a line with an unknown keyword.
-   * Keepalived opens no new block there, and reads the following lines as part of this block.
+   * The first line in this block that has a { where Keepalived expects none, such as `unknown_keyword {`. Keepalived
+   * opens no nested block for that line, so the matching } ends this block too early.
    */
   spilled?: Directive;
 }
@@ -57,7 +58,10 @@ function belongsToNonVrrpProcess({ keywords }: OpenBlock): boolean {
   return !isReadByVrrpProcess(keywords[0] ?? '');
 }
 
-/** True if the VRRP process reads the top-level block with this keyword. It skips other blocks by counting braces. */
+/**
+ * True if Keepalived's VRRP process parses the top-level block with this keyword, such as vrrp_instance. That process
+ * skips other blocks, such as virtual_server, by counting their braces.
+ */
 function isReadByVrrpProcess(keyword: string): boolean {
   return /^(?:vrrp_|static_|track_|garp_group$|linkbeat_interfaces$|interface_up_down_delays$)/.test(keyword);
 }
@@ -97,8 +101,8 @@ function reportSkippedVirtualOrRealServer(
 }
 
 /**
- * Builds the error that Keepalived crashes, because the first virtual_server or real_server has neither a valid address
- * nor an opening brace.
+ * Builds the error message for a virtual_server or real_server line that makes Keepalived crash. The crash happens if
+ * the first such line has neither a valid address nor an opening brace.
  */
 function reportCrashOnMalformedServer(directive: Directive, keyword: string): Diagnostic {
   return report(keepalivedFindings.serverCrash, {
@@ -131,7 +135,7 @@ function reportSecondGroupMemberList(directive: Directive, earlier: Directive, p
 
 /**
  * Builds the message about a block that has no opening brace.
- * @param taker - If given, this names the previous block of the same kind, to which Keepalived adds the lines.
+ * @param previousBlockPath - Set if Keepalived adds the lines of this block to an earlier block with the same keyword.
  */
 function reportMissingOpeningBrace(
   directive: Directive,
@@ -182,8 +186,8 @@ function reportBraceReadAsInterface(block: Block, path: string): Diagnostic {
 }
 
 /**
- * Builds the warning about an unexpected pair of braces after an unknown keyword or a list entry. Keepalived treats the
- * } as the end of the surrounding block.
+ * Builds the warning that a block ends too early. This happens if it contains `{ … }` after an unknown keyword or after
+ * a list entry. Keepalived ignores that {, and takes the } as the end of the surrounding block.
  */
 function reportBraceEndingOuterBlockEarly(
   { path, body }: OpenBlock,
@@ -206,8 +210,8 @@ function reportBraceEndingOuterBlockEarly(
 }
 
 /**
- * Warns about a second keyword on a line, as in `state BACKUP interface eth0`. Keepalived silently ignores it. The
- * arguments of scripts are not checked.
+ * Warns about a second keyword on one line, such as `interface` in `state BACKUP interface eth0`. Keepalived silently
+ * ignores the second keyword. Script lines are exempt, because a script argument may look like a keyword.
  */
 function reportSecondKeywordOnLine(
   directive: Directive,
@@ -229,7 +233,10 @@ function reportSecondKeywordOnLine(
   });
 }
 
-/** Builds the warning for a word before the brace of a list. For example, `track_script chk {` does not track chk. */
+/**
+ * Builds the warning for a word between the keyword of a block and its {. For example, Keepalived ignores `chk` in
+ * `track_script chk {`.
+ */
 function reportWordBeforeBrace(spec: DirectiveSpec, word: Word): Diagnostic {
   return report(keepalivedFindings.surplusWords, {
     summary: `'${word.value}' before the { of ${spec.keyword} is ignored`,
@@ -276,8 +283,8 @@ function describeBlockPath(block: string): string {
 }
 
 /**
- * If an ignored keyword is vrrp_script or a track_* keyword, returns the sentence that the check is also missing after
- * the migration. Other ignored keywords do not affect failover, and get no such sentence.
+ * Returns an extra sentence for the warning about a keyword that Keepalived ignores: "After the migration the check is
+ * missing too." Only vrrp_script and the track_* keywords get this sentence, because only they affect failover.
  */
 function describeCheckMissingAfterMigration(keyword: string): string | undefined {
   const isCheck = /^(?:(?:vrrp_)?track_(?:script|file|process|interface|bfd)|vrrp_script)$/.test(keyword);
@@ -335,15 +342,16 @@ function describeUnknownKeywordEffect(release: Release): string {
 }
 
 /**
- * Returns the sentence that says how Keepalived treats a keyword from another release or block. Every such keyword at
- * the top level defines a check, so the sentence then adds that instances run without the check.
+ * Describes what Keepalived does with a keyword that needs a different name in this release or block.
+ * At the top level, such a keyword always defines a check, as track_file does. In that case the text also says that
+ * instances run without that check.
  */
 function describeEffectOfWrongKeywordName(keywords: readonly string[], release: Release): string {
   const effect = describeUnknownKeywordEffect(release);
   return keywords.length > 0 ? effect : `${effect} Instances that track it run without this check.`;
 }
 
-/** Builds the warning about a keyword that was added after this release, or removed before it. */
+/** Builds the warning about a keyword that is too new or too old for the node's Keepalived release. */
 function reportKeywordOfOtherRelease(
   { directive, keywords, table, release }: UnknownWord,
   spec: DirectiveSpec,
@@ -506,9 +514,9 @@ class Binder {
   }
 
   /**
-   * Adds the lines of an invalid block without an opening brace to the previous block with the same keyword. Keepalived
-   * does the same, because it cannot skip a block that has no opening brace. If there is no previous block, Keepalived
-   * writes to invalid memory (measured with 2.2.7).
+   * Makes the following lines part of the previous block with the same keyword. Keepalived does this when it wants to
+   * skip an invalid block but finds no opening brace. If there is no previous block, Keepalived writes to invalid
+   * memory (measured with 2.2.7).
    */
   private redirectLinesToPreviousBlock(
     directive: Directive,
@@ -532,8 +540,8 @@ class Binder {
     const given = spec.body === 'nothing' ? directive.words.length - 1 : getBlockArguments(directive).length;
     const heads = spec.body === 'nothing' ? [spec.keyword] : directive.words.map((word) => word.value);
     const children: BoundDirective[] = [];
-    // A script line with an unclosed quote is not reported as a keyword without a value. Keepalived just drops the
-    // script.
+    // Do not report a missing value for a script line with an unclosed quote. Keepalived does not exit in that case,
+    // and only drops the script.
     const isUnsplit = spec.type === 'script' && directive.unterminatedQuote !== undefined;
     const lacksWord = given < spec.minArgs && !isUnsplit;
     const reason = skipped ?? (lacksWord ? describeMissingValueEffect(this.release) : undefined);
@@ -600,8 +608,8 @@ class Binder {
     this.stack.pop();
     if (frame.endsParent) this.stack.pop();
     if (!belongsToNonVrrpProcess(this.stack[1] ?? frame)) return;
-    // Keepalived's VRRP process skips blocks such as virtual_server by counting braces. For that process, such a block
-    // ends at its matching }, even if the block contains unknown keywords.
+    // Record where a block such as virtual_server ends for Keepalived's VRRP process. That process only counts braces
+    // there, so the block ends at its matching } even if it contains unknown keywords.
     const outermost = this.stack[1];
     if (outermost && block !== undefined && outermost.block === block) outermost.leftByVrrp = true;
     const continues = !outermost && frame.block !== block && !frame.leftByVrrp;
@@ -650,16 +658,16 @@ class Binder {
 }
 
 /**
- * Returns the words after a block's keyword. Keepalived treats a final { as a brace even in quotes (measured with
- * 2.2.7).
+ * Returns the words between a block's keyword and its {, such as the name of an instance. A final "{" in quotes is left
+ * out, because Keepalived treats it as the opening brace (measured with 2.2.7).
  */
 function getBlockArguments({ words }: Directive): readonly Word[] {
   return words.at(-1)?.value === '{' ? words.slice(1, -1) : words.slice(1);
 }
 
 /**
- * The explanation for a line that starts with a quoted }. In a list such as virtual_ipaddress, a quoted } ends the
- * block only if nothing else is on the line (measured with 2.2.7).
+ * The reason that the user is shown for an ignored line that starts with "}" in quotes. In a list such as
+ * virtual_ipaddress, a quoted "}" ends the list only if it is alone on its line (measured with 2.2.7).
  */
 const quotedEnd =
   'Keepalived treats a } as the end of the block even in quotes, and ignores the rest of that line.';

@@ -10,8 +10,8 @@ interface Verdict {
 }
 
 /**
- * A directive of keepalived.conf, assigned to the block in which Keepalived reads it. After a misplaced brace, that is
- * not the block that the author intended.
+ * A line of keepalived.conf, together with the block in which Keepalived really reads it. If a brace is misplaced, that
+ * block may differ from the one that the author intended.
  */
 export interface BoundDirective {
   readonly directive: Directive;
@@ -19,11 +19,14 @@ export interface BoundDirective {
   readonly kind: 'keyword' | 'entry';
   /** A readable path without any secrets, such as `vrrp_instance VI_1/virtual_ipaddress/10.0.0.5/24`. */
   readonly path: string;
-  /** The keywords from the top level down to this directive. For a list entry, they end with the list's keyword. */
+  /**
+   * The keywords of the enclosing blocks, followed by the line's own keyword, such as ['vrrp_instance', 'priority']. A
+   * list entry such as a VIP has no keyword of its own.
+   */
   readonly keywords: readonly string[];
   /**
-   * The definition of this keyword in kp2pcm's table of Keepalived keywords. A list entry has the definition of its
-   * list, and an unknown keyword has none.
+   * The description of the line's keyword in kp2pcm's table of Keepalived keywords. For a VIP or another list entry, it
+   * describes the keyword of the list. It is absent for an unknown keyword.
    */
   readonly spec?: DirectiveSpec;
   readonly children: readonly BoundDirective[];
@@ -112,8 +115,8 @@ export function getWordSourceText({ value, quoted, span }: Word): string | undef
 }
 
 /**
- * Returns the position and source text of consecutive words. Returns undefined if the words do not appear literally on
- * one line of keepalived.conf.
+ * Returns the source position and the original text of the words from index `first` to index `last` of a directive.
+ * Returns undefined if the words are on different lines or come from a `$NAME` variable.
  */
 export function getPositionAndTextOfWords({ text, words }: Directive, first: number, last: number) {
   const [from, to] = [words[first], words[last]];

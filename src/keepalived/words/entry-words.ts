@@ -167,7 +167,10 @@ export class EntryWords {
     reportIgnoredOption(this.log, this.entry, what, reason);
   }
 
-  /** Reports the parse failure of the list entry, if there was one. Returns true if Keepalived uses the list entry. */
+  /**
+   * Ends the parsing of a VIP, route or rule. Returns true if the line is valid. Otherwise, reports the first problem
+   * and returns false.
+   */
   finishParsingListEntry(kind: string): boolean {
     if (!this.failure) return true;
     if ('lacksWordAfter' in this.failure) {

@@ -134,9 +134,9 @@ export function readNetwork(text: string, word: Word, log: ReadingLog): Network 
 }
 
 /**
- * Parses a prefix length as Keepalived does: only the leading digits count, and a value that is too large, such as a
- * netmask, becomes 32 or 128.
- * @param isHeld This is true if the address is assigned to an interface. An accidental /0 is then an error.
+ * Parses a prefix length as Keepalived does. Only the leading digits count. A number that is too large, as in
+ * /255.255.255.0, becomes 32 for IPv4 and 128 for IPv6.
+ * @param isOnInterface - True for an address that is put on an interface. Text that is misread as /0 is then an error.
  */
 export function readPrefixLength(
   text: string,

@@ -21,21 +21,22 @@ import { mistakeFindings } from '../mistakes/findings.ts';
 /** A mistake that makes Keepalived read some lines in a different block than the author intended. */
 interface Displacement {
   readonly at: Span;
-  /** The numbers of the first and the last misplaced line. */
+  /** The first and last line number of the lines that Keepalived reads in the wrong block. */
   readonly lines: readonly [first: number, last: number];
-  /** The block for which the misplaced lines were written. */
+  /** The block whose content is wrong because of the brace mistake, such as a vrrp_instance that ends too early. */
   readonly owner?: Directive | undefined;
   /**
-   * True if the mistake that misplaces the lines is reported as an error. The errors that result from the mistake are
-   * then removed. Otherwise only the resulting warnings and notes are removed.
+   * True if the brace mistake itself is reported as an error. Its follow-up errors can then be hidden too, because the
+   * user still sees one error.
    */
   readonly isError?: true;
 }
 
 /**
- * Removes the messages that are only consequences of a misplaced brace or of an unknown block. Such a mistake puts
- * lines into the wrong block, which causes messages about those lines and about the block that lacks them. An error
- * about the incomplete block is kept, but then points to the mistake.
+ * Hides follow-up messages, so that the user sees one message for one brace mistake.
+ * A misplaced brace, or a block with an unknown keyword, makes Keepalived read lines in the wrong block. That causes
+ * more messages, such as "unknown keyword" for each of those lines. A follow-up error about an incomplete block is
+ * usually kept, but is changed to point to the brace mistake.
  */
 export function removeFollowUpMessages(
   diagnostics: readonly Diagnostic[],
@@ -51,15 +52,16 @@ export function removeFollowUpMessages(
     ...findLinesAfterPrematureClosingBrace(statements),
     ...findLinesAfterUnknownBlock(statements, spilled),
   ].filter(
-    // All lines that a multi-line `$NAME` variable expands to share one source position. Misplaced lines are recognised
-    // by their position, so a brace mistake inside such a variable is skipped here.
+    // Skip a brace mistake that has the same source position as its block. This happens when both come from one
+    // multi-line `$NAME` variable. Line numbers then cannot show which messages the mistake has caused.
     ({ at, owner }) => !owner || formatPositionKey(owner.span) !== formatPositionKey(at),
   );
   if (found.length === 0) return diagnostics;
   return diagnostics.flatMap((diagnostic) => {
     const { at, severity, notes } = diagnostic;
     if (!at) return diagnostic;
-    // The message "this line is overridden" is also a mere consequence if the overriding line is in the wrong block.
+    // For the message "this line is overridden", also look at the position of the line that overrides. If a brace
+    // mistake has moved that line into this block, the message is only a follow-up and is hidden.
     const isOverridden = diagnostic.code === keepalivedFindings.overridden.code;
     const places = [at, ...(isOverridden ? notes.flatMap((note) => note.at ?? []) : [])];
     const isInMisplacedLines = ({ lines: [first, last], at: { file } }: Displacement) =>
@@ -80,8 +82,8 @@ function findLinesAfterMissingBrace(statements: readonly Statement[]): Displacem
   if (found.length === 0) return [];
   const blocks = listAllDirectives(statements).flatMap(({ block }) => block ?? []);
   return found.map(({ before, owner }) => {
-    // A } is missing, so the } that was meant for the outer block closes the inner block. The misplaced lines end
-    // there.
+    // Find the last line that Keepalived reads in the wrong block. The inner block lacks its }, so it continues up to
+    // the } that was meant for the outer block.
     const around = blocks.find((block) => block.statements.includes(before));
     const last = around?.close?.line ?? before.block?.close?.line ?? before.span.endLine;
     return { at: before.span, lines: [before.span.line, last], owner };
@@ -98,8 +100,8 @@ function findLinesAfterPrematureClosingBrace(statements: readonly Statement[]): 
 }
 
 /**
- * Finds the lines that Keepalived misreads because an unknown keyword has a block. They extend from that keyword to the
- * end of the surrounding block.
+ * Finds the lines that Keepalived reads in the wrong block after `unknown_keyword {`. They reach from there to the }
+ * that was meant to close the surrounding block.
  */
 function findLinesAfterUnknownBlock(
   statements: readonly Statement[],
@@ -121,7 +123,10 @@ function findLinesAfterUnknownBlock(
   });
 }
 
-/** The codes of the messages that point out a wrong character, but do not describe how Keepalived treats the line. */
+/**
+ * The codes of the messages about a wrong character, such as a typographic quote. These messages do not say what
+ * Keepalived does with the line.
+ */
 const characterMistakeCodes = collectMessageCodes(
   readerFindings.definitionNotSubstituted,
   mistakeFindings.typographicQuotes,
@@ -129,7 +134,7 @@ const characterMistakeCodes = collectMessageCodes(
   mistakeFindings.foreignPunctuation,
   mistakeFindings.singleQuotes,
 );
-/** The codes of all messages that explain what the author probably meant. */
+/** The codes of the messages that explain a mistake in keepalived.conf, such as a misspelt vrrp_script name. */
 const explanatoryCodes = new Set([
   ...characterMistakeCodes,
   ...collectMessageCodes(
@@ -141,7 +146,10 @@ const explanatoryCodes = new Set([
     mistakeFindings.prefixNotMeant,
   ),
 ]);
-/** The codes of the messages that only state that a keyword, value or entry is invalid. */
+/**
+ * The codes of the messages that say that Keepalived rejects a keyword, value or list entry, without explaining the
+ * author's mistake.
+ */
 const rejectionCodes = collectMessageCodes(
   keepalivedFindings.unknownKeyword,
   keepalivedFindings.skippedBlock,
@@ -152,16 +160,16 @@ const rejectionCodes = collectMessageCodes(
   keepalivedFindings.surplusWords,
 );
 /**
- * The codes of errors that state only the effect of a mistake. A message that states the cause is merged into such an
- * error. KP301 is the translation's error that no instance has a VIP.
+ * The codes of the errors that say that Keepalived or the translation fails, such as KP301, "no instance has a VIP". If
+ * another message names the mistake behind such an error, the user sees the two as one message.
  */
 const fatalCodes = new Set([
   ...collectMessageCodes(keepalivedFindings.fatalValue, keepalivedFindings.vrrpNotStarted),
   'KP301',
 ]);
 /**
- * The codes of messages that state the cause of an error, such as an unclosed block. When such a message is merged with
- * the error that it causes, the user sees the summary of the cause.
+ * The codes of the messages about a mistake that can lead to an error, such as an unclosed block. If the two are merged
+ * into one message, its first line describes the mistake and not the error.
  */
 export const causes = collectMessageCodes(
   parserFindings.unclosedBlock,
@@ -180,11 +188,10 @@ const { code: conflict } = mistakeFindings.mergeConflict;
 const { code: overridden } = keepalivedFindings.overridden;
 
 /**
- * Merges the messages about the same mistake into one.
- * - If one message explains what a word was meant to be and another only rejects the word, the explanation is kept. It
- * gets the detail text of the rejection.
- * - If the mistake makes Keepalived exit, that error is kept. It gets the reason and the suggested fix.
- * - An error is never dropped in favour of a warning.
+ * Merges several messages about the same mistake into one.
+ * - An explanation, such as "typographic quotes", replaces a plain rejection, such as "unknown keyword".
+ * - If the mistake makes Keepalived exit, the error is kept. The reason and the suggested fix are added to it.
+ * - A warning never replaces an error.
  */
 export function mergeRedundantMessages(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   const lines = new Map<string, Diagnostic[]>();
@@ -214,7 +221,7 @@ export function mergeRedundantMessages(diagnostics: readonly Diagnostic[]): Diag
 
 function listFileLineKeysOfSpan(at: Span | undefined): string[] {
   if (!at) return [];
-  // Only the message about a merge conflict spans several lines.
+  // Return one key for each line of the span. There are several lines only for a Git merge conflict.
   return Array.from({ length: at.endLine - at.line + 1 }, (_, index) => `${at.file}:${at.line + index}`);
 }
 
@@ -232,14 +239,14 @@ function findSupersedingMessage(
   // If two errors point to the same word, the more specific one is kept, not the one about the whole vrrp_instance.
   const error = errors.find(({ summary }) => !summary.startsWith('vrrp_instance ')) ?? errors[0];
   if (fatalCodes.has(code)) return error === diagnostic ? undefined : error;
-  // If several messages could explain a rejected word, the preferred one says that the keyword belongs to another
-  // Keepalived release.
+  // Look for messages that explain why Keepalived rejects this word. If there are several, prefer the message that the
+  // keyword belongs to another Keepalived release.
   const reasons = here.filter((other) => causes.has(other.code) && mentionsSameWord(other, diagnostic));
   const cause = reasons.find((other) => other.code === ofOtherRelease) ?? reasons[0];
   if (cause && cause !== diagnostic && (causes.has(code) || code === unknownKeyword)) return cause;
   if (error && (rejectionCodes.has(code) || characterMistakeCodes.has(code))) return error;
-  // removeFollowUpMessages makes an error point to its cause by reusing the cause's span object. The spans are compared
-  // by identity, so that an unrelated error at an overlapping position does not match.
+  // Find the error that this mistake has caused. removeFollowUpMessages gave that error the very same position object
+  // as the mistake, so `===` finds it and skips unrelated errors on the same line.
   if (causes.has(code)) return errors.find((other) => other.at === at);
   const meaning = here.find((other) => other !== diagnostic && explanatoryCodes.has(other.code));
   if (meaning?.code === conflict)
@@ -251,8 +258,8 @@ function findSupersedingMessage(
 }
 
 /**
- * True if the first message mentions the word that the second message quotes. Comparing source positions is not enough,
- * because all lines that a `$NAME` variable expands to share one position.
+ * True if the summary of the first message contains the word that the second message quotes. Equal positions do not
+ * prove that two messages are about the same word, because all text from one `$NAME` variable has the same position.
  */
 function mentionsSameWord({ summary }: Diagnostic, other: Diagnostic): boolean {
   const quoted = /'[^']+'/.exec(other.summary)?.[0];
@@ -271,8 +278,8 @@ function spansOverlap(one: Span, other: Span): boolean {
 function mergeTwoDiagnostics(one: Diagnostic, other: Diagnostic): Diagnostic {
   if (causes.has(one.code)) return copySuggestionIfMissing(one, other);
   if (fatalCodes.has(one.code)) return mergeCauseIntoError(one, other);
-  // `isOfToday` marks a problem of the existing Keepalived setup, which the report must list. The merged message
-  // therefore keeps that flag.
+  // Keep the flag `isOfToday` of the dropped message. The flag means that the problem already affects failover under
+  // Keepalived, and MIGRATION.md must list such problems.
   return { ...appendDetailToDiagnostic(one, other), ...(other.isOfToday && { isOfToday: true }) };
 }
 

@@ -85,8 +85,8 @@ export class ReadingLog {
       const keyword = bound.directive.words[0].value;
       const reading = read(bound);
       if ('problem' in reading) {
-        // Sample files often set 0 where Keepalived does not allow it. No warning is needed if Keepalived then falls
-        // back to 0 anyway.
+        // Do not warn if a line sets 0, Keepalived rejects the 0, and the fallback value is 0 anyway. The author gets
+        // the intended value, and many sample files contain such lines.
         if (isInvalidZeroReplacedByZero(bound, reading.instead ?? setting.value))
           this.markDirectiveIgnored(
             bound,
@@ -131,7 +131,7 @@ export class ReadingLog {
     return { value: from !== undefined, from };
   }
 
-  /** Reports a line that Keepalived ignores because it uses an earlier line with the same keyword or name. */
+  /** Reports a repeated line that Keepalived ignores, because only the first line with that keyword or name counts. */
   reportRepeatedLine(bound: BoundDirective, earlier: BoundDirective, what: string): void {
     const { line } = earlier.directive.span;
     this.reportProblemOnLine(bound, keepalivedFindings.overridden, {
@@ -173,8 +173,8 @@ export class ReadingLog {
 }
 
 /**
- * True if the line has the invalid argument 0 and the value that Keepalived uses instead is also 0. Only 0 is compared,
- * because the argument and Keepalived's value may have different units.
+ * True if a line sets the value 0 and Keepalived's fallback value is also 0. It then does no harm that Keepalived
+ * rejects the line. Other values are not compared, because the line may be in seconds and the fallback in milliseconds.
  */
 function isInvalidZeroReplacedByZero(bound: BoundDirective, used: unknown): boolean {
   const [text = '', ...more] = getKeywordArguments(bound);
@@ -195,8 +195,8 @@ export function getAllowedRange({ spec }: BoundDirective): readonly [low: number
 }
 
 /**
- * Parses an integer from `low` to `high` like Keepalived's lenient parser (up to 2.4). For a word such as `5x`,
- * Keepalived logs an error but uses the leading digits, or 0 if there are none.
+ * Parses an integer from `low` to `high` as Keepalived up to 2.4 does. For text such as `5x`, Keepalived logs an error
+ * but still uses 5. Text without leading digits counts as 0.
  */
 export function readLeadingInteger(text: string, low: number, high: number): Reading<number> {
   const value = Number(/^[ \t\n\v\f\r]*([+-]?\d+)/.exec(text)?.[1] ?? 0);
@@ -207,8 +207,8 @@ export function readLeadingInteger(text: string, low: number, high: number): Rea
 }
 
 /**
- * Parses the first argument of a line as an integer within the keyword's limits, and tolerates trailing characters as
- * in `5x`. `instead` is the fallback for a number outside the limits.
+ * Parses the first argument of a line as an integer, and ignores trailing characters such as the x in `5x`. If the
+ * number is outside the range that the keyword allows, `instead` is used.
  */
 export function readIntegerArgumentIgnoringSuffix(bound: BoundDirective, instead?: number): Reading<number> {
   const reading = readLeadingInteger(getKeywordArgument(bound), ...getAllowedRange(bound));
@@ -235,10 +235,10 @@ export function readSecondsAsMs(bound: BoundDirective, release: Release = defaul
 }
 
 /**
- * Parses a decimal number of seconds, such as `2` or `.5`, and returns milliseconds.
- * Keepalived 2.2 and later remove the decimal point, append zeros and then read only the leading digits. The invalid
- * value `5m` therefore means five microseconds.
- * @param kept Keepalived keeps this many decimal places.
+ * Converts a number of seconds, such as `2` or `.5`, to milliseconds.
+ * Keepalived 2.2 and later misread a value with a unit. They append six zeros to get microseconds, and then read digits
+ * up to the first letter. So `5m` becomes `5m000000`, which is read as 5 microseconds.
+ * @param decimalPlaces - The number of decimal places that Keepalived keeps.
  */
 export function parseSecondsAsMs(
   text: string,

@@ -9,8 +9,8 @@ import { isReleaseAtLeast, type Release } from '../../../grammar/source/release.
 import { keepalivedFindings } from '../findings.ts';
 
 /**
- * Matches the keywords for which Keepalived up to 1.2.19 reads a quoted string as one value (according to its source
- * code).
+ * Matches the keywords whose value may be in double quotes even in Keepalived 1.2.19 and older. The list comes from
+ * Keepalived's source code.
  */
 const joinsWords =
   /^(?:script|notify\w*|quorum_(?:up|down)|misc_path|path|digest|virtualhost|router_id|notification_email_from|smtp_server|lvs_id|plugin_dir|password|ca|certificate|key)$/;
@@ -34,8 +34,8 @@ export function splitQuotesLikeOldKeepalived(
 
 function splitQuotedWords(directive: Directive, diagnostics: Diagnostic[]): Directive {
   const [first, ...rest] = directive.words;
-  // When a } closes no block, kp2pcm's parser stores it as a quoted word. That word is not split at its quotes, because
-  // the user did not write them.
+  // Look for a word that the user has put in quotes. A quoted "}" does not count, because kp2pcm adds those quotes
+  // itself: old releases read a } at the end of a line as an ordinary word, and the quotes imitate that.
   const quoted = directive.words.find((word) => word.quoted && word.value !== '}');
   if (!quoted || joinsWords.test(first.value)) return directive;
   diagnostics.push(

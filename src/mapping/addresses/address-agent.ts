@@ -10,8 +10,8 @@ interface AddressAgent {
   /** The parameters that this agent needs in addition to those that all VIP agents share. */
   readonly attributes: Readonly<Record<string, string>>;
   /**
-   * Explains why the VIP needs one of kp2pcm's agents instead of IPaddr2. Absent if the VIP gets the usual agent of the
-   * profile (`--agents`).
+   * A sentence for the user that explains why the VIP gets one of kp2pcm's resource agents instead of IPaddr2. It is
+   * absent if the VIP gets the default agent for the chosen `--agents` option.
    */
   readonly reason?: string;
 }
@@ -19,7 +19,7 @@ interface AddressAgent {
 /**
  * Chooses the resource agent for one VIP.
  *
- * @param byInterface This is true if the same address is also on another interface.
+ * @param isOnSeveralInterfaces This is true if the same address is also on another interface.
  */
 export function chooseAddressAgent(
   address: VirtualAddress,
@@ -36,15 +36,15 @@ export function chooseAddressAgent(
     // advertisements.
     return { agent: distributionAgent, attributes: { ...detection, ...(isIpv6 && { arp_bg: 'true' }) } };
   const attributes = { ...parameters, ...detection };
-  // By default, ocf:kp2pcm:vip marks a /128 VIP as deprecated, so that the kernel does not use it as a source address.
-  // If keepalived.conf has `preferred_lft forever`, the agent must therefore get that value explicitly.
+  // Pass `preferred_lft forever` on to the agent if keepalived.conf has it. Without it, ocf:kp2pcm:vip would mark a
+  // /128 VIP as deprecated, and the kernel would not use the VIP as a source address.
   const lifetime = isIpv6 && address.preferredLft === 'forever' && { preferred_lft: 'forever' };
   const own = { agent: migratingAgent, attributes: { ...attributes, ...lifetime } };
   if (form === 'migrating') return own;
   const lacking = `adds it with ${words.join(', ')}, which IPaddr2 does not support.`;
   if (profile === 'standard') return { ...own, reason: `${migratingAgent} ${lacking}` };
-  // This point is reached only for `--agents fast` with `--addresses single` or `list`. As in kp2pcm 0.2.0, a plain
-  // IPv4 VIP then gets IPaddr2, and any other VIP gets ocf:kp2pcm:address.
+  // The remaining case is `--agents fast` with `--addresses single` or `list`. Use IPaddr2 for a plain IPv4 VIP, and
+  // ocf:kp2pcm:address for any other VIP, as kp2pcm 0.2.0 did.
   if (words.length === 0 && !isIpv6 && !byInterface) return { agent: distributionAgent, attributes: {} };
   const otherwise = isIpv6
     ? 'manages it, like all IPv6 VIPs.'
@@ -54,8 +54,8 @@ export function chooseAddressAgent(
 }
 
 /**
- * Lists the options of a VIP that IPaddr2 does not support, both in Keepalived's syntax and as parameters of
- * the kp2pcm agent.
+ * Lists the options of a VIP that IPaddr2 does not support, such as `peer`. Returns them twice: as keepalived.conf text
+ * for messages, and as parameters for kp2pcm's resource agent.
  */
 function listOptionsIpAddr2Lacks(address: VirtualAddress) {
   const { peer, scope } = address;
