@@ -51,7 +51,10 @@ import { reportUnknownAndDuplicateNames } from './services/companion-names.ts';
 import { copyFollowsSettingToResourceGroup } from './services/service.ts';
 import { collectChecksForTrackedObjects } from './tracking/check-kinds.ts';
 
-/** The warning about passwords in script commands shows the first such command and at most this many others. */
+/**
+ * Limits the length of the warning about passwords in script commands. After the first command with a password, the
+ * warning lists at most this many more.
+ */
 const shownLines = 10;
 
 /**
@@ -87,8 +90,7 @@ function reportCommandPasswords(configurations: readonly NodeConfiguration[]): D
 /**
  * Applies all translation rules to the Keepalived cluster and assembles the migration plan. Returns no plan if there is
  * nothing for Pacemaker to run.
- * @param readerLines These are the preprocessor lines of each keepalived.conf, such as includes and variable
- * definitions.
+ * @param readerLines The preprocessor lines of each keepalived.conf, such as `include` and variable definitions.
  */
 export function buildPlan(
   cluster: FailoverCluster,
@@ -190,7 +192,7 @@ function assemblePlan(
   };
 }
 
-/** Concatenates the lists with this name, such as `resources`, from the results of all translation rules. */
+/** Collects one field, such as `resources`, from the results of all translation rules into a single list. */
 function mergePlanListFromTranslationRules<Name extends Exclude<keyof Contribution, 'cluster'>>(
   made: readonly Contribution[],
   name: Name,
@@ -232,8 +234,8 @@ function reportNoVips(cluster: FailoverCluster): Diagnostic {
 }
 
 /**
- * Lists the nodes of the plan. Addresses from kp2pcm.yaml take precedence, because Corosync may have more
- * links than VRRP used.
+ * Lists the cluster nodes with their Corosync addresses. If kp2pcm.yaml gives addresses for a node, they replace those
+ * from keepalived.conf, because Corosync may use more networks than VRRP did.
  */
 function buildPlanNodes(cluster: FailoverCluster, { companion }: TranslateOptions): PlanNode[] {
   const configured = new Map(companion?.nodes.map(({ name, addresses }) => [name.value, addresses]));
@@ -256,9 +258,8 @@ function mergeClusterSettings(made: readonly Contribution[]): ClusterSettings {
 }
 
 /**
- * Adds to each resource group the members and meta attributes that the translation rules produced for it.
- * Also sets interleave on clones that appear in colocation or order constraints. Without interleave, restarting a clone
- * on one node would restart its dependent resources on all nodes.
+ * Returns all resources that the translation rules created. One rule creates a resource group and other rules add
+ * members and meta attributes to it, so those parts are merged here.
  */
 function completeResourceGroupsAndClones(made: readonly Contribution[]): Resource[] {
   const groupMeta = groupByKey(mergePlanListFromTranslationRules(made, 'groupMeta'), ({ group }) => group);
@@ -270,6 +271,8 @@ function completeResourceGroupsAndClones(made: readonly Contribution[]): Resourc
     ]),
   );
   return mergePlanListFromTranslationRules(made, 'resources').map((resource) => {
+    // Set interleave on each clone that appears in a colocation or order constraint. Without interleave, restarting
+    // the clone on one node would restart its dependent resources on all nodes.
     if (resource.kind === 'clone' && needed.has(resource.id))
       return { ...resource, meta: { interleave: 'true', ...resource.meta } };
     if (resource.kind !== 'group') return resource;

@@ -4,12 +4,11 @@ import { convertPositionToSpan } from './contribution.ts';
 import { pacemakerFindings } from './findings.ts';
 
 /**
- * True if pcs and Pacemaker's tools store this text in the CIB unchanged.
+ * True if pcs and Pacemaker's tools store this text in the CIB unchanged. Tests of cibadmin 2.1.5 with random texts
+ * found only these problems:
  * - pcs rejects an empty value.
- * - Pacemaker's tools cut off the text or write invalid XML if a character that needs XML escaping follows a multibyte
- * character.
- * - They turn a tab into four spaces, and a line feed into a backslash and an n.
- * Tests of cibadmin 2.1.5 with random texts found no other changes.
+ * - A tab becomes four spaces, and a line feed becomes the two characters `\n`.
+ * - If `&`, `<` or `"` comes after a non-ASCII character, the text is cut off or the XML becomes invalid.
  */
 export function isStoredUnchangedInCib(text: string): boolean {
   return text !== '' && !/[\p{Cc}\p{Cs}\ufffe\uffff]/u.test(text) && !/[^ -~].*[&<"]/su.test(text);
@@ -19,8 +18,8 @@ export function isStoredUnchangedInCib(text: string): boolean {
 export function reportValuesNotStorableInCib({ resources, alerts, secrets }: PlanBody): Diagnostic[] {
   const placeholders = new Set(secrets.map(({ placeholder }) => placeholder));
   const isUnstorable = (owner: string, name: string, value: string) => {
-    // Passwords are stored in the plan as `@secret:…@` placeholders. An ordinary value that equals such a placeholder
-    // would wrongly be replaced with the password.
+    // Reject an ordinary value that equals one of the `@secret:…@` placeholders, which stand for passwords in the
+    // migration plan. Such a value would wrongly be replaced with the password.
     const isTaken = placeholders.has(value) && value !== `@secret:${owner}:${name}@`;
     return isTaken || !isStoredUnchangedInCib(value);
   };

@@ -4,10 +4,10 @@ export const checkerUnitPath = `/etc/systemd/system/${checkerUnit}`;
 export const checkerFilePath = '/etc/keepalived/keepalived-checker.conf';
 
 /**
- * The systemd unit file that runs Keepalived as an LVS health checker.
- * - It is not a drop-in for keepalived.service, so a restart of Keepalived before the cutover does not activate it.
- * - After the cutover, keepalived.service stays stopped and disabled. Starting either unit stops the other.
- * - It uses Type=simple, which works with every Keepalived release. The packaged units differ by build.
+ * The text of keepalived-checker.service, the systemd unit that runs Keepalived only as an LVS health checker.
+ * - It is a separate unit, because a drop-in would take effect too early if Keepalived restarted before the cutover.
+ * - It conflicts with keepalived.service, which stays stopped and disabled after the cutover.
+ * - It uses Type=simple, which works with every release and build of Keepalived.
  */
 export const checkerUnitText = `[Unit]
 Description=Keepalived as health checker: it balances services, and Pacemaker holds the addresses

@@ -46,8 +46,8 @@ export const memberPlaces = [
 ] as const;
 
 /**
- * The lists in the migration plan, such as resources and constraints, to which a translation rule can add elements. A
- * rule need not add the files of kp2pcm's resource agents, because they are added automatically.
+ * The parts of the migration plan, such as resources and constraints, to which a translation rule can add elements. The
+ * files of kp2pcm's resource agents are added automatically, so a rule need not list them.
  */
 type PlanLists = Omit<
   PlanBody,
@@ -65,15 +65,13 @@ type PlanLists = Omit<
 
 /** The resources, constraints, outcomes and messages that one translation rule adds to the migration plan. */
 export interface Contribution extends Partial<PlanLists> {
-  /**
-   * Resources to add to existing resource groups, in start order. The translation rule `instance` creates those groups.
-   */
+  /** Resources to add as members to existing resource groups. Each list of members is in start order. */
   readonly groupMembers?: readonly {
     readonly group: string;
     readonly place: (typeof memberPlaces)[number];
     readonly members: readonly string[];
   }[];
-  /** Meta attributes to add to resource groups that another translation rule creates. */
+  /** Meta attributes, such as resource-stickiness, to set on existing resource groups. */
   readonly groupMeta?: readonly { readonly group: string; readonly meta: Readonly<Record<string, string>> }[];
   readonly cluster?: Partial<Omit<ClusterSettings, 'origins'>> & {
     readonly origins?: Partial<ClusterSettings['origins']>;
@@ -105,8 +103,8 @@ export function listSourcePositions(sources: readonly (BoundDirective | Span | u
 }
 
 /**
- * Records the same translation outcome for several keepalived.conf lines. The outcomes `approximate` and `manual` also
- * require a workaround.
+ * Records for the report how these keepalived.conf lines are translated (for example `exact` or `manual`), and why. For
+ * `approximate` and `manual`, the caller must also give a workaround.
  */
 export function assignOutcome<Kind extends FateKind>(
   directives: readonly (BoundDirective | undefined)[],
@@ -134,8 +132,8 @@ export function describeOriginOfPlanElement(
 }
 
 /**
- * Creates the manual step, the warning and the outcomes for keepalived.conf lines that the administrator must carry
- * over before the migration. If such a line opens a block, the lines in the block are included.
+ * Marks keepalived.conf lines as something that the administrator must recreate by hand before the migration. Returns a
+ * warning, a manual step and an explanation of each line for the report. For a block, all lines inside it are marked.
  */
 export function requireManualStep(
   title: string,
@@ -151,7 +149,7 @@ export function requireManualStep(
   };
 }
 
-/** Creates the warning that the administrator must carry something over manually. */
+/** Creates a warning that kp2pcm cannot translate a setting, so the administrator must recreate it by hand. */
 export function reportManualStep(
   what: string,
   instruction: string,
@@ -164,7 +162,7 @@ export function reportManualStep(
 
 export type PrimitiveParts = Pick<Primitive, 'id' | 'agent' | 'origin'> &
   Partial<Omit<Primitive, 'kind' | 'operations'>> & {
-    /** Either the complete list of operations, or just the interval of the monitor operation. */
+    /** The operations of the resource. A string such as `10s` is short for one monitor operation with that interval. */
     readonly operations?: readonly Operation[] | string;
   };
 
@@ -187,8 +185,8 @@ export function createPrimitive(parts: PrimitiveParts): Primitive {
 }
 
 /**
- * Returns operations that make Pacemaker ignore a failed start, monitor or stop, so that the resource cannot
- * affect the VIPs. With `restartsAfterFailure`, Pacemaker does restart the resource after a failed monitor.
+ * Returns start, stop and monitor operations with on-fail=ignore, so that a failure of the resource cannot affect the
+ * VIPs. If `restartsAfterFailure` is true, a failed monitor operation restarts the resource instead.
  */
 export function buildOperationsThatIgnoreFailures(
   interval: string,

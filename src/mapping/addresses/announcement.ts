@@ -57,8 +57,9 @@ export function buildGratuitousArpParameters(
 }
 
 /**
- * Marks a garp_master_delay line as approximately translated if all instances that use the line also set
- * garp_master_refresh. The agents' periodic gratuitous ARP then replaces the delayed second announcement.
+ * Explains for the report how a garp_master_delay line is translated. Keepalived repeated its gratuitous ARP once after
+ * that delay, whereas the resource agents can only repeat it periodically.
+ * Returns nothing unless every instance that uses the delay also sets garp_master_refresh.
  */
 function assignGarpDelayOutcome(
   { delaySeconds: { from } }: Announcement,
@@ -66,7 +67,8 @@ function assignGarpDelayOutcome(
   wayOut: string,
 ): RuleOutcome[] {
   const isRepeated = users.every(({ announcement: { refreshSeconds } }) => refreshSeconds.value > 0);
-  // The gratuitous ARP delay can also come from a vrrp_min_garp line, which gets its outcome elsewhere.
+  // Handle only garp_master_delay lines here. A vrrp_min_garp line also sets the delay, but the report already explains
+  // that line together with the number of gratuitous ARP packets.
   if (!from?.keywords.at(-1)?.endsWith('garp_master_delay') || users.length === 0 || !isRepeated) return [];
   return assignOutcome(
     [from],
@@ -82,7 +84,8 @@ function assignGratuitousArpOutcomes(
 ): RuleOutcome[] {
   const formatTimes = (count: number) => (count === 1 ? 'once' : `${count} times`);
   const burst = `The resource agent announces a VIP ${formatTimes(repeat.value)} when it starts (arp_count). IPaddr2 sends both ARP requests and ARP replies.`;
-  // vrrp_min_garp sets both the repeat count and the refresh values, but its line must get only one outcome.
+  // Skip the refresh settings if they come from the same line as the repeat count, as with vrrp_min_garp. The report
+  // must explain each keepalived.conf line only once.
   const lines = [refreshSeconds.from, refreshRepeat.from].filter((line) => line !== repeat.from);
   const again = `Keepalived announced each VIP again every ${refreshSeconds.value} s. The resource agents announce it ${formatTimes(refreshRepeat.value)} at each monitor operation, every 10 s (arp_count_refresh).`;
   const refreshing =

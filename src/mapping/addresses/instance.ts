@@ -74,8 +74,8 @@ function buildPacemakerResourceGroup(group: MovingGroup): Contribution {
 }
 
 /**
- * Warns that a resource group without VIPs may change nodes during the migration. migrate.sh identifies the current
- * MASTER by its VIPs.
+ * Warns that a resource group without VIPs may start on a node other than the current MASTER during the migration.
+ * migrate.sh recognises the MASTER by its VIPs, so it cannot find the MASTER of such a group.
  */
 function warnThatMasterCannotBeDetected(
   { id, source }: MovingGroup,
@@ -143,8 +143,9 @@ function assignOutcomesIfAllVipsAreDuplicates({ source, heldElsewhere }: MovingG
 }
 
 /**
- * Assigns outcomes to the lines of a vrrp_instance whose resource group the administrator must create manually. The
- * suggested pcs commands create only the VIPs, the resource group and its location scores.
+ * Explains for the report what happens to each line of a vrrp_instance that kp2pcm cannot translate automatically. The
+ * report gives the administrator pcs commands for the VIPs, the resource group and its location scores. All other
+ * lines, such as track_script, are marked as manual work.
  */
 function assignOutcomesForManualResourceGroup({ directive, priority }: VrrpInstance): RuleOutcome[] {
   const carried = findLinesByKeyword(directive, ...carriedKeywords);
@@ -190,8 +191,8 @@ function reportInstanceWithoutVips(
       : 'There is nothing for Pacemaker to run, and nothing happens when the state of the instance changes.';
   const nothing = 'The instance has no VIP, so there is nothing for Pacemaker to run.';
   const idle = 'The instance has no VIP, so this line has no effect.';
-  // A block with an unknown keyword can make Keepalived end the vrrp_instance before it reads the VIPs. Another message
-  // then already explains why the VIPs are missing.
+  // Omit the warning about missing VIPs if the vrrp_instance contains an unknown block. The closing brace of that block
+  // can end the instance before Keepalived reads the VIPs, and a separate message reports that mistake.
   const isCutShort = directive.children.some(
     ({ verdict, directive: line }) => verdict?.kind === 'unknown' && line.block !== undefined,
   );
@@ -299,8 +300,8 @@ function supportsTrackingInSyncGroups({ keepalived = defaultRelease }: Translate
 }
 
 /**
- * Warns about weights that apply to only some members of a sync group. Keepalived moves a sync group only if
- * all members would move.
+ * Warns if only some instances of a sync group track an object with a weight. Keepalived moves the sync group only if
+ * all its instances would move. In Pacemaker, that one weight may move the whole resource group.
  */
 function warnOfUnequalWeightsInSyncGroup({ groups, options }: RuleContext): Diagnostic[] {
   return groups.flatMap(({ id, source }) =>

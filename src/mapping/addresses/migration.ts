@@ -3,9 +3,9 @@ import type { Order, Primitive, Resource } from '../../plan/plan.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 
 /**
- * Sets allow-migrate on the resource group members that can start on the new node before they stop on the old node.
- * Members that come after a non-migrating member in the group do not get it, because Pacemaker stops them together with
- * that member. A group that follows a promoted resource does not get it either.
+ * Sets allow-migrate on resource group members, so that they start on the new node before they stop on the old node.
+ * Only the members before the first one that cannot migrate get the attribute, because Pacemaker must stop all later
+ * members anyway. Groups that follow a promoted resource, such as a database primary, are skipped.
  */
 export function enableLiveMigration(
   resources: readonly Resource[],
@@ -38,24 +38,25 @@ export function enableLiveMigration(
 }
 
 function supportsLiveMigration({ agent, attributes }: Primitive): boolean {
-  // With duplicate address detection, the new node would find the IPv6 VIP on the old node and reject it.
+  // An IPv6 VIP with duplicate address detection cannot migrate live. The new node would see that the old node still
+  // has the address, and would refuse to use it.
   const detects = /(?:^| )[^ /]*:/.test(attributes['ip'] ?? '') && attributes['nodad'] === undefined;
   return ableToMigrate.test(agent) && !detects;
 }
 
 /**
- * Creates an order constraint: a resource group's VIPs migrate only after its non-migrating members, such as a service,
- * have stopped.
- * Without the constraint, Pacemaker delays only the last migrating member of the group. The other VIPs would be active
- * on both nodes until the service has stopped, and forever if the stop fails.
- * The constraint is optional, because a mandatory one would stop the VIPs whenever the service restarts.
+ * Creates an order constraint that keeps the VIPs on the old node until the service in their resource group has
+ * stopped. Otherwise some VIPs would be active on both nodes while the service is stopping.
  */
 function delayVipMigrationUntilServiceStops(first: Primitive, behind: Primitive): Order {
   return {
     id: `${first.id}-leaves-after-${behind.id}`,
+    // Without this constraint, Pacemaker would make only the last migrating member of the group wait for the service.
+    // If the service failed to stop, the other VIPs would stay active on both nodes forever.
     first: behind.id,
     second: first.id,
     action: 'stop',
+    // The constraint is optional, because a mandatory one would stop the VIPs whenever the service restarts.
     strength: 'Optional',
     symmetrical: false,
     origin: { ...first.origin, why: `${first.id} migrates only after ${behind.id} has stopped` },

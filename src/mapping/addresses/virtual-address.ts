@@ -26,7 +26,9 @@ import type { Rule } from '../rule.ts';
 import { chooseAddressAgent, findVipOptionRejectedByKernel } from './address-agent.ts';
 import { buildGratuitousArpParameters } from './announcement.ts';
 
-/** Returns the report's sentences about VIP options that the translation handles without any loss. */
+/**
+ * Returns sentences for the report about VIP options, such as -nodad, that have the same effect after the migration.
+ */
 function describeFullyTranslatedVipOptions({ address, unusual, preferredLft }: VirtualAddress): string[] {
   if (address.family === 'ipv6')
     return [
@@ -51,7 +53,10 @@ interface AddressLoss {
   readonly diagnostic?: Diagnostic;
 }
 
-/** Lists the features that a VIP loses in the translation, except for its label. */
+/**
+ * Lists the features of a VIP that the cluster cannot keep, such as a virtual MAC address. Labels are handled
+ * separately, by translateLabel.
+ */
 function listLostVipFeatures({
   address: { first: address },
   leaves,
@@ -79,8 +84,8 @@ function listLostVipFeatures({
       wayOut:
         'To keep a virtual MAC address, move the VIP to a separate instance with use_vmac and the interface of the entry, and translate with `--vmac macvlan`. Otherwise, before the cutover, remove static ARP entries and port security for the old MAC address from hosts and switches.',
     });
-  // If Keepalived put the VIP on a macvlan or ipvlan interface that the cluster does not keep, the VIP moves to the
-  // underlying interface.
+  // Report the VIP's change of interface. If Keepalived created a macvlan or ipvlan interface for the VIP and the
+  // cluster does not recreate it, the VIP moves to the parent interface, such as eth0.
   const bases = [...new Set(Object.values(interfaces))].join(' or ');
   if (leaves === 'vmac')
     losses.push({
@@ -103,8 +108,6 @@ const refusals: Readonly<Record<string, string>> = {
 /**
  * Translates the label of a VIP, such as `eth0:web`, to IPaddr2's parameter iflabel (`web`). If the label cannot be
  * kept, returns the reason for each line that configures the VIP.
- * The label is kept only if all those lines have exactly the label that IPaddr2 would create. Otherwise IPaddr2 4.16
- * with iflabel could not take over the active VIP. Without iflabel, IPaddr2 accepts any label.
  */
 function translateLabel({ id, address, interfaces }: MovingAddress) {
   const names = Object.values(interfaces);
@@ -113,6 +116,8 @@ function translateLabel({ id, address, interfaces }: MovingAddress) {
     return { label, nic, suffix: label?.startsWith(`${nic}:`) ? label.slice(nic.length + 1) : undefined };
   });
   const [suffix, ...others] = new Set(held.map((virtualAddress) => virtualAddress.suffix));
+  // Keep the label only if every node already has exactly the label that IPaddr2 would create. With a different
+  // iflabel, IPaddr2 4.16 cannot take over the VIP from Keepalived. Without iflabel, it accepts any label.
   if (suffix !== undefined && others.length === 0 && findLabelProblem(suffix, names) === undefined)
     return { suffix, lost: [] as AddressLoss[] };
   const lost = held.map(({ label, nic, suffix: own }, place): AddressLoss | undefined => {
@@ -138,8 +143,8 @@ function translateLabel({ id, address, interfaces }: MovingAddress) {
 }
 
 /**
- * Returns the reason why IPaddr2 cannot use this label suffix with one of the interface names, or undefined
- * if it can.
+ * Checks whether IPaddr2 can create a label such as `eth0:web` from the suffix (`web`) on all the given interfaces.
+ * Returns the reason if it cannot, and undefined if it can.
  */
 function findLabelProblem(suffix: string, names: readonly string[]): string | undefined {
   if (suffix === '') return 'IPaddr2 ignores an empty one';
@@ -156,8 +161,8 @@ function findLabelProblem(suffix: string, names: readonly string[]): string | un
 const maxAddressesPerResource = 1000;
 
 /**
- * Combines the VIPs of a resource group into one resource if they have no special options. Separate resources would
- * start one after the other.
+ * Combines those VIPs of a resource group that have no special options into one resource. This speeds up a failover,
+ * because Pacemaker would start separate resources one after the other.
  */
 export function mergeAddressResources(group: MovingGroup, ids: ElementIds): MovingGroup {
   if (group.form === 'single') return group;
@@ -165,8 +170,9 @@ export function mergeAddressResources(group: MovingGroup, ids: ElementIds): Movi
   const plain = group.addresses.filter(
     (moving) => isVipWithoutOptionsOrLabel(moving) || (isMigrating && hasNoVipOptionExceptLabel(moving)),
   );
-  // VIPs can share a resource if each VIP's interface has the same name on all nodes. VIPs whose interface name differs
-  // between nodes share a resource only with VIPs on that same interface, because nic is then set per node.
+  // Sort the VIPs into lists that can share one resource. All VIPs in a list need the same gratuitous ARP settings. An
+  // interface whose name differs between nodes (eth0 on one, ens3 on another) gets a separate list, because the
+  // parameter nic must then be set for each node.
   const lists = groupByKey(plain, (moving) =>
     JSON.stringify([
       buildGratuitousArpParameters(group, moving),
@@ -199,7 +205,10 @@ function findInterfaceNameSharedByAllNodes({ interfaces }: MovingAddress): strin
   return others.length === 0 ? nic : undefined;
 }
 
-/** True if the VIP has no option except a label, and a resource with several VIPs can set that label. */
+/**
+ * True if a VIP with a label can still share a resource with other VIPs. The VIP must have no other option, its label
+ * must be translatable, and its interface must have the same name on all nodes.
+ */
 function hasNoVipOptionExceptLabel(moving: MovingAddress): boolean {
   return (
     translateLabel(moving).suffix !== undefined &&
@@ -216,7 +225,10 @@ export function isVipWithoutOptionsOrLabel(moving: MovingAddress): boolean {
   );
 }
 
-/** True if the VIP needs its own resource for any reason other than a label. */
+/**
+ * True if the VIP cannot share a resource with other VIPs, for example because it has a `peer` or `scope` option. The
+ * VIP's label is not considered here.
+ */
 function needsSeparateVipResource({
   address: { first, entries },
   leaves,
@@ -232,7 +244,7 @@ function needsSeparateVipResource({
   );
 }
 
-/** Creates the resource for a single VIP, or for a list of VIPs of which `moving` is the first. */
+/** Creates the Pacemaker resource for one VIP or for several VIPs. For several VIPs, pass the first as `vip`. */
 function createAddressResource(
   group: MovingGroup,
   moving: MovingAddress,
@@ -244,8 +256,8 @@ function createAddressResource(
     id: moving.id,
     agent,
     attributes: { ...attributes, ...announced },
-    // With ocf:kp2pcm:vip in the fast profile, a background process detects a lost VIP immediately. The monitor
-    // operation can therefore run less often, unless it has to repeat gratuitous ARP.
+    // Monitor the VIP only every 30 s if it uses the migrating agent ocf:kp2pcm:vip, whose background process notices a
+    // lost VIP at once. Keep 10 s if the monitor operation also has to repeat gratuitous ARP.
     operations: group.form === 'migrating' && announced['arp_count_refresh'] === undefined ? '30s' : '10s',
     // If the interface name differs between nodes, nic is set per node with a rule.
     ...(findInterfaceNameSharedByAllNodes(moving) === undefined && { attributesOnNodes: nics }),
@@ -254,7 +266,9 @@ function createAddressResource(
   return addDefaultParameters(resource);
 }
 
-/** Creates one resource for several VIPs, and assigns outcomes to the keepalived.conf lines of those VIPs. */
+/**
+ * Translates several VIPs to one shared Pacemaker resource, and explains the translation of each VIP for the report.
+ */
 function translateAddressList(
   group: MovingGroup,
   list: readonly [MovingAddress, ...MovingAddress[]],
@@ -358,8 +372,8 @@ function translateAddress(group: MovingGroup, moving: MovingAddress): Contributi
 }
 
 /**
- * Compares two lines that configure the same VIP. Only the first line is translated, so any differing option of the
- * other line is returned as a loss.
+ * Describes the options, such as the prefix length, in which two lines for the same VIP differ. Those options of the
+ * second line are lost, because kp2pcm translates only the first line. Returns undefined if the lines agree.
  */
 function describeConflictingVipOptions(
   first: VirtualAddress,
@@ -384,9 +398,8 @@ function describeConflictingVipOptions(
 }
 
 /**
- * Returns the basic parameters of a VIP resource. `nic` is undefined if the interface name differs between nodes.
- * cidr_netmask is always set, even to Keepalived's default of /32 or /128. Without it, IPaddr2 would use the netmask of
- * a matching route and could not take over the VIP that Keepalived has added.
+ * Returns the basic parameters of a VIP resource, such as ip, cidr_netmask and nic.
+ * @param nic The interface of the VIP, or undefined if its name differs between nodes.
  */
 function buildAddressAttributes(
   address: VirtualAddress,
@@ -397,6 +410,8 @@ function buildAddressAttributes(
   return {
     // The VIP is written in the form that `ip address show` prints.
     ip: formatIpAddress(address.address.family, address.address.value),
+    // Always set cidr_netmask, even to Keepalived's default of /32 or /128. Otherwise IPaddr2 would use the netmask of
+    // a matching route, and could not take over the VIP that Keepalived has added.
     cidr_netmask: String(address.prefixLength),
     ...(nic !== undefined && { nic }),
     ...(label !== undefined && { iflabel: label }),
@@ -418,9 +433,9 @@ const inOneInstance =
   'No action is needed if the VIP may move with that group. Otherwise list the VIP only in the instance with which it should move, and translate again.';
 
 /**
- * Reports the VIPs of a resource group that another vrrp_instance has already configured.
- * A duplicate on the same interface needs no resource. A duplicate on another interface must be created manually after
- * the migration, because the migration scripts cannot tell the two VIPs apart.
+ * Reports the VIPs of a resource group that also appear in an earlier vrrp_instance.
+ * If both instances use the same interface, the VIP needs no second resource. Otherwise the administrator must create
+ * the second resource after the migration, because the migration scripts cannot tell the two VIPs apart.
  */
 function reportDuplicateAddresses(group: MovingGroup): Contribution[] {
   return group.heldElsewhere.map(({ address, group: holder, instance, otherInterface }): Contribution => {
@@ -451,8 +466,8 @@ function reportDuplicateAddresses(group: MovingGroup): Contribution[] {
       };
     }
     const id = `vip-${text.replaceAll(':', '-')}-${otherInterface}`;
-    // If this is the only VIP of the resource group, kp2pcm does not create the group. The administrator must then also
-    // set the group's location scores.
+    // If all VIPs of the instance are duplicates, kp2pcm has nothing to put into a resource group and creates none. The
+    // administrator's `pcs resource group add` then creates the group, so suggest a command for its scores too.
     const scores = computeNodeScores(group).map(({ node, score }) => `${node}=${score}`);
     const location = `, and \`pcs constraint location ${group.id} prefers ${scores.join(' ')}\``;
     const placed = group.addresses.length > 0 ? '' : location;
@@ -482,7 +497,9 @@ function reportDuplicateAddresses(group: MovingGroup): Contribution[] {
   });
 }
 
-/** Assigns outcomes to the virtual_ipaddress blocks and to the `interface` line of each instance. */
+/**
+ * Explains for the report how the virtual_ipaddress blocks and the `interface` line of each instance are translated.
+ */
 function assignAddressBlockOutcomes({ id, source }: MovingGroup): RuleOutcome[] {
   const blocks = ['virtual_ipaddress', 'virtual_ipaddress_excluded'];
   return listInstanceConfigsOfAllNodes(source).flatMap((configured) => [

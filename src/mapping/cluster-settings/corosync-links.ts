@@ -60,8 +60,8 @@ export const corosyncLinkPerInterface: Rule = {
 type Link = readonly IpAddress[];
 
 /**
- * Lists the Corosync links that follow from keepalived.conf and kp2pcm.yaml. If there are none, Corosync uses
- * one link and resolves the node names.
+ * Lists the Corosync links, using the node addresses in kp2pcm.yaml or keepalived.conf. The list is empty if some node
+ * has no known address. Corosync then resolves the node names and uses a single link.
  */
 function listCorosyncLinks({ cluster, options }: RuleContext): Link[] {
   const configured = new Map(options.companion?.nodes.map(({ name, addresses }) => [name.value, addresses]));
@@ -85,8 +85,8 @@ function findInterfacesWithoutCorosyncLink(members: readonly [Member, ...Member[
   const byInterface = [...groupByKey(instances, (instance) => instance.interface.value ?? '')];
   if (byInterface.length < 2) return undefined;
   const unlinked = byInterface.filter(([, own]) => !links.some((link) => isLinkOnVrrpNetwork(link, own)));
-  // For some Corosync links, the configuration does not show which interface they use. Each such link is assumed to
-  // serve one of the VRRP interfaces that still have no link.
+  // Count the Corosync links whose network interface is unknown. To avoid a false warning, assume that each of them
+  // runs on a VRRP interface that Corosync does not otherwise use.
   const unplaced =
     links.length === 0 ? 1 : links.filter((link) => !isLinkOnVrrpNetwork(link, instances)).length;
   if (unlinked.length <= unplaced) return undefined;
@@ -99,8 +99,8 @@ function findInterfacesWithoutCorosyncLink(members: readonly [Member, ...Member[
 }
 
 /**
- * True if a Corosync link is on the same network as these VRRP instances. The link must use a source or peer address of
- * their adverts, or an address in the subnet of a VIP on their interface.
+ * True if a Corosync link is on the same network as these VRRP instances. That is the case if one of the link's
+ * addresses sends or receives their adverts, or is in the subnet of a VIP on their interface.
  */
 function isLinkOnVrrpNetwork(link: Link, instances: readonly VrrpInstance[]): boolean {
   const keys = new Set(link.map(toIpAddressKey));

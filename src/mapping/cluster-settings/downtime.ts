@@ -15,7 +15,10 @@ const ipAddr2 = { startMs: 200, stopMs: 150 };
 const ownAgent = { startMs: 100, stopMs: 100 };
 const duplicateDetectionMs = 2000;
 
-/** Estimates the longest downtime of any VIP if the cluster uses the given agent profile (standard or fast). */
+/**
+ * Estimates how long a VIP is down at most, both in a planned move and after a node failure. The estimate depends on
+ * `profile`, the value of the option --agents (standard or fast).
+ */
 export function estimateDowntime(context: RuleContext, profile: AgentProfile, tokenMs: number): Downtime {
   const groups = context.groups.map((group) => switchResourceGroupAgentProfile(group, profile));
   const services = context.options.companion?.services ?? [];
@@ -32,8 +35,8 @@ export function estimateNodeFailureMs(tokenMs: number, groups: readonly MovingGr
     sum(estimateVipStartAndStopTimes(group).map(({ startMs }) => startMs)),
   );
   const pauseMs = groups.some(({ profile }) => profile === 'standard') ? schedulerPauseMs : 0;
-  // restMs is the measured part of a failover that does not depend on the token timeout. It already includes the start
-  // of one VIP resource with a kp2pcm agent, so that start time is subtracted to avoid counting it twice.
+  // Add up the parts of a failover. The measured constant `restMs` already includes the start of one VIP resource, so
+  // subtract that start time to avoid counting it twice.
   return Math.round(
     tokenMs * tokenFactor + restMs + pauseMs + Math.max(ownAgent.startMs, ...starts) - ownAgent.startMs,
   );
@@ -54,7 +57,10 @@ export function estimatePlannedMoveMs(group: MovingGroup, waitsForService = fals
     : sum(estimateVipStartAndStopTimes(group).map(({ startMs, stopMs }) => startMs + stopMs));
 }
 
-/** Returns the resource group as kp2pcm would translate it with the given agent profile (standard or fast). */
+/**
+ * Returns a copy of the resource group as it would be with `--agents standard` or `--agents fast`. The copy is used to
+ * estimate the downtime with both options.
+ */
 function switchResourceGroupAgentProfile(group: MovingGroup, profile: AgentProfile): MovingGroup {
   if (group.profile === profile) return group;
   if (profile === 'fast')

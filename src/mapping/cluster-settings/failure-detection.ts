@@ -69,8 +69,8 @@ export const failureDetection: Rule = {
 };
 
 /**
- * The cluster property transition-delay. It is set only with `--agents fast`, because pcs accepts a value in
- * milliseconds only with --force.
+ * The cluster property transition-delay, which saves a second in about half of all failovers. pcs accepts its value of
+ * 100ms only with --force. The default translation avoids --force, so the property is set only with `--agents fast`.
  */
 const transitionDelay: Property = {
   name: 'transition-delay',
@@ -84,20 +84,20 @@ const transitionDelay: Property = {
 };
 
 /**
- * Corosync's default token timeout. With fencing, a shorter timeout would get a node fenced that has only
- * paused briefly.
+ * Corosync's default token timeout, which kp2pcm uses as the minimum if fencing is on. With a shorter timeout, the
+ * cluster would fence a node that has only paused briefly.
  */
 const fencedTokenMs = 3000;
 
 /**
- * The start of the explanation for a Corosync token timeout that was set in kp2pcm.yaml. kp2pcm looks for this text in
- * existing plan.json files, so it must not change.
+ * The first words of the explanation "as set in kp2pcm.yaml", which plan.json stores for Corosync's token timeout. Do
+ * not change them: kp2pcm looks for them in an earlier plan.json to find out whether the user chose the timeout.
  */
 const configuredReason = 'as set in ';
 
 /**
- * Chooses Corosync's token timeout. The result includes a reason unless the timeout is derived from
- * Keepalived's timers.
+ * Chooses Corosync's token timeout. Normally the timeout is derived from Keepalived's timers. If it has another source,
+ * such as kp2pcm.yaml, `reason` names that source.
  */
 function chooseCorosyncTokenTimeout(
   context: RuleContext,
@@ -119,16 +119,16 @@ function chooseCorosyncTokenTimeout(
 }
 
 /**
- * Returns the Corosync token timeout of the previous translation, unless the user has since changed fencing, advert_int
- * or the token in kp2pcm.yaml.
+ * Returns the Corosync token timeout from the previous run of kp2pcm, so that the timeout stays the same. Returns
+ * undefined if the user has since changed fencing, advert_int or the token in kp2pcm.yaml.
  */
 function findTokenTimeoutOfPreviousPlan(context: RuleContext, failoverMs: number): number | undefined {
   const { earlierPlan } = context.options;
   if (!earlierPlan) return undefined;
   const { tokenMs, fencing, origins } = earlierPlan.cluster;
   const earlierMs = Math.min(...earlierPlan.instances.map((instance) => instance.failoverMs));
-  // advert_int counts as unchanged if Keepalived's failover time differs only slightly. A changed priority alters that
-  // time by less than a second (VRRP's skew time).
+  // Detect a change of advert_int by comparing Keepalived's old and new failover time. That time also depends on the
+  // priority, by less than a second (VRRP's skew time), so ignore small differences.
   const hasSameTimers = Math.abs(earlierMs - failoverMs) < Math.min(1000, earlierMs / 4, failoverMs / 4);
   const hasSameFencing = (fencing === 'devices') === isFencingEnabled(context);
   const wasConfigured = origins.token.why.startsWith(configuredReason);
@@ -169,8 +169,8 @@ function assignTimerOutcomes(
 }
 
 /**
- * kp2pcm warns if, after a node failure, the last VIP of a resource group comes up more than this long after the first
- * VIP.
+ * The longest time that may pass between the start of the first and the last VIP of a resource group in a failover. If
+ * the estimate is longer, kp2pcm prints a warning.
  */
 const unnoticedMs = 2000;
 
@@ -203,8 +203,8 @@ function warnOfSlowerFailover(
 }
 
 /**
- * The minimum token timeout. libknet checks its links every 200 ms, so with a shorter timeout a node that
- * pauses briefly is considered failed.
+ * The shortest Corosync token timeout that kp2pcm chooses. Corosync's network library checks its links every 200 ms.
+ * With a timeout below 400 ms, a node that pauses briefly would be considered failed.
  */
 const shortestTokenMs = 400;
 
@@ -257,8 +257,6 @@ function findShortestTakeoverMs(group: MovingGroup, takeoverMs: (backup: VrrpIns
 /**
  * Derives Corosync's token timeout from Keepalived's timers, so that a failover takes about as long as it did on
  * average with Keepalived.
- * The timeout is then raised so that a node may pause for 2.5 advert intervals without causing a failover. It is never
- * raised so far that a failover takes longer than Keepalived's worst case.
  */
 function deriveTokenTimeoutFromVrrpTimers(groups: readonly MovingGroup[]): number {
   const findShortestMs = (timeMs: (backup: VrrpInstance) => number) =>
@@ -274,6 +272,8 @@ function deriveTokenTimeoutFromVrrpTimers(groups: readonly MovingGroup[]): numbe
     ),
   );
   const longest = Math.floor(countTokenSteps(findShortestMs(computeMasterDownMs)));
+  // Raise the token timeout if needed, so that a node may pause for 2.5 advert intervals without causing a failover.
+  // Do not raise it so far that a failover takes longer than Keepalived's worst case.
   return Math.max(shortestTokenMs, tokenStepMs * Math.max(usual, Math.min(calm, longest)));
 }
 

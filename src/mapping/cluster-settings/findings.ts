@@ -1,6 +1,9 @@
 import { defineMessageTypes } from '../../../grammar/source/diagnostic.ts';
 
-/** The warnings for configurations in which the standard profile performs clearly worse than Keepalived. */
+/**
+ * The warnings for configurations in which the default resource agents (`--agents standard`) are clearly slower than
+ * Keepalived or need much more CPU time.
+ */
 export const profileFindings = defineMessageTypes({
   manyAddresses: `KP393 warning: many VIPs take longer to move than with Keepalived
     In the standard profile each VIP is one IPaddr2 resource. Pacemaker stops the members of a group one after the other, and then starts them one after the other, so the last VIP in keepalived.conf is down longest. Keepalived moves all VIPs of an instance at once. The fast profile (--agents fast) also moves them at once, with a kp2pcm agent.`,

@@ -7,22 +7,21 @@ import type { RuleContext } from '../rule.ts';
 import { estimateNodeFailureMs, estimatePlannedMoveMs } from './downtime.ts';
 import { profileFindings } from './findings.ts';
 
-/** A planned move may take this much longer than with Keepalived before kp2pcm warns about it. */
+/** kp2pcm warns if a planned move of the VIPs is slower than with Keepalived by more than this time. */
 const toleratedMs = 1000;
 
 /** IPaddr2 without the parameter nodad takes this long to start an IPv6 address (measured with 4.12). */
 const ipv6StartMs = 3600;
 
-/**
- * The CPU time per minute that ethmonitor uses for one network interface. kp2pcm warns if a node monitors at least
- * `manyLinks` interfaces.
- */
+/** The CPU time per minute that the agent ethmonitor uses to monitor one network interface. */
 const linkCostMs = 1300;
+
+/** kp2pcm warns about the CPU load if a node monitors at least this many network interfaces. */
 const manyLinks = 4;
 
 /**
- * Warns about configurations in which the standard profile is clearly worse than Keepalived and the fast
- * profile would help.
+ * Warns if the default resource agents (`--agents standard`) would perform clearly worse than Keepalived with this
+ * configuration. Each warning suggests `--agents fast`.
  */
 export function warnOfStandardProfileDrawbacks(
   context: RuleContext,
@@ -56,8 +55,8 @@ function warnOfSlowIpv6VipStart({ groups, options }: RuleContext): Diagnostic[] 
   const first = groups
     .flatMap(({ addresses }) => addresses.map(({ address }) => address.first))
     .find(({ address }) => address.family === 'ipv6');
-  // Every distribution that ships pcs 0.12 also has an IPaddr2 that supports nodad, so the warning about slow IPv6 VIPs
-  // is not needed there.
+  // Skip the warning about slow IPv6 VIPs if the nodes have pcs 0.12. Every distribution with that version also has an
+  // IPaddr2 that can skip the slow duplicate address detection.
   if (!first || options.pcs === '0.12') return [];
   return [
     report(profileFindings.slowIpv6, {

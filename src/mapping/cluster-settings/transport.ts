@@ -96,14 +96,14 @@ function isSourceUsedByCorosync({ nodes }: FailoverCluster, node: string, instan
   return nodes.some(({ name, addresses }) => name === node && addresses.includes(text));
 }
 
-/** Warns once for each vrrp_instance whose advert source addresses are not used for any Corosync link. */
+/** Warns about each vrrp_instance that sends its adverts from addresses that Corosync will not use. */
 function reportUnusedSourceAddresses(cluster: FailoverCluster): Diagnostic[] {
-  // If a node's keepalived.conf is a copy of another node's, its advert source address is wrong. A separate message
-  // reports the copy, so such nodes get no warning about unused source addresses.
+  // Find the nodes whose keepalived.conf is a copy of another node's, in order to skip them. Their unicast_src_ip is
+  // wrong, and a separate message already reports the copy.
   const copied = findNodesWithDuplicateConfig(cluster.configurations);
   const instances = cluster.groups.flatMap((group) => group.instances);
   const moving = indexVips(instances);
-  // Instances with unusable advert source addresses are skipped, because a separate message reports them.
+  // Skip the instances whose advert source addresses are wrong, because a separate message reports that mistake.
   const wrong = findUnusableSourceAddresses(instances, cluster.configurations);
   const links = Math.min(...cluster.nodes.map(({ addresses }) => addresses.length));
   return instances
@@ -124,8 +124,8 @@ function reportUnusedSourceAddresses(cluster: FailoverCluster): Diagnostic[] {
           : [];
       });
       const [first] = sources;
-      // An instance that appears in only one keepalived.conf gets no warning about unused source addresses. A separate
-      // message already reports that the other nodes are unknown.
+      // Do not warn about an instance that appears in only one keepalived.conf. A separate message already says that
+      // the other nodes of that instance are unknown.
       if (!first || members.length === 1 || sources.some(({ node, isLink }) => isLink || copied.has(node)))
         return [];
       const virtual = sources.find(({ value }) => moving.has(toIpAddressKey(value)));
@@ -203,7 +203,8 @@ function findHostNameProblem(text: string): string | undefined {
   if (text.includes(':')) return 'is not an IPv6 address';
   if (/^localhost(?:\.|$)|^ip6-(?:localhost|loopback)$/i.test(text))
     return 'refers to the local host on every node';
-  // The resolver treats every name that ends in a number as an IPv4 address.
+  // Reject a host name whose last part is a number, such as `10.0.0.256`. The system's resolver would treat it as an
+  // IPv4 address.
   return /(?:^|\.)(?:\d+|0x[\da-f]*)\.?$/i.test(text) ? 'is not an IPv4 address' : undefined;
 }
 

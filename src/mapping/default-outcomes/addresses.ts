@@ -1,6 +1,6 @@
 import type { OutcomeEntry } from './entry.ts';
 
-/** The default outcomes of the keywords for VIPs and their announcements. */
+/** Describes what happens in the migration to each keepalived.conf keyword for VIPs and gratuitous ARP. */
 export const addressOutcomes: readonly OutcomeEntry[] = [
   {
     keywords: { global_defs: ['vrrp_garp_master_delay'], vrrp_instance: ['garp_master_delay'] },

@@ -1,6 +1,6 @@
 import { adjustToken, type OutcomeEntry } from './entry.ts';
 
-/** The default outcomes of the keywords for the VRRP protocol and the Keepalived process. */
+/** Describes what happens in the migration to each keyword that tunes the VRRP protocol or the Keepalived process. */
 export const daemonOutcomes: readonly OutcomeEntry[] = [
   {
     keywords: { topLevel: ['use_pid_dir'] },

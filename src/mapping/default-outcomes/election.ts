@@ -1,6 +1,6 @@
 import { adjustToken, type OutcomeEntry } from './entry.ts';
 
-/** The default outcomes of the keywords for the election of the MASTER. */
+/** Describes what happens in the migration to each keyword for the election of the MASTER, such as `priority`. */
 export const electionOutcomes: readonly OutcomeEntry[] = [
   {
     keywords: { global_defs: ['vrrp_startup_delay'] },

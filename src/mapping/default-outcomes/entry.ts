@@ -1,8 +1,8 @@
 import type { FateKind, LossKind } from '../../plan/plan.ts';
 
 /**
- * The resource names and addresses for the example commands in workarounds. The report uses real names from the
- * migration plan, so that the commands can be run as shown.
+ * The resource names and addresses that appear in the example commands of the report. They are taken from the user's
+ * configuration, so that the commands can be run as shown.
  */
 export interface ExampleNames {
   /** The id of a resource that holds a VIP. */
@@ -14,10 +14,7 @@ export interface ExampleNames {
   readonly group: string;
 }
 
-/**
- * The blocks of keepalived.conf whose keywords each have a default outcome. `topLevel` stands for keywords outside any
- * block.
- */
+/** The block of keepalived.conf in which a keyword appears. `topLevel` means outside any block. */
 type Block =
   | 'topLevel'
   | 'global_defs'
@@ -34,18 +31,22 @@ interface CommonFields {
    * backquotes.
    */
   readonly reason: string;
-  /** The outcomes, besides the default, that translation rules can give to lines with these keywords. */
+  /**
+   * The other ways in which the keywords listed in `keywords` can be translated, depending on the configuration. For
+   * example, `priority` is usually translated as `equivalent`, but can also be `exact` or `approximate`.
+   */
   readonly otherKinds?: readonly FateKind[];
   /**
-   * Overrides, for single keywords, the list of outcomes that translation rules can give (`otherKinds`). Each key is
-   * the path of a keyword. That keyword may be nested in a block that this default outcome covers.
+   * Replaces the list `otherKinds` for single keywords that can be translated in different ways than the rest. Each key
+   * names a keyword together with its block, such as `vrrp_instance/use_vmac` or `bfd_instance/weight`.
    */
   readonly otherKindsByPath?: Readonly<Record<string, readonly FateKind[]>>;
 }
 
 /**
- * The default outcome of a set of keywords, which applies if no translation rule handles their line. An outcome has a
- * workaround if and only if it loses a Keepalived feature.
+ * Describes what normally happens to some keepalived.conf keywords in the migration. The report shows this description
+ * for a line if the translation provides no more specific one.
+ * Keywords that are translated as `approximate` or `manual` must have a workaround, and the others must not.
  */
 export type OutcomeEntry = CommonFields &
   (
@@ -53,6 +54,9 @@ export type OutcomeEntry = CommonFields &
     | { readonly kind: Exclude<FateKind, LossKind>; readonly workaround?: never }
   );
 
-/** The workaround for all timers that Corosync's token timeout replaces. */
+/**
+ * The report's advice on how to change the failover time after the migration. It is shown for VRRP timers such as
+ * advert_int, which Corosync's token timeout replaces.
+ */
 export const adjustToken =
   'No action is needed unless failover is too slow or starts too early. In that case, set `token` under `cluster` in kp2pcm.yaml and translate again. Use at least 400 ms, or 3000 ms with fencing. Otherwise a node that pauses briefly is considered failed.';

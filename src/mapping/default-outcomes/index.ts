@@ -31,8 +31,8 @@ const unknownKeyword: OutcomeEntry = {
 };
 
 /**
- * Placeholder names for the example commands in workarounds. They are used where no configuration was translated, as in
- * `kp2pcm explain` and the keyword reference.
+ * Made-up resource names and addresses for example commands. `kp2pcm explain` and the keyword reference use them,
+ * because they have no keepalived.conf from which to take real names.
  */
 export const genericNames: ExampleNames = {
   vipResource: 'vip-192.0.2.10',
@@ -41,7 +41,9 @@ export const genericNames: ExampleNames = {
   group: 'VI_1',
 };
 
-/** The default outcome for each keyword path, such as `vrrp_instance/priority`. */
+/**
+ * Maps a keyword with its block, such as `vrrp_instance/priority`, to the description of how it is normally translated.
+ */
 const entriesByPath = new Map<string, OutcomeEntry>();
 for (const entry of entries) {
   for (const [block, keywords] of Object.entries(entry.keywords))
@@ -51,29 +53,35 @@ for (const entry of entries) {
     entriesByPath.set(path, { ...entry, otherKinds });
 }
 
-/** The paths of all keywords that define a default outcome instead of inheriting it from their block. */
+/**
+ * All keywords that have their own description of how they are translated, written like `vrrp_instance/priority`. Any
+ * other keyword shares the description of the block around it.
+ */
 export const defaultOutcomePaths: readonly string[] = [...entriesByPath.keys()];
 
 /**
- * Returns the outcome of a keepalived.conf line that no translation rule handles. A line without its own default
- * outcome, such as an address in a list, inherits that of the surrounding block.
- * @param path This lists the keywords from the top level down to the line, such as `['vrrp_instance',
- * 'garp_master_delay']`.
+ * Returns how a keepalived.conf keyword is normally translated, with the explanation for the report. A line without its
+ * own description, such as an address in a list, gets the description of the block around it.
+ * @param path The enclosing blocks and then the keyword, such as `['vrrp_instance', 'garp_master_delay']`.
  */
 export function getDefaultOutcomeForKeyword(path: readonly string[], names = genericNames): FateInWords {
   const { kind, reason, workaround = '' } = findDefaultOutcomeDefinition(path);
   return buildDirectiveOutcome(kind, reason, typeof workaround === 'string' ? workaround : workaround(names));
 }
 
-/** Returns the workaround text of a keyword's default outcome, so that translation rules can reuse it. */
+/**
+ * Returns the report's standard advice for a keyword that cannot be translated fully, such as garp_master_refresh.
+ * Returns an empty string if the keyword needs no advice.
+ */
 export function getDefaultWorkaroundForKeyword(path: readonly string[], names = genericNames): string {
   return getDefaultOutcomeForKeyword(path, names).wayOut ?? '';
 }
 
 /**
- * Lists the outcomes that a line with this keyword can have, for `kp2pcm explain` and the manual.
- * Two outcomes that are possible for any keyword are left out: `ignored` if Keepalived ignores the line, and `manual`
- * if the line cannot be written to keepalived-checker.conf.
+ * Lists the ways in which a keyword can be translated, such as `exact` or `approximate`, for `kp2pcm explain` and the
+ * manual. Two special cases that apply to all keywords are left out:
+ * - A line is `ignored` if Keepalived ignores it too.
+ * - A line is `manual` if it cannot be written to keepalived-checker.conf.
  */
 export function listPossibleOutcomes(path: readonly string[]): readonly FateKind[] {
   const entry = findDefaultOutcomeDefinition(path);
@@ -93,7 +101,7 @@ function findDefaultOutcomeDefinition(path: readonly string[]): OutcomeEntry {
   return unknownKeyword;
 }
 
-/** Picks a VIP, an interface and a resource group from the migration plan, for the example commands in workarounds. */
+/** Picks a real VIP, interface and resource group from the migration plan, to use in the report's example commands. */
 export function pickNamesForExampleCommands({
   instances,
   resources,

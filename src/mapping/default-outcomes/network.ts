@@ -1,6 +1,6 @@
 import type { OutcomeEntry } from './entry.ts';
 
-/** The default outcomes of the keywords for interfaces, routes and firewall rules. */
+/** Describes what happens in the migration to each keyword for interfaces, routes and firewall rules. */
 export const networkOutcomes: readonly OutcomeEntry[] = [
   {
     keywords: { topLevel: ['net_namespace'] },

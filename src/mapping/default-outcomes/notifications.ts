@@ -3,7 +3,7 @@ import type { OutcomeEntry } from './entry.ts';
 const describeNotifyScript = (when: string) =>
   `Keepalived ran this command ${when}. The agent ocf:kp2pcm:notify now runs it for the resource group of the instance, even if the instance has no VIPs.`;
 
-/** The default outcomes of the keywords for scripts, mail and other notifications. */
+/** Describes what happens in the migration to each keyword for notify scripts, mail and other notifications. */
 export const notificationOutcomes: readonly OutcomeEntry[] = [
   {
     keywords: { global_defs: ['router_id'] },

@@ -1,6 +1,6 @@
 import type { OutcomeEntry } from './entry.ts';
 
-/** The default outcomes of the keywords for track scripts and other tracked objects. */
+/** Describes what happens in the migration to each keyword for track scripts and other tracked objects. */
 export const trackingOutcomes: readonly OutcomeEntry[] = [
   {
     keywords: {

@@ -43,7 +43,7 @@ export const checkerSettings: OutcomeEntry = {
   otherKindsByPath: { 'global_defs/lvs_timeouts': ['manual'], SSL: ['manual', 'not-needed'] },
 };
 
-/** The default outcomes of the keywords for virtual servers (LVS). */
+/** Describes what happens in the migration to each keepalived.conf keyword for virtual servers (LVS). */
 export const virtualServerOutcomes: readonly OutcomeEntry[] = [
   checkerSettings,
   {

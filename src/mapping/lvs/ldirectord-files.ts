@@ -15,13 +15,13 @@ import { findGlobalDefsLines } from '../contribution.ts';
 /** A configuration line that ldirectord cannot implement in the same way as Keepalived. */
 export interface Loss {
   readonly directive: BoundDirective;
-  /** What ldirectord does instead, as a sentence without a full stop. */
+  /** Describes how ldirectord's behaviour differs from Keepalived's. The text is a sentence without a full stop. */
   readonly what: string;
-  /** True if ldirectord lacks the whole block that this line opens, including all lines in the block. */
+  /** True if this line starts a block, such as a health check, and ldirectord supports nothing in that block. */
   readonly whole?: true;
 }
 
-/** Collects the settings that ldirectord does not support, with at most one loss per configuration line. */
+/** Collects the keepalived.conf lines that ldirectord does not support, and keeps one explanation for each line. */
 class Losses {
   readonly found = new Map<BoundDirective, Loss>();
 
@@ -35,8 +35,8 @@ class Losses {
   }
 
   /**
-   * Records lines of the block as unsupported by ldirectord. `lost` maps keywords to the reason, and keywords without a
-   * reason are skipped.
+   * Records that ldirectord does not support some keywords in a block. `reasonsByKeyword` gives the explanation for
+   * each keyword. A keyword whose value is false or undefined is supported and is not recorded.
    */
   recordUnsupportedKeywords(
     block: BoundDirective,
@@ -111,8 +111,8 @@ export const checkScriptPath = '/usr/local/lib/kp2pcm/ldirectord-check';
 export const quorumScriptPath = '/usr/local/lib/kp2pcm/ldirectord-quorum';
 
 /**
- * One branch of the `case` statement in a generated ldirectord helper script. It has the arguments from ldirectord that
- * select the branch, and the command to run with its user.
+ * One branch of the `case` statement in a shell script that kp2pcm generates for ldirectord. If ldirectord calls the
+ * script with the arguments in `words`, the script runs `command`.
  */
 type Case = readonly [words: string, command: Pick<NotifyScript, 'argv' | 'user'> | undefined];
 
@@ -136,13 +136,15 @@ function buildMiscCheckWrapperScript(servers: readonly VirtualServer[]): string 
 }
 
 /**
- * Generates the script that runs the commands of quorum_down and quorum_up, or returns undefined if there are none.
- * ldirectord calls it with `start` when a service loses its last server, and with `stop` when a server returns.
- * Services with a firewall mark are left out, because ldirectord does not pass the mark.
+ * Generates the script through which ldirectord runs Keepalived's quorum_down and quorum_up commands. Returns undefined
+ * if there are no such commands.
+ * ldirectord calls the script with `start` when an IPVS service loses its last real server, and with `stop` when a real
+ * server returns.
  */
 function buildQuorumUpDownScript(served: readonly Served[]): string | undefined {
   const cases = served.flatMap(({ server, services }) =>
     services
+      // Skip IPVS services with a firewall mark, because ldirectord does not pass the mark to the script.
       .filter((service) => !isFirewallMark(service))
       .map((service) => `${service} ${getLdirectordProtocol(server, service)}`)
       .flatMap((words): Case[] => [
@@ -174,8 +176,8 @@ function buildShellCaseScript(
 }
 
 /**
- * Formats a shell command so that it runs as its configured user. A command without a user runs as root, like
- * ldirectord.
+ * Formats a shell command, and wraps it in `runuser` if keepalived.conf names a user other than root for it. ldirectord
+ * itself runs as root.
  */
 function formatCommandAsUser({ argv, user }: NonNullable<Case[1]>): string {
   const words = argv.map(quoteText).join(' ');
@@ -185,8 +187,8 @@ function formatCommandAsUser({ argv, user }: NonNullable<Case[1]>): string {
 }
 
 /**
- * The kinds of health check that ldirectord supports, each with its settings, ordered from the most to the least
- * specific.
+ * Maps each Keepalived health check that ldirectord supports to its settings in ldirectord.cf. The most specific checks
+ * come first, because kp2pcm chooses the first kind that all real servers have.
  */
 const expressible = {
   MISC_CHECK: { checktype: 'external', checkcommand: checkScriptPath },
@@ -207,10 +209,10 @@ interface Pair<Check = Checker> {
 }
 
 /**
- * Chooses the health check for a virtual server. ldirectord uses one kind of check for all real servers, so a kind that
- * they all have is chosen, and the other checks are recorded as unsupported.
- * The result has the `settings` for ldirectord.cf and the `kept` checks. If the real servers have different HTTP
- * checks, `requests` has the request and expected answer for each server.
+ * Chooses the health check that ldirectord runs for a virtual server. ldirectord allows only one kind of check for all
+ * real servers, so this function picks a kind that they all have. It records the other checks as unsupported.
+ * @returns The `settings` for ldirectord.cf and the Keepalived checks that are `kept`. If the real servers have
+ * different HTTP checks, `requests` lists the request and the expected answer for each server.
  */
 function chooseHealthCheck(server: VirtualServer, losses: Losses) {
   const { realServers, protocol } = server;
@@ -266,8 +268,8 @@ function chooseValueForAllRealServers<Item, Value>(
 }
 
 /**
- * True if ldirectord can run this check. For a UDP service it would replace a TCP check with a ping, and its DNS check
- * can only query A records.
+ * True if ldirectord can run this Keepalived health check. It cannot run a TCP_CHECK for a UDP service (it would ping
+ * instead), or a DNS_CHECK for a record type other than A.
  */
 function isSupportedCheck(checker: Checker, protocol: VirtualServer['protocol']): boolean {
   if (checker.kind === 'TCP_CHECK') return protocol !== 'UDP';
@@ -293,8 +295,8 @@ function chooseFallbackCheck(server: VirtualServer, losses: Losses) {
   if (realServers.every(({ checkers }) => checkers.length === 0))
     return { settings: { checktype: 'on' }, requests: undefined, kept: [] };
   const [checktype, instead] = protocol === 'UDP' ? ['ping', 'a ping'] : ['connect', 'a connection'];
-  // A Keepalived check is not reported as lost if it does the same as ldirectord's fallback check (ping or TCP
-  // connect).
+  // Find the Keepalived checks that already do the same ping or TCP connect as ldirectord will. They are not reported
+  // as unsupported.
   const kept = realServers.flatMap(({ checkers, port }) =>
     checkers.filter((checker) =>
       checktype === 'ping'
@@ -406,13 +408,17 @@ function translateBodyRegex({ regex, directive }: CheckedUrl, losses: Losses): s
 }
 
 /**
- * The `NAME=VALUE` lines of a section in ldirectord.cf. A list gives one line per element, and undefined gives no line.
+ * The settings of one section in ldirectord.cf, which are written as `NAME=VALUE` lines. An array value is written as
+ * several lines with the same name. An undefined value is left out.
  */
 type Settings = Readonly<Record<string, string | number | readonly string[] | undefined>>;
 
 const methods = { NAT: 'masq', DR: 'gate', TUN: 'ipip' } as const;
 
-/** Formats a virtual server for ldirectord.cf, with one section for each of its services. */
+/**
+ * Formats a virtual_server as sections of ldirectord.cf. A virtual server group needs one section for each of its
+ * addresses and firewall marks.
+ */
 function formatVirtualServerSections({ server, services }: Served, mail: Settings, losses: Losses): string[] {
   if (services.length === 0) return [];
   const { realServers, sorryServer, quorumUp, quorumDown, snmpName = '' } = server;
@@ -516,8 +522,8 @@ const lostKeywords = {
   bind_if: 'ldirectord checks through the interface that the kernel chooses',
   fwmark: 'ldirectord does not mark its checks',
   fast_recovery: 'in ldirectord a server is always up again after one successful check',
-  // ldirectord builds the URL of an HTTPS check from the IP address of the real server (according to its source code in
-  // resource-agents 4.12).
+  // ldirectord cannot send a host name with SNI, because it builds the URL of an HTTPS check from the real server's IP
+  // address (see its source code in resource-agents 4.12).
   enable_sni: 'ldirectord sends no host name in the TLS handshake: it uses the address of the server',
   misc_dynamic: 'ldirectord treats every exit code above 0 as a failure',
   helo_name: 'ldirectord only waits for the greeting of the mail server',
@@ -554,9 +560,10 @@ function recordUnsupportedLines(server: VirtualServer, kept: readonly Checker[],
 }
 
 /**
- * Generates ldirectord.cf and its helper scripts for the virtual servers of one node. In the result, `losses` lists the
- * lines for which ldirectord behaves differently, and `refused` lists the virtual servers that it cannot serve.
- * @param directives The mail settings are read from these directives of the node's keepalived.conf.
+ * Generates ldirectord.cf and its helper scripts for the virtual servers of one node.
+ * @param directives The node's whole keepalived.conf, from which the mail settings are read.
+ * @returns The texts of the files. In addition, `losses` lists the lines for which ldirectord behaves differently from
+ * Keepalived, and `refused` lists the virtual servers that ldirectord cannot serve.
  */
 export function buildLdirectordFiles(
   servers: readonly VirtualServer[],

@@ -54,8 +54,8 @@ export const ldirectord: Rule = {
     const constraints = banFromOtherNodes(clone.id, nodes, cluster, (node) =>
       describeOriginOfPlanElement(name, 'exact', `the configuration of ${node} has no virtual_server`, []),
     );
-    // A node that rejoins the cluster takes over the VIPs only after ldirectord has started there. If ldirectord fails
-    // to start, the node still takes over the VIPs.
+    // Order each resource group after the ldirectord clone, so that a node that rejoins the cluster starts ldirectord
+    // before it takes over the VIPs. If ldirectord fails to start, the node still takes over the VIPs.
     const orders = groups.flatMap((group) => {
       const origin = describeOriginOfPlanElement(name, 'equivalent', '', []);
       return colocateWithClone({ id: '', resource: group.id, with: clone.id, score: 0, origin }, group)
@@ -138,8 +138,8 @@ function assignVirtualServerOutcomes(
   { directives }: NodeConfiguration,
   losses: readonly Loss[],
 ): RuleOutcome[] {
-  // If ldirectord does not support a whole block, each line in the block gets the block's explanation, unless the line
-  // has its own.
+  // Map each line that ldirectord does not support to its explanation for the report. The lines inside an unsupported
+  // block use the explanation of that block, unless they have a more specific one.
   const lost = new Map([
     ...losses.flatMap(({ directive, what, whole }) =>
       whole ? [...walkDirectiveTree([directive])].map((line) => [line, what] as const) : [],
@@ -148,8 +148,7 @@ function assignVirtualServerOutcomes(
   ]);
   const blocks = findLinesByKeyword({ children: directives }, 'virtual_server', 'virtual_server_group');
   return [
-    // The report's explanation of an unsupported line starts with a capital letter, unless its first word is the
-    // program name ldirectord.
+    // Start each explanation with a capital letter, but keep the program name ldirectord in lower case.
     ...[...lost].flatMap(([line, what]) =>
       assignOutcome(
         [line],
@@ -167,8 +166,8 @@ function assignVirtualServerOutcomes(
 }
 
 /**
- * Returns the workaround for a line that ldirectord does not support. For an HTTP check it suggests a MISC_CHECK
- * command, which must then replace the check on all servers of the service.
+ * Returns the report's advice for a keepalived.conf line that ldirectord does not support. The advice is to keep
+ * Keepalived as the health checker. For the `url` block of an HTTP check, it also suggests a MISC_CHECK with curl.
  */
 function chooseWorkaroundForUnsupportedLine({ keywords }: BoundDirective): string {
   const isOfPage = keywords.some((keyword) => keyword === 'HTTP_GET' || keyword === 'SSL_GET');
@@ -177,7 +176,10 @@ function chooseWorkaroundForUnsupportedLine({ keywords }: BoundDirective): strin
     : backToKeepalived;
 }
 
-/** Assigns outcomes to the `SSL` block, which names the client certificate and CA files for SSL_GET checks. */
+/**
+ * Explains for the report that ldirectord cannot use the certificates in Keepalived's `SSL` block. The block is marked
+ * as manual work if there are SSL_GET checks, and as not needed otherwise.
+ */
 function assignTlsOutcomes({ directives }: NodeConfiguration, usesTls: boolean): RuleOutcome[] {
   const lines = [...walkDirectiveTree(findLinesByKeyword({ children: directives }, 'SSL'))];
   if (!usesTls)

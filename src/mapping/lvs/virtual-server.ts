@@ -65,7 +65,10 @@ export const virtualServer: Rule = {
   },
 };
 
-/** Returns the part of the plan that keeps Keepalived running as the health checker on one node. */
+/**
+ * Plans the configuration file and the manual steps with which Keepalived keeps running on one node after the
+ * migration, only as an LVS health checker.
+ */
 function planKeepalivedAsLvsHealthChecker(configuration: NodeConfiguration): Contribution {
   const file = buildLvsOnlyKeepalivedConf(configuration);
   if (!file) return {};
@@ -119,8 +122,8 @@ function planKeepalivedAsLvsHealthChecker(configuration: NodeConfiguration): Con
 }
 
 /**
- * Assigns outcomes to the lines that only Keepalived's LVS health checker uses. Lines that VRRP also uses are copied to
- * keepalived-checker.conf too, but get their outcome elsewhere.
+ * Explains for the report which LVS lines are copied to keepalived-checker.conf and which need manual work. Lines that
+ * VRRP also uses are skipped, because the report explains them together with the VRRP settings.
  */
 function assignHealthCheckerOutcomes(configuration: NodeConfiguration, file: CheckerFile): RuleOutcome[] {
   const { directives, instances, syncGroups, trackFiles, bfdInstances } = configuration;
@@ -240,8 +243,8 @@ export const syncDaemon: Rule = {
 type Found = NonNullable<ReturnType<typeof findSyncDaemon>>;
 
 /**
- * Returns the lvs_sync_daemon setting that Keepalived uses on a node, and any further such lines, which Keepalived
- * ignores.
+ * Finds a node's lvs_sync_daemon setting. If keepalived.conf has several such lines, `daemon` is the one that
+ * Keepalived uses and `others` lists the rest.
  */
 function findSyncDaemon(configuration: NodeConfiguration) {
   const daemon = readSyncDaemon(configuration);
@@ -257,8 +260,8 @@ function findSyncDaemon(configuration: NodeConfiguration) {
 function translateSyncDaemon({ configuration, daemon }: Found, { lvs }: TranslateOptions): Contribution {
   const { directive } = daemon;
   const file = lvs === 'ldirectord' ? undefined : buildLvsOnlyKeepalivedConf(configuration);
-  // No message is needed here if the lvs_sync_daemon line cannot be written to keepalived-checker.conf. The translation
-  // rule `virtual-server` already reports that problem.
+  // Skip an lvs_sync_daemon line that cannot be written to keepalived-checker.conf. kp2pcm already reports such lines
+  // when it generates that file.
   if (file?.unwritable.includes(directive)) return {};
   const outcomes = (fate: 'exact' | 'equivalent', how: string) => ({
     outcomes: assignOutcome([directive], fate, `This line is copied to ${checkerFilePath} ${how}`),

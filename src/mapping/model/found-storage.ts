@@ -9,7 +9,8 @@ import { sharedTypes } from './placed-service.ts';
 import { getEffectiveTracking } from './tracking.ts';
 
 /**
- * The disks and the NFS server that the Keepalived scripts of an instance or sync group manage before the migration.
+ * The disks and the NFS server that are mounted, started or checked by the notify scripts and track scripts of one
+ * instance or sync group.
  */
 export type FoundStorage = ReturnType<typeof findStorageManagedByScripts>;
 
@@ -50,8 +51,8 @@ export function findStorageManagedByScripts(group: MovingGroup, { configurations
     /** The first keepalived.conf line that checks, starts or configures an NFS server. */
     nfsLine: nfsLines[0],
     /**
-     * The NFS exports that the notify scripts create, followed by the exports of the first node whose /etc/exports is
-     * not empty.
+     * The exported NFS directories. The list starts with the exports that the notify scripts create. It continues with
+     * the entries of /etc/exports, taken from the first node that has any.
      */
     exports: [
       ...commands.flatMap((command) => (command.kind === 'export' ? command.exports : [])),

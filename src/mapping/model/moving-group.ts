@@ -27,8 +27,8 @@ import type { TranslateOptions } from '../../translation.ts';
 import { chooseAgentProfile, chooseVipResourceLayouts } from '../profile.ts';
 
 /**
- * An instance or sync group that becomes a Pacemaker resource group. It has VIPs, or scripts, routes or rules
- * that follow the active node.
+ * A vrrp_instance or vrrp_sync_group that becomes a Pacemaker resource group. It usually has VIPs, but may have only
+ * notify scripts, routes or policy rules.
  */
 export interface MovingGroup {
   /** The id of the Pacemaker resource group. */
@@ -40,27 +40,29 @@ export interface MovingGroup {
   /** The VIPs that get no resource in this group, because another vrrp_instance has configured the same VIP first. */
   readonly heldElsewhere: readonly HeldElsewhere[];
   /**
-   * The nodes that may run the resource group: all nodes that configure its instances, and all nodes whose
-   * keepalived.conf was not given.
+   * The nodes that may run the resource group. A node is left out only if kp2pcm has read its keepalived.conf and found
+   * none of the group's instances there.
    */
   readonly nodes: readonly string[];
   /** The virtual MAC interfaces that move with the group. */
   readonly vmacs: readonly MovingVmac[];
-  /** Present if kp2pcm.yaml makes the group follow a promoted resource, such as a database primary. */
+  /**
+   * Present if kp2pcm.yaml says that the group must run where a promotable resource, such as a database, is promoted.
+   */
   readonly following?: FollowingInstance;
 }
 
 interface HeldElsewhere {
   readonly address: FailoverAddress;
   /**
-   * The resource group that already has the duplicate VIP. `instance` names the vrrp_instance that configured the VIP
-   * first.
+   * The resource group that gets this VIP, which appears in two vrrp_instance blocks. The field `instance` names the
+   * block that lists the VIP first.
    */
   readonly group: string;
   readonly instance: string;
   /**
-   * The interface of the duplicate VIP. Present only if the vrrp_instance that configured the VIP first uses a
-   * different interface.
+   * The interface on which the second of two instances configures the same VIP. Absent if both instances use the same
+   * interface.
    */
   readonly otherInterface?: string;
 }
@@ -72,8 +74,8 @@ export interface MovingAddress {
   /** The name of the VIP's interface on each node of the group. */
   readonly interfaces: Readonly<Record<string, string>>;
   /**
-   * The kind of interface (VMAC or ipvlan) that Keepalived created for this VIP. Present only if the cluster does not
-   * keep that interface.
+   * The kind of virtual interface (VMAC or ipvlan) that the VIP leaves in the migration. Absent if Keepalived created
+   * no such interface for the VIP, or if the cluster recreates it.
    */
   readonly leaves?: MadeInterface['kind'];
   /**
@@ -81,7 +83,7 @@ export interface MovingAddress {
    * VIPs, VIPs on lo, and VIPs that are configured on several interfaces.
    */
   readonly byInterface: boolean;
-  /** True if the VIP belongs to a resource that holds a list of VIPs. */
+  /** True if the VIP's Pacemaker resource takes a list of addresses, so that several VIPs can share the resource. */
   readonly isListed?: boolean;
 }
 
@@ -101,8 +103,8 @@ export interface MovingVmac {
 type KeptVmac = Pick<MovingVmac, 'mac' | 'interfaces' | 'bases'>;
 
 /**
- * Decides which instances and sync groups become resource groups, and assigns resource ids to the groups and their
- * VIPs. Groups are named first, so that in a name collision the VIP's id changes and not the group's.
+ * Decides which instances and sync groups become resource groups, and gives each group and each VIP a resource id. The
+ * groups get their ids first, so a group keeps its name if a VIP would get the same id.
  */
 export function mapInstancesToResourceGroups(
   cluster: FailoverCluster,
@@ -141,8 +143,8 @@ export function mapInstancesToResourceGroups(
           return [];
         }
         holders.set(key, [...known, holder]);
-        // The resource id of a repeated VIP includes its interface name. If the nodes use different names, the
-        // alphabetically first one is taken, so that the id does not depend on the order of the nodes.
+        // If the same VIP already exists on another interface, add the interface name to the id. Take the
+        // alphabetically first name if the nodes differ, so that the order of the nodes does not affect the id.
         const place = known.length > 0 ? `-${Object.values(interfaces).sort()[0]}` : '';
         return [{ id: ids.reserveId(`vip-${address.first.address.text}${place}`), address, ...moving }];
       });
@@ -167,8 +169,8 @@ export function mapInstancesToResourceGroups(
 }
 
 /**
- * Returns the virtual MAC interface that the cluster can keep for an instance. Returns undefined unless all
- * nodes have use_vmac with the same MAC address.
+ * Returns the virtual MAC interface of an instance, so that the cluster can recreate it. Returns undefined unless the
+ * instance has use_vmac with the same MAC address on all nodes.
  */
 function findVmacSharedByAllNodes(
   { members }: FailoverInstance,
@@ -189,7 +191,8 @@ function findVmacSharedByAllNodes(
 }
 
 /**
- * Describes the resource for an instance's virtual MAC interface. Returns an empty list if no VIP is on that interface.
+ * Plans the Pacemaker resource that creates an instance's virtual MAC interface. Returns an empty list if no VIP is on
+ * that interface.
  */
 function planVmacResourceIfItHasVips(
   addresses: readonly Pick<MovingAddress, 'address' | 'interfaces'>[],
@@ -207,8 +210,8 @@ function planVmacResourceIfItHasVips(
 }
 
 /**
- * Returns the kind of interface (VMAC or ipvlan) that Keepalived created for the VIP. Returns undefined if Keepalived
- * created none or the cluster keeps it.
+ * Returns `vmac` or `ipvlan` if Keepalived put the VIP on such a virtual interface and the cluster will not recreate
+ * that interface. Otherwise returns undefined.
  */
 function findDroppedVirtualInterfaceKind(
   { members }: FailoverInstance,
@@ -229,9 +232,9 @@ function findDroppedVirtualInterfaceKind(
 }
 
 /**
- * True if the migration scripts must look for the VIP on one specific interface. A link-local or repeated address is
- * ambiguous without its interface. A VIP on lo could be confused with the placeholder addresses that the cutover adds
- * there.
+ * True if the address alone does not identify the VIP, so the migration scripts must also compare the interface.
+ * - A link-local address, or an address that is configured twice, can exist on several interfaces.
+ * - A VIP on lo could be confused with the temporary addresses that the cutover adds to lo.
  */
 function needsInterfaceToIdentifyVip(
   { address, interfaces, leaves }: Omit<MovingAddress, 'byInterface'>,
@@ -244,15 +247,15 @@ function needsInterfaceToIdentifyVip(
 type Holder = Pick<MovingAddress, 'interfaces' | 'leaves'> & Pick<HeldElsewhere, 'group' | 'instance'>;
 
 /**
- * Returns the conflict between two instances that configure the same VIP, or an empty list if each can have its own VIP
- * resource.
- * The instances conflict if they use the same interface on some node. They also conflict if either used a VMAC or
- * ipvlan interface that the cluster does not keep.
+ * Checks whether a VIP that appears in two instances can become two Pacemaker resources. Returns an empty list if it
+ * can. Otherwise the list has one element, which names the instance that keeps the VIP.
  */
 function findDuplicateVipConflict(holder: Holder, wanted: Holder): Omit<HeldElsewhere, 'address'>[] {
   const all = Object.entries(wanted.interfaces);
   const others = all.filter(([node, name]) => getOwnProperty(holder.interfaces, node) !== name);
   const [, otherInterface] = others[0] ?? [];
+  // Two resources for one VIP are possible only if they use different interfaces on every node. Neither VIP may be on
+  // a VMAC or ipvlan interface that disappears in the migration, because the scripts could not tell the two apart.
   const isApart = others.length === all.length && !holder.leaves && !wanted.leaves;
   if (isApart) return [];
   const { group, instance } = holder;
@@ -260,8 +263,8 @@ function findDuplicateVipConflict(holder: Holder, wanted: Holder): Omit<HeldElse
 }
 
 /**
- * True if an instance or sync group has notify scripts, routes or rules, and therefore needs an active node even
- * without a VIP. A notify FIFO counts too, because Keepalived writes the state of every instance to the FIFO.
+ * True if an instance or sync group has notify scripts, routes, policy rules or a notify FIFO. All of these depend on
+ * which node is MASTER, so the instance needs a resource group even if it has no VIP.
  */
 function hasNotifyActionsOrRouting(
   { instances, syncGroups }: FailoverGroup,

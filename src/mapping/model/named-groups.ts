@@ -14,8 +14,8 @@ export function findResourceGroupByVrrpName(
 }
 
 /**
- * Groups the `needed-by` list of a service in kp2pcm.yaml by resource group. Each item of that list names an instance,
- * which belongs to one resource group.
+ * Finds the resource groups that need a service of kp2pcm.yaml, such as haproxy. The service's `needed-by` list names
+ * VRRP instances. Each resource group is returned with the list items that name its instances.
  */
 export function mapNeededByToResourceGroups(neededBy: readonly NeededBy[], groups: readonly MovingGroup[]) {
   return [

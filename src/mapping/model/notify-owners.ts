@@ -27,8 +27,8 @@ export interface NotifyOwner {
 }
 
 /**
- * Lists the instances of a resource group and then its sync group, which is the order in which Keepalived runs their
- * notify scripts.
+ * Lists the VRRP instances that form a resource group, followed by their sync group if there is one. Keepalived runs
+ * their notify scripts in this order.
  */
 export function listInstancesAndSyncGroup(group: MovingGroup): NotifyOwner[] {
   const { instances, syncGroups, name } = group.source;
@@ -48,8 +48,8 @@ export function listInstancesAndSyncGroup(group: MovingGroup): NotifyOwner[] {
 }
 
 /**
- * Returns the instances and sync groups that have a notify script or a FIFO to notify. Scripts that a cluster service
- * replaces are left out.
+ * Returns the instances and sync groups whose state changes must run a notify script or be written to a FIFO. A notify
+ * script does not count if a Pacemaker resource replaces it.
  */
 export function findInstancesAndSyncGroupsToNotify(
   cluster: FailoverCluster,
@@ -92,9 +92,9 @@ function listFifoPaths(
 }
 
 /**
- * Builds the parameters of ocf:kp2pcm:notify for an instance or a sync group. The agent derives FAULT and the effective
- * priority from the location rules of the resource group.
- * @param serviceRules These words are added to the agent's parameter `rules`. They describe the cluster services that
+ * Builds the parameters of the agent ocf:kp2pcm:notify for an instance or a sync group. They include the location rules
+ * of the resource group, from which the agent computes the FAULT state and the effective priority.
+ * @param serviceRules Additional words for the agent's parameter `rules`. They describe the Pacemaker resources that
  * replace track scripts or tracked processes.
  */
 export function buildNotifyParameters(
@@ -164,15 +164,18 @@ function buildPerNodeNotifyParameter(
 }
 
 /**
- * Returns the Unix user and group of a script as a list for an agent parameter. If the list is empty, the agent uses
- * Keepalived's default script user.
+ * Returns `[user]` or `[user, group]` for the Unix account that runs a script. Returns an empty list if no account is
+ * given. The resource agent then uses Keepalived's default script user.
  */
 export function listScriptUserAndGroup(account: ScriptUser | undefined): string[] {
   if (!account) return [];
   return account.group === undefined ? [account.user] : [account.user, account.group];
 }
 
-/** Encodes a location rule for the notify agent as four words: attribute, comparison, value and score. */
+/**
+ * Converts a location rule to four words for a parameter of the notify agent: attribute, comparison, value and score.
+ * Returns an empty list if the constraint is not such a rule or applies to another node.
+ */
 function encodeLocationRule(rule: Constraint, node: string): string[] {
   if (rule.kind === 'prefers' || rule.kind === 'avoids' || rule.kind === 'unreported') return [];
   if (rule.node !== undefined && rule.node !== node) return [];

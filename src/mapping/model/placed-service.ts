@@ -33,8 +33,8 @@ export function describeHowToDisableUnitAtBoot(unit: string, nodes: string): str
 }
 
 /**
- * The systemd units that only run /bin/true on Debian and Ubuntu and therefore always stay active. Each is mapped to an
- * example of the template unit that runs the real service. On other distributions, these units are ordinary services.
+ * The systemd units that only run /bin/true on Debian and Ubuntu, and therefore never fail there. Each is mapped to an
+ * example of the unit that runs the real daemon. On other distributions, these units run the daemon themselves.
  */
 const wrappers: ReadonlyMap<string, string> = new Map([
   ['postgresql', 'postgresql@15-main'],
@@ -42,7 +42,10 @@ const wrappers: ReadonlyMap<string, string> = new Map([
   ['openvpn', 'openvpn@NAME'],
 ]);
 
-/** Warns about resources whose systemd unit has no process of its own, so that Pacemaker may not notice a failure. */
+/**
+ * Warns about resources whose systemd unit only runs /bin/true on Debian and Ubuntu, such as postgresql.service.
+ * Pacemaker would not notice a failure of the real daemon.
+ */
 export function reportUnitsWithoutProcess({ resources }: PlanBody): Diagnostic[] {
   return resources.flatMap((resource) => {
     const agent = resource.kind === 'primitive' ? resource.agent : '';
@@ -63,22 +66,22 @@ export interface PlacedService extends Service {
   /** The systemd unit names by which track scripts and notify scripts refer to this service. */
   readonly units: readonly string[];
   /**
-   * The resource group that this service is a member of. Undefined if the service is a clone, or if kp2pcm.yaml makes
-   * it follow an instance that does not exist.
+   * The resource group that contains this service. Undefined if the service is a clone, or if kp2pcm.yaml assigns the
+   * service to an unknown vrrp_instance.
    */
   readonly home?: MovingGroup | undefined;
-  /** The resource groups that need this service, if it is a clone. */
+  /** The resource groups that depend on this service. The list is empty unless the service runs as a clone. */
   readonly needing: readonly (NeededBy & { readonly group: MovingGroup })[];
   /**
-   * Present if --manage-services created this service from a track script, tracked process or notify script. In
-   * plan.json, `origin.rule` marks such a service for the migration scripts and `kp2pcm verify`.
+   * Present if the service is not defined in kp2pcm.yaml, but the option --manage-services found its systemd unit in a
+   * track script, a tracked process or a notify script.
    */
   readonly found?: { readonly unit: string; readonly nodes: readonly string[]; readonly origin: Origin };
 }
 
 /**
- * Resolves the instance names of a service in kp2pcm.yaml to resource groups. If several instances of one sync group
- * need the service, they share one colocation constraint.
+ * Finds the resource groups for the VRRP instances that a service in kp2pcm.yaml refers to. If several instances of one
+ * sync group need the service, their resource group is listed only once.
  */
 export function linkServiceToResourceGroups(service: Service, groups: readonly MovingGroup[]): PlacedService {
   const { place } = service;
@@ -93,7 +96,7 @@ export function linkServiceToResourceGroups(service: Service, groups: readonly M
 
 /**
  * Creates a service definition, like one in kp2pcm.yaml, for a systemd unit that --manage-services has found. The
- * caller adds the placement and the operations.
+ * caller must still add where the service runs and how it is monitored.
  */
 export function createServiceDefinitionForUnit(
   id: string,
@@ -105,10 +108,9 @@ export function createServiceDefinitionForUnit(
 }
 
 /**
- * Returns whether a service runs in the given resource group, in another group, or as a clone on every node. Returns
- * undefined if the service follows an instance that does not exist.
- * For a group member, `home` is its group. For a clone, `home` is the given group and `score` is the colocation score
- * between the two.
+ * Tells where a service runs: in the given resource group, in another group, or as a clone on every node. Returns
+ * undefined if kp2pcm.yaml assigns the service to an unknown vrrp_instance.
+ * For a clone, the result also has the score of its colocation with the given group.
  */
 export function findWhereServiceRuns({ place, home, needing }: PlacedService, group: MovingGroup) {
   if (place.kind === 'clone') {

@@ -13,8 +13,8 @@ import type { MovingGroup } from './moving-group.ts';
 import { computeWeightRange, getEffectiveTracking } from './tracking.ts';
 
 /**
- * Decides whether the group stays on its current node when the preferred node returns (`sticky`). `exact` is
- * false if the nodes differ in nopreempt, which a single stickiness value cannot express.
+ * Translates nopreempt for a resource group. `sticky` is true if the group must not fail back to its preferred node.
+ * `exact` is false if the nodes disagree about nopreempt, because one resource-stickiness applies to all nodes.
  */
 export function decideStickiness({ source }: MovingGroup): {
   readonly sticky: boolean;
@@ -32,20 +32,20 @@ export function decideStickiness({ source }: MovingGroup): {
 }
 
 /**
- * Finds the instances that have nopreempt but still preempt at the moment Keepalived starts. After the migration, the
- * VIPs no longer fail back to the nodes of those instances.
+ * Finds the instances that have both `state MASTER` and nopreempt. Old Keepalived releases let them preempt once at
+ * startup. Pacemaker does not, so the VIPs no longer fail back to those nodes.
  */
 export function findInstancesPreemptingAtStartup(group: MovingGroup): MemberOf<VrrpInstance>[] {
-  // Each priority is raised by 1 for the comparison, so that a node with an equal priority also counts as able to
-  // preempt. Keepalived breaks such a tie by the source address.
+  // Find the instances that can preempt, and include those with an equal priority by adding 1 to each priority. With
+  // equal priorities, Keepalived lets the node with the higher source address win.
   const able = decideStickiness(group).sticky ? findInstancesAbleToPreempt(group.source, 1) : [];
   // Up to Keepalived 1.4, a node with both state MASTER and nopreempt still preempts when it starts.
   return able.filter(({ configured: { state, preempts } }) => state.value === 'MASTER' && !preempts.value);
 }
 
 /**
- * Finds each node's instances whose priority, with weights included, can exceed the priority on another node. Only
- * those instances can ever preempt.
+ * Finds the instances that can ever preempt, because their priority can exceed that of another node. Tracking weights
+ * are taken into account.
  * @param bonus This number is added to each instance's priority before the comparison.
  */
 function findInstancesAbleToPreempt(source: FailoverGroup, bonus = 0): MemberOf<VrrpInstance>[] {
@@ -99,36 +99,32 @@ export function computePreemptDelays(group: MovingGroup) {
 
 export type NodeScore = ReturnType<typeof computeNodeScores>[number];
 
-/**
- * Converts the VRRP priorities of a resource group to location scores, with the same numbers if possible.
- * Weights and penalties can make a node's total score negative. Pacemaker would then ban that node, even if it is the
- * last one, whereas Keepalived never lets a priority fall below 1. To keep every total at 0 or above (0 is allowed, as
- * measured), all scores of the group are raised by the same multiple of 1000.
- */
+/** Converts the VRRP priorities of a resource group to location scores. A score equals the priority if possible. */
 export function computeNodeScores(group: MovingGroup) {
   const { bases, lowest, waiting, unreported } = computeBaseScores(group);
   const least = lowest + waiting + unreported;
+  // Raise all scores by a multiple of 1000 if weights and penalties could make a node's total negative (0 is safe).
+  // Pacemaker bans a node with a negative total, even the last one, whereas Keepalived keeps a priority of at least 1.
   const offset = least < 0 ? Math.ceil(-least / 1000) * 1000 : 0;
   const highest = Math.max(...bases.map(({ base }) => base));
   return bases.map(({ node, instance, base }) => ({
     node,
-    // If the resource group follows a promoted resource, such as a database primary, all nodes get the same score.
-    // Otherwise Pacemaker would move the primary to the VIP's preferred node.
+    // If the VIPs must run where a database or another resource is promoted, give all nodes the same score. Otherwise
+    // Pacemaker would move the database primary to the node that the VIPs prefer.
     score: (group.following ? highest : base) + offset,
     /** Keepalived's priority on this node, or undefined if the node's file was not given. */
     priority: instance?.priority.value,
     /**
-     * The first vrrp_instance of the resource group, as this node configures it. Its priority determines the node's
-     * score.
+     * This node's configuration of the first vrrp_instance in the resource group. The node's location score is derived
+     * from the priority of that instance.
      */
     instance,
   }));
 }
 
 /**
- * Computes each node's location score before the scores are raised to avoid negative totals. Also returns the lowest
- * score that tracking weights can cause, and the penalties for a node that is in preempt_delay or has no check results
- * yet.
+ * Computes the numbers from which the location scores of a resource group are built. `bases` has each node's score
+ * while no check changes its priority. `lowest` is the lowest score that tracking weights can cause on any node.
  */
 export function computeBaseScores(group: MovingGroup) {
   const { effects, watched } = getEffectiveTracking(group.source);
@@ -138,8 +134,8 @@ export function computeBaseScores(group: MovingGroup) {
   const read = group.nodes.map((node, place) => {
     const instance = known[place];
     const given = instance ? instance.priority.value : described ? guessPeerPriority(described) : 100;
-    // A node whose keepalived.conf was not given is assumed to track the same scripts and interfaces as the first node
-    // that tracks any.
+    // If a node's keepalived.conf was not given, guess its tracking weights: use those of the first node that tracks
+    // anything.
     const { constant, lowest } = computeWeightRange(effects, instance ? node : (effects[0]?.node ?? node));
     const most = given === ownerPriority ? 0 : given + computeWeightRange(effects, node).highest;
     return { node, instance, given, base: given + constant, lowest: given + lowest, most };
@@ -153,8 +149,8 @@ export function computeBaseScores(group: MovingGroup) {
     base: given === ownerPriority ? Math.max(base, most + 1) : base,
   }));
   const lowest = Math.min(...read.map((range) => range.lowest));
-  // The score penalty for a node in preempt_delay or without check results exceeds any score difference between two
-  // nodes. Such a node therefore never takes the resource group from another node.
+  // Compute a score penalty that is larger than any possible difference between two nodes. A node gets this penalty
+  // during preempt_delay or until its checks have results, so that it cannot take the VIPs from another node.
   const loss = Math.max(most, ...bases.map(({ base }) => base)) - lowest + 1;
   const inThousands = Math.ceil(loss / 1000) * 1000;
   return {
@@ -166,19 +162,17 @@ export function computeBaseScores(group: MovingGroup) {
      * that the VRRP priority stays recognisable in the score.
      */
     waiting: computePreemptDelays(group).length > 0 ? -inThousands : 0,
-    /**
-     * The score penalty for a node whose checks have no result yet, or 0 if the resource group has no checks.
-     * If only this penalty could make a node's total score negative, it is rounded up to a multiple of 1000. The
-     * rounding keeps the penalty the same when the user changes a priority.
-     */
+    // The penalty for missing check results would change whenever the user edits a priority. To keep it stable, round
+    // it up to a multiple of 1000 when a node's score is at least 0 without the penalty, but negative with it.
+    /** The score penalty for a node whose checks have no result yet, or 0 if the resource group has no checks. */
     unreported: watched.length > 0 ? -(lowest >= 0 && lowest < loss ? inThousands : loss) : 0,
   };
 }
 
 /**
- * Guesses the priority of a node whose keepalived.conf was not given. The guess is one less than the given instance's
- * priority if that has state MASTER, and equal to it otherwise. With this guess, a failed check still causes a
- * failover.
+ * Guesses the priority of a node whose keepalived.conf was not given, from the instance on another node. If that
+ * instance has state MASTER and priority 100, the guess is 99. If it has state BACKUP, the guess is 100. The guess is
+ * so close that a failed check with a weight can still cause a failover.
  */
 function guessPeerPriority({ state, priority }: VrrpInstance): number {
   return state.value === 'MASTER' ? Math.max(0, priority.value - 1) : priority.value;
