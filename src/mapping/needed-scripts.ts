@@ -46,8 +46,8 @@ export function findScriptFilesRequiredOnNodes({
   for (const configuration of cluster.configurations)
     for (const { script } of listNotifyFifos(configuration))
       if (script) recordScript(configuration.node, script);
-  // Keepalived still runs the LVS scripts. The preflight only scans them for commands that start or stop
-  // Keepalived.
+  // Add the scripts of LVS virtual servers, such as notify_down, as files to be read only. Pacemaker does not run them,
+  // but the preflight check of migrate.sh searches them for commands that start or stop Keepalived.
   for (const { node, virtualServers } of cluster.configurations)
     for (const script of virtualServers.flatMap(listVirtualServerScripts))
       recordScript(

@@ -2,10 +2,10 @@ import { compareText } from '../../grammar/source/diagnostic.ts';
 import type { Primitive } from '../plan/plan.ts';
 
 /**
- * Adds a default value for each per-node parameter of a resource that uses one of kp2pcm's agents.
- * Pacemaker also probes the resource on a node that is added later and has no value of its own. Without a default, that
- * probe would fail, and Pacemaker would stop the resource in the whole cluster.
- * IPaddr2 needs no default, because without nic it finds the interface in the routing table.
+ * Gives a default value to each resource parameter that is set separately for each node. A node that joins the cluster
+ * later has no value of its own. Without a default, Pacemaker's probe would fail there and stop the resource
+ * everywhere.
+ * Only kp2pcm's agents need this. IPaddr2 works without `nic`, because it finds the interface in the routing table.
  */
 export function addDefaultParameters(resource: Primitive): Primitive {
   // The default values come from the alphabetically first node, so that they do not depend on the order of the input

@@ -19,10 +19,9 @@ export function createOptionalStartOrder(first: string, second: string, origin: 
 }
 
 /**
- * Colocates a resource group with a cloned service, and adds optional order constraints.
- * The order constraints keep the VIPs on the old node until the service has started on the new node. Without them,
- * Pacemaker would move the VIPs while the service is starting, and move them back if the start fails. Keepalived also
- * waited for its check to succeed.
+ * Creates the constraints that keep a resource group on a node where a cloned service, such as haproxy, runs.
+ * Besides the colocation, order constraints keep the VIPs on the old node until the service has started on the new one.
+ * Otherwise Pacemaker would move the VIPs too early, and would have to move them back if the service failed to start.
  */
 export function colocateWithClone(
   colocation: Colocation,
@@ -42,9 +41,9 @@ export function colocateWithClone(
     symmetrical: false,
     origin: { ...origin, why },
   };
-  // An order constraint on a resource group does not delay a live migration, so the group's first member gets its own
-  // constraint to wait for the cloned service. If that service must start after the group, the constraint is left out,
-  // because Pacemaker rejects a cycle.
+  // If the VIPs move by live migration, make the group's first member wait for the cloned service too. A constraint on
+  // the whole group does not delay a live migration.
+  // Skip this if the cloned service starts after the group, because Pacemaker rejects a cycle of constraints.
   const waitsForClone = form === 'migrating' && !cloneStartsAfterGroup;
   const migration =
     waitsForClone && first ? [createOptionalStartOrder(clone, first.id, { ...origin, why })] : [];

@@ -14,13 +14,14 @@ import type { ExampleNames } from './default-outcomes/entry.ts';
 import { getDefaultOutcomeForKeyword } from './default-outcomes/index.ts';
 
 /**
- * The value of `rule` in plan.json for a line that no translation rule handled. It is part of the file format and must
- * not change.
+ * plan.json names the mapping rule that translated each line of keepalived.conf. This name is used if no rule did. It
+ * is part of the file format and must not change.
  */
 export const defaultRuleName = 'disposition';
 
 /**
- * Gives every keepalived.conf directive exactly one outcome, the first of these that applies:
+ * Decides what the migration report says about each directive of keepalived.conf. This is called the directive's
+ * outcome, for example `exact` or `manual`. The first of these that applies is used:
  * 1. `unknown` or `ignored`, if Keepalived does not use the directive
  * 2. the outcome from a translation rule
  * 3. the default outcome of the keyword
@@ -114,13 +115,14 @@ function createPreprocessorLineOutcome({ kind, label, effective, span }: ReaderL
 }
 
 /**
- * If several nodes read the same line from a shared file, keeps only the worst of that line's outcomes. A line that
- * `~SEQ` repeats keeps one outcome for each repetition.
+ * Removes the duplicate report entries that arise when several nodes read the same line of a shared file. If the
+ * entries differ, the most serious one is kept, for example `manual` rather than `exact`. A line that `~SEQ` repeats
+ * still has one entry for each repetition.
  */
 function mergeOutcomesOfSharedLines(settled: readonly Fate[]): Fate[] {
   const isCondition = ({ rule, path }: Fate) => rule === 'reader' && path.startsWith('@');
-  // A line with an `@id` condition must not get two outcomes. If the condition matches a node, the directive after the
-  // condition provides the outcome. The condition itself gets an outcome only if it matches no node.
+  // A line such as `@lb1 priority 100` can have two report entries: one for `@lb1` and one for `priority`. Drop the
+  // entry for `@lb1` if the other entry exists, so that the report lists the line only once.
   const holding = new Set(settled.filter((outcome) => !isCondition(outcome)).map(formatFileAndLine));
   const merged = new Map<string, Fate>();
   for (const outcome of settled) {
@@ -133,7 +135,7 @@ function mergeOutcomesOfSharedLines(settled: readonly Fate[]): Fate[] {
   return [...merged.values()].sort(compareByLocation);
 }
 
-/** The kinds of outcome, from the least to the most serious. */
+/** The possible results of translating a line of keepalived.conf, from the least to the most serious. */
 const kindsBySeverity: readonly FateKind[] = [
   'ignored',
   'not-needed',

@@ -19,9 +19,9 @@ export function chooseAgentProfile({
 }
 
 /**
- * Returns a function that chooses whether each VIP of a resource group gets its own resource (`single`), or all VIPs
- * share one (`list` or `migrating`). Without an explicit option, a group keeps the choice from a previous plan with the
- * fast profile.
+ * Returns a function that tells how the VIPs of a resource group become resources (see `addressForms`).
+ * With the standard resource agents, each VIP gets its own resource. With `--agents fast`, all VIPs of a group share
+ * one resource by default. The command line option, or else the previous plan, can override that default.
  */
 export function chooseVipResourceLayouts(options: TranslateOptions): (group: string) => AddressForm {
   if (chooseAgentProfile(options) === 'standard') return () => 'single';

@@ -21,9 +21,11 @@ export interface RuleContext {
   readonly services: SettledServices;
 }
 
-/** The input of the mapping rules that run last, which also need to know on which nodes each resource group may run. */
+/**
+ * The input of the mapping rules in `secondStageRules`. It adds the location constraints that earlier rules created.
+ */
 export interface PlacementContext extends RuleContext {
-  /** The location constraints that the mapping rules in `firstStageRules` have created. */
+  /** The location constraints created so far. They say on which nodes each resource group may run. */
   readonly constraints: readonly Constraint[];
 }
 

@@ -28,7 +28,7 @@ function encodeWithPrintf(word: string): string {
 /**
  * Encodes the script arguments of all nodes as one resource parameter. For example, `a b @lb2 a c` means `a c` on lb2
  * and `a b` on all other nodes.
- * The most common arguments come first, whatever the order of the nodes. Returns undefined if no node has arguments.
+ * The arguments that most nodes use become the default (`a b`). Returns undefined if no node has arguments.
  */
 export function joinShellWordsPerNode(lists: readonly MemberOf<readonly string[]>[]): string | undefined {
   if (lists.every(({ configured }) => configured.length === 0)) return undefined;

@@ -40,8 +40,8 @@ type AnalysedCheck = ReturnType<typeof identifyServicesTestedByChecks>[number];
 
 function identifyServicesTestedByChecks({ scripts, processes }: Checks, { groups, companion }: Surroundings) {
   const declared = new Map(companion?.checks?.map(({ name, service }) => [name.value, service]));
-  // The track_script and track_process entries are indexed by the check that they name, because a configuration may
-  // have thousands of checks and groups.
+  // Index the track_script and track_process entries by name. Searching all entries for each script or process would be
+  // too slow, because a configuration may have thousands of them.
   const effects = groups.flatMap((group) =>
     getEffectiveTracking(group.source).effects.map((effect) => ({ group, effect })),
   );
@@ -79,7 +79,7 @@ function identifyServicesTestedByChecks({ scripts, processes }: Checks, { groups
       ),
       definitions: variants.flatMap(({ directives }) => directives),
       nodes: variants.flatMap(({ nodes }) => nodes),
-      /** The resource groups that track this check, each with the check's weight on every node. */
+      /** The resource groups that track this script or process, each with the weight that it uses on every node. */
       tracked: [...byGroup].map(([group, own]) => ({ group, effects: own.map(({ effect }) => effect) })),
     };
   };
@@ -93,25 +93,25 @@ export function buildTrackedObjectKey({ kind, name }: Pick<TrackEffect, 'kind' |
   return `${kind} ${name}`;
 }
 
-/** A check of one resource group, paired with the cluster service that the check tests. */
+/**
+ * Links three things: a vrrp_script or vrrp_track_process, a resource group that tracks it, and the Pacemaker-managed
+ * service (such as haproxy) that it tests.
+ */
 export type AskedService = ReturnType<typeof matchChecksToServices>[number];
 
-/**
- * A cluster service that a vrrp_script or vrrp_track_process tests, and the systemd unit name by which that check
- * refers to the service.
- */
+/** A Pacemaker-managed service, such as haproxy, that a vrrp_script or vrrp_track_process tests. */
 interface FoundService {
   readonly service: PlacedService;
   readonly unit: string;
-  /** True if kp2pcm is not sure that the check tests this service and nothing else. */
+  /** True if kp2pcm only guesses that the Keepalived check tests this service, or if the check tests more than that. */
   readonly isGuess: boolean;
 }
 
 /**
- * Pairs each vrrp_script and vrrp_track_process of each resource group with the cluster service that it tests, and
- * decides whether the check is still needed.
- * @param servicesOf This function returns the cluster services that a check tests.
- * @param told These are the IDs of the resource groups whose notify scripts or FIFOs are notified of check results.
+ * Finds the Pacemaker-managed service that each vrrp_script or vrrp_track_process tests. Then decides for each resource
+ * group whether that check is still needed.
+ * @param findTestedServices Returns the services that a check tests.
+ * @param notifiedGroupIds The IDs of the resource groups that have notify scripts or FIFOs.
  */
 function matchChecksToServices(
   asking: readonly AnalysedCheck[],
@@ -122,15 +122,15 @@ function matchChecksToServices(
     servicesOf(check).flatMap((asked) =>
       check.tracked.flatMap(({ group, effects }) => {
         const place = findWhereServiceRuns(asked.service, group);
-        // A check that is tracked with `reverse` requires the service to be down. A cluster resource for the service
-        // cannot replace such a check.
+        // Skip a Keepalived check that is tracked with `reverse`. Such a check wants the service to be down, so a
+        // Pacemaker resource that keeps the service running cannot replace it.
         if (!place || effects.some(({ reverse }) => reverse)) return [];
         return [{ ...check, ...asked, ...place, group, effects, isTold: told.has(group.id) }];
       }),
     ),
   );
-  // If a check matches several services, a member of the resource group is preferred. The second choice is a clone that
-  // the group is colocated with.
+  // One Keepalived check may match several services, so rank the matches. A service inside the VIPs' resource group is
+  // best, and a cloned service that the group is colocated with comes second.
   const rankMatch = ({ runs, score }: (typeof found)[number]) =>
     runs === 'in the group' ? 2 : score === undefined ? 0 : 1;
   const placeKey = (object: (typeof found)[number]) => `${buildTrackedObjectKey(object)} ${object.group.id}`;
@@ -139,18 +139,18 @@ function matchChecksToServices(
   const decideCheckRole = ({ runs, isGuess, score }: (typeof found)[number]): Reported => {
     // The tested service is a member of the resource group, so Pacemaker monitors it and the check is not needed.
     if (runs === 'in the group' && !isGuess) return 'member';
-    // The tested service runs on only one node, so the check fails on all others. The check is kept, and kp2pcm warns
-    // about it.
+    // Keep the Keepalived check, but warn about it. Pacemaker runs the tested service on only one node, so the check
+    // will fail on all other nodes.
     if (runs !== 'on every node') return 'distant';
-    // The tested service is a clone. If the resource group is colocated with the clone (`needed-by`), that constraint
-    // replaces the check.
+    // The service that the Keepalived check tests runs on every node. If a colocation constraint already keeps the VIPs
+    // on a node where that service runs (`needed-by`), the check is redundant. Otherwise the check is kept.
     return score === undefined ? 'counted' : 'needed-by';
   };
   return found
     .filter((object) => there.get(placeKey(object))?.every((other) => rankMatch(other) <= rankMatch(object)))
     .map((object) => {
       const same = found.filter(({ group, service }) => group === object.group && service === object.service);
-      /** The combined weight of all checks that this resource group uses to test the same service. */
+      /** The colocation score that equals the summed weights of this resource group's checks for the same service. */
       const weight = object.service.found
         ? object.score
         : sumWeightsToColocationScore(same.flatMap(({ effects }) => effects));
@@ -159,8 +159,8 @@ function matchChecksToServices(
 }
 
 /**
- * Adds up the Keepalived weights of several checks of one service. Returns the equivalent colocation score for
- * `needed-by` in kp2pcm.yaml.
+ * Returns the colocation score that replaces the weights of all Keepalived checks of one service. For example, the
+ * weights -20 and 10 give 30. Weight 0 gives INFINITY, because the VIPs then cannot run without the service.
  */
 export function sumWeightsToColocationScore(
   effects: readonly Pick<TrackEffect, 'weight' | 'name'>[],
@@ -172,9 +172,9 @@ export function sumWeightsToColocationScore(
 }
 
 /**
- * Returns the cluster services that a vrrp_script or vrrp_track_process tests.
- * For an unrecognised script, the service is guessed from names such as `check_nginx.sh`. The guess matters only for a
- * service that runs on one node, where the check would fail on all others. Cloned services are therefore not guessed.
+ * Returns the Pacemaker-managed services, such as nginx, that a vrrp_script or vrrp_track_process tests.
+ * If kp2pcm does not recognise the script's command, it guesses the service from names such as `check_nginx.sh`. It
+ * guesses only services that run on a single node, because only their checks would fail on the other nodes.
  */
 function findServicesTestedByCheck(
   { kind, name, idiom, check: { variants } }: AnalysedCheck,
@@ -195,8 +195,8 @@ function findServicesTestedByCheck(
 }
 
 /**
- * Decides which checks --manage-services replaces with a clone of the tested service, and records why each other check
- * is kept. If two checks test the same service, only the first is replaced.
+ * Implements --manage-services for Keepalived checks. For example, a vrrp_script that tests haproxy becomes a clone of
+ * systemd:haproxy. Returns the new clones, and the checks that could not be replaced, each with the reason.
  * @param isTaken This function returns true if a check tests a service that the cluster already runs.
  * @param isStopped This function returns true if a notify script may stop the service that a check tests.
  */
@@ -208,12 +208,12 @@ function convertChecksToClones(
 ) {
   const own = new Set<string>();
   const findReasonToKeepCheck = (unit: string, check: AnalysedCheck) => {
-    // The tested service already has a resource, from kp2pcm.yaml or from a notify script, and must not get a second
-    // one.
+    // Do not create a clone for a service that is already a Pacemaker resource, because a service can be only one
+    // resource. The existing resource comes from kp2pcm.yaml or replaces a notify script.
     if (isTaken(check)) return 'taken';
     if (isStopped(check, unit)) return 'stopped';
-    // The check is kept if its weights differ between nodes or it uses `reverse`. A colocation constraint can express
-    // neither.
+    // Keep the Keepalived check if its weight differs between nodes or it uses `reverse`, because a colocation
+    // constraint cannot express that. Also keep it if an earlier check has already become a clone of this systemd unit.
     return own.has(unit) || !check.tracked.every(hasSameWeightOnAllNodes) ? 'weights' : undefined;
   };
   const clones = new Map<AnalysedCheck, FoundService>();
@@ -242,8 +242,8 @@ function defineClonedServiceForCheck(
 ): PlacedService {
   const { kind, name, nodes, tracked, intervalMs } = check;
   const why = `runs ${unit} as a clone, and replaces ${kind === 'script' ? 'vrrp_script' : 'vrrp_track_process'} ${name}`;
-  // A negative Keepalived weight becomes a positive colocation score. Penalising nodes without the service has the same
-  // effect as preferring nodes with it.
+  // Use the absolute value of the Keepalived weight as the colocation score. Subtracting 20 on nodes where the service
+  // is down has the same effect as adding 20 on nodes where it runs.
   const needing = tracked.map(({ group, effects: [first] }) => ({
     group,
     instance: { value: group.source.name, at: first?.from[0]?.directive.span ?? at },
@@ -268,8 +268,9 @@ export function hasSameWeightOnAllNodes({ group, effects }: AnalysedCheck['track
 }
 
 /**
- * Lists the notify scripts of a resource group that the cluster can run: first those of the instances, then those of
- * the sync group. If a script only starts or stops one service, `call` describes that command.
+ * Lists the notify scripts of all instances in a resource group, followed by those of its sync group. Scripts for
+ * events that kp2pcm does not support are left out. For a simple command such as `systemctl start nginx`, the field
+ * `call` has the verb and the systemd unit.
  */
 export function listNotifyScripts(group: MovingGroup) {
   return listInstancesAndSyncGroup(group).flatMap(({ members }) =>
@@ -292,7 +293,9 @@ export function listNotifyScriptFiles(group: MovingGroup): string[] {
   return [...new Set(files)];
 }
 
-/** A notify script that only starts or stops a service that the cluster runs. */
+/**
+ * A notify script such as `systemctl start nginx`, whose only action is to start or stop a Pacemaker-managed service.
+ */
 export type CalledService = ReturnType<typeof findServiceCommands>[number];
 
 function findServiceCommands(groups: readonly MovingGroup[], services: readonly PlacedService[]) {
@@ -307,8 +310,8 @@ function findServiceCommands(groups: readonly MovingGroup[], services: readonly 
         ({ node: on, script: { event }, call: other }) =>
           on === node && event === 'backup' && other?.verb === 'stop' && other.unit === call.unit,
       );
-      // A notify script conflicts with Pacemaker if it starts or stops a service differently than Pacemaker would.
-      // Pacemaker treats that as a failure or reverts it.
+      // Detect notify scripts that work against Pacemaker, for example by stopping a service that must run on every
+      // node. Pacemaker would treat the script's effect as a failure, or undo it.
       const isAgainst = !isLeft && !(runs === 'on every node' && call.verb === 'start');
       return [{ script, call, service, group, stopsInBackup, isLeft, isAgainst }];
     });
@@ -316,8 +319,8 @@ function findServiceCommands(groups: readonly MovingGroup[], services: readonly 
 }
 
 /**
- * True if Pacemaker makes this notify command redundant for a service in the resource group. Pacemaker starts such a
- * service on the MASTER and stops it in all other states.
+ * True if a notify script's start or stop command is redundant once the service is in the VIPs' resource group.
+ * Pacemaker then starts the service on the MASTER and stops it in all other states.
  */
 function isServiceCommandDoneByPacemaker({
   verb,
@@ -327,10 +330,9 @@ function isServiceCommandDoneByPacemaker({
 }
 
 /**
- * Finds the services that notify scripts only start in MASTER and stop in other states. Adding such a service to the
- * resource group replaces those scripts.
- * @param owners These are the instances and sync groups that have notify scripts. Each comes with its resource group
- * and the notify commands of each node.
+ * Finds the systemd units that notify scripts start in MASTER and stop in other states. Pacemaker can replace those
+ * scripts by running the unit in the same resource group as the VIPs.
+ * @param owners One entry per instance or sync group, with its resource group and the notify commands of each node.
  * @param taken These systemd units are skipped, because the cluster already runs them.
  */
 export function findServicesControlledByNotifyScripts<
@@ -356,9 +358,8 @@ export function findServicesControlledByNotifyScripts<
   return [...groupByKey(called, ({ unit }) => unit)].flatMap(([unit, callers]) => {
     const [{ group }] = callers;
     const nodes = callers.flatMap((caller) => caller.nodes);
-    // If the notify scripts of two resource groups start or stop the same service, the service does not become a
-    // resource. It could belong to only one group, and Pacemaker would see a failure whenever the other group's scripts
-    // start or stop it.
+    // Accept a service only if all notify scripts that start or stop it belong to one resource group. The service can
+    // be a member of only one group, and Pacemaker would see a failure whenever another group's script stopped it.
     const areTwins =
       callers.every((caller) => caller.group === group) &&
       nodes.every(
@@ -373,7 +374,8 @@ export function findServicesControlledByNotifyScripts<
 }
 
 /**
- * For --manage-services, turns the services that notify scripts start and stop into members of the resource group.
+ * Implements --manage-services for notify scripts. Each systemd unit that the scripts start and stop becomes a
+ * Pacemaker resource in the same resource group as the VIPs.
  * @param taken These systemd units are skipped, because the cluster already runs them.
  */
 function convertNotifyScriptsToServices(
@@ -405,10 +407,9 @@ function convertNotifyScriptsToServices(
       place: { kind: 'follows', instance: { value: home.source.name, at }, start: 'after' },
       home,
       needing: [],
-      // If the service fails to stop, Pacemaker ignores that, just as Keepalived released the VIPs anyway. Otherwise
-      // Pacemaker would block the VIPs or fence the node.
-      // The timeouts must exceed systemd's default of 90 s for starting or stopping a unit (see
-      // systemd-system.conf(5)).
+      // Ignore a failure to stop the service, because Keepalived also released the VIPs when a notify script failed.
+      // Otherwise Pacemaker would block the VIPs or fence the node.
+      // The timeouts must exceed the 90 s that systemd allows by default (see systemd-system.conf(5)).
       operations: [
         { name: 'start', timeout: '100s' },
         { name: 'stop', timeout: '100s', onFail: 'ignore' },
@@ -417,13 +418,10 @@ function convertNotifyScriptsToServices(
   });
 }
 
-/** The decisions about which cluster services replace checks and notify scripts. */
+/** The services that Pacemaker will manage, and the Keepalived checks and notify scripts that they replace. */
 export type SettledServices = ReturnType<typeof replaceScriptsWithClusterServices>['services'];
 
-/**
- * The cluster, its resource groups and kp2pcm.yaml, which are needed to decide which services replace checks and notify
- * scripts.
- */
+/** The input for deciding which Keepalived checks and notify scripts can be replaced by Pacemaker resources. */
 interface Surroundings {
   readonly cluster: FailoverCluster;
   readonly groups: readonly MovingGroup[];
@@ -431,10 +429,9 @@ interface Surroundings {
 }
 
 /**
- * Decides which services the cluster runs, and which checks and notify scripts they replace. Also returns the checks
- * that remain.
- * @param ids This provides IDs for the services that --manage-services creates. If it is undefined, no services are
- * created.
+ * Decides which services, such as haproxy, Pacemaker will manage, and which Keepalived checks and notify scripts are
+ * then no longer needed. Returns these decisions and the remaining checks.
+ * @param ids Provides the IDs for new resources. It is undefined unless --manage-services was given.
  */
 export function replaceScriptsWithClusterServices(
   found: Checks,
@@ -501,13 +498,11 @@ export function replaceScriptsWithClusterServices(
       asked,
       called,
       storageScripts,
-      /** The checks that test a service but that --manage-services keeps as checks, each with the reason. */
+      /** The Keepalived checks that --manage-services could not replace with a resource, each with the reason. */
       staying: staying.filter((check) => !gone.has(buildTrackedObjectKey(check))),
       waitingFor,
       pings: pings.map(mergePingCheckAcrossNodes),
-      /**
-       * The keys (`script NAME` or `process NAME`) of the checks that a service or a ping agent replaces completely.
-       */
+      /** The Keepalived checks that no longer run because a resource replaces them, such as `script chk_nginx`. */
       gone,
       /** The notify scripts that no longer run, because a cluster resource replaces them. */
       replaced,
@@ -516,8 +511,9 @@ export function replaceScriptsWithClusterServices(
 }
 
 /**
- * Returns a function that finds the IDs of the resource groups in which a check is translated in a given way. For
- * example, `member` means that the tested service is in the group, and `needed-by` that the group is colocated with it.
+ * Returns a lookup function that tells which resource groups translate a Keepalived check in a given way. For example,
+ * the arguments `'script chk_nginx', 'member'` give the IDs of the groups that track chk_nginx and have nginx as a
+ * member.
  */
 function indexResourceGroupsByCheck(asked: readonly AskedService[]) {
   const askedBy = groupByKey(asked, buildTrackedObjectKey);
@@ -528,8 +524,8 @@ function indexResourceGroupsByCheck(asked: readonly AskedService[]) {
 }
 
 /**
- * True if a notify script may stop the service that a check tests. A checked process may belong to a systemd unit with
- * a different name, so any stop command counts unless it is clearly for another service.
+ * True if a notify script may stop the service that a Keepalived check tests. A process name can differ from the name
+ * of its systemd unit. Every stop command therefore counts, unless it is clearly for another service.
  */
 function mayBeStoppedByNotifyScript(
   { tracked, idiom }: AnalysedCheck,
@@ -544,8 +540,8 @@ function mayBeStoppedByNotifyScript(
 }
 
 /**
- * Returns the services that a track script or process check tests, among those that --manage-services created to
- * replace notify scripts.
+ * With --manage-services, a service that notify scripts start and stop becomes a Pacemaker resource. This function
+ * returns those of these services that the given vrrp_script or vrrp_track_process tests.
  */
 function findCheckedServicesStoppedByNotify(
   check: AnalysedCheck,
@@ -561,9 +557,11 @@ function findCheckedServicesStoppedByNotify(
 }
 
 /**
- * Determines whether a check tests a systemd unit that notify scripts stop, and returns the set of answers from all
- * nodes. `only` means that the check tests just that unit, and `also` that it tests other things too. The set is empty
- * if neither is certain.
+ * Finds out whether a Keepalived check tests a systemd unit that notify scripts stop. The nodes may define the check
+ * differently, so the result is a set:
+ * - It contains `only` if the check on some node tests this unit and nothing else.
+ * - It contains `also` if the check on some node tests this unit and other things.
+ * - It is empty if kp2pcm cannot confirm that the check tests this unit.
  */
 function matchCheckAgainstSystemdUnit(check: AnalysedCheck, unit: string, stopped: readonly StoppedCheck[]) {
   if (check.isDeclared && !isCheckUnrelatedToService(check.idiom, unit)) return new Set<Answer>(['only']);
@@ -574,8 +572,8 @@ function matchCheckAgainstSystemdUnit(check: AnalysedCheck, unit: string, stoppe
 }
 
 /**
- * True if adding a systemd unit to the resource group could cause a deadlock with a check. The check would ban the
- * group from every node until the unit runs, but the unit would start only after the group's VIPs.
+ * True if adding a systemd unit to the VIPs' resource group could cause a deadlock. A Keepalived check with weight 0
+ * would keep the VIPs down until the unit runs, but the unit would start only after the VIPs.
  */
 function canTrackScriptPreventServiceStart(
   check: AnalysedCheck,
@@ -591,8 +589,9 @@ function canTrackScriptPreventServiceStart(
 }
 
 /**
- * Merges the per-node definitions of a ping check into one resource for all nodes, even if their intervals differ. pcs
- * refuses two ping resources that set the same node attribute.
+ * Merges the nodes' definitions of a vrrp_script that pings a host, so that one ocf:pacemaker:ping resource serves all
+ * nodes. This is done even if the intervals differ, because pcs refuses two ping resources with the same node
+ * attribute.
  */
 function mergePingCheckAcrossNodes({
   check,

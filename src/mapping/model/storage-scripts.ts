@@ -5,11 +5,11 @@ import { findStorageManagedByScripts, isSamePath } from './found-storage.ts';
 import type { MovingGroup } from './moving-group.ts';
 import type { PlacedService } from './placed-service.ts';
 
-/** A notify script that the cluster does not need, because storage services of kp2pcm.yaml do all of its work. */
+/** A notify script that only manages disks or NFS. It no longer runs, because Pacemaker resources now do that work. */
 export interface StorageScript {
   readonly script: NotifyScript;
   readonly group: MovingGroup;
-  /** The names of the services that replace the script. */
+  /** The names of the services in kp2pcm.yaml that now do the work of this notify script. */
   readonly services: readonly string[];
 }
 
@@ -20,8 +20,8 @@ export function getFilesystemOfService({ what }: PlacedService): MountedFilesyst
 }
 
 /**
- * Finds the notify scripts that the `nfs` and `filesystem` services in kp2pcm.yaml replace completely. A script that
- * also runs any other command is not replaced.
+ * Finds the notify scripts that only mount disks or control NFS, where an `nfs` or `filesystem` service in kp2pcm.yaml
+ * already does the same. Pacemaker resources replace these scripts. A script with any other command is still run.
  */
 export function findNotifyScriptsReplacedByStorage(
   cluster: FailoverCluster,

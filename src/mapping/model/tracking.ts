@@ -16,8 +16,8 @@ import type { LocationRule } from '../../plan/plan.ts';
 import type { MovingGroup } from './moving-group.ts';
 
 /**
- * The name of a tracked script, file, process, BFD session or interface, and the block that defines it. An interface
- * has no such block.
+ * Something that Keepalived tracks: a script, file, process, BFD session or interface. `directive` is the block that
+ * defines it, such as vrrp_script. An interface has no such block.
  */
 export interface Definition {
   readonly name: string;
@@ -27,18 +27,18 @@ export interface Definition {
 /** A tracked object, such as a script or an interface, and the agents that monitor it. */
 export interface ObjectCheck<One> {
   readonly name: string;
-  /** The key that links track entries to this check. It equals the result of `getCheckKeyForTrackEntry` for those entries. */
+  /** The key by which an entry of track_script or a similar block finds this check (see `getCheckKeyForTrackEntry`). */
   readonly key: string;
   /**
    * The resources that monitor the tracked script, interface, file, process or BFD session. Nodes with the same
    * definition share one resource.
    */
   readonly variants: readonly Variant<One>[];
-  /** The IDs of the resource groups in which a cluster service replaces this check. */
+  /** The IDs of the resource groups that no longer use this check, because Pacemaker monitors the tested service. */
   readonly notCountedBy?: ReadonlySet<string>;
   /**
-   * The IDs of the resource groups in which this check tests a service that runs on only one node. The translation rule
-   * for services assigns the outcomes of their track entries.
+   * The IDs of the resource groups for which this check tests a service that Pacemaker runs on only one node. The usual
+   * report text is skipped for these groups, because replaced-checks.ts writes a special text with a warning.
    */
   readonly spokenForIn?: ReadonlySet<string>;
 }
@@ -49,10 +49,7 @@ export interface Variant<One> {
   /** The name of the node attribute in which the check's resource stores its result. */
   readonly attribute: string;
   readonly definition: One;
-  /**
-   * The blocks, such as vrrp_script, that define this check. There is one for each node whose keepalived.conf was
-   * given.
-   */
+  /** The keepalived.conf blocks that define this check, such as its vrrp_script block in each node's file. */
   readonly directives: readonly BoundDirective[];
   readonly nodes: readonly string[];
 }
@@ -70,16 +67,17 @@ export type Checks = {
 export type TrackEffect = Omit<ObjectEntry, 'from'> & {
   readonly node: string;
   /**
-   * True if the tracked interface is the one on which the instance runs. A node cannot run the resource group while
-   * that interface is down, so the interface's weight is treated as constant.
+   * True if the tracked interface is the one on which the VRRP instance runs. A node can hold the VIPs only while that
+   * interface is up. The interface's weight is therefore always computed for the state "up".
    */
   readonly isOwn?: boolean;
   readonly from: readonly BoundDirective[];
 };
 
 /**
- * Returns what each node tracks for an instance or sync group, after applying Keepalived's rules for weights and sync
- * groups. The rules for tracked files and BFD sessions were already applied when keepalived.conf was read.
+ * Returns the scripts, interfaces and other objects that each node tracks for an instance or sync group, with the
+ * weights that Keepalived really uses. The result is cached.
+ * For tracked files and BFD sessions, the effective weights were already computed when keepalived.conf was read.
  */
 export function getEffectiveTracking(group: FailoverGroup) {
   const known = trackings.get(group) ?? computeEffectiveTracking(group);
@@ -104,8 +102,8 @@ function computeEffectiveTracking(group: FailoverGroup) {
     })),
   );
   const own = entries.flatMap(({ effect, why }) => (why ? [] : [effect]));
-  // The track entries of a vrrp_sync_group apply to all its instances. If one instance has priority 255, the weights of
-  // these entries become 0, so that a failure means FAULT.
+  // Add the track entries of the vrrp_sync_group, which apply to all its instances. On a node where an instance has
+  // priority 255, set their weights to 0 as Keepalived does. A failed check then causes FAULT.
   const owners = new Set(
     members.flatMap((member) => (member.configured.priority.value === ownerPriority ? [member.node] : [])),
   );
@@ -117,15 +115,13 @@ function computeEffectiveTracking(group: FailoverGroup) {
   const effects = mergeDuplicateTrackEntries([...own, ...shared]);
   const counted = new Set(effects.map(buildPerNodeTrackingKey));
   return {
-    /**
-     * The track entries that Keepalived uses, such as those in track_script, each with its node and effective weight.
-     */
+    /** The entries of track_script and similar blocks that Keepalived uses, each with its node and its weight. */
     effects,
     /** The interfaces whose failure puts an instance of the group into FAULT even without a track_interface entry. */
     links,
     /**
-     * Everything that the cluster must monitor for this group: the implicitly tracked interfaces and the targets of its
-     * track entries.
+     * All scripts, interfaces and other objects that Pacemaker must monitor for this instance or sync group. This
+     * includes the interfaces that Keepalived tracks without a track_interface entry.
      */
     watched: [
       ...links,
@@ -145,15 +141,15 @@ function computeEffectiveTracking(group: FailoverGroup) {
         : [],
     ),
     /**
-     * The weighted track entries that only some instances of a sync group have. In Keepalived, such an entry alone
-     * cannot cause a failover.
+     * The track entries that have a weight but are missing from some instances of the sync group. In Keepalived, such
+     * an entry alone cannot cause a failover, because the other instances keep their priority.
      */
     partial: findUnequalWeightsInSyncGroup(group, own, [...links, ...shared]),
   };
 }
 
 /**
- * Returns why Keepalived ignores a track entry, or undefined if Keepalived uses it.
+ * Returns why Keepalived ignores an entry of track_script or a similar block, or undefined if Keepalived uses it.
  * - An instance with priority 255 ignores all weighted entries.
  * - An instance in a sync group without sync_group_tracking_weight ignores weighted scripts. Weighted interfaces and
  * processes still count (measured), although Keepalived 2.2.7 logs that it ignores the interfaces.
@@ -219,8 +215,9 @@ export const partialExample =
   'For example, if the check fails on the active node only, Keepalived keeps the VIPs there because the priorities of the other members have not changed, but Pacemaker moves them.';
 
 /**
- * Finds the weighted track entries that only some instances of a sync group have.
- * @param others These track entries apply to all instances of the sync group.
+ * Finds the weighted track entries that the instances of a sync group do not all share. An example is an interface that
+ * one instance tracks with weight -20, and another instance does not track.
+ * @param sharedEntries The track entries that apply to the whole sync group.
  */
 function findUnequalWeightsInSyncGroup(
   group: FailoverGroup,
@@ -231,8 +228,8 @@ function findUnequalWeightsInSyncGroup(
   const effectKey = (effect: TrackEffect) =>
     `${buildPerNodeTrackingKey(effect)} ${effect.weight} ${effect.reverse}`;
   const counts = groupByKey([...own, ...others], effectKey);
-  // If a script or interface is also tracked with weight 0, its failure moves the whole sync group. Its weighted track
-  // entries then do not matter.
+  // Leave out the scripts and interfaces that are also tracked with weight 0. Their failure moves the whole sync group
+  // anyway, so unequal weights do not matter.
   const hard = new Set([...own, ...others].filter(({ weight }) => weight === 0).map(buildPerNodeTrackingKey));
   const partial = own.filter((effect) => {
     const alike = counts.get(effectKey(effect))?.length ?? 0;
@@ -242,8 +239,8 @@ function findUnequalWeightsInSyncGroup(
 }
 
 /**
- * How an instance or sync group tracks one script, interface, file, process or BFD session. Up to Keepalived 1.4,
- * several lines that name the same one are combined.
+ * An entry of track_script or a similar block, with its weight. Up to Keepalived 1.4, several lines can track the same
+ * script or interface. Such lines are combined into one entry.
  */
 type ObjectEntry = Omit<TrackEntry, 'from'> & {
   readonly kind: TrackedKind;
@@ -253,8 +250,8 @@ type ObjectEntry = Omit<TrackEntry, 'from'> & {
 function listTrackEntries(source: TrackLists): ObjectEntry[] {
   const mergeEntriesByName = (kind: TrackedKind, entries: readonly TrackEntry[]) =>
     [...groupByKey(entries, ({ name }) => name).values()].map((same): ObjectEntry => {
-      // If several lines track the same script or interface, their weights add up. The signs are ignored, because only
-      // the priority difference between up and down matters.
+      // Add up the weights of all lines that track the same script or interface. Use absolute values, because only the
+      // difference in priority between success and failure matters.
       const [first, ...others] = same;
       const isHard = same.some(({ weight }) => weight === 0);
       const more = others.reduce((sum, { weight }) => sum + Math.abs(weight), 0);
@@ -272,8 +269,8 @@ function listTrackEntries(source: TrackLists): ObjectEntry[] {
 }
 
 /**
- * Merges the track entries with which several instances of a sync group track the same thing on the same node. If any
- * of them has weight 0, the merged entry has weight 0.
+ * Merges duplicate track entries, which arise when several instances of a sync group track the same script or interface
+ * on one node. If one of the duplicates has weight 0, the merged entry has weight 0.
  */
 function mergeDuplicateTrackEntries(effects: readonly TrackEffect[]): TrackEffect[] {
   return [...groupByKey(effects, buildPerNodeTrackingKey).values()].map((same) => ({
@@ -288,8 +285,8 @@ function buildPerNodeTrackingKey({ kind, node, name }: TrackEffect): string {
 }
 
 /**
- * Returns the key of the check that serves a track entry. A tracked file needs a separate check for each weight,
- * because the agent multiplies the file's value by the weight.
+ * Returns the key for looking up the check that monitors a tracked object. The key is usually the object's name. For a
+ * tracked file it includes the weight, because each weight needs its own resource that multiplies the file's value.
  */
 export function getCheckKeyForTrackEntry({ kind, name, weight, reverse }: TrackEffect): string {
   return kind === 'file' ? JSON.stringify([name, weight, reverse]) : name;
@@ -317,8 +314,8 @@ export function splitLocationRulesByNode(
 }
 
 /**
- * Converts the weight of a track entry to a location score, and returns whether the score applies while the check is up
- * or down. While the check has no result, the weight has no effect.
+ * Converts a Keepalived tracking weight to the score of a location rule, and says when that score applies. For example,
+ * weight -20 gives the score -20 while the check is down. A check without a result is neither up nor down.
  */
 export function convertWeightToScore({ weight, reverse }: Pick<TrackEffect, 'weight' | 'reverse'>): {
   readonly score: LocationRule['score'];
@@ -333,13 +330,13 @@ export function convertWeightToScore({ weight, reverse }: Pick<TrackEffect, 'wei
 export function computeWeightRange(effects: readonly TrackEffect[], node: string) {
   const sum = {
     /**
-     * The part of the priority change that never varies. It comes from the weights of BFD sessions that are always
-     * down, and of the instance's interface, which must be up.
+     * The sum of the tracking weights that apply all the time. This concerns BFD sessions that can never come up. It
+     * also concerns the instance's own interface, because that is always up on a node that can hold the VIPs.
      */
     constant: 0,
     lowest: 0,
     highest: 0,
-    /** The sum of the absolute values of all weights that apply only some of the time. */
+    /** How far the priority can vary: the sum of the absolute weights of the checks whose result can change. */
     reach: 0,
   };
   for (const effect of effects) {

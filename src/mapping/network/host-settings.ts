@@ -21,13 +21,15 @@ import type { Rule, RuleContext } from '../rule.ts';
 import { joinShellWordsPerNode } from '../script-arguments.ts';
 
 /**
- * A vrrp_instance setting (no_accept or promote_secondaries) that a clone applies on each node, whether or not the node
- * holds the VIPs.
+ * Describes how to translate no_accept or promote_secondaries. Each of these settings becomes a cloned resource that
+ * configures the node's firewall or sysctl, whether or not the node holds the VIPs.
  */
 interface HostSetting {
-  /** The name that is used for the translation rule, the resource agent and the resource. */
+  /**
+   * The name of the resource agent, as in ocf:kp2pcm:no-accept. The resource and the mapping rule have this name too.
+   */
   readonly name: 'no-accept' | 'promote-secondaries';
-  /** The name of the agent parameter that lists the affected VIPs or interfaces of all instances. */
+  /** The name of the resource parameter that lists the VIPs (for no_accept) or interfaces (for promote_secondaries). */
   readonly parameter: string;
   readonly does: string;
   /**
@@ -42,8 +44,8 @@ interface HostSetting {
 }
 
 /**
- * Creates the clone that applies no_accept or promote_secondaries. The clone runs only on nodes that need the setting,
- * and stops after the resource groups. Returns undefined if no instance has the setting.
+ * Creates the cloned resource that applies no_accept or promote_secondaries on the nodes that need it. An order
+ * constraint stops the clone only after the VIPs. Returns undefined if no instance has the setting.
  */
 function buildHostSettingClone(setting: HostSetting, { cluster, ids, groups }: RuleContext) {
   const { name, parameter, does } = setting;
@@ -92,8 +94,8 @@ const acceptance: HostSetting = {
   parameter: 'addresses',
   does: 'drops packets to and from the VIPs with nftables, except neighbour discovery',
   /**
-   * Returns the no_accept line, or the line that enables strict mode. Keepalived 2.2.7 creates the same
-   * firewall rules for both.
+   * Returns the line that makes Keepalived drop packets to the VIPs: no_accept, or the line that enables strict mode.
+   * Keepalived 2.2.7 creates the same firewall rules for both.
    */
   findLine: (instance) =>
     isAddressOwner(instance) || instance.accepts.value
@@ -145,7 +147,7 @@ export const noAccept: Rule = {
   },
 };
 
-/** Assigns the outcome of a vrrp_strict or strict_mode line. */
+/** Records for the migration report how a vrrp_strict or strict_mode line was translated. */
 function assignStrictModeOutcomes(
   line: BoundDirective,
   instances: readonly VrrpInstance[],
@@ -171,8 +173,8 @@ function assignStrictModeOutcomes(
       `${adverts}. No VIP is affected, because each instance in strict mode is the address owner or has accept. The host answered on the VIPs, and it does the same in the cluster.`,
     );
   const followed = new Set(groups.flatMap(({ source }) => listInstanceConfigsOfAllNodes(source)));
-  // If an instance in strict mode has no resource group, the vrrp_strict or strict_mode line keeps the default outcome
-  // of its keyword. The text of that outcome covers instances without a resource group.
+  // Record nothing if an instance in strict mode has no resource group, because no resource drops packets for that
+  // instance. The migration report then shows its general text for vrrp_strict or strict_mode.
   if (id === undefined || !dropping.every((instance) => followed.has(instance))) return [];
   return assignOutcome(
     [line],
@@ -206,9 +208,9 @@ const promotion: HostSetting = {
 };
 
 /**
- * Finds the VIPs of an instance that the migration moves from a macvlan or ipvlan interface to the underlying
- * interface. Keepalived 2.2.7 automatically sets promote_secondaries on the interfaces that it creates (observed for
- * macvlan, not tested for ipvlan).
+ * Finds the VIPs of an instance that the migration moves from a macvlan or ipvlan interface to the base interface.
+ * These VIPs would lose the sysctl promote_secondaries, because Keepalived 2.2.7 set it automatically on the interfaces
+ * that it created (observed for macvlan, not tested for ipvlan).
  */
 function findVipsMovedOffMacvlanOrIpvlan({ addresses }: VrrpInstance, group: MovingGroup): MovingAddress[] {
   return group.addresses.filter(

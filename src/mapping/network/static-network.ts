@@ -35,11 +35,11 @@ import {
 type NetworkdSection = ReturnType<typeof buildNetworkdSection>;
 
 /**
- * Builds a section of a systemd.network file, with a `NAME=VALUE` line for each setting that has a value. A
- * value with special characters counts as unsupported, because networkd might misread it.
+ * Builds one section of a systemd.network file, such as [Route], with a `NAME=VALUE` line for each setting. Also lists
+ * the options that systemd-networkd cannot express, including values with special characters that it might misread.
  *
  * @param device The section goes into the file of this interface. If it is undefined, any file will do.
- * @param unsupported networkd cannot express these options. Each one that has a value is reported as unsupported.
+ * @param unsupported The Keepalived options that have no equivalent in networkd. Only those that are set are listed.
  */
 function buildNetworkdSection(
   title: string,
@@ -178,8 +178,8 @@ function formatRange(range: NumberRange | undefined): string | undefined {
 }
 
 /**
- * The script that adds the static addresses, routes and rules, and its systemd unit. Neither the package manager nor
- * Keepalived uses these paths.
+ * The paths of the generated script that adds the static addresses, routes and rules, and of the systemd unit that runs
+ * it. No package uses these paths.
  */
 const staticScriptPath = '/usr/local/sbin/kp2pcm-static-network';
 const staticUnitPath = '/etc/systemd/system/kp2pcm-static-network.service';
@@ -373,10 +373,10 @@ export function generateNetworkdFiles(entries: StaticEntries) {
 }
 
 /**
- * Returns the comment at the top of a systemd-networkd drop-in, which explains how to switch from
- * kp2pcm-static-network.service to networkd.
- * The administrator must stop that service first, which removes everything that it added. Otherwise networkd 252 would
- * fail on an address that already exists. The service is then restarted only for what networkd cannot manage.
+ * Returns the comment at the top of a systemd-networkd drop-in. The comment tells the administrator how to move the
+ * static addresses, routes and rules from kp2pcm-static-network.service to networkd.
+ * That service must be stopped first, because networkd 252 fails on an address that already exists. Afterwards the
+ * service is needed only for the entries that networkd cannot manage.
  */
 function formatNetworkdHeader(link: string, isAll: boolean): string {
   const unit = staticUnitPath.split('/').at(-1);

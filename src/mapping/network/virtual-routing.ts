@@ -47,9 +47,9 @@ export function toIpArguments(options: IpOptions): string[] {
 }
 
 /**
- * Returns the `ip route` options that create the same route as Keepalived does. Values that `ip` would choose
- * differently are set explicitly. For example, Keepalived uses scope global where `ip` would use scope link.
- * Names of routing tables stay names, which each host resolves.
+ * Returns the `ip route` options that create the same route as Keepalived does. Where the defaults of the two programs
+ * differ, the value is set explicitly. For example, Keepalived uses scope global where `ip` would use scope link.
+ * The name of a routing table is not converted to a number, because each host resolves the name itself.
  */
 function buildRouteOptions(route: Route): IpOptions {
   const { metrics, sourceSelector, preferredSource, preference } = route;
@@ -67,12 +67,12 @@ function buildRouteOptions(route: Route): IpOptions {
     reordering: buildMetricArguments(metrics.reordering),
     cwnd: buildMetricArguments(metrics.cwnd),
     ssthresh: buildMetricArguments(metrics.ssthresh),
-    // `ip` reads a plain rtt number in eighths of a millisecond, and rttvar in quarters, as the kernel stores them. The
-    // suffix `ms` is avoided, because `ip` would then round up.
+    // Multiply rtt by 8 and rttvar by 4, because `ip` reads a number without a unit in eighths and quarters of a
+    // millisecond. Do not use the suffix `ms` instead, because `ip` would round the value up.
     rtt: buildMetricArguments(metrics.rtt, 8),
     rttvar: buildMetricArguments(metrics.rttvar, 4),
-    // `ip` always sets the route metric rto_min with the `lock` flag. If keepalived.conf has rto_min without `lock`,
-    // the metric is left out, because the kernel ignored it.
+    // Pass rto_min only if keepalived.conf gives it with `lock`. Without `lock` the kernel ignored the value, but `ip`
+    // always adds `lock`, which would change how the route behaves.
     rto_min: metrics.rtoMin?.locked && `${metrics.rtoMin.value}ms`,
     congctl: buildMetricArguments(metrics.congctl),
     hoplimit: metrics.hoplimit,
@@ -132,8 +132,8 @@ export function toRouteParameters(route: Route): Record<string, string> {
 }
 
 /**
- * Converts a route to the parameters of ocf:heartbeat:Route, which runs `ip route add DESTINATION dev D via G src S
- * table T`. Returns undefined if that would not create the same route as Keepalived:
+ * Converts a Keepalived route to the parameters of ocf:heartbeat:Route. That agent supports only a destination, device,
+ * gateway, source and table. Returns undefined if the route has other options, and also in these cases:
  * - Without a gateway, the route would get a different scope.
  * - Adding a default route fails if the host already has one, whereas Keepalived puts its route in front (measured with
  * resource-agents 4.12 and Keepalived 2.2.7).
@@ -214,10 +214,7 @@ export function formatNetwork({ address, family, prefixLength }: Network): strin
   return prefixLength === getAddressBitLength(family) ? text : `${text}/${prefixLength}`;
 }
 
-/**
- * Formats a number as hexadecimal and leaves a name unchanged. `ip` reads every numeric tos value as
- * hexadecimal.
- */
+/** Formats a number as hexadecimal, because `ip` reads tos values that way. A symbolic name is returned unchanged. */
 function formatHexadecimal(value: NamedNumber | undefined): string | undefined {
   return typeof value === 'number' ? `0x${value.toString(16)}` : value;
 }
@@ -249,9 +246,9 @@ function buildMetricArguments(
 }
 
 /**
- * Maps the tunnel flags of `ip route … encap` to their bits in Keepalived's numeric `flags` option. For example, `flags
- * 1024` sets `key` (measured with 2.2.7), because the kernel reads the number with its bytes swapped. Other bits have
- * no effect on the route.
+ * The bit in Keepalived's numeric `flags` option for each tunnel flag of `ip route … encap`. For example, `flags 1024`
+ * (0x400) in keepalived.conf means the same as `key` in `ip route` (measured with 2.2.7). Other bits have no effect.
+ * The values differ from the kernel's constants (0x04 for `key`), because the kernel reads them in network byte order.
  */
 const tunnelFlags = { csum: 0x100, key: 0x400, seq: 0x800 };
 
@@ -338,8 +335,8 @@ function createTranslatorForRoutesOrRules<Entry extends Route | RoutingRule>(rou
 }
 
 /**
- * Turns the routes or policy rules of a group into group members, in configuration order and without
- * duplicates.
+ * Creates a resource for each virtual route or policy rule, and adds it to the VIPs' resource group. The resources keep
+ * the order of keepalived.conf. Equal entries share one resource.
  */
 function buildRouteOrPolicyRuleResources<Entry extends Route | RoutingRule>(
   { kind, ownAgent, after, entriesOf, parametersOf, describeEntry }: Routing<Entry>,
@@ -357,7 +354,7 @@ function buildRouteOrPolicyRuleResources<Entry extends Route | RoutingRule>(
     const { id, why, plain, unused = [] } = describeEntry(first);
     const nodes = [...new Set(same.map(({ node }) => node))];
     const isEverywhere = nodes.length === all.size;
-    // ocf:heartbeat:Route does not support live migration, so a group with migrating VIPs cannot use it.
+    // Use ocf:heartbeat:Route only if the VIPs do not move by live migration, because that agent does not support it.
     const isPlain = isEverywhere && plain !== undefined && form !== 'migrating';
     const from = same.map(({ entry }) => entry.from);
     const tracked = same.some(({ entry }) => entry.tracked);
@@ -367,10 +364,10 @@ function buildRouteOrPolicyRuleResources<Entry extends Route | RoutingRule>(
       attributes: isPlain
         ? plain
         : { ...parametersOf(first), ...(!isEverywhere && { nodes: nodes.join(' ') }) },
-      // A route or rule that cannot be added or removed must not move or block the VIPs. If somebody deletes it,
-      // Pacemaker adds it again only if Keepalived tracked it.
+      // Ignore failures to add or remove the route or rule, so that they never move or block the VIPs. If somebody
+      // deletes the route or rule, Pacemaker restores it only if Keepalived did so too (that is, without no_track).
       operations: buildOperationsThatIgnoreFailures('10s', tracked),
-      // migration-threshold=0 keeps the VIPs on their node, no matter how often the route or rule is deleted.
+      // Disable the failure limit, so that deleting the route or rule repeatedly does not cause a failover.
       meta: { 'migration-threshold': '0' },
       origin: describeOriginOfPlanElement(`virtual-${kind}`, 'equivalent', why, from),
     });
@@ -406,7 +403,8 @@ function buildRouteOrPolicyRuleResources<Entry extends Route | RoutingRule>(
 }
 
 /**
- * Asks the administrator to carry over the routes or rules of instances that do not become a resource group.
+ * Creates a manual step for the virtual routes or rules of instances that have no VIP. Such an instance gets no
+ * resource group, so Pacemaker cannot add its routes or rules.
  */
 function reportRoutingWithoutResourceGroup<Entry>(
   { kind, what }: Routing<Entry>,

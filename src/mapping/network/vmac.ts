@@ -37,16 +37,15 @@ export const vmac: Rule = {
       })),
       outcomes: [
         ...assignOutcomesForPreservedVmacs(context),
-        // Only the use_vmac and use_vmac_addr lines of a vrrp_instance get an outcome here. The option use_vmac on a
-        // VIP line is handled where that VIP is translated. A use_ipvlan line gets the default outcome of its keyword.
+        // Record for the migration report that the use_vmac and use_vmac_addr lines of these instances are dropped.
+        // Skip use_ipvlan and the use_vmac option of a single VIP, because other code writes their report texts.
         ...attachOutcomeToDirectives(
           left.flatMap(({ line, keyword }) => (/^use_vmac(?:_addr)?$/.test(keyword) ? line : [])),
           getDefaultOutcomeForKeyword(['vrrp_instance', 'use_vmac']),
         ),
       ],
       manualSteps: createManualStepsForMacChange(left.filter(({ keyword }) => keyword !== 'use_ipvlan')),
-      // A dropped use_vmac or use_ipvlan is reported only once per resource group, because all nodes usually have the
-      // same lines.
+      // Report a dropped use_vmac or use_ipvlan only once per resource group, because all nodes usually have that line.
       diagnostics: [...distinct.values()].map(([{ line, keyword, group }]) => {
         const at = line.directive.span;
         return keyword === 'use_vmac' && options.vmac !== 'macvlan'
@@ -104,8 +103,8 @@ function buildVmacResource({ id, instance, mac, interfaces, bases, families }: M
 }
 
 /**
- * Assigns outcomes to use_vmac and its related settings, including those in global_defs, if the cluster keeps the
- * virtual MAC interface.
+ * Records for the migration report how use_vmac and related settings, such as vmac_prefix, were translated. This covers
+ * only the instances that keep their virtual MAC address (--vmac macvlan).
  */
 function assignOutcomesForPreservedVmacs({ cluster, groups }: RuleContext): RuleOutcome[] {
   const keeping = groups.filter(({ vmacs }) => vmacs.length > 0);
@@ -149,7 +148,7 @@ function assignOutcomesForPreservedVmacs({ cluster, groups }: RuleContext): Rule
 
 type DroppedInterfaceLine = ReturnType<typeof findDroppedVmacAndIpvlanLines>[number];
 
-/** Finds the use_vmac, use_vmac_addr and use_ipvlan settings whose interface no longer exists after the migration. */
+/** Finds the use_vmac, use_vmac_addr and use_ipvlan lines whose virtual interface Pacemaker will not create. */
 function findDroppedVmacAndIpvlanLines(group: MovingGroup) {
   const leaving = new Set(group.addresses.flatMap(({ address, leaves }) => (leaves ? [address] : [])));
   return group.source.instances

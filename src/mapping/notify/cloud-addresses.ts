@@ -10,16 +10,18 @@ import type { NotifyOwner } from '../model/notify-owners.ts';
 /** A cloud CLI call that moves an address or a route, and the resource agent that can replace the call. */
 interface CloudCall {
   readonly call: RegExp;
-  /** The resource agent that can replace this cloud CLI call. Absent if resource-agents 4.16 has none. */
+  /**
+   * The ocf:heartbeat agent that can replace this cloud CLI call. Undefined if resource-agents 4.16 has no such agent.
+   */
   readonly agent?: string;
   /**
-   * Maps each required parameter of the agent to the CLI option that holds its value, or to '' if no option
-   * does.
+   * For each required parameter of the resource agent, the option of the cloud CLI that has the same value. For
+   * example, `elastic_ip` corresponds to `--public-ip`. An empty string means that the user must fill in the value.
    */
   readonly parameters?: Readonly<Record<string, string>>;
-  /** Additional agent parameters with constant values, written as YAML. */
+  /** Further parameters to suggest for the resource agent, as YAML text such as `monapi: true`. */
   readonly fixed?: string;
-  /** An extra sentence for the manual step that explains how to replace this cloud CLI call. */
+  /** Extra advice for this cloud provider. It is appended to the manual step in MIGRATION.md. */
   readonly remark?: string;
 }
 
@@ -101,8 +103,8 @@ const calls: readonly CloudCall[] = [
 ];
 
 /**
- * Finds the cloud CLI call with which a notify command moves an address. Returns undefined if kp2pcm.yaml
- * already has the matching agent. Calls inside script files are not recognised.
+ * Recognises a notify command that moves an address with a cloud CLI, such as `aws ec2 associate-address`. Returns
+ * undefined if kp2pcm.yaml already has a resource agent for that job. The contents of script files are not examined.
  */
 export function findCloudCliCall(
   { argv }: Pick<NotifyScript, 'argv'>,
@@ -144,8 +146,8 @@ function findOptionValue({ argv }: NotifyScript, option: string): string {
 }
 
 /**
- * Creates one warning and one manual step for each kind of cloud call in the notify scripts of an instance or
- * sync group.
+ * Warns about notify scripts that move an address with a cloud CLI, such as `aws ec2 associate-address`. Each kind of
+ * command gets one warning and one manual step.
  */
 export function reportCloudCliCallsInNotifyScripts(
   owner: NotifyOwner,

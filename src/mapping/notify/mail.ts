@@ -27,8 +27,8 @@ import { joinAsShellWords } from '../script-arguments.ts';
 type MailRecipient = ReturnType<typeof listMailRecipients>[number];
 
 /**
- * Returns the mail settings in a node's global_defs, including each line of notification_email. Lines with the keywords
- * in `further` are included too.
+ * Returns the lines of a node's global_defs that configure mail, including each recipient in notification_email. The
+ * caller can name more keywords to include, such as router_id.
  */
 function findGlobalMailSettingLines(
   sender: NodeConfiguration,
@@ -52,8 +52,8 @@ function listMailRecipients(sender: NodeConfiguration) {
 }
 
 /**
- * Maps each Keepalived mail keyword to an option of the Pacemaker mail alert. `count` is the number of the keyword's
- * arguments that the option takes.
+ * The mail keywords of global_defs, each with the option of kp2pcm's mail alert agent that replaces it. `count` says
+ * how many arguments of the keyword are copied, for example 2 for the host and port of smtp_server.
  */
 const settings = [
   { keyword: 'notification_email_from', option: 'sender', count: 1 },
@@ -79,7 +79,7 @@ function mergeMailSettings(
   sending: readonly NodeConfiguration[],
   owners: readonly NotifyOwner[],
 ) {
-  // The mail alert can apply a per-node setting only if kp2pcm knows the node's real host name.
+  // Find the nodes whose real host name is known. Only these can have mail settings of their own.
   const named = new Set(nodes.filter((node) => node.named).map(({ name }) => name));
   const isNamed = ({ node }: NodeConfiguration) => named.has(node);
   const unnamed = sending.filter((sender) => !isNamed(sender));
@@ -90,8 +90,8 @@ function mergeMailSettings(
   const recipients = all.filter(({ problem }) => problem === undefined);
   const shaped = settings.map(({ keyword, option, count }) => {
     const wordsOf = (sender: NodeConfiguration) => readLastSetting(sender, keyword, count);
-    // The mail alert selects per-node settings by host name, which does not work for a node whose name kp2pcm had to
-    // guess. The settings of the first such node therefore become the default for all nodes.
+    // Take the default value from a node whose host name is unknown, if there is one. The alert agent looks up other
+    // values by host name, so the default is the only value that such a node can get.
     const first = unnamed[0] ?? sending[0];
     const usual = first ? wordsOf(first) : [];
     const differing = sending.filter((sender) => JSON.stringify(wordsOf(sender)) !== JSON.stringify(usual));
@@ -117,8 +117,8 @@ function mergeMailSettings(
     const written = new Set(listMailRecipients(sender).map(({ address }) => address));
     return recipients.map(({ address }) => address).filter((address) => !written.has(address));
   };
-  // Lists, for the mail alert, the instances and sync groups that have smtp_alert off on one node but on elsewhere.
-  // Each is encoded as three words: the node, INSTANCE or GROUP, and the name.
+  // List the instances and sync groups that a node must not send mail about, because smtp_alert is off on that node.
+  // Each list entry has three words: the node, INSTANCE or GROUP, and the name.
   const silent = configurations
     .filter(isNamed)
     .flatMap(({ node }) =>
@@ -129,7 +129,7 @@ function mergeMailSettings(
       ),
     );
   return {
-    /** The recipients of all nodes that the mail alert can use, without duplicates. */
+    /** The notification_email addresses of all nodes, without duplicates and without unusable addresses. */
     recipients,
     /** The recipients whose addresses the Pacemaker mail alert cannot use. */
     unwritable: all.filter(({ problem }) => problem !== undefined),
@@ -145,7 +145,7 @@ function mergeMailSettings(
       ),
       silent: joinAsShellWords(silent),
     } as Record<string, string>,
-    /** The per-node mail settings that are lost, because kp2pcm had to guess the name of their node. */
+    /** The mail settings that cannot be kept. The alert agent selects them by host name, but that name is unknown. */
     lost: [
       ...shaped.flatMap(({ lost }) => lost),
       ...unnamed.flatMap((sender) => findGlobalDefsLines(sender, 'router_id')),
@@ -161,7 +161,7 @@ function mergeMailSettings(
 /**
  * Returns why the Pacemaker mail alert cannot use a recipient address, or undefined if the address is usable.
  * - pcs 0.11.5 fails on an apostrophe.
- * - Pacemaker's tools change some other characters (see isStoredUnchangedInCib).
+ * - Pacemaker's tools change some other characters when they store the address (see isStoredUnchangedInCib).
  * - A form like `Ops <ops@example.com>` is stored correctly, but the mail server expects a plain address.
  */
 function findRecipientProblem(address: string): string | undefined {
@@ -224,8 +224,8 @@ function buildAlert(
   { recipients, options: ofNodes }: MailAcrossNodes,
 ): Alert {
   const options = {
-    // The mail alert's option `watch` tells it which resources indicate a failover. It has four words per instance or
-    // sync group: the VIP resource that stops last, the VIP resource that starts last, INSTANCE or GROUP, and the name.
+    // Tell the mail alert agent which resources indicate a failover. Each instance or sync group gets four words: the
+    // VIP resource that stops last, the VIP resource that starts last, INSTANCE or GROUP, and the name.
     watch: joinAsShellWords(
       owners.flatMap(({ group: { addresses }, type, name: owner }) => [
         addresses[0]?.id ?? '',
@@ -300,8 +300,9 @@ const noRecipient = {
 } as const;
 
 /**
- * Assigns outcomes to the mail settings of a node that sends mail.
- * @param followed These are the blocks of the instances and sync groups for which the Pacemaker alert sends mail.
+ * Records for the migration report how the mail settings of one node were translated. It is called only for a node on
+ * which Keepalived sent mail.
+ * @param blocksWithMail The vrrp_instance and vrrp_sync_group blocks about which Pacemaker will send mail.
  */
 function assignOutcomesForNodeSendingMail(
   configuration: NodeConfiguration,

@@ -121,8 +121,8 @@ function assignNotifyScriptOutcomes(
 }
 
 /**
- * Marks `notify_deleted` lines without a command as not needed if their instance has neither a script nor a FIFO to
- * notify.
+ * Records for the migration report which `notify_deleted` lines are not needed. Without a command, such a line only
+ * changes the state that scripts and FIFOs receive. It has no effect if the instance has no script or FIFO.
  */
 function assignBareNotifyDeletedOutcomes(
   told: readonly NotifyOwner[],
@@ -140,8 +140,8 @@ function assignBareNotifyDeletedOutcomes(
 }
 
 /**
- * Returns the `notify_deleted` line of an instance if it has no command. Such a line still makes Keepalived report
- * DELETED instead of FAULT.
+ * Returns an instance's `notify_deleted` line if that line names no script. Such a line still has an effect: when a
+ * reload removes the instance, Keepalived reports DELETED instead of FAULT.
  */
 function findNotifyDeletedWithoutCommand({ instance }: NotifyMember): BoundDirective | undefined {
   const hasCommand = instance?.notifyScripts.some(({ event }) => event === 'deleted');
@@ -166,8 +166,8 @@ const eventDescriptions: Record<NotifyScript['event'], string> = {
 };
 
 /**
- * Reports the notify scripts of an instance whose VIPs all belong to other resource groups. The cluster cannot run
- * these scripts, because the instance has no resource group.
+ * Warns that the notify scripts of an instance will no longer run. This happens if other instances have the same VIPs,
+ * so that this instance gets no resource group of its own.
  */
 function reportNotifyScriptsWithoutResourceGroup(group: FailoverGroup): Contribution {
   const instances = listInstanceConfigsOfAllNodes(group);
@@ -279,7 +279,10 @@ function findFifoLines(configuration: NodeConfiguration) {
   return findGlobalDefsLines(configuration, ...keywords);
 }
 
-/** Assigns outcomes to the `notify_priority_changes` lines, and to FIFO scripts that have no FIFO. */
+/**
+ * Records for the migration report how `notify_priority_changes` was translated. Also records that a FIFO script is not
+ * needed if no FIFO is configured for it.
+ */
 function assignOutcomesOfAuxiliaryFifoLines(configuration: NodeConfiguration): RuleOutcome[] {
   const keywords = ['vrrp_notify_priority_changes', 'notify_priority_changes'];
   const owners = [...configuration.instances, ...configuration.syncGroups];
@@ -302,8 +305,8 @@ function assignOutcomesOfAuxiliaryFifoLines(configuration: NodeConfiguration): R
 }
 
 /**
- * Warns that the FIFO no longer receives the state changes of an instance whose VIPs all belong to other resource
- * groups.
+ * Warns that the notify FIFO no longer receives the state changes of an instance. This happens if other instances have
+ * the same VIPs, so that this instance gets no resource group of its own.
  */
 function reportStateChangesMissingFromFifo(
   { source, nodes }: MovingGroup,

@@ -6,10 +6,10 @@ import type { AskedService, SettledServices } from '../model/settled-services.ts
 import { createOptionalStartOrder } from '../ordering.ts';
 
 /**
- * Tells ocf:kp2pcm:notify about the cloned services that replace a resource group's checks, so that it can still derive
- * FAULT and the priority. Returns additions to the agent's parameter `rules`, and constraints that start the agent
- * after those services.
- * @param notifier This is the resource ID of the cloned notify agent.
+ * Makes the agent that runs notify scripts (ocf:kp2pcm:notify) watch the cloned services that the VIPs depend on.
+ * For example, if a clone of haproxy replaces a vrrp_script, notify_fault must still run when haproxy fails.
+ * @param notifier The resource ID of the notify agent.
+ * @returns Words for the agent's `rules` parameter, and order constraints that start the agent after the services.
  */
 export function linkNotifyAgentToClonedServices(
   group: MovingGroup,
@@ -29,8 +29,8 @@ export function linkNotifyAgentToClonedServices(
 }
 
 /**
- * Converts a check's weight to the service state in which it applies, and a score. A positive weight raises the
- * priority while the service runs. A negative weight lowers the priority while the service is down.
+ * Converts a Keepalived tracking weight to the two words with which ocf:kp2pcm:notify computes the priority. For
+ * example, weight 20 gives `started 20`: add 20 while the service runs. Weight -20 gives `stopped -20`.
  */
 function convertWeightToNotifyAgentRule({ score, effects }: AskedService): [state: string, score: string] {
   const raises = score !== 'INFINITY' && effects.every(({ weight }) => weight > 0);

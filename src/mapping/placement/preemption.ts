@@ -75,9 +75,10 @@ function reportNopreemptIgnoredAtStartup({ configured, node }: MemberOf<VrrpInst
 }
 
 /**
- * Computes a resource-stickiness that exceeds every score difference between two nodes, including tracking weights.
- * The result is capped, because Pacemaker adds up the stickiness of all members of a resource group. A sum of INFINITY
- * (1000000) would block `pcs resource move` (measured).
+ * Computes the resource-stickiness that replaces nopreempt. It must exceed any score difference that priorities and
+ * tracking weights can cause between two nodes.
+ * The value has an upper limit, because Pacemaker adds up the stickiness of all members of a resource group. A sum of
+ * INFINITY (1000000) would block `pcs resource move` (measured).
  */
 function computeStickiness(group: MovingGroup): number {
   const { effects } = getEffectiveTracking(group.source);
@@ -90,8 +91,8 @@ function computeStickiness(group: MovingGroup): number {
 }
 
 /**
- * Explains how failback changes in the migration if only some nodes or instances have nopreempt. Pacemaker cannot
- * reproduce such a mix, because one resource-stickiness applies to the whole resource group on all nodes.
+ * Builds the warning for a group in which only some nodes or instances have nopreempt. Failback then changes with the
+ * migration, because Pacemaker has one resource-stickiness for the whole resource group on all nodes.
  */
 function describeInconsistentNopreempt({ source }: MovingGroup, sticky: boolean) {
   const listInstanceNames = (preempts: boolean) =>
@@ -237,8 +238,8 @@ function buildPreemptDelayResources(
       cluster,
       (node) => `${node} has a different delay for ${id}, or none`,
     );
-    // When a node leaves the cluster, the VIPs must stop before the preempt-delay resource. Otherwise that resource
-    // would still see the VIPs, and would leave its node attribute set as for an active node.
+    // Stop the VIPs before the preempt-delay resource when a node leaves the cluster. Otherwise that resource would
+    // still find the VIPs when it stops, and would keep its node attribute set as if the node were active.
     const leaving = { ...agent.origin, why: `${id} stops before ${agent.id} does` };
     return { ...onNodes, orders: [createOptionalStartOrder(`${agent.id}-clone`, id, leaving)] };
   });
@@ -248,8 +249,8 @@ function buildPreemptDelayResources(
     resource: id,
     score: computeBaseScores(group).waiting,
     attribute,
-    // A node that has just joined must wait for preempt_delay, but its node attribute for the delay is still unset. The
-    // comparison `ne 0` is true for an unset attribute, so the location rule treats the node as waiting.
+    // Compare with `ne 0`, which is also true if the node attribute is not set yet. A node that has just joined the
+    // cluster then counts as waiting for preempt_delay, even before its agent has started.
     operation: 'ne',
     value: '0',
     origin: describeOriginOfPlanElement(
@@ -263,8 +264,9 @@ function buildPreemptDelayResources(
 }
 
 /**
- * Returns the condition (node attribute, comparison and value) under which a location rule bans the node. Such a ban
- * must restart preempt_delay, as the FAULT state does in Keepalived (measured with 2.2.7).
+ * Returns the node attribute, comparison and value with which a location rule bans the given node. The result is empty
+ * if the rule cannot ban that node. The preempt-delay agent restarts its timer after such a ban, as Keepalived 2.2.7
+ * does after FAULT (measured).
  */
 function extractBanCondition(rule: Constraint, on: string): string[] {
   if (rule.kind !== 'rule' && rule.kind !== 'score-attribute') return [];

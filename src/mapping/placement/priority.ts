@@ -150,8 +150,8 @@ function reportPriorityOutOfRange({ nodes, source }: MovingGroup): Diagnostic[] 
         : [];
     },
   );
-  // Keepalived clamps priorities to 1–254. Clamping changes an election only if weights can take one node beyond a
-  // limit, and another node at least to the same limit.
+  // Look for two nodes whose priorities can both reach the same limit (1 or 254), with at least one going past it. For
+  // example, Keepalived cuts both 254 and 260 to 254 and sees a tie, whereas Pacemaker prefers the node with 260.
   const meeting = (['below', 'above'] as const)
     .map((end) => ranges.flatMap(({ at, [end]: beyond }) => (beyond >= 0 ? [{ at, beyond }] : [])))
     .find((there) => there.length > 1 && there.some(({ beyond }) => beyond > 0));

@@ -77,21 +77,21 @@ export function checkCorosyncLinkAddresses(
 
 /** A unit, server, disk or directory that only one resource in the cluster may use. */
 interface Use {
-  /** The end of the conflict message "SERVICE already …", such as "runs the NFS server". */
+  /** The words that describe this use in an error message, such as "runs the NFS server" in "nfs1 already runs …". */
   readonly words: string;
-  /**
-   * Identifies the systemd unit, server, disk or directory, so that two uses of it can be matched. Defaults to `words`.
-   */
+  /** Two services conflict if they have the same key, such as `unit nginx`. If it is not set, `words` is the key. */
   readonly key?: string;
   readonly detail?: string;
   readonly help: string;
-  /** True if two services may share the disk, provided that they always run on the same node. */
+  /**
+   * True if the conflict arises only on different nodes. Two services in one resource group may then share the disk.
+   */
   readonly onlyApart?: true;
 }
 
 /**
- * Reports services that use the same unit, server, disk or directory. On one node they conflict, and on two nodes they
- * may destroy data.
+ * Reports two services in kp2pcm.yaml that use the same systemd unit, server, disk or directory. Such services disturb
+ * each other on one node, and may destroy data on two nodes.
  */
 function reportConflictingServices(
   services: readonly Service[],
@@ -99,8 +99,8 @@ function reportConflictingServices(
 ): Diagnostic[] {
   const known = new Map<string, Service>();
   return services.flatMap((service) => {
-    // Blank the service's name before looking for services with equal parameters. The placeholder of a secret contains
-    // that name, so equal parameters would otherwise look different.
+    // Clear the service's name, so that its parameters can be compared with those of other services. kp2pcm replaces
+    // each password with a placeholder that contains the service's name, which would make equal parameters differ.
     const nameless = { ...service, name: { ...service.name, value: '' } };
     const uses = buildServiceResources(nameless, [], '').primitives.flatMap(listUnshareableUnitsAndStorage);
     const found = uses.flatMap(({ words, key = words, detail, help, onlyApart }) => {
@@ -152,8 +152,9 @@ function listUnshareableUnitsAndStorage({ agent, attributes }: Primitive): Use[]
 const usualApache = /^\/etc\/(?:httpd\/conf\/httpd|apache2\/(?:apache2|httpd))\.conf$/;
 
 /**
- * Recognises a server of which a node can run only one copy: the NFS server, or nginx or Apache with a given
- * configuration file. Two web servers with the same configuration would share one PID file.
+ * Detects whether a resource runs the NFS server, nginx or Apache, so that a second such resource can be reported. A
+ * node can run only one NFS server. Two web servers conflict if they have the same configuration file, and so one PID
+ * file.
  */
 function identifyNfsOrWebServerInstance(
   program: string,
@@ -179,8 +180,8 @@ function identifyNfsOrWebServerInstance(
 }
 
 /**
- * Returns the disk and the directory that a mount uses. A disk may be mounted twice on one node but not on two nodes. A
- * directory can hold only one mount.
+ * Returns the disk and the directory of a Filesystem resource, so that conflicts with other services can be found. Two
+ * nodes must not mount the same disk, and two services must not use the same mount point.
  */
 function identifyMountedDiskAndDirectory({
   device = '',
@@ -206,8 +207,8 @@ function identifyMountedDiskAndDirectory({
 }
 
 /**
- * Identifies the data that a database, volume group or virtual machine uses. The same agent with the same parameters
- * opens the same data.
+ * Returns a key for the data that a database, volume group or virtual machine opens, so that two services with the same
+ * data can be reported. The key consists of the resource agent and its parameters.
  */
 function identifyUnshareableDataStore(agent: string, attributes: Primitive['attributes']): Use | [] {
   if (!dataAgents.test(agent) || agent === 'ocf:heartbeat:nfsserver') return [];
@@ -227,8 +228,8 @@ export function validateServiceDefinitions(
   const used = reportConflictingServices(services, groups);
   return [
     ...used,
-    // Look for duplicate NFS fsids only if no services conflict. Two conflicting NFS services both number their exports
-    // from 1, so the same mistake would otherwise be reported twice.
+    // Skip the check for duplicate NFS fsids if a conflict between services was already reported. Two NFS servers both
+    // number their exports from 1, so that one mistake would cause a second error.
     ...(used.length === 0 ? reportDuplicateFsids(services) : []),
     ...reportStartOrderCycles(services),
     ...services.flatMap(reportUnsupportedAgent),

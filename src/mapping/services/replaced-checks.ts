@@ -21,22 +21,22 @@ import { buildServiceColocations, translateServiceToResources } from './service.
 interface ServiceWords {
   readonly id: string;
   readonly unit: string;
-  /** The sentence for the report that says what replaces the `weight` line of the Keepalived check. */
+  /** The sentence in the migration report that explains how the check's `weight` line was translated. */
   readonly weight: string;
   readonly where?: string;
-  /** What the report says about the check's `interval` line. Set only if Pacemaker monitors at a different interval. */
+  /** The migration report's text for the `interval` line. Set only if Pacemaker monitors at a different interval. */
   readonly interval?: FateInWords | undefined;
   /** The sentence that explains what happens when the service fails. */
   readonly failing?: string;
   /** The workaround for users who want systemd to keep managing the service. */
   readonly left: string;
-  /** The advice on how to change the number of service failures after which the VIPs move. */
+  /** The advice in the migration report on how to set the number of service failures that cause a failover. */
   readonly patient: string;
 }
 
 /**
- * Records for the report what becomes of each line of a vrrp_script or vrrp_track_process block, when a Pacemaker
- * resource for the checked service replaces that block.
+ * Records for the migration report how each line of a vrrp_script or vrrp_track_process block was translated. It is
+ * used when Pacemaker monitors the tested service itself, so that the block is no longer needed.
  */
 function recordCheckLinesReplacedByService(
   definitions: readonly BoundDirective[],
@@ -122,7 +122,7 @@ function reportCheckReplacedBySystemdResource(
   { name, unit, idiom, definitions, tracked }: AskedService,
   nodes: string,
 ): Diagnostic {
-  // The name of the systemd unit is only a guess if it was derived from a process name.
+  // If the check names only a process, kp2pcm has guessed the systemd unit from that name, and the message says so.
   const isGuess = idiom?.kind === 'service' && idiom.isGuess;
   return report(isGuess ? pacemakerFindings.unitGuessed : pacemakerFindings.serviceManaged, {
     summary: `${name} becomes the service ${unit}, ${isGuess ? 'whose name is taken from the process' : 'which the cluster starts and stops'}`,
@@ -135,8 +135,8 @@ function reportCheckReplacedBySystemdResource(
 }
 
 /**
- * Returns a sentence that asks the user to remove commands that stop or restart the systemd unit from the notify
- * scripts. The cluster still runs those scripts.
+ * Returns a sentence that asks the user to edit the notify scripts, so that they no longer stop or restart a systemd
+ * unit. Pacemaker now manages that unit, and would treat such a stop as a failure.
  */
 function suggestEditingNotifyScripts(group: MovingGroup, unit: string): string {
   const files = listNotifyScriptFiles(group);
@@ -222,8 +222,7 @@ function replaceCheckWithServiceInVipGroup(found: AskedService, isSpeaking: bool
   const { name: instance } = group.source;
   const id = service.name.value;
   const failing = `Pacemaker restarts ${id} when it fails, and moves it to another node if it keeps failing. With Keepalived, the check moved the VIPs at once.`;
-  // The user is advised to set migration-threshold with pcs, because kp2pcm.yaml has no `meta` setting for an `nfs`
-  // service.
+  // Advise a pcs command rather than a change in kp2pcm.yaml, because an `nfs` service has no `meta` setting there.
   const patient = `No action is needed unless the first failure should move the VIPs. In that case, run \`pcs resource meta ${service.what.kind === 'nfs' ? `${id}-server` : id} migration-threshold=1\`.`;
   // Pacemaker starts the members of a resource group in order. A failed service therefore keeps the VIPs down only if
   // the service comes before them.

@@ -35,7 +35,7 @@ export const notifiedService: Rule = {
   },
 };
 
-/** Returns what the report says about a notify script that is replaced by a Pacemaker resource for its service. */
+/** Returns the migration report's entry for a notify script that Pacemaker replaces by managing the service itself. */
 function describeNotifyScriptReplacedByService({
   script,
   call,
@@ -61,8 +61,8 @@ function describeNotifyScriptReplacedByService({
 }
 
 /**
- * Reports each service that a notify script still starts, although --manage-services was given. Scripts that already
- * have their own message are skipped.
+ * Explains why --manage-services could not replace a notify script that starts a service. A script is skipped if it was
+ * replaced, or if it already gets a warning about a conflict with Pacemaker.
  */
 function reportServicesStillStartedByScripts({ groups, services }: RuleContext): Diagnostic[] {
   const own = new Set(services.all.flatMap(({ units, found }) => (found ? [] : units)));
@@ -221,7 +221,7 @@ function reportServiceNamedInScript(
   });
 }
 
-/** Returns the words by which a script could refer to a service: its units, devices, directories and mount units. */
+/** Returns the words that reveal that a script touches this service: its systemd units, devices and directories. */
 function listServiceUnitsAndPaths(service: PlacedService): string[] {
   const paths = buildServiceResources(service, [], '')
     .primitives.flatMap(({ attributes }) => [attributes['device'], attributes['directory']])
@@ -249,8 +249,9 @@ export const keepalivedInScript: Rule = {
     const found = cluster.configurations.flatMap((configuration) =>
       (configuration.actingScripts ?? []).flatMap((script) => {
         const isReplaced = script.check !== undefined && gone.has(`script ${script.check}`);
-        // A vrrp_script no longer runs once a Pacemaker resource replaces it. Warn about such a script only if it used
-        // to stop Keepalived, and describe the resource's failure as a failure of the script.
+        // A vrrp_script that a Pacemaker resource replaces no longer runs, so it usually needs no warning. The
+        // exception is a script that stopped Keepalived, because the VIPs then never failed back, and now they may.
+        // Treat such a script as one that exits with an error, because a failure of the resource has the same effect.
         if (isReplaced && script.call?.verb !== 'stop') return [];
         const effective = isReplaced ? { ...script, call: { verb: 'stop' as const, fails: true } } : script;
         const said = describeScriptThatControlsKeepalived(effective, configuration, cluster);
@@ -265,7 +266,7 @@ export const keepalivedInScript: Rule = {
 
 interface Meaning {
   readonly finding: Finding;
-  /** What the script does to Keepalived, such as "starts Keepalived". The warning prints it after the script's name. */
+  /** The words after the script's name in the warning, such as "starts Keepalived". */
   readonly does: string;
   readonly effect: string;
   readonly help: string;
@@ -286,8 +287,8 @@ function reportScriptsThatControlKeepalived(
     ]),
     help,
   });
-  // The script files are named in the instruction text, because the `from` list of a manual step may only refer to
-  // configuration files.
+  // Collect the paths of the script files for the text of the manual step. They cannot go into the step's `from` list,
+  // because that list may contain only configuration files.
   const files = [...new Set(scripts.flatMap(({ at }) => at?.file ?? []))];
   const step: ManualStep = {
     title: `Change what ${what} does`,
@@ -299,8 +300,8 @@ function reportScriptsThatControlKeepalived(
 }
 
 /**
- * Returns the advice to use a failing vrrp_script instead of a command that stops Keepalived. If an instance preempts,
- * the advice adds that the VIPs will then fail back automatically.
+ * Returns advice for a script that stops Keepalived to force a failover: use a vrrp_script that fails instead. Unless
+ * all instances have nopreempt, the advice also warns that the VIPs will then fail back automatically.
  */
 function suggestCheckInsteadOfStoppingKeepalived(
   change: string,
@@ -341,7 +342,7 @@ function describeScriptThatControlsKeepalived(
   const { check, server, call } = script;
   if (call?.verb === 'start') return startMeaning;
   if (call?.verb === 'ask') return statusQueryMeaning;
-  // Stopping Keepalived gives up the VIPs of all instances on the node.
+  // Name all instances of the node in the warning, because stopping Keepalived made all of them fail over.
   const names = configuration.instances.map(({ name }) => name);
   if (names.length === 0) return undefined;
   const change = server
@@ -366,8 +367,8 @@ function describeScriptThatControlsKeepalived(
 }
 
 /**
- * Describes how a vrrp_script that stops Keepalived behaves after the migration, when stopping Keepalived no longer
- * moves the VIPs. They move only if the script also exits with an error and its weight is large enough.
+ * Returns the warning for a vrrp_script that stops Keepalived to force a failover. After the migration, stopping
+ * Keepalived moves no VIPs. They move only if the script also exits with an error and its weight allows a failover.
  */
 function describeCheckThatStopsKeepalived(
   { check, call }: ActingScript,
@@ -384,8 +385,8 @@ function describeCheckThatStopsKeepalived(
       ...lost,
       effect: `With Pacemaker, only the failure of the check counts, with weight ${weight}.`,
     };
-  // With nopreempt the VIPs never fail back. A failing vrrp_script then has the same effect as stopping Keepalived, so
-  // no warning is needed.
+  // The script's exit code still causes a failover. The only change is that the VIPs may now fail back, which a stopped
+  // Keepalived prevented. If all instances have nopreempt, they do not fail back, so do not warn.
   if (instances.every(({ preempts }) => !preempts.value)) return undefined;
   return {
     ...lost,
@@ -406,8 +407,9 @@ function suggestTrackScriptForRealServer({ checkers }: NonNullable<ActingScript[
 }
 
 /**
- * True if a virtual server has only this real server, and no other node uses that real server. Each node then forwards
- * only to itself, so a notify_down script is probably meant to cause a failover.
+ * True if the node seems to use LVS only to reach its own local server. kp2pcm assumes this if the virtual server has
+ * just one real server, and no other node lists that real server. In such a setup, the real server's notify_down script
+ * often stops Keepalived to force a failover.
  */
 function doesNodeForwardOnlyToItself(
   { server }: ActingScript,

@@ -16,7 +16,7 @@ import {
 } from '../../keepalived/election.ts';
 import { pacemakerFindings } from '../findings.ts';
 
-/** A tracked script or process that fails on a standby node, because a notify script stops the tested service there. */
+/** A Keepalived check that always fails on a standby node, because a notify script stops the tested service there. */
 interface StandbyCheck {
   readonly node: string;
   readonly object: TrackedObject;
@@ -24,8 +24,8 @@ interface StandbyCheck {
 }
 
 /**
- * Reports the checks that fail on every standby node because notify scripts stop the tested service there.
- * @param inPacemaker Changes the model of a VRRP election so that it behaves like the migrated cluster.
+ * Warns about Keepalived checks that always fail on standby nodes, because a notify script stops the tested service.
+ * @param inPacemaker Converts a simulated Keepalived group to one that behaves as it will after the migration.
  */
 export function reportChecksThatFailOnStandby(
   elections: readonly ElectionGroup[],
@@ -58,7 +58,9 @@ function findChecksOfStoppedServices(contender: Contender): StandbyCheck[] {
   );
 }
 
-/** The warning text for a check that always fails on standby nodes. It says what goes wrong under Keepalived. */
+/**
+ * The text of a warning about a check that always fails on standby nodes. It describes the problem before migration.
+ */
 interface Effect {
   readonly summary: string;
   readonly detail: string;
@@ -96,16 +98,17 @@ function describeBlockedTakeover(
 }
 
 /**
- * Describes a weighted check that can never cause a failover, because it lowers the priority of the standby nodes as
- * much as that of the failed node. Returns undefined if stopping the service on the standby nodes makes no difference.
+ * Returns the warning for a weighted check that cannot cause a failover. The tested service is stopped on the standby
+ * nodes, so their priority is already lowered by the same weight. Returns undefined if that is not what prevents the
+ * failover.
  */
 function describeIneffectiveWeight(
   given: ElectionGroup,
   { object, stopped }: StandbyCheck,
 ): Effect | undefined {
   if (stopped.state !== 'backup') return undefined;
-  // kp2pcm may only have guessed which service a vrrp_script tests. The simulated election assumes that the guess is
-  // right. The warning tells the user that it is a guess.
+  // Simulate the VRRP election as if it were certain which service the vrrp_script tests, even if kp2pcm only guessed
+  // that. The warning still tells the user about the guess.
   const group = transformTrackLists(given, (tracked) =>
     tracked.map((one) =>
       one.stopped && one.name === object.name ? { ...one, stopped: { ...one.stopped, isGuess: false } } : one,

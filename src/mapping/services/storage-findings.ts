@@ -1,6 +1,6 @@
 import { defineMessageTypes } from '../../../grammar/source/diagnostic.ts';
 
-/** Messages about disks and NFS servers that the scripts of a configuration manage. */
+/** The warnings and notes about Keepalived scripts that mount disks or control an NFS server. */
 export const storageFindings = defineMessageTypes({
   nfsServerFound: `KP500 note: the scripts check or control an NFS server
     The VIPs of this instance belong to an NFS server. A service with \`nfs\` in kp2pcm.yaml lets Pacemaker move the disk, the server, the exports and the locks of the clients with the VIPs. docs/nfs.md describes the migration.`,

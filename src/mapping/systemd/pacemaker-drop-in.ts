@@ -31,8 +31,9 @@ const dropInPath = '/etc/systemd/system/pacemaker.service.d/kp2pcm.conf';
 const unitTimeoutSeconds = 60;
 
 /**
- * Returns the systemd drop-in for pacemaker.service on one node, or nothing if the node needs none. A startup delay
- * postpones only Pacemaker: the node already counts towards the quorum, but no resource starts on it.
+ * Returns the drop-in for pacemaker.service that replaces a node's startup script, shutdown script and startup delays.
+ * Returns an empty list if the node has none of them.
+ * A startup delay does not hold back Corosync. The node counts towards the quorum at once, but runs no resources yet.
  */
 function buildPacemakerDropIn({ globals }: NodeConfiguration): PlanFile[] {
   const { startupScript, shutdownScript } = globals;
