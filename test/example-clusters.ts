@@ -1,11 +1,11 @@
 interface ExampleNode {
-  /** Each number gives other VIPs. */
+  /** The number of the cluster. It determines the subnet of the VIPs, so that different clusters get different VIPs. */
   readonly cluster?: number;
   readonly priority: number;
   readonly instances?: number;
 }
 
-/** Returns the keepalived.conf of one node. Each instance has its own VIP and its own check. */
+/** Returns the keepalived.conf of one node. Each vrrp_instance has its own VIP and its own track script. */
 export function pairConfiguration({ cluster = 0, priority, instances = 1 }: ExampleNode): string {
   return Array.from(
     { length: instances },

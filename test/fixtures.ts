@@ -8,38 +8,46 @@ import { runCli } from '../src/cli/run.ts';
 import { type Companion, readCompanion } from '../src/companion/companion.ts';
 import type { ArtefactName, TranslateInput } from '../src/translation.ts';
 
-/** A directory `fixtures/THEME/CASE` with input files, case.md, perhaps options.json, and what is expected of it. */
+/**
+ * A test case in the directory `fixtures/THEME/CASE`. The directory contains the input files, a description (case.md),
+ * an optional options.json, and the expected output.
+ */
 export interface FixtureCase {
-  /** `THEME/CASE` */
+  /** The path of the fixture below fixtures/, such as `start/haproxy-pair`. */
   readonly name: string;
   readonly folder: string;
-  /** What a user would type after `kp2pcm` in that folder. */
+  /** The command-line arguments for kp2pcm. File names are relative to the fixture's directory. */
   readonly arguments: readonly string[];
   readonly exitCode: number;
-  /** The expected files in addition to the short form, `expected.txt`. */
+  /**
+   * The output files that are stored in the fixture's `expected` directory, in addition to the summary expected.txt.
+   */
   readonly kept: readonly KeptFile[];
 }
 
-/** An artefact, or what the scripts have otherwise than those of start/haproxy-pair. */
+/**
+ * The name of an expected file of a fixture: either an output file of kp2pcm, or scripts.diff. That file lists the
+ * lines in which the fixture's migrate.sh differs from the migrate.sh of the fixture start/haproxy-pair.
+ */
 export type KeptFile = ArtefactName | 'scripts.diff';
 
 interface CaseOptions {
-  /** Default: every `*.conf` of the folder, sorted. */
+  /** The command-line arguments for kp2pcm. The default is all `*.conf` files of the fixture, sorted by name. */
   readonly arguments?: readonly string[];
-  /** Default: 0. */
+  /** The expected exit code of kp2pcm. The default is 0. */
   readonly exitCode?: number;
-  /** Default: none. */
+  /** The output files to store and compare in addition to expected.txt. By default there are none. */
   readonly kept?: readonly KeptFile[];
 }
 
 const root = fileURLToPath(new URL('../fixtures/', import.meta.url));
 
-/** Every case of the project, in order of its name. */
+/** All test cases in the fixtures directory, sorted by name. */
 export const cases: readonly FixtureCase[] = foldersOf(root).flatMap((theme) =>
   foldersOf(join(root, theme)).map((name) => readCase(`${theme}/${name}`)),
 );
 
-/** Those that are translated. */
+/** The fixtures that kp2pcm is expected to translate successfully (exit code 0). */
 export const translatedCases = cases.filter(({ exitCode }) => exitCode === 0);
 
 function foldersOf(folder: string): string[] {
@@ -63,7 +71,10 @@ function readCase(name: string): FixtureCase {
   };
 }
 
-/** What the command line makes of a case's arguments, for tests that look inside the translation. */
+/**
+ * Converts a fixture's command-line arguments into the input for `translate()`, as the CLI does. This lets a test
+ * inspect the translation itself instead of the output files.
+ */
 export function translationInput({ arguments: words, folder, name }: FixtureCase): TranslateInput {
   const parsed = parseArguments(words);
   if (parsed.kind !== 'run' || parsed.invocation.command !== 'translate')
@@ -97,12 +108,12 @@ export interface CommandRun {
   readonly stderr: string;
 }
 
-/** Runs the command line of a case, with more arguments, as if it were typed in the case's folder. */
+/** Runs kp2pcm in a fixture's directory, with the given extra arguments followed by the fixture's arguments. */
 export function runCase({ arguments: words, folder }: FixtureCase, ...more: string[]): Promise<CommandRun> {
   return runIn(folder, [...more, ...words]);
 }
 
-/** The same, typed in another folder, with paths that lead to the case's files from anywhere. */
+/** Runs kp2pcm on a fixture from another working directory. The fixture's input files are passed as absolute paths. */
 export function runCaseFrom(cwd: string, fixture: FixtureCase, ...more: string[]): Promise<CommandRun> {
   const parsed = parseArguments(fixture.arguments);
   const files = parsed.kind === 'run' ? parsed.invocation.words : [];

@@ -15,7 +15,7 @@ const sources = [...templates, ...partials.map((name) => `partials/${name}`)].ma
   text: readFileSync(new URL(name, folder), 'utf8'),
 }));
 
-/** Every substitution in a template: the first name in the braces. */
+/** Lists the first name in each `{{…}}` expression of a Handlebars template. For `{{sh value}}`, that is `sh`. */
 function substitutions(text: string): string[] {
   const found: string[] = [];
   const visitor = new Handlebars.Visitor();
@@ -26,7 +26,10 @@ function substitutions(text: string): string[] {
   return found;
 }
 
-/** The same data, but a field that does not exist is an error instead of nothing. */
+/**
+ * Wraps template data in a proxy that throws when a template reads a field that does not exist. Without the proxy,
+ * Handlebars would silently render an empty string.
+ */
 function strict<T>(value: T, path = 'view'): T {
   if (typeof value !== 'object' || value === null) return value;
   return new Proxy(value, {

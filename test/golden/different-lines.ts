@@ -2,14 +2,14 @@ import { structuredPatch } from 'diff';
 
 type Bundle = ReadonlyMap<string, string>;
 
-/** Returns the first page of a script, which is the text above the parts that are the same for every plan. */
+/** Returns the plan-specific header of a generated script: the text above the comment "# Below this line". */
 export function pageOf(script: string): string {
   return script.replace(/\n# Below this line[\s\S]*/, '');
 }
 
 /**
- * Returns the first page of migrate.sh without the plan ID, and without the commands, file contents and timers that
- * expected.txt already shows.
+ * Returns the plan-specific header of migrate.sh in shortened form. The plan ID is removed. So are the commands, file
+ * contents and timers, because expected.txt already shows them.
  */
 function shortPageOf(bundle: Bundle): string {
   return pageOf(bundle.get('migrate.sh') ?? '')
@@ -19,8 +19,8 @@ function shortPageOf(bundle: Bundle): string {
 }
 
 /**
- * Returns the lines of a first page that differ from the sample's page. Comments are included only if `withHead` is
- * true.
+ * Compares the headers of two migrate.sh scripts, and returns the lines that are new or changed relative to the sample.
+ * Most comment lines are left out unless `includeComments` is true.
  */
 export function differentLines(sample: Bundle, bundle: Bundle, withHead: boolean): string {
   const { hunks } = structuredPatch('', '', shortPageOf(sample), shortPageOf(bundle), '', '', { context: 0 });

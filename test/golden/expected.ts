@@ -17,7 +17,8 @@ interface Run {
 }
 
 /**
- * Runs `kp2pcm -o FOLDER` on a fixture. The working directory is an unrelated one, which must not appear in any output.
+ * Runs `kp2pcm -o FOLDER` on a fixture and returns the messages, the plan and the output files. The working directory
+ * is `/` instead of the fixture's directory, because the output must not depend on it.
  */
 async function run(fixture: FixtureCase): Promise<Run> {
   const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-golden-'));
@@ -27,7 +28,7 @@ async function run(fixture: FixtureCase): Promise<Run> {
     if (result.exitCode !== fixture.exitCode || result.stdout !== '')
       throw new Error(`${fixture.name} ends with ${result.exitCode}: ${result.stdout}${result.stderr}`);
     const names = existsSync(bundle) ? readdirSync(bundle) : [];
-    // The checksum of the script code is masked, because it changes whenever a template changes.
+    // Replace the checksum of the script code with a placeholder, because it changes whenever a template changes.
     const read = (name: string): string =>
       readFileSync(join(bundle, name), 'utf8').replaceAll(thisBuild.scriptCode, 'CHECKSUM');
     const files = new Map(names.map((name) => [name, read(name)]));
@@ -39,7 +40,7 @@ async function run(fixture: FixtureCase): Promise<Run> {
   }
 }
 
-/** Returns the contents of the files that `npm run golden` writes, by their paths below fixtures/. */
+/** Generates the contents of all golden files, which `npm run golden` writes. The keys are paths below fixtures/. */
 export async function expectedFiles(): Promise<Map<string, string>> {
   const runs = new Map<string, Run>();
   for (const fixture of cases) runs.set(fixture.name, await run(fixture));
@@ -63,7 +64,8 @@ export async function expectedFiles(): Promise<Map<string, string>> {
 }
 
 /**
- * Collects the node and resource names of the plans, so that they are not mistaken for ordinary words of a sentence.
+ * Collects the node and resource names of the plans. These names are ignored when sentences are compared, so that the
+ * same sentence about two different nodes counts as one.
  */
 function namesIn(plans: readonly Plan[]): ReadonlySet<string> {
   const ids = plans.flatMap(({ resources }) =>
@@ -72,7 +74,10 @@ function namesIn(plans: readonly Plan[]): ReadonlySet<string> {
   return new Set([...ids, ...plans.flatMap(({ nodes }) => nodes.map(({ name }) => name))]);
 }
 
-/** Renders fixtures/messages.txt, which shows each distinct wording of a message once, in full. */
+/**
+ * Renders fixtures/messages.txt, which shows the diagnostics of all fixtures in full. Diagnostics that differ only in
+ * names and values are shown once.
+ */
 function renderMessagesFile(runs: ReadonlyMap<string, Run>, names: ReadonlySet<string>): string {
   const seen = new Map<string, string>();
   for (const [name, { diagnostics }] of runs)
@@ -86,8 +91,8 @@ function renderMessagesFile(runs: ReadonlyMap<string, Run>, names: ReadonlySet<s
 }
 
 /**
- * Renders fixtures/sentences.txt. It lists each sentence of a plan or report that no other expected file shows, under
- * the first fixture that has it.
+ * Renders fixtures/sentences.txt, which lists the sentences of MIGRATION.md and plan.json that no other golden file
+ * contains. Each sentence is listed once, under the first fixture that produces it.
  */
 function renderSentencesFile(
   runs: ReadonlyMap<string, Run>,

@@ -15,7 +15,8 @@ it('there is an expected file for each part, and no other', () => {
   const kept = readdirSync(root, { recursive: true, encoding: 'utf8' }).filter((path) =>
     /^(?:[^/]+\.txt|[^/]+\/[^/]+\/expected(?:\.txt|\/.+))$/.test(path),
   );
-  // `npm run golden` writes what is not there; everywhere else it is a failure.
+  // In a normal test run, fail if a golden file is missing or obsolete. Under `npm run golden`, delete the obsolete
+  // files instead.
   if (snapshotState.snapshotUpdateState !== 'all') expect(kept.sort()).toEqual([...expected.keys()].sort());
   else for (const path of kept) if (!expected.has(path)) rmSync(join(root, path));
 });

@@ -3,7 +3,10 @@ import type { Plan, PlanFile } from '../../src/plan/plan.ts';
 import { quoteText } from '../../src/shell/quote-text.ts';
 import { agentText } from '../../templates/agents/index.ts';
 
-/** Replacements that shorten a command by removing what every plan has. A command that becomes empty is not shown. */
+/**
+ * Regex replacements that shorten the commands for expected.txt by removing text that is the same in every plan. A
+ * command that becomes empty is not shown.
+ */
 const shorter: readonly (readonly [RegExp, string])[] = [
   [/^pcs (host auth|cluster start|cluster enable) .*/, ''],
   [
@@ -13,7 +16,8 @@ const shorter: readonly (readonly [RegExp, string])[] = [
   [/^pcs property set --force transition-delay=100ms$/, ''],
   [/ dc-deadtime=3s/, ''],
   [/^pcs property set stonith-enabled=false no-quorum-policy=ignore$/, ''],
-  // Link monitors can be omitted, because their attribute also appears in the rule for checks that have not reported.
+  // Omit the resources that monitor a network interface. Their node attributes are still visible in the location rule
+  // that handles undefined attributes (`not_defined`).
   [
     /^pcs resource create interface-(\S+) (?:ocf:kp2pcm:track interface=\1 name=kp_interface_\S+ op monitor interval=30s timeout=20s meta failure-timeout=60s|ocf:heartbeat:ethmonitor interface=\1 name=ethmonitor_\S+ link_status_only=true repeat_count=1 op monitor interval=3s timeout=20s) clone$/,
     '',
@@ -23,7 +27,7 @@ const shorter: readonly (readonly [RegExp, string])[] = [
     '',
   ],
   [/ or not_defined /g, ' '],
-  // Clone commands can be omitted, because test/laws checks that every primitive is in a group or a clone.
+  // Omit the clone commands, because the tests in test/laws check that every primitive is in a group or a clone.
   [/^pcs resource clone \S+ meta interleave=true$/, ''],
   [/ clone$/, ''],
   [/^pcs resource meta \S+ resource-stickiness=0 migration-threshold=3 failure-timeout=60s$/, ''],
@@ -31,7 +35,7 @@ const shorter: readonly (readonly [RegExp, string])[] = [
   [/ ocf:kp2pcm:vip (.*) op monitor interval=30s timeout=20s meta allow-migrate=true$/, ' migrating $1'],
   [/ op monitor interval=(?:10|30)s timeout=20s$/, ''],
   [/^(pcs constraint .*) id=\S+( constraint-id=\S+)?/, '$1'],
-  // These patterns shorten the XML of cibadmin commands, which are used where pcs lacks the syntax or is too slow.
+  // Shorten the XML of cibadmin commands. A plan uses cibadmin where pcs lacks the syntax or is too slow.
   [/^cibadmin .* --xml-text '(?:<resources>\n)?/, ''],
   [/<operations>.*?<\/operations>|\n<\/resources>/g, ''],
   [/<instance_attributes id="\S+-on-node-.*? operation="eq" value="(.*?)"\/><\/rule>/, ' on $1:'],
@@ -49,7 +53,10 @@ function shortCommand(argv: readonly string[]): string {
   return shorter.reduce((text, [from, to]) => text.replace(from, to), words.join(' '));
 }
 
-/** Merges lines that have the same text into one line that lists all of their locations or nodes. */
+/**
+ * Takes pairs of a text and a location (a file position or a node), and returns one line for each distinct text. The
+ * line shows the text followed by all of its locations.
+ */
 function mergeEqualLines(lines: readonly (readonly [string, string])[]): string[] {
   const places = new Map<string, Set<string>>();
   for (const [text, place] of lines) places.set(text, (places.get(text) ?? new Set()).add(place));
@@ -75,7 +82,8 @@ function listOutcomeLines({ fates }: Plan): string[] {
 }
 
 /**
- * Lists the plan-specific files with their contents. If several nodes get the same path, a repeated line is shown once.
+ * Lists the files that the plan installs, with their contents, except for kp2pcm's resource agents. If several nodes
+ * get a file at the same path, lines that were already shown for that path are left out.
  */
 function fileLines(files: readonly PlanFile[]): string[] {
   const shipped: readonly string[] = Object.values(agentText);
@@ -89,15 +97,15 @@ function fileLines(files: readonly PlanFile[]): string[] {
     });
 }
 
-/** Formats the failover times with Pacemaker and with Keepalived. */
+/** Formats one line with the failover time after the migration (Pacemaker) and before it (Keepalived). */
 function failoverLine({ cluster, instances }: Plan): string {
   const before = instances.map(({ group, failoverMs }) => `${group} ${failoverMs}`);
   return `failover ${cluster.failoverMs} ms  before: ${before.join(', ')}`;
 }
 
 /**
- * Summarises a translation for expected.txt: its messages, its directives that lose behaviour, its commands and its
- * files.
+ * Summarises a translation for expected.txt. The summary lists the messages, the directives whose behaviour is not
+ * fully preserved, the commands, and the files to install.
  */
 export function shortForm(diagnostics: readonly Diagnostic[], plan: Plan | undefined): string {
   const parts = [messageLines(diagnostics)];
@@ -116,7 +124,8 @@ export function shortForm(diagnostics: readonly Diagnostic[], plan: Plan | undef
           `${check} could be ${agent} ${host}`.trim(),
         ),
         ...plan.manualSteps
-          // These two manual steps are omitted, because the messages KP303 and KP224 already represent them.
+          // Omit the manual steps about fencing and Corosync links, because they only repeat the messages KP303 and
+          // KP224.
           .filter(({ title }) => !/^(?:Decide on fencing|Give Corosync a link)/.test(title))
           .map(({ title, when }) => `${when}: ${title}`),
       ],

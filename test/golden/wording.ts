@@ -1,17 +1,17 @@
-/** Matches an ordinary word of a sentence, but not a shell keyword or the name of a node, resource, file or option. */
+/** Matches an ordinary English word. It does not match shell keywords, or names like `lb1`, `VI_1` and `--force`. */
 const plainWord = /^(?!(?:fi|do|done|return|continue);?$)[(*]*[A-Z]?[a-z]+(?:[-'’][a-z]+)*[).,:;!?*]*$/;
 const quoted = /“[^”]*”|`[^`]*`|"[^"]*"|'[^']*'(?![a-z])/g;
 
 interface WordingOptions {
-  /** Names that look like ordinary words and must be ignored. */
+  /** Node and resource names to remove from the text, because they would otherwise be taken for ordinary words. */
   readonly names?: ReadonlySet<string>;
   /** The minimum number of words that a text needs to count as a sentence. */
   readonly least?: number;
 }
 
 /**
- * Reduces a text to its ordinary words, so that the same sentence about different configurations compares equal.
- * Returns '' if the text is not a sentence.
+ * Removes names, numbers and quoted values from a text and keeps only its ordinary words. The same sentence about two
+ * different configurations then compares equal. Returns '' if fewer than `minWords` words remain.
  */
 export function wordingOf(text: string, { names, least = 0 }: WordingOptions = {}): string {
   const words = text

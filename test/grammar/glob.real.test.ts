@@ -47,7 +47,7 @@ const glob = (pattern: string) =>
     isDirectory: (path) => statSync(join(root, path)).isDirectory(),
   });
 
-/** glob(3) of the C library with GLOB_BRACE, as keepalived calls it. */
+/** A Python program that prints the expected matches. It calls glob(3) with GLOB_BRACE, as Keepalived does. */
 const oracle = `
 import ctypes, os, sys
 libc = ctypes.CDLL(None)

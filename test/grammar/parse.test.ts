@@ -12,7 +12,10 @@ function parseText(text: string) {
   );
 }
 
-/** The tree as nested lists: a directive is its words, with its block's content if it has one. */
+/**
+ * Converts a syntax tree into nested arrays and objects that are easy to compare. For example, `a b { c }` becomes `[{
+ * 'a|b': ['c'] }]`.
+ */
 function shape(statements: readonly Statement[]): unknown[] {
   return statements.map((statement) => {
     if (statement.kind === 'stray-close') return '}';

@@ -12,7 +12,7 @@ import {
 } from '../../grammar/source/release.ts';
 import { memoryTree } from '../memory-tree.ts';
 
-/** The lines that a release makes of a text, and the codes of what there is to say. */
+/** Preprocesses a configuration as the given Keepalived release does, and returns the lines and the message codes. */
 function read(text: string, release: Release): { lines: string[]; codes: string[] } {
   const files = memoryTree({ 'keepalived.conf': text, 'a.conf': 'priority 1', 'b.conf': 'priority 2' });
   const { value, diagnostics } = preprocessNodeConfiguration({
@@ -64,7 +64,8 @@ describe('a release', () => {
   it('has changed something wherever the sources compare with it', () => {
     const compared = ['src', 'grammar'].flatMap((room) =>
       readdirSync(room, { recursive: true, encoding: 'utf8' })
-        // What Keepalived refuses makes no other plan.
+        // Skip fatal-problems.ts. Its release checks only decide whether Keepalived rejects a configuration, so they
+        // never lead to a different plan.
         .filter((path) => path.endsWith('.ts') && !path.endsWith('fatal-problems.ts'))
         .flatMap((path) => [
           ...readFileSync(`${room}/${path}`, 'utf8').matchAll(/isReleaseAtLeast\([^()]*, '([\d.]+)'\)/g),
@@ -76,16 +77,20 @@ describe('a release', () => {
   });
 });
 
-/** A text, a release, the logical lines, and the codes; `by` says who read it so. */
+/**
+ * Test cases for how each Keepalived release preprocesses a text, with the expected lines and message codes. The first
+ * column gives the evidence: `run` means that those releases were run, and `source` means that their source code was
+ * read.
+ */
 const rows: readonly (readonly [by: string, Release, text: string, lines: string[], codes: string[]])[] = [
-  // Comments in words.
+  // These cases test a comment character (# or !) inside a word or at its start, and a NUL byte in a line.
   ['run: 1.2.13, 1.2.19', '1.2.19', 'auth_pass pa#ss !x', ['auth_pass pa#ss'], []],
   ['run: 1.2.19', '1.2.19', '# all of it\n! too\n a # b', ['a'], []],
   ['run: 2.2.7', '2.2.7', 'a b\0c\nd', ['a b', 'd'], ['KP039']],
   ['source: 2.4.0', '2.4.3', 'a b\0c\nd', ['d'], ['KP039']],
   ['run: 1.2.24', '1.2.24', 'auth_pass pa#ss', ['auth_pass pa'], ['KP056']],
   ['run: 1.3.9', '1.3.9', 'auth_pass pa!ss', ['auth_pass pa'], ['KP056']],
-  // A backslash before a comment sign, in a block of a child process.
+  // These cases test a backslash before #. Its effect can differ between vrrp_instance and global_defs.
   [
     'run: 1.2.24, 1.3.9',
     '1.3.9',
@@ -102,11 +107,11 @@ const rows: readonly (readonly [by: string, Release, text: string, lines: string
     ['global_defs', '{', 'router_id a#b', '}'],
     [],
   ],
-  // A comment that ends in a backslash.
+  // These cases test a comment that ends in a backslash.
   ['run: 1.3.9', '1.3.9', 'debug 1 # x \\\n# y \\', ['debug 1'], []],
   ['run: 2.0.19, 2.2.7', '2.2.7', 'debug 1 # x \\\n# y \\', ['debug 1\\', '\\'], []],
   ['run: 2.4.3', '2.4.3', 'debug 1 # x \\\n# y \\', ['debug 1'], []],
-  // Braces.
+  // These cases test braces that share a line with other words, or that are on a line of their own.
   ['run: 1.4.5', '1.4.5', 'virtual_ipaddress{ a }', ['virtual_ipaddress', '{', 'a', '}'], []],
   [
     'run: 1.2.13, 1.3.9',
@@ -118,7 +123,7 @@ const rows: readonly (readonly [by: string, Release, text: string, lines: string
   ['run: 1.2.24, 1.3.9', '1.3.9', 'vrrp_instance VI_1{\n}', ['vrrp_instance VI_1{', '{', '}'], ['KP036']],
   ['run: 1.3.9', '1.3.9', 'priority 50 }\n} priority 60', ['priority 50 "}"', '}'], ['KP036']],
   ['run: 1.2.19', '1.2.19', 'vrrp_instance VI_1\n{\n}', ['vrrp_instance VI_1', '{', '}'], []],
-  // Forms and their first releases.
+  // These cases test the first release that supports each preprocessor feature, such as `@id`, `$NAME=` and `~SEQ`.
   ['source: 1.3.0', '1.2.24', '@lb1 priority 1', ['@lb1 priority 1'], ['KP036']],
   ['source: 1.3.7', '1.3.6', '@^lb2 priority 1', [], ['KP036']],
   ['source: 1.3.7', '1.3.9', '@^lb2 priority 1', ['priority 1'], []],
@@ -131,16 +136,16 @@ const rows: readonly (readonly [by: string, Release, text: string, lines: string
   ['source: 2.1.0', '2.1.5', '~LST(A,b) x ${A}', ['x b'], []],
   ['source: 2.2.0', '2.1.5', 'includer a.conf', ['includer a.conf'], ['KP036']],
   ['source: 2.2.0', '2.2.7', 'includer a.conf', ['priority 1'], []],
-  // Standard definitions.
+  // These cases test Keepalived's predefined variables, such as `${_HASH}` and `${_ENV}`.
   ['source: 2.1.4', '2.1.5', 'auth_pass "a${_HASH}"', ['auth_pass "a#"'], []],
   ['source: 2.1.4', '2.0.20', 'auth_pass "a${_HASH}"', ['auth_pass "a${_HASH}"'], ['KP022']],
   ['run: 2.4.3', '2.4.3', 'priority "${_ENV P}"', ['priority ""'], ['KP037']],
   ['run: 2.2.7', '2.2.7', 'priority "${_ENV P}"', ['priority "${_ENV P}"'], ['KP022']],
-  // What a substitution makes.
+  // These cases test whether a condition or a variable inside a substituted value is evaluated too.
   ['run: 2.2.7', '2.2.7', '$A=@lb1 priority 9\n$A', ['priority 9'], []],
   ['run: 2.4.3', '2.4.3', '$A=@lb1 priority 9\n$A', ['@lb1 priority 9'], []],
   ['run: 2.4.3', '2.4.3', '$N=9\n$A=\\\na $N \\\nb $N\n$A', ['a 9', 'b 9'], []],
-  // Long lines.
+  // These cases test lines that are near or above the size of Keepalived's line buffer.
   ['run: 2.2.7, 2.3.4', '2.3.4', `# ${'x'.repeat(1021)}tail`, ['tail'], ['KP031']],
   ['run: 2.4.3', '2.4.3', `a ${'x'.repeat(1020)} tail`, ['tail'], ['KP038']],
   ['run: 2.4.3', '2.4.3', `a ${'x'.repeat(1020)}`, [`a ${'x'.repeat(1020)}`], []],

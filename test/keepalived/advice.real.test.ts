@@ -19,7 +19,7 @@ it.skipIf(!judge)(
     const complaints: string[] = [];
     try {
       for (const [what, text, code] of withSuggestion) {
-        // The installed release may have yet another name for the keyword.
+        // Skip the suggestions for renamed keywords (KP150), because the installed Keepalived may use yet another name.
         if (code === 'KP150') continue;
         const suggestion = collectMessages(text).find((message) => message.code === code)?.suggestion;
         if (!suggestion) throw new Error(`${what}: no suggestion`);

@@ -6,7 +6,7 @@ import { buildLdirectordFiles } from '../../src/mapping/lvs/ldirectord-files.ts'
 import { hostileTexts } from '../emit/sample-plans.ts';
 import { understandText } from './understand-text.ts';
 
-/** What can stand between double quotes on a line. */
+/** Generates texts with special characters that can appear between double quotes in keepalived.conf. */
 const quoted = fc
   .oneof(
     fc
@@ -73,7 +73,10 @@ it('the file for the checkers is read as what the whole configuration is, or nam
   expect(compared).toBeGreaterThan(100);
 });
 
-/** ldirectord cuts comments at a # and takes each line for a setting (its read_config). */
+/**
+ * ldirectord treats # as the start of a comment and each line as one setting (see its function read_config). A value
+ * from keepalived.conf must therefore not add a # or a line break to ldirectord.cf.
+ */
 it('no text begins a line, a comment or a setting of its own in ldirectord.cf', () => {
   const setting = /^(?:virtual=\S+| {4}[a-z0-9]+=[^#]*)$/;
   fc.assert(
@@ -87,7 +90,7 @@ it('no text begins a line, a comment or a setting of its own in ldirectord.cf', 
       expect(sections).toHaveLength(virtualServers.length);
       for (const line of sections.flatMap((section) => section.split('\n'))) {
         expect(line).toMatch(setting);
-        // A value in quotes has none inside.
+        // Check that a quoted value contains no further double quote, which would end the value early.
         for (const value of line.split(/, |= ?/).filter((part) => part.startsWith('"')))
           expect(value.slice(1, -1)).not.toContain('"');
       }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { understandText } from './understand-text.ts';
 
-/** The checkers of a real server with these lines, and what was said of them. */
+/** Parses a real_server block with these lines, and returns its checkers, the messages and the ignored directives. */
 function read(lines: string, before = '') {
   const text = `${before}\nvirtual_server 192.0.2.1 80 {\nprotocol TCP\nlb_algo rr\nlb_kind NAT\nreal_server 192.0.2.2 80 {\n${lines}\n}\n}`;
   const { value, diagnostics } = understandText(text);

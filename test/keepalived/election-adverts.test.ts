@@ -3,14 +3,14 @@ import { listMasterNodes, settle, usualConditions } from '../../src/keepalived/e
 import { planNodes } from '../memory-tree.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
 
-/** The nodes that can end up as master if lb2 is master first. */
+/** Simulates a VRRP election in which lb2 starts as MASTER. Returns the MASTER nodes of each possible result. */
 function electFrom(lb1: string, lb2: string): (readonly string[])[] {
   const [group] = planNodes({ lb1, lb2 }).elections ?? [];
   if (!group) throw new Error('no election');
   return settle(group, usualConditions, [1]).map(({ masters }) => listMasterNodes(group, masters));
 }
 
-// test/nodes/two-daemons.real.test.ts shows this with two daemons.
+// The test in test/nodes/two-daemons.real.test.ts confirms this split brain with two real Keepalived daemons.
 it('a node with VRRP version 2 does not hear one with version 3, so both are master', () => {
   const lb1 = vrrpInstance({ priority: 150 });
   expect(electFrom(lb1, vrrpInstance({ priority: 100 }))).toEqual([['lb1']]);

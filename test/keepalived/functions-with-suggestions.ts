@@ -7,11 +7,11 @@ import { createEsbuildTemplatePlugin } from '../../build/esbuild-plugin.mjs';
 
 const root = join(import.meta.dirname, '../..');
 
-/** Returns the names of the functions in grammar and src/keepalived that give a message a `suggestion`. */
+/** Returns the names of the functions in grammar/ and src/keepalived/ that attach a suggested fix to a diagnostic. */
 export function listFunctionsWithSuggestions(): string[] {
   const files = ['grammar', 'src/keepalived'].flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
-      // These two files only copy suggestions from one message to another.
+      // Skip one-mistake-one-message.ts and source/diagnostic.ts, because they only copy existing suggestions.
       .filter(
         (path) => path.endsWith('.ts') && !/(?:one-mistake-one-message|source.diagnostic)\.ts$/.test(path),
       )
@@ -34,7 +34,8 @@ export function listFunctionsWithSuggestions(): string[] {
 }
 
 /**
- * Returns the functions on the call stack whenever a typical mistake gets a suggestion, using an instrumented bundle.
+ * Translates the test cases of typical-mistakes.ts, and records the call stack each time a diagnostic with a suggested
+ * fix is reported. Returns the names of all functions on those stacks.
  */
 export async function traceSuggestingFunctions(): Promise<ReadonlySet<string>> {
   const { outputFiles } = await build({
@@ -55,7 +56,7 @@ export async function traceSuggestingFunctions(): Promise<ReadonlySet<string>> {
     const { stacks, withSuggestion, collectMessages } = await import(/* @vite-ignore */ file);
     for (const [, text] of withSuggestion) collectMessages(text);
     const names = [...stacks.join('\n').matchAll(/at (?:\w+\.)*(\w+) \(/g)];
-    // The bundler appends numbers to functions with the same name, so the numbers are removed.
+    // Remove trailing digits from the function names, because esbuild appends numbers to make duplicate names unique.
     return new Set(names.map(([, name = '']) => name.replace(/\d+$/, '')));
   } finally {
     rmSync(folder, { recursive: true });

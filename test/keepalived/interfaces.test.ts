@@ -7,7 +7,7 @@ const address = 'virtual_ipaddress {\n192.0.2.10/24\n}';
 test.each([
   ['eth0@if5', 'eth0'],
   ['eth0.100@eth0', 'eth0.100'],
-  // The first letter is Cyrillic.
+  // The first letter of this interface name is a Cyrillic letter that looks like the Latin e.
   ['еth0', 'eth0'],
 ])('an interface named %s is %s', (name, meant) => {
   for (const lines of [

@@ -60,7 +60,7 @@ it('the preflight finds the same in a file on a node, and stops at a start', () 
   const directory = mkdtempSync(join(tmpdir(), 'kp2pcm-calls-'));
   try {
     const file = join(directory, 'check.sh');
-    // A comment in another encoding does not hide the rest.
+    // Start the script with a comment that is not valid UTF-8, to check that the remaining lines are still scanned.
     writeFileSync(file, Buffer.from(`# \xb2\xe2\n${all.map(([line]) => line).join('\n')}\n`, 'latin1'));
     const program =
       'set -euo pipefail; declare -A hooks; . templates/scripts/try-scripts.sh; node_scan_for_keepalived_calls run "$1"';

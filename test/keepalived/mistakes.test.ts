@@ -23,7 +23,7 @@ describe('a mistake of which it is certain what was meant', () => {
   it.each(withSuggestion)(
     '%s: is said once, at its words, and is gone with the suggestion',
     (_, text, code, words) => {
-      // KP170 is about the check that the mistake disables: dead-checks.test.ts.
+      // Ignore KP170, which only reports that the mistake also disables a check. dead-checks.test.ts tests KP170.
       const found = collectMessages(text).filter((mistake) => mistake.code !== 'KP170');
       expect(found.map((mistake) => mistake.code)).toEqual([code]);
       const [diagnostic] = found;
@@ -37,7 +37,8 @@ describe('a mistake of which it is certain what was meant', () => {
 
 it('every function that corrects a text has a row above', async () => {
   const atWork = await traceSuggestingFunctions();
-  // It has returned its correction when the message is made.
+  // Look for the caller of suggestKeywordCorrection on the recorded call stacks. The function itself is never on them,
+  // because it returns before the diagnostic is reported.
   const caller = (name: string) => (name === 'suggestKeywordCorrection' ? 'reportUnknownKeyword' : name);
   expect(listFunctionsWithSuggestions().filter((name) => !atWork.has(caller(name)))).toEqual([]);
 });
@@ -173,7 +174,8 @@ describe('what is no mistake', () => {
   });
 });
 
-// What 2.2.7 logs with `keepalived -t`: `Disabling track script … since not found/accessible`, and for the last two nothing.
+// The expected values come from `keepalived -t` of release 2.2.7. It logs nothing for the last two commands. For all
+// others, it logs `Disabling track script … since not found/accessible`.
 it.each([
   ['$DIR/check.sh', 'disables the script', false],
   ['${HOME}/check.sh a', 'disables the script', false],
@@ -189,7 +191,8 @@ it.each([
   const { plan, diagnostics } = translateNodes(vrrpPair({ lines: 'track_script {\nchk\n}', before: check }));
   expect(diagnostics.find(({ code }) => code === 'KP162')?.detail).toContain(said);
   expect(plan?.resources.some(({ id }) => id === 'check-chk')).toBe(counts);
-  // It complains of scripts that it runs, not of files that it opens.
+  // Expect the script security warning (KP165) only for the command that Keepalived executes. Keepalived does not warn
+  // about a disabled script, or about a file that it only opens (`<path`).
   expect(diagnostics.some(({ code }) => code === 'KP165')).toBe(said.startsWith('as'));
 });
 

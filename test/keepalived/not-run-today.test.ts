@@ -3,7 +3,10 @@ import type { Release } from '../../grammar/source/release.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
 import { understandText } from './understand-text.ts';
 
-/** Whether the message says that this release does not run something, and the codes of all others about the text. */
+/**
+ * Returns whether a configuration gets KP158 ("Keepalived does not run this today") under the given release, together
+ * with the codes of the other messages. The script security warning KP165 is ignored.
+ */
 function told(text: string, release: Release): [isNotRun: boolean, others: string[]] {
   const codes = understandText(text, release).codes.filter((code) => code !== 'KP165');
   return [codes.includes('KP158'), codes.filter((code) => code !== 'KP158')];
@@ -18,13 +21,13 @@ const definitions = [
 ].join('');
 const tracks = (list: string) => `${list} {\nchk\n}`;
 
-/** The first of two members tracks something. */
+/** Builds a sync group of two instances. The first instance has a tracking block of the given kind (track_script…). */
 function memberOf(list: string, ofGroup = ''): string {
   const group = `vrrp_sync_group G {\ngroup {\nVI_1\nVI_2\n}\n${ofGroup}\n}\n`;
   return definitions + group + vrrpInstance({ lines: tracks(list) }) + vrrpInstance({ id: 2 });
 }
 
-// Source: vrrp_complete_instance of each release.
+// The expected values come from the function vrrp_complete_instance in the source code of each Keepalived release.
 it.each<[Release, string, boolean, string[]]>([
   ['2.0.20', 'track_script', false, []],
   ['2.1.0', 'track_script', true, []],
@@ -54,7 +57,8 @@ it('2.1 loses no check that the group tracks too or whose weight counts, and tho
   expect(isLost(definitions + vrrpInstance({ priority: 254, lines: tracks('track_script') }))).toBe(false);
 });
 
-// Source: chk_min_cfg of each release; 2.2.7 is asked in test/daemon.
+// The expected values come from the function chk_min_cfg in the source code of each Keepalived release. The tests in
+// test/daemon confirm them for 2.2.7 with the real daemon.
 it.each<[Release, string, boolean]>([
   ['1.4.5', '192.0.2.8', true],
   ['2.0.20', '192.0.2.8', true],
@@ -76,7 +80,8 @@ it.each<[Release, string, boolean]>([
   expect(told(text, release)[0]).toBe(false);
 });
 
-// Source: from 1.3.6 on; 2.2.7 is asked in test/daemon.
+// According to Keepalived's source code, enable_script_security makes keepalived_script the default user from 1.3.6 on.
+// The tests in test/daemon confirm this for 2.2.7 with the real daemon.
 it.each<[Release, string, string | undefined]>([
   ['1.3.5', '', undefined],
   ['1.3.6', '', 'keepalived_script'],
@@ -114,7 +119,8 @@ it('counts the scripts of checkers, which nothing changes', () => {
   expect(found?.detail).toContain('the same applies to the scripts of the load balancer');
 });
 
-// keepalived -t of 2.2.7: "No script username specified", and then it looks for keepalived_script.
+// For script_user without a name, `keepalived -t` of release 2.2.7 logs "No script username specified". It then falls
+// back to the user keepalived_script.
 it('script_user without a name is ignored', () => {
   const globals = 'global_defs {\nenable_script_security\nscript_user\n}\n';
   const { value, codes, diagnostics } = understandText(

@@ -4,7 +4,7 @@ import { vrrpInstance } from '../vrrp-instance.ts';
 import { understandText } from './understand-text.ts';
 
 it.each<[Release, string, string, string]>([
-  // In another release.
+  // In these cases, the keyword comes from another Keepalived release and has a different name in the given release.
   ['2.0.20', '', 'track_file chk {\nfile /run/chk\n}', 'vrrp_track_file'],
   ['1.4.5', 'global_defs', 'enable_snmp_vrrp', 'enable_snmp_keepalived'],
   ['2.2.2', 'global_defs', 'vrrp_garp_extra_if 5', 'vrrp_vmac_garp_intvl'],
@@ -14,7 +14,7 @@ it.each<[Release, string, string, string]>([
   ['1.4.5', 'vrrp_sync_group G', 'sync_group_tracking_weight', 'global_tracking'],
   ['2.2.2', 'vrrp_instance A', 'garp_extra_if 5', 'vmac_garp_intvl'],
   ['2.2.8', 'vrrp_instance A', 'thread_timer_expired 9', 'timer_expired_backup'],
-  // In another block.
+  // In these cases, the keyword belongs in another block and has a different name in the block where it is used.
   ['2.2.8', 'vrrp_instance A', 'vrrp_strict', 'strict_mode'],
   ['2.2.8', 'vrrp_instance A', 'vrrp_garp_master_delay 9', 'garp_master_delay'],
   ['2.2.8', 'global_defs', 'garp_master_delay 9', 'vrrp_garp_master_delay'],

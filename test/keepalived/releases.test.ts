@@ -44,9 +44,17 @@ const routes: Look = ({ instances: [one] }) =>
   one?.virtualRoutes.map(({ placement, tracked }) => `${placement} ${tracked ? 'tracked' : 'untracked'}`);
 const accepted: Look = () => 'accepted';
 
-/** Each row: who read it so; the release; the text; what to look at and what it must be; the codes of the messages. */
+/**
+ * Test cases for how each Keepalived release interprets a configuration. The columns are:
+ * 1. the evidence (`run`: those releases were run; `source`: their source code was read),
+ * 2. the release to test,
+ * 3. the configuration,
+ * 4. a function that extracts a value from the result,
+ * 5. the expected value,
+ * 6. the expected message codes.
+ */
 const rows: readonly (readonly [string, Release, string, Look, unknown, string[]])[] = [
-  // Keywords.
+  // These cases test keywords that only some releases support.
   [
     'source: up to 1.2.19',
     '1.2.19',
@@ -65,32 +73,32 @@ const rows: readonly (readonly [string, Release, string, Look, unknown, string[]
   ],
   ['run: 2.2.7', '2.2.7', instance('auth_hmac {\n}\npriority 9'), priority, 100, ['KP150', 'KP102']],
   ['source: since 2.4.0', '2.4.3', instance('auth_hmac {\n}\npriority 9'), priority, 9, []],
-  // Quotes.
+  // These cases test values in double quotes.
   ['run: 1.2.13, 1.2.19', '1.2.19', instance('priority "9"'), priority, 100, ['KP156', 'KP107']],
   ['run: 1.2.24', '1.2.24', instance('priority "9"'), priority, 9, []],
   ['run: 1.2.19', '1.2.19', script('interval 2'), argv, ['/usr/bin/chk'], []],
-  // state MASTER without a priority.
+  // These cases test the default priority of an instance with state MASTER.
   ['run: 1.2.13, 1.2.19', '1.2.19', instance('state MASTER'), priority, 100, []],
   ['run: 1.2.24, 1.3.9, 2.2.7', '1.2.24', instance('state MASTER'), priority, 255, ['KP120']],
-  // An unknown state behind MASTER.
+  // These cases test an invalid state line (state SLAVE) that follows state MASTER.
   ['source: up to 1.4.5', '1.4.5', instance(`${master}\nstate SLAVE`), state, 'MASTER', ['KP107']],
   ['source: 2.0.0', '2.0.0', instance(`${master}\nstate SLAVE`), state, 'BACKUP', ['KP107']],
-  // nopreempt and preempt_delay with state MASTER.
+  // These cases test state MASTER together with nopreempt, preempt_delay or AH authentication.
   ['run: 1.3.9, 1.4.5', '1.4.5', instance(`${master}\nnopreempt`), returning, [false, 0], []],
   ['source: 2.0.0', '2.0.0', instance(`${master}\nnopreempt`), returning, [true, 0], ['KP109']],
   ['run: 1.3.9', '1.3.9', instance(`${master}\npreempt_delay 20`), returning, [true, 20_000], []],
   ['source: 2.0.0', '2.0.0', instance(`${master}\npreempt_delay 20`), returning, [true, 0], []],
   ['source: up to 1.4.5', '1.4.5', instance(`${master}\n${headers}`), state, 'MASTER', []],
   ['source: 2.0.0', '2.0.0', instance(`${master}\n${headers}`), state, 'BACKUP', []],
-  // A missing word.
+  // These cases test a keyword whose value is missing.
   ['run: 1.2.19', '1.2.19', instance('priority'), priority, 100, ['KP153']],
   ['run: 1.3.9', '1.3.9', instance('priority'), priority, 100, ['KP104']],
-  // Intervals of scripts.
+  // These cases test unusual values for the interval of a vrrp_script.
   ['run: 2.2.7', '2.3.1', script('interval 0.5'), interval, 1000, ['KP107']],
   ['run: 2.3.3', '2.3.2', script('interval 0.5'), interval, 500, []],
   ['run: 2.3.3', '2.3.4', script('interval 0'), interval, 1000, ['KP107']],
   ['run: 2.3.3', '2.3.4', script('interval 2s'), interval, 2, ['KP107']],
-  // Commands.
+  // These cases test how the command of a vrrp_script is split into arguments, its default user, and init_fail.
   [
     'run: 1.2.19, 1.3.9',
     '1.3.9',
@@ -145,7 +153,7 @@ const rows: readonly (readonly [string, Release, string, Look, unknown, string[]
   ['source: 1.3.0', '1.3.9', script(''), user, undefined, []],
   ['run: 1.4.5', '1.4.5', script('init_fail'), interval, 1000, ['KP152']],
   ['run: 2.0.20', '2.0.20', script('init_fail'), interval, 1000, []],
-  // Weights.
+  // These cases test the weight of a track_script entry.
   [
     'run: 1.3.9',
     '1.3.9',
@@ -180,7 +188,7 @@ const rows: readonly (readonly [string, Release, string, Look, unknown, string[]
   ],
   ['run: 1.3.9, 1.4.5', '2.0.17', script('weight -5') + wordBehindName, tracked, [[-5, false]], ['KP116']],
   ['source: 2.0.18', '2.0.18', script('weight -5') + wordBehindName, tracked, [], ['KP116']],
-  // One name twice.
+  // These cases test a track_script block that lists the same script twice.
   [
     'run: 1.4.5',
     '1.4.5',
@@ -200,7 +208,7 @@ const rows: readonly (readonly [string, Release, string, Look, unknown, string[]
     [[-20, false]],
     ['KP108'],
   ],
-  // Addresses.
+  // These cases test duplicate VIPs, the maximum number of VIPs, and the options of a VIP.
   [
     'run: 2.2.7',
     '2.3.2',
@@ -242,11 +250,11 @@ const rows: readonly (readonly [string, Release, string, Look, unknown, string[]
     ['192.0.2.1'],
     [],
   ],
-  // Words of use_vmac.
+  // These cases test the arguments of use_vmac.
   ['source: up to 2.2.8', '2.2.8', instance('use_vmac name vip1 group 5'), vmac, 'name', ['KP143', 'KP143']],
   ['source: 2.3.0', '2.3.0', instance('use_vmac name vip1 group 5'), vmac, 'vip1', []],
   ['source: 2.3.0', '2.3.0', instance('use_vmac netlink_notify_msg'), vmac, undefined, []],
-  // Strict mode, turned off.
+  // These cases test `vrrp_strict off`, which turns strict mode on in releases up to 2.2.8.
   [
     'source: up to 2.2.8',
     '2.2.8',
@@ -256,32 +264,32 @@ const rows: readonly (readonly [string, Release, string, Look, unknown, string[]
     ['KP106'],
   ],
   ['source: 2.3.0', '2.3.0', `global_defs {\nvrrp_strict off\n}\n${instance('')}`, strict, false, []],
-  // Strict mode and unicast.
+  // These cases test strict mode together with unicast peers, which some releases reject.
   ['source: up to 2.2.4', '2.0.20', strictUnicast(), accepted, 'accepted', ['KP106']],
   ['source: up to 2.2.4', '2.2.4', strictUnicast(), accepted, 'accepted', ['KP106']],
   ['source: from 2.4.0', '2.4.3', strictUnicast(), accepted, 'accepted', ['KP106']],
   ['run: 2.2.7', '2.2.7', strictUnicast(), accepted, 'accepted', []],
   ['source: 2.3.0', '2.3.4', strictUnicast(), accepted, 'accepted', []],
-  // A sync group with one member.
+  // These cases test a sync group with only one member, which some releases remove.
   ['run: 1.2.24, 1.3.9', '1.3.9', loneGroup(), ({ syncGroups }) => syncGroups.length, 0, ['KP157']],
   ['run: 1.2.19', '1.2.19', loneGroup(), ({ syncGroups }) => syncGroups.length, 1, []],
   ['run: 2.0.19', '2.0.20', loneGroup(), ({ syncGroups }) => syncGroups.length, 1, []],
   ['source: from 1.4.2', '1.4.5', loneGroup(), ({ syncGroups }) => syncGroups.length, 1, []],
-  // A member that is not there, also where the group goes because of it.
+  // These cases test a sync group that lists an undefined instance. Release 1.3.9 then removes the whole group.
   ['source: up to 1.4.1', '1.3.9', misspeltMember(), accepted, 'accepted', ['KP118', 'KP157']],
   ['run: 2.2.7', '2.2.7', misspeltMember(), accepted, 'accepted', ['KP118']],
-  // Links.
+  // These cases test which network interfaces an instance tracks, and with which weights.
   ['run: 1.3.9', '1.3.9', weighedLink(), linkWeights, [0, 0], ['KP117', 'KP117']],
   ['run: 2.2.7', '2.2.7', weighedLink(), linkWeights, [-5, -5], []],
   ['run: 1.3.9', '1.3.9', onAnotherLink(), links, [], ['KP175']],
   ['run: 2.2.7', '2.2.7', onAnotherLink(), links, ['eth9'], []],
   ['run: 1.3.9, 1.4.5', '1.4.5', instance('track_interface {\neth0 weight 60\n}'), linkWeights, [60], []],
   ['source: 2.0.0', '2.0.0', instance('track_interface {\neth0 weight 60\n}'), linkWeights, [], []],
-  // One address on two interfaces.
+  // These cases test the same VIP on two different interfaces.
   ['run: 2.3.3', '2.3.3', onTwoLinks('}\nvirtual_ipaddress_excluded {'), count, 2, []],
   ['run: 2.3.3', '2.3.3', onTwoLinks(''), count, 1, ['KP154']],
   ['run: 2.2.7', '2.2.7', onTwoLinks(''), count, 2, []],
-  // Routes without an interface, and with a type.
+  // These cases test virtual routes that name no interface: one route with a gateway, and one blackhole route.
   ['run: 2.2.7', '2.3.1', withRoutes(), routes, ['prepend untracked', 'add untracked'], ['KP141', 'KP141']],
   ['run: 2.4.3', '2.3.2', withRoutes(), routes, ['prepend tracked', 'prepend tracked'], []],
 ];
@@ -316,7 +324,10 @@ function loneGroup(): string {
   return `vrrp_sync_group G {\ngroup {\nVI_1\n}\n}\n${instance('')}`;
 }
 
-/** What is said of these small texts whatever the release: no address, no real server, no script security, a lone member. */
+/**
+ * Message codes that the test ignores, because the minimal configurations cause them in every release: no VIP (KP115),
+ * an ignored virtual server (KP130), no script security (KP165), and a line without effect (KP168).
+ */
 const ofAnyRelease = new Set(['KP115', 'KP130', 'KP165', 'KP168']);
 
 describe('a node', () => {

@@ -4,7 +4,7 @@ import { translateAlone } from '../memory-tree.ts';
 export const secure = 'global_defs {\n  enable_script_security\n  script_user root\n}\n';
 export const check = `${secure}vrrp_script chk_web {\n  script "/bin/true"\n}\n`;
 
-/** Builds a vrrp_instance with these lines. Each of them replaces the default line with the same keyword. */
+/** Builds a vrrp_instance block with the given lines. A line replaces the default line that has the same keyword. */
 export function instance(lines = '', entries = '    192.0.2.10/24'): string {
   const usual = ['state BACKUP', 'interface eth0', 'virtual_router_id 51', 'priority 100'];
   const own = lines.split('\n').filter((line) => line !== '');
@@ -18,7 +18,7 @@ function sameKeyword(line: string, other: string): boolean {
   return new RegExp(`^[\\s\\u00a0]*${keyword}(?![a-z_])`).test(other.replace(/\u200b/g, ''));
 }
 
-/** A second instance without any mistake. */
+/** A second, valid vrrp_instance for test cases that need two instances. */
 const other = instance('virtual_router_id 52', '    192.0.2.20/24').replace('VI_1', 'VI_2');
 
 export const pass = (line: string) => instance(`authentication {\n  auth_type PASS\n  ${line}\n  }`);
@@ -26,7 +26,8 @@ export const tracks = (entries: string) => instance(`track_script {\n    ${entri
 export const script = (line: string) => `${secure}vrrp_script chk_web {\n  ${line}\n}\n${tracks('chk_web')}`;
 
 /**
- * Returns the messages about a text, without the general ones that every single file without peers and fencing gets.
+ * Translates a configuration and returns its diagnostics. General messages that are unrelated to the tested mistake are
+ * left out, such as "only one node's configuration is known" and "there is no fencing".
  */
 export function collectMessages(text: string): Diagnostic[] {
   return translateAlone(text).diagnostics.filter(({ code }) => !/^KP(?:202|30[13]|310|312|341)$/.test(code));
@@ -46,7 +47,7 @@ export function applySuggestion(text: string, { at, text: instead }: { at: Span;
   return lines.join('\n');
 }
 
-/** A test case: its name, the configuration, the expected message code, and the words that the message marks. */
+/** A test case: its name, the configuration, the expected message code, and the text that the message must point at. */
 export type Row = readonly [string, string, string, string];
 
 export const withSuggestion: readonly Row[] = [

@@ -8,7 +8,7 @@ import { mergeRedundantMessages } from '../../src/keepalived/words/one-mistake-o
 import { memoryTree } from '../memory-tree.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
 
-/** Interprets a text as the configuration of one node, and returns the result with its messages. */
+/** Parses and interprets the keepalived.conf of one node, and returns the configuration with its diagnostics. */
 export function understandText(
   text: string,
   release: Release = defaultRelease,
@@ -30,7 +30,7 @@ export function understandText(
   };
 }
 
-/** Interprets a minimal vrrp_instance with these extra lines, and returns the instance with its message codes. */
+/** Parses a minimal vrrp_instance with extra lines. Returns the instance, the message codes and the ignored lines. */
 export function instanceWith(
   lines: string,
   before = '',

@@ -62,7 +62,7 @@ describe('odd values of addresses', () => {
     ['192.0.2.1 peer 192.0.2.2 brd 192.0.2.255', 1],
     ['192.0.2.1/32 peer 192.0.2.2', 0],
     ['192.0.2.1 peer 192.0.2.2', 0],
-    // A peer that is none: the address is one of the network.
+    // The peer address is invalid here, so Keepalived ignores it and keeps the prefix length and broadcast address.
     ['192.0.2.1/24 brd + peer 192.0.2.300', 0],
   ])('say of %s what Keepalived does without next to a peer', (entry, messages) => {
     const { codes } = instanceWith(`virtual_ipaddress {\n${entry}\n}`);

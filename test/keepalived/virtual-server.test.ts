@@ -4,7 +4,10 @@ import { understandText } from './understand-text.ts';
 const realServer = 'real_server 192.0.2.2 80 {\n}';
 const needed = `protocol TCP\nlb_algo rr\nlb_kind NAT`;
 
-/** A virtual server of these lines, with what it cannot do without, and what was said of it. */
+/**
+ * Parses a minimal valid virtual_server block with extra lines. Returns the virtual server, the messages and the
+ * ignored directives.
+ */
 function read(lines: string, head = '192.0.2.1 80', before = '') {
   const text = `${before}\nvirtual_server ${head} {\n${needed}\n${lines}\n${realServer}\n}`;
   const { value, diagnostics } = understandText(text);

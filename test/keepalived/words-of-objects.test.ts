@@ -1,10 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { understandText } from './understand-text.ts';
 
-/** Words that every object of the language answers to: a table asked without care finds something under each. */
+/**
+ * Property names that every JavaScript object inherits. A careless lookup in a plain object finds a value for each of
+ * them, and could mistake it for a Keepalived keyword.
+ */
 const words = ['__proto__', 'constructor', 'toString', 'valueOf', 'hasOwnProperty'];
 
-/** Places where a word of the author is looked up in a table. */
+/** Configuration snippets for each position where kp2pcm looks up a word from keepalived.conf in a table. */
 const places: Readonly<Record<string, (word: string) => string>> = {
   definition: (word) => `interface $${word}`,
   'definition in braces': (word) => `interface \${${word}}`,

@@ -11,8 +11,8 @@ import type {
 import { joinWordsIntoLine, printConfiguration } from '../../grammar/print.ts';
 import type { Span } from '../../grammar/source/diagnostic.ts';
 
-// Whole configurations out of the directive tables: keywords in their blocks, arguments of their shapes, entries of theirs,
-// and sometimes an unexpected word.
+// This file generates random Keepalived configurations from the keyword tables of the grammar. Keywords appear in the
+// correct blocks and get arguments of the correct type. Occasionally, an unexpected word is mixed in.
 
 const nowhere: Span = { file: '', line: 1, column: 1, endLine: 1, endColumn: 1 };
 
@@ -50,7 +50,7 @@ const numbers = fc.oneof(
   { weight: 4, arbitrary: fc.nat(300).map(String) },
   fc.constantFrom('0', '-1', '255', '256', '0x10', '1.5', '.5', '65536', '4294967296', '1e3', '+7', '12abc'),
 );
-/** Unexpected words, without quotes and line feeds. */
+/** Generates words that are likely to confuse a parser. They contain no double quotes and no newlines. */
 export const hostileWords: fc.Arbitrary<string> = fc.oneof(
   fc.constantFrom(
     '',
@@ -130,7 +130,7 @@ function valuesOf(type: ArgumentType): fc.Arbitrary<string> {
   }
 }
 
-/** Now and then another word than the one that belongs there. */
+/** Generates mostly words from the given generator, but occasionally a number or a word with special characters. */
 function mostly(usual: fc.Arbitrary<string>): fc.Arbitrary<Word> {
   const value = fc.oneof(
     { weight: 30, arbitrary: usual },
@@ -185,7 +185,7 @@ function statementsIn(table: DirectiveTable): fc.Arbitrary<Statement> {
   return made;
 }
 
-/** What real files are made of. */
+/** How often each keyword is generated, relative to the default of 1. Keywords common in real files are favoured. */
 const weights: Readonly<Record<string, number>> = {
   vrrp_instance: 60,
   vrrp_script: 20,
@@ -200,7 +200,7 @@ const weights: Readonly<Record<string, number>> = {
   nopreempt: 5,
 };
 
-/** Without these an instance or a script is none. */
+/** The keywords that are almost always generated inside each kind of block, because the block normally needs them. */
 const usualInside: Readonly<Record<string, readonly string[]>> = {
   vrrp_instance: ['interface', 'virtual_router_id', 'priority', 'virtual_ipaddress'],
   vrrp_script: ['script', 'interval'],
@@ -233,13 +233,16 @@ function statementOf(spec: DirectiveSpec): fc.Arbitrary<Statement> {
   );
 }
 
-/** Configurations of one node, of those that a text can say. */
+/** Generates random syntax trees of keepalived.conf. Trees that cannot be printed as text are left out. */
 export const configurations: fc.Arbitrary<ConfigurationAst> = fc
   .array(statementsIn(rootTable), { maxLength: 6 })
   .map(configurationOf)
   .filter((ast) => printed(ast) !== undefined);
 
-/** The text of a configuration, or undefined where none says it, as after a backslash that hides a quote. */
+/**
+ * Prints a syntax tree as keepalived.conf. Returns undefined if Keepalived could not read the text back unchanged, for
+ * example because a backslash would escape a closing quote.
+ */
 export function printed(...parameters: Parameters<typeof printConfiguration>): string | undefined {
   try {
     return printConfiguration(...parameters);

@@ -7,13 +7,19 @@ import { cover } from '../cover.ts';
 import { expectLawful } from './laws.ts';
 import { named, withSecrets } from './subjects.ts';
 
-/** Exit codes of `keepalived -t` of a file that Keepalived would run with: clean, complaints, remarks on scripts. */
+/**
+ * The exit codes of `keepalived -t` for files that Keepalived can run with: no problems (0), configuration warnings
+ * (5), and script security warnings (6).
+ */
 const accepted = [0, 5, 6];
 
 /**
- * Why a file that Keepalived accepts may be refused: it has nothing that Pacemaker could hold (KP201,
- * KP301), or its braces leave open what belongs where (KP040). KP106 is what Keepalived's test does not look at: it has
- * an interface for every name and does not join the instances.
+ * The errors with which kp2pcm may reject a file although `keepalived -t` accepts it:
+ * - KP201, KP301: The file has no instance or no VIP, so there is nothing to migrate.
+ * - KP040: An extra `}` makes it unclear which block a line belongs to.
+ * - KP104: A keyword has no value.
+ * - KP106: Keepalived would refuse to run an instance. `keepalived -t` misses this, because it accepts any interface
+ * name and does not check the instances against each other.
  */
 const goodReasons = ['KP201', 'KP301', 'KP040', 'KP104', 'KP106'];
 
@@ -33,11 +39,17 @@ const exits = daemonExits();
 const runsWithIt = ({ files }: CorpusCase) =>
   files.every((file) => accepted.includes(exits.get(file) ?? Number.NaN));
 
-/** A file that is read for the nodes that it names need not be read for none. */
+/**
+ * True if the corpus has a second test case for the same file, with the node names from the file's `@id` lines. The
+ * test case without node names can then be skipped.
+ */
 const isReadForNodes = ({ name }: CorpusCase) =>
   corpusCases.some((other) => other.name.startsWith(`${name} @`));
 
-/** With KP2PCM_ALL=yes all, else few and short ones that together have every keyword of all. */
+/**
+ * Selects a few short configurations from the corpus that together use every keyword that occurs in it. With
+ * KP2PCM_ALL=yes, all configurations are selected.
+ */
 function chosenCases(): readonly CorpusCase[] {
   const cases = corpusCases.filter((found) => !isReadForNodes(found));
   if (process.env['KP2PCM_ALL'] === 'yes') return cases;

@@ -7,15 +7,15 @@ import ts from 'typescript';
 import { createEsbuildTemplatePlugin } from '../../build/esbuild-plugin.mjs';
 
 interface CountedSources {
-  /** Calls of functions and rounds of loops so far. */
+  /** The number of function calls and loop iterations that the instrumented code has executed so far. */
   readonly countedSteps: number;
   readonly translateAlone: typeof import('../memory-tree.ts').translateAlone;
   readonly emitArtefacts: typeof import('../../src/emit/artefacts.ts').emitArtefacts;
 }
 
 /**
- * The sources and what they import once more, as a module that counts its steps. Unlike a clock or V8's own counters,
- * which come and go with its compiled code, it counts the same in every run.
+ * Bundles kp2pcm with a counter in every function and loop, and imports the bundle. The count measures the work done,
+ * and is the same in every run. A clock would vary, and so would V8's own counters, which depend on JIT compilation.
  */
 export async function countedSources(): Promise<CountedSources> {
   const { outputFiles } = await build({

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { hostileWords } from './configurations.ts';
 
-/** A change of a text at a place that is a share of its length, from 0 to 1. */
+/** One random change to a text, for fuzzing. Its position is a fraction of the text's length, from 0 to 1. */
 export interface Edit {
   readonly kind:
     | 'lose line'
@@ -84,7 +84,7 @@ const edit: fc.Arbitrary<Edit> = fc.record({
   inserted: fc.oneof({ weight: 3, arbitrary: fragments }, hostileWords),
 });
 
-/** A few changes, to be made one after the other. */
+/** Generates a list of one to five random changes to a text, which are applied in order. */
 export const edits: fc.Arbitrary<readonly Edit[]> = fc.array(edit, { minLength: 1, maxLength: 5 });
 
 export function edited(text: string, list: readonly Edit[]): string {

@@ -4,10 +4,10 @@ import { emitArtefacts } from '../../src/emit/artefacts.ts';
 import { emitTarget } from '../../src/emit/target.ts';
 import { type Translation, targetNames } from '../../src/translation.ts';
 
-/** All that anybody gets to see of a translation. */
+/** Returns all user-visible output of a translation as one text: source lines, diagnostics and generated files. */
 export function everythingSaid({ plan, diagnostics, sources }: Translation): string {
   return [
-    // Any line may be shown next to a message.
+    // Include all source lines, because a diagnostic may quote any of them.
     ...sources.flatMap(({ lines }) => lines),
     renderHuman(diagnostics, { sources }),
     renderJson(diagnostics),

@@ -9,10 +9,16 @@ it.each(named(fixtureSubjects))('keeps all laws: %s', (_name, subject) =>
   expectLawful(subject, translationOf(subject)),
 );
 
-/** A line that ends in a backslash may continue in the next one: nothing may be inserted between them. */
+/**
+ * True if a line ends in a backslash, ignoring a comment. The line may continue on the next line, so nothing may be
+ * inserted between the two.
+ */
 const goesOn = (line: string) => /\\\s*(?:[#!].*)?$/.test(line);
 
-/** Other indentation, blanks and carriage returns at the ends, comments and empty lines between. */
+/**
+ * Changes the layout of a configuration without changing its meaning. It adds indentation, trailing whitespace,
+ * carriage returns, comments and empty lines.
+ */
 function relaid(text: string): string {
   const lines = text.split('\n');
   return lines
@@ -24,7 +30,10 @@ function relaid(text: string): string {
     .join('\n');
 }
 
-/** The whole text of each main file in another file, which the main one includes; that file is not in UTF-8. */
+/**
+ * Moves the content of each node's keepalived.conf into a second file, and leaves only an `include` of that file. The
+ * included file is marked as Latin-1 instead of UTF-8.
+ */
 function includedWhole({ nodes, files, options }: TranslateInput): TranslateInput {
   const whole = new Map(nodes.map(({ path }) => [`${path}.whole`, path]));
   return {
@@ -42,7 +51,10 @@ function includedWhole({ nodes, files, options }: TranslateInput): TranslateInpu
   };
 }
 
-/** A byte order mark is a part of the first word: what comes before that word changes what it is. */
+/**
+ * True if a node's file starts with a byte order mark. Keepalived reads the mark as part of the first word, so
+ * inserting text before that word would change the meaning of the file.
+ */
 const hasMark = ({ input }: Subject) =>
   input.nodes.some(({ path }) => {
     const content = input.files.read(path);

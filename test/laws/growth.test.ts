@@ -15,7 +15,7 @@ ${addresses}}
 ${inside}}
 `;
 
-/** Texts of so many parts, each of them heavy in its own way. */
+/** Builders for large configurations. Each builder repeats one kind of element `count` times. */
 const texts: Readonly<Record<string, (count: number) => string>> = {
   'closing braces': (count) => '}\n'.repeat(count),
   'empty blocks': (count) => '{\n}\n'.repeat(count),
@@ -93,11 +93,12 @@ describe('the work of a translation', async () => {
   }
 
   it.each(Object.entries(texts))('grows no faster than the text: %s', (_what, make) => {
-    // What is made at its first use does not count.
+    // Translate once as a warm-up, so that one-time initialisation is not counted in the measurements.
     stepsFor(make(4));
     const [small, middle, large] = [stepsFor(make(16)), stepsFor(make(32)), stepsFor(make(64))];
     expect(middle).toBeGreaterThan(small);
-    // Twice the text is twice the work beyond what any text takes; four times would be its square.
+    // Compare the extra steps from size 32 to 64 with those from 16 to 32, which cancels out the fixed cost. The ratio
+    // is 2 for linear growth, and would be 4 for quadratic growth.
     expect((large - middle) / (middle - small)).toBeLessThan(2.1);
   });
 });

@@ -5,8 +5,9 @@ import { cover } from '../../cover.ts';
 type NamedPlan = readonly [name: string, plan: Plan];
 
 /**
- * Reduces the given plans to a few small ones that still contain every kind of command, so that a new kind is tested
- * automatically. With KP2PCM_ALL=yes, all plans are returned unchanged.
+ * Reduces the given plans to a few small plans that together still contain every kind of pcs command. This keeps the
+ * slow tests short, and a new kind of command is tested automatically. With KP2PCM_ALL=yes, all plans are returned
+ * unchanged.
  */
 export function coveringPlans(plans: readonly NamedPlan[]): readonly NamedPlan[] {
   if (process.env['KP2PCM_ALL'] === 'yes') return plans;
@@ -27,8 +28,8 @@ const candidateOf = (named: NamedPlan) => ({
 });
 
 /**
- * Merges single-resource plans into as few plans as possible. Each agent appears once per plan, because pcs may reject
- * a second resource with the same parameters.
+ * Merges plans that have one resource each into fewer, larger plans. Each resource agent appears only once per plan,
+ * because pcs may reject a second resource with the same parameters.
  */
 function mergeSingleResourcePlans(singles: readonly NamedPlan[]): NamedPlan[] {
   const made: { plan: Plan; from: Set<string>; taken: Set<string> }[] = [];
@@ -55,8 +56,9 @@ function withResources(
 }
 
 /**
- * Lists the kinds of commands in a plan's `configure` step, ignoring names and values. A kind is a sequence of
- * keywords, a parameter of an agent, or a character that needs quoting.
+ * Lists the kinds of commands in a plan's `configure` step. Commands that differ only in resource names, node names or
+ * values are of the same kind. Each parameter name of a resource agent, and each character that needs quoting, also
+ * counts as a kind.
  */
 function listCommandKinds({ nodes, resources, constraints, alerts, commands }: Plan): Set<string> {
   const names = new Set([
@@ -71,7 +73,7 @@ function listCommandKinds({ nodes, resources, constraints, alerts, commands }: P
     for (const word of argv) {
       const shape = generaliseArgument(word, names);
       if (shape.endsWith('=')) kinds.add(`${words.at(-1)} ${shape}`);
-      // Several consecutive members or nodes count as one.
+      // Skip a word that repeats the previous one, so that a list of resource or node names is the same at any length.
       else if (shape !== words.at(-1)) words.push(shape);
     }
     kinds.add(words.join(' ').replace(/( or not_defined NAME)+/, ' or …'));
@@ -82,7 +84,7 @@ function listCommandKinds({ nodes, resources, constraints, alerts, commands }: P
 }
 
 function generaliseArgument(word: string, names: ReadonlySet<string>): string {
-  // An XML argument is reduced to its distinct tags with their attribute names.
+  // Reduce an XML argument to its distinct tags and their attribute names, and drop the attribute values.
   if (word.startsWith('<')) return [...new Set(word.replace(/"[^"]*"/g, '').match(/<[^>]*>/g))].join('');
   const [name = ''] = word.split('=', 1);
   const shape = names.has(name)

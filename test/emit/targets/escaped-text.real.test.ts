@@ -11,16 +11,16 @@ const nasty = fc
 const anyText = fc.oneof(fc.string({ unit: 'binary' }), nasty, fc.constantFrom(...hostileTexts));
 const writable = anyText.filter(isXmlText);
 
-/** What xmllint reads at each of the paths. */
+/** Evaluates each XPath expression on an XML document with xmllint, and returns the results as strings. */
 function valuesIn(document: string, paths: readonly string[]): string[] {
   const between = '=between=';
   const all = `concat(${paths.join(`,"${between}",`)},"")`;
   const options = { input: document, encoding: 'utf8' as const, stdio: 'pipe' as const };
-  // It ends its output with a line feed of its own.
+  // Remove the newline that xmllint adds at the end of its output, because it is not part of the last value.
   return execFileSync('xmllint', ['--xpath', all, '-'], options).replace(/\n$/, '').split(between);
 }
 
-// Many at once, since the start of the program takes longer than all of them.
+// Test 100 texts per run of xmllint, because starting xmllint takes longer than parsing all of them.
 const many = fc.array(writable, { minLength: 100, maxLength: 100 });
 
 describe.skipIf(!requireTool('xmllint'))('xmllint', () => {

@@ -14,8 +14,8 @@ const pairs = list(fields({ name: text, value: text }));
 const sets = { type: 'array', items: fields({ attrs: pairs }), minItems: 1, maxItems: 1 };
 
 /**
- * A JSON Schema for the variables of the Ansible role ha_cluster that kp2pcm uses, based on the role's README. A
- * location constraint has either a node or a rule.
+ * A JSON Schema for the variables of the Ansible role ha_cluster. It is based on the role's README and covers only the
+ * variables that kp2pcm uses.
  */
 export const roleVariables = fields(
   {
@@ -75,7 +75,8 @@ export const roleVariables = fields(
           instance_attrs: sets,
           recipients: list(fields({ value: text, id: text, description: text })),
         },
-        // The README calls the description optional, but version 1.32.1 of the role fails without it.
+        // Require a description for each alert. The role's README calls it optional, but version 1.32.1 fails without
+        // it.
         ['id', 'description', 'path'],
       ),
     ),

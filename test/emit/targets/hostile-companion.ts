@@ -24,8 +24,9 @@ const disk = { device: '/dev/sdx', directory: '/srv', type: 'ext4' };
 const share = { directory: '/srv/a', clients: '*' };
 
 /**
- * The keys of kp2pcm.yaml whose text becomes a value in the cluster. Each entry builds the YAML and names the resulting
- * parameter.
+ * The keys of kp2pcm.yaml whose value is copied into the cluster configuration. For each key, `buildService` returns a
+ * service definition that has a given text as the value. `parameterLocation` names the resource parameter or meta
+ * attribute that must then contain the text.
  */
 export const places: Readonly<
   Record<
@@ -79,7 +80,7 @@ export const places: Readonly<
   status: { of: (text) => ({ ...web, nginx: { status: text } }), at: ['', 'attributes', 'status10url'] },
 };
 
-/** Translates a sample pair with the given kp2pcm.yaml. Returns undefined if that file is rejected. */
+/** Translates a sample two-node configuration with the given kp2pcm.yaml. Returns undefined if the YAML is invalid. */
 export function translateWithSettings(companion: object): Translation | undefined {
   const { value } = readCompanion(stringify(companion), 'kp2pcm.yaml');
   return value && translateNodes(vrrpPair(), { companion: value });

@@ -25,7 +25,10 @@ afterAll(() => {
   expect(existsSync('/tmp/kp2pcm-injected')).toBe(false);
 });
 
-/** The plan by pcs and by a CIB: both must have every value as it is. Operations have none of the author's texts. */
+/**
+ * Checks that every value of the plan reaches the CIB unchanged, both through the pcs commands and through cib.xml.
+ * Resource operations are not compared, because they contain no text from the user.
+ */
 function expectToArrive(plan: Plan): void {
   const wanted = valuesIn(contentOfPlan(plan));
   expect(valuesIn(contentOfCib(machine.buildCibWithPcs(plan).cib))).toEqual(wanted);
@@ -34,7 +37,7 @@ function expectToArrive(plan: Plan): void {
 }
 
 function valuesIn({ resources, ...rest }: ClusterContent) {
-  // pcs also writes down the operations that an agent advertises.
+  // Leave the operations out of the comparison, because pcs adds the default operations of each resource agent.
   return { ...rest, resources: resources.map((resource) => ({ ...(resource as object), operations: [] })) };
 }
 
@@ -58,7 +61,7 @@ describe.skipIf(!ready)('a text of kp2pcm.yaml', () => {
             }),
           );
           for (const [index, together] of clusters(services).entries()) {
-            // Once is enough for the devices, whose agents take long to answer pcs.
+            // Add the fence devices to the first cluster only, because pcs is slow to query fence agents.
             const fencing = index === 0 ? { devices } : 'none';
             const plan = translateWithSettings({ fencing, services: together })?.plan;
             if (!plan) throw new Error('what is taken without devices is not taken with them');
@@ -72,7 +75,11 @@ describe.skipIf(!ready)('a text of kp2pcm.yaml', () => {
   }, 300_000);
 });
 
-/** Services that may be in one cluster, as few clusters as need be: two NFS servers may not. What is refused alone is left out. */
+/**
+ * Distributes services of kp2pcm.yaml over several clusters, because some cannot share a cluster (two NFS servers, for
+ * example). Each service goes into the first cluster that accepts it. A service that kp2pcm rejects even on its own is
+ * left out.
+ */
 function clusters(services: readonly object[]): Record<string, object>[] {
   const made: Record<string, object>[] = [];
   const isTaken = (together: Record<string, object>) =>
@@ -87,7 +94,7 @@ function clusters(services: readonly object[]): Record<string, object>[] {
   return made;
 }
 
-/** All values of resources, as PyYAML reads them from the variables of the role. */
+/** Checks that PyYAML reads the plan's resource parameters unchanged from the Ansible variables in ha_cluster.yml. */
 function expectSameByAnsible(plan: Plan): void {
   const { value = '' } = emitTarget(plan, 'ha_cluster.yml');
   const program = `import json, sys, yaml
@@ -110,18 +117,22 @@ json.dump(yaml.safe_load(sys.stdin.buffer.read().decode('utf-8')), sys.stdout)`;
     if (resource.kind === 'primitive') expect(read.get(resource.id)).toEqual(resource.attributes);
 }
 
-/** What an agent’s `eval "set -- $parameter"` makes of it. */
+/** Splits a resource parameter into words with `eval "set -- $parameter"`, as kp2pcm's resource agents do. */
 function split(parameter: string | undefined): string[] {
   const program = 'NEWLINE="\n"; eval "set -- $1"; printf "%s\\0" "$@"';
   const said = execFileSync('/bin/sh', ['-c', program, 'sh', parameter ?? ''], { encoding: 'utf8' });
   return said.split('\0').slice(0, -1);
 }
 
-/** Words that a section for nodes cannot take for its own. */
+/**
+ * Turns a leading `@@` of each word back into `@`. In a parameter of the notify agent, a literal `@` is doubled,
+ * because `@NODE` starts the command for one node.
+ */
 const sectionless = (words: readonly string[]) => words.map((word) => word.replace(/^@@/, '@'));
 
 describe.skipIf(!ready)('a text of keepalived.conf', () => {
-  // What stands in double quotes in a line of the file; Keepalived's own reading of it is held elsewhere.
+  // Generate texts that can appear between double quotes in keepalived.conf. Other tests check that kp2pcm parses such
+  // texts as Keepalived does.
   const quoted = anyText.map((text) => text.replace(/["\r\n\0]/g, ''));
   const configuration = (texts: readonly string[]) => {
     const [a = '', b = '', c = '', d = '', e = '', f = ''] = texts;
@@ -183,7 +194,7 @@ notify "/bin/x ${f} @lb2 ${a}"
       fc.property(fc.array(quoted, { minLength: 6, maxLength: 6 }), (texts) => {
         const text = configuration(texts);
         const { plan } = translateNodes({ lb1: text, lb2: text });
-        // What is refused shows nothing: others are tried then.
+        // If kp2pcm rejects this configuration, there is no plan to check, so let fast-check generate other texts.
         fc.pre(plan !== undefined);
         expectToArrive(plan);
         const { scripts, trackFiles, trackProcesses, instances, globals } = understandText(text).value;

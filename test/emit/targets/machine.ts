@@ -31,7 +31,8 @@ export function installFiles(
     const target = join(root, path);
     const missing = [dirname(target), target].find((name) => !existsSync(name));
     if (missing === undefined) {
-      // The file may be left over from a killed test run of another commit, so its content is restored afterwards.
+      // Save the content of the existing file, so that it can be restored afterwards. The file may be left over from a
+      // test run that was killed.
       const before = readFileSync(target);
       undo.unshift(() => writeFileSync(target, before));
     } else undo.unshift(() => rmSync(missing, { recursive: true, force: true }));
@@ -44,15 +45,15 @@ export function installFiles(
   };
 }
 
-/** A system on which Pacemaker's programs run: either this machine or a chroot with another release. */
+/** Runs Pacemaker's command-line tools, either on this host or in a chroot that has another Pacemaker release. */
 export class Machine {
   private readonly root: string;
-  /** The directory for CIB files, as a path inside the root. */
+  /** The directory for CIB files. If the programs run in a chroot, this is the path inside the chroot. */
   private readonly folder: string;
-  /** A cache of results by command sequence, because several plans have the same commands. */
+  /** Caches the CIB that each sequence of pcs commands produces, because several plans have the same commands. */
   private readonly reached = new Map<string, Reached>();
 
-  /** @param folder a directory for CIB files, as a path inside the root */
+  /** @param folder the directory for CIB files; if `root` is a chroot, the path inside the chroot */
   constructor(folder: string, root = '/') {
     this.root = root;
     this.folder = folder;

@@ -1,8 +1,8 @@
 import type { Plan } from '../../../src/plan/plan.ts';
 
 /**
- * Lists the plan's commands that work on an empty cluster. Constraints on resources that the administrator creates are
- * left out.
+ * Lists the commands of the plan's `configure` step that can run on an empty cluster. Constraints on resources that the
+ * administrator must create manually are left out, because those resources do not exist there.
  */
 export function listCommandsForEmptyCluster({ commands, followed = [] }: Plan): (readonly string[])[] {
   const following = new Set(

@@ -23,7 +23,7 @@ describe.skipIf(!ready)('the configuration of the plan is reached', () => {
     expect(contentOfCib(machine.buildCibWithPcs(plan).cib)).toEqual(contentOfPlan(plan));
   });
 
-  // That it says what the plan says needs no Pacemaker, and is held for all plans.
+  // Only run crm_verify here. cib-xml.test.ts compares the content of cib.xml with every plan, without Pacemaker.
   it.each(plans)('by cib.xml, which crm_verify accepts: %s', (_, plan) => {
     machine.accept(renderTarget(plan, 'cib.xml'));
   });

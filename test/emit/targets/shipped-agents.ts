@@ -6,7 +6,7 @@ import { installFiles } from './machine.ts';
  * before all tests that use pcs or crmsh, because those tests run in parallel and share the agents.
  */
 export default function installShippedAgents(): () => void {
-  // Without root, nothing is installed. The tests report the missing privilege themselves.
+  // Install nothing if the tests do not run as root. The tests that need the agents report that root is required.
   if (process.getuid?.() !== 0) return () => {};
   const { mail, ...agents } = agentText;
   return installFiles([

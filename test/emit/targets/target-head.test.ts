@@ -6,7 +6,7 @@ import { vrrpPair } from '../../vrrp-instance.ts';
 
 const { plan } = planNodes(vrrpPair({ lines: ['advert_int 2', 'notify_master /opt/promote'] }));
 
-/** The text without the line breaks and comment signs of its wrapped paragraphs. */
+/** Renders the plan in a target format and joins all lines, so that a phrase is found even in a wrapped comment. */
 const unwrapped = (name: TargetName) => (emitTarget(plan, name).value ?? '').replace(/\n[#\s]*/g, ' ');
 
 it.each(['configure.sh', 'cib.xml', 'configure.crm'] as const)(
