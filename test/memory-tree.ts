@@ -4,7 +4,10 @@ import type { Plan } from '../src/plan/plan.ts';
 import { translate } from '../src/translate.ts';
 import type { TranslateOptions, Translation } from '../src/translation.ts';
 
-/** A file tree that lives in the test. A text may be missing, a directory and so on by giving its kind. */
+/**
+ * Creates an in-memory file tree from paths and file texts. To simulate a file that cannot be read, pass its kind
+ * instead of a text, for example 'missing' or 'directory'.
+ */
 export function memoryTree(
   files: Readonly<Record<string, string | Exclude<FileContent['kind'], 'text'>>>,
 ): FileTree {
@@ -19,12 +22,12 @@ export function memoryTree(
 }
 
 /**
- * Most tests describe the fast profile, which has more agents and more forms of VIPs. The fixtures have the default profile,
- * and so does a test that passes `agents: 'standard'`.
+ * The default options of the test helpers in this file. They select the fast profile, because it has more agents and
+ * more forms of VIP resources to test. Pass `agents: 'standard'` to test kp2pcm's default profile.
  */
 const usualOptions: TranslateOptions = { agents: 'fast' };
 
-/** Translates the configurations of named nodes. */
+/** Translates a cluster in memory. `texts` maps each node name to the text of its keepalived.conf. */
 export function translateNodes(
   texts: Readonly<Record<string, string>>,
   options: TranslateOptions = {},
@@ -36,7 +39,7 @@ export function translateNodes(
   return translate({ nodes, files, options: { ...usualOptions, ...options } });
 }
 
-/** The same, where there has to be a plan. */
+/** Translates a cluster like `translateNodes`, but throws an error if the translation produces no plan. */
 export function planNodes(
   ...given: Parameters<typeof translateNodes>
 ): Translation & { readonly plan: Plan } {
@@ -45,7 +48,7 @@ export function planNodes(
   return { plan, ...others };
 }
 
-/** Translates one file without a node name. */
+/** Translates a single keepalived.conf, as if the user had given no node name and no file for the peer. */
 export function translateAlone(text: string, options: TranslateOptions = {}): Translation {
   const files = memoryTree({ 'keepalived.conf': text });
   const nodes = [{ name: 'node1', path: 'keepalived.conf', named: false }];

@@ -14,13 +14,13 @@ import { expectSoundPlan } from './plan-invariants.ts';
 import { type Subject, secret } from './subjects.ts';
 import { fateFaults, noFateFaults } from './written-directives.ts';
 
-/** A configuration, what was made of it, and what was understood of its nodes. */
+/** A translation, together with its input and the per-node description that `describeNodes` returns for it. */
 interface Made extends Translation {
   readonly input: Subject['input'];
   readonly understood: ReturnType<typeof describeNodes>;
 }
 
-/** What holds for every translation. */
+/** The invariants ("laws") that every translation must satisfy. Each key describes the check in its value. */
 const laws: Readonly<Record<string, (made: Made) => void>> = {
   'there is a plan, or an error that says why not': ({ plan, diagnostics }) =>
     expect(plan === undefined).toBe(hasErrors(diagnostics)),
@@ -44,10 +44,11 @@ const laws: Readonly<Record<string, (made: Made) => void>> = {
   },
   'what is said of a node alone is said in the translation': ({ plan, diagnostics, understood }) => {
     if (plan) expect(understood.document).toBeDefined();
-    // Whether a cleared nopreempt matters is seen from all nodes alone.
+    // Always allow KP109 ("nopreempt has no effect here"). The translation compares all nodes, and may find that this
+    // warning about a single node does not matter.
     const codes = new Set(['KP109', ...diagnostics.map(({ code }) => code)]);
     const lineOf = ({ at }: Diagnostic) => `${at?.file}:${at?.line}`;
-    // What is the cause of an error is said by the error.
+    // Allow a node's diagnostic to be missing if the translation reports an error on the same line instead.
     const causes = new Set(diagnostics.filter(({ severity }) => severity === 'error').map(lineOf));
     const own = understood.document?.nodes.flatMap((node) => node.diagnostics) ?? [];
     expect(
@@ -61,7 +62,7 @@ const laws: Readonly<Record<string, (made: Made) => void>> = {
   },
 };
 
-/** Holds all laws against a translation; the error names the one that is broken. */
+/** Checks a translation against every invariant in `laws`. The error message names the invariant that failed. */
 export function expectLawful({ input }: Subject, translation: Translation): void {
   const made = { ...translation, input, understood: describeNodes(input) };
   for (const [law, hold] of Object.entries(laws)) {
@@ -77,7 +78,7 @@ export function expectLawful({ input }: Subject, translation: Translation): void
 const schema = JSON.parse(readFileSync(new URL('../../docs/config.schema.json', import.meta.url), 'utf8'));
 const validateConfig = new Ajv2020({ allErrors: true, strict: true }).compile(schema);
 
-/** Every place that a plan names, wherever in it. */
+/** Searches a value recursively and returns every source location (file, line and column) in it. */
 function placesIn(value: unknown): Place[] {
   if (Array.isArray(value)) return value.flatMap(placesIn);
   if (typeof value !== 'object' || value === null) return [];
@@ -89,15 +90,20 @@ function placesIn(value: unknown): Place[] {
 function missingPlaces(plan: Plan, sources: Translation['sources']): Place[] {
   const lines = new Map(sources.map((source) => [source.name, source.lines]));
   return placesIn(plan).filter(({ file, line, column }) => {
-    // A translation is given what kp2pcm.yaml says, not its text.
+    // For kp2pcm.yaml, check only that line and column are positive. The translation receives the parsed settings of
+    // that file, so its text is not available here.
     if (file === companionName) return line < 1 || column < 1;
     const text = lines.get(file)?.[line - 1];
-    // Passwords are masked in the lines that are shown, so that a line may be longer than it looks.
+    // Accept any column in a line with a masked password, because the original line may be longer than the masked one.
     return text === undefined || column < 1 || (column > text.length + 1 && !text.includes('********'));
   });
 }
 
-/** What Keepalived ignores, and what cannot be written for its checkers, can be any line. */
+/**
+ * True if a directive got an outcome that `kp2pcm explain` does not list for its keyword. Some outcomes can apply to
+ * any keyword and are therefore always accepted, for example when Keepalived ignores the line, or when the line cannot
+ * be copied to the configuration of the LVS health checkers.
+ */
 function isUnnamed({ path, fate, rule, reason }: Plan['fates'][number]): boolean {
   const keywords = keywordsOf(path);
   if (!keywords || rule === 'reader' || fate === 'ignored' || fate === 'unknown') return false;
@@ -107,7 +113,7 @@ function isUnnamed({ path, fate, rule, reason }: Plan['fates'][number]): boolean
 function isExplained({ fate, reason, rule, wayOut }: Plan['fates'][number]): boolean {
   if (rule === '' || !/^\S.*[.]$/s.test(reason)) return false;
   if (fate !== 'approximate' && fate !== 'manual') return wayOut === undefined;
-  // A sentence or two for an administrator, and nothing that the reason has said already.
+  // Require the workaround to be a full sentence, and to repeat no sentence of the reason.
   const sentences = reason.split(/(?<=[.]) (?=\p{Lu})/u);
   return (
     /^[\p{Lu}`][^\n]{20,}[.]$/u.test(wayOut ?? '') &&

@@ -3,7 +3,10 @@ import type { Plan } from '../../src/plan/plan.ts';
 import { translate } from '../../src/translate.ts';
 import { fixtureSubjects, named, translationOf } from './subjects.ts';
 
-/** Where the nodes contradict each other the first one decides, so that their order counts; the messages say so. */
+/**
+ * Fixtures whose nodes contradict each other, each with a description of the conflict. The first node wins such a
+ * conflict, so the order of the nodes changes the plan. A diagnostic must report the conflict.
+ */
 const contradictory: Readonly<Record<string, string>> = {
   'pairs/differing-addresses': 'one address has two prefix lengths: the first node’s is used',
   'pairs/differing-names': 'the instance has two names: the group gets the first node’s',
@@ -13,7 +16,10 @@ const severalNodes = named(
   fixtureSubjects.filter(({ name, input }) => input.nodes.length > 1 && contradictory[name] === undefined),
 );
 
-/** What the cluster is to be, as sets: listings follow the order in which the nodes are given. */
+/**
+ * Returns the cluster configuration of a plan with its lists sorted, so that two plans can be compared. Without
+ * sorting, the lists would follow the order in which the nodes were given.
+ */
 function contentOf({ resources, constraints, properties, cluster, instances, fates }: Plan) {
   const sorted = (list: readonly unknown[]) =>
     list.map((entry) => JSON.stringify(withoutOrigin(entry))).sort();

@@ -17,7 +17,10 @@ function translationNamed(fixture: string): Translation {
 const inOrder = (checks: readonly ReadCheck[]) =>
   checks.map(({ kind, name, weight, reverse }) => `${kind} ${name} ${weight} ${reverse}`).sort();
 
-/** What the model takes from a contender, in the words of the stories; the first instance represents a sync group. */
+/**
+ * Converts one node of an election to the format of the expected values in placement-stories.ts. For a sync group, the
+ * priority and the preemption setting come from its first instance.
+ */
 function candidateOf(contender: Contender): ReadCandidate & { names: string[] } {
   const { node, members } = contender;
   const [first] = members;

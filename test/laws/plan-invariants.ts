@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import { parseIpAddress, toIpAddressKey } from '../../src/keepalived/words/ip-address.ts';
 import type { Constraint, LocationRule, LocationScore, Plan } from '../../src/plan/plan.ts';
 
-/** What holds for every plan, whatever it was made of. */
+/** Checks the invariants that every plan must satisfy, whatever configuration it was translated from. */
 export function expectSoundPlan(plan: Plan): void {
   expectNames(plan);
   expectReferences(plan);
@@ -12,7 +12,11 @@ export function expectSoundPlan(plan: Plan): void {
   expectMigration(plan);
 }
 
-/** Pacemaker migrates a member only while all before it migrate, and no agent of the distribution can do it. */
+/**
+ * Checks the resources that have `allow-migrate=true`. They must come first in their resource group, because Pacemaker
+ * live-migrates a member only if all earlier members migrate too. They must also use a kp2pcm agent that implements the
+ * migration actions, because the distribution's agents do not.
+ */
 function expectMigration({ resources, files }: Plan): void {
   const primitives = new Map(
     resources.flatMap((resource) => (resource.kind === 'primitive' ? [[resource.id, resource]] : [])),
@@ -31,7 +35,10 @@ function expectMigration({ resources, files }: Plan): void {
   }
 }
 
-/** An interface has an address once; where its value is on several, the scripts and the agent go by the interface. */
+/**
+ * Checks that no VIP appears twice on the same interface of a node. If the same VIP is on several interfaces, each copy
+ * must be marked `byInterface`, so that the scripts and the agent can tell the copies apart.
+ */
 function expectAddresses({ instances, nodes, resources }: Plan): void {
   const held = instances.flatMap(({ addresses }) => addresses);
   const keyOf = (text: string) => {
@@ -57,7 +64,7 @@ function expectAddresses({ instances, nodes, resources }: Plan): void {
   }
 }
 
-/** Ids are unique, whatever their case, and names in XML. */
+/** Checks that all IDs in the plan are valid XML names, and that they are unique even if case is ignored. */
 function expectNames(plan: Plan): void {
   const { resources, constraints, colocations, orders, fencingLevels, alerts } = plan;
   const recipients = alerts.flatMap((alert) => alert.recipients);
@@ -80,13 +87,15 @@ function expectReferences(plan: Plan): void {
     if (resource.kind === 'group') return resource.members;
     return resource.kind === 'clone' ? [resource.of] : [];
   });
-  // Each primitive belongs to one group or one clone, and no group is empty: pcs would refuse it.
+  // Check that each primitive, except fence devices, belongs to exactly one group or clone. Also check that no group is
+  // empty, because pcs would reject an empty group.
   const primitives = resources.flatMap((resource) =>
     resource.kind === 'primitive' && !resource.agent.startsWith('stonith:') ? [resource.id] : [],
   );
   expect([...members].sort()).toEqual([...primitives].sort());
   for (const resource of resources) if (resource.kind === 'group') expect(resource.members).not.toEqual([]);
-  // Of a group that migrates its first member is ordered, also after the stop of a later one.
+  // Check that constraints refer only to groups and clones, with one exception for live migration. An order constraint
+  // may name the first member of a group, and may make that member wait until another member has stopped.
   const leading = resources.flatMap((resource) =>
     resource.kind === 'group' ? resource.members.slice(0, 1) : [],
   );
@@ -114,7 +123,10 @@ function expectReferences(plan: Plan): void {
 const of = (constraints: readonly Constraint[], resource: string) =>
   constraints.filter((constraint) => constraint.resource === resource);
 
-/** On each node a group has one preference or one ban, and no check can take the node below zero. */
+/**
+ * Checks that each resource group has exactly one priority-based location constraint per node: a preference or a ban.
+ * Also checks that the weights of failed checks cannot push the score of a preferred node below zero.
+ */
 function expectPlacement(plan: Plan): void {
   const { instances, constraints, nodes } = plan;
   for (const { group } of instances) {
@@ -123,7 +135,8 @@ function expectPlacement(plan: Plan): void {
       const decided = own.filter(
         ({ kind, node }) => (kind === 'prefers' || kind === 'avoids') && node === name,
       );
-      // A BFD session that can never be up bans the node next to its preference, and the ban wins.
+      // Do not count bans that come from track_bfd. If a BFD session can never come up, the node gets such a ban in
+      // addition to its preference.
       const byPriority = decided.filter(({ origin }) => origin.rule !== 'track-bfd');
       expect(byPriority, `${group} on ${name}`).toHaveLength(1);
       expect(decided.length - byPriority.length).toBeLessThanOrEqual(1);
@@ -146,7 +159,10 @@ function expectPlacement(plan: Plan): void {
   }
 }
 
-/** What the number in a file can change at most, either way: -254 is a fault. With weight 0 there is nothing else. */
+/**
+ * Returns the largest amount by which the value in a track_file can raise or lower a node's score. That is 253, because
+ * -254 means FAULT. With weight 0 the file can only cause FAULT, so the result is 0.
+ */
 function reachOf({ attribute }: LocationScore, { resources }: Plan): number {
   const isHard = resources.some(
     (resource) =>
@@ -157,7 +173,10 @@ function reachOf({ attribute }: LocationScore, { resources }: Plan): number {
   return isHard ? 0 : 253;
 }
 
-/** The lowest sum of finite scores: of each attribute only one value can be true. */
+/**
+ * Returns the lowest total that these location rules can add to a node's score, ignoring -INFINITY. A node attribute
+ * has one value at a time, so only the lowest rule of each attribute counts.
+ */
 function worstCase(rules: readonly (LocationRule | LocationScore)[], plan: Plan): number {
   const lowest = new Map<string, number>();
   for (const rule of rules) {
@@ -168,7 +187,10 @@ function worstCase(rules: readonly (LocationRule | LocationScore)[], plan: Plan)
   return [...lowest.values()].reduce((sum, score) => sum + score, 0);
 }
 
-/** 0, or more than any difference that checks can make, and summed over the members far from INFINITY. */
+/**
+ * Checks the resource-stickiness of each group. With preemption it must be 0. Without preemption, its sum over the
+ * members must exceed any score difference between nodes, but stay below Pacemaker's INFINITY.
+ */
 function expectStickiness(plan: Plan): void {
   const { resources, constraints, instances } = plan;
   for (const resource of resources) {

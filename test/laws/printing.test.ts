@@ -8,7 +8,7 @@ import { fixtureSubjects } from './subjects.ts';
 
 const styles = fc.record({ indent: fc.constantFrom('', ' ', '    ', '\t', ' \t ') });
 
-/** Each text that the fixtures have. */
+/** The text of the main configuration file of every node in every fixture. */
 const texts = fixtureSubjects.flatMap(({ input }) =>
   input.nodes.flatMap(({ path }) => {
     const content = input.files.read(path);

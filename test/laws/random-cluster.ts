@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 
-/** A small cluster as its administrator thinks of it. */
+/** An abstract description of a small, randomly generated Keepalived cluster. */
 export interface SmallCluster {
   readonly nodes: readonly string[];
   readonly checks: readonly SmallCheck[];
   readonly instances: readonly SmallInstance[];
-  /** Names of the instances that are tied together; none if there is one or none. */
+  /** The names of the instances in the sync group. Empty if the cluster has no sync group. */
   readonly syncGroup: readonly string[];
-  /** Weights of its members count. */
+  /** True if the sync group has `sync_group_tracking_weight`, so that the weights of its instances count. */
   readonly countsWeights: boolean;
 }
 
@@ -21,16 +21,18 @@ export interface SmallCheck {
 export interface SmallInstance {
   readonly name: string;
   readonly addresses: number;
-  /** For each node of the cluster: what it configures, or nothing if it takes no part. */
+  /** The settings of this instance on each node, in node order. Undefined for a node without the instance. */
   readonly members: readonly (SmallMember | undefined)[];
 }
 
 export interface SmallMember {
   readonly priority: number;
   readonly nopreempt: boolean;
-  /** Names of what it tracks. */
+  /** The names of the checks that the instance tracks on this node. */
   readonly tracks: readonly string[];
-  /** What its entry of a script says instead of the script's weight, which other nodes need not say. */
+  /**
+   * Weights that this node sets in its track_script entries, by script name. They override the vrrp_script's weight.
+   */
   readonly entryWeights: Readonly<Partial<Record<string, Pick<SmallCheck, 'weight' | 'reverse'>>>>;
 }
 
@@ -49,7 +51,10 @@ interface Ranges {
 const weightIn = ({ weight }: Ranges) =>
   fc.oneof({ arbitrary: fc.constant(0), weight: 1 }, { arbitrary: fc.integer(weight), weight: 4 });
 
-/** Most members leave the weights to the definitions, as most files do. */
+/**
+ * Generates the settings of one instance on one node. Most results set no weight in their track_script entries, as in
+ * most real configurations.
+ */
 const member = (ranges: Ranges) =>
   fc.record({
     priority: fc.integer(ranges.priority),
@@ -98,7 +103,7 @@ const check = (name: string, ranges: Ranges): fc.Arbitrary<SmallCheck> =>
     reverse: fc.boolean(),
   });
 
-/** The first node always takes part, the others may stand outside. */
+/** Generates a VRRP instance. The first node always has the instance, and each other node may lack it. */
 const instance = (size: number, ranges: Ranges) =>
   fc.record({
     name: fc.constant(''),
@@ -112,24 +117,27 @@ const instance = (size: number, ranges: Ranges) =>
 const clustersWith = (ranges: Ranges) =>
   fc.integer({ min: 2, max: 5 }).chain((size) => cluster(size, ranges));
 
-/** With every priority and weight that Keepalived takes. */
+/** Generates clusters of two to five nodes, with priorities from 1 to 254 and weights from -253 to 253. */
 export const smallClusters = clustersWith({
   priority: { min: 1, max: 254 },
   weight: { min: -253, max: 253 },
 });
 
-/** Whatever fails, no priority leaves 1 to 254, where Keepalived would cut it off and Pacemaker would not. */
+/**
+ * Generates clusters with small weights, so that effective priorities stay between 1 and 254. Outside that range
+ * Keepalived clamps the priority, but Pacemaker does not clamp the score.
+ */
 export const moderateClusters = clustersWith({
   priority: { min: 90, max: 160 },
   weight: { min: -29, max: 29 },
 });
 
-/** The keepalived.conf of each node. */
+/** Returns the text of keepalived.conf for each node of the cluster, by node name. */
 export function textsOf(small: SmallCluster): Record<string, string> {
   return Object.fromEntries(small.nodes.map((node, index) => [node, textOf(small, index)]));
 }
 
-/** The block that defines a check, and the one that an instance lists it in. */
+/** For each kind of check: the keyword that defines the check, and the keyword with which an instance tracks it. */
 const blocks: Readonly<Record<SmallCheck['kind'], readonly [definition: string, list: string]>> = {
   script: ['vrrp_script', 'track_script'],
   process: ['vrrp_track_process', 'track_process'],
@@ -137,7 +145,7 @@ const blocks: Readonly<Record<SmallCheck['kind'], readonly [definition: string, 
   bfd: ['bfd_instance', 'track_bfd'],
 };
 
-/** What the definition needs in addition to its weight. */
+/** For each kind of check: a function that returns the line that says what to monitor, such as `process chk_a`. */
 const objects: Readonly<Record<SmallCheck['kind'], (name: string, place: number) => string>> = {
   script: (name) => `script "/usr/local/bin/${name}"`,
   process: (name) => `process ${name}`,

@@ -17,7 +17,10 @@ const scoreOn = ({ constraints }: Plan, group: string, node: string) => {
   return found?.kind === 'prefers' ? found.score : undefined;
 };
 
-/** The priorities are the scores, all of a group raised by the same thousands or by none. */
+/**
+ * Checks that each node's location score equals its VRRP priority plus an offset. The offset must be a multiple of
+ * 1000, possibly 0, and the same for all nodes of a resource group.
+ */
 function expectScores({ nodes, instances }: SmallCluster, plan: Plan): void {
   for (const { name, members } of instances) {
     const offsets = nodes.flatMap((node, index) => {
@@ -31,7 +34,10 @@ function expectScores({ nodes, instances }: SmallCluster, plan: Plan): void {
   }
 }
 
-/** A group stays on its node only if the preferred node does not preempt. */
+/**
+ * Checks that a resource group does not fail back if all nodes with the highest priority have `nopreempt`, and that it
+ * does fail back if no node has `nopreempt`.
+ */
 function expectPreemption(small: SmallCluster, plan: Plan): void {
   for (const { group, preempts } of plan.instances) {
     const members = small.instances.find(({ name }) => name === group)?.members.filter((m) => m) ?? [];
@@ -42,7 +48,7 @@ function expectPreemption(small: SmallCluster, plan: Plan): void {
   }
 }
 
-/** The instances of a sync group are one group with all their addresses. */
+/** Checks that the instances of a sync group become a single resource group that contains all their VIPs. */
 function expectOneGroup(small: SmallCluster, { instances }: Plan): void {
   expect(instances.map(({ group }) => group)).toEqual(['G']);
   const addresses = small.instances.reduce((sum, instance) => sum + instance.addresses, 0);

@@ -3,13 +3,16 @@ import { parse } from '../../grammar/parse.ts';
 import { preprocessNodeConfiguration } from '../../grammar/reader/read-node.ts';
 import { memoryTree } from '../memory-tree.ts';
 
-/** What is read of a text, and of others that it may include. */
+/** Parses a keepalived.conf text into a syntax tree. `others` maps the names of included files to their texts. */
 export function astOf(text: string, others: Readonly<Record<string, string>> = {}): ConfigurationAst {
   const files = memoryTree({ ...others, 'lb1.conf': text });
   return parse(preprocessNodeConfiguration({ path: 'lb1.conf', configId: 'lb1', files }).value.logical).value;
 }
 
-/** The same without places: nesting, words, lines. Two texts with the same one mean the same to all that comes later. */
+/**
+ * Reduces a syntax tree to its words and nesting, without source locations. Tests compare the results to check that two
+ * differently formatted texts are the same configuration.
+ */
 export function meaningOf({ statements }: ConfigurationAst): unknown {
   return statements.map(statementMeaning);
 }

@@ -4,9 +4,9 @@ import { printConfiguration } from '../../grammar/print.ts';
 import { configurations } from './configurations.ts';
 import { meaningOf, readMeaning } from './reading-of.ts';
 
-// Different spellings of one configuration: whatever is written, what is read is the same.
+// These tests write the same configuration in different ways, and check that the parser's result stays the same.
 
-/** A configuration and its lines. */
+/** Generates a random configuration, both as printed lines and as the syntax tree that parsing them must give. */
 const written = configurations.map((ast) => ({
   meaning: meaningOf(ast),
   lines: printConfiguration(ast).split('\n').slice(0, -1),
@@ -14,7 +14,10 @@ const written = configurations.map((ast) => ({
 
 const joined = (lines: readonly string[]) => lines.map((line) => `${line}\n`).join('');
 const isOpen = (line: string) => (line.match(/"/g) ?? []).length % 2 === 1;
-/** A backslash hides the quote after it from whoever looks for comments, and at the end of a line it is special. */
+/**
+ * True if the line contains a backslash. The tests do not reformat such lines, because a backslash can escape a quote
+ * or continue the line.
+ */
 const hasBackslash = (line: string) => line.includes('\\');
 
 describe('layout', () => {
@@ -68,7 +71,8 @@ describe('layout', () => {
         let from = 0;
         for (const [index, place] of [...places, lines.length].entries()) {
           const piece = lines.slice(from, place);
-          // Every other piece is a file, and of those every other one is included by a file of its own.
+          // Keep every second piece in the main file, and move the others to included files. Half of those files are
+          // included indirectly, through one more file, to test nested includes.
           if (index % 2 === 0) main.push(...piece);
           else {
             others[`piece${index}.conf`] = joined(piece);
@@ -96,7 +100,8 @@ describe('a definition', () => {
           for (const [index, pick] of picks.entries()) {
             const at = pick % Math.max(1, changed.length);
             const line = changed[at] ?? '';
-            // A word without signs that mean something to the reader, before a space or the end.
+            // Pick a whole word to replace with a `$NAME` parameter. Skip words with characters that are special to the
+            // preprocessor, such as quotes or `$`.
             const words = [...line.matchAll(/(?<=^|[ \t])[\w.:/-]+(?=[ \t]|$)/g)];
             const [word] = words.slice(pick % Math.max(1, words.length));
             if (!word) continue;

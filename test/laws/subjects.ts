@@ -4,25 +4,28 @@ import type { TranslateInput, Translation } from '../../src/translation.ts';
 import { corpusCases } from '../corpus.ts';
 import { translatedCases, translationInput } from '../fixtures.ts';
 
-/** Something to hold a law against. */
+/** A named translation input, from a fixture or the corpus, on which the tests check invariants. */
 export interface Subject {
   readonly name: string;
   readonly input: TranslateInput;
 }
 
-/** The beginning of all passwords, which appears nowhere else. */
+/** A unique marker that the tests put at the start of each VRRP password, to detect passwords in the output. */
 export const secret = 'Tq8wZr';
 
-/** All fixtures that are translated. */
+/** One test input for each fixture that is translated. The VRRP passwords in these inputs start with `secret`. */
 export const fixtureSubjects: readonly Subject[] = translatedCases.map((fixture) => ({
   name: fixture.name,
   input: withSecrets(translationInput(fixture)),
 }));
 
-/** The same, and the whole corpus if there is one. */
+/** The test inputs of all fixtures, plus those of the configuration corpus if a corpus is available. */
 export const subjects: readonly Subject[] = [...fixtureSubjects, ...corpusCases];
 
-/** Files with passwords that can be told from all other words, in definitions too. They keep their length, if not short. */
+/**
+ * Replaces up to six characters at the start of each `auth_pass` value with the marker `secret`, so that tests can
+ * search the output for leaked passwords. This includes passwords that are defined with `$NAME=value`.
+ */
 export function withSecrets(input: TranslateInput): TranslateInput {
   return withTexts(input, (text) => {
     const used = new Set([...text.matchAll(/\bauth_pass[ \t]+"?\$\{?(\w+)/g)].map(([, name]) => name));
@@ -34,7 +37,7 @@ export function withSecrets(input: TranslateInput): TranslateInput {
   });
 }
 
-/** The same files with other texts. */
+/** Returns a copy of the input in which `change` is applied to the text of every file. */
 export function withTexts(input: TranslateInput, change: (text: string) => string): TranslateInput {
   const changed = (content: FileContent): FileContent =>
     content.kind === 'text' ? { ...content, text: change(content.text) } : content;
@@ -45,14 +48,14 @@ export function withTexts(input: TranslateInput, change: (text: string) => strin
   return { ...input, files };
 }
 
-/** For `it.each`. */
+/** Converts a list to `[name, item]` pairs, so that `it.each` can show each name in the test title. */
 export function named<T extends { readonly name: string }>(list: readonly T[]): [string, T][] {
   return list.map((subject) => [subject.name, subject]);
 }
 
 const translations = new Map<Subject, Translation>();
 
-/** The translation of a subject, made once. */
+/** Translates a test input. The result is cached, so each input is translated only once. */
 export function translationOf(subject: Subject): Translation {
   const known = translations.get(subject);
   if (known) return known;

@@ -4,7 +4,10 @@ import { createDiskFileTree, readStandardInput } from '../../src/cli/disk-file-t
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
 import { translate } from '../../src/translate.ts';
 
-/** The whole way of some bytes, as they would come from standard input: a plan, or an error that says why there is none. */
+/**
+ * Translates arbitrary bytes as if they came from standard input. Checks that the result is either a plan that can be
+ * rendered to the output files, or an error diagnostic.
+ */
 async function translateBytes(bytes: Uint8Array): Promise<void> {
   async function* chunks() {
     yield bytes;

@@ -1,8 +1,9 @@
 import type { Plan } from '../../src/plan/plan.ts';
 
 /**
- * A plan without what depends on where its lines stand: places, names of files, the id. Of the fates what and how many
- * remain, in an order of their own; fates of include lines go, since pieces of a file are one file.
+ * Returns a copy of a plan without the parts that change when configuration lines move: source locations, file names
+ * and the plan ID. The outcomes become a sorted list of strings. Outcomes of `include` lines are dropped, so that a
+ * configuration gives the same result after it is split into several files.
  */
 export function withoutPlaces(plan: Plan): unknown {
   const { planId: _id, sources: _sources, fates, nodes, ...rest } = plan;
@@ -14,7 +15,10 @@ export function withoutPlaces(plan: Plan): unknown {
   return { ...(strip(rest) as object), nodes: unplaced, fates: counted };
 }
 
-/** `from` holds places; a reason that names a line names another one when lines move. */
+/**
+ * Recursively removes the `from` fields, which contain source locations. Also replaces line numbers in texts: "line 12"
+ * becomes "line N".
+ */
 function strip(value: unknown): unknown {
   if (typeof value === 'string') return value.replaceAll(/\bline \d+/g, 'line N');
   if (Array.isArray(value)) return value.map(strip);

@@ -12,7 +12,10 @@ interface Place {
 
 const placeKey = ({ file, line, column }: Place) => `${file}:${line}:${column}`;
 
-/** Every directive that the author wrote, found without a look at what Keepalived makes of it; with its surroundings. */
+/**
+ * Yields every directive in the syntax tree, whether or not Keepalived accepts it. Each result has the source location
+ * and the directive's words, prefixed with the words of the enclosing blocks.
+ */
 function* directivesIn(
   statements: readonly Statement[],
   around: string,
@@ -28,7 +31,10 @@ function* directivesIn(
   }
 }
 
-/** By place: the different things that stand there. A place that a sequence or a definition repeats has several. */
+/**
+ * Collects the directives of all nodes by source location, and the locations of preprocessor lines such as `include`.
+ * One location can have several directives, for example when `~SEQ` repeats a line.
+ */
 function writtenIn({ nodes, files }: TranslateInput) {
   const directives = new Map<string, Set<string>>();
   const readerLines = new Set<string>();
@@ -43,7 +49,7 @@ function writtenIn({ nodes, files }: TranslateInput) {
   return { directives, readerLines };
 }
 
-/** Where the fates of a plan are not one for each directive that was written. */
+/** The source locations that break the rule that every directive has exactly one outcome in the plan. */
 export interface FateFaults {
   readonly withoutFate: readonly string[];
   readonly withoutDirective: readonly string[];

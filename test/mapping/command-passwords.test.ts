@@ -18,7 +18,7 @@ it.each([
   "/opt/check.py --rabbitmq-user='logs' --rabbitmq-pass='Geheim-1'",
   '/usr/bin/clustercheck monitor Geheim-1 0',
   'sshpass -p Geheim-1 ssh lb2 true',
-  // Another message proposes a corrected line.
+  // The pipe causes a second diagnostic, which suggests a corrected line. That line must hide the password too.
   '/usr/bin/redis-cli -a Geheim-1 ping | grep PONG',
 ])('a command with a password is said once, and no line that is shown has it: %s', (command) => {
   const { diagnostics, sources } = translated(command);

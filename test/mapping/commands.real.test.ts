@@ -24,10 +24,10 @@ function commandsOf(text: string): string[] {
   return [...text.matchAll(/`([^`]+)`/g)].map((match) => match[1] ?? '');
 }
 
-/** Needs a running cluster, or no cluster at all, so that it cannot be tried on a file. */
+/** Matches the pcs commands that cannot be tested on a CIB file, because they need a running cluster or use no CIB. */
 const elsewhere = /^pcs (?:status|resource cleanup|resource describe)/;
 
-/** The commands of one text, in order, each list once. */
+/** The pcs commands of each reason and workaround text, joined into one string per text. Duplicates are removed. */
 const withPcs = [...new Set(texts.map((text) => commandsOf(text).filter(isForFile).join('\n')))].filter(
   (commands) => commands !== '',
 );
@@ -36,7 +36,10 @@ function isForFile(command: string): boolean {
   return command.startsWith('pcs ') && !elsewhere.test(command);
 }
 
-/** Runs a command line as a shell would take it, on a CIB file. systemd's units are not installed where tests run. */
+/**
+ * Runs a pcs command line through bash on a CIB file, and expects it to succeed. Commands for `systemd:` resources get
+ * `--force`, because their units are not installed on the test machine.
+ */
 function pcs(file: string, command: string): void {
   const force = command.includes('systemd:') ? ' --force' : '';
   const line = `${command.replace(/^pcs /, `pcs -f '${file}' `)}${force}`;

@@ -136,11 +136,11 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const scriptOf = (plan: NonNullable<ReturnType<typeof translated>['plan']>, name: 'migrate.sh') =>
   emitArtefacts(plan, [name])[0]?.text ?? '';
 
-/** Runs the functions of migrate.sh that put secrets in, on a file. */
+/** Runs `insert_secrets` from migrate.sh on the given CIB, and returns the CIB with the secrets filled in. */
 function putIn(script: string, cib: string, env: Readonly<Record<string, string>>): string {
   writeFileSync(join(folder, 'cib.xml'), cib);
   const functions = script.replace(/\nmain "\$@"\n$/, '\n');
-  // Longer than an argument may be.
+  // Write the script to a file, because it is too long to pass to `bash -c` as an argument.
   const file = join(folder, 'put-in.sh');
   writeFileSync(file, `${functions}read_plan\ninsert_secrets "$1" "$2"\n`);
   execFileSync('bash', ['--norc', file, join(folder, 'cib.xml'), join(folder, 'out.xml')], {

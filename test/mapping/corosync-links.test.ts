@@ -5,7 +5,10 @@ import { companionOf } from '../companion/companion-of.ts';
 import { planNodes } from '../memory-tree.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
 
-/** An instance on an interface, in the subnet 10.0.ID.0/24. With `unicast` the files have the addresses of both nodes. */
+/**
+ * Describes a VRRP instance for a test. The Nth instance uses the subnet 10.0.N.0/24. With `unicast`, its configuration
+ * contains the fixed addresses of both nodes.
+ */
 type Instance = readonly [nic: string, transport?: 'unicast'];
 
 function translate(instances: readonly Instance[], subnetsInYaml: readonly number[] = []) {

@@ -18,7 +18,7 @@ const inputOf = (first: readonly string[], second: readonly string[] = [], head 
 
 const draftOf = (input: ReturnType<typeof inputOf>) => initCompanion({ ...input, options: {} }).text ?? '';
 
-/** The services that init proposes, taken up as they stand. */
+/** Returns the `services:` section that `kp2pcm init` proposes for kp2pcm.yaml, with its lines uncommented. */
 function proposed(input: ReturnType<typeof inputOf>): string {
   const text = draftOf(input);
   return text.slice(text.indexOf('# services:')).replace(/^# /gm, '');

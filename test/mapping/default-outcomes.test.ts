@@ -14,7 +14,7 @@ const defaultOutcomes = placedKeywords.map(({ path, spec }) => ({
 }));
 const unknown = getDefaultOutcomeForKeyword(['no_such_keyword']);
 
-/** Blocks whose keywords mean nothing to the cluster one by one, and go the way of the block. */
+/** Blocks in which the keywords may share the default outcome and reason of the block itself. */
 const asOneBlock = [
   'SSL',
   'bfd_instance',

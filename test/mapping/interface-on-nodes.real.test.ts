@@ -18,12 +18,16 @@ const node = (nic: string, priority: number, label: string) =>
     addresses: [`192.0.2.50/24 label ${nic}:${label}`],
   });
 
-/** What IPaddr2 would be given on the node where Pacemaker starts it while only that node is there. */
+/**
+ * Simulates a cluster in which only the node `online` is up. Returns the parameters with which Pacemaker would start
+ * the IPaddr2 resource on that node.
+ */
 function startedOn(cib: string, online: string): Record<string, string | undefined> {
   const [file, graph] = [join(folder, 'cib.xml'), join(folder, 'graph.xml')];
   writeFileSync(file, cib);
   execFileSync('crm_simulate', ['-x', file, '-S', '-u', online, '-G', graph]);
-  // Elsewhere an operation is only named, as one that others wait for.
+  // Search only the `action_set` elements. The other parts of the transition graph mention operations only as
+  // dependencies, without their parameters.
   const [start] = elementsOf(parseXml(readFileSync(graph, 'utf8')), 'action_set')
     .flatMap((set) => elementsOf(set, 'rsc_op'))
     .filter((operation) => operation.attributes['operation'] === 'start')

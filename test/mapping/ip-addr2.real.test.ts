@@ -11,7 +11,7 @@ afterEach(closeHosts);
 const ocfRoot = process.env['OCF_ROOT'] ?? '/usr/lib/ocf';
 const [success, notRunning] = [0, 7];
 
-/** The kinds of VIPs that only the standard profile gives to the distribution's agent, and some ordinary ones. */
+/** The VIP entries to test: some ordinary ones, and the kinds that use IPaddr2 only in the standard profile. */
 const entries = [
   '192.0.2.10/24 label eth0:web',
   '192.0.2.10/24 dev eth1',
@@ -32,7 +32,7 @@ const configuration = (priority: number) =>
 const { plan } = planNodes({ lb1: configuration(255), lb2: configuration(100) }, { agents: 'standard' });
 const vips = getPlanResourceIndex(plan).primitives.filter(({ agent }) => agent === 'ocf:heartbeat:IPaddr2');
 
-/** The VIPs for which the agent does not exit with this status. */
+/** Runs an IPaddr2 action for every VIP. Returns one message for each VIP whose exit status is not `status`. */
 function unexpected(host: RoutingHost, action: string, status: number): string[] {
   host.run(['mkdir', '-p', `${host.folder}/state`]);
   return vips.flatMap(({ id, attributes }) => {
@@ -46,7 +46,10 @@ function unexpected(host: RoutingHost, action: string, status: number): string[]
   });
 }
 
-/** Unlike Keepalived, IPaddr2 adds the broadcast address of the network, and in 4.16 the metric of its route. */
+/**
+ * Returns the sorted addresses of a host without their `brd` and `metric` options. These options would break the
+ * comparison with Keepalived, because only IPaddr2 sets them (`metric` in resource-agents 4.16).
+ */
 const comparable = (host: RoutingHost) =>
   addresses(host)
     .map((line) => line.replace(/ (?:brd|metric) \S+/g, ''))

@@ -12,7 +12,7 @@ interface Parts {
   readonly after?: (node: number) => string;
 }
 
-/** Two nodes with copies of their files; each check runs this script. */
+/** Translates two nodes that both have a track script, chk.sh. `script` is the content of that file. */
 function pair({ script = 'true', weight = 0, more = '', after = () => '' }: Parts) {
   const configuration = (node: number) =>
     `vrrp_script chk {\nscript /etc/keepalived/chk.sh\nweight ${weight}\n}\n` +
@@ -97,10 +97,12 @@ it('notify_down of the node’s only server may stop Keepalived, and the preflig
     expect.objectContaining({ node: 'n2', path: '/usr/local/bin/leave.sh', access: 'look' }),
   );
   const line = /script ".*?"/.exec(found?.help ?? '')?.[0];
-  // The check that is advised is one that Keepalived runs.
+  // Add the `script` line that the warning suggests to a configuration, and check that it causes no new diagnostics
+  // other than KP169.
   const advised = pair({ after: () => `vrrp_script own {\n${line}\n}\n` });
   const said = codesOf(advised).filter((code) => code !== 'KP169');
   expect(said).toEqual(codesOf(pair({})));
-  // A director with several servers only reports with it.
+  // Expect no warning with several real servers. There, notify_down is assumed only to report a failure, not to stop
+  // Keepalived.
   expect(about(pair({ after: () => server(`${real('10.0.0.11')}\n${real('10.0.0.12')}`) }))).toEqual([]);
 });

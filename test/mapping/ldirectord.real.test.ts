@@ -21,7 +21,8 @@ const ready = requireTool('ldirectord') && requireRoot('ldirectord writes below 
 describe.skipIf(!ready)('the real ldirectord', () => {
   const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-real-ldirectord-'));
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
-  // With -d it takes an ipvsadm of the directory that it is started in.
+  // Create a stub ipvsadm that records its calls. In debug mode (-d), ldirectord uses the ipvsadm in its working
+  // directory.
   writeFileSync(join(folder, 'ipvsadm'), `#!/bin/bash\n[[ $1 == -L ]] || echo "$*" >>'${folder}/calls'\n`);
   chmodSync(join(folder, 'ipvsadm'), 0o755);
 
@@ -36,7 +37,7 @@ describe.skipIf(!ready)('the real ldirectord', () => {
     const path = join(folder, 'fixture.cf');
     writeFileSync(path, filesOf(text).text);
     const { status, stdout, stderr } = spawnSync('ldirectord', [path, 'status'], { encoding: 'utf8' });
-    // 3: accepted, and not running; 2: an error in the file.
+    // Expect exit status 3: the file is valid, and ldirectord is not running. An invalid file would give 2.
     expect(`${stdout}${stderr}`).toMatch(/is stopped/);
     expect(status).toBe(3);
   });
@@ -62,7 +63,8 @@ describe.skipIf(!ready)('the real ldirectord', () => {
       stream.on('data', (chunk) => {
         output += chunk;
       });
-    // Each service has a process of its own, so these come in any order.
+    // Poll for each ipvsadm call separately. ldirectord runs one process per virtual server, so the calls can come in
+    // any order.
     const calls = () => readFileSync(join(folder, 'calls'), 'utf8');
     await expect.poll(calls).toContain('-A -t 198.51.100.1:80 -s wrr -p 50\n');
     await expect.poll(calls).toContain('-A -t [fd00::1]:81 -s rr\n');

@@ -19,7 +19,9 @@ const service = (lines: string, head = 'virtual_server 198.51.100.1 80') =>
 const server = (check: string, address = '198.51.100.2 80') => `real_server ${address} {\n${check}\n}`;
 const page = (lines: string) => `HTTP_GET {\nurl {\n${lines}\n}\n}`;
 
-/** The lines of the only virtual section. */
+/**
+ * Generates ldirectord.cf for a configuration with one virtual server. Returns the options of its `virtual=` section.
+ */
 function section(text: string): string[] {
   return filesOf(text)
     .text.split('\n')
@@ -107,7 +109,7 @@ describe('the sections of ldirectord.cf', () => {
     const text = service(server('')) + group + service(server(''), 'virtual_server group G');
     expect(filesOf(text).text.match(/(?<=^virtual=).*$/gm)).toEqual(services);
     expect(lost(text)).toEqual(['virtual_server']);
-    // The other protocol is another service.
+    // Change the first virtual server to UDP. It is then no longer a duplicate of the TCP one, so nothing is lost.
     expect(lost(text.replace('TCP', 'UDP'))).toEqual([]);
   });
 

@@ -10,7 +10,7 @@ interface Told {
   readonly peers?: readonly string[];
 }
 
-/** An instance on the network of that number; in IPv6 if its source is. */
+/** Builds a vrrp_instance on the interface `eth<id>`. Its VIP is IPv6 if the source or a peer address is IPv6. */
 function instance(id: number, { source, peers = [] }: Told): string {
   const from = source === undefined ? [] : [`unicast_src_ip ${source}`];
   const to = peers.length === 0 ? [] : ['unicast_peer {', ...peers, '}'];
@@ -71,7 +71,7 @@ const pairs: Readonly<Record<string, readonly [string, string, readonly (readonl
     instance(1, { source: '10.0.0.1' }),
     instance(1, { source: '10.0.0.1' }).replace('100', '90'),
     [[], []],
-    // Another message says it.
+    // Expect no KP365 warning, because a different diagnostic reports that both nodes have the same address.
     0,
   ],
   'of which one moves': [

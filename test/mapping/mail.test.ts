@@ -25,7 +25,7 @@ function translated(first: Parts, second: Parts) {
   return { plan: translation.plan, codes: codesOf(translation) };
 }
 
-/** `file word: fate` of everything that is about mail. */
+/** Lists the outcomes of all mail-related directives, each in the form `n1 smtp_server: manual`. */
 function mailFates({ fates }: Plan): string[] {
   return fates
     .filter(({ path }) => /smtp|notification_email|no_email_faults|router_id$/.test(path))

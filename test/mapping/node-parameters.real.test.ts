@@ -17,7 +17,9 @@ const ready =
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-probe-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** The parameters that Pacemaker gives to the probe of each resource on a node. */
+/**
+ * Returns the parameters that Pacemaker passes to each resource's probe (initial monitor) on a node, by resource ID.
+ */
 function probesOn(plan: Plan, node: string): Map<string | undefined, Record<string, string | undefined>> {
   const [file, graph] = [join(folder, 'cib.xml'), join(folder, 'graph.xml')];
   writeFileSync(file, renderCibXml(plan));
@@ -33,7 +35,10 @@ function probesOn(plan: Plan, node: string): Map<string | undefined, Record<stri
   );
 }
 
-/** Runs a probe on a host that has none of the interfaces, and returns its exit status. */
+/**
+ * Runs the `monitor` action of a resource in an empty network namespace, where the configured interface does not exist.
+ * Returns the agent's exit status.
+ */
 function runProbe({ id, agent }: Primitive, parameters: Record<string, string | undefined>): number | null {
   const [, provider, name = ''] = agent.split(':');
   const program = join(
@@ -66,7 +71,7 @@ describe.skipIf(!ready)('where nodes have different interface names, a node with
     for (const resource of byRule) {
       const parameters = onSpare.get(resource.id) ?? {};
       expect(runProbe(resource, parameters)).toBe(notRunning);
-      // A node that has a rule gets its own value, not the default.
+      // Check that lb2 gets its own interface name from its rule, not the default value.
       expect(Object.values(onLb2.get(resource.id) ?? {})).toContain('enp2s0');
       if (resource.agent.startsWith('ocf:kp2pcm:')) expect(Object.values(parameters)).toContain('bond0');
     }

@@ -2,7 +2,8 @@ import { expect, it } from 'vitest';
 import { translate } from '../../src/translate.ts';
 import { translatedCases, translationInput } from '../fixtures.ts';
 
-// With both orders, Pacemaker 2.1.5 reports "An invalid transition was produced" when the VIP moves.
+// This test guards against a cycle of order constraints. If the VIP and the clone wait for each other, Pacemaker 2.1.5
+// reports "An invalid transition was produced" when the VIP moves.
 it('a VIP of the fast profile does not wait for a clone that starts after its group', () => {
   const [fixture] = translatedCases.filter(({ name }) => name === 'companion/web-clones');
   if (!fixture) throw new Error('The fixture is missing.');

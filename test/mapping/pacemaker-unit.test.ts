@@ -51,7 +51,7 @@ describe("what pacemaker's unit does at its start", () => {
     const wait = (afterBootSeconds: number) => {
       const { lines } = dropIn(` vrrp_delay_after_boot ${afterBootSeconds}`);
       const [, quoted = ''] = /^ExecStartPre=\/bin\/sh -c "(.*)"$/m.exec(lines.join('\n')) ?? [];
-      // As systemd reads it.
+      // Undo the escapes of the unit file, as systemd does before it runs the command.
       const script = quoted.replaceAll('%%', '%').replaceAll('$$', '$').replaceAll(/\\(.)/g, '$1');
       const played = script.replace('/proc/uptime', uptime).replace('/usr/bin/sleep', 'echo');
       return execFileSync('sh', ['-c', played], { encoding: 'utf8' });

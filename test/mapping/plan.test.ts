@@ -9,7 +9,7 @@ const planOf = (...given: Parameters<typeof planNodes>): Plan => planNodes(...gi
 const pair = (instance: InstanceText = {}, options: TranslateOptions = {}): Plan =>
   planOf(vrrpPair(instance), options);
 
-/** Constraints in one line each, ids left out. */
+/** Formats each location constraint as one line without its ID, for example `VI_1 prefers lb1=150`. */
 function lines(constraints: readonly Constraint[]): string[] {
   return constraints.map((constraint) => {
     const { resource } = constraint;

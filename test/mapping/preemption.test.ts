@@ -21,7 +21,8 @@ describe('nopreempt', () => {
     expect(`${found?.detail}${reason}`).not.toContain('node without nopreempt');
   });
 
-  // Two daemons of 2.2.7 with priority 100: the one that returned stayed BACKUP, with the lower and the higher address.
+  // The cases with equal priorities follow an experiment with two Keepalived 2.2.7 daemons at priority 100. The node
+  // that came back stayed BACKUP, whether its IP address was the lower or the higher one.
   it.each([
     ['state MASTER\nnopreempt', 100, 100, false, 'does not move as long as the priorities are equal'],
     ['state MASTER\nnopreempt', 90, 100, false, 'fails back when n2 recovers'],

@@ -4,14 +4,17 @@ import type { TranslateOptions } from '../../src/translation.ts';
 import { planNodes } from '../memory-tree.ts';
 import { vrrpInstance, vrrpPair } from '../vrrp-instance.ts';
 
-/** A node with a check, a notify script and a FIFO that has a reader. */
+/** Builds a keepalived.conf with a track script, a notify script and a notify FIFO with a reader script. */
 function nodeWith(globalLine: string, priority: number): string {
   const before = `global_defs {\n${globalLine}\nnotify_fifo /run/a.fifo\nnotify_fifo_script /bin/reader\n}
 vrrp_script chk {\nscript /bin/chk\n}\n`;
   return vrrpInstance({ before, priority, lines: ['track_script {\nchk\n}', 'notify /bin/tell'] });
 }
 
-/** The umask of each resource that runs scripts. */
+/**
+ * Translates two nodes and returns the `umask` parameter of each resource that runs scripts. `lb1` and `lb2` are the
+ * lines to add to global_defs on each node.
+ */
 function umasksOf(lb1: string, lb2 = lb1, options: TranslateOptions = {}) {
   const { plan } = planNodes({ lb1: nodeWith(lb1, 150), lb2: nodeWith(lb2, 100) }, options);
   const running = getPlanResourceIndex(plan).primitives.filter(({ id }) =>

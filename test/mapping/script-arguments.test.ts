@@ -3,7 +3,10 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { joinAsShellWords } from '../../src/mapping/script-arguments.ts';
 
-/** What the agent's `eval "set -- $command"` makes of each parameter, with the number of words before them. */
+/**
+ * Splits each parameter in a real shell with `eval "set -- ..."`, as the resource agents do. Returns a flat list that
+ * has, for each parameter, the number of words and then the words.
+ */
 function splitByShell(parameters: readonly string[]): string[] {
   const program =
     'split() { eval "set -- $1"; printf "%s\\0" "$#" "$@"; }; for parameter; do split "$parameter"; done';
@@ -19,7 +22,7 @@ it('a shell splits the parameter into the very words, and the parameter is ASCII
       .filter((text) => text !== ''),
     fc.constantFrom('-0 $(x) `y` "z" \'w\' & | ; * ~ \\', 'ü&x', "'ü'", 'tab\tand\nline'),
   );
-  // Many at once, since the start of a shell takes long.
+  // Test 100 commands in each shell process, because starting a shell is slow.
   const commands = fc.array(fc.array(word, { minLength: 1, maxLength: 4 }), {
     minLength: 100,
     maxLength: 100,

@@ -5,7 +5,7 @@ import { companionOf } from '../companion/companion-of.ts';
 import { memoryTree, translateNodes } from '../memory-tree.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
 
-/** Two nodes that say the same: a check, and lines of the instance. */
+/** Builds a keepalived.conf whose instance tracks the command `check` and has the extra `lines`. */
 function textWith(check: string, lines: readonly string[]): string {
   const before = `vrrp_script chk {\nscript "${check}"\ninterval 3\nweight -60\n}\n`;
   return vrrpInstance({ before, lines: ['track_script {\nchk\n}', ...lines] });

@@ -10,13 +10,13 @@ import { planNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';
 import { vrrpPair } from '../vrrp-instance.ts';
 
-/** An address, and squid, which notify scripts start and stop with it. */
+/** Returns a plan with a VIP and a squid resource. The resource replaces notify scripts that start and stop squid. */
 function managedService(more = ''): Plan {
   const lines = `notify_master "systemctl start squid"\nnotify_backup "systemctl stop squid"\n${more}`;
   return planNodes(vrrpPair({ lines }), { manageServices: true }).plan;
 }
 
-/** A check that becomes the service itself; lb1 is the better node. */
+/** Returns a plan in which a haproxy resource replaces the track script for haproxy. lb1 has the higher priority. */
 function checkedService(addresses?: readonly string[]): Plan {
   const check = 'vrrp_script chk {\nscript "/usr/bin/killall -0 haproxy"\n}\n';
   const lines = 'dont_track_primary\ntrack_script {\nchk\n}';
@@ -27,7 +27,7 @@ function checkedService(addresses?: readonly string[]): Plan {
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-notified-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** A pair of nodes in the real scheduler; each step begins where the last has led. */
+/** Simulates a two-node cluster with crm_simulate. Each step starts from the state that the previous step left. */
 class Simulation {
   private readonly file = join(folder, 'cib.xml');
 
@@ -40,7 +40,10 @@ class Simulation {
     writeFileSync(this.file, setOnlineNodes(made, new Map(plan.nodes.map(({ name }) => [name, up]))));
   }
 
-  /** What is done with resources, in its order: `squid stop on lb1`. A migration ends with a stop on the old node. */
+  /**
+   * Runs one transition with these crm_simulate options. Returns the resource actions in order, such as `squid stop on
+   * lb1`. A live migration appears as migrate_to, migrate_from, and then a stop on the old node.
+   */
   play(...options: readonly string[]): string[] {
     const words = ['--xml-file', this.file, '--save-output', this.file, '--simulate', ...options];
     const said = execFileSync('crm_simulate', words, { encoding: 'utf8' });
@@ -54,7 +57,7 @@ class Simulation {
     return new RegExp(`\\* ${id}\\t.*:\\t+ *Started (\\w+)`).exec(shown)?.[1];
   }
 
-  /** The link of a node goes, so that the group may not stay. */
+  /** Marks eth0 of a node as down, so that the resource group must leave that node. */
   cut(node: string): void {
     const text = readFileSync(this.file, 'utf8');
     writeFileSync(this.file, setNodeAttributes(text, node, { kp_interface_eth0: '1' }));

@@ -14,7 +14,10 @@ const end = 'notify_stop "/etc/init.d/squid stop"';
 
 type Scripts = readonly string[];
 
-/** Two nodes; `others` stand on both, in an instance of their own. */
+/**
+ * Translates two nodes, by default with --manage-services. `first` and `second` are the notify lines of VI_1 on lb1 and
+ * lb2. If `others` is given, both nodes get a second instance with those lines.
+ */
 function translated(
   first: Scripts,
   second: Scripts = first,

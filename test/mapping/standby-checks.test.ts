@@ -6,7 +6,7 @@ import { codesOf, memoryTree } from '../memory-tree.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
 
 interface Parts {
-  /** Lines of the vrrp_script, or another block that is tracked as `chk`. */
+  /** The body of the vrrp_script `chk`, or a complete block such as `vrrp_track_process chk { ... }`. */
   readonly check?: string;
   readonly track?: string;
   readonly notify: string;
@@ -15,7 +15,9 @@ interface Parts {
   readonly more?: string;
 }
 
-/** Two nodes with copies of their files, in which `scripts` are in /etc/keepalived. */
+/**
+ * Translates two nodes whose instance tracks the check `chk`. Each node has the files of `scripts` in /etc/keepalived.
+ */
 function translated(
   {
     check = 'script "pidof haproxy"',
@@ -152,7 +154,8 @@ it('with a weight it says by the numbers that a failure moves nothing', () => {
   const [warning] = warningsOf(weighted(-10, [101, 100]));
   expect(warning?.summary).toBe('a failure of haproxy never moves VI_1 away from n1');
   expect(warning?.detail).toContain('n1 has 91, n2 has 90');
-  // Here the weight itself is too small, whatever runs on the other node.
+  // With priorities 150 and 100, the weight -10 is too small to cause a failover, even if haproxy runs on the standby
+  // node. Expect KP390 for that instead of KP358.
   expect(codesOf(weighted(-10, [150, 100]))).toContain('KP390');
   expect(warningsOf(weighted(-10, [150, 100]))).toEqual([]);
 });

@@ -5,7 +5,7 @@ import { planNodes, translateNodes } from '../memory-tree.ts';
 import { vrrpInstance, vrrpPair } from '../vrrp-instance.ts';
 
 describe('the options of an address', () => {
-  /** Parameters of the first resource. */
+  /** Translates an instance with this one VIP, and returns the parameters of the first primitive resource. */
   const attributesFor = (address: string, addresses: AddressForm) =>
     planNodes(vrrpPair({ addresses: [address] }), { addresses }).plan.resources.flatMap((resource) =>
       resource.kind === 'primitive' ? [resource.attributes] : [],
@@ -236,7 +236,10 @@ describe('addresses', () => {
 });
 
 describe.each<AddressForm>(['migrating', 'single'])('the label of an address: %s', (form) => {
-  /** Two nodes with an entry each, and the interface that it is on. */
+  /**
+   * Translates one node for each pair of interface name and virtual_ipaddress entry. Returns the VIP's `iflabel`, the
+   * outcomes of the entries, and the warnings about dropped labels.
+   */
   function withLabels(...entries: readonly (readonly [nic: string, entry: string])[]) {
     const texts = entries.map(([nic, entry], index) => [
       `lb${index + 1}`,

@@ -12,10 +12,13 @@ const ready = ['pcs', 'bash'].every(requireTool) && requireRoot('pcs must find t
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-ways-out-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Needs a running cluster, so that it cannot be tried on a file. */
+/** Matches the pcs commands that are not tested here, because they cannot be tried on a CIB file. */
 const elsewhere = /^pcs (?:status|resource (?:cleanup|describe|move|clear))/;
 
-/** The commands of one workaround, in order. Default outcomes have made-up names in theirs, and a test of their own. */
+/**
+ * The pcs commands to test, one list for each kind of workaround in the fixtures' plans. Workarounds of default
+ * outcomes are left out, because they use example names. commands.real.test.ts tests those.
+ */
 const lists = new Map<
   string,
   { readonly name: string; readonly plan: Plan; readonly lines: readonly string[] }
@@ -27,7 +30,8 @@ for (const [name, plan] of fixturePlans) {
       .map(([, line = '']) => line)
       .filter((line) => !elsewhere.test(line));
     if (lines.length === 0 || rule === 'disposition') continue;
-    // One of each kind: what differs in nothing but an id is the same to pcs.
+    // Replace resource IDs with a placeholder to build the map key. Workarounds that differ only in an ID are then
+    // tested only once.
     const shape = lines
       .join(' ')
       .split(' ')

@@ -13,7 +13,9 @@ import { harnessFile } from './harness/keeper-process.ts';
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-checker-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-// The first check comes at a random time, and decides alone. Of a silent server it takes until its timeout.
+// Define three LVS real servers with TCP checks. Keepalived runs the first check of each server after a random delay,
+// and removes the server if that one check fails. For the server that never answers, the check fails only after the
+// 30-second timeout.
 const servers = ['127.0.0.11', '198.51.100.12', '127.0.0.13'].flatMap((address) =>
   block(`real_server ${address} 80`, 'weight 3', ...block('TCP_CHECK', 'connect_timeout 30')),
 );
@@ -26,7 +28,10 @@ const before = block(
 );
 const { plan } = planNodes(vrrpPair({ before: `${before.join('\n')}\n` }));
 
-/** Of three real servers one runs, one is silent, and one recovers while Keepalived is replaced. */
+/**
+ * A shell script that kills and restarts Keepalived, and prints the IPVS weights at each stage. Of the three real
+ * servers, one is always up, one never answers, and one recovers while Keepalived is not running.
+ */
 const script = `cd ${folder}
 ${['node_exclude_failed_servers', 'node_restore_real_server_weights'].map((name) => functionOf(plan, name, 'migrate.sh')).join('\n')}
 systemd-run() { timer=("\${@:3}"); }

@@ -1,7 +1,8 @@
-# between.sh, as BASH_ENV of migrate.sh: runs $BETWEEN when the cluster has got a change, and its groups are still held in place.
+# Tests load this file into migrate.sh through BASH_ENV. It runs the command in $BETWEEN in the middle of a change to
+# the cluster, just before `apply_cib_patch next`. At that point the resource groups are still pinned to their nodes.
 # shellcheck shell=bash
 
-# The shells that the script starts have nothing to do with it.
+# Unset BASH_ENV, so that the shells that migrate.sh starts do not load this file too.
 unset BASH_ENV
 
 run_between() {

@@ -5,12 +5,12 @@ import { keepalivedConf, type Setups } from './keepalived-nodes.ts';
 import type { LiveCluster } from './live-cluster.ts';
 import type { Ended } from './run-command.ts';
 
-/** Where the scripts lie in the node that they run on. */
+/** The directory on a test node into which the tests copy kp2pcm's output files, such as migrate.sh. */
 export const bundleFolder = '/root/migration';
-/** Where they keep their work files there. */
+/** The directory on a test node in which migrate.sh and rollback.sh keep their state files (KP_WORK_DIR). */
 export const workFolder = '/var/lib/kp2pcm/live';
 
-/** What kp2pcm writes for these nodes. */
+/** Translates the Keepalived setup of these nodes, and returns the files that kp2pcm would write. */
 export function bundleOf(
   setup: Setups,
   nodes: readonly string[],
@@ -20,7 +20,7 @@ export function bundleOf(
   return emitArtefacts(planNodes(texts, options).plan);
 }
 
-/** Puts a bundle on a node, where an administrator would, with a password file next to it. */
+/** Copies kp2pcm's output files to a directory on a node, and adds a file with the password of hacluster. */
 export async function deliverBundle(
   cluster: LiveCluster,
   node: string,
@@ -31,7 +31,10 @@ export async function deliverBundle(
   await cluster.write(node, `${folder}/password`, 'password\n', '600');
 }
 
-/** Runs a script of a bundle there as an administrator would, where it keeps its files by itself. */
+/**
+ * Runs migrate.sh or rollback.sh from `folder` on a node, with --yes. KP_WORK_DIR is not set, so the script uses its
+ * default directory for state files.
+ */
 export function runIn(
   cluster: LiveCluster,
   node: string,
@@ -43,14 +46,17 @@ export function runIn(
   return cluster.attempt(node, `cd ${folder} && ${environment} bash ${script} --yes ${password} 2>&1`);
 }
 
-/** Runs one of the scripts with these options, as an administrator would, who answers yes to everything. */
+/**
+ * Runs a generated script such as migrate.sh on a node, with --yes and the given options. Returns its exit status and
+ * output, even if the script fails.
+ */
 export function runScript(cluster: LiveCluster, node: string, script: string, options = ''): Promise<Ended> {
   const password = script === 'migrate.sh' ? '--password-file password' : '';
   const command = `KP_WORK_DIR=${workFolder} bash ${script} --yes ${password} ${options} 2>&1`;
   return cluster.attempt(node, `cd ${bundleFolder} && ${command}`);
 }
 
-/** The same, where it must succeed: what it said. */
+/** Runs a generated script such as migrate.sh on a node, and returns its output. Throws if the script fails. */
 export async function mustRun(
   cluster: LiveCluster,
   node: string,

@@ -4,8 +4,9 @@ import { harnessFile } from './keeper-process.ts';
 import type { LiveCluster } from './live-cluster.ts';
 
 /**
- * Runs a Python program of the harness on the client for as long as `run` takes, and returns the program's result. The
- * program prints one line when it is ready, and one line of JSON when its standard input has been closed.
+ * Runs a Python program of the test harness on the client machine while the callback `run` executes, and returns the
+ * program's result. The program must print one line when it is ready. When its standard input is closed, it must print
+ * its result as one line of JSON.
  */
 export async function runWithClient<Result>(
   cluster: LiveCluster,

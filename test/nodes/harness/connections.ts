@@ -3,19 +3,21 @@ import { runWithClient } from './client-program.ts';
 import { harnessFile } from './keeper-process.ts';
 import type { LiveCluster } from './live-cluster.ts';
 
-/** What became of the connections to one balanced address; see connections.py. */
+/** Statistics about the client's TCP connections to one load-balanced address, as reported by connections.py. */
 export interface Connections {
   readonly address: string;
-  /** New connections, and those of them without an answer. */
+  /** The number of short connections that the client tried to open. `failed` counts those that got no answer. */
   readonly sent: number;
   readonly failed: number;
-  /** Of those that were open all the time. */
+  /** The number of long-lived connections that broke during the test. */
   readonly broken: number;
-  /** How many new ones each real server has answered. */
+  /** The number of short connections that each real server answered, by server address. */
   readonly servers: Readonly<Record<string, number>>;
 }
 
-/** Starts a real server in one of the cluster's networks. Returns what ends it. */
+/**
+ * Starts a test server on port 80 of these addresses, to act as an LVS real server. Returns a function that stops it.
+ */
 export function serve(cluster: LiveCluster, machine: string, ...addresses: readonly string[]): () => void {
   const script = 'exec 3<&0; python3 "$@" & read -r _ <&3; kill "$!"';
   const [program = '', ...words] = cluster.enter(machine, 'bash', '-c', script, 'bash');
@@ -25,7 +27,10 @@ export function serve(cluster: LiveCluster, machine: string, ...addresses: reado
   return () => child.stdin.end();
 }
 
-/** Runs something while the client has connections to these addresses, and opens new ones. */
+/**
+ * Runs the callback `run` while the client keeps some connections to these addresses open and keeps opening new ones.
+ * Returns the connection statistics for each address.
+ */
 export function withConnections(
   cluster: LiveCluster,
   addresses: readonly string[],

@@ -1,6 +1,6 @@
 import type { LiveCluster } from './live-cluster.ts';
 
-/** An empty cluster as pcs sets it up. */
+/** Replaces any Pacemaker cluster on the test nodes with a new one that has no resources and no fencing. */
 export async function makeEmptyCluster(cluster: LiveCluster, totem = ''): Promise<void> {
   const nodes = cluster.nodes.join(' ');
   await Promise.all(cluster.nodes.map((node) => cluster.attempt(node, 'pcs cluster destroy')));

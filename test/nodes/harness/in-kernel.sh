@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# in-kernel.sh COMMAND...: runs a command in Debian's user-mode-linux, a kernel that is an ordinary
-# program and has IPVS, VLANs, bonds, VRFs, ipvlan and netem. It works on this machine's files, and has no network. As root.
+# Usage, as root: in-kernel.sh COMMAND...
+# Runs a command in Debian's User-Mode Linux, a kernel that runs as an ordinary process. That kernel supports IPVS,
+# VLANs, bonds, VRFs, ipvlan and netem. It uses the host's file system and has no connection to the host's network.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 PATH=$PATH:/usr/sbin:/sbin
@@ -18,8 +19,8 @@ cc -shared -fPIC -O2 -o "$work/slow-clock.so" "$here/slow-clock.c"
 printf '#!/bin/sh\nexec /sbin/modprobe -d %s "$@"\n' "$work" >"$work/modprobe"
 chmod +x "$work/modprobe"
 
-# The kernel and the program that it runs take turns all the time: on one processor that is twice as fast. The last one, or
-# another if a second kernel is to run.
+# Choose one CPU for the User-Mode Linux kernel and its programs. They switch to each other all the time, which is twice
+# as fast on a single CPU. The default is the last CPU. Set KP2PCM_PROCESSOR to give a second kernel another CPU.
 processor=${KP2PCM_PROCESSOR:-$(awk -F '[-,\t]' '/^Cpus_allowed_list/ { print $NF }' /proc/self/status)}
 
 run_in_kernel() { # SLOWER COMMANDS
@@ -39,7 +40,7 @@ sync; echo o >/proc/sysrq-trigger; sleep 5
 END
   chmod +x "$work/init"
   rm -f "$work/status"
-  # In a session of its own: at its end it kills its process group.
+  # Start the kernel in a new session, because it kills its whole process group when it exits.
   setsid --wait taskset -c "$processor" env SLOWER="$1" LD_PRELOAD="$work/slow-clock.so" \
     linux.uml mem=6G root=none rootfstype=hostfs rootflags=/ rw "init=$work/init" "uml_dir=$work" con=null con0=null,fd:1 \
     </dev/null >"$work/kernel" 2>&1 &
@@ -48,11 +49,12 @@ END
   return "$(<"$work/status")"
 }
 
-# How much longer it takes to start programs; twice that, since the tests are made for two processors. A busy machine can
-# make it seem less than it is.
+# Choose the factor by which to slow down the clock of User-Mode Linux, unless KP2PCM_SLOWER sets it. Measure how much
+# longer programs take to start there than on the host. Double the result, because the tests assume two CPUs. Use at
+# least 20, because a busy host makes the measured factor too small.
 slower=${KP2PCM_SLOWER:-}
 if [[ -z $slower ]]; then
-  # shellcheck disable=SC2016 # for both sides
+  # shellcheck disable=SC2016 # the shells that run this command expand its variables
   starts='began=${EPOCHREALTIME/./}; for _ in {1..50}; do /bin/true; done; echo $((${EPOCHREALTIME/./} - began))'
   run_in_kernel 1 "$starts"
   slower=$((2 * $(<"$work/said") / $(bash -c "$starts")))
@@ -60,7 +62,8 @@ if [[ -z $slower ]]; then
 fi
 echo "In a user-mode kernel. While it works, its clock is $slower times slower."
 : >"$work/said"
-# When this process has ended, tail shows the rest and ends too.
+# Show the command's output with tail while the kernel runs. tail watches this dummy process: when the process is
+# killed, tail prints the remaining output and exits.
 sleep infinity &
 shown_while=$!
 tail -n +1 -f -s 0.1 --pid="$shown_while" "$work/said" &

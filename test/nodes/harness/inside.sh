@@ -1,18 +1,19 @@
 #!/usr/bin/env bash
-# inside.sh VERB ...: what is done to the machines of a test cluster, from inside its namespaces (see keeper.sh).
-#   attach NAME             a network namespace on the segment: node, client or monitor
-#   boot NODE               power on; what runs already is left alone
-#   install NODE IMAGE      another system for a node that is off: what was changed on its disk stays
-#   renew NODE              a new machine in the place of one that is off: nothing is left of its disk
-#   power-off NODE          the cable first, then every process, as in a power cut
-#   cable NODE up|down
-#   enter NODE COMMAND...   runs a command in a node; in client, monitor and other machines with this machine's own programs
+# Usage: inside.sh ACTION ...
+# Controls the machines of a test cluster. It must run inside the cluster's namespaces (see keeper.sh).
+#   attach NAME             Creates the network namespace of a machine and connects it to the bridge.
+#   boot NODE               Powers a node on, unless it is already running.
+#   install NODE IMAGE      Switches a powered-off node to another image. Changed files on its disk are kept.
+#   renew NODE              Erases the disk of a powered-off node, to simulate a replacement machine.
+#   power-off NODE          Simulates a power cut: takes the link down, then kills all processes of the node.
+#   cable NODE up|down      Connects or disconnects the node's network cable.
+#   enter NODE COMMAND...   Runs a command on a node. Other machines, such as client, use the host's programs.
 set -euo pipefail
 umask 022
 here=$(cd "$(dirname "$0")" && pwd)
 run=/run/cluster
 
-# The last part of the addresses: 192.0.2.N and 2001:db8:77::N, and of the MAC address.
+# Prints the host number N of a machine. It is the last part of 192.0.2.N, 2001:db8:77::N and the MAC address.
 number_of() {
   case $1 in
     client) echo 100 ;;
@@ -32,7 +33,7 @@ attach() { # NAME
   ip -n "$1" link set lo up
   ip -n "$1" addr add "192.0.2.$number/24" brd + dev eth0
   ip -n "$1" addr add "2001:db8:77::$number/64" dev eth0 nodad
-  # Of a network in which the nodes have no address of their own.
+  # Give the client an address in a second subnet, in which the nodes have no fixed address.
   if [[ $1 == client ]]; then ip -n "$1" addr add "198.51.100.$number/24" brd + dev eth0; fi
   ip -n "$1" link set eth0 up
   echo 1 >"/proc/sys/net/ipv6/conf/port-$1/disable_ipv6"
@@ -53,7 +54,7 @@ install_system() { # NODE IMAGE
   local folder=$run/nodes/$1 former kind name id
   former=$(image_of "$1")
   prepare_disk "$1"
-  # An account may have another number there.
+  # Change the ownership of the node's files, because hacluster and haclient may have other IDs in the new image.
   for kind in passwd:hacluster:uid group:haclient:gid; do
     IFS=: read -r kind name id <<<"$kind"
     read -r from to < <(awk -F: -v name="$name" '$1 == name { printf "%s ", $3 } END { print "" }' "$former/etc/$kind" "$2/etc/$kind")
@@ -61,13 +62,13 @@ install_system() { # NODE IMAGE
   done
   printf '%s\n' "$2" >"$folder/image"
   set_password "$1"
-  # All nodes know the keys of the cluster's own image.
+  # Keep the SSH keys of the cluster's original image, because the other nodes trust only those keys.
   mkdir -p "$folder"/upper/{root,etc/ssh}
   cp -a "$(cat "$run/image")/root/.ssh" "$folder/upper/root/"
   cp -a "$(cat "$run/image")"/etc/ssh/ssh_{host_*,known_hosts} "$folder/upper/etc/ssh/"
 }
 
-# hacluster's password is `password`.
+# Sets the password of the user hacluster on a node's disk to `password`.
 set_password() { # NODE
   local shadow=$run/nodes/$1/upper/etc/shadow
   awk -v hash="$(openssl passwd -6 password)" -F: -v OFS=: '$1 == "hacluster" { $2 = hash } 1' \
@@ -127,7 +128,8 @@ power_off() { # NODE
   ip link set "port-$1" down 2>/dev/null || true
   pid=$(pid_of "$1")
   if [[ -n $pid ]]; then
-    # PID 1 of the node's own process namespace: all of the node ends with it, unless it has just shut down.
+    # Kill PID 1 of the node's PID namespace, which kills all processes of the node. Ignore an error, because the node
+    # may have just shut down by itself.
     kill -KILL "$pid" 2>/dev/null || true
     while [[ -e /proc/$pid ]]; do sleep 0.05; done
   fi
@@ -143,7 +145,8 @@ enter() { # NODE COMMAND...
     echo "$1 is not running" >&2
     exit 1
   fi
-  # In the node's cgroup too: systemd kills what is outside of a unit only at its end.
+  # Enter all namespaces of the node, including its cgroup namespace. The command belongs to no systemd unit, so the
+  # node's systemd kills it only at shutdown.
   exec nsenter --target "$pid" --mount --uts --ipc --net --pid --cgroup --root --wd -- env -i \
     PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root TERM="${TERM:-dumb}" \
     LC_ALL=C.UTF-8 "${@:2}"

@@ -1,27 +1,27 @@
 import { vrrpInstance } from '../../vrrp-instance.ts';
 import { type LiveCluster, until } from './live-cluster.ts';
 
-/** A vrrp_instance as the live tests need it. */
+/** Describes a vrrp_instance on all nodes of a live test cluster. */
 export interface Instance {
   readonly name: string;
   readonly routerId: number;
-  /** With their prefix lengths. */
+  /** The VIPs with their prefix lengths, such as `192.0.2.10/24`. */
   readonly addresses: readonly string[];
-  /** eth0 without it. */
+  /** The interface for VRRP and the VIPs. The default is eth0. */
   readonly interface?: string;
-  /** By node; a node that is not named does not have the instance. */
+  /** The VRRP priority of each node, by node name. A node that is not listed does not get this instance. */
   readonly priorities: Readonly<Record<string, number>>;
-  /** Further lines of the block. */
+  /** Additional lines for the vrrp_instance block. */
   readonly lines?: readonly string[];
 }
 
 export interface Setup {
   readonly instances: readonly Instance[];
-  /** Lines outside of the instances: scripts, sync groups. */
+  /** Additional top-level lines for keepalived.conf, such as vrrp_script or vrrp_sync_group blocks. */
   readonly lines?: readonly string[];
 }
 
-/** The same for all nodes, or one for each. */
+/** Either one Keepalived setup for all nodes, or a function that returns the setup of a given node. */
 export type Setups = Setup | ((node: string) => Setup);
 const setupOn = (setup: Setups, node: string) => (typeof setup === 'function' ? setup(node) : setup);
 
@@ -31,13 +31,13 @@ const addressOf = (text: string) => text.replace(/\/.*/, '');
 export const addressesOf = ({ instances }: Setup) =>
   instances.flatMap(({ addresses }) => addresses.map(addressOf));
 
-/** The node with the highest priority, which Keepalived has the instance on when all are up. */
+/** Returns the node with the highest priority for an instance. That node is normally MASTER when all nodes are up. */
 export function bestNode({ priorities }: Instance): string {
   const [best] = Object.entries(priorities).sort(([, one], [, other]) => other - one);
   return best?.[0] ?? '';
 }
 
-/** The keepalived.conf of a node. */
+/** Generates the text of keepalived.conf for one node of the test cluster. */
 export function keepalivedConf(setup: Setups, node: string): string {
   const { instances, lines = [] } = setupOn(setup, node);
   const blocks = instances.map(({ routerId: id, interface: device = 'eth0', priorities, ...instance }) => {
@@ -50,7 +50,10 @@ export function keepalivedConf(setup: Setups, node: string): string {
   return ['global_defs {', `    router_id ${node}`, '}', ...lines, ...blocks].join('\n');
 }
 
-/** Writes the files, enables and starts Keepalived on these nodes, and waits until each instance is where it belongs. */
+/**
+ * Writes keepalived.conf on these nodes, then enables and starts Keepalived. Waits until each VIP is on the node with
+ * the highest priority.
+ */
 export async function startKeepalived(
   cluster: LiveCluster,
   setup: Setups,
@@ -64,7 +67,7 @@ export async function startKeepalived(
   await waitForBestNodes(cluster, setupOn(setup, nodes[0] ?? ''));
 }
 
-/** Waits until each address is on the node with the best priority, and nowhere else. */
+/** Waits until each VIP is active on the node with the highest priority, and on no other node. */
 export async function waitForBestNodes(cluster: LiveCluster, { instances }: Setup): Promise<void> {
   const wanted = instances.flatMap((instance) =>
     instance.addresses.map((address) => [addressOf(address), bestNode(instance)] as const),
@@ -76,7 +79,7 @@ export function waitForHolder(cluster: LiveCluster, address: string, node: strin
   return waitForHolders(cluster, new Map([[address, node]]));
 }
 
-/** By address the node that is to have it, alone. */
+/** Waits until each VIP is active on its expected node only. The map has the VIPs as keys and node names as values. */
 export async function waitForHolders(
   cluster: LiveCluster,
   wanted: ReadonlyMap<string, string>,

@@ -5,14 +5,20 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { outputOf } from './run-command.ts';
 
-/** A test cluster lives in the namespaces of one process, its keeper; when that ends, all of it ends. */
+/**
+ * Describes the keeper.sh process of a test cluster. The whole cluster runs in the namespaces of this process, so
+ * killing the process destroys the cluster.
+ */
 export interface Keeper {
   readonly name: string;
   readonly nodes: readonly string[];
-  /** The keeper, as this machine numbers it, and when it started, so that another process is not mistaken for it. */
+  /** The PID of keeper.sh as seen from the host. `started` stores its start time, to detect a reused PID. */
   readonly pid: number;
   readonly started: string;
-  /** Whose cluster it is: one of a process that has ended is left over. 0: started manually. */
+  /**
+   * The PID of the test process that started the cluster, or 0 if the cluster was started manually. Once that process
+   * has exited, the cluster is an orphan and may be removed.
+   */
   readonly owner: number;
   readonly ownerStarted: string;
 }
@@ -21,11 +27,12 @@ const folder = '/run';
 const fileOf = (name: string) => join(folder, `kp2pcm-cluster-${name}.json`);
 export const harnessFile = (name: string) => fileURLToPath(new URL(name, import.meta.url));
 
-/** When a process started, in clock ticks since boot; empty if there is none. */
+/** Returns the start time of a process in clock ticks since boot, or an empty string if the process does not exist. */
 function startOf(pid: number): string {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    // The name in brackets may hold anything; the start is the twentieth word after it.
+    // Count the fields from the last `)`, because the process name in parentheses may contain spaces. The start time is
+    // the 20th field after the name.
     return stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19] ?? '';
   } catch {
     return '';
@@ -34,7 +41,7 @@ function startOf(pid: number): string {
 
 const isAlive = ({ pid, started }: Keeper) => started !== '' && startOf(pid) === started;
 
-/** The keeper of this name, if it runs. */
+/** Returns the keeper.sh process of the test cluster with this name, or undefined if that cluster is not running. */
 export function findKeeper(name: string): Keeper | undefined {
   if (!existsSync(fileOf(name))) return undefined;
   const keeper = JSON.parse(readFileSync(fileOf(name), 'utf8')) as Keeper;
@@ -42,10 +49,11 @@ export function findKeeper(name: string): Keeper | undefined {
 }
 
 /**
- * The folder of the image that the nodes share; makes it the first time. Outside of the checkout, since it serves all
- * checkouts: under $XDG_CACHE_HOME or /var/cache. A changed image.sh makes another one.
+ * Returns the directory of the Debian image that the test nodes share, and builds the image if it is missing. The
+ * image is cached under $XDG_CACHE_HOME or /var/cache, so that all checkouts can use it. Any change to image.sh leads
+ * to a new image.
  *
- * @param suite that of Debian, `trixie`; by default KP2PCM_SUITE in the environment, or what runs here
+ * @param suite The Debian release, such as `trixie`. The default is $KP2PCM_SUITE, or else the host's release.
  */
 export async function imageFolder(suite = process.env['KP2PCM_SUITE'] ?? ownSuite()): Promise<string> {
   const recipe = createHash('sha256')
@@ -54,7 +62,7 @@ export async function imageFolder(suite = process.env['KP2PCM_SUITE'] ?? ownSuit
   const cache = join(process.env['XDG_CACHE_HOME'] ?? '/var/cache', 'kp2pcm');
   const image = join(cache, `node-image-${suite}-${recipe.slice(0, 12)}`);
   mkdirSync(cache, { recursive: true });
-  // Who has waited for the lock finds what another process has made.
+  // Check again whether the image exists after getting the lock, because another process may have built it meanwhile.
   const unlessThere = ['bash', '-c', '[[ -e $1 ]] || exec "$0" "$@"', harnessFile('image.sh'), image, suite];
   if (!existsSync(image)) await outputOf(['flock', `${image}.lock`, ...unlessThere]);
   return image;
@@ -62,12 +70,12 @@ export async function imageFolder(suite = process.env['KP2PCM_SUITE'] ?? ownSuit
 
 const ownSuite = () => /^VERSION_CODENAME=(.*)$/m.exec(readFileSync('/etc/os-release', 'utf8'))?.[1] ?? '';
 
-/** Starts a keeper. It outlives this process. */
+/** Starts keeper.sh, which creates the namespaces of a new test cluster. It keeps running after this process exits. */
 export async function startKeeper(name: string, nodes: readonly string[], owned: boolean): Promise<Keeper> {
   await stopLeftovers(name);
   const image = await imageFolder();
   const own = ['--mount', '--net', '--pid', '--fork', '--kill-child', '--mount-proc'];
-  // Before other work on this machine: what is measured in there are seconds.
+  // Start keeper.sh with a raised CPU priority, so that other work on the host does not distort the tests' timings.
   const words = ['-n', '-10', 'unshare', ...own, harnessFile('keeper.sh'), image, name, ...nodes];
   const starter = spawn('nice', words, {
     detached: true,
@@ -99,7 +107,10 @@ export async function startKeeper(name: string, nodes: readonly string[], owned:
   return keeper;
 }
 
-/** Ends the keeper and with it all processes, mounts and interfaces of its cluster, then removes the empty cgroups. */
+/**
+ * Kills keeper.sh, which destroys all processes, mounts and interfaces of its test cluster. Then removes the cluster's
+ * empty cgroups.
+ */
 export async function stopKeeper({ name, nodes, pid, started }: Keeper): Promise<void> {
   if (startOf(pid) === started && started !== '') {
     process.kill(pid, 'SIGKILL');
@@ -132,7 +143,7 @@ echo "cgroups of the test cluster are left" >&2
 exit 1
 `;
 
-/** Ends the cluster of this name, and those whose tests were killed before they could. */
+/** Stops the test cluster with this name, and every test cluster whose test process exited without stopping it. */
 async function stopLeftovers(name: string): Promise<void> {
   for (const file of readdirSync(dirname(fileOf(name)))) {
     if (!/^kp2pcm-cluster-.*\.json$/.test(file)) continue;

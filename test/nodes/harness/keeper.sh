@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# keeper.sh IMAGE NAME NODE...: PID 1 of the namespaces that all of a test cluster lives in: one segment, the nodes, a
-# client, a monitor, and a power switch. All of it is in memory and in here: when this process ends, nothing is left but
-# empty cgroups, which keeper-process.ts removes.
+# Usage: keeper.sh IMAGE NAME NODE...
+# Runs as PID 1 of the namespaces that contain a whole test cluster: a network bridge, the nodes, a client, a monitor
+# machine and a simulated power switch. The cluster exists only in memory and only in these namespaces. When this
+# process exits, only empty cgroups remain, and keeper-process.ts removes them.
 set -euo pipefail
 
 image=$1 cluster=$2
@@ -16,7 +17,7 @@ printf '%s\n' "$image" >"$run/image"
 printf '%s\n' "$cluster" >"$run/name"
 printf '%s\n' "${nodes[@]}" >"$run/names"
 
-# The segment.
+# Create the bridge that connects all machines of the test cluster.
 ip link set lo up
 ip link add segment type bridge stp_state 0 forward_delay 0 mcast_snooping 0
 echo 1 >/proc/sys/net/ipv6/conf/segment/disable_ipv6
@@ -25,14 +26,15 @@ ip link set segment up
 "$here/inside.sh" attach client
 "$here/inside.sh" attach monitor
 
-# Before other work on this machine: what is measured in here are seconds. Each daemon is a session of its own, and where
-# the kernel shares the processors among sessions (kernel.sched_autogroup_enabled), `nice` has no effect between them.
+# Keeps raising the CPU priority of Corosync, Pacemaker and Keepalived, so that other work on the host does not distort
+# the tests' timings. `nice` is not enough: each daemon has its own session, and with kernel.sched_autogroup_enabled the
+# kernel shares CPU time between sessions. So this sets the priority of each session's autogroup.
 prefer_daemons() {
   local pid nice
   while sleep 0.5; do
-    # Not the session of a script that asks keepalived something.
+    # Select only session leaders. This skips a keepalived command that a script runs in the script's session.
     for pid in $(ps -A -o pid=,sid=,comm= | awk '$1 == $2 && $3 ~ /^(corosync|pacemaker|keepalived)/ { print $1 }'); do
-      # It may have ended meanwhile.
+      # Ignore errors, because the process may have exited since ps listed it.
       {
         read -r _ _ nice <"/proc/$pid/autogroup"
         if [[ $nice != -19 ]]; then echo -19 >"/proc/$pid/autogroup"; fi
@@ -42,7 +44,8 @@ prefer_daemons() {
 }
 if [[ -e /proc/self/autogroup ]]; then prefer_daemons </dev/null >/dev/null & fi
 
-# The power switch: a request is `off NODE`, `on NODE` or `reboot NODE`; $run/power/NODE says on or off.
+# Simulate a power switch. It reads the requests `off NODE`, `on NODE` and `reboot NODE` from a FIFO. The file
+# $run/power/NODE contains the node's current state, `on` or `off`.
 mkfifo "$run/power/request"
 exec 7<>"$run/power/request"
 echo ready
@@ -53,7 +56,8 @@ while read -r action node <&7; do
   esac
   case $action in
     on) "$here/inside.sh" boot "$node" || true ;;
-    # A node that comes back in the middle of a measurement disturbs it, unless it is wanted.
+    # After a reboot request, leave the node off unless the file $run/power/boots exists. A node that comes back in the
+    # middle of a measurement would disturb it.
     reboot) if [[ -e $run/power/boots ]]; then "$here/inside.sh" boot "$node" || true; fi ;;
   esac
 done

@@ -1,9 +1,10 @@
-# kill-at.sh, as BASH_ENV of one of the scripts: ends it at one of the commands that change something, as a power cut or a
-# lost session would. KILL_AT is `NUMBER before|during KILL|HUP`: SIGKILL, or the end of the terminal that session.py has
-# given it. With number 0 the commands are only counted, and listed in the file KILL_LIST.
+# Tests load this file into migrate.sh or rollback.sh through BASH_ENV, to simulate a power cut or a lost SSH session.
+# It counts the commands that change something, and interrupts the script at the chosen one.
+# KILL_AT has the form `NUMBER before|during KILL|HUP`. KILL sends SIGKILL. HUP closes the terminal that session.py
+# provides. If NUMBER is 0, the script is not interrupted, and the commands are listed in the file KILL_LIST.
 # shellcheck shell=bash
 
-# The shells that the script starts live on, as they would.
+# Unset BASH_ENV, so that the shells that the script starts do not load this file and are not killed by it.
 unset BASH_ENV
 read -r kill_number kill_when kill_signal <<<"$KILL_AT"
 kill_count=0
@@ -12,17 +13,19 @@ kill_list=${KILL_LIST:?}
 kill_now() {
   if [[ $kill_signal == HUP ]]; then
     kill -s USR1 "$KILL_SESSION"
-    # The kernel hangs up at once; what ignores that goes on.
+    # Give the hangup time to arrive. The script continues afterwards only if it ignores SIGHUP.
     sleep 0.3
   else
     kill -s "$kill_signal" "$$"
   fi
 }
 
-# The verbs of the scripts that change something, here or on a node, and the programs with which they write their own files.
+# Runs as the DEBUG trap before each command. Counts the commands that change a node or write the script's state files,
+# and interrupts the script when the count reaches the number in KILL_AT.
 kill_here() {
   local command=$BASH_COMMAND
-  # In the script's own process; and a call once, not again when the function begins.
+  # Skip commands in subshells. Also skip commands inside helper functions such as `run`, so that each call of such a
+  # function counts only once.
   if ((BASH_SUBSHELL > 0)) || [[ ${FUNCNAME[1]:-} == @(run|doing|note|forget) ]]; then return 0; fi
   case $command in
     run\ * | doing\ * | note\ * | forget\ * | rm\ * | mv\ * | mkdir\ * | mkfifo\ * | cp\ * | ': >'* | printf\ *\>\ \"\$WORK_DIR/* | 'echo go'*) ;;

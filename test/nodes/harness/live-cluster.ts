@@ -10,8 +10,9 @@ import { Probe } from './probe.ts';
 import { type Ended, outputOf, runCommand } from './run-command.ts';
 
 /**
- * Two or three machines on one segment with a client and a monitor: systemd is PID 1 of each, and keepalived, corosync,
- * pacemaker, pcs and sshd are Debian's. Node N has 192.0.2.N and 2001:db8:77::N on eth0. A node's disk outlives its power cuts and ends with the cluster.
+ * A test cluster of containers on one network, with two or three nodes, a client and a monitor machine. Each node runs
+ * systemd as PID 1 and has Debian's keepalived, corosync, pacemaker, pcs and sshd. Node N has the addresses 192.0.2.N
+ * and 2001:db8:77::N on eth0. A node's disk survives power cuts and is deleted with the cluster.
  */
 export class LiveCluster {
   readonly nodes: readonly string[];
@@ -22,7 +23,10 @@ export class LiveCluster {
     this.nodes = keeper.nodes;
   }
 
-  /** Boots a cluster; one of the same name ends before. `owned`: it ends at the latest when the next one starts. */
+  /**
+   * Boots a test cluster, after stopping any cluster with the same name. If `owned` is true and this process exits
+   * without stopping the cluster, the next boot of any test cluster removes it.
+   */
   static async boot(name: string, nodes: readonly string[], owned = true): Promise<LiveCluster> {
     const cluster = new LiveCluster(await startKeeper(name, nodes, owned));
     try {
@@ -43,9 +47,9 @@ export class LiveCluster {
     await stopKeeper(this.#keeper);
   }
 
-  /** The words that run a program of the harness inside the cluster's namespaces. */
+  /** Returns a command line that runs the given command in the cluster's outer namespaces, outside of any node. */
   inside(...words: readonly string[]): string[] {
-    // Before other work on this machine: what is measured in there are seconds.
+    // Raise the CPU priority with nice, so that other work on the host does not distort the tests' timings.
     return [
       'nice',
       '-n',
@@ -61,22 +65,25 @@ export class LiveCluster {
     ];
   }
 
-  /** The words that run a command in a node, or in the network of `client` or `monitor`. */
+  /**
+   * Returns a command line that runs the given command on a node, or in the network namespace of another machine such
+   * as `client` or `monitor`.
+   */
   enter(machine: string, ...words: readonly string[]): string[] {
     return this.inside(harnessFile('inside.sh'), 'enter', machine, ...words);
   }
 
-  /** Runs a shell script in a node, to its end, whatever that is. */
+  /** Runs a shell script on a node, and returns its exit status and output. Does not throw if the script fails. */
   attempt(node: string, script: string, input = ''): Promise<Ended> {
     return runCommand(this.enter(node, 'bash', '-c', script), input);
   }
 
-  /** Runs a shell script that must succeed in a node: its standard output. */
+  /** Runs a shell script on a node, and returns its standard output. Throws if a command in the script fails. */
   run(node: string, script: string, input = ''): Promise<string> {
     return outputOf(this.enter(node, 'bash', '-c', `set -euo pipefail\n${script}`), input);
   }
 
-  /** The same on all nodes at once. */
+  /** Runs a shell script on all nodes in parallel. Throws if it fails on any node. */
   async runOnAll(script: string): Promise<void> {
     await Promise.all(this.nodes.map((node) => this.run(node, script)));
   }
@@ -89,7 +96,7 @@ export class LiveCluster {
     );
   }
 
-  /** Power on, until systemd has started everything that is enabled. */
+  /** Powers a node on, and waits until systemd has finished booting. */
   async powerOn(node: string): Promise<void> {
     await outputOf(this.inside(harnessFile('inside.sh'), 'boot', node));
     await until(`${node} is up`, 90, async () => {
@@ -98,18 +105,18 @@ export class LiveCluster {
     });
   }
 
-  /** As if the power failed: the link goes down first, and no process can send anything. */
+  /** Simulates a power failure of a node. Its link goes down first, so that no process can send a last message. */
   async powerOff(node: string): Promise<void> {
     await outputOf(this.inside(harnessFile('inside.sh'), 'power-off', node));
     await leaveAlone();
   }
 
-  /** Another Debian for a node that is off. What was changed on its disk stays, as after an upgrade. */
+  /** Switches a powered-off node to another Debian release. Changed files on its disk are kept, as in an upgrade. */
   async install(node: string, suite: string): Promise<void> {
     await outputOf(this.inside(harnessFile('inside.sh'), 'install', node, await imageFolder(suite)));
   }
 
-  /** A new machine with the name of a node that is off. */
+  /** Erases the disk of a powered-off node, to simulate a replacement machine with the same name. */
   async renew(node: string): Promise<void> {
     await outputOf(this.inside(harnessFile('inside.sh'), 'renew', node));
   }
@@ -119,26 +126,31 @@ export class LiveCluster {
     await leaveAlone();
   }
 
-  /** A disk with ext4 and this folder, in memory. It is there until the cluster ends: its device number, as MAJOR:MINOR. */
+  /**
+   * Creates an in-memory ext4 disk that contains the directory `folder`, and returns its device number as MAJOR:MINOR.
+   * The disk exists until the cluster is destroyed.
+   */
   async addDisk(folder: string): Promise<string> {
     const script = `cd /run/cluster; truncate -s 2G disk.ext4; mkfs.ext4 -q disk.ext4; mkdir disk
       mount -o loop disk.ext4 disk; mkdir disk/${folder}; findmnt -n -o MAJ:MIN disk`;
     return (await outputOf(this.inside('bash', '-ec', script))).trim();
   }
 
-  /** Probes these addresses from the client every 10 ms until it is stopped. */
+  /** Starts probing these addresses from the client machine every 10 ms. The caller must stop the returned probe. */
   probe(...addresses: readonly string[]): Promise<Probe> {
     return this.probeFrom('client', ...addresses);
   }
 
-  /** The same from a machine that `network` has made. */
+  /** Starts probing these addresses from the given machine, for example one that `runNetworkScript` has created. */
   probeFrom(machine: string, ...addresses: readonly string[]): Promise<Probe> {
     return Probe.start(this.inside('python3', harnessFile('probe.py'), machine, ...addresses));
   }
 
   /**
-   * Runs a shell script where the segment is, to make further networks; a node loses them with its power. Each machine is a
-   * namespace of ip-netns. `plug BRIDGE MACHINE INTERFACE ADDRESS…` lays a cable, whose near end is MACHINE-INTERFACE.
+   * Runs a shell script in the namespace of the cluster's bridge, to create additional networks. There, each machine is
+   * an `ip netns` namespace. A node loses its additional interfaces when it is powered off.
+   * The script can call `plug BRIDGE MACHINE INTERFACE ADDRESS…` to connect a machine to a bridge with a veth pair. The
+   * end at the bridge is named MACHINE-INTERFACE.
    */
   async network(script: string): Promise<void> {
     const plug = `plug() {
@@ -148,12 +160,12 @@ export class LiveCluster {
     await outputOf(this.inside('bash', '-ec', `${plug}\n${script}`));
   }
 
-  /** The nodes that have an address on an interface other than lo, in the order of the nodes. */
+  /** Returns the nodes that have this IP address on an interface other than lo, in the order of `nodes`. */
   async holders(address: string): Promise<string[]> {
     return (await this.allHolders()).get(address) ?? [];
   }
 
-  /** The same for every address, in one question to each node. */
+  /** Maps every IP address, except those on lo, to the nodes that have it. Runs only one command on each node. */
   async allHolders(): Promise<ReadonlyMap<string, string[]>> {
     const list = `ip -o addr | awk '$2 != "lo" { sub("/.*", "", $4); print $4 }'`;
     const held = await Promise.all(this.nodes.map((node) => this.attempt(node, list)));
@@ -166,14 +178,14 @@ export class LiveCluster {
 }
 
 /**
- * After an event, until the other nodes have noticed it. Whoever asks them meanwhile takes their time: they share the
- * processors of this machine.
+ * Waits two seconds after a power cut or link change, so that the other nodes can notice it. Polling the nodes during
+ * that time would slow them down, because they share the host's CPUs with the test.
  */
 const leaveAlone = () => pause(2000);
 
 export const pause = (timeMs: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, timeMs));
 
-/** Asks until the answer is yes; fails after so many seconds. */
+/** Polls a condition every 200 ms until it is true. Throws an error if it is still false after `seconds`. */
 export async function until(what: string, seconds: number, ask: () => Promise<boolean>): Promise<void> {
   const end = Date.now() + seconds * 1000;
   while (!(await ask())) {
