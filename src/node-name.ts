@@ -33,8 +33,8 @@ const copyMark =
 const numberOrDate = /(\.conf)[-_.](?:\d{1,3}|\d{4}-?\d\d-?\d\d[\d_:T.-]*)$/i;
 
 /**
- * Removes extensions and copy suffixes from a file name, as in `lb1 (1).conf` or `lb1.conf.txt`. Text after `.conf` is
- * kept only for names like `keepalived.conf.lb1`, where it is the node name.
+ * Removes extensions and the suffixes of copied files from a file name. For example, `lb1 (1).conf` and `lb1.conf.txt`
+ * both become `lb1`. A name like `keepalived.conf.lb1` keeps its ending, because that is the node name.
  */
 function removeCopySuffixes(name: string): string {
   const shorter = name

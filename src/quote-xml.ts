@@ -9,8 +9,8 @@ export function isXmlText(text: string): boolean {
 
 /**
  * Quotes a text as an XML attribute value. Every value that is written to XML must pass through this function.
- * Tabs and line breaks become character references, because a parser would turn them into spaces. So do invisible
- * format characters, which could make the text look different from what it is.
+ * Tabs and line breaks are escaped, because an XML parser would turn them into spaces. Invisible Unicode characters are
+ * escaped too, because they could mislead a reader.
  * @throws if the text contains a character that XML forbids
  */
 export function quoteXml(text: string): string {

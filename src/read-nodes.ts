@@ -31,7 +31,8 @@ export function readNodeConfigurations({ nodes, files, options }: TranslateInput
     const includes = absoluteIncludes && { absoluteIncludes };
     const reading = preprocessNodeConfiguration({ path, configId: name, files, release, ...includes });
     const { value: text } = reading;
-    // The messages from reading the node's files. If one of them is an error, the configuration text is incomplete.
+    // Keep the messages from reading the node's files apart from the later messages. An error among them means that the
+    // configuration was read only in part.
     const unread = limitWarningsAndNotes(reading.diagnostics);
     // None of the node's files could be read.
     if (text.sources.size === 0) return { name, path, text, unread, diagnostics: [] };
@@ -91,8 +92,9 @@ export function readNodeConfigurations({ nodes, files, options }: TranslateInput
 }
 
 /**
- * Returns a function that reads a script from the node's copied files. Scripts on the local machine are never read,
- * because they may differ from those on the node.
+ * Returns a function that reads a node's track or notify script from the files that the user copied from that node.
+ * Scripts that are installed on the machine running kp2pcm are never read, because they may differ from those on the
+ * node.
  */
 function createScriptReader({ path, absoluteIncludes }: NodeInput, files: FileTree): ReadScript {
   return (script) => {
@@ -104,8 +106,8 @@ function createScriptReader({ path, absoluteIncludes }: NodeInput, files: FileTr
 }
 
 /**
- * Reads a file, or returns undefined if reading throws. A program that uses kp2pcm as a library may supply a FileTree
- * that throws for anything but configuration files.
+ * Reads a file, or returns undefined if that throws an exception. A program that uses kp2pcm as a library supplies its
+ * own FileTree, which may throw when asked for a script.
  */
 function tryReadFile(files: FileTree, name: string) {
   try {
@@ -118,7 +120,8 @@ function tryReadFile(files: FileTree, name: string) {
 type Reading = Pick<NodeInput, 'name' | 'path'> & { readonly text: NodeText };
 
 /**
- * Warns if several nodes include the same local copy of a file, although the file may differ between the real nodes.
+ * Warns if the configurations of several nodes include the same local file. On the real nodes, each node has a separate
+ * copy of that file, and the copies may differ.
  * One warning covers all such files, because they usually come from one directory.
  */
 function reportSharedIncludes(nodes: readonly Reading[]): Diagnostic | [] {

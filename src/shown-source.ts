@@ -14,8 +14,8 @@ const secretLine =
 export const shownCharacters = 2000;
 
 /**
- * Returns the source files in the form that messages may quote. Passwords are masked after their keyword, in variable
- * definitions and in commands.
+ * Returns the lines of the configuration files with all passwords masked, so that messages can quote the lines safely.
+ * This covers passwords after keywords such as auth_pass, in variable definitions, and in commands.
  */
 export function maskPasswordsInSources(
   texts: readonly NodeText[],

@@ -60,10 +60,10 @@ export function translateGiven(
 }
 
 /**
- * Rejects a node that has no vrrp_instance while other nodes have one, because the user probably gave the wrong file.
- * The plan would keep all VIPs off that node. There are two exceptions:
- * - --bystander names the node.
- * - The node's file is undamaged, and two other nodes have every instance.
+ * Makes the translation fail if a node has no vrrp_instance although other nodes have one. The user has probably given
+ * the wrong file, and that node could never hold a VIP. Such a node is accepted in two cases:
+ * - The user has listed the node with --bystander.
+ * - The node's file shows no sign of damage, and at least two other nodes have all VRRP instances.
  */
 function rejectNodesWithoutInstance(
   translation: Translation,
@@ -85,8 +85,8 @@ function rejectNodesWithoutInstance(
   const problems = idle.map((node) => reportNodeWithoutInstance(node, translation));
   const named = new Set(problems.flatMap(({ notes }) => notes.map(({ at }) => at)));
   const lost = translation.diagnostics.filter(({ code, at }) => missingIncludes.has(code) && !named.has(at));
-  // No plan will be written, so drop the messages that describe it. Keep the errors, the warnings about missing
-  // includes, and the warning that the hosts may be several clusters.
+  // The translation now fails, so drop the messages about the migration plan. Report only the nodes without a
+  // vrrp_instance, any missing include files, and the warning that the hosts may be several clusters.
   const several = translation.diagnostics.filter(isSeveralClustersWarning);
   return { ...refused, diagnostics: [...several, ...sortDiagnostics([...problems, ...lost])] };
 }
@@ -109,8 +109,8 @@ const damagedFileCodes = collectMessageCodes(
 );
 
 /**
- * True if a keepalived.conf is not empty, and neither it nor its included files are missing, truncated or contain
- * unknown keywords.
+ * True if a keepalived.conf shows no sign of damage. Signs of damage are an empty file, a missing include file,
+ * unbalanced braces, a merge conflict and unknown keywords. Included files are checked too.
  */
 function isFileIntact(
   path: string,
@@ -148,7 +148,10 @@ function findMissingIncludes(path: string, diagnostics: readonly Diagnostic[]): 
   return diagnostics.filter(({ code, at }) => missingIncludes.has(code) && at?.file === path);
 }
 
-/** Returns the warning about a line that was meant to open a vrrp_instance, if there is one. */
+/**
+ * Finds a warning about a faulty `vrrp_instance` line, for example one with a misspelled keyword. Returns undefined if
+ * the file has no such warning.
+ */
 function findMalformedVrrpInstanceLine(
   path: string,
   { sources, diagnostics }: Translation,
@@ -163,8 +166,8 @@ function findMalformedVrrpInstanceLine(
 }
 
 /**
- * Merges the error "no vrrp_instance" with the warning that explains it, such as one about a malformed vrrp_instance
- * line. The resulting error begins with the text of the warning.
+ * Combines the error that a file has no vrrp_instance with the warning about its cause, such as a misspelled
+ * `vrrp_instance` line. The combined error names the cause first.
  */
 function mergeNoInstanceErrorWithItsCause(error: Diagnostic, mistake: Diagnostic): Diagnostic {
   const detail = [mistake.detail, `${error.summary}.`].filter((text) => text !== undefined).join(' ');

@@ -32,7 +32,8 @@ export function translate(input: TranslateInput): Translation {
   // If a file was read only in part, report only the read errors. Other messages about that file would be misleading.
   if (hasErrors(unread)) return { diagnostics: sortAndDeduplicateDiagnostics(unread), sources };
   const cluster = mergeNodeConfigurations(nodes, configurations);
-  // If the hosts look like several clusters, that warning is listed first, because it explains most other messages.
+  // Check whether the hosts look like several separate clusters. That warning is listed first, because such a mistake
+  // causes most other messages.
   const several = reportSeveralClusters(nodes, configurations);
   const planned = buildPlan(cluster.value, readerLines, options);
   const body = planned.value;
@@ -65,8 +66,8 @@ export function translate(input: TranslateInput): Translation {
     const signed = faults.length > 0 ? { ...plan, faults } : plan;
     return { plan: signed, elections, diagnostics: diagnosed, sources };
   }
-  // The translation has failed, so there is no plan. Report only its errors, because its warnings would describe that
-  // plan.
+  // The translation has failed. Drop the warnings about the cluster and its migration plan, because no plan will be
+  // written.
   const errors = ofTheCluster.filter(isError);
   return {
     diagnostics: [
@@ -80,7 +81,7 @@ export function translate(input: TranslateInput): Translation {
   };
 }
 
-/** The configuration of each node, without a translation. */
+/** The result of reading each node's keepalived.conf without translating it to Pacemaker. */
 export interface Description extends Pick<Translation, 'diagnostics' | 'sources'> {
   /** The parsed configurations of all nodes. Absent if reading them gave an error. */
   readonly document?: ConfigDocument;
@@ -104,8 +105,9 @@ export function describeNodes(input: TranslateInput): Description {
 }
 
 /**
- * Moves the source position of the error "no VIPs" to the misplaced brace or block that caused it. For a surplus
- * closing brace, "no VIPs" is removed instead, because another message already reports that brace.
+ * Improves the error that the configuration has no VIPs, if a misplaced brace or block is the cause. The error then
+ * points to the line of that mistake.
+ * If the cause is an extra closing brace, the error is dropped, because another message already reports that brace.
  */
 function pointNoVipsErrorAtMisplacedBrace(
   errors: readonly Diagnostic[],

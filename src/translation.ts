@@ -10,7 +10,10 @@ import type { AgentProfile, Plan } from './plan/plan.ts';
 
 /** A node of the cluster and the file that configures it. */
 export interface NodeInput {
-  /** The node's name in the cluster, and the config-id for `@id` lines. */
+  /**
+   * The node's name in the cluster. It also decides which `@NAME` conditional lines of keepalived.conf apply to the
+   * node.
+   */
   readonly name: string;
   /** The path of the node's keepalived.conf within `TranslateInput.files`. */
   readonly path: string;
@@ -22,15 +25,15 @@ export interface NodeInput {
    */
   readonly named: boolean;
   /**
-   * How absolute paths in the node's include lines are resolved. By default, they are looked up in
-   * `TranslateInput.files`.
+   * Where to look for a file that the node's keepalived.conf includes by an absolute path. By default, that path is
+   * looked up unchanged in `TranslateInput.files`.
    */
   readonly absoluteIncludes?: AbsoluteIncludes;
 }
 
 /**
- * The pcs versions for which commands can be written. `portable` works with pcs 0.10.8 to 0.12, but causes some
- * warnings in 0.12. Each other value works with its own pcs series without warnings.
+ * The pcs versions for which kp2pcm can write commands. Commands for `portable` work with pcs 0.10.8 to 0.12, but pcs
+ * 0.12 prints some warnings. Commands for a specific version run on that version without warnings.
  */
 export const pcsDialects = ['portable', '0.10', '0.11', '0.12'] as const;
 export type PcsDialect = (typeof pcsDialects)[number];
@@ -42,13 +45,16 @@ export interface TranslateOptions {
   readonly quorum?: QuorumPolicy;
   /** The name of the Pacemaker cluster. Defaults to the name in `earlierPlan`, or else to the joined node names. */
   readonly clusterName?: string;
-  /** The pcs syntax of the plan's commands; default: `portable`. */
+  /** The pcs version for which the commands are written. The default, `portable`, works with all supported versions. */
   readonly pcs?: PcsDialect;
-  /** `none` leaves fencing off even if kp2pcm.yaml has devices, and accepts the risk for data on shared disks. */
+  /**
+   * Set this to `none` to disable fencing, even if kp2pcm.yaml defines fencing devices. The user thereby accepts that a
+   * split brain can corrupt data on shared disks.
+   */
   readonly fencing?: 'none';
   /** The settings of kp2pcm.yaml. */
   readonly companion?: Companion;
-  /** If true, services that Keepalived only checks become cluster resources. */
+  /** If true, Pacemaker starts and monitors services such as haproxy, which Keepalived only checked with a script. */
   readonly manageServices?: boolean;
   /** The health checker of the virtual servers: Keepalived without VRRP (default), or ldirectord. */
   readonly lvs?: LvsKeeper;
@@ -63,24 +69,28 @@ export interface TranslateOptions {
    */
   readonly agents?: AgentProfile;
   /**
-   * If true, kp2pcm generates short, linear scripts, which only support a first migration with the standard resource
-   * agents. Defaults to the setting in `earlierPlan`, or else to false.
+   * If true, kp2pcm generates short, linear scripts. They only support a first migration with the standard resource
+   * agents.
+   * The default is the setting of `earlierPlan`, or false if there is no earlier plan.
    */
   readonly plain?: boolean;
   /**
-   * Whether each VIP gets its own resource (`single`), or the VIPs of an instance share one (`list` or `migrating`).
-   * A shared resource needs `agents: 'fast'`, which then becomes the default.
-   * With the fast agents, this option defaults to the layout in `earlierPlan` or `former`, or else to `migrating`.
+   * How the VIPs of a VRRP instance become Pacemaker resources.
+   * - `single`: each VIP gets its own resource.
+   * - `list`: all VIPs share one resource, which stops on the old node before it starts on the new node.
+   * - `migrating`: all VIPs share one resource, which starts on the new node first, to avoid downtime.
+   * `list` and `migrating` need kp2pcm's own resource agents, so they imply `agents: 'fast'`.
+   * With `agents: 'fast'`, the default is the value used in the previous plan, or else `migrating`.
    */
   readonly addresses?: AddressForm;
   /**
-   * The plan that may already be running on the cluster. The new plan keeps its profile, kinds of VIP resources,
-   * cluster name and Corosync token timeout.
+   * A previously generated plan, which may already be running on the cluster. The new plan keeps its set of resource
+   * agents, its kinds of VIP resources, its cluster name and its Corosync token timeout.
    */
   readonly earlierPlan?: Plan;
   /**
-   * For each resource group, whether its VIPs had separate resources or shared one in the previous plan. The group
-   * keeps that layout, so that adding one VIP does not recreate the others.
+   * Maps each resource group to the value of `addresses` that it had in the previous plan. The group keeps that value,
+   * so that adding one VIP does not recreate the resources of the other VIPs.
    */
   readonly former?: ReadonlyMap<string, AddressForm>;
 }
@@ -138,7 +148,10 @@ export interface ShownSource {
 export interface Translation {
   /** The migration plan. Absent if the translation has an error. */
   readonly plan?: Plan;
-  /** The VRRP elections among the nodes, against which `verify` compares the plan. Present whenever there is a plan. */
+  /**
+   * A model of how Keepalived elects the master of each VRRP instance or sync group. `kp2pcm verify` compares
+   * Pacemaker's behaviour with this model. Present whenever `plan` is present.
+   */
   readonly elections?: readonly ElectionGroup[];
   readonly diagnostics: readonly Diagnostic[];
   readonly sources: readonly ShownSource[];

@@ -14,8 +14,8 @@ const firstDate = new Date(1980, 0, 1);
 const unix = 3;
 
 /**
- * Downloads a ZIP archive with the files that `kp2pcm -o migration WORDS…` would write. The scripts in it are
- * executable.
+ * Lets the browser download the migration as a ZIP archive. The archive has the same files that `kp2pcm -o migration`
+ * would write, and its scripts are executable.
  */
 export function downloadArchive(plan: Plan, words: readonly string[], { pcs }: PageOptions): void {
   const artefacts = emitArtefacts(plan, undefined, pcs);

@@ -18,14 +18,15 @@ const shownAddresses = 4;
 /** The maximum number of groups in the picture. More would make it too long and too slow. */
 const drawnGroups = 30;
 /**
- * If the picture has more resource groups than this, each node's failure buttons move above the groups to stay visible.
+ * The buttons that simulate failures normally appear below a node's resource groups. With more groups than this number,
+ * the buttons appear above the groups, so that the user does not have to scroll.
  */
 const groupsAboveButtons = 3;
 
 interface ClusterPictureProps {
   readonly plan: Plan;
   readonly step: SimulatedStep;
-  /** The failures that the user can trigger. Without them, the picture has no buttons. */
+  /** The failures that the user can simulate, each with a button in the cluster picture. By default there are none. */
   readonly changes?: readonly Change[];
   readonly onEvent?: ((event: ClusterEvent) => void) | undefined;
   /** The VIPs to highlight when two configurations are compared, and their label: "new" or "removed". */
@@ -182,7 +183,10 @@ function ServiceList({ title, ids }: { readonly title: string; readonly ids: rea
 
 interface ClusterViewProps {
   readonly subject: VerificationSubject;
-  /** True if the edited files now have an error, so the picture shows the last successful translation. */
+  /**
+   * True if the cluster picture is out of date. While the user's files have an error, the picture keeps showing the
+   * last successful translation.
+   */
   readonly isOld: boolean;
   /** The names of the peers whose keepalived.conf was not given, and whose settings are therefore assumed. */
   readonly missing: readonly string[];
@@ -248,8 +252,8 @@ export function ClusterView({ subject, isOld, missing }: ClusterViewProps) {
 }
 
 /**
- * Keeps one simulated failure per node and tracked object, so that each gets one button. A track_file would otherwise
- * get a button for each test value.
+ * Reduces the list of simulated failures to one for each check on each node, because every failure becomes a button.
+ * Without this, a track_file would get several buttons, one for each value that can be written to the file.
  */
 function keepOneFailurePerTrackedObject(changes: readonly Change[]): Change[] {
   const byThing = new Map<string, Change>();

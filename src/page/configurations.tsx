@@ -78,8 +78,8 @@ function ConfigFileEditor({ file, diagnostics, place, onText }: EditorProps) {
   useEffect(() => {
     if (field.current && place?.file === file.path) selectRangeInTextArea(field.current, lines, place);
   }, [place]);
-  // A line gets the marker of its most severe message. That message is sorted last, so it overwrites the others in the
-  // map.
+  // Mark each line with the severity of its most severe message. The messages are sorted from notes to errors, because
+  // a later entry overwrites an earlier one in the map.
   const marked = new Map(
     diagnostics
       .flatMap(({ at, severity }) => (at?.file === file.path ? [[at.line, severity] as const] : []))
@@ -206,7 +206,8 @@ export function ConfigurationFilesSection({ title, translated, files, onFiles }:
   const handleDrop = async (event: DragEvent) => {
     event.preventDefault();
     event.stopPropagation();
-    // A page that was opened from a file: URL may not be allowed to read dropped directories.
+    // Catch read errors, because a browser may refuse to read a dropped directory if the page was opened from a
+    // `file://` URL.
     const read = await readDroppedFiles(event.dataTransfer).catch(() => undefined);
     setRefused(read === undefined);
     if (read) addAndSelectFiles(read);

@@ -28,7 +28,8 @@ export function readChosenFiles(files: FileList | null): Promise<PageFile[]> {
 
 /** Reads the dropped files, and all files inside dropped directories. */
 export async function readDroppedFiles(dropped: DataTransfer | null): Promise<PageFile[]> {
-  // The browser invalidates the dropped items at the first await, so their entries and files are collected first.
+  // Collect all dropped files and directories before the first `await`, because the browser invalidates
+  // `DataTransfer.items` after that.
   const items = [...(dropped?.items ?? [])].map(
     (item) => [item.webkitGetAsEntry(), item.getAsFile()] as const,
   );
@@ -64,11 +65,14 @@ async function readDirectory(directory: FileSystemDirectoryEntry): Promise<PageF
 
 /** A file that the user dropped, chose, pasted or typed. */
 export interface PageFile {
-  /** The path relative to the common directory of all files. Messages and generated files use this name. */
+  /**
+   * The file's path, relative to the directory that contains all added files. Messages and generated files show this
+   * path.
+   */
   readonly path: string;
   /**
-   * The full path under which the user added the file, including the directory that all files share. Absent if it
-   * equals `path`.
+   * The full path with which the user added the file, such as `site/lb1.conf` if `path` is `lb1.conf`. If absent, the
+   * full path equals `path`.
    */
   readonly place?: string;
   readonly content: FileContent;
@@ -76,7 +80,7 @@ export interface PageFile {
   readonly nodes?: string;
 }
 
-/** The command line options that the page supports. */
+/** The options of the kp2pcm command that also work on the web page. */
 export type PageOptions = Omit<TranslateOptions, 'companion' | 'earlierPlan' | 'former'> & {
   readonly bystander?: readonly string[];
 };
@@ -103,9 +107,9 @@ const getFullPath = ({ place, path }: PageFile) => place ?? path;
 const isKeepalivedConf = (path: string) => /(?:^|\/)keepalived\.conf$/.test(path);
 
 /**
- * Adds files to those that the page already has. A new file replaces one with the same path.
- * The exception is a second keepalived.conf without a directory, which counts as another node's file, because the
- * browser does not reveal where it came from.
+ * Adds files to the web page's list of files. A new file normally replaces an existing file with the same path.
+ * A second, different `keepalived.conf` without a directory is kept as the file of another node instead. The browser
+ * hides the directory of a single file, so the files of two nodes can have the same path.
  */
 export function addFiles(files: readonly PageFile[], added: readonly PageFile[]): readonly PageFile[] {
   const all = files.filter((file) => !isEmptyFile(file));
@@ -145,7 +149,7 @@ export function findMainConfigFiles(files: readonly PageFile[]): readonly PageFi
   return filled.length > 0 ? filled : mains;
 }
 
-/** The translation input for a set of files, and the equivalent command line arguments. */
+/** The input for translating the files on the web page, and the kp2pcm arguments that would give the same result. */
 interface Given {
   readonly input: TranslateInput;
   readonly read: ReadSettings | undefined;
@@ -157,7 +161,8 @@ export function buildTranslationInput(files: readonly PageFile[], options: PageO
   const settings = files.find((file) => isYamlFile(file) && !isEmptyFile(file));
   const flags = Object.entries({
     ...options,
-    // A file named kp2pcm.yaml is found automatically, so only another name needs --companion.
+    // Add the option --companion only if the YAML file is not named kp2pcm.yaml, because kp2pcm finds that name
+    // automatically.
     ...(settings && settings.path !== 'kp2pcm.yaml' && { companion: settings.path }),
   }).flatMap(([name, value]) => {
     if (value === undefined || value === false || value === '') return [];
@@ -165,8 +170,9 @@ export function buildTranslationInput(files: readonly PageFile[], options: PageO
     return [value === true ? flag : `${flag}=${value}`];
   });
   const mains = findMainConfigFiles(files);
-  // True if the user added a single keepalived.conf and no files that it could include. Otherwise each node gets an
-  // explicit name, which makes kp2pcm look up absolute include paths among the added files.
+  // Check whether the user added only one configuration file, apart from YAML files. Only then may the node stay
+  // unnamed. With more files, each node must be named, because kp2pcm resolves absolute include paths among the added
+  // files only for named nodes.
   const isAlone = mains.length === 1 && files.every((file) => file === mains[0] || isYamlFile(file));
   const named = mains.map((file, index) => assignNodesToFile(file, index, isAlone));
   return {
@@ -176,7 +182,10 @@ export function buildTranslationInput(files: readonly PageFile[], options: PageO
   };
 }
 
-/** Returns the nodes that use a file, and the command line arguments that would name the same nodes. */
+/**
+ * Determines the names of the nodes that use a keepalived.conf. Also returns the kp2pcm arguments for that file, such
+ * as `lb1=keepalived.conf`, so that the web page can show an equivalent command.
+ */
 function assignNodesToFile(file: PageFile, index: number, isAlone: boolean) {
   const { path } = file;
   const typedNames = (file.nodes ?? '').split(',').flatMap((name) => name.trim() || []);

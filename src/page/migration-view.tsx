@@ -4,7 +4,7 @@ import { type Plan, type SimulatedStep, simulate, type VerificationSubject } fro
 /** The maximum number of nodes or VIPs that are listed by name. Further ones are only counted. */
 const mostNamed = 3;
 
-/** A bar in the timeline. It shows what is running, or missing, during consecutive phases. */
+/** A bar in the timeline of the migration or rollback, such as "Keepalived on lb1". A bar spans one or more phases. */
 interface Bar {
   readonly moments: number;
   readonly kind: 'address' | 'keepalived' | 'watching' | 'pacemaker' | 'gap' | 'nothing';
@@ -12,7 +12,8 @@ interface Bar {
 }
 
 /**
- * The timeline of migrate.sh or rollback.sh. Each lane is a row of bars that together cover all phases of the script.
+ * A chart of what is running in each phase of migrate.sh or rollback.sh. The phases are the columns, and each row
+ * consists of bars.
  */
 export interface Timeline {
   readonly title: string;
@@ -37,7 +38,8 @@ export function buildTimelines(plan: Plan, start: SimulatedStep): readonly [ther
     moments: ['Before', 'Prepared', 'Cutover', 'After'],
     lanes: [
       ...shown,
-      // The timeline says that failover is not possible for 0.1 s. That figure comes from docs/measured.md.
+      // This row shows when Keepalived runs, followed by the short time in which failover is not possible. The figure
+      // of 0.1 s comes from docs/measured.md.
       [
         createKeepalivedTimelineBar(2, nodes),
         createTimelineBar('gap', 1, 'no failover for about 0.1 s'),
@@ -62,8 +64,8 @@ export function buildTimelines(plan: Plan, start: SimulatedStep): readonly [ther
 }
 
 /**
- * Returns the timeline rows that show when Keepalived runs during a rollback. It starts first on the nodes that hold
- * VIPs.
+ * Returns the timeline rows that show when Keepalived runs during a rollback. Keepalived starts first on the nodes that
+ * hold VIPs, and later on the other nodes.
  */
 function buildKeepalivedRollbackTimelineRows(
   nodes: readonly string[],
@@ -88,7 +90,7 @@ function buildKeepalivedRollbackTimelineRows(
   ];
 }
 
-/** The bar for the phases in which Pacemaker is in maintenance mode. */
+/** The timeline bar that shows when Pacemaker is in maintenance mode. */
 const watching = createTimelineBar('watching', 2, 'Pacemaker in maintenance mode');
 const pacemaker = createTimelineBar('pacemaker', 1, 'Pacemaker');
 

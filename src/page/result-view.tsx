@@ -20,8 +20,8 @@ import type { PageFile, PageOptions } from './file-set.ts';
 import { formatCommandLine, useTranslation } from './translated.ts';
 
 /**
- * Renders the Markdown report. Tokens become elements directly, so text from a configuration is never interpreted as
- * HTML.
+ * Displays Markdown text, such as the migration report. The elements are built directly from the Markdown tokens,
+ * without an HTML string. Text from a keepalived.conf can therefore never inject HTML.
  */
 function MarkdownText({ text }: { readonly text: string }) {
   const tokens = useMemo(() => lexer(text), [text]);
@@ -107,8 +107,8 @@ function MarkdownTable({ header, rows }: Tokens.Table) {
 
 interface ChangesProps {
   /**
-   * The files in the page's main editor. The old and the new configuration of the comparison both start as copies of
-   * them.
+   * The configuration files that the user has added to the page. When a comparison starts, both its "Old" and its "New"
+   * editor get a copy of these files.
    */
   readonly files: readonly PageFile[];
   readonly options: PageOptions;
@@ -161,7 +161,8 @@ interface Sides {
 
 function ComparisonResult({ before, after }: Sides) {
   const { answer, commands, changes } = useMemo(() => {
-    // The generated files are not compared, because the page lists the changed commands separately.
+    // Pass no generated files (artefacts) to the comparison. The page does not need a diff of those files, because it
+    // lists the changed commands.
     const comparison = compareBundles({ ...before, artefacts: [] }, { ...after, artefacts: [] });
     return { ...comparison, answer: renderComparison({ ...comparison, commands: [] }).trim() };
   }, [before, after]);

@@ -12,8 +12,9 @@ import { buildTranslationInput, type PageFile, type PageOptions } from './file-s
 type Contender = ElectionGroup['contenders'][number];
 
 /**
- * Adds the peers whose keepalived.conf was not given to the simulated VRRP elections. Each peer gets a copy of the
- * first node's settings, with a priority that matches the peer's location score.
+ * Adds the peers whose keepalived.conf was not given to the simulated VRRP elections.
+ * Each such peer gets a copy of the first node's settings. Only its priority differs, by the same amount as the
+ * location scores of the two nodes.
  */
 function addPeersWithoutConfigFile(elections: readonly ElectionGroup[], plan: Plan): ElectionGroup[] {
   const unknown = plan.nodes.filter(({ file }) => file === undefined).map(({ name }) => name);
@@ -44,7 +45,7 @@ function copyVrrpSettingsToPeer(known: Contender, node: string, { instances }: P
   };
 }
 
-/** The translation of a set of files, as the page shows it. */
+/** The result of translating the files that the user has added to the web page. */
 export interface Translated {
   readonly files: readonly PageFile[];
   readonly translation: Translation;

@@ -13,7 +13,10 @@ export function getPlanResourceIndex(plan: PlanBody): ReturnType<typeof buildPla
   return contents;
 }
 
-/** Returns the agent profile of a plan. A plan written before 0.3.0 has no profile and counts as `fast`. */
+/**
+ * Returns the set of resource agents that a plan uses: `standard` or `fast`. Plans written before kp2pcm 0.3.0 do not
+ * record this, and count as `fast`.
+ */
 export function profileOf({ agents }: Pick<PlanBody, 'agents'>): AgentProfile {
   return agents === 'standard' || agents === 'fast' ? agents : profileOfEarlierPlans;
 }
@@ -56,8 +59,8 @@ function buildPlanResourceIndex({ resources, instances, constraints }: PlanBody)
     services: primitives.filter(({ origin }) => /^(?:managed-|notified-)?service$/.test(origin.rule)),
     fenceDevices: primitives.filter(({ agent }) => agent.startsWith('stonith:')),
     /**
-     * True if a resource group mounts a file system. Cloned file systems do not count, because they are mounted on
-     * several nodes.
+     * True if a resource group mounts a file system, so that the mount moves with the VIPs. A cloned file system does
+     * not count, because it is mounted on several nodes at once.
      */
     hasMounts: primitives.some(
       ({ id, agent, attributes }) =>
@@ -78,7 +81,7 @@ function buildPlanResourceIndex({ resources, instances, constraints }: PlanBody)
     addresses: instances.flatMap(({ addresses }) => addresses),
     /** The location constraints, grouped by resource ID. */
     locations: groupByKey(constraints, ({ resource }) => resource),
-    /** The primitives, grouped by the name of the node attribute that they set. */
+    /** Maps the name of a node attribute to the primitive resources that set this attribute. */
     setting: groupByKey(primitives, ({ attributes }) => attributes['name']),
   };
 }
@@ -112,16 +115,16 @@ export const addressForms = ['migrating', 'single', 'list'] as const;
 export type AddressForm = (typeof addressForms)[number];
 
 /**
- * True if all VIPs of a group share one resource. That needs the fast profile, because only kp2pcm's own resource
- * agents can manage several VIPs at once.
+ * True if the given value of `--addresses` puts all VIPs of a group into one resource. That requires `--agents fast`,
+ * because only kp2pcm's own resource agents can manage several VIPs at once.
  */
 export function needsFastProfile(form: AddressForm): boolean {
   return form !== 'single';
 }
 
 /**
- * The resource agent that moves VIPs without downtime. The helper resources that start together with such VIPs use the
- * same agent.
+ * The resource agent that moves VIPs without downtime, by starting them on the new node before stopping them on the old
+ * node. The helper resources that start together with such VIPs use this agent too.
  */
 export const migratingAgent = 'ocf:kp2pcm:vip';
 export const listAgent = 'ocf:kp2pcm:addresses';
@@ -131,8 +134,8 @@ const forms: Readonly<Record<string, AddressForm>> = {
   [listAgent]: 'list',
   'ocf:heartbeat:IPaddr2': 'single',
   'ocf:kp2pcm:address': 'single',
-  // A resource group may have routes but no VIP. An ocf:heartbeat:Route member then identifies the layout as `single`,
-  // with one resource per route.
+  // Treat a Route resource like an IPaddr2 resource, because both mean "one resource per VIP or route". This matters
+  // for a resource group that has only routes and no VIP.
   'ocf:heartbeat:Route': 'single',
 };
 
@@ -140,8 +143,9 @@ const forms: Readonly<Record<string, AddressForm>> = {
 export const ableToMigrate = /^ocf:kp2pcm:(?:vip|address|addresses|vmac|ip-route|rule)$/;
 
 /**
- * Tells for each resource group whether its VIPs have separate resources (`single`) or share one (`list` or
- * `migrating`). A group is omitted if its resource agents do not show which.
+ * Finds out which value of `--addresses` each resource group of a plan was generated with. With `single`, each VIP has
+ * its own resource. With `list` or `migrating`, all VIPs share one resource.
+ * The value is inferred from the group's resource agents. A group is left out if none of its agents is recognised.
  */
 export function addressFormsOf(plan: Plan): ReadonlyMap<string, AddressForm> {
   const { resources } = plan;

@@ -7,8 +7,8 @@ import type { Constraint, Resource } from './plan.ts';
 export class ElementIds {
   private readonly taken = new Set<string>();
   /**
-   * The next numeric suffix to try for each requested ID. Remembering it avoids a slow search when thousands of names
-   * give the same ID.
+   * Maps each requested ID to the next number to append to it, such as 3 after `vip-2`. Without this map, finding an
+   * unused ID would be slow when the same ID is requested thousands of times.
    */
   private readonly next = new Map<string, number>();
   private readonly nextAttribute = new Map<string, number>();
@@ -32,8 +32,8 @@ export class ElementIds {
   }
 
   /**
-   * Reserves and returns a node attribute name. It is unique even if two names differ only in characters that an
-   * attribute name cannot contain.
+   * Reserves and returns an unused node attribute name. If the name is taken, a number is appended. For example, the
+   * scripts `chk-web` and `chk.web` get `kp_check_chk_web` and `kp_check_chk_web_2`.
    */
   reserveAttributeName(prefix: string, name: string): string {
     const base = toNodeAttributeName(prefix, name);
@@ -67,9 +67,9 @@ export function toNodeAttributeName(prefix: string, name: string): string {
 }
 
 /**
- * Appends a number to the ID of a location rule if a resource or another rule already has that ID. For example, an
- * instance could be named `VI_1-interface-eth0`.
- * `prefers` and `avoids` constraints are unchanged, because pcs generates their IDs.
+ * Appends a number to the ID of a location rule if a resource or another rule already has that ID. This can happen if a
+ * VRRP instance has a name that looks like a rule ID, such as `VI_1-interface-eth0`.
+ * `prefers` and `avoids` constraints keep their IDs, because pcs generates those.
  */
 export function makeRuleIdsUnique(
   constraints: readonly Constraint[],
@@ -87,10 +87,10 @@ export function makeRuleIdsUnique(
 }
 
 /**
- * Returns the ID that pcs 0.10 to 0.12 generates for `pcs constraint location RESOURCE prefers NODE=SCORE`. For `avoids
- * NODE`, the score is `-INFINITY`.
- * pcs overwrites an existing constraint with the same ID, so callers must avoid collisions such as `a-b` on `c` and `a`
- * on `b-c`.
+ * Returns the ID that pcs 0.10 to 0.12 generates for `pcs constraint location RESOURCE prefers NODE=SCORE`. For an
+ * `avoids` constraint, pass the score `-INFINITY`.
+ * Two constraints can get the same ID, such as resource `a-b` on node `c` and resource `a` on node `b-c`. Callers must
+ * prevent that, because pcs would overwrite the first constraint.
  */
 export function deriveLocationConstraintId(resource: string, node: string, score: number | string): string {
   // pcs drops the characters that an XML ID cannot contain, so this function does the same.

@@ -3,8 +3,8 @@ import { groupByKey } from '../../grammar/source/grouped.ts';
 import { type FailoverFault, toSourcePosition } from './plan.ts';
 
 /**
- * Merges identical warnings about the existing Keepalived setup. The first warning stays in its position, and lists the
- * source lines of the others as notes. Warnings with different suggested fixes stay separate.
+ * Merges warnings about the existing Keepalived setup that have the same text and the same suggested fix. Only the
+ * first warning is kept. It gets a note with the file and line of each duplicate.
  */
 export function mergeDuplicateKeepalivedProblems(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   const alike = groupByKey(

@@ -1,8 +1,9 @@
 /**
- * Returns the knet timers of a Corosync link. libknet checks them every 200 ms.
- * - A single link times out later than the token. Otherwise a node that freezes briefly would lose the link and have to
- * rejoin the cluster.
- * - One of several links times out sooner than the token, so that traffic switches to another link in time.
+ * Returns the knet timer settings for a Corosync link. libknet evaluates these timers every 200 ms.
+ * - If the cluster has only one link, the link timeout is longer than the token timeout. Otherwise a node that freezes
+ * briefly would lose the link and have to rejoin the cluster.
+ * - If there are several links, the link timeout is shorter than the token timeout. Traffic then switches to another
+ * link before a node is declared dead.
  */
 export function computeKnetLinkTimers(tokenMs: number, linkCount: number): Readonly<Record<string, string>> {
   const timeoutMs = linkCount > 1 ? Math.max(400, Math.round(tokenMs / 2)) : tokenMs * 3;
@@ -10,14 +11,16 @@ export function computeKnetLinkTimers(tokenMs: number, linkCount: number): Reado
 }
 
 /**
- * The time to detect a dead node, as a multiple of Corosync's token timeout. It is the sum of the token and consensus
- * timeouts.
- * `restMs` adds the 0.1 to 0.3 s for starting the VIP. A node that freezes for less than `pauseFactor` × token keeps
- * its VIP.
- * All three values were measured with token_coefficient=0 and with transition-delay set.
+ * Corosync needs this many times its token timeout to detect a dead node. It first waits for the token timeout, and
+ * then for the consensus timeout (1.2 × token).
+ * This constant and the next two were measured with token_coefficient=0 and with transition-delay set.
  */
 export const tokenFactor = 2.2;
+
+/** The failover time that remains after Corosync has detected a dead node: 0.1 to 0.3 s for starting the VIP. */
 export const restMs = 250;
+
+/** A node keeps its VIP if it freezes for less than this many times Corosync's token timeout. */
 export const pauseFactor = 2;
 
 /**

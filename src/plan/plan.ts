@@ -9,7 +9,7 @@ export function formatFileAndLine({ file, line }: Place): string {
   return `${file}:${line}`;
 }
 
-/** Copies only the file, line and column of a location, which drops the end position of a span. */
+/** Returns only the file, line and column of a source location. Other fields, such as the end position, are dropped. */
 export function toSourcePosition({ file, line, column }: Place): Place {
   return { file, line, column };
 }
@@ -95,8 +95,8 @@ export interface LocationBan extends LocationElement {
 }
 
 /**
- * A location rule that adds a score on nodes where a node attribute satisfies a comparison. An unset attribute
- * satisfies only `ne`.
+ * A location rule that adds a score on each node where a node attribute matches a condition, such as `eq 1`. If the
+ * attribute is not set, only a condition with `ne` matches.
  */
 export interface LocationRule extends RuleElement {
   readonly kind: 'rule';
@@ -116,8 +116,8 @@ export interface LocationScore extends RuleElement {
 }
 
 /**
- * A location rule that adds a score on nodes where any of the attributes is unset, which means that a check has not
- * reported yet.
+ * A location rule that changes the score of a node until all its checks have a first result. The rule applies while any
+ * of the listed node attributes is not set.
  */
 export interface LocationWithoutReport extends RuleElement {
   readonly kind: 'unreported';
@@ -126,16 +126,16 @@ export interface LocationWithoutReport extends RuleElement {
 }
 
 /**
- * A location rule that reads node attributes. kp2pcm chooses its ID, whereas pcs generates the IDs of `prefers` and
- * `avoids` constraints.
+ * Any location rule that depends on node attributes. kp2pcm chooses the IDs of these rules, whereas pcs generates the
+ * IDs of `prefers` and `avoids` constraints.
  */
 export type AttributeRule = LocationRule | LocationScore | LocationWithoutReport;
 
 export type Constraint = LocationPreference | LocationBan | AttributeRule;
 
 /**
- * A colocation constraint that places `resource` on the same node as `with`. An infinite score is mandatory, and a
- * finite score is added to the other scores. The score applies to the whole group or clone.
+ * A colocation constraint between the resources `resource` and `with`. INFINITY forces both onto the same node, and
+ * -INFINITY keeps them apart. A finite score is only a preference. The score counts for the group or clone as a whole.
  */
 export interface Colocation extends PlanElement {
   readonly resource: string;
@@ -143,7 +143,10 @@ export interface Colocation extends PlanElement {
   readonly score: number | 'INFINITY' | '-INFINITY';
 }
 
-/** A resource group that runs on the node where a user-defined resource is promoted, and starts after the promotion. */
+/**
+ * Ties a resource group to a promotable clone that the user has created. The group runs on the node where the clone is
+ * promoted, and starts after the promotion.
+ */
 export interface Followed extends PlanElement {
   readonly group: string;
   /** The ID of the promotable clone. It must already exist in the cluster, because the plan does not create it. */
@@ -154,7 +157,10 @@ export interface Followed extends PlanElement {
 export interface Order extends PlanElement {
   readonly first: string;
   readonly second: string;
-  /** The action of the resource `first`. The resource `second` has the same action, unless `secondAction` is set. */
+  /**
+   * The action of the resource `first` that must finish first. It is also the action of the resource `second`, unless
+   * `secondAction` is set.
+   */
   readonly action: 'start' | 'stop';
   readonly secondAction?: 'start' | 'stop';
   /** An Optional constraint applies only if both actions happen in the same transition. */
@@ -169,8 +175,8 @@ export interface Alert extends PlanElement {
   /** The environment variables that are passed to the alert program. */
   readonly options: Readonly<Record<string, string>>;
   /**
-   * The recipients of the alert. The alert program runs once for each. pcs 0.11.5 fails if a recipient's value contains
-   * an apostrophe.
+   * The recipients of the alert. Pacemaker runs the alert program once for each recipient. A recipient must not contain
+   * an apostrophe, because pcs 0.11.5 fails on that.
    */
   readonly recipients: readonly { readonly id: string; readonly value: string }[];
 }
@@ -193,34 +199,38 @@ export interface Property {
 export interface Balancer {
   readonly node: string;
   /**
-   * The program that manages IPVS: Keepalived without VRRP in a separate systemd unit, or a Pacemaker clone of
-   * ldirectord.
+   * The program that maintains the IPVS table after the migration. This is either Keepalived, running without VRRP in a
+   * separate systemd unit, or ldirectord, running as a Pacemaker clone.
    */
   readonly keeper: 'keepalived' | 'ldirectord';
   readonly origin: Origin;
 }
 
 /**
- * A health check that --manage-services would replace with a resource for the checked service, or with a ping resource.
+ * A Keepalived check that could become a native Pacemaker resource if the user added --manage-services. For example, a
+ * script that tests haproxy could become `systemd:haproxy`.
  */
 export interface CheckOffer {
-  /** The ID of the resource that runs the check in this plan. */
+  /** The ID of the resource that runs the Keepalived check as long as --manage-services is not used. */
   readonly check: string;
   readonly agent: string;
-  /** The host that ocf:pacemaker:ping would ping. */
+  /** The host that the check pings. Set only if the check could become an ocf:pacemaker:ping resource. */
   readonly host?: string;
 }
 
 /**
- * A user's file that must exist on a node for a check, a notify script or a FIFO reader. The plan does not install it.
+ * A script of the user that must already exist on a node, such as a track script or a notify script. The migration does
+ * not install these scripts.
  */
 export interface NeededScript {
   readonly node: string;
   /** The path of the user's script as written in keepalived.conf. A name without a directory is searched in PATH. */
   readonly path: string;
   /**
-   * How the user's script is accessed: `run` if it is executed, `read` if an interpreter reads it, and `look` if only
-   * the preflight step of migrate.sh scans it.
+   * How the user's script is used.
+   * - `run`: the script is executed.
+   * - `read`: an interpreter reads the script, as in `sh script`.
+   * - `look`: the cluster does not run the script, and the preflight step of migrate.sh only scans its text.
    */
   readonly access: 'run' | 'read' | 'look';
   /**
@@ -281,16 +291,22 @@ export const fateKinds = [
 ] as const;
 export type FateKind = (typeof fateKinds)[number];
 
-/** The outcomes in which some behaviour is lost or must be recreated manually. */
+/**
+ * The translation outcomes that mean that Pacemaker will not behave exactly like Keepalived: a configuration line is
+ * only approximated, or the administrator must recreate its behaviour.
+ */
 export const lossKinds = ['approximate', 'manual'] as const satisfies readonly FateKind[];
 export type LossKind = (typeof lossKinds)[number];
 
-/** The outcome of a directive with its reason. An approximate or manual outcome also has a workaround, in `wayOut`. */
+/**
+ * Says how well a line of keepalived.conf was translated, such as "exact", and why. If the line was only approximated
+ * or needs manual work, `wayOut` tells the user what to do.
+ */
 export type FateInWords =
   | { readonly fate: LossKind; readonly reason: string; readonly wayOut: string }
   | { readonly fate: Exclude<FateKind, LossKind>; readonly reason: string; readonly wayOut?: never };
 
-/** The outcome of one directive, together with its location and the mapping rule that handled it. */
+/** Records how one line of keepalived.conf was translated, where that line is, and which mapping rule translated it. */
 export type Fate = Place &
   FateInWords & {
     /**
@@ -302,7 +318,10 @@ export type Fate = Place &
     readonly rule: string;
   };
 
-/** Builds an outcome with its reason. The workaround is included only if the outcome is approximate or manual. */
+/**
+ * Builds the record that says how well a line of keepalived.conf was translated, and why. The workaround for the user
+ * is included only if the line was approximated or needs manual work.
+ */
 export function buildDirectiveOutcome(fate: FateKind, reason: string, wayOut: string): FateInWords {
   return needsWorkaround(fate) ? { fate, reason, wayOut } : { fate, reason };
 }
@@ -318,7 +337,8 @@ export interface PlanNode {
   /** The node's configuration file. It is absent for a peer that is only mentioned in another node's file. */
   readonly file?: string;
   /**
-   * The shell variable that holds the node's name in the generated scripts. Set only if kp2pcm had to assume the name.
+   * The name of the shell variable in which the generated scripts keep the node's name, so that the user can correct
+   * it. Set only if the user gave no node name and kp2pcm had to assume one.
    */
   readonly variable?: string;
 }
@@ -357,13 +377,15 @@ export interface PlanAddress {
   /** Maps each node that may hold the VIP to the interface that it uses there. */
   readonly interfaces: Readonly<Record<string, string>>;
   /**
-   * Set if Keepalived holds the VIP on a virtual interface (use_vmac or use_ipvlan). The cutover moves the VIP from
-   * there to the interface in the plan.
+   * Set if Keepalived holds the VIP on a virtual interface (use_vmac or use_ipvlan) that the cluster will not use.
+   * During the cutover, migrate.sh moves the VIP to the interface listed in `interfaces`.
    */
   readonly leaves?: 'vmac' | 'ipvlan';
   /**
-   * True if the VIP is link-local, on lo, or configured on several interfaces. The generated scripts then look for the
-   * VIP only on its configured interface, and do not use a temporary address to keep the VIP up during a handover.
+   * True if the IP address alone does not identify the VIP, because it is link-local, on lo, or configured on several
+   * interfaces.
+   * The generated scripts then look for the VIP only on its configured interface. They also add no temporary address to
+   * keep the VIP up while it passes between Keepalived and Pacemaker.
    */
   readonly byInterface?: boolean;
 }
@@ -396,11 +418,17 @@ export interface ClusterSettings {
   readonly tokenMs: number;
   /** The expected time from an unexpected node failure until another node holds the VIPs, in milliseconds. */
   readonly failoverMs: number;
-  /** The estimated downtime with Keepalived and with each agent profile. It is absent in plans written before 0.3.0. */
+  /**
+   * The estimated downtime of the VIPs with Keepalived, with `--agents standard` and with `--agents fast`. Absent in
+   * plans written before kp2pcm 0.3.0.
+   */
   readonly downtime?: Readonly<Record<'keepalived' | AgentProfile, Downtime>>;
   readonly quorumPolicy: 'ignore' | 'stop' | 'freeze' | 'suicide' | 'demote';
   readonly fencing: 'none' | 'devices';
-  /** The interfaces that VRRP used and that have no known Corosync link. The field is absent if there are none. */
+  /**
+   * The network interfaces that carried VRRP adverts but, as far as kp2pcm knows, will carry no Corosync traffic.
+   * Absent if there are none.
+   */
   readonly unlinkedInterfaces?: readonly string[];
   readonly origins: {
     readonly name: Origin;
@@ -423,7 +451,7 @@ export interface PlanSecret {
   readonly source: string;
 }
 
-/** The steps of migrate.sh in which the generated commands, such as those of pcs, can run. */
+/** The steps of migrate.sh that run generated commands, such as pcs commands. */
 export type CommandStep = 'cluster' | 'configure' | 'cutover';
 
 /** A command that migrate.sh runs, as a list of unquoted arguments. */
@@ -455,10 +483,11 @@ export interface Plan {
   /** The Keepalived release whose rules were used to read the input files. */
   readonly release?: Release;
   /**
-   * The set of resource agents that the plan uses. Absent in plans written before kp2pcm 0.3.0, which count as `fast`.
+   * The value of `--agents` that the plan was generated with. Absent in plans written before kp2pcm 0.3.0, which are
+   * treated as `fast`.
    */
   readonly agents?: AgentProfile;
-  /** True if the plan is written as the short, linear scripts of `--plain`. It is absent for the full scripts. */
+  /** True if the plan was generated with `--plain`, which writes short, linear scripts instead of the full ones. */
   readonly plain?: true;
   readonly nodes: readonly PlanNode[];
   readonly cluster: ClusterSettings;
@@ -468,14 +497,18 @@ export interface Plan {
   readonly constraints: readonly Constraint[];
   readonly colocations: readonly Colocation[];
   readonly orders: readonly Order[];
-  /** The resource groups that run where a promotable clone is promoted. Absent if there are none. */
+  /**
+   * The resource groups that must run on the promoted node of a promotable clone, such as a primary database. Absent if
+   * there are none.
+   */
   readonly followed?: readonly Followed[];
   readonly fencingLevels: readonly FencingLevel[];
   readonly alerts: readonly Alert[];
   /** The nodes that act as load balancers. The field is absent if no node has a virtual server. */
   readonly balancers?: readonly Balancer[];
   /**
-   * The checks that --manage-services would replace. The field is absent if there are none, or if that option was used.
+   * The Keepalived checks that could become native Pacemaker resources if the user added --manage-services. Absent if
+   * there are none, or if that option was already given.
    */
   readonly offers?: readonly CheckOffer[];
   readonly secrets: readonly PlanSecret[];

@@ -50,8 +50,8 @@ export function explainWhyHostsMayBeSeveralClusters(hosts: readonly Host[]): str
 }
 
 /**
- * Lists the signs that the hosts which share one VIP are really several clusters. A single host with different settings
- * is no such sign, because a second cluster needs at least two hosts.
+ * Lists the signs that hosts with the same VIP are really several clusters, such as different passwords. One host with
+ * different settings is not enough, because a second cluster would need at least two hosts.
  */
 function listEvidenceOfSeparateClusters(holders: readonly Holder[]): string[] {
   if (holders.length < 4) return [];
@@ -64,8 +64,8 @@ function listEvidenceOfSeparateClusters(holders: readonly Holder[]): string[] {
   const priorities = holders.map(({ instance }) => instance.priority.value);
   const highest = priorities.reduce((one, other) => Math.max(one, other));
   const leaders = priorities.filter((priority) => priority === highest).length;
-  // Count the source addresses that several hosts use. A host without a source address gets a unique key, so that it
-  // matches no other host.
+  // Count how many VRRP source addresses are used by more than one host. For a host without a source address, the host
+  // object serves as the key, so that such hosts do not count as sharing an address.
   const repeatedSources = countSharedValues(
     ({ host, instance }) => instance.sourceAddress.value?.value ?? host,
   );

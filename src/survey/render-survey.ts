@@ -39,7 +39,10 @@ function listClusterNotesAndErrors({ note, errors }: SurveyedCluster): string[] 
   return [...(note === undefined ? [] : [note]), ...errors.map((error) => `Cannot be translated: ${error}`)];
 }
 
-/** Renders the survey for a terminal. The table has room only for counts, so the details follow below it. */
+/**
+ * Renders the result of `kp2pcm survey` as plain text. A table shows how many problems and manual steps each cluster
+ * has, and the details follow below the table.
+ */
 function renderAsText(survey: Survey): string {
   const abbreviate = (items: readonly string[]): string =>
     items.length > 3 ? `${items.slice(0, 2).join(' ')} and ${items.length - 2} more` : items.join(' ') || '-';

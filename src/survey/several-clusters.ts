@@ -5,7 +5,10 @@ import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
 import type { NodeInput } from '../translation.ts';
 import { createCommandLineBuilder } from './translation-command.ts';
 
-/** Warns if the nodes of a translation look like several clusters, and gives the command for each of them. */
+/**
+ * Warns if the given nodes seem to belong to several separate clusters. The warning shows a kp2pcm command for
+ * translating each cluster.
+ */
 export function reportSeveralClusters(
   nodes: readonly NodeInput[],
   configurations: readonly NodeConfiguration[],
@@ -28,7 +31,10 @@ export function reportSeveralClusters(
   ];
 }
 
-/** Moves the warning about several clusters to the front, because most other messages follow from it. */
+/**
+ * Moves the warning that the hosts look like several clusters to the front of the messages. That mistake is the cause
+ * of most other messages.
+ */
 export function moveSeveralClustersWarningToFront(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   return [
     ...diagnostics.filter(isSeveralClustersWarning),

@@ -21,8 +21,11 @@ export interface SkippedHost extends HostFile {
 /** Hosts that appear to form one cluster. */
 export interface HostGroup {
   /**
-   * How certain it is that these hosts form one cluster. `probable` means that other hosts have the same VIP but
-   * different settings. `ambiguous` means that the hosts may be several clusters that cannot be told apart.
+   * How certain it is that these hosts form one cluster.
+   * - `found`: nothing suggests otherwise.
+   * - `probable`: other hosts have the same VIP, but with different settings.
+   * - `ambiguous`: the hosts may be several clusters that cannot be told apart.
+   * - `no-partner`: there is only one host, and no other host has any of its VIPs.
    */
   readonly status: 'found' | 'probable' | 'ambiguous' | 'no-partner';
   /** Explains why it is not certain that the hosts form one cluster. Absent if the status is `found`. */
@@ -37,13 +40,16 @@ export interface SurveyedCluster extends Pick<HostGroup, 'status' | 'note'> {
   /** The errors that prevent the translation of the cluster. */
   readonly errors: readonly string[];
   /**
-   * The problems of the existing Keepalived setup. Like `manualSteps` and `agents`, it is absent if the cluster was not
-   * translated.
+   * The problems that kp2pcm found in the existing Keepalived setup. This field, `manualSteps` and `agents` are absent
+   * if the cluster was not translated.
    */
   readonly wrongToday?: readonly string[];
   readonly manualSteps?: readonly string[];
   readonly agents?: readonly string[];
-  /** The kp2pcm command line that translates the cluster. Absent if the hosts may be several clusters. */
+  /**
+   * The kp2pcm command with which the user can translate this cluster. Absent if it is unclear which of the hosts form
+   * a cluster.
+   */
   readonly command?: string;
 }
 
@@ -91,8 +97,9 @@ export interface GroupTranslation extends Pick<Translation, 'plan' | 'diagnostic
 }
 
 /**
- * Returns the survey's table row for hosts that appear to form one cluster.
- * @param translation The result of translating the hosts. It is absent if they may be several clusters.
+ * Summarises one cluster for the output of `kp2pcm survey`: its nodes, VIPs, errors, existing problems and manual
+ * steps.
+ * @param translation The result of translating the hosts. It is absent if the hosts may be several clusters.
  */
 export function summarizeHostGroupAsCluster(
   { hosts, ...assessment }: HostGroup,

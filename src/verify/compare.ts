@@ -23,8 +23,8 @@ export interface Placement {
   /** The sorted names of the nodes on which any member of the group runs. */
   readonly nodes: readonly string[];
   /**
-   * True if all members of the resource group run on the same node, or none runs at all. A stopped service from
-   * kp2pcm.yaml does not make this false.
+   * False if the resource group runs only in part, or is spread over several nodes. Stopped services, such as haproxy,
+   * are ignored here, because `lacksService` covers them.
    */
   readonly whole: boolean;
   /** True if the VIPs are up while a service in the same group is stopped. */
@@ -36,7 +36,10 @@ export interface PacemakerState {
   readonly conditions: Conditions;
   /** The placement of each resource group, by group ID. */
   readonly placements: ReadonlyMap<string, Placement>;
-  /** Where each resource group runs just after a node has started, while that node's checks have no result yet. */
+  /**
+   * Where each resource group runs in the short time after a node has started and before its checks have a first
+   * result.
+   */
   readonly early?: ReadonlyMap<string, Placement>;
 }
 
@@ -52,14 +55,17 @@ export interface Scheduler {
 }
 
 /**
- * Returns the nodes that hold the VIPs and are up. Without quorum, Pacemaker cannot fence a dead node, and still lists
- * its resources as active.
+ * Returns the nodes on which Pacemaker runs the VIPs, leaving out nodes that are down. Pacemaker still lists a dead
+ * node's resources as active if it has no quorum and therefore cannot fence that node.
  */
 export function listLiveNodesWithVips({ nodes }: Placement, { away }: Conditions): string[] {
   return nodes.filter((node) => !away.has(node));
 }
 
-/** Returns a string for comparing where resource groups run, such as `lb1` or `lb1+lb2 in part`. */
+/**
+ * Formats where a resource group runs as a short string that can serve as a map key, such as `lb1`. If the group does
+ * not run completely on one node, ` in part` is appended.
+ */
 export function formatPlacementKey({ nodes, whole, lacksService }: Placement): string {
   return `${nodes.join('+')}${whole && !lacksService ? '' : ' in part'}`;
 }
@@ -86,8 +92,9 @@ export function parsePlacements(output: string, plan: Plan): Map<string, Placeme
 }
 
 /**
- * Parses the nodes on which each resource is started from status lines such as `vip-192.0.2.10 (ocf:heartbeat:IPaddr2):
- * Started lb1`. A blocked resource lists its nodes in brackets.
+ * Parses Pacemaker's status output, and returns the nodes on which each resource is started.
+ * A typical line is `vip-192.0.2.10 (ocf:heartbeat:IPaddr2): Started lb1`. For a blocked resource, the line lists the
+ * nodes in brackets.
  */
 function parseStartedResources(status: string): Map<string, string[]> {
   const found = new Map<string, string[]>();
@@ -126,29 +133,32 @@ interface Divergence {
   /** The possible results under Keepalived. Each one lists the nodes that hold the VIPs. */
   readonly expected: readonly (readonly string[])[];
   readonly found: Placement;
-  /** True if Pacemaker differs from Keepalived only until all checks of a newly started node have a result. */
+  /** True if the difference occurs right after a node has started, before that node's checks have a first result. */
   readonly isEarly: boolean;
   /** The nodes that held the VIPs before the event that revealed the difference. */
   readonly before: readonly string[];
   /**
-   * The smallest set of known differences from Keepalived that explains where Pacemaker put the VIPs. A difference is
-   * known if a message of the translation describes it. Undefined if the behaviour is unexplained.
+   * The known differences between Keepalived and Pacemaker that explain where Pacemaker put the VIPs. "Known" means
+   * that kp2pcm told the user about the difference when translating. Undefined if there is no such explanation.
    */
   readonly announcedBy: readonly Deviation[] | undefined;
 }
 
 /**
- * The part of Keepalived's state that affects the next VRRP election: the masters, and the checks that fail because
- * their service is stopped.
+ * The state that Keepalived carries from one VRRP election to the next: which nodes are master, and which checks fail
+ * because their service is stopped.
  */
 type ElectionState = Pick<Settled, 'masters' | 'stopped'>;
 
-/** Tracks one group through the events of a scenario, under both Keepalived and Pacemaker. */
+/**
+ * Follows one group of VIPs through a sequence of simulated failures, and compares where Keepalived and Pacemaker run
+ * it.
+ */
 export class GroupHistory {
   readonly group: ComparedGroup;
   /**
-   * False once this resource group can no longer be compared: after an unexplained difference between Keepalived and
-   * Pacemaker, or if Keepalived never reaches a stable state.
+   * True while this resource group is still being compared. The comparison ends after an unexplained difference between
+   * Keepalived and Pacemaker, or if Keepalived never reaches a stable state.
    */
   continues = true;
   private readonly seen: Observation[] = [];
@@ -159,7 +169,7 @@ export class GroupHistory {
     this.group = group;
   }
 
-  /** The nodes on which Pacemaker ran the group in the latest step. */
+  /** The nodes on which Pacemaker ran the resource group after the most recent simulated event. */
   get before(): readonly string[] {
     return this.seen.at(-1)?.placement.nodes ?? [];
   }
@@ -174,10 +184,10 @@ export class GroupHistory {
   }
 
   /**
-   * Records where Pacemaker runs the resource group after an event, and compares that with Keepalived's master.
-   * @param early Where Pacemaker ran the group while a newly started node's checks had no result yet.
-   * @returns A description of the mismatch. It is undefined if both agree, or if a difference that was found at a
-   * previous event also explains this mismatch.
+   * Checks whether Pacemaker and Keepalived run the VIPs on the same node after a simulated event.
+   * @param early Only if a node has just started: where the VIPs ran before that node's checks had a result.
+   * @returns A description of the mismatch, or undefined if there is no new mismatch. A mismatch is not new if its
+   * cause was already found at an earlier event.
    */
   comparePlacementAfterEvent(
     conditions: Conditions,
@@ -205,8 +215,8 @@ export class GroupHistory {
   }
 
   /**
-   * Computes the possible results of Keepalived's election after one event, and which of them put the VIPs where
-   * Pacemaker did.
+   * Simulates Keepalived's election after one event. An election can have several possible results. Returns all of
+   * them, and separately those in which the master is the node that Pacemaker chose.
    */
   private compareWithKeepalived(
     index: number,
@@ -228,8 +238,9 @@ export class GroupHistory {
   }
 
   /**
-   * Finds the smallest set of known differences that, applied to the model of Keepalived, reproduces Pacemaker's
-   * behaviour after every event so far.
+   * Tries to explain why Pacemaker put the VIPs on another node than Keepalived. The candidates are the differences
+   * that kp2pcm told the user about when translating.
+   * Returns the smallest set of them that makes the simulated Keepalived agree with Pacemaker after every event so far.
    */
   private findReportedCausesOfPlacementMismatch(): readonly Deviation[] | undefined {
     const bySize = listSubsets(this.group.deviations).sort((a, b) => a.length - b.length);
@@ -281,10 +292,10 @@ function doMastersMatchPacemakerPlacement(
 }
 
 /**
- * True if Pacemaker places a resource group correctly while a newly started node's checks have no result yet.
- * - A running group must stay, or move directly to its final node. Keepalived also delays preemption, for three advert
- * intervals and until the checks with weight 0 succeed.
- * - A stopped group must start at once, because a check result may never arrive.
+ * Checks that Pacemaker handles the VIPs correctly between the start of a node and the first results of its checks.
+ * - If the VIPs were running, they must stay where they are or move to the node that Keepalived elects. Staying is
+ * correct because Keepalived does not preempt immediately either.
+ * - If the VIPs were down, they must start at once, because a check might never give a result.
  */
 function isPlacementAllowedBeforeFirstCheck(
   election: ElectionGroup,
@@ -298,7 +309,7 @@ function isPlacementAllowedBeforeFirstCheck(
   );
 }
 
-/** Returns the nodes that hold the VIPs, once for each distinct election result. */
+/** Returns one list of master nodes for each possible result of a VRRP election. Duplicate lists are removed. */
 function listPossibleMasterNodes(
   election: ElectionGroup,
   possible: readonly ElectionState[],
@@ -323,8 +334,8 @@ export interface Difference extends Divergence {
   readonly election: ElectionGroup;
   readonly scenario: Scenario;
   /**
-   * True if Pacemaker differs from Keepalived because it has lost quorum. That is expected, given the cluster's quorum
-   * policy.
+   * True if the difference arises because the Pacemaker cluster has lost quorum. Such a difference is expected, because
+   * Keepalived has no quorum.
    */
   readonly isMinority: boolean;
   /** The number of scenarios in which the difference occurred. */
@@ -333,10 +344,16 @@ export interface Difference extends Divergence {
 
 export interface Verification {
   readonly scenarios: number;
-  /** How many times the location of a resource group was compared with Keepalived's election, over all scenarios. */
+  /**
+   * The total number of comparisons between Keepalived and Pacemaker. Each resource group is compared once in each
+   * simulated cluster state.
+   */
   readonly compared: number;
   readonly differences: readonly Difference[];
-  /** Instances that were not compared, because their VIPs are in other resource groups. */
+  /**
+   * The VRRP instances that were not compared. They have no resource group, because other groups already contain their
+   * VIPs.
+   */
   readonly leftOut: readonly string[];
   /** Groups that Pacemaker cannot start on any node, even if nothing has failed. */
   readonly neverStarted: readonly string[];
@@ -369,7 +386,8 @@ export class Comparison {
   }
 
   /**
-   * Simulates the scenarios in parallel, and records each kind of difference with its shortest scenario.
+   * Simulates the failure scenarios in parallel, and records how Pacemaker differs from Keepalived. For each
+   * difference, the shortest scenario that shows it is kept.
    * @param progress This function is called after each scenario.
    */
   async runScenarios(

@@ -20,42 +20,48 @@ import {
 } from '../plan/plan.ts';
 
 /**
- * A known difference between Pacemaker and Keepalived, which a message of the translation tells the user about.
- * `verify` applies such differences to its model of Keepalived's election. Pacemaker must then behave exactly like the
- * changed model.
+ * A known way in which Pacemaker will behave differently from Keepalived. kp2pcm tells the user about it when
+ * translating.
+ * `kp2pcm verify` builds the difference into its simulation of Keepalived, and then expects Pacemaker to match that
+ * simulation exactly.
  */
 export interface Deviation {
   /** The code of the message that tells the user about this difference from Keepalived, such as `KP304`. */
   readonly code: string;
   readonly applied: (group: ElectionGroup) => ElectionGroup;
   /**
-   * True if Pacemaker may run the VIPs without their service when no node can run that service. Keepalived would stop
-   * the VIPs.
+   * True if Pacemaker may keep the VIPs up even though their service, such as haproxy, has failed on every node.
+   * Keepalived would remove the VIPs in that case.
    */
   readonly withoutService: boolean;
-  /** The configuration lines that the message about this difference from Keepalived points at. */
+  /** The lines of keepalived.conf that cause this difference between Keepalived and Pacemaker. */
   readonly lines: readonly Place[];
-  /** The report's entries for the configuration lines in `lines` whose translation is approximate or manual. */
+  /**
+   * Explains how the lines of keepalived.conf that cause this difference were translated. Only lines that were
+   * approximated or need manual work are included.
+   */
   readonly fates: readonly Fate[];
 }
 
 type Change = (group: ElectionGroup, instance: PlanInstance, plan: Plan) => ElectionGroup;
 
 /**
- * For each message that describes a difference from Keepalived, a function that makes the modelled VRRP election behave
- * as Pacemaker will.
+ * Maps the code of each message about a difference between Keepalived and Pacemaker to a function. The function changes
+ * the simulated VRRP election so that it behaves as Pacemaker will.
  */
 const changes: Readonly<Record<string, Change>> = {
-  // Stickiness applies to all nodes alike, so preemption cannot differ between nodes.
+  // Give all nodes the same preemption setting. Pacemaker imitates nopreempt with resource stickiness, which cannot
+  // differ between nodes.
   KP304: (group, { preempts }) => overrideInstanceSettings(group, () => ({ preempts })),
-  // In Pacemaker, a node does not take over the VIPs just because it has started.
+  // Turn off the takeover at startup, because Pacemaker does not move the VIPs to a node just because that node has
+  // started.
   KP314: (group) => overrideInstanceSettings(group, () => ({ takesAtStart: false })),
   KP205: (group) => overrideInstanceSettings(group, () => ({ takesAtStart: false })),
   KP313: (group) => ({ ...group, clamps: false }),
   KP420: addMissingInstances,
   KP354: replaceChecksWithServices,
-  // If a service runs in the resource group of another VRRP instance, a check of that service succeeds only on the node
-  // that runs that group.
+  // Mark each checked service as stopped on backup nodes. Pacemaker runs the service in a resource group, so its check
+  // succeeds only on the node that runs that group.
   KP356: (group) =>
     transformTrackLists(group, (tracked) =>
       tracked.map((object) =>
@@ -64,7 +70,8 @@ const changes: Readonly<Record<string, Change>> = {
           : { ...object, stopped: createStoppedServiceRecord(object.asks) },
       ),
     ),
-  // All instances of a sync group get the priority and preemption of its first instance.
+  // Give all instances of a sync group the priority and preemption setting of the first instance, because they become a
+  // single resource group.
   KP306: (group) =>
     overrideInstanceSettings(group, ({ members: [first] }) => getPriorityAndPreemption(first)),
   KP421: (group) =>
@@ -90,7 +97,10 @@ interface Announcements {
   readonly diagnostics: readonly Diagnostic[];
 }
 
-/** Returns the differences from Keepalived that the translation's messages describe for one instance or sync group. */
+/**
+ * Lists how Pacemaker will differ from Keepalived for one VRRP instance or sync group. The list is derived from the
+ * warnings and notes that kp2pcm printed when translating.
+ */
 export function listReportedBehaviourDifferences(
   group: ElectionGroup,
   instance: PlanInstance,
@@ -119,8 +129,8 @@ export function listReportedBehaviourDifferences(
 }
 
 /**
- * Changes the model of a VRRP election so that it behaves as Pacemaker will, by applying every difference that the
- * translation's messages describe.
+ * Returns a copy of a simulated VRRP election that behaves as Pacemaker will. The copy includes every difference from
+ * Keepalived that kp2pcm told the user about when translating.
  */
 export function adaptElectionToPacemakerBehaviour(
   group: ElectionGroup,
@@ -131,7 +141,7 @@ export function adaptElectionToPacemakerBehaviour(
   return deviations.reduce((election, { applied }) => applied(election), group);
 }
 
-/** Returns the plan's record of the resource group that replaces a VRRP instance or sync group. */
+/** Finds the resource group in the migration plan that replaces a VRRP instance or sync group. */
 export function findResourceGroupForElection(
   { contenders }: ElectionGroup,
   { instances }: Plan,
@@ -158,7 +168,10 @@ export function keepOnePositionPerLine(spans: readonly Place[]): Place[] {
   return [...new Map(spans.map((span) => [formatFileAndLine(span), toSourcePosition(span)])).values()];
 }
 
-/** Returns a copy of a VRRP election in which the given settings are applied to all instances on each node. */
+/**
+ * Returns a copy of a simulated VRRP election in which some settings, such as the priority, are overridden in every
+ * instance.
+ */
 function overrideInstanceSettings(
   group: ElectionGroup,
   settingsOf: (contender: Contender) => Partial<ElectionMember>,
@@ -171,9 +184,10 @@ function overrideInstanceSettings(
 }
 
 /**
- * Changes the model of a VRRP election for checks that are replaced by a service in kp2pcm.yaml.
- * - A node on which a cloned service fails loses the score that `needed-by` sets.
- * - A node on which a service in the VIPs' resource group fails cannot hold the VIPs.
+ * Adjusts a simulated VRRP election for services from kp2pcm.yaml, such as haproxy. Pacemaker monitors these services
+ * itself, instead of running Keepalived's checks for them.
+ * - If the service is a clone, its failure lowers the node's priority by the score of its colocation constraint.
+ * - If that score is INFINITY, or the service is in the VIPs' resource group, the node cannot hold the VIPs at all.
  */
 function replaceChecksWithServices(
   group: ElectionGroup,
@@ -198,13 +212,13 @@ function replaceChecksWithServices(
         object.from.some((span) => places.has(formatFileAndLine(span))),
       );
       if (!service) return [object];
-      // Several checks of the same service count only once.
+      // Keep only the first check of each service, because Pacemaker counts a failure of the service only once.
       if (counted.has(service.id)) return [];
       counted.add(service.id);
       const loss = typeof service.score === 'number' ? service.score : 0;
       const { stopped, ...check } = object;
-      // Under Keepalived, a check fails on backup nodes if a notify script stops its service there. Drop that failure
-      // for a service in the VIPs' resource group, because Pacemaker monitors such a service only on the active node.
+      // With Keepalived, a check fails on backup nodes if a notify script stops the checked service there. Remove that
+      // failure if the service is in the VIPs' resource group, because Pacemaker monitors it only on the active node.
       const kept = service.isMember || !stopped ? check : object;
       return [{ ...kept, weight: object.weight > 0 ? loss : -loss, reverse: false }];
     });
@@ -231,8 +245,8 @@ function addMissingInstances(group: ElectionGroup): ElectionGroup {
 }
 
 /**
- * Returns the scripts, interfaces and other objects that the instances of a sync group track, without duplicates. If
- * any instance tracks an object with weight 0, that weight is used.
+ * Returns all scripts, interfaces and other checks that the instances of a sync group track, each only once. If the
+ * instances give a check different weights, weight 0 takes precedence.
  */
 function mergeTrackedObjects(contender: Contender): TrackedObject[] {
   const objects = contender.members.flatMap((member) => listEffectiveTrackedObjects(contender, member));
@@ -240,7 +254,10 @@ function mergeTrackedObjects(contender: Contender): TrackedObject[] {
   return [...same.values()].map((some) => some.find(({ weight }) => weight === 0) ?? some[0]);
 }
 
-/** Joins the instances of a sync group on every node, even if only some nodes configure the sync group. */
+/**
+ * Changes a simulated VRRP election so that every node has the sync group, even if only some nodes configure it. On
+ * each node, the separate VRRP instances are merged into one sync group.
+ */
 function joinSyncGroupOnAllNodes(group: ElectionGroup): ElectionGroup {
   const contenders = [...groupByKey(group.contenders, ({ node }) => node)].map(([node, some]): Contender => {
     if (some.length === 1) return some[0];

@@ -9,9 +9,9 @@ import type { Group, Plan } from '../plan/plan.ts';
  */
 export function splitIntoIndependentParts(plan: Plan): Plan[] {
   const { groups } = getPlanResourceIndex(plan);
-  // If nodes have equal scores, Pacemaker picks the node with fewer resources. All resource groups then affect each
-  // other, so the plan cannot be split. With two nodes this does not matter after the first start, because the group
-  // stays on the tied node that already runs it.
+  // Simulate all resource groups together if two nodes can have equal scores. Pacemaker then picks the node with fewer
+  // resources, so the position of one group affects the others.
+  // A two-node cluster is an exception: on a tie, a running group simply stays where it is.
   if (plan.nodes.length > 2 && groups.some((group) => canNodesHaveEqualScores(plan, group))) return [plan];
   const neighbours = findInterdependentResources(plan);
   const assigned = new Set<string>();
@@ -21,7 +21,8 @@ export function splitIntoIndependentParts(plan: Plan): Plan[] {
     const ids = new Set([group.id]);
     for (const id of ids) for (const neighbour of neighbours.get(id) ?? []) ids.add(neighbour);
     for (const id of ids) assigned.add(id);
-    // Every part of the split plan keeps the fencing devices, because the fencing levels refer to them.
+    // Keep the fencing devices in every separately simulated part of the plan, because the fencing levels refer to
+    // them.
     const resources = plan.resources.filter(
       (resource) => ids.has(resource.id) || ('agent' in resource && resource.agent.startsWith('stonith:')),
     );
@@ -37,8 +38,8 @@ function findInterdependentResources(plan: Plan): ReadonlyMap<string, readonly s
     ...plan.orders.map(({ first, second }) => ({ dependent: second, needed: first })),
   ];
   const dependents = new Set(dependencies.map(({ dependent }) => dependent));
-  // A clone without dependencies is not affected by where the resource groups run. Groups that only share such a clone
-  // can therefore be simulated separately.
+  // Find the clones that depend on no other resource. Such a clone runs in the same way wherever the resource groups
+  // are. Two groups that need the same clone can therefore still be simulated separately.
   const shared = new Set(
     getPlanResourceIndex(plan).clones.flatMap(({ id }) => (dependents.has(id) ? [] : id)),
   );

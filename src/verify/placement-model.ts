@@ -24,30 +24,36 @@ import type { PacemakerState, Placement, Scheduler, VerificationSubject } from '
 import { findResourceGroupForElection } from './deviations.ts';
 import type { Attributes } from './simulated-cib.ts';
 
-/** A node attribute that a resource agent of the plan sets, and the tracked object whose state it reports. */
+/** A node attribute that stores the state of a check, such as a track script or a tracked interface. */
 export interface WatchedAttribute {
   readonly attribute: string;
   /**
-   * The tracked script, interface, file, process or BFD session that the node attribute reports on. Absent if the
+   * The script, interface, file, process or BFD session whose state the node attribute stores. Absent if the
    * attribute's value never changes.
    */
   readonly object?: ObjectName;
   /** The nodes on which the resource agent runs. */
   readonly nodes: readonly string[];
-  /** Returns the attribute value that the agent writes for a state of the tracked object. */
+  /**
+   * Converts the state of the check (1 for success, 0 for failure, or the number in a tracked file) to the value of the
+   * node attribute.
+   */
   readonly writes: (state: number) => string;
   /**
-   * True if the node attribute is a fail count. Pacemaker maintains fail counts, so they are known as soon as the node
-   * is up.
+   * True if the node attribute belongs to Pacemaker's fail count for a service. Unlike a check result, a fail count is
+   * available as soon as the node is up.
    */
   readonly isCounted?: true;
-  /** Returns the longest time until the agent detects a failure or a recovery. */
+  /**
+   * Returns the maximum time, in milliseconds, that the resource agent needs to notice that its check has failed or
+   * recovered.
+   */
   readonly noticedWithinMs: (isFailure: boolean) => number;
 }
 
 /**
- * Returns the value that a resource agent writes to its node attribute. `state` is 1 if the check succeeds, 0 if it
- * fails, or the number in a tracked file.
+ * A function that converts the state of a check to the value that a resource agent stores in its node attribute. The
+ * state is 1 for success, 0 for failure, or the number in a tracked file.
  */
 type Writes = (state: number, parameters: Primitive['attributes']) => string;
 
@@ -69,9 +75,8 @@ const writersByAgent: Readonly<Record<string, Writes>> = {
 };
 
 /**
- * Lists the node attributes that the plan's resources set, each with the tracked object that it reports on.
- * An interface is identified by its name. Other objects are identified by the source line that defines them, and by the
- * attribute name if `~SEQ` defines several in that line.
+ * Lists the node attributes that the resources of a migration plan set. Each attribute is paired with the Keepalived
+ * check whose state it stores, such as a track script or a tracked interface.
  */
 export function listNodeAttributesSetByChecks(
   plan: Plan,
@@ -89,7 +94,8 @@ export function listNodeAttributesSetByChecks(
     const writes = writersByAgent[agent];
     if (!writes) return [];
     const object = findTrackedObject(resource, objects);
-    // The node attribute is constant for preempt_delay, and for a check that always succeeds under Pacemaker.
+    // Simulate the node attribute with a fixed value in two cases. The timer for preempt_delay has always expired,
+    // because only stable states are simulated. And some checks always succeed under Pacemaker.
     if (agent === 'ocf:kp2pcm:preempt-delay' || (object && doesCheckAlwaysSucceed(object, objects)))
       return { attribute, nodes, noticedWithinMs, writes: () => writes(1, attributes) };
     return object
@@ -99,8 +105,8 @@ export function listNodeAttributesSetByChecks(
 }
 
 /**
- * Caches, for each plan, the node attributes while all checks succeed. The report needs them several times per resource
- * group.
+ * A cache of the node attribute values that each plan has while all checks succeed. The migration report needs these
+ * values several times per resource group.
  */
 const knownUsual = new WeakMap<Plan, ReadonlyMap<string, Attributes>>();
 
@@ -154,7 +160,7 @@ function listFailCountAttributes(
     isCounted: true,
     noticedWithinMs: createFailureDetectionEstimator(service),
   } as const;
-  // The fail count of a failing service is simulated as INFINITY. `verify` compares only stable states, and by then the
+  // Set the fail count of a failing service directly to INFINITY. `verify` compares only stable states, and by then the
   // service has reached its migration-threshold.
   const writes = (state: number) => (state === 0 ? 'INFINITY' : '0');
   return [
@@ -179,6 +185,8 @@ function findTrackedObject(
 ): ObjectName | undefined {
   const link = attributes['interface'];
   if (link !== undefined) return { kind: 'interface', name: link };
+  // Find the check by the line of keepalived.conf that defines it. One line with `~SEQ` can define several checks,
+  // which are then told apart by the name of their node attribute.
   const defined = objects.filter(
     ({ kind, from }) =>
       kind !== 'interface' &&
@@ -187,8 +195,8 @@ function findTrackedObject(
   const findByAttribute = (attribute = '') =>
     defined.find(({ kind, name }) => toNodeAttributeName(attributePrefixes[kind], name) === attribute);
   const attribute = attributes['name'];
-  // The plan appends `_2`, `_3` and so on to a node attribute name that is taken, so also try the name without a
-  // number.
+  // Try the exact attribute name first, and then the name without a trailing number. kp2pcm appends `_2`, `_3` and so
+  // on if an attribute name is already taken.
   return findByAttribute(attribute) ?? findByAttribute(attribute?.replace(/_\d+$/, '')) ?? defined[0];
 }
 
@@ -220,7 +228,8 @@ export function computeNodeAttributes(
       .filter(({ nodes }) => nodes.includes(node))
       .map(({ attribute, object, writes, isCounted }) => [
         attribute,
-        // A fail count ignores services that Pacemaker itself has stopped, because such a stop is not a failure.
+        // When computing a fail count, leave out the services that Pacemaker itself has stopped, because a deliberate
+        // stop is not a failure.
         writes(object ? getTrackedObjectState(isCounted ? { away, unusual } : conditions, node, object) : 1),
       ]),
   );
@@ -235,12 +244,12 @@ type Placements = PacemakerState['placements'];
 export const maxSettleRounds = 5;
 
 /**
- * Models services that run only together with a resource group. A check of such a service fails on every node that does
- * not run the group.
+ * Simulates the checks of services, such as haproxy, that run only on the node with the VIPs. Such a check fails on all
+ * other nodes, because the service is stopped there.
  */
 export class RunningServices {
   private readonly elections: readonly { readonly election: ElectionGroup; readonly group: string }[];
-  /** The checks whose service is a member of a resource group. */
+  /** The checks that test a service which runs inside a resource group, each with its node and the ID of that group. */
   private readonly members: readonly {
     readonly node: string;
     readonly key: string;
@@ -255,8 +264,9 @@ export class RunningServices {
         .flatMap(({ agent }) => listServiceNamesOfResourceAgent(agent).map((unit) => ({ unit, group }))),
     );
     const groupOf = ({ asks, stopped, reverse }: TrackedObject) => {
-      // Do not link a check with `reverse` to the resource group of its service. The check would count as failed
-      // wherever the group runs, so the simulated group would move forever.
+      // Ignore checks with `reverse`, which penalise a node while the checked service runs there. The service moves
+      // with its resource group, so each new node would be penalised in turn. The simulated group would never stop
+      // moving.
       if (reverse) return undefined;
       const unit = stopped && !stopped.isGuess ? stopped.unit : asks;
       return units.find((known) => known.unit === unit)?.group;
@@ -277,8 +287,9 @@ export class RunningServices {
   }
 
   /**
-   * Returns the simulated failures, plus the checks that fail because their service is not running on the node.
-   * @param when With 'at once', only the checks that fail before the next VRRP election are added.
+   * Adds more failed checks to the simulated conditions: those that test a service on a node where the service is
+   * stopped.
+   * @param when Pass 'at once' to add only the checks that fail before the next VRRP election.
    */
   addCheckFailuresOfStoppedServices(
     conditions: Conditions,
@@ -312,8 +323,8 @@ export class RunningServices {
   }
 
   /**
-   * Updates which checks fail after services have started or stopped with their resource groups. Returns undefined if
-   * no check result has changed.
+   * Recomputes which checks fail after resource groups have moved, because the checked services move with their groups.
+   * Returns undefined if no check result has changed.
    */
   updateChecksAfterServicesMove({ conditions, placements }: PacemakerState): Conditions | undefined {
     const now = this.addCheckFailuresOfStoppedServices(conditions, placements);
@@ -345,8 +356,8 @@ export class PlacementModel implements Scheduler {
   private readonly addresses: ReadonlySet<string>;
 
   /**
-   * Creates the scheduler model for a translated plan.
-   * @param tested The plan to simulate. Tests use it to pass a modified plan.
+   * Creates a model of Pacemaker's scheduler for a migration plan.
+   * @param tested The plan to simulate. Tests can pass a modified copy of the translated plan here.
    */
   constructor({ plan, elections }: VerificationSubject, tested: Plan = plan) {
     this.plan = tested;
@@ -378,8 +389,8 @@ export class PlacementModel implements Scheduler {
   }
 
   /**
-   * Repeats the placement of the resource groups until none moves. A service that moves with its group changes check
-   * results, which can move groups again.
+   * Chooses nodes for the resource groups again and again until no group moves. One round is not enough, because a
+   * service moves with its group. That changes the results of its checks, which can move other groups.
    */
   private placeGroupsUntilStable(state: ModelledState, left = maxSettleRounds): ModelledState {
     const changed = left > 0 && this.running.updateChecksAfterServicesMove(state);
@@ -389,8 +400,9 @@ export class PlacementModel implements Scheduler {
   }
 
   /**
-   * Returns where the resource groups run after quorum is lost. Pacemaker then starts nothing. If fencing is enabled,
-   * the resources of a dead node still count as active, because Pacemaker cannot fence that node.
+   * Returns where the resource groups run after the cluster has lost quorum. Pacemaker starts nothing without quorum.
+   * If fencing is enabled, the resources of a dead node still count as active, because fencing that node needs quorum
+   * too.
    */
   private placeGroupsWithoutQuorum(
     { placements }: PacemakerState,
@@ -453,8 +465,8 @@ export class PlacementModel implements Scheduler {
   }
 
   /**
-   * Chooses the node for a resource group. If a member has failed on every node, that member and all later members stay
-   * stopped.
+   * Chooses the node for a resource group, and prefers nodes on which no member of the group has failed. If there is no
+   * such node, the group runs only the members that come before the failed member.
    */
   private chooseNodeForResourceGroup(
     { members }: Group,
@@ -483,8 +495,8 @@ export function rankHealthyNodes(plan: Plan, { group: id, nodes }: PlanInstance,
       const node = { name: member.node, attributes: usual.get(member.node) ?? {} };
       const scores =
         group?.kind === 'group' ? computeGroupScores(plan, group, node, node.name === holder) : [];
-      // Leave infinite scores out when ranking healthy nodes. The ranking assumes that every check succeeds. That
-      // wrongly bans a node for a `reverse` check, such as a test for maintenance mode, which normally fails.
+      // Ignore infinite scores, because they could ban a healthy node by mistake. The scores assume that every check
+      // succeeds, but a check with `reverse` and weight 0 normally fails, and bans the node when it succeeds.
       return { ...member, name: node.name, sum: sumScores(scores.filter(Number.isFinite)) };
     })
     .sort((a, b) => b.sum - a.sum);
@@ -539,7 +551,8 @@ function computeGroupScores(
     });
   // Pacemaker adds the stickiness once for each member of the group.
   const stays = holds ? Number(meta['resource-stickiness'] ?? 0) * members.length : 0;
-  // The highest score comes first, so that the displayed sum reads as priority and then weights, such as `150 − 60`.
+  // Sort the scores from high to low, so that they are displayed like a priority followed by weights, such as `150 −
+  // 60`.
   return [...ofConstraints, ...ofClones, stays].filter((score) => score !== 0).sort((a, b) => b - a);
 }
 

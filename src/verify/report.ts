@@ -11,7 +11,10 @@ import type { Scenario } from './scenarios.ts';
 interface ReportedDifference {
   readonly group: string;
   readonly announced: boolean;
-  /** The codes of the translation's messages that told the user about this difference, such as `KP304`. */
+  /**
+   * The codes of the warnings or notes, such as `KP304`, with which kp2pcm told the user about this difference when
+   * translating.
+   */
   readonly codes: readonly string[];
   readonly sentence: string;
   readonly events: readonly string[];
@@ -38,21 +41,24 @@ export interface VerificationReport {
   /** Groups that Pacemaker cannot start on any node. Absent if there are none. */
   readonly neverStarted?: readonly string[];
   /**
-   * The codes of the warnings about Keepalived behaviour that `verify` cannot simulate. Only the text output lists
-   * them.
+   * The codes of warnings about Keepalived problems that `verify` cannot simulate, such as adverts that do not arrive.
+   * These codes appear only in the text output, not in JSON or JUnit XML.
    */
   readonly notCompared?: readonly string[];
   readonly differences: readonly ReportedDifference[];
 }
 
-/** The settings of a verification run, and the messages of the translation. */
+/**
+ * Details of one run of `kp2pcm verify` that its report needs, such as the random seed and the warnings from
+ * translating.
+ */
 interface Run extends Pick<VerificationReport, 'seed' | 'tools' | 'pairsLeftOut'> {
   readonly diagnostics?: readonly Diagnostic[];
 }
 
 /**
- * Builds the result of `kp2pcm verify`. Unexpected differences come before those that the translation has already told
- * the user about.
+ * Builds the report of `kp2pcm verify`, which lists how Pacemaker differs from Keepalived. Unexpected differences come
+ * first. Those that kp2pcm told the user about when translating come last.
  */
 export function buildVerificationReport(
   { scenarios, compared, differences, leftOut, neverStarted }: Verification,
@@ -99,8 +105,8 @@ function convertDifferenceToReportEntry(difference: Difference): ReportedDiffere
 }
 
 /**
- * Lists the known differences from Keepalived that no simulated failure can show. These come from scripts that stop
- * Keepalived to release the VIPs, and from VIPs that follow a promoted resource.
+ * Lists the known differences between Keepalived and Pacemaker that the simulation cannot reproduce. They have two
+ * causes: a script stops Keepalived to release the VIPs, or the VIPs follow a promotable clone.
  */
 function listUnsimulatedDifferences(
   diagnostics: readonly Diagnostic[],
@@ -142,8 +148,8 @@ function describeDifference(difference: Difference): string {
   const when = isEarly ? `${event}, until its checks have reported` : event;
   const keepalived = [...new Set(expected.map((nodes) => describeVipMove(before, nodes)))].join(' or ');
   const partly = !found.whole ? ', but not all of them' : found.lacksService ? ', without their service' : '';
-  // If no node runs the VIPs after a loss of quorum, they may simply have gone down with a failed node. Ignore their
-  // previous node, so that the text does not claim that Pacemaker "stops the VIPs".
+  // If the VIPs are down after a loss of quorum, describe this as "runs the VIPs on no node". The wording "stops the
+  // VIPs" could be wrong, because the VIPs may have gone down with a failed node.
   const formerly = isMinority && found.nodes.length === 0 ? [] : before;
   return `${when}: Keepalived ${keepalived}, Pacemaker ${describeVipMove(formerly, found.nodes)}${partly} (${group})`;
 }
@@ -161,8 +167,7 @@ export const verifyFormats = ['text', 'json', 'junit'] as const;
 
 /** Renders the report of a verification in the requested format. The default is text. */
 export function renderVerification(report: VerificationReport, format?: string): string {
-  // The JSON output lists a version for pcs only because the format kp2pcm.verify/1 requires that key. `verify` no
-  // longer runs pcs.
+  // Add a dummy version for pcs, because the JSON format kp2pcm.verify/1 requires that key. `verify` does not run pcs.
   const tools = { pcs: 'not used', ...report.tools };
   if (format === 'json') return formatTerminalSafeJson({ ...report, tools, notCompared: undefined });
   return format === 'junit' ? renderJunit(report) : renderText(report);
@@ -229,7 +234,7 @@ function formatCount(count: number, what: string): string {
 
 /**
  * Renders the result of `verify` as JUnit XML, with one test case per difference between Keepalived and Pacemaker. A
- * test case fails unless the translation has told the user about the difference.
+ * test case passes if kp2pcm told the user about the difference when translating, and fails otherwise.
  */
 function renderJunit({ differences, scenarios, compared, tools }: VerificationReport): string {
   const failures = differences.filter(({ announced }) => !announced).length;

@@ -22,12 +22,15 @@ export interface ScenarioWishes {
   /** The minimum number of scenarios. Random scenarios are added until it is reached. */
   readonly count: number;
   /**
-   * The maximum number of scenarios to simulate. Scenarios with a single failure are always included, even beyond the
-   * maximum. Without a maximum, all pairs of failures are included too.
+   * The maximum number of scenarios to simulate. All scenarios with a single failure are simulated even if they exceed
+   * this number. If no maximum is set, every pair of failures is simulated too.
    */
   readonly most?: number;
   readonly seed: number;
-  /** Limits the scenarios to this many different failures, chosen by the seed. By default, all failures are used. */
+  /**
+   * If set, only this many of the possible failures are picked at random and used in the scenarios. By default, all
+   * failures are used.
+   */
   readonly changes?: number;
 }
 
@@ -55,8 +58,8 @@ export function chooseScenarios(groups: readonly ElectionGroup[], options: Scena
 }
 
 /**
- * Lists every failure of a node, or of a tracked script, interface, file, process or BFD session, that can affect the
- * given VRRP elections.
+ * Lists all failures that can affect the given VRRP elections. A failure can hit a whole node, or a tracked script,
+ * interface, file, process or BFD session.
  */
 export function changesOf(groups: readonly ElectionGroup[]): Change[] {
   const contenders = groups.flatMap((group) => group.contenders);
@@ -98,8 +101,8 @@ function listFailuresOfTrackedObject(
   const object = { kind, name };
   if (kind !== 'file')
     return [{ breaks: { kind: 'fails', node, object }, heals: { kind: 'recovers', node, object } }];
-  // The simulation writes four values to a track_file: 1, a typical value, a value large enough to cause FAULT, and a
-  // negative value.
+  // Test a track_file with four values: 1, a typical value (20), a value large enough to cause FAULT, and a negative
+  // value (-20).
   const values = [...new Set([1, 20, weight === 0 ? 1 : Math.ceil(254 / Math.abs(weight))])];
   return [...values, -20].map((value) => ({
     breaks: { kind: 'writes', node, object, value },
@@ -157,7 +160,10 @@ export function keepPossibleEvents(scenario: Scenario): Scenario {
   });
 }
 
-/** Creates a random scenario of 4 to 12 possible events. About half of the events are recoveries. */
+/**
+ * Creates a random sequence of 4 to 12 failures and recoveries. Events that cannot happen, such as the recovery of a
+ * healthy node, are skipped.
+ */
 function createRandomScenario(changes: readonly Change[], random: () => number): Scenario {
   const events: ClusterEvent[] = [];
   let conditions: Conditions = usualConditions;

@@ -27,8 +27,8 @@ import {
 import { describeEvent, describeVipMove } from './report.ts';
 
 /**
- * Returns the known configuration problems of the check or link that fails in an event. Such problems explain why the
- * failure causes no failover.
+ * If the event is the failure of a check or an interface, returns the mistakes that kp2pcm found in its Keepalived
+ * configuration. Such a mistake can explain why the failure causes no failover.
  */
 function findProblemsOfFailedCheck(
   event: ClusterEvent | undefined,
@@ -46,7 +46,9 @@ function findProblemsOfFailedCheck(
   );
 }
 
-/** Where Keepalived or Pacemaker runs the VIPs of a group, and why. */
+/**
+ * Describes on which nodes Keepalived or Pacemaker runs a group of VIPs, and the priorities or scores that led to this.
+ */
 interface Holding {
   readonly nodes: readonly string[];
   /** For each node, either its score (`150 − 60 = 90`) or the reason why it cannot hold the VIPs (`is down`). */
@@ -61,8 +63,8 @@ export interface SimulatedGroup {
   readonly keepalived: Holding;
   readonly pacemaker: Holding;
   /**
-   * The messages that announce a difference between Keepalived and Pacemaker, such as `message KP304`. Absent if both
-   * agree.
+   * Set only if Keepalived and Pacemaker run the VIPs on different nodes. Lists the explanations for the user, such as
+   * `message KP304` or `the quorum policy`.
    */
   readonly announcedBy?: readonly string[];
 }
@@ -73,7 +75,10 @@ export interface SimulatedStep {
   readonly event?: string;
   readonly conditions: Conditions;
   readonly groups: readonly SimulatedGroup[];
-  /** Known configuration problems of the check that failed in this step. */
+  /**
+   * If the event is the failure of a check: the mistakes that kp2pcm found in the Keepalived configuration of that
+   * check.
+   */
   readonly faults: readonly FailoverFault[];
 }
 
@@ -205,12 +210,18 @@ function describePlacement(
   return { nodes, scores, sentence: `${describeVipMove(before, nodes)}${has}: ${reasons.join(', ')}` };
 }
 
-/** True if the text is a numeric score, and not the reason why a node has none. */
+/**
+ * True if the text is a score, such as `150 − 60 = 90`. False if the text says why a node has no score, such as `is
+ * down`.
+ */
 export function isScore(score: string): boolean {
   return /^-?\d/.test(score);
 }
 
-/** Formats a sum, such as `150 − 60 = 90`. If Keepalived clamps the priority, the text is `100 − 110, at least 1`. */
+/**
+ * Formats a priority and its weights as a sum, such as `150 − 60 = 90`. If Keepalived limits the result to its valid
+ * range, the text shows the limit instead, such as `100 − 110, at least 1`.
+ */
 function formatSum(terms: readonly number[], total?: number): string {
   const [first = 0, ...others] = terms;
   const sum = terms.reduce((all, term) => all + term, 0);
@@ -276,8 +287,8 @@ function describePacemakerDelay(
   watched: readonly WatchedAttribute[],
 ): string {
   if (event.kind === 'returns') return ' when its checks have reported';
-  // Pacemaker's failover time is described with "about", because it is a typical value and not an upper limit like
-  // Keepalived's.
+  // Say "about", because Pacemaker's failover time is a typical value. Keepalived's time, in contrast, is an upper
+  // limit.
   const usualMs =
     event.kind === 'dies' ? plan.cluster.failoverMs : getDetectionTimeMs(event, watched) + moveMs;
   return ` in about ${formatSeconds(usualMs)}`;

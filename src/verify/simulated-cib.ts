@@ -16,9 +16,8 @@ export function setOnlineNodes(cib: string, attributes: ReadonlyMap<string, Attr
 
 /**
  * Returns a CIB in which a failed node is back online.
- * The node's resource history is erased, as in a real cluster. Otherwise its resources would still appear active.
- * The history of migrate_to and migrate_from is also erased. Otherwise crm_simulate would treat those actions as still
- * in progress.
+ * The node's resource history is erased, as in a real cluster, so that its resources no longer appear active. All
+ * migrate_to and migrate_from operations are erased too, because crm_simulate would treat them as still in progress.
  */
 export function bringNodeBackOnline(cib: string, node: string, attributes: Attributes): string {
   return cib
@@ -59,14 +58,17 @@ function renderTransientAttributes(node: string, attributes: Attributes): string
   return `<transient_attributes id=${quoteXml(node)}>${list}</transient_attributes>`;
 }
 
-/** Two VIPs per group are enough to show that a group moves as a whole. */
+/**
+ * The number of VIPs that the simulation keeps in each resource group. Two are enough to show that a group moves as a
+ * whole.
+ */
 const kept = 2;
 
 /**
- * Speeds up crm_simulate by removing most VIPs from each resource group of a CIB and its plan. Its run time grows with
- * the square of the number of VIPs (240 VIPs take 10 s).
- * VIPs that a constraint names are kept. The remaining members get a higher stickiness, so that the group's total stays
- * the same.
+ * Removes most VIPs from each resource group, in both the CIB and the plan, to speed up crm_simulate. The run time of
+ * crm_simulate grows with the square of the number of VIPs (240 VIPs take 10 s).
+ * A VIP is kept if a constraint refers to it. The stickiness of the remaining members is raised, so that the group's
+ * total stickiness stays the same.
  */
 export function reduceVipCount(cib: string, plan: Plan): { readonly cib: string; readonly plan: Plan } {
   const { constraints, colocations, orders } = plan;
@@ -104,8 +106,8 @@ export function reduceVipCount(cib: string, plan: Plan): { readonly cib: string;
 }
 
 /**
- * Removes from a CIB all resources that are not in the given part of the plan, together with their constraints and
- * history.
+ * Returns a CIB that contains only the resources of the given plan. All other resources are removed, together with
+ * their constraints and their operation history.
  */
 export function restrictCibToResourcesOfPlan(cib: string, part: Plan): string {
   const kept = new Set(part.resources.map(({ id }) => id));
@@ -127,7 +129,7 @@ export function restrictCibToResourcesOfPlan(cib: string, part: Plan): string {
   return smaller;
 }
 
-/** True if a rule of the CIB compares the node attribute or takes its score from it. */
+/** True if any location rule in the CIB uses the node attribute, either in a condition or as its score. */
 export function hasRuleUsingNodeAttribute(cib: string, attribute: string): boolean {
   return cib.includes(`attribute=${quoteXml(attribute)}`);
 }

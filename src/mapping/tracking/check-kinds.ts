@@ -183,11 +183,10 @@ const processes: CheckKind<TrackedProcess> = {
 };
 
 /**
- * Returns an ocf:pacemaker:ping resource that sets a node attribute to 1 while a host answers, and to 0 otherwise.
- * - Each monitor sends three packets within half a second. One answer is enough.
- * - Detecting a failure takes 2 to 4 s (calculated): up to 1 s until the next monitor, 1.5 s for the answers, and 1 s
- * of dampening.
- * - fping is turned off, because its options differ from those of ping.
+ * Returns the definition of an ocf:pacemaker:ping resource. The resource sets a node attribute to 1 while a host
+ * answers, and to 0 otherwise.
+ * By calculation, it detects a failure after 2 to 4 s. The longest time consists of 1 s until the next monitor, 1.5 s
+ * of waiting for answers, and 1 s of dampening.
  */
 function createPingResourceDefinition(
   host: string,
@@ -201,9 +200,11 @@ function createPingResourceDefinition(
       host_list: host,
       name: attribute,
       multiplier: '1',
+      // Send three packets within half a second in each monitor. One answer is enough.
       attempts: '3',
       timeout: '1',
       dampen: '1s',
+      // Do not use fping, because its options differ from those of ping.
       use_fping: '0',
       options: `-i 0.2${source === undefined ? '' : ` -I ${source}`}`,
     },
@@ -310,8 +311,8 @@ const pings: CheckKind<VrrpScript | TrackedProcess> = {
 };
 
 /**
- * Collects the scripts, interfaces, files, processes and BFD sessions that the instances track. Each gets a resource ID
- * and a node attribute name, in the order of first use.
+ * Collects the scripts, interfaces, files, processes and BFD sessions that the VRRP instances track. Each of these
+ * objects gets an ID for the resource that will monitor it, and a name for the node attribute that will hold its state.
  */
 export function collectChecksForTrackedObjects(
   cluster: FailoverCluster,
@@ -366,8 +367,8 @@ function buildChecksForTrackedObjectKind<One extends Definition>(
         ...variant,
         id: ids.reserveId(index === 0 ? id : `${id}-${variant.nodes[0]}`),
         attribute: index > 0 && kind.hasOwnAttributes ? ids.reserveAttributeName(prefix, name) : attribute,
-        // If the nodes define a check differently, a node whose keepalived.conf was not given uses the first
-        // definition.
+        // Add the peers whose keepalived.conf was not given. Their definition of the check is unknown, so they share
+        // the first definition.
         nodes: index === 0 ? [...variant.nodes, ...undescribed] : variant.nodes,
       };
     });
@@ -376,8 +377,9 @@ function buildChecksForTrackedObjectKind<One extends Definition>(
 }
 
 /**
- * Groups the nodes that can share one clone for a check, because their definitions give the same resource parameters.
- * The groups are sorted by node name, so that resource IDs do not depend on the order of the configuration files.
+ * Groups the nodes by how they define a check, such as a vrrp_script. Nodes whose definitions give the same resource
+ * parameters can share one Pacemaker clone.
+ * The result is sorted by node name, so that resource IDs do not depend on the order of the configuration files.
  */
 function groupNodesByCheckParameters<One extends Definition>(
   { agent }: CheckKind<One>,
@@ -424,8 +426,8 @@ export const trackRules: readonly Rule[] = [
 ];
 
 /**
- * Translates a tracked BFD session that Keepalived never opens, and that is therefore always down. If the session has
- * weight 0, the resource group is banned from the node.
+ * Translates a track_bfd entry for a BFD session that Keepalived never opens. Such a session is always down. With
+ * weight 0, that keeps the VRRP instance in FAULT, so the resource group is banned from the node.
  */
 function translateUnopenedBfdSession(group: MovingGroup, effect: TrackEffect): Contribution {
   const { id } = group;
@@ -465,9 +467,9 @@ function reportPingSlowerThanBfd({ name, session, directive }: Partial<BfdInstan
 const name = 'first-report';
 
 /**
- * The mapping rule that keeps a newly started node from taking over the VIPs before its checks have a result.
- * This imitates Keepalived, which waits for the first success of each check with weight 0. For other checks, Keepalived
- * waits three advert intervals, which is usually enough for a result.
+ * The mapping rule that keeps a newly started node from taking over the VIPs until all its checks have a result.
+ * Keepalived behaves similarly. A new node stays in FAULT until each check with weight 0 has succeeded. It also waits
+ * three advert intervals before it takes over, which is usually enough for the other checks.
  */
 export const firstReport: Rule<PlacementContext> = {
   name,

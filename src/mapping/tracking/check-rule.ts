@@ -31,14 +31,15 @@ import {
 import type { Rule, RuleContext } from '../rule.ts';
 
 /**
- * What the report says about a block such as vrrp_script, and about the lines in it. `lines` maps each keyword to its
- * outcome. A plain string there means "equivalent", with that string as the reason.
+ * Describes for the migration report how a block such as vrrp_script was translated.
+ * `lines` describes the lines inside the block by keyword, such as `interval`. A string in `lines` is an explanation,
+ * and marks the translation of that line as "equivalent".
  */
 type DefinitionOutcome = FateInWords & {
   readonly lines: Readonly<Record<string, string | FateInWords>>;
   /**
-   * What the report says about the lines of the block whose keyword is not in `lines`. If absent, those lines get their
-   * default outcome.
+   * The text for the migration report about any other keyword in the block, that is, a keyword not listed in `lines`.
+   * If this field is absent, the report uses kp2pcm's general text for that keyword.
    */
   readonly rest?: FateInWords;
 };
@@ -111,9 +112,9 @@ function recordHowTrackBlocksWereTranslated(
 }
 
 /**
- * Records for the migration report how each vrrp_script, track_file or similar block was translated.
- * A block that no instance tracks is marked "not needed".
- * A block that a real server's health check uses is left to the mapping rule for virtual servers.
+ * Records for the migration report how each vrrp_script, track_file or similar block was translated. A block that no
+ * VRRP instance tracks is marked "not needed".
+ * A block that an LVS health check uses is skipped, because the code that translates virtual servers records it.
  */
 function recordCheckBlockOutcomesForAllNodes(
   kind: CheckKind,
@@ -142,7 +143,10 @@ function recordCheckBlockOutcomesForAllNodes(
   });
 }
 
-/** Returns the keys of the tracked files and BFD sessions that the health checks of real servers use. */
+/**
+ * Returns the tracked files and BFD sessions that LVS health checks (FILE_CHECK and BFD_CHECK) use. Each is returned as
+ * `file NAME` or `bfd NAME`.
+ */
 function listFilesAndBfdUsedByRealServers({ virtualServers }: NodeConfiguration): ReadonlySet<string> {
   const checkers = virtualServers.flatMap(({ realServers }) =>
     realServers.flatMap((realServer) => realServer.checkers),
@@ -156,8 +160,8 @@ function listFilesAndBfdUsedByRealServers({ virtualServers }: NodeConfiguration)
 }
 
 /**
- * Reports blocks such as vrrp_script that have the same name but different settings on two nodes. A track_file that is
- * used with several weights is reported only once.
+ * Reports each block, such as a vrrp_script, that two nodes define with the same name but different settings. There is
+ * one message per name, even if a track_file is used with several weights.
  */
 function reportChecksThatDifferBetweenNodes(
   { keyword }: CheckKind,
@@ -198,86 +202,94 @@ function describeWeightAsLocationRule(
  * agent stores the object's state in a node attribute, and location rules apply the object's weight.
  */
 export interface CheckKind<One extends Definition = Definition> {
-  /** The name of the mapping rule that translates this kind of tracked object, such as `track-script`. */
+  /** The name under which docs/rules.md lists the translation of this kind of check, such as `track-script`. */
   readonly rule: string;
   readonly sentence: string;
   readonly kind: TrackedKind;
-  /** Replaces the default prefix, such as `kp_interface`, in the names of the node attributes that hold the results. */
+  /**
+   * The prefix of the node attributes that store the check results, such as `ethmonitor`. If absent, the default prefix
+   * for this kind of check is used, such as `kp_interface`.
+   */
   readonly attributePrefix?: string;
   checksIn(context: RuleContext): readonly ObjectCheck<One>[];
   /**
-   * Returns the definitions, such as vrrp_script blocks, that one node has for this kind of tracked object.
-   * @param tracked The names of all tracked objects of this kind.
+   * Returns the checks of this kind that one node defines, for example all vrrp_script blocks of the node.
+   * @param tracked The names of the checks that the VRRP instances track. Interfaces need this list, because no block
+   * defines an interface.
    */
   definedIn(configuration: NodeConfiguration, tracked: readonly string[]): readonly One[];
-  /**
-   * The word that messages use for this kind of tracked object, such as `script`. Absent for interfaces, which no block
-   * defines.
-   */
+  /** What messages call this kind of check, such as `script` or `BFD session`. Absent for tracked interfaces. */
   readonly noun?: string;
   /**
-   * The keyword that defines the tracked object, such as `vrrp_script`. It appears in the message about nodes whose
-   * definitions differ.
+   * The keyword of the block that defines this kind of check, such as `vrrp_script`. The keyword is quoted in the
+   * message that two nodes define a check differently.
    */
   readonly keyword?: string;
   /**
-   * True if this kind of check is a special case of a general kind, as ping-only scripts are of track scripts. The
-   * `track_…` blocks and all remaining objects are then reported by the mapping rule of the general kind.
+   * True for track scripts that only ping a host, which are a subset of all track scripts. The code for ordinary track
+   * scripts already adds the track_script blocks and any unused scripts to the migration report. This flag prevents
+   * adding them twice.
    */
   readonly isPart?: true;
   /**
-   * True if the resource agent runs only on nodes where an instance tracks the object, such as a track_file. Otherwise
-   * the agent runs on every node that defines the object.
+   * True if the check's resource agent runs only on nodes where a VRRP instance tracks the check. If absent, the agent
+   * runs on every node that defines the check.
    */
   readonly runsWhereTracked?: true;
   /**
-   * True if nodes that define a check differently need separate node attributes. pcs refuses two ocf:pacemaker:ping
-   * resources that set the same attribute.
+   * True if each different definition of a check needs a separate node attribute. BFD sessions need this, because they
+   * become ocf:pacemaker:ping resources. pcs refuses two such resources that set the same attribute.
    */
   readonly hasOwnAttributes?: true;
   /**
-   * Returns the resource agent and parameters that monitor a tracked object, or undefined if no agent can. Nodes with
-   * equal results share one clone.
+   * Returns the resource agent and its parameters for a check, such as a vrrp_script. Returns undefined if no agent can
+   * run the check. Nodes that need the same agent and parameters share one Pacemaker clone.
    */
   agent(definition: One, attribute: string): WatchingAgent | undefined;
   /** How closely the location rules match Keepalived's weights. The default is "equivalent". */
   readonly fidelity?: 'exact' | 'equivalent';
   /**
-   * The node attribute values that mean "up" and "down" for the tracked object, and the words that messages use for
-   * them. Absent for track_file, whose node attribute is itself the score.
+   * How a location rule tests whether the check is up or down. For example, a track script is down if its node
+   * attribute equals 1.
+   * Absent for a track_file, which has no up or down state and gives a number instead.
    */
   readonly states?: Readonly<Record<'up' | 'down', AttributeState>>;
-  /** Returns what the report says about the block that defines a tracked object, such as vrrp_script. */
+  /** Describes for the migration report how the block that defines a check, such as vrrp_script, was translated. */
   outcome?(watched: Variant<One>): DefinitionOutcome;
   /**
-   * What the report says about the definition of a tracked object that no resource agent can monitor, such as a BFD
-   * session that is never opened.
+   * The text for the migration report about a check that gets no resource agent. An example is a bfd_instance whose
+   * session Keepalived never opens.
    */
   readonly unwatched?: DefinitionOutcome;
   /**
-   * Returns the report's explanation of what an entry in a block such as track_interface becomes. By default, the
-   * explanation describes the location rule.
+   * Returns a sentence for the migration report that explains how one tracking line was translated, such as `eth1` in a
+   * track_interface block. If this method is absent, the report shows how the line changes the location score.
    */
   entryReason?(effect: TrackEffect, group: string): string;
 }
 
 export type WatchingAgent = Omit<PrimitiveParts, 'id' | 'origin'> & {
-  /** A description of what the agent does, which the plan shows as the reason for the resource. */
+  /**
+   * Says what the resource agent does, such as "pings 192.0.2.1". The migration plan shows this text to explain the
+   * resource.
+   */
   readonly does: string;
-  /** How closely the agent matches Keepalived's check. The default is "equivalent". */
+  /** How closely the resource agent reproduces the behaviour of Keepalived's check. The default is "equivalent". */
   readonly fidelity?: Origin['fidelity'];
 };
 
 /**
- * A comparison of a node attribute that tests for one state (up or down) of a tracked object.
- * The comparison is false until the object's first check has set the attribute. Until then, the mapping rule
- * `first-report` keeps the node from taking over.
+ * The condition with which a location rule tests whether a check is up or down, such as `['eq', '1', 'fails']`. The
+ * last element describes the state in messages.
+ * The condition is false until the check has set its node attribute for the first time. Meanwhile, a separate location
+ * rule (see `firstReport`) keeps the node from taking over.
  */
 type AttributeState = readonly [LocationRule['operation'], value: string, words: string];
 
 /**
- * Creates the mapping rule that translates one kind of tracked object, such as scripts or interfaces.
- * @param besides Returns additional resources, constraints or messages for the rule to add to the plan.
+ * Creates the translation step for one kind of check, such as track scripts or tracked interfaces. The step turns each
+ * check into a cloned resource, and each weight into a location rule.
+ * @param translateExtras Returns additional resources, constraints or messages for the migration plan.
  */
 export function createTrackedObjectMappingRule(kind: CheckKind, besides: Rule['apply'] = () => []): Rule {
   return {
@@ -305,8 +317,8 @@ export function createTrackedObjectMappingRule(kind: CheckKind, besides: Rule['a
 }
 
 /**
- * Builds the clone that runs one definition of a check. The clone is banned from nodes that define the check
- * differently or do not need the check.
+ * Builds the Pacemaker clone that runs a check, such as a vrrp_script. The clone is banned from nodes that do not need
+ * the check. It is also banned from nodes that define the check differently, because those nodes get another clone.
  */
 function buildCheckClone(
   { rule, noun, agent }: CheckKind,
@@ -330,8 +342,8 @@ function buildCheckClone(
 }
 
 /**
- * Maps the key of each check to the check and its position in the list of all checks. A map is used because there may
- * be thousands.
+ * A lookup table of checks, such as track scripts, which is fast even with thousands of checks. Each entry also has the
+ * check's position in the list of all checks, for sorting location rules.
  */
 type PlacedChecks = ReadonlyMap<string, { readonly check: ObjectCheck<Definition>; readonly place: number }>;
 
@@ -348,8 +360,8 @@ function buildLocationRulesFromWeights(
       const known = checks.get(getCheckKeyForTrackEntry(rule.effect));
       return known && !known.check.notCountedBy?.has(group.id) ? [{ ...known, ...rule }] : [];
     });
-  // Sort the location rules in the cluster-wide order of their checks. Rules for tracked files and interfaces are not
-  // sorted, and stay in the order of keepalived.conf.
+  // Sort the location rules by check, so that all resource groups list their track scripts, processes and BFD sessions
+  // in the same order. Rules for tracked files and interfaces keep their order from keepalived.conf.
   if (!kind.runsWhereTracked) rules.sort((one, other) => one.place - other.place);
   return rules.flatMap(({ check: { variants }, ...rule }) =>
     variants

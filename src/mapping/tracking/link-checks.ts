@@ -26,9 +26,10 @@ const common: Omit<CheckKind<Definition>, 'agent'> = {
 };
 
 /**
- * How the standard and the fast profile each monitor a tracked interface.
- * The two profiles use different node attributes, because their resource agents give 0 and 1 opposite meanings. With a
- * shared attribute, a change of profile would read "link up" as "link down" and stop the VIPs.
+ * Defines how a tracked interface is monitored: by ocf:heartbeat:ethmonitor with `--agents standard`, and by
+ * ocf:kp2pcm:track with `--agents fast`.
+ * The two agents give 0 and 1 opposite meanings, so they must set different node attributes. Otherwise, after a switch
+ * to the other agent, Pacemaker would read "link up" as "link down" and stop the VIPs.
  */
 export const linkChecks: Readonly<Record<AgentProfile, CheckKind<Definition>>> = {
   standard: {
