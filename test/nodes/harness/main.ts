@@ -1,5 +1,6 @@
-// npm run cluster:up [NODES], cluster:exec MACHINE [COMMAND…], cluster:down: a test cluster to work with manually.
-// `image` makes what its machines share, which otherwise the first boot does.
+// Manages a test cluster for manual work. The commands are `npm run cluster:up [NODES]`, `npm run cluster:exec MACHINE
+// [COMMAND…]` and `npm run cluster:down`.
+// The subcommand `image` builds the root file system that all nodes share. Otherwise the first boot builds it.
 import { spawnSync } from 'node:child_process';
 import { imageFolder } from './keeper-process.ts';
 import { LiveCluster } from './live-cluster.ts';

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# node.sh NAME IMAGE RUN: PID 1 of a node until it becomes systemd. It has fresh namespaces for mounts, processes, names,
-# IPC and cgroups; it lays an overlay over the image, gives it the file systems that a machine has, and hands over.
+# Usage: node.sh NAME IMAGE RUN
+# Boots one node of a test cluster. The script runs as PID 1 in new mount, PID, UTS, IPC and cgroup namespaces. It
+# mounts an overlay on the shared root image, adds file systems such as /proc and /dev, and then executes systemd.
 set -euo pipefail
 
 name=$1 image=$2 run=$3
@@ -11,7 +12,8 @@ mount --make-rprivate /
 mount -t overlay overlay -o "lowerdir=$image,upperdir=$node/upper,workdir=$node/work" "$root"
 hostname "$name"
 
-# The machine's own sysctls are for reading; those of the node's network are its own.
+# Make the sysctls read-only, because they belong to the host. Only /proc/sys/net stays writable, because each node has
+# its own network namespace.
 mount -t proc -o nosuid,noexec,nodev proc "$root/proc"
 mount --bind "$root/proc/sys" "$root/proc/sys"
 mount --bind "$root/proc/sys/net" "$root/proc/sys/net"
@@ -41,7 +43,8 @@ mount -t tmpfs -o mode=1777,nosuid,nodev tmpfs "$root/tmp"
 : >"$root/dev/console"
 mount --bind "$node/console" "$root/dev/console"
 
-# The power switch that the fence agent asks, and the folder where tests leave files.
+# Mount two directories that all nodes share. The fence agent writes its power requests to /power, and tests exchange
+# files through /exchange.
 mkdir -p "$root/power" "$root/exchange"
 mount --bind "$run/power" "$root/power"
 mount --bind "$run/exchange" "$root/exchange"

@@ -4,18 +4,24 @@ import { bundleFolder, deliverBundle } from './bundle.ts';
 import type { LiveCluster } from './live-cluster.ts';
 import type { Ended } from './run-command.ts';
 
-/** Puts a plain output directory on lb1, or only the migrate.sh that kp2pcm prints on standard output. */
+/**
+ * Copies the output of `kp2pcm --plain` to the node lb1. The form 'directory' copies all output files, and 'one file'
+ * copies only migrate.sh.
+ */
 export async function deliverPlain(cluster: LiveCluster, plan: Plan, form: 'directory' | 'one file') {
   await cluster.run('lb1', `rm -rf ${bundleFolder}`);
   await deliverBundle(cluster, 'lb1', emitArtefacts(plan, form === 'one file' ? ['migrate.sh'] : undefined));
 }
 
-/** As BASH_ENV of migrate.sh: kills the script just before its first command that begins with KILL_BEFORE. */
+/**
+ * Shell code that migrate.sh loads through BASH_ENV. It kills migrate.sh just before the first command that begins with
+ * the text in KILL_BEFORE.
+ */
 const killer = `unset BASH_ENV
 trap 'if [[ $BASH_COMMAND == "$KILL_BEFORE"* ]]; then kill -KILL $$; fi' DEBUG
 `;
 
-/** Runs the plain migrate.sh on lb1, and types the password and the answer as an administrator does. */
+/** Runs the migrate.sh of `kp2pcm --plain` on lb1. Types the password and then "yes", as an administrator would. */
 export async function runPlainMigration(
   cluster: LiveCluster,
   { names = [], killBefore }: { readonly names?: readonly string[]; readonly killBefore?: string } = {},
@@ -24,7 +30,7 @@ export async function runPlainMigration(
   await cluster.write('lb1', '/root/kill-before', killBefore ?? '');
   const environment =
     killBefore === undefined ? '' : 'BASH_ENV=/root/killer KILL_BEFORE=$(</root/kill-before)';
-  // pcs reads all input that is waiting, so the answer has to come after the question.
+  // Send "yes" only after migrate.sh has asked for it. Otherwise pcs would read it together with the password.
   const script = `cd ${bundleFolder}; rm -f /root/ended; : >/root/output
     type_answers() {
       echo password
@@ -36,12 +42,12 @@ export async function runPlainMigration(
   return cluster.attempt('lb1', script);
 }
 
-/** Runs a plain script that needs at most the answer yes. */
+/** Runs a script of `kp2pcm --plain`, such as rollback.sh, on a node. Answers "yes" if the script asks. */
 export function runPlainScript(cluster: LiveCluster, node: string, path: string): Promise<Ended> {
   return cluster.attempt(node, `bash ${path} 2>&1`, 'yes\n');
 }
 
-/** Returns the output of a script, and throws unless the script has ended with this status. */
+/** Returns the output of a finished script. Throws if its exit status is not the expected one. */
 export function requireStatus(expected: number, { status, stdout }: Ended): string {
   if (status !== expected) throw new Error(`The script ended with ${status}, not ${expected}:\n${stdout}`);
   return stdout;

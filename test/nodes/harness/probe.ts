@@ -1,17 +1,17 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 
-/** What became of the probes of one address; see probe.py. Times in ms count from the first probe. */
+/** The result of pinging one IP address every 10 ms with probe.py. Points in time are in ms since the first ping. */
 export interface Probed {
   readonly address: string;
   readonly sent: number;
   readonly lost: number;
-  /** [when, how many] of lost probes that follow one another. */
+  /** Each series of consecutive lost pings, as [start time in ms, number of lost pings]. */
   readonly lostRuns: readonly (readonly [number, number])[];
-  /** The longest time without an answer: what an outage lasted. */
+  /** The longest time without a reply to a ping. If pings were lost, this is the downtime of the address. */
   readonly longestGapMs: number;
   readonly gapAtMs: number;
   readonly answers: Readonly<Record<string, number>>;
-  /** [when, node] each time another node than before answers. */
+  /** One [time in ms, node name] pair for the first reply, and one more each time a different node starts to reply. */
   readonly changes: readonly (readonly [number, string])[];
   readonly twoOwnersMs: number;
   readonly twoOwnersAtMs: number | null;
@@ -26,7 +26,7 @@ interface Report {
   readonly addresses: readonly Probed[];
 }
 
-/** A running probe. */
+/** A running probe.py process, which pings IP addresses of the test cluster to measure their downtime. */
 export class Probe {
   readonly #child: ChildProcessWithoutNullStreams;
   #output = '';
@@ -43,7 +43,7 @@ export class Probe {
     });
   }
 
-  /** Resolves when the first probes are under way. */
+  /** Starts probe.py with the given command line. Resolves when it has begun to send pings. */
   static async start(argv: readonly string[]): Promise<Probe> {
     const probe = new Probe(argv);
     await new Promise<void>((resolve, reject) => {
@@ -53,24 +53,24 @@ export class Probe {
     return probe;
   }
 
-  /** When the first probe was sent, in ms since 1970. */
+  /** The time of the first ping, in ms since 1970. */
   get beganAtMs(): number {
     return (JSON.parse(this.#output.split('\n')[0] ?? '') as { beganAtMs: number }).beganAtMs;
   }
 
-  /** Ends it, and says what it saw of each address, in the order in which they were named. */
+  /** Stops probe.py. Returns one result for each IP address, in the order of its command line. */
   async stop(): Promise<readonly Probed[]> {
     const ended = new Promise((resolve) => this.#child.once('close', resolve));
     this.#child.stdin.end();
     await ended;
     const report = JSON.parse(this.#output.split('\n')[1] ?? '') as Report;
-    // Answers that came and were not read would be counted as lost: the run says nothing then.
+    // Reject the measurement if probe.py was too slow to read all replies, because those would count as lost pings.
     if (report.unread > 0) throw new Error(`The probe was too slow: ${report.unread} packets were not read`);
     return report.addresses;
   }
 }
 
-/** One line that tells what a probe saw. */
+/** Formats the ping result of one IP address as a line for the test log. */
 export function describeProbed(probed: Probed): string {
   const { address, sent, lost, longestGapMs, gapAtMs, changes, twoOwnersMs } = probed;
   const order = changes.map(([at, node]) => `${node}@${at}`).join(' > ') || 'nobody';

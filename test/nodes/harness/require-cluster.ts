@@ -1,8 +1,8 @@
 import { whyNoCluster } from './requirements.ts';
 
 /**
- * Whether test clusters can run here: `describe.skipIf(!requireCluster())`. In CI it is a failure if they cannot; elsewhere
- * it is said aloud.
+ * True if this machine can run test clusters. Use it as `describe.skipIf(!canRunClusterTests())`. If the machine
+ * cannot, the function throws in CI. Outside CI it prints a warning and returns false.
  */
 export function requireCluster(): boolean {
   const why = whyNoCluster();

@@ -1,12 +1,12 @@
 import { execFileSync } from 'node:child_process';
 
-/** Programs that the harness runs on this machine. */
+/** The programs that must be installed on the host to run a test cluster. */
 const programs = ['debootstrap', 'flock', 'ip', 'nsenter', 'openssl', 'python3', 'unshare'];
 
-/** Whether this runs in the kernel of in-kernel.sh. */
+/** True if this process runs inside the User-Mode Linux kernel that in-kernel.sh boots. */
 export const isUserMode = process.env['KP2PCM_KERNEL'] === 'user-mode';
 
-/** Why no test cluster can run on this machine; undefined if it can. */
+/** Returns the reason why this machine cannot run a test cluster, or undefined if it can. */
 export function whyNoCluster(): string | undefined {
   if (process.platform !== 'linux') return `it is made of Linux namespaces, and this is ${process.platform}`;
   if (process.getuid?.() !== 0) return 'only root can make its namespaces';

@@ -1,13 +1,16 @@
 import { spawn } from 'node:child_process';
 
-/** How a command ended. `status` is 128 and the signal's number if a signal ended it, as a shell says it. */
+/** The exit status and output of a finished command. `status` is 137 if any signal killed the command. */
 export interface Ended {
   readonly status: number;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-/** Runs a command to its end with this standard input. Never rejects because of what the command does. */
+/**
+ * Runs a command with the given standard input, and waits until it exits. A non-zero exit status does not reject the
+ * promise.
+ */
 export function runCommand(argv: readonly string[], input = ''): Promise<Ended> {
   const [program = '', ...words] = argv;
   return new Promise((resolve, reject) => {
@@ -20,7 +23,7 @@ export function runCommand(argv: readonly string[], input = ''): Promise<Ended> 
     child.stderr.setEncoding('utf8').on('data', (text: string) => {
       stderr += text;
     });
-    // A command need not read what it is given.
+    // Ignore write errors, because a command may exit without reading its standard input.
     child.stdin.on('error', () => undefined);
     child.on('error', reject);
     child.on('close', (code, signal) => resolve({ status: code ?? (signal ? 137 : 1), stdout, stderr }));
@@ -28,7 +31,7 @@ export function runCommand(argv: readonly string[], input = ''): Promise<Ended> 
   });
 }
 
-/** The same, for a command that must succeed: its standard output. */
+/** Runs a command and returns its standard output. Throws if the exit status is not 0. */
 export async function outputOf(argv: readonly string[], input = ''): Promise<string> {
   const ended = await runCommand(argv, input);
   if (ended.status !== 0)

@@ -1,7 +1,10 @@
 import type { LiveCluster } from './live-cluster.ts';
 import { describeProbed, type Probed } from './probe.ts';
 
-/** Runs something while a client probes these addresses every 10 ms; prints and returns what it saw. */
+/**
+ * Runs an action while a client pings the given IP addresses every 10 ms. Prints and returns the result for each
+ * address.
+ */
 export async function watched(
   cluster: LiveCluster,
   what: string,
@@ -9,14 +12,17 @@ export async function watched(
   run: () => Promise<unknown>,
 ): Promise<readonly Probed[]> {
   const probe = await cluster.probe(...addresses);
-  // A probe that is left running by a failure ends with the cluster.
+  // If the action throws, the ping process keeps running. It needs no cleanup here, because it stops with the cluster.
   await run();
   const seen = await probe.stop();
   for (const probed of seen) process.stdout.write(`${what}: ${describeProbed(probed)}\n`);
   return seen;
 }
 
-/** What must hold of an address that stays where it is: no probe lost, never two owners, always the same node. */
+/**
+ * Reduces the ping result of one VIP to the values that tests compare: the lost pings, the time on two nodes, and the
+ * nodes that replied.
+ */
 export function summaryOf(probed: Probed) {
   return {
     address: probed.address,
@@ -26,6 +32,7 @@ export function summaryOf(probed: Probed) {
   };
 }
 
+/** Returns the expected ping summary of a VIP that stays on one node and loses no ping. */
 export const untouched = (address: string, holder: string) => ({
   address,
   lost: 0,

@@ -1,7 +1,7 @@
 import { runWithClient } from './client-program.ts';
 import type { LiveCluster } from './live-cluster.ts';
 
-/** The result of the HTTP requests to one port; see http-client.py. */
+/** The result of the HTTP requests that http-client.py sent to one port. */
 export interface Requests {
   readonly port: number;
   readonly sent: number;
@@ -9,7 +9,10 @@ export interface Requests {
   readonly longestGapMs: number;
 }
 
-/** Writes the configuration of an nginx on this port to all nodes. Returns commands that start and stop it as a daemon. */
+/**
+ * Writes an nginx configuration that listens on the given port to every node. Returns the shell commands that start and
+ * stop this nginx without systemd.
+ */
 export async function installWebServer(
   cluster: LiveCluster,
   port: number,
@@ -21,7 +24,10 @@ export async function installWebServer(
   return { start: `/usr/sbin/nginx -c ${file}`, stop: `/usr/sbin/nginx -c ${file} -s quit` };
 }
 
-/** Runs something while the client sends HTTP requests to these ports, each on a new connection. */
+/**
+ * Runs an action while the client sends HTTP requests to the given ports, each on a new connection. Returns the numbers
+ * of sent and failed requests for each port.
+ */
 export function countRequests(
   cluster: LiveCluster,
   address: string,

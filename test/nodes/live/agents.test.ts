@@ -22,7 +22,10 @@ const setup: Setup = {
   ],
 };
 
-/** Records each state with its time and umask. MASTER starts a plain daemon. */
+/**
+ * A notify script that logs each VRRP state with the time and the umask. It starts a background process in the MASTER
+ * state, and kills that process in any other state.
+ */
 const notifyScript = `#!/bin/sh
 echo "$3 $(date +%s.%N) $(umask)" >>/root/states
 if [ "$3" = MASTER ]; then sleep 9999 & else pkill -xf 'sleep 9999'; fi
@@ -79,7 +82,8 @@ describe.skipIf(!requireCluster()).each(['standard', 'fast'] as const)(
         ]);
         const delayS = Number(lines[2]?.[1]) - Number(await read('tail -n 1 /root/arrivals'));
         console.log(`${agents}: MASTER ran ${delayS.toFixed(2)} s after the VIP arrived when ${event}`);
-        // The wait for a VIP to leave takes 10 s and more. The limit leaves room for a busy machine.
+        // Check that the notify script for MASTER did not wait for the VIP to leave the node. Such a wait takes at
+        // least 10 s. A limit of 9 s detects it, and still allows for a busy machine.
         expect(delayS).toBeLessThan(9);
         await settle();
       },

@@ -14,7 +14,10 @@ import { requireCluster } from '../harness/require-cluster.ts';
 import { summaryOf, untouched, watched } from '../harness/watched.ts';
 
 const nodes = ['lb1', 'lb2', 'lb3'];
-/** Far apart: on a busy machine Keepalived starts earlier on one node, and would be master of the other's for a moment. */
+/**
+ * Builds a Keepalived configuration with two instances, where VI_WEB has the given VIPs. The priorities are far apart.
+ * With close priorities, the node that starts first on a busy machine could briefly become MASTER of both instances.
+ */
 const setupWith = (...web: readonly string[]): Setup => ({
   instances: [
     { name: 'VI_WEB', routerId: 51, addresses: web, priorities: { lb1: 250, lb2: 100, lb3: 50 } },
@@ -26,7 +29,7 @@ const setupWith = (...web: readonly string[]): Setup => ({
     },
   ],
 });
-/** What the archived scripts of earlier releases were made of. */
+/** The Keepalived configuration from which earlier kp2pcm releases generated the scripts in archived/. */
 const first = setupWith('192.0.2.50/24');
 const earlier = setupWith('192.0.2.50/24', '192.0.2.51/24');
 const latest = setupWith('192.0.2.50/24', '192.0.2.52/24');
@@ -50,7 +53,10 @@ describe.skipIf(!requireCluster())('after changes, a rollback.sh from an archive
     expect(status, stdout).toBe(0);
   }
 
-  /** The configuration of the cluster, and what runs and is enabled on each node. */
+  /**
+   * Returns a text snapshot for before/after comparisons. It has the Pacemaker configuration, each node's IP addresses,
+   * and the systemd state of Keepalived and Pacemaker on each node.
+   */
   async function state(): Promise<string> {
     const units = 'systemctl is-active keepalived pacemaker; systemctl is-enabled keepalived pacemaker';
     const answers = await Promise.all(
@@ -76,7 +82,7 @@ describe.skipIf(!requireCluster())('after changes, a rollback.sh from an archive
       for (const [folder, setup] of Object.entries({ earlier, latest, never })) {
         await deliverBundle(cluster, 'lb1', bundleOf(setup, nodes), `/root/${folder}`);
         if (setup === never) continue;
-        // It replaces the agents of the earlier release.
+        // Run the current migrate.sh, which also replaces the resource agents that the earlier release installed.
         const changing = () => mustRunIn(`/root/${folder}`, 'migrate.sh');
         const kept = addressesOf(first);
         const changed = await watched(cluster, `${folder} after ${release}`, kept, changing);
@@ -102,7 +108,7 @@ describe.skipIf(!requireCluster())('after changes, a rollback.sh from an archive
         const { stdout } = await cluster.attempt(node, 'systemctl is-active keepalived pacemaker');
         expect(stdout).toBe('active\ninactive\n');
       }
-      // A migration, two changes and four rollbacks.
+      // The timeout below is long, because the test runs one migration, two configuration changes and four rollbacks.
     },
     1_800_000,
   );

@@ -14,7 +14,7 @@ import { LiveCluster } from '../harness/live-cluster.ts';
 import { requireCluster } from '../harness/require-cluster.ts';
 import { summaryOf, untouched, watched } from '../harness/watched.ts';
 
-/** Those of further nodes do not matter. */
+/** Returns the VRRP priority of each node. Nodes other than lb1 and lb2 get low values, so they hold no VIP. */
 const priorities = (lb1: number, lb2: number, others: readonly string[]) => ({
   lb1,
   lb2,
@@ -39,7 +39,10 @@ const checked = (instance: Instance): Instance => ({
   lines: ['track_script {', '    chk_web', '}'],
 });
 
-/** What one pull request after the other makes of the configuration, and what migrate.sh says then. */
+/**
+ * The configuration changes that the test applies one after another. Each has a title, a function that builds the new
+ * Keepalived configuration, and a pattern that the output of migrate.sh must match.
+ */
 const changes: readonly (readonly [string, (others: readonly string[], joining: string) => Setup, RegExp])[] =
   [
     [
@@ -79,7 +82,7 @@ describe.skipIf(!requireCluster()).each([
   let cluster: LiveCluster;
   let setup: Setup = { instances: [web(others), api(others)] };
 
-  /** As an administrator runs it, in the directory where it keeps its files by itself. */
+  /** Runs a generated script on lb1 with its default work directory. Expects success, and returns the output. */
   async function run(script: string): Promise<string> {
     const password = script === 'migrate.sh' ? '--password-file password' : '';
     const command = `cd ${bundleFolder} && bash ${script} --yes ${password} 2>&1`;
@@ -103,7 +106,8 @@ describe.skipIf(!requireCluster()).each([
     cluster = await LiveCluster.boot(`test-${process.pid}`, ['lb1', 'lb2', ...others, joining]);
     await startKeepalived(cluster, setup, ['lb1', 'lb2', ...others]);
     await cluster.run(joining, 'systemctl disable keepalived.service 2>/dev/null');
-    // The first change makes those of earlier releases able to migrate, too.
+    // Start with one resource for each VIP, as earlier kp2pcm releases did. The first configuration change then also
+    // tests the conversion to resources that support live migration.
     await deliver(setup, { addresses: 'single' });
     await run('migrate.sh');
   });

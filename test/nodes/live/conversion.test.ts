@@ -16,7 +16,7 @@ import { summaryOf, untouched, watched } from '../harness/watched.ts';
 const nodes = ['lb1', 'lb2'];
 const destination = '198.51.100.0/24';
 
-/** What the archived scripts were made of. */
+/** The Keepalived configuration from which an earlier kp2pcm version generated the scripts in archived/. */
 const setup: Setup = {
   instances: [
     {
@@ -73,7 +73,10 @@ describe.skipIf(!requireCluster())('a cluster that was made before there were pr
     expect(await askNodes(`ls ${agentDirectory} | grep -vx watcher.py`)).toEqual([listed, listed]);
   }
 
-  /** The former agents must not put back what the present ones remove. */
+  /**
+   * Moves the VIPs and the route to lb2 and back to lb1. This checks that no process left over from the replaced
+   * resource agents restores a VIP or route that the new agents have removed.
+   */
   async function moveAwayAndBack(): Promise<void> {
     for (const [command, holder, routes] of [
       ['standby', 'lb2', '0,1'],

@@ -19,7 +19,10 @@ import { summaryOf, untouched, watched } from '../harness/watched.ts';
 const nodes = ['lb1', 'lb2', 'lb3'];
 const [web, api] = ['192.0.2.50', '192.0.2.60'];
 
-/** The new address is the first of its group: with a resource of its own, the cluster gets it in two halves. */
+/**
+ * Builds a Keepalived configuration with two instances. `newAddress` becomes the first VIP of VI_WEB. If each VIP has
+ * its own resource, migrate.sh needs two CIB patches to add a VIP in that position.
+ */
 const setupWith = (
   newAddress?: string,
   more: Partial<Instance> = {},
@@ -54,7 +57,10 @@ describe.skipIf(!requireCluster())('a change of a cluster that runs', () => {
   });
   afterAll(() => cluster?.down());
 
-  /** Runs migrate.sh for this, which must succeed and leave nothing of what was before. */
+  /**
+   * Applies a Keepalived configuration with migrate.sh, and expects success. Then checks that the nodes have exactly
+   * the configured VIPs, and that no temporary constraint or maintenance mode remains.
+   */
   async function change(next: Setup, options: TranslateOptions = {}): Promise<void> {
     await deliverBundle(cluster, 'lb1', bundleOf(next, nodes, options));
     const { status, stdout } = await runIn(cluster, 'lb1', bundleFolder, 'migrate.sh');
@@ -68,7 +74,9 @@ describe.skipIf(!requireCluster())('a change of a cluster that runs', () => {
     expect(configuration).not.toMatch(/kp-cutover|name="maintenance-mode" value="true"/);
   }
 
-  /** Begins it, and runs a command on lb1 in the middle. */
+  /**
+   * Runs migrate.sh for a new configuration, and runs the shell command `between` on lb1 between its two CIB patches.
+   */
   async function disturb(next: Setup, between: string, options: TranslateOptions = {}): Promise<Ended> {
     await deliverBundle(cluster, 'lb1', bundleOf(next, nodes, options));
     await cluster.run('lb1', 'rm -f /root/between-has-run');
@@ -83,7 +91,7 @@ describe.skipIf(!requireCluster())('a change of a cluster that runs', () => {
     return ended;
   }
 
-  /** These addresses must not feel what runs. */
+  /** Runs an action, and checks that the given VIPs lose no ping and stay on their preferred nodes. */
   async function unfelt(
     what: string,
     addresses: readonly string[],
@@ -93,7 +101,7 @@ describe.skipIf(!requireCluster())('a change of a cluster that runs', () => {
     const holders = new Map(
       setupWith().instances.map((instance) => [instance.addresses[0], bestNode(instance)]),
     );
-    // One that moves is on both nodes for a moment.
+    // Allow up to one second on two nodes, because a VIP that moves is briefly on both the old and the new node.
     for (const { twoOwnersMs } of seen) expect(twoOwnersMs).toBeLessThan(1000);
     expect(seen.filter(({ address }) => addresses.includes(address)).map(summaryOf)).toEqual(
       addresses.map((address) => untouched(address, holders.get(`${address}/24`) ?? '')),
@@ -167,7 +175,7 @@ describe.skipIf(!requireCluster())('a change of a cluster that runs', () => {
   });
 
   it('moves an address to a VLAN', async () => {
-    // A VXLAN, since not every kernel of a test machine has VLANs.
+    // Use a VXLAN in place of a VLAN, because the kernels of some test machines do not support VLANs.
     await cluster.runOnAll('ip link add vlan7 type vxlan id 7 dev eth0 dstport 4789; ip link set vlan7 up');
     await unfelt('a VLAN in place of an interface', [web], async () => {
       await change(setupWith(undefined, {}, { interface: 'vlan7' }));

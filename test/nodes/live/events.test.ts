@@ -8,7 +8,7 @@ import { proveShape, shapes } from '../prove/shapes.ts';
 import { proveSoak } from '../prove/soak.ts';
 import { proveUpgrade } from '../prove/upgrade.ts';
 
-/** On a cluster of its own. */
+/** Boots a new test cluster with `count` nodes, passes it to `run`, and shuts it down afterwards. */
 async function on<T>(count: number, run: (cluster: LiveCluster) => Promise<T>): Promise<T> {
   const nodes = Array.from({ length: count }, (_, index) => `lb${index + 1}`);
   const cluster = await LiveCluster.boot(`test-${process.pid}`, nodes);
@@ -22,7 +22,10 @@ async function on<T>(count: number, run: (cluster: LiveCluster) => Promise<T>): 
 const lostIn = (rows: readonly EventRow[], event: RegExp) =>
   rows.filter((row) => event.test(row.event)).map(({ lost }) => lost);
 
-/** Events at which two nodes have answered; where addresses move, for more than a moment. */
+/**
+ * Returns the rows of events during which two nodes answered for the same VIP. Events that match `moving` move a VIP,
+ * so up to one second is allowed for them.
+ */
 const onTwoNodes = (rows: readonly EventRow[], moving: RegExp) =>
   rows.filter(({ event, twoOwnersMs }) => twoOwnersMs > (moving.test(event) ? 1000 : 0));
 
@@ -34,7 +37,7 @@ describe.skipIf(!requireCluster())('what happens to a cluster after the migratio
   });
 
   it.each([
-    // With a device one node of two fences the other, whichever is faster.
+    // With a fencing device and two nodes, the faster node fences the other, so either node may end up with the VIP.
     [2, [/^lb1 and lb2$/, /^lb[12]$/]],
     [3, [/^lb2$/, /^lb2$/]],
   ])(

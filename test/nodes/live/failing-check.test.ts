@@ -7,7 +7,7 @@ import { summaryOf, untouched, watched } from '../harness/watched.ts';
 
 const nodes = ['lb1', 'lb2'];
 const address = '192.0.2.50';
-/** The check fails while the file is there, which outlives a power cut. */
+/** A Keepalived configuration whose track script fails while /root/bad exists. That file survives a power cut. */
 const setup: Setup = {
   lines: ['vrrp_script web {', '    script "/usr/bin/test ! -e /root/bad"', '    user root', '}'],
   instances: [
@@ -24,7 +24,7 @@ const setup: Setup = {
 describe.skipIf(!requireCluster())('a check that fails', () => {
   let cluster: LiveCluster;
 
-  /** Waits until the agent has said that the check is bad on a node. */
+  /** Waits until the node attribute kp_check_web shows that the track script fails on the given node. */
   const isBad = (node: string) =>
     until(`the check is bad on ${node}`, 120, async () => {
       const name = 'attrd_updater --query --name kp_check_web';

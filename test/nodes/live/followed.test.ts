@@ -28,12 +28,16 @@ describe.skipIf(!requireCluster())('an address that follows Redis', () => {
     const { stdout } = await cluster.attempt('lb1', 'crm_resource --locate --resource redis-clone');
     return new RegExp(` on: ${node} (?:Promoted|Master)`).test(stdout);
   };
-  // Either node may be promoted first, and pcs refuses a move to where it is.
+  // Makes Redis the primary on the given node. Does nothing if it is the primary there already, because pcs refuses to
+  // move a resource to its current node.
   const promote = async (node: string) => {
     if (await promotedOn(node)) return;
     await cluster.run('lb1', `pcs resource move redis-clone ${node} --promoted; crm_resource --wait`);
   };
-  /** Through the address: a replica refuses it. */
+  /**
+   * Writes a Redis key through the VIP. This succeeds only if the VIP is on the primary, because replicas reject
+   * writes.
+   */
   const write = (from: string) => cluster.run(from, `redis-cli -h ${address} set key "$RANDOM"`);
   const isAt = async (node: string) => {
     expect(await cluster.holders(address)).toEqual([node]);

@@ -23,7 +23,10 @@ describe.skipIf(!requireCluster())('a move that ends half-way', () => {
   });
   afterAll(() => cluster?.down());
 
-  /** The agent of a node does something else first; `end` takes that away. */
+  /**
+   * Patches the vip resource agent on a node, so that it runs `script` at the start of the given OCF action. Returns a
+   * function that restores the original agent.
+   */
   async function disturb(node: string, action: string, script: string): Promise<() => Promise<unknown>> {
     await cluster.run(
       node,
@@ -32,7 +35,7 @@ describe.skipIf(!requireCluster())('a move that ends half-way', () => {
     return () => cluster.run(node, `mv ${agent}.kept ${agent}`);
   }
 
-  /** Until lb1 has the address again, and nothing has failed. */
+  /** Takes lb1 out of standby, clears the failures of the VIP resource, and waits until lb1 holds the VIP again. */
   async function settle(): Promise<void> {
     await cluster.run('lb2', 'crm_standby --node lb1 --delete; crm_resource --cleanup --resource ip-VI_1');
     await waitForHolder(cluster, address, 'lb1');

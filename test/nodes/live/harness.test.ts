@@ -13,15 +13,15 @@ function commandOf(process: string): string {
   try {
     return readFileSync(`/proc/${process}/cmdline`, 'utf8');
   } catch {
-    // No process, or one that has ended meanwhile.
+    // Return no command line, because this /proc entry is not a process, or the process has just exited.
     return '';
   }
 }
 
-/** What this machine has of the cluster: files, mounts, processes and cgroups with its name. */
+/** Lists the files, mounts, processes and cgroups on the host that contain the name of the test cluster. */
 function traces() {
   const named = (lines: readonly string[]) => lines.filter((line) => line.includes(name));
-  // Mounted elsewhere: the machine may have another hierarchy of cgroups.
+  // Mount cgroup v2 on /mnt in a private namespace, because the host's /sys/fs/cgroup may be a different hierarchy.
   const groups = 'mount -t cgroup2 cgroup2 /mnt && find /mnt -type d';
   return {
     files: named([...readdirSync('/run'), ...readdirSync('/tmp')]),
@@ -53,7 +53,7 @@ it.skipIf(!requireCluster())(
     onTestFinished(() => rmSync(cache, { recursive: true }));
     vi.stubEnv('XDG_CACHE_HOME', cache);
     onTestFinished(() => void vi.unstubAllEnvs());
-    // There is no such release: an image cannot be made.
+    // Request an image of the nonexistent release "none". The build fails, but its lock file reveals the image's path.
     await expect(imageFolder('none')).rejects.toThrow();
     const lock = readdirSync(join(cache, 'kp2pcm')).find((file) => file.endsWith('.lock')) ?? '';
     const image = join(cache, 'kp2pcm', lock.replace('.lock', ''));

@@ -65,7 +65,8 @@ describe.skipIf(!requireCluster())('on three real machines whose cluster runs an
       expect(back.status).toBe(1);
       await mustRun(cluster, 'lb1', 'rollback.sh', '--without lb3');
       await cluster.powerOn('lb3');
-      // It has slept through the way back, and learns of it from the others.
+      // Wait until lb3 has rejoined the cluster. It was off during the rollback, so it gets the new configuration from
+      // the other nodes.
       await until('lb3 has joined', 60, async () => {
         const { stdout: members } = await cluster.attempt('lb3', 'crm_node --partition');
         return nodes.every((node) => members.includes(node));
@@ -86,7 +87,7 @@ describe.skipIf(!requireCluster())('on three real machines whose cluster runs an
     const seen = await watched(cluster, 'a start with the plan', [address], async () => {
       await cluster.run('lb1', 'pcs cluster start --all --wait=60');
       await until('Pacemaker has seen the address', 60, async () =>
-        // Pacemaker 3 says maintenance.
+        // Accept both words, because Pacemaker 3 prints "maintenance" where earlier versions print "unmanaged".
         /Started lb1 \((?:unmanaged|maintenance)\)/.test(await cluster.run('lb1', 'crm_mon -1 -r')),
       );
       await mustRun(cluster, 'lb1', 'rollback.sh');

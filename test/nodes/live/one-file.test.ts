@@ -52,12 +52,12 @@ describe.skipIf(!requireCluster())('kp2pcm keepalived.conf > migrate.sh', () => 
     await cluster.runOnAll('test ! -e /usr/lib/ocf/resource.d/kp2pcm');
 
     expect(await runScript('lb1', `bash ${storedScripts}/check.sh --brief`)).toMatch(/^OK - /);
-    // A later run needs no names, and changes nothing.
+    // Run migrate.sh a second time. It no longer needs --peer, and it must leave the VIP where it is.
     expect(await runWithoutLoss('lb2', migrate)).toContain(
       'stay where they are, without downtime: 192.0.2.50',
     );
 
-    // The copy runs on the other node, in a directory without any other file.
+    // Copy rollback.sh alone into an empty directory on the other node, to check that it needs no file next to it.
     await cluster.write(
       'lb1',
       '/root/alone/rollback.sh',

@@ -16,8 +16,9 @@ const nodes = ['lb1', 'lb2'];
 const bothRoutes = '198.51.100 203.0.113';
 
 /**
- * Active/active: each node holds addresses, and can take the other's. Among them are one with /32, one in a network where
- * the nodes have no other, and two that need the kp2pcm agent; routes move along, and a notify script runs.
+ * An active/active Keepalived configuration with virtual routes and a notify script. Each node holds some VIPs and can
+ * take over the rest. The VIPs include special cases: a /32 address, an address in a network where the nodes have no
+ * other address, and two entries of virtual_ipaddress_excluded.
  */
 const setup: Setup = {
   lines: ['global_defs {', '    script_user root', '}'],
@@ -46,11 +47,11 @@ const setup: Setup = {
       priorities: { lb1: 100, lb2: 150 },
       lines: ['notify /root/tell.sh'],
     },
-    // With closer priorities the node that starts first in a rollback may be master for a moment.
+    // Keep the priorities far apart. Otherwise the node that starts first in a rollback could briefly become MASTER.
     { name: 'VI_6', routerId: 53, addresses: ['2001:db8:77::60/64'], priorities: { lb1: 100, lb2: 150 } },
   ],
 };
-/** What is different in the unit of RHEL 8 and its relatives. */
+/** The settings in which Keepalived's systemd unit on RHEL 8 and its derivatives differs from the unit on Debian. */
 const unitOfRhel8 = [
   'Type=forking',
   'PIDFile=/run/keepalived.pid',
@@ -73,14 +74,15 @@ describe.skipIf(!requireCluster())('an active/active pair', () => {
   beforeAll(async () => {
     cluster = await LiveCluster.boot(`test-${process.pid}`, nodes);
     const { start, stop } = await installWebServer(cluster, 80);
-    // The script logs each call, and runs a web server as a plain daemon on the MASTER of VI_1.
+    // Build a notify script that logs each call. It also runs nginx without systemd while the node is MASTER of VI_1.
     const script = `#!/bin/sh
 case "$2 $3" in 'VI_1 MASTER') ${start} ;; VI_1*) ${stop} ;; esac
 echo "$2 $3" >>/root/told
 `;
     for (const node of nodes) {
       await cluster.write(node, '/root/tell.sh', script, '755');
-      // As systemctl edit makes it: killed in the cutover, it must not be started again.
+      // Add Restart=always to Keepalived's systemd unit, as `systemctl edit` would. When migrate.sh kills Keepalived,
+      // it must prevent systemd from restarting it.
       const dropIn = '/etc/systemd/system/keepalived.service.d/override.conf';
       const lines = [
         '[Service]',
@@ -98,7 +100,10 @@ echo "$2 $3" >>/root/told
   });
   afterAll(() => cluster?.down());
 
-  /** The routes are only on the active node of VI_1, and the scripts have run for both instances. */
+  /**
+   * Waits until the virtual routes are only on the active node of VI_1, and the notify script has logged the right
+   * state of VI_1 and VI_2 on both nodes. The arguments are the active nodes of these two instances.
+   */
   async function waitForCompany(first: string, second: string): Promise<void> {
     const routes = 'ip -4 route show | sed -nE "s/^(198\\.51\\.100|203\\.0\\.113)\\..*/\\1/p" | sort | xargs';
     await until(`routes and notices have followed to ${first} and ${second}`, 60, async () => {
@@ -118,7 +123,10 @@ echo "$2 $3" >>/root/told
     });
   }
 
-  /** Runs a script of the output directory, during which the daemon of the notify script answers every request. */
+  /**
+   * Runs a generated script, such as migrate.sh, while a client sends HTTP requests to the web server behind the VIP.
+   * Expects that no request fails.
+   */
   async function runWithoutFailedRequests(script: string): Promise<void> {
     const [requests] = await countRequests(cluster, '192.0.2.50', [80], () =>
       mustRun(cluster, 'lb1', script),

@@ -12,7 +12,7 @@ import { requireCluster } from '../harness/require-cluster.ts';
 import { summaryOf, untouched, watched } from '../harness/watched.ts';
 
 const nodes = ['lb1', 'lb2'];
-/** Active/active: each node holds addresses, and can take the other's. */
+/** An active/active Keepalived configuration. Each node holds some VIPs, and can take over those of the other node. */
 const setup: Setup = {
   instances: [
     { name: 'VI_1', routerId: 51, addresses: ['192.0.2.50/24'], priorities: { lb1: 150, lb2: 100 } },

@@ -9,7 +9,8 @@ import { watched } from '../harness/watched.ts';
 const nodes = ['lb1', 'lb2'];
 const families = [
   { address: '192.0.2.50', length: 24, mac: '00:00:5e:00:01:33', twoAnswerMs: 500 },
-  // No setting keeps an interface from answering for its IPv6 address.
+  // Allow more time with duplicate replies for IPv6. No kernel setting can stop an interface from answering for its
+  // IPv6 address.
   { address: '2001:db8:77::50', length: 64, mac: '00:00:5e:00:02:33', twoAnswerMs: 2500 },
 ];
 
@@ -29,7 +30,8 @@ describe.skipIf(!requireCluster()).each(families)('a virtual MAC address for $ad
     const booted = await LiveCluster.boot(`vmac-${process.pid}-${vmac}`, nodes);
     cluster = booted;
     await startKeepalived(booted, setup);
-    // The backup's interface for IPv6 answers ARP for its node, and so draws the virtual MAC address there for a moment.
+    // Ping lb2 now, so that the ARP exchange happens before the measurement. With an IPv6 VIP, the macvlan interface of
+    // the BACKUP also answers ARP for lb2. The bridge then briefly sends traffic for the virtual MAC address to lb2.
     await booted.run('lb1', 'ping -c 1 lb2');
     await deliverBundle(booted, 'lb1', bundleOf(setup, nodes, { vmac }));
     return booted;
@@ -71,7 +73,8 @@ describe.skipIf(!requireCluster()).each(families)('a virtual MAC address for $ad
       mustRun(booted, 'lb1', 'migrate.sh', '--accept-new-mac'),
     );
     expect(migrated?.lost).toBe(0);
-    // The same node answers for both interfaces while the address is on both.
+    // Allow duplicate replies for a short time. While the VIP is on both the macvlan interface and eth0, the same node
+    // answers with two MAC addresses.
     expect(migrated?.twoOwnersMs).toBeLessThan(twoAnswerMs);
     expect(await mustRun(booted, 'lb1', 'check.sh')).toContain('All checks passed.');
     expect(await links(booted, 'lb1')).toMatch(new RegExp(`^\\d+: eth0 +inet6? ${address}/${length}`));

@@ -31,13 +31,16 @@ const setup: Setup = {
       routerId: 51,
       addresses: [nat, direct, marked].map((address) => `${address}/24`),
       priorities: { lb1: 150, lb2: 100 },
-      // The gateway of the servers behind NAT.
+      // This VIP is the default gateway of the real servers behind NAT.
       lines: block('virtual_ipaddress_excluded', '10.9.0.254/24 dev eth1'),
     },
   ],
 };
 
-/** Servers for NAT on a segment of their own, and those for direct routing on the clients'. */
+/**
+ * Shell commands that build the network for the real servers. The servers for NAT get a separate segment. The servers
+ * for direct routing share the segment of the clients.
+ */
 const network = `
 ip link add back up type bridge
 for name in nat direct; do ip netns add $name; ip -n $name link set lo up; done
@@ -53,20 +56,28 @@ for number in 1 2; do
   tc -n lb$number filter add dev eth0 ingress protocol ip u32 match ip dst ${marked} action skbedit mark 7
 done`;
 
-/** The manual step of MIGRATION.md where ldirectord balances. What Keepalived has started is still there. */
+/**
+ * A shell command that starts the IPVS sync daemons. MIGRATION.md lists this as a manual step for `--lvs ldirectord`.
+ * The command ignores errors, because the daemons that Keepalived started may still run.
+ */
 const startSyncDaemons =
   'for role in master backup; do ipvsadm --start-daemon $role --mcast-interface eth1 --syncid 51 2>/dev/null || true; done';
 
 const migration = 'migrate.sh, while a real server is down';
 const rollback = 'rollback.sh, while a real server is down';
 
-/** A pair that balances, a client, and what it has seen. */
+/**
+ * Runs events such as a failover on two LVS load balancers, and records how the connections of a client are affected.
+ */
 class Balancing {
   readonly surprises: string[] = [];
   readonly #cluster: LiveCluster;
   readonly #report: Report | undefined;
   readonly #running = new Map<string, () => void>();
-  /** A server that is down is in the kernel for a moment when Keepalived starts. */
+  /**
+   * The number of new connections that may fail, for each event. Migration and rollback may lose one, because a
+   * starting Keepalived briefly adds a real server to IPVS even if that server is down.
+   */
   readonly #allowed = new Map([migration, rollback].map((event) => [event, 1]));
   side = 'Keepalived';
 
@@ -75,7 +86,7 @@ class Balancing {
     this.#report = report;
   }
 
-  /** Exactly these servers behind NAT run; waits until the checks know. */
+  /** Starts the given real servers behind NAT and stops all others. Then waits for the health checks to notice. */
   async leaveRunning(...servers: readonly string[]): Promise<void> {
     for (const [server, end] of this.#running)
       if (!servers.includes(server) && this.#running.delete(server)) end();
@@ -85,9 +96,11 @@ class Balancing {
   }
 
   /**
-   * No connection that is open may break, and new ones go to these servers behind NAT.
+   * Runs one event while a client uses the virtual servers. Records a problem if an open connection breaks, if too many
+   * new connections fail, or if the real servers that answer behind NAT differ from `servers`.
    *
-   * @param moves new connections may fail then: as many as with Keepalived, and those of another half second
+   * @param movesVips true if the event moves the VIPs. As many new connections may then fail as with Keepalived, plus
+   * 15, which is about half a second of traffic.
    */
   async play(
     event: string,
@@ -115,7 +128,10 @@ class Balancing {
     );
   }
 
-  /** What happens to a balancer, whoever has its addresses. */
+  /**
+   * Measures a planned move, a failback, pulled cables and failed real servers. The two arguments are shell commands
+   * that make lb1 give up the VIPs and take them back.
+   */
   async playEvents(leave: string, comeBack: string): Promise<void> {
     const move = (node: string, script: string, holder: string) => async () => {
       await this.#cluster.run(node, script);
@@ -142,10 +158,11 @@ class Balancing {
 }
 
 /**
- * A load balancer in a kernel with IPVS: NAT with a sorry server, direct routing, a firewall mark, and the sync daemon.
- * With Keepalived, then migrated with each way of `--lvs`.
+ * Measures an LVS load balancer with Keepalived, and then after a migration with `--lvs keepalived` and `--lvs
+ * ldirectord`. It covers NAT with a sorry server, direct routing, a firewall mark and the sync daemon. The kernel must
+ * support IPVS.
  *
- * @returns what was otherwise than it should be
+ * @returns a description of each unexpected result
  */
 export async function proveBalancer(cluster: LiveCluster, report?: Report): Promise<readonly string[]> {
   await cluster.network(network);

@@ -12,7 +12,7 @@ import { EventLog, type Report } from './event-row.ts';
 import { migrated, threeNodes } from './setups.ts';
 import { type Observation, say, watch } from './watch.ts';
 
-/** Migrates each kind of cluster there and back so many times. */
+/** Measures the downtime of migrate.sh and rollback.sh for several Keepalived configurations, `rounds` times each. */
 export async function proveCutover(
   cluster: LiveCluster,
   report: Report,
@@ -41,7 +41,10 @@ export async function proveCutover(
   }
 }
 
-/** The obvious ways, on the first of the clusters, with a Pacemaker cluster that is made beforehand. */
+/**
+ * Measures the downtime of manual migrations and a manual rollback without kp2pcm, for comparison. It uses one IPv4
+ * VIP, and creates the Pacemaker cluster before the measurement starts.
+ */
 export async function measureOtherWays(
   cluster: LiveCluster,
   report: Report,
@@ -73,15 +76,15 @@ const create = ([address = '', length = '']: readonly string[]) =>
   `pcs resource create vip ocf:heartbeat:IPaddr2 ip=${address} cidr_netmask=${length} nic=eth0 op monitor interval=10s`;
 const firstAddress = ({ instances }: Setup) => (instances[0]?.addresses[0] ?? '').split('/');
 
-/** Keepalived is stopped everywhere, then the resource is made. */
+/** Migrates without kp2pcm: first stops Keepalived on all nodes, then creates the Pacemaker resource for the VIP. */
 async function stopThenCreate(cluster: LiveCluster, setup: Setup): Promise<void> {
   for (const node of cluster.nodes) await cluster.run(node, 'systemctl disable --now keepalived.service');
   await cluster.run('lb1', `${create(firstAddress(setup))}; crm_resource --wait`);
 }
 
 /**
- * As a published guide has it: the resource is created on the active node while Keepalived runs, with the other nodes on standby;
- * then Keepalived is stopped.
+ * Migrates without kp2pcm, as a published guide describes it. Creates the VIP resource on the active node while
+ * Keepalived still runs and the other nodes are in standby. Then stops Keepalived on all nodes.
  */
 async function createBeside(cluster: LiveCluster, setup: Setup): Promise<void> {
   const [instance] = setup.instances;
@@ -95,7 +98,7 @@ async function createBeside(cluster: LiveCluster, setup: Setup): Promise<void> {
     await cluster.run(node, 'systemctl disable --now keepalived.service');
 }
 
-/** The guide's way back: the cluster is destroyed, and Keepalived started. */
+/** Rolls back without kp2pcm: destroys the Pacemaker cluster, then starts Keepalived on all nodes. */
 async function destroyThenStart(cluster: LiveCluster, setup: Setup): Promise<void> {
   await cluster.run('lb1', 'pcs cluster destroy --all');
   await cluster.runOnAll('systemctl enable --now keepalived.service 2>/dev/null');

@@ -1,38 +1,44 @@
 import type { LiveCluster } from '../harness/live-cluster.ts';
 import { type Observation, watch } from './watch.ts';
 
-/** What the addresses of a cluster lost in one event, in one run or several. */
+/**
+ * One result row for docs/measured.md. It shows how an event, such as a failover, affected the VIPs in one or more
+ * runs.
+ */
 export interface EventRow {
-  /** `Debian 12` */
+  /** The operating system of the nodes, such as `Debian 12`. */
   readonly system: string;
   readonly cluster: string;
   readonly event: string;
   readonly sent: number;
   readonly lost: number;
-  /** The longest time without an answer in each run. */
+  /** For each run, the longest time in which a VIP did not answer pings. */
   readonly gapsMs: readonly number[];
   readonly twoOwnersMs: number;
-  /** From the event until the other node answers, in the slowest run. */
+  /** The failover time of the slowest run: the time from the event until the new active node answers. */
   readonly afterMs?: number;
-  /** Of connections that were open all the time; `sent` and `lost` are new ones then. */
+  /**
+   * The number of long-lived TCP connections that broke. If this field is set, `sent` and `lost` count new connections
+   * instead of pings.
+   */
   readonly broken?: number;
-  /** What a node that only waits has used in a minute. */
+  /** The CPU time that Keepalived or the cluster daemons used on an idle node in one minute. */
   readonly processorMs?: number;
-  /** A result that is not a count of probes, as the table shows it. */
+  /** A result in text form, such as the order of notify calls. The table in docs/measured.md shows it unchanged. */
   readonly finding?: string;
 }
 
 export type Report = (row: EventRow) => void;
 
-/** How much of a part is measured. */
+/** The command-line options of `npm run cluster:prove` that control how much is measured. */
 export interface Amount {
   readonly rounds: number;
   readonly every: number;
-  /** The events of a pair that are wanted. */
+  /** Only events or scenarios whose names match this pattern are measured. */
   readonly only: RegExp;
 }
 
-/** Notes what happens to one kind of cluster. */
+/** Collects the measurement results of one cluster configuration, and passes each new row to the `report` callback. */
 export class EventLog {
   readonly rows: EventRow[] = [];
   private readonly cluster: LiveCluster;
@@ -45,7 +51,11 @@ export class EventLog {
     this.report = report;
   }
 
-  /** @param afterwardsMs how long it goes on after `run` */
+  /**
+   * Runs an action while a client pings the VIPs, and adds the result as a row.
+   *
+   * @param afterwardsMs how long the pings continue after `run` has finished
+   */
   async during(
     event: string,
     addresses: readonly string[],
@@ -91,7 +101,7 @@ export class EventLog {
     this.report(row);
   }
 
-  /** Of the nodes that are up. */
+  /** Returns the operating systems of the running nodes, such as "Debian 12" or "Debian 12, Debian 13". */
   private async system(): Promise<string> {
     const ask = '. /etc/os-release; echo "$ID $VERSION_ID"';
     const answers = await Promise.all(this.cluster.nodes.map((node) => this.cluster.attempt(node, ask)));

@@ -6,7 +6,10 @@ import { type Observation, watch } from './watch.ts';
 
 const address = '192.0.2.50';
 
-/** For comparison: a cluster that somebody has made without kp2pcm. */
+/**
+ * Measures the failover time of a Pacemaker cluster with default settings that was set up without kp2pcm, for
+ * comparison.
+ */
 export async function proveFailover(cluster: LiveCluster, report: Report, { rounds }: Amount): Promise<void> {
   await makeEmptyCluster(cluster);
   await cluster.run(
@@ -20,9 +23,10 @@ export async function proveFailover(cluster: LiveCluster, report: Report, { roun
 }
 
 /**
- * The active node is switched off so many times.
+ * Powers off the active node lb1 `rounds` times, and returns the ping result of each failover.
  *
- * @param quietMs whoever asks the nodes meanwhile takes their time: they share the processors of this machine
+ * @param quietMs how long to wait after the power cut before polling the nodes. Polling would slow down the failover,
+ * because all nodes share the CPUs of the host.
  */
 export async function killHolder(
   cluster: LiveCluster,
@@ -32,7 +36,7 @@ export async function killHolder(
   const runs: Observation[] = [];
   for (let round = 1; round <= rounds; round += 1) {
     await waitForHolder(cluster, address, 'lb1');
-    // The phase of the adverts is not ours.
+    // Wait a different time in each round, so that the power cut hits different points between two VRRP adverts.
     await pause(4000 + (quietMs * round) / rounds / 3);
     const die = async () => {
       await cluster.powerOff('lb1');

@@ -12,18 +12,18 @@ import { type Observation, say } from './watch.ts';
 
 type Script = 'migrate.sh' | 'rollback.sh';
 
-/** One run of a script that was killed, and what came after. */
+/** The record of one trial in which migrate.sh or rollback.sh was killed, and a script was then run to recover. */
 interface Fault {
   readonly script: Script;
-  /** Of the commands that the script runs, which; its text. */
+  /** The number of the command at which the script was killed. Only commands that change something count, from 1. */
   readonly point: number;
   readonly command: string;
   readonly when: 'before' | 'during';
   readonly signal: 'KILL' | 'HUP';
-  /** What was run then. */
+  /** The script that was run after the kill to recover. */
   readonly recovery: Script;
   readonly seen: Observation;
-  /** Empty if the address is up on exactly one node and managed there; otherwise what is wrong. */
+  /** A description of what was wrong after the recovery. Empty if the recovery succeeded. */
   readonly problem: string;
 }
 
@@ -31,18 +31,19 @@ const setup = oneInstance('192.0.2.50/24');
 const address = '192.0.2.50';
 const list = '/tmp/kill-list';
 const totem = 'totem token=1000 token_coefficient=0';
-/** What the user has in the cluster that is there, which must not get lost. */
+/** Shell commands that create a Pacemaker resource unrelated to kp2pcm. Migration and rollback must preserve it. */
 const theirs = `pcs resource create theirs ocf:pacemaker:Dummy
   pcs constraint location theirs prefers lb2=100
   crm_resource --wait`;
 
 /**
- * Whether the runs find a cluster with a resource of the user's, and keep it, which is quicker; or make one
- * and take it away. Only the commands that do those things need the second kind.
+ * Says where the Pacemaker cluster of a trial comes from. With 'kept', the cluster already exists and remains after the
+ * rollback, which is faster. With 'made', migrate.sh creates the cluster and rollback.sh destroys it. 'made' is used
+ * only for commands that do not run with 'kept'.
  */
 type Phase = 'kept' | 'made';
 
-/** A command at which a script is killed. */
+/** One command of migrate.sh or rollback.sh at which a trial kills the script. */
 interface Point {
   readonly phase: Phase;
   readonly script: Script;
@@ -50,7 +51,10 @@ interface Point {
   readonly command: string;
 }
 
-/** What is run after a kill before the command, and after one while it runs. Of these four every second is a way back and a way on. */
+/**
+ * The four trials for each command, as [when the script is killed, which script is run to recover]. The order ensures
+ * that `--every 2` still tries both rollback.sh and migrate.sh.
+ */
 const combinations = [
   ['before', 'rollback.sh'],
   ['before', 'migrate.sh'],
@@ -59,10 +63,10 @@ const combinations = [
 ] as const;
 
 /**
- * Kills migrate.sh and rollback.sh at each command that changes something, before it and while it runs, and then goes back
- * with rollback.sh, and in another run on with migrate.sh.
+ * Tests the recovery from an interrupted migrate.sh or rollback.sh. Kills the script before and during each command
+ * that changes something. One trial then recovers with rollback.sh, and another with migrate.sh.
  *
- * @param every one in so many runs is made
+ * @param every a sampling step: with 3, only every third trial runs
  */
 export async function proveFaults(
   cluster: LiveCluster,
@@ -80,14 +84,14 @@ export async function proveFaults(
   for (const phase of ['kept', 'made'] as const) {
     await makeReady(cluster, phase);
     for (const point of await pointsOf(cluster, phase)) {
-      // What the first phase has tried is the same command in the second.
+      // In the second phase, skip the commands that the first phase has already tested.
       const name = `${point.script} ${point.command}`;
       if (known.has(name) && phase === 'made') continue;
       known.add(name);
       for (const [when, recovery] of combinations) {
         turn += 1;
         if ((turn - 1) % every !== 0) continue;
-        // Every third is the loss of the session instead.
+        // In every third trial, simulate a lost SSH session (SIGHUP) instead of sending SIGKILL.
         const signal = turn % 3 === 0 ? 'HUP' : 'KILL';
         const fault = await killOnce(cluster, point, { when, signal, recovery });
         say(describeFault(fault));
@@ -107,7 +111,7 @@ function describeFault(fault: Fault): string {
   return `${fate}: ${fault.script}, ${fault.signal} ${fault.when} ${fault.point} (${fault.command}), then ${fault.recovery}: ${fault.problem}`;
 }
 
-/** The commands of a whole run there and back. */
+/** Runs migrate.sh and rollback.sh once without killing them, and returns their commands that change something. */
 async function pointsOf(cluster: LiveCluster, phase: Phase): Promise<Point[]> {
   const points: Point[] = [];
   for (const script of ['migrate.sh', 'rollback.sh'] as const) {
@@ -153,13 +157,19 @@ function commandOf(script: Script, phase: Phase): string {
 
 const inFolder = (command: string) => `cd ${bundleFolder} && KP_WORK_DIR=${workFolder} ${command} 2>&1`;
 
-/** A script until it is killed at a point, in a session that can be lost. */
+/**
+ * Runs a script on lb1 and kills it at the command that `killAt` describes, such as "3 before KILL". The script gets
+ * its own terminal, so that a trial can also simulate a hangup.
+ */
 function runKilled(cluster: LiveCluster, script: Script, phase: Phase, killAt: string): Promise<Ended> {
   const killing = `KILL_AT='${killAt}' KILL_LIST=${list} BASH_ENV=/root/kill-at.sh`;
   return cluster.attempt('lb1', inFolder(`${killing} python3 /root/session.py ${commandOf(script, phase)}`));
 }
 
-/** What the scripts promise after a recovery; empty if it holds. */
+/**
+ * Checks that exactly one node holds the VIP, and that Pacemaker (after migrate.sh) or Keepalived (after rollback.sh)
+ * is properly in control. Returns a description of the first problem, or an empty string.
+ */
 async function stateProblem(cluster: LiveCluster, recovery: Script): Promise<string> {
   const holders = await cluster.holders(address);
   if (holders.length !== 1) return `the address is on ${holders.join(', ') || 'no node'}`;
@@ -179,7 +189,10 @@ async function stateProblem(cluster: LiveCluster, recovery: Script): Promise<str
   return '';
 }
 
-/** What the user had and has not any more; empty if nothing. */
+/**
+ * Checks that the files in /etc/keepalived and the user's own Pacemaker resource are unchanged. Returns a description
+ * of the first damage found, or an empty string.
+ */
 async function lostOfTheirs(cluster: LiveCluster, phase: Phase): Promise<string> {
   for (const node of cluster.nodes) {
     const { status, stdout } = await cluster.attempt(node, 'sha256sum --check --quiet /root/before 2>&1');
@@ -193,7 +206,10 @@ async function lostOfTheirs(cluster: LiveCluster, phase: Phase): Promise<string>
   return /is running on: lb2/.test(stdout) && /score="100"/.test(stdout) ? '' : `their resource: ${stdout}`;
 }
 
-/** Back to Keepalived, and to what the phase begins with; by force where the scripts cannot, so that one point spoils no other. */
+/**
+ * Returns the nodes to Keepalived for the next trial. If rollback.sh fails, it resets the nodes by force, so that one
+ * failed trial does not affect the next.
+ */
 async function goBack(cluster: LiveCluster, phase: Phase): Promise<void> {
   const { status } = await cluster.attempt('lb1', inFolder(commandOf('rollback.sh', phase)));
   if (status !== 0) {
@@ -208,7 +224,10 @@ async function goBack(cluster: LiveCluster, phase: Phase): Promise<void> {
   await cluster.runOnAll(`rm -rf ${workFolder}`);
 }
 
-/** A cluster with a resource of the user's, or none. */
+/**
+ * Prepares the nodes for a trial. For 'kept', it creates a Pacemaker cluster with one resource that is unrelated to
+ * kp2pcm. For 'made', it destroys any cluster.
+ */
 async function makeReady(cluster: LiveCluster, phase: Phase): Promise<void> {
   await cluster.runOnAll(`rm -rf ${workFolder}`);
   if (phase === 'kept') {

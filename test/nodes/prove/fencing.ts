@@ -4,7 +4,9 @@ import type { TranslateOptions } from '../../../src/translation.ts';
 import { harnessFile } from '../harness/keeper-process.ts';
 import type { LiveCluster } from '../harness/live-cluster.ts';
 
-/** Gives the nodes the agent of a device that really cuts their power: the options of a plan that uses it. */
+/**
+ * Installs a fence agent that really powers off test nodes. Returns the translation options that make kp2pcm use it.
+ */
 export async function withFencing(cluster: LiveCluster): Promise<TranslateOptions> {
   const agent = readFileSync(harnessFile('fence_switch'), 'utf8');
   for (const node of cluster.nodes) await cluster.write(node, '/usr/sbin/fence_switch', agent, '755');

@@ -4,7 +4,7 @@ import { type LiveCluster, pause } from '../harness/live-cluster.ts';
 import { EventLog, type Report } from './event-row.ts';
 import { haproxy } from './shapes.ts';
 
-/** Of these units on lb1, in a minute in which nothing happens: milliseconds of processor time. */
+/** Returns the CPU time, in ms, that the given systemd units use on lb1 during one idle minute. */
 export async function idleCost(cluster: LiveCluster, units: string): Promise<number> {
   const used = async () => {
     const told = await cluster.run('lb1', `systemctl show --value --property=CPUUsageNSec ${units}`);
@@ -39,7 +39,7 @@ const manyLinks: Setup = {
   ],
 };
 
-/** As the sample of the documents: haproxy, and a check of it. */
+/** A Keepalived configuration like the sample in the manual: two instances with a track script that checks haproxy. */
 const sample: Setup = {
   lines: block('vrrp_script chk', 'script "/usr/bin/killall -0 haproxy"', 'interval 2', 'user root'),
   instances: ['192.0.2.50/24', '192.0.2.60/24'].map((address, index) => ({
@@ -51,7 +51,10 @@ const sample: Setup = {
   })),
 };
 
-/** What a node costs that waits: one of the sample pair, and one with 20 tracked links and an address on each. */
+/**
+ * Measures the CPU time of an idle node, with Keepalived and after the migration. It uses two configurations: the
+ * haproxy sample, and one with 20 tracked interfaces that have one VIP each.
+ */
 export async function proveIdle(cluster: LiveCluster, report: Report): Promise<void> {
   await cluster.runOnAll(haproxy);
   await cluster.runOnAll(

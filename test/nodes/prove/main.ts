@@ -1,8 +1,10 @@
-// npm run cluster:prove -- [--rounds N] [--every N] [--only PATTERN] [PART…]: measures the scripts on nodes in namespaces, unattended, and writes
-// docs/measured.md. As root, on Linux. Without PART all parts, which takes hours. `rounds` is the number of measurements of each
-// kind, for `soak` the minutes. Of the clusters of `cutover`, and of the killed runs (four for each command of migrate.sh and
-// rollback.sh), one in `every` is tried. `only` selects
-// events of `moves` and `reactions`, and pairs of `profiles`; the other rows stay. KP2PCM_SEED selects other random events for `soak`, and another order for `month`.
+// Usage: npm run cluster:prove -- [--rounds N] [--every N] [--only PATTERN] [PART…]
+// Measures the generated scripts on test clusters, and writes the results to docs/measured.md. It needs root on Linux.
+// - PART names a group of measurements. Without PART, all groups run, which takes hours.
+// - --rounds is the number of repetitions of each measurement. For `soak`, it is the duration in minutes.
+// - --every N runs only every Nth configuration of `cutover`, and every Nth trial of `faults`.
+// - --only selects events of `moves` and `reactions`, and scenarios of `profiles`. The other result rows are kept.
+// - The variable KP2PCM_SEED selects different random events for `soak`, and a different order for `month`.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { LiveCluster } from '../harness/live-cluster.ts';
@@ -34,7 +36,7 @@ import { say } from './watch.ts';
 
 const page = new URL('../../../docs/measured.md', import.meta.url);
 
-/** What is done to a new cluster of so many nodes. */
+/** One measurement: the number of nodes to boot, and the function to run on that new test cluster. */
 type Trial = readonly [
   nodeCount: number,
   run: (cluster: LiveCluster, report: Report, amount: Amount) => Promise<unknown>,
@@ -81,7 +83,10 @@ const parts: Readonly<Record<string, readonly Trial[]>> = {
   ...(isUserMode && { balancer: [[2, proveBalancer]], networks: [[2, proveNetworks]] }),
 };
 
-/** Keeps what a part reports, row by row: an end before time loses nothing. */
+/**
+ * Runs one named group of measurements, such as `cutover`. Saves each result row at once, so that an interrupted run
+ * loses no results.
+ */
 async function runPart(name: string, amount: Amount): Promise<void> {
   const rows: EventRow[] = [];
   for (const [nodeCount, run] of parts[name] ?? []) {

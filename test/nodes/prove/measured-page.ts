@@ -3,7 +3,7 @@ import { groupByKey } from '../../../grammar/source/grouped.ts';
 import type { EventRow } from './event-row.ts';
 import type { Results } from './results.ts';
 
-/** docs/measured.md, with what npm run cluster:prove has measured in its place. */
+/** Returns the text of docs/measured.md with its tables regenerated from the results of `npm run cluster:prove`. */
 export function measuredPage(page: string, all: Results): string {
   const { profiles = [], idle = [], moves = [], reactions = [], balancer = [], networks = [], ...more } = all;
   const { 'timers-of-two': ofTwo = [], 'timers-of-three': ofThree = [], services = [], ...results } = more;
@@ -52,7 +52,10 @@ export function measuredPage(page: string, all: Results): string {
   });
 }
 
-/** Joins the two rows that each event of a plain script has: its probes, and its HTTP requests. */
+/**
+ * Renders the Markdown table for the `--plain` scripts. Each event has one result for pings and one for HTTP requests,
+ * and the table shows both in one row.
+ */
 function plainTable(rows: readonly EventRow[]): string {
   const events = groupByKey(
     [...rows].sort((one, other) => one.system.localeCompare(other.system, 'en')),
@@ -72,7 +75,7 @@ function plainTable(rows: readonly EventRow[]): string {
   );
 }
 
-/** A row for each event, a column for each kind of cluster. */
+/** Renders a Markdown table with one row for each event and one column for each cluster configuration. */
 function crossTable(rows: readonly EventRow[], said: (row: EventRow) => string): string {
   const clusters = [...new Set(rows.map(({ cluster }) => cluster))];
   const lines = [...groupByKey(rows, ({ event }) => event)].map(([event, own]) => [
@@ -84,7 +87,10 @@ function crossTable(rows: readonly EventRow[], said: (row: EventRow) => string):
 
 type Column = readonly [head: string, side: string, said: (row: EventRow) => string];
 
-/** What an event costs with Keepalived and after the migration: the longest of all runs. */
+/**
+ * Renders a Markdown table that compares Keepalived with the migrated cluster. It has one row for each operating system
+ * and event.
+ */
 function eventTable(rows: readonly EventRow[], columns: readonly Column[]): string {
   const bySystem = [...rows].sort((one, other) => one.system.localeCompare(other.system, 'en'));
   const lines = [...groupByKey(bySystem, ({ system, event }) => `${system} ${event}`).values()].map((own) => [
@@ -126,7 +132,7 @@ function lineOf({ system, cluster, event, sent, lost, gapsMs, twoOwnersMs }: Eve
   return `| ${[system, cluster, event, ...seen].join(' | ')} |`;
 }
 
-/** Of several runs the median, the shortest and the longest. */
+/** Formats the downtimes of several runs as "median (shortest to longest)". A single run gives a single value. */
 function gapOf(gapsMs: readonly number[]): string {
   const sorted = [...gapsMs].sort((one, other) => one - other);
   const longest = sorted.at(-1) ?? 0;

@@ -9,10 +9,10 @@ import { EventLog, type Report } from './event-row.ts';
 import { randomNumbers, shuffled } from './random-numbers.ts';
 import { type Observation, observed, say, watchEach } from './watch.ts';
 
-/** What an administrator, a hoster or the power company does to one node, and undoes. */
+/** An everyday event on one node, such as a reboot or a power cut. The node works normally again afterwards. */
 interface LifeEvent {
   readonly what: string;
-  /** How long the addresses may be away if this node has them: that of a death. */
+  /** The longest allowed downtime of a VIP during this event. If it is absent, no ping may be lost. */
   readonly awayMs?: number;
   readonly happen: (cluster: LiveCluster, node: string, other: string) => Promise<unknown>;
 }
@@ -73,7 +73,7 @@ const events: readonly LifeEvent[] = [
            head -c 30m /dev/zero >$folder/filler 2>/dev/null || true
          done`,
       );
-      // The cluster has something to write.
+      // Set and remove a cluster property, so that Pacemaker has to write to the full disk.
       await cluster.run(
         other,
         `pcs property set kp2pcm-month=1 --force; sleep 10; pcs property set kp2pcm-month= --force`,
@@ -102,13 +102,13 @@ const events: readonly LifeEvent[] = [
   { what: 'it is replaced by a new machine', awayMs: deathMs, happen: replaceMachine },
 ];
 
-/** As docs/migration.md says it. */
+/** Replaces a node with a new machine of the same name, as docs/operation.md describes. */
 async function replaceMachine(cluster: LiveCluster, node: string, other: string): Promise<void> {
   await cluster.powerOff(node);
   await pause(8);
   await cluster.renew(node);
   await cluster.powerOn(node);
-  // pcs authorizes the node, and then fails to copy known-hosts to it.
+  // Ignore the exit status of pcs. It authenticates the node, but then fails to copy its known-hosts file there.
   await cluster.attempt(other, `pcs host auth ${node} -u hacluster`, 'password\n');
   await cluster.run(other, `pcs cluster node remove ${node} --skip-offline --force`);
   const own = `/var/lib/kp2pcm/cluster/backup/${node}/etc/keepalived`;
@@ -121,7 +121,10 @@ async function replaceMachine(cluster: LiveCluster, node: string, other: string)
   );
 }
 
-/** This kernel has one clock for all nodes: the programs of the cluster are told another time. */
+/**
+ * Makes Corosync and Pacemaker on one node see a clock that is an hour ahead, from their next start. It uses
+ * LD_PRELOAD, because all test nodes share the clock of one kernel.
+ */
 async function layClock(cluster: LiveCluster, node: string): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-clock-'));
   try {
@@ -140,7 +143,9 @@ async function layClock(cluster: LiveCluster, node: string): Promise<void> {
     );
 }
 
-/** What the configuration is after so many changes: each adds an address, or takes one away. */
+/**
+ * Returns the Keepalived configuration after the given number of changes. The changes alternately add and remove a VIP.
+ */
 function setupAfter(changes: number): Setup {
   const addresses = ['192.0.2.50/24', ...(changes % 2 === 1 ? ['192.0.2.51/24'] : [])];
   const tracking = ['track_script {', '    chk_web', '}'];
@@ -171,10 +176,11 @@ const homes = new Map([
 ]);
 
 /**
- * The ordinary life of a pair, each event once on each node in random order, with changes of the configuration between them, and
- * the way back at the end. KP2PCM_SEED selects another order.
+ * Simulates a month of operation of a two-node cluster. After the migration, each everyday event, such as a reboot,
+ * happens once on each node. Configuration changes come in between, and a rollback comes last. KP2PCM_SEED sets the
+ * random order of the events.
  *
- * @returns what was otherwise than it should be
+ * @returns a description of each unexpected result
  */
 export async function proveMonth(cluster: LiveCluster, report?: Report): Promise<readonly string[]> {
   const seed = Number(process.env['KP2PCM_SEED'] ?? 1);
@@ -199,7 +205,7 @@ export async function proveMonth(cluster: LiveCluster, report?: Report): Promise
     surprises.push(...found.map((text) => `${what}: ${text}`));
     all.push(observed(seen));
   };
-  // Where it keeps its files by itself.
+  // Runs a generated script on lb1 with its default work directory, and throws if the script fails.
   const run = async (script: 'migrate.sh' | 'rollback.sh') => {
     const { status, stdout } = await runIn(cluster, 'lb1', bundleFolder, script);
     if (status !== 0) throw new Error(`${script} ended with ${status}:\n${stdout}`);

@@ -31,16 +31,20 @@ const restart: PairEvent = {
 };
 
 const movesByHand = (event: string, then: string): PairEvent => {
-  // They say no time: the last group is asked long after the first.
+  // Run crm_resource for all three resource groups. Return no timestamp for measuring the failover time, because the
+  // command for the last group starts much later than the command for the first.
   const each = (words: string) => (cluster: LiveCluster) =>
     cluster.run('lb1', `for group in VI_1 VI_20 VI_200; do crm_resource ${words} -r $group; ${then} done`);
   return { event, leave: each('--move --node lb2'), comeBack: each('--clear') };
 };
 
-/** An instance with so many addresses, the last of them IPv6 if there are several, and those that are probed. */
+/**
+ * Builds a VRRP instance with `count` VIPs. If there are several, the last one is an IPv6 address. The extra field
+ * `probed` lists the VIPs to ping.
+ */
 function instanceWith(count: number, routerId: number): Instance & { readonly probed: readonly string[] } {
-  // 192.0.2.100 and 101 are the client's and the monitor's.
   const first = { 1: 20, 20: 21, 200: 50 }[count] ?? 0;
+  // Skip 192.0.2.100 and 192.0.2.101 when choosing VIPs, because the client and monitor machines use them.
   const free = Array.from({ length: 256 - first }, (_, index) => first + index).filter(
     (number) => number !== 100 && number !== 101,
   );
@@ -61,8 +65,8 @@ const instances = [1, 20, 200].map((count, index) => instanceWith(count, 51 + in
 const setup: Setup = { lines: checkLines, instances };
 
 /**
- * The moves of a pair, with Keepalived and then migrated, on the same machines. Each concerns an instance with one address,
- * one with 20 and one with 200 at once.
+ * Measures the downtime when VIPs move between two nodes, first with Keepalived and then after the migration. Each
+ * event moves three instances at once, which have 1, 20 and 200 VIPs.
  */
 export async function proveMoves(cluster: LiveCluster, report: Report, amount: Amount): Promise<void> {
   const run = (side: string, events: readonly PairEvent[]) =>

@@ -7,7 +7,7 @@ import { observed, say } from './watch.ts';
 
 const priorities = { lb1: 150, lb2: 100 };
 
-/** Each with the machine from which it is probed. */
+/** The VIPs under test, one for each kind of network. `from` names the client machine that pings the VIP. */
 const addresses = [
   { what: 'on a VLAN over a bond', address: '10.10.0.50', from: 'tagged' },
   { what: 'in a VRF', address: '10.20.0.50', from: 'blue' },
@@ -29,7 +29,7 @@ const setupOf = (node: string): Setup => {
         lines: [`use_ipvlan ipvl0 192.0.2.3${own}/32`],
       },
       {
-        // Its adverts, and so Corosync, go through the router.
+        // The VRRP adverts of this instance go through the router. After the migration, Corosync uses the same path.
         name: 'ROUTED',
         routerId: 54,
         interface: 'eth4',
@@ -71,14 +71,19 @@ for number in 1 2; do
 done`;
 
 /**
- * Networks as people have them, in a kernel that knows them. The nodes are on two segments with a router between them, which
- * delays each packet by 20 ms and loses one in a hundred.
+ * Measures migration, failover and rollback with VIPs on a VLAN over a bond, in a VRF, on an ipvlan and behind a
+ * router. The kernel must support these interface types. The cluster traffic crosses a router that delays each packet
+ * by 20 ms and drops 1% of the packets.
  *
- * @returns what was otherwise than it should be
+ * @returns a description of each unexpected result
  */
 export async function proveNetworks(cluster: LiveCluster, report?: Report): Promise<readonly string[]> {
   const surprises: string[] = [];
-  /** @param mayLose whether probes may be lost; never may the addresses be elsewhere afterwards */
+  /**
+   * Runs one event while clients ping the VIPs, and waits until the node `holder` has all VIPs.
+   *
+   * @param mayLose true if up to half of the pings may be lost. Otherwise any lost ping counts as a problem.
+   */
   const play = async (event: string, holder: string, run: () => Promise<unknown>, mayLose = false) => {
     const probes = await Promise.all(addresses.map(({ address, from }) => cluster.probeFrom(from, address)));
     await run();

@@ -11,7 +11,7 @@ import { say } from './watch.ts';
 const address = '192.0.2.50';
 const systemctl = (verb: string) => `"/usr/bin/systemctl ${verb} nfs-ganesha.service"`;
 
-/** Keepalived's own way: the server runs where the address is. */
+/** A Keepalived configuration whose notify commands run nfs-ganesha only on the node that holds the VIP. */
 const setup: Setup = {
   lines: ['global_defs {', '    script_user root', '}'],
   instances: [
@@ -38,7 +38,10 @@ services:
       filesystem: { device: /dev/shared, directory: /srv/nfs, type: ext4 }
 `;
 
-/** Where it may not set PR_SET_IO_FLUSHER, as in a namespace, version 6 starts only with the first parameter. */
+/**
+ * The contents of ganesha.conf. Version 6 of nfs-ganesha needs allow_set_io_flusher_fail to start on a test node,
+ * because it may not set PR_SET_IO_FLUSHER there.
+ */
 const configuration = `
 NFS_CORE_PARAM {
   allow_set_io_flusher_fail = true; Protocols = 4; Enable_NLM = false; Enable_RQUOTA = false; Enable_UDP = false;
@@ -58,10 +61,10 @@ Type=ext4
 const withDisk = '[Unit]\nRequires=srv-nfs.mount\nAfter=srv-nfs.mount\n';
 
 /**
- * A client writes files over NFS while the cluster is migrated, while the server moves, while its node dies, and while it is
- * rolled back. Afterwards every file is read again.
+ * Checks that an NFS client loses no file and no lock. The client keeps writing files during a migration, a planned
+ * move, a node failure and a rollback. Afterwards it reads every file back.
  *
- * @param perSecond how many files: it shares the processors with the nodes
+ * @param perSecond the maximum number of files written per second. The limit leaves CPU time for the nodes.
  */
 export async function proveNfs(
   cluster: LiveCluster,
@@ -74,13 +77,13 @@ export async function proveNfs(
     await cluster.write(node, '/etc/ganesha/ganesha.conf', configuration);
     await cluster.write(node, '/etc/systemd/system/srv-nfs.mount', mountUnit);
     await cluster.write(node, '/etc/systemd/system/nfs-ganesha.service.d/disk.conf', withDisk);
-    // NFSv4 needs none of them.
+    // Mask rpcbind and the NFS lock service, because NFSv4 does not need them.
     await cluster.run(
       node,
       'systemctl mask rpcbind.service rpcbind.socket nfs-ganesha-lock.service 2>/dev/null; systemctl daemon-reload; systemd-tmpfiles --create disk.conf',
     );
   }
-  // A node that had been active for a moment would keep the disk.
+  // Start Keepalived on lb1 first. If lb2 became MASTER even briefly, it would keep the shared disk mounted.
   await startKeepalived(cluster, setup, ['lb1']);
   await startKeepalived(cluster, setup);
   const { value } = readCompanion(companion, 'kp2pcm.yaml');
@@ -92,13 +95,13 @@ export async function proveNfs(
   const during = async (name: string, run: () => Promise<unknown>) => {
     const from = (Date.now() - began) / 1000;
     await run();
-    // The server waits for its clients after each start.
+    // Wait for the NFS grace period, in which a restarted server only lets its clients reclaim their locks.
     await new Promise((resolve) => setTimeout(resolve, 12_000));
     events.push({ name, from, to: (Date.now() - began) / 1000 });
     say(name);
   };
   await during('migrate.sh', () => mustRun(cluster, 'lb1', 'migrate.sh'));
-  // As MIGRATION.md says: from here on its state is on the shared disk.
+  // Restart the NFS server, as MIGRATION.md instructs. After that, it keeps its recovery state on the shared disk.
   await during('a restart', () => cluster.run('lb1', 'pcs resource restart files'));
   await during('a planned move', async () => {
     await cluster.run('lb1', 'pcs node standby lb1');
@@ -128,7 +131,8 @@ export async function proveNfs(
     return `${name} ${own.length === 0 ? 'below 0.5' : Math.max(...own).toFixed(1)} s`;
   });
   const log = new EventLog(cluster, 'a pair with nfs-ganesha, whose client writes files', report);
-  // The open file counts as one: it must have all its lines, and have kept its lock.
+  // Count the journal file, which the client keeps open and locked, as one more file. It counts as lost if a line is
+  // missing or the lock was lost.
   const keptLock = journal && written.notReclaimed === 0;
   await log.add(`longest pauses: ${pauses.join(', ')}`, {
     sent: written.files + 1,
@@ -142,7 +146,7 @@ export async function proveNfs(
 interface Written {
   readonly files: number;
   readonly longestPauseMs: number;
-  /** When it began to wait, in seconds from its start, and for how many. */
+  /** Each pause in writing of more than 0.5 s, as [seconds since the client started, duration in seconds]. */
   readonly pauses: readonly (readonly [at: number, seconds: number])[];
   readonly notReclaimed: number;
 }

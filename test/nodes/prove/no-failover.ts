@@ -4,7 +4,7 @@ import type { LiveCluster } from '../harness/live-cluster.ts';
 import { EventLog, type Report } from './event-row.ts';
 import { type Observation, say, watch } from './watch.ts';
 
-/** What migrate.sh said, and when, in ms since 1970. */
+/** The output lines of migrate.sh, each with the time at which it was printed, in ms since 1970. */
 type Said = readonly (readonly [atMs: number, line: string])[];
 
 const seconds = (ms: number) => (ms / 1000).toFixed(2);
@@ -23,8 +23,8 @@ const pairs: Readonly<Record<string, Setup>> = {
 };
 
 /**
- * How long during a migration no other node would take an address over: from the first Keepalived that ends until Pacemaker
- * leaves maintenance mode. Prints what migrate.sh does meanwhile.
+ * Measures how long failover is not possible during a migration. That period starts when Keepalived stops on the first
+ * node, and ends when Pacemaker leaves maintenance mode. Also prints the output of migrate.sh from that period.
  */
 export async function proveNoFailover(
   cluster: LiveCluster,

@@ -4,16 +4,18 @@ import type { Probed } from '../harness/probe.ts';
 import type { Amount, EventLog } from './event-row.ts';
 import { type Observation, observed, watchEach } from './watch.ts';
 
-/** Says when it has happened, in ms since 1970, if it knows. */
+/**
+ * An action on the test cluster, such as taking a link down. It may return the time of the action, in ms since 1970.
+ */
 type Act = (cluster: LiveCluster) => Promise<unknown>;
 
-/** What happens to lb1, which has the addresses. */
+/** An event, such as a failing track script, that happens to the active node lb1 of a two-node cluster. */
 export interface PairEvent {
   readonly event: string;
   readonly leave: Act;
-  /** What gives the addresses back; absent if they stay. */
+  /** The action that undoes the event, so that the VIPs return to lb1. Absent if the event does not move the VIPs. */
   readonly comeBack?: Act;
-  /** True if the failback is the same as after other events, and needs no row. */
+  /** True to leave the failback out of the results, because it is the same as the failback after other events. */
   readonly backUntold?: true;
 }
 
@@ -40,16 +42,17 @@ export const standby: PairEvent = {
   comeBack: onLb1('crm_standby --node lb1 --delete'),
 };
 
-/** All processes of a node stand still, as in a snapshot or the live migration of a virtual machine. */
+/** Builds an event that freezes all processes on lb1 for a while, as a snapshot or live migration of a VM does. */
 export const standStill = (timeMs: number): PairEvent => ({
   event: `all processes pause for ${timeMs / 1000} s`,
   leave: onLb1(
-    // In the place of the shell: nsenter would stop with that, and nobody would wake it.
+    // Replace the shell with Python by using exec. Otherwise SIGSTOP would stop the shell, its parent nsenter would
+    // stop too, and nothing would resume nsenter.
     `exec python3 -c 'import os, signal, time; os.kill(-1, signal.SIGSTOP); time.sleep(${timeMs / 1000}); os.kill(-1, signal.SIGCONT)'`,
   ),
 });
 
-/** The lines for `checkFails`, and those in an instance for it and `linkFails`. */
+/** The vrrp_script block of keepalived.conf for the event `checkFails`. The script fails while /run/bad exists. */
 export const checkLines = [
   'vrrp_script chk_service {',
   '    script "/usr/bin/test ! -e /run/bad"',
@@ -59,6 +62,7 @@ export const checkLines = [
   '    user root',
   '}',
 ];
+/** The lines that make a vrrp_instance react to the events `checkFails` and `linkFails`. */
 export const trackingLines = [
   'track_script {',
   '    chk_service',
@@ -68,7 +72,10 @@ export const trackingLines = [
   '}',
 ];
 
-/** The link of `linkFails`. It is there again when the node returns. */
+/**
+ * Shell commands that create near0, the tracked interface that the event `linkFails` takes down. They install a systemd
+ * unit, so that the interface also exists after a reboot.
+ */
 export const makeTrackedLink = `cat >/etc/systemd/system/near0.service <<END
 [Unit]
 Before=keepalived.service corosync.service
@@ -81,13 +88,15 @@ WantedBy=multi-user.target
 END
 systemctl enable --now near0.service 2>/dev/null`;
 
-/** Addresses that are probed, and where what they lose is noted. */
+/** The VIPs of one VRRP instance that are pinged, and the log that receives their results. */
 export interface ProbedInstance {
   readonly probed: readonly string[];
   readonly log: EventLog;
 }
 
-/** Each event that is wanted, so many times. */
+/**
+ * Measures each event whose name matches `only`, and its failback, `rounds` times. Logs the results for each instance.
+ */
 export async function repeatEvents(
   cluster: LiveCluster,
   events: readonly PairEvent[],
@@ -109,7 +118,7 @@ export async function repeatEvents(
   }
 }
 
-/** What each instance loses on its way to this node. */
+/** Runs an action and waits until the node `holder` has all VIPs. Returns the ping result of each VRRP instance. */
 async function move(
   cluster: LiveCluster,
   event: string,
@@ -126,7 +135,7 @@ async function move(
     await waitForHolders(cluster, new Map(addresses.map((address) => [address, holder])));
   };
   const seen = await watchEach(cluster, `${event}, ${holder} has the addresses`, addresses, run, 1500);
-  // Until all checks have reported, and nothing more happens.
+  // Wait before the next event, so that all track scripts can report and the cluster becomes idle.
   await pause(1500);
   const arrivedMs = ({ changes }: Probed) => changes.find(([, node]) => node === holder)?.[0] ?? 0;
   return instances.map(({ probed }) => {

@@ -8,7 +8,7 @@ import { watch } from './watch.ts';
 const address = '192.0.2.50';
 const priorities: Readonly<Record<string, number>> = { lb1: 150, lb2: 100, lb3: 50 };
 
-/** The active node is cut off from the others, with and without a fencing device. */
+/** Measures a network partition that isolates the active node, first without and then with a fencing device. */
 export async function provePartition(cluster: LiveCluster, report?: Report): Promise<readonly EventRow[]> {
   const setup: Setup = {
     instances: [
@@ -37,7 +37,10 @@ export async function provePartition(cluster: LiveCluster, report?: Report): Pro
   return rows;
 }
 
-/** The nodes lose contact with this one, and clients reach them all. */
+/**
+ * Blocks the traffic between one node and the other nodes for 20 s, and logs the effect on the VIP. Clients can still
+ * reach all nodes.
+ */
 async function cutOff(cluster: LiveCluster, node: string, log: EventLog): Promise<void> {
   const others = cluster.nodes
     .flatMap((name, index) => (name === node ? [] : `192.0.2.${index + 1}`))

@@ -31,7 +31,7 @@ const instance: Instance = {
 const pair: Setup = { instances: [instance] };
 const plain: TranslateOptions = { agents: 'standard', plain: true };
 
-/** One cluster with a web server, on which the plain scripts run while a client probes the VIPs and sends requests. */
+/** Runs the scripts of `kp2pcm --plain` on one test cluster, while a client pings the VIPs and sends HTTP requests. */
 class PlainTrial {
   readonly cluster: LiveCluster;
   readonly setup: Setup;
@@ -45,7 +45,10 @@ class PlainTrial {
     this.log = new EventLog(cluster, `\`--plain\`: ${name}`, report);
   }
 
-  /** Reports two rows: the probes of all VIPs, and the HTTP requests to the first one. */
+  /**
+   * Runs an action and reports two result rows: one for the pings to all VIPs, and one for HTTP requests to the first
+   * VIP.
+   */
   async measure(event: string, run: () => Promise<unknown>): Promise<void> {
     const [requests] = await countRequests(this.cluster, vip, [80], () =>
       this.log.during(event, addressesOf(this.setup), run, 2000),
@@ -58,13 +61,15 @@ class PlainTrial {
     requireStatus(0, await runPlainMigration(this.cluster, { names }));
   }
 
-  /** Runs the copy of a script that migrate.sh has left on a node. */
+  /** Runs a script, such as rollback.sh, that migrate.sh has stored on a node. Throws unless it exits with `status`. */
   async runCopy(node: string, script: string, status: number): Promise<string> {
     const path = `${getPlainScriptsStateDirectory(this.plan)}/${script}`;
     return requireStatus(status, await runPlainScript(this.cluster, node, path));
   }
 
-  /** Throws unless the nodes are as they were before the migration. */
+  /**
+   * Throws unless Keepalived holds the VIPs again, and the migration has left no resource or temporary setting behind.
+   */
   async requireKeepalived(): Promise<void> {
     await waitForBestNodes(this.cluster, this.setup);
     await this.cluster.runOnAll(`systemctl is-active keepalived; systemctl is-enabled keepalived
@@ -94,7 +99,10 @@ async function startWebServers(cluster: LiveCluster): Promise<void> {
   await cluster.runOnAll(`${start} >/dev/null 2>&1`);
 }
 
-/** A pair: there and back, back with a VIP that has moved, and the takeover by the full migrate.sh. */
+/**
+ * Measures the `--plain` scripts on two nodes: the migration, and a rollback after the VIP has moved. Then checks that
+ * the full migrate.sh (generated without `--plain`) can take over the cluster.
+ */
 async function provePair(cluster: LiveCluster, report: Report): Promise<void> {
   await startWebServers(cluster);
   await startNodes(cluster, pair);
@@ -125,7 +133,10 @@ async function provePair(cluster: LiveCluster, report: Report): Promise<void> {
   });
 }
 
-/** By the name of a place in migrate.sh, the beginning of the command before which the script is killed. */
+/**
+ * Maps the description of a place in migrate.sh to the start of the command there. The test kills migrate.sh just
+ * before that command.
+ */
 type KillPoints = Readonly<Record<string, string>>;
 
 const beforeCutover: KillPoints = {
@@ -143,7 +154,10 @@ const inCutover: KillPoints = {
   'after step 6': 'echo "7.',
 };
 
-/** The one-file script of a single keepalived.conf, with the node names as arguments, is killed at each step. */
+/**
+ * Builds a measurement that kills the `--plain` migrate.sh at each given point, and then runs rollback.sh. The script
+ * is generated from a single keepalived.conf, so it gets the node names as arguments.
+ */
 const proveKills = (killPoints: KillPoints) => async (cluster: LiveCluster, report: Report) => {
   await startWebServers(cluster);
   await startNodes(cluster, pair);
@@ -159,7 +173,10 @@ const proveKills = (killPoints: KillPoints) => async (cluster: LiveCluster, repo
     });
 };
 
-/** Active/active with IPv6, and with a VIP that is the nodes' only address in its network. Fencing is on. */
+/**
+ * Measures the `--plain` scripts on an active/active cluster with fencing. One VIP is an IPv6 address, and another is
+ * in a network where the nodes have no other address.
+ */
 async function proveActiveActive(cluster: LiveCluster, report: Report): Promise<void> {
   const priorities = { lb1: 100, lb2: 150 };
   const setup: Setup = {
@@ -175,7 +192,7 @@ async function proveActiveActive(cluster: LiveCluster, report: Report): Promise<
   await goThereAndBack(new PlainTrial(cluster, 'active/active, IPv4 and IPv6, fencing', setup, plan, report));
 }
 
-/** Three nodes with a check script. The web server is a daemon that the notify scripts start and stop. */
+/** Measures the `--plain` scripts on three nodes with a track script. Notify scripts start and stop the web server. */
 async function proveThreeNodes(cluster: LiveCluster, report: Report): Promise<void> {
   const { start, stop } = await installWebServer(cluster, 80);
   const notify = [`notify_master "${start}"`, `notify_backup "${stop}"`, `notify_stop "${stop}"`];
@@ -188,7 +205,10 @@ async function proveThreeNodes(cluster: LiveCluster, report: Report): Promise<vo
   await goThereAndBack(new PlainTrial(cluster, name, setup, planOf(cluster, setup), report));
 }
 
-/** A pair whose check of haproxy has become a clone of the service. */
+/**
+ * Measures the `--plain` scripts with `--manage-services`, which turns a track script for haproxy into a clone
+ * resource.
+ */
 async function proveService(cluster: LiveCluster, report: Report): Promise<void> {
   const setup: Setup = {
     lines: block('vrrp_script chk_haproxy', 'script "/usr/bin/killall -0 haproxy"', 'interval 2'),
@@ -210,7 +230,10 @@ async function goThereAndBack(trial: PlainTrial): Promise<void> {
   await trial.measure('rollback.sh', () => trial.rollBack('lb2'));
 }
 
-/** The parts of `cluster:prove` for the plain scripts. Each has one trial, with its number of nodes. */
+/**
+ * The measurements of the `--plain` scripts for `npm run cluster:prove`, by name. Each entry gives the number of nodes
+ * and the function to run.
+ */
 export const plainParts = {
   'plain-pair': [[2, provePair]],
   'plain-active-active': [[2, proveActiveActive]],

@@ -9,7 +9,7 @@ import { killHolder } from './failover.ts';
 import { idleCost } from './idle.ts';
 import { checkFails, checkLines, onLb1, type PairEvent, repeatEvents, standby } from './pair-events.ts';
 
-/** A pair, and what is measured on it besides migration and rollback. */
+/** A two-node Keepalived configuration, and the events to measure on it in addition to migration and rollback. */
 interface Pair {
   readonly setup: Setup;
   readonly options?: TranslateOptions;
@@ -30,7 +30,10 @@ const plannedMoveOfKeepalived: PairEvent = {
   comeBack: onLb1('systemctl start keepalived'),
 };
 
-/** The pauses differ, so that the failure does not always meet the same phase of adverts and monitors. */
+/**
+ * An event that disconnects lb1 from the network. It first waits a random time, so that the failure hits different
+ * points in the intervals of VRRP adverts and Pacemaker monitors.
+ */
 const cablePulled: PairEvent = {
   event: 'cable pulled',
   leave: async (cluster) => {
@@ -65,7 +68,7 @@ export const pairs: Readonly<Record<string, Pair>> = {
     events: [checkFails, cablePulled],
   },
   'ten IPv4 VIPs': {
-    // killHolder probes the last one.
+    // The last of these VIPs must be 192.0.2.50, because the power-cut measurement pings that address.
     setup: pairWith(Array.from({ length: 10 }, (_, index) => `192.0.2.${41 + index}/24`)),
     events: [plannedMove],
     measuresDeath: true,
@@ -83,7 +86,10 @@ export const pairs: Readonly<Record<string, Pair>> = {
   },
 };
 
-/** Measures one pair with Keepalived, with the standard profile and with the fast profile, on the same machines. */
+/**
+ * Measures one two-node scenario three times on the same machines: with Keepalived, with `--agents standard` and with
+ * `--agents fast`.
+ */
 export async function proveProfiles(cluster: LiveCluster, name: string, report: Report, amount: Amount) {
   const { setup, options, prepare, events, measuresDeath, measuresIdle } = pairs[name] as Pair;
   const probed = addressesOf(setup);

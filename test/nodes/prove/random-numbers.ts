@@ -1,4 +1,4 @@
-/** The same numbers for the same seed. */
+/** Returns a generator of pseudo-random numbers between 0 and 1. The same seed always gives the same sequence. */
 export function randomNumbers(seed: number): () => number {
   let state = seed;
   return () => {

@@ -20,12 +20,15 @@ import { type Observation, observed, watchEach } from './watch.ts';
 const address = '192.0.2.50';
 const probed = [address, '192.0.2.52', '2001:db8:77::50'];
 
-/** A group of five members: a list of addresses, one with an option, a route, a rule, and the notifier. */
+/**
+ * Builds a Keepalived configuration that tracks scripts, an interface, a file and optionally a process. Its instance
+ * also has several VIPs, a route, a routing rule and a notify script, so the resource group has several members.
+ */
 const setupWith = (hasProcess: boolean): Setup => ({
   lines: [
     ...block('global_defs', 'script_user root'),
     ...checkLines,
-    // While /run/flap is there, each result is the opposite of the last.
+    // While /run/flap exists, this track script alternates between success and failure.
     ...block('vrrp_script chk_flap', 'script /root/flap', 'interval 1', 'fall 1', 'rise 1', 'weight -5'),
     ...block('track_file ready', 'file /run/ready', 'weight 0'),
     ...(hasProcess ? block('vrrp_track_process cron', 'process cron') : []),
@@ -88,7 +91,10 @@ const ofBoth: readonly PairEvent[] = [
   },
 ];
 
-/** Keepalived hears of processes only in the first namespace of a kernel. */
+/**
+ * An event that stops a process watched by vrrp_track_process. It is measured only after the migration, because
+ * Keepalived receives no process events inside the namespaces of a test node.
+ */
 const processEnds: PairEvent = {
   event: 'a tracked process exits',
   leave: onLb1('systemctl stop cron'),
@@ -96,7 +102,10 @@ const processEnds: PairEvent = {
   backUntold: true,
 };
 
-/** What Keepalived reacts to: with it and then migrated, on the same machines. */
+/**
+ * Measures the reaction to failures such as a failing track script or a pulled cable. It runs first with Keepalived,
+ * and then on the same machines after the migration.
+ */
 export async function proveReactions(cluster: LiveCluster, report: Report, amount: Amount): Promise<void> {
   const run = async (side: string, events: readonly PairEvent[]) => {
     const log = new EventLog(cluster, side, report);
@@ -114,7 +123,10 @@ export async function proveReactions(cluster: LiveCluster, report: Report, amoun
   await run('migrated', [...ofBoth, processEnds, standby]);
 }
 
-/** As after a power failure. The addresses are away until the first answer; a second move would show as two owners. */
+/**
+ * Powers all nodes off and then on at the same time, as after a power failure. Returns the ping result of each round.
+ * If the VIP first starts on the wrong node and then moves, the result shows time on two nodes.
+ */
 async function startTogether(cluster: LiveCluster, rounds: number): Promise<Observation[]> {
   const runs: Observation[] = [];
   for (let round = 1; round <= rounds; round += 1) {

@@ -23,7 +23,10 @@ const setup: Setup = {
   })),
 };
 
-/** Asks every 10 ms for some seconds, each time with a new connection; prints how many it has sent, and how many have failed. */
+/**
+ * A Python program that sends an HTTP request on a new connection every 10 ms, for the given number of seconds. It
+ * prints the numbers of sent and failed requests.
+ */
 const client = `
 import asyncio, sys
 async def ask():
@@ -44,7 +47,10 @@ async def main():
     print(len(results), results.count(False))
 asyncio.run(main())`;
 
-/** How many requests fail while the active one of two nodes with haproxy leaves and returns, so many times. */
+/**
+ * Counts the failed HTTP requests while a VIP moves `rounds` times between two haproxy nodes. It measures with
+ * Keepalived, and after migrations with and without `--manage-services`.
+ */
 export async function proveRequests(
   cluster: LiveCluster,
   report: Report,

@@ -1,17 +1,20 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { EventRow } from './event-row.ts';
 
-/** The results of the last run of each part, by its name. */
+/** The latest result rows of `npm run cluster:prove`, keyed by the name of the measurement, such as `cutover`. */
 export type Results = Readonly<Record<string, readonly EventRow[]>>;
 
-/** In the repository: docs/measured.md is made of it. */
+/** The committed JSON file with all results. The tables in docs/measured.md are generated from it. */
 const file = new URL('measured.json', import.meta.url);
 
 export function readResults(): Results {
   return JSON.parse(readFileSync(file, 'utf8')) as Results;
 }
 
-/** The rows of a part in the place of those that it had of the same system, and of the events that were wanted. */
+/**
+ * Saves the new rows of one measurement in measured.json, and returns all results. An old row is replaced if its event
+ * matches `only` and a new row has the same operating system.
+ */
 export function keepResults(part: string, rows: readonly EventRow[], only: RegExp): Results {
   const results = readResults();
   const others = (results[part] ?? []).filter(

@@ -25,7 +25,10 @@ const setup: Setup = {
   })),
 };
 
-/** Installs the three servers and the notify script. Each node logs its notify calls and the arrivals of the VIP. */
+/**
+ * Installs three web servers and a notify script on every node. One server always runs. The notify script starts the
+ * second through systemd and the third directly. Each node logs its notify calls and its IP address changes.
+ */
 async function installServices(cluster: LiveCluster): Promise<void> {
   const everywhere = await installWebServer(cluster, ports.everywhere);
   const unit = await installWebServer(cluster, ports.unit);
@@ -51,7 +54,7 @@ wait
     systemd-run --quiet --setenv=TZ=UTC --property=StandardOutput=append:/root/addresses ip -ts -o monitor address`);
 }
 
-/** Waits until the node holds the VIP and all its servers listen. */
+/** Waits until the node holds the VIP and all three web servers on it are listening. */
 async function waitForServices(cluster: LiveCluster, node: string): Promise<void> {
   await waitForHolder(cluster, address, node);
   await until(`all servers listen on ${node}`, 60, async () => {
@@ -70,14 +73,17 @@ async function readNotifyCalls(cluster: LiveCluster, node: string, sinceMs: numb
   return calls.flatMap((line) => {
     const [time, state = '', vips] = line.split(' ');
     const atMs = Number(time);
-    // `ip monitor` can log the arrival a moment after Keepalived has started the script.
+    // Accept a VIP arrival up to 500 ms after the notify call, because `ip monitor` can log the arrival late.
     const arrivedMs = Math.max(...arrivals.filter((arrivalMs) => arrivalMs <= atMs + 500));
     const delayMs = Math.max(0, atMs - arrivedMs);
     return atMs < sinceMs ? [] : [{ state, hasVip: vips !== '0', delayMs }];
   });
 }
 
-/** Reports the order and the delay of the notify calls since this time. Returns what breaks the promises. */
+/**
+ * Logs the order and delay of the notify calls since `sinceMs`. Returns a message if a MASTER call came more than one
+ * second after the VIP, or ran on a node without the VIP.
+ */
 async function reportNotifyCalls(cluster: LiveCluster, log: EventLog, sinceMs: number): Promise<string[]> {
   const byNode = await Promise.all(cluster.nodes.map((node) => readNotifyCalls(cluster, node, sinceMs)));
   const masters = byNode.flat().filter(({ state }) => state === 'MASTER');
@@ -109,7 +115,10 @@ async function measure(cluster: LiveCluster, log: EventLog, event: string, run: 
   }
 }
 
-/** In each round the check fails on lb1 and recovers, which moves the VIP there and back. */
+/**
+ * Moves the VIP to lb2 and back `rounds` times, by making the track script on lb1 fail and recover. Logs the failed
+ * HTTP requests and the notify calls, and returns the problems with those calls.
+ */
 async function measureMoves(cluster: LiveCluster, log: EventLog, rounds: number): Promise<string[]> {
   const beganMs = Date.now();
   await measure(cluster, log, `${2 * rounds} moves`, async () => {
@@ -123,7 +132,10 @@ async function measureMoves(cluster: LiveCluster, log: EventLog, rounds: number)
   return reportNotifyCalls(cluster, log, beganMs);
 }
 
-/** Counts the failed HTTP requests to three kinds of service, with Keepalived and with both profiles. */
+/**
+ * Counts the failed HTTP requests to three web servers that are started in different ways, while the VIP moves. It
+ * measures with Keepalived, with `--agents standard` and with `--agents fast`.
+ */
 export async function proveServices(cluster: LiveCluster, report: Report, { rounds }: Amount) {
   await installServices(cluster);
   await startKeepalived(cluster, setup);

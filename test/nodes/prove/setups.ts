@@ -1,7 +1,7 @@
 import type { Instance, Setup } from '../harness/keepalived-nodes.ts';
 
 export const threeNodes = ['lb1', 'lb2', 'lb3'];
-/** lb1 comes first, then lb2, then lb3. */
+/** VRRP priorities that make lb1 the preferred node, followed by lb2 and then lb3. */
 const downwards = { lb1: 150, lb2: 100, lb3: 50 };
 const upwards = { lb1: 100, lb2: 150, lb3: 50 };
 
@@ -14,7 +14,7 @@ const instance = (
 
 export const oneInstance = (address: string): Setup => ({ instances: [instance('VI_1', 51, address)] });
 
-/** The clusters whose migration is measured, by what the table calls them. */
+/** The Keepalived configurations whose migration is measured, each with its label in docs/measured.md. */
 export const migrated: readonly (readonly [string, Setup])[] = [
   ['one instance, IPv4 /24', oneInstance('192.0.2.50/24')],
   ['one instance, IPv4 /24, the nodes’ only address in its network', oneInstance('198.51.100.50/24')],

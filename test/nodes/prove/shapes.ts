@@ -10,13 +10,13 @@ import {
 import { type LiveCluster, until } from '../harness/live-cluster.ts';
 import { EventLog, type EventRow, type Report } from './event-row.ts';
 
-/** An arrangement of nodes and addresses, with a service behind them. */
+/** A cluster topology to test, such as active/passive or N+1, with a web server behind the VIPs. */
 interface Shape {
   readonly nodes: readonly string[];
   readonly instances: readonly Instance[];
-  /** kp2pcm.yaml */
+  /** The contents of kp2pcm.yaml. */
   readonly companion: string;
-  /** What runs on a node before the migration, as root. */
+  /** Shell commands that set up the web server. They run as root on every node before the migration. */
   readonly prepare: string;
 }
 
@@ -27,7 +27,7 @@ const instance = (number: number, priorities: Instance['priorities']): Instance 
   priorities,
 });
 
-/** Answers up on port 80. */
+/** Shell commands that configure and start haproxy, so that it answers every HTTP request on port 80 with "up". */
 export const haproxy = `printf '%s\\n' 'defaults' ' mode http' ' timeout connect 1s' ' timeout client 5s' ' timeout server 5s' \\
   'frontend web' ' bind *:80' ' http-request return status 200 content-type text/plain string up' >/etc/haproxy/haproxy.cfg
 systemctl restart haproxy`;
@@ -72,7 +72,10 @@ if ip -o addr show to 192.0.2.51 | grep -q .; then systemctl start nginx; fi`,
   },
 };
 
-/** Migration, the death and the return of a node, and the rollback; the service must answer on every address after each. */
+/**
+ * Measures one cluster topology through a migration, a node failure, the node's return and a rollback. After each step,
+ * the web server must answer on every VIP.
+ */
 export async function proveShape(
   cluster: LiveCluster,
   name: string,
