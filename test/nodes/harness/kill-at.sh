@@ -20,16 +20,19 @@ kill_now() {
   fi
 }
 
+# The functions of migrate.sh and rollback.sh that change a node or a state file.
+kill_functions='run|log_description_and_run|write_state_file|remove_state_files'
+
 # Runs as the DEBUG trap before each command. Counts the commands that change a node or write the script's state files,
 # and interrupts the script when the count reaches the number in KILL_AT.
 kill_here() {
   local command=$BASH_COMMAND
   # Skip commands in subshells. Also skip commands inside helper functions such as `run`, so that each call of such a
   # function counts only once.
-  if ((BASH_SUBSHELL > 0)) || [[ ${FUNCNAME[1]:-} == @(run|doing|note|forget) ]]; then return 0; fi
+  if ((BASH_SUBSHELL > 0)) || [[ ${FUNCNAME[1]:-} == @($kill_functions) ]]; then return 0; fi
   case $command in
-    run\ * | doing\ * | note\ * | forget\ * | rm\ * | mv\ * | mkdir\ * | mkfifo\ * | cp\ * | ': >'* | printf\ *\>\ \"\$WORK_DIR/* | 'echo go'*) ;;
-    *) return 0 ;;
+    ': >'* | printf\ *\>\ \"\$WORK_DIR/* | 'echo go'*) ;;
+    *) if [[ $command != @($kill_functions|rm|mv|mkdir|mkfifo|cp)\ * ]]; then return 0; fi ;;
   esac
   kill_count=$((kill_count + 1))
   if [[ $kill_number == 0 ]]; then
