@@ -3,8 +3,8 @@ import { execFileSync } from 'node:child_process';
 const known = new Map<string, boolean>();
 
 /**
- * Whether a program that a test needs is installed: `describe.skipIf(!requireTool('pcs'))`.
- * In CI a missing tool is a failure; elsewhere the skipped tests are reported.
+ * True if a program that a test needs is installed. Use it as `describe.skipIf(!requireTool('pcs'))`. If the program is
+ * missing, this throws in CI and prints a warning elsewhere.
  */
 export function requireTool(name: string): boolean {
   const before = known.get(name);
@@ -23,7 +23,9 @@ export function requireTool(name: string): boolean {
   return found;
 }
 
-/** The same for tests that only root can run. */
+/**
+ * True if the tests run as root. If they do not, this throws in CI and prints a warning about skipped tests elsewhere.
+ */
 export function requireRoot(why: string): boolean {
   if (process.getuid?.() === 0) return true;
   if (process.env['CI']) throw new Error(`CI must run as root: ${why}`);

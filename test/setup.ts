@@ -1,4 +1,7 @@
 import fc from 'fast-check';
 
-/** Properties try the same inputs at each run, so that a red run means the change; `npm run fuzz` is for finding more. */
+/**
+ * Use a fixed seed, so that property tests get the same inputs in every run and fail only because of a code change. Use
+ * `npm run fuzz` to try new inputs.
+ */
 fc.configureGlobal({ seed: Number(process.env['KP2PCM_SEED'] ?? 1) });

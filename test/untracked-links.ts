@@ -4,7 +4,10 @@ const untracked = 'dont_track_primary';
 const vip = '203.0.113.1/32';
 const route = (options: string) => `virtual_routes {\n198.51.100.0/24 dev eth0 ${options}\n}`;
 
-/** Instances on eth0, and whether Keepalived 2.0.20 and later gives up the VIP when eth0 loses its link. */
+/**
+ * Test cases for dont_track_primary. Each has a title, a VRRP instance on eth0, and a flag. The flag is true if
+ * Keepalived 2.0.20 or later gives up the VIP when eth0 loses its link.
+ */
 const instances: readonly (readonly [string, InstanceText, boolean])[] = [
   ['no dont_track_primary', { addresses: [`${vip} dev eth0 no_track`] }, true],
   ['an address without dev', { lines: untracked, addresses: [vip] }, false],

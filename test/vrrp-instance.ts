@@ -1,14 +1,14 @@
-/** What a test says of a `vrrp_instance`; the rest is as usual, so that Keepalived accepts the text. */
+/** Options for generating a `vrrp_instance` block in a test. Omitted options get defaults that Keepalived accepts. */
 export interface InstanceText {
-  /** Of the virtual router, and of the usual name and address: 2 is VI_2 with 192.0.2.2/24. */
+  /** The virtual_router_id. It also sets the default name and VIP: 2 gives VI_2 with 192.0.2.2/24. */
   readonly id?: number;
   readonly name?: string;
   readonly interface?: string;
   readonly priority?: number;
   readonly addresses?: readonly string[];
-  /** Further lines of the block. */
+  /** Additional lines to put inside the vrrp_instance block. */
   readonly lines?: string | readonly string[];
-  /** What stands before the block. */
+  /** Text to put before the vrrp_instance block, such as a vrrp_script definition. */
   readonly before?: string;
 }
 
@@ -28,7 +28,7 @@ export function vrrpInstance({
   return `${before}vrrp_instance ${name} {\n${all.join('\n')}\n}\n`;
 }
 
-/** Two nodes that say the same but for the priority: lb1 is the better one. */
+/** Returns the configurations of two nodes that differ only in priority: lb1 has 150 and lb2 has 100. */
 export function vrrpPair(instance: InstanceText = {}): { lb1: string; lb2: string } {
   const node = (priority: number) => vrrpInstance({ ...instance, priority });
   return { lb1: node(150), lb2: node(100) };

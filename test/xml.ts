@@ -9,7 +9,9 @@ const tag = /<(\/?)([A-Za-z_][\w.-]*)((?:\s+[\w.:-]+\s*=\s*(?:"[^"]*"|'[^']*'))*
 const attribute = /([\w.:-]+)\s*=\s*(?:"([^"]*)"|'([^']*)')/g;
 const named: Readonly<Record<string, string>> = { lt: '<', gt: '>', amp: '&', quot: '"', apos: "'" };
 
-/** Reads the elements of an XML document as Pacemaker's programs write it: no text, no CDATA, no processing of types. */
+/**
+ * A minimal XML parser for the output of Pacemaker's tools. It reads only elements and attributes, and ignores text.
+ */
 export function parseXml(text: string): XmlElement {
   const root = { name: '', attributes: {}, children: [] as XmlElement[] };
   const open: { readonly name: string; readonly children: XmlElement[] }[] = [root];
@@ -39,7 +41,7 @@ function decode(text: string): string {
   });
 }
 
-/** All elements of a name, at any depth, in document order. */
+/** Returns all descendants of `root` that have the given tag name, in document order. */
 export function elementsOf(root: XmlElement, name: string): XmlElement[] {
   return root.children.flatMap((child) => [
     ...(child.name === name ? [child] : []),
@@ -47,7 +49,10 @@ export function elementsOf(root: XmlElement, name: string): XmlElement[] {
   ]);
 }
 
-/** The name-value pairs in an element's own `nvpair` lists of a kind: `instance_attributes`, `meta_attributes`. */
+/**
+ * Returns the `nvpair` names and values of a CIB element. `list` selects the child elements to read them from, such as
+ * `instance_attributes` or `meta_attributes`.
+ */
 export function pairsOf(element: XmlElement, list: string): Record<string, string> {
   const pairs = element.children
     .filter(({ name }) => name === list)

@@ -8,7 +8,10 @@ import { ownJudge } from '../daemon/judge.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
 
 const script = fileURLToPath(new URL('two-daemons.sh', import.meta.url));
-/** Three adverts of two seconds and the skew of the lower node: what both hold, they hold by then unless the machine is busy. */
+/**
+ * How long the two daemons run before the test looks at the VIP. The slowest election needs three advert intervals of 2
+ * seconds plus the VRRP skew time.
+ */
 const seconds = '8';
 
 const instance = (priority: number, lines = '', id = 51) =>
@@ -19,7 +22,10 @@ const second = (keyword = '') => instance(90, keyword).replace('{\n192', '{\n192
 
 const holders = { 'one holds': 1, 'both hold': 2 } as const;
 const anything = /./;
-/** What the messages across nodes say that Keepalived does; the line is of its log. */
+/**
+ * Test cases that confirm what kp2pcm's warnings say about nodes with mismatched configurations. Each case has a title,
+ * two configurations, the number of nodes that should hold the VIP, and a pattern for Keepalived's log.
+ */
 const rows: readonly (readonly [string, string, string, 'one holds' | 'both hold', RegExp])[] = [
   ['agree', instance(100), instance(90), 'one holds', anything],
   ['list other addresses', instance(100), second(), 'both hold', /unexpected ip number count 2, expected 1/],

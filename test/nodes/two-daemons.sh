@@ -1,7 +1,8 @@
 #!/bin/sh
-# Two daemons on one wire: FIRST.conf SECOND.conf SECONDS HOLDERS. Waits for SECONDS, and for as many holders of 192.0.2.10,
-# at most a minute. Prints for each daemon whether it holds the address, and its log.
-# Runs as process 1 of namespaces of its own, with which everything ends.
+# Usage: two-daemons.sh FIRST.conf SECOND.conf SECONDS HOLDERS
+# Runs two Keepalived daemons that are connected by a veth pair. Waits for SECONDS, and then up to a minute more until
+# HOLDERS daemons hold the VIP 192.0.2.10. Prints for each daemon whether it holds the VIP, followed by its log.
+# Run this script as PID 1 in new namespaces, so that the daemons and interfaces disappear when it exits.
 set -eu
 mount -t tmpfs none /run
 mkdir -p /run/netns

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import puppeteer, { type Browser, type ElementHandle, type Page } from 'puppeteer-core';
 import { buildPage } from '../../build/build-page.mjs';
 
-/** The page in Chromium. Tests operate it by its visible text, as a user would. */
+/** The kp2pcm web page, opened in Chromium. Tests operate the page through its visible text, as a user would. */
 export class OpenPage {
   /** The URLs that the page has requested, apart from the page itself. */
   readonly requests: string[] = [];
@@ -57,13 +57,13 @@ export interface PageBrowser {
   close(): Promise<void>;
 }
 
-/** Builds the page, and starts a browser that cannot resolve any host name. */
+/** Builds the kp2pcm web page and starts Chromium. Name resolution is disabled, because the page must work offline. */
 export async function startBrowser(): Promise<PageBrowser> {
   const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-page-'));
   await buildPage(folder);
   const browser: Browser = await puppeteer.launch({
     executablePath: execFileSync('/bin/sh', ['-c', 'command -v chromium'], { encoding: 'utf8' }).trim(),
-    // Chromium refuses to start as root with its sandbox.
+    // Disable the sandbox when running as root, because Chromium refuses to start otherwise.
     args: [...(process.getuid?.() === 0 ? ['--no-sandbox'] : []), '--host-resolver-rules=MAP * ~NOTFOUND'],
   });
   return {

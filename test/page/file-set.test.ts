@@ -6,12 +6,12 @@ import { addFiles, type PageFile } from '../../src/page/file-set.ts';
 import { formatCommandLine, translateFiles } from '../../src/page/translated.ts';
 import { runCase, translatedCases } from '../fixtures.ts';
 
-/** Those that a command line without options translates. */
+/** The fixtures whose command line has no options and only names .conf files inside the fixture's directory. */
 const plain = translatedCases.filter(({ arguments: words }) =>
   words.every((word) => /^[^-=]+\.conf$/.test(word) && !word.includes('..')),
 );
 
-/** The files of a folder, as somebody drops them. */
+/** Reads the input files of a fixture in the form that the web page gets when a user drags them onto it. */
 function droppedFrom(folder: string): PageFile[] {
   return readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .filter(

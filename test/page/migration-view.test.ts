@@ -4,7 +4,9 @@ import { example } from '../../src/page/example.ts';
 import { buildTimelines, type Timeline } from '../../src/page/migration-view.tsx';
 import { translateFiles } from '../../src/page/translated.ts';
 
-/** What a reader sees below each moment. */
+/**
+ * Returns one row per phase of a migration timeline: the name of the phase, then the labels of the bars shown in it.
+ */
 function upAt({ moments, lanes }: Timeline) {
   return moments.map((moment, index) => [
     moment,

@@ -21,7 +21,7 @@ describe.skipIf(!ready)('the page in a browser', () => {
   });
   afterAll(() => browser?.close());
 
-  /** What the command prints in the folder of the configurations. */
+  /** Runs the kp2pcm command in the directory with the test configurations, and returns its standard output. */
   async function kp2pcm(...words: readonly string[]): Promise<string> {
     const output: string[] = [];
     const sink = { write: (text: string) => void output.push(text), isTTY: false };
@@ -103,7 +103,7 @@ describe.skipIf(!ready)('the page in a browser', () => {
   });
 
   it('keeps the rows of ten instances aligned, and the failure buttons in sight', async () => {
-    // The second node lacks the first instance, which must not shift its other rows.
+    // Remove the first instance from the second node. Its other instances must still line up with the first node's.
     const partner = pairConfiguration({ priority: 100, instances: 10 }).replace(
       /vrrp_instance VI_0 .*?\n\}\n/s,
       '',

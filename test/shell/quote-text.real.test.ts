@@ -29,7 +29,7 @@ const word = fc.oneof(
   fc.constantFrom(...hostileTexts, '', ';', '%n', '%%', '$HOME', '${HOME}', '$$', '\\x41', '\\;', '-', '@'),
 );
 
-// Its package brings the library.
+// The test needs systemd's shared library. Check for systemd-analyze, because its package installs that library.
 const ready = ['python3', 'systemd-analyze'].every(requireTool);
 
 describe.skipIf(!ready)('systemd’s own library', () => {

@@ -6,7 +6,7 @@ import { configuration, useWorkplace } from '../cli/cli-run.ts';
 const { write, path, kp2pcm } = useWorkplace();
 
 const withVip = (vip: string, priority: number): string => configuration(priority).replace('192.0.2.50', vip);
-// Both pairs have the same instance name and virtual_router_id.
+// Two separate pairs of hosts, db and web. Both pairs use the same instance name and virtual_router_id.
 const hosts = {
   'hosts/db1.conf': withVip('192.0.2.60', 150),
   'hosts/db2.conf': withVip('192.0.2.60', 100),

@@ -17,7 +17,7 @@ function configure({ vip, priority = 100, routerId = 51, more }: Host): string {
     .replace('router_id 51', `router_id ${routerId}`);
 }
 
-/** Writes the hosts as `ansible -m fetch` does. */
+/** Writes a keepalived.conf for each host, in the directory layout that `ansible -m fetch` creates. */
 function fetchHosts(hosts: Readonly<Record<string, Host>>): void {
   for (const [name, host] of Object.entries(hosts))
     write({ [`fetched/${name}/etc/keepalived/keepalived.conf`]: configure(host) });

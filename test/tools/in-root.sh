@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# npm run in-root -- ROOT [SCRIPT ARGUMENT…]: runs a script of package.json with the programs that are installed in ROOT, as
-# root: the pcs, Pacemaker and Keepalived of any release. Without a script, those that ask them most; the comparison with
-# Keepalived needs gcc there. Only Node is this machine's. What changes in ROOT is gone afterwards, and the programs reach
-# no network but a loopback of their own.
+# Usage: npm run in-root -- ROOT [SCRIPT ARGUMENT…]
+# Runs an npm script in the chroot ROOT, to test with the pcs, Pacemaker and Keepalived installed there. It needs root.
+# Without SCRIPT, it runs the tests that depend most on these programs. The comparison with Keepalived needs gcc in
+# ROOT.
+# Node and npm come from the host. Changes to ROOT are discarded, and the only network is a private loopback interface.
 set -euo pipefail
 if [[ ${KP2PCM_IN_ROOT:-} != yes ]]; then
   KP2PCM_IN_ROOT=yes exec unshare --mount --net "$0" "$@"

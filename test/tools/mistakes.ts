@@ -1,6 +1,8 @@
 /**
- * npm run mistakes [-- WORD…]: puts the mistakes of mistakes.txt into a copy of the sources, one after the other, and prints
- * the tests that notice each. With words, only mistakes that have one of them. As root, with all programs of programs.txt.
+ * Usage: npm run mistakes [-- WORD…]
+ * Runs mutation tests. Applies each deliberate bug from mistakes.txt to a copy of the sources, and prints the tests
+ * that detect it. With WORD arguments, only the bugs that mention one of the words are applied.
+ * It needs root and all the programs that programs.txt lists.
  */
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -10,12 +12,18 @@ import { join } from 'node:path';
 const root = join(import.meta.dirname, '../..');
 
 /**
- * What is wrong then; the file, and the test that has to notice it, with a part of its name where the others take long; the
- * text, with `-`, and what becomes of it, with `+`.
+ * Matches one entry of mistakes.txt. An entry has four lines:
+ * 1. A description of the bug.
+ * 2. The source file, the test file that must detect the bug, and optionally part of a test title.
+ * 3. `-` followed by the original text.
+ * 4. `+` followed by the replacement.
  */
 const form = /^(?<what>[^#].*)\n(?<file>\S+) (?<test>\S+)(?: (?<name>.*))?\n- (?<from>.*)\n\+ ?(?<to>.*)$/gm;
 
-/** The tests that fail in a folder; undefined where none has run. */
+/**
+ * Runs a test file in a copy of the project and returns the names of the failed tests, or undefined if vitest did not
+ * run.
+ */
 function failuresIn(folder: string, test: string, name?: string): string[] | undefined {
   const results = join(folder, 'results.json');
   rmSync(results, { force: true });

@@ -1,5 +1,6 @@
-// npm run outputs -- DIRECTORY [INDEX.JS]: writes what a build of kp2pcm makes of every fixture, and of the configurations in the
-// directory that KP2PCM_CORPUS names, into a directory: this tree's, or the library of another build. Compare two with `diff -r`.
+// Usage: npm run outputs -- DIRECTORY [INDEX.JS]
+// Writes kp2pcm's output for every fixture, and for every configuration in KP2PCM_CORPUS, into DIRECTORY. It uses the
+// current sources, or the build that INDEX.JS names. Compare the directories of two versions with `diff -r`.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';

@@ -1,5 +1,6 @@
-// npm run plain-share: counts the plans of the configurations in KP2PCM_CORPUS that --plain can write, by the class
-// that manifest.json gives the files, and prints the reasons for the others.
+// Usage: npm run plain-share
+// Counts how many configurations in KP2PCM_CORPUS can be translated with --plain, and prints why the others cannot. The
+// counts are grouped by the source_class that the corpus's manifest.json gives to each file.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { groupByKey } from '../../grammar/source/grouped.ts';
@@ -14,7 +15,7 @@ interface Manifest {
 function printShares(folder: string): void {
   const { entries } = JSON.parse(readFileSync(join(folder, 'manifest.json'), 'utf8')) as Manifest;
   const classes = new Map(entries.map((entry) => [entry.file, entry.source_class]));
-  // A file that is read for several nodes is in the list more than once, and counts once.
+  // Skip the cases with `@` in their name, so that each file counts once. They repeat a file with different node names.
   const results = corpusCases.flatMap(({ name, files, input }) => {
     const full = name.includes('@') ? undefined : translate(input).plan;
     if (!full) return [];

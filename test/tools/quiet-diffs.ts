@@ -1,4 +1,5 @@
-// npm run quiet-diffs: prints how many lines of the scripts and the report a change of the sample's configuration changes.
+// Usage: npm run quiet-diffs
+// Makes typical small edits to the sample keepalived.conf, and prints how many lines change in each generated file.
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { structuredPatch } from 'diff';
@@ -32,13 +33,16 @@ const textsOf = (configurations: Configurations) => {
   return new Map(artefacts.map(({ name, text }) => [name, text]));
 };
 
-/** A line that is replaced counts once. */
+/**
+ * Counts the lines that differ between two texts. A replaced line counts as one change, not as a removal plus an
+ * addition.
+ */
 function changedLines(before: string, after: string): number {
   const { hunks } = structuredPatch('', '', before, after, '', '', { context: 0 });
   return hunks.reduce((sum, { oldLines, newLines }) => sum + Math.max(oldLines, newLines), 0);
 }
 
-/** For each change, how many lines of each text differ. */
+/** Returns, for each sample edit of keepalived.conf, the number of lines that change in each generated file. */
 export function quietDiffs(): Map<string, Map<string, number>> {
   const sample = textsOf({ lb1, lb2 });
   return new Map(
@@ -52,7 +56,10 @@ export function quietDiffs(): Map<string, Map<string, number>> {
   );
 }
 
-/** The same for people; the last column is the sum. */
+/**
+ * Renders a Markdown table of changed lines. It has a row per edit of keepalived.conf, a column per generated file, and
+ * a column with the total.
+ */
 export function quietDiffsTable(): string {
   const diffs = quietDiffs();
   const names = new Set([...diffs.values()].flatMap((lines) => [...lines.keys()]));

@@ -5,9 +5,11 @@ import { translate } from '../../src/translate.ts';
 import { type CorpusCase, corpusCases, corpusFolder } from '../corpus.ts';
 
 /**
- * Prints the outcomes of the directives in KP2PCM_CORPUS: the share of each fate, by the class that manifest.json gives
- * the files, and the keywords behind the fates that leave work. Ends with 1 if a directive that Keepalived knows has the
- * fate unknown, if one that leaves work has no reason or no workaround, or if more than 3 % of the class `field` is manual.
+ * This script prints statistics on the outcomes (exact, manual and so on) of the directives in KP2PCM_CORPUS. The
+ * statistics are grouped by the source_class in the corpus's manifest.json. The exit code is 1 in these cases:
+ * - A valid Keepalived keyword has the outcome `unknown`.
+ * - A directive with the outcome `manual` or `approximate` has no reason or no workaround.
+ * - More than 3 % of the directives in the class `field` have the outcome `manual`.
  */
 
 interface Entry {
@@ -16,7 +18,7 @@ interface Entry {
 }
 
 const mostManual = 0.03;
-/** Every keyword with the blocks around it. */
+/** All Keepalived keywords, each as a path that includes its enclosing blocks, such as `vrrp_instance/advert_int`. */
 const keywords: ReadonlySet<string> = new Set(
   readFileSync(new URL('../grammar/keyword-paths.txt', import.meta.url), 'utf8').split('\n'),
 );
@@ -34,7 +36,7 @@ function main(): number {
   const classes = new Map(entries.map((entry) => [entry.file, entry.source_class]));
   const fates = new Map<string, Fate[]>();
   let refused = 0;
-  // A file that is read for several nodes is in the list more than once; it counts once.
+  // Skip the cases with `@` in their name, so that each file counts once. They repeat a file with different node names.
   for (const found of corpusCases.filter(({ name }) => !name.includes('@'))) {
     const { plan } = translate(found.input);
     if (!plan) refused++;
@@ -61,7 +63,7 @@ function printShares(name: string, fates: readonly Fate[]): void {
   console.log(`${name.padEnd(12)} ${`${fates.length}`.padStart(6)} directives: ${shares.join(', ')}`);
 }
 
-/** The keywords behind a fate, the commonest first. */
+/** Prints the 25 keywords that most often have the given outcome, separately for each class of configuration files. */
 function printKeywords(kind: Fate['fate'], byClass: ReadonlyMap<string, readonly Fate[]>): void {
   for (const [name, fates] of [...byClass].sort()) {
     const counts = new Map<string, number>();
@@ -78,7 +80,9 @@ function printKeywords(kind: Fate['fate'], byClass: ReadonlyMap<string, readonly
   }
 }
 
-/** `vrrp_instance VI_1/advert_int` as `vrrp_instance/advert_int`. */
+/**
+ * Removes the block names from a directive's path: `vrrp_instance VI_1/advert_int` becomes `vrrp_instance/advert_int`.
+ */
 function keywordsOf(path: string): string {
   return path
     .split('/')
@@ -86,7 +90,10 @@ function keywordsOf(path: string): string {
     .join('/');
 }
 
-/** The entries of a list are counted with the list, but for what is unknown in a block within a block. */
+/**
+ * Cuts a keyword path to two levels, so that the entries of a list such as virtual_ipaddress count as the list itself.
+ * Paths in virtual_server keep three levels, because it contains nested blocks such as real_server.
+ */
 function shortened(keywords: string): string {
   const parts = keywords.split('/');
   return parts.slice(0, parts[0] === 'virtual_server' ? 3 : 2).join('/');

@@ -8,7 +8,10 @@ const place = useWorkplace();
 const ready = ['crm_simulate', 'crm_verify'].every(requireTool);
 const usual = process.env as Readonly<Record<string, string>>;
 
-/** Programs of the shell in place of the installed ones, which they have as `$real`. */
+/**
+ * Replaces programs with stub shell scripts, and returns an environment whose PATH finds the stubs first. A stub can
+ * call the installed program as `$real`.
+ */
 function lay(programs: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
   for (const [name, text] of Object.entries(programs)) {
     const real = execFileSync('sh', ['-c', `command -v ${name} || :`], { encoding: 'utf8' }).trim();
@@ -44,7 +47,7 @@ describe.skipIf(!ready)('kp2pcm verify', () => {
 
   it('ends with 1 and tells the shortest sequence and the lines at a difference that nothing announces', async () => {
     writePair();
-    // Each node has the scores of the other.
+    // Swap lb1 and lb2 in the CIB that crm_simulate reads, so that each node gets the other node's location scores.
     const swap = 's/node="lb1"/node="other"/; s/node="lb2"/node="lb1"/; s/node="other"/node="lb2"/';
     const env = lay({
       crm_simulate: `case $2 in */state-*.xml) grep -q lrm_rsc_op "$2" || sed -i '${swap}' "$2";; esac; exec "$real" "$@"`,

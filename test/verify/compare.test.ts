@@ -13,7 +13,10 @@ import {
   verifyWithModel,
 } from './play.ts';
 
-/** Sums of scores do not apply to services, which move with the addresses. */
+/**
+ * True if the plan manages a service such as haproxy. Such plans are left out of these tests, because a service moves
+ * with the VIPs and location scores alone do not decide its node.
+ */
 const hasServices = ({ plan }: VerificationSubject) =>
   plan.resources.some(
     (resource) =>

@@ -1,7 +1,9 @@
 import { translateNodes } from '../memory-tree.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
 
-/** Returns the configuration of a node whose instance has preempt_delay by default. */
+/**
+ * Returns a node's keepalived.conf with one VRRP instance. The instance has `preempt_delay 60` unless `lines` is given.
+ */
 export const node = (priority: number, lines = 'preempt_delay 60', before = '') =>
   vrrpInstance({ before, priority, lines, addresses: ['192.0.2.50/24', '192.0.2.51/24'] });
 

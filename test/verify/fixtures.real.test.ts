@@ -6,7 +6,10 @@ import { type NamedSubject, selectCoveringSubjects } from './telling-subjects.ts
 
 const ready = ['crm_simulate', 'cibadmin'].every(requireTool);
 
-/** Enough to reach every rule of a plan; `npm run verify:fixtures` plays all. */
+/**
+ * The number of scenarios per fixture. It is enough to exercise every constraint of a plan. `npm run verify:fixtures`
+ * runs all scenarios.
+ */
 const scenariosEach = 16;
 
 const clusters = subjects

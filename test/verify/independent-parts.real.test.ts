@@ -30,7 +30,8 @@ it.skipIf(!requireTool('crm_simulate'))(
     const comparison = new Comparison(subject, simulation);
     await comparison.runScenarios(scenarios, 2);
     expect(comparison.result()).toMatchObject({ scenarios: 276, differences: [] });
-    // A group has four combinations of its two checks, and two nodes on which it can have been before.
+    // Allow 8 runs per resource group: 4 combinations of track script results, times 2 nodes that the group may start
+    // on.
     expect(runs).toBeLessThanOrEqual(2 + instances * 8);
   },
 );

@@ -21,7 +21,10 @@ const dies = (node: string, name: string): ClusterEvent => ({
   object: { kind: 'script', name },
 });
 
-/** A service that notify scripts start and stop with the addresses, and a check of it. */
+/**
+ * Translates a pair of nodes whose notify scripts start haproxy on the MASTER and stop it on the BACKUP. A track script
+ * checks that haproxy is running.
+ */
 function followingSubject(options: TranslateOptions, weight = 0): VerificationSubject {
   const before = `vrrp_script chk {\nscript "pidof haproxy"\nweight ${weight}\n}\n`;
   const lines =

@@ -53,7 +53,7 @@ export function sampleScenarios({ elections }: VerificationSubject, count: numbe
   ];
 }
 
-/** A scheduler that runs crm_simulate, and records every step at which the placement model disagrees with it. */
+/** A scheduler that runs crm_simulate and kp2pcm's model of Pacemaker side by side, and records where they disagree. */
 class ComparedScheduler implements Scheduler {
   readonly differences: string[] = [];
   private readonly real: Scheduler;
@@ -88,7 +88,8 @@ class ComparedScheduler implements Scheduler {
 }
 
 /**
- * Runs scenarios with crm_simulate, as `kp2pcm verify` does. Throws if the placement model disagrees at any step.
+ * Runs scenarios with crm_simulate, as `kp2pcm verify` does. Throws if kp2pcm's model of Pacemaker disagrees with
+ * crm_simulate at any step.
  * @param tested a modified plan to simulate, to test that a mistake is detected
  */
 export async function verifyWithCrmSimulate(
@@ -113,7 +114,7 @@ export async function verifyWithCrmSimulate(
   }
 }
 
-/** Runs scenarios with the placement model instead of crm_simulate, which is much faster. */
+/** Runs scenarios with kp2pcm's model of Pacemaker, which is much faster than crm_simulate. */
 export function verifyWithModel(
   subject: VerificationSubject,
   scenarios: readonly Scenario[],
@@ -133,7 +134,10 @@ async function runWithScheduler(
   return buildVerificationReport(comparison.result(), { seed: 1, tools: { Pacemaker: '' }, pairsLeftOut: 0 });
 }
 
-/** Returns the text that `verify` would print for the unannounced differences, or an empty string if there are none. */
+/**
+ * Returns the report text for the differences between Keepalived and Pacemaker that kp2pcm did not warn about. Returns
+ * an empty string if there are none.
+ */
 export function describeUnannouncedDifferences(report: VerificationReport): string {
   const differences = report.differences.filter(({ announced }) => !announced);
   return differences.length === 0 ? '' : renderVerification({ ...report, differences }, 'text');

@@ -16,10 +16,10 @@ import { onlyBest, pair } from './delayed-pair.ts';
 
 const waits = { kp_interface_eth0: '0', kp_wait_VI_1: '1' };
 const ready = { kp_interface_eth0: '0', kp_wait_VI_1: '0' };
-/** A node that has just come: no agent has said anything yet. */
+/** The node attributes of a node that has just joined the cluster. No resource agent has set an attribute yet. */
 const unheard = {};
 
-/** Pacemaker's own scheduler, with the attributes that the agents would set. */
+/** A cluster simulated with crm_simulate. The test sets the node attributes that the resource agents would set. */
 class Cluster {
   private readonly folder = mkdtempSync(join(tmpdir(), 'kp2pcm-wait-'));
   private readonly file = join(this.folder, 'cib.xml');
@@ -35,7 +35,9 @@ class Cluster {
     writeFileSync(this.file, setOnlineNodes(cib, new Map(Object.entries(attributes))));
   }
 
-  /** Lets it do what it wants to, and says where the group is then. */
+  /**
+   * Lets crm_simulate carry out all pending actions, and returns the node on which the resource group VI_1 then runs.
+   */
   holder(...words: readonly string[]): string | undefined {
     const output = execFileSync('crm_simulate', ['-x', this.file, ...words, '-S', '-O', this.file], {
       encoding: 'utf8',

@@ -19,7 +19,8 @@ const devices = `fencing:
     switch: { agent: fence_apc_snmp, nodes: { n1: 1, n2: 2, n3: 3 }, parameters: { ip: 192.0.2.9 } }
 `;
 
-// playScenarios compares the model of Pacemaker with the scheduler.
+// These tests need few assertions, because verifyWithCrmSimulate always simulates a loss of quorum. It throws if
+// kp2pcm's model of Pacemaker disagrees with crm_simulate.
 describe.skipIf(!ready)('without a majority the model has the groups where crm_simulate has them', () => {
   const policies = quorumPolicies.filter((policy) => policy !== 'ignore');
   it.each(

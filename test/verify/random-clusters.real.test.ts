@@ -6,7 +6,7 @@ import { expectAnnounced } from './random-clusters.ts';
 const ready = ['crm_simulate', 'cibadmin'].every(requireTool);
 
 describe.skipIf(!ready)('in any cluster Pacemaker differs from Keepalived only as announced', () => {
-  // `npm run fuzz -- --clusters` plays others.
+  // The seed is fixed. Run `npm run fuzz -- --clusters` to test other random clusters.
   it.each([
     ['with moderate weights', moderateClusters],
     ['with any weights', smallClusters],

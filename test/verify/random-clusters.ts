@@ -4,8 +4,8 @@ import { type SmallCluster, textsOf } from '../laws/random-cluster.ts';
 import { describeUnannouncedDifferences, translateRandomCluster, verifyWithCrmSimulate } from './play.ts';
 
 /**
- * Verifies random clusters with crm_simulate. An unannounced difference fails the test, and the error includes the
- * configurations.
+ * Verifies random clusters with crm_simulate. Throws if Pacemaker behaves differently from Keepalived and kp2pcm did
+ * not warn about it. The error includes the configurations of the cluster.
  */
 export async function expectAnnounced(
   clusters: fc.Arbitrary<SmallCluster>,

@@ -24,7 +24,8 @@ const returns: Scenario = [
 ];
 const linkFails: Scenario = [{ kind: 'fails', node: 'lb2', object: { kind: 'interface', name: 'eth0' } }];
 
-// Two daemons of 1.3.9 and of 1.4.5: after the check had failed and recovered lb2 kept the address, after a restart not.
+// This was observed with real Keepalived 1.3.9 and 1.4.5. lb2 kept the VIP when a track script on lb1 failed and
+// recovered. lb1 took the VIP back after a restart.
 it('up to 1.4 a node with nopreempt and state MASTER takes the addresses back after a start only', async () => {
   const { report } = await played(
     instance(150, 'state MASTER\nnopreempt'),
@@ -34,7 +35,7 @@ it('up to 1.4 a node with nopreempt and state MASTER takes the addresses back af
   expect(report.differences.flatMap(({ codes }) => codes)).toEqual(['KP314']);
 });
 
-// lb2 of 1.3.9 said `Changing effective priority from 100 to 160`.
+// With this configuration, the real Keepalived 1.3.9 on lb2 logged `Changing effective priority from 100 to 160`.
 it('up to 1.4 a weight of the own interface counts next to its link', async () => {
   const own = 'track_interface {\neth0 weight 60\n}';
   const { scores, report } = await played(instance(150, ''), instance(100, own), linkFails);
@@ -42,7 +43,7 @@ it('up to 1.4 a weight of the own interface counts next to its link', async () =
   expect(report.differences).toEqual([]);
 });
 
-// 1.4.5 went from 150 to 100.
+// The real Keepalived 1.4.5 applied both weights (-20 and -30), and lowered the priority from 150 to 100.
 it('up to 1.4 the weights of a check that is tracked twice add up', async () => {
   const twice = instance(150, '').replace('\nchk\n}', '\nchk weight -20\nchk weight -30\n}');
   const { report } = await played(twice, instance(110, ''), [
@@ -61,7 +62,8 @@ it('from 2.3.3 on nodes with different lists of addresses elect one master', asy
   expect(await codes('2.3.3')).toEqual([]);
 });
 
-// Two daemons of 2.2.7: with state MASTER on both lb1 took the address when it came back, with BACKUP not.
+// This was observed with two real Keepalived 2.2.7 daemons that both had priority 255. With `state MASTER` on both
+// nodes, lb1 took the VIP back when it returned. With `state BACKUP`, it did not.
 it.each([
   ['2.2.7', 'MASTER', 1, ['KP205']],
   ['2.2.7', 'BACKUP', 1, []],

@@ -39,7 +39,7 @@ describe('the report of a verification', () => {
       const [suite] = suites.children;
       const tests = suite?.children ?? [];
       const failed = tests.filter(({ children }) => children.some(({ name }) => name === 'failure'));
-      // One test for each difference, one more where all agree.
+      // The JUnit report has one test case per difference, plus one passing test case if the verification succeeds.
       expect(tests).toHaveLength(report.differences.length + (report.agrees ? 1 : 0));
       expect(failed).toHaveLength(report.differences.filter(({ announced }) => !announced).length);
       for (const element of [suites, suite])

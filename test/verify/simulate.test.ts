@@ -6,7 +6,10 @@ import { translateNodes } from '../memory-tree.ts';
 import { vrrpPair } from '../vrrp-instance.ts';
 import { subjectOf } from './play.ts';
 
-/** What is said after each event about the first group of a fixture. */
+/**
+ * Simulates events on a fixture. Returns, for each event, the sentences that describe what Keepalived and Pacemaker do
+ * with the first resource group.
+ */
 function said(fixture: string, events: readonly ClusterEvent[]): (string | undefined)[][] {
   const found = subjects.find(({ name }) => name === fixture);
   const subject = found && subjectOf(translationOf(found));

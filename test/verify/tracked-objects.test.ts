@@ -36,7 +36,10 @@ const entries = {
   broken: 'track_bfd {\n        broken\n    }',
 };
 
-/** A pair whose better node tracks something. */
+/**
+ * Translates a two-node cluster. `lines`, such as a track_file block, are added only to the node with the higher
+ * priority.
+ */
 const pairThat = (lines: string, group = '') => {
   const before = `${definitions}\n`;
   const n1 = vrrpInstance({ before, priority: 150, lines });

@@ -20,7 +20,7 @@ function tracksLink({ plan, elections }: Translation): {
   };
 }
 
-// test/daemon/election/untracked-links.real.test.ts confirms these cases with two daemons.
+// test/daemon/election/untracked-links.real.test.ts confirms these cases with two real Keepalived daemons.
 describe.each(untrackedLinkCases)('$name', ({ nodes, isTracked }) => {
   it('is monitored by the plan and tracked by the model only if Keepalived tracks the link', () => {
     expect(tracksLink(planNodes(nodes))).toEqual({ plan: isTracked, model: isTracked });
@@ -35,7 +35,7 @@ describe.each(untrackedLinkCases)('$name', ({ nodes, isTracked }) => {
   });
 });
 
-// Source: vrrp_complete_instance of these releases.
+// The expected values come from the function vrrp_complete_instance in the source code of these Keepalived releases.
 it.each([
   ['1.4.5', false],
   ['2.0.19', true],

@@ -1,8 +1,8 @@
 /**
  * npm run verify:fixtures [-- FIXTURE|FOLDER…]
  * Runs `kp2pcm verify` on all fixtures, on the fixtures with a given prefix (`pairs/`), or on directories that each
- * hold the configurations of a cluster. SCENARIOS sets the number of scenarios. Both profiles are verified unless
- * AGENTS names one. The exit code is 1 if a difference is not announced.
+ * hold the configurations of a cluster. SCENARIOS sets the number of scenarios. Every value of --agents is verified
+ * unless AGENTS names one. The exit code is 1 if verify finds a difference that kp2pcm did not warn about.
  */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';

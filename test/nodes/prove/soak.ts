@@ -42,10 +42,11 @@ const setup: Setup = {
 const addresses = ['192.0.2.50', '192.0.2.60'];
 
 /**
- * Random events, after each of which the addresses must be where Keepalived's election has them. KP2PCM_SEED selects others.
+ * Causes random failures and recoveries on a live cluster. After each event, the VIPs must be on the nodes that
+ * Keepalived would elect. Set KP2PCM_SEED to get a different sequence of events.
  *
- * @param isOver asked after each event with the number of events
- * @returns what was otherwise a minute after an event
+ * @param isOver is called after each event with the number of events so far, and returns true to end the test
+ * @returns a message for each event after which a VIP was still on the wrong node a minute later
  */
 export async function proveSoak(
   cluster: LiveCluster,
@@ -97,7 +98,10 @@ export async function proveSoak(
 
 const isLink = (key: string) => key.includes(' interface ');
 
-/** Of three nodes two remain in contact; what happens otherwise is measured as a partition. Nothing is done to a node that is off. */
+/**
+ * True if the event may be used in the soak test. Two of the three nodes must stay in contact, because loss of quorum
+ * has a separate test. A node that is down gets no event except its return.
+ */
 function keepsMajority({ away, unusual }: Conditions, event: ClusterEvent): boolean {
   const apart = new Set([...away, ...[...unusual.keys()].filter(isLink).map((key) => key.split(' ')[0])]);
   if (event.kind === 'returns') return true;
@@ -118,13 +122,14 @@ async function happen(cluster: LiveCluster, event: ClusterEvent, wasStandby: boo
 }
 
 /**
- * What is otherwise than both models have it, a minute after an event; empty if nothing is. It must be right for as long as
- * the others need to notice that a node has died.
+ * Waits up to a minute for the VIPs to reach the nodes that the Keepalived and Pacemaker models predict. Returns a
+ * description of the misplaced VIPs, or an empty string. The VIPs must stay in place for 4 seconds, because the cluster
+ * needs about that long to notice a dead node.
  */
 async function surpriseAfter(cluster: LiveCluster, { groups }: SimulatedStep): Promise<string> {
   const end = Date.now() + 60_000;
   let rightSince = Number.POSITIVE_INFINITY;
-  // The questions would take processor time from the agents that move the addresses.
+  // Wait before polling the nodes, because polling would take CPU time from the resource agents that move the VIPs.
   await new Promise((resolve) => setTimeout(resolve, 4000));
   for (;;) {
     const found = await Promise.all(addresses.map((address) => cluster.holders(address)));

@@ -18,8 +18,9 @@ const setupWith = (advertS: number): Setup => ({
 });
 
 /**
- * A pause of two and a half adverts, and a death, for several values of advert_int: with Keepalived, migrated, and with a
- * fencing device. Each plan but the first changes the timers of a running cluster.
+ * Measures VIP downtime for several values of advert_int, when the active node freezes for 2.5 advert intervals and
+ * when it loses power. Each value is measured with Keepalived, with Pacemaker, and with Pacemaker plus fencing. Only
+ * the first run of migrate.sh is a migration. The later runs change the timers of the running cluster.
  */
 export async function proveTimers(cluster: LiveCluster, report: Report, amount: Amount): Promise<void> {
   const run = async (side: string, advertS: number) => {

@@ -7,14 +7,17 @@ import { oneInstance } from './setups.ts';
 const address = '192.0.2.50';
 const setup = oneInstance(`${address}/24`);
 
-/** Nodes on Debian 12 get Debian 13 one after the other, as docs/migration.md says; the address stays up. */
+/**
+ * Upgrades a migrated cluster from Debian 12 to Debian 13, one node at a time, as docs/migration.md describes. Measures
+ * the downtime of the VIP during each upgrade and during a final rollback.
+ */
 export async function proveUpgrade(cluster: LiveCluster, report?: Report): Promise<readonly EventRow[]> {
   for (const node of cluster.nodes) await install(cluster, node, 'bookworm');
   await startKeepalived(cluster, setup);
   await deliverBundle(cluster, 'lb1', bundleOf(setup, cluster.nodes));
   await mustRun(cluster, 'lb1', 'migrate.sh');
   const log = new EventLog(cluster, 'three nodes, upgraded one after the other', report);
-  // The active node last.
+  // Go through the nodes in reverse order, so that the active node (lb1) is upgraded last.
   for (const node of [...cluster.nodes].reverse()) {
     await log.during(`${node} gets Debian 13`, [address], async () => {
       await cluster.run(node, 'pcs node standby "$(uname -n)"; crm_resource --wait; pcs cluster stop');

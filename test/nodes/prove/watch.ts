@@ -1,19 +1,21 @@
 import type { LiveCluster } from '../harness/live-cluster.ts';
 import { describeProbed, type Probed } from '../harness/probe.ts';
 
-/** What all addresses of one run have lost together, and the worst of them. */
+/**
+ * The result of probing VIPs during one test run. Packet counts are totals, and durations are those of the worst VIP.
+ */
 export interface Observation {
   readonly sent: number;
   readonly lost: number;
   readonly longestGapMs: number;
   readonly twoOwnersMs: number;
-  /** From the event until the other node answers. */
+  /** The time from the test event, such as a failure, until the VIP answers from the new active node. */
   readonly afterMs?: number;
 }
 
 /**
- * Runs something while a client probes the addresses every 10 ms, and goes on for some seconds: an address that is up
- * may still be taken away by what was started before.
+ * Runs an action while a client probes the VIPs every 10 ms, and returns the combined result for all VIPs. Probing
+ * continues for a few seconds after the action, because the action may cause downtime with a delay.
  */
 export async function watch(
   cluster: LiveCluster,
@@ -25,7 +27,7 @@ export async function watch(
   return observed(await watchEach(cluster, what, addresses, run, afterwardsMs));
 }
 
-/** The same, address by address. */
+/** Runs an action while a client probes the VIPs every 10 ms. Prints and returns a separate result for each VIP. */
 export async function watchEach(
   cluster: LiveCluster,
   what: string,
@@ -42,12 +44,14 @@ export async function watchEach(
   return seen;
 }
 
-/** The sum of several, and the worst of them. */
+/**
+ * Combines several probe results into one. Adds up the packet counts, and keeps the longest downtime and split brain.
+ */
 export function observed(seen: readonly Observation[]): Observation {
   return {
     sent: seen.reduce((sum, { sent }) => sum + sent, 0),
     lost: seen.reduce((sum, { lost }) => sum + lost, 0),
-    // A gap in which nothing was lost is the probe's own: it had to wait for the machine.
+    // Ignore a gap between replies if no packet was lost. Such a gap only means that the probe had to wait for the CPU.
     longestGapMs: Math.max(...seen.map(({ lost, longestGapMs }) => (lost > 0 ? longestGapMs : 0))),
     twoOwnersMs: Math.max(...seen.map(({ twoOwnersMs }) => twoOwnersMs)),
   };

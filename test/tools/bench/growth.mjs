@@ -1,10 +1,14 @@
-// How time and memory grow with the input: `node test/tools/bench/growth.mjs [INSTANCES…]`, after `npm run build`.
+// Measures how the CPU time and memory use of kp2pcm grow with the number of VRRP instances.
+// Run it after `npm run build`: node test/tools/bench/growth.mjs [INSTANCES…]
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { median, program, weighedRun } from './measured-run.mjs';
 
-/** A configuration of so many instances, each with an address and a check; 250 virtual routers on an interface. */
+/**
+ * Generates a keepalived.conf with the given number of VRRP instances, each with one VIP and a track script. Each
+ * interface gets at most 250 instances, because virtual_router_id cannot exceed 255.
+ */
 function configuration(instances) {
   const blocks = ['vrrp_script chk {\n    script "/usr/bin/killall -0 haproxy"\n    interval 2\n}\n'];
   for (let number = 0; number < instances; number++) {

@@ -1,6 +1,6 @@
 /**
- * A configuration of at least so many bytes, as an administrator's program would write it: commented instances with
- * addresses and checks, 250 virtual routers on an interface.
+ * Generates a keepalived.conf of at least the given size in bytes. It consists of VRRP instances with comments, VIPs
+ * and a track script. Each interface gets at most 250 instances, because virtual_router_id cannot exceed 255.
  *
  * @param {number} bytes
  * @returns {string}

@@ -1,5 +1,5 @@
-// The processor time of verify, regenerate --check and survey, after `npm run build`:
-// `node --import ./build/register.mjs test/tools/bench/many-clusters.ts [PROGRAM]`.
+// Measures the CPU time of the commands `verify`, `regenerate --check` and `survey`. Run it after `npm run build`:
+// node --import ./build/register.mjs test/tools/bench/many-clusters.ts [PROGRAM]
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
@@ -12,7 +12,10 @@ const program = resolve(
 );
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-many-'));
 
-/** Writes pairs as `ansible -m fetch` leaves them, and returns the directories of the hosts of each pair. */
+/**
+ * Writes configurations for two-node clusters in the directory layout that `ansible -m fetch` creates. Returns the two
+ * host directories of each cluster.
+ */
 function writePairs(directory: string, clusters: number, instances = 1): string[][] {
   return Array.from({ length: clusters }, (_, cluster) =>
     [150, 100].map((priority, index) => {
@@ -25,7 +28,7 @@ function writePairs(directory: string, clusters: number, instances = 1): string[
   );
 }
 
-/** Prints and returns the seconds of processor time of a command, with those of the programs that it starts. */
+/** Runs kp2pcm, and prints and returns its CPU time in seconds. The time of its child processes is included. */
 function measure(what: string, words: readonly string[]): number {
   const script = 'TIMEFORMAT="%U %S"; time "$@" >/dev/null 2>&1';
   const options = { cwd: folder, encoding: 'utf8', env: { ...process.env, LC_ALL: 'C' } } as const;

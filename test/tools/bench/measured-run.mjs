@@ -1,19 +1,19 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 
-/** The built program. */
+/** The path of the kp2pcm executable that `npm run build` creates. */
 export const program = fileURLToPath(new URL('../../../dist/kp2pcm.cjs', import.meta.url));
 const usedResources = fileURLToPath(new URL('./used-resources.cjs', import.meta.url));
 
-// With NODE_EXTRA_CA_CERTS Node 20 reads all certificates when it starts, which takes longer than the rest (measured:
-// 55 ms instead of 20); NODE_OPTIONS may load anything.
+// Remove two environment variables that would distort the measurements. NODE_EXTRA_CA_CERTS makes Node 20 read all
+// certificates at startup, which raises the startup time from 20 ms to 55 ms. NODE_OPTIONS can load arbitrary code.
 const { NODE_EXTRA_CA_CERTS: _certificates, NODE_OPTIONS: _options, ...env } = process.env;
 
 /**
- * Runs Node once and waits for it.
+ * Runs Node once and measures how long it takes.
  *
- * @param {readonly string[]} words what follows `node`
- * @returns {number} wall time in milliseconds
+ * @param {readonly string[]} words the command-line arguments for `node`
+ * @returns {number} the elapsed time in milliseconds
  */
 export function timedRun(words) {
   const start = process.hrtime.bigint();
@@ -28,9 +28,9 @@ export function timedRun(words) {
 }
 
 /**
- * Runs Node once: what the processor spent on it, and the most memory that it ever held.
+ * Runs Node once and returns its CPU time and its peak memory use.
  *
- * @param {readonly string[]} words what follows `node`
+ * @param {readonly string[]} words the command-line arguments for `node`
  * @returns {{ milliseconds: number, mebibytes: number }}
  */
 export function weighedRun(words) {
@@ -44,7 +44,7 @@ export function weighedRun(words) {
   return { milliseconds: (userCPUTime + systemCPUTime) / 1000, mebibytes: maxRSS / 1024 };
 }
 
-/** The middle of several figures, which one slow run does not move. */
+/** Returns the median of the measurements. Unlike the mean, the median is not distorted by a single slow run. */
 export function median(figures) {
   const sorted = [...figures].sort((a, b) => a - b);
   const middle = Math.floor(sorted.length / 2);

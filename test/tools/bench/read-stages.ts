@@ -5,7 +5,8 @@ import { defaultRelease } from '../../../grammar/source/release.ts';
 import { interpretKeepalivedConf } from '../../../src/keepalived/understand.ts';
 import { assignDirectivesToBlocks } from '../../../src/keepalived/words/bind.ts';
 
-// Reads the file that is named and writes the processor's time of each stage in milliseconds: `reading.mjs` runs it.
+// This script parses the keepalived.conf named on the command line. It prints the CPU time of each parsing stage in
+// milliseconds, as JSON. The benchmark reading.mjs runs it.
 
 const text = readFileSync(process.argv[2] ?? '', 'utf8');
 const files = { read: () => ({ kind: 'text', text, encoding: 'utf-8' }) as const, match: () => [] };
@@ -20,7 +21,7 @@ function timed<T>(work: () => T): [T, number] {
 
 const [node, lines] = timed(() => preprocessNodeConfiguration({ path: 'a.conf', configId: 'a', files }));
 const [ast, parsing] = timed(() => parse(node.value.logical));
-// The parser has a lexer inside: its share is measured once more, by itself.
+// Time the lexer separately. parse() includes lexing, so this time is subtracted from the parsing time below.
 const [, lexing] = timed(() => lexer.tokenize(node.value.logical.text));
 const [, binding] = timed(() => assignDirectivesToBlocks(ast.value, defaultRelease));
 const [configuration, understanding] = timed(() => interpretKeepalivedConf(ast.value, 'a', 'a.conf'));

@@ -1,5 +1,6 @@
-// How long the reading of large files takes, stage by stage, and `keepalived -t` for comparison:
-// `node test/tools/bench/reading.mjs [MEGABYTES…]`. Keepalived needs root and makes its interfaces in a namespace of its own.
+// Measures each stage of parsing a large keepalived.conf, and compares the total with `keepalived -t`.
+// Usage: node test/tools/bench/reading.mjs [MEGABYTES…]
+// The comparison needs root, because it creates the configured interfaces in a separate network namespace.
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,14 +17,17 @@ const sizes = words.length > 0 ? words.map(Number) : [1.25, 2.5, 5, 10];
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-reading-'));
 const program = join(folder, 'read-stages.mjs');
 
-/** The processor's milliseconds of each stage, in a process of its own. */
+/** Parses the file in a new Node process, and returns the CPU time of each parsing stage in milliseconds. */
 function readOnce(file) {
   const { status, stdout, stderr } = spawnSync(process.execPath, [program, file], { encoding: 'utf8' });
   if (status !== 0) throw new Error(stderr);
   return JSON.parse(stdout);
 }
 
-/** The processor's seconds that Keepalived takes to test the file; undefined, and said aloud, where it cannot be asked. */
+/**
+ * Returns the CPU time in seconds that `keepalived -t` needs for the file. Prints a notice and returns undefined if a
+ * required program is missing or the user is not root.
+ */
 function askDaemon(file, text) {
   const isThere = ['keepalived', 'unshare', 'ip'].every(
     (name) => spawnSync('sh', ['-c', 'command -v "$1"', 'sh', name]).status === 0,
@@ -37,13 +41,14 @@ function askDaemon(file, text) {
     `link set ${name} up`,
   ]);
   writeFileSync(join(folder, 'links'), `${links.join('\n')}\n`);
-  // The shell's last line of `times` is what its children used. The making of the interfaces is in another shell.
+  // Measure Keepalived with the shell builtin `times`, whose last line is the CPU time of the shell's child processes.
+  // The interfaces are created before that shell starts.
   const script = 'keepalived -t -f "$1" >"$2" 2>&1; echo $?; times';
   const setUp = 'ip -batch "$1" && shift && exec sh -c "$@"';
   const inside = ['sh', '-c', setUp, 'sh', join(folder, 'links'), script, 'sh', file, join(folder, 'log')];
   const spaces = ['--net', '--pid', '--fork', '--kill-child'];
   const { stdout } = spawnSync('unshare', [...spaces, ...inside], { encoding: 'utf8' });
-  // 5 and 6: complaints with which it runs.
+  // Accept the exit codes 5 and 6 too. They report configuration problems that do not keep Keepalived from running.
   const [status = '', , children = ''] = stdout.split('\n');
   if (!['0', '5', '6'].includes(status)) throw new Error(`keepalived -t ended with ${status}`);
   const seconds = [...children.matchAll(/(\d+)m([\d.]+)s/g)].map(

@@ -1,8 +1,9 @@
-// How long kp2pcm takes against the least that Node takes: `node test/tools/bench/start-up.mjs [RUNS]`, after `npm run build`.
+// Compares the startup time of kp2pcm with that of an empty Node program.
+// Run it after `npm run build`: node test/tools/bench/start-up.mjs [RUNS]
 import { fileURLToPath } from 'node:url';
 import { median, program, timedRun } from './measured-run.mjs';
 
-/** What the program promises, as a multiple of `node -e 0`. */
+/** The target for the run time of kp2pcm, as a multiple of the time that an empty Node program (`node -e 0`) takes. */
 const goal = 2.5;
 
 const sample = fileURLToPath(new URL('./three-kilobytes.conf', import.meta.url));
@@ -14,7 +15,7 @@ const rows = [
 
 const runs = Number(process.argv[2] ?? 31);
 const warmUp = 3;
-// One of each in turn, so that whatever else the machine does meets all of them alike.
+// Alternate between the commands, so that other load on the machine affects all of them equally.
 for (let run = -warmUp; run < runs; run++) {
   for (const { words, times } of rows) {
     const milliseconds = timedRun(words);

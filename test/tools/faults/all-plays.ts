@@ -5,16 +5,20 @@ import { ReactingWorld } from '../../emit/reacting-world.ts';
 import { cases, translationInput } from '../../fixtures.ts';
 import { type Fault, faults, momentsOf, type Part, type Play, scriptOptions } from './play.ts';
 
-/** All plays of a fixture's cluster, and the worlds that they begin in, which have to be removed. */
+/**
+ * All fault injection tests for one fixture, with the simulated clusters that they use. The caller must delete the
+ * temporary directories of these clusters.
+ */
 export interface Plays {
   readonly plays: readonly Play[];
   readonly worlds: readonly ReactingWorld[];
 }
 
 /**
- * There, on to another plan, and back, each once without a fault, to learn the commands; then one play for each of them and
- * each fault. The migration is in two parts, as its options allow: what lies before the cutover need not be played again each
- * time.
+ * Builds the fault injection tests for a fixture. First runs a migration, a configuration change and a rollback without
+ * faults, to record their commands. Then creates one test for each kind of fault at each command that changes
+ * something. The migration is split into preparation and cutover, so that cutover tests need not repeat the
+ * preparation.
  */
 export function allPlays(fixture: string): Plays {
   const worlds: ReactingWorld[] = [new ReactingWorld(planOf(fixture))];
@@ -40,7 +44,7 @@ export function allPlays(fixture: string): Plays {
   const migrated = add({ name: 'cutover', script, options: steps('cutover,check') }, prepared);
   const changed = migrated.copy();
   worlds.push(changed);
-  // Other resources have the same addresses: the change that needs most care.
+  // Install a second plan that puts the same VIPs into different resources. This is the riskiest configuration change.
   changed.laySecondPlan(planOf(fixture, { addresses: 'list' }));
   add({ name: 'change', script, options: migrate }, changed);
   add({ name: 'rollback', script: 'rollback.sh', options: scriptOptions['rollback.sh'] }, migrated);
@@ -56,13 +60,13 @@ function playsOf(part: Part, after: ReactingWorld): Play[] {
   );
 }
 
-/** Of this fixture alone: to translate all of them takes longer than a play. */
+/** Translates a single fixture and returns its plan. Other fixtures are not translated, because that would be slow. */
 export function planOf(fixture: string, options: TranslateOptions = {}): Plan {
   const found = cases.find(({ name }) => name === fixture);
   if (!found) throw new Error(`there is no fixture ${fixture}`);
   const input = translationInput(found);
   const { plan } = translate({ ...input, options: { ...input.options, ...options } });
   if (!plan) throw new Error(`${fixture} is not translated`);
-  // The simulated nodes have neither.
+  // Remove the user's scripts and secrets from the plan, because the simulated nodes do not have these files.
   return { ...plan, scripts: [], secrets: [] };
 }

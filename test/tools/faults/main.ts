@@ -1,6 +1,7 @@
 /**
- * npm run faults [-- FIXTURE…] [--every N] [--jobs N]: plays migrate.sh and rollback.sh on simulated nodes, and lets something
- * go wrong at each command that changes something. Prints what was wrong afterwards, and how to repeat it.
+ * Usage: npm run faults [-- FIXTURE…] [--every N] [--jobs N]
+ * Runs migrate.sh and rollback.sh on simulated nodes, and injects faults at each command that changes something. Prints
+ * each problem that results, with a command that reproduces it.
  */
 import { spawn } from 'node:child_process';
 import { availableParallelism } from 'node:os';
@@ -14,12 +15,12 @@ const { values, positionals } = parseArgs({
     every: { type: 'string', default: '1' },
     only: { type: 'string', default: '' },
     jobs: { type: 'string', default: `${availableParallelism()}` },
-    // Of a process that another one has started: which of the plays are its own.
+    // This internal option gives a worker process its index, which decides which of the tests it runs.
     share: { type: 'string' },
   },
   allowPositionals: true,
 });
-/** One of each kind of cluster. */
+/** The fixtures that are tested by default. There is one fixture for each kind of cluster. */
 const kinds = [
   ...['start/haproxy-pair', 'pairs/crossed', 'pairs/sync-group', 'pairs/notify', 'pairs/notify-fifo'],
   ...['pairs/many-addresses', 'pairs/managed-services', 'pairs/notify-service-managed', 'pairs/nopreempt'],
@@ -40,7 +41,7 @@ const [played, found] = [0, 1].map((which) => counts.reduce((sum, count) => sum 
 process.stdout.write(`${played} plays, ${found} with something wrong\n`);
 process.exitCode = found ? 1 : 0;
 
-/** How many plays there were, and with how many something was wrong. */
+/** Runs this process's share of the fault injection tests of a fixture. Returns the numbers of tests run and failed. */
 function playAll(name: string, share: number): [number, number] {
   let [played, found] = [0, 0];
   const { plays, worlds } = allPlays(name);
@@ -62,7 +63,10 @@ function playAll(name: string, share: number): [number, number] {
   return [played, found];
 }
 
-/** The same program for a part of the plays. Its last line has its counts. */
+/**
+ * Starts a worker process that runs a share of the fault injection tests. Returns the numbers of tests run and failed,
+ * which the worker prints in its last line.
+ */
 async function playElsewhere(share: number): Promise<[number, number]> {
   const words = [...process.execArgv, ...process.argv.slice(1), '--share', `${share}`, '--jobs', `${jobs}`];
   const child = spawn(process.execPath, words, { stdio: ['ignore', 'pipe', 'inherit'] });

@@ -4,25 +4,36 @@ import type { StubRun } from '../../emit/stub-world.ts';
 export type Script = 'migrate.sh' | 'rollback.sh';
 
 /**
- * What goes wrong at a command that changes something: it fails; the script is killed after it, or loses its terminal; the
- * connection to its node breaks after it; the node restarts; Pacemaker moves the groups to their next node just before it; the
- * disk for the notes is full.
+ * The kinds of fault that a test can inject at a command of migrate.sh or rollback.sh:
+ * - fails: The command fails.
+ * - killed: The script is killed after the command.
+ * - hangup: The script loses its terminal after the command.
+ * - cut: The connection to the node breaks after the command.
+ * - restart: The node reboots after the command.
+ * - moves: Pacemaker moves the resource groups to another node just before the command.
+ * - full: The disk with the state files fills up after the command.
  */
 export const faults = ['fails', 'killed', 'hangup', 'cut', 'restart', 'moves', 'full'] as const;
 export type Fault = (typeof faults)[number];
 
-/** A run of a script, whole or from where a world is that others have left. */
+/** A run of migrate.sh or rollback.sh into which faults are injected. It may cover only some steps of the script. */
 export interface Part {
   readonly name: string;
   readonly script: Script;
   readonly options: readonly string[];
-  /** The nodes before. */
+  /** The simulated cluster as it is before the script runs. */
   readonly begin: ReactingWorld;
-  /** Whether its end is that of the script. */
+  /**
+   * True if this run includes the last step of the script, so that the migration or rollback must be complete
+   * afterwards.
+   */
   readonly isLast: boolean;
 }
 
-/** A command in a run: its text, and the how manieth with this text. */
+/**
+ * Identifies the command at which a fault is injected. For example, `turn: 2` means the second time that the script
+ * runs the command line in `call`.
+ */
 interface Moment {
   readonly call: string;
   readonly turn: number;
@@ -31,14 +42,14 @@ interface Moment {
 export interface Play extends Moment {
   readonly part: Part;
   readonly fault: Fault;
-  /** What runs afterwards: the same again, or the way back. */
+  /** The script that runs after the fault to recover. It is either the interrupted script again, or rollback.sh. */
   readonly next: Script;
 }
 
 const changing =
   /: (?:systemctl (?:start|stop|enable|disable|kill) |ip addr (?:add|del) |pcs (?:cluster|host) |cibadmin --(?:replace|modify|delete|patch)|crm_attribute (?!--on-a-file).*--update |crm_resource --refresh)/;
 
-/** The commands of a whole run that change something. */
+/** Lists the state-changing commands, such as `systemctl stop`, that a script has run on the simulated cluster. */
 export function momentsOf(world: ReactingWorld): Moment[] {
   const turns = new Map<string, number>();
   return world
@@ -55,12 +66,12 @@ export function momentsOf(world: ReactingWorld): Moment[] {
 export const titleOf = ({ part, fault, call, turn, next }: Play): string =>
   `${part.name}, ${fault} at ${call} (${turn}), then ${next}`;
 
-/** What happens at the moment. */
+/** The shell code that simulates each kind of fault. It runs inside the stub of the chosen command. */
 const effects: Readonly<Record<Fault, string>> = {
   fails: 'exit 1',
   killed: 'kill -9 "$(<"$STUB_WORLD/main")"',
   hangup: 'kill -HUP "$(<"$STUB_WORLD/main")"',
-  // What runs there reads nothing more, may write nothing more, and nobody hears how it ends.
+  // Simulate a broken SSH connection: disconnect the input and output of the shell on the node, or kill that shell.
   cut: `if [[ $BASHPID == "\${node_shell:-}" ]]; then exec </dev/null > >(:) 6>&-
   elif [[ -n \${node_shell:-} ]]; then kill -9 "$node_shell"; fi`,
   restart: `in_turn restart_node "$STUB_NODE"
@@ -84,14 +95,21 @@ if [[ "\${call//"$STUB_WORLD"/\\$STUB_WORLD}" == ${quoted(call)} ]]; then
 fi
 `;
 
-/** What a script says, without the commands that it shows and the addresses that it leaves alone. */
+/**
+ * Removes from a script's output the echoed commands and the lines about VIPs that had no downtime. A VIP that is named
+ * in the remaining text counts as reported to the user.
+ */
 const toldIn = (output: string): string =>
   output
     .split('\n')
     .filter((line) => !/^\+ |without downtime/.test(line))
     .join('\n');
 
-/** What must not be, after any run; empty if all is well. */
+/**
+ * Checks the simulated cluster after any script run, and returns the first problem or an empty string. A VIP must never
+ * be on two nodes. Unless the script was killed, it must tell the user if it leaves a VIP down or the cluster in
+ * maintenance mode.
+ */
 function wrongIn(world: ReactingWorld, { status, output }: StubRun, wasEnded: boolean): string {
   const told = toldIn(output);
   const named = new Set(told.split(/[\s,]+/).map((word) => word.replace(/[.:;]$/, '')));
@@ -113,7 +131,10 @@ function wrongIn(world: ReactingWorld, { status, output }: StubRun, wasEnded: bo
   return '';
 }
 
-/** What a script calls done. */
+/**
+ * Checks that the migration or rollback is really complete after the script has reported success. Returns the first
+ * problem, or an empty string.
+ */
 function wrongAtEnd(world: ReactingWorld, script: Script): string {
   const [wanted, other] = script === 'migrate.sh' ? ['pacemaker', 'keepalived'] : ['keepalived', 'pacemaker'];
   for (const which of ['on', 'boot'] as const) {
@@ -134,7 +155,10 @@ export const scriptOptions: Readonly<Record<Script, readonly string[]>> = {
   'rollback.sh': ['--yes'],
 };
 
-/** What the cluster has is undone by the script of that plan, which says so. */
+/**
+ * Runs the script that should recover from a fault. If the cluster has a different plan installed, a rollback uses the
+ * copy of rollback.sh that was saved with that plan, as a user would have to.
+ */
 function runNext(world: ReactingWorld, script: Script): StubRun {
   const noted = world.read('work/plan')?.trim();
   const isOther = noted && !world.read(`scripts/${script}`)?.includes(`\nPLAN_ID=${noted}\n`);
@@ -142,10 +166,13 @@ function runNext(world: ReactingWorld, script: Script): StubRun {
   return world.run(path, scriptOptions[script]);
 }
 
-/** States of a world from which a script has come to a good end. */
+/** The states of the simulated cluster from which recovery has already succeeded. They are not tested again. */
 const good = new Set<string>();
 
-/** Plays a script with one fault, then `next` as often as its messages ask for it: what was wrong, or nothing. */
+/**
+ * Runs one fault injection test: first the script with the fault, then the recovery script up to three times. Returns a
+ * description of the problem, or an empty string if the test passes.
+ */
 export function play(played: Play): string {
   const { part, fault, next } = played;
   const world = part.begin.copy();

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { allPlays, type Plays } from './all-plays.ts';
 import { faults, play, titleOf } from './play.ts';
 
-/** Under load a script takes many times as long. */
+/** The timeout is long, because the scripts run many times slower on a busy machine. */
 const timeoutMs = 900_000;
 const count = 2 * faults.length;
 
@@ -17,7 +17,8 @@ afterAll(() => {
 it(
   'whatever goes wrong at a command, no address is lost or doubled, and a further run comes to a good end',
   () => {
-    // From the first command to the last, with each kind of fault in turn; `npm run faults` plays all.
+    // Pick tests evenly from the first command to the last, and rotate through the kinds of fault. `npm run faults`
+    // runs all of the tests.
     const moments = all.plays.length / faults.length;
     const chosen = Array.from({ length: count }, (_, index) => {
       const moment = Math.floor((index * moments) / count);

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ReactingWorld } from '../../emit/reacting-world.ts';
 import { planOf } from './all-plays.ts';
 
-/** What has happened to a cluster since its migration, and what rollback.sh makes of it. */
+/** Each test damages a migrated cluster in a different way, and checks how rollback.sh handles the damage. */
 describe('rollback.sh, in a cluster that is not as it was,', () => {
   const world = new ReactingWorld(planOf('start/haproxy-pair'));
   const [address = ''] = world.addresses;
@@ -22,7 +22,7 @@ describe('rollback.sh, in a cluster that is not as it was,', () => {
 
   it('ends a Keepalived that somebody has started beside Pacemaker', () => {
     const now = migrated();
-    // It runs, and is in FAULT.
+    // Simulate a Keepalived that runs on lb1 but is in the FAULT state.
     now.lay('on/lb1-keepalived', 'yes\n');
     const { status, output } = now.run('rollback.sh', ['--yes']);
     expect(status, output).toBe(0);

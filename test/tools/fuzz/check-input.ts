@@ -6,11 +6,14 @@ import { fateFaults, noFateFaults } from '../../laws/written-directives.ts';
 import { memoryTree } from '../../memory-tree.ts';
 import { secret } from './inputs.ts';
 
-/** Texts by the names of their files. Each is a node of its own, but for `extra.conf`, which is there to be included. */
+/**
+ * Maps file names to their contents. Each file is the keepalived.conf of one node, except `extra.conf`, which exists as
+ * a target for `include`.
+ */
 export type FuzzInput = Readonly<Record<string, string>>;
 
 export interface Problem {
-  /** The same for the same fault, so that one is kept of a thousand. */
+  /** A short label that is equal for all occurrences of the same bug. The fuzzer saves only one input per label. */
   readonly kind: string;
   readonly details: string;
 }
@@ -21,7 +24,10 @@ function translationInput(files: FuzzInput): TranslateInput {
   return { nodes, files: memoryTree(files), options: {} };
 }
 
-/** What breaks a promise when these files are translated, if anything does. */
+/**
+ * Translates the files and returns the first bug that shows, if any. A bug is an exception, output that differs between
+ * two runs, a directive with a missing or invalid outcome, or a leaked password.
+ */
 export function problemOf(files: FuzzInput): Problem | undefined {
   const input = translationInput(files);
   let said: string;
@@ -51,10 +57,13 @@ export function problemOf(files: FuzzInput): Problem | undefined {
   return undefined;
 }
 
-/** The bound: so much for each character of the input and of what it grows into, and for a start. */
+/**
+ * The CPU time limit for a fuzz input is a fixed base plus an allowance per character. The characters are counted both
+ * before and after preprocessing, and the two counts are added.
+ */
 const [startMs, characterMs] = [3000, 0.1];
 
-/** The same, and whether the processor took too long for it. */
+/** Translates the files and returns the first bug that shows, if any. Using too much CPU time also counts as a bug. */
 export function problemInTime(files: FuzzInput): Problem | undefined {
   const before = process.cpuUsage();
   const problem = problemOf(files);
@@ -75,7 +84,10 @@ function slowness(files: FuzzInput, usedMs: number): Problem | undefined {
   return { kind: 'slow', details: `${usedMs} ms for ${given} characters that become ${grown}` };
 }
 
-/** The password is only where kp2pcm must recognise it as one. */
+/**
+ * True if the test password occurs only as the value of auth_pass. If a mutation has moved it elsewhere, kp2pcm cannot
+ * know that it is a password, and printing it is not a leak.
+ */
 function hidesSecret(files: FuzzInput): boolean {
   const text = Object.values(files).join('\n');
   const asPassword = new RegExp(`(?:^|[ \\t{}])auth_pass[ \\t]+"?${secret}`, 'gm');

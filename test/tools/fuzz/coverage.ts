@@ -2,7 +2,7 @@ import { type Profiler, Session } from 'node:inspector';
 
 const ownCode = /\/(?:grammar|src)\//;
 
-/** Tells whether anything ran that never ran before, by V8's own block coverage of the project's code. */
+/** Uses V8's block coverage to detect when a fuzz input reaches code of kp2pcm that no earlier input has reached. */
 export class Coverage {
   private readonly session = new Session();
   private readonly seen = new Set<string>();
@@ -13,7 +13,10 @@ export class Coverage {
     this.session.post('Profiler.startPreciseCoverage', { callCount: true, detailed: true });
   }
 
-  /** Whether the code since the last call has reached something new: a block, or twice as many rounds of it. */
+  /**
+   * True if a code block has run for the first time since the previous call. A known block also counts as new if its
+   * execution count falls into a new range (1, 2 to 3, 4 to 7, and so on).
+   */
   isNew(): boolean {
     let found = false;
     for (const { url, functions } of this.taken()) {
@@ -37,7 +40,7 @@ export class Coverage {
 
   private taken(): readonly Profiler.ScriptCoverage[] {
     let result: readonly Profiler.ScriptCoverage[] = [];
-    // On a session with its own thread the answer comes before `post` returns.
+    // The inspector session is connected to this same thread, so the callback sets `result` before `post` returns.
     this.session.post('Profiler.takePreciseCoverage', (error, answer) => {
       if (!error) result = answer.result;
     });

@@ -11,12 +11,15 @@ if (!judge) throw new Error('there is no daemon to compare with');
 const stage = new Stage(judge);
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-fuzz-daemon-'));
 
-/** What the real daemon makes of the first node's file and we do not, or the other way round. */
+/**
+ * Lets both kp2pcm and the real Keepalived parse the first node's file. Returns their unexplained differences, if any.
+ */
 export async function differenceOf(files: FuzzInput): Promise<Problem | undefined> {
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
   const [main = ''] = Object.keys(files).filter((name) => name !== 'extra.conf');
   const { verdict, unexplained: all } = await compareFile(join(folder, main), 'lb1', stage);
-  // The stage cannot have a program whose path ends in a slash; everything else that is absent there counts.
+  // If the input has a path that ends in a slash, ignore notify scripts that Keepalived has dropped. The test cannot
+  // create a stub script at such a path, so Keepalived does not find the script.
   const namesFolder = Object.values(files).some((text) => /\/(?=["'\s]|$)/.test(text));
   const unexplained = all.filter(
     ({ key, daemon }) => !namesFolder || daemon !== '(absent)' || !/: notifyScripts /.test(key),

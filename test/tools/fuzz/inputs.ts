@@ -9,7 +9,7 @@ import { configurations } from '../../laws/configurations.ts';
 import { edited, edits } from '../../laws/edits.ts';
 import type { FuzzInput } from './check-input.ts';
 
-/** The password of every input, which appears nowhere else. */
+/** The auth_pass value of every fuzz input. It is a unique string, so finding it in the output proves a leak. */
 export const secret = 'Tq8wZr5v';
 
 const password = /(auth_pass[ \t]+)(?:"[^"\n]*"|[^\s"{}#!]+)/g;
@@ -17,7 +17,7 @@ const withSecret = (text: string) => text.replace(password, `$1${secret}`);
 
 const extra = '# read where it is included\nadvert_int 2\n$E=1\n';
 
-/** Every configuration of the project: the fixtures with all their nodes, and what Keepalived is asked about. */
+/** Returns the inputs that the fuzzer starts from: the fixtures, and the files in test/daemon/configurations. */
 export function seedInputs(): FuzzInput[] {
   const ofCases = cases.map(({ folder }) =>
     Object.fromEntries(
@@ -35,14 +35,20 @@ function read(file: string): string {
   return withSecret(readFileSync(file, 'utf8'));
 }
 
-/** How the next input comes about: out of the tables, or out of one that is there already; then each text is changed. */
+/**
+ * The random choices for one fuzz input. The input is either newly generated (`fresh`) or taken from the pool of
+ * existing inputs (`pick`). Random edits (`changes`) are then applied to its files.
+ */
 const step = fc.record({
   fresh: fc.option(fc.array(configurations, { minLength: 1, maxLength: 2 }), { freq: 3 }),
   pick: fc.double({ min: 0, max: 1, noNaN: true, maxExcluded: true }),
   changes: fc.array(fc.option(edits, { freq: 4 }), { minLength: 4, maxLength: 4 }),
 });
 
-/** Inputs without end. The pool may grow meanwhile. The same seed and pool give the same inputs. */
+/**
+ * Generates an endless sequence of fuzz inputs, many of them by mutating inputs from `pool`. The caller may add to the
+ * pool at any time. The same seed and pool always give the same sequence.
+ */
 export function* fuzzInputs(seed: number, pool: readonly FuzzInput[]): Generator<FuzzInput> {
   for (let batch = 0; ; batch++) {
     const steps = fc.sample(step, { seed: (seed * 100_003 + batch) | 0, numRuns: 100 });

@@ -1,6 +1,8 @@
-// npm run fuzz -- --minutes N [--seed S] [--daemon] [--out DIRECTORY]: looks for inputs that break a promise of kp2pcm, or with
-// --daemon for texts that the real keepalived reads in another way. What it finds is made small and kept in DIRECTORY.
-// With --clusters it lets crm_simulate play random clusters, and ends at the first difference that nothing announces.
+// Usage: npm run fuzz -- --minutes N [--seed S] [--daemon] [--clusters] [--out DIRECTORY]
+// Searches for inputs that make kp2pcm crash, hang or misbehave. Failing inputs are minimised and saved in DIRECTORY.
+// With --daemon, it searches for inputs that the real Keepalived parses differently from kp2pcm.
+// With --clusters, it verifies random clusters with crm_simulate. It stops at the first difference between Keepalived
+// and Pacemaker that kp2pcm did not warn about.
 import { spawn } from 'node:child_process';
 import {
   copyFileSync,
@@ -31,9 +33,12 @@ const { values } = parseArgs({
 });
 const runner = fileURLToPath(new URL('run.ts', import.meta.url));
 const register = fileURLToPath(new URL('../../../build/register.mjs', import.meta.url));
-/** An input of some kilobytes that takes so long never ends. The making small of a find shows as new inputs too. */
+/**
+ * The worker process counts as hung if it spends this long on one input. Minimising a failing input does not trigger
+ * this timeout, because every attempt counts as a new input.
+ */
 const silenceMs = 60_000;
-/** More than any input of the fuzzer needs. */
+/** The heap limit of the worker process. No fuzz input should need this much memory. */
 const heapMegabytes = 1500;
 
 if (values.clusters) await playClusters();
@@ -47,7 +52,9 @@ async function playClusters(): Promise<void> {
   }
 }
 
-/** How many things were found. */
+/**
+ * Runs fuzzing workers one after another until the time is up. Returns 0 if nothing was found, else a positive number.
+ */
 async function fuzz(): Promise<number> {
   const end = performance.now() + Number(values.minutes) * 60_000;
   let [seed, total, stopped] = [Number(values.seed), 0, 0];
@@ -73,7 +80,10 @@ async function fuzz(): Promise<number> {
   return kept ? 1 : stopped;
 }
 
-/** Runs until its time is over; what stopped it before, if anything did. */
+/**
+ * Runs one fuzzing worker for the given time. Returns the reason if the worker hangs or crashes, and undefined
+ * otherwise.
+ */
 function runOnce(seed: number, seconds: number, state: string): Promise<string | undefined> {
   const current = join(state, 'current.json');
   writeFileSync(current, '{}');

@@ -1,9 +1,10 @@
 import type { FuzzInput } from './check-input.ts';
 
 /**
- * The smallest input found that still fails: whole texts go, then lines, then characters (Zeller's delta debugging).
+ * Shrinks a failing fuzz input with delta debugging. Removes whole files, then lines, then characters, as long as the
+ * input still fails.
  *
- * @param fails whether an input shows the fault that is looked for
+ * @param fails returns true if a candidate input still triggers the bug
  */
 export async function minimise(
   input: FuzzInput,
@@ -24,7 +25,9 @@ export async function minimise(
   return smallest;
 }
 
-/** Takes away stretches, large ones first, as long as the rest still fails. */
+/**
+ * Removes chunks from a list of lines or characters, largest chunks first, as long as the rest still triggers the bug.
+ */
 async function fewest(
   all: readonly string[],
   fails: (some: readonly string[]) => boolean | Promise<boolean>,

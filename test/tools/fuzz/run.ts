@@ -1,4 +1,6 @@
-// Runs inputs until its time is over: `run.ts SEED SECONDS OUT STATE MODE`. main.ts starts it, watches it, and starts another.
+// The worker process of the fuzzer. It tests inputs until its time is up. main.ts starts it, and replaces it if it
+// hangs or crashes.
+// Usage: run.ts SEED SECONDS OUT STATE MODE
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type FuzzInput, type Problem, problemInTime } from './check-input.ts';
@@ -13,7 +15,8 @@ const end = performance.now() + Number(seconds) * 1000;
 const isDaemon = mode === 'daemon';
 const daemon = isDaemon ? await import('./daemon-check.ts') : undefined;
 const check: Check = daemon?.differenceOf ?? problemInTime;
-// Blocks that are counted run slower, and Keepalived takes a hundred times as long anyway.
+// Do not collect coverage when comparing with the real Keepalived. Coverage slows the code down, and Keepalived is too
+// slow to try many inputs anyway.
 const coverage = isDaemon ? undefined : new Coverage();
 const pool = seedInputs();
 const found = new Map<string, number>();
@@ -34,7 +37,10 @@ process.stdout.write(
 );
 for (const [kind, times] of found) process.stdout.write(`  ${times} × ${kind}\n`);
 
-/** Whoever watches sees which input is looked at, and that it is another one. */
+/**
+ * Writes the input to current.json and then tests it. main.ts uses that file to detect a hang and to save the input
+ * that caused a hang or crash.
+ */
 async function watched(input: FuzzInput): Promise<Problem | undefined> {
   writeFileSync(join(state, 'current.json'), JSON.stringify(input));
   return check(input);

@@ -1,6 +1,7 @@
-// npm run releases -- DIRECTORY [--only TEXT] [RELEASE…]: makes roots of Debian releases in DIRECTORY (as root, with debootstrap, some 600 MB
-// each) and reaches every fixture's configuration in each of them by its own pcs, by its own crmsh and by cib.xml; --only those whose name has
-// the text in it.
+// Usage: npm run releases -- DIRECTORY [--only TEXT] [RELEASE…]
+// Checks that the generated Pacemaker configurations work on several Debian releases. Creates a chroot for each release
+// in DIRECTORY, which needs root, debootstrap and about 600 MB each. In each chroot, it loads every fixture's
+// configuration with pcs, with crmsh and as cib.xml. --only selects the fixtures whose name contains TEXT.
 import { execFileSync } from 'node:child_process';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# make-root.sh RELEASE FOLDER: makes a root of a Debian release with its pcs, crmsh and Pacemaker in FOLDER, or
-# completes one that was begun. As root. MIRROR is where its packages come from.
+# Usage: make-root.sh RELEASE FOLDER
+# Creates a chroot of a Debian release in FOLDER, with pcs, crmsh and Pacemaker installed. Continues an interrupted
+# installation if there is one. Run it as root. Set MIRROR to use a different Debian mirror.
 set -euo pipefail
 
 release=$1 root=$2
@@ -14,7 +15,7 @@ if [[ ! -x $root/usr/bin/apt-get ]]; then
   debootstrap --variant=minbase "$release" "$root" "$mirror"
 fi
 
-# Nothing that is installed there is started: the root shares the network of this machine.
+# Prevent the packages from starting their daemons, because the chroot shares the network of the host.
 printf '#!/bin/sh\nexit 101\n' >"$root/usr/sbin/policy-rc.d"
 chmod +x "$root/usr/sbin/policy-rc.d"
 if [[ ! -e $root/proc/self ]]; then mount -t proc proc "$root/proc"; fi

@@ -8,7 +8,9 @@ const newerParameters = [
   { agent: 'nfsserver', name: 'nfs_server_scope' },
 ];
 
-/** Returns the names of the newer parameters that the agents of this machine do not have. */
+/**
+ * Lists the recently added parameters, such as `nodad` of IPaddr2, that this machine's resource agents do not support.
+ */
 export function listUnknownParameters(machine: Machine): string[] {
   const readAgent = (agent: string) => machine.run(['cat', `/usr/lib/ocf/resource.d/heartbeat/${agent}`]);
   return newerParameters
@@ -16,7 +18,7 @@ export function listUnknownParameters(machine: Machine): string[] {
     .map(({ name }) => name);
 }
 
-/** Returns the plan without these parameters in its resources and its commands. */
+/** Returns a copy of the plan with the named resource agent parameters removed from all resources and pcs commands. */
 export function omitParameters(plan: Plan, names: readonly string[]): Plan {
   return {
     ...plan,

@@ -12,20 +12,24 @@ import type { Release } from './releases.ts';
 interface Subject {
   readonly name: string;
   readonly plan: Plan;
-  /** The same with the commands in the release's own spelling. */
+  /**
+   * The fixture's plan with commands in the syntax of this Debian release's pcs version, instead of the portable
+   * syntax.
+   */
   readonly own: Plan;
 }
 
-/** A way from a plan to a CIB, and how often it led there. */
+/** A method of turning a plan into a CIB, for example by running the pcs commands or by loading the crmsh file. */
 interface Way {
   readonly name: string;
   readonly walk: (subject: Subject) => string | undefined;
 }
 
 /**
- * Prints a line for each way and each plan that is missed, and returns how many are.
+ * Builds the CIB of each fixture with the tools of one Debian release, and compares the CIB with the plan. Prints a
+ * summary per tool and a line per failure. Returns the number of failures.
  *
- * @param only fixtures whose name has this in it; empty: all
+ * @param only selects the fixtures whose name contains this text; an empty string selects all fixtures
  */
 export function replayRelease(
   machine: Machine,
@@ -79,7 +83,10 @@ function waysOf(machine: Machine): Way[] {
   ];
 }
 
-/** What pcs says of the commands, not of a root in which no cluster and no interface of the plan is. */
+/**
+ * True if a line of pcs output is a deprecation warning. Other warnings are expected, because the chroot has no running
+ * cluster and lacks the network interfaces of the plan.
+ */
 function isOfTheCommand(line: string): boolean {
   return /deprecat/i.test(line);
 }
