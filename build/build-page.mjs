@@ -28,22 +28,22 @@ export async function buildPage(folder) {
     metafile: true,
     logLevel: 'warning',
   });
-  const source = (name) => readFileSync(join(root, 'src/page', name), 'utf8');
+  const readPageSource = (name) => readFileSync(join(root, 'src/page', name), 'utf8');
   // The bundled script is embedded in an HTML page, where `<!--` would begin a comment. So that string is escaped.
   const script = outputFiles[0].text.replaceAll('<!--', '\\x3c!--');
-  const { code: style } = await transform(source('page.css'), { loader: 'css', minify: true });
+  const { code: style } = await transform(readPageSource('page.css'), { loader: 'css', minify: true });
   const licences = collectBundledLicences([metafile], root);
   // `</script` in the script, or `-->` in a licence, would end the surrounding HTML element or comment too early.
   if (/<\/script/i.test(script) || licences.includes('-->')) throw new Error('the page would end too early');
-  const sumScores = (text) => createHash('sha256').update(text).digest('base64');
+  const hashAsBase64 = (text) => createHash('sha256').update(text).digest('base64');
   const parts = {
-    'SCRIPT-SUM': sumScores(script),
-    'STYLE-SUM': sumScores(style),
+    'SCRIPT-SUM': hashAsBase64(script),
+    'STYLE-SUM': hashAsBase64(style),
     LICENCES: licences,
     SCRIPT: script,
     STYLE: style,
   };
-  const page = source('page.html').replace(
+  const page = readPageSource('page.html').replace(
     /SCRIPT-SUM|STYLE-SUM|LICENCES|SCRIPT|STYLE/g,
     (name) => parts[name],
   );

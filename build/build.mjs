@@ -13,7 +13,7 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 const folder = resolve(root, process.argv[2] ?? 'dist');
 
 /** @type {import('esbuild').BuildOptions} */
-const common = {
+const commonBuildOptions = {
   absWorkingDir: root,
   bundle: true,
   minify: true,
@@ -27,9 +27,9 @@ const common = {
 rmSync(folder, { recursive: true, force: true });
 
 // The command is bundled as CommonJS, which starts 4 ms faster than an ES module and has `require` built in.
-const commonJs = { ...common, platform: 'node', format: 'cjs' };
+const commonJsBuildOptions = { ...commonBuildOptions, platform: 'node', format: 'cjs' };
 const program = await build({
-  ...commonJs,
+  ...commonJsBuildOptions,
   entryPoints: ['src/cli/program.ts'],
   outfile: join(folder, 'program.cjs'),
   // The bundled code is wrapped in a function, so that src/cli/load-program.ts can pass `require` and `module` to it.
@@ -46,14 +46,14 @@ const program = await build({
 });
 escapeNonAsciiCharacters(join(folder, 'program.cjs'));
 await build({
-  ...commonJs,
+  ...commonJsBuildOptions,
   entryPoints: ['src/cli/kp2pcm.ts'],
   outfile: join(folder, 'kp2pcm.cjs'),
   // npm installs kp2pcm.cjs as the `kp2pcm` command, so the file needs a shebang line.
   banner: { js: '#!/usr/bin/env node' },
 });
 chmodSync(join(folder, 'kp2pcm.cjs'), 0o755);
-await writeCodeCache();
+await writeV8CodeCache();
 
 /**
  * Escapes the non-ASCII characters that esbuild leaves in the regular expressions of a bundle. The bundle must be pure
@@ -72,9 +72,9 @@ function escapeNonAsciiCharacters(path) {
  * Writes V8's code cache, a file of compiled code that makes kp2pcm start faster. V8 caches only the functions that
  * have run, so a few sample configurations are translated first.
  */
-async function writeCodeCache() {
+async function writeV8CodeCache() {
   const outfile = join(folder, 'write-code-cache.cjs');
-  await build({ ...commonJs, entryPoints: ['src/cli/write-code-cache.ts'], outfile });
+  await build({ ...commonJsBuildOptions, entryPoints: ['src/cli/write-code-cache.ts'], outfile });
   const samples = [
     'start/haproxy-pair/lb1.conf',
     'single/backup-unicast/keepalived.conf',
@@ -86,7 +86,7 @@ async function writeCodeCache() {
 
 // The platform `neutral` rejects imports of Node's modules, because the library must also run in a browser.
 const library = await build({
-  ...common,
+  ...commonBuildOptions,
   entryPoints: ['src/index.ts'],
   outfile: join(folder, 'index.js'),
   platform: 'neutral',

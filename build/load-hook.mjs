@@ -2,7 +2,7 @@ import { extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { generateChecksumModule, generateRawTextModule, generateTemplateModule } from './precompile.mjs';
 
-const modulesByExtension = { '.hbs': generateTemplateModule, '.checksum': generateChecksumModule };
+const generatorsByExtension = { '.hbs': generateTemplateModule, '.checksum': generateChecksumModule };
 
 /**
  * Lets Node import Handlebars templates, .checksum files and the text of a file (`FILE?raw`). Node calls this hook for
@@ -10,7 +10,7 @@ const modulesByExtension = { '.hbs': generateTemplateModule, '.checksum': genera
  */
 export async function load(url, context, nextLoad) {
   const { pathname, search } = new URL(url);
-  const moduleOf = search === '?raw' ? generateRawTextModule : modulesByExtension[extname(pathname)];
-  if (!moduleOf) return nextLoad(url, context);
-  return { format: 'module', source: moduleOf(fileURLToPath(url)), shortCircuit: true };
+  const generateModule = search === '?raw' ? generateRawTextModule : generatorsByExtension[extname(pathname)];
+  if (!generateModule) return nextLoad(url, context);
+  return { format: 'module', source: generateModule(fileURLToPath(url)), shortCircuit: true };
 }

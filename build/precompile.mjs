@@ -41,7 +41,7 @@ export function generateTemplateModule(path) {
 }
 
 /** Matches hidden files and the files that editors and Python leave behind in templates/. */
-const notScriptCode = /(?:^|\/)(?:\.|__pycache__\/)|(?:~|\.orig|\.rej)$/;
+const ignoredFilePattern = /(?:^|\/)(?:\.|__pycache__\/)|(?:~|\.orig|\.rej)$/;
 
 /**
  * Returns a checksum of twelve hexadecimal digits over the names and contents of all files in templates/.
@@ -51,7 +51,7 @@ const notScriptCode = /(?:^|\/)(?:\.|__pycache__\/)|(?:~|\.orig|\.rej)$/;
 export function computeScriptCodeChecksum(directory) {
   const names = readdirSync(directory, { recursive: true, encoding: 'utf8' })
     .map((name) => name.split(sep).join('/'))
-    .filter((name) => !notScriptCode.test(name) && statSync(join(directory, name)).isFile())
+    .filter((name) => !ignoredFilePattern.test(name) && statSync(join(directory, name)).isFile())
     .sort();
   const hash = createHash('sha256');
   for (const name of names) hash.update(JSON.stringify([name, readFileSync(join(directory, name), 'utf8')]));

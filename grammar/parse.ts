@@ -26,16 +26,16 @@ import {
  * Converts the children of a parse tree node into statements. Chevrotain groups the children by kind, so they are
  * sorted by line number to restore the order of the file.
  */
-function buildStatements(node: CstNode, logical: LogicalText): Statement[] {
+function buildStatements(node: CstNode, preprocessed: LogicalText): Statement[] {
   const found: { line: number; statement: Statement }[] = [];
   for (const child of getChildNodes(node, 'directive')) {
     found.push({
       line: getFirstTokenLineIndex(getChildTokens(child, 'Word')),
-      statement: buildDirective(child, logical),
+      statement: buildDirective(child, preprocessed),
     });
   }
   for (const child of getChildNodes(node, 'block')) {
-    const statement: Statement = { kind: 'stray-block', block: buildBlock(child, logical) };
+    const statement: Statement = { kind: 'stray-block', block: buildBlock(child, preprocessed) };
     found.push({ line: getFirstTokenLineIndex(getChildTokens(child, 'LeftBrace')), statement });
   }
   // Look for unmatched closing braces only at the top level. Inside a block, any `}` simply closes that block.
@@ -43,49 +43,51 @@ function buildStatements(node: CstNode, logical: LogicalText): Statement[] {
     for (const token of getChildTokens(node, 'RightBrace')) {
       found.push({
         line: getFirstTokenLineIndex([token]),
-        statement: { kind: 'stray-close', span: getTokenSourceSpan(token, logical) },
+        statement: { kind: 'stray-close', span: getTokenSourceSpan(token, preprocessed) },
       });
     }
   }
   return found.sort((a, b) => a.line - b.line).map(({ statement }) => statement);
 }
 
-function buildDirective(node: CstNode, logical: LogicalText): Directive {
-  const all = getChildTokens(node, 'Word');
-  const open = all.find(({ image }) => image.startsWith('"') && !isQuoted(image));
-  const words = all.filter((token) => token !== open).map((token) => buildWord(token, logical));
+function buildDirective(node: CstNode, preprocessed: LogicalText): Directive {
+  const wordTokens = getChildTokens(node, 'Word');
+  const unclosedQuote = wordTokens.find(({ image }) => image.startsWith('"') && !isQuoted(image));
+  const words = wordTokens
+    .filter((token) => token !== unclosedQuote)
+    .map((token) => buildWord(token, preprocessed));
   const block = getChildNodes(node, 'block')[0];
   // If the line starts with an unclosed quote and so has no words, use an empty keyword, as Keepalived does.
-  const [first = buildEmptyWordForUnclosedQuote(open, logical), ...rest] = words;
+  const [first = buildEmptyWordForUnclosedQuote(unclosedQuote, preprocessed), ...rest] = words;
   const last = rest.at(-1) ?? first;
   return {
     kind: 'directive',
     words: [first, ...rest],
-    text: logical.lines[getFirstTokenLineIndex(all)]?.text ?? '',
-    ...(open && { unterminatedQuote: getTokenSourceSpan(open, logical) }),
+    text: preprocessed.lines[getFirstTokenLineIndex(wordTokens)]?.text ?? '',
+    ...(unclosedQuote && { unterminatedQuote: getTokenSourceSpan(unclosedQuote, preprocessed) }),
     span:
       first === last || first.span.file !== last.span.file ? first.span : joinSpans(first.span, last.span),
-    ...(block && { block: buildBlock(block, logical) }),
+    ...(block && { block: buildBlock(block, preprocessed) }),
   };
 }
 
-function buildBlock(node: CstNode, logical: LogicalText): Block {
+function buildBlock(node: CstNode, preprocessed: LogicalText): Block {
   const [open] = getChildTokens(node, 'LeftBrace');
   const [close] = getChildTokens(node, 'RightBrace');
   if (!open) throw new Error('a block without a brace');
   return {
-    open: getTokenSourceSpan(open, logical),
-    ...(close && { close: getTokenSourceSpan(close, logical) }),
-    statements: buildStatements(node, logical),
+    open: getTokenSourceSpan(open, preprocessed),
+    ...(close && { close: getTokenSourceSpan(close, preprocessed) }),
+    statements: buildStatements(node, preprocessed),
   };
 }
 
-function buildWord(token: IToken, logical: LogicalText): Word {
+function buildWord(token: IToken, preprocessed: LogicalText): Word {
   const quoted = isQuoted(token.image);
   return {
     value: quoted ? token.image.slice(1, -1) : token.image,
     quoted,
-    span: getTokenSourceSpan(token, logical),
+    span: getTokenSourceSpan(token, preprocessed),
   };
 }
 
@@ -93,15 +95,15 @@ function isQuoted(image: string): boolean {
   return image.length > 1 && image.startsWith('"') && image.endsWith('"');
 }
 
-function buildEmptyWordForUnclosedQuote(open: IToken | undefined, logical: LogicalText): Word {
+function buildEmptyWordForUnclosedQuote(open: IToken | undefined, preprocessed: LogicalText): Word {
   if (!open) throw new Error('a line without a word');
-  return { value: '', quoted: true, span: getTokenSourceSpan(open, logical) };
+  return { value: '', quoted: true, span: getTokenSourceSpan(open, preprocessed) };
 }
 
-function getTokenSourceSpan(token: IToken, logical: LogicalText): Span {
+function getTokenSourceSpan(token: IToken, preprocessed: LogicalText): Span {
   // Leave the line feed out of the source range. The lexer makes it part of the token of a `{` or `}`.
   const length = token.image.endsWith('\n') ? 1 : token.image.length;
-  const line = logical.lines[getFirstTokenLineIndex([token])];
+  const line = preprocessed.lines[getFirstTokenLineIndex([token])];
   if (!line) throw new Error('a token outside the logical text');
   const start = (token.startColumn ?? 1) - 1;
   return getSourceSpan(line, start, start + length);
@@ -220,23 +222,23 @@ export function createLexer(skipValidations: boolean): Lexer {
   });
 }
 
-let shared: { readonly lexer: Lexer; readonly parser: KeepalivedParser } | undefined;
+let cachedLexerAndParser: { readonly lexer: Lexer; readonly parser: KeepalivedParser } | undefined;
 
 /**
  * Parses the preprocessed keepalived.conf into a syntax tree. Unbalanced braces and quotes produce diagnostics, not
  * exceptions.
  */
-export function parse(logical: LogicalText): Reported<ConfigurationAst> {
+export function parse(preprocessed: LogicalText): Reported<ConfigurationAst> {
   // Building the lexer and the parser takes milliseconds. They are built on first use, so that --help stays fast.
-  shared ??= { lexer: createLexer(true), parser: new KeepalivedParser(true) };
-  const { lexer, parser } = shared;
-  const { tokens, errors } = lexer.tokenize(logical.text);
+  cachedLexerAndParser ??= { lexer: createLexer(true), parser: new KeepalivedParser(true) };
+  const { lexer, parser } = cachedLexerAndParser;
+  const { tokens, errors } = lexer.tokenize(preprocessed.text);
   parser.input = tokens;
   const tree = parser.configuration();
   // The grammar accepts every text, so an error here is a bug in kp2pcm and not a mistake of the user.
   const problem = errors[0]?.message ?? parser.errors[0]?.message;
   if (problem !== undefined) throw new Error(`the grammar does not cover this text: ${problem}`);
-  const statements = buildStatements(tree, logical);
+  const statements = buildStatements(tree, preprocessed);
   const missing = findMissingClosingBraces(statements);
   const diagnostics = missing.map(reportMissingClosingBrace);
   checkBracesAndQuotes(statements, diagnostics, missing.length > 0);
@@ -246,15 +248,15 @@ export function parse(logical: LogicalText): Reported<ConfigurationAst> {
 function checkBracesAndQuotes(
   statements: readonly Statement[],
   diagnostics: Diagnostic[],
-  isExplained: boolean,
+  isMissingBraceReported: boolean,
 ): void {
   const addDiagnostic = (finding: Finding, details: ReportDetails) =>
     diagnostics.push(report(finding, details));
-  for (const [place, statement] of statements.entries()) {
+  for (const [index, statement] of statements.entries()) {
     if (diagnostics.length >= findingsPerStage) return;
     if (statement.kind === 'stray-close') {
       diagnostics.push(
-        reportUnmatchedClosingBrace(statement.span, findBlockClosedTooEarly(statements, place)),
+        reportUnmatchedClosingBrace(statement.span, findBlockClosedTooEarly(statements, index)),
       );
       continue;
     }
@@ -274,18 +276,18 @@ function checkBracesAndQuotes(
         help: 'close the quote',
       });
     if (!block) continue;
-    if (!block.close && !isExplained)
+    if (!block.close && !isMissingBraceReported)
       addDiagnostic(parserFindings.unclosedBlock, {
         summary: 'the block that opens here is never closed',
         detail: 'Keepalived reads the rest of the file as part of this block.',
         at: block.open,
         help: 'add the missing } where the block should end',
       });
-    checkBracesAndQuotes(block.statements, diagnostics, isExplained);
+    checkBracesAndQuotes(block.statements, diagnostics, isMissingBraceReported);
   }
 }
 
-function reportMissingClosingBrace({ before, open }: MissingClose): Diagnostic {
+function reportMissingClosingBrace({ before, unclosedBlocks: open }: MissingClose): Diagnostic {
   const [{ span }] = before.words;
   const [inner] = open;
   const [first = '}', ...others] = open.map((head) => `${' '.repeat(head.span.column - 1)}}`);
@@ -310,9 +312,9 @@ function describeDirective({ words: [keyword, name], block }: Directive): string
   return block && name ? `${keyword.value} ${name.value}` : keyword.value;
 }
 
-function reportUnmatchedClosingBrace(at: Span, owner: Directive | undefined): Diagnostic {
-  const early = owner?.block?.close;
-  if (!owner || !early)
+function reportUnmatchedClosingBrace(at: Span, blockClosedEarly: Directive | undefined): Diagnostic {
+  const earlyBrace = blockClosedEarly?.block?.close;
+  if (!blockClosedEarly || !earlyBrace)
     return report(parserFindings.strayClose, {
       summary: 'this } closes nothing',
       detail: 'Keepalived ignores the }. Usually this means that a block was closed too early.',
@@ -320,11 +322,11 @@ function reportUnmatchedClosingBrace(at: Span, owner: Directive | undefined): Di
       help: 'remove it, or add the missing {',
     });
   return report(parserFindings.strayClose, {
-    summary: `this } ends ${describeDirective(owner)} too early`,
+    summary: `this } ends ${describeDirective(blockClosedEarly)} too early`,
     detail: 'Keepalived ignores the lines after it, up to the next block.',
-    at: early,
+    at: earlyBrace,
     notes: [{ text: 'as a result, this } closes nothing', at }],
     help: 'remove it',
-    suggestion: { at: early, text: '' },
+    suggestion: { at: earlyBrace, text: '' },
   });
 }

@@ -20,9 +20,9 @@ export function printConfiguration({ statements }: ConfigurationAst, { indent = 
 export function joinWordsIntoLine(words: readonly Word[]): string {
   return words
     .map(({ value, quoted }, index) => {
-      const must =
+      const needsQuotes =
         value === '' || /[\s#!{}]|^\\$/.test(value) || (index === 0 && lineReaderWordPattern.test(value));
-      return quoted || must ? `"${value}"` : value;
+      return quoted || needsQuotes ? `"${value}"` : value;
     })
     .join(' ');
 }
@@ -43,30 +43,32 @@ const lineReaderLinePattern = /^(?:@|~(?:SEQ|LST)|\$\w+=|include[rmwba]?(?:\s|$)
  * Prints one statement and its block as lines of keepalived.conf.
  * @param allowsEscapes True if Keepalived reads `\#` and `\!` as literal characters here, as it does in global_defs.
  */
-function printStatement(statement: Statement, indent: string, escapes: boolean): string[] {
+function printStatement(statement: Statement, indent: string, allowsEscapes: boolean): string[] {
   if (statement.kind === 'stray-close') return ['}'];
-  const head = statement.kind === 'directive' ? printDirectiveUpToOpeningBrace(statement, escapes) : ['{'];
+  const head =
+    statement.kind === 'directive' ? printDirectiveUpToOpeningBrace(statement, allowsEscapes) : ['{'];
   const { block } = statement;
   if (!block) return head;
-  const inside = block.statements.flatMap((inner) => printStatement(inner, indent, escapes));
+  const inside = block.statements.flatMap((inner) => printStatement(inner, indent, allowsEscapes));
   return [...head, ...inside.map((line) => indent + line), ...(block.close ? ['}'] : [])];
 }
 
 /** Returns the lines of a directive up to and including the opening brace of its block. */
-function printDirectiveUpToOpeningBrace({ text, block }: Directive, escapes: boolean): string[] {
-  const line = escapeCommentSigns(text, escapes);
+function printDirectiveUpToOpeningBrace({ text, block }: Directive, allowsEscapes: boolean): string[] {
+  const line = escapeCommentCharacters(text, allowsEscapes);
   if (!block) return [line];
   return needsBraceOnOwnLine(text) ? [line, '{'] : [`${line} {`];
 }
 
 /** Escapes each unquoted `#` and `!` in a line with a backslash, so that Keepalived does not read it as a comment. */
-function escapeCommentSigns(text: string, escapes: boolean): string {
+function escapeCommentCharacters(text: string, allowsEscapes: boolean): string {
   // Refuse a line that Keepalived would not read back unchanged, such as a line with a NUL or a final carriage return.
   if (/[ \t]\\$|\r$|\0/.test(text) || lineReaderLinePattern.test(text))
     throw new RangeError(`this text cannot be written as a line of keepalived.conf: ${text}`);
   return text.replace(commentSigns, (found) => {
     if (found !== '#' && found !== '!') return found;
-    if (!escapes) throw new RangeError(`this text cannot be written as a line of keepalived.conf: ${text}`);
+    if (!allowsEscapes)
+      throw new RangeError(`this text cannot be written as a line of keepalived.conf: ${text}`);
     return `\\${found}`;
   });
 }

@@ -28,7 +28,7 @@ export function nodeNameOfFile(path: string): string | undefined {
 }
 
 /** Matches the suffixes that package managers, editors, browsers and backup tools add to the name of a copied file. */
-const copyMark =
+const copySuffix =
   /(?:\.(?:old|new|orig|bak|backup|saved?|copy|conf|cfg|txt|rpm(?:new|orig|save)|(?:dpkg|ucf)-\w+)|\.?~(?:\d+~)?| ?\(\d+\)| - Copy)$/i;
 const numberOrDate = /(\.conf)[-_.](?:\d{1,3}|\d{4}-?\d\d-?\d\d[\d_:T.-]*)$/i;
 
@@ -40,7 +40,7 @@ function removeCopySuffixes(name: string): string {
   const shorter = name
     .replace(/^(?!keepalived\.)(.+?)\.conf\b.*$/i, '$1')
     .replace(numberOrDate, '$1')
-    .replace(copyMark, '');
+    .replace(copySuffix, '');
   return shorter === name ? name : removeCopySuffixes(shorter);
 }
 

@@ -1,10 +1,10 @@
 // XML 1.0 (production 2) forbids these characters in a document, even as character references.
 // biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern must match control characters
-const notXml = /[\u0000-\u0008\u000b\u000c\u000e-\u001f\ufffe\uffff]|\p{Cs}/u;
+const forbiddenInXml = /[\u0000-\u0008\u000b\u000c\u000e-\u001f\ufffe\uffff]|\p{Cs}/u;
 
 /** True if the text contains only characters that XML allows. */
 export function isXmlText(text: string): boolean {
-  return !notXml.test(text);
+  return !forbiddenInXml.test(text);
 }
 
 /**

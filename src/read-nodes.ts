@@ -23,49 +23,55 @@ import {
 import { maskPasswordsInSources } from './shown-source.ts';
 import type { NodeInput, TranslateInput } from './translation.ts';
 
+/** Reads and parses the files of one node. The result has no `configuration` if the files are unreadable or a template. */
+function readOneNode(node: NodeInput, files: FileTree, options: TranslateInput['options']) {
+  const release = options.keepalived ?? defaultRelease;
+  const { name, path, named, absoluteIncludes } = node;
+  const includes = absoluteIncludes && { absoluteIncludes };
+  const reading = preprocessNodeConfiguration({ path, configId: name, files, release, ...includes });
+  const { value: text } = reading;
+  // Keep the messages from reading the node's files apart from the later messages. An error among them means that the
+  // configuration was read only in part.
+  const unread = limitWarningsAndNotes(reading.diagnostics);
+  // None of the node's files could be read.
+  if (text.sources.size === 0) return { name, path, text, unread, diagnostics: [] };
+  const hasMessage = (codes: ReadonlySet<string>) => reading.diagnostics.some(({ code }) => codes.has(code));
+  const foreignTextError = detectTemplateOrPastedText(
+    text,
+    named ? name : 'NODE',
+    !hasMessage(doubtfulIncludes),
+  );
+  if (foreignTextError) return { name, path, text, unread: [foreignTextError], diagnostics: [] };
+  const ast = parse(text.logical);
+  const file = path === '-' ? '<stdin>' : path;
+  const { value, ...interpretation } = interpretKeepalivedConf(
+    ast.value,
+    name,
+    file,
+    options.keepalived,
+    hasMessage(missingIncludes),
+  );
+  const read = createScriptReader(node, files);
+  const configuration: NodeConfiguration = {
+    ...value,
+    actingScripts: findScriptsThatStartStopOrTestKeepalived(value, read),
+    stoppedChecks: findChecksOfServicesStoppedByNotify(value, read),
+    scriptServices: guessServicesCheckedByScripts(value, read),
+    storage: readMountsAndNfsExports(value, read),
+  };
+  const diagnostics = [
+    ...limitWarningsAndNotes(ast.diagnostics),
+    ...limitWarningsAndNotes(interpretation.diagnostics),
+  ];
+  return { name, path, text, unread, configuration, diagnostics };
+}
+
 /** Reads and parses the files of each node, and returns each node's configuration with the messages about it. */
 export function readNodeConfigurations({ nodes, files, options }: TranslateInput) {
-  const release = options.keepalived ?? defaultRelease;
-  const alone = nodes.map((node) => {
-    const { name, path, named, absoluteIncludes } = node;
-    const includes = absoluteIncludes && { absoluteIncludes };
-    const reading = preprocessNodeConfiguration({ path, configId: name, files, release, ...includes });
-    const { value: text } = reading;
-    // Keep the messages from reading the node's files apart from the later messages. An error among them means that the
-    // configuration was read only in part.
-    const unread = limitWarningsAndNotes(reading.diagnostics);
-    // None of the node's files could be read.
-    if (text.sources.size === 0) return { name, path, text, unread, diagnostics: [] };
-    const hasMessage = (codes: ReadonlySet<string>) =>
-      reading.diagnostics.some(({ code }) => codes.has(code));
-    const other = detectTemplateOrPastedText(text, named ? name : 'NODE', !hasMessage(doubtfulIncludes));
-    if (other) return { name, path, text, unread: [other], diagnostics: [] };
-    const ast = parse(text.logical);
-    const file = path === '-' ? '<stdin>' : path;
-    const { value, ...understood } = interpretKeepalivedConf(
-      ast.value,
-      name,
-      file,
-      options.keepalived,
-      hasMessage(missingIncludes),
-    );
-    const read = createScriptReader(node, files);
-    const configuration: NodeConfiguration = {
-      ...value,
-      actingScripts: findScriptsThatStartStopOrTestKeepalived(value, read),
-      stoppedChecks: findChecksOfServicesStoppedByNotify(value, read),
-      scriptServices: guessServicesCheckedByScripts(value, read),
-      storage: readMountsAndNfsExports(value, read),
-    };
-    const diagnostics = [
-      ...limitWarningsAndNotes(ast.diagnostics),
-      ...limitWarningsAndNotes(understood.diagnostics),
-    ];
-    return { name, path, text, unread, configuration, diagnostics };
-  });
-  const shared = reportSharedIncludes(alone);
-  const readings = alone.map((reading, index) =>
-    index === 0 ? { ...reading, unread: [reading.unread, shared].flat() } : reading,
+  const nodeResults = nodes.map((node) => readOneNode(node, files, options));
+  const sharedIncludeWarning = reportSharedIncludes(nodeResults);
+  const readings = nodeResults.map((reading, index) =>
+    index === 0 ? { ...reading, unread: [reading.unread, sharedIncludeWarning].flat() } : reading,
   );
   const readerLines = readings.map(({ text }) => text.readerLines);
   const configurations = readings.flatMap(({ configuration }) => configuration ?? []);
@@ -117,20 +123,20 @@ function tryReadFile(files: FileTree, name: string) {
   }
 }
 
-type Reading = Pick<NodeInput, 'name' | 'path'> & { readonly text: NodeText };
+type PreprocessedNode = Pick<NodeInput, 'name' | 'path'> & { readonly text: NodeText };
 
 /**
  * Warns if the configurations of several nodes include the same local file. On the real nodes, each node has a separate
  * copy of that file, and the copies may differ.
  * One warning covers all such files, because they usually come from one directory.
  */
-function reportSharedIncludes(nodes: readonly Reading[]): Diagnostic | [] {
+function reportSharedIncludes(nodes: readonly PreprocessedNode[]): Diagnostic | [] {
   const mains = new Set(nodes.map(({ path }) => path));
   const files = new Set(nodes.flatMap(({ text }) => [...text.sources.keys()]));
   const shared = [...files].flatMap((file) => {
-    const readers = nodes.filter(({ text }) => text.sources.has(file));
-    const isShared = !mains.has(file) && new Set(readers.map(({ path }) => path)).size > 1;
-    return isShared ? [{ file, names: readers.map(({ name }) => name).join(', ') }] : [];
+    const includingNodes = nodes.filter(({ text }) => text.sources.has(file));
+    const isShared = !mains.has(file) && new Set(includingNodes.map(({ path }) => path)).size > 1;
+    return isShared ? [{ file, names: includingNodes.map(({ name }) => name).join(', ') }] : [];
   });
   const [first] = shared;
   if (!first) return [];

@@ -6,7 +6,7 @@ import {
   sortDiagnostics,
 } from '../grammar/source/diagnostic.ts';
 import { clusterFindings } from './cluster/findings.ts';
-import { downgradeAcceptedWarnings } from './companion/accepted.ts';
+import { turnAcceptedWarningsIntoNotes } from './companion/accepted.ts';
 import type { Companion } from './companion/companion.ts';
 import { useFindings } from './diagnostics/catalogue.ts';
 import { keepalivedFindings } from './keepalived/findings.ts';
@@ -35,12 +35,16 @@ export function translateGiven(
     read,
     bystander,
   }: { readonly read?: ReadSettings | undefined; readonly bystander?: readonly string[] | undefined } = {},
-  pure = translate,
+  translateNodes = translate,
 ): Translation {
-  const wrong = checkNodeNames(input.nodes);
-  if (wrong.length > 0) return { diagnostics: wrong, sources: [] };
+  const nodeNameErrors = checkNodeNames(input.nodes);
+  if (nodeNameErrors.length > 0) return { diagnostics: nodeNameErrors, sources: [] };
   const options = { ...input.options, ...(read?.companion && { companion: read.companion }) };
-  const translation = rejectNodesWithoutInstance(pure({ ...input, options }), input.nodes, bystander);
+  const translation = rejectNodesWithoutInstance(
+    translateNodes({ ...input, options }),
+    input.nodes,
+    bystander,
+  );
   if (!read) return translation;
   const sources = [...translation.sources, ...read.sources];
   // If kp2pcm.yaml has errors, report only errors: those in kp2pcm.yaml and those in keepalived.conf.
@@ -48,7 +52,7 @@ export function translateGiven(
     const errors = translation.diagnostics.filter(({ severity }) => severity === 'error');
     return { diagnostics: sortDiagnostics([...errors, ...read.diagnostics]), sources };
   }
-  const reported = downgradeAcceptedWarnings(
+  const reported = turnAcceptedWarningsIntoNotes(
     translation.diagnostics,
     (translation.plan && read.companion.accepted) ?? [],
   );
@@ -70,25 +74,30 @@ function rejectNodesWithoutInstance(
   nodes: readonly NodeInput[],
   bystanders: readonly string[] = [],
 ): Translation {
-  const { plan, elections = [], ...refused } = translation;
+  const { plan, elections = [], ...resultWithoutPlan } = translation;
   if (!plan) return addCauseOfMissingInstance(translation, nodes);
   const contenders = elections.flatMap((election) => election.contenders.map(({ node }) => node));
-  const holders = new Set([...contenders, ...bystanders]);
+  const acceptedNodes = new Set([...contenders, ...bystanders]);
   const hasFailover =
     nodes.filter(({ name }) =>
       elections.every((election) => election.contenders.some(({ node }) => node === name)),
     ).length > 1;
-  const idle = nodes.filter(
-    ({ name, path }) => !holders.has(name) && !(hasFailover && isFileIntact(path, nodes, translation)),
+  const rejectedNodes = nodes.filter(
+    ({ name, path }) => !acceptedNodes.has(name) && !(hasFailover && isFileIntact(path, nodes, translation)),
   );
-  if (contenders.length === 0 || idle.length === 0) return translation;
-  const problems = idle.map((node) => reportNodeWithoutInstance(node, translation));
-  const named = new Set(problems.flatMap(({ notes }) => notes.map(({ at }) => at)));
-  const lost = translation.diagnostics.filter(({ code, at }) => missingIncludes.has(code) && !named.has(at));
+  if (contenders.length === 0 || rejectedNodes.length === 0) return translation;
+  const problems = rejectedNodes.map((node) => reportNodeWithoutInstance(node, translation));
+  const citedPositions = new Set(problems.flatMap(({ notes }) => notes.map(({ at }) => at)));
+  const includeWarnings = translation.diagnostics.filter(
+    ({ code, at }) => missingIncludes.has(code) && !citedPositions.has(at),
+  );
   // The translation now fails, so drop the messages about the migration plan. Report only the nodes without a
   // vrrp_instance, any missing include files, and the warning that the hosts may be several clusters.
-  const several = translation.diagnostics.filter(isSeveralClustersWarning);
-  return { ...refused, diagnostics: [...several, ...sortDiagnostics([...problems, ...lost])] };
+  const clusterWarnings = translation.diagnostics.filter(isSeveralClustersWarning);
+  return {
+    ...resultWithoutPlan,
+    diagnostics: [...clusterWarnings, ...sortDiagnostics([...problems, ...includeWarnings])],
+  };
 }
 
 /**
@@ -118,10 +127,10 @@ function isFileIntact(
   { plan, diagnostics }: Translation,
 ): boolean {
   const others = new Set(nodes.map((node) => node.path).filter((other) => other !== path));
-  const fates = plan?.fates.filter(({ file }) => !others.has(file)) ?? [];
+  const outcomes = plan?.fates.filter(({ file }) => !others.has(file)) ?? [];
   return (
-    fates.some(({ file }) => file === path) &&
-    fates.every(({ fate }) => fate !== 'unknown') &&
+    outcomes.some(({ file }) => file === path) &&
+    outcomes.every(({ fate }) => fate !== 'unknown') &&
     !diagnostics.some(({ code, at }) => at && !others.has(at.file) && damagedFileCodes.has(code))
   );
 }
@@ -194,12 +203,12 @@ function describeWhyFileHasNoVrrpInstance(
 }
 
 function reportNodeWithoutInstance({ name, path }: NodeInput, translation: Translation): Diagnostic {
-  const lost = findMissingIncludes(path, translation.diagnostics);
-  const remedy = lost[0]?.help ?? 'fetch the file again';
+  const includeWarnings = findMissingIncludes(path, translation.diagnostics);
+  const remedy = includeWarnings[0]?.help ?? 'fetch the file again';
   const error = report(useFindings.idleNode, {
     summary: `${path} has no vrrp_instance, so ${name} could never hold a VIP`,
     detail: describeWhyFileHasNoVrrpInstance(path, translation),
-    notes: lost.map(({ summary, at }) => ({ text: summary, ...(at && { at }) })),
+    notes: includeWarnings.map(({ summary, at }) => ({ text: summary, ...(at && { at }) })),
     help: `${remedy}; if ${name} is not meant to hold VIPs, add --bystander ${name}`,
   });
   const mistake = findMalformedVrrpInstanceLine(path, translation);

@@ -9,7 +9,7 @@ import { buildConfigDocument, type ConfigDocument } from './emit/config-document
 import { reportUnsupportedByPlainScripts } from './emit/plain/refusals.ts';
 import type { ElectionGroup } from './keepalived/election.ts';
 import { keepalivedFindings } from './keepalived/findings.ts';
-import { causes } from './keepalived/words/one-mistake-one-message.ts';
+import { rootCauseCodes } from './keepalived/words/one-mistake-one-message.ts';
 import { buildPlan } from './mapping/build-plan.ts';
 import { pacemakerFindings } from './mapping/findings.ts';
 import { findIneffectiveNopreemptLines } from './mapping/model/scores.ts';
@@ -34,47 +34,52 @@ export function translate(input: TranslateInput): Translation {
   const cluster = mergeNodeConfigurations(nodes, configurations);
   // Check whether the hosts look like several separate clusters. That warning is listed first, because such a mistake
   // causes most other messages.
-  const several = reportSeveralClusters(nodes, configurations);
+  const clusterWarnings = reportSeveralClusters(nodes, configurations);
   const planned = buildPlan(cluster.value, readerLines, options);
   const body = planned.value;
-  const ofTheCluster = [...cluster.diagnostics, ...planned.diagnostics];
-  if (body && !hasErrors([...diagnostics, ...ofTheCluster])) {
+  const planMessages = [...cluster.diagnostics, ...planned.diagnostics];
+  if (body && !hasErrors([...diagnostics, ...planMessages])) {
     const elections = buildVrrpElectionModels(cluster.value);
-    const idle = findIneffectiveNopreemptLines(cluster.value);
+    const idleNopreemptLines = findIneffectiveNopreemptLines(cluster.value);
     const isPlain = options.plain ?? options.earlierPlan?.plain;
     const plan = addIdAndCommandsToPlan(isPlain ? { ...body, plain: true } : body, options.pcs);
-    const refusals = isPlain ? reportUnsupportedByPlainScripts(plan, ofTheCluster) : [];
+    const refusals = isPlain ? reportUnsupportedByPlainScripts(plan, planMessages) : [];
     if (refusals.length > 0) return { diagnostics: sortAndDeduplicateDiagnostics(refusals), sources };
-    const translation = { plan, diagnostics: ofTheCluster };
+    const translation = { plan, diagnostics: planMessages };
     const toPacemakerElection = (group: ElectionGroup) =>
       adaptElectionToPacemakerBehaviour(group, translation);
     const all = [
       ...diagnostics.filter(
         ({ code, at }) =>
-          code !== keepalivedFindings.nopreemptCleared.code || !at || !idle.has(formatFileAndLine(at)),
+          code !== keepalivedFindings.nopreemptCleared.code ||
+          !at ||
+          !idleNopreemptLines.has(formatFileAndLine(at)),
       ),
-      ...ofTheCluster,
+      ...planMessages,
       ...reportChecksThatNeverCauseFailover(cluster.value, elections, toPacemakerElection),
       ...reportChecksThatFailOnStandby(elections, toPacemakerElection),
     ];
-    const diagnosed = [...several, ...mergeDuplicateKeepalivedProblems(sortAndDeduplicateDiagnostics(all))];
+    const messages = [
+      ...clusterWarnings,
+      ...mergeDuplicateKeepalivedProblems(sortAndDeduplicateDiagnostics(all)),
+    ];
     // MIGRATION.md lists the problems of the existing Keepalived setup. Leave out those that the user has accepted in
     // kp2pcm.yaml.
     const faults = listExistingKeepalivedProblems(
-      diagnosed.filter((said) => !isAcceptedWarning(said, options.companion?.accepted)),
+      messages.filter((diagnostic) => !isAcceptedWarning(diagnostic, options.companion?.accepted)),
     );
-    const signed = faults.length > 0 ? { ...plan, faults } : plan;
-    return { plan: signed, elections, diagnostics: diagnosed, sources };
+    const finalPlan = faults.length > 0 ? { ...plan, faults } : plan;
+    return { plan: finalPlan, elections, diagnostics: messages, sources };
   }
   // The translation has failed. Drop the warnings about the cluster and its migration plan, because no plan will be
   // written.
-  const errors = ofTheCluster.filter(isError);
+  const errors = planMessages.filter(isError);
   return {
     diagnostics: [
-      ...several,
+      ...clusterWarnings,
       ...sortAndDeduplicateDiagnostics([
         ...diagnostics,
-        ...pointNoVipsErrorAtMisplacedBrace(errors, diagnostics),
+        ...blameMissingVipsOnMisplacedBrace(errors, diagnostics),
       ]),
     ],
     sources,
@@ -96,9 +101,12 @@ export function describeNodes(input: TranslateInput): Description {
   if (hasErrors(unread)) return { diagnostics: sortAndDeduplicateDiagnostics(unread), sources };
   const all = sortAndDeduplicateDiagnostics(diagnostics);
   if (hasErrors(all)) return { diagnostics: all, sources };
-  const described = readings.flatMap(({ configuration, ...said }) =>
+  const described = readings.flatMap(({ configuration, ...nodeResult }) =>
     configuration
-      ? { configuration, diagnostics: sortAndDeduplicateDiagnostics([...said.unread, ...said.diagnostics]) }
+      ? {
+          configuration,
+          diagnostics: sortAndDeduplicateDiagnostics([...nodeResult.unread, ...nodeResult.diagnostics]),
+        }
       : [],
   );
   return { document: buildConfigDocument(described), diagnostics: all, sources };
@@ -109,12 +117,14 @@ export function describeNodes(input: TranslateInput): Description {
  * points to the line of that mistake.
  * If the cause is an extra closing brace, the error is dropped, because another message already reports that brace.
  */
-function pointNoVipsErrorAtMisplacedBrace(
+function blameMissingVipsOnMisplacedBrace(
   errors: readonly Diagnostic[],
-  said: readonly Diagnostic[],
+  diagnostics: readonly Diagnostic[],
 ): Diagnostic[] {
   const isStrayBrace = ({ code }: Diagnostic) => code === parserFindings.strayClose.code;
-  const cause = said.find((diagnostic) => causes.has(diagnostic.code) || isStrayBrace(diagnostic));
+  const cause = diagnostics.find(
+    (diagnostic) => rootCauseCodes.has(diagnostic.code) || isStrayBrace(diagnostic),
+  );
   return errors.flatMap((error) => {
     if (!cause?.at || error.code !== pacemakerFindings.noAddresses.code) return error;
     return isStrayBrace(cause) ? [] : { ...error, at: cause.at };

@@ -1,32 +1,36 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { groupByKey } from '../grammar/source/grouped.ts';
-import { filesOf, importsOf, root } from './source-files.ts';
+import { listImports, readProjectFiles, root } from './source-files.ts';
 
-const product = [...filesOf('grammar', '.ts'), ...filesOf('src', '.ts'), ...filesOf('src', '.tsx')];
-const tests = filesOf('test', '.ts');
-const templates = ['.ts', '.hbs'].flatMap((suffix) => filesOf('templates', suffix));
-const buildScripts = ['.ts', '.mjs'].flatMap((suffix) => filesOf('build', suffix));
+const product = [
+  ...readProjectFiles('grammar', '.ts'),
+  ...readProjectFiles('src', '.ts'),
+  ...readProjectFiles('src', '.tsx'),
+];
+const tests = readProjectFiles('test', '.ts');
+const templates = ['.ts', '.hbs'].flatMap((suffix) => readProjectFiles('templates', suffix));
+const buildScripts = ['.ts', '.mjs'].flatMap((suffix) => readProjectFiles('build', suffix));
 
 /**
  * The source files that must run both in Node.js and in a browser: everything except the command line and the web page.
  */
 const core = product.filter(({ path }) => !/^src\/(?:cli|page)\//.test(path));
 
-const imports = product.flatMap(importsOf);
+const imports = product.flatMap(listImports);
 
 /**
  * Returns the source area of a file, which is usually its directory under src. For example, `src/mapping/rules.ts`
  * belongs to `mapping`. A file directly in src is an area of its own.
  */
-function roomOf(path: string): string {
+function getSourceArea(path: string): string {
   const [top = '', second = '', ...rest] = path.split('/');
   if (top !== 'src') return top;
   return rest.length > 0 ? second : `src/${second}`;
 }
 
 /** For each source area (a directory or a single file), lists the other areas that it may import from. */
-const mayUse: Readonly<Record<string, readonly string[]>> = {
+const allowedImports: Readonly<Record<string, readonly string[]>> = {
   grammar: [],
   shell: [],
   keepalived: ['grammar', 'shell'],
@@ -152,45 +156,47 @@ const mayUse: Readonly<Record<string, readonly string[]>> = {
  * The file that defines the input and result types of a translation. Every source area except `grammar` may import
  * these types.
  */
-const contract = 'src/translation.ts';
-const mayRunContract = ['src/index.ts', 'cli'];
+const translationTypesFile = 'src/translation.ts';
+const mayImportTranslationValues = ['src/index.ts', 'cli'];
 
 describe('the areas of the source', () => {
   it('import one way only, down the pipeline', () => {
-    const wrong = imports.filter(({ from, to, typeOnly }) => {
-      const [own, other] = [roomOf(from), roomOf(to)];
+    const violations = imports.filter(({ from, to, typeOnly }) => {
+      const [own, other] = [getSourceArea(from), getSourceArea(to)];
       if (!to.includes('/') || !/^(?:grammar|src|templates|test)\//.test(to) || own === other) return false;
-      if (other === contract && own !== 'grammar') return !typeOnly && !mayRunContract.includes(own);
-      return !(mayUse[own] ?? []).includes(other);
+      if (other === translationTypesFile && own !== 'grammar')
+        return !typeOnly && !mayImportTranslationValues.includes(own);
+      return !(allowedImports[own] ?? []).includes(other);
     });
-    expect(wrong).toEqual([]);
+    expect(violations).toEqual([]);
   });
 
   it('have no files that import each other, not even for types', () => {
     const importsByFile = groupByKey(imports, ({ from }) => from);
     const done = new Set<string>();
-    const circles: string[] = [];
-    const visit = (path: string, way: readonly string[]): void => {
-      if (way.includes(path)) circles.push([...way.slice(way.indexOf(path)), path].join(' → '));
+    const cycles: string[] = [];
+    const visit = (path: string, importChain: readonly string[]): void => {
+      if (importChain.includes(path))
+        cycles.push([...importChain.slice(importChain.indexOf(path)), path].join(' → '));
       else if (!done.has(path)) {
-        for (const { to } of importsByFile.get(path) ?? []) visit(to, [...way, path]);
+        for (const { to } of importsByFile.get(path) ?? []) visit(to, [...importChain, path]);
         done.add(path);
       }
     };
     for (const { path } of product) visit(path, []);
-    expect(circles).toEqual([]);
+    expect(cycles).toEqual([]);
   });
 
   it('are all known to the rule above', () => {
-    const rooms = new Set(product.map(({ path }) => roomOf(path)));
-    expect([...rooms].sort()).toEqual(Object.keys(mayUse).sort());
+    const areas = new Set(product.map(({ path }) => getSourceArea(path)));
+    expect([...areas].sort()).toEqual(Object.keys(allowedImports).sort());
   });
 
   it('use few packages, each in its own place', () => {
     const packages = new Set(
       imports
         .filter(({ to }) => !/^(?:grammar|src|templates|fixtures|build)\/|^node:|^child_process$/.test(to))
-        .map(({ from, to }) => `${roomOf(from)}: ${to}`),
+        .map(({ from, to }) => `${getSourceArea(from)}: ${to}`),
     );
     expect([...packages].sort()).toEqual([
       'cli: commander',
@@ -248,20 +254,25 @@ const mappingLayers: readonly (readonly string[])[] = [
 ];
 
 describe('the layers of src/mapping', () => {
-  const partOf = (path: string) => /^src\/mapping\/([^/]+)/.exec(path)?.[1];
-  const layerOf = (part: string) => mappingLayers.findIndex((layer) => layer.includes(part));
+  const getMappingModule = (path: string) => /^src\/mapping\/([^/]+)/.exec(path)?.[1];
+  const getLayerIndex = (part: string) => mappingLayers.findIndex((layer) => layer.includes(part));
 
   it('contain every file and directory of src/mapping', () => {
-    const parts = new Set(product.flatMap(({ path }) => partOf(path) ?? []));
+    const parts = new Set(product.flatMap(({ path }) => getMappingModule(path) ?? []));
     expect([...parts].sort()).toEqual(mappingLayers.flat().sort());
   });
 
   it('import only from lower layers', () => {
-    const wrong = imports.filter(({ from, to }) => {
-      const [own, other] = [partOf(from), partOf(to)];
-      return own !== undefined && other !== undefined && own !== other && layerOf(other) >= layerOf(own);
+    const violations = imports.filter(({ from, to }) => {
+      const [own, other] = [getMappingModule(from), getMappingModule(to)];
+      return (
+        own !== undefined &&
+        other !== undefined &&
+        own !== other &&
+        getLayerIndex(other) >= getLayerIndex(own)
+      );
     });
-    expect(wrong).toEqual([]);
+    expect(violations).toEqual([]);
   });
 });
 
@@ -294,7 +305,7 @@ describe('the core', () => {
  * Returns the maximum number of lines for a file. Product code has a high limit, because one long file on a topic is
  * easier to read than many small files.
  */
-const limitOf = (path: string) =>
+const getMaxLineCount = (path: string) =>
   path.startsWith('test/') ? 400 : path.startsWith('templates/') ? 300 : 700;
 
 /** The files that may exceed the line limit, each with the reason why it is not split. */
@@ -324,7 +335,7 @@ describe('the files', () => {
   });
 
   it('of the build are not in templates, which holds only what is sent to users', () => {
-    const programs = ['.ts', '.mjs'].flatMap((suffix) => filesOf('templates', suffix));
+    const programs = ['.ts', '.mjs'].flatMap((suffix) => readProjectFiles('templates', suffix));
     expect(programs.map(({ path }) => path)).toEqual([
       'templates/agents/index.ts',
       'templates/scripts/index.ts',
@@ -339,10 +350,10 @@ describe('the files', () => {
   });
 
   it('are short, or have a reason that still holds', () => {
-    const agents = filesOf('templates/agents', '');
+    const agents = readProjectFiles('templates/agents', '');
     const all = [...product, ...tests, ...templates, ...agents.filter(({ path }) => !path.endsWith('.ts'))];
     const long = all
-      .filter(({ path, text }) => text.split('\n').length - 1 > limitOf(path))
+      .filter(({ path, text }) => text.split('\n').length - 1 > getMaxLineCount(path))
       .map(({ path }) => path);
     expect(long.sort()).toEqual(Object.keys(longFiles).sort());
   });
@@ -366,16 +377,16 @@ describe('the package', () => {
 
   it('says of every program that a test requires where to get it, and npm test requires none', () => {
     const requiring = tests.filter(({ text }) => /^import \{.*\brequireTool\b/m.test(text));
-    const asked = requiring.flatMap(({ text }) =>
+    const requiredTools = requiring.flatMap(({ text }) =>
       [...text.matchAll(/requireTool\(\s*'[^']+'|\[[^\]]*\]\.every\(requireTool\)/g)].flatMap(([call]) =>
         [...call.matchAll(/'([^']+)'/g)].map(([, name]) => name),
       ),
     );
-    const known = new Set(
+    const documentedTools = new Set(
       [...read('test/programs.txt').matchAll(/^([^#\s]\S*) \S+$/gm)].map(([, name]) => name),
     );
-    expect(asked.length).toBeGreaterThan(20);
-    expect([...new Set(asked)].filter((name) => !known.has(name))).toEqual([]);
+    expect(requiredTools.length).toBeGreaterThan(20);
+    expect([...new Set(requiredTools)].filter((name) => !documentedTools.has(name))).toEqual([]);
     const withoutPrograms = /(?<!\.real)\.test\.ts$/;
     expect(requiring.filter(({ path }) => withoutPrograms.test(path)).map(({ path }) => path)).toEqual([]);
   });

@@ -9,14 +9,14 @@ const folder = import.meta.dirname;
  * Vitest's global setup. At the end of the test run, it prints a command to rerun each failed test, and a message about
  * tests that did not run.
  */
-export default function tellAtTheEnd({ vitest }: TestProject): () => void {
+export default function printHintsAfterTestRun({ vitest }: TestProject): () => void {
   return () => {
-    const lines = [...repeatingCommands(vitest), ...whatIsLeftOut(vitest)];
+    const lines = [...listRerunCommands(vitest), ...describeSkippedTests(vitest)];
     process.stdout.write(lines.map((line) => `${line}\n`).join(''));
   };
 }
 
-function repeatingCommands(vitest: Vitest): string[] {
+function listRerunCommands(vitest: Vitest): string[] {
   const commands = vitest.state.getTestModules().flatMap((module) =>
     [...module.children.allTests('failed')].map((test) => {
       const path = relative(process.cwd(), module.moduleId);
@@ -27,28 +27,28 @@ function repeatingCommands(vitest: Vitest): string[] {
   return commands.length === 0 ? [] : ['Each failure alone:', ...commands];
 }
 
-function whatIsLeftOut(vitest: Vitest): string[] {
-  const missing = missingPrograms();
-  const lacking =
+function describeSkippedTests(vitest: Vitest): string[] {
+  const missing = listMissingPrograms();
+  const missingProgramsHint =
     missing.length > 0 ? ` Not installed here, and installed by .ci/run: ${missing.join(', ')}.` : '';
   if (vitest.projects.some(({ name }) => name === 'logic')) {
     const names = readdirSync(folder, { recursive: true, encoding: 'utf8' });
     const files = names.filter((name) => name.endsWith('.real.test.ts')).length;
     return [
-      `Left out: ${files} files of tests that ask real programs. \`npm run test:real\` runs them.${lacking}`,
+      `Left out: ${files} files of tests that ask real programs. \`npm run test:real\` runs them.${missingProgramsHint}`,
     ];
   }
-  return missing.length > 0 ? [`Tests were skipped.${lacking}`] : [];
+  return missing.length > 0 ? [`Tests were skipped.${missingProgramsHint}`] : [];
 }
 
 /** Returns the programs and files that are listed in test/programs.txt but are not installed on this machine. */
-function missingPrograms(): string[] {
+function listMissingPrograms(): string[] {
   const lines = readFileSync(join(folder, 'programs.txt'), 'utf8').split('\n');
   const names = lines.flatMap((line) => (/^[^#\s]/.test(line) ? [line.replace(/ .*/, '')] : []));
-  return names.filter((name) => !isThere(name));
+  return names.filter((name) => !isInstalled(name));
 }
 
-function isThere(name: string): boolean {
+function isInstalled(name: string): boolean {
   const folders = [...(process.env['PATH'] ?? '').split(delimiter), '/usr/sbin'];
   const paths = name.startsWith('/') ? [name] : folders.map((place) => join(place, name));
   return paths.some((path) => {

@@ -25,19 +25,24 @@ export interface CorpusCase {
 export const corpusFolder = process.env['KP2PCM_CORPUS'];
 
 /** All test cases in the directory that KP2PCM_CORPUS names. The list is empty if that variable is not set. */
-export const corpusCases: readonly CorpusCase[] = corpusFolder === undefined ? [] : casesIn(corpusFolder);
+export const corpusCases: readonly CorpusCase[] =
+  corpusFolder === undefined ? [] : loadCorpusCases(corpusFolder);
 
-function casesIn(root: string): CorpusCase[] {
-  const single = list(root, 'single').flatMap((path) => [
-    loneCase(root, path),
-    ...conditionalCase(root, path),
+function loadCorpusCases(root: string): CorpusCase[] {
+  const single = listConfFiles(root, 'single').flatMap((path) => [
+    createSingleNodeCase(root, path),
+    ...createCaseFromConfigIds(root, path),
   ]);
-  const clusters = folders(root, 'clusters').map((folder) => clusterCase(root, folder, list(root, folder)));
-  const multi = folders(root, 'multi').map((folder) => loneCase(root, `${folder}/keepalived.conf`));
+  const clusters = listSubdirectories(root, 'clusters').map((folder) =>
+    createClusterCase(root, folder, listConfFiles(root, folder)),
+  );
+  const multi = listSubdirectories(root, 'multi').map((folder) =>
+    createSingleNodeCase(root, `${folder}/keepalived.conf`),
+  );
   return [...single, ...clusters, ...multi];
 }
 
-function list(root: string, folder: string): string[] {
+function listConfFiles(root: string, folder: string): string[] {
   if (!existsSync(join(root, folder))) return [];
   return readdirSync(join(root, folder))
     .filter((name) => name.endsWith('.conf'))
@@ -45,20 +50,23 @@ function list(root: string, folder: string): string[] {
     .map((name) => `${folder}/${name}`);
 }
 
-function folders(root: string, folder: string): string[] {
+function listSubdirectories(root: string, folder: string): string[] {
   if (!existsSync(join(root, folder))) return [];
   return readdirSync(join(root, folder))
     .sort()
     .map((name) => `${folder}/${name}`);
 }
 
-function loneCase(root: string, path: string): CorpusCase {
+function createSingleNodeCase(root: string, path: string): CorpusCase {
   return {
     name: path,
     files: [path],
     input: {
       nodes: [{ name: 'node1', path: basename(path), named: false }],
-      files: createDiskFileTree({ root: join(root, dirname(path)), given: givenFiles(root, [path]) }),
+      files: createDiskFileTree({
+        root: join(root, dirname(path)),
+        given: indexPathsByFileName(root, [path]),
+      }),
       options: {},
     },
   };
@@ -68,22 +76,22 @@ function loneCase(root: string, path: string): CorpusCase {
  * Returns a two-node test case for a file that has conditional `@id` lines, using the first two IDs as node names.
  * Returns an empty list if the file has fewer than two IDs.
  */
-function conditionalCase(root: string, path: string): CorpusCase[] {
+function createCaseFromConfigIds(root: string, path: string): CorpusCase[] {
   const text = readFileSync(join(root, path), 'latin1');
   const ids = [...new Set([...text.matchAll(/^[ \t]*@\^?([A-Za-z0-9][\w.-]*)/gm)].map(([, id]) => id ?? ''))];
   const names = ids.slice(0, 2);
   if (names.length < 2) return [];
-  const lone = loneCase(root, path);
+  const lone = createSingleNodeCase(root, path);
   const nodes = names.map((name) => ({ name, path: basename(path), named: true }));
   return [{ ...lone, name: `${path} @${names.join(',')}`, input: { ...lone.input, nodes } }];
 }
 
-function clusterCase(root: string, folder: string, files: readonly string[]): CorpusCase {
+function createClusterCase(root: string, folder: string, files: readonly string[]): CorpusCase {
   const nodes = files.map((path) => ({ name: basename(path, '.conf'), path: basename(path), named: true }));
-  const tree = createDiskFileTree({ root: join(root, folder), given: givenFiles(root, files) });
+  const tree = createDiskFileTree({ root: join(root, folder), given: indexPathsByFileName(root, files) });
   return { name: folder, files, input: { nodes, files: tree, options: {} } };
 }
 
-function givenFiles(root: string, paths: readonly string[]): Map<string, { path: string }> {
+function indexPathsByFileName(root: string, paths: readonly string[]): Map<string, { path: string }> {
   return new Map(paths.map((path) => [basename(path), { path: join(root, path) }]));
 }

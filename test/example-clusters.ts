@@ -6,7 +6,7 @@ interface ExampleNode {
 }
 
 /** Returns the keepalived.conf of one node. Each vrrp_instance has its own VIP and its own track script. */
-export function pairConfiguration({ cluster = 0, priority, instances = 1 }: ExampleNode): string {
+export function buildExampleKeepalivedConf({ cluster = 0, priority, instances = 1 }: ExampleNode): string {
   return Array.from(
     { length: instances },
     (_, index) => `vrrp_script chk_${index} {

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { createDiskFileTree, type GivenFile } from '../src/cli/disk-file-tree.ts';
-import { companionName, resolveInputs } from '../src/cli/inputs.ts';
+import { type CommandLineFile, createDiskFileTree } from '../src/cli/disk-file-tree.ts';
+import { kp2pcmYamlName, resolveInputs } from '../src/cli/inputs.ts';
 import { parseArguments } from '../src/cli/parse-arguments.ts';
 import { runCli } from '../src/cli/run.ts';
 import { type Companion, readCompanion } from '../src/companion/companion.ts';
@@ -22,14 +22,14 @@ export interface FixtureCase {
   /**
    * The output files that are stored in the fixture's `expected` directory, in addition to the summary expected.txt.
    */
-  readonly kept: readonly KeptFile[];
+  readonly kept: readonly ExpectedFileName[];
 }
 
 /**
  * The name of an expected file of a fixture: either an output file of kp2pcm, or scripts.diff. That file lists the
  * lines in which the fixture's migrate.sh differs from the migrate.sh of the fixture start/haproxy-pair.
  */
-export type KeptFile = ArtefactName | 'scripts.diff';
+export type ExpectedFileName = ArtefactName | 'scripts.diff';
 
 interface CaseOptions {
   /** The command-line arguments for kp2pcm. The default is all `*.conf` files of the fixture, sorted by name. */
@@ -37,27 +37,27 @@ interface CaseOptions {
   /** The expected exit code of kp2pcm. The default is 0. */
   readonly exitCode?: number;
   /** The output files to store and compare in addition to expected.txt. By default there are none. */
-  readonly kept?: readonly KeptFile[];
+  readonly kept?: readonly ExpectedFileName[];
 }
 
 const root = fileURLToPath(new URL('../fixtures/', import.meta.url));
 
 /** All test cases in the fixtures directory, sorted by name. */
-export const cases: readonly FixtureCase[] = foldersOf(root).flatMap((theme) =>
-  foldersOf(join(root, theme)).map((name) => readCase(`${theme}/${name}`)),
+export const cases: readonly FixtureCase[] = listSubdirectories(root).flatMap((theme) =>
+  listSubdirectories(join(root, theme)).map((name) => readFixtureCase(`${theme}/${name}`)),
 );
 
 /** The fixtures that kp2pcm is expected to translate successfully (exit code 0). */
 export const translatedCases = cases.filter(({ exitCode }) => exitCode === 0);
 
-function foldersOf(folder: string): string[] {
+function listSubdirectories(folder: string): string[] {
   return readdirSync(folder, { withFileTypes: true })
     .filter((entry) => entry.isDirectory())
     .map(({ name }) => name)
     .sort();
 }
 
-function readCase(name: string): FixtureCase {
+function readFixtureCase(name: string): FixtureCase {
   const folder = join(root, name);
   const file = join(folder, 'options.json');
   const options: CaseOptions = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {};
@@ -75,29 +75,36 @@ function readCase(name: string): FixtureCase {
  * Converts a fixture's command-line arguments into the input for `translate()`, as the CLI does. This lets a test
  * inspect the translation itself instead of the output files.
  */
-export function translationInput({ arguments: words, folder, name }: FixtureCase): TranslateInput {
+export function buildTranslateInputForFixture({
+  arguments: words,
+  folder,
+  name,
+}: FixtureCase): TranslateInput {
   const parsed = parseArguments(words);
   if (parsed.kind !== 'run' || parsed.invocation.command !== 'translate')
     throw new Error(`${name}: not a translation`);
-  const { words: files, options: given } = parsed.invocation;
-  const { nodes, companion: wish, ...options } = given;
+  const { words: files, options: cliOptions } = parsed.invocation;
+  const { nodes, companion: yamlOption, ...options } = cliOptions;
   const { value: inputs, diagnostics } = resolveInputs({ words: files, cwd: folder, nodes });
   if (diagnostics.length > 0) throw new Error(`${name}: ${diagnostics[0]?.summary}`);
-  const named = new Map<string, GivenFile>(
+  const inputFiles = new Map<string, CommandLineFile>(
     [...inputs.files].flatMap(([path, absolute]) =>
       absolute === undefined ? [] : [[path, { path: absolute }]],
     ),
   );
-  const companion = companionIn(folder, wish);
+  const companion = readKp2pcmYamlIfPresent(folder, yamlOption);
   return {
     nodes: inputs.nodes,
-    files: createDiskFileTree({ root: inputs.root, given: named }),
+    files: createDiskFileTree({ root: inputs.root, given: inputFiles }),
     options: { ...options, ...(companion && { companion }) },
   };
 }
 
-function companionIn(folder: string, wish: string | false | undefined): Companion | undefined {
-  const name = wish ?? companionName;
+function readKp2pcmYamlIfPresent(
+  folder: string,
+  yamlOption: string | false | undefined,
+): Companion | undefined {
+  const name = yamlOption ?? kp2pcmYamlName;
   if (name === false || !existsSync(join(folder, name))) return undefined;
   return readCompanion(readFileSync(join(folder, name), 'utf8'), name).value;
 }
@@ -109,12 +116,19 @@ export interface CommandRun {
 }
 
 /** Runs kp2pcm in a fixture's directory, with the given extra arguments followed by the fixture's arguments. */
-export function runCase({ arguments: words, folder }: FixtureCase, ...more: string[]): Promise<CommandRun> {
-  return runIn(folder, [...more, ...words]);
+export function runCliOnFixture(
+  { arguments: words, folder }: FixtureCase,
+  ...extraArguments: string[]
+): Promise<CommandRun> {
+  return runCliInDirectory(folder, [...extraArguments, ...words]);
 }
 
 /** Runs kp2pcm on a fixture from another working directory. The fixture's input files are passed as absolute paths. */
-export function runCaseFrom(cwd: string, fixture: FixtureCase, ...more: string[]): Promise<CommandRun> {
+export function runCliOnFixtureFromDirectory(
+  cwd: string,
+  fixture: FixtureCase,
+  ...extraArguments: string[]
+): Promise<CommandRun> {
   const parsed = parseArguments(fixture.arguments);
   const files = parsed.kind === 'run' ? parsed.invocation.words : [];
   const words = fixture.arguments.map((word) => {
@@ -122,25 +136,25 @@ export function runCaseFrom(cwd: string, fixture: FixtureCase, ...more: string[]
     const [, name = '', path = ''] = /^([^=/]+=)?(.*)$/s.exec(word) ?? [];
     return name + join(fixture.folder, path);
   });
-  return runIn(cwd, [...more, ...words]);
+  return runCliInDirectory(cwd, [...extraArguments, ...words]);
 }
 
-async function runIn(cwd: string, words: readonly string[]): Promise<CommandRun> {
-  const written = { stdout: '', stderr: '' };
-  const sink = (stream: keyof typeof written) => ({
+async function runCliInDirectory(cwd: string, words: readonly string[]): Promise<CommandRun> {
+  const output = { stdout: '', stderr: '' };
+  const createCapturingStream = (stream: keyof typeof output) => ({
     write: (text: string) => {
-      written[stream] += text;
+      output[stream] += text;
     },
     isTTY: false,
   });
   const exitCode = await runCli(words, {
-    stdout: sink('stdout'),
-    stderr: sink('stderr'),
-    stdin: nothing(),
+    stdout: createCapturingStream('stdout'),
+    stderr: createCapturingStream('stderr'),
+    stdin: createEmptyStdin(),
     cwd,
     env: {},
   });
-  return { exitCode, ...written };
+  return { exitCode, ...output };
 }
 
-async function* nothing(): AsyncGenerator<Uint8Array> {}
+async function* createEmptyStdin(): AsyncGenerator<Uint8Array> {}

@@ -8,7 +8,7 @@ import type { TranslateOptions, Translation } from '../src/translation.ts';
  * Creates an in-memory file tree from paths and file texts. To simulate a file that cannot be read, pass its kind
  * instead of a text, for example 'missing' or 'directory'.
  */
-export function memoryTree(
+export function createMemoryTree(
   files: Readonly<Record<string, string | Exclude<FileContent['kind'], 'text'>>>,
 ): FileTree {
   const kinds = new Set(['missing', 'directory', 'forbidden', 'executable', 'binary', 'too-large']);
@@ -25,36 +25,36 @@ export function memoryTree(
  * The default options of the test helpers in this file. They select the fast profile, because it has more agents and
  * more forms of VIP resources to test. Pass `agents: 'standard'` to test kp2pcm's default profile.
  */
-const usualOptions: TranslateOptions = { agents: 'fast' };
+const defaultTestOptions: TranslateOptions = { agents: 'fast' };
 
 /** Translates a cluster in memory. `texts` maps each node name to the text of its keepalived.conf. */
 export function translateNodes(
   texts: Readonly<Record<string, string>>,
   options: TranslateOptions = {},
 ): Translation {
-  const files = memoryTree(
+  const files = createMemoryTree(
     Object.fromEntries(Object.entries(texts).map(([name, text]) => [`${name}.conf`, text])),
   );
   const nodes = Object.keys(texts).map((name) => ({ name, path: `${name}.conf`, named: true }));
-  return translate({ nodes, files, options: { ...usualOptions, ...options } });
+  return translate({ nodes, files, options: { ...defaultTestOptions, ...options } });
 }
 
 /** Translates a cluster like `translateNodes`, but throws an error if the translation produces no plan. */
 export function planNodes(
-  ...given: Parameters<typeof translateNodes>
+  ...translateArguments: Parameters<typeof translateNodes>
 ): Translation & { readonly plan: Plan } {
-  const { plan, ...others } = translateNodes(...given);
+  const { plan, ...others } = translateNodes(...translateArguments);
   if (!plan) throw new Error(`no plan: ${JSON.stringify(others.diagnostics)}`);
   return { plan, ...others };
 }
 
 /** Translates a single keepalived.conf, as if the user had given no node name and no file for the peer. */
-export function translateAlone(text: string, options: TranslateOptions = {}): Translation {
-  const files = memoryTree({ 'keepalived.conf': text });
+export function translateSingleFile(text: string, options: TranslateOptions = {}): Translation {
+  const files = createMemoryTree({ 'keepalived.conf': text });
   const nodes = [{ name: 'node1', path: 'keepalived.conf', named: false }];
-  return translate({ nodes, files, options: { ...usualOptions, ...options } });
+  return translate({ nodes, files, options: { ...defaultTestOptions, ...options } });
 }
 
-export function codesOf(translation: Pick<Translation, 'diagnostics'>): string[] {
+export function listDiagnosticCodes(translation: Pick<Translation, 'diagnostics'>): string[] {
   return translation.diagnostics.map(({ code }) => code);
 }

@@ -1,21 +1,21 @@
 import { execFileSync } from 'node:child_process';
 
-const known = new Map<string, boolean>();
+const installedByName = new Map<string, boolean>();
 
 /**
  * True if a program that a test needs is installed. Use it as `describe.skipIf(!requireTool('pcs'))`. If the program is
  * missing, this throws in CI and prints a warning elsewhere.
  */
 export function requireTool(name: string): boolean {
-  const before = known.get(name);
-  if (before !== undefined) return before;
+  const cachedResult = installedByName.get(name);
+  if (cachedResult !== undefined) return cachedResult;
   let found = true;
   try {
     execFileSync('/bin/sh', ['-c', 'command -v "$1"', 'sh', name], { stdio: 'pipe' });
   } catch {
     found = false;
   }
-  known.set(name, found);
+  installedByName.set(name, found);
   if (!found && process.env['CI'])
     throw new Error(`${name} is not installed, and CI must not skip its tests`);
   if (!found)
@@ -26,9 +26,9 @@ export function requireTool(name: string): boolean {
 /**
  * True if the tests run as root. If they do not, this throws in CI and prints a warning about skipped tests elsewhere.
  */
-export function requireRoot(why: string): boolean {
+export function requireRoot(reason: string): boolean {
   if (process.getuid?.() === 0) return true;
-  if (process.env['CI']) throw new Error(`CI must run as root: ${why}`);
-  process.stderr.write(`\n*** not root (${why}): tests are SKIPPED ***\n\n`);
+  if (process.env['CI']) throw new Error(`CI must run as root: ${reason}`);
+  process.stderr.write(`\n*** not root (${reason}): tests are SKIPPED ***\n\n`);
   return false;
 }

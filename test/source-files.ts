@@ -17,7 +17,7 @@ interface Import {
 }
 
 /** Reads all files below a folder of the project whose names end with the suffix. */
-export function filesOf(folder: string, suffix: string): SourceFile[] {
+export function readProjectFiles(folder: string, suffix: string): SourceFile[] {
   return readdirSync(new URL(folder, root), { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith(suffix))
     .map((name) => posix.join(folder, name))
@@ -27,32 +27,35 @@ export function filesOf(folder: string, suffix: string): SourceFile[] {
 }
 
 /** Lists the static and dynamic imports of a file, including its re-exports. */
-export function importsOf({ path, text }: SourceFile): Import[] {
+export function listImports({ path, text }: SourceFile): Import[] {
   const found: Import[] = [];
-  const add = (specifier: string, typeOnly: boolean) => {
+  const recordImport = (specifier: string, typeOnly: boolean) => {
     const to = specifier.startsWith('.') ? posix.join(posix.dirname(path), specifier) : specifier;
     found.push({ from: path, to, typeOnly });
   };
-  const visit = (node: ts.Node): void => {
+  const collectImports = (node: ts.Node): void => {
     const isImport = ts.isImportDeclaration(node);
     if ((isImport || ts.isExportDeclaration(node)) && node.moduleSpecifier) {
       const clause = isImport ? node.importClause : node.exportClause;
       const whole = isImport ? node.importClause?.isTypeOnly : node.isTypeOnly;
-      add((node.moduleSpecifier as ts.StringLiteral).text, whole === true || namesOnlyTypes(clause));
+      recordImport(
+        (node.moduleSpecifier as ts.StringLiteral).text,
+        whole === true || hasOnlyTypeSpecifiers(clause),
+      );
     } else if (ts.isImportTypeNode(node) && ts.isLiteralTypeNode(node.argument)) {
-      add((node.argument.literal as ts.StringLiteral).text, true);
+      recordImport((node.argument.literal as ts.StringLiteral).text, true);
     } else if (ts.isCallExpression(node) && node.expression.kind === ts.SyntaxKind.ImportKeyword) {
       const [specifier] = node.arguments;
-      if (specifier && ts.isStringLiteral(specifier)) add(specifier.text, false);
+      if (specifier && ts.isStringLiteral(specifier)) recordImport(specifier.text, false);
     }
-    ts.forEachChild(node, visit);
+    ts.forEachChild(node, collectImports);
   };
-  visit(ts.createSourceFile(path, text, ts.ScriptTarget.ESNext));
+  collectImports(ts.createSourceFile(path, text, ts.ScriptTarget.ESNext));
   return found;
 }
 
 /** True if a clause such as `{ type A, type B }` names only types, although the statement is not marked as type-only. */
-function namesOnlyTypes(clause: ts.ImportClause | ts.NamedExportBindings | undefined): boolean {
+function hasOnlyTypeSpecifiers(clause: ts.ImportClause | ts.NamedExportBindings | undefined): boolean {
   if (!clause) return false;
   if (ts.isImportClause(clause) && clause.name) return false;
   const names = ts.isImportClause(clause) ? clause.namedBindings : clause;

@@ -1,5 +1,5 @@
 /** Options for generating a `vrrp_instance` block in a test. Omitted options get defaults that Keepalived accepts. */
-export interface InstanceText {
+export interface InstanceOptions {
   /** The virtual_router_id. It also sets the default name and VIP: 2 gives VI_2 with 192.0.2.2/24. */
   readonly id?: number;
   readonly name?: string;
@@ -12,7 +12,7 @@ export interface InstanceText {
   readonly before?: string;
 }
 
-export function vrrpInstance({
+export function renderVrrpInstance({
   id = 1,
   name = `VI_${id}`,
   interface: link = 'eth0',
@@ -20,7 +20,7 @@ export function vrrpInstance({
   addresses = [`192.0.2.${id}/24`],
   lines = [],
   before = '',
-}: InstanceText = {}): string {
+}: InstanceOptions = {}): string {
   const all = [`interface ${link}`, `virtual_router_id ${id}`];
   if (priority !== undefined) all.push(`priority ${priority}`);
   all.push(...[lines].flat());
@@ -29,7 +29,7 @@ export function vrrpInstance({
 }
 
 /** Returns the configurations of two nodes that differ only in priority: lb1 has 150 and lb2 has 100. */
-export function vrrpPair(instance: InstanceText = {}): { lb1: string; lb2: string } {
-  const node = (priority: number) => vrrpInstance({ ...instance, priority });
-  return { lb1: node(150), lb2: node(100) };
+export function renderVrrpPair(instance: InstanceOptions = {}): { lb1: string; lb2: string } {
+  const renderWithPriority = (priority: number) => renderVrrpInstance({ ...instance, priority });
+  return { lb1: renderWithPriority(150), lb2: renderWithPriority(100) };
 }

@@ -7,7 +7,7 @@ export interface XmlElement {
 const comment = /<!--[\s\S]*?-->/g;
 const tag = /<(\/?)([A-Za-z_][\w.-]*)((?:\s+[\w.:-]+\s*=\s*(?:"[^"]*"|'[^']*'))*)\s*(\/?)>/g;
 const attribute = /([\w.:-]+)\s*=\s*(?:"([^"]*)"|'([^']*)')/g;
-const named: Readonly<Record<string, string>> = { lt: '<', gt: '>', amp: '&', quot: '"', apos: "'" };
+const namedEntities: Readonly<Record<string, string>> = { lt: '<', gt: '>', amp: '&', quot: '"', apos: "'" };
 
 /**
  * A minimal XML parser for the output of Pacemaker's tools. It reads only elements and attributes, and ignores text.
@@ -22,7 +22,7 @@ export function parseXml(text: string): XmlElement {
       continue;
     }
     const attributes = Object.fromEntries(
-      [...words.matchAll(attribute)].map(([, key = '', a, b]) => [key, decode(a ?? b ?? '')]),
+      [...words.matchAll(attribute)].map(([, key = '', a, b]) => [key, decodeXmlEntities(a ?? b ?? '')]),
     );
     const element = { name, attributes, children: [] as XmlElement[] };
     open.at(-1)?.children.push(element);
@@ -33,19 +33,19 @@ export function parseXml(text: string): XmlElement {
   return element;
 }
 
-function decode(text: string): string {
+function decodeXmlEntities(text: string): string {
   return text.replace(/&(?:#x([0-9A-Fa-f]+)|#([0-9]+)|(\w+));/g, (whole, hex, decimal, name) => {
     if (hex) return String.fromCodePoint(Number.parseInt(hex, 16));
     if (decimal) return String.fromCodePoint(Number(decimal));
-    return named[name] ?? whole;
+    return namedEntities[name] ?? whole;
   });
 }
 
 /** Returns all descendants of `root` that have the given tag name, in document order. */
-export function elementsOf(root: XmlElement, name: string): XmlElement[] {
+export function findElementsByName(root: XmlElement, name: string): XmlElement[] {
   return root.children.flatMap((child) => [
     ...(child.name === name ? [child] : []),
-    ...elementsOf(child, name),
+    ...findElementsByName(child, name),
   ]);
 }
 
@@ -53,7 +53,7 @@ export function elementsOf(root: XmlElement, name: string): XmlElement[] {
  * Returns the `nvpair` names and values of a CIB element. `list` selects the child elements to read them from, such as
  * `instance_attributes` or `meta_attributes`.
  */
-export function pairsOf(element: XmlElement, list: string): Record<string, string> {
+export function readNvpairs(element: XmlElement, list: string): Record<string, string> {
   const pairs = element.children
     .filter(({ name }) => name === list)
     .flatMap(({ children }) => children)

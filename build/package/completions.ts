@@ -1,43 +1,48 @@
 import { series } from '../../grammar/source/release.ts';
-import { commandForms, commandNames, emitted, listCommandOptions } from '../../src/cli/parse-arguments.ts';
+import {
+  commandDefinitions,
+  commandNames,
+  filesByEmitValue,
+  listCommandOptions,
+} from '../../src/cli/parse-arguments.ts';
 import { quoteText } from '../../src/shell/quote-text.ts';
 
 /** The values to complete for options that have a custom parser. Commander has no list of choices for such options. */
-const ownWords: Readonly<Record<string, readonly string[]>> = {
-  '--emit': Object.keys(emitted),
+const valuesByOption: Readonly<Record<string, readonly string[]>> = {
+  '--emit': Object.keys(filesByEmitValue),
   '--keepalived': series,
 };
 
-const forms = commandNames.map((name) => ({
+const allCommands = commandNames.map((name) => ({
   name,
-  does: commandForms[name].does,
+  does: commandDefinitions[name].does,
   options: listCommandOptions(name).map(parseOptionForCompletion),
 }));
-const commands = forms.filter(({ name }) => name !== 'translate');
-const names = commands.map(({ name }) => name);
+const subcommands = allCommands.filter(({ name }) => name !== 'translate');
+const names = subcommands.map(({ name }) => name);
 
 /**
  * Splits an option for completion. For example, `-o, --output <dir>` has the names `-o` and `--output` and the value
  * `dir`.
  */
 function parseOptionForCompletion({ flags, meaning, takes }: ReturnType<typeof listCommandOptions>[number]) {
-  const [, listed = '', value = ''] = /^(.*?)(?: <(.*)>)?$/.exec(flags) ?? [];
-  const spelled = listed.split(', ');
-  const words = typeof takes === 'object' ? takes : (ownWords[spelled.at(-1) ?? ''] ?? []);
+  const [, flagList = '', value = ''] = /^(.*?)(?: <(.*)>)?$/.exec(flags) ?? [];
+  const spellings = flagList.split(', ');
+  const words = typeof takes === 'object' ? takes : (valuesByOption[spellings.at(-1) ?? ''] ?? []);
   // A completion menu has room for only the first part of an option's help text.
-  return { names: spelled, meaning: meaning.replace(/(?:: [^:]*)? \(.*|; .*/, ''), value, words };
+  return { names: spellings, meaning: meaning.replace(/(?:: [^:]*)? \(.*|; .*/, ''), value, words };
 }
 
 /**
  * Returns shell code that finds the subcommand, such as `diff`, in the words typed so far. The default is `translate`.
  */
-const renderSubcommandDetection = (line: string) => `local word command=translate
+const renderShellCodeToFindSubcommand = (line: string) => `local word command=translate
   for word in ${line}; do
     case $word in ${names.join(' | ')}) command=$word ;; esac
   done`;
 
 export function renderBashCompletion(): string {
-  const values = forms.flatMap(({ name, options }) =>
+  const values = allCommands.flatMap(({ name, options }) =>
     options
       .filter(({ value }) => value !== '')
       .map(
@@ -45,12 +50,12 @@ export function renderBashCompletion(): string {
           `    ${option.names.map((word) => `${name}:${word}:*`).join(' | ')}) words='${option.words.join(' ')}' ;;`,
       ),
   );
-  const flags = forms.map(
+  const flags = allCommands.map(
     ({ name, options }) =>
       `    ${name}:*:-*) words='${options.flatMap((option) => option.names).join(' ')}' ;;`,
   );
   return `_kp2pcm() {
-  ${renderSubcommandDetection('"${COMP_WORDS[@]:1:COMP_CWORD-1}"')}
+  ${renderShellCodeToFindSubcommand('"${COMP_WORDS[@]:1:COMP_CWORD-1}"')}
   local words=
   case $command:$3:$2 in
 ${[...values, ...flags].join('\n')}
@@ -63,26 +68,26 @@ complete -o default -F _kp2pcm kp2pcm
 }
 
 export function renderZshCompletion(): string {
-  const cases = forms.map(({ name, options }) => {
-    const specs = options.flatMap(({ names: spelled, meaning, value, words }) => {
+  const cases = allCommands.map(({ name, options }) => {
+    const specs = options.flatMap(({ names: spellings, meaning, value, words }) => {
       const action = words.length > 0 ? `(${words.join(' ')})` : /file|dir/.test(value) ? '_files' : ' ';
       const takes = value && `:${value}:${action}`;
-      return spelled.map((word) => quoteText(`${word}[${meaning.replace(/[[\]:]/g, '\\$&')}]${takes}`));
+      return spellings.map((word) => quoteText(`${word}[${meaning.replace(/[[\]:]/g, '\\$&')}]${takes}`));
     });
     return `  ${name}) options=(\n    ${specs.join('\n    ')}\n  ) ;;`;
   });
-  const described = commands.map(({ name, does }) => quoteText(`${name}:${does}`));
+  const commandDescriptions = subcommands.map(({ name, does }) => quoteText(`${name}:${does}`));
   return `#compdef kp2pcm
 _kp2pcm_words() {
   local commands=(
-    ${described.join('\n    ')}
+    ${commandDescriptions.join('\n    ')}
   )
   if ((CURRENT == 2)); then _describe command commands; fi
   compset -P '*='
   _files
 }
 _kp2pcm() {
-  ${renderSubcommandDetection('"${(@)words[2,CURRENT-1]}"')}
+  ${renderShellCodeToFindSubcommand('"${(@)words[2,CURRENT-1]}"')}
   local options
   case $command in
 ${cases.join('\n')}
@@ -94,19 +99,21 @@ _kp2pcm "$@"
 }
 
 export function renderFishCompletion(): string {
-  const seen = '__fish_seen_subcommand_from';
-  const lines = forms.flatMap(({ name, options }) => {
-    const when = quoteText(name === 'translate' ? `not ${seen} ${names.join(' ')}` : `${seen} ${name}`);
-    return options.map(({ names: spelled, meaning, value, words }) => {
-      const flags = spelled.map((word) =>
+  const subcommandTest = '__fish_seen_subcommand_from';
+  const lines = allCommands.flatMap(({ name, options }) => {
+    const condition = quoteText(
+      name === 'translate' ? `not ${subcommandTest} ${names.join(' ')}` : `${subcommandTest} ${name}`,
+    );
+    return options.map(({ names: spellings, meaning, value, words }) => {
+      const flags = spellings.map((word) =>
         word.startsWith('--') ? `-l ${word.slice(2)}` : `-s ${word.slice(1)}`,
       );
       const takes = words.length > 0 ? [`-x -a '${words.join(' ')}'`] : value ? ['-r'] : [];
-      return ['complete -c kp2pcm -n', when, ...flags, ...takes, '-d', quoteText(meaning)].join(' ');
+      return ['complete -c kp2pcm -n', condition, ...flags, ...takes, '-d', quoteText(meaning)].join(' ');
     });
   });
-  const described = commands.map(
+  const commandDescriptions = subcommands.map(
     ({ name, does }) => `complete -c kp2pcm -n __fish_use_subcommand -a ${name} -d ${quoteText(does)}`,
   );
-  return `${[...described, ...lines].join('\n')}\n`;
+  return `${[...commandDescriptions, ...lines].join('\n')}\n`;
 }

@@ -19,14 +19,14 @@ const epoch = '499162500';
 /** A Debian package requires a maintainer's e-mail address. This one is a placeholder. */
 const contact = 'kp2pcm contributors <noreply@example.org>';
 
-const changes = `kp2pcm (${version}) unstable; urgency=medium
+const debianChangelog = `kp2pcm (${version}) unstable; urgency=medium
 
   * See CHANGELOG.md.
 
  -- ${contact}  Sat, 26 Oct 1985 08:15:00 +0000
 `;
 
-const overrides = `# Node is one program with its libraries, and is taken as it is published.
+const lintianOverrides = `# Node is one program with its libraries, and is taken as it is published.
 kp2pcm: embedded-library
 `;
 
@@ -53,8 +53,8 @@ function populateUsrDirectory(usr: string, npmPackage: string, processor: Proces
     'share/doc/kp2pcm/copyright',
     `${read('LICENSE')}\nWhat is from others has its terms in third-party.txt.\n`,
   );
-  write('share/doc/kp2pcm/changelog.gz', gzipSync(changes, { level: 9 }));
-  write('share/lintian/overrides/kp2pcm', overrides);
+  write('share/doc/kp2pcm/changelog.gz', gzipSync(debianChangelog, { level: 9 }));
+  write('share/lintian/overrides/kp2pcm', lintianOverrides);
 }
 
 function writeDeb(tree: string, processor: Processor): void {
@@ -81,10 +81,25 @@ Description: translate keepalived.conf into a Pacemaker migration
 /** Writes a tar archive that can be unpacked into /usr/local. */
 function writeArchive(tree: string, processor: Processor): void {
   const name = `kp2pcm-${version}-linux-${processor}`;
-  const same = ['--sort=name', `--mtime=@${epoch}`, '--owner=0', '--group=0', '--numeric-owner'];
-  const moved = `s,^usr,${name},;s,zsh/vendor-completions,zsh/site-functions,`;
+  const reproducibleOptions = [
+    '--sort=name',
+    `--mtime=@${epoch}`,
+    '--owner=0',
+    '--group=0',
+    '--numeric-owner',
+  ];
+  const pathRewrites = `s,^usr,${name},;s,zsh/vendor-completions,zsh/site-functions,`;
   const target = join(packages, `${name}.tar.gz`);
-  execFileSync('tar', ['-C', tree, ...same, '--transform', moved, '-czf', target, 'usr']);
+  execFileSync('tar', [
+    '-C',
+    tree,
+    ...reproducibleOptions,
+    '--transform',
+    pathRewrites,
+    '-czf',
+    target,
+    'usr',
+  ]);
 }
 
 const scratch = mkdtempSync(join(tmpdir(), 'kp2pcm-package-'));

@@ -12,7 +12,7 @@ export function renderManPage(): string {
     ...convertHelpToRoff(getHelpText(), '.SH'),
     ...commands.flatMap((name) => [
       `.SH KP2PCM ${name.toUpperCase()}`,
-      ...convertHelpToRoff(readCommandHelp(name), '.SS'),
+      ...convertHelpToRoff(getShortenedSubcommandHelp(name), '.SS'),
     ]),
     '.SH SEE ALSO',
     'The documents in share/doc/kp2pcm, first README.md.',
@@ -24,7 +24,7 @@ export function renderManPage(): string {
  * Returns the `--help` text of a subcommand for the man page. The option groups "Input" and "Cluster" are replaced by
  * one sentence, because the man page already lists them for the main command.
  */
-function readCommandHelp(name: string): string {
+function getShortenedSubcommandHelp(name: string): string {
   return getHelpText(name).replace(/^Input:\n[\s\S]*/m, 'The Input and Cluster options above apply too.\n');
 }
 

@@ -11,7 +11,7 @@ const nodeVersion = '24.23.0';
  * The SHA-512 sums of the npm packages that contain Node's executable. These packages are downloaded on demand and
  * checked against the sums, because they are too large for devDependencies.
  */
-const nodes = {
+const nodePackageSums = {
   x64: 'BNunewhA+DHFQc/rmP+ZPwut5kK7Pqq+z7j/TOA9jaWQSC6IKsI0UTlHQ7IQd6pPPaV0yM7GktjlU+SQ2R3dLg==',
   arm64: 'euCt+PpVaiZapyRTTZ7ehk/ZXW87OXFwa+Of9vUYGZd2gln5Pk2mm71ZSAi3kSEvXcHS2LA7GlwVhe4Z8k4VPA==',
 };
@@ -43,9 +43,10 @@ function fetchPackage(folder: string, name: string, version: string, sum: string
  * @returns the licences of Node and of the libraries built into Node
  */
 export function writeExecutable(target: string, dist: string, processor: Processor, folder: string): string {
-  const fetchNode = (of: Processor) => fetchPackage(folder, `node-linux-${of}`, nodeVersion, nodes[of]);
-  const own = process.arch === 'arm64' ? 'arm64' : 'x64';
-  const builder = join(fetchNode(own), 'bin/node');
+  const fetchNode = (processorType: Processor) =>
+    fetchPackage(folder, `node-linux-${processorType}`, nodeVersion, nodePackageSums[processorType]);
+  const hostProcessor = process.arch === 'arm64' ? 'arm64' : 'x64';
+  const builder = join(fetchNode(hostProcessor), 'bin/node');
   const node = fetchNode(processor);
   const run = (...words: string[]) => execFileSync(builder, words, { cwd: folder, stdio: 'pipe' });
   // Give the main script a relative file name. Node stores that name in the executable, which must not contain a path
@@ -54,15 +55,15 @@ export function writeExecutable(target: string, dist: string, processor: Process
   // program.cjs is a function expression that takes `require`, `module` and `exports`. The main script calls it.
   const program = readFileSync(join(dist, 'program.cjs'), 'utf8');
   const readPage = "() => require('node:sea').getAsset('kp2pcm.html', 'utf8')";
-  const started = `const it = { exports: {} };\n${program}(require, it, it.exports);\nit.exports.start(${readPage});\n`;
-  writeFileSync(join(folder, main), started);
+  const mainScript = `const it = { exports: {} };\n${program}(require, it, it.exports);\nit.exports.start(${readPage});\n`;
+  writeFileSync(join(folder, main), mainScript);
   const settings = {
     main,
     output: 'blob',
     assets: { 'kp2pcm.html': resolve(dist, 'kp2pcm.html') },
     disableExperimentalSEAWarning: true,
     // V8's code cache saves a fifth of the run time, but works only on the processor type on which it was built.
-    useCodeCache: processor === own,
+    useCodeCache: processor === hostProcessor,
     // Make the executable ignore the variable NODE_OPTIONS, because a user's value is meant for other Node programs.
     execArgvExtension: 'none',
   };

@@ -9,11 +9,11 @@ import type { Blocks } from './marked-blocks.ts';
  * Returns the generated sections of grammar/README.md. They show a small example configuration after each parsing
  * stage, and the grammar in EBNF.
  */
-export function grammarBlocks(text: string, line: string): Blocks {
-  const { value, diagnostics } = read(text);
+export function generateGrammarSections(text: string, line: string): Blocks {
+  const { value, diagnostics } = preprocessExample(text);
   const { tokens } = createLexer(false).tokenize(value.logical.text);
   const ast = parse(value.logical).value;
-  const used = value.readerLines.map(
+  const readerLineDescriptions = value.readerLines.map(
     ({ kind, label, effective, span }) =>
       `${formatSpan(span)}  ${kind} ${label}${effective ? '' : ', which does not hold'}`,
   );
@@ -23,23 +23,23 @@ export function grammarBlocks(text: string, line: string): Blocks {
   });
   return {
     line: toCodeBlock(line),
-    'line-logical': toCodeBlock(read(line).value.logical.text),
+    'line-logical': toCodeBlock(preprocessExample(line).value.logical.text),
     input: toCodeBlock(text),
     logical: toCodeBlock(value.logical.text),
-    'reader-lines': toCodeBlock([...used, ...messages].join('\n')),
+    'reader-lines': toCodeBlock([...readerLineDescriptions, ...messages].join('\n')),
     tokens: toCodeBlock(
       joinTokenNames(
         tokens.map(({ tokenType, image }) => ({ name: tokenType.name, ends: image.endsWith('\n') })),
       ),
     ),
-    ast: toCodeBlock(ast.statements.flatMap((statement) => statementLines(statement, '')).join('\n')),
+    ast: toCodeBlock(ast.statements.flatMap((statement) => formatStatementTree(statement, '')).join('\n')),
     ebnf: toCodeBlock(
       new KeepalivedParser(false).getSerializedGastProductions().map(formatProduction).join('\n'),
     ),
   };
 }
 
-function read(text: string) {
+function preprocessExample(text: string) {
   const files = {
     read: () => ({ kind: 'text', text, encoding: 'utf-8' }) as const,
     match: () => [],
@@ -60,21 +60,23 @@ function formatSpan({ line, column, endColumn }: Span): string {
   return `${line}:${column}-${endColumn - 1}`;
 }
 
-function statementLines(statement: Statement, indent: string): string[] {
+function formatStatementTree(statement: Statement, indent: string): string[] {
   if (statement.kind !== 'directive') return [`${indent}${statement.kind}`];
   const words = statement.words.map(({ value, quoted, span }) => {
     return `${quoted ? JSON.stringify(value) : value}@${formatSpan(span)}`;
   });
-  const inside = (statement.block?.statements ?? []).flatMap((child) => statementLines(child, `${indent}  `));
+  const inside = (statement.block?.statements ?? []).flatMap((child) =>
+    formatStatementTree(child, `${indent}  `),
+  );
   return [`${indent}directive ${words.join(' ')}`, ...inside];
 }
 
 /** Formats one grammar rule of the parser as a line of EBNF. */
 function formatProduction(rule: ISerializedGast & { readonly name?: string }): string {
-  return `${rule.name} = ${formatSequence(partsOf(rule))} ;`;
+  return `${rule.name} = ${formatSequence(getGrammarChildren(rule))} ;`;
 }
 
-function partsOf({ definition }: ISerializedGast): readonly ISerializedGast[] {
+function getGrammarChildren({ definition }: ISerializedGast): readonly ISerializedGast[] {
   return definition ?? [];
 }
 
@@ -88,15 +90,15 @@ function formatGrammarPart(part: ISerializedGast & { readonly name?: string }): 
     case 'Terminal':
       return part.name ?? '';
     case 'Option':
-      return `[ ${formatSequence(partsOf(part))} ]`;
+      return `[ ${formatSequence(getGrammarChildren(part))} ]`;
     case 'Repetition':
-      return `{ ${formatSequence(partsOf(part))} }`;
+      return `{ ${formatSequence(getGrammarChildren(part))} }`;
     case 'RepetitionMandatory':
-      return `${formatSequence(partsOf(part))} { ${formatSequence(partsOf(part))} }`;
+      return `${formatSequence(getGrammarChildren(part))} { ${formatSequence(getGrammarChildren(part))} }`;
     case 'Alternation':
-      return `( ${partsOf(part).map(formatGrammarPart).join(' | ')} )`;
+      return `( ${getGrammarChildren(part).map(formatGrammarPart).join(' | ')} )`;
     case 'Alternative':
-      return formatSequence(partsOf(part));
+      return formatSequence(getGrammarChildren(part));
     default:
       throw new RangeError(`no EBNF for ${part.type}`);
   }

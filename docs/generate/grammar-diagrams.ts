@@ -5,34 +5,37 @@ import { KeepalivedParser } from '../../grammar/parse.ts';
 type Part = ISerializedGast & { readonly name?: string };
 
 /** Returns a railroad diagram in SVG for each rule of the parser, by rule name. */
-export function grammarDiagrams(): ReadonlyMap<string, string> {
+export function generateGrammarDiagrams(): ReadonlyMap<string, string> {
   const rules: readonly Part[] = new KeepalivedParser(false).getSerializedGastProductions();
   return new Map(
-    rules.map((rule) => [rule.name ?? '', toSvgFile(rule.name ?? '', railroad.Diagram(...itemsOf(rule)))]),
+    rules.map((rule) => [
+      rule.name ?? '',
+      toSvgFile(rule.name ?? '', railroad.Diagram(...convertChildrenToDiagramItems(rule))),
+    ]),
   );
 }
 
-function itemsOf({ definition }: ISerializedGast): Item[] {
-  return (definition ?? []).map((part: Part) => itemOf(part));
+function convertChildrenToDiagramItems({ definition }: ISerializedGast): Item[] {
+  return (definition ?? []).map((part: Part) => toDiagramItem(part));
 }
 
-function itemOf(part: Part): Item {
-  const inside = () => railroad.Sequence(...itemsOf(part));
+function toDiagramItem(part: Part): Item {
+  const buildChildSequence = () => railroad.Sequence(...convertChildrenToDiagramItems(part));
   switch (part.type) {
     case 'NonTerminal':
       return railroad.NonTerminal(part.name ?? '');
     case 'Terminal':
       return railroad.Terminal(part.name ?? '');
     case 'Option':
-      return railroad.Optional(inside());
+      return railroad.Optional(buildChildSequence());
     case 'Repetition':
-      return railroad.ZeroOrMore(inside());
+      return railroad.ZeroOrMore(buildChildSequence());
     case 'RepetitionMandatory':
-      return railroad.OneOrMore(inside());
+      return railroad.OneOrMore(buildChildSequence());
     case 'Alternation':
-      return railroad.Choice(0, ...itemsOf(part));
+      return railroad.Choice(0, ...convertChildrenToDiagramItems(part));
     case 'Alternative':
-      return inside();
+      return buildChildSequence();
     default:
       throw new RangeError(`no diagram for ${part.type}`);
   }

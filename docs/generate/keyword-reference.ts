@@ -1,5 +1,5 @@
 import {
-  type EntryShape,
+  type EntrySyntax,
   entryShapes,
   isTrackKeyword,
   trackWeights,
@@ -9,58 +9,58 @@ import {
   describeKeywordSyntax,
   describeListEntryOption,
   describeValidRange,
+  type KeywordWithPath,
   listKeywordsWithPaths,
-  type PlacedKeyword,
   rootTable,
 } from '../../grammar/directives/index.ts';
 import type { DirectiveSpec, DirectiveTable, EntryKind } from '../../grammar/directives/spec.ts';
 import { groupByKey } from '../../grammar/source/grouped.ts';
 import {
-  getDefaultOutcomeForKeyword,
-  listPossibleOutcomes,
+  getDefaultTranslationOfKeyword,
+  listPossibleTranslationOutcomes,
 } from '../../src/mapping/default-outcomes/index.ts';
-import { type Blocks, markdownTable } from './marked-blocks.ts';
+import { type Blocks, renderMarkdownTable } from './marked-blocks.ts';
 
 /**
  * Returns the generated sections of docs/keywords.md. Each block of keepalived.conf gets a table of its keywords. Each
  * kind of list entry, such as an address or a route, gets a table of its options.
  */
-export function keywordBlocks(): Blocks {
+export function generateKeywordSections(): Blocks {
   const all = listKeywordsWithPaths();
   const blocks = all.filter(({ spec }) => spec.children !== undefined);
   const sections = blocks.map(({ path, spec }) =>
     [
       `### ${path.join('/')}`,
-      `${escapeMarkdown(spec.meaning)}${notesOf(spec)}`,
-      keywordTable(spec.children ?? [], path),
+      `${escapeMarkdown(spec.meaning)}${formatKeywordNotes(spec)}`,
+      renderKeywordTable(spec.children ?? [], path),
     ].join('\n\n'),
   );
   const lists = Object.entries(entryShapes).map(([kind, shape]) =>
-    entrySection(kind as EntryKind, shape, all),
+    renderListEntrySection(kind as EntryKind, shape, all),
   );
   return {
-    contents: blocks.map(({ path }) => linkTo(path.join('/'))).join(' · '),
-    keywords: ['### Outside all blocks', keywordTable(rootTable, []), ...sections].join('\n\n'),
+    contents: blocks.map(({ path }) => formatLinkToHeading(path.join('/'))).join(' · '),
+    keywords: ['### Outside all blocks', renderKeywordTable(rootTable, []), ...sections].join('\n\n'),
     entries: lists.join('\n\n'),
-    notes: notesTable(),
+    notes: renderFootnoteTable(),
   };
 }
 
 /** Returns a Markdown link to a heading of the same page, with the anchor that GitHub generates. */
-function linkTo(heading: string): string {
+function formatLinkToHeading(heading: string): string {
   return `[${heading}](#${heading.toLowerCase().replaceAll('/', '')})`;
 }
 
-function keywordTable(table: DirectiveTable, block: readonly string[]): string {
+function renderKeywordTable(table: DirectiveTable, block: readonly string[]): string {
   const rows = table.map((spec) => [
     `\`${describeKeywordSyntax(spec)}\``,
     escapeMarkdown(describeValidRange(spec) ?? ''),
     escapeMarkdown(spec.default ?? ''),
     describeReleases(spec),
-    `${escapeMarkdown(spec.meaning)}${describeAlias(spec)}${describeRepetition(spec)}${formatMissingValueRemark(spec)}${describeWeights(spec)}${spec.children ? '' : notesOf(spec)}`,
-    outcomeCell([...block, spec.keyword]),
+    `${escapeMarkdown(spec.meaning)}${describeAlias(spec)}${describeRepetition(spec)}${formatMissingValueRemark(spec)}${describeWeightRange(spec)}${spec.children ? '' : formatKeywordNotes(spec)}`,
+    renderOutcomeCell([...block, spec.keyword]),
   ]);
-  return markdownTable(['Keyword', 'Range', 'Default', 'Since', 'Meaning', 'In Pacemaker'], rows);
+  return renderMarkdownTable(['Keyword', 'Range', 'Default', 'Since', 'Meaning', 'In Pacemaker'], rows);
 }
 
 function describeReleases({ since, until }: DirectiveSpec): string {
@@ -92,13 +92,13 @@ function formatMissingValueRemark(spec: DirectiveSpec): string {
   return ignored ? ' *Ignored without a value.*' : '';
 }
 
-function describeWeights({ keyword, entry }: DirectiveSpec): string {
+function describeWeightRange({ keyword, entry }: DirectiveSpec): string {
   if (entry !== 'track' || !isTrackKeyword(keyword)) return '';
   const { min, max } = trackWeights[keyword];
   return ` Weights are ${min}..${max}.`;
 }
 
-function notesOf({ notes }: DirectiveSpec): string {
+function formatKeywordNotes({ notes }: DirectiveSpec): string {
   return notes === undefined ? '' : ` ${toSentence(notes)}`;
 }
 
@@ -107,11 +107,15 @@ function notesOf({ notes }: DirectiveSpec): string {
  * capitalised, because it is a keyword or an option.
  */
 function toSentence(text: string): string {
-  const begun = /^[a-z]+(?: |$)/.test(text) ? text.charAt(0).toUpperCase() + text.slice(1) : text;
-  return `${escapeMarkdown(begun)}.`;
+  const capitalised = /^[a-z]+(?: |$)/.test(text) ? text.charAt(0).toUpperCase() + text.slice(1) : text;
+  return `${escapeMarkdown(capitalised)}.`;
 }
 
-function entrySection(kind: EntryKind, shape: EntryShape, all: readonly PlacedKeyword[]): string {
+function renderListEntrySection(
+  kind: EntryKind,
+  shape: EntrySyntax,
+  all: readonly KeywordWithPath[],
+): string {
   const lists = all.filter(({ spec }) => spec.entry === kind).map(({ path }) => `\`${path.join('/')}\``);
   const rows = shape.tokens.map((token) => [
     `\`${token.shape}\``,
@@ -120,7 +124,7 @@ function entrySection(kind: EntryKind, shape: EntryShape, all: readonly PlacedKe
   return [
     `### ${kind.charAt(0).toUpperCase()}${kind.slice(1).replaceAll('-', ' ')}`,
     `In ${lists.join(', ')}: \`${shape.form}\``,
-    ...(rows.length > 0 ? [markdownTable(['Word', 'Meaning'], rows)] : []),
+    ...(rows.length > 0 ? [renderMarkdownTable(['Word', 'Meaning'], rows)] : []),
     `Any other word ${shape.unknownWord}.${shape.notes === undefined ? '' : ` ${toSentence(shape.notes)}`}`,
   ].join('\n\n');
 }
@@ -133,16 +137,16 @@ function escapeMarkdown(text: string): string {
  * Returns the "In Pacemaker" table cell of a keyword. The cell lists the possible outcomes of translating the keyword,
  * and names the footnote that explains them.
  */
-function outcomeCell(path: readonly string[]): string {
-  return `${listPossibleOutcomes(path).join(', ')} (${noteName(noteOf(path))})`;
+function renderOutcomeCell(path: readonly string[]): string {
+  return `${listPossibleTranslationOutcomes(path).join(', ')} (${getFootnoteName(getFootnoteText(path))})`;
 }
 
 /**
  * Returns the text of a keyword's footnote in docs/keywords.md. It explains the default result of translating the
  * keyword, and gives a workaround if there is one.
  */
-function noteOf(path: readonly string[]): string {
-  const { reason, wayOut } = getDefaultOutcomeForKeyword(path);
+function getFootnoteText(path: readonly string[]): string {
+  const { reason, wayOut } = getDefaultTranslationOfKeyword(path);
   return wayOut === undefined ? reason : `${reason} **Workaround:** ${wayOut}`;
 }
 
@@ -150,19 +154,19 @@ function noteOf(path: readonly string[]): string {
  * Maps the text of each footnote to the keywords that share it. A footnote is named after its first keyword instead of
  * being numbered, so that adding a footnote does not change other table rows.
  */
-const notes = groupByKey(
+const keywordsByFootnote = groupByKey(
   listKeywordsWithPaths().map(({ path }) => path),
-  noteOf,
+  getFootnoteText,
 );
 
-function noteName(note: string): string {
-  return notes.get(note)?.[0]?.join('/') ?? '';
+function getFootnoteName(note: string): string {
+  return keywordsByFootnote.get(note)?.[0]?.join('/') ?? '';
 }
 
 /** Returns the table of footnotes in docs/keywords.md. */
-function notesTable(): string {
-  return markdownTable(
+function renderFootnoteTable(): string {
+  return renderMarkdownTable(
     ['Note', 'Reason'],
-    [...notes.keys()].map((note) => [noteName(note), note]),
+    [...keywordsByFootnote.keys()].map((note) => [getFootnoteName(note), note]),
   );
 }

@@ -5,7 +5,7 @@ import type { DirectiveSpec, DirectiveTable } from '../../grammar/directives/spe
  * Extracts the keywords from the path of a directive. For example, `vrrp_instance VI_1/priority` gives `vrrp_instance`
  * and `priority`. Returns undefined if the path cannot be parsed, which happens when a name contains a slash.
  */
-export function keywordsOf(path: string): string[] | undefined {
+export function extractKeywordsFromPath(path: string): string[] | undefined {
   const keywords: string[] = [];
   let table: DirectiveTable | undefined = rootTable;
   for (const part of path.split('/')) {

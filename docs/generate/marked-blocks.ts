@@ -1,7 +1,7 @@
 /** The generated sections of a Markdown document. Each key is the NAME in a `<!-- generated: NAME -->` marker. */
 export type Blocks = Readonly<Record<string, string>>;
 
-const marked = /^<!-- generated: ([a-z-]+) -->\n[\s\S]*?^<!-- end of generated -->$/gm;
+const generatedSectionPattern = /^<!-- generated: ([a-z-]+) -->\n[\s\S]*?^<!-- end of generated -->$/gm;
 
 /**
  * Puts generated text between the markers `<!-- generated: NAME -->` and `<!-- end of generated -->` of a document.
@@ -10,7 +10,7 @@ const marked = /^<!-- generated: ([a-z-]+) -->\n[\s\S]*?^<!-- end of generated -
  */
 export function fillMarkedBlocks(document: string, blocks: Blocks): string {
   const unused = new Set(Object.keys(blocks));
-  const filled = document.replace(marked, (_all, name: string) => {
+  const filled = document.replace(generatedSectionPattern, (_all, name: string) => {
     const text = blocks[name];
     if (text === undefined) throw new RangeError(`nothing is generated under the name ${name}`);
     unused.delete(name);
@@ -21,9 +21,12 @@ export function fillMarkedBlocks(document: string, blocks: Blocks): string {
 }
 
 /** Returns a Markdown table with these headings and rows. */
-export function markdownTable(heads: readonly string[], rows: readonly (readonly string[])[]): string {
-  const line = (cells: readonly string[]) => `| ${cells.map(escapeCell).join(' | ')} |`;
-  return [line(heads), `|${'---|'.repeat(heads.length)}`, ...rows.map(line)].join('\n');
+export function renderMarkdownTable(
+  headings: readonly string[],
+  rows: readonly (readonly string[])[],
+): string {
+  const formatRow = (cells: readonly string[]) => `| ${cells.map(escapeCell).join(' | ')} |`;
+  return [formatRow(headings), `|${'---|'.repeat(headings.length)}`, ...rows.map(formatRow)].join('\n');
 }
 
 function escapeCell(text: string): string {
@@ -31,7 +34,7 @@ function escapeCell(text: string): string {
 }
 
 /** Returns a Markdown code block with the value as JSON. Short objects and lists stay on one line. */
-export function jsonBlock(value: unknown): string {
+export function renderJsonCodeBlock(value: unknown): string {
   return `\`\`\`json\n${formatJson(value, '')}\n\`\`\``;
 }
 

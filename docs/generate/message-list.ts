@@ -1,7 +1,7 @@
 import type { Finding } from '../../grammar/source/diagnostic.ts';
 
 /** Returns the generated part of docs/messages.md, with a heading and an explanation for each message code. */
-export function messageList(catalogue: readonly Finding[]): string {
+export function renderMessageList(catalogue: readonly Finding[]): string {
   return catalogue
     .map(
       ({ code, severity, title, explanation }) =>

@@ -1,12 +1,12 @@
 import type { Plan } from '../../src/plan/plan.ts';
-import { jsonBlock } from './marked-blocks.ts';
+import { renderJsonCodeBlock } from './marked-blocks.ts';
 
 /**
  * Returns the JSON example for docs/plan-format.md. To keep it short, it shows only four lists of the plan, and only
  * the first element of each list.
  */
-export function planExample({ format, planId, resources, constraints, fates, commands }: Plan): string {
+export function renderPlanExample({ format, planId, resources, constraints, fates, commands }: Plan): string {
   const lists = { resources, constraints, fates, commands };
   const first = Object.entries(lists).map(([name, elements]) => [name, elements.slice(0, 1)]);
-  return jsonBlock({ format, planId, ...Object.fromEntries(first) });
+  return renderJsonCodeBlock({ format, planId, ...Object.fromEntries(first) });
 }

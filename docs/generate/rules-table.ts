@@ -1,14 +1,14 @@
 import { listKeywordsWithPaths } from '../../grammar/directives/index.ts';
 import { firstStageRules, secondStageRules } from '../../src/mapping/rules.ts';
 import type { Origin, Plan } from '../../src/plan/plan.ts';
-import { keywordsOf } from './keywords-of.ts';
-import { type Blocks, markdownTable } from './marked-blocks.ts';
+import { extractKeywordsFromPath } from './keywords-of.ts';
+import { type Blocks, renderMarkdownTable } from './marked-blocks.ts';
 
 /**
  * Returns the table of translation rules for docs/rules.md. Each row describes one rule and lists the Pacemaker
  * elements that the rule created in the given plans.
  */
-export function ruleBlocks(plans: readonly Plan[]): Blocks {
+export function generateRulesSection(plans: readonly Plan[]): Blocks {
   return { rules: renderRulesTable(collectCreatedElements(plans), collectHandledKeywords(plans)) };
 }
 
@@ -46,7 +46,7 @@ const constraintNames = {
  */
 function collectHandledKeywords(plans: readonly Plan[]): ReadonlySet<string> {
   const fates = plans.flatMap((plan) => plan.fates);
-  return new Set(fates.map(({ rule, path }) => `${rule} ${keywordsOf(path)?.join('/')}`));
+  return new Set(fates.map(({ rule, path }) => `${rule} ${extractKeywordsFromPath(path)?.join('/')}`));
 }
 
 function renderRulesTable(
@@ -64,5 +64,5 @@ function renderRulesTable(
       .filter((word, index, all) => all.indexOf(word) === index)
       .join(' ') || 'no particular directive',
   ]);
-  return markdownTable(['Rule', 'What it does', 'Creates', 'Directives'], rows);
+  return renderMarkdownTable(['Rule', 'What it does', 'Creates', 'Directives'], rows);
 }

@@ -1,4 +1,4 @@
-import { type Blocks, markdownTable } from './marked-blocks.ts';
+import { type Blocks, renderMarkdownTable } from './marked-blocks.ts';
 
 /** The subset of JSON Schema that the schemas in docs/ use. */
 interface Schema {
@@ -56,7 +56,7 @@ const headings: Readonly<Record<string, string>> = {
 };
 
 /** Returns the Markdown tables that describe all fields of a schema. */
-export function schemaFieldBlocks(schema: DocumentSchema): Blocks {
+export function generateSchemaFieldTables(schema: DocumentSchema): Blocks {
   const sections = Object.entries(schema.$defs)
     .filter(([, { properties }]) => properties)
     .map(([name, definition]) => {
@@ -68,7 +68,7 @@ export function schemaFieldBlocks(schema: DocumentSchema): Blocks {
 }
 
 function renderFieldsTable(part: Schema, schema: DocumentSchema): string {
-  return markdownTable(['Field', 'Type', 'Meaning'], listFieldRows(part, schema, ''));
+  return renderMarkdownTable(['Field', 'Type', 'Meaning'], listFieldRows(part, schema, ''));
 }
 
 function listFieldRows(

@@ -54,16 +54,19 @@ export interface ConfigurationAst {
  */
 export function mapDirectives<Around>(
   statements: readonly Statement[],
-  around: Around,
-  change: (directive: Directive, around: Around) => readonly [changed: Directive, inside: Around],
+  context: Around,
+  change: (directive: Directive, context: Around) => readonly [changed: Directive, inside: Around],
 ): Statement[] {
   return statements.map((statement) => {
     if (statement.kind === 'stray-close') return statement;
-    const [changed, inside] =
-      statement.kind === 'directive' ? change(statement, around) : [statement, around];
+    const [changed, innerContext] =
+      statement.kind === 'directive' ? change(statement, context) : [statement, context];
     const { block } = statement;
     if (!block) return changed;
-    return { ...changed, block: { ...block, statements: mapDirectives(block.statements, inside, change) } };
+    return {
+      ...changed,
+      block: { ...block, statements: mapDirectives(block.statements, innerContext, change) },
+    };
   });
 }
 
@@ -71,7 +74,7 @@ export function mapDirectives<Around>(
 export interface MissingClose {
   readonly before: Directive;
   /** The blocks that are still open because the closing brace is missing. The innermost block comes first. */
-  readonly open: readonly Directive[];
+  readonly unclosedBlocks: readonly Directive[];
   /** The block in which the line after the missing brace belongs. Absent if that line belongs at the top level. */
   readonly owner?: Directive;
 }
@@ -100,11 +103,15 @@ export function findMissingClosingBraces(statements: readonly Statement[]): read
       stack.push({ table: spec?.children ?? [], ...(last && { head: last }) });
     } else {
       const keyword = line.words[0].value;
-      const home = stack.findLastIndex(({ table }) => lookUpKeyword(table, keyword));
-      if (home >= 0 && home < stack.length - 1) {
-        const open = stack.splice(home + 1).flatMap(({ head }) => head ?? []);
-        const owner = stack[home]?.head;
-        found.push({ before: line, open: open.reverse(), ...(owner && { owner }) });
+      const validDepth = stack.findLastIndex(({ table }) => lookUpKeyword(table, keyword));
+      if (validDepth >= 0 && validDepth < stack.length - 1) {
+        const open = stack.splice(validDepth + 1).flatMap(({ head }) => head ?? []);
+        const intendedBlock = stack[validDepth]?.head;
+        found.push({
+          before: line,
+          unclosedBlocks: open.reverse(),
+          ...(intendedBlock && { owner: intendedBlock }),
+        });
       }
       last = line;
     }
@@ -119,17 +126,17 @@ export function findMissingClosingBraces(statements: readonly Statement[]): read
  */
 export function findBlockClosedTooEarly(
   statements: readonly Statement[],
-  place: number,
+  strayBraceIndex: number,
 ): Directive | undefined {
   let next: Directive | undefined;
-  for (let index = place - 1; index >= 0; index--) {
+  for (let index = strayBraceIndex - 1; index >= 0; index--) {
     const statement = statements[index];
     if (statement?.kind !== 'directive') return undefined;
     const spec = lookUpKeyword(rootTable, statement.words[0].value);
     if (spec) {
-      const isOwner =
+      const acceptsNextLine =
         next !== undefined && lookUpKeyword(spec.children ?? [], next.words[0].value) !== undefined;
-      return isOwner && statement.block?.close ? statement : undefined;
+      return acceptsNextLine && statement.block?.close ? statement : undefined;
     }
     next = statement;
   }

@@ -1,7 +1,7 @@
-import { type EntryKind, parseNamedCells, splitAtFirstSeparator, splitTableRows } from './spec.ts';
+import { type EntryKind, parseNameValuePairs, splitAtFirstSeparator, splitTableRows } from './spec.ts';
 
 /** An option word of a list entry, such as `dev` in an entry of virtual_ipaddress. */
-export interface EntryToken {
+export interface EntryOption {
   /** All spellings of an option in a list entry, such as `dev` and `oif` in a route. */
   readonly words: readonly string[];
   /** The syntax of the option and its argument, in the style of a manual page: `dev|oif <IFNAME>`. */
@@ -12,17 +12,17 @@ export interface EntryToken {
 }
 
 /** The syntax of one entry in a list block, such as virtual_ipaddress or virtual_routes. */
-export interface EntryShape {
+export interface EntrySyntax {
   /** The syntax of a whole list entry, in the style of a manual page: `<ADDR>[/<PREFIX>] [OPTION]...`. */
   readonly form: string;
-  readonly tokens: readonly EntryToken[];
+  readonly tokens: readonly EntryOption[];
   /** Describes how Keepalived treats a word in a list entry, such as a route, that is not a valid option. */
   readonly unknownWord: string;
   readonly notes?: string;
 }
 
 /** Parses a table with one row for each option, such as `dev|oif <IFNAME>: the interface | since: 2.0.0`. */
-function parseOptionTable([text = '']: TemplateStringsArray): readonly EntryToken[] {
+function parseOptionTable([text = '']: TemplateStringsArray): readonly EntryOption[] {
   return splitTableRows(text).map((row) => {
     const [shape, rest = ''] = splitAtFirstSeparator(row, ': ');
     const [meaning = '', ...facts] = rest.split(' | ');
@@ -30,7 +30,7 @@ function parseOptionTable([text = '']: TemplateStringsArray): readonly EntryToke
       words: splitAtFirstSeparator(shape, ' ')[0].split('|'),
       shape,
       meaning,
-      ...parseNamedCells(facts),
+      ...parseNameValuePairs(facts),
     };
   });
 }
@@ -40,7 +40,7 @@ export const routeTypes =
   'unicast local broadcast anycast multicast blackhole unreachable prohibit throw nat xresolve'.split(' ');
 
 /** The syntax of the entries in each kind of list block: addresses, routes, rules, track_* lists and others. */
-export const entryShapes: Readonly<Record<EntryKind, EntryShape>> = {
+export const entryShapes: Readonly<Record<EntryKind, EntrySyntax>> = {
   address: {
     form: '<ADDR>[/<PREFIX>] [OPTION]...',
     tokens: parseOptionTable`
@@ -216,7 +216,7 @@ IOCTL: read the link state from the interface flags
 /**
  * Looks up an option of a list entry, such as `dev` in a route, by any of its spellings. Returns undefined if unknown.
  */
-export function findListEntryOption(shape: EntryShape, word: string): EntryToken | undefined {
+export function findOptionBySpelling(shape: EntrySyntax, word: string): EntryOption | undefined {
   return shape.tokens.find(({ words }) => words.includes(word));
 }
 

@@ -1,6 +1,6 @@
 import { getOwnProperty } from '../source/grouped.ts';
 import { isReleaseAtLeast, type Release } from '../source/release.ts';
-import type { EntryToken } from './entries.ts';
+import type { EntryOption } from './entries.ts';
 import { rootTable } from './root.ts';
 import type { DirectiveSpec, DirectiveTable } from './spec.ts';
 
@@ -57,13 +57,13 @@ export function getNumericLimits({ type, limits }: DirectiveSpec): readonly [low
 }
 
 /** A keyword and its path. The path lists the surrounding blocks, outermost first, and ends with the keyword. */
-export interface PlacedKeyword {
+export interface KeywordWithPath {
   readonly path: readonly string[];
   readonly spec: DirectiveSpec;
 }
 
 /** Returns every keyword of keepalived.conf with the blocks around it, such as `['vrrp_instance', 'priority']`. */
-export function listKeywordsWithPaths(table = rootTable, block: readonly string[] = []): PlacedKeyword[] {
+export function listKeywordsWithPaths(table = rootTable, block: readonly string[] = []): KeywordWithPath[] {
   return table.flatMap((spec) => {
     const path = [...block, spec.keyword];
     return [{ path, spec }, ...listKeywordsWithPaths(spec.children ?? [], path)];
@@ -82,7 +82,7 @@ const misprintedKeywords: Readonly<Record<string, string>> = {
  * top-level vrrp_script is called track_script inside a vrrp_instance.
  * Pairs such as vrrp_version and version are not listed, because `findEquivalentKeyword` tries the prefix vrrp_ itself.
  */
-const namesByBlock: readonly (readonly [string, string])[] = [
+const equivalentKeywordPairs: readonly (readonly [string, string])[] = [
   ['vrrp_script', 'track_script'],
   ['vrrp_track_process', 'track_process'],
   ['vrrp_track_file', 'track_file'],
@@ -99,22 +99,26 @@ const namesByBlock: readonly (readonly [string, string])[] = [
  */
 export function findEquivalentKeyword(
   word: string,
-  hasWords: boolean,
+  hasArguments: boolean,
   table: DirectiveTable,
   release: Release,
 ): string | undefined {
-  const thing = lookUpKeyword(table, word)?.aliasOf ?? word;
-  const known = table.filter((spec) => spec.keyword !== word && isSupportedByRelease(release, spec));
-  const renamed = known.find(({ keyword, aliasOf = keyword }) => aliasOf === thing);
-  if (renamed) return renamed.keyword;
-  const listed = namesByBlock.flatMap((names) => (names.includes(word) ? names : []));
+  const mainKeyword = lookUpKeyword(table, word)?.aliasOf ?? word;
+  const supportedKeywords = table.filter(
+    (spec) => spec.keyword !== word && isSupportedByRelease(release, spec),
+  );
+  const otherSpelling = supportedKeywords.find(({ keyword, aliasOf = keyword }) => aliasOf === mainKeyword);
+  if (otherSpelling) return otherSpelling.keyword;
+  const pairedKeywords = equivalentKeywordPairs.flatMap((names) => (names.includes(word) ? names : []));
   // Also try the keyword with and without the prefix vrrp_. Skip `priority`, because vrrp_priority is the nice value of
   // a process and has nothing to do with the priority of a VRRP instance.
-  const prefixed = /^(?:vrrp_)?priority$/.test(word) ? [] : [`vrrp_${word}`, word.replace(/^vrrp_/, '')];
-  return known.find(({ keyword, body, args }) =>
+  const prefixVariants = /^(?:vrrp_)?priority$/.test(word)
+    ? []
+    : [`vrrp_${word}`, word.replace(/^vrrp_/, '')];
+  return supportedKeywords.find(({ keyword, body, args }) =>
     body === 'nothing'
-      ? [...listed, ...prefixed].includes(keyword)
-      : listed.includes(keyword) && hasWords === (args !== undefined),
+      ? [...pairedKeywords, ...prefixVariants].includes(keyword)
+      : pairedKeywords.includes(keyword) && hasArguments === (args !== undefined),
   )?.keyword;
 }
 
@@ -125,13 +129,15 @@ export function findEquivalentKeyword(
  * differ by only one edit.
  */
 export function suggestKeyword(word: string, table: DirectiveTable, release?: Release): string | undefined {
-  const meant = getOwnProperty(misprintedKeywords, word);
-  if (meant !== undefined && lookUpKeyword(table, meant, release)) return meant;
-  const known = table.filter((spec) => release === undefined || isSupportedByRelease(release, spec));
-  return findMostSimilarKeyword(word, known)?.keyword;
+  const correctKeyword = getOwnProperty(misprintedKeywords, word);
+  if (correctKeyword !== undefined && lookUpKeyword(table, correctKeyword, release)) return correctKeyword;
+  const supportedKeywords = table.filter(
+    (spec) => release === undefined || isSupportedByRelease(release, spec),
+  );
+  return findMostSimilarKeyword(word, supportedKeywords)?.keyword;
 }
 
-let everywhere: readonly PlacedKeyword[] | undefined;
+let allKeywordsCache: readonly KeywordWithPath[] | undefined;
 
 /**
  * Returns the blocks in which a keyword is valid, so that a message can say where a misplaced keyword belongs. A block
@@ -139,19 +145,21 @@ let everywhere: readonly PlacedKeyword[] | undefined;
  * If the word is misspelt, the most similar keyword is used. The list is empty if no keyword is similar.
  */
 export function findBlocksWithKeyword(word: string, release?: Release) {
-  everywhere ??= listKeywordsWithPaths();
-  const known = everywhere.filter(({ spec }) => release === undefined || isSupportedByRelease(release, spec));
+  allKeywordsCache ??= listKeywordsWithPaths();
+  const supportedKeywords = allKeywordsCache.filter(
+    ({ spec }) => release === undefined || isSupportedByRelease(release, spec),
+  );
   const blocksWithKeyword = (keyword: string) =>
-    known.flatMap(({ path, spec }) =>
+    supportedKeywords.flatMap(({ path, spec }) =>
       spec.keyword === keyword ? [{ keyword, block: path.slice(0, -1).join('/') }] : [],
     );
-  const homes = blocksWithKeyword(word);
-  if (homes.length > 0) return homes;
-  const near = findMostSimilarKeyword(
+  const validBlocks = blocksWithKeyword(word);
+  if (validBlocks.length > 0) return validBlocks;
+  const similarKeyword = findMostSimilarKeyword(
     word,
-    known.map(({ spec }) => spec),
+    supportedKeywords.map(({ spec }) => spec),
   );
-  return near ? blocksWithKeyword(near.keyword) : [];
+  return similarKeyword ? blocksWithKeyword(similarKeyword.keyword) : [];
 }
 
 /** Returns the name that a misspelt word most likely stands for, or undefined if there is no clear match. */
@@ -251,10 +259,7 @@ export function describeEffectOfMissingValue({ args, minArgs }: DirectiveSpec): 
 }
 
 /** Describes which releases of Keepalived support a keyword. */
-export function describeReleasesWithKeyword({
-  since,
-  until,
-}: Pick<DirectiveSpec, 'since' | 'until'>): string {
+export function describeSupportingReleases({ since, until }: Pick<DirectiveSpec, 'since' | 'until'>): string {
   const from = since.startsWith('<=')
     ? `${since.slice(2)} or before`
     : since.startsWith('>')
@@ -264,7 +269,7 @@ export function describeReleasesWithKeyword({
 }
 
 /** Describes an option of a list entry: its meaning, its default and the release that introduced it. */
-export function describeListEntryOption({ meaning, default: standard, since }: EntryToken): string {
-  const facts = [standard && `default: ${standard}`, since && `since ${since}`].filter(Boolean);
+export function describeListEntryOption({ meaning, default: defaultValue, since }: EntryOption): string {
+  const facts = [defaultValue && `default: ${defaultValue}`, since && `since ${since}`].filter(Boolean);
   return facts.length === 0 ? meaning : `${meaning} (${facts.join('; ')})`;
 }

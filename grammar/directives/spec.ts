@@ -124,7 +124,7 @@ export function parseKeywordTable(
     // For a keyword with braces, the second cell is `block`, `words` or `entries of KIND` instead of an argument type.
     const [body, entry] = splitAtFirstSeparator(kind, ' of ');
     const hasBraces = body === 'block' || body === 'entries' || body === 'words';
-    const { children, ...facts } = parseNamedCells(cells);
+    const { children, ...facts } = parseNameValuePairs(cells);
     return {
       keyword,
       body: hasBraces ? body : 'nothing',
@@ -152,7 +152,7 @@ export function splitTableRows(text: string): string[] {
  * Parses the `name: value` cells of a row in a keyword table into an object.
  * For example, `limits: 1..255` becomes `{ limits: [1, 255] }`.
  */
-export function parseNamedCells(cells: readonly string[]): Record<string, unknown> {
+export function parseNameValuePairs(cells: readonly string[]): Record<string, unknown> {
   const facts = cells.map((cell) => {
     const [name, value = ''] = splitAtFirstSeparator(cell, ': ');
     if (name === 'deprecated') return [name, true];

@@ -37,12 +37,14 @@ log_all_failures | bool | 2.0.11 | Log each failure, not only the last retry.
  * @param since If given, the first release of all other keywords.
  */
 function buildLvsCheckKeywordTable(
-  releases: Readonly<Record<string, string>>,
+  keywordsByRelease: Readonly<Record<string, string>>,
   since?: string,
 ): DirectiveTable {
-  const own = Object.entries(releases);
+  const overrides = Object.entries(keywordsByRelease);
   return [...connectionKeywords, ...repetitionKeywords].map((row) => {
-    const [release] = own.find(([, words]) => words.split(' ').includes(row.keyword)) ?? [since ?? row.since];
+    const [release] = overrides.find(([, words]) => words.split(' ').includes(row.keyword)) ?? [
+      since ?? row.since,
+    ];
     return { ...row, since: release };
   });
 }
@@ -135,17 +137,20 @@ fast_recovery | bool | 2.0.17 | On recovery test only the url that failed.
 const tlsCompliant = parseKeywordTable`
 tls_compliant | bool | 2.2.8 | Require that the server closes TLS as the standard says. | notes: SSL_GET only
 `;
-const ofChecker = tlsCompliant.map((row) => ({ ...row, default: 'checker' }));
+const tlsCompliantInUrl = tlsCompliant.map((row) => ({ ...row, default: 'checker' }));
 
 /**
  * Builds the keyword table of the health check HTTP_GET or SSL_GET. The arguments are the keywords that only SSL_GET
  * has, directly in the check and inside its `url` block.
  */
-const buildHttpCheckKeywords = (own: DirectiveTable, ofUrl: DirectiveTable) => parseKeywordTable`
+const buildHttpCheckKeywords = (
+  extraCheckKeywords: DirectiveTable,
+  extraUrlKeywords: DirectiveTable,
+) => parseKeywordTable`
 ${httpKeywords}
-${own}
+${extraCheckKeywords}
 url | block | <=1.2.1 | A request and the answer that is expected. | notes: at least one url is required
-  | children: ${[...urlKeywords, ...ofUrl]}
+  | children: ${[...urlKeywords, ...extraUrlKeywords]}
 `;
 
 /** The health checks that a real_server can have. */
@@ -160,7 +165,7 @@ UDP_CHECK | block | 2.1.0 | Health check that sends a UDP packet. | children: ${
 HTTP_GET | block | <=1.2.1 | Health check that sends HTTP requests. | notes: needs a url
   | children: ${buildHttpCheckKeywords([], [])}
 SSL_GET | block | <=1.2.1 | Health check that sends HTTPS requests. | notes: needs a url
-  | children: ${buildHttpCheckKeywords(tlsCompliant, ofChecker)}
+  | children: ${buildHttpCheckKeywords(tlsCompliant, tlsCompliantInUrl)}
 DNS_CHECK | block | 1.3.0 | Health check that sends a DNS query. | children: ${dnsCheckKeywords}
 FILE_CHECK | block | 2.1.0 | Health check that reads a tracked file. | children: ${fileCheckKeywords}
 BFD_CHECK | block | 2.0.0 | Health check that uses the state of a BFD session. | children: ${bfdCheckKeywords}

@@ -3,12 +3,12 @@ import { getOwnProperty } from '../source/grouped.ts';
 import { isReleaseAtLeast, type Release } from '../source/release.ts';
 import { readerFindings } from './findings.ts';
 import {
-  concatMappedTexts,
+  attachPositionToGeneratedText,
+  concatTextsKeepingPositions,
   getSourceSpan,
   limits,
-  type MappedText,
-  mapGeneratedTextToSource,
-  sliceMappedText,
+  sliceTextKeepingPositions,
+  type TextWithPositions,
 } from './logical-text.ts';
 
 interface DefinitionScope {
@@ -22,11 +22,11 @@ interface DefinitionScope {
   readonly directory: string;
 }
 
-interface Substituted {
+interface SubstitutionResult {
   /** The line after each single-line `$NAME` definition has been replaced by its value. */
-  readonly line: MappedText;
+  readonly line: TextWithPositions;
   /** If the line ends with a `$NAME` whose value has several lines, this field holds all but the first of them. */
-  readonly following: readonly MappedText[];
+  readonly following: readonly TextWithPositions[];
   readonly diagnostics: readonly Diagnostic[];
 }
 
@@ -46,7 +46,7 @@ export function parseDefinition(line: string): { name: string; value: string } |
  * Replaces each `$NAME` and `${NAME}` in a line by its value, including names inside those values, as Keepalived does.
  * Undefined names stay unchanged.
  */
-export function expandDefinitions(line: MappedText, scope: DefinitionScope): Substituted {
+export function expandDefinitions(line: TextWithPositions, scope: DefinitionScope): SubstitutionResult {
   const diagnostics: Diagnostic[] = [];
   let current = line;
   let searchFrom = 0;
@@ -64,10 +64,10 @@ export function expandDefinitions(line: MappedText, scope: DefinitionScope): Sub
       diagnostics.push(
         reportRecursiveDefinition(line.text, scope.definitions, at) ?? reportLineTooLarge(limit, at),
       );
-      return { line: sliceMappedText(current, 0, 0), following: [], diagnostics };
+      return { line: sliceTextKeepingPositions(current, 0, 0), following: [], diagnostics };
     }
     const name = match[1] ?? match[3] ?? '';
-    const replacement = resolveDefinition(name, match[2] ?? '', scope, at, diagnostics);
+    const replacement = lookUpDefinitionValue(name, match[2] ?? '', scope, at, diagnostics);
     if (replacement === undefined || (replacement.length > 1 && end !== current.text.length)) {
       if (replacement === undefined && match[1] !== undefined)
         diagnostics.push(reportUndefinedDollarName(match[0], at));
@@ -75,22 +75,26 @@ export function expandDefinitions(line: MappedText, scope: DefinitionScope): Sub
       continue;
     }
     const [first = '', ...rest] = replacement;
-    const head = sliceMappedText(current, 0, start);
-    current = concatMappedTexts([head, mapGeneratedTextToSource(first, at), sliceMappedText(current, end)]);
+    const head = sliceTextKeepingPositions(current, 0, start);
+    current = concatTextsKeepingPositions([
+      head,
+      attachPositionToGeneratedText(first, at),
+      sliceTextKeepingPositions(current, end),
+    ]);
     if (rest.length > 0)
       return {
         line: current,
-        following: rest.map((text) => mapGeneratedTextToSource(text, at)),
+        following: rest.map((text) => attachPositionToGeneratedText(text, at)),
         diagnostics,
       };
     searchFrom = start;
   }
-  const missed = unrecognisedUse.exec(current.text);
-  if (missed?.[1] !== undefined && scope.definitions.has(missed[1])) {
+  const unexpandedUse = unrecognisedUse.exec(current.text);
+  if (unexpandedUse?.[1] !== undefined && scope.definitions.has(unexpandedUse[1])) {
     diagnostics.push(
       reportUnexpandedDefinition(
-        missed[1],
-        getSourceSpan(current, missed.index, missed.index + missed[0].length),
+        unexpandedUse[1],
+        getSourceSpan(current, unexpandedUse.index, unexpandedUse.index + unexpandedUse[0].length),
       ),
     );
   }
@@ -98,7 +102,7 @@ export function expandDefinitions(line: MappedText, scope: DefinitionScope): Sub
 }
 
 /** Keepalived's built-in definitions, such as `${_PWD}`, each with its first release and a function for its value. */
-const standardNames: Readonly<
+const builtInDefinitions: Readonly<
   Record<string, [Release, (scope: DefinitionScope, parameters: string) => string]>
 > = {
   _PWD: ['1.4.3', ({ directory }) => directory],
@@ -109,7 +113,7 @@ const standardNames: Readonly<
   _ENV: ['2.4.0', () => ''],
 };
 
-function resolveDefinition(
+function lookUpDefinitionValue(
   name: string,
   parameters: string,
   scope: DefinitionScope,
@@ -118,7 +122,7 @@ function resolveDefinition(
 ): readonly string[] | undefined {
   const defined = scope.definitions.get(name);
   if (defined) return defined;
-  const [since, read] = getOwnProperty(standardNames, name) ?? [];
+  const [since, read] = getOwnProperty(builtInDefinitions, name) ?? [];
   if (since === undefined || !read || !isReleaseAtLeast(scope.release, since)) return undefined;
   const value = read(scope, parameters);
   if (name === '_RANDOM')
@@ -208,7 +212,7 @@ function reportUnexpandedDefinition(name: string, at: Span): Diagnostic {
 }
 
 /** The variables and values for one round (iteration) of a `~SEQ` or `~LST` loop. */
-export type Round = readonly { readonly name: string; readonly value: string }[];
+export type LoopIteration = readonly { readonly name: string; readonly value: string }[];
 
 export function isSeqOrLstLoop(line: string): boolean {
   return /^~(?:SEQ|LST)/.test(line);
@@ -227,11 +231,11 @@ export function parseSeqOrLstLoop(line: string) {
   const parameters = line.slice(head[0].length, close);
   const textStart = close + 1 + (/^[ \t]*/.exec(line.slice(close + 1))?.[0].length ?? 0);
   const rounds =
-    head[1] === 'LST' ? expandLstValues(parameters) : expandNumberSequence(parameters, head[1] === 'SEQx');
+    head[1] === 'LST' ? expandLstLoop(parameters) : expandNumberSequence(parameters, head[1] === 'SEQx');
   return typeof rounds === 'string' ? rounds : { rounds, textStart };
 }
 
-function expandNumberSequence(parameters: string, hexadecimal: boolean): Round[] | string {
+function expandNumberSequence(parameters: string, hexadecimal: boolean): LoopIteration[] | string {
   const [name = '', ...bounds] = parameters.split(',').map((part) => part.trim());
   if (name === '') return 'a name must come first';
   const numbers = bounds.map(parseInteger);
@@ -244,7 +248,7 @@ function expandNumberSequence(parameters: string, hexadecimal: boolean): Round[]
   const step = third === undefined ? (start <= end ? 1 : -1) : (second ?? 0);
   if (step === 0 || (end - start) * step < 0) return `step ${step} never reaches ${end}`;
   if (hexadecimal && (start < 0 || end < 0)) return '~SEQx accepts no negative numbers';
-  const rounds: Round[] = [];
+  const rounds: LoopIteration[] = [];
   for (let value = start; step > 0 ? value <= end : value >= end; value += step) {
     // Stop generating `~SEQ` values once they exceed the limit for generated lines. kp2pcm rejects such a loop anyway.
     if (rounds.length > limits.expandedLines) break;
@@ -253,14 +257,14 @@ function expandNumberSequence(parameters: string, hexadecimal: boolean): Round[]
   return rounds;
 }
 
-function expandLstValues(parameters: string): Round[] | string {
+function expandLstLoop(parameters: string): LoopIteration[] | string {
   const items = splitLstParameters(parameters);
   const [names, ...values] = items?.map(splitLstTupleIntoValues) ?? [];
   if (!names || values.length === 0) return 'names and values must follow, with commas between them';
-  const rounds: Round[] = [];
+  const rounds: LoopIteration[] = [];
   for (const members of values) {
-    const broken = members.find((member) => /[ \t]/.test(member));
-    if (broken !== undefined) return `the value '${broken}' contains a space`;
+    const valueWithSpace = members.find((member) => /[ \t]/.test(member));
+    if (valueWithSpace !== undefined) return `the value '${valueWithSpace}' contains a space`;
     if (members.length > names.length) return `'${members.join(',')}' has more values than names`;
     rounds.push(names.map((name, index) => ({ name, value: members[index] ?? '' })));
   }
@@ -307,18 +311,18 @@ const bracesLimit = 1024;
 
 /** Expands `a{b,c}d` to `abd` and `acd`. Unmatched braces are literal characters, as in glibc. */
 export function expandBraces(pattern: string): string[] {
-  const done: string[] = [];
-  const open = [pattern];
-  while (open.length > 0 && open.length + done.length <= bracesLimit) {
-    const next = open.shift() ?? '';
-    const group = findFirstBraceAlternatives(next);
-    if (!group) done.push(next);
-    else open.unshift(...group.alternatives.map((part) => group.before + part + group.after));
+  const expandedPatterns: string[] = [];
+  const pendingPatterns = [pattern];
+  while (pendingPatterns.length > 0 && pendingPatterns.length + expandedPatterns.length <= bracesLimit) {
+    const next = pendingPatterns.shift() ?? '';
+    const group = splitPatternAtFirstBraceGroup(next);
+    if (!group) expandedPatterns.push(next);
+    else pendingPatterns.unshift(...group.alternatives.map((part) => group.before + part + group.after));
   }
-  return done;
+  return expandedPatterns;
 }
 
-function findFirstBraceAlternatives(
+function splitPatternAtFirstBraceGroup(
   text: string,
 ): { before: string; alternatives: string[]; after: string } | undefined {
   for (let start = text.indexOf('{'); start >= 0; start = text.indexOf('{', start + 1)) {

@@ -1,15 +1,15 @@
 import { type Diagnostic, report, type Span } from '../source/diagnostic.ts';
 import type { FileContent } from '../source/file-tree.ts';
-import { isReleaseAtLeast, type Release, toKeepalivedOptionValue } from '../source/release.ts';
+import { isReleaseAtLeast, type Release, shortenReleaseForCommandLine } from '../source/release.ts';
 import { readerFindings } from './findings.ts';
 import {
-  concatMappedTexts,
+  attachPositionToFileText,
+  attachPositionToGeneratedText,
+  concatTextsKeepingPositions,
   getSourceSpan,
   limits,
-  type MappedText,
-  mapGeneratedTextToSource,
-  mapVerbatimTextToSource,
-  sliceMappedText,
+  sliceTextKeepingPositions,
+  type TextWithPositions,
 } from './logical-text.ts';
 
 /**
@@ -17,14 +17,14 @@ import {
  * anywhere outside double quotes. If a comment starts inside a word, the result includes a warning.
  * Measured with 1.2.19, 1.2.24, 1.3.9, 2.0.19, 2.1.5, 2.2.7, 2.3.4 and a build of 2.4.3.
  */
-export function stripComment(line: MappedText, release: Release) {
+export function stripComment(line: TextWithPositions, release: Release) {
   const { text } = line;
-  if (!isReleaseAtLeast(release, '1.2.20')) return { line: stripCommentInOldReleases(line) };
+  if (!isReleaseAtLeast(release, '1.2.20')) return { line: stripCommentLikeOldKeepalived(line) };
   // Most lines have no comment sign and no backslash, so they only need to be trimmed.
   if (!/[#!\\]/.test(text)) return { line: trimBlanks(line) };
   // Since Keepalived 2.0, `\#` and `\!` stand for the literal characters and start no comment.
   const escapes = isReleaseAtLeast(release, '2.0.0');
-  const kept: MappedText[] = [];
+  const keptParts: TextWithPositions[] = [];
   let [from, comment, quoted, continued] = [0, -1, false, false];
   for (const { 0: sign, index } of text.matchAll(escapes ? /\\.?|["#!]/gs : /["#!]/g)) {
     // Keep a backslash that ends the line. Keepalived 2.0 to 2.3 keep it even if it is part of a comment.
@@ -33,15 +33,17 @@ export function stripComment(line: MappedText, release: Release) {
     else if (sign === '"') quoted = !quoted;
     else if (!quoted && (sign === '#' || sign === '!')) comment = index;
     else if (!quoted && (sign === '\\#' || sign === '\\!')) {
-      kept.push(sliceMappedText(line, from, index));
+      keptParts.push(sliceTextKeepingPositions(line, from, index));
       from = index + 1;
     }
   }
   const end = comment >= 0 ? comment : continued ? text.length - 1 : text.length;
-  const body = trimBlanks(concatMappedTexts([...kept, sliceMappedText(line, from, end)]));
-  const buildBackslash = () => mapGeneratedTextToSource('\\', getSourceSpan(line, text.length - 1));
+  const body = trimBlanks(
+    concatTextsKeepingPositions([...keptParts, sliceTextKeepingPositions(line, from, end)]),
+  );
+  const buildBackslash = () => attachPositionToGeneratedText('\\', getSourceSpan(line, text.length - 1));
   return {
-    line: continued ? concatMappedTexts([body, buildBackslash()]) : body,
+    line: continued ? concatTextsKeepingPositions([body, buildBackslash()]) : body,
     remark: comment < 0 ? undefined : reportValueCutOffByComment(line, comment),
   };
 }
@@ -50,7 +52,7 @@ export function stripComment(line: MappedText, release: Release) {
  * Returns a warning if `#` or `!` starts a comment inside a password or another word, as in `auth_pass pa#ss`. Returns
  * undefined for an ordinary comment.
  */
-function reportValueCutOffByComment(line: MappedText, comment: number): Diagnostic | undefined {
+function reportValueCutOffByComment(line: TextWithPositions, comment: number): Diagnostic | undefined {
   const [before, after] = [line.text.slice(0, comment), line.text.slice(comment + 1)];
   const startsWord = /(?:^|[ \t])$/.test(before);
   if (startsWord && /^(?:[ \t]|$)/.test(after)) return undefined;
@@ -74,21 +76,23 @@ function reportValueCutOffByComment(line: MappedText, comment: number): Diagnost
 }
 
 /** Removes spaces and tabs from both ends. A regular expression would need quadratic time for long runs of spaces. */
-function trimBlanks(line: MappedText): MappedText {
+function trimBlanks(line: TextWithPositions): TextWithPositions {
   const { text } = line;
   let [start, end] = [0, text.length];
   while (start < end && isSpaceOrTab(text.charCodeAt(start))) start++;
   while (end > start && isSpaceOrTab(text.charCodeAt(end - 1))) end--;
-  return sliceMappedText(line, start, end);
+  return sliceTextKeepingPositions(line, start, end);
 }
 
 /**
  * Removes the comment from a line as Keepalived 1.2.19 and older do. In those releases, `#` or `!` starts a comment
  * only at the start of a word, but does so even inside quotes.
  */
-function stripCommentInOldReleases(line: MappedText): MappedText {
+function stripCommentLikeOldKeepalived(line: TextWithPositions): TextWithPositions {
   const comment = /(?:^|[ \t\f\v\r"])[#!]/.exec(line.text);
-  return trimBlanks(comment ? sliceMappedText(line, 0, comment.index + comment[0].length - 1) : line);
+  return trimBlanks(
+    comment ? sliceTextKeepingPositions(line, 0, comment.index + comment[0].length - 1) : line,
+  );
 }
 
 const isSpaceOrTab = (code: number) => code === 0x20 || code === 0x09;
@@ -96,22 +100,25 @@ const isSpaceOrTab = (code: number) => code === 0x20 || code === 0x09;
 /** The result of splitting a line at a brace. */
 interface BracedLine {
   /** The parts of the split line. For example, `global_defs {` gives `global_defs` and `{`. A part may be empty. */
-  readonly lines: readonly MappedText[];
+  readonly lines: readonly TextWithPositions[];
   /** The text after the first brace of a line. It is processed next, as a new line. */
-  readonly rest?: MappedText;
+  readonly rest?: TextWithPositions;
   /**
    * Set if the selected Keepalived release does not support the way in which the line uses braces, such as a whole
    * block on one line. The value names that syntax and its position.
    */
-  readonly odd?: { readonly form: FormName; readonly at: MappedText };
+  readonly unsupportedSyntax?: { readonly form: SyntaxFeature; readonly at: TextWithPositions };
 }
 
 /** Splits a line at its first brace outside quotes, as Keepalived does since 1.4. */
-export function splitAtFirstBrace(line: MappedText): BracedLine {
+export function splitAtFirstBrace(line: TextWithPositions): BracedLine {
   const brace = /^(?:[^"{}]+|"[^"]*"?)*/.exec(line.text)?.[0].length ?? 0;
   if (brace === line.text.length) return { lines: [line] };
-  const lines = [trimBlanks(sliceMappedText(line, 0, brace)), sliceMappedText(line, brace, brace + 1)];
-  return { lines, rest: trimBlanks(sliceMappedText(line, brace + 1)) };
+  const lines = [
+    trimBlanks(sliceTextKeepingPositions(line, 0, brace)),
+    sliceTextKeepingPositions(line, brace, brace + 1),
+  ];
+  return { lines, rest: trimBlanks(sliceTextKeepingPositions(line, brace + 1)) };
 }
 
 /**
@@ -119,37 +126,43 @@ export function splitAtFirstBrace(line: MappedText): BracedLine {
  * In those releases, a `}` closes a block only if it is the first word of its line. A block starts at its keyword even
  * if the `{` is missing. Any words after a `{` on the same line are dropped.
  */
-export function splitBracesInOldReleases(line: MappedText): BracedLine {
+export function splitAtBracesLikeOldKeepalived(line: TextWithPositions): BracedLine {
   const { text } = line;
   const closing = /^\}(?=[ \t\f\v\r]|$)/.exec(text);
   if (closing) {
-    const brace = sliceMappedText(line, 0, 1);
-    return { lines: [brace], ...(text.length > 1 && { odd: { form: 'closingBrace', at: line } }) };
+    const brace = sliceTextKeepingPositions(line, 0, 1);
+    return {
+      lines: [brace],
+      ...(text.length > 1 && { unsupportedSyntax: { form: 'closingBrace', at: line } }),
+    };
   }
   // The opening brace is the first { that is outside double quotes and is a separate word.
   const found = [...text.matchAll(/"[^"]*"?|(?<![^ \t\f\v\r])\{(?![^ \t\f\v\r])/g)];
   const opening = found.find(([word]) => word === '{')?.index ?? -1;
   if (opening >= 0) {
     const lines = [
-      trimBlanks(sliceMappedText(line, 0, opening)),
-      sliceMappedText(line, opening, opening + 1),
+      trimBlanks(sliceTextKeepingPositions(line, 0, opening)),
+      sliceTextKeepingPositions(line, opening, opening + 1),
     ];
-    const dropped = trimBlanks(sliceMappedText(line, opening + 1));
-    return { lines, ...(dropped.text !== '' && { odd: { form: 'oneLineBlock', at: dropped } }) };
+    const dropped = trimBlanks(sliceTextKeepingPositions(line, opening + 1));
+    return {
+      lines,
+      ...(dropped.text !== '' && { unsupportedSyntax: { form: 'oneLineBlock', at: dropped } }),
+    };
   }
   if (/[^ \t"]\{$/.test(text)) {
-    const brace = sliceMappedText(line, text.length - 1);
-    return { lines: [line, brace], odd: { form: 'gluedBrace', at: line } };
+    const brace = sliceTextKeepingPositions(line, text.length - 1);
+    return { lines: [line, brace], unsupportedSyntax: { form: 'gluedBrace', at: line } };
   }
   // Put quotes around a `}` that ends the line, so that kp2pcm's parser reads it as an ordinary word. Keepalived before
   // 1.4 does not close a block there either.
   if (!/(?:^|[ \t])\}$/.test(text)) return { lines: [line] };
   const at = getSourceSpan(line, text.length - 1);
-  const kept = concatMappedTexts([
-    sliceMappedText(line, 0, text.length - 1),
-    mapGeneratedTextToSource('"}"', at),
+  const lineWithQuotedBrace = concatTextsKeepingPositions([
+    sliceTextKeepingPositions(line, 0, text.length - 1),
+    attachPositionToGeneratedText('"}"', at),
   ]);
-  return { lines: [kept], odd: { form: 'closingBrace', at: line } };
+  return { lines: [lineWithQuotedBrace], unsupportedSyntax: { form: 'closingBrace', at: line } };
 }
 
 /** A cursor over a configuration file. It returns the lines one at a time, each with its source position. */
@@ -165,7 +178,7 @@ export function createLineCursor(name: string, content: FileContent & { kind: 't
   let offset = 0;
   let line = 0;
   let rest: { text: string; column: number } | undefined;
-  const next = (): MappedText | undefined => {
+  const next = (): TextWithPositions | undefined => {
     while (rest || offset < text.length) {
       if (!rest) {
         const feed = text.indexOf('\n', offset);
@@ -175,12 +188,15 @@ export function createLineCursor(name: string, content: FileContent & { kind: 't
         line++;
       }
       const { text: unread, column } = rest;
-      const taken = countCharactersWithinByteLimit(unread, bytes);
-      rest = taken < unread.length ? { text: unread.slice(taken), column: column + taken } : undefined;
-      const [piece = '', afterNul] = unread.slice(0, taken).split('\0', 2);
+      const characterCount = countCharactersWithinByteLimit(unread, bytes);
+      rest =
+        characterCount < unread.length
+          ? { text: unread.slice(characterCount), column: column + characterCount }
+          : undefined;
+      const [piece = '', afterNul] = unread.slice(0, characterCount).split('\0', 2);
       const isDropped =
-        (rest !== undefined || afterNul !== undefined) && releaseDropsOverlongOrNulLines(release);
-      if (!isDropped) return mapVerbatimTextToSource(piece.replace(/\r+$/, ''), name, line, column);
+        (rest !== undefined || afterNul !== undefined) && dropsLongLinesAndLinesWithNul(release);
+      if (!isDropped) return attachPositionToFileText(piece.replace(/\r+$/, ''), name, line, column);
     }
     return undefined;
   };
@@ -188,7 +204,7 @@ export function createLineCursor(name: string, content: FileContent & { kind: 't
 }
 
 /** Returns how many characters of a line fit into a buffer of `most` bytes. */
-export function countCharactersWithinByteLimit(text: string, most: number): number {
+export function countCharactersWithinByteLimit(text: string, maxBytes: number): number {
   // Skip counting the bytes if the line is too short to fill Keepalived's line buffer. Each character of a JavaScript
   // string takes at most three bytes in UTF-8.
   if (text.length * 3 <= limits.lineBytes) return text.length;
@@ -196,19 +212,19 @@ export function countCharactersWithinByteLimit(text: string, most: number): numb
   for (let index = 0; index < text.length; index++) {
     const unit = text.charCodeAt(index);
     bytes += unit < 0x80 ? 1 : unit < 0x800 ? 2 : unit >= 0xd800 && unit < 0xe000 ? 2 : 3;
-    if (bytes > most) return index;
+    if (bytes > maxBytes) return index;
   }
   return text.length;
 }
 
 /** True if the Keepalived release drops lines that are too long or contain a NUL byte. Releases since 2.4 do so. */
-export function releaseDropsOverlongOrNulLines(release: Release): boolean {
+export function dropsLongLinesAndLinesWithNul(release: Release): boolean {
   return isReleaseAtLeast(release, '2.4.0');
 }
 
 /** Returns how many bytes of a line Keepalived reads at a time. */
 export function getLineBufferSize(release: Release): number {
-  return releaseDropsOverlongOrNulLines(release) ? limits.lineBytes : limits.lineBytes + 1;
+  return dropsLongLinesAndLinesWithNul(release) ? limits.lineBytes : limits.lineBytes + 1;
 }
 
 const unknownWord = 'This release treats the line as an unknown keyword and ignores it.';
@@ -218,7 +234,7 @@ const unknownWord = 'This release treats the line as an unknown keyword and igno
  * release that added the feature, and `before` says what older releases do with such a line.
  * The release numbers come from Keepalived's source code, and were confirmed by running 2.0.19, 2.1.5 and 2.3.4.
  */
-const forms = {
+const syntaxFeatures = {
   condition: { name: 'an @id line', since: '1.3.0', before: unknownWord },
   exclusion: {
     name: 'an @^id line',
@@ -252,19 +268,19 @@ const forms = {
   strictInclude: { name: 'an include with a letter after it', since: '2.2.0', before: unknownWord },
 } as const satisfies Record<string, { name: string; since: Release; before: string }>;
 
-export type FormName = keyof typeof forms;
+export type SyntaxFeature = keyof typeof syntaxFeatures;
 
 /** True if the Keepalived release supports a syntax feature, such as `@id` conditions or `~SEQ` loops. */
-export function releaseSupportsSyntax(release: Release, form: FormName): boolean {
-  return isReleaseAtLeast(release, forms[form].since);
+export function isSyntaxSupportedByRelease(release: Release, form: SyntaxFeature): boolean {
+  return isReleaseAtLeast(release, syntaxFeatures[form].since);
 }
 
-export function reportUnsupportedSyntax(release: Release, form: FormName, at: Span): Diagnostic {
-  const { name, since, before } = forms[form];
+export function reportUnsupportedSyntax(release: Release, form: SyntaxFeature, at: Span): Diagnostic {
+  const { name, since, before } = syntaxFeatures[form];
   return report(readerFindings.formNotKnown, {
     summary: `keepalived ${release} does not know ${name}: it was added in ${since}`,
     detail: before,
     at,
-    help: `use --keepalived ${toKeepalivedOptionValue(since)} if the host runs such a release`,
+    help: `use --keepalived ${shortenReleaseForCommandLine(since)} if the host runs such a release`,
   });
 }

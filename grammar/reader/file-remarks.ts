@@ -3,20 +3,24 @@ import type { FileContent } from '../source/file-tree.ts';
 import type { Release } from '../source/release.ts';
 import {
   countCharactersWithinByteLimit,
+  dropsLongLinesAndLinesWithNul,
   getLineBufferSize,
-  releaseDropsOverlongOrNulLines,
 } from './file-lines.ts';
 import { readerFindings } from './findings.ts';
 
-type Text = FileContent & { kind: 'text' };
+type TextContent = FileContent & { kind: 'text' };
 
 /** Checks a whole file for a wrong encoding, a byte order mark, an overlong line and NUL bytes. */
-export function checkEncodingAndLineLengths(name: string, content: Text, release: Release): Diagnostic[] {
+export function checkEncodingAndLineLengths(
+  name: string,
+  content: TextContent,
+  release: Release,
+): Diagnostic[] {
   const { text } = content;
-  const remarks = content.encoding === 'latin1' ? [reportNonUtf8Bytes(name, content)] : [];
+  const diagnostics = content.encoding === 'latin1' ? [reportNonUtf8Bytes(name, content)] : [];
   if (text.startsWith('\uFEFF')) {
     const at = convertOffsetToSpan(name, text, 0);
-    remarks.push(
+    diagnostics.push(
       report(readerFindings.byteOrderMark, {
         summary: `${name} starts with a byte order mark`,
         detail: 'Keepalived treats the mark as part of the first word, which becomes an unknown keyword.',
@@ -26,14 +30,14 @@ export function checkEncodingAndLineLengths(name: string, content: Text, release
       }),
     );
   }
-  const drops = releaseDropsOverlongOrNulLines(release);
-  const long = findFirstLongLine(text, getLineBufferSize(release));
-  if (long !== undefined) {
-    const at = convertOffsetToSpan(name, text, long);
-    remarks.push(
-      report(drops ? readerFindings.lineDropped : readerFindings.lineTooLong, {
+  const dropsBadLines = dropsLongLinesAndLinesWithNul(release);
+  const longLineOffset = findFirstLongLine(text, getLineBufferSize(release));
+  if (longLineOffset !== undefined) {
+    const at = convertOffsetToSpan(name, text, longLineOffset);
+    diagnostics.push(
+      report(dropsBadLines ? readerFindings.lineDropped : readerFindings.lineTooLong, {
         summary: `line ${at.line} of ${name} is longer than Keepalived's buffer`,
-        detail: drops
+        detail: dropsBadLines
           ? 'Keepalived drops the part that fits into the buffer and reads the rest as a new line.'
           : 'Keepalived reads 1023 bytes and treats the rest as a new line.',
         at,
@@ -44,16 +48,16 @@ export function checkEncodingAndLineLengths(name: string, content: Text, release
   const nul = text.indexOf('\0');
   if (nul >= 0) {
     const at = convertOffsetToSpan(name, text, nul);
-    remarks.push(
+    diagnostics.push(
       report(readerFindings.nulByte, {
         summary: `line ${at.line} of ${name} contains a NUL byte`,
-        detail: drops ? 'Keepalived drops the line.' : 'Keepalived ignores the rest of the line.',
+        detail: dropsBadLines ? 'Keepalived drops the line.' : 'Keepalived ignores the rest of the line.',
         at,
         help: 'restore the line from a good copy of the file',
       }),
     );
   }
-  return remarks;
+  return diagnostics;
 }
 
 /** Returns the line and column of the character at an offset in a file. */
@@ -67,7 +71,7 @@ function convertOffsetToSpan(file: string, text: string, offset: number): Span {
  * Reports bytes that are not valid UTF-8. Such bytes in a comment are harmless and produce a note. In a value they
  * produce a warning, because the generated scripts are UTF-8 and would contain different bytes.
  */
-function reportNonUtf8Bytes(name: string, { text, foreignAt = [] }: Text): Diagnostic {
+function reportNonUtf8Bytes(name: string, { text, foreignAt = [] }: TextContent): Diagnostic {
   const inValue = foreignAt.find(
     (offset) => !/[#!]/.test(text.slice(text.lastIndexOf('\n', offset) + 1, offset)),
   );

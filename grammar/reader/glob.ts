@@ -55,19 +55,19 @@ function joinPath(directory: string, name: string): string {
 function createPathSegmentMatcher(segment: string): string | ((name: string) => boolean) {
   if (!/[*?[]/.test(segment)) return segment.replace(/\\(.)/g, '$1');
   const pattern = globToRegExp(segment);
-  const dotted = /^\\?\./.test(segment);
-  return (name) => (dotted || !name.startsWith('.')) && pattern.test(name);
+  const startsWithDot = /^\\?\./.test(segment);
+  return (name) => (startsWithDot || !name.startsWith('.')) && pattern.test(name);
 }
 
 /**
  * Matches one element of a glob pattern: an escape such as `\x`, a set such as `[a-z]`, or any other character. An
  * unclosed `[` is an ordinary character.
  */
-const signs = /\\(.)|\[([!^]?)(\]?(?:\[:[a-z]+:\]|[^\]])*)\]|./gsu;
+const globElementPattern = /\\(.)|\[([!^]?)(\]?(?:\[:[a-z]+:\]|[^\]])*)\]|./gsu;
 
 function globToRegExp(segment: string): RegExp {
   const parts = [''];
-  for (const [sign, quoted, negation, set] of segment.matchAll(signs)) {
+  for (const [sign, quoted, negation, set] of segment.matchAll(globElementPattern)) {
     if (sign === '*') parts.push('');
     else if (sign === '?') parts.push(`${parts.pop()}.`);
     else if (set === undefined) parts.push(parts.pop() + escapeCharacterForRegExp(quoted ?? sign));
@@ -81,14 +81,14 @@ function globToRegExp(segment: string): RegExp {
   return new RegExp(`^${first}${between}${last}$`, 'su');
 }
 
-const classes: Readonly<Record<string, string>> = {
+const characterClasses: Readonly<Record<string, string>> = {
   ...{ alpha: 'A-Za-z', digit: '0-9', alnum: 'A-Za-z0-9', lower: 'a-z', upper: 'A-Z' },
   ...{ space: '\\s', punct: '!-/:-@[-`{-~', xdigit: '0-9A-Fa-f' },
 };
 
 function convertCharacterSetToRegExp(set: string): string {
   return set.replace(/\[:([a-z]+):\]|(.)-(.)|(.)/gsu, (_, name, from, to, single) => {
-    if (name !== undefined) return getOwnProperty(classes, name) ?? '';
+    if (name !== undefined) return getOwnProperty(characterClasses, name) ?? '';
     if (single !== undefined) return escapeCharacterForRegExp(single);
     return from <= to ? `${escapeCharacterForRegExp(from)}-${escapeCharacterForRegExp(to)}` : '';
   });

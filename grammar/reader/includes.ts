@@ -11,7 +11,7 @@ import { expandBraces } from './definitions.ts';
 import {
   createLineCursor,
   type FileCursor,
-  releaseSupportsSyntax,
+  isSyntaxSupportedByRelease,
   reportUnsupportedSyntax,
 } from './file-lines.ts';
 import { checkEncodingAndLineLengths } from './file-remarks.ts';
@@ -29,9 +29,9 @@ const reasons: Record<Unreadable, string> = {
   'too-large': 'is too large for a configuration',
 };
 
-type Unread = Exclude<FileContent, { readonly kind: 'text' }>;
+type UnreadableFile = Exclude<FileContent, { readonly kind: 'text' }>;
 
-function describeUnreadableFile({ kind, mode, form, link }: Unread): string {
+function describeUnreadableFile({ kind, mode, form, link }: UnreadableFile): string {
   if (link !== undefined)
     return `is a link to ${link}, which ${kind === 'missing' ? 'was not copied' : reasons[kind]}`;
   if (form) return `cannot be read: it is ${describeBinaryFormat(form).name}`;
@@ -42,7 +42,7 @@ function describeUnreadableFile({ kind, mode, form, link }: Unread): string {
  * Returns advice on how to get a readable copy of a file that kp2pcm cannot read, such as "unpack it". Returns
  * undefined if a new copy would not help, for example because the path is a directory.
  */
-function suggestFixForUnreadableFile({ kind, form, link }: Unread): string | undefined {
+function suggestFixForUnreadableFile({ kind, form, link }: UnreadableFile): string | undefined {
   if (link !== undefined)
     return 'copy the files, not the links (scp -r, rsync -aL); remove a link that is also broken on the node';
   if (form) return describeBinaryFormat(form).remedy;
@@ -83,9 +83,9 @@ export function openMainFile(
       `${name} is not a configuration: it has ${content.text.length} characters, and its beginning contains no keyword`,
       'give the keepalived.conf of the node',
     );
-  const elsewhere =
+  const linkWarnings =
     content.link === undefined ? [] : [reportFileReadFromLocalMachine(content.link, undefined, name)];
-  const diagnostics = [...elsewhere, ...checkEncodingAndLineLengths(name, content, release)];
+  const diagnostics = [...linkWarnings, ...checkEncodingAndLineLengths(name, content, release)];
   return { value: createLineCursor(name, content, release), diagnostics };
 }
 
@@ -131,20 +131,20 @@ export function isInclude(line: string): boolean {
 export function openInclude(request: IncludeRequest): Reported<readonly FileCursor[]> {
   const { at, files, open, release } = request;
   const [, keyword = 'include', pattern = ''] = includeLine.exec(request.text) ?? [];
-  const isOwn = request.absoluteIncludes === 'own-tree' && pattern.startsWith('/');
-  const path = isOwn
+  const isInCopiedFiles = request.absoluteIncludes === 'own-tree' && pattern.startsWith('/');
+  const path = isInCopiedFiles
     ? mapNodePathToLocalCopy(request.path, pattern)
     : resolvePath(request.directory, pattern);
-  const isElsewhere = request.absoluteIncludes === 'this-machine' && pattern.startsWith('/');
+  const isOnThisMachine = request.absoluteIncludes === 'this-machine' && pattern.startsWith('/');
   const wildcard = /[*?[{]/.test(pattern);
   // Before 1.3.8, braces are ordinary characters in an include pattern.
-  const glob = releaseSupportsSyntax(release, 'includeBraces') ? path : path.replace(/[{}]/g, '\\$&');
+  const glob = isSyntaxSupportedByRelease(release, 'includeBraces') ? path : path.replace(/[{}]/g, '\\$&');
   const paths = wildcard ? files.match(glob) : [path];
   const diagnostics: Diagnostic[] = [];
-  const lack = wildcard ? classifyGlobFailure(glob, paths, files) : undefined;
-  if (lack && (paths.length === 0 || isFatalIncludeProblem(keyword, lack)))
-    diagnostics.push(reportIncludeMatchesNoFile(keyword, pattern, lack, at));
-  if (isElsewhere && paths.some((found) => files.read(found).kind !== 'missing'))
+  const globFailure = wildcard ? classifyGlobFailure(glob, paths, files) : undefined;
+  if (globFailure && (paths.length === 0 || isFatalIncludeProblem(keyword, globFailure)))
+    diagnostics.push(reportIncludeMatchesNoFile(keyword, pattern, globFailure, at));
+  if (isOnThisMachine && paths.some((found) => files.read(found).kind !== 'missing'))
     diagnostics.push(reportFileReadFromLocalMachine(pattern, at));
   if (glob !== path) diagnostics.push(reportUnsupportedSyntax(release, 'includeBraces', at));
   const cursors: FileCursor[] = [];
@@ -179,9 +179,9 @@ function classifyGlobFailure(
 ): GlobFailure | undefined {
   const alternatives = expandBraces(pattern);
   const isMissingPath = (path: string): boolean => {
-    const wild = path.search(/[*?[]/);
-    const sure = wild < 0 ? path : getParentDirectory(path.slice(0, wild));
-    return sure !== '' && files.read(sure).kind === 'missing';
+    const wildcardOffset = path.search(/[*?[]/);
+    const literalPath = wildcardOffset < 0 ? path : getParentDirectory(path.slice(0, wildcardOffset));
+    return literalPath !== '' && files.read(literalPath).kind === 'missing';
   };
   if (alternatives.length > 1 && alternatives.some(isMissingPath)) return 'alternative';
   if (paths.length > 0) return undefined;
@@ -204,26 +204,28 @@ function isFatalIncludeProblem(keyword: string, kind: Unreadable | GlobFailure):
 function reportIncludeMatchesNoFile(
   keyword: string,
   pattern: string,
-  lack: GlobFailure,
+  globFailure: GlobFailure,
   at: Span,
 ): Diagnostic {
-  const isStrict = isFatalIncludeProblem(keyword, lack);
-  const isPart = isStrict && lack === 'alternative';
-  const summary = isPart ? `an alternative of ${pattern} does not exist` : `no file matches ${pattern}`;
-  if (isStrict) return reportIncludeThatStopsKeepalived(keyword, summary, at);
+  const isStrict = isFatalIncludeProblem(keyword, globFailure);
+  const isAlternativeMissing = isStrict && globFailure === 'alternative';
+  const summary = isAlternativeMissing
+    ? `an alternative of ${pattern} does not exist`
+    : `no file matches ${pattern}`;
+  if (isStrict) return reportFatalIncludeProblem(keyword, summary, at);
   const detail =
-    lack === 'no-match'
+    globFailure === 'no-match'
       ? 'Keepalived continues without logging it.'
       : 'Keepalived logs a message and continues.';
-  return report(readerFindings.includeMatchesNothing, { summary, detail, at, help: copyTheTree });
+  return report(readerFindings.includeMatchesNothing, { summary, detail, at, help: copyAllFilesAdvice });
 }
 
-function reportIncludeThatStopsKeepalived(keyword: string, summary: string, at: Span): Diagnostic {
+function reportFatalIncludeProblem(keyword: string, summary: string, at: Span): Diagnostic {
   const detail = `${keyword} makes Keepalived exit.`;
   return report(readerFindings.strictIncludeFails, { summary, detail, at });
 }
 
-const copyTheTree =
+const copyAllFilesAdvice =
   "copy the node's whole /etc/keepalived to NODE/etc/keepalived, copy other included files to their paths below NODE, and give the directories: kp2pcm lb1/ lb2/";
 
 function reportFileReadFromLocalMachine(pattern: string, at: Span | undefined, link?: string): Diagnostic {
@@ -232,22 +234,26 @@ function reportFileReadFromLocalMachine(pattern: string, at: Span | undefined, l
     detail: 'Another node may have other files there.',
     at,
     notes: link === undefined ? [] : [{ text: `${link} is a link to it` }],
-    help: copyTheTree,
+    help: copyAllFilesAdvice,
   });
 }
 
-function reportUnreadableInclude(keyword: string, path: string, content: Unread, at: Span): Diagnostic {
+function reportUnreadableInclude(
+  keyword: string,
+  path: string,
+  content: UnreadableFile,
+  at: Span,
+): Diagnostic {
   const summary = `the included file ${path} ${describeUnreadableFile(content)}`;
   const help = suggestFixForUnreadableFile(content);
   if (help !== undefined) return report(readerFindings.includeForbidden, { summary, at, help });
-  if (isFatalIncludeProblem(keyword, content.kind))
-    return reportIncludeThatStopsKeepalived(keyword, summary, at);
+  if (isFatalIncludeProblem(keyword, content.kind)) return reportFatalIncludeProblem(keyword, summary, at);
   return report(readerFindings.includeNotRead, {
     summary,
     detail:
       'Keepalived logs a message and continues. If the file exists in production, its content is missing from the translation.',
     at,
-    help: copyTheTree,
+    help: copyAllFilesAdvice,
   });
 }
 
@@ -290,7 +296,7 @@ export function includedFiles(files: FileTree, paths: readonly string[]): Readon
  * both the content of the file and such an include line, so the child processes include the file again.
  * Measured with 2.2.4, 2.2.7 and 2.2.8. Release 2.1.5 makes no copy and reads the file once.
  */
-export function releaseReadsMidLineIncludeTwice(release: Release): boolean {
+export function canReadIncludedFileTwice(release: Release): boolean {
   return isReleaseAtLeast(release, '2.2.0') && !isReleaseAtLeast(release, '2.3.0');
 }
 
@@ -312,7 +318,7 @@ export function reportIncludeReadTwice(
 }
 
 function describeEffectOfIncludeReadTwice(release: Release): string {
-  if (releaseReadsMidLineIncludeTwice(release))
+  if (canReadIncludedFileTwice(release))
     return 'Keepalived gets every address, route and rule in the file twice.';
   if (isReleaseAtLeast(release, '2.4.0'))
     return 'From 2.3.3 on Keepalived drops the second of two equal addresses.';

@@ -4,7 +4,7 @@ import type { Span } from '../source/diagnostic.ts';
  * A piece of a line, with its position in the source file. In text copied from the file, each character has its own
  * position. In text that replaced a `$NAME`, all characters have the position of that `$NAME`.
  */
-interface Run {
+interface TextPiece {
   /** The offset in the line at which this piece of text starts. */
   readonly start: number;
   readonly place: Span;
@@ -12,18 +12,18 @@ interface Run {
 }
 
 /** One line of text with the source position of each character. Slicing and substitution keep the positions. */
-export interface MappedText {
+export interface TextWithPositions {
   readonly text: string;
-  readonly runs: readonly Run[];
+  readonly runs: readonly TextPiece[];
 }
 
 /** Attaches a source position to text that was copied unchanged from a file. The text starts at `line` and `column`. */
-export function mapVerbatimTextToSource(
+export function attachPositionToFileText(
   text: string,
   file: string,
   line: number,
   column: number,
-): MappedText {
+): TextWithPositions {
   const place = { file, line, column, endLine: line, endColumn: column + text.length };
   return { text, runs: [{ start: 0, place, verbatim: true }] };
 }
@@ -32,11 +32,15 @@ export function mapVerbatimTextToSource(
  * Attaches a source position to text that kp2pcm inserted into a line, such as the value that replaces a `$NAME`. All
  * characters get the same position.
  */
-export function mapGeneratedTextToSource(text: string, place: Span): MappedText {
+export function attachPositionToGeneratedText(text: string, place: Span): TextWithPositions {
   return { text, runs: [{ start: 0, place, verbatim: false }] };
 }
 
-export function sliceMappedText(mapped: MappedText, from: number, to = mapped.text.length): MappedText {
+export function sliceTextKeepingPositions(
+  mapped: TextWithPositions,
+  from: number,
+  to = mapped.text.length,
+): TextWithPositions {
   if (from === 0 && to === mapped.text.length) return mapped;
   const [only] = mapped.runs;
   // Skip the loop below if the whole line comes from one place in a file. That is true of nearly every line.
@@ -44,7 +48,7 @@ export function sliceMappedText(mapped: MappedText, from: number, to = mapped.te
     const place = advanceSourceColumn(only, from);
     return { text: mapped.text.slice(from, to), runs: [{ start: 0, place, verbatim: only.verbatim }] };
   }
-  const runs: Run[] = [];
+  const runs: TextPiece[] = [];
   mapped.runs.forEach((run, index) => {
     const end = mapped.runs[index + 1]?.start ?? mapped.text.length;
     if (end <= from || run.start >= to) return;
@@ -60,9 +64,9 @@ export function sliceMappedText(mapped: MappedText, from: number, to = mapped.te
   return { text: mapped.text.slice(from, to), runs };
 }
 
-export function concatMappedTexts(parts: readonly MappedText[]): MappedText {
+export function concatTextsKeepingPositions(parts: readonly TextWithPositions[]): TextWithPositions {
   let text = '';
-  const runs: Run[] = [];
+  const runs: TextPiece[] = [];
   for (const part of parts) {
     for (const run of part.runs) runs.push({ ...run, start: run.start + text.length });
     text += part.text;
@@ -71,7 +75,7 @@ export function concatMappedTexts(parts: readonly MappedText[]): MappedText {
 }
 
 /** Returns where a preprocessed line stands in its source file. `from` and `to` select a part of the line. */
-export function getSourceSpan(mapped: MappedText, from = 0, to = mapped.text.length): Span {
+export function getSourceSpan(mapped: TextWithPositions, from = 0, to = mapped.text.length): Span {
   const [run] = mapped.runs;
   if (mapped.runs.length === 1 && run?.verbatim) {
     const { file, line, column, endLine } = run.place;
@@ -86,7 +90,7 @@ export function getSourceSpan(mapped: MappedText, from = 0, to = mapped.text.len
   return { ...first, endLine: last.endLine, endColumn: Math.max(last.endColumn, first.column) };
 }
 
-function getSourceSpanAtOffset(mapped: MappedText, offset: number, atEnd: boolean): Span {
+function getSourceSpanAtOffset(mapped: TextWithPositions, offset: number, atEnd: boolean): Span {
   let found = mapped.runs[0];
   for (const run of mapped.runs) {
     if (run.start > offset) break;
@@ -98,7 +102,7 @@ function getSourceSpanAtOffset(mapped: MappedText, offset: number, atEnd: boolea
   return { ...found.place, column, endColumn: column + (atEnd ? 1 : 0) };
 }
 
-function advanceSourceColumn(run: Run, characters: number): Span {
+function advanceSourceColumn(run: TextPiece, characters: number): Span {
   if (!run.verbatim || characters === 0) return run.place;
   const { file, line, column, endLine, endColumn } = run.place;
   return { file, line, column: column + characters, endLine, endColumn };
@@ -112,7 +116,7 @@ export interface LogicalText {
   /** All lines as one string, with a line feed after each line. */
   readonly text: string;
   /** The preprocessed lines, each with the source positions of its characters. */
-  readonly lines: readonly MappedText[];
+  readonly lines: readonly TextWithPositions[];
 }
 
 /** A line that preprocessing removes, such as a `$NAME=` definition or an include. The parser never receives it. */

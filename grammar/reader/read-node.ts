@@ -10,28 +10,28 @@ import { defaultRelease, isReleaseAtLeast, type Release } from '../source/releas
 import {
   expandDefinitions,
   isSeqOrLstLoop,
+  type LoopIteration,
   parseDefinition,
   parseSeqOrLstLoop,
-  type Round,
   reportRecursiveDefinition,
 } from './definitions.ts';
 import {
   type FileCursor,
-  type FormName,
-  releaseSupportsSyntax,
+  isSyntaxSupportedByRelease,
   reportUnsupportedSyntax,
+  type SyntaxFeature,
+  splitAtBracesLikeOldKeepalived,
   splitAtFirstBrace,
-  splitBracesInOldReleases,
   stripComment,
 } from './file-lines.ts';
 import { readerFindings } from './findings.ts';
 import {
+  canReadIncludedFileTwice,
   defersIncludesUntilLoopEnds,
   isInclude,
   openInclude,
   openMainFile,
   type ReadRequest,
-  releaseReadsMidLineIncludeTwice,
   reportIncludeReadTwice,
   reportIncludesReadInReverseOrder,
 } from './includes.ts';
@@ -39,9 +39,9 @@ import {
   getSourceSpan,
   type LogicalText,
   limits,
-  type MappedText,
   type ReaderLine,
-  sliceMappedText,
+  sliceTextKeepingPositions,
+  type TextWithPositions,
 } from './logical-text.ts';
 import { getParentDirectory, resolveDirectoryOnHost } from './paths.ts';
 
@@ -56,23 +56,23 @@ export interface NodeText {
 /**
  * A source of input lines: an open file, or a stack of pending lines, such as the lines that a `~SEQ` loop generates.
  */
-type LineSource = OpenFile | { readonly queue: Queued[] };
+type LineSource = OpenFile | { readonly queue: QueuedLine[] };
 
 interface OpenFile {
   readonly cursor: FileCursor;
   /** The chain of includes that leads to this file, from the main file to this file itself. */
-  readonly open: readonly string[];
+  readonly includeChain: readonly string[];
   /**
    * True for the second reading of a file. Keepalived 2.2 reads an included file twice if `include` is not the first
    * word of its line.
    */
-  readonly besideCopy: boolean;
+  readonly isSecondReading: boolean;
 }
 
-interface Queued {
-  readonly line: MappedText;
+interface QueuedLine {
+  readonly line: TextWithPositions;
   /** The values that the variables of a `~SEQ` or `~LST` loop have in the iteration that produced this line. */
-  readonly round?: Round;
+  readonly round?: LoopIteration;
   /** True if the line is part of the value of a `$NAME` definition that has several lines. */
   readonly ofDefinition?: true;
 }
@@ -103,21 +103,21 @@ class LineReader {
   private readonly request: ReadRequest;
   private readonly release: Release;
   private readonly diagnostics: Diagnostic[] = [];
-  private readonly output: MappedText[] = [];
+  private readonly output: TextWithPositions[] = [];
   private readonly readerLines: ReaderLine[] = [];
   private readonly sources = new Map<string, string>();
   private readonly definitions = new Map<string, readonly string[]>();
-  private readonly supplies: LineSource[] = [];
+  private readonly lineSources: LineSource[] = [];
   /** The file from which the reader most recently took a line. */
   private file: OpenFile | undefined;
   /** True if `include` was the first word of the current line as it was written. False for `@lb1 include x.conf`. */
-  private includeAsItStood = false;
-  private readonly said = new Set<string>();
-  private recording: { readonly name: string; readonly lines: string[] } | undefined;
+  private wasIncludeFirstWord = false;
+  private readonly reportedKeys = new Set<string>();
+  private unfinishedDefinition: { readonly name: string; readonly lines: string[] } | undefined;
   private rootKeyword = '';
   private depth = 0;
   private characters = 0;
-  private opened = 0;
+  private openedFileCount = 0;
   private expandedLines = 0;
   private stopped = false;
 
@@ -146,53 +146,57 @@ class LineReader {
    * If the include line is inside a loop or a multi-line definition, later releases finish that loop or definition
    * first.
    */
-  private queueFilesForReading(cursors: readonly FileCursor[], besideCopy: boolean): void {
-    const isReadLater = (supply: LineSource) => 'cursor' in supply && (besideCopy || !supply.besideCopy);
+  private queueFilesForReading(cursors: readonly FileCursor[], isSecondReading: boolean): void {
+    const isReadLater = (lineSource: LineSource) =>
+      'cursor' in lineSource && (isSecondReading || !lineSource.isSecondReading);
     for (const cursor of [...cursors].reverse()) {
       this.sources.set(cursor.name, cursor.text);
-      const open = [...(this.file?.open ?? []), cursor.name];
-      const waits = defersIncludesUntilLoopEnds(this.release);
-      const place = waits ? this.supplies.findLastIndex(isReadLater) + 1 : this.supplies.length;
-      this.supplies.splice(place, 0, { cursor, open, besideCopy });
-      this.opened++;
+      const open = [...(this.file?.includeChain ?? []), cursor.name];
+      const defersIncludes = defersIncludesUntilLoopEnds(this.release);
+      const place = defersIncludes
+        ? this.lineSources.findLastIndex(isReadLater) + 1
+        : this.lineSources.length;
+      this.lineSources.splice(place, 0, { cursor, includeChain: open, isSecondReading });
+      this.openedFileCount++;
     }
   }
 
   /** Returns the next input line without its comment, or undefined at the end of the input. */
-  private readNextLine(): MappedText | undefined {
+  private readNextLine(): TextWithPositions | undefined {
     while (!this.stopped) {
-      const supply = this.supplies.at(-1);
-      if (!supply) return undefined;
-      const line = 'cursor' in supply ? this.readFileLine(supply) : this.readQueuedLine(supply.queue.pop());
+      const lineSource = this.lineSources.at(-1);
+      if (!lineSource) return undefined;
+      const line =
+        'cursor' in lineSource ? this.readFileLine(lineSource) : this.readQueuedLine(lineSource.queue.pop());
       if (line) return line;
-      this.supplies.pop();
+      this.lineSources.pop();
     }
     return undefined;
   }
 
-  private readQueuedLine(next: Queued | undefined): MappedText | undefined {
-    if (next?.ofDefinition) this.includeAsItStood = isInclude(next.line.text);
+  private readQueuedLine(next: QueuedLine | undefined): TextWithPositions | undefined {
+    if (next?.ofDefinition) this.wasIncludeFirstWord = isInclude(next.line.text);
     for (const { name, value } of next?.round ?? []) this.definitions.set(name, [value]);
     return next?.line;
   }
 
-  private readFileLine(file: OpenFile): MappedText | undefined {
-    const written = file.cursor.next();
-    if (!written) return undefined;
-    const { line, remark } = stripComment(written, this.release);
+  private readFileLine(file: OpenFile): TextWithPositions | undefined {
+    const rawLine = file.cursor.next();
+    if (!rawLine) return undefined;
+    const { line, remark } = stripComment(rawLine, this.release);
     if (remark) this.diagnostics.push(remark);
     this.file = file;
     const root = this.depth === 0 ? (/^[^ \t{]*/.exec(line.text)?.[0] ?? '') : this.rootKeyword;
     // Strip comments a second time where Keepalived does so. Since 2.2, its parent process strips them, and then passes
     // most lines to child processes, which strip them again.
-    const isOnce = !isReleaseAtLeast(this.release, '2.2.0') || readByParentOnly.has(root);
-    const stripped = isOnce ? line : stripComment(line, this.release).line;
-    this.includeAsItStood = isInclude(stripped.text);
+    const isStrippedOnce = !isReleaseAtLeast(this.release, '2.2.0') || readByParentOnly.has(root);
+    const stripped = isStrippedOnce ? line : stripComment(line, this.release).line;
+    this.wasIncludeFirstWord = isInclude(stripped.text);
     return stripped;
   }
 
-  private processLine(line: MappedText): void {
-    if (this.recording) {
+  private processLine(line: TextWithPositions): void {
+    if (this.unfinishedDefinition) {
       this.appendToMultilineDefinition(line);
       return;
     }
@@ -201,17 +205,17 @@ class LineReader {
     // itself be an `@id` condition, a definition or a loop, so check for those again in each round.
     for (let round = 0; round < limits.nestedIncludes; round++) {
       if (round === 0 || !isReleaseAtLeast(this.release, '2.4.0')) {
-        const conditional = this.applyConfigIdCondition(current);
+        const conditional = this.evaluateIdCondition(current);
         if (!conditional) return;
         current = conditional;
         if (
           current.text === '' ||
           this.tryParseAndStoreDefinition(current) ||
-          this.consumeSeqOrLstLoop(current)
+          this.tryExpandLoopLine(current)
         )
           return;
       }
-      if (!current.text.includes('$') || !releaseSupportsSyntax(this.release, 'definition')) break;
+      if (!current.text.includes('$') || !isSyntaxSupportedByRelease(this.release, 'definition')) break;
       const {
         line: expanded,
         following,
@@ -222,15 +226,15 @@ class LineReader {
       if (following.length > 0) {
         this.countExpandedLines(following.length, line);
         const queue = [...following].reverse().map((line) => ({ line, ofDefinition: true }) as const);
-        this.supplies.push({ queue });
-        this.includeAsItStood = isInclude(expanded.text);
+        this.lineSources.push({ queue });
+        this.wasIncludeFirstWord = isInclude(expanded.text);
       }
       const changed = expanded.text !== current.text;
       current = changed ? stripComment(expanded, this.release).line : expanded;
       if (!changed || current.text === '') break;
     }
-    if (current.text === '' || this.consumeInclude(current)) return;
-    this.emitLineSplitAtBraces(current);
+    if (current.text === '' || this.tryProcessIncludeLine(current)) return;
+    this.splitAtBracesAndAppendToOutput(current);
   }
 
   private buildDefinitionScope() {
@@ -247,55 +251,58 @@ class LineReader {
    * relative includes from the directory of that file.
    */
   private getCurrentFileName(): string {
-    const file = this.supplies.findLast((supply) => 'cursor' in supply);
+    const file = this.lineSources.findLast((lineSource) => 'cursor' in lineSource);
     return file?.cursor.name ?? this.request.path;
   }
 
   /** Removes the `@id` condition from a line. Returns undefined if the condition is false for this node. */
-  private applyConfigIdCondition(line: MappedText): MappedText | undefined {
+  private evaluateIdCondition(line: TextWithPositions): TextWithPositions | undefined {
     const match = /^@(\^?)([^ \t]*)[ \t]*/.exec(line.text);
     if (!match || !this.checkSyntaxSupport('condition', line)) return line;
-    const isKnown = match[1] !== '^' || this.checkSyntaxSupport('exclusion', line);
+    const isSupported = match[1] !== '^' || this.checkSyntaxSupport('exclusion', line);
     const effective = (match[2] === this.request.configId) !== (match[1] === '^');
-    const rest = sliceMappedText(line, match[0].length);
-    if (isKnown && effective && rest.text !== '') return rest;
+    const rest = sliceTextKeepingPositions(line, match[0].length);
+    if (isSupported && effective && rest.text !== '') return rest;
     this.recordPreprocessorLine('condition', `@${match[1]}${match[2]}`, false, line);
     return undefined;
   }
 
-  private tryParseAndStoreDefinition(line: MappedText): boolean {
+  private tryParseAndStoreDefinition(line: TextWithPositions): boolean {
     const definition = parseDefinition(line.text);
     if (!definition || !this.checkSyntaxSupport('definition', line)) return false;
     const { name, value } = definition;
     this.recordPreprocessorLine('definition', `$${name}`, true, line);
-    if (value.endsWith('\\')) this.recording = { name, lines: [value.slice(0, -1).trim()] };
+    if (value.endsWith('\\')) this.unfinishedDefinition = { name, lines: [value.slice(0, -1).trim()] };
     else this.definitions.set(name, [value]);
     return true;
   }
 
   /** Adds a line to the current multi-line definition. A line without a final backslash ends the definition. */
-  private appendToMultilineDefinition(line: MappedText): void {
+  private appendToMultilineDefinition(line: TextWithPositions): void {
     const { text } = line;
     const continues = text.endsWith('\\');
-    this.recording?.lines.push((continues ? text.slice(0, -1) : text).trim());
+    this.unfinishedDefinition?.lines.push((continues ? text.slice(0, -1) : text).trim());
     if (!continues) this.finishMultilineDefinition();
   }
 
   private finishMultilineDefinition(): void {
-    if (!this.recording) return;
-    const { name, lines } = this.recording;
+    if (!this.unfinishedDefinition) return;
+    const { name, lines } = this.unfinishedDefinition;
     this.definitions.set(
       name,
       lines.filter((text) => text !== ''),
     );
-    this.recording = undefined;
+    this.unfinishedDefinition = undefined;
   }
 
-  private consumeSeqOrLstLoop(line: MappedText): boolean {
+  private tryExpandLoopLine(line: TextWithPositions): boolean {
     if (!isSeqOrLstLoop(line.text)) return false;
     if (!this.checkSyntaxSupport(line.text.startsWith('~LST') ? 'list' : 'sequence', line)) return false;
     const close = line.text.indexOf(')') + 1;
-    const substituted = expandDefinitions(sliceMappedText(line, 0, close), this.buildDefinitionScope());
+    const substituted = expandDefinitions(
+      sliceTextKeepingPositions(line, 0, close),
+      this.buildDefinitionScope(),
+    );
     const error = substituted.diagnostics.find(({ severity }) => severity === 'error');
     if (error) {
       this.stopWithError(error);
@@ -310,35 +317,37 @@ class LineReader {
       return true;
     }
     this.countExpandedLines(parsed.rounds.length, line);
-    const text = sliceMappedText(line, parsed.textStart - head.length + close);
-    this.supplies.push({ queue: [...parsed.rounds].reverse().map((round) => ({ line: text, round })) });
+    const text = sliceTextKeepingPositions(line, parsed.textStart - head.length + close);
+    this.lineSources.push({ queue: [...parsed.rounds].reverse().map((round) => ({ line: text, round })) });
     return true;
   }
 
-  private consumeInclude(line: MappedText): boolean {
+  private tryProcessIncludeLine(line: TextWithPositions): boolean {
     if (!isInclude(line.text)) return false;
     if (!/^include[ \t]/.test(line.text) && !this.checkSyntaxSupport('strictInclude', line)) return false;
     const at = getSourceSpan(line);
-    const [directory, open] = [getParentDirectory(this.getCurrentFileName()), this.file?.open ?? []];
+    const [directory, open] = [getParentDirectory(this.getCurrentFileName()), this.file?.includeChain ?? []];
     const openFiles = () =>
       openInclude({ ...this.request, release: this.release, text: line.text, at, directory, open });
     const included = openFiles();
     this.diagnostics.push(...included.diagnostics);
     this.recordPreprocessorLine('include', line.text, included.value.length > 0, line);
     const isTwice = included.value.length > 0 && this.isIncludeReadTwice(included.value, at);
-    const again = isTwice ? openFiles().value : [];
-    const isQueued = this.supplies.some((supply) => 'queue' in supply && supply.queue.length > 0);
+    const secondCursors = isTwice ? openFiles().value : [];
+    const isQueued = this.lineSources.some(
+      (lineSource) => 'queue' in lineSource && lineSource.queue.length > 0,
+    );
     if (included.value.length > 0 && defersIncludesUntilLoopEnds(this.release) && isQueued)
       this.addDiagnosticUnlessDuplicate(reportIncludesReadInReverseOrder(at));
-    if (this.opened + included.value.length + again.length > limits.includedFiles)
+    if (this.openedFileCount + included.value.length + secondCursors.length > limits.includedFiles)
       this.stopAtSizeLimit(
         line,
         `${limits.includedFiles} files are included`,
         'check the pattern, and whether a file is included many times',
       );
     else {
-      this.queueFilesForReading(included.value, this.file?.besideCopy ?? false);
-      this.queueFilesForReading(again, true);
+      this.queueFilesForReading(included.value, this.file?.isSecondReading ?? false);
+      this.queueFilesForReading(secondCursors, true);
     }
     return true;
   }
@@ -348,11 +357,11 @@ class LineReader {
    * of the line, except in a few blocks such as global_defs. Also adds a warning about such a line.
    */
   private isIncludeReadTwice(cursors: readonly FileCursor[], at: Span): boolean {
-    if (this.includeAsItStood || this.file?.besideCopy) return false;
+    if (this.wasIncludeFirstWord || this.file?.isSecondReading) return false;
     if (this.depth > 0 && readByParentOnly.has(this.rootKeyword)) return false;
     const texts = cursors.map((cursor) => cursor.text);
     this.addDiagnosticUnlessDuplicate(reportIncludeReadTwice(this.release, texts, at));
-    return releaseReadsMidLineIncludeTwice(this.release);
+    return canReadIncludedFileTwice(this.release);
   }
 
   /** Adds a diagnostic unless it was already added. Otherwise a `~SEQ` loop would repeat it in every iteration. */
@@ -360,36 +369,37 @@ class LineReader {
     diagnostic: Diagnostic | undefined,
     key = JSON.stringify(diagnostic?.at),
   ): void {
-    if (!diagnostic || this.said.has(diagnostic.code + key)) return;
+    if (!diagnostic || this.reportedKeys.has(diagnostic.code + key)) return;
     this.diagnostics.push(diagnostic);
-    this.said.add(diagnostic.code + key);
+    this.reportedKeys.add(diagnostic.code + key);
   }
 
   /**
    * Passes the text before a line's first brace, and then the brace, to the parser as separate lines. The text after
    * the brace is queued as a new input line.
    */
-  private emitLineSplitAtBraces(line: MappedText): void {
-    const cut = releaseSupportsSyntax(this.release, 'oneLineBlock')
+  private splitAtBracesAndAppendToOutput(line: TextWithPositions): void {
+    const splitLine = isSyntaxSupportedByRelease(this.release, 'oneLineBlock')
       ? splitAtFirstBrace(line)
-      : splitBracesInOldReleases(line);
-    for (const piece of cut.lines) this.appendPreprocessedLine(piece);
-    if (cut.odd) this.checkSyntaxSupport(cut.odd.form, cut.odd.at);
-    if (cut.rest) this.supplies.push({ queue: [{ line: cut.rest }] });
+      : splitAtBracesLikeOldKeepalived(line);
+    for (const piece of splitLine.lines) this.appendPreprocessedLine(piece);
+    if (splitLine.unsupportedSyntax)
+      this.checkSyntaxSupport(splitLine.unsupportedSyntax.form, splitLine.unsupportedSyntax.at);
+    if (splitLine.rest) this.lineSources.push({ queue: [{ line: splitLine.rest }] });
   }
 
   /** True if the release supports a syntax feature. If it does not, the first use of the feature is reported. */
-  private checkSyntaxSupport(form: FormName, line: MappedText): boolean {
-    const isTaken = releaseSupportsSyntax(this.release, form);
-    if (!isTaken)
+  private checkSyntaxSupport(form: SyntaxFeature, line: TextWithPositions): boolean {
+    const isSupported = isSyntaxSupportedByRelease(this.release, form);
+    if (!isSupported)
       this.addDiagnosticUnlessDuplicate(
         reportUnsupportedSyntax(this.release, form, getSourceSpan(line)),
         form,
       );
-    return isTaken;
+    return isSupported;
   }
 
-  private appendPreprocessedLine(line: MappedText): void {
+  private appendPreprocessedLine(line: TextWithPositions): void {
     // Skip blank lines. Form feeds, vertical tabs and carriage returns count as spaces, as they do for Keepalived.
     if (/^[ \t\f\v\r]*$/.test(line.text)) return;
     if (line.text === '{') this.depth++;
@@ -413,11 +423,11 @@ class LineReader {
    * Counts the lines that a loop or multi-line definition generates, and stops reading if they exceed a limit. The
    * lines are counted before they are processed, because each may generate further lines.
    */
-  private countExpandedLines(count: number, line: MappedText): void {
+  private countExpandedLines(count: number, line: TextWithPositions): void {
     this.expandedLines += count;
     // Estimate how deeply loops and multi-line definitions are nested. Each level adds one entry to the stack of line
     // sources, which also holds the files.
-    const isTooDeep = this.supplies.length - this.opened > limits.nestedExpansions;
+    const isTooDeep = this.lineSources.length - this.openedFileCount > limits.nestedExpansions;
     if (!isTooDeep && this.expandedLines <= limits.expandedLines) return;
     // A `$NAME` definition that refers to itself generates lines endlessly. Report that cause instead of the size
     // limit.
@@ -432,15 +442,15 @@ class LineReader {
     );
   }
 
-  private stopAtSizeLimit(line: MappedText, what: string, help: string): void {
-    const summary = `the configuration becomes too large here: more than ${what}`;
+  private stopAtSizeLimit(line: TextWithPositions, limitDescription: string, help: string): void {
+    const summary = `the configuration becomes too large here: more than ${limitDescription}`;
     this.stopWithErrorAtLine(readerFindings.expansionTooLarge, line, { summary, help });
     // After a size limit is exceeded, discard the lines read so far. They are only part of the configuration, and would
     // take seconds to parse.
     this.output.length = 0;
   }
 
-  private stopWithErrorAtLine(finding: Finding, line: MappedText, details: ReportDetails): void {
+  private stopWithErrorAtLine(finding: Finding, line: TextWithPositions, details: ReportDetails): void {
     this.stopWithError(report(finding, { at: getSourceSpan(line), ...details }));
   }
 
@@ -453,7 +463,7 @@ class LineReader {
     kind: ReaderLine['kind'],
     label: string,
     effective: boolean,
-    line: MappedText,
+    line: TextWithPositions,
   ): Span {
     const span = getSourceSpan(line);
     this.readerLines.push({ kind, label, effective, span });

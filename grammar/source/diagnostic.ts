@@ -68,8 +68,8 @@ export function defineMessageTypes<Name extends string>(
   return Object.fromEntries(entries);
 }
 
-export function collectMessageCodes(...some: readonly Finding[]): ReadonlySet<string> {
-  return new Set(some.map(({ code }) => code));
+export function collectMessageCodes(...findings: readonly Finding[]): ReadonlySet<string> {
+  return new Set(findings.map(({ code }) => code));
 }
 
 export interface Note {

@@ -80,7 +80,7 @@ function decodeUtf16(bytes: Uint8Array): FileContent {
 }
 
 /** Matches bytes that form valid non-ASCII UTF-8 characters. The bytes are given as a Latin-1 string. */
-const encodedLetters =
+const multiByteUtf8Pattern =
   /^(?:[\xc2-\xdf][\x80-\xbf]|(?:\xe0[\xa0-\xbf]|\xed[\x80-\x9f]|[\xe1-\xec\xee\xef][\x80-\xbf])[\x80-\xbf]|(?:\xf0[\x90-\xbf]|\xf4[\x80-\x8f]|[\xf1-\xf3][\x80-\xbf])[\x80-\xbf]{2})+$/;
 
 /** Decodes a file with mixed encodings. Valid UTF-8 sequences are read as UTF-8, and all other bytes as Latin-1. */
@@ -89,7 +89,7 @@ function decodeMixedEncodings(bytes: Uint8Array): FileContent {
   let text = '';
   for (const [, plain = '', letters = ''] of decodeLatin1(bytes).matchAll(/([\0-\x7f]*)([\x80-\xff]*)/g)) {
     text += plain;
-    const isEncoded = encodedLetters.test(letters);
+    const isEncoded = multiByteUtf8Pattern.test(letters);
     if (letters !== '' && !isEncoded) foreignAt.push(text.length);
     text += isEncoded ? utf8.decode(Uint8Array.from(letters, (letter) => letter.charCodeAt(0))) : letters;
   }
@@ -98,9 +98,9 @@ function decodeMixedEncodings(bytes: Uint8Array): FileContent {
 
 /** Converts each byte to the character with that code. TextDecoder('latin1') would use Windows-1252 instead. */
 function decodeLatin1(bytes: Uint8Array): string {
-  const atOnce = 8192;
-  const parts = Array.from({ length: Math.ceil(bytes.length / atOnce) }, (_, part) =>
-    String.fromCharCode(...bytes.subarray(part * atOnce, (part + 1) * atOnce)),
+  const chunkSize = 8192;
+  const parts = Array.from({ length: Math.ceil(bytes.length / chunkSize) }, (_, part) =>
+    String.fromCharCode(...bytes.subarray(part * chunkSize, (part + 1) * chunkSize)),
   );
   return parts.join('');
 }
@@ -123,10 +123,10 @@ const magicBytes: readonly (readonly [BinaryForm, number, readonly number[]])[] 
 const [lineFeed, carriageReturn] = [0x0a, 0x0d];
 
 function detectBinaryFormat(bytes: Uint8Array): BinaryForm | undefined {
-  const marked = magicBytes.find(([, offset, mark]) =>
+  const magicMatch = magicBytes.find(([, offset, mark]) =>
     mark.every((byte, index) => bytes[offset + index] === byte),
   );
-  if (marked) return marked[0];
+  if (magicMatch) return magicMatch[0];
   if (!bytes.includes(lineFeed) && bytes.indexOf(carriageReturn) < bytes.lastIndexOf(carriageReturn))
     return 'old-mac';
   return isBinary(bytes) && bytes.length >= 8 ? detectEncodingWithoutBom(bytes.subarray(0, 4096)) : undefined;
@@ -158,7 +158,7 @@ const suggestConversionToUtf8 = (encoding: string) =>
   `save it as UTF-8 in an editor, or convert it: iconv -f ${encoding} -t UTF-8 FILE > NEWFILE`;
 
 /** The binary formats that users may give by mistake. Each has a name for messages, and advice on how to convert it. */
-const forms = {
+const binaryFormats = {
   // kp2pcm can read UTF-16 that has a byte order mark, so this message is shown only if such a file is damaged.
   'UTF-16': {
     name: 'damaged UTF-16, or UTF-16 with lines in another encoding',
@@ -181,8 +181,8 @@ const forms = {
   },
 };
 
-export type BinaryForm = keyof typeof forms;
+export type BinaryForm = keyof typeof binaryFormats;
 
 export function describeBinaryFormat(form: BinaryForm) {
-  return forms[form];
+  return binaryFormats[form];
 }

@@ -27,16 +27,16 @@ export const defaultRelease: Release = lastOfSeries['2.2'];
 /** Parses a series such as `2.2` or a release such as `2.2.7`. Returns undefined for any other text. */
 export function releaseNamed(text: string): Release | undefined {
   const found = /^(\d+\.\d+)(?:\.\d{1,3})?$/.exec(text)?.[1];
-  const known = series.find((name) => name === found);
-  if (known === undefined) return undefined;
-  return text === known ? lastOfSeries[known] : (text as Release);
+  const seriesName = series.find((name) => name === found);
+  if (seriesName === undefined) return undefined;
+  return text === seriesName ? lastOfSeries[seriesName] : (text as Release);
 }
 
 /**
  * Returns the value that a help text suggests for the option --keepalived, given the release that a feature needs.
  * The value is shortened where possible: 2.1.0 gives `2.1`, because `--keepalived 2.1` means the newer release 2.1.5.
  */
-export function toKeepalivedOptionValue(version: Release): string | undefined {
+export function shortenReleaseForCommandLine(version: Release): string | undefined {
   const name = series.find((candidate) => version.startsWith(`${candidate}.`));
   if (name === undefined) return undefined;
   return isReleaseAtLeast(lastOfSeries[name], version) ? name : version;
@@ -90,8 +90,8 @@ const ordinals = new Map<Release, number>();
 
 /** Converts a release to a number that can be compared with `<` and `>`. */
 function releaseToSortableNumber(release: Release): number {
-  const known = ordinals.get(release);
-  if (known !== undefined) return known;
+  const cachedNumber = ordinals.get(release);
+  if (cachedNumber !== undefined) return cachedNumber;
   const [major = 0, minor = 0, patch = 0] = release.split('.').map(Number);
   const ordinal = (major * 1000 + minor) * 1000 + patch;
   ordinals.set(release, ordinal);

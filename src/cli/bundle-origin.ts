@@ -4,7 +4,7 @@ import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
 import { useFindings } from '../diagnostics/catalogue.ts';
 import { comparePlans } from '../diff/compare-plans.ts';
 import { haveDifferentKeepalivedConfigs } from '../diff/configuration-changes.ts';
-import { isSameBuild } from '../diff/script-changes.ts';
+import { isSameKp2pcmBuild } from '../diff/script-changes.ts';
 import { type BuildIdentity, describeBuild, thisBuild } from '../emit/build-identity.ts';
 import { checksumsName } from '../emit/scripts.ts';
 import type { Plan } from '../plan/plan.ts';
@@ -35,8 +35,8 @@ export const unrecordedOptions: ReadonlySet<string> = new Set<keyof Options>([
  * Returns undefined if an input file came through a pipe.
  */
 export function listArgumentsToRecord({ words, options, io }: Session): string[] | undefined {
-  const isPassing = words.map(splitNodeArgument).some(({ file }) => file === '-' || shellPipe.test(file));
-  return isPassing ? undefined : formatCommandLineArguments(words, options, io.cwd);
+  const hasPipedInput = words.map(splitNodeArgument).some(({ file }) => file === '-' || shellPipe.test(file));
+  return hasPipedInput ? undefined : formatCommandLineArguments(words, options, io.cwd);
 }
 
 export function formatCommandLineArguments(
@@ -91,17 +91,17 @@ export function readRecordedKp2pcmVersion(directory: string): BuildIdentity | un
  */
 export function readRecordedArguments(
   directory: string,
-  shown: string,
+  displayName: string,
 ): ReturnType<typeof parseRecordedArguments> {
   const { given } = readChecksumsHeader(directory);
   if (given === undefined) {
     const damage = describeFileDamage(readChecksumsText(directory));
-    const why = damage === undefined ? 'does not record the input files' : `cannot be used: ${damage}`;
-    return { problem: `${checksumsName} in '${shown}' ${why}` };
+    const reason = damage === undefined ? 'does not record the input files' : `cannot be used: ${damage}`;
+    return { problem: `${checksumsName} in '${displayName}' ${reason}` };
   }
   const found = parseRecordedArguments(given);
   return 'problem' in found
-    ? { problem: `the first line of ${checksumsName} in '${shown}' cannot be used: ${found.problem}` }
+    ? { problem: `the first line of ${checksumsName} in '${displayName}' cannot be used: ${found.problem}` }
     : found;
 }
 
@@ -111,8 +111,8 @@ export function readRecordedArguments(
  */
 export function restoreRecordedArguments(session: Session, directory: string): Session | CommandResult {
   const { output = '' } = session.options;
-  const nameThem = `name the files: kp2pcm --check -o ${quoteText(output)} lb1.conf lb2.conf`;
-  const refuse = (summary: string, help = nameThem) =>
+  const defaultHelp = `name the files: kp2pcm --check -o ${quoteText(output)} lb1.conf lb2.conf`;
+  const refuse = (summary: string, help = defaultHelp) =>
     failWithUsageError(useFindings.notRemembered, { summary, help });
   const found = readRecordedArguments(directory, output);
   if ('problem' in found) return refuse(found.problem);
@@ -144,8 +144,10 @@ function parseRecordedArguments(
   if (parsed.kind === 'show' || parsed.invocation.command !== 'translate')
     return { problem: 'its arguments are not those of a translation' };
   const { invocation } = parsed;
-  const other = Object.keys(invocation.options).find((name) => unrecordedOptions.has(name));
-  return other === undefined ? invocation : { problem: `'--${other}' is not allowed in that line` };
+  const forbiddenOption = Object.keys(invocation.options).find((name) => unrecordedOptions.has(name));
+  return forbiddenOption === undefined
+    ? invocation
+    : { problem: `'--${forbiddenOption}' is not allowed in that line` };
 }
 
 /**
@@ -162,8 +164,12 @@ export async function reportOptionsDroppedSinceLastRun(
   const messages: Diagnostic[] = [];
   for (const [name, value] of Object.entries(found.options)) {
     if (session.options[name as keyof Options] !== undefined) continue;
-    const former = await translateFiles({ ...session, options: { ...session.options, [name]: value } });
-    if ('exitCode' in former || comparePlans(former.plan, plan).length === 0) continue;
+    const translationWithOption = await translateFiles({
+      ...session,
+      options: { ...session.options, [name]: value },
+    });
+    if ('exitCode' in translationWithOption || comparePlans(translationWithOption.plan, plan).length === 0)
+      continue;
     const [flag = ''] = formatCommandLineArguments([], { [name]: value }, session.io.cwd);
     messages.push(
       report(useFindings.optionLeftOut, {
@@ -183,7 +189,7 @@ export async function reportOptionsDroppedSinceLastRun(
 export function reportWhyOutputIsOutdated(
   directory: string,
   output: string,
-  stored: Plan | undefined,
+  storedPlan: Plan | undefined,
   plan: Plan,
 ): Diagnostic[] {
   const messages: Diagnostic[] = [];
@@ -191,17 +197,17 @@ export function reportWhyOutputIsOutdated(
   const addReason = (summary: string, help = regenerate) =>
     messages.push(report(useFindings.bundleDiffers, { summary, help }));
   const build = readRecordedKp2pcmVersion(directory);
-  const altered = findFilesFailingChecksum(directory).join(', ');
-  if (altered !== '')
-    addReason(`edited or missing in '${output}': ${altered}`, 'restore the file, or use --overwrite');
+  const editedFiles = findFilesFailingChecksum(directory).join(', ');
+  if (editedFiles !== '')
+    addReason(`edited or missing in '${output}': ${editedFiles}`, 'restore the file, or use --overwrite');
   const changed = `the configuration or an option has changed since '${output}' was written`;
-  if (isSameBuild(build, thisBuild)) {
-    if (altered === '' || (stored && comparePlans(stored, plan).length > 0)) addReason(changed);
+  if (isSameKp2pcmBuild(build, thisBuild)) {
+    if (editedFiles === '' || (storedPlan && comparePlans(storedPlan, plan).length > 0)) addReason(changed);
     return messages;
   }
   // Another build of kp2pcm wrote the directory, so the plans may differ even for the same input. To find out whether
   // the user changed something, compare only the Keepalived configurations in the two plans.
-  const hasChanged = stored !== undefined && haveDifferentKeepalivedConfigs(stored, plan);
+  const hasChanged = storedPlan !== undefined && haveDifferentKeepalivedConfigs(storedPlan, plan);
   if (hasChanged) addReason(changed);
   const describe = (one: BuildIdentity): string =>
     build?.version === thisBuild.version ? describeBuild(one) : one.version;

@@ -9,7 +9,7 @@ import { assumedNodeName, nodeNameOfFile } from '../node-name.ts';
 import type { NodeInput } from '../translation.ts';
 import { listDirectory, statIfExists } from './disk-file-tree.ts';
 import { findKeepalivedConf, resolveInputs } from './inputs.ts';
-import { loadOutputDirectory } from './read-bundle.ts';
+import { readOutputDirectoryOrReportError } from './read-bundle.ts';
 import { type CommandResult, exitCodes, failWithUsageError, type Session } from './session.ts';
 import { type TranslationRequest, translateFiles } from './translate-files.ts';
 
@@ -19,14 +19,14 @@ export async function runDiff(session: Session): Promise<CommandResult> {
   const { cwd } = io;
   const [old = '', next = ''] = session.words;
   const [before, after] = [resolveDiffArgument(old, cwd), resolveDiffArgument(next, cwd)];
-  const given = [before, after].map((side) => findExplicitNodeName(side, session));
+  const explicitNames = [before, after].map((side) => findExplicitNodeName(side, session));
   const areFiles = before.files[0] === old && after.files[0] === next;
-  if (areFiles && !given.includes(undefined) && given[0] !== given[1])
+  if (areFiles && !explicitNames.includes(undefined) && explicitNames[0] !== explicitNames[1])
     return reportFilesOfDifferentNodes(old, next);
   // If OLD and NEW are single files, give both the same node name. Otherwise old/keepalived.conf and
   // new/keepalived.conf would be compared as two nodes called `old` and `new`.
   const [onlyName = assumedNodeName] = [
-    ...given,
+    ...explicitNames,
     ...[after, before].map(({ files: [file, ...more] }) =>
       file === undefined || more.length > 0 ? undefined : nodeNameOfFile(findKeepalivedConf(file) ?? file),
     ),
@@ -34,14 +34,14 @@ export async function runDiff(session: Session): Promise<CommandResult> {
   const nodesOf = ({ files }: DiffSide) =>
     resolveInputs({ words: files, cwd, nodes: options.nodes, onlyName }).value.nodes;
   const aliases = mapOldFileNamesToNew(nodesOf(before), nodesOf(after));
-  const first = await loadOrTranslateDiffArgument(before, {
+  const first = await loadPlanAndFilesToCompare(before, {
     ...session,
     words: before.files,
     onlyName,
     aliases,
   });
   if ('exitCode' in first) return first;
-  const second = await loadOrTranslateDiffArgument(after, {
+  const second = await loadPlanAndFilesToCompare(after, {
     ...session,
     words: after.files,
     onlyName,
@@ -131,7 +131,7 @@ function mapOldFileNamesToNew(
   return new Set(aliases.values()).size === aliases.size ? aliases : new Map();
 }
 
-async function loadOrTranslateDiffArgument(
+async function loadPlanAndFilesToCompare(
   side: DiffSide,
   request: TranslationRequest,
 ): Promise<Compared | CommandResult> {
@@ -139,9 +139,9 @@ async function loadOrTranslateDiffArgument(
   if (problem !== undefined)
     return failWithUsageError(useFindings.notComparable, { summary: `'${word}' ${problem}` });
   if (files.length === 0) {
-    const bundle = loadOutputDirectory(word, request);
-    if ('exitCode' in bundle || bundle.plan) return bundle;
-    const summary = `plan.json in '${word}' cannot be used: ${bundle.planProblem ?? 'it is missing'}`;
+    const outputDirectory = readOutputDirectoryOrReportError(word, request);
+    if ('exitCode' in outputDirectory || outputDirectory.plan) return outputDirectory;
+    const summary = `plan.json in '${word}' cannot be used: ${outputDirectory.planProblem ?? 'it is missing'}`;
     return failWithUsageError(useFindings.badPlan, { summary });
   }
   const translated = await translateFiles(request);
@@ -151,8 +151,8 @@ async function loadOrTranslateDiffArgument(
   }
   // The translation has failed. If the OLD files were shown under the names of the NEW files, the errors would point to
   // the wrong file. So translate again with the real file names.
-  const { aliases, ...own } = request;
-  if (aliases) return loadOrTranslateDiffArgument(side, own);
+  const { aliases, ...requestWithoutAliases } = request;
+  if (aliases) return loadPlanAndFilesToCompare(side, requestWithoutAliases);
   const summary = `'${word}' cannot be translated, so there is nothing to compare`;
   const diagnostics = [...(translated.diagnostics ?? []), report(useFindings.notComparable, { summary })];
   return { ...translated, diagnostics };

@@ -2,20 +2,24 @@ import { join, resolve } from 'node:path';
 import { compareText } from '../../grammar/source/diagnostic.ts';
 import type { Compared } from '../diff/compare-bundles.ts';
 import { diffArtefacts } from '../diff/compare-plans.ts';
-import { type ClusterComparison, compareDirectory, type DirectoryPair } from '../diff/compare-trees.ts';
+import {
+  type ClusterComparison,
+  compareOutputDirectoryVersions,
+  type DirectoryPair,
+} from '../diff/compare-trees.ts';
 import { renderRecursiveDiffAsMarkdown, renderRecursiveDiffAsText } from '../diff/render-trees.ts';
 import { emitArtefacts } from '../emit/artefacts.ts';
 import { thisBuild } from '../emit/build-identity.ts';
 import { formatTerminalSafeJson } from '../shell/quote-text.ts';
 import { reportWhyOutputIsOutdated } from './bundle-origin.ts';
 import {
+  findCommandThatWroteOutputDirectory,
   findOutputDirectories,
   formatRelativePath,
   rejectNonDirectoryArguments,
   reportNoOutputDirectory,
-  restoreRecordedCommand,
 } from './output-directories.ts';
-import { addPlanFromOutputDirectory, loadOutputDirectory } from './read-bundle.ts';
+import { addPreviousPlanToRequest, readOutputDirectoryOrReportError } from './read-bundle.ts';
 import { type CommandResult, exitCodes, type Session } from './session.ts';
 import { translateFiles } from './translate-files.ts';
 
@@ -23,7 +27,7 @@ import { translateFiles } from './translate-files.ts';
  * Runs `kp2pcm diff --recursive OLD NEW`, which compares the output directories in two trees, such as two commits of a
  * repository.
  */
-export async function runTreeDiff(session: Session): Promise<CommandResult> {
+export async function runRecursiveDiff(session: Session): Promise<CommandResult> {
   const { words, io, options, colours } = session;
   const refusal = rejectNonDirectoryArguments(words, io.cwd);
   if (refusal) return refusal;
@@ -38,13 +42,17 @@ export async function runTreeDiff(session: Session): Promise<CommandResult> {
   const clusters: ClusterComparison[] = [];
   const unchanged: string[] = [];
   for (const directory of directories) {
-    const before = inOld.has(directory) ? loadOutputDirectory(directory, createSessionIn(oldTop)) : undefined;
-    const after = inNew.has(directory) ? loadOutputDirectory(directory, createSessionIn(newTop)) : undefined;
+    const before = inOld.has(directory)
+      ? readOutputDirectoryOrReportError(directory, createSessionIn(oldTop))
+      : undefined;
+    const after = inNew.has(directory)
+      ? readOutputDirectoryOrReportError(directory, createSessionIn(newTop))
+      : undefined;
     if (before && 'exitCode' in before) return before;
     if (after && 'exitCode' in after) return after;
     const state = after && (await regenerateOutputFilesInMemory(directory, after, createSessionIn(newTop)));
     // Ignore manual edits of generated files in the OLD tree, because they are not part of the change under review.
-    const comparison = compareDirectory({
+    const comparison = compareOutputDirectoryVersions({
       directory,
       before: before && { ...before, edited: [] },
       after,
@@ -72,9 +80,9 @@ async function regenerateOutputFilesInMemory(
   session: Session,
 ): Promise<Pick<DirectoryPair, 'regenerated' | 'problem'>> {
   const path = join(session.io.cwd, directory);
-  const restored = await restoreRecordedCommand(path, session);
+  const restored = await findCommandThatWroteOutputDirectory(path, session);
   const translated =
-    'exitCode' in restored ? restored : await translateFiles(addPlanFromOutputDirectory(restored, path));
+    'exitCode' in restored ? restored : await translateFiles(addPreviousPlanToRequest(restored, path));
   if ('exitCode' in translated) {
     const error = translated.diagnostics?.find(({ severity }) => severity === 'error');
     return { problem: error ? `${error.summary} (${error.code})` : 'the translation has failed' };

@@ -17,14 +17,14 @@ import { decodeText, type FileContent, type FileTree } from '../../grammar/sourc
 import { tryReadOrUndefined } from './if-readable.ts';
 
 /** The result of resolving the symbolic links in a path. */
-interface Followed {
+interface ResolvedPath {
   readonly path: string;
   /** Set if the path contains a symbolic link whose target was not copied from the node. The value is that target. */
   readonly link?: string;
 }
 
 /** The maximum number of symbolic links in one path, as in Linux. */
-const mostLinks = 40;
+const maxSymlinks = 40;
 
 /**
  * Returns a function that resolves symbolic links in files that were copied from a node.
@@ -34,37 +34,40 @@ const mostLinks = 40;
  * @param trees The directories that are copies of a node's /etc/keepalived.
  */
 export function createSymlinkResolver(
-  copied: readonly string[],
+  inputDirectories: readonly string[],
   trees: readonly string[],
-): (path: string) => Followed {
+): (path: string) => ResolvedPath {
   const nodes = trees.map((directory) => ({ directory, top: findRootOfCopiedNodeFiles(directory) }));
   nodes.sort((one, other) => other.top.length - one.top.length);
-  const isCopied = (path: string) => copied.some((directory) => isInsideDirectory(path, directory));
+  const isCopied = (path: string) => inputDirectories.some((directory) => isInsideDirectory(path, directory));
   return (start) => {
     let links = 0;
-    const resolveLinks = (path: string): Followed => {
+    const resolveLinks = (path: string): ResolvedPath => {
       const node = nodes.find(({ top }) => isInsideDirectory(path, top));
       if (!node && !isCopied(path)) return { path };
       const parent = resolveLinks(dirname(path));
       const here = join(parent.path, basename(path));
       // readlinkSync throws if the path is not a symbolic link.
-      const target = links < mostLinks ? tryReadOrUndefined(() => readlinkSync(here)) : undefined;
+      const target = links < maxSymlinks ? tryReadOrUndefined(() => readlinkSync(here)) : undefined;
       if (target === undefined) return { ...parent, path: here };
       links++;
       if (!isAbsolute(target)) {
-        const near = resolveLinks(resolve(parent.path, target));
-        const isLost = node?.top !== '/' && links < mostLinks && !existsSync(near.path);
-        return isLost ? { link: target, ...near } : near;
+        const relativeTarget = resolveLinks(resolve(parent.path, target));
+        const isTargetMissing = node?.top !== '/' && links < maxSymlinks && !existsSync(relativeTarget.path);
+        return isTargetMissing ? { link: target, ...relativeTarget } : relativeTarget;
       }
       const place = node && mapNodePathToLocalCopy(`${node.directory}/keepalived.conf`, target);
       const inTree = place && (isInsideDirectory(place, node.top) ? place : join(node.top, target));
-      const own = inTree === undefined ? undefined : resolveLinks(inTree);
-      if (own && (inTree === target || existsSync(own.path))) return own;
+      const targetInCopy = inTree === undefined ? undefined : resolveLinks(inTree);
+      if (targetInCopy && (inTree === target || existsSync(targetInCopy.path))) return targetInCopy;
       // If the absolute target lies in an input directory, such as /home/me/configs, it is a path on this machine and
       // not on the node, so follow it. That is not certain if /etc/keepalived is itself inside an input directory.
-      if (isCopied(target) && !copied.some((directory) => isInsideDirectory('/etc/keepalived', directory)))
+      if (
+        isCopied(target) &&
+        !inputDirectories.some((directory) => isInsideDirectory('/etc/keepalived', directory))
+      )
         return resolveLinks(target);
-      return { path: own?.path ?? target, link: target };
+      return { path: targetInCopy?.path ?? target, link: target };
     };
     return resolveLinks(start);
   };
@@ -77,8 +80,8 @@ export function findRootOfCopiedNodeFiles(configuration: string): string {
 }
 
 function isInsideDirectory(path: string, directory: string): boolean {
-  const way = relative(directory, path);
-  return way !== '' && !isAbsolute(way) && way.split(sep)[0] !== '..';
+  const relativePath = relative(directory, path);
+  return relativePath !== '' && !isAbsolute(relativePath) && relativePath.split(sep)[0] !== '..';
 }
 
 /**
@@ -91,7 +94,7 @@ export const maxFileBytes = 32 * 1024 * 1024;
  * An input file that is named on the command line. A file on disk has a `path`, and may have a `remedy` to show if it
  * is unreadable. A pipe has already been read, so it has its `content` instead.
  */
-export type GivenFile =
+export type CommandLineFile =
   | { readonly path: string; readonly remedy?: string | undefined }
   | { readonly content: FileContent };
 
@@ -103,7 +106,7 @@ interface DiskFileTreeOptions {
   /** The directories that are copies of a node's /etc/keepalived. */
   readonly trees?: readonly string[];
   /** The files from the command line, keyed by the name under which they appear in messages. */
-  readonly given: ReadonlyMap<string, GivenFile>;
+  readonly given: ReadonlyMap<string, CommandLineFile>;
 }
 
 /** Returns a file tree that reads from the disk. Each file is read only once, so that all nodes see the same text. */
@@ -116,13 +119,13 @@ export function createDiskFileTree(options: DiskFileTreeOptions): FileTree {
   };
   const contents = new Map<string, FileContent>();
   const read = (path: string): FileContent => {
-    const named = given.get(path);
-    if (named && 'content' in named) return named.content;
-    const { path: place, link } = named ? follow(named.path) : locate(path);
-    const content = readFileContent(place, named ? 'named' : 'included');
+    const commandLineFile = given.get(path);
+    if (commandLineFile && 'content' in commandLineFile) return commandLineFile.content;
+    const { path: place, link } = commandLineFile ? follow(commandLineFile.path) : locate(path);
+    const content = readFileContent(place, commandLineFile ? 'named' : 'included');
     if (link !== undefined) return { ...content, link };
-    return content.kind !== 'text' && named?.remedy !== undefined
-      ? { ...content, remedy: named.remedy }
+    return content.kind !== 'text' && commandLineFile?.remedy !== undefined
+      ? { ...content, remedy: commandLineFile.remedy }
       : content;
   };
   return {
@@ -132,7 +135,7 @@ export function createDiskFileTree(options: DiskFileTreeOptions): FileTree {
       return content;
     },
     match(pattern) {
-      const closed: string[] = [];
+      const unreadableDirectories: string[] = [];
       const found = findPathsMatchingGlob(pattern, {
         list(directory) {
           const { path, link } = locate(directory);
@@ -144,7 +147,7 @@ export function createDiskFileTree(options: DiskFileTreeOptions): FileTree {
             // Add the unreadable directory itself to the glob matches, so that the user gets an error about it.
             // Otherwise the directory would seem to be empty.
             contents.set(directory, { ...reason, ...(link !== undefined && { link }) });
-            closed.push(directory);
+            unreadableDirectories.push(directory);
             return [];
           }
         },
@@ -155,7 +158,7 @@ export function createDiskFileTree(options: DiskFileTreeOptions): FileTree {
         },
         isDirectory: (path) => statIfExists(locate(path).path)?.isDirectory() ?? false,
       });
-      return [...found, ...closed];
+      return [...found, ...unreadableDirectories];
     },
   };
 }

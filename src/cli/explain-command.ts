@@ -2,9 +2,9 @@ import { catalogue, useFindings } from '../diagnostics/catalogue.ts';
 import { wrapText } from '../emit/escaped-text.ts';
 import {
   findBlocksAcceptingOption,
-  findKeywords,
+  findKeywordsByNameOrPath,
+  renderHelpPagesForOption,
   renderKeywordPages,
-  renderOptionPages,
   suggestKeywords,
   suggestOptionWithDash,
 } from '../emit/keyword-page.ts';
@@ -24,30 +24,32 @@ export function runExplain({ words: [word] }: Session): CommandResult {
 }
 
 function showHelpForMessageCode(word: string): CommandResult {
-  const wanted = word.toUpperCase().replace(/^(?:KP)?(?=\d{3}$)/, 'KP');
-  const finding = catalogue.find(({ code }) => code === wanted);
+  const requestedCode = word.toUpperCase().replace(/^(?:KP)?(?=\d{3}$)/, 'KP');
+  const finding = catalogue.find(({ code }) => code === requestedCode);
   if (finding) {
     const { code, severity, title, explanation } = finding;
     const text = explanation.split('\n').flatMap((line) => wrapText(line, columns));
     return toCommandResult(`${severity}[${code}]: ${title}\n\n${text.join('\n')}\n`);
   }
   // For an unknown message code, suggest the first existing code that differs in exactly one character.
-  const near = catalogue.find(
+  const similarMessage = catalogue.find(
     ({ code }) =>
-      code.length === wanted.length &&
-      [...code].filter((character, index) => character !== wanted[index]).length === 1,
+      code.length === requestedCode.length &&
+      [...code].filter((character, index) => character !== requestedCode[index]).length === 1,
   );
   return failWithUsageError(useFindings.unknownCode, {
     summary: `there is no message '${word}'`,
-    help: near ? `did you mean ${near.code} (${near.title})?` : 'kp2pcm explain lists all messages',
+    help: similarMessage
+      ? `did you mean ${similarMessage.code} (${similarMessage.title})?`
+      : 'kp2pcm explain lists all messages',
   });
 }
 
 function showHelpForKeepalivedKeyword(word: string): CommandResult {
-  const found = findKeywords(word);
+  const found = findKeywordsByNameOrPath(word);
   if (found.length > 0) return toCommandResult(renderKeywordPages(found));
   const lists = findBlocksAcceptingOption(word);
-  if (lists.length > 0) return toCommandResult(renderOptionPages(word, lists));
+  if (lists.length > 0) return toCommandResult(renderHelpPagesForOption(word, lists));
   const [, form] = lineForms.find(([pattern]) => pattern.test(word)) ?? [];
   const [summary, help] = form
     ? [
@@ -61,9 +63,9 @@ function showHelpForKeepalivedKeyword(word: string): CommandResult {
 function suggestSimilarWord(word: string): string {
   const option = suggestOptionWithDash(word);
   if (option !== undefined) return `did you mean ${option}? kp2pcm explain -- ${option} explains it`;
-  const near = suggestKeywords(word).slice(0, 3);
-  return near.length > 0
-    ? `did you mean ${near.join(' or ')}?`
+  const similarKeywords = suggestKeywords(word).slice(0, 3);
+  return similarKeywords.length > 0
+    ? `did you mean ${similarKeywords.join(' or ')}?`
     : 'kp2pcm explain vrrp_instance lists the keywords of an instance; kp2pcm explain lists the messages';
 }
 

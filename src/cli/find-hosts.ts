@@ -34,10 +34,11 @@ function findHostsInDirectory(directory: string, cwd: string): HostFile[] {
     return [{ name: basename(absolute), path: join(directory, 'etc/keepalived/keepalived.conf') }];
   // Search all real subdirectories. Follow a symbolic link only if it leads to a directory with a keepalived.conf. The
   // search ends at such a directory, so links cannot make it loop forever.
-  const searched = new Set(listSubdirectories(absolute));
+  const realSubdirectories = new Set(listSubdirectories(absolute));
   const subdirectories = (listDirectory(absolute) ?? []).filter(
     (name) =>
-      searched.has(name) || (!name.startsWith('.') && findKeepalivedConf(join(absolute, name)) !== undefined),
+      realSubdirectories.has(name) ||
+      (!name.startsWith('.') && findKeepalivedConf(join(absolute, name)) !== undefined),
   );
   return [
     ...findKeepalivedConfigFiles(absolute).map((name) => ({
@@ -60,10 +61,10 @@ function findKeepalivedConfigFiles(directory: string): string[] {
       !statIfExists(join(directory, name))?.isDirectory(),
   );
   const isConf = (name: string): boolean => /\.conf$/i.test(name);
-  const named = new Set(files.filter(isConf).map(nodeNameOfFile));
+  const confNodeNames = new Set(files.filter(isConf).map(nodeNameOfFile));
   return files.filter((name) => {
     if (isConf(name)) return true;
-    if (named.has(nodeNameOfFile(name))) return false;
+    if (confNodeNames.has(nodeNameOfFile(name))) return false;
     const content = readFileContent(join(directory, name), 'included');
     return content.kind === 'text' && /^[ \t\ufeff]*vrrp_instance\s/m.test(content.text);
   });

@@ -1,7 +1,7 @@
 /** Runs a function that reads or parses a file. Returns its result, or undefined if it throws. */
-export function tryReadOrUndefined<T>(look: () => T): T | undefined {
+export function tryReadOrUndefined<T>(read: () => T): T | undefined {
   try {
-    return look();
+    return read();
   } catch {
     return undefined;
   }

@@ -43,7 +43,7 @@ export interface InputRequest {
   readonly onlyName?: string | undefined;
 }
 
-interface Given {
+interface FileArgument {
   readonly word: string;
   readonly name: string | undefined;
   /** The absolute path to open, or undefined for standard input. */
@@ -64,18 +64,21 @@ export const shellPipe = /^\/(?:dev\/fd\/\d+|dev\/stdin|proc\/(?:self|\d+)\/fd\/
  */
 export function resolveInputs(request: InputRequest): Reported<Inputs> {
   const { words, cwd } = request;
-  const given = words.map((word) => resolveFileArgument(word, cwd));
-  const places = given.flatMap(({ place }) => place ?? []);
+  const fileArguments = words.map((word) => resolveFileArgument(word, cwd));
+  const places = fileArguments.flatMap(({ place }) => place ?? []);
   const root = places.length === 0 ? cwd : findCommonDirectory(places);
   const directories =
     root === '/'
       ? assignShortDirectoryNames(places.map((place) => posix.dirname(place)))
       : new Map<string, string>();
-  const getTreePath = (file: Given) => getInputFileDisplayPath(file, root, directories);
-  const [lone] = given.length === 1 && given[0]?.name === undefined ? given : [];
-  const nameless = lone ? [] : given.filter((file) => deriveNodeName(file) === undefined);
-  const nodes = (nameless.length > 0 ? [] : given).flatMap((file) =>
-    listNodesUsingFile(file, getTreePath(file), file === lone, request),
+  const getTreePath = (file: FileArgument) => getInputFileDisplayPath(file, root, directories);
+  const [onlyUnnamedFile] =
+    fileArguments.length === 1 && fileArguments[0]?.name === undefined ? fileArguments : [];
+  const filesWithoutNodeName = onlyUnnamedFile
+    ? []
+    : fileArguments.filter((file) => deriveNodeName(file) === undefined);
+  const nodes = (filesWithoutNodeName.length > 0 ? [] : fileArguments).flatMap((file) =>
+    listNodesUsingFile(file, getTreePath(file), file === onlyUnnamedFile, request),
   );
   const diagnostics = [
     // An empty argument, or NAME= without a file, usually comes from an unset shell variable.
@@ -84,7 +87,7 @@ export function resolveInputs(request: InputRequest): Reported<Inputs> {
       .map((word) =>
         report(useFindings.wrongUse, { summary: `the argument '${word}' contains no file name` }),
       ),
-    ...nameless.map(({ word }) =>
+    ...filesWithoutNodeName.map(({ word }) =>
       report(useFindings.noNodeName, {
         summary: `the node name for '${word}' is missing`,
         help: `write ${quoteText(`NAME=${word}`)}`,
@@ -92,15 +95,15 @@ export function resolveInputs(request: InputRequest): Reported<Inputs> {
     ),
     ...checkNodeNames(nodes),
   ];
-  if (given.filter(({ path }) => path === undefined).length > 1) {
+  if (fileArguments.filter(({ path }) => path === undefined).length > 1) {
     const summary = "standard input ('-') is given more than once";
     diagnostics.push(report(useFindings.standardInputTwice, { summary }));
   }
-  const files = new Map(given.map((file) => [getTreePath(file), file.path]));
+  const files = new Map(fileArguments.map((file) => [getTreePath(file), file.path]));
   return { value: { nodes, root, directories, files }, diagnostics };
 }
 
-function deriveNodeName({ name, place = '' }: Given): string | undefined {
+function deriveNodeName({ name, place = '' }: FileArgument): string | undefined {
   return name ?? nodeNameOfFile(place) ?? nodeNameOfDirectory(place);
 }
 
@@ -115,7 +118,7 @@ export function splitNodeArgument(word: string): {
   return { name, file };
 }
 
-function resolveFileArgument(word: string, cwd: string): Given {
+function resolveFileArgument(word: string, cwd: string): FileArgument {
   const { name, file } = splitNodeArgument(word);
   if (file === '-') return { word, name };
   const inDirectory = findKeepalivedConf(resolve(cwd, file));
@@ -141,7 +144,7 @@ export function findKeepalivedConf(directory: string): string | undefined {
  * looked up on the machine that runs kp2pcm.
  */
 function chooseRootForAbsoluteIncludes(
-  { place = '', isDirectory }: Given,
+  { place = '', isDirectory }: FileArgument,
   isOnly: boolean,
 ): AbsoluteIncludes {
   const isTree = isDirectory || /\/etc\/keepalived\/[^/]+$/.test(place);
@@ -181,7 +184,7 @@ function assignShortDirectoryNames(directories: readonly string[]): Map<string, 
 }
 
 function getInputFileDisplayPath(
-  { name, path, place }: Given,
+  { name, path, place }: FileArgument,
   root: string,
   directories: ReadonlyMap<string, string>,
 ): string {
@@ -198,7 +201,7 @@ function getInputFileDisplayPath(
  * input file.
  */
 function listNodesUsingFile(
-  file: Given,
+  file: FileArgument,
   path: string,
   isOnly: boolean,
   { nodes = [], onlyName }: InputRequest,
@@ -214,7 +217,7 @@ function listNodesUsingFile(
 }
 
 /** The name of kp2pcm's settings file. kp2pcm looks for it in the directory that contains all input files. */
-export const companionName = 'kp2pcm.yaml';
+export const kp2pcmYamlName = 'kp2pcm.yaml';
 
 /**
  * Reads kp2pcm.yaml, if there is one. The YAML parser is loaded only in that case.
@@ -226,7 +229,7 @@ export async function readKp2pcmYaml(
   root: string,
 ) {
   if (companionOption === false) return undefined;
-  const path = resolve(companionOption === undefined ? root : io.cwd, companionOption ?? companionName);
+  const path = resolve(companionOption === undefined ? root : io.cwd, companionOption ?? kp2pcmYamlName);
   if (companionOption === undefined && (root === '/' || !statIfExists(path)?.isFile())) return undefined;
   const name = toDisplayName(path, root);
   const content = await readOnce(path);
@@ -259,23 +262,23 @@ export function reportMisnamedOrMisplacedYaml(
   root: string,
   cwd: string,
 ): Diagnostic[] {
-  const around = configurations
+  const nearbyDirectories = configurations
     .map((path) => dirname(path))
     .flatMap((directory) => [directory, findRootOfCopiedNodeFiles(directory)]);
-  const directories = [...new Set([root, cwd, ...around])].filter(
+  const directories = [...new Set([root, cwd, ...nearbyDirectories])].filter(
     (directory) => dirname(directory) !== directory,
   );
   return directories.flatMap((directory) => {
     const names = listDirectory(directory) ?? [];
     // Do not warn about similar file names if the directory also has a real kp2pcm.yaml. They are probably backups.
-    const isNamed = names.includes(companionName);
-    const meant = isNamed
-      ? [companionName].filter(() => directory !== root)
+    const hasKp2pcmYaml = names.includes(kp2pcmYamlName);
+    const unreadFiles = hasKp2pcmYaml
+      ? [kp2pcmYamlName].filter(() => directory !== root)
       : names.filter(resemblesKp2pcmYaml);
-    const [reason, remedy] = isNamed
+    const [reason, remedy] = hasKp2pcmYaml
       ? ['it is not in the common directory of the configurations', 'move']
-      : [`the file must be named ${companionName}`, 'rename'];
-    return meant.map((name) => {
+      : [`the file must be named ${kp2pcmYamlName}`, 'rename'];
+    return unreadFiles.map((name) => {
       const path = relative(cwd, join(directory, name));
       return report(companionFindings.nearlyNamed, {
         summary: `${path} is not read: ${reason}`,
@@ -294,8 +297,8 @@ function resemblesKp2pcmYaml(name: string): boolean {
 
 /** Returns the file name to show in generated files. It is relative, so that they contain no path of this machine. */
 function toDisplayName(path: string, root: string): string {
-  const way = posix.relative(root, path.split(sep).join('/'));
-  return way.startsWith('../') || root === '/' ? posix.basename(path) : way;
+  const relativePath = posix.relative(root, path.split(sep).join('/'));
+  return relativePath.startsWith('../') || root === '/' ? posix.basename(path) : relativePath;
 }
 
 const reasons: Readonly<Record<Unreadable, string>> = {

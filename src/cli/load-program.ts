@@ -16,7 +16,10 @@ export const codeCacheName = 'program.cache';
  * compiling takes over a third of a short run (30 of 85 ms on Node 20).
  * @returns the program, and the script object from which the build creates the cache
  */
-export function loadProgram(directory: string): { readonly program: Program; readonly script: Script } {
+export function loadBundledProgram(directory: string): {
+  readonly program: Program;
+  readonly script: Script;
+} {
   // Turn off V8's incremental garbage collection. It would start just before a typical run ends and cost 5% of the
   // time.
   setFlagsFromString('--no-incremental-marking');

@@ -4,13 +4,13 @@ import type { Diagnostic, Span } from '../../grammar/source/diagnostic.ts';
 import { useFindings } from '../diagnostics/catalogue.ts';
 import { isOutputDirectoryWithoutChecksums } from '../earlier-releases/directories-without-checksums.ts';
 import { checksumsName } from '../emit/scripts.ts';
-import { getPlanResourceIndex } from '../plan/contents.ts';
+import { getResourceLookupTables } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 import { quoteText } from '../shell/quote-text.ts';
 import { readRecordedArguments } from './bundle-origin.ts';
 import { listSubdirectories, statIfExists } from './disk-file-tree.ts';
 import { splitNodeArgument } from './inputs.ts';
-import { addPlanFromOutputDirectory } from './read-bundle.ts';
+import { addPreviousPlanToRequest } from './read-bundle.ts';
 import { type CommandResult, failWithUsageError, type Session } from './session.ts';
 import { translateFiles } from './translate-files.ts';
 import { hasKp2pcmPlanFile } from './write-bundle.ts';
@@ -23,10 +23,13 @@ export function findOutputDirectories(top: string, excluded?: string): string[] 
   const hasFile = (name: string): boolean => existsSync(join(top, name));
   const isOutput =
     hasFile(checksumsName) || isOutputDirectoryWithoutChecksums(hasFile, () => hasKp2pcmPlanFile(top));
-  const below = listSubdirectories(top)
+  const subdirectories = listSubdirectories(top)
     .map((name) => join(top, name))
     .filter((path) => path !== excluded);
-  return [...(isOutput ? [top] : []), ...below.flatMap((path) => findOutputDirectories(path, excluded))];
+  return [
+    ...(isOutput ? [top] : []),
+    ...subdirectories.flatMap((path) => findOutputDirectories(path, excluded)),
+  ];
 }
 
 /** Returns a usage error for the first argument that is not a directory, or undefined if all are directories. */
@@ -34,10 +37,14 @@ export function rejectNonDirectoryArguments(
   words: readonly string[],
   cwd: string,
 ): CommandResult | undefined {
-  const wrong = words.find((word) => word === '' || !statIfExists(resolve(cwd, word))?.isDirectory());
-  return wrong === undefined
+  const invalidArgument = words.find(
+    (word) => word === '' || !statIfExists(resolve(cwd, word))?.isDirectory(),
+  );
+  return invalidArgument === undefined
     ? undefined
-    : failWithUsageError(useFindings.noOutputDirectory, { summary: `'${wrong}' is not a directory` });
+    : failWithUsageError(useFindings.noOutputDirectory, {
+        summary: `'${invalidArgument}' is not a directory`,
+      });
 }
 
 export function reportNoOutputDirectory(words: readonly string[]): CommandResult {
@@ -56,37 +63,41 @@ export function formatRelativePath(from: string, path: string): string {
  * Reconstructs the command that wrote an output directory: its input files, options and working directory. The working
  * directory is not recorded, so this function searches for a directory in which all recorded files exist.
  */
-export async function restoreRecordedCommand(
+export async function findCommandThatWroteOutputDirectory(
   directory: string,
   session: Session,
 ): Promise<Session | CommandResult> {
-  const shown = formatRelativePath(session.io.cwd, directory);
-  const help = `write it again with its files: kp2pcm -o ${quoteText(shown)} lb1.conf lb2.conf`;
-  const found = readRecordedArguments(directory, shown);
-  if ('problem' in found)
-    return failWithUsageError(useFindings.notRemembered, { summary: found.problem, help });
-  const files = found.words.map((word) => splitNodeArgument(word).file);
-  const places = [...listDirectoriesUpToGitRoot(directory), session.io.cwd];
+  const displayPath = formatRelativePath(session.io.cwd, directory);
+  const help = `write it again with its files: kp2pcm -o ${quoteText(displayPath)} lb1.conf lb2.conf`;
+  const recordedArguments = readRecordedArguments(directory, displayPath);
+  if ('problem' in recordedArguments)
+    return failWithUsageError(useFindings.notRemembered, { summary: recordedArguments.problem, help });
+  const files = recordedArguments.words.map((word) => splitNodeArgument(word).file);
+  const searchDirectories = [...listDirectoriesUpToGitRoot(directory), session.io.cwd];
   const locate = (cwd: string): string[] => files.map((file) => resolve(cwd, file));
-  const complete = places.filter((cwd) => locate(cwd).every((path) => existsSync(path)));
-  const distinct = [...new Map(complete.map((cwd) => [locate(cwd).join('\0'), cwd])).values()];
-  const candidates = distinct.map((cwd) => ({
+  const directoriesWithAllFiles = searchDirectories.filter((cwd) =>
+    locate(cwd).every((path) => existsSync(path)),
+  );
+  const distinctDirectories = [
+    ...new Map(directoriesWithAllFiles.map((cwd) => [locate(cwd).join('\0'), cwd])).values(),
+  ];
+  const candidates = distinctDirectories.map((cwd) => ({
     ...session,
     io: { ...session.io, cwd },
-    words: found.words,
-    options: { ...found.options, ...session.options, output: formatRelativePath(cwd, directory) },
+    words: recordedArguments.words,
+    options: { ...recordedArguments.options, ...session.options, output: formatRelativePath(cwd, directory) },
   }));
   if (candidates.length === 0)
     return failWithUsageError(useFindings.notRemembered, {
-      summary: `'${shown}' was written from ${files.join(', ')}, but not all of these files were found`,
+      summary: `'${displayPath}' was written from ${files.join(', ')}, but not all of these files were found`,
       detail: 'kp2pcm searched the working directory and the directories above the output directory.',
       help,
     });
   const [chosen, ...others] =
-    candidates.length > 1 ? await filterWorkingDirectoriesByPlanVips(candidates, directory) : candidates;
+    candidates.length > 1 ? await keepDirectoriesWithMatchingVips(candidates, directory) : candidates;
   if (chosen && others.length === 0) return chosen;
   return failWithUsageError(useFindings.notRemembered, {
-    summary: `'${shown}' was written from ${files.join(', ')}, and these files exist in ${distinct.map((cwd) => `'${formatRelativePath(session.io.cwd, cwd)}'`).join(' and in ')}`,
+    summary: `'${displayPath}' was written from ${files.join(', ')}, and these files exist in ${distinctDirectories.map((cwd) => `'${formatRelativePath(session.io.cwd, cwd)}'`).join(' and in ')}`,
     help: 'write the directory again from another working directory, so that its paths name only one set of files',
   });
 }
@@ -102,23 +113,23 @@ function listDirectoriesUpToGitRoot(directory: string): string[] {
  * them has input files with the same names, such as lb1.conf. A directory is kept if its input files have a VIP that is
  * also in the plan.json of the output directory.
  */
-async function filterWorkingDirectoriesByPlanVips(
+async function keepDirectoriesWithMatchingVips(
   candidates: readonly Session[],
   directory: string,
 ): Promise<Session[]> {
   const listVips = (plan: Plan): string[] =>
-    getPlanResourceIndex(plan).addresses.map(({ address }) => address);
-  const kept: Session[] = [];
+    getResourceLookupTables(plan).addresses.map(({ address }) => address);
+  const matchingCandidates: Session[] = [];
   for (const candidate of candidates) {
-    const request = addPlanFromOutputDirectory(candidate, directory);
+    const request = addPreviousPlanToRequest(candidate, directory);
     const translated = await translateFiles(request);
-    const stored = new Set(request.earlierPlan ? listVips(request.earlierPlan) : []);
+    const storedVips = new Set(request.earlierPlan ? listVips(request.earlierPlan) : []);
     // Keep this directory if its configuration files have a VIP from plan.json. Also keep it if the files cannot be
     // translated, because their VIPs cannot be compared in that case.
-    if ('exitCode' in translated || listVips(translated.plan).some((vip) => stored.has(vip)))
-      kept.push(candidate);
+    if ('exitCode' in translated || listVips(translated.plan).some((vip) => storedVips.has(vip)))
+      matchingCandidates.push(candidate);
   }
-  return kept;
+  return matchingCandidates;
 }
 
 /**
@@ -134,11 +145,13 @@ export function makeMessagePathsRelativeToCwd(
   const relocate = (file: string): string => formatRelativePath(cwd, resolve(restored.io.cwd, pathOf(file)));
   const relocateSpan = <T extends { readonly at?: Span }>(item: T): T =>
     item.at ? { ...item, at: { ...item.at, file: relocate(item.at.file) } } : item;
-  const shown = formatRelativePath(cwd, resolve(restored.io.cwd, restored.options.output ?? ''));
+  const displayPath = formatRelativePath(cwd, resolve(restored.io.cwd, restored.options.output ?? ''));
   const relocateDiagnostic = (diagnostic: Diagnostic): Diagnostic => ({
     ...relocateSpan(diagnostic),
     ...(!diagnostic.at &&
-      !diagnostic.summary.includes(`'${shown}'`) && { summary: `${shown}: ${diagnostic.summary}` }),
+      !diagnostic.summary.includes(`'${displayPath}'`) && {
+        summary: `${displayPath}: ${diagnostic.summary}`,
+      }),
     notes: diagnostic.notes.map(relocateSpan),
     ...(diagnostic.suggestion && { suggestion: relocateSpan(diagnostic.suggestion) }),
   });

@@ -1,6 +1,6 @@
 import type { FileTree } from '../../grammar/source/file-tree.ts';
 import { useFindings } from '../diagnostics/catalogue.ts';
-import type { GivenPage } from '../page/translated.ts';
+import type { EmbeddedPageData } from '../page/translated.ts';
 import { shownCharacters } from '../shown-source.ts';
 import { unrecordedOptions } from './bundle-origin.ts';
 import {
@@ -16,7 +16,7 @@ import { translateFiles } from './translate-files.ts';
  * Runs `kp2pcm page [FILES…]`, which prints the HTML page with the given configurations embedded and their passwords
  * masked.
  */
-export async function runPage(session: Session): Promise<CommandResult> {
+export async function runPageCommand(session: Session): Promise<CommandResult> {
   const page = session.io.page?.();
   if (page === undefined)
     return failWithUsageError(useFindings.noPage, {
@@ -27,13 +27,13 @@ export async function runPage(session: Session): Promise<CommandResult> {
   const translated = await translateFiles(session);
   if ('exitCode' in translated) return translated;
   const { input, sources, diagnostics, pathOf } = translated;
-  const cut = sources.find(({ name }) => hasLongLine(input.files, name));
-  if (cut)
+  const sourceWithLongLine = sources.find(({ name }) => hasLongLine(input.files, name));
+  if (sourceWithLongLine)
     return failWithUsageError(useFindings.noPage, {
-      summary: `${cut.name} has a line of more than ${shownCharacters} characters`,
+      summary: `${sourceWithLongLine.name} has a line of more than ${shownCharacters} characters`,
       help: 'split the line, or run kp2pcm page without files and open the file in the browser',
     });
-  const files = sources.map(({ name, lines }): GivenPage['files'][number] => {
+  const files = sources.map(({ name, lines }): EmbeddedPageData['files'][number] => {
     const names = input.nodes.filter(({ path, named }) => path === name && named).map((node) => node.name);
     return {
       path: name,
@@ -49,10 +49,10 @@ export async function runPage(session: Session): Promise<CommandResult> {
     ),
   );
   const json = JSON.stringify({ files, options });
-  const place = 'id="given">';
+  const insertionMarker = 'id="given">';
   // Escape `<`, because it could close the script element that contains the JSON.
-  const filled = page.replace(place, () => place + json.replaceAll('<', '\\u003c'));
-  return { exitCode: exitCodes.done, output: filled, diagnostics, sources, pathOf };
+  const pageWithData = page.replace(insertionMarker, () => insertionMarker + json.replaceAll('<', '\\u003c'));
+  return { exitCode: exitCodes.done, output: pageWithData, diagnostics, sources, pathOf };
 }
 
 /**

@@ -2,7 +2,7 @@ import { Command, CommanderError, InvalidArgumentError, Option } from 'commander
 import { type Release, releaseNamed, series } from '../../grammar/source/release.ts';
 import { quorumPolicies } from '../companion/choices.ts';
 import { isClusterName } from '../plan/cluster-name.ts';
-import { addressForms, needsFastProfile } from '../plan/contents.ts';
+import { addressForms, putsAllVipsInOneResource } from '../plan/contents.ts';
 import { agentProfiles } from '../plan/plan.ts';
 import {
   lvsKeepers,
@@ -23,7 +23,7 @@ export const severities = ['error', 'warning', 'note'] as const;
 
 /** The options of a command line. An option that was not given is absent. */
 export interface Options extends Omit<TranslateOptions, 'companion' | 'earlierPlan' | 'former'> {
-  readonly emit?: (typeof emitted)[keyof typeof emitted];
+  readonly emit?: (typeof filesByEmitValue)[keyof typeof filesByEmitValue];
   readonly output?: string;
   readonly overwrite?: boolean;
   readonly check?: boolean;
@@ -45,7 +45,7 @@ export interface Options extends Omit<TranslateOptions, 'companion' | 'earlierPl
  * Maps each value of `--emit` to the file that it prints: `--emit report` prints MIGRATION.md. The user can also give
  * the file name, as in `--emit MIGRATION.md`.
  */
-export const emitted = {
+export const filesByEmitValue = {
   migrate: 'migrate.sh',
   backup: 'backup.sh',
   rollback: 'rollback.sh',
@@ -60,21 +60,23 @@ export const emitted = {
  * A table of command line options, keyed by flags such as `-o, --output <dir>`. Each option has a help text, and may
  * have a list of choices or a function that parses its value.
  */
-type OptionRows = Readonly<Record<string, string | readonly [string, readonly string[] | ValueReader]>>;
+type OptionDefinitions = Readonly<
+  Record<string, string | readonly [string, readonly string[] | ValueReader]>
+>;
 type ValueReader = (word: string, before?: unknown) => unknown;
 
-const output: OptionRows = {
+const output: OptionDefinitions = {
   '-o, --output <dir>': 'write all scripts, MIGRATION.md and plan.json to this directory',
   '--overwrite': 'with -o: also replace files that you have edited, and keep a copy of each',
   '--check': 'with -o: write nothing, and exit with 1 if the directory is out of date',
   '--texts': 'with --check: also show the changed lines of each file',
   '--emit <name>': [
-    `print one file to standard output: ${joinChoicesWithOr(Object.keys(emitted))} (default: migrate)`,
+    `print one file to standard output: ${joinChoicesWithOr(Object.keys(filesByEmitValue))} (default: migrate)`,
     parseEmitOptionValue,
   ],
 };
 
-const reading: OptionRows = {
+const parsingOptions: OptionDefinitions = {
   '--keepalived <release>': [
     `the Keepalived release on the nodes: a series from ${series[0]} to ${series.at(-1)}, or an exact release such as 2.2.7 (default: 2.2)`,
     parseKeepalivedRelease,
@@ -82,15 +84,15 @@ const reading: OptionRows = {
   '--nodes <a,b,...>': ['the names of the nodes that share one file with @id lines', parseNodeNames],
 };
 
-const input: OptionRows = {
-  ...reading,
+const input: OptionDefinitions = {
+  ...parsingOptions,
   '--bystander <a,b,...>': ['nodes that never hold a VIP; their files need no vrrp_instance', parseNodeNames],
   '--companion <file>':
     'read fencing, services and node addresses from this file (default: kp2pcm.yaml in the common directory of the given files)',
   '--no-companion': 'do not read kp2pcm.yaml',
 };
 
-const cluster: OptionRows = {
+const cluster: OptionDefinitions = {
   '--agents <profile>': [
     'which resource agents to use: standard for those of the distribution, or fast for those of kp2pcm (default: standard)',
     agentProfiles,
@@ -128,7 +130,7 @@ const cluster: OptionRows = {
   ],
 };
 
-const messages: OptionRows = {
+const messages: OptionDefinitions = {
   '--fail-on <severity>': [
     `exit with 1 if a message has at least this severity: ${joinChoicesWithOr(severities)} (default: only errors fail the command)`,
     severities,
@@ -140,22 +142,22 @@ const messages: OptionRows = {
   '--color <when>': [`when to use colours: ${joinChoicesWithOr(colorModes)} (default: auto)`, colorModes],
 };
 
-const strict: OptionRows = {
+const strict: OptionDefinitions = {
   '--strict': 'exit with 1 if the outcome of a directive is approximate, manual or unknown',
   ...messages,
 };
 
-const scenarios: OptionRows = {
+const scenarios: OptionDefinitions = {
   '--scenarios <n>': [
     'the number of scenarios; every single failure is simulated in any case (default: 400, or up to 2000 if that is needed to cover all pairs of failures)',
     parseWholeNumber,
   ],
   '--seed <n>': ['the seed that selects the random scenarios (default: 1)', parseWholeNumber],
-  ...createFormatOption(verifyFormats),
+  ...defineOutputFormatOption(verifyFormats),
   ...messages,
 };
 
-function createFormatOption(formats: readonly string[]): OptionRows {
+function defineOutputFormatOption(formats: readonly string[]): OptionDefinitions {
   return {
     '--format <format>': [`the format of the result: ${joinChoicesWithOr(formats)} (default: text)`, formats],
   };
@@ -166,12 +168,12 @@ function joinChoicesWithOr(choices: readonly string[]): string {
   return `${choices.slice(0, -1).join(', ')} or ${choices.at(-1)}`;
 }
 
-const common = { 'Input:': input, 'Cluster:': cluster };
+const commonOptionGroups = { 'Input:': input, 'Cluster:': cluster };
 
 /** The translation options that `kp2pcm survey` accepts, because they can apply to all clusters at once. */
 const surveyFlags = ['--keepalived', '--agents', '--fencing', '--manage-services'];
 
-function pickOptionDefinitionsByName(rows: OptionRows, names: readonly string[]): OptionRows {
+function pickOptionDefinitionsByName(rows: OptionDefinitions, names: readonly string[]): OptionDefinitions {
   return Object.fromEntries(
     Object.entries(rows).filter(([flags]) => names.includes(flags.replace(/ .*/, ''))),
   );
@@ -184,16 +186,16 @@ function pickOptionDefinitionsByName(rows: OptionRows, names: readonly string[])
 const laterCommands: readonly string[] = ['regenerate', 'survey'];
 
 /** The definition of each command: its description, its arguments, and its options under their help headings. */
-export const commandForms = {
+export const commandDefinitions = {
   translate: {
     does: 'Translate the keepalived.conf of each node into a migration to Pacemaker, with scripts for the backup, the migration, the check and the rollback.',
     takes: { '[files...]': 'one keepalived.conf per node: FILE, NODE=FILE, or - for standard input' },
-    options: { 'Output:': { ...output, ...strict }, ...common },
+    options: { 'Output:': { ...output, ...strict }, ...commonOptionGroups },
   },
   check: {
     does: 'print the messages and count the directives by outcome; write no files',
     takes: { '<files...>': 'one keepalived.conf per node' },
-    options: { 'Options:': strict, ...common },
+    options: { 'Options:': strict, ...commonOptionGroups },
   },
   diff: {
     does: 'show what a change of the configuration means for the cluster',
@@ -204,13 +206,13 @@ export const commandForms = {
     },
     options: {
       'Options:': {
-        ...createFormatOption(diffFormats),
+        ...defineOutputFormatOption(diffFormats),
         '-r, --recursive':
           'compare all output directories in two directory trees, and report those that are out of date',
         '--texts': 'also show the changed lines of each generated file',
         ...messages,
       },
-      ...common,
+      ...commonOptionGroups,
     },
   },
   regenerate: {
@@ -232,20 +234,20 @@ export const commandForms = {
     },
     options: {
       'Options:': {
-        ...createFormatOption(diffFormats),
-        ...pickOptionDefinitionsByName({ ...reading, ...cluster }, surveyFlags),
+        ...defineOutputFormatOption(diffFormats),
+        ...pickOptionDefinitionsByName({ ...parsingOptions, ...cluster }, surveyFlags),
       },
     },
   },
   init: {
     does: 'print a draft of kp2pcm.yaml',
     takes: { '<files...>': 'one keepalived.conf per node' },
-    options: { 'Options:': { ...reading, ...messages } },
+    options: { 'Options:': { ...parsingOptions, ...messages } },
   },
   verify: {
     does: 'simulate failures and compare Pacemaker with Keepalived',
     takes: { '<files...>': 'the keepalived.conf of every node' },
-    options: { 'Options:': scenarios, ...common },
+    options: { 'Options:': scenarios, ...commonOptionGroups },
   },
   page: {
     does: 'print an HTML page that shows the cluster and its failovers',
@@ -253,7 +255,7 @@ export const commandForms = {
       '[files...]':
         'one keepalived.conf per node, to embed in the page; passwords that kp2pcm recognises are masked',
     },
-    options: { 'Options:': messages, ...common },
+    options: { 'Options:': messages, ...commonOptionGroups },
   },
   explain: {
     does: 'explain a message code or a keyword, or list all messages',
@@ -262,14 +264,18 @@ export const commandForms = {
   },
 } as const satisfies Record<
   string,
-  { does: string; takes: Readonly<Record<string, string>>; options: Readonly<Record<string, OptionRows>> }
+  {
+    does: string;
+    takes: Readonly<Record<string, string>>;
+    options: Readonly<Record<string, OptionDefinitions>>;
+  }
 >;
 
-export const commandNames = Object.keys(commandForms) as Invocation['command'][];
+export const commandNames = Object.keys(commandDefinitions) as Invocation['command'][];
 
 /** Returns the options of a command, in the order of the help. */
 export function listCommandOptions(command: Invocation['command']) {
-  return Object.entries<OptionRows>(commandForms[command].options).flatMap(([heading, rows]) =>
+  return Object.entries<OptionDefinitions>(commandDefinitions[command].options).flatMap(([heading, rows]) =>
     Object.entries(rows).map(([flags, row]) => {
       const [meaning, takes] = typeof row === 'string' ? [row] : row;
       return { heading, flags, meaning, takes };
@@ -283,8 +289,8 @@ export function getOptionHelp(flag: string): string {
 }
 
 function parseEmitOptionValue(word: string): Options['emit'] {
-  const found = Object.entries(emitted).find((names) => names.includes(word));
-  return found?.[1] ?? rejectOptionValue(`Allowed choices are ${Object.keys(emitted).join(', ')}.`);
+  const found = Object.entries(filesByEmitValue).find((names) => names.includes(word));
+  return found?.[1] ?? rejectOptionValue(`Allowed choices are ${Object.keys(filesByEmitValue).join(', ')}.`);
 }
 
 /** Parses a comma-separated list of node names. If the option is repeated, the lists are joined. */
@@ -319,7 +325,7 @@ function rejectOptionValue(reason: string): never {
 
 /** A parsed command line. */
 export interface Invocation {
-  readonly command: keyof typeof commandForms;
+  readonly command: keyof typeof commandDefinitions;
   /** The positional arguments: input files, the two sides of `diff`, or the word for `explain`. */
   readonly words: readonly string[];
   readonly options: Options;
@@ -357,7 +363,7 @@ export function parseArguments(
     .usage('[options] [NODE=]FILE...')
     .enablePositionalOptions()
     .helpCommand('help [command]')
-    .addHelpText('after', helpBelow)
+    .addHelpText('after', helpFooter)
     .commandsGroup('Commands (kp2pcm help COMMAND shows their options):')
     .configureHelp({
       // Leave out the list of choices that Commander appends to an option, because the help texts already name them.
@@ -379,7 +385,7 @@ export function parseArguments(
     laterCommands.includes(name) && argv.includes(name) && isFile(name);
   for (const name of commandNames.filter((one) => !isShadowed(one))) {
     const command = name === 'translate' ? program : program.command(name);
-    configureCommand(command, name);
+    addArgumentsAndOptionsToCommand(command, name);
     command.action(() => {
       const words = command.processedArgs.flat().filter((word) => word !== undefined);
       const options = command.optsWithGlobals<{ -readonly [Name in keyof Options]: Options[Name] }>();
@@ -399,15 +405,15 @@ export function parseArguments(
     if (error.exitCode !== 0) problem = describeParseError(error, argv);
   }
   // Merge the options before and after the subcommand. An option after the subcommand takes precedence.
-  const given: Options[] = [program, ...program.commands].map((command) => command.opts());
-  const { diagnostics = 'human', color = 'auto' }: Options = Object.assign({}, ...given);
+  const optionsPerCommand: Options[] = [program, ...program.commands].map((command) => command.opts());
+  const { diagnostics = 'human', color = 'auto' }: Options = Object.assign({}, ...optionsPerCommand);
   const presentation = { diagnostics, color };
   if (problem !== undefined) {
     // Commander appends "(Did you mean …?)" to its error. Move that suggestion to the `help` field of our message.
-    const [summary = '', meant] = problem.split(/\n\(Did you mean |\?\)$/);
+    const [summary = '', suggestion] = problem.split(/\n\(Did you mean |\?\)$/);
     const command = program.commands.find((candidate) => argv.includes(candidate.name()))?.name();
     const more = `kp2pcm ${command === undefined ? '' : `${command} `}--help shows the usage`;
-    const help = meant === undefined ? more : `did you mean ${meant}?`;
+    const help = suggestion === undefined ? more : `did you mean ${suggestion}?`;
     return { kind: 'wrong', problem: summary, help, presentation };
   }
   return invocation ? { kind: 'run', invocation, presentation } : { kind: 'show', text };
@@ -418,8 +424,8 @@ function describeParseError({ code, message }: CommanderError, argv: readonly st
   return message.replace(/^error: /, '').replace(/\.$/, '');
 }
 
-function configureCommand(command: Command, name: Invocation['command']): void {
-  const { does, takes } = commandForms[name];
+function addArgumentsAndOptionsToCommand(command: Command, name: Invocation['command']): void {
+  const { does, takes } = commandDefinitions[name];
   command.description(does);
   for (const [argument, meaning] of Object.entries(takes)) command.argument(argument, meaning);
   for (const { heading, flags, meaning, takes: value } of listCommandOptions(name)) {
@@ -446,7 +452,7 @@ function findOptionConflict({ command, words, options }: Invocation): string | u
     return "'-o' writes all files and '--emit' prints one: use only one of them";
   if (pcs !== undefined && emit !== targets.pcs && targetNames.some((target) => target === emit))
     return `'--pcs' sets the syntax of pcs commands, but ${emit} contains no pcs commands`;
-  if (options.agents === 'standard' && options.addresses && needsFastProfile(options.addresses))
+  if (options.agents === 'standard' && options.addresses && putsAllVipsInOneResource(options.addresses))
     return `'--addresses ${options.addresses}' needs the fast profile: leave it out, or use '--agents fast'`;
   if (options.plain && options.agents === 'fast')
     return "'--plain' uses the standard profile, and cannot be used with '--agents fast'";
@@ -466,15 +472,15 @@ function findOptionConflict({ command, words, options }: Invocation): string | u
  * The Commander library does not catch such an option if it comes before the subcommand, as in `kp2pcm --plain survey`.
  */
 function findUnsupportedOption(command: Invocation['command'], options: Options): string | undefined {
-  const own = listCommandOptions(command).filter(({ heading }) => heading === 'Options:');
-  const allowed = [...own.map(({ flags }) => flags), ...Object.keys(messages)].map((flags) =>
+  const commandOptions = listCommandOptions(command).filter(({ heading }) => heading === 'Options:');
+  const allowedNames = [...commandOptions.map(({ flags }) => flags), ...Object.keys(messages)].map((flags) =>
     new Option(flags).attributeName(),
   );
-  const foreign = listCommandOptions('translate')
+  const unsupportedOption = listCommandOptions('translate')
     .map(({ flags }) => new Option(flags))
-    .find((option) => option.attributeName() in options && !allowed.includes(option.attributeName()));
-  if (foreign)
-    return `'${foreign.long}' cannot be used with '${options.recursive ? 'diff --recursive' : command}'`;
+    .find((option) => option.attributeName() in options && !allowedNames.includes(option.attributeName()));
+  if (unsupportedOption)
+    return `'${unsupportedOption.long}' cannot be used with '${options.recursive ? 'diff --recursive' : command}'`;
   return options.check && options.overwrite ? "'--overwrite' cannot be used with '--check'" : undefined;
 }
 
@@ -484,7 +490,7 @@ export const examples = `  kp2pcm -o migration/ lb1=lb1.conf lb2=lb2.conf    wri
 `;
 
 /** The text that `--help` prints after the list of commands. */
-const helpBelow = `
+const helpFooter = `
 Settings in kp2pcm.yaml take precedence over the defaults above. An existing output directory
 keeps its cluster name, --agents, --addresses and --plain until you set them again.
 

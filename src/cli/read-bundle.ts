@@ -17,12 +17,15 @@ import { findFilesFailingChecksum } from './write-bundle.ts';
  * Reads the plan.json of an existing output directory and adds it to the input of a new translation. This lets the new
  * translation keep the previous --agents profile, cluster name and Corosync token timeout.
  */
-export function addPlanFromOutputDirectory(session: Session, directory: string): TranslationRequest {
+export function addPreviousPlanToRequest(session: Session, directory: string): TranslationRequest {
   return { ...session, earlierPlan: tryReadOrUndefined(() => readOutputDirectory(directory).plan) };
 }
 
 /** Reads an output directory that the command line names, or returns a usage error if it cannot be read. */
-export function loadOutputDirectory(directory: string, { io }: Session): OutputDirectory | CommandResult {
+export function readOutputDirectoryOrReportError(
+  directory: string,
+  { io }: Session,
+): OutputDirectory | CommandResult {
   try {
     const path = resolve(io.cwd, directory);
     const edited = findFilesFailingChecksum(path).map((name) => join(directory, name));

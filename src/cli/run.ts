@@ -7,13 +7,13 @@ import { noColours, renderHuman, terminalColours } from '../diagnostics/render-h
 import { escapeInvisibleCharacters } from '../shell/quote-text.ts';
 import { version } from '../version.ts';
 import { runDiff } from './diff-command.ts';
-import { runTreeDiff } from './diff-trees-command.ts';
+import { runRecursiveDiff } from './diff-trees-command.ts';
 import { readFileContent, readStandardInput, statIfExists } from './disk-file-tree.ts';
 import { runExplain } from './explain-command.ts';
 import { findKeepalivedConf } from './inputs.ts';
-import { runPage } from './page-command.ts';
+import { runPageCommand } from './page-command.ts';
 import { examples, type Presentation, parseArguments, severities } from './parse-arguments.ts';
-import { runRegenerate } from './regenerate-command.ts';
+import { runRegenerateCommand } from './regenerate-command.ts';
 import {
   type CliIo,
   type CommandResult,
@@ -22,20 +22,20 @@ import {
   type Session,
   type TextSink,
 } from './session.ts';
-import { runSurvey } from './survey-command.ts';
-import { runCheck, runInit, runTranslate } from './translate-commands.ts';
-import { runVerify } from './verify/verify-command.ts';
+import { runSurveyCommand } from './survey-command.ts';
+import { runCheckCommand, runInitCommand, runTranslateCommand } from './translate-commands.ts';
+import { runVerifyCommand } from './verify/verify-command.ts';
 
 const commands = {
-  translate: runTranslate,
-  check: runCheck,
-  diff: (session: Session) => (session.options.recursive ? runTreeDiff(session) : runDiff(session)),
-  regenerate: runRegenerate,
-  survey: runSurvey,
-  init: runInit,
-  verify: runVerify,
+  translate: runTranslateCommand,
+  check: runCheckCommand,
+  diff: (session: Session) => (session.options.recursive ? runRecursiveDiff(session) : runDiff(session)),
+  regenerate: runRegenerateCommand,
+  survey: runSurveyCommand,
+  init: runInitCommand,
+  verify: runVerifyCommand,
   explain: runExplain,
-  page: runPage,
+  page: runPageCommand,
 };
 
 /**
@@ -64,7 +64,7 @@ export async function runCli(argv: readonly string[], io: CliIo): Promise<number
             ...parsed.invocation,
             io,
             colours: chooseColours(io.stdout, io, presentation),
-            readOnce: createCachingReader(io),
+            readOnce: createCachingFileReader(io),
           });
     const { diagnostics = [], output, remark, exitCode } = result;
     // On a terminal, print the command's output before the warnings and errors. If a long script came last, it would
@@ -75,16 +75,16 @@ export async function runCli(argv: readonly string[], io: CliIo): Promise<number
     if (remark !== undefined && presentation.diagnostics === 'human') io.stderr.write(remark);
     if (output && !io.stdout.isTTY) io.stdout.write(output);
     const { failOn } = parsed.kind === 'run' ? parsed.invocation.options : {};
-    const fails =
+    const hasFailingMessage =
       failOn !== undefined &&
       diagnostics.some((diagnostic) => isAtLeastAsSevere(diagnostic.severity, failOn));
-    return exitCode === exitCodes.done && fails ? exitCodes.different : exitCode;
+    return exitCode === exitCodes.done && hasFailingMessage ? exitCodes.different : exitCode;
   } catch (error) {
     // Bad input produces diagnostics and never an exception, so any exception is a bug in kp2pcm.
     const { message, stack = '' } = error instanceof Error ? error : { message: String(error) };
     const trace = io.env['KP2PCM_DEBUG'] === undefined || stack === '' ? '' : `${stack}\n`;
-    const what = 'this is a bug in kp2pcm (please report it with a configuration that shows it)';
-    io.stderr.write(escapeInvisibleCharacters(`${what}: ${message}\n${trace}`));
+    const bugNotice = 'this is a bug in kp2pcm (please report it with a configuration that shows it)';
+    io.stderr.write(escapeInvisibleCharacters(`${bugNotice}: ${message}\n${trace}`));
     return exitCodes.bug;
   }
 }
@@ -100,7 +100,7 @@ function isConfigurationPath(path: string): boolean {
   return status !== undefined && (status.size > 0 || !status.isFile());
 }
 
-function createCachingReader(io: CliIo): Session['readOnce'] {
+function createCachingFileReader(io: CliIo): Session['readOnce'] {
   const contents = new Map<string | undefined, FileContent>();
   return async (path) => {
     const content =

@@ -25,17 +25,17 @@ const createOutputWriter = (stream: NodeJS.WriteStream & { readonly fd: number }
  */
 function writeAllOrNothing(stream: NodeJS.WriteStream & { readonly fd: number }, text: string): void {
   const { fd } = stream;
-  const formerBytes = fstatSync(fd).size;
+  const previousSize = fstatSync(fd).size;
   try {
     writeFileSync(fd, text);
   } catch (error) {
-    ftruncateSync(fd, formerBytes);
+    ftruncateSync(fd, previousSize);
     stream.emit('error', error);
   }
 }
 
 /** Reads the browser page kp2pcm.html, which the npm package installs next to the program. */
-function readInstalledPage(): string | undefined {
+function readInstalledHtmlPage(): string | undefined {
   return tryReadOrUndefined(() =>
     readFileSync(join(dirname(realpathSync(process.argv[1] ?? '')), 'kp2pcm.html'), 'utf8'),
   );
@@ -46,7 +46,7 @@ function readInstalledPage(): string | undefined {
  * @param readHtmlPage Returns the text of kp2pcm.html, for `kp2pcm page`. The standalone executable of kp2pcm has that
  * file built in, so it passes its own function.
  */
-export function start(page: () => string | undefined = readInstalledPage): void {
+export function start(readHtmlPage: () => string | undefined = readInstalledHtmlPage): void {
   process.stdout.on('error', exitOnWriteError);
   // Ignore failed writes to standard error, so that standard output is still written and the exit code stays
   // meaningful.
@@ -61,7 +61,7 @@ export function start(page: () => string | undefined = readInstalledPage): void 
     },
     cwd: process.cwd(),
     env: process.env,
-    page,
+    page: readHtmlPage,
   }).then((exitCode) => {
     process.exitCode = exitCode;
   });

@@ -18,18 +18,18 @@ import type { Translation } from '../translation.ts';
 import { formatCommandLineArguments } from './bundle-origin.ts';
 import { statIfExists } from './disk-file-tree.ts';
 import { findHosts } from './find-hosts.ts';
-import { companionName, resolveInputs } from './inputs.ts';
+import { kp2pcmYamlName, resolveInputs } from './inputs.ts';
 import { type CommandResult, failWithUsageError, type Session, toCommandResult } from './session.ts';
 import { openInputFiles, translateFiles } from './translate-files.ts';
 
 /** Runs `kp2pcm survey PATHS…`, which finds the clusters among many hosts and reports what each migration needs. */
-export async function runSurvey(given: Session): Promise<CommandResult> {
-  const { format, ...options } = given.options;
-  const session = { ...given, options };
+export async function runSurveyCommand(originalSession: Session): Promise<CommandResult> {
+  const { format, ...options } = originalSession.options;
+  const session = { ...originalSession, options };
   const { cwd } = session.io;
   const files = findHosts(session.words, cwd);
   const hosts: (SurveyedHost | SkippedHost)[] = [];
-  for (const file of files) hosts.push(await readHostFile(file, session));
+  for (const file of files) hosts.push(await readKeepalivedConfOfHost(file, session));
   const skipped = hosts.filter((host) => 'reason' in host);
   const groups = findClusters(hosts.filter((host) => 'instances' in host));
   if (groups.length === 0)
@@ -51,15 +51,19 @@ export async function runSurvey(given: Session): Promise<CommandResult> {
   return toCommandResult(renderSurvey({ format: 'kp2pcm.survey/1', clusters, skipped }, format));
 }
 
-async function readHostFile(file: HostFile, session: Session): Promise<SurveyedHost | SkippedHost> {
-  const given = await openInputFiles({ ...session, words: [formatHostArgument(file)] });
-  if ('exitCode' in given) return { ...file, reason: given.diagnostics?.[0]?.summary ?? 'it cannot be read' };
+async function readKeepalivedConfOfHost(
+  file: HostFile,
+  session: Session,
+): Promise<SurveyedHost | SkippedHost> {
+  const inputFiles = await openInputFiles({ ...session, words: [formatHostArgument(file)] });
+  if ('exitCode' in inputFiles)
+    return { ...file, reason: inputFiles.diagnostics?.[0]?.summary ?? 'it cannot be read' };
   // For a file HOST/keepalived.conf, look for included files with absolute paths inside the directory HOST. A normal
   // translation of that host looks there too.
-  const nodes = given.input.nodes.map((node) =>
+  const nodes = inputFiles.input.nodes.map((node) =>
     node.path === 'keepalived.conf' ? { ...node, absoluteIncludes: 'own-tree' as const } : node,
   );
-  return readHostConfiguration(file, { ...given.input, nodes });
+  return readHostConfiguration(file, { ...inputFiles.input, nodes });
 }
 
 /**
@@ -74,8 +78,8 @@ async function translateConfigsOfOneCluster(
   const { root } = resolveInputs({ words, cwd: session.io.cwd }).value;
   // If there is no kp2pcm.yaml, act as if --no-companion were given. This skips the search for a misspelt kp2pcm.yaml,
   // which would list the same large directory of hosts again for every cluster.
-  const hasCompanion = statIfExists(join(root, companionName)) !== undefined;
-  const options = hasCompanion ? session.options : { ...session.options, companion: false as const };
+  const hasKp2pcmYaml = statIfExists(join(root, kp2pcmYamlName)) !== undefined;
+  const options = hasKp2pcmYaml ? session.options : { ...session.options, companion: false as const };
   const translated = await translateFiles({ ...session, words, options });
   return 'exitCode' in translated ? { diagnostics: translated.diagnostics ?? [] } : translated;
 }

@@ -14,7 +14,7 @@ import {
 } from '../emit/report-outcomes.ts';
 import { computeSha256 } from '../emit/scripts.ts';
 import { emitTarget } from '../emit/target.ts';
-import { reportsIgnoredOrMisreadLine } from '../keepalived/not-as-written.ts';
+import { isMessageAboutMisreadLine } from '../keepalived/not-as-written.ts';
 import type { Plan } from '../plan/plan.ts';
 import { describeNodes, initCompanion } from '../translate.ts';
 import { type Artefact, artefactNames, targetNames } from '../translation.ts';
@@ -25,7 +25,11 @@ import {
   restoreRecordedArguments,
 } from './bundle-origin.ts';
 import { renderOutputComparison } from './diff-command.ts';
-import { addPlanFromOutputDirectory, loadOutputDirectory, readOutputDirectory } from './read-bundle.ts';
+import {
+  addPreviousPlanToRequest,
+  readOutputDirectory,
+  readOutputDirectoryOrReportError,
+} from './read-bundle.ts';
 import {
   type CommandResult,
   exitCodes,
@@ -37,28 +41,30 @@ import { openInputFiles, type TranslationRequest, translateFiles } from './trans
 import { describeChangedLines, type EditedFile, writeOutputDirectory } from './write-bundle.ts';
 
 /** Runs `kp2pcm FILES…`, the translation itself. */
-export async function runTranslate(given: Session): Promise<CommandResult> {
-  const { emit, output, check } = given.options;
-  const directory = output === undefined ? undefined : resolve(given.io.cwd, output);
-  const isRemembered = check && directory !== undefined && given.words.length === 0;
-  const session = isRemembered ? restoreRecordedArguments(given, directory) : given;
+export async function runTranslateCommand(originalSession: Session): Promise<CommandResult> {
+  const { emit, output, check } = originalSession.options;
+  const directory = output === undefined ? undefined : resolve(originalSession.io.cwd, output);
+  const usesRecordedArguments = check && directory !== undefined && originalSession.words.length === 0;
+  const session = usesRecordedArguments
+    ? restoreRecordedArguments(originalSession, directory)
+    : originalSession;
   if ('exitCode' in session) return session;
   if (emit === 'config')
     return runCommandOnInputFiles(session, (input) => {
-      const { document, ...said } = describeNodes(input);
-      return { ...said, ...(document && { text: emitConfig(document) }) };
+      const { document, ...messages } = describeNodes(input);
+      return { ...messages, ...(document && { text: emitConfig(document) }) };
     });
-  const request = directory === undefined ? session : addPlanFromOutputDirectory(session, directory);
-  const finish =
+  const request = directory === undefined ? session : addPreviousPlanToRequest(session, directory);
+  const produceOutput =
     directory === undefined
       ? printFileChosenByEmitOption
       : check
         ? checkOutputDirectory
         : replaceOutputDirectory;
-  const result = await translateThenRunSubcommand(request, finish);
+  const result = await translateAndProduceOutput(request, produceOutput);
   // Hide messages that need no action from the terminal output, unless --strict or --fail-on is given. With those
   // options, any message may be the reason for the exit code.
-  const { diagnostics: format = 'human', strict, failOn } = given.options;
+  const { diagnostics: format = 'human', strict, failOn } = originalSession.options;
   if (format !== 'human' || strict || failOn) return result;
   return { ...result, diagnostics: result.diagnostics?.filter(({ isMinor }) => !isMinor) ?? [] };
 }
@@ -67,71 +73,74 @@ export async function runTranslate(given: Session): Promise<CommandResult> {
  * Runs `kp2pcm check FILES…`. It counts the directives by translation outcome, and lists those that are approximated,
  * need manual work or are unknown.
  */
-export function runCheck(session: Session): Promise<CommandResult> {
-  return translateThenRunSubcommand(session, (plan) => {
-    const named = (['approximate', 'manual', 'unknown'] as const).flatMap((kind) =>
+export function runCheckCommand(session: Session): Promise<CommandResult> {
+  return translateAndProduceOutput(session, (plan) => {
+    const directiveLines = (['approximate', 'manual', 'unknown'] as const).flatMap((kind) =>
       groupDirectivesByReason(plan.fates, kind).map(({ directives, moreCount }) => {
         const more = moreCount > 0 ? ` and ${moreCount} more` : '';
         return `${kind}: ${directives.map(({ path, places }) => `${path} (${places})`).join(', ')}${more}\n`;
       }),
     );
-    return toCommandResult([`${formatDirectiveCounts(plan)}\n`, ...named].join(''));
+    return toCommandResult([`${formatDirectiveCounts(plan)}\n`, ...directiveLines].join(''));
   });
 }
 
 /** Runs `kp2pcm init FILES…`, which prints a draft of kp2pcm.yaml. */
-export function runInit(session: Session): Promise<CommandResult> {
+export function runInitCommand(session: Session): Promise<CommandResult> {
   return runCommandOnInputFiles(session, initCompanion);
 }
 
 /** Opens the input files and passes them to `produceOutput`, which returns the text to print. */
-async function runCommandOnInputFiles(session: Session, show: typeof initCompanion): Promise<CommandResult> {
-  const given = await openInputFiles(session);
-  if ('exitCode' in given) return given;
-  const { text, diagnostics, sources } = show(given.input);
-  return { ...toCommandResult(text), diagnostics, sources, pathOf: given.pathOf };
+async function runCommandOnInputFiles(
+  session: Session,
+  produceOutput: typeof initCompanion,
+): Promise<CommandResult> {
+  const inputFiles = await openInputFiles(session);
+  if ('exitCode' in inputFiles) return inputFiles;
+  const { text, diagnostics, sources } = produceOutput(inputFiles.input);
+  return { ...toCommandResult(text), diagnostics, sources, pathOf: inputFiles.pathOf };
 }
 
 /**
  * Translates the input files into a migration plan. Then calls `produceOutput` with that plan, for example to print
  * migrate.sh or to write the output directory.
  */
-async function translateThenRunSubcommand(
+async function translateAndProduceOutput(
   session: TranslationRequest,
-  finish: (plan: Plan, session: TranslationRequest) => CommandResult | Promise<CommandResult>,
+  produceOutput: (plan: Plan, session: TranslationRequest) => CommandResult | Promise<CommandResult>,
 ): Promise<CommandResult> {
   const translated = await translateFiles(session);
   if ('exitCode' in translated) return translated;
   const { plan, diagnostics, sources, pathOf } = translated;
-  const finished = await finish(plan, session);
+  const result = await produceOutput(plan, session);
   const { strict } = session.options;
-  const notStrict =
-    strict && finished.exitCode === exitCodes.done ? reportInexactTranslation(plan, diagnostics) : [];
+  const strictModeWarnings =
+    strict && result.exitCode === exitCodes.done ? reportInexactTranslation(plan, diagnostics) : [];
   return {
-    ...finished,
-    ...(notStrict.length > 0 && { exitCode: exitCodes.different }),
-    diagnostics: [...diagnostics, ...(finished.diagnostics ?? []), ...notStrict],
+    ...result,
+    ...(strictModeWarnings.length > 0 && { exitCode: exitCodes.different }),
+    diagnostics: [...diagnostics, ...(result.diagnostics ?? []), ...strictModeWarnings],
     sources,
     pathOf,
   };
 }
 
 /** For `--strict`: returns one message that counts everything that is not translated exactly. */
-function reportInexactTranslation(plan: Plan, said: readonly Diagnostic[]): Diagnostic[] {
-  const fates = countDirectivesByOutcome(plan);
+function reportInexactTranslation(plan: Plan, diagnostics: readonly Diagnostic[]): Diagnostic[] {
+  const countsByOutcome = countDirectivesByOutcome(plan);
   const counts = [
-    [fates.get('approximate') ?? 0, 'approximate'],
-    [fates.get('manual') ?? 0, 'to be done manually'],
-    [fates.get('unknown') ?? 0, 'unknown'],
-    [said.filter(reportsIgnoredOrMisreadLine).length, 'not used as written'],
+    [countsByOutcome.get('approximate') ?? 0, 'approximate'],
+    [countsByOutcome.get('manual') ?? 0, 'to be done manually'],
+    [countsByOutcome.get('unknown') ?? 0, 'unknown'],
+    [diagnostics.filter(isMessageAboutMisreadLine).length, 'not used as written'],
     [
-      said.filter(({ code }) => doubtfulIncludes.has(code)).length,
+      diagnostics.filter(({ code }) => doubtfulIncludes.has(code)).length,
       'with included files that are missing or uncertain',
     ],
   ] as const;
-  const found = counts.filter(([count]) => count > 0).map((words) => words.join(' '));
-  if (found.length === 0) return [];
-  const summary = `the translation is not exact: ${found.join(', ')}`;
+  const countTexts = counts.filter(([count]) => count > 0).map((words) => words.join(' '));
+  if (countTexts.length === 0) return [];
+  const summary = `the translation is not exact: ${countTexts.join(', ')}`;
   return [
     report(useFindings.notStrict, {
       summary,
@@ -160,7 +169,7 @@ async function replaceOutputDirectory(plan: Plan, session: TranslationRequest): 
   const { output = '', overwrite, pcs } = options;
   const directory = resolve(io.cwd, output);
   const artefacts = emitArtefacts(plan, undefined, pcs);
-  const missed = await reportOptionsDroppedSinceLastRun(plan, directory, session);
+  const droppedOptionWarnings = await reportOptionsDroppedSinceLastRun(plan, directory, session);
   const result = writeOutputDirectory(directory, artefacts, {
     overwrite,
     given: listArgumentsToRecord(session),
@@ -172,15 +181,17 @@ async function replaceOutputDirectory(plan: Plan, session: TranslationRequest): 
       const remark = `Written to ${output}: ${names}\n${formatDirectiveCounts(plan)}\nNext: read ${join(output, 'MIGRATION.md')}\n`;
       return {
         exitCode: exitCodes.done,
-        diagnostics: [...result.copies.map(reportBackupOfReplacedFile), ...missed],
+        diagnostics: [...result.copies.map(reportBackupOfReplacedFile), ...droppedOptionWarnings],
         remark,
       };
     }
     case 'edited': {
-      const { plan: former } = readOutputDirectory(directory);
+      const { plan: previousPlan } = readOutputDirectory(directory);
       const names = result.files.map(({ name }) => name);
-      const written = former ? emitArtefacts(former, names, pcs) : [];
-      const diagnostics = result.files.map((file) => reportEditedFile(file, output, written, artefacts));
+      const previousFiles = previousPlan ? emitArtefacts(previousPlan, names, pcs) : [];
+      const diagnostics = result.files.map((file) =>
+        reportFileEditedByUser(file, output, previousFiles, artefacts),
+      );
       return { exitCode: exitCodes.wrongUse, diagnostics };
     }
     case 'failed':
@@ -209,15 +220,15 @@ function reportBackupOfReplacedFile(copy: string): Diagnostic {
  * the original text again from the stored plan.json. If that does not reproduce the original, the file is compared with
  * the newly generated text.
  */
-function reportEditedFile(
+function reportFileEditedByUser(
   { name, text, checksum }: EditedFile,
   directory: string,
-  former: readonly Artefact[],
-  next: readonly Artefact[],
+  previousFiles: readonly Artefact[],
+  newFiles: readonly Artefact[],
 ): Diagnostic {
   const isOriginal = (artefact: Artefact) =>
     artefact.name === name && computeSha256(artefact.text) === checksum;
-  const original = former.find(isOriginal) ?? next.find((artefact) => artefact.name === name);
+  const original = previousFiles.find(isOriginal) ?? newFiles.find((artefact) => artefact.name === name);
   return report(useFindings.editedFile, {
     summary: `'${name}' in '${directory}' was edited: ${describeChangedLines(text, original?.text ?? '')}`,
     detail: 'Nothing was written.',
@@ -228,10 +239,10 @@ function reportEditedFile(
 /** For `--check -o DIR`: compares the files in the directory with those that would be written now. */
 function checkOutputDirectory(plan: Plan, session: Session): CommandResult {
   const { output = '', pcs } = session.options;
-  const committed = loadOutputDirectory(output, session);
-  if ('exitCode' in committed) return committed;
+  const storedOutput = readOutputDirectoryOrReportError(output, session);
+  if ('exitCode' in storedOutput) return storedOutput;
   const artefacts = emitArtefacts(plan, undefined, pcs);
-  if (differsOnlyInWindowsLineEndings(committed.artefacts, artefacts))
+  if (differsOnlyInWindowsLineEndings(storedOutput.artefacts, artefacts))
     return {
       exitCode: exitCodes.different,
       diagnostics: [
@@ -242,26 +253,26 @@ function checkOutputDirectory(plan: Plan, session: Session): CommandResult {
         }),
       ],
     };
-  const result = renderOutputComparison(committed, { plan, artefacts, build: thisBuild }, session);
+  const result = renderOutputComparison(storedOutput, { plan, artefacts, build: thisBuild }, session);
   if (result.exitCode === exitCodes.done) return { exitCode: exitCodes.done };
   const directory = resolve(session.io.cwd, output);
   // Check whether all files have the expected text, so that only an executable bit differs. In that case, leave out the
   // message that names a new kp2pcm version or a changed configuration as the cause.
-  const isOnlyMode = artefacts.every(({ name, text }) =>
-    committed.artefacts.some((artefact) => artefact.name === name && artefact.text === text),
+  const differsOnlyInFileMode = artefacts.every(({ name, text }) =>
+    storedOutput.artefacts.some((artefact) => artefact.name === name && artefact.text === text),
   );
-  if (committed.artefacts.length === 0 || isOnlyMode) return result;
-  return { ...result, diagnostics: reportWhyOutputIsOutdated(directory, output, committed.plan, plan) };
+  if (storedOutput.artefacts.length === 0 || differsOnlyInFileMode) return result;
+  return { ...result, diagnostics: reportWhyOutputIsOutdated(directory, output, storedOutput.plan, plan) };
 }
 
 /** True if Windows line endings are the only difference between the stored and the new files. */
 function differsOnlyInWindowsLineEndings(
-  committed: readonly ComparedArtefact[],
-  written: readonly Artefact[],
+  storedFiles: readonly ComparedArtefact[],
+  newFiles: readonly Artefact[],
 ): boolean {
-  const texts = new Map(committed.map(({ name, text }) => [name, text]));
+  const texts = new Map(storedFiles.map(({ name, text }) => [name, text]));
   return (
-    written.some(({ name, text }) => texts.get(name) !== text) &&
-    written.every(({ name, text }) => texts.get(name)?.replaceAll('\r\n', '\n') === text)
+    newFiles.some(({ name, text }) => texts.get(name) !== text) &&
+    newFiles.every(({ name, text }) => texts.get(name)?.replaceAll('\r\n', '\n') === text)
   );
 }

@@ -5,7 +5,7 @@ import type { Plan } from '../plan/plan.ts';
 import { quoteText } from '../shell/quote-text.ts';
 import { translateGiven } from '../translate-given.ts';
 import type { TranslateInput, Translation } from '../translation.ts';
-import { createDiskFileTree, type GivenFile, listDirectory, statIfExists } from './disk-file-tree.ts';
+import { type CommandLineFile, createDiskFileTree, listDirectory, statIfExists } from './disk-file-tree.ts';
 import { readKp2pcmYaml, reportMisnamedOrMisplacedYaml, resolveInputs } from './inputs.ts';
 import { commandNames } from './parse-arguments.ts';
 import { type CommandResult, exitCodes, type Session } from './session.ts';
@@ -29,7 +29,7 @@ interface TranslatedFiles extends Required<Translation> {
 }
 
 /** The files that the command line names, ready to be read. */
-interface GivenInput {
+interface OpenedInputFiles {
   readonly input: TranslateInput;
   /** The absolute path of the common directory of all files. */
   readonly root: string;
@@ -40,14 +40,14 @@ interface GivenInput {
 }
 
 /** Opens the input files from the command line, or returns a usage error. */
-export async function openInputFiles(request: TranslationRequest): Promise<GivenInput | CommandResult> {
+export async function openInputFiles(request: TranslationRequest): Promise<OpenedInputFiles | CommandResult> {
   const { words, options: givenOptions, onlyName, aliases, earlierPlan, io, readOnce } = request;
   const { cwd } = io;
   const inputs = resolveInputs({ words, cwd, nodes: givenOptions.nodes, onlyName });
   if (hasErrors(inputs.diagnostics)) return { exitCode: exitCodes.wrongUse, diagnostics: inputs.diagnostics };
   const { nodes, root, directories, files } = inputs.value;
   const applyAlias = (path: string) => aliases?.get(path) ?? path;
-  const given = new Map<string, GivenFile>();
+  const given = new Map<string, CommandLineFile>();
   for (const [path, absolute] of files) {
     const file =
       absolute === undefined || statIfExists(absolute)?.isFIFO()
@@ -93,30 +93,32 @@ function suggestIntendedPath(path: string, cwd: string): string | undefined {
   const directory = toRelativePath(cwd, dirname(path));
   const names = listDirectory(dirname(path));
   if (!names) return `there is no directory ${directory}`;
-  const wanted = basename(path).toLowerCase();
-  const near =
-    names.find((name) => [wanted, `${wanted}.conf`].includes(name.toLowerCase())) ??
+  const lowerCaseName = basename(path).toLowerCase();
+  const similarName =
+    names.find((name) => [lowerCaseName, `${lowerCaseName}.conf`].includes(name.toLowerCase())) ??
     findSimilarName(basename(path), names);
-  const meant =
-    near === undefined ? findSimilarName(basename(path), commandNames) : posix.join(directory, near);
-  return meant === undefined ? undefined : `did you mean ${meant}?`;
+  const suggestion =
+    similarName === undefined
+      ? findSimilarName(basename(path), commandNames)
+      : posix.join(directory, similarName);
+  return suggestion === undefined ? undefined : `did you mean ${suggestion}?`;
 }
 
 /** Reads and translates the input files from the command line, or returns the errors that prevent it. */
 export async function translateFiles(request: TranslationRequest): Promise<TranslatedFiles | CommandResult> {
-  const given = await openInputFiles(request);
-  if ('exitCode' in given) return given;
-  const { input, root, configurations } = given;
+  const inputFiles = await openInputFiles(request);
+  if ('exitCode' in inputFiles) return inputFiles;
+  const { input, root, configurations } = inputFiles;
   const { cwd } = request.io;
   const { companion: companionOption, bystander } = request.options;
-  const passedOver =
+  const ignoredYamlWarnings =
     companionOption === undefined ? reportMisnamedOrMisplacedYaml(configurations, root, cwd) : [];
   const read = await readKp2pcmYaml(request, root);
   const translation = translateGiven(input, { read, bystander });
   const { plan, elections = [], sources } = translation;
-  const diagnostics = [...translation.diagnostics, ...passedOver];
+  const diagnostics = [...translation.diagnostics, ...ignoredYamlWarnings];
   const pathOf = (file: string) =>
-    file === read?.name ? toRelativePath(cwd, read.path) : given.pathOf(file);
+    file === read?.name ? toRelativePath(cwd, read.path) : inputFiles.pathOf(file);
   return plan
     ? { input, plan, elections, diagnostics, sources, pathOf }
     : { exitCode: exitCodes.notTranslatable, diagnostics, sources, pathOf };

@@ -16,7 +16,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { isAssumedEditedIfChecksumMissing } from '../earlier-releases/directories-without-checksums.ts';
+import { mayHaveBeenEditedByHand } from '../earlier-releases/directories-without-checksums.ts';
 import { gitAttributesName, isUnmodifiedGitAttributes } from '../emit/git-attributes.ts';
 import { checksumsFile, checksumsName, computeSha256 } from '../emit/scripts.ts';
 import { planFormat } from '../plan/plan.ts';
@@ -59,36 +59,37 @@ export function writeOutputDirectory(
   artefacts: readonly Artefact[],
   { overwrite, given, gitAttributes, rename = renameSync }: WriteOptions = {},
 ): WriteResult {
-  let created: string | undefined;
+  let firstCreatedDirectory: string | undefined;
   let staging: string | undefined;
   try {
-    created = makeDirectory(directory);
-    const foreign = findFileNotWrittenByKp2pcm(directory, artefacts);
-    if (foreign !== undefined) return { kind: 'foreign', name: foreign };
+    firstCreatedDirectory = makeDirectory(directory);
+    const foreignFileName = findFileNotWrittenByKp2pcm(directory, artefacts);
+    if (foreignFileName !== undefined) return { kind: 'foreign', name: foreignFileName };
     const edited = findEditedFiles(directory, artefacts);
-    const surely = edited.filter(({ checksum }) => checksum !== undefined);
-    if (surely.length > 0 && !overwrite) return { kind: 'edited', files: surely };
+    const filesWithChecksumMismatch = edited.filter(({ checksum }) => checksum !== undefined);
+    if (filesWithChecksumMismatch.length > 0 && !overwrite)
+      return { kind: 'edited', files: filesWithChecksumMismatch };
     staging = mkdtempSync(join(directory, '.kp2pcm-'));
     const checksums = { name: checksumsName, text: checksumsFile(artefacts, given), executable: false };
     const files: NewFile[] = [...artefacts, checksums];
-    if (gitAttributes !== undefined && mayWriteGitAttributes(directory))
+    if (gitAttributes !== undefined && isSafeToWriteGitAttributes(directory))
       files.push({ name: gitAttributesName, text: gitAttributes, executable: false });
-    for (const file of files) writeStagedFile(staging, file);
+    for (const file of files) writeFileToTemporaryDirectory(staging, file);
     const copies = new Map(edited.map(({ name }) => [findUnusedBackupName(directory, name), name]));
     moveStagedFilesIntoPlace(directory, staging, files, copies, rename);
-    created = undefined;
+    firstCreatedDirectory = undefined;
     return { kind: 'written', copies: [...copies.keys()] };
   } catch (error) {
     // If restoring the previous output files has failed, keep the temporary directory, which holds their only copies.
-    if (error instanceof FormerFilesLeft) staging = undefined;
+    if (error instanceof RestoreFailedError) staging = undefined;
     return { kind: 'failed', reason: describeSystemError(error) };
   } finally {
     if (staging !== undefined) rmSync(staging, { recursive: true, force: true });
-    if (created !== undefined) removeEmptyDirectories(directory, created);
+    if (firstCreatedDirectory !== undefined) removeEmptyDirectories(directory, firstCreatedDirectory);
   }
 }
 
-function mayWriteGitAttributes(directory: string): boolean {
+function isSafeToWriteGitAttributes(directory: string): boolean {
   const path = join(directory, gitAttributesName);
   const entry = lstatIfExists(path);
   return (
@@ -114,10 +115,10 @@ function makeDirectory(directory: string): string | undefined {
  * has a plan.json from kp2pcm.
  */
 function findFileNotWrittenByKp2pcm(directory: string, artefacts: readonly Artefact[]): string | undefined {
-  const own = hasKp2pcmPlanFile(directory);
+  const isOutputDirectory = hasKp2pcmPlanFile(directory);
   return artefacts.find(({ name }) => {
     const stats = lstatIfExists(join(directory, name));
-    return stats !== undefined && !(own && (stats.isFile() || stats.isSymbolicLink()));
+    return stats !== undefined && !(isOutputDirectory && (stats.isFile() || stats.isSymbolicLink()));
   })?.name;
 }
 
@@ -141,7 +142,7 @@ function findUnusedBackupName(directory: string, name: string): string {
   return candidate;
 }
 
-function writeStagedFile(staging: string, { name, text, executable }: NewFile): void {
+function writeFileToTemporaryDirectory(staging: string, { name, text, executable }: NewFile): void {
   const descriptor = openSync(join(staging, name), 'wx');
   try {
     writeFileSync(descriptor, text);
@@ -153,7 +154,7 @@ function writeStagedFile(staging: string, { name, text, executable }: NewFile): 
   }
 }
 
-class FormerFilesLeft extends Error {}
+class RestoreFailedError extends Error {}
 
 /**
  * Moves the generated files from the temporary directory into the output directory. If that fails, the previous files
@@ -167,25 +168,28 @@ function moveStagedFilesIntoPlace(
   copies: ReadonlyMap<string, string>,
   rename: typeof renameSync,
 ): void {
-  const former = new Map<string, boolean>();
+  const existedBefore = new Map<string, boolean>();
   try {
     for (const [copy, name] of copies) {
-      former.set(copy, false);
+      existedBefore.set(copy, false);
       backUpFileByHardLinkOrCopy(join(directory, name), join(directory, copy));
     }
     for (const { name } of files) {
-      former.set(name, backUpFileByHardLinkOrCopy(join(directory, name), join(staging, `former-${name}`)));
+      existedBefore.set(
+        name,
+        backUpFileByHardLinkOrCopy(join(directory, name), join(staging, `former-${name}`)),
+      );
       rename(join(staging, name), join(directory, name));
     }
   } catch (error) {
     try {
-      for (const [name, existed] of former) {
+      for (const [name, existed] of existedBefore) {
         if (existed) renameSync(join(staging, `former-${name}`), join(directory, name));
         else rmSync(join(directory, name), { force: true });
       }
-    } catch (second) {
-      const reasons = `${describeSystemError(error)}; the previous files could not be restored either (${describeSystemError(second)})`;
-      throw new FormerFilesLeft(`${reasons} and are in ${staging}`);
+    } catch (restoreError) {
+      const reasons = `${describeSystemError(error)}; the previous files could not be restored either (${describeSystemError(restoreError)})`;
+      throw new RestoreFailedError(`${reasons} and are in ${staging}`);
     }
     throw error;
   }
@@ -204,13 +208,13 @@ function describeSystemError(error: unknown): string {
  * Keeps a hard link to a file, or a copy of it, so that the file can be replaced atomically and restored later. Returns
  * false if the file does not exist.
  */
-function backUpFileByHardLinkOrCopy(target: string, keep: string): boolean {
+function backUpFileByHardLinkOrCopy(target: string, backupPath: string): boolean {
   if (!lstatIfExists(target)) return false;
   try {
-    linkSync(target, keep);
+    linkSync(target, backupPath);
   } catch {
     // Fall back to a copy, because some file systems have no hard links.
-    copyFileSync(target, keep);
+    copyFileSync(target, backupPath);
   }
   return true;
 }
@@ -234,8 +238,8 @@ export interface EditedFile {
 
 /** Returns the checksum of each generated file from kp2pcm.sha256. The map is empty if kp2pcm 0.1.0 wrote the files. */
 function readChecksums(directory: string): Map<string, string> {
-  const written = tryReadOrUndefined(() => readTextFile(join(directory, checksumsName))) ?? '';
-  const lines = written.matchAll(/^([0-9a-f]{64}) [ *](.+)$/gm);
+  const checksumsText = tryReadOrUndefined(() => readTextFile(join(directory, checksumsName))) ?? '';
+  const lines = checksumsText.matchAll(/^([0-9a-f]{64}) [ *](.+)$/gm);
   return new Map([...lines].map(([, checksum = '', name = '']) => [name, checksum]));
 }
 
@@ -257,7 +261,7 @@ function findEditedFiles(directory: string, artefacts: readonly Artefact[]): Edi
     const text = readTextFile(join(directory, name));
     const checksum = checksums.get(name);
     if (text === next || computeSha256(text) === checksum) return [];
-    if (checksum === undefined) return isAssumedEditedIfChecksumMissing(name) ? [{ name, text }] : [];
+    if (checksum === undefined) return mayHaveBeenEditedByHand(name) ? [{ name, text }] : [];
     return [{ name, text, checksum }];
   });
 }
@@ -272,16 +276,16 @@ function readTextFile(path: string): string {
  * variable, the name of the variable follows in parentheses.
  */
 export function describeChangedLines(edited: string, original: string): string {
-  const known = new Set(original.split('\n'));
+  const originalLines = new Set(original.split('\n'));
   const changed = edited.split('\n').flatMap((line, index) => {
-    if (known.has(line)) return [];
+    if (originalLines.has(line)) return [];
     // Show only the variable name, because the value may be a password.
     const variable = /^\s*(\w+)=/.exec(line)?.[1];
     return [`${index + 1}${variable === undefined ? '' : ` (${variable})`}`];
   });
   if (changed.length === 0) return 'lines were removed or moved';
-  const more = changed.length > shownLines ? `, and ${changed.length - shownLines} more` : '';
-  return `line${changed.length > 1 ? 's' : ''} ${changed.slice(0, shownLines).join(', ')}${more}`;
+  const more = changed.length > maxListedLines ? `, and ${changed.length - maxListedLines} more` : '';
+  return `line${changed.length > 1 ? 's' : ''} ${changed.slice(0, maxListedLines).join(', ')}${more}`;
 }
 
-const shownLines = 10;
+const maxListedLines = 10;

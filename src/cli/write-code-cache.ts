@@ -2,12 +2,12 @@
 // given sample files, and then saves the code that V8 compiled while doing so.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { codeCacheName, loadProgram } from './load-program.ts';
+import { codeCacheName, loadBundledProgram } from './load-program.ts';
 
-const { script, program } = loadProgram(__dirname);
+const { script, program } = loadBundledProgram(__dirname);
 const nullSink = { write: () => undefined, isTTY: false };
 
-async function writeCodeCache(files: readonly string[]): Promise<void> {
+async function writeV8CodeCache(files: readonly string[]): Promise<void> {
   for (const file of files) {
     const io = { stdout: nullSink, stderr: nullSink, stdin: process.stdin, cwd: process.cwd(), env: {} };
     await program.runCli([file], io);
@@ -15,4 +15,4 @@ async function writeCodeCache(files: readonly string[]): Promise<void> {
   writeFileSync(join(__dirname, codeCacheName), script.createCachedData());
 }
 
-void writeCodeCache(process.argv.slice(2));
+void writeV8CodeCache(process.argv.slice(2));

@@ -7,7 +7,7 @@ import {
 } from '../../grammar/source/diagnostic.ts';
 import type { Release } from '../../grammar/source/release.ts';
 import {
-  dropsAdvertsWithOtherVips,
+  doesReleaseDropAdvertsOnVipMismatch,
   startsAsMaster,
   yieldsWhenBothHavePriority255,
 } from '../keepalived/election.ts';
@@ -26,12 +26,12 @@ import { describeEffectOfSharedSourceAddress } from './cluster-nodes.ts';
 import type { FailoverCluster, FailoverGroup, FailoverInstance, Member } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
 import { computePrioritiesWhenChecksSucceed, type HealthyPriority } from './healthy-priorities.ts';
-import { createSeparateClustersPredicate } from './host-groups.ts';
+import { createTestForDifferentClusters } from './host-groups.ts';
 
 export const splitBrainIsFixed = 'The migration fixes this: Pacemaker runs the VIPs on one node only.';
 
 /** Returns the source position of a line in one node's vrrp_instance, or of the whole block if the line is absent. */
-export function locateLineInInstance({ configured }: Member, line?: BoundDirective): Span {
+export function getPositionOfLineOrInstance({ configured }: Member, line?: BoundDirective): Span {
   return (line ?? configured.directive).directive.span;
 }
 
@@ -50,7 +50,7 @@ export function locateLineOnEachNode(
 ): Pick<Diagnostic, 'at' | 'notes'> {
   const [first, ...notes] = members.map((member) => ({
     text: describe(member),
-    at: locateLineInInstance(member, line(member.configured)),
+    at: getPositionOfLineOrInstance(member, line(member.configured)),
   }));
   return { ...(first && { at: first.at }), notes };
 }
@@ -103,7 +103,7 @@ function readEffectiveAuthentication(member: Member, configurations: readonly No
     blocks.flatMap((block) => findLinesByKeyword(block, keyword)).at(-1);
   const [type, pass] = [findLastLine('auth_type'), findLastLine('auth_pass')];
   const kind = type ? getKeywordArgument(type) : '';
-  const at = locateLineInInstance(member, pass ?? blocks[0]);
+  const at = getPositionOfLineOrInstance(member, pass ?? blocks[0]);
   const isKnown = (kind === 'PASS' || kind === 'AH') && configured.version.value === 2;
   if (!pass || !isKnown || configured.strict.value) return { node, type: 'none', password: '', at };
   const passwords = configurations.find((configuration) => configuration.node === node)?.passwords;
@@ -162,7 +162,7 @@ function reportTrackScriptMismatch({ name, members }: FailoverInstance): Diagnos
       at: entry.from.directive.span,
       notes: without.map((member) => ({
         text: `${member.node} does not track it`,
-        at: locateLineInInstance(member),
+        at: getPositionOfLineOrInstance(member),
       })),
       help: 'track it on all nodes, unless they are meant to differ',
     });
@@ -176,34 +176,39 @@ function reportTrackScriptMismatch({ name, members }: FailoverInstance): Diagnos
  */
 function reportIneffectiveNopreempt(
   { name, members }: FailoverInstance,
-  { hasWeight }: Ranking,
+  { hasWeight }: PriorityLookup,
 ): Diagnostic | undefined {
   if (members.some(hasWeight)) return undefined;
   const [highest, ...others] = [...members].sort(
     (a, b) => b.configured.priority.value - a.configured.priority.value,
   );
   const lowest = others.at(-1)?.configured.priority.value ?? Number.POSITIVE_INFINITY;
-  const able = members.filter(({ configured }) => configured.priority.value > lowest);
-  if (!highest || able.length === 0) return undefined;
+  const higherPriorityNodes = members.filter(({ configured }) => configured.priority.value > lowest);
+  if (!highest || higherPriorityNodes.length === 0) return undefined;
   const hasNopreempt = ({ configured }: Member) => !configured.preempts.value;
-  const isLacking = able.every(hasNopreempt);
-  if (!isLacking && able.some(hasNopreempt)) return undefined;
+  const higherNodesHaveNopreempt = higherPriorityNodes.every(hasNopreempt);
+  if (!higherNodesHaveNopreempt && higherPriorityNodes.some(hasNopreempt)) return undefined;
   // To decide whether nopreempt is missing on a node, look for the line itself. A node with `state MASTER` may have the
   // line although Keepalived ignores it, and calling it missing would be wrong.
   const hasIneffectiveSetting = (member: Member) =>
-    isLacking
+    higherNodesHaveNopreempt
       ? findLinesByKeyword(member.configured.directive, 'nopreempt').length === 0
       : hasNopreempt(member);
-  const idle = members.filter((member) => !able.includes(member) && hasIneffectiveSetting(member));
-  const [first] = idle;
+  const affectedNodes = members.filter(
+    (member) => !higherPriorityNodes.includes(member) && hasIneffectiveSetting(member),
+  );
+  const [first] = affectedNodes;
   if (!first) return undefined;
-  const nodes = joinNodeNames(idle);
-  if (isLacking)
+  const nodes = joinNodeNames(affectedNodes);
+  if (higherNodesHaveNopreempt)
     return report(clusterFindings.nopreemptNotOnLowerNode, {
       summary: `nopreempt of ${name} is missing on ${nodes}`,
       detail: `This has no effect as long as no other node has a lower priority than ${first.node}.`,
-      at: locateLineInInstance(highest, highest.configured.preempts.from),
-      notes: idle.map((member) => ({ text: `${member.node} lacks it`, at: locateLineInInstance(member) })),
+      at: getPositionOfLineOrInstance(highest, highest.configured.preempts.from),
+      notes: affectedNodes.map((member) => ({
+        text: `${member.node} lacks it`,
+        at: getPositionOfLineOrInstance(member),
+      })),
       help: `write nopreempt on ${nodes} too, so that the behaviour stays the same if the priorities change`,
     });
   const line = first.configured.preempts.from;
@@ -216,7 +221,7 @@ function reportIneffectiveNopreempt(
       notes: [
         {
           text: `${highest.node} has the higher priority`,
-          at: locateLineInInstance(highest, highest.configured.priority.from),
+          at: getPositionOfLineOrInstance(highest, highest.configured.priority.from),
         },
       ],
       help: `to prevent the failback, write nopreempt and state BACKUP on ${highest.node}`,
@@ -228,7 +233,7 @@ function reportIneffectiveNopreempt(
  * Two functions that describe the priority of a node in a VRRP instance. `priorityOf` returns the priority while all
  * checks succeed. `hasWeight` is true if a weighted check can change that priority.
  */
-interface Ranking {
+interface PriorityLookup {
   readonly priorityOf: HealthyPriority;
   readonly hasWeight: (member: Member) => boolean;
 }
@@ -257,7 +262,7 @@ export function reportConfigsGivenForWrongNode(configurations: readonly NodeConf
 /**
  * A node whose configuration is identical to that of another node. One of the two was probably given the wrong file.
  */
-interface Copy {
+interface DuplicateConfig {
   readonly of: NodeConfiguration;
   readonly copy: NodeConfiguration;
 }
@@ -276,14 +281,17 @@ export function findNodesWithDuplicateConfig(
 export function removeNodesWithDuplicateConfig(
   cluster: FailoverCluster,
 ): Pick<FailoverCluster, 'configurations' | 'groups'> {
-  const left = findNodesWithDuplicateConfig(cluster.configurations);
-  if (left.size === 0) return cluster;
-  const isOwn = ({ node }: { readonly node: string }) => !left.has(node);
+  const duplicateNodes = findNodesWithDuplicateConfig(cluster.configurations);
+  if (duplicateNodes.size === 0) return cluster;
+  const isNotDuplicate = ({ node }: { readonly node: string }) => !duplicateNodes.has(node);
   const groups = cluster.groups.map((group) => ({
     ...group,
-    instances: group.instances.map((instance) => ({ ...instance, members: instance.members.filter(isOwn) })),
+    instances: group.instances.map((instance) => ({
+      ...instance,
+      members: instance.members.filter(isNotDuplicate),
+    })),
   }));
-  return { configurations: cluster.configurations.filter(isOwn), groups };
+  return { configurations: cluster.configurations.filter(isNotDuplicate), groups };
 }
 
 /**
@@ -291,7 +299,7 @@ export function removeNodesWithDuplicateConfig(
  * as a mistake. Two identical files count only if they set a source address for adverts, such as unicast_src_ip,
  * because two nodes cannot share that address.
  */
-function findDuplicateConfigs(configurations: readonly NodeConfiguration[]): Copy[] {
+function findDuplicateConfigs(configurations: readonly NodeConfiguration[]): DuplicateConfig[] {
   return configurations.flatMap((copy, index) => {
     const of = configurations
       .slice(0, index)
@@ -320,18 +328,18 @@ function haveSameDirectives(one: NodeConfiguration, other: NodeConfiguration): b
   return serializeDirectives(one) === serializeDirectives(other);
 }
 
-function reportDuplicateConfig({ of, copy }: Copy): Diagnostic {
+function reportDuplicateConfig({ of, copy }: DuplicateConfig): Diagnostic {
   const nodes = `${of.node} and ${copy.node}`;
-  const sending = copy.instances.find(({ sourceAddress }) => sourceAddress.value);
-  const today = sending
-    ? ` If the nodes really use the same file, both send their adverts from ${sending.sourceAddress.value?.text}. ${describeEffectOfSharedSourceAddress(sending, copy.release)}`
+  const instanceWithSourceAddress = copy.instances.find(({ sourceAddress }) => sourceAddress.value);
+  const currentEffect = instanceWithSourceAddress
+    ? ` If the nodes really use the same file, both send their adverts from ${instanceWithSourceAddress.sourceAddress.value?.text}. ${describeEffectOfSharedSourceAddress(instanceWithSourceAddress, copy.release)}`
     : '';
   return report(clusterFindings.sameFile, {
     summary:
       of.file === copy.file
         ? `${nodes} have the same file: ${copy.file}`
         : `${of.file} and ${copy.file} are identical, including the node’s own address`,
-    detail: `Neither node is preferred, so Pacemaker decides where the VIPs start.${today}`,
+    detail: `Neither node is preferred, so Pacemaker decides where the VIPs start.${currentEffect}`,
     help: `give the file of each node: ${of.node}=FILE ${copy.node}=FILE`,
   });
 }
@@ -380,8 +388,8 @@ function findConfigsWithSwappedNodeNames(
 ) {
   const all = configurations.map((configuration) => {
     const name = nameIn(configuration);
-    const meant = configurations.filter(({ node }) => name !== undefined && isSameHost(node, name));
-    return { configuration, told: meant.length === 1 ? meant[0]?.node : undefined };
+    const matchingNodes = configurations.filter(({ node }) => name !== undefined && isSameHost(node, name));
+    return { configuration, told: matchingNodes.length === 1 ? matchingNodes[0]?.node : undefined };
   });
   return all.filter(
     ({ configuration, told }) =>
@@ -404,17 +412,17 @@ export function checkConsistencyAcrossNodes(cluster: FailoverCluster): Diagnosti
   if (!first || !second) return [];
   // All nodes are assumed to run the same Keepalived release.
   const { release } = first;
-  const active = configurations.filter(({ instances }) => instances.length > 0);
+  const configsWithInstances = configurations.filter(({ instances }) => instances.length > 0);
   const priorityOf = computePrioritiesWhenChecksSucceed(cluster);
-  const areSeparate = createSeparateClustersPredicate(cluster.configurations);
-  const ofGroups = groups.flatMap(({ name, instances, syncGroups }) => {
+  const areSeparate = createTestForDifferentClusters(cluster.configurations);
+  const groupDiagnostics = groups.flatMap(({ name, instances, syncGroups }) => {
     const ranking = { priorityOf, hasWeight: (member: Member) => hasWeightedTrackEntry(member, syncGroups) };
     const nodes = new Set(instances.flatMap(({ members }) => members.map(({ node }) => node)));
     // List the nodes that lack these instances. Leave out hosts that seem to belong to another cluster, because they
     // are not expected to have the instances.
-    const without = active
+    const without = configsWithInstances
       .map(({ node }) => node)
-      .filter((node) => !nodes.has(node) && [...nodes].some((own) => !areSeparate(own, node)));
+      .filter((node) => !nodes.has(node) && [...nodes].some((memberNode) => !areSeparate(memberNode, node)));
     return instances.flatMap((instance) =>
       [
         reportIncompleteSyncGroup(name, instance, nodes),
@@ -434,11 +442,12 @@ export function checkConsistencyAcrossNodes(cluster: FailoverCluster): Diagnosti
       ].filter((found) => found !== undefined),
     );
   });
-  const idle = active.length > 0 ? configurations.filter(({ instances }) => instances.length === 0) : [];
-  return [...ofGroups, ...idle.map(reportNodeWithoutInstance)];
+  const configsWithoutInstances =
+    configsWithInstances.length > 0 ? configurations.filter(({ instances }) => instances.length === 0) : [];
+  return [...groupDiagnostics, ...configsWithoutInstances.map(reportNodeWithoutVrrpInstance)];
 }
 
-function reportNodeWithoutInstance({ node, file, directives: [first] }: NodeConfiguration): Diagnostic {
+function reportNodeWithoutVrrpInstance({ node, file, directives: [first] }: NodeConfiguration): Diagnostic {
   return report(clusterFindings.missingOnNode, {
     summary: `${file} has no vrrp_instance: ${node} never holds a VIP`,
     detail: 'The translation keeps all VIPs off this node.',
@@ -488,34 +497,35 @@ function reportDifferentVipLists(
     const [first] = listed;
     // A VIP may be in virtual_ipaddress on one node and in virtual_ipaddress_excluded on another. Report it only once,
     // in the message about virtual_ipaddress.
-    const isSaid = excluded && without.some(({ node }) => entries.some((entry) => entry.node === node));
-    return first && without.length > 0 && !isSaid ? [{ first: first.configured, without }] : [];
+    const isAlreadyReported =
+      excluded && without.some(({ node }) => entries.some((entry) => entry.node === node));
+    return first && without.length > 0 && !isAlreadyReported ? [{ first: first.configured, without }] : [];
   });
-  const [shown] = differing;
-  if (!shown) return undefined;
-  const lacks = members.flatMap((member) => {
+  const [firstDifference] = differing;
+  if (!firstDifference) return undefined;
+  const missingVipTexts = members.flatMap((member) => {
     const texts = differing.flatMap(({ first, without }) =>
       without.includes(member) ? first.address.text : [],
     );
     const more = texts.length > 5 ? ` and ${texts.length - 5} more` : '';
     return texts.length > 0 ? `${member.node} lacks ${texts.slice(0, 5).join(', ')}${more}` : [];
   });
-  const counts = excluded
+  const keepalivedBehaviour = excluded
     ? 'Adverts do not contain excluded VIPs, so each node uses its own list.'
-    : dropsAdvertsWithOtherVips(release)
+    : doesReleaseDropAdvertsOnVipMismatch(release)
       ? 'A node ignores adverts whose VIPs differ from its own, so both nodes become master (split brain).'
       : 'One node is master, and holds only the VIPs in its own list.';
   return report(clusterFindings.addressesDiffer, {
-    summary: `${name} has different ${excluded ? 'excluded VIPs' : 'VIPs'} on its nodes: ${lacks.join('; ')}`,
-    detail: `${counts} Pacemaker runs the VIPs of all lists.`,
+    summary: `${name} has different ${excluded ? 'excluded VIPs' : 'VIPs'} on its nodes: ${missingVipTexts.join('; ')}`,
+    detail: `${keepalivedBehaviour} Pacemaker runs the VIPs of all lists.`,
     after:
-      !excluded && dropsAdvertsWithOtherVips(release)
+      !excluded && doesReleaseDropAdvertsOnVipMismatch(release)
         ? 'After the migration, only one node holds them.'
         : undefined,
-    at: shown.first.from.directive.span,
-    notes: shown.without.map((member) => ({
+    at: firstDifference.first.from.directive.span,
+    notes: firstDifference.without.map((member) => ({
       text: `the VIPs of ${member.node} are listed here`,
-      at: locateLineInInstance(
+      at: getPositionOfLineOrInstance(
         member,
         member.configured.addresses.find((address) => address.excluded === excluded)?.from,
       ),
@@ -528,16 +538,16 @@ function reportDifferentPrefixLengths({ addresses }: FailoverInstance): Diagnost
   return addresses.flatMap(({ first, entries }) => {
     const differing = entries.filter(({ configured }) => configured.prefixLength !== first.prefixLength);
     const node = entries.find(({ configured }) => configured === first)?.node;
-    const twice = differing.find((entry) => entry.node === node);
-    const other = twice ?? differing[0];
+    const entryOnSameNode = differing.find((entry) => entry.node === node);
+    const other = entryOnSameNode ?? differing[0];
     if (!other) return [];
-    const where = twice ? `in another line of ${other.node}` : `on ${other.node}`;
+    const where = entryOnSameNode ? `in another line of ${other.node}` : `on ${other.node}`;
     return report(clusterFindings.prefixesDiffer, {
       summary: `${first.address.text} has prefix /${first.prefixLength} here and /${other.configured.prefixLength} ${where}`,
       detail: `Pacemaker uses /${first.prefixLength} on all nodes.`,
       at: first.from.directive.span,
       notes: [{ text: `${other.node} lists it here`, at: other.configured.from.directive.span }],
-      help: twice ? 'list it once' : 'give it the same prefix length on all nodes',
+      help: entryOnSameNode ? 'list it once' : 'give it the same prefix length on all nodes',
     });
   });
 }
@@ -564,16 +574,16 @@ function describePrioritiesWithWeights(members: readonly Member[], priorityOf: H
 function reportEqualPriorities(
   { name, members }: FailoverInstance,
   release: Release,
-  ranking: Ranking,
+  ranking: PriorityLookup,
 ): Diagnostic | undefined {
   const { priorityOf } = ranking;
   const top = findHighestPriorityNodes(members, priorityOf);
   const [first, second] = top;
   if (!first || !second) return undefined;
-  const written = first.configured.priority.value;
-  const isWrittenAlike = top.every(({ configured }) => configured.priority.value === written);
+  const configuredPriority = first.configured.priority.value;
+  const isWrittenAlike = top.every(({ configured }) => configured.priority.value === configuredPriority);
   return report(clusterFindings.equalPriorities, {
-    summary: `${name} has priority ${isWrittenAlike ? written : priorityOf(first)} on ${joinNodeNames(top, ' and ')}`,
+    summary: `${name} has priority ${isWrittenAlike ? configuredPriority : priorityOf(first)} on ${joinNodeNames(top, ' and ')}`,
     detail: `${isWrittenAlike ? '' : describePrioritiesWithWeights(top, priorityOf)}${describeTakeoverWhenKeepalivedStarts(top, release, ranking)}. If no node is active yet, Pacemaker chooses one.`,
     ...locateSettingOnEachNode(top, 'priority', ({ priority }) => priority),
     help: 'give the preferred node a higher priority',
@@ -582,24 +592,24 @@ function reportEqualPriorities(
 
 /** Describes what happens to the VIPs when Keepalived starts on one of several nodes with equal priority. */
 function describeTakeoverWhenKeepalivedStarts(
-  equal: readonly Member[],
+  tiedNodes: readonly Member[],
   release: Release,
-  { hasWeight }: Ranking,
+  { hasWeight }: PriorityLookup,
 ): string {
-  const isOwner = equal.some(({ configured }) => configured.priority.value === ownerPriority);
-  if (equal.some(({ configured }) => startsAsMaster(configured, release))) {
+  const isOwner = tiedNodes.some(({ configured }) => configured.priority.value === ownerPriority);
+  if (tiedNodes.some(({ configured }) => startsAsMaster(configured, release))) {
     const from = yieldsWhenBothHavePriority255(release)
       ? 'the other node'
       : 'a node with a lower source address';
     return `With ${isOwner ? 'priority 255 and ' : ''}state MASTER, a node on which Keepalived starts takes over the VIPs from ${from}. Pacemaker leaves them on the active node`;
   }
-  const until = !isOwner && equal.some(hasWeight) ? ' until a weight changes a priority' : '';
+  const until = !isOwner && tiedNodes.some(hasWeight) ? ' until a weight changes a priority' : '';
   return `The VIPs stay on the active node${until}, both with Keepalived and with Pacemaker`;
 }
 
 function reportMisleadingMasterState(
   { name, members }: FailoverInstance,
-  { priorityOf }: Ranking,
+  { priorityOf }: PriorityLookup,
 ): Diagnostic | undefined {
   const all = members.filter(({ configured }) => configured.state.value === 'MASTER');
   const [[master, other], [top]] = [all, findHighestPriorityNodes(members, priorityOf)];

@@ -15,19 +15,19 @@ export function buildClusterNodes(
   instances: readonly FailoverInstance[],
 ): Reported<ClusterNode[]> {
   const names = inputs.map(({ name }) => name);
-  const moving = indexVips(instances);
-  const isFixed = (address?: IpAddress) => !address || !moving.has(toIpAddressKey(address));
+  const vips = indexVipsByAddress(instances);
+  const isFixed = (address?: IpAddress) => !address || !vips.has(toIpAddressKey(address));
   const links = chooseCorosyncLinks(
-    rankCorosyncLinks(instances, names).filter((row) => row.every(isFixed)),
+    listCorosyncLinksBestFirst(instances, names).filter((row) => row.every(isFixed)),
     names.length,
   );
-  const given = inputs.map(({ name, named, path }, index): ClusterNode => {
+  const configuredNodes = inputs.map(({ name, named, path }, index): ClusterNode => {
     const file = configurations.find(({ node }) => node === name)?.file ?? path;
     return { name, named, addresses: links[index] ?? [], file };
   });
-  const [only] = configurations;
-  if (inputs.length > 1 || !only) return { value: given, diagnostics: [] };
-  return addPlaceholderPeerNodes(given, only);
+  const [onlyConfiguration] = configurations;
+  if (inputs.length > 1 || !onlyConfiguration) return { value: configuredNodes, diagnostics: [] };
+  return addPlaceholderPeerNodes(configuredNodes, onlyConfiguration);
 }
 
 /**
@@ -36,41 +36,44 @@ export function buildClusterNodes(
  * different order, so it is unknown which of its addresses belongs to which peer.
  */
 function addPlaceholderPeerNodes(
-  given: readonly ClusterNode[],
-  only: NodeConfiguration,
+  configuredNodes: readonly ClusterNode[],
+  onlyConfiguration: NodeConfiguration,
 ): Reported<ClusterNode[]> {
-  const all = only.instances.map((instance) => [
+  const all = onlyConfiguration.instances.map((instance) => [
     instance.sourceAddress.value,
     ...listUnicastPeersExceptSelf(instance).map(({ address }) => address),
   ]);
   const count = Math.max(1, ...all.map((row) => row.length - 1));
   const rows = all.filter((row) => row.length === count + 1);
-  const sources = only.instances.map(({ sourceAddress }) => [sourceAddress.value, undefined]);
-  const known = count === 1 ? [...rows, ...sources] : rows.slice(0, 1);
-  const [own = [], ...others] = chooseCorosyncLinks(known, count + 1);
+  const sources = onlyConfiguration.instances.map(({ sourceAddress }) => [sourceAddress.value, undefined]);
+  const candidateLinks = count === 1 ? [...rows, ...sources] : rows.slice(0, 1);
+  const [localAddresses = [], ...others] = chooseCorosyncLinks(candidateLinks, count + 1);
   // Name the placeholder nodes node2, node3 and so on. Skip a name if the node whose configuration was given already
   // has that name.
   const names = Array.from({ length: count + 1 }, (_, index) => `node${index + 2}`);
-  const assumed = names
-    .filter((name) => name !== given[0]?.name)
+  const placeholderNodes = names
+    .filter((name) => name !== configuredNodes[0]?.name)
     .slice(0, count)
     .map((name, index): ClusterNode => ({ name, named: false, addresses: others[index] ?? [] }));
   return {
-    value: [...given.map((node) => ({ ...node, addresses: own })), ...assumed],
-    diagnostics: only.instances.length > 0 ? [reportMissingPeerConfigs(only, assumed)] : [],
+    value: [...configuredNodes.map((node) => ({ ...node, addresses: localAddresses })), ...placeholderNodes],
+    diagnostics:
+      onlyConfiguration.instances.length > 0
+        ? [reportMissingPeerConfigs(onlyConfiguration, placeholderNodes)]
+        : [],
   };
 }
 
 function reportMissingPeerConfigs(
   configuration: NodeConfiguration,
-  assumed: readonly ClusterNode[],
+  placeholderNodes: readonly ClusterNode[],
 ): Diagnostic {
   const master = configuration.instances.some(({ state }) => state.value === 'MASTER');
   const [first] = configuration.instances;
-  const names = assumed.map(({ name }) => name).join(', ');
+  const names = placeholderNodes.map(({ name }) => name).join(', ');
   return report(clusterFindings.peersUnknown, {
     summary: `only ${configuration.file} is given: the names and priorities of its peers are not known`,
-    detail: `The scripts assume ${assumed.length === 1 ? 'one peer' : `${assumed.length} peers`} (${names}) with ${master ? 'a slightly lower priority in each instance that has state MASTER in this file, and with the same priority in the others' : 'the same priority as this node'}. migrate.sh asks for the real names, or takes them from --peer NAME. A plain script takes the names as its arguments.`,
+    detail: `The scripts assume ${placeholderNodes.length === 1 ? 'one peer' : `${placeholderNodes.length} peers`} (${names}) with ${master ? 'a slightly lower priority in each instance that has state MASTER in this file, and with the same priority in the others' : 'the same priority as this node'}. migrate.sh asks for the real names, or takes them from --peer NAME. A plain script takes the names as its arguments.`,
     at: first?.directive.directive.span,
     help: 'give the files of all nodes: kp2pcm lb1=lb1.conf lb2=lb2.conf',
   });
@@ -84,18 +87,20 @@ export function listUnicastPeersExceptSelf({
   sourceAddress,
   unicastPeers,
 }: VrrpInstance): VrrpInstance['unicastPeers'] {
-  const own = sourceAddress.value && toIpAddressKey(sourceAddress.value);
-  return unicastPeers.filter(({ address }) => toIpAddressKey(address) !== own);
+  const sourceAddressKey = sourceAddress.value && toIpAddressKey(sourceAddress.value);
+  return unicastPeers.filter(({ address }) => toIpAddressKey(address) !== sourceAddressKey);
 }
 
 /** Returns all VIPs of the instances in a map, keyed by the normalised IP address. */
-export function indexVips(instances: readonly FailoverInstance[]): ReadonlyMap<string, VirtualAddress> {
+export function indexVipsByAddress(
+  instances: readonly FailoverInstance[],
+): ReadonlyMap<string, VirtualAddress> {
   const all = instances.flatMap(({ addresses }) => addresses.map(({ first }) => first));
   return new Map(all.map((source) => [toIpAddressKey(source.address), source]));
 }
 
 /** The maximum number of Corosync links. pcs 0.11.5 rejects a ninth address for a node. */
-export const mostLinks = 8;
+export const maxCorosyncLinks = 8;
 
 /**
  * A candidate Corosync link: the address of each node on one network, in node order. Unknown addresses are undefined.
@@ -107,7 +112,10 @@ type Link = readonly (IpAddress | undefined)[];
  * from which its nodes send adverts. Corosync allows only eight links. If there are more, the list starts with one link
  * per network interface, so that no interface is left out.
  */
-function rankCorosyncLinks(instances: readonly FailoverInstance[], nodes: readonly string[]): Link[] {
+function listCorosyncLinksBestFirst(
+  instances: readonly FailoverInstance[],
+  nodes: readonly string[],
+): Link[] {
   const candidates = instances
     .map((instance) => ({
       row: listAdvertSourceAddressPerNode(nodes, instance),
@@ -115,7 +123,8 @@ function rankCorosyncLinks(instances: readonly FailoverInstance[], nodes: readon
     }))
     .filter(({ row }) => row.every((address) => address !== undefined));
   const rows = candidates.map(({ row }) => row);
-  if (new Set(rows.map(([address]) => address && toIpAddressKey(address))).size <= mostLinks) return rows;
+  if (new Set(rows.map(([address]) => address && toIpAddressKey(address))).size <= maxCorosyncLinks)
+    return rows;
   const firstOfEach = [...groupByKey(candidates, ({ nic }) => nic).values()].map(([{ row }]) => row);
   return [...firstOfEach, ...rows];
 }
@@ -128,15 +137,16 @@ function rankCorosyncLinks(instances: readonly FailoverInstance[], nodes: readon
  */
 function chooseCorosyncLinks(rows: readonly Link[], nodes: number): string[][] {
   const links: Link[] = [];
-  const taken = new Set<string>();
+  const usedAddresses = new Set<string>();
   for (const row of rows) {
     const link = row.flatMap((address) => address ?? []);
     const keys = new Set(link.map(toIpAddressKey));
     const families = new Set(link.map(({ family }) => family));
-    const isWhole = keys.size === row.length && families.size === 1;
-    if (!isWhole || [...keys].some((key) => taken.has(key)) || links.length === mostLinks) continue;
+    const isUsable = keys.size === row.length && families.size === 1;
+    if (!isUsable || [...keys].some((key) => usedAddresses.has(key)) || links.length === maxCorosyncLinks)
+      continue;
     links.push(row);
-    for (const key of keys) taken.add(key);
+    for (const key of keys) usedAddresses.add(key);
   }
   return Array.from({ length: nodes }, (_, index) => links.flatMap((link) => link[index]?.text ?? []));
 }
@@ -162,29 +172,30 @@ function inferSourceAddressFromUnicastPeers(
   member: Member,
   members: readonly Member[],
 ): IpAddress | undefined {
-  const [first, ...others] = members.filter((other) => other !== member).map(indexUnicastPeers);
-  const own = indexUnicastPeers(member);
+  const [first, ...others] = members.filter((other) => other !== member).map(indexUnicastPeersByAddress);
+  const peersOfThisNode = indexUnicastPeersByAddress(member);
   const sources = members.flatMap(({ configured }) => configured.sourceAddress.value ?? []);
   const configuredKeys = new Set(sources.map(toIpAddressKey));
   const shared = [...(first ?? [])].filter(
-    ([key]) => !own.has(key) && !configuredKeys.has(key) && others.every((peers) => peers.has(key)),
+    ([key]) =>
+      !peersOfThisNode.has(key) && !configuredKeys.has(key) && others.every((peers) => peers.has(key)),
   );
   return shared.length === 1 ? shared[0]?.[1] : undefined;
 }
 
-function indexUnicastPeers({ configured: { unicastPeers } }: Member): Map<string, IpAddress> {
+function indexUnicastPeersByAddress({ configured: { unicastPeers } }: Member): Map<string, IpAddress> {
   return new Map(unicastPeers.map(({ address }) => [toIpAddressKey(address), address]));
 }
 
 /** One node's vrrp_instance, with the source address that it configures for its adverts. */
-interface Claim extends Member {
+interface ConfiguredSourceAddress extends Member {
   readonly instance: string;
   readonly source: IpAddress;
 }
 
 /** An advert source address that a node cannot use, because the address belongs to another node or is a VIP. */
-interface WrongSource {
-  readonly claims: readonly [Claim, ...Claim[]];
+interface UnusableSourceAddress {
+  readonly claims: readonly [ConfiguredSourceAddress, ...ConfiguredSourceAddress[]];
   readonly isVirtual: boolean;
 }
 
@@ -196,27 +207,32 @@ interface WrongSource {
 export function findUnusableSourceAddresses(
   instances: readonly FailoverInstance[],
   configurations: readonly NodeConfiguration[],
-): ReadonlyMap<FailoverInstance, readonly [WrongSource, ...WrongSource[]]> {
-  const moving = indexVips(instances);
+): ReadonlyMap<FailoverInstance, readonly [UnusableSourceAddress, ...UnusableSourceAddress[]]> {
+  const vips = indexVipsByAddress(instances);
   const release = configurations[0]?.release;
-  const owners = new Map<string, Claim>();
-  const found = new Map<FailoverInstance, [WrongSource, ...WrongSource[]]>();
+  const usersByAddress = new Map<string, ConfiguredSourceAddress>();
+  const found = new Map<FailoverInstance, [UnusableSourceAddress, ...UnusableSourceAddress[]]>();
   for (const instance of instances) {
     const bySource = groupByKey(listConfiguredSourceAddresses(instance), ({ source }) =>
       toIpAddressKey(source),
     );
-    const [first, ...others] = [...bySource].flatMap(([key, claims]): WrongSource | [] => {
+    const [first, ...others] = [...bySource].flatMap(([key, claims]): UnusableSourceAddress | [] => {
       const [claim] = claims;
-      const needing = claims.filter(({ configured }) => release && bindsToSourceAddress(configured, release));
+      const instancesThatBind = claims.filter(
+        ({ configured }) => release && needsSourceAddressOnNode(configured, release),
+      );
       // A node with priority 255 owns its VIPs permanently, so it may use one as its source address.
-      if (moving.has(key) && needing.some(({ configured }) => configured.priority.value !== ownerPriority))
+      if (
+        vips.has(key) &&
+        instancesThatBind.some(({ configured }) => configured.priority.value !== ownerPriority)
+      )
         return { claims, isVirtual: true };
       if (claims.length > 1) return { claims, isVirtual: false };
-      const owner = owners.get(key);
+      const previousUser = usersByAddress.get(key);
       // Two nodes may use the same link-local source address in different instances, because the networks may differ.
-      if (owner && owner.node !== claim.node && !isLinkLocal(claim.source))
-        return { claims: [claim, owner], isVirtual: false };
-      owners.set(key, claim);
+      if (previousUser && previousUser.node !== claim.node && !isLinkLocal(claim.source))
+        return { claims: [claim, previousUser], isVirtual: false };
+      usersByAddress.set(key, claim);
       return [];
     });
     if (first) found.set(instance, [first, ...others]);
@@ -224,7 +240,7 @@ export function findUnusableSourceAddresses(
   return found;
 }
 
-function listConfiguredSourceAddresses({ name, members }: FailoverInstance): Claim[] {
+function listConfiguredSourceAddresses({ name, members }: FailoverInstance): ConfiguredSourceAddress[] {
   return members.flatMap((member) => {
     const { value: source } = member.configured.sourceAddress;
     return source ? { ...member, instance: name, source } : [];
@@ -235,7 +251,7 @@ function listConfiguredSourceAddresses({ name, members }: FailoverInstance): Cla
  * True if Keepalived needs the advert source address to exist on the node. Since 2.1.0, Keepalived binds the socket of
  * a unicast instance to that address.
  */
-function bindsToSourceAddress({ unicastPeers }: VrrpInstance, release: Release): boolean {
+function needsSourceAddressOnNode({ unicastPeers }: VrrpInstance, release: Release): boolean {
   return unicastPeers.length > 0 && isReleaseAtLeast(release, '2.1.0');
 }
 
@@ -245,27 +261,27 @@ function bindsToSourceAddress({ unicastPeers }: VrrpInstance, release: Release):
  * Linux drops incoming packets whose source is a local address.
  */
 export function describeEffectOfSharedSourceAddress(configured: VrrpInstance, release: Release): string {
-  return bindsToSourceAddress(configured, release)
+  return needsSourceAddressOnNode(configured, release)
     ? 'Only one node can have this address. On the other nodes, Keepalived stays in FAULT today and never takes over.'
     : 'Only one node can have this address, and that node drops adverts that come from it. So today several nodes can be master.';
 }
 
 /** Reports all unusable source addresses of an instance in a single message. */
 export function reportUnusableSourceAddresses(
-  [{ claims, isVirtual }, ...others]: readonly [WrongSource, ...WrongSource[]],
+  [{ claims, isVirtual }, ...others]: readonly [UnusableSourceAddress, ...UnusableSourceAddress[]],
   release: Release,
 ): Diagnostic {
   const [first] = claims;
   const all = [claims, ...others.map((other) => other.claims)].flat();
-  const whose = [...groupByKey(claims, ({ instance }) => instance)].map(
+  const instanceDescriptions = [...groupByKey(claims, ({ instance }) => instance)].map(
     ([instance, some]) => `${instance} on ${some.map(({ node }) => node).join(' and ')}`,
   );
-  const today = isVirtual
+  const currentEffect = isVirtual
     ? 'A node has this address only while it is master. So today Keepalived stays in FAULT there and never takes over.'
     : describeEffectOfSharedSourceAddress(first.configured, release);
   return report(clusterFindings.wrongSource, {
-    summary: `${first.source.text} is ${isVirtual ? 'a virtual address, and ' : ''}the source address of ${whose.join(' and ')}`,
-    detail: today,
+    summary: `${first.source.text} is ${isVirtual ? 'a virtual address, and ' : ''}the source address of ${instanceDescriptions.join(' and ')}`,
+    detail: currentEffect,
     after: `After the migration, each of the nodes can hold the VIPs of ${first.instance}.`,
     at: first.configured.sourceAddress.from?.directive.span,
     notes: all.slice(1).flatMap(({ node, source, configured: { sourceAddress } }) => {

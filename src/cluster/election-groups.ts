@@ -3,11 +3,11 @@ import { groupByKey } from '../../grammar/source/grouped.ts';
 import type { Release } from '../../grammar/source/release.ts';
 import {
   after,
-  assumeAllServicesRunning,
   type Conditions,
   type Contender,
   computeMasterDownTimeMs,
-  dropsAdvertsWithOtherVips,
+  copyGroupWithAllServicesRunning,
+  doesReleaseDropAdvertsOnVipMismatch,
   type ElectionGroup,
   type ElectionMember,
   listEffectiveTrackedObjects,
@@ -27,7 +27,7 @@ import type {
   TrackLists,
   VrrpInstance,
 } from '../keepalived/node-configuration.ts';
-import { type Idiom, recogniseServiceOrPingCheck } from '../keepalived/services/service-idioms.ts';
+import { recogniseServiceOrPingCheck, type SimpleCheck } from '../keepalived/services/service-idioms.ts';
 import type { BoundDirective } from '../keepalived/words/bound-directive.ts';
 import { toIpAddressKey } from '../keepalived/words/ip-address.ts';
 import type { FailoverCluster, FailoverGroup } from './failover-cluster.ts';
@@ -35,7 +35,7 @@ import { clusterFindings } from './findings.ts';
 import { listTrackedAndUntrackedInterfaces } from './link-model.ts';
 
 /** A block, such as vrrp_script, that defines a check for a track_* list. */
-interface Definition {
+interface CheckDefinition {
   readonly name: string;
   readonly directive: BoundDirective;
   /** True for a BFD instance that has no session and therefore can never be up. */
@@ -45,16 +45,16 @@ interface Definition {
    * after that command.
    */
   readonly stop?: { readonly fails: boolean } | undefined;
-  readonly idiom?: Idiom | undefined;
+  readonly idiom?: SimpleCheck | undefined;
 }
 
 /**
  * The blocks that define a node's checks, such as vrrp_script blocks. They are looked up first by the kind of check
  * (such as `script`) and then by the name that a track_* entry uses.
  */
-type Definitions = Readonly<Record<TrackedKind, ReadonlyMap<string, readonly Definition[]>>>;
+type CheckDefinitions = Readonly<Record<TrackedKind, ReadonlyMap<string, readonly CheckDefinition[]>>>;
 
-const groupByName = (definitions: readonly Definition[]) => groupByKey(definitions, ({ name }) => name);
+const groupByName = (definitions: readonly CheckDefinition[]) => groupByKey(definitions, ({ name }) => name);
 
 /** Builds a model of the VRRP election for each sync group, and for each instance that is in no sync group. */
 export function buildVrrpElectionModels({ groups, configurations }: FailoverCluster): ElectionGroup[] {
@@ -107,11 +107,11 @@ export function buildVrrpElectionModels({ groups, configurations }: FailoverClus
 }
 
 /** The parts of one node's configuration that are needed to model its VRRP elections. */
-interface ElectingNode {
+interface NodeElectionSettings {
   readonly node: string;
   readonly release: Release;
   readonly syncGroups: ReadonlyMap<string, SyncGroup>;
-  readonly definitions: Definitions;
+  readonly definitions: CheckDefinitions;
   readonly stoppedChecks: readonly StoppedCheck[];
 }
 
@@ -119,18 +119,21 @@ interface ElectingNode {
  * Returns one node's candidates in a VRRP election. A sync group is a single candidate, because its instances become
  * master together. Each instance outside a sync group is a separate candidate.
  */
-function buildElectionCandidatesOfNode(group: FailoverGroup, electing: ElectingNode): Contender[] {
-  const { node, syncGroups, definitions } = electing;
-  const own = group.instances.flatMap(({ name, members }) =>
+function buildElectionCandidatesOfNode(
+  group: FailoverGroup,
+  nodeSettings: NodeElectionSettings,
+): Contender[] {
+  const { node, syncGroups, definitions } = nodeSettings;
+  const instancesOnNode = group.instances.flatMap(({ name, members }) =>
     members
       .filter((member) => member.node === node)
       .map(({ configured }) => ({ instance: name, configured, syncGroup: syncGroups.get(configured.name) })),
   );
-  const buildMembers = (some: typeof own) =>
-    some.map(({ instance, configured }) => buildInstanceElectionSettings(instance, configured, electing));
-  const tied = groupByKey(own, ({ syncGroup }) => syncGroup);
+  const buildMembers = (some: typeof instancesOnNode) =>
+    some.map(({ instance, configured }) => buildInstanceElectionSettings(instance, configured, nodeSettings));
+  const instancesBySyncGroup = groupByKey(instancesOnNode, ({ syncGroup }) => syncGroup);
   const contenders: Contender[] = [
-    ...[...tied].flatMap(([syncGroup, some]) => {
+    ...[...instancesBySyncGroup].flatMap(([syncGroup, some]) => {
       if (!syncGroup) return [];
       const { countsMemberWeights, directive } = syncGroup;
       const tracked = resolveTrackEntriesToChecks(syncGroup, definitions);
@@ -138,9 +141,14 @@ function buildElectionCandidatesOfNode(group: FailoverGroup, electing: ElectingN
       const entries = { tracked, countsMemberWeights: countsMemberWeights.value, from };
       return { node, members: buildMembers(some), syncGroup: entries };
     }),
-    ...(tied.get(undefined) ?? []).map((instance) => ({ node, members: buildMembers([instance]) })),
+    ...(instancesBySyncGroup.get(undefined) ?? []).map((instance) => ({
+      node,
+      members: buildMembers([instance]),
+    })),
   ];
-  return contenders.map((contender) => flagChecksWhoseServiceNotifyStops(contender, electing.stoppedChecks));
+  return contenders.map((contender) =>
+    markChecksBrokenByNotifyScripts(contender, nodeSettings.stoppedChecks),
+  );
 }
 
 /**
@@ -148,14 +156,16 @@ function buildElectionCandidatesOfNode(group: FailoverGroup, electing: ElectingN
  * stops haproxy. The notify script is recorded in the check's `stopped` field. If several notify scripts stop the
  * service, a script of the same instance or sync group is preferred.
  */
-function flagChecksWhoseServiceNotifyStops(
+function markChecksBrokenByNotifyScripts(
   contender: Contender,
   stoppedChecks: readonly StoppedCheck[],
 ): Contender {
   if (stoppedChecks.length === 0) return contender;
   const { members, syncGroup } = contender;
   const blocks = new Set([...members, ...(syncGroup ? [syncGroup] : [])].map(({ from: [block] }) => block));
-  const longestMs = Math.min(...members.map((member) => computeMasterDownTimeMs(member, member.priority)));
+  const masterDownTimeMs = Math.min(
+    ...members.map((member) => computeMasterDownTimeMs(member, member.priority)),
+  );
   const takesAtStart = members.some((member) => member.takesAtStart);
   const markIfStopped = (object: TrackedObject): TrackedObject => {
     const found = stoppedChecks.filter(({ kind, name }) => kind === object.kind && name === object.name);
@@ -165,7 +175,7 @@ function flagChecksWhoseServiceNotifyStops(
     // service to be down.
     if (!check || object.reverse || (object.weight === 0 && check.stop.startsInFault)) return object;
     const { unit, state, from, at } = check.stop;
-    const isNoticedFirst = !takesAtStart && check.failsAfterMs < longestMs;
+    const isNoticedFirst = !takesAtStart && check.failsAfterMs < masterDownTimeMs;
     const by = [from.directive.span, ...(at ? [at] : [])];
     return {
       ...object,
@@ -182,7 +192,7 @@ function flagChecksWhoseServiceNotifyStops(
 function buildInstanceElectionSettings(
   instance: string,
   vrrp: VrrpInstance,
-  { release, definitions }: ElectingNode,
+  { release, definitions }: NodeElectionSettings,
 ): ElectionMember {
   const { priority, preempts, sourceAddress, virtualRouterId, advertIntervalMs } = vrrp;
   const settings = [priority, preempts, virtualRouterId, advertIntervalMs, vrrp.version];
@@ -206,7 +216,7 @@ function buildInstanceElectionSettings(
     advertIntervalMs: advertIntervalMs.value,
     downTimerAdverts: vrrp.downTimerAdverts.value,
     virtualRouterId: virtualRouterId.value,
-    advertised: (dropsAdvertsWithOtherVips(release) ? vrrp.addresses : [])
+    advertised: (doesReleaseDropAdvertsOnVipMismatch(release) ? vrrp.addresses : [])
       .filter(({ excluded }) => !excluded)
       .map(({ address }) => toIpAddressKey(address))
       .sort(),
@@ -218,7 +228,7 @@ function buildInstanceElectionSettings(
 }
 
 /** Returns the track_* entries of an instance or sync group, each combined with the block that defines the check. */
-function resolveTrackEntriesToChecks(source: TrackLists, definitions: Definitions): TrackedObject[] {
+function resolveTrackEntriesToChecks(source: TrackLists, definitions: CheckDefinitions): TrackedObject[] {
   const lists: Readonly<Record<TrackedKind, readonly TrackEntry[]>> = {
     script: source.trackScripts,
     interface: source.trackInterfaces,
@@ -252,7 +262,7 @@ function resolveTrackEntriesToChecks(source: TrackLists, definitions: Definition
  * This is the maximum number of checks for that search. With more checks, kp2pcm assumes that each of them can cause a
  * failover.
  */
-const triedWeights = 7;
+const maxChecksToCombine = 7;
 
 /** Keepalived accepts track_script weights from -253 to 253. */
 const highestWeight = 253;
@@ -265,35 +275,38 @@ const highestWeight = 253;
 export function reportChecksThatNeverCauseFailover(
   { nodes }: FailoverCluster,
   elections: readonly ElectionGroup[],
-  inPacemaker: (group: ElectionGroup) => ElectionGroup,
+  toPacemakerModel: (group: ElectionGroup) => ElectionGroup,
 ): Diagnostic[] {
   // Skip this analysis if the configuration of a node is missing, because it needs the priorities of all nodes.
   if (nodes.length < 2 || nodes.some(({ file }) => file === undefined)) return [];
   // Analyse the weights under the assumption that no notify script stops a checked service. If a notify script does,
   // the check always fails on the backup nodes, and a different warning reports that.
   return elections.flatMap((group) =>
-    reportIneffectiveChecks(assumeAllServicesRunning(group), () =>
-      assumeAllServicesRunning(inPacemaker(group)),
+    reportChecksWithIneffectiveWeight(copyGroupWithAllServicesRunning(group), () =>
+      copyGroupWithAllServicesRunning(toPacemakerModel(group)),
     ),
   );
 }
 
-function reportIneffectiveChecks(group: ElectionGroup, inPacemaker: () => ElectionGroup): Diagnostic[] {
-  const counted = group.contenders.map(listWeightedChecks);
+function reportChecksWithIneffectiveWeight(
+  group: ElectionGroup,
+  buildPacemakerModel: () => ElectionGroup,
+): Diagnostic[] {
+  const weightedChecks = group.contenders.map(listWeightedChecks);
   // Skip this analysis if a check is a track_file or has `reverse`, because the effect on the priority is harder to
   // predict. A tracked file can change the priority by any amount. With `reverse`, a failure can raise the priority.
-  if (counted.flat().some(({ kind, reverse }) => kind === 'file' || reverse)) return [];
-  if (counted.every((objects) => objects.length === 0)) return [];
-  const holders = settle(group, usualConditions, []).map(({ masters }) => masters);
-  const [first] = holders.flat();
-  if (first === undefined || holders.some((masters) => masters.length !== 1)) return [];
+  if (weightedChecks.flat().some(({ kind, reverse }) => kind === 'file' || reverse)) return [];
+  if (weightedChecks.every((objects) => objects.length === 0)) return [];
+  const mastersPerInstance = settle(group, usualConditions, []).map(({ masters }) => masters);
+  const [first] = mastersPerInstance.flat();
+  if (first === undefined || mastersPerInstance.some((masters) => masters.length !== 1)) return [];
   const isIneffectiveIn = (election: ElectionGroup) => (object: TrackedObject) =>
-    holders.flat().every((index) => !canCauseFailover(election, index, object));
-  const idleObjects = counted[first]?.filter(isIneffectiveIn(group)) ?? [];
-  if (idleObjects.length === 0) return [];
-  return idleObjects
-    .filter(isIneffectiveIn(inPacemaker()))
-    .map((object) => reportIneffectiveCheck(group, first, object));
+    mastersPerInstance.flat().every((index) => !canCauseFailover(election, index, object));
+  const ineffectiveChecks = weightedChecks[first]?.filter(isIneffectiveIn(group)) ?? [];
+  if (ineffectiveChecks.length === 0) return [];
+  return ineffectiveChecks
+    .filter(isIneffectiveIn(buildPacemakerModel()))
+    .map((object) => reportCheckThatCausesNoFailover(group, first, object));
 }
 
 const isSameTrackedObject = (one: TrackedObject, other: TrackedObject) =>
@@ -324,7 +337,7 @@ function canCauseFailover(group: ElectionGroup, index: number, object: TrackedOb
   const contender = group.contenders[index];
   if (!contender) return false;
   const others = listWeightedChecks(contender).filter((other) => !isSameTrackedObject(object, other));
-  if (others.length >= triedWeights) return true;
+  if (others.length >= maxChecksToCombine) return true;
   const fail = (conditions: Conditions, failed: TrackedObject) =>
     after(conditions, { kind: 'fails', node: contender.node, object: failed });
   const causesFailover = (conditions: Conditions) => losesMasterRole(group, index, conditions);
@@ -348,15 +361,19 @@ function losesMasterRole(group: ElectionGroup, index: number, conditions: Condit
   return settle(group, conditions, [index]).some(({ masters }) => !masters.includes(index));
 }
 
-function reportIneffectiveCheck(group: ElectionGroup, index: number, object: TrackedObject): Diagnostic {
+function reportCheckThatCausesNoFailover(
+  group: ElectionGroup,
+  index: number,
+  object: TrackedObject,
+): Diagnostic {
   const { name, kind, from } = object;
   const node = group.contenders[index]?.node;
-  const enough = describeWeightNeededForFailover(group, index, object);
+  const neededWeightText = describeWeightNeededForFailover(group, index, object);
   return report(clusterFindings.checkMovesNothing, {
     summary: `${keywords[kind]} ${name} never moves ${group.name} away from ${node}`,
     detail: `The VIPs stay on that node when the check fails: ${describeWhyCheckCausesNoFailover(group, index, object)}.`,
     at: from[0],
-    help: `to cause a failover, give the check ${enough}weight 0; with weight 0, a node releases the VIPs while the check fails`,
+    help: `to cause a failover, give the check ${neededWeightText}weight 0; with weight 0, a node releases the VIPs while the check fails`,
   });
 }
 
@@ -365,11 +382,11 @@ function describeWhyCheckCausesNoFailover(
   index: number,
   object: TrackedObject,
 ): string {
-  const isOwners = contenders[index]?.members.some(
+  const hasPriority255 = contenders[index]?.members.some(
     ({ priority, tracked }) =>
       priority === ownerPriority && tracked.some((candidate) => isSameTrackedObject(candidate, object)),
   );
-  if (isOwners) return 'Keepalived ignores weights on a node with priority 255';
+  if (hasPriority255) return 'Keepalived ignores weights on a node with priority 255';
   const others = contenders.filter((_, place) => place !== index);
   return others.every(({ members }) => members.some(({ preempts }) => !preempts))
     ? 'because of nopreempt, no other node takes over, even with a higher priority'

@@ -10,21 +10,24 @@ type Host = Pick<NodeConfiguration, 'instances'>;
  * @returns one list of hosts per cluster, in input order. Hosts without a vrrp_instance are left out.
  */
 export function groupHostsIntoClusters<T extends Host>(hosts: readonly T[]): T[][] {
-  const active = hosts.filter(({ instances }) => instances.length > 0);
+  const vrrpHosts = hosts.filter(({ instances }) => instances.length > 0);
   const sets = new DisjointSets<T>();
-  for (const sharing of indexHostsByInstanceKeys(active, listVipKeys).values()) sets.merge(sharing);
-  const hasPartner = new Set(sets.partition(active).flatMap((group) => (group.length > 1 ? group : [])));
-  for (const electing of indexHostsByInstanceKeys(active, listVrrpElectionKeys).values()) {
+  for (const hostsWithSameVip of indexHostsByInstanceKeys(vrrpHosts, listNormalisedVipAddresses).values())
+    sets.mergeSetsContaining(hostsWithSameVip);
+  const hostsWithPartner = new Set(
+    sets.groupItemsBySet(vrrpHosts).flatMap((group) => (group.length > 1 ? group : [])),
+  );
+  for (const probablePeers of indexHostsByInstanceKeys(vrrpHosts, listKeysForFindingVrrpPeers).values()) {
     // Count the clusters that these hosts already belong to because of shared VIPs. If there are several, keep them
     // separate, because unrelated clusters often use the same virtual_router_id.
-    const established = new Set(
-      electing.filter((host) => hasPartner.has(host)).map((host) => sets.find(host)),
+    const existingClusters = new Set(
+      probablePeers.filter((host) => hostsWithPartner.has(host)).map((host) => sets.findRootOfSet(host)),
     );
-    if (established.size > 1) continue;
-    sets.merge(electing);
-    if (established.size === 1) for (const host of electing) hasPartner.add(host);
+    if (existingClusters.size > 1) continue;
+    sets.mergeSetsContaining(probablePeers);
+    if (existingClusters.size === 1) for (const host of probablePeers) hostsWithPartner.add(host);
   }
-  return sets.partition(active);
+  return sets.groupItemsBySet(vrrpHosts);
 }
 
 /**
@@ -32,7 +35,7 @@ export function groupHostsIntoClusters<T extends Host>(hosts: readonly T[]): T[]
  * and db1 if lb1 shares a VIP with lb2, and db1 shares another VIP with db2. It is false if one of the two nodes has no
  * partner at all, because that node may just have a mistyped VIP.
  */
-export function createSeparateClustersPredicate(
+export function createTestForDifferentClusters(
   configurations: readonly NodeConfiguration[],
 ): (one: string, other: string) => boolean {
   const groups = groupHostsIntoClusters(configurations).filter((group) => group.length > 1);
@@ -55,13 +58,16 @@ export function listVipsThatIdentifyCluster({ addresses }: VrrpInstance): IpAddr
  * Returns the source address and the unicast peers of an instance as one sorted string, which is equal on all nodes of
  * a cluster. Returns undefined if the instance has no unicast_src_ip or no peers.
  */
-export function formatUnicastAddressSet({ sourceAddress, unicastPeers }: VrrpInstance): string | undefined {
+export function joinSourceAndPeerAddresses({
+  sourceAddress,
+  unicastPeers,
+}: VrrpInstance): string | undefined {
   if (!sourceAddress.value || unicastPeers.length === 0) return undefined;
   const members = [sourceAddress.value, ...unicastPeers.map(({ address }) => address)];
   return [...new Set(members.map(toIpAddressKey))].sort().join(' ');
 }
 
-function listVipKeys(instance: VrrpInstance): string[] {
+function listNormalisedVipAddresses(instance: VrrpInstance): string[] {
   return listVipsThatIdentifyCluster(instance).map(toIpAddressKey);
 }
 
@@ -69,9 +75,9 @@ function listVipKeys(instance: VrrpInstance): string[] {
  * Returns strings that identify a VRRP instance across hosts, such as its virtual_router_id combined with the network
  * of its VIPs. Two hosts that have one of these strings in common probably exchange adverts.
  */
-function listVrrpElectionKeys(instance: VrrpInstance): string[] {
+function listKeysForFindingVrrpPeers(instance: VrrpInstance): string[] {
   const election = `${instance.family} ${instance.virtualRouterId.value}`;
-  const members = formatUnicastAddressSet(instance);
+  const members = joinSourceAndPeerAddresses(instance);
   // Many VIPs have no prefix length, so the network is assumed to be a /24 for IPv4 and a /64 for IPv6.
   const networks = listVipsThatIdentifyCluster(instance).map(
     ({ family, value }) => value >> (family === 'ipv4' ? 8n : 64n),
@@ -96,7 +102,7 @@ function indexHostsByInstanceKeys<T extends Host>(
 class DisjointSets<T> {
   private readonly parents = new Map<T, T>();
 
-  find(item: T): T {
+  findRootOfSet(item: T): T {
     const path: T[] = [];
     let root = item;
     for (let parent = this.parents.get(root); parent !== undefined; parent = this.parents.get(root)) {
@@ -107,12 +113,12 @@ class DisjointSets<T> {
     return root;
   }
 
-  merge(items: readonly T[]): void {
-    const [first, ...others] = new Set(items.map((item) => this.find(item)));
+  mergeSetsContaining(items: readonly T[]): void {
+    const [first, ...others] = new Set(items.map((item) => this.findRootOfSet(item)));
     if (first !== undefined) for (const root of others) this.parents.set(root, first);
   }
 
-  partition(items: readonly T[]): T[][] {
-    return [...groupByKey(items, (item) => this.find(item)).values()];
+  groupItemsBySet(items: readonly T[]): T[][] {
+    return [...groupByKey(items, (item) => this.findRootOfSet(item)).values()];
   }
 }

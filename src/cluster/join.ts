@@ -15,7 +15,7 @@ import type {
   MemberOf,
 } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
-import { createSeparateClustersPredicate } from './host-groups.ts';
+import { createTestForDifferentClusters } from './host-groups.ts';
 import { checkAdvertsReachAllNodes } from './unicast-peers.ts';
 
 /** Merges the configurations of all nodes into one model of the cluster, and reports where the nodes disagree. */
@@ -36,10 +36,10 @@ export function mergeNodeConfigurations(
     ...reportScriptsTrackedNowhere(configurations),
   ];
   if (instances.length === 0) {
-    const balances = configurations.some(({ directives }) =>
+    const hasVirtualServer = configurations.some(({ directives }) =>
       directives.some(({ keywords }) => keywords[0] === 'virtual_server'),
     );
-    const detail = balances
+    const detail = hasVirtualServer
       ? 'This configuration only balances load. There is no VIP for Pacemaker to manage, so the node can keep using Keepalived.'
       : undefined;
     diagnostics.push(
@@ -64,31 +64,35 @@ function groupBySyncGroup(
   const diagnostics: Diagnostic[] = [];
   const groups: FailoverGroup[] = [];
   /** Maps each instance that is in a sync group to the index of its group. */
-  const owners = new Map<FailoverInstance, number>();
+  const groupIndexByInstance = new Map<FailoverInstance, number>();
   for (const { node, syncGroups } of configurations) {
-    const own = instances.flatMap((instance, place) =>
+    const instancesOnNode = instances.flatMap((instance, place) =>
       instance.members
         .filter((member) => member.node === node)
         .map(({ configured }) => ({ name: configured.name, instance, place })),
     );
-    const named = groupByKey(own, ({ name }) => name);
+    const instancesByName = groupByKey(instancesOnNode, ({ name }) => name);
     for (const configured of syncGroups) {
-      const found = configured.members.flatMap((name) => named.get(name) ?? []);
+      const found = configured.members.flatMap((name) => instancesByName.get(name) ?? []);
       const inOrder = found.sort((a, b) => a.place - b.place).map(({ instance }) => instance);
       const members = [...new Set(inOrder)];
       if (members.length === 0) continue;
       const place = members.reduce(
-        (least, instance) => Math.min(least, owners.get(instance) ?? groups.length),
+        (least, instance) => Math.min(least, groupIndexByInstance.get(instance) ?? groups.length),
         groups.length,
       );
       const group = groups[place] ?? { name: configured.name, syncGroups: [], instances: [] };
-      const added = members.filter((instance) => owners.get(instance) !== place);
-      const free = added.filter((instance) => !owners.has(instance));
-      for (const instance of free) owners.set(instance, place);
-      const tied = [...group.instances, ...free];
-      groups[place] = { ...group, syncGroups: [...group.syncGroups, { node, configured }], instances: tied };
+      const added = members.filter((instance) => groupIndexByInstance.get(instance) !== place);
+      const ungroupedInstances = added.filter((instance) => !groupIndexByInstance.has(instance));
+      for (const instance of ungroupedInstances) groupIndexByInstance.set(instance, place);
+      const groupInstances = [...group.instances, ...ungroupedInstances];
+      groups[place] = {
+        ...group,
+        syncGroups: [...group.syncGroups, { node, configured }],
+        instances: groupInstances,
+      };
       const [first] = group.syncGroups;
-      if (first && (added.length > 0 || tied.length !== members.length)) {
+      if (first && (added.length > 0 || groupInstances.length !== members.length)) {
         diagnostics.push(
           report(clusterFindings.syncGroupsDiffer, {
             summary: `vrrp_sync_group ${configured.name} of ${node} has different members than the sync group of ${first.node}`,
@@ -100,11 +104,15 @@ function groupBySyncGroup(
       }
     }
   }
-  const placed = instances.map(
+  const groupPerInstance = instances.map(
     (instance) =>
-      groups[owners.get(instance) ?? -1] ?? { name: instance.name, syncGroups: [], instances: [instance] },
+      groups[groupIndexByInstance.get(instance) ?? -1] ?? {
+        name: instance.name,
+        syncGroups: [],
+        instances: [instance],
+      },
   );
-  return { value: [...new Set(placed)], diagnostics };
+  return { value: [...new Set(groupPerInstance)], diagnostics };
 }
 
 type Members = MemberOf<VrrpInstance>[];
@@ -117,10 +125,10 @@ type Members = MemberOf<VrrpInstance>[];
  * twice.
  */
 function matchInstancesAcrossNodes(configurations: readonly NodeConfiguration[]): FailoverInstance[] {
-  const areSeparate = createSeparateClustersPredicate(configurations);
-  const drafts = new Set<Members>();
+  const areSeparate = createTestForDifferentClusters(configurations);
+  const allMatches = new Set<Members>();
   const index = new Map<string, Set<Members>>();
-  for (const [place, { node, instances }] of configurations.entries()) {
+  for (const [nodeIndex, { node, instances }] of configurations.entries()) {
     // Never match an instance with one on the same node, or on a host of another cluster. Unrelated clusters often use
     // the same virtual_router_id.
     const isExcluded = (other: string): boolean => other === node || areSeparate(node, other);
@@ -128,13 +136,14 @@ function matchInstancesAcrossNodes(configurations: readonly NodeConfiguration[])
       const keys = listInstanceLookupKeys(instance);
       // Look for the same VRRP instance on the nodes that were processed earlier. Skip the search for the first node,
       // because there are no earlier nodes.
-      const draft = (place === 0 ? undefined : findMatchingInstance(index, isExcluded, keys)) ?? [];
-      drafts.add(draft);
-      draft.push({ node, configured: instance });
-      for (const key of keys) index.set(key, (index.get(key) ?? new Set()).add(draft));
+      const matchingInstances =
+        (nodeIndex === 0 ? undefined : findSameInstanceOnOtherNodes(index, isExcluded, keys)) ?? [];
+      allMatches.add(matchingInstances);
+      matchingInstances.push({ node, configured: instance });
+      for (const key of keys) index.set(key, (index.get(key) ?? new Set()).add(matchingInstances));
     }
   }
-  return [...drafts].flatMap((members) => {
+  return [...allMatches].flatMap((members) => {
     const [first] = members;
     if (!first) return [];
     const virtualRouterId = first.configured.virtualRouterId.value;
@@ -161,7 +170,7 @@ function listInstanceLookupKeys(instance: VrrpInstance): string[] {
   ];
 }
 
-function findMatchingInstance(
+function findSameInstanceOnOtherNodes(
   index: ReadonlyMap<string, ReadonlySet<Members>>,
   isExcluded: (node: string) => boolean,
   keys: readonly string[],
@@ -180,8 +189,8 @@ function findMatchingInstance(
 
 /** Returns the name that most nodes use for an instance. A tie is broken alphabetically. */
 function chooseMostCommonInstanceName(members: Members): string {
-  const named = [...groupByKey(members, ({ configured }) => configured.name)];
-  const [[name] = ['']] = named.sort(
+  const membersByName = [...groupByKey(members, ({ configured }) => configured.name)];
+  const [[name] = ['']] = membersByName.sort(
     ([a, some], [b, more]) => more.length - some.length || compareText(a, b),
   );
   return name;

@@ -7,7 +7,7 @@ import { listUnicastPeersExceptSelf } from './cluster-nodes.ts';
 import { clusterFindings } from './findings.ts';
 
 /** An address that a configuration uses as the node's own, either as source address or as VIP. */
-interface OwnAddress {
+interface LocalAddress {
   readonly key: string;
   readonly role: 'the source address' | 'a VIP';
   readonly instance: VrrpInstance;
@@ -21,18 +21,18 @@ interface OwnAddress {
  */
 export function reportPeersThatAreLocalAddresses(
   { instances }: NodeConfiguration,
-  reported: ReadonlySet<VrrpInstance>,
-  fixed: ReadonlySet<string>,
+  skippedInstances: ReadonlySet<VrrpInstance>,
+  permanentVips: ReadonlySet<string>,
 ): Diagnostic[] {
-  const unreported = instances.filter((instance) => !reported.has(instance));
-  const ownAddresses = groupByKey(
-    unreported.flatMap((instance) => listSourceAddressAndVips(instance, fixed)),
+  const instancesToCheck = instances.filter((instance) => !skippedInstances.has(instance));
+  const localAddresses = groupByKey(
+    instancesToCheck.flatMap((instance) => listSourceAddressAndVips(instance, permanentVips)),
     ({ key }) => key,
   );
-  const conflicts = unreported.flatMap((instance) => {
+  const conflicts = instancesToCheck.flatMap((instance) => {
     const peers = listUnicastPeersExceptSelf(instance);
     const found = peers.flatMap((peer) => {
-      const [own] = ownAddresses.get(toIpAddressKey(peer.address)) ?? [];
+      const [own] = localAddresses.get(toIpAddressKey(peer.address)) ?? [];
       // A link-local peer address is not reported even if this node has the same address, because two nodes may use one
       // link-local address on different links.
       return own && !isLinkLocal(peer.address) ? [{ instance, peer, own }] : [];
@@ -45,7 +45,7 @@ export function reportPeersThatAreLocalAddresses(
   // Two instances in one file may each list the other's address as a unicast peer. That is a single mistake, so report
   // only the instance that comes later in the file.
   const byInstance = new Map(conflicts.map((conflict, place) => [conflict.instance, { ...conflict, place }]));
-  const isReportedLater = (instance: VrrpInstance, { instance: other }: OwnAddress, place: number) => {
+  const isReportedLater = (instance: VrrpInstance, { instance: other }: LocalAddress, place: number) => {
     const counterpart = byInstance.get(other);
     return counterpart?.own.instance === instance && counterpart.place > place;
   };
@@ -66,16 +66,19 @@ export function reportPeersThatAreLocalAddresses(
     );
 }
 
-function listSourceAddressAndVips(instance: VrrpInstance, fixed: ReadonlySet<string>): OwnAddress[] {
+function listSourceAddressAndVips(
+  instance: VrrpInstance,
+  permanentVips: ReadonlySet<string>,
+): LocalAddress[] {
   const { value: source, from } = instance.sourceAddress;
-  const sources: OwnAddress[] =
+  const sources: LocalAddress[] =
     source && from ? [{ key: toIpAddressKey(source), role: 'the source address', instance, from }] : [];
   return [
     ...sources,
     ...instance.addresses
-      .filter(({ address }) => !fixed.has(toIpAddressKey(address)))
+      .filter(({ address }) => !permanentVips.has(toIpAddressKey(address)))
       .map(
-        (vip): OwnAddress => ({
+        (vip): LocalAddress => ({
           key: toIpAddressKey(vip.address),
           role: 'a VIP',
           instance,

@@ -4,8 +4,8 @@ import { ownerPriority } from '../keepalived/instances/vrrp-instance.ts';
 import type { NodeConfiguration, VrrpInstance } from '../keepalived/node-configuration.ts';
 import { toIpAddressKey } from '../keepalived/words/ip-address.ts';
 import {
+  getPositionOfLineOrInstance,
   joinNodeNames,
-  locateLineInInstance,
   locateLineOnEachNode,
   removeNodesWithDuplicateConfig,
   splitBrainIsFixed,
@@ -30,24 +30,27 @@ export function checkAdvertsReachAllNodes(cluster: FailoverCluster): Diagnostic[
   const [first] = configurations;
   if (!first) return [];
   const instances = groups.flatMap((group) => group.instances);
-  const wrong = findUnusableSourceAddresses(instances, configurations);
-  const unsure = new Set(listInstanceConfigsOfAllNodes({ instances: [...wrong.keys()] }));
-  const isWhole = configurations.length > 1 && configurations.length === cluster.configurations.length;
+  const unusableSources = findUnusableSourceAddresses(instances, configurations);
+  const instancesWithBadSource = new Set(
+    listInstanceConfigsOfAllNodes({ instances: [...unusableSources.keys()] }),
+  );
+  const hasDistinctConfigs =
+    configurations.length > 1 && configurations.length === cluster.configurations.length;
   // Collect the VIPs of instances with priority 255, because these VIPs are valid in unicast_peer. Priority 255 means
   // that the node owns the addresses permanently.
-  const owners = listInstanceConfigsOfAllNodes({ instances }).filter(
+  const priority255Instances = listInstanceConfigsOfAllNodes({ instances }).filter(
     ({ priority }) => priority.value === ownerPriority,
   );
-  const fixed = new Set(
-    owners.flatMap(({ addresses }) => addresses.map(({ address }) => toIpAddressKey(address))),
+  const permanentVips = new Set(
+    priority255Instances.flatMap(({ addresses }) => addresses.map(({ address }) => toIpAddressKey(address))),
   );
   return [
     ...configurations.flatMap((configuration) =>
-      reportPeersThatAreLocalAddresses(configuration, unsure, fixed),
+      reportPeersThatAreLocalAddresses(configuration, instancesWithBadSource, permanentVips),
     ),
-    ...[...wrong.values()].map((sources) => reportUnusableSourceAddresses(sources, first.release)),
-    ...instances.filter((instance) => !wrong.has(instance)).flatMap(reportLostAdverts),
-    ...(isWhole ? reportPeersWithoutConfigFile(configurations, unsure) : []),
+    ...[...unusableSources.values()].map((sources) => reportUnusableSourceAddresses(sources, first.release)),
+    ...instances.filter((instance) => !unusableSources.has(instance)).flatMap(reportNodesThatMissAdverts),
+    ...(hasDistinctConfigs ? reportPeersWithoutConfigFile(configurations, instancesWithBadSource) : []),
   ];
 }
 
@@ -55,10 +58,10 @@ export function checkAdvertsReachAllNodes(cluster: FailoverCluster): Diagnostic[
  * Reports nodes that miss adverts, because the nodes mix unicast and multicast or because a node is not listed as a
  * peer.
  */
-function reportLostAdverts({ name, members }: FailoverInstance): Diagnostic | [] {
+function reportNodesThatMissAdverts({ name, members }: FailoverInstance): Diagnostic | [] {
   const isUnicast = ({ configured }: Member) => configured.unicastPeers.length > 0;
   const unicast = members.filter(isUnicast);
-  if (unicast.length === members.length) return reportUnlistedPeers(name, members);
+  if (unicast.length === members.length) return reportNodesMissingFromUnicastPeer(name, members);
   if (unicast.length === 0) return [];
   return report(clusterFindings.transportDiffers, {
     summary: `${name} uses unicast on ${joinNodeNames(unicast)} only`,
@@ -75,41 +78,47 @@ function reportLostAdverts({ name, members }: FailoverInstance): Diagnostic | []
 }
 
 /** Reports all nodes that are missing from the unicast_peer lists of an instance, in a single message. */
-function reportUnlistedPeers(name: string, members: readonly Member[]): Diagnostic | [] {
+function reportNodesMissingFromUnicastPeer(name: string, members: readonly Member[]): Diagnostic | [] {
   const gaps = members.flatMap((sender) => {
     const { configured, node } = sender;
     const others = listUnicastPeersExceptSelf(configured);
     const listed = new Set(others.map(({ address }) => toIpAddressKey(address)));
-    const lacking = members.filter(({ configured: { sourceAddress } }) => {
+    const unlistedNodes = members.filter(({ configured: { sourceAddress } }) => {
       const source = sourceAddress.value;
       return source && configured.sourceAddress.value !== source && !listed.has(toIpAddressKey(source));
     });
-    if (lacking.length === 0 && others.length > 0) return [];
+    if (unlistedNodes.length === 0 && others.length > 0) return [];
     const itself = others.length < configured.unicastPeers.length ? 'lists itself' : '';
-    const missing = lacking.map((other) => `${other.configured.sourceAddress.value?.text} of ${other.node}`);
+    const missing = unlistedNodes.map(
+      (other) => `${other.configured.sourceAddress.value?.text} of ${other.node}`,
+    );
     const lacks = missing.length > 0 ? `lacks ${missing.join(', ')}` : '';
-    return { sender, lacking, text: `${node} ${[itself, lacks].filter(Boolean).join(' and ')}` };
+    return {
+      sender,
+      lacking: unlistedNodes,
+      text: `${node} ${[itself, lacks].filter(Boolean).join(' and ')}`,
+    };
   });
   const [first, ...more] = gaps;
   if (!first) return reportTooFewPeerAddresses(name, members);
   const locatePeerList = (member: Member) =>
-    locateLineInInstance(member, member.configured.unicastPeers[0]?.from);
+    getPositionOfLineOrInstance(member, member.configured.unicastPeers[0]?.from);
   return report(clusterFindings.transportDiffers, {
     summary: `unicast_peer of ${name} is not complete: ${gaps.map(({ text }) => text).join('; ')}`,
-    detail: noAdverts,
+    detail: unlistedNodeDetail,
     after: splitBrainIsFixed,
     at: locatePeerList(first.sender),
     notes: [
       ...first.lacking.map((other) => ({
         text: `the address of ${other.node} is here`,
-        at: locateLineInInstance(other, other.configured.sourceAddress.from),
+        at: getPositionOfLineOrInstance(other, other.configured.sourceAddress.from),
       })),
       ...more.map(({ sender }) => ({
         text: `the peers of ${sender.node} are here`,
         at: locatePeerList(sender),
       })),
     ],
-    help: listAll,
+    help: listAllPeersHelp,
   });
 }
 
@@ -119,28 +128,28 @@ function reportUnlistedPeers(name: string, members: readonly Member[]): Diagnost
  * works without unicast_src_ip.
  */
 function reportTooFewPeerAddresses(name: string, members: readonly Member[]): Diagnostic | [] {
-  const known = members.flatMap(({ configured: { sourceAddress, unicastPeers } }) => [
+  const allAddresses = members.flatMap(({ configured: { sourceAddress, unicastPeers } }) => [
     ...unicastPeers.map(({ address }) => address),
     ...(sourceAddress.value ? [sourceAddress.value] : []),
   ]);
-  const texts = new Map(known.map((address) => [toIpAddressKey(address), address.text]));
+  const texts = new Map(allAddresses.map((address) => [toIpAddressKey(address), address.text]));
   if (texts.size >= members.length) return [];
   return report(clusterFindings.transportDiffers, {
     summary: `unicast_peer of ${name} has only ${[...texts.values()].join(', ')} on ${joinNodeNames(members, ' and ')}: one node lists itself, and another node is in no list`,
-    detail: noAdverts,
+    detail: unlistedNodeDetail,
     after: splitBrainIsFixed,
     ...locateLineOnEachNode(
       members,
       ({ node }) => `the peers of ${node} are here`,
       ({ unicastPeers }) => unicastPeers[0]?.from,
     ),
-    help: listAll,
+    help: listAllPeersHelp,
   });
 }
 
-const noAdverts =
+const unlistedNodeDetail =
   'A node that is not listed receives no adverts and can become a second master (split brain).';
-const listAll = 'list the addresses of all other nodes in unicast_peer on every node';
+const listAllPeersHelp = 'list the addresses of all other nodes in unicast_peer on every node';
 
 /**
  * Reports unicast_peer addresses of nodes whose keepalived.conf was not given. kp2pcm recognises the address of a node
@@ -148,18 +157,18 @@ const listAll = 'list the addresses of all other nodes in unicast_peer on every 
  */
 function reportPeersWithoutConfigFile(
   configurations: readonly NodeConfiguration[],
-  unsure: ReadonlySet<VrrpInstance>,
+  instancesWithBadSource: ReadonlySet<VrrpInstance>,
 ): Diagnostic[] {
   const all = configurations.flatMap(({ node, instances }) =>
     instances.map((instance) => ({ node, instance })),
   );
   const sources = all.flatMap(({ instance }) => instance.sourceAddress.value ?? []);
   if (sources.length < all.length) return [];
-  const known = new Set(sources.map(toIpAddressKey));
+  const sourceAddressKeys = new Set(sources.map(toIpAddressKey));
   const missing = all
-    .filter(({ instance }) => !unsure.has(instance))
+    .filter(({ instance }) => !instancesWithBadSource.has(instance))
     .flatMap(({ node, instance }) => instance.unicastPeers.map((peer) => ({ node, ...peer })))
-    .filter(({ address }) => !known.has(toIpAddressKey(address)));
+    .filter(({ address }) => !sourceAddressKeys.has(toIpAddressKey(address)));
   return [...groupByKey(missing, ({ address }) => toIpAddressKey(address)).values()].map(
     ([{ node, address, from }]) =>
       report(clusterFindings.peerNotGiven, {

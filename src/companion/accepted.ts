@@ -7,20 +7,20 @@ import { companionFindings } from './findings.ts';
  * Turns each warning that is listed under `accepted` in kp2pcm.yaml into a note with the user's reason. Also reports
  * `accepted` entries that match no warning.
  */
-export function downgradeAcceptedWarnings(
+export function turnAcceptedWarningsIntoNotes(
   diagnostics: readonly Diagnostic[],
   accepted: readonly AcceptedMessage[],
 ): Diagnostic[] {
-  const noted = diagnostics.map((diagnostic): Diagnostic => {
+  const updatedDiagnostics = diagnostics.map((diagnostic): Diagnostic => {
     const entry = accepted.find((candidate) => acceptedEntryMatchesWarning(candidate, diagnostic));
     if (!entry) return diagnostic;
     const note = { text: `accepted: ${entry.reason}`, at: entry.message.at };
     return { ...diagnostic, severity: 'note', notes: [...diagnostic.notes, note] };
   });
-  const idle = accepted.filter(
+  const unusedEntries = accepted.filter(
     (entry) => !diagnostics.some((diagnostic) => acceptedEntryMatchesWarning(entry, diagnostic)),
   );
-  return [...noted, ...idle.map(reportUnmatchedAcceptedWarning)];
+  return [...updatedDiagnostics, ...unusedEntries.map(reportEntryThatMatchesNoWarning)];
 }
 
 /** True if one of the `accepted` entries of kp2pcm.yaml matches the message. */
@@ -39,7 +39,7 @@ function acceptedEntryMatchesWarning(
   return summary.includes(about) || restoreEarlierWarningText(code, summary).includes(about);
 }
 
-function reportUnmatchedAcceptedWarning({
+function reportEntryThatMatchesNoWarning({
   message: { value: code, at },
   about,
 }: AcceptedMessage): Diagnostic {

@@ -2,26 +2,26 @@ import type { Span } from '../../grammar/source/diagnostic.ts';
 import { type FenceKind, fenceKinds } from './choices.ts';
 import { parameters } from './parameters.ts';
 import {
+  acceptSingleItemOrList,
   addSourcePositionToValidator,
   chooseValidatorByYamlType,
   convertValidatorResult,
   createEnumValidator,
-  createFixedKeyMappingValidator,
-  createFreeKeyMappingValidator,
-  createItemOrListValidators,
   createListValidator,
   createNamedObjectsValidator,
   createStringValidator,
+  createValidatorForPredefinedKeys,
+  createValidatorForUserChosenKeys,
+  defineNamedJsonSchema,
   defineOptionalYamlKey,
   defineOptionalYamlListKey,
   defineRequiredYamlKey,
   type Located,
-  nameValidatorInJsonSchema,
   nodeName,
-  type Read,
   resourceName,
-  type Shape,
   time,
+  type Validator,
+  type ValidatorResult,
 } from './shape.ts';
 
 export type CompanionFencing =
@@ -33,7 +33,7 @@ export type CompanionFencing =
       readonly levels: readonly FenceLevels[];
     };
 
-export type FenceDevice = { readonly name: Located<string> } & Read<typeof device>;
+export type FenceDevice = { readonly name: Located<string> } & ValidatorResult<typeof device>;
 
 /**
  * A node that a fencing device can fence. `plug` is the name by which the device knows the node, if that differs from
@@ -61,16 +61,16 @@ const plug = createStringValidator({
 });
 
 const fencedNodes = chooseValidatorByYamlType<readonly FencedNode[]>({
-  ...createItemOrListValidators(
+  ...acceptSingleItemOrList(
     convertValidatorResult(
       addSourcePositionToValidator(createStringValidator(nodeName)),
       (node): FencedNode => ({ node }),
     ),
   ),
-  mapping: createFreeKeyMappingValidator(nodeName, plug, (node, name) => ({ node, plug: name })),
+  mapping: createValidatorForUserChosenKeys(nodeName, plug, (node, name) => ({ node, plug: name })),
 });
 
-const device = createFixedKeyMappingValidator(
+const device = createValidatorForPredefinedKeys(
   {
     kind: defineOptionalYamlKey(
       createEnumValidator(Object.keys(fenceKinds) as FenceKind[]),
@@ -106,21 +106,18 @@ const device = createFixedKeyMappingValidator(
 );
 
 const level = chooseValidatorByYamlType(
-  createItemOrListValidators(addSourcePositionToValidator(createStringValidator(resourceName))),
+  acceptSingleItemOrList(addSourcePositionToValidator(createStringValidator(resourceName))),
 );
 
-const levels = createFreeKeyMappingValidator(
+const levels = createValidatorForUserChosenKeys(
   nodeName,
   createListValidator(level),
   (node, all): FenceLevels => ({ node, levels: all }),
 );
 
-const settings = createFixedKeyMappingValidator({
+const settings = createValidatorForPredefinedKeys({
   devices: defineRequiredYamlKey(
-    createNamedObjectsValidator(
-      resourceName,
-      nameValidatorInJsonSchema('device', 'A fencing device', device),
-    ),
+    createNamedObjectsValidator(resourceName, defineNamedJsonSchema('device', 'A fencing device', device)),
     'The fencing devices. Each key is a name of your choice.',
   ),
   levels: defineOptionalYamlListKey(
@@ -130,14 +127,11 @@ const settings = createFixedKeyMappingValidator({
 });
 
 /** The schema of the `fencing` key of kp2pcm.yaml, which is either `none` or a mapping with the fencing devices. */
-export const fencing: Shape<CompanionFencing> = chooseValidatorByYamlType<CompanionFencing>({
+export const fencing: Validator<CompanionFencing> = chooseValidatorByYamlType<CompanionFencing>({
   scalar: convertValidatorResult(createEnumValidator(['none']), (_, { at }) => ({ kind: 'none', at })),
-  mapping: convertValidatorResult(
-    nameValidatorInJsonSchema('fencing', 'Fencing', settings),
-    (read, { at }) => ({
-      kind: 'devices',
-      at,
-      ...read,
-    }),
-  ),
+  mapping: convertValidatorResult(defineNamedJsonSchema('fencing', 'Fencing', settings), (read, { at }) => ({
+    kind: 'devices',
+    at,
+    ...read,
+  })),
 });

@@ -4,15 +4,15 @@ import {
   anyText,
   chooseValidatorByYamlType,
   convertValidatorResult,
-  createFixedKeyMappingValidator,
-  createFreeKeyMappingValidator,
   createStringValidator,
+  createValidatorForPredefinedKeys,
+  createValidatorForUserChosenKeys,
+  defineNamedJsonSchema,
   defineOptionalYamlKey,
   type Located,
-  nameValidatorInJsonSchema,
   parameterName,
   path,
-  type Shape,
+  type Validator,
 } from './shape.ts';
 
 export interface Parameter {
@@ -37,11 +37,11 @@ export type SecretReference =
 export const secretName =
   /^(?!.*(?:script|file|path)$).*(?:[Pp]ass(?:w|phrase|$|_)|[Pp]wd|[Ss]ecret|(?:^|_)[Tt]oken$|[Aa]pi_?[Kk]ey|private_key|^community$)/;
 
-const secretReference: Shape<SecretReference> = nameValidatorInJsonSchema(
+const secretReference: Validator<SecretReference> = defineNamedJsonSchema(
   'secretReference',
   'A reference to a secret',
   convertValidatorResult(
-    createFixedKeyMappingValidator(
+    createValidatorForPredefinedKeys(
       {
         file: defineOptionalYamlKey(
           path,
@@ -67,12 +67,12 @@ type Value = string | SecretReference;
  * The schema of an agent parameter that holds a secret. The value must name a file or an environment variable. A
  * literal secret is rejected without being printed.
  */
-const onlyReference: Shape<Value> = {
+const secretParameterValidator: Validator<Value> = {
   ...secretReference,
-  read(value, reading) {
-    if (value.kind === 'mapping') return secretReference.read(value, reading);
-    return reading.report(companionFindings.secretWritten, {
-      summary: `${reading.path} is a secret, which must not be in this file`,
+  read(value, context) {
+    if (value.kind === 'mapping') return secretReference.read(value, context);
+    return context.report(companionFindings.secretWritten, {
+      summary: `${context.path} is a secret, which must not be in this file`,
       at: value.at,
       help: 'specify where the script reads the secret: { file: /root/NAME } or { environment: NAME }',
     });
@@ -84,13 +84,13 @@ function toAgentParameter({ value: name, at }: Located<string>, value: Value): P
 }
 
 const textOrReference = chooseValidatorByYamlType<Value>({ scalar: anyText, mapping: secretReference });
-const secrets = { pattern: secretName, shape: onlyReference };
+const secrets = { pattern: secretName, shape: secretParameterValidator };
 
 /**
  * The validator for the `parameters` of a resource agent or fence agent in kp2pcm.yaml. For a secret such as a
  * password, the user must name a file or an environment variable that contains it.
  */
-export const parameters = createFreeKeyMappingValidator(
+export const parameters = createValidatorForUserChosenKeys(
   parameterName,
   textOrReference,
   toAgentParameter,
@@ -98,4 +98,4 @@ export const parameters = createFreeKeyMappingValidator(
 );
 
 /** The schema of a resource's meta attributes, which never hold secrets. */
-export const metaAttributes = createFreeKeyMappingValidator(parameterName, anyText, toAgentParameter);
+export const metaAttributes = createValidatorForUserChosenKeys(parameterName, anyText, toAgentParameter);

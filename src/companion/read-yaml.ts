@@ -23,7 +23,7 @@ import { shownCompanion } from './shown-companion.ts';
  * These patterns match the characters that word processors, chat programs and web pages insert in place of spaces and
  * quotes.
  */
-const blanks = /[\u00a0\u2002-\u200b\u202f\u3000]/g;
+const specialSpaces = /[\u00a0\u2002-\u200b\u202f\u3000]/g;
 const doubleQuotes = /[“”„‟«»]/g;
 const singleQuotes = /[‘’‚‛‹›]/g;
 
@@ -32,23 +32,26 @@ const singleQuotes = /[‘’‚‛‹›]/g;
  * such as “.
  */
 export function hasTypographicQuoteOrSpace(text: string): boolean {
-  return text.search(blanks) >= 0 || /^[“”„‟«»‘’‚‛‹›]/.test(text);
+  return text.search(specialSpaces) >= 0 || /^[“”„‟«»‘’‚‛‹›]/.test(text);
 }
 
 /** True if a line contains a typographic quote or space outside its comment, which may explain a syntax error. */
-function hasTypographicCharacter(line: string): boolean {
+function lineHasTypographicQuoteOrSpace(line: string): boolean {
   const text = line.replace(/(?:^|\s)#.*$/, '');
-  return [blanks, doubleQuotes, singleQuotes].some((signs) => text.search(signs) >= 0);
+  return [specialSpaces, doubleQuotes, singleQuotes].some((signs) => text.search(signs) >= 0);
 }
 
 /** Reports a typographic quote or space, and suggests the corrected line with any secret masked. */
-function reportTypographicCharacter(at: Span, text: string): Diagnostic {
+function reportTypographicQuoteOrSpace(at: Span, text: string): Diagnostic {
   const line = shownCompanion(text)[at.line - 1] ?? '';
-  const right = line.replace(blanks, ' ').replace(doubleQuotes, '"').replace(singleQuotes, "'");
+  const correctedLine = line
+    .replace(specialSpaces, ' ')
+    .replace(doubleQuotes, '"')
+    .replace(singleQuotes, "'");
   return report(companionFindings.typographic, {
     summary: 'YAML treats typographic quotes and no-break spaces as letters',
     at,
-    help: `write: ${right.trim()}`,
+    help: `write: ${correctedLine.trim()}`,
   });
 }
 
@@ -79,38 +82,46 @@ export function readYaml(text: string, file: string): Reported<YamlValue | undef
     prettyErrors: false,
     uniqueKeys: false,
   });
-  const place = createOffsetToPositionConverter(file, lines, text);
+  const toPosition = createOffsetToPositionConverter(file, lines, text);
   const textLines = text.split(/\r\n?|\n/);
-  const wrong = document.errors.map((error) => {
-    const found = reportSyntaxError(error, document, place);
-    const isTypographicLine = found.at && hasTypographicCharacter(textLines[found.at.line - 1] ?? '');
-    return found.at && isTypographicLine ? reportTypographicCharacter(found.at, text) : found;
+  const syntaxErrors = document.errors.map((error) => {
+    const found = reportSyntaxError(error, document, toPosition);
+    const isTypographicLine = found.at && lineHasTypographicQuoteOrSpace(textLines[found.at.line - 1] ?? '');
+    return found.at && isTypographicLine ? reportTypographicQuoteOrSpace(found.at, text) : found;
   });
-  if (wrong.length > 0)
-    return { value: undefined, diagnostics: keepFirstMessagePerLine(wrong).slice(0, maxSyntaxErrors) };
+  if (syntaxErrors.length > 0)
+    return { value: undefined, diagnostics: keepFirstMessagePerLine(syntaxErrors).slice(0, maxSyntaxErrors) };
   const { contents } = document;
   // A file that contains only `---` is parsed as an empty scalar.
   if (!contents || (isScalar(contents) && contents.type === 'PLAIN' && contents.source === ''))
     return { value: undefined, diagnostics: [] };
-  const converted = new Conversion(place, text);
-  const value = converted.convertNodeToYamlValue(contents);
-  return { value, diagnostics: converted.diagnostics };
+  const converter = new YamlNodeConverter(toPosition, text);
+  const value = converter.convertNodeToYamlValue(contents);
+  return { value, diagnostics: converter.diagnostics };
 }
 
-function reportSyntaxError({ code, pos }: YAMLError, document: Document, place: PlaceOf): Diagnostic {
+function reportSyntaxError(
+  { code, pos }: YAMLError,
+  document: Document,
+  toPosition: OffsetsToPosition,
+): Diagnostic {
   const finding = code === 'MULTIPLE_DOCS' ? companionFindings.notRead : companionFindings.notYaml;
-  const opened =
+  const openingOffset =
     code === 'MISSING_CHAR' || code === 'BAD_INDENT'
       ? findOpeningQuoteOrBracket(document, pos[0])
       : undefined;
-  if (opened === undefined) {
-    const [summary, help] = syntaxInWords[code] ?? [`this line is not valid YAML (${code})`];
-    return report(finding, { summary, at: place(pos[0], pos[1]), help });
+  if (openingOffset === undefined) {
+    const [summary, help] = syntaxErrorMessages[code] ?? [`this line is not valid YAML (${code})`];
+    return report(finding, { summary, at: toPosition(pos[0], pos[1]), help });
   }
   // The YAML parser locates an unclosed quote or bracket at the end of the text. kp2pcm points to the opening character
   // instead, because that is where the user must look.
   const summary = 'this quote or bracket is not closed';
-  return report(finding, { summary, at: place(opened, opened + 1), help: 'close it before the next line' });
+  return report(finding, {
+    summary,
+    at: toPosition(openingOffset, openingOffset + 1),
+    help: 'close it before the next line',
+  });
 }
 
 /** Returns the offset of the innermost opening quote or bracket that encloses the given offset. */
@@ -149,9 +160,9 @@ function keepFirstMessagePerLine(diagnostics: readonly Diagnostic[]): Diagnostic
   return [...groupByKey(diagnostics, ({ at }) => at?.line).values()].map(([first]) => first);
 }
 
-type PlaceOf = (start: number, end: number) => Span;
+type OffsetsToPosition = (start: number, end: number) => Span;
 
-function createOffsetToPositionConverter(file: string, lines: LineCounter, text: string): PlaceOf {
+function createOffsetToPositionConverter(file: string, lines: LineCounter, text: string): OffsetsToPosition {
   return (start, end) => {
     const from = lines.linePos(Math.min(start, text.length));
     const to = lines.linePos(Math.min(Math.max(end, start), text.length));
@@ -161,24 +172,24 @@ function createOffsetToPositionConverter(file: string, lines: LineCounter, text:
 }
 
 /** Converts the YAML parser's nodes into YamlValue objects. Unsupported nodes are reported and omitted. */
-class Conversion {
+class YamlNodeConverter {
   readonly diagnostics: Diagnostic[] = [];
-  private readonly place: PlaceOf;
+  private readonly toPosition: OffsetsToPosition;
   private readonly text: string;
   /** Maps each YAML anchor name to the node that most recently defined it. */
   private readonly anchors = new Map<string, ParsedNode>();
   /** The lists and mappings that enclose the current YAML node. An alias must not refer to one of them. */
-  private readonly open = new Set<ParsedNode>();
-  private values = 0;
+  private readonly enclosingNodes = new Set<ParsedNode>();
+  private valueCount = 0;
 
-  constructor(place: PlaceOf, text: string) {
-    this.place = place;
+  constructor(toPosition: OffsetsToPosition, text: string) {
+    this.toPosition = toPosition;
     this.text = text;
   }
 
   convertNodeToYamlValue(node: ParsedNode | null, fallback?: Span): YamlValue | undefined {
-    if (++this.values > maxValues) {
-      if (this.values > maxValues + 1) return undefined;
+    if (++this.valueCount > maxValues) {
+      if (this.valueCount > maxValues + 1) return undefined;
       const at = node ? this.getSourcePosition(node) : undefined;
       return this.reportError(at, 'aliases expand to too many values', 'write the values without aliases');
     }
@@ -193,20 +204,20 @@ class Conversion {
       this.checkTypographicCharacters(node, at);
       return { kind: 'scalar', text: `${value ?? ''}`, plain: type === 'PLAIN', at };
     }
-    this.open.add(node);
-    const made = this.convertListOrMapping(node, at);
-    this.open.delete(node);
-    return made;
+    this.enclosingNodes.add(node);
+    const collection = this.convertCollectionToYamlValue(node, at);
+    this.enclosingNodes.delete(node);
+    return collection;
   }
 
-  private convertListOrMapping(node: Exclude<ParsedNode, Alias | Scalar>, at: Span): YamlValue {
+  private convertCollectionToYamlValue(node: Exclude<ParsedNode, Alias | Scalar>, at: Span): YamlValue {
     if (isSeq<ParsedNode>(node)) {
       const items = node.items.flatMap((item) => this.convertNodeToYamlValue(item, at) ?? []);
       return { kind: 'list', items, at };
     }
     const entries = new Map<string, YamlEntry>();
     for (const { key, value } of node.items) {
-      const entry = this.convertKeyValuePair(key, value);
+      const entry = this.convertPairToYamlEntry(key, value);
       if (!entry) continue;
       const first = entries.get(entry.key);
       if (!first) {
@@ -225,20 +236,20 @@ class Conversion {
     return { kind: 'mapping', entries: [...entries.values()], at };
   }
 
-  private convertKeyValuePair(key: ParsedNode, value: ParsedNode | null): YamlEntry | undefined {
+  private convertPairToYamlEntry(key: ParsedNode, value: ParsedNode | null): YamlEntry | undefined {
     const keyAt = this.getSourcePosition(key);
     if (!isScalar(key)) return this.reportError(keyAt, 'a key must be a string', 'write a word and a colon');
     const name = `${key.value ?? ''}`;
     this.checkTypographicCharacters(key, keyAt);
     if (name === '<<' && key.type === 'PLAIN')
       return this.reportError(keyAt, 'merge keys (<<) are not supported', 'write the keys here');
-    const read = this.convertNodeToYamlValue(value, keyAt);
-    return read && { key: name, keyAt, value: read };
+    const convertedValue = this.convertNodeToYamlValue(value, keyAt);
+    return convertedValue && { key: name, keyAt, value: convertedValue };
   }
 
   private checkTypographicCharacters({ type, value }: Scalar, at: Span): void {
     if (type === 'PLAIN' && hasTypographicQuoteOrSpace(`${value ?? ''}`))
-      this.diagnostics.push(reportTypographicCharacter(at, this.text));
+      this.diagnostics.push(reportTypographicQuoteOrSpace(at, this.text));
   }
 
   private resolveAlias(name: string, at: Span): YamlValue | undefined {
@@ -249,7 +260,7 @@ class Conversion {
         `the anchor '&${name}' is not defined above this line`,
         'put a string that begins with * in quotes',
       );
-    if (this.open.has(node))
+    if (this.enclosingNodes.has(node))
       return this.reportError(
         at,
         `'*${name}' is inside the value that it refers to`,
@@ -265,7 +276,7 @@ class Conversion {
 
   private getSourcePosition({ range }: ParsedNode): Span {
     const [start, end] = range ?? [0, 0, 0];
-    return this.place(start, end);
+    return this.toPosition(start, end);
   }
 }
 
@@ -273,7 +284,7 @@ class Conversion {
  * The message and the advice for each error code of the YAML parser. They never quote the source text, which may
  * contain a secret.
  */
-const syntaxInWords: Partial<Record<ErrorCode, readonly [summary: string, help?: string]>> = {
+const syntaxErrorMessages: Partial<Record<ErrorCode, readonly [summary: string, help?: string]>> = {
   TAB_AS_INDENT: ['YAML does not allow tabs for indentation', 'indent with spaces'],
   BAD_INDENT: [
     'this line is not indented like those around it',

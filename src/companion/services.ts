@@ -1,28 +1,28 @@
 import { metaAttributes, type Parameter, parameters } from './parameters.ts';
 import {
+  acceptSingleItemOrList,
   addSourcePositionToValidator,
   chooseValidatorByYamlType,
   convertValidatorResult,
   createEnumValidator,
-  createFixedKeyMappingValidator,
-  createFreeKeyMappingValidator,
   createIntegerValidator,
-  createItemOrListValidators,
   createListValidator,
   createNamedObjectsValidator,
   createStringValidator,
+  createValidatorForPredefinedKeys,
+  createValidatorForUserChosenKeys,
+  defineNamedJsonSchema,
   defineOptionalYamlKey,
   defineOptionalYamlListKey,
   defineRequiredYamlKey,
   instanceName,
   type Located,
   line,
-  nameValidatorInJsonSchema,
   path,
-  type Read,
   resourceName,
-  type Shape,
   time,
+  type Validator,
+  type ValidatorResult,
   yes,
 } from './shape.ts';
 
@@ -70,10 +70,10 @@ export type ServiceKind =
   | { readonly kind: 'nfs'; readonly nfs: NfsService }
   | { readonly kind: 'ganesha'; readonly ganesha: GaneshaService };
 
-export type NginxService = Read<typeof nginx>;
-export type MountedFilesystem = Read<typeof filesystem>;
-export type NfsService = Read<typeof nfs>;
-export type GaneshaService = Read<typeof ganesha>;
+export type NginxService = ValidatorResult<typeof nginx>;
+export type MountedFilesystem = ValidatorResult<typeof filesystem>;
+export type NfsService = ValidatorResult<typeof nfs>;
+export type GaneshaService = ValidatorResult<typeof ganesha>;
 export type NfsExport = NfsService['exports'][number];
 
 export interface ServiceOperation {
@@ -85,10 +85,10 @@ export interface ServiceOperation {
   readonly checkLevel?: number;
 }
 
-const filesystem = nameValidatorInJsonSchema(
+const filesystem = defineNamedJsonSchema(
   'filesystem',
   'A file system',
-  createFixedKeyMappingValidator({
+  createValidatorForPredefinedKeys({
     device: defineRequiredYamlKey(line, 'The block device, or another source that mount(8) accepts.'),
     directory: defineRequiredYamlKey(path, 'The mount point.'),
     type: defineRequiredYamlKey(line, 'The type of the file system.'),
@@ -96,10 +96,10 @@ const filesystem = nameValidatorInJsonSchema(
   }),
 );
 
-const nfsExport = nameValidatorInJsonSchema(
+const nfsExport = defineNamedJsonSchema(
   'export',
   'An export',
-  createFixedKeyMappingValidator({
+  createValidatorForPredefinedKeys({
     directory: defineRequiredYamlKey(path, 'The exported directory.'),
     clients: defineRequiredYamlKey(
       line,
@@ -115,10 +115,10 @@ const nfsExport = nameValidatorInJsonSchema(
   }),
 );
 
-const nfs = nameValidatorInJsonSchema(
+const nfs = defineNamedJsonSchema(
   'nfs',
   'An NFS server',
-  createFixedKeyMappingValidator({
+  createValidatorForPredefinedKeys({
     filesystem: defineOptionalYamlKey(
       filesystem,
       'The file system to mount before the server starts. Omit this key if the data is on every node.',
@@ -131,10 +131,10 @@ const nfs = nameValidatorInJsonSchema(
   }),
 );
 
-const ganesha = nameValidatorInJsonSchema(
+const ganesha = defineNamedJsonSchema(
   'ganesha',
   'An NFS-Ganesha server',
-  createFixedKeyMappingValidator({
+  createValidatorForPredefinedKeys({
     filesystem: defineOptionalYamlKey(
       filesystem,
       'The file system to mount before the VIPs start. Omit this key if the data is on every node.',
@@ -146,10 +146,10 @@ const ganesha = nameValidatorInJsonSchema(
   }),
 );
 
-const nginx = nameValidatorInJsonSchema(
+const nginx = defineNamedJsonSchema(
   'nginx',
   'An nginx server',
-  createFixedKeyMappingValidator({
+  createValidatorForPredefinedKeys({
     configuration: defineOptionalYamlKey(
       path,
       'The configuration file. The default is /etc/nginx/nginx.conf.',
@@ -159,10 +159,10 @@ const nginx = nameValidatorInJsonSchema(
   }),
 );
 
-const operation = nameValidatorInJsonSchema(
+const operation = defineNamedJsonSchema(
   'operation',
   'An operation',
-  createFixedKeyMappingValidator({
+  createValidatorForPredefinedKeys({
     interval: defineOptionalYamlKey(time, 'How often a monitor operation runs.'),
     timeout: defineOptionalYamlKey(time, 'How long the operation may take.'),
     'on-fail': defineOptionalYamlKey(
@@ -176,7 +176,7 @@ const operation = nameValidatorInJsonSchema(
   }),
 );
 
-const defineOperationSchema = (name: ServiceOperation['name']): Shape<ServiceOperation> =>
+const createOperationValidator = (name: ServiceOperation['name']): Validator<ServiceOperation> =>
   convertValidatorResult(operation, ({ 'on-fail': onFail, 'check-level': checkLevel, ...times }) => ({
     name,
     ...times,
@@ -184,20 +184,20 @@ const defineOperationSchema = (name: ServiceOperation['name']): Shape<ServiceOpe
     ...(checkLevel !== undefined && { checkLevel }),
   }));
 
-const { scalar: oneMonitor, list: monitors } = createItemOrListValidators(defineOperationSchema('monitor'));
+const { scalar: oneMonitor, list: monitors } = acceptSingleItemOrList(createOperationValidator('monitor'));
 
 /** The schema of the `operations` key of a service in kp2pcm.yaml. */
-const operations: Shape<readonly ServiceOperation[]> = nameValidatorInJsonSchema(
+const operations: Validator<readonly ServiceOperation[]> = defineNamedJsonSchema(
   'operations',
   'The operations',
   convertValidatorResult(
-    createFixedKeyMappingValidator({
+    createValidatorForPredefinedKeys({
       monitor: defineOptionalYamlListKey(
         chooseValidatorByYamlType({ mapping: oneMonitor, list: monitors }),
         'One monitor operation, or a list of several with different intervals.',
       ),
-      start: defineOptionalYamlKey(defineOperationSchema('start'), 'The start operation.'),
-      stop: defineOptionalYamlKey(defineOperationSchema('stop'), 'The stop operation.'),
+      start: defineOptionalYamlKey(createOperationValidator('start'), 'The start operation.'),
+      stop: defineOptionalYamlKey(createOperationValidator('stop'), 'The stop operation.'),
     }),
     ({ monitor, start, stop }) => [...monitor, ...(start ? [start] : []), ...(stop ? [stop] : [])],
   ),
@@ -210,7 +210,7 @@ const neededAlways = convertValidatorResult(
   (name): NeededBy => ({ instance: name, score: 'INFINITY' }),
 );
 
-const shape = createFixedKeyMappingValidator(
+const serviceKeysValidator = createValidatorForPredefinedKeys(
   {
     follows: defineOptionalYamlKey(
       instance,
@@ -244,13 +244,13 @@ const shape = createFixedKeyMappingValidator(
       'Whether the service starts before or after the VIPs. The default is `before` for a file system and `after` for other services.',
     ),
     after: defineOptionalYamlListKey(
-      chooseValidatorByYamlType(createItemOrListValidators(instance)),
+      chooseValidatorByYamlType(acceptSingleItemOrList(instance)),
       'Clones and instances that start before this clone if they start at the same time.',
     ),
     'needed-by': defineOptionalYamlListKey(
       chooseValidatorByYamlType({
-        ...createItemOrListValidators(neededAlways),
-        mapping: createFreeKeyMappingValidator(
+        ...acceptSingleItemOrList(neededAlways),
+        mapping: createValidatorForUserChosenKeys(
           instanceName,
           weight,
           (name, score): NeededBy => ({ instance: name, score }),
@@ -282,23 +282,38 @@ const shape = createFixedKeyMappingValidator(
   },
 );
 
-const service = convertValidatorResult(shape, (read): Omit<Service, 'name'> | undefined => {
-  const { agent, nginx: web, filesystem: disk, nfs: server, ganesha: user } = read;
-  const { follows, start, after, 'needed-by': neededBy } = read;
-  const what: ServiceKind | undefined =
-    (agent && { kind: 'agent', agent }) ??
-    (web && { kind: 'nginx', nginx: web }) ??
-    (disk && { kind: 'filesystem', filesystem: disk }) ??
-    (server && { kind: 'nfs', nfs: server }) ??
-    (user && { kind: 'ganesha', ganesha: user });
-  const place: ServicePlace = follows
-    ? { kind: 'follows', instance: follows, start: start ?? (disk || server || user ? 'before' : 'after') }
-    : { kind: 'clone', after, neededBy };
-  return what && { what, place, parameters: read.parameters, operations: read.operations, meta: read.meta };
-});
+const service = convertValidatorResult(
+  serviceKeysValidator,
+  (settings): Omit<Service, 'name'> | undefined => {
+    const { agent, nginx: web, filesystem: disk, nfs: server, ganesha: ganeshaServer } = settings;
+    const { follows, start, after, 'needed-by': neededBy } = settings;
+    const what: ServiceKind | undefined =
+      (agent && { kind: 'agent', agent }) ??
+      (web && { kind: 'nginx', nginx: web }) ??
+      (disk && { kind: 'filesystem', filesystem: disk }) ??
+      (server && { kind: 'nfs', nfs: server }) ??
+      (ganeshaServer && { kind: 'ganesha', ganesha: ganeshaServer });
+    const place: ServicePlace = follows
+      ? {
+          kind: 'follows',
+          instance: follows,
+          start: start ?? (disk || server || ganeshaServer ? 'before' : 'after'),
+        }
+      : { kind: 'clone', after, neededBy };
+    return (
+      what && {
+        what,
+        place,
+        parameters: settings.parameters,
+        operations: settings.operations,
+        meta: settings.meta,
+      }
+    );
+  },
+);
 
 /** The schema of the `services` key of kp2pcm.yaml, which maps user-chosen names to services. */
-export const services: Shape<readonly Service[]> = createNamedObjectsValidator(
+export const services: Validator<readonly Service[]> = createNamedObjectsValidator(
   resourceName,
-  nameValidatorInJsonSchema('service', 'A service', service),
+  defineNamedJsonSchema('service', 'A service', service),
 );

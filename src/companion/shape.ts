@@ -49,10 +49,10 @@ function detectScalarType({ text, plain }: YamlScalar): 'text' | 'number' | 'fla
   if (!plain) return 'text';
   if (/^(?:~|null|Null|NULL|)$/.test(text)) return 'nothing';
   if (/^(?:true|True|TRUE|false|False|FALSE)$/.test(text)) return 'flag';
-  const whole = /^(?:[-+]?\d+|0o[0-7]+|0x[\da-fA-F]+)$/;
-  const broken =
+  const integerPattern = /^(?:[-+]?\d+|0o[0-7]+|0x[\da-fA-F]+)$/;
+  const floatPattern =
     /^(?:[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:[eE][-+]?\d+)?|[-+]?\.(?:inf|Inf|INF)|\.(?:nan|NaN|NAN))$/;
-  return whole.test(text) || broken.test(text) ? 'number' : 'text';
+  return integerPattern.test(text) || floatPattern.test(text) ? 'number' : 'text';
 }
 
 /** A value together with its location in kp2pcm.yaml. */
@@ -68,32 +68,32 @@ export type JsonSchema = Readonly<Record<string, unknown>>;
  * A validator for the value of one key in kp2pcm.yaml. It provides both the parsing function and the JSON Schema, so
  * that kp2pcm and editors accept the same files. A test checks that the two agree.
  */
-export interface Shape<T> {
+export interface Validator<T> {
   readonly schema: JsonSchema;
   /** The JSON Schema definitions that `schema` refers to with `$ref`, by name. They are published under `$defs`. */
   readonly parts: Readonly<Record<string, JsonSchema>>;
   /** A description of the expected value, such as `a list`, for error messages of the form "KEY takes …". */
   readonly takes: string;
   /** Validates a YAML value and converts it to a setting. Reports an error and returns undefined if it is invalid. */
-  read(value: YamlValue, reading: Reading): T | undefined;
+  read(value: YamlValue, context: ValidationContext): T | undefined;
 }
 
 /** The TypeScript type that a validator returns for a valid YAML value, such as `string` for `Validator<string>`. */
-export type Read<S> = S extends Shape<infer T> ? T : never;
+export type ValidatorResult<S> = S extends Validator<infer T> ? T : never;
 
 /** The state of reading kp2pcm.yaml: the path of the current key, and the messages reported so far. */
-export class Reading {
+export class ValidationContext {
   /** The dotted path of the current key, such as `fencing.devices.ipmi-lb1`. It is empty at the top level. */
   readonly path: string;
   private readonly said: Diagnostic[];
 
-  constructor(path: string, said: Diagnostic[]) {
+  constructor(path: string, diagnostics: Diagnostic[]) {
     this.path = path;
-    this.said = said;
+    this.said = diagnostics;
   }
 
-  descendIntoYamlKey(key: string): Reading {
-    return new Reading(this.path === '' ? key : `${this.path}.${key}`, this.said);
+  descendIntoYamlKey(key: string): ValidationContext {
+    return new ValidationContext(this.path === '' ? key : `${this.path}.${key}`, this.said);
   }
 
   report(finding: Finding, details: ReportDetails): undefined {
@@ -103,9 +103,9 @@ export class Reading {
 
   /** Calls `read` and returns its result. Returns undefined if `read` reported a validation error. */
   readUnlessErrorReported<T>(read: () => T): T | undefined {
-    const before = this.said.length;
+    const previousErrorCount = this.said.length;
     const value = read();
-    return this.said.length === before ? value : undefined;
+    return this.said.length === previousErrorCount ? value : undefined;
   }
 
   /** Reports a value of the wrong type. The message does not quote the value, because it may be a misplaced secret. */
@@ -125,7 +125,7 @@ export class Reading {
 }
 
 /** Wraps a validator so that its result includes the position of the value in kp2pcm.yaml. */
-export function addSourcePositionToValidator<T>(shape: Shape<T>): Shape<Located<T>> {
+export function addSourcePositionToValidator<T>(shape: Validator<T>): Validator<Located<T>> {
   return convertValidatorResult(shape, (value, { at }) => ({ value, at }));
 }
 
@@ -133,7 +133,7 @@ export function addSourcePositionToValidator<T>(shape: Shape<T>): Shape<Located<
  * Wraps a validator so that its JSON Schema becomes a named definition under `$defs`. Each such definition gets its own
  * section in the documentation of kp2pcm.yaml.
  */
-export function nameValidatorInJsonSchema<T>(name: string, title: string, shape: Shape<T>): Shape<T> {
+export function defineNamedJsonSchema<T>(name: string, title: string, shape: Validator<T>): Validator<T> {
   return {
     ...shape,
     schema: { $ref: `#/$defs/${name}` },
@@ -143,20 +143,20 @@ export function nameValidatorInJsonSchema<T>(name: string, title: string, shape:
 
 /** Wraps a validator so that each valid result is passed through the function `convert`. */
 export function convertValidatorResult<T, U>(
-  shape: Shape<T>,
-  make: (read: T, value: YamlValue) => U | undefined,
-): Shape<U> {
+  shape: Validator<T>,
+  convert: (read: T, value: YamlValue) => U | undefined,
+): Validator<U> {
   return {
     ...shape,
-    read(value, reading) {
-      const read = shape.read(value, reading);
-      return read === undefined ? undefined : make(read, value);
+    read(value, context) {
+      const read = shape.read(value, context);
+      return read === undefined ? undefined : convert(read, value);
     },
   };
 }
 
 /** The format that a string value or a key must have. */
-interface Pattern {
+interface StringFormat {
   /** The format in words, such as `an absolute path`. Error messages use it to say what a key expects. */
   readonly takes: string;
   readonly pattern: RegExp;
@@ -165,16 +165,16 @@ interface Pattern {
 }
 
 /** Returns a validator for a string that must match a pattern. */
-export function createStringValidator({ takes, pattern, numbers }: Pattern): Shape<string> {
-  const written: JsonSchema = { type: 'string', pattern: pattern.source };
-  const schema = numbers ? { anyOf: [written, { type: 'integer', minimum: 0 }] } : written;
-  return createScalarValidator(takes, schema, (value, reading) => {
+export function createStringValidator({ takes, pattern, numbers }: StringFormat): Validator<string> {
+  const stringSchema: JsonSchema = { type: 'string', pattern: pattern.source };
+  const schema = numbers ? { anyOf: [stringSchema, { type: 'integer', minimum: 0 }] } : stringSchema;
+  return createScalarValidator(takes, schema, (value, context) => {
     const type = detectScalarType(value);
-    if (type === 'nothing') return reading.reportWrongType(value, takes);
-    if (!pattern.test(value.text)) return reportInvalidValue(value, takes, reading);
+    if (type === 'nothing') return context.reportWrongType(value, takes);
+    if (!pattern.test(value.text)) return reportInvalidValue(value, takes, context);
     if (type === 'text' || (numbers && /^\d+$/.test(value.text))) return value.text;
-    return reading.report(companionFindings.wrongValue, {
-      summary: `${reading.path} takes ${takes}, but YAML does not read ${value.text} as a string without quotes`,
+    return context.report(companionFindings.wrongValue, {
+      summary: `${context.path} takes ${takes}, but YAML does not read ${value.text} as a string without quotes`,
       at: value.at,
       help: `write "${value.text}"`,
     });
@@ -185,34 +185,34 @@ export function createStringValidator({ takes, pattern, numbers }: Pattern): Sha
  * The validator for agent parameters, which are always strings. It accepts any non-empty YAML scalar and returns its
  * original text.
  */
-export const anyText: Shape<string> = createScalarValidator(
+export const anyText: Validator<string> = createScalarValidator(
   'a single value',
   { type: ['string', 'number', 'boolean'] },
-  (value, reading) =>
-    detectScalarType(value) === 'nothing' ? reading.reportWrongType(value, 'a single value') : value.text,
+  (value, context) =>
+    detectScalarType(value) === 'nothing' ? context.reportWrongType(value, 'a single value') : value.text,
 );
 
-export function createEnumValidator<const T extends string>(words: readonly T[]): Shape<T> {
+export function createEnumValidator<const T extends string>(words: readonly T[]): Validator<T> {
   const takes = `one of ${words.join(', ')}`;
-  return createScalarValidator(takes, { enum: words }, (value, reading) => {
+  return createScalarValidator(takes, { enum: words }, (value, context) => {
     const found = words.find((word) => word === value.text);
     if (found !== undefined) return found;
-    if (detectScalarType(value) === 'nothing') return reading.reportWrongType(value, takes);
-    const near = findSimilarName(value.text, words);
+    if (detectScalarType(value) === 'nothing') return context.reportWrongType(value, takes);
+    const similarName = findSimilarName(value.text, words);
     return reportInvalidValue(
       value,
       takes,
-      reading,
-      near === undefined ? undefined : `did you mean '${near}'?`,
+      context,
+      similarName === undefined ? undefined : `did you mean '${similarName}'?`,
     );
   });
 }
 
 /** The validator for a flag that accepts only `true`. To turn the flag off, the user omits the key. */
-export const yes: Shape<true> = createScalarValidator('true', { const: true }, (value, reading) =>
+export const yes: Validator<true> = createScalarValidator('true', { const: true }, (value, context) =>
   detectScalarType(value) === 'flag' && /^true$/i.test(value.text)
     ? true
-    : reportInvalidValue(value, 'true', reading),
+    : reportInvalidValue(value, 'true', context),
 );
 
 /** Returns a validator for an integer in a range. If `word` is given, such as INFINITY, that word is accepted too. */
@@ -220,17 +220,17 @@ export function createIntegerValidator<const Word extends string = never>(
   minimum: number,
   maximum: number,
   word?: Word,
-): Shape<Word | number> {
+): Validator<Word | number> {
   const number = `a whole number from ${minimum} to ${maximum}`;
   const schema = { type: 'integer', minimum, maximum };
   const takes = word === undefined ? number : `${number}, or ${word}`;
   return createScalarValidator(
     takes,
     word === undefined ? schema : { anyOf: [{ const: word }, schema] },
-    (value, reading) => {
+    (value, context) => {
       if (value.text === word) return word;
       const found = /^-?\d{1,15}$/.test(value.text) && value.plain ? Number(value.text) : Number.NaN;
-      return found >= minimum && found <= maximum ? found : reportInvalidValue(value, number, reading);
+      return found >= minimum && found <= maximum ? found : reportInvalidValue(value, number, context);
     },
   );
 }
@@ -238,25 +238,25 @@ export function createIntegerValidator<const Word extends string = never>(
 function createScalarValidator<T>(
   takes: string,
   schema: JsonSchema,
-  read: (value: YamlScalar, reading: Reading) => T | undefined,
-): Shape<T> {
+  read: (value: YamlScalar, context: ValidationContext) => T | undefined,
+): Validator<T> {
   return {
     takes,
     schema,
     parts: {},
-    read: (value: YamlValue, reading) =>
-      value.kind === 'scalar' ? read(value, reading) : reading.reportWrongType(value, takes),
+    read: (value: YamlValue, context) =>
+      value.kind === 'scalar' ? read(value, context) : context.reportWrongType(value, takes),
   };
 }
 
 function reportInvalidValue(
   { text: found, at }: YamlScalar,
   takes: string,
-  reading: Reading,
+  context: ValidationContext,
   help?: string,
 ): undefined {
-  const summary = `${reading.path} takes ${takes}, not '${found}'`;
-  return reading.report(companionFindings.wrongValue, { summary, at, help });
+  const summary = `${context.path} takes ${takes}, not '${found}'`;
+  return context.report(companionFindings.wrongValue, { summary, at, help });
 }
 
 // The string formats below are used by several keys of kp2pcm.yaml.
@@ -295,23 +295,23 @@ export const path = createStringValidator({ takes: 'an absolute path', pattern: 
 export const line = createStringValidator({ takes: 'a single line of text', pattern: /^[^\r\n]+$/ });
 
 /** Returns a validator for a YAML list that has at least one item. */
-export function createListValidator<T>(item: Shape<T>): Shape<readonly T[]> {
+export function createListValidator<T>(item: Validator<T>): Validator<readonly T[]> {
   const takes = 'a list';
   return {
     takes,
     schema: { type: 'array', items: item.schema, minItems: 1 },
     parts: item.parts,
-    read(value, reading) {
-      if (value.kind !== 'list') return reading.reportWrongType(value, takes);
+    read(value, context) {
+      if (value.kind !== 'list') return context.reportWrongType(value, takes);
       if (value.items.length === 0)
-        return reading.report(companionFindings.wrongValue, {
-          summary: `${reading.path} is an empty list`,
+        return context.report(companionFindings.wrongValue, {
+          summary: `${context.path} is an empty list`,
           at: value.at,
           help: 'remove the key, or add an item',
         });
-      return reading.readUnlessErrorReported(() =>
+      return context.readUnlessErrorReported(() =>
         value.items
-          .map((entry, index) => item.read(entry, reading.descendIntoYamlKey(`${index + 1}`)))
+          .map((entry, index) => item.read(entry, context.descendIntoYamlKey(`${index + 1}`)))
           .filter((read) => read !== undefined),
       );
     },
@@ -322,12 +322,12 @@ export function createListValidator<T>(item: Shape<T>): Shape<readonly T[]> {
  * Returns a validator for a YAML mapping whose keys the user chooses, such as agent parameters. The validator returns a
  * list with one item per key, which `buildEntry` creates.
  */
-export function createFreeKeyMappingValidator<T, Entry>(
-  name: Pattern,
-  shape: Shape<T>,
-  entryOf: (name: Located<string>, value: T) => Entry,
-  special?: { readonly pattern: RegExp; readonly shape: Shape<T> },
-): Shape<readonly Entry[]> {
+export function createValidatorForUserChosenKeys<T, Entry>(
+  name: StringFormat,
+  shape: Validator<T>,
+  buildEntry: (name: Located<string>, value: T) => Entry,
+  special?: { readonly pattern: RegExp; readonly shape: Validator<T> },
+): Validator<readonly Entry[]> {
   const takes = 'a mapping';
   return {
     takes,
@@ -339,21 +339,21 @@ export function createFreeKeyMappingValidator<T, Entry>(
       minProperties: 1,
     },
     parts: { ...shape.parts, ...special?.shape.parts },
-    read(value, reading) {
+    read(value, context) {
       if (value.kind !== 'mapping' || value.entries.length === 0)
-        return reading.reportWrongType(value, takes);
+        return context.reportWrongType(value, takes);
       const readEntry = ({ key, keyAt: at, value: inner }: YamlEntry) => {
         if (!name.pattern.test(key))
-          return reading.report(companionFindings.wrongValue, {
+          return context.report(companionFindings.wrongValue, {
             summary: `'${key}' is not ${name.takes}`,
             at,
           });
         // Keys that match a special pattern, such as `password`, have their own validator.
-        const own = special?.pattern.test(key) ? special.shape : shape;
-        const read = own.read(inner, reading.descendIntoYamlKey(key));
-        return read === undefined ? undefined : entryOf({ value: key, at }, read);
+        const valueValidator = special?.pattern.test(key) ? special.shape : shape;
+        const read = valueValidator.read(inner, context.descendIntoYamlKey(key));
+        return read === undefined ? undefined : buildEntry({ value: key, at }, read);
       };
-      return reading.readUnlessErrorReported(() =>
+      return context.readUnlessErrorReported(() =>
         value.entries.map(readEntry).filter((read) => read !== undefined),
       );
     },
@@ -365,15 +365,15 @@ export function createFreeKeyMappingValidator<T, Entry>(
  * field `name`.
  */
 export function createNamedObjectsValidator<T>(
-  name: Pattern,
-  shape: Shape<T>,
-): Shape<readonly ({ name: Located<string> } & T)[]> {
-  return createFreeKeyMappingValidator(name, shape, (key, value) => ({ name: key, ...value }));
+  name: StringFormat,
+  shape: Validator<T>,
+): Validator<readonly ({ name: Located<string> } & T)[]> {
+  return createValidatorForUserChosenKeys(name, shape, (key, value) => ({ name: key, ...value }));
 }
 
 /** The definition of one predefined key of a YAML mapping, such as `cluster.name`. */
-interface Field<T, Sure extends boolean = boolean> {
-  readonly shape: Shape<T>;
+interface KeyDefinition<T, Sure extends boolean = boolean> {
+  readonly shape: Validator<T>;
   /** True if the key always has a value after reading, either from the file or from the default. */
   readonly sure: Sure;
   readonly otherwise?: T;
@@ -381,30 +381,30 @@ interface Field<T, Sure extends boolean = boolean> {
   readonly what: string;
 }
 
-export function defineRequiredYamlKey<T>(shape: Shape<T>, what: string): Field<T, true> {
-  return { shape, sure: true, what };
+export function defineRequiredYamlKey<T>(shape: Validator<T>, description: string): KeyDefinition<T, true> {
+  return { shape, sure: true, what: description };
 }
 
-export function defineOptionalYamlKey<T>(shape: Shape<T>, what: string): Field<T, false> {
-  return { shape, sure: false, what };
+export function defineOptionalYamlKey<T>(shape: Validator<T>, description: string): KeyDefinition<T, false> {
+  return { shape, sure: false, what: description };
 }
 
 /** Defines an optional key whose value defaults to an empty list. */
 export function defineOptionalYamlListKey<T>(
-  shape: Shape<readonly T[]>,
-  what: string,
-): Field<readonly T[], true> {
-  return { shape, sure: true, otherwise: [], what };
+  shape: Validator<readonly T[]>,
+  description: string,
+): KeyDefinition<readonly T[], true> {
+  return { shape, sure: true, otherwise: [], what: description };
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: a field of whatever is read
-type Fields = Readonly<Record<string, Field<any>>>;
+type Fields = Readonly<Record<string, KeyDefinition<any>>>;
 
 type ReadFields<F extends Fields> = {
   readonly [Key in keyof F as F[Key]['sure'] extends true ? Key : never]: ValueOf<F[Key]>;
 } & { readonly [Key in keyof F as F[Key]['sure'] extends true ? never : Key]?: ValueOf<F[Key]> };
 
-type ValueOf<F> = F extends Field<infer T> ? T : never;
+type ValueOf<F> = F extends KeyDefinition<infer T> ? T : never;
 
 /** Rules about which keys of a YAML mapping may appear together. */
 interface KeyRules {
@@ -415,26 +415,26 @@ interface KeyRules {
 }
 
 /** Returns a validator for a YAML mapping with predefined keys, each of which has its own validator. */
-export function createFixedKeyMappingValidator<const F extends Fields>(
+export function createValidatorForPredefinedKeys<const F extends Fields>(
   fields: F,
   rules: KeyRules = {},
-): Shape<ReadFields<F>> {
+): Validator<ReadFields<F>> {
   const takes = 'a mapping';
-  const known = Object.entries(fields);
+  const keyDefinitions = Object.entries(fields);
   return {
     takes,
-    schema: buildMappingSchema(known, rules),
-    parts: Object.assign({}, ...known.map(([, { shape }]) => shape.parts)),
-    read(value, reading) {
-      if (value.kind !== 'mapping') return reading.reportWrongType(value, takes);
-      return reading.readUnlessErrorReported(() => {
-        reportUnknownAndConflictingKeys(value, Object.keys(fields), rules, reading);
-        const read = known.map(([key, { shape, sure, otherwise }]) => {
+    schema: buildJsonSchemaForMapping(keyDefinitions, rules),
+    parts: Object.assign({}, ...keyDefinitions.map(([, { shape }]) => shape.parts)),
+    read(value, context) {
+      if (value.kind !== 'mapping') return context.reportWrongType(value, takes);
+      return context.readUnlessErrorReported(() => {
+        reportUnknownAndConflictingKeys(value, Object.keys(fields), rules, context);
+        const read = keyDefinitions.map(([key, { shape, sure, otherwise }]) => {
           const entry = value.entries.find((candidate) => candidate.key === key);
-          if (entry) return [key, shape.read(entry.value, reading.descendIntoYamlKey(key))] as const;
+          if (entry) return [key, shape.read(entry.value, context.descendIntoYamlKey(key))] as const;
           if (sure && !otherwise)
-            reading.report(companionFindings.keysDoNotFit, {
-              summary: `${reading.path || 'the file'} lacks the required key '${key}'`,
+            context.report(companionFindings.keysDoNotFit, {
+              summary: `${context.path || 'the file'} lacks the required key '${key}'`,
               at: value.at,
               help: `add ${key}:`,
             });
@@ -448,29 +448,29 @@ export function createFixedKeyMappingValidator<const F extends Fields>(
 
 function reportUnknownAndConflictingKeys(
   value: YamlMapping,
-  known: readonly string[],
+  validKeys: readonly string[],
   rules: KeyRules,
-  reading: Reading,
+  context: ValidationContext,
 ): void {
-  const place = reading.path === '' ? 'kp2pcm.yaml' : reading.path;
-  for (const { key, keyAt: at } of value.entries.filter((entry) => !known.includes(entry.key))) {
-    const near = findSimilarName(key, known);
-    reading.report(companionFindings.unknownKey, {
+  const place = context.path === '' ? 'kp2pcm.yaml' : context.path;
+  for (const { key, keyAt: at } of value.entries.filter((entry) => !validKeys.includes(entry.key))) {
+    const similarName = findSimilarName(key, validKeys);
+    context.report(companionFindings.unknownKey, {
       summary: `unknown key '${key}' in ${place}`,
       at,
       help:
-        near === undefined
-          ? `the valid keys are: ${[...known].sort(compareText).join(', ')}`
-          : `did you mean '${near}'?`,
-      suggestion: near === undefined ? undefined : { at, text: near },
+        similarName === undefined
+          ? `the valid keys are: ${[...validKeys].sort(compareText).join(', ')}`
+          : `did you mean '${similarName}'?`,
+      suggestion: similarName === undefined ? undefined : { at, text: similarName },
     });
   }
   const present = new Map(value.entries.map(({ key, keyAt }) => [key, keyAt]));
   const reportKeyConflict = (summary: string, key = '') =>
-    reading.report(companionFindings.keysDoNotFit, { summary, at: present.get(key) ?? value.at });
+    context.report(companionFindings.keysDoNotFit, { summary, at: present.get(key) ?? value.at });
   for (const keys of rules.oneOf ?? []) {
     const found = keys.filter((key) => present.has(key));
-    if (found.length === 0) reportKeyConflict(`${reading.path} needs one of ${keys.join(', ')}`);
+    if (found.length === 0) reportKeyConflict(`${context.path} needs one of ${keys.join(', ')}`);
     if (found.length > 1)
       reportKeyConflict(`${found.join(' and ')} cannot be used together: choose one`, found[1]);
   }
@@ -479,24 +479,24 @@ function reportUnknownAndConflictingKeys(
       reportKeyConflict(`'${other}' cannot be used with '${key}'`, other);
 }
 
-function buildMappingSchema(
-  known: readonly (readonly [string, Fields[string]])[],
+function buildJsonSchemaForMapping(
+  keyDefinitions: readonly (readonly [string, Fields[string]])[],
   { oneOf = [], excludes = {} }: KeyRules,
 ): JsonSchema {
-  const required = known.filter(([, { sure, otherwise }]) => sure && !otherwise).map(([key]) => key);
+  const required = keyDefinitions.filter(([, { sure, otherwise }]) => sure && !otherwise).map(([key]) => key);
   const forbidden = Object.entries(excludes).map(([key, others]) => [
     key,
     { properties: Object.fromEntries(others.map((other) => [other, false])) },
   ]);
-  const together = oneOf.map((keys) => ({ oneOf: keys.map((key) => ({ required: [key] })) }));
+  const oneOfSchemas = oneOf.map((keys) => ({ oneOf: keys.map((key) => ({ required: [key] })) }));
   return {
     type: 'object',
     additionalProperties: false,
     properties: Object.fromEntries(
-      known.map(([key, { shape, what }]) => [key, { ...shape.schema, description: what }]),
+      keyDefinitions.map(([key, { shape, what }]) => [key, { ...shape.schema, description: what }]),
     ),
     ...(required.length > 0 && { required }),
-    ...(together.length > 0 && { allOf: together }),
+    ...(oneOfSchemas.length > 0 && { allOf: oneOfSchemas }),
     ...(forbidden.length > 0 && { dependentSchemas: Object.fromEntries(forbidden) }),
   };
 }
@@ -505,19 +505,19 @@ function buildMappingSchema(
  * Combines several validators into one, which picks among them by the type of the YAML value: scalar, list or mapping.
  */
 export function chooseValidatorByYamlType<T>(shapes: {
-  readonly scalar?: Shape<T>;
-  readonly list?: Shape<T>;
-  readonly mapping?: Shape<T>;
-}): Shape<T> {
-  const all = Object.values<Shape<T>>(shapes);
+  readonly scalar?: Validator<T>;
+  readonly list?: Validator<T>;
+  readonly mapping?: Validator<T>;
+}): Validator<T> {
+  const all = Object.values<Validator<T>>(shapes);
   const takes = all.map((shape) => shape.takes).join(' or ');
   return {
     takes,
     schema: { anyOf: all.map(({ schema }) => schema) },
     parts: Object.assign({}, ...all.map(({ parts }) => parts)),
-    read(value, reading) {
+    read(value, context) {
       const shape = shapes[value.kind];
-      return shape ? shape.read(value, reading) : reading.reportWrongType(value, takes);
+      return shape ? shape.read(value, context) : context.reportWrongType(value, takes);
     },
   };
 }
@@ -526,7 +526,7 @@ export function chooseValidatorByYamlType<T>(shapes: {
  * Returns the validators for a key that takes either a single item or a list of items. Pass the result to
  * `chooseValidatorByYamlType`.
  */
-export function createItemOrListValidators<T>(item: Shape<T>) {
+export function acceptSingleItemOrList<T>(item: Validator<T>) {
   return {
     scalar: convertValidatorResult(item, (single): readonly T[] => [single]),
     list: createListValidator(item),

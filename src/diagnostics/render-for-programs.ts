@@ -7,13 +7,17 @@ import {
 } from '../../grammar/source/diagnostic.ts';
 import { escapeInvisibleCharacters, formatTerminalSafeJson } from '../shell/quote-text.ts';
 
-const commandOf: Record<Severity, string> = { error: 'error', warning: 'warning', note: 'notice' };
+const githubCommandBySeverity: Record<Severity, string> = {
+  error: 'error',
+  warning: 'warning',
+  note: 'notice',
+};
 
 /**
  * GitHub shows at most this many annotations of each severity per step. For further ones, only the message text appears
  * in the log.
  */
-const shownOfKind = 10;
+const maxAnnotationsPerSeverity = 10;
 
 /**
  * Renders each diagnostic as a GitHub workflow command, which GitHub shows as an annotation in the pull request.
@@ -34,7 +38,7 @@ export function renderGithubAnnotations(
     }
     properties.push(['title', `${code}: ${summary}`]);
     const place = at ? `${pathOf(at.file)}:${at.line}: ` : '';
-    const isShown = count[severity] <= shownOfKind;
+    const isShown = count[severity] <= maxAnnotationsPerSeverity;
     const message = [
       isShown ? (detail ?? summary) : `${place}${code}: ${summary}`,
       isShown ? undefined : detail,
@@ -42,10 +46,10 @@ export function renderGithubAnnotations(
     ]
       .filter((part) => part !== undefined)
       .join('\n');
-    const written = properties
+    const propertyList = properties
       .map(([name, value]) => `${name}=${escapeGithubCommandProperty(`${value}`)}`)
       .join(',');
-    return `::${commandOf[severity]} ${written}::${escapeGithubCommandMessage(message)}\n`;
+    return `::${githubCommandBySeverity[severity]} ${propertyList}::${escapeGithubCommandMessage(message)}\n`;
   });
   return commands.join('');
 }
@@ -188,6 +192,6 @@ function toSarifResult(
  * encodeURIComponent throws on them.
  */
 function toUriReference(path: string): string {
-  const whole = path.replace(/\p{Surrogate}/gu, '\ufffd');
-  return whole.split('/').map(encodeURIComponent).join('/');
+  const wellFormedPath = path.replace(/\p{Surrogate}/gu, '\ufffd');
+  return wellFormedPath.split('/').map(encodeURIComponent).join('/');
 }

@@ -5,7 +5,7 @@ import type { ShownSource } from '../translation.ts';
 import { countSeverities } from './render-for-programs.ts';
 
 /** Ranges of code points that take two columns in a terminal: East Asian Wide and Fullwidth, and the emoji blocks. */
-const wide: readonly (readonly [number, number])[] = [
+const wideCharacterRanges: readonly (readonly [number, number])[] = [
   [0x1100, 0x115f],
   [0x231a, 0x231b],
   [0x23e9, 0x23ec],
@@ -28,15 +28,15 @@ const wide: readonly (readonly [number, number])[] = [
 ];
 
 /** Returns the number of terminal columns that the text occupies. Combining marks have no width. */
-export function measureTerminalColumns(text: string): number {
-  return [...text].reduce((columns, character) => columns + measureCharacterColumns(character), 0);
+export function measureDisplayWidth(text: string): number {
+  return [...text].reduce((columns, character) => columns + measureCharacterWidth(character), 0);
 }
 
-function measureCharacterColumns(character: string): number {
+function measureCharacterWidth(character: string): number {
   const code = character.codePointAt(0) ?? 0;
   if (code < 0x300) return 1;
   if (/^[\p{Mn}\p{Me}]$/u.test(character)) return 0;
-  return wide.some(([first, last]) => code >= first && code <= last) ? 2 : 1;
+  return wideCharacterRanges.some(([first, last]) => code >= first && code <= last) ? 2 : 1;
 }
 
 /** Tabs are expanded to spaces at this interval, so that the underline lines up with the source text. */
@@ -68,7 +68,7 @@ export function renderCodeFrame(
   if (target === undefined) return [];
   const frame: FrameLine[] = [];
   for (let line = Math.max(1, at.line - context); line < at.line; line++) {
-    const text = truncateToColumns(expandTabsAndEscapeControls(lines[line - 1] ?? ''), frameColumns);
+    const text = truncateToColumns(makeSourceLinePrintable(lines[line - 1] ?? ''), frameColumns);
     if (text.trim() !== '' || frame.length > 0) frame.push({ gutter: `${line}`, text });
   }
   const lastColumn =
@@ -87,51 +87,52 @@ function findEndOfWord(line: string, { column, endColumn }: Span): number {
 }
 
 /** Prepares a source line for the terminal: tabs become spaces, and invisible characters are escaped. */
-function expandTabsAndEscapeControls(line: string): string {
-  let drawn = '';
+function makeSourceLinePrintable(line: string): string {
+  let printableLine = '';
   let columns = 0;
   for (const character of line.replace(/\r$/, '')) {
-    const shown =
+    const printableCharacter =
       character === '\t' ? ' '.repeat(tabStop - (columns % tabStop)) : escapeToSingleLine(character);
-    drawn += shown;
-    columns += measureTerminalColumns(shown);
+    printableLine += printableCharacter;
+    columns += measureDisplayWidth(printableCharacter);
   }
-  return drawn;
+  return printableLine;
 }
 
 function underlineSpan(line: string, column: number, endColumn: number): [text: string, underline: string] {
-  const before = expandTabsAndEscapeControls(line.slice(0, column - 1));
-  const whole = expandTabsAndEscapeControls(line);
-  const start = measureTerminalColumns(before);
+  const before = makeSourceLinePrintable(line.slice(0, column - 1));
+  const printableLine = makeSourceLinePrintable(line);
+  const start = measureDisplayWidth(before);
   const end = Math.max(
-    measureTerminalColumns(expandTabsAndEscapeControls(line.slice(0, Math.max(column, endColumn - 1)))),
+    measureDisplayWidth(makeSourceLinePrintable(line.slice(0, Math.max(column, endColumn - 1)))),
     start + 1,
   );
   // In a long line, skip the beginning so that the marked position stays visible. An ellipsis marks the omitted text.
   const skip = end <= frameColumns ? 0 : Math.max(0, start - Math.floor(frameColumns / 3));
-  const text = (skip > 0 ? '…' : '') + truncateToColumns(dropLeadingColumns(whole, skip), frameColumns);
+  const text =
+    (skip > 0 ? '…' : '') + truncateToColumns(dropLeadingColumns(printableLine, skip), frameColumns);
   const shift = skip > 0 ? 1 - skip : 0;
   const length = Math.max(1, Math.min(end - start, frameColumns - (start - skip)));
   return [text, ' '.repeat(start + shift) + '~'.repeat(length)];
 }
 
 function dropLeadingColumns(text: string, columns: number): string {
-  let passed = 0;
+  let droppedColumns = 0;
   let offset = 0;
   for (const character of text) {
-    if (passed >= columns) break;
-    passed += measureCharacterColumns(character);
+    if (droppedColumns >= columns) break;
+    droppedColumns += measureCharacterWidth(character);
     offset += character.length;
   }
-  return ' '.repeat(Math.max(0, passed - columns)) + text.slice(offset);
+  return ' '.repeat(Math.max(0, droppedColumns - columns)) + text.slice(offset);
 }
 
 function truncateToColumns(text: string, columns: number): string {
-  let shown = 0;
+  let usedColumns = 0;
   let offset = 0;
   for (const character of text) {
-    shown += measureCharacterColumns(character);
-    if (shown > columns) return `${text.slice(0, offset)}…`;
+    usedColumns += measureCharacterWidth(character);
+    if (usedColumns > columns) return `${text.slice(0, offset)}…`;
     offset += character.length;
   }
   return text;
@@ -149,7 +150,7 @@ export interface Colours {
 
 const severityCode: Record<Severity, string> = { error: '1;31', warning: '1;33', note: '1;36' };
 
-const createColours = (paint: (text: string, code: string) => string): Colours => ({
+const createColourFunctions = (paint: (text: string, code: string) => string): Colours => ({
   severity: (severity, text) => paint(text, severityCode[severity]),
   bold: (text) => paint(text, '1'),
   faint: (text) => paint(text, '34'),
@@ -158,30 +159,30 @@ const createColours = (paint: (text: string, code: string) => string): Colours =
   changed: (text) => paint(text, '33'),
 });
 
-export const noColours = createColours((text) => text);
-export const terminalColours = createColours((text, code) => `\x1b[${code}m${text}\x1b[0m`);
+export const noColours = createColourFunctions((text) => text);
+export const terminalColours = createColourFunctions((text, code) => `\x1b[${code}m${text}\x1b[0m`);
 
-const mostPlaces = 10;
+const maxListedPositions = 10;
 
 /** Merges messages that have the same text at several positions into one message that lists the other positions. */
 function mergeRepeatedMessages(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   return [...groupByKey(diagnostics, getDuplicateMessageKey).values()].map(([first, ...others]) => {
     if (others.length === 0) return first;
     const places = others.flatMap(({ at }) => (at ? `${at.file}:${at.line}` : []));
-    const more = places.length > mostPlaces ? ` and ${places.length - mostPlaces} more` : '';
+    const more = places.length > maxListedPositions ? ` and ${places.length - maxListedPositions} more` : '';
     return {
       ...first,
-      notes: [{ text: `the same applies to ${places.slice(0, mostPlaces).join(', ')}${more}` }],
+      notes: [{ text: `the same applies to ${places.slice(0, maxListedPositions).join(', ')}${more}` }],
     };
   });
 }
 
 /** Returns the key by which equal messages are merged. Errors are never merged, because each one must be fixed. */
 function getDuplicateMessageKey(diagnostic: Diagnostic): unknown {
-  const { at, severity, suggestion, notes, ...words } = diagnostic;
+  const { at, severity, suggestion, notes, ...textFields } = diagnostic;
   return severity === 'error' || !at || notes.length > 0
     ? diagnostic
-    : JSON.stringify([words, suggestion?.text]);
+    : JSON.stringify([textFields, suggestion?.text]);
 }
 
 export interface HumanOptions {
@@ -194,16 +195,20 @@ export interface HumanOptions {
  * How many messages with the same code are shown in full. Further ones get one line each, because a file often repeats
  * a mistake in every block. The other output formats always contain every message.
  */
-const shownInFull: Record<Severity, number> = { error: 10, warning: 3, note: 2 };
+const maxMessagesShownInFull: Record<Severity, number> = { error: 10, warning: 3, note: 2 };
 /**
  * When many messages have the same code, the first few are shown in full and the following ones get one line each. This
  * is the maximum number of those one-line messages. Errors have no limit, because each error must be fixed.
  */
-const listed: Record<Severity, number> = { error: Number.POSITIVE_INFINITY, warning: 10, note: 5 };
+const maxOneLineMessages: Record<Severity, number> = {
+  error: Number.POSITIVE_INFINITY,
+  warning: 10,
+  note: 5,
+};
 
 const margin = '   ';
 
-interface Drawing {
+interface RenderContext {
   readonly sources: ReadonlyMap<string, readonly string[]>;
   readonly colours: Colours;
 }
@@ -213,21 +218,21 @@ export function renderHuman(all: readonly Diagnostic[], options: HumanOptions = 
   if (all.length === 0) return '';
   const diagnostics = mergeRepeatedMessages(all);
   const sources = new Map((options.sources ?? []).map((source) => [source.name, source.lines]));
-  const drawing: Drawing = { sources, colours: options.colours ?? noColours };
-  const kinds = [...groupByKey(diagnostics, ({ severity, code }) => `${severity} ${code}`).values()];
-  const rests = kinds.map((kind) => kind.slice(shownInFull[kind[0].severity]));
-  const later = new Set(rests.flat());
+  const drawing: RenderContext = { sources, colours: options.colours ?? noColours };
+  const messagesByCode = [...groupByKey(diagnostics, ({ severity, code }) => `${severity} ${code}`).values()];
+  const repeatsByCode = messagesByCode.map((kind) => kind.slice(maxMessagesShownInFull[kind[0].severity]));
+  const repeatedMessages = new Set(repeatsByCode.flat());
   const blocks = [
     ...diagnostics
-      .filter((diagnostic) => !later.has(diagnostic))
+      .filter((diagnostic) => !repeatedMessages.has(diagnostic))
       .map((diagnostic) => renderMessage(diagnostic, drawing)),
-    ...rests.flatMap((rest) => renderRepeatedMessagesBriefly(rest, drawing)),
+    ...repeatsByCode.flatMap((rest) => renderRepeatedMessagesBriefly(rest, drawing)),
     renderMessageCounts(diagnostics),
   ];
   return `${blocks.join('\n\n')}\n`;
 }
 
-function renderMessage(diagnostic: Diagnostic, drawing: Drawing): string {
+function renderMessage(diagnostic: Diagnostic, drawing: RenderContext): string {
   const { at, detail, notes, help, suggestion } = diagnostic;
   const lines = [renderHeadline(diagnostic, diagnostic.summary, drawing.colours)];
   if (at) lines.push(...renderSourceExcerpt(at, drawing));
@@ -249,33 +254,36 @@ function formatPosition({ file, line, column }: Span): string {
   return `${escapeToSingleLine(file)}:${line}:${column}`;
 }
 
-function renderSourceExcerpt(at: Span, { sources, colours }: Drawing, context?: number): string[] {
+function renderSourceExcerpt(at: Span, { sources, colours }: RenderContext, context?: number): string[] {
   const frame = renderCodeFrame(sources.get(at.file) ?? [], at, context);
   const width = Math.max(4, ...frame.map(({ gutter }) => gutter.length));
-  const drawn = frame.map(({ gutter, text }) => {
+  const excerptLines = frame.map(({ gutter, text }) => {
     const left = colours.faint(`${margin}${gutter.padStart(width)} ${gutter ? '│' : '╵'}`);
     return `${left} ${gutter ? text : colours.bold(text)}`.trimEnd();
   });
-  return [`${margin}${formatPosition(at)}`, ...drawn];
+  return [`${margin}${formatPosition(at)}`, ...excerptLines];
 }
 
 /**
  * Renders a suggested correction as the whole corrected line. If the correction spans several lines, only the
  * replacement text is shown.
  */
-function renderSuggestion(suggestion: { at: Span; text: string }, { sources, colours }: Drawing): string[] {
+function renderSuggestion(
+  suggestion: { at: Span; text: string },
+  { sources, colours }: RenderContext,
+): string[] {
   const { at, text } = suggestion;
   const line = sources.get(at.file)?.[at.line - 1];
   if (line === undefined || at.endLine !== at.line || text.includes('\n')) {
     return renderParagraph(text.trimEnd(), 'write: ');
   }
-  const better = line.slice(0, at.column - 1) + text + line.slice(at.endColumn - 1);
+  const correctedLine = line.slice(0, at.column - 1) + text + line.slice(at.endColumn - 1);
   // If the suggested correction leaves the source line empty, no corrected line is shown.
-  if (better.trim() === '') return [];
+  if (correctedLine.trim() === '') return [];
   const end = { line: 1, endLine: 1, column: at.column, endColumn: at.column + text.length };
-  const drawn = renderCodeFrame([better], { file: at.file, ...end })[0]?.text ?? better;
+  const printableLine = renderCodeFrame([correctedLine], { file: at.file, ...end })[0]?.text ?? correctedLine;
   const gutter = colours.faint(`${margin}${`${at.line}`.padStart(4)} │`);
-  return [`${margin}write:`, `${gutter} ${colours.added(drawn)}`];
+  return [`${margin}write:`, `${gutter} ${colours.added(printableLine)}`];
 }
 
 /** Formats a paragraph of an error or warning, such as its help text, as indented lines. Line breaks are kept. */
@@ -285,10 +293,10 @@ function renderParagraph(text: string, label = ''): string[] {
   return [`${margin}${label}${first}`, ...others.map((line) => (indent + line).trimEnd())];
 }
 
-function renderRepeatedMessagesBriefly(rest: readonly Diagnostic[], { colours }: Drawing): string | [] {
+function renderRepeatedMessagesBriefly(rest: readonly Diagnostic[], { colours }: RenderContext): string | [] {
   const [first] = rest;
   if (!first) return [];
-  const shown = rest.slice(0, listed[first.severity]);
+  const shown = rest.slice(0, maxOneLineMessages[first.severity]);
   const lines = shown.map(
     ({ at, summary, help, suggestion }) =>
       `${margin}${at ? `${formatPosition(at)}: ` : ''}${escapeToSingleLine(suggestion && help ? `${summary}; ${help}` : summary)}`,

@@ -4,7 +4,7 @@ import { escapeMarkdownIncludingBackticks } from '../emit/render.ts';
  * The maximum length of the pull request comment that kp2pcm writes. It is below GitHub's limit of 65,536 characters,
  * so that a CI workflow can add text of its own.
  */
-export const commentCharacters = 60_000;
+export const maxCommentLength = 60_000;
 
 /**
  * Quotes a text for one line of a GitHub or GitLab comment. `@name` is put in a code span, because both services would

@@ -4,7 +4,7 @@ import { comparePlans, diffArtefacts, listChangedCommands } from './compare-plan
 import { describeNewAndFixedConfigProblems } from './fault-changes.ts';
 import type { ComparedCluster, Comparison } from './render.ts';
 import { copyNewWordingIntoOldPlan, describeRewordedManualSteps } from './rewording.ts';
-import { describeCodeChanges, isSameBuild, type WrittenFiles } from './script-changes.ts';
+import { describeCodeChanges, isSameKp2pcmBuild, type WrittenFiles } from './script-changes.ts';
 import { describeNewInexactTranslations, summarizeChanges } from './summary.ts';
 
 /** One of the two migrations that `kp2pcm diff` compares: its generated files and, if available, its plan. */
@@ -15,23 +15,23 @@ export interface Compared extends WrittenFiles {
 /** Compares two plans and their generated files. */
 export function compareBundles(before: Compared, after: Compared): Comparison {
   const edited = [...(before.edited ?? []), ...(after.edited ?? [])];
-  const mayBeReworded = !isSameBuild(before.build, after.build);
-  const earlier =
+  const mayBeReworded = !isSameKp2pcmBuild(before.build, after.build);
+  const rewordedOldPlan =
     before.plan && after.plan && mayBeReworded
       ? copyNewWordingIntoOldPlan(before.plan, after.plan)
       : before.plan;
-  const meaning = earlier && after.plan && describePlanChanges(earlier, after.plan);
+  const planComparison = rewordedOldPlan && after.plan && describePlanChanges(rewordedOldPlan, after.plan);
   const artefacts = diffArtefacts(before.artefacts, after.artefacts);
   const code = [
-    ...(artefacts.length > 0 ? describeCodeChanges(before, after, meaning?.changes ?? []) : []),
-    ...(before.plan && earlier ? describeRewordedManualSteps(before.plan, earlier) : []),
+    ...(artefacts.length > 0 ? describeCodeChanges(before, after, planComparison?.changes ?? []) : []),
+    ...(before.plan && rewordedOldPlan ? describeRewordedManualSteps(before.plan, rewordedOldPlan) : []),
   ];
   const plan = after.plan ?? before.plan;
   return {
     ...(plan && { cluster: getClusterNameAndNodes(plan) }),
     summary: [],
     commands: [],
-    ...meaning,
+    ...planComparison,
     artefacts,
     ...(edited.length > 0 && { edited }),
     ...(code.length > 0 && { code }),

@@ -24,7 +24,7 @@ export interface PlanChange {
 }
 
 /** A resource, constraint or other element of a plan, reduced to a name and string fields for comparison. */
-interface Item {
+interface ComparedElement {
   /** The key by which a resource, constraint or other element of the old plan is matched with the new plan. */
   readonly key: string;
   readonly name: string;
@@ -42,21 +42,29 @@ export function comparePlans(before: Plan, after: Plan): PlanChange[] {
   );
 }
 
-function comparePlanElements(area: PlanArea, before: readonly Item[], after: readonly Item[]): PlanChange[] {
-  const indexByKey = (items: readonly Item[]) => new Map(items.map((entry) => [entry.key, entry]));
-  const [old, fresh] = [indexByKey(before), indexByKey(after)];
-  return [...new Map([...old, ...fresh])].flatMap(([key, { name }]): PlanChange[] => {
-    const fields = compareFields(old.get(key)?.fields ?? {}, fresh.get(key)?.fields ?? {});
-    const kind = !old.has(key) ? 'added' : fresh.has(key) ? 'changed' : 'removed';
+function comparePlanElements(
+  area: PlanArea,
+  before: readonly ComparedElement[],
+  after: readonly ComparedElement[],
+): PlanChange[] {
+  const indexByKey = (items: readonly ComparedElement[]) => new Map(items.map((entry) => [entry.key, entry]));
+  const [oldElements, newElements] = [indexByKey(before), indexByKey(after)];
+  return [...new Map([...oldElements, ...newElements])].flatMap(([key, { name }]): PlanChange[] => {
+    const fields = compareFields(oldElements.get(key)?.fields ?? {}, newElements.get(key)?.fields ?? {});
+    const kind = !oldElements.has(key) ? 'added' : newElements.has(key) ? 'changed' : 'removed';
     return kind === 'changed' && fields.length === 0 ? [] : [{ kind, area, name, fields }];
   });
 }
 
-function compareFields(before: Item['fields'], after: Item['fields']): FieldChange[] {
+function compareFields(before: ComparedElement['fields'], after: ComparedElement['fields']): FieldChange[] {
   return Object.keys({ ...before, ...after }).flatMap((field) => {
-    const [old, fresh] = [before[field], after[field]];
-    if (old === fresh) return [];
-    return { field, ...(old !== undefined && { before: old }), ...(fresh !== undefined && { after: fresh }) };
+    const [oldValue, newValue] = [before[field], after[field]];
+    if (oldValue === newValue) return [];
+    return {
+      field,
+      ...(oldValue !== undefined && { before: oldValue }),
+      ...(newValue !== undefined && { after: newValue }),
+    };
   });
 }
 
@@ -114,7 +122,11 @@ function flattenPlan(plan: Plan) {
   };
 }
 
-function createPlanElementForDiff(name: string, fields: Item['fields'], key = name): Item {
+function createPlanElementForDiff(
+  name: string,
+  fields: ComparedElement['fields'],
+  key = name,
+): ComparedElement {
   return { key, name, fields };
 }
 
@@ -122,16 +134,16 @@ function createPlanElementForDiff(name: string, fields: Item['fields'], key = na
  * Makes the keys of plan elements unique by appending a number to each repeated key. For example, two location rules on
  * the same node attribute have the same key. Without the number, the comparison would see only one of them.
  */
-function makeKeysUnique(items: readonly Item[]): Item[] {
+function makeKeysUnique(items: readonly ComparedElement[]): ComparedElement[] {
   const seen = new Map<string, number>();
-  return items.map((changed) => {
-    const count = (seen.get(changed.key) ?? 0) + 1;
-    seen.set(changed.key, count);
-    return count === 1 ? changed : { ...changed, key: `${changed.key}\0${count}` };
+  return items.map((element) => {
+    const count = (seen.get(element.key) ?? 0) + 1;
+    seen.set(element.key, count);
+    return count === 1 ? element : { ...element, key: `${element.key}\0${count}` };
   });
 }
 
-function convertResourceToDiffFields(resource: Resource): Item['fields'] {
+function convertResourceToDiffFields(resource: Resource): ComparedElement['fields'] {
   const { kind } = resource;
   const meta = prefixKeys('meta ', resource.meta);
   if (kind === 'group') return { kind, members: resource.members.join(' '), ...meta };
@@ -148,7 +160,7 @@ function convertResourceToDiffFields(resource: Resource): Item['fields'] {
  * Converts a location constraint to string fields for comparison. Constraints are matched by resource and node instead
  * of by ID, because the ID that pcs generates changes with the score.
  */
-function convertConstraintToDiffFields(constraint: Constraint): Item {
+function convertConstraintToDiffFields(constraint: Constraint): ComparedElement {
   const { kind, resource, node } = constraint;
   if (kind === 'avoids') return createPlanElementForDiff(`${resource} avoids ${node}`, {});
   const score = kind === 'score-attribute' ? `the value of ${constraint.attribute}` : `${constraint.score}`;
@@ -176,16 +188,16 @@ function dropEmptyValues(record: Readonly<Record<string, string>>): Record<strin
  * The maximum number of differing commands between two plans. With more, an exact diff would be slow, so all old
  * commands are listed as removed and all new ones as added.
  */
-const comparedCommands = 2000;
+const maxCommandDifferences = 2000;
 
 /** Returns the shell commands that only one of two plans has, prefixed with `- ` or `+ `. */
 export function listChangedCommands(before: Plan, after: Plan): string[] {
-  const [old, fresh] = [before, after].map(({ commands }) =>
+  const [oldCommands, newCommands] = [before, after].map(({ commands }) =>
     commands.map(({ argv }) => escapeToSingleLine(argv.map(quoteText).join(' '))),
   ) as [string[], string[]];
-  const parts = diffArrays(old, fresh, { maxEditLength: comparedCommands }) ?? [
-    { value: old, removed: true, added: false },
-    { value: fresh, removed: false, added: true },
+  const parts = diffArrays(oldCommands, newCommands, { maxEditLength: maxCommandDifferences }) ?? [
+    { value: oldCommands, removed: true, added: false },
+    { value: newCommands, removed: false, added: true },
   ];
   return parts.flatMap(({ value, removed, added }) =>
     removed || added ? value.map((command) => `${removed ? '-' : '+'} ${command}`) : [],
@@ -215,7 +227,7 @@ const contextLines = 3;
  * The maximum number of differing lines for a line-by-line diff. The work grows with the square of this number, so
  * larger diffs would take seconds.
  */
-const comparedLines = 4000;
+const maxLineDifferences = 4000;
 
 /**
  * Compares the old and the new generated files, and returns a diff for each file that differs. Removed files come last.
@@ -226,8 +238,10 @@ export function diffArtefacts(
 ): ArtefactDiff[] {
   const names = new Set([...after, ...before].map(({ name }) => name));
   return [...names].flatMap((name) => {
-    const [old, fresh] = [before, after].map((some) => some.find((artefact) => artefact.name === name));
-    return diffFile(name, old, fresh) ?? [];
+    const [oldFile, newFile] = [before, after].map((files) =>
+      files.find((artefact) => artefact.name === name),
+    );
+    return diffFile(name, oldFile, newFile) ?? [];
   });
 }
 
@@ -236,18 +250,18 @@ function diffFile(
   before: ComparedArtefact | undefined,
   after: ComparedArtefact | undefined,
 ): ArtefactDiff | undefined {
-  const [old, fresh] = [before?.text ?? '', after?.text ?? ''];
-  const mode = describeModeChange(before, after);
+  const [oldText, newText] = [before?.text ?? '', after?.text ?? ''];
+  const mode = describeFileModeChange(before, after);
   const kind = !before ? 'added' : !after ? 'removed' : 'changed';
-  if (kind === 'changed' && old === fresh)
+  if (kind === 'changed' && oldText === newText)
     return mode === '' ? undefined : { name, kind, patch: mode, addedLines: 0, removedLines: 0 };
   const header = `${mode}--- ${before ? `a/${name}` : '/dev/null'}\n+++ ${after ? `b/${name}` : '/dev/null'}\n`;
   // The diff of a file is computed only when it is needed, because most output formats show only the file name.
   // Computing it can take a second if an upgrade of kp2pcm has changed many lines.
-  let known: LineChanges | undefined;
+  let cachedChanges: LineChanges | undefined;
   const compare = (): LineChanges => {
-    known ??= compareLines(header, old, fresh);
-    return known;
+    cachedChanges ??= compareLines(header, oldText, newText);
+    return cachedChanges;
   };
   return {
     name,
@@ -266,12 +280,12 @@ function diffFile(
 
 type LineChanges = Pick<ArtefactDiff, 'patch' | 'addedLines' | 'removedLines'>;
 
-function compareLines(header: string, old: string, fresh: string): LineChanges {
-  const hunks = computeHunks(old, fresh);
+function compareLines(header: string, oldText: string, newText: string): LineChanges {
+  const hunks = computeHunks(oldText, newText);
   if (hunks === undefined) {
-    const [removedLines, addedLines] = [countLines(old), countLines(fresh)];
+    const [removedLines, addedLines] = [countLines(oldText), countLines(newText)];
     const sizes = `${removedLines} lines before, ${addedLines} after`;
-    const patch = `${header}@@ more than ${comparedLines} lines differ: ${sizes} @@\n`;
+    const patch = `${header}@@ more than ${maxLineDifferences} lines differ: ${sizes} @@\n`;
     return { patch, addedLines, removedLines };
   }
   const countLinesWith = (sign: string) => hunks.split('\n').filter((line) => line.startsWith(sign)).length;
@@ -279,18 +293,22 @@ function compareLines(header: string, old: string, fresh: string): LineChanges {
 }
 
 /** Describes a change of the executable bit in Git's format, or returns an empty string if there is none. */
-function describeModeChange(
+function describeFileModeChange(
   before: ComparedArtefact | undefined,
   after: ComparedArtefact | undefined,
 ): string {
-  const [old, fresh] = [before?.executable, after?.executable];
-  if (old === undefined || fresh === undefined || old === fresh) return '';
-  return fresh ? 'old mode 100644\nnew mode 100755\n' : 'old mode 100755\nnew mode 100644\n';
+  const [wasExecutable, isExecutable] = [before?.executable, after?.executable];
+  if (wasExecutable === undefined || isExecutable === undefined || wasExecutable === isExecutable) return '';
+  return isExecutable ? 'old mode 100644\nnew mode 100755\n' : 'old mode 100755\nnew mode 100644\n';
 }
 
 function computeHunks(before: string, after: string): string | undefined {
   if (before === '' || after === '') return diffAddedOrRemovedFile(before, after);
-  const options = { context: contextLines, headerOptions: FILE_HEADERS_ONLY, maxEditLength: comparedLines };
+  const options = {
+    context: contextLines,
+    headerOptions: FILE_HEADERS_ONLY,
+    maxEditLength: maxLineDifferences,
+  };
   const patch = createTwoFilesPatch('a', 'b', before, after, undefined, undefined, options);
   // Remove the `---` and `+++` header lines that the diff library writes. The caller writes these lines itself, because
   // the library cannot name /dev/null for an added or removed file.

@@ -1,5 +1,5 @@
 import { joinWithAnd } from '../emit/report-instances.ts';
-import { getPlanResourceIndex } from '../plan/contents.ts';
+import { getResourceLookupTables } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { type Compared, compareBundles, getClusterNameAndNodes } from './compare-bundles.ts';
@@ -44,7 +44,7 @@ export interface TreeComparison {
  * Compares the old and the new version of one kp2pcm output directory. Returns undefined if there is nothing to report:
  * the two versions are equal, and the new version does not need to be regenerated.
  */
-export function compareDirectory(pair: DirectoryPair): ClusterComparison | undefined {
+export function compareOutputDirectoryVersions(pair: DirectoryPair): ClusterComparison | undefined {
   const { directory, before, after: stored, regenerated, problem } = pair;
   if (!stored) {
     const summary = ['The output directory was removed. This changes nothing on a running cluster.'];
@@ -89,7 +89,7 @@ function describeNewCluster({ plan }: Compared): string[] {
 }
 
 function summarizeVipsAndManualSteps(plan: Plan): string[] {
-  const vips = [...new Set(getPlanResourceIndex(plan).addresses.map(({ address }) => address))];
+  const vips = [...new Set(getResourceLookupTables(plan).addresses.map(({ address }) => address))];
   const faults = (plan.faults ?? []).map(({ summary }) => `Existing problem: ${summary}.`);
   const steps = plan.manualSteps.map(({ title }) => title.replace(/\.$/, ''));
   return [

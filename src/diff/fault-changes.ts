@@ -7,8 +7,10 @@ import { escapeToSingleLine } from '../shell/quote-text.ts';
  */
 export function describeNewAndFixedConfigProblems(before: Plan, after: Plan): string[] {
   const listProblemsOnlyIn = (plan: Plan, other: Plan) => {
-    const known = new Set(other.faults?.map(({ summary }) => summary));
-    return (plan.faults ?? []).map(({ summary }) => summary).filter((summary) => !known.has(summary));
+    const otherPlanProblems = new Set(other.faults?.map(({ summary }) => summary));
+    return (plan.faults ?? [])
+      .map(({ summary }) => summary)
+      .filter((summary) => !otherPlanProblems.has(summary));
   };
   return [
     ...listProblemsOnlyIn(after, before).map(

@@ -1,17 +1,17 @@
 import type { Colours } from '../diagnostics/render-human.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
-import { commentCharacters, escapeForPullRequestComment, takeLinesThatFit } from './comment-text.ts';
+import { escapeForPullRequestComment, maxCommentLength, takeLinesThatFit } from './comment-text.ts';
 import type { ClusterComparison, TreeComparison } from './compare-trees.ts';
 import { formatClusterNameWithNodes, type RenderOptions, renderMarkdownBody, renderText } from './render.ts';
 
 /** An invisible marker at the start of the pull request comment. A CI job uses it to find its earlier comment. */
 const commentMarker = '<!-- kp2pcm -->';
-const tableCharacters = 20_000;
+const maxTableLength = 20_000;
 /**
  * The minimum number of characters for one cluster in the pull request comment. A shorter section would show little
  * more than its heading.
  */
-const leastSectionCharacters = 1000;
+const minSectionLength = 1000;
 
 /** Renders the result of `kp2pcm diff --recursive`, which compares many clusters, as text for a terminal or a log. */
 export function renderRecursiveDiffAsText(
@@ -23,7 +23,7 @@ export function renderRecursiveDiffAsText(
     (cluster) =>
       `${colours.bold(escapeToSingleLine(formatClusterHeading(cluster)))}\n${renderText(cluster, options, colours)}`,
   );
-  return [`${summarizeChangedClusterCount(trees)}\n`, ...sections].join('\n');
+  return [`${describeHowManyClustersChanged(trees)}\n`, ...sections].join('\n');
 }
 
 /**
@@ -31,10 +31,10 @@ export function renderRecursiveDiffAsText(
  * comment has a summary, a table, and a section for each changed cluster.
  */
 export function renderRecursiveDiffAsMarkdown(trees: TreeComparison, options: RenderOptions): string {
-  const head = `${commentMarker}\n### What changes in the Pacemaker migration\n\n${summarizeChangedClusterCount(trees)}\n`;
+  const head = `${commentMarker}\n### What changes in the Pacemaker migration\n\n${describeHowManyClustersChanged(trees)}\n`;
   const parts = [head, ...(trees.clusters.length > 1 ? [renderChangedClustersTable(trees.clusters)] : [])];
-  let room = commentCharacters - parts.join('\n').length;
-  const shown = trees.clusters.slice(0, Math.floor(room / leastSectionCharacters));
+  let room = maxCommentLength - parts.join('\n').length;
+  const shown = trees.clusters.slice(0, Math.floor(room / minSectionLength));
   for (const [index, cluster] of shown.entries()) {
     const heading = `#### ${escapeForPullRequestComment(escapeToSingleLine(formatClusterHeading(cluster)).slice(0, 300))}\n\n`;
     // The pull request comment has a size limit. The space that is still free is divided among the clusters not yet
@@ -56,7 +56,7 @@ function formatClusterHeading({ cluster, directory }: ClusterComparison): string
     : `Directory ${directory}`;
 }
 
-function summarizeChangedClusterCount({ clusters, unchanged }: TreeComparison): string {
+function describeHowManyClustersChanged({ clusters, unchanged }: TreeComparison): string {
   const total = clusters.length + unchanged.length;
   const ofAll = `${total} cluster${total === 1 ? '' : 's'}`;
   if (clusters.length === 0) return `No difference in ${ofAll}.`;
@@ -75,7 +75,7 @@ function renderChangedClustersTable(clusters: readonly ClusterComparison[]): str
     ];
     return `| ${cells.map((cell) => escapeForPullRequestComment(escapeToSingleLine(cell))).join(' | ')} |`;
   });
-  const shown = takeLinesThatFit(rows, tableCharacters);
+  const shown = takeLinesThatFit(rows, maxTableLength);
   const more = shown.length < rows.length ? [`| and ${rows.length - shown.length} more | | |`] : [];
   return `${['| Cluster | Directory | What changes |', '|---|---|---|', ...shown, ...more].join('\n')}\n`;
 }

@@ -4,7 +4,7 @@ import {
   escapeToSingleLine,
   formatTerminalSafeJson,
 } from '../shell/quote-text.ts';
-import { commentCharacters, escapeForPullRequestComment, takeLinesThatFit } from './comment-text.ts';
+import { escapeForPullRequestComment, maxCommentLength, takeLinesThatFit } from './comment-text.ts';
 import type { ArtefactDiff, PlanChange } from './compare-plans.ts';
 
 export interface ComparedCluster {
@@ -79,7 +79,7 @@ function listVipChangeSentences({ changes = [], moves = [] }: Comparison): reado
   return changes.length > 0 ? moves : [];
 }
 
-const aboutAddresses = 'Effect on the VIPs:';
+const vipChangesHeading = 'Effect on the VIPs:';
 
 function formatDiffSize({ addedLines, removedLines }: ArtefactDiff): string {
   return addedLines + removedLines === 0 ? 'file mode' : `+${addedLines} −${removedLines}`;
@@ -97,7 +97,7 @@ export function renderText(
     paintLines(escapeInvisibleCharacters(patch).replace(/\n$/, '').split('\n')),
   );
   const addresses = listVipChangeSentences(comparison).map((line) => `  ${line}`);
-  const head = addresses.length > 0 ? [aboutAddresses, ...addresses] : [];
+  const head = addresses.length > 0 ? [vipChangesHeading, ...addresses] : [];
   return [notices, head, listSummarySentences(comparison, options), paintLines(commands), ...patches]
     .filter((lines) => lines.length > 0)
     .map((lines) => `${lines.join('\n')}\n`)
@@ -116,7 +116,7 @@ export function renderJson(comparison: Comparison): string {
   return formatTerminalSafeJson(comparison);
 }
 
-const sentenceCharacters = 1000;
+const maxSentenceLength = 1000;
 /**
  * The number of characters in a pull request comment that are reserved for the "and N more" lines and for the markup
  * around the commands.
@@ -138,7 +138,7 @@ export function renderMarkdown(comparison: Comparison, options: RenderOptions = 
     cluster &&
     escapeForPullRequestComment(truncateSentence(escapeToSingleLine(formatClusterNameWithNodes(cluster))));
   const heading = `### What changes in the Pacemaker migration${name ? ` of the cluster ${name}` : ''}\n\n`;
-  return heading + renderMarkdownBody(comparison, options, commentCharacters - heading.length);
+  return heading + renderMarkdownBody(comparison, options, maxCommentLength - heading.length);
 }
 
 /**
@@ -152,22 +152,23 @@ export function renderMarkdownBody(
 ): string {
   const { commands, artefacts } = comparison;
   const items = renderSummaryBulletList(comparison, options, characters - reservedCharacters);
-  const listed = takeLinesThatFit(
+  const shownCommands = takeLinesThatFit(
     commands,
     Math.min((characters * 2) / 3, characters - reservedCharacters - items.length),
   );
-  const more = listed.length < commands.length ? [`and ${commands.length - listed.length} more`] : [];
+  const more =
+    shownCommands.length < commands.length ? [`and ${commands.length - shownCommands.length} more`] : [];
   const list = renderCollapsedBlock(
     `${commands.length} changed commands`,
-    `${[...listed, ...more].join('\n')}\n`,
+    `${[...shownCommands, ...more].join('\n')}\n`,
   );
   const parts = [items, ...(commands.length > 0 ? [list] : [])];
   let room = characters - parts.join('').length;
   for (const diff of options.texts ? artefacts : []) {
     const title = `<code>${diff.name}</code> ${formatDiffSize(diff)}`;
-    const whole = renderCollapsedBlock(title, diff.patch);
+    const fullDiff = renderCollapsedBlock(title, diff.patch);
     const part =
-      whole.length <= room ? whole : `${title}: too long for a comment; see \`kp2pcm diff --texts\`.\n`;
+      fullDiff.length <= room ? fullDiff : `${title}: too long for a comment; see \`kp2pcm diff --texts\`.\n`;
     parts.push(part);
     room -= part.length + 1;
   }
@@ -187,7 +188,7 @@ function renderSummaryBulletList(comparison: Comparison, options: RenderOptions,
   const head = [
     ...notices,
     ...(addresses.length > 0
-      ? [`- ${aboutAddresses}`, ...keepFirstItems(addresses, characters / 6, '  ')]
+      ? [`- ${vipChangesHeading}`, ...keepFirstItems(addresses, characters / 6, '  ')]
       : []),
   ];
   const sentences = keepFirstItems(
@@ -198,7 +199,7 @@ function renderSummaryBulletList(comparison: Comparison, options: RenderOptions,
 }
 
 function truncateSentence(sentence: string): string {
-  return sentence.length > sentenceCharacters ? `${sentence.slice(0, sentenceCharacters)}…` : sentence;
+  return sentence.length > maxSentenceLength ? `${sentence.slice(0, maxSentenceLength)}…` : sentence;
 }
 
 function renderCollapsedBlock(title: string, text: string): string {

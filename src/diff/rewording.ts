@@ -28,9 +28,9 @@ export function copyNewWordingIntoOldPlan(before: Plan, after: Plan): Plan {
       (after.faults ?? []).map((item) => ({ item, key: identifyNew(item.from) })),
     ),
     files: before.files.map((file) => {
-      const later = after.files.find(({ path, node }) => path === file.path && node === file.node);
-      const hasSameCode = later && removeComments(later.content) === removeComments(file.content);
-      return hasSameCode ? { ...file, content: later.content } : file;
+      const newFile = after.files.find(({ path, node }) => path === file.path && node === file.node);
+      const hasSameCode = newFile && removeComments(newFile.content) === removeComments(file.content);
+      return hasSameCode ? { ...file, content: newFile.content } : file;
     }),
   };
 }
@@ -74,12 +74,12 @@ interface KeyedItem<T> {
  * items for a key, the old items are kept.
  */
 function replaceOldTextsWithRewordedOnes<T>(
-  earlier: readonly KeyedItem<T>[],
-  later: readonly KeyedItem<T>[],
+  oldItems: readonly KeyedItem<T>[],
+  newItems: readonly KeyedItem<T>[],
 ): T[] {
-  const earlierByKey = groupByKey(earlier, ({ key }) => key);
-  const laterByKey = groupByKey(later, ({ key }) => key);
-  return earlier.map((entry) => {
+  const earlierByKey = groupByKey(oldItems, ({ key }) => key);
+  const laterByKey = groupByKey(newItems, ({ key }) => key);
+  return oldItems.map((entry) => {
     const siblings: readonly KeyedItem<T>[] = earlierByKey.get(entry.key) ?? [];
     const candidates: readonly KeyedItem<T>[] = laterByKey.get(entry.key) ?? [];
     const match = siblings.length === candidates.length ? candidates[siblings.indexOf(entry)] : undefined;

@@ -27,12 +27,16 @@ export function describeCodeChanges(
   after: WrittenFiles,
   changes: readonly PlanChange[],
 ): string[] {
-  const scripts = pairChangedScripts(before, after);
+  const scripts = findChangedScripts(before, after);
   // If the plan has changed, compare only the part of each script that does not depend on the plan. The plan's changes
   // are reported separately.
-  const compared = changes.length > 0 ? extractPlanIndependentCode : (text: string) => text;
+  const selectComparedCode = changes.length > 0 ? extractPlanIndependentCode : (text: string) => text;
   const changed = scripts
-    .filter((script) => removeComments(compared(script.before)) !== removeComments(compared(script.after)))
+    .filter(
+      (script) =>
+        removeComments(selectComparedCode(script.before)) !==
+        removeComments(selectComparedCode(script.after)),
+    )
     .map(({ name }) => name);
   const agents = changes.flatMap(({ area, kind, name }) => {
     const agent = /\/(?:resource\.d\/kp2pcm\/|alerts\/kp2pcm-)([^/]+)$/.exec(name)?.[1];
@@ -48,7 +52,7 @@ export function describeCodeChanges(
 }
 
 /** True if two kp2pcm builds have the same version number and the same checksum of their script code. */
-export function isSameBuild(one: BuildIdentity | undefined, other: BuildIdentity | undefined): boolean {
+export function isSameKp2pcmBuild(one: BuildIdentity | undefined, other: BuildIdentity | undefined): boolean {
   return one?.version === other?.version && one?.scriptCode === other?.scriptCode;
 }
 
@@ -57,27 +61,27 @@ function describeKp2pcmVersionChange(
   after: WrittenFiles,
   scripts: readonly ScriptPair[],
 ): string[] {
-  const [former, current] = [before.build, after.build];
-  if (!isSameBuild(former, current)) {
+  const [oldBuild, newBuild] = [before.build, after.build];
+  if (!isSameKp2pcmBuild(oldBuild, newBuild)) {
     if (before.artefacts.length === 0 || after.artefacts.length === 0) return [];
-    const [old, fresh] = [former, current].map((build) =>
+    const [oldVersion, newVersion] = [oldBuild, newBuild].map((build) =>
       build ? describeBuild(build) : 'an unknown version',
     );
-    return [`Another version of kp2pcm wrote the new files: ${fresh} instead of ${old}.`];
+    return [`Another version of kp2pcm wrote the new files: ${newVersion} instead of ${oldVersion}.`];
   }
-  if (!current || current.scriptCode !== undefined) return [];
+  if (!newBuild || newBuild.scriptCode !== undefined) return [];
   return scripts.some((script) => areFromDifferentBuilds(script.before, script.after))
     ? [
-        `Another version of kp2pcm wrote the new files, although both have the version number ${current.version}.`,
+        `Another version of kp2pcm wrote the new files, although both have the version number ${newBuild.version}.`,
       ]
     : [];
 }
 
-function pairChangedScripts(before: WrittenFiles, after: WrittenFiles): ScriptPair[] {
+function findChangedScripts(before: WrittenFiles, after: WrittenFiles): ScriptPair[] {
   return after.artefacts.flatMap(({ name, text }) => {
-    const former = before.artefacts.find((artefact) => artefact.name === name)?.text;
-    return name.endsWith('.sh') && former !== undefined && former !== text
-      ? { name, before: former, after: text }
+    const oldText = before.artefacts.find((artefact) => artefact.name === name)?.text;
+    return name.endsWith('.sh') && oldText !== undefined && oldText !== text
+      ? { name, before: oldText, after: text }
       : [];
   });
 }

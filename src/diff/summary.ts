@@ -3,13 +3,13 @@ import { buildHealthCheckTableRows } from '../emit/report-checks.ts';
 import { joinWithAnd } from '../emit/report-instances.ts';
 import { explainQuorum } from '../emit/report-quorum.ts';
 import type { ClusterEvent, TrackedObject } from '../keepalived/election.ts';
-import { getPlanResourceIndex } from '../plan/contents.ts';
+import { getResourceLookupTables } from '../plan/contents.ts';
 import { attributePrefixes } from '../plan/element-ids.ts';
 import { formatSeconds } from '../plan/failover-time.ts';
 import type { Fate, FateKind, Plan, PlanInstance, Primitive } from '../plan/plan.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { findPreferredNode, PlacementModel } from '../verify/placement-model.ts';
-import { mapOldToNewResourceGroupNames, renameResourceGroupsAsInNewPlan } from './address-changes.ts';
+import { applyNewResourceGroupNames, mapOldToNewResourceGroupNames } from './address-changes.ts';
 import type { PlanChange } from './compare-plans.ts';
 
 /** Where a resource group moves when its active node fails, or when a check fails on that node. */
@@ -25,7 +25,7 @@ interface Failover {
   readonly to: string | undefined;
 }
 
-const kinds: Readonly<Record<string, TrackedObject['kind']>> = {
+const trackedKindByAgent: Readonly<Record<string, TrackedObject['kind']>> = {
   'ocf:kp2pcm:track': 'script',
   'ocf:kp2pcm:track-process': 'process',
   'ocf:pacemaker:ping': 'bfd',
@@ -33,20 +33,28 @@ const kinds: Readonly<Record<string, TrackedObject['kind']>> = {
 
 /** Computes where each resource group moves if its active node fails, or if a check fails on that node. */
 function simulateFailovers(plan: Plan): Failover[] {
-  const { locations, setting, byId } = getPlanResourceIndex(plan);
-  const following = new Set(plan.followed?.map(({ group }) => group));
+  const { locations, setting, byId } = getResourceLookupTables(plan);
+  const groupsFollowingPromotion = new Set(plan.followed?.map(({ group }) => group));
   return plan.instances.flatMap(({ group: id }) => {
-    if (following.has(id)) return [];
-    const own = locations.get(id) ?? [];
-    const watched = new Set(
-      own.flatMap((constraint) => ('attribute' in constraint ? constraint.attribute : [])),
+    if (groupsFollowingPromotion.has(id)) return [];
+    const groupConstraints = locations.get(id) ?? [];
+    const checkAttributes = new Set(
+      groupConstraints.flatMap((constraint) => ('attribute' in constraint ? constraint.attribute : [])),
     );
-    const watching = [...watched].flatMap((name) => setting.get(name) ?? []);
+    const checkResources = [...checkAttributes].flatMap((name) => setting.get(name) ?? []);
     const group = byId.get(id);
     // Each resource group is simulated with only its own checks and constraints, so that the run time grows linearly
     // with the size of the plan.
-    const part = { ...plan, resources: [...(group ? [group] : []), ...watching], constraints: own };
-    return simulateResourceGroupFailovers({ ...part, instances: [], colocations: [] }, id, watching);
+    const partialPlan = {
+      ...plan,
+      resources: [...(group ? [group] : []), ...checkResources],
+      constraints: groupConstraints,
+    };
+    return simulateResourceGroupFailovers(
+      { ...partialPlan, instances: [], colocations: [] },
+      id,
+      checkResources,
+    );
   });
 }
 
@@ -83,7 +91,8 @@ function convertCheckResourceToTrackedObject({
   attributes,
   origin,
 }: Primitive): TrackedObject | undefined {
-  const kind = attributes['interface'] === undefined ? getOwnProperty(kinds, agent) : 'interface';
+  const kind =
+    attributes['interface'] === undefined ? getOwnProperty(trackedKindByAgent, agent) : 'interface';
   if (!kind) return undefined;
   const name =
     attributes['interface'] ?? (attributes['name'] ?? '').slice(attributePrefixes[kind].length + 1);
@@ -97,11 +106,11 @@ function convertCheckResourceToTrackedObject({
  */
 function describeChangedFailovers(before: Plan, after: Plan): string[] {
   const keyOf = ({ group, cause }: Failover) => `${group} ${cause}`;
-  const formerOnes = new Map(simulateFailovers(before).map((failover) => [keyOf(failover), failover]));
-  return simulateFailovers(after).flatMap((now) => {
-    const former = formerOnes.get(keyOf(now));
-    if (!former || former.to === now.to) return [];
-    return `If ${now.cause}, ${now.group} ${describeFailoverResult(now)}. Before the change, it ${describeFailoverResult(former, true)}.`;
+  const oldFailovers = new Map(simulateFailovers(before).map((failover) => [keyOf(failover), failover]));
+  return simulateFailovers(after).flatMap((newFailover) => {
+    const oldFailover = oldFailovers.get(keyOf(newFailover));
+    if (!oldFailover || oldFailover.to === newFailover.to) return [];
+    return `If ${newFailover.cause}, ${newFailover.group} ${describeFailoverResult(newFailover)}. Before the change, it ${describeFailoverResult(oldFailover, true)}.`;
   });
 }
 
@@ -112,7 +121,7 @@ function describeFailoverResult({ from, to }: Failover, isPast = false): string 
 }
 
 /** The maximum number of sentences in the summary, which keeps it short enough for a review. */
-const mostSentences = 10;
+const maxSummarySentences = 10;
 
 /**
  * Summarises the differences between two plans in at most ten sentences. The changes come first, followed by remarks
@@ -120,30 +129,30 @@ const mostSentences = 10;
  */
 export function summarizeChanges(before: Plan, after: Plan, changes: readonly PlanChange[]): string[] {
   if (changes.length === 0) return [];
-  const former = renameResourceGroupsAsInNewPlan(before, after);
-  const checks = describeChangedChecks(former, after);
+  const renamedOldPlan = applyNewResourceGroupNames(before, after);
+  const checks = describeChangedChecks(renamedOldPlan, after);
   const [oldTime, time] = [before, after].map(({ cluster }) => formatSeconds(cluster.failoverMs));
   const failover = `If a node fails, its VIPs are up on another node after about ${time}`;
   const changed = [
-    ...describeChangedFailovers(former, after),
+    ...describeChangedFailovers(renamedOldPlan, after),
     ...describeChangedNodes(before, after),
     ...describeRenamedResourceGroups(before, after),
-    ...describeChangedResourceGroups(former, after),
+    ...describeChangedResourceGroups(renamedOldPlan, after),
     ...checks,
     ...(oldTime === time ? [] : [`${failover} instead of ${oldTime}.`]),
     ...describeChangedSettings(before, after),
     ...describeResourceAndFileChanges(before, after, changes),
   ];
-  const same = [
+  const unchangedRemarks = [
     ...describeNodesWithoutConfigFile(after),
     ...(checks.length === 0 ? ['The checks stay the same.'] : []),
-    ...describeNoCheckResultPenaltyChange(before, after),
+    ...explainChangedPenaltyScore(before, after),
     ...(oldTime === time ? [`${failover}, as before.`] : []),
   ];
-  const shown = [...changed, ...same].slice(0, mostSentences);
-  const left = changed.length - mostSentences + 1;
-  if (left > 1)
-    shown.splice(-1, 1, `${left} more changes are not shown. Use --format json to see all of them.`);
+  const shown = [...changed, ...unchangedRemarks].slice(0, maxSummarySentences);
+  const omittedCount = changed.length - maxSummarySentences + 1;
+  if (omittedCount > 1)
+    shown.splice(-1, 1, `${omittedCount} more changes are not shown. Use --format json to see all of them.`);
   return shown.map(escapeToSingleLine);
 }
 
@@ -154,18 +163,20 @@ export function summarizeChanges(before: Plan, after: Plan, changes: readonly Pl
 export function describeNewInexactTranslations(before: Plan, after: Plan): string[] {
   const describeOutcome = ({ path, fate, reason }: Fate) =>
     `${path} is ${fate === 'manual' ? 'a manual step' : fate}: ${reason}`;
-  const known = new Set(before.fates.map(describeOutcome));
-  const losses = new Set(after.fates.filter(({ fate }) => lossy.includes(fate)).map(describeOutcome));
-  const newLosses = [...losses].filter((loss) => !known.has(loss));
-  const more = newLosses.length - mostLosses;
+  const oldOutcomes = new Set(before.fates.map(describeOutcome));
+  const losses = new Set(
+    after.fates.filter(({ fate }) => inexactOutcomes.includes(fate)).map(describeOutcome),
+  );
+  const newLosses = [...losses].filter((loss) => !oldOutcomes.has(loss));
+  const more = newLosses.length - maxInexactDirectives;
   return [
-    ...newLosses.slice(0, mostLosses),
+    ...newLosses.slice(0, maxInexactDirectives),
     ...(more > 0 ? [`${more} more directives are not translated exactly.`] : []),
   ].map(escapeToSingleLine);
 }
 
-const mostLosses = 3;
-const lossy: readonly FateKind[] = ['approximate', 'manual', 'ignored', 'unknown'];
+const maxInexactDirectives = 3;
+const inexactOutcomes: readonly FateKind[] = ['approximate', 'manual', 'ignored', 'unknown'];
 
 /** Returns the names in the first list that the second list lacks. */
 function subtractNames(some: readonly string[], others: readonly string[]): string[] {
@@ -176,21 +187,21 @@ function subtractNames(some: readonly string[], others: readonly string[]): stri
  * Builds a sentence whose subject is a list of names, such as "lb2 and lb3 are new nodes of the cluster." The verb is
  * singular or plural as needed. Returns an empty list if there are no names.
  */
-function formatSentenceAboutNames(names: readonly string[], singular: string, several: string): string[] {
-  return names.length === 0 ? [] : [`${joinWithAnd(names)} ${names.length === 1 ? singular : several}.`];
+function formatSentenceAboutNames(names: readonly string[], singular: string, plural: string): string[] {
+  return names.length === 0 ? [] : [`${joinWithAnd(names)} ${names.length === 1 ? singular : plural}.`];
 }
 
 function describeChangedNodes(before: Plan, after: Plan): string[] {
   const namesOf = ({ nodes }: Plan) => nodes.map(({ name }) => name);
-  const [old, fresh] = [namesOf(before), namesOf(after)];
+  const [oldNames, newNames] = [namesOf(before), namesOf(after)];
   return [
     ...formatSentenceAboutNames(
-      subtractNames(fresh, old),
+      subtractNames(newNames, oldNames),
       'is a new node of the cluster',
       'are new nodes of the cluster',
     ),
     ...formatSentenceAboutNames(
-      subtractNames(old, fresh),
+      subtractNames(oldNames, newNames),
       'is no longer a node of the cluster',
       'are no longer nodes of the cluster',
     ),
@@ -211,69 +222,87 @@ function describeNodesWithoutConfigFile({ nodes }: Plan): string[] {
 function describeRenamedResourceGroups(before: Plan, after: Plan): string[] {
   const names = mapOldToNewResourceGroupNames(before, after);
   return before.instances.flatMap(({ group }) => {
-    const fresh = names.get(group) ?? group;
-    const isRenamed = fresh !== group && after.instances.some((instance) => instance.group === fresh);
-    return isRenamed ? [`The group ${group} is now called ${fresh}.`] : [];
+    const newName = names.get(group) ?? group;
+    const isRenamed = newName !== group && after.instances.some((instance) => instance.group === newName);
+    return isRenamed ? [`The group ${group} is now called ${newName}.`] : [];
   });
 }
 
 /** Describes new resource groups, and changes to the active node, priorities or preemption of existing ones. */
 function describeChangedResourceGroups(before: Plan, after: Plan): string[] {
-  const formerOnes = new Map(before.instances.map((instance) => [instance.group, instance]));
-  return after.instances.flatMap((now) => {
-    const former = formerOnes.get(now.group);
-    const holder = findPreferredNode(after, now);
-    if (!former)
-      return [`The group ${now.group} is new${holder === undefined ? '' : `, and prefers ${holder}`}.`];
-    const old = findPreferredNode(before, former);
+  const oldInstances = new Map(before.instances.map((instance) => [instance.group, instance]));
+  return after.instances.flatMap((newInstance) => {
+    const oldInstance = oldInstances.get(newInstance.group);
+    const newActiveNode = findPreferredNode(after, newInstance);
+    if (!oldInstance)
+      return [
+        `The group ${newInstance.group} is new${newActiveNode === undefined ? '' : `, and prefers ${newActiveNode}`}.`,
+      ];
+    const oldActiveNode = findPreferredNode(before, oldInstance);
     return [
-      ...(holder === old ? [] : [describeNewActiveNode(now, holder, old)]),
-      ...describeChangedPriorities(now, former, holder === old ? holder : undefined),
-      ...(now.preempts === former.preempts
+      ...(newActiveNode === oldActiveNode
         ? []
-        : now.preempts
-          ? [`${now.group} now fails back when a node with a higher priority recovers.`]
-          : [`${now.group} no longer fails back when a node with a higher priority recovers.`]),
+        : [describeNewActiveNode(newInstance, newActiveNode, oldActiveNode)]),
+      ...describeChangedPriorities(
+        newInstance,
+        oldInstance,
+        newActiveNode === oldActiveNode ? newActiveNode : undefined,
+      ),
+      ...(newInstance.preempts === oldInstance.preempts
+        ? []
+        : newInstance.preempts
+          ? [`${newInstance.group} now fails back when a node with a higher priority recovers.`]
+          : [`${newInstance.group} no longer fails back when a node with a higher priority recovers.`]),
     ];
   });
 }
 
-function describeNewActiveNode(now: PlanInstance, holder?: string, old?: string): string {
-  const before = `Before the change, it ${old === undefined ? 'preferred no node' : `was active on ${old}`}`;
-  if (holder === undefined)
-    return `${now.group} now prefers no node, because the scores are equal. ${before}.`;
-  if (now.preempts) return `${now.group} is now active on ${holder}. ${before}.`;
-  return `${now.group} now prefers ${holder}, but does not fail back to it automatically.`;
+function describeNewActiveNode(
+  instance: PlanInstance,
+  newActiveNode?: string,
+  oldActiveNode?: string,
+): string {
+  const before = `Before the change, it ${oldActiveNode === undefined ? 'preferred no node' : `was active on ${oldActiveNode}`}`;
+  if (newActiveNode === undefined)
+    return `${instance.group} now prefers no node, because the scores are equal. ${before}.`;
+  if (instance.preempts) return `${instance.group} is now active on ${newActiveNode}. ${before}.`;
+  return `${instance.group} now prefers ${newActiveNode}, but does not fail back to it automatically.`;
 }
 
 /**
  * Returns a sentence that lists the nodes whose VRRP priority for a resource group differs between two plans.
  * @param staysOn The node on which the group is active in both plans. Omit it if the active node changes.
  */
-function describeChangedPriorities(now: PlanInstance, former: PlanInstance, staysOn?: string): string[] {
-  const changed = now.nodes.flatMap(({ node, priority }) => {
-    const earlier = former.nodes.find((ranked) => ranked.node === node)?.priority;
-    const isKnown = priority !== undefined && earlier !== undefined;
-    return isKnown && earlier !== priority ? [`${priority} on ${node} (was ${earlier})`] : [];
+function describeChangedPriorities(
+  newInstance: PlanInstance,
+  oldInstance: PlanInstance,
+  staysOn?: string,
+): string[] {
+  const changed = newInstance.nodes.flatMap(({ node, priority }) => {
+    const oldPriority = oldInstance.nodes.find((ranked) => ranked.node === node)?.priority;
+    const isKnown = priority !== undefined && oldPriority !== undefined;
+    return isKnown && oldPriority !== priority ? [`${priority} on ${node} (was ${oldPriority})`] : [];
   });
   if (changed.length === 0) return [];
   const stays = staysOn === undefined ? '' : `. The group stays active on ${staysOn}`;
-  return [`The priority of ${now.group} is now ${joinWithAnd(changed)}${stays}.`];
+  return [`The priority of ${newInstance.group} is now ${joinWithAnd(changed)}${stays}.`];
 }
 
 function describeChangedChecks(before: Plan, after: Plan): string[] {
-  const formerOnes = new Map(buildHealthCheckTableRows(before).map((check) => [check.id, check]));
-  const now = buildHealthCheckTableRows(after);
-  const removed = [...formerOnes.keys()].filter((name) => !now.some(({ id }) => id === name));
+  const oldChecks = new Map(buildHealthCheckTableRows(before).map((check) => [check.id, check]));
+  const newChecks = buildHealthCheckTableRows(after);
+  const removed = [...oldChecks.keys()].filter((name) => !newChecks.some(({ id }) => id === name));
   return [
-    ...now.flatMap(({ id, what, timing, effects }) => {
-      const former = formerOnes.get(id);
+    ...newChecks.flatMap(({ id, what: checkTarget, timing, effects }) => {
+      const oldCheck = oldChecks.get(id);
       const effect = effects.join('; ') || 'no effect on VIPs';
-      if (!former) return [`${id} is a new check (${what}, ${timing}): ${effect}.`];
+      if (!oldCheck) return [`${id} is a new check (${checkTarget}, ${timing}): ${effect}.`];
       return [
-        ...(former.what === what ? [] : [`${id} now checks ${what} instead of ${former.what}.`]),
-        ...(former.timing === timing ? [] : [`${id} now runs ${timing} (was: ${former.timing}).`]),
-        ...(former.effects.join('; ') === effects.join('; ')
+        ...(oldCheck.what === checkTarget
+          ? []
+          : [`${id} now checks ${checkTarget} instead of ${oldCheck.what}.`]),
+        ...(oldCheck.timing === timing ? [] : [`${id} now runs ${timing} (was: ${oldCheck.timing}).`]),
+        ...(oldCheck.effects.join('; ') === effects.join('; ')
           ? []
           : [`${id} now has a different effect: ${effect}.`]),
       ];
@@ -287,37 +316,49 @@ function describeChangedChecks(before: Plan, after: Plan): string[] {
  * constraints keep the VIPs away from a node whose checks have no result yet. kp2pcm computes their score from the
  * other scores, so it can change in a way that surprises the user.
  */
-function describeNoCheckResultPenaltyChange(before: Plan, after: Plan): string[] {
+function explainChangedPenaltyScore(before: Plan, after: Plan): string[] {
   const getUnreportedScores = ({ constraints }: Plan) =>
     new Map(
       constraints.flatMap((constraint) =>
         constraint.kind === 'unreported' ? [[constraint.id, constraint.score] as const] : [],
       ),
     );
-  const former = getUnreportedScores(before);
-  const isOther = [...getUnreportedScores(after)].some(([id, score]) => (former.get(id) ?? score) !== score);
-  const same =
+  const oldScores = getUnreportedScores(before);
+  const hasScoreChanged = [...getUnreportedScores(after)].some(
+    ([id, score]) => (oldScores.get(id) ?? score) !== score,
+  );
+  const explanation =
     'Constraints that end in -unreported get a new score. Their effect stays the same: a node does not take over VIPs from another node until its checks have reported.';
-  return isOther ? [same] : [];
+  return hasScoreChanged ? [explanation] : [];
 }
 
 function describeChangedSettings(before: Plan, after: Plan): string[] {
-  const [former, now] = [before.cluster, after.cluster];
+  const [oldSettings, newSettings] = [before.cluster, after.cluster];
   const describePartition = ({ cluster, nodes }: Plan) => explainQuorum(cluster, nodes.length).partition;
   return [
-    ...(former.name === now.name ? [] : [`The cluster is now called ${now.name} instead of ${former.name}.`]),
-    ...(former.fencing === now.fencing ? [] : [`Fencing is now ${now.fencing === 'none' ? 'off' : 'on'}.`]),
+    ...(oldSettings.name === newSettings.name
+      ? []
+      : [`The cluster is now called ${newSettings.name} instead of ${oldSettings.name}.`]),
+    ...(oldSettings.fencing === newSettings.fencing
+      ? []
+      : [`Fencing is now ${newSettings.fencing === 'none' ? 'off' : 'on'}.`]),
     ...(describePartition(before) === describePartition(after) ? [] : [describePartition(after)]),
   ];
 }
 
-const areas: readonly PlanChange['area'][] = ['resource', 'file', 'alert', 'fencing level', 'manual step'];
+const otherChangeAreas: readonly PlanChange['area'][] = [
+  'resource',
+  'file',
+  'alert',
+  'fencing level',
+  'manual step',
+];
 
 /**
  * The parameters of a VIP resource that set its address, netmask and interface. `kp2pcm diff` shows changes to them
  * under "Effect on the VIPs", so its summary does not repeat those changes.
  */
-const ownPlace = ['ip', 'addresses', 'cidr_netmask', 'nic'];
+const vipAddressParameters = ['ip', 'addresses', 'cidr_netmask', 'nic'];
 
 /**
  * Returns sentences such as "Also added: resource web." They cover the changes to resources, files, alerts, fencing
@@ -331,13 +372,17 @@ function describeResourceAndFileChanges(before: Plan, after: Plan, changes: read
     ]),
   );
   const addresses = new Set(
-    [before, after].flatMap((plan) => getPlanResourceIndex(plan).addresses.map(({ resource }) => resource)),
+    [before, after].flatMap((plan) =>
+      getResourceLookupTables(plan).addresses.map(({ resource }) => resource),
+    ),
   );
   const isAlreadyDescribed = ({ kind, name, fields }: PlanChange) =>
     described.has(name) ||
-    (addresses.has(name) && (kind !== 'changed' || fields.every(({ field }) => ownPlace.includes(field))));
+    (addresses.has(name) &&
+      (kind !== 'changed' || fields.every(({ field }) => vipAddressParameters.includes(field))));
   const rest = changes.filter(
-    (change) => areas.includes(change.area) && !(change.area === 'resource' && isAlreadyDescribed(change)),
+    (change) =>
+      otherChangeAreas.includes(change.area) && !(change.area === 'resource' && isAlreadyDescribed(change)),
   );
   return (['added', 'removed', 'changed'] as const).flatMap((kind) => {
     const names = rest.filter((change) => change.kind === kind).map(({ area, name }) => `${area} ${name}`);

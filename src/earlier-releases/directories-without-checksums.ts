@@ -17,6 +17,6 @@ export function isOutputDirectoryWithoutChecksums(
  * Decides how to treat a generated file that has no recorded checksum. Returns true if kp2pcm must assume that the user
  * has edited the file. Only plan.json is assumed to be unedited, because nobody edits it by hand.
  */
-export function isAssumedEditedIfChecksumMissing(name: string): boolean {
+export function mayHaveBeenEditedByHand(name: string): boolean {
   return name !== 'plan.json';
 }

@@ -1,4 +1,4 @@
-import { getPlanResourceIndex } from '../plan/contents.ts';
+import { getResourceLookupTables } from '../plan/contents.ts';
 import { computeKnetLinkTimers } from '../plan/failover-time.ts';
 import type { Constraint, Origin, Plan, Primitive, Property } from '../plan/plan.ts';
 import { formatRuleCondition, getConstraintScoreOption } from './cib.ts';
@@ -8,7 +8,7 @@ import { quoteForAnsible } from './escaped-text.ts';
 import { needsPcsForceOption } from './forced-property.ts';
 import { renderHeaderComment } from './target-head.ts';
 
-const how = [
+const usageInstructions = [
   'These are variables for the Ansible role ha_cluster (fedora.linux_system_roles.ha_cluster). The role supports RHEL 8.3 and later, its derivatives, Fedora and SLES. It does not support Debian or Ubuntu. The role replaces the whole cluster configuration and starts the cluster, which activates the VIPs. To run the role while Keepalived still holds the VIPs, add the property maintenance-mode with the value true.',
   'Set ha_cluster_hacluster_password yourself, preferably in a vault. If the nodes run firewalld, also set ha_cluster_manage_firewall: true.',
   'On SLES the role uses crmsh, and supports neither alerts nor the constraint option score-attribute.',
@@ -18,21 +18,21 @@ const how = [
  * The types of the data from which ha_cluster.yml is written. Empty lists are not written. If a list item has a field
  * named `#`, its value is written as a YAML comment above the item.
  */
-type Item = string | Fields | Fields[];
-type Value = string | Item[] | Fields;
-interface Fields {
-  readonly [name: string]: Value;
+type AnsibleListItem = string | AnsibleMapping | AnsibleMapping[];
+type AnsibleValue = string | AnsibleListItem[] | AnsibleMapping;
+interface AnsibleMapping {
+  readonly [name: string]: AnsibleValue;
 }
 type Values = Readonly<Record<string, string>>;
 
 /** Renders ha_cluster.yml, which describes the cluster as variables for the Ansible role ha_cluster. */
 export function renderAnsibleVariables(plan: Plan): string {
   const names = plan.nodes.map(({ name }) => name).join(', ');
-  const isIncomplete = getPlanResourceIndex(plan).primitives.some(
+  const isIncomplete = getResourceLookupTables(plan).primitives.some(
     ({ attributesOnNodes }) => attributesOnNodes,
   );
   const head = renderHeaderComment(plan, [
-    ...how,
+    ...usageInstructions,
     ...(isIncomplete
       ? ['NOT COMPLETE: the role does not support parameters that differ between nodes. See LEFT OUT below.']
       : []),
@@ -55,9 +55,9 @@ function explainOmittedClusterProperty({ name, value, origin }: Property): strin
 
 const cloudAgent = /^stonith:fence_(?:aws|azure_arm|gce)$/;
 
-function buildRoleVariables(plan: Plan): Fields {
+function buildRoleVariables(plan: Plan): AnsibleMapping {
   const { cluster, properties, constraints, colocations, orders, fencingLevels, alerts } = plan;
-  const { primitives, groups, clones } = getPlanResourceIndex(plan);
+  const { primitives, groups, clones } = getResourceLookupTables(plan);
   const accepted = properties.filter((property) => !needsPcsForceOption(property));
   const linkCount = Math.max(1, countCorosyncLinks(plan.nodes));
   const timers = toNameValuePairs(computeKnetLinkTimers(cluster.tokenMs, linkCount));
@@ -69,7 +69,7 @@ function buildRoleVariables(plan: Plan): Fields {
     transport: { type: 'knet', links: Array.from({ length: linkCount }, () => timers) },
     totem: { options: toNameValuePairs({ token: `${cluster.tokenMs}`, token_coefficient: '0' }) },
     cluster_properties: toAttributeSets(Object.fromEntries(accepted.map(({ name, value }) => [name, value]))),
-    resource_primitives: primitives.map(convertPrimitiveToRoleVariables),
+    resource_primitives: primitives.map(convertPrimitiveForAnsible),
     resource_groups: groups.map(({ id, members, meta, origin }) =>
       addSourceLinesComment(origin, {
         id,
@@ -81,7 +81,7 @@ function buildRoleVariables(plan: Plan): Fields {
     resource_clones: clones.map(({ of, meta, origin }) =>
       addSourceLinesComment(origin, { resource_id: of, meta_attrs: toAttributeSets(meta) }),
     ),
-    constraints_location: constraints.map(convertLocationToRoleVariables),
+    constraints_location: constraints.map(convertLocationConstraintForAnsible),
     constraints_colocation: colocations.map(({ id, resource, with: leader, score, origin }) =>
       addSourceLinesComment(origin, {
         resource_follower: { id: resource },
@@ -123,7 +123,7 @@ function buildRoleVariables(plan: Plan): Fields {
   };
 }
 
-function addSourceLinesComment(origin: Origin, fields: Fields): Fields {
+function addSourceLinesComment(origin: Origin, fields: AnsibleMapping): AnsibleMapping {
   return { '#': formatReasonWithConfigLines(origin), ...fields };
 }
 
@@ -131,7 +131,7 @@ function addSourceLinesComment(origin: Origin, fields: Fields): Fields {
  * Returns ha_cluster_node_options, with the Corosync addresses of each node. If any node has no known address, the list
  * is empty and the Ansible role uses the node names.
  */
-function buildNodeAddressOptions({ nodes }: Plan): Fields[] {
+function buildNodeAddressOptions({ nodes }: Plan): AnsibleMapping[] {
   const links = countCorosyncLinks(nodes);
   if (links === 0) return [];
   return nodes.map(({ name, addresses, variable }) => ({
@@ -146,12 +146,20 @@ function buildNodeAddressOptions({ nodes }: Plan): Fields[] {
  * Converts a primitive resource into an item of ha_cluster_resource_primitives. The Ansible role takes missing
  * operations from the agent's metadata, just as pcs does.
  */
-function convertPrimitiveToRoleVariables(resource: Primitive): Fields {
-  const { id, agent, attributes: own, attributesOnNodes: [first] = [], operations, meta, origin } = resource;
+function convertPrimitiveForAnsible(resource: Primitive): AnsibleMapping {
+  const {
+    id,
+    agent,
+    attributes: parameters,
+    attributesOnNodes: [first] = [],
+    operations,
+    meta,
+    origin,
+  } = resource;
   // The Ansible role has only one set of parameters per resource. A parameter that differs between nodes is omitted,
   // because any single value would be wrong on some node.
-  const shared = Object.fromEntries(
-    Object.entries(own).filter(([name]) => first?.attributes[name] === undefined),
+  const commonParameters = Object.fromEntries(
+    Object.entries(parameters).filter(([name]) => first?.attributes[name] === undefined),
   );
   const leftOut = first
     ? `. LEFT OUT, because the role does not support parameters that differ between nodes: ${Object.keys(first.attributes).join(', ')}`
@@ -160,13 +168,13 @@ function convertPrimitiveToRoleVariables(resource: Primitive): Fields {
     '#': `${formatReasonWithConfigLines(origin)}${leftOut}`,
     id,
     agent,
-    instance_attrs: toAttributeSets(shared),
+    instance_attrs: toAttributeSets(commonParameters),
     meta_attrs: toAttributeSets(meta),
     operations: operations.map(({ name, options }) => ({ action: name, attrs: toNameValuePairs(options) })),
   };
 }
 
-function convertLocationToRoleVariables(constraint: Constraint): Fields {
+function convertLocationConstraintForAnsible(constraint: Constraint): AnsibleMapping {
   const { id, resource, kind, node, origin } = constraint;
   return addSourceLinesComment(origin, {
     resource: { id: resource },
@@ -180,21 +188,21 @@ function convertLocationToRoleVariables(constraint: Constraint): Fields {
  * Wraps name-value pairs in a list with one attribute set. The Ansible role expects a list, but reads only its first
  * set.
  */
-function toAttributeSets(values: Values): Fields[] {
+function toAttributeSets(values: Values): AnsibleMapping[] {
   return Object.keys(values).length > 0 ? [{ attrs: toNameValuePairs(values) }] : [];
 }
 
-function toNameValuePairs(values: Values): Fields[] {
+function toNameValuePairs(values: Values): AnsibleMapping[] {
   return Object.entries(values).map(([name, value]) => ({ name, value }));
 }
 
-function renderYamlField(name: string, value: Value): string[] {
+function renderYamlField(name: string, value: AnsibleValue): string[] {
   if (typeof value === 'string') return [`${name}: ${quoteForAnsible(value)}`];
   const inside = renderYamlBlock(value);
   return inside.length > 0 ? [`${name}:`, ...inside.map((line) => `  ${line}`)] : [];
 }
 
-function renderYamlBlock(value: Item[] | Fields): string[] {
+function renderYamlBlock(value: AnsibleListItem[] | AnsibleMapping): string[] {
   if (!Array.isArray(value))
     return Object.entries(value).flatMap(([name, inner]) => renderYamlField(name, inner));
   return value.flatMap((item) => {

@@ -1,9 +1,9 @@
 import type { Plan } from '../plan/plan.ts';
 import type { Artefact, ArtefactName, PcsDialect } from '../translation.ts';
-import { emitPlainScripts } from './plain/scripts.ts';
+import { renderScriptsForPlainOption } from './plain/scripts.ts';
 import { renderMigrationReport, renderPlanJson } from './report.ts';
 import { scriptNames } from './script-parts.ts';
-import { emitScripts } from './scripts.ts';
+import { renderMigrationScripts } from './scripts.ts';
 
 /**
  * Renders the output files of a plan, such as migrate.sh and MIGRATION.md. The same plan always gives the same bytes.
@@ -13,7 +13,7 @@ import { emitScripts } from './scripts.ts';
 export function emitArtefacts(plan: Plan, names?: readonly ArtefactName[], pcs?: PcsDialect): Artefact[] {
   const wanted = (name: ArtefactName) => names === undefined || names.includes(name);
   const scripts = scriptNames.filter(wanted);
-  const emit = plan.plain ? emitPlainScripts : emitScripts;
+  const emit = plan.plain ? renderScriptsForPlainOption : renderMigrationScripts;
   return [
     ...(scripts.length > 0 ? emit(plan, scripts, pcs) : []),
     ...(wanted('MIGRATION.md') ? [renderMigrationReport(plan)] : []),

@@ -14,7 +14,7 @@ export interface Script {
 
 const lineWidth = 119;
 
-export const lastLines = 'collect_node_functions\nmain "$@"\n';
+export const lastLines = 'cache_source_of_remote_functions\nmain "$@"\n';
 
 /**
  * Puts a `# === title ===` heading above a section of a generated script. templates/scripts/write-scripts.sh finds the
@@ -24,7 +24,7 @@ export function formatScriptSection(title: string, text: string): string {
   return `${`# === ${title} `.padEnd(lineWidth, '=')}\n${text}`;
 }
 
-export function formatLibraryFileAsSection(name: PartName): string {
+export function formatShellFileWithHeading(name: PartName): string {
   return formatScriptSection(name, scriptParts[name]);
 }
 
@@ -36,7 +36,7 @@ export function formatLibraryFileAsSection(name: PartName): string {
  */
 export function renderFunctionThatPrintsScript(
   { name, page, parts }: Script,
-  shared: readonly PartName[],
+  sectionsInMigrateScript: readonly PartName[],
 ): string {
   const sharedFrom = page.indexOf('\n# Written by kp2pcm ') + 1;
   const sharedTo = page.lastIndexOf('\n# Below this line') + 1;
@@ -51,13 +51,16 @@ export function renderFunctionThatPrintsScript(
     else if (Array.isArray(last) && Array.isArray(piece)) last.push(...piece);
     else pieces.push(piece);
   };
-  for (const part of parts) appendPiece(shared.includes(part) ? [part] : formatLibraryFileAsSection(part));
+  for (const part of parts)
+    appendPiece(sectionsInMigrateScript.includes(part) ? [part] : formatShellFileWithHeading(part));
   appendPiece(lastLines);
   const commands = [
     renderHereDocumentCommand(page.slice(0, sharedFrom)),
     `  print_shared_script_header ${lineNumber}\n`,
     ...pieces.map((piece) =>
-      typeof piece === 'string' ? renderHereDocumentCommand(piece) : renderCopySectionsCommand(piece),
+      typeof piece === 'string'
+        ? renderHereDocumentCommand(piece)
+        : renderCommandToPrintScriptSections(piece),
     ),
   ];
   const body = `print_${name.replace('.sh', '')}_script() {\n${commands.join('')}}\n`;
@@ -68,6 +71,6 @@ function renderHereDocumentCommand(text: string): string {
   return `  cat <<'KP2PCM_END_OF_FILE'\n${text}KP2PCM_END_OF_FILE\n`;
 }
 
-function renderCopySectionsCommand(names: readonly PartName[]): string {
+function renderCommandToPrintScriptSections(names: readonly PartName[]): string {
   return `  print_script_sections ${names.join(' ')}\n`;
 }

@@ -1,5 +1,5 @@
 import { toCurrentAgentName } from '../earlier-releases/agent-names.ts';
-import { ableToMigrate, getPlanResourceIndex, listMemberPrimitives } from '../plan/contents.ts';
+import { ableToMigrate, getResourceLookupTables, listMemberPrimitives } from '../plan/contents.ts';
 import type {
   Alert,
   AttributeRule,
@@ -44,17 +44,17 @@ function listRuleExpressions(
  * must append the test `#uname eq NODE`.
  */
 export function buildRuleCondition(rule: AttributeRule): string[] {
-  const compared = listRuleExpressions(rule);
-  const words = compared.flatMap(({ attribute, operation, value }) =>
+  const expressions = listRuleExpressions(rule);
+  const words = expressions.flatMap(({ attribute, operation, value }) =>
     value === undefined ? ['or', operation, attribute] : ['or', attribute, operation, value],
   );
-  return rule.node !== undefined && compared.length > 1 ? ['(', ...words.slice(1), ')'] : words.slice(1);
+  return rule.node !== undefined && expressions.length > 1 ? ['(', ...words.slice(1), ')'] : words.slice(1);
 }
 
 /** Returns the condition of a location rule as one string, including the `#uname eq NODE` test of a per-node rule. */
 export function formatRuleCondition(rule: AttributeRule): string {
-  const there = rule.node === undefined ? [] : ['and', '#uname', 'eq', rule.node];
-  return [...buildRuleCondition(rule), ...there].join(' ');
+  const nodeCondition = rule.node === undefined ? [] : ['and', '#uname', 'eq', rule.node];
+  return [...buildRuleCondition(rule), ...nodeCondition].join(' ');
 }
 
 /**
@@ -76,7 +76,7 @@ const advertisedTimeouts: Readonly<Record<string, string>> = {
  */
 export function listOperationsWithDefaults({ agent, operations }: Primitive): Operation[] {
   const timeout = agent.startsWith('ocf:kp2pcm:') ? '20s' : advertisedTimeouts[agent];
-  const advertised = timeout !== undefined && [
+  const defaultOperations = timeout !== undefined && [
     { name: 'monitor', options: { interval: '10s', timeout } },
     { name: 'start', options: { interval: '0s', timeout } },
     { name: 'stop', options: { interval: '0s', timeout: '20s' } },
@@ -87,7 +87,9 @@ export function listOperationsWithDefaults({ agent, operations }: Primitive): Op
   ];
   return [
     ...operations.map(({ name, options }) => ({ name, options: { interval: '0s', ...options } })),
-    ...(advertised || []).filter(({ name }) => !operations.some((named) => named.name === name)),
+    ...(defaultOperations || []).filter(
+      ({ name }) => !operations.some((operation) => operation.name === name),
+    ),
   ];
 }
 
@@ -107,7 +109,7 @@ const featureSet = '3.1.0';
 
 // The usage instructions that are written into a comment at the top of cib.xml. The commands in them use only short
 // options such as -x, because an XML comment must not contain `--`.
-const how = [
+const usageInstructions = [
   'To check this file, run: crm_verify -x cib.xml. The status section is only there for that check, and is not loaded.',
   'To load it, run: pcs cluster cib-push cib.xml scope=configuration, or cibadmin -R -o configuration -x cib.xml. Both commands replace the whole cluster configuration. To load it while Keepalived still holds the VIPs, add maintenance-mode=true to crm_config first.',
   'The node IDs are the ones that pcs cluster setup assigns if it is given the nodes in this order. crm_node -l shows the IDs in your cluster.',
@@ -115,7 +117,7 @@ const how = [
 
 /** Renders cib.xml, which contains the same configuration that the plan's pcs commands create. */
 export function renderCibXml(plan: Plan): string {
-  const head = renderHeaderComment(plan, [...how, explainCorosyncTokenSetup(plan)]).map(
+  const head = renderHeaderComment(plan, [...usageInstructions, explainCorosyncTokenSetup(plan)]).map(
     (line) => `     ${line}`,
   );
   // Each node gets a status entry. Otherwise crm_verify assumes that the node must be fenced, and prints a warning.
@@ -140,14 +142,14 @@ export function renderConfigurationXml(plan: Plan): string[] {
   const { properties, fencingLevels, alerts } = plan;
   const settings = Object.fromEntries(properties.map(({ name, value }) => [name, value]));
   const options = 'cib-bootstrap-options';
-  const resources = getPlanResourceIndex(plan).outermost.flatMap((resource) =>
+  const resources = getResourceLookupTables(plan).outermost.flatMap((resource) =>
     renderResourceXml(resource, plan),
   );
   const topology = fencingLevels.flatMap(({ id, node, level, devices, origin }) => [
     renderSourceLinesComment(origin),
     ...renderXmlElement('fencing-level', { id, target: node, index: `${level}`, devices: devices.join(',') }),
   ]);
-  const alerting = alerts.flatMap((alert) => [
+  const alertLines = alerts.flatMap((alert) => [
     renderSourceLinesComment(alert.origin),
     ...renderAlertXml(alert),
   ]);
@@ -168,16 +170,17 @@ export function renderConfigurationXml(plan: Plan): string[] {
       ...renderColocationsAndOrdersXml(plan),
     ]),
     ...renderElementUnlessEmpty('fencing-topology', topology),
-    ...renderElementUnlessEmpty('alerts', alerting),
+    ...renderElementUnlessEmpty('alerts', alertLines),
   ]);
 }
 
 function renderNodesXml({ nodes }: Plan): string[] {
   return nodes.flatMap(({ name, file, variable }, index) => {
-    const whose = file === undefined ? 'a node that the given files only mention' : `the node of ${file}`;
-    const assumed =
-      variable === undefined ? [] : [toXmlComment(escapeToSingleLine(`NAME ASSUMED: ${whose}`))];
-    return [...assumed, ...renderXmlElement('node', { id: `${index + 1}`, uname: name })];
+    const nodeDescription =
+      file === undefined ? 'a node that the given files only mention' : `the node of ${file}`;
+    const assumedNameComment =
+      variable === undefined ? [] : [toXmlComment(escapeToSingleLine(`NAME ASSUMED: ${nodeDescription}`))];
+    return [...assumedNameComment, ...renderXmlElement('node', { id: `${index + 1}`, uname: name })];
   });
 }
 
@@ -200,8 +203,8 @@ export function renderPrimitiveXml(primitive: Primitive): string[] {
   );
   return renderXmlElement('primitive', { id, ...splitAgentName(agent) }, [
     ...renderAttributeSetXml('instance_attributes', id, attributes),
-    ...attributesOnNodes.map(({ node, attributes: own }, index) =>
-      renderPerNodeParametersXml(id, index, own).join(quoteXml(node).slice(1, -1)),
+    ...attributesOnNodes.map(({ node, attributes: nodeParameters }, index) =>
+      renderPerNodeParametersXml(id, index, nodeParameters).join(quoteXml(node).slice(1, -1)),
     ),
     ...renderAttributeSetXml('meta_attributes', id, meta),
     ...renderElementUnlessEmpty('operations', operations),
@@ -241,9 +244,13 @@ function splitAgentName(agent: string): Values {
 function renderOperationXml(resource: string, { name, options }: Operation): string[] {
   const id = `${resource}-${name}-interval-${options['interval']}`;
   // OCF_CHECK_LEVEL is a parameter for the agent, so it goes into instance_attributes and not onto the op element.
-  const { OCF_CHECK_LEVEL: depth, ...own } = options;
-  const told = depth === undefined ? {} : { OCF_CHECK_LEVEL: depth };
-  return renderXmlElement('op', { id, name, ...own }, renderAttributeSetXml('instance_attributes', id, told));
+  const { OCF_CHECK_LEVEL: depth, ...opAttributes } = options;
+  const agentParameters = depth === undefined ? {} : { OCF_CHECK_LEVEL: depth };
+  return renderXmlElement(
+    'op',
+    { id, name, ...opAttributes },
+    renderAttributeSetXml('instance_attributes', id, agentParameters),
+  );
 }
 
 /** Returns the XML lines of a location constraint, in the same form as pcs writes it. */
@@ -261,20 +268,24 @@ export function renderLocationXml(constraint: Constraint): string[] {
 function renderRuleXml(constraint: AttributeRule): string[] {
   const { id, node } = constraint;
   const rule = `${id}-rule`;
-  const compared = listRuleExpressions(constraint);
-  const isNested = node !== undefined && compared.length > 1;
+  const comparisons = listRuleExpressions(constraint);
+  const isNested = node !== undefined && comparisons.length > 1;
   const inner = isNested ? `${rule}-rule` : rule;
-  const expressions = compared.flatMap((comparison, place) =>
+  const expressions = comparisons.flatMap((comparison, place) =>
     renderXmlElement('expression', { id: `${inner}-expr${place === 0 ? '' : `-${place}`}`, ...comparison }),
   );
   const onNode = { id: `${rule}-expr${isNested ? '' : '-1'}`, attribute: '#uname', operation: 'eq' };
-  const all = node === undefined && compared.length > 1 ? 'or' : 'and';
-  return renderXmlElement('rule', { id: rule, 'boolean-op': all, ...getConstraintScoreOption(constraint) }, [
-    ...(isNested
-      ? renderXmlElement('rule', { id: inner, 'boolean-op': 'or', score: '0' }, expressions)
-      : expressions),
-    ...(node === undefined ? [] : renderXmlElement('expression', { ...onNode, value: node })),
-  ]);
+  const booleanOperator = node === undefined && comparisons.length > 1 ? 'or' : 'and';
+  return renderXmlElement(
+    'rule',
+    { id: rule, 'boolean-op': booleanOperator, ...getConstraintScoreOption(constraint) },
+    [
+      ...(isNested
+        ? renderXmlElement('rule', { id: inner, 'boolean-op': 'or', score: '0' }, expressions)
+        : expressions),
+      ...(node === undefined ? [] : renderXmlElement('expression', { ...onNode, value: node })),
+    ],
+  );
 }
 
 function renderColocationsAndOrdersXml({ colocations, orders }: Plan): string[] {

@@ -40,9 +40,9 @@ export function expandVariablesToDefaults(words: readonly CommandWord[]): string
  * A function that returns a command argument containing a node name, such as `lb1=150`. If kp2pcm had to guess the node
  * name, the argument uses a shell variable instead, such as `"$NODE1"=150`, so that the user can correct the name.
  */
-export type NodeWord = (name: string, suffix?: string, prefix?: string) => CommandWord;
+export type NodeNameFormatter = (name: string, suffix?: string, prefix?: string) => CommandWord;
 
-export function createNodeNameArgumentBuilder(nodes: readonly PlanNode[]): NodeWord {
+export function createNodeNameFormatter(nodes: readonly PlanNode[]): NodeNameFormatter {
   const variables = new Map(nodes.map(({ name, variable }) => [name, variable]));
   return (name, suffix = '', prefix = '') => {
     const variable = variables.get(name);
@@ -88,7 +88,7 @@ const commandWidth = 112;
 const lineStarters = new Set<CommandWord>(['op', 'meta', 'totem']);
 
 /** Splits the arguments of a command into lines. A command that fits on one line is not split. */
-export function wrapCommand(words: readonly CommandWord[]): CommandWord[][] {
+export function splitCommandIntoLines(words: readonly CommandWord[]): CommandWord[][] {
   const widths = words.map((word) => quoteWord(word).length + 1);
   const isLong = widths.reduce((sum, width) => sum + width, 0) > commandWidth;
   const lines: CommandWord[][] = [[]];

@@ -1,5 +1,5 @@
 import { groupByKey } from '../../grammar/source/grouped.ts';
-import { getPlanResourceIndex, listMemberPrimitives } from '../plan/contents.ts';
+import { getResourceLookupTables, listMemberPrimitives } from '../plan/contents.ts';
 import { computeKnetLinkTimers } from '../plan/failover-time.ts';
 import {
   type AttributeRule,
@@ -17,9 +17,9 @@ import type { PcsDialect } from '../translation.ts';
 import { buildRuleCondition, getConstraintScoreOption, renderPerNodeParametersXml } from './cib.ts';
 import {
   type CommandWord,
-  createNodeNameArgumentBuilder,
+  createNodeNameFormatter,
   expandVariablesToDefaults,
-  type NodeWord,
+  type NodeNameFormatter,
   type ScriptCommand,
 } from './command-words.ts';
 import { needsPcsForceOption } from './forced-property.ts';
@@ -67,16 +67,16 @@ function toHexadecimal(value: number): string {
  * generated scripts add that option to collect the configuration in a CIB file.
  */
 export function buildOrderedPcsCommands(plan: PlanBody, pcs: PcsDialect = 'portable'): ScriptCommand[] {
-  const word = createNodeNameArgumentBuilder(plan.nodes);
-  const { outermost, byId } = getPlanResourceIndex(plan);
+  const formatNodeName = createNodeNameFormatter(plan.nodes);
+  const { outermost, byId } = getResourceLookupTables(plan);
   const locations = groupConstraintsByResource(plan);
   return [
-    ...buildClusterSetupCommands(plan, word),
+    ...buildClusterSetupCommands(plan, formatNodeName),
     ...buildPropertyCommands(plan).flatMap((command) => addHeadingToFirstCommand([command])),
     ...outermost.flatMap((resource) => {
       const primitives = listMemberPrimitives(plan, resource.id).flatMap((member) => [
-        buildResourceCreateCommand(member, canPcsResourceCreateAlsoClone(resource, member)),
-        ...buildPerNodeParameterCommands(member, word),
+        buildResourceCreateCommand(member, canCreateAndCloneInOneCommand(resource, member)),
+        ...buildPerNodeParameterCommands(member, formatNodeName),
       ]);
       return addHeadingToFirstCommand(
         [
@@ -84,14 +84,14 @@ export function buildOrderedPcsCommands(plan: PlanBody, pcs: PcsDialect = 'porta
           ...(primitives.some(({ words }) => words.at(-1) === 'clone')
             ? []
             : buildResourceGroupOrCloneCommands(resource)),
-          ...buildLocationCommands(locations.get(resource.id) ?? [], word, pcs),
+          ...buildLocationConstraintCommands(locations.get(resource.id) ?? [], formatNodeName, pcs),
         ],
         resource.kind === 'clone' ? byId.get(resource.of)?.origin.why : resource.origin.why,
       );
     }),
     // Add the fencing levels without giving IDs. The IDs that pcs generates are already the ones in the plan.
     ...plan.fencingLevels.map(({ node, level, devices, origin }) =>
-      buildPcsCommand(['stonith', 'level', 'add', `${level}`, word(node), ...devices], origin),
+      buildPcsCommand(['stonith', 'level', 'add', `${level}`, formatNodeName(node), ...devices], origin),
     ),
     ...addHeadingToFirstCommand([
       ...plan.colocations.map(({ id, resource, with: other, score, origin }) => {
@@ -143,12 +143,14 @@ function addHeadingToFirstCommand(
  * resource is created later, it follows that health check instead.
  */
 function groupConstraintsByResource(plan: PlanBody): ReadonlyMap<string, Constraint[]> {
-  const { outermost, setting, clones } = getPlanResourceIndex(plan);
-  const places = new Map(outermost.map(({ id }, index) => [id, index]));
+  const { outermost, setting, clones } = getResourceLookupTables(plan);
+  const creationOrder = new Map(outermost.map(({ id }, index) => [id, index]));
   return groupByKey(plan.constraints, (constraint) => {
     const agent = 'attribute' in constraint ? setting.get(constraint.attribute)?.at(-1)?.id : undefined;
-    const around = clones.find(({ of }) => of === agent)?.id ?? agent ?? constraint.resource;
-    return (places.get(around) ?? -1) > (places.get(constraint.resource) ?? 0) ? around : constraint.resource;
+    const checkResourceId = clones.find(({ of }) => of === agent)?.id ?? agent ?? constraint.resource;
+    return (creationOrder.get(checkResourceId) ?? -1) > (creationOrder.get(constraint.resource) ?? 0)
+      ? checkResourceId
+      : constraint.resource;
   });
 }
 
@@ -160,11 +162,11 @@ function buildPropertyCommands({ properties }: PlanBody): ScriptCommand[] {
   return [
     properties.filter((one) => !needsPcsForceOption(one)),
     properties.filter(needsPcsForceOption),
-  ].flatMap((some, forced) => {
-    if (some.length === 0) return [];
-    const words = some.map(({ name, value }) => `${name}=${value}`);
-    const why = some.map(({ name, origin }) => `${name}: ${origin.why}.`).join(' ');
-    const from = some.flatMap(({ origin }) => origin.from);
+  ].flatMap((batch, forced) => {
+    if (batch.length === 0) return [];
+    const words = batch.map(({ name, value }) => `${name}=${value}`);
+    const why = batch.map(({ name, origin }) => `${name}: ${origin.why}.`).join(' ');
+    const from = batch.flatMap(({ origin }) => origin.from);
     return [buildPcsCommand(['property', 'set', ...(forced ? ['--force'] : []), ...words], { why, from })];
   });
 }
@@ -173,8 +175,11 @@ function buildPropertyCommands({ properties }: PlanBody): ScriptCommand[] {
  * True if `pcs resource create` can clone the primitive in the same command. A clone with meta attributes needs a
  * separate command, because newer versions of pcs print a warning for the combined form.
  */
-function canPcsResourceCreateAlsoClone(around: Resource, { attributesOnNodes: own }: Primitive): boolean {
-  return around.kind === 'clone' && !hasNameValuePairs(around.meta) && !own;
+function canCreateAndCloneInOneCommand(
+  parentResource: Resource,
+  { attributesOnNodes: perNodeParameters }: Primitive,
+): boolean {
+  return parentResource.kind === 'clone' && !hasNameValuePairs(parentResource.meta) && !perNodeParameters;
 }
 
 /** Returns the commands that put existing primitives into a group or a clone. */
@@ -189,7 +194,7 @@ function buildResourceGroupOrCloneCommands(resource: Resource): ScriptCommand[] 
   return [
     buildPcsCommand(['resource', 'group', 'add', id, ...resource.members], origin),
     ...(hasNameValuePairs(meta)
-      ? [buildPcsCommand(['resource', 'meta', id, ...formatAssignments(meta)], origin)]
+      ? [buildPcsCommand(['resource', 'meta', id, ...formatNameValueArguments(meta)], origin)]
       : []),
   ];
 }
@@ -217,12 +222,12 @@ function hasNameValuePairs(values: Values): boolean {
   return Object.keys(values).length > 0;
 }
 
-function formatAssignments(values: Values): string[] {
+function formatNameValueArguments(values: Values): string[] {
   return Object.entries(values).map(([name, value]) => `${name}=${value}`);
 }
 
 function formatOptionalClause(keyword: string, values: Values): string[] {
-  return hasNameValuePairs(values) ? [keyword, ...formatAssignments(values)] : [];
+  return hasNameValuePairs(values) ? [keyword, ...formatNameValueArguments(values)] : [];
 }
 
 /**
@@ -239,16 +244,19 @@ function buildCorosyncAddressArguments({ addresses }: PlanNode, links: number): 
   return addresses.slice(0, links).map((address) => `addr=${address}`);
 }
 
-function buildClusterSetupCommands({ cluster, nodes }: PlanBody, word: NodeWord): ScriptCommand[] {
+function buildClusterSetupCommands(
+  { cluster, nodes }: PlanBody,
+  formatNodeName: NodeNameFormatter,
+): ScriptCommand[] {
   const links = countCorosyncLinks(nodes);
   const buildNodeArguments = (count: number) =>
-    nodes.flatMap((node) => [word(node.name), ...buildCorosyncAddressArguments(node, count)]);
+    nodes.flatMap((node) => [formatNodeName(node.name), ...buildCorosyncAddressArguments(node, count)]);
   const name = { variable: 'CLUSTER_NAME', value: cluster.name, suffix: '' };
   const token = { variable: 'TOKEN', value: `${cluster.tokenMs}`, suffix: '', prefix: 'token=' };
-  const { name: named, token: timing } = cluster.origins;
-  const timers = formatAssignments(computeKnetLinkTimers(cluster.tokenMs, links));
-  const ofEachLink = Array.from({ length: Math.max(1, links) }, () => ['link', ...timers]);
-  const transport = ['transport', 'knet', ...ofEachLink.flat()];
+  const { name: nameOrigin, token: tokenOrigin } = cluster.origins;
+  const timers = formatNameValueArguments(computeKnetLinkTimers(cluster.tokenMs, links));
+  const linkArguments = Array.from({ length: Math.max(1, links) }, () => ['link', ...timers]);
+  const transport = ['transport', 'knet', ...linkArguments.flat()];
   const totem = ['totem', token, 'token_coefficient=0'];
   return [
     {
@@ -270,8 +278,8 @@ function buildClusterSetupCommands({ cluster, nodes }: PlanBody, word: NodeWord)
         ...totem,
         '--enable',
       ],
-      why: timing.why,
-      from: [...named.from, ...timing.from],
+      why: tokenOrigin.why,
+      from: [...nameOrigin.from, ...tokenOrigin.from],
     },
   ];
 }
@@ -283,8 +291,8 @@ function buildResourceCreateCommand(
   const [, device] = /^stonith:(.*)$/.exec(agent) ?? [];
   const words = [
     ...(device === undefined ? ['resource', 'create', id, agent] : ['stonith', 'create', id, device]),
-    ...formatAssignments(attributes),
-    ...operations.flatMap(({ name, options }) => ['op', name, ...formatAssignments(options)]),
+    ...formatNameValueArguments(attributes),
+    ...operations.flatMap(({ name, options }) => ['op', name, ...formatNameValueArguments(options)]),
     ...formatOptionalClause('meta', meta),
     ...(isCloned ? ['clone'] : []),
   ];
@@ -295,20 +303,27 @@ function buildResourceCreateCommand(
  * Returns cibadmin commands for parameters that differ between nodes, because pcs has no syntax for them. They must run
  * before the primitive is added to a group.
  */
-function buildPerNodeParameterCommands(primitive: Primitive, word: NodeWord): ScriptCommand[] {
-  const { id, attributesOnNodes: own = [], origin } = primitive;
-  return own.map(({ node, attributes }, index) => {
+function buildPerNodeParameterCommands(
+  primitive: Primitive,
+  formatNodeName: NodeNameFormatter,
+): ScriptCommand[] {
+  const { id, attributesOnNodes: perNodeParameters = [], origin } = primitive;
+  return perNodeParameters.map(({ node, attributes }, index) => {
     // Get the XML before and after the node name separately. The name is inserted between the two parts, either
     // literally or as a shell variable.
     const [before = '', after = ''] = renderPerNodeParametersXml(id, index, attributes);
-    const xml = word(node, `${after}</primitive>`, `<primitive id=${quoteXml(id)}>${before}`);
+    const xml = formatNodeName(node, `${after}</primitive>`, `<primitive id=${quoteXml(id)}>${before}`);
     const why = `${Object.keys(attributes).join(', ')} of ${id} for one node; this needs cibadmin, because pcs cannot set a parameter per node`;
     const words = ['cibadmin', '--modify', '--scope', 'resources', '--xml-text', xml];
     return { step: 'configure', words, why, from: origin.from };
   });
 }
 
-function buildLocationCommands(constraints: readonly Constraint[], word: NodeWord, pcs: PcsDialect) {
+function buildLocationConstraintCommands(
+  constraints: readonly Constraint[],
+  formatNodeName: NodeNameFormatter,
+  pcs: PcsDialect,
+) {
   const buildLocationCommand = (resource: string, words: readonly CommandWord[], origin: Reason) =>
     buildPcsCommand(['constraint', 'location', resource, ...words], origin);
   // All `prefers` constraints of a resource go into one pcs command, so that the node priorities appear side by side.
@@ -319,19 +334,26 @@ function buildLocationCommands(constraints: readonly Constraint[], word: NodeWor
   return constraints.flatMap((constraint): ScriptCommand[] => {
     const { resource, origin } = constraint;
     if (constraint.kind === 'avoids')
-      return [buildLocationCommand(resource, ['avoids', word(constraint.node)], origin)];
+      return [buildLocationCommand(resource, ['avoids', formatNodeName(constraint.node)], origin)];
     // Put an explanatory comment above the location rule for nodes whose checks have no result yet. A reader of the
     // generated script could not tell the purpose of this rule from its pcs command.
     const heading = constraint.kind === 'unreported' && { heading: origin.why };
     if (constraint.kind !== 'prefers')
       return [
-        { ...buildLocationCommand(resource, buildRuleArguments(constraint, word, pcs), origin), ...heading },
+        {
+          ...buildLocationCommand(
+            resource,
+            buildLocationRuleArguments(constraint, formatNodeName, pcs),
+            origin,
+          ),
+          ...heading,
+        },
       ];
-    const all = preferences.get(resource) ?? [];
-    if (all[0] !== constraint) return [];
-    const scores = all.map(({ node, score }) => word(node, `=${score}`));
-    const why = [...new Set(all.map(({ origin }) => origin.why))].join('; ');
-    const from = all.flatMap(({ origin }) => origin.from);
+    const resourcePreferences = preferences.get(resource) ?? [];
+    if (resourcePreferences[0] !== constraint) return [];
+    const scores = resourcePreferences.map(({ node, score }) => formatNodeName(node, `=${score}`));
+    const why = [...new Set(resourcePreferences.map(({ origin }) => origin.why))].join('; ');
+    const from = resourcePreferences.flatMap(({ origin }) => origin.from);
     return [buildLocationCommand(resource, ['prefers', ...scores], { why, from })];
   });
 }
@@ -340,17 +362,21 @@ function buildLocationCommands(constraints: readonly Constraint[], word: NodeWor
  * Returns the pcs arguments of a location rule. pcs 0.11 needs one argument per word of the condition. pcs 0.12 warns
  * about that form and prefers a single string.
  */
-function buildRuleArguments(rule: AttributeRule, word: NodeWord, pcs: PcsDialect): CommandWord[] {
+function buildLocationRuleArguments(
+  rule: AttributeRule,
+  formatNodeName: NodeNameFormatter,
+  pcs: PcsDialect,
+): CommandWord[] {
   const head = [
     'rule',
     `id=${rule.id}-rule`,
     `constraint-id=${rule.id}`,
-    ...formatAssignments(getConstraintScoreOption(rule)),
+    ...formatNameValueArguments(getConstraintScoreOption(rule)),
   ];
-  const compared = buildRuleCondition(rule);
-  if (rule.node === undefined) return [...head, ...(pcs === '0.12' ? [compared.join(' ')] : compared)];
-  const onNode = [...compared, 'and', '#uname', 'eq'];
+  const condition = buildRuleCondition(rule);
+  if (rule.node === undefined) return [...head, ...(pcs === '0.12' ? [condition.join(' ')] : condition)];
+  const onNode = [...condition, 'and', '#uname', 'eq'];
   return pcs === '0.12'
-    ? [...head, word(rule.node, '', `${onNode.join(' ')} `)]
-    : [...head, ...onNode, word(rule.node)];
+    ? [...head, formatNodeName(rule.node, '', `${onNode.join(' ')} `)]
+    : [...head, ...onNode, formatNodeName(rule.node)];
 }

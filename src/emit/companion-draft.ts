@@ -20,7 +20,7 @@ import {
   listNotifyScripts,
   sumWeightsToColocationScore,
 } from '../mapping/model/settled-services.ts';
-import { getEffectiveTracking, type TrackEffect } from '../mapping/model/tracking.ts';
+import { getEffectiveTrackEntries, type TrackEffect } from '../mapping/model/tracking.ts';
 import { ElementIds } from '../plan/element-ids.ts';
 import { type ClusterSettings, formatFileAndLine } from '../plan/plan.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
@@ -28,7 +28,7 @@ import { quoteYaml, wrapText } from './escaped-text.ts';
 import { proposeDiskAndNfsServices } from './storage-draft.ts';
 
 /** A configuration line that starts or checks a systemd unit. */
-interface Mention {
+interface ServiceUse {
   readonly unit: string;
   readonly group: MovingGroup;
   /**
@@ -57,24 +57,24 @@ interface Mention {
 function findServicesUsedByScripts(
   cluster: FailoverCluster,
   groups: readonly MovingGroup[],
-): Map<string, Mention[]> {
+): Map<string, ServiceUse[]> {
   const all = groups.flatMap((group) => [
-    ...findCheckedServices(group, cluster),
-    ...findStartedServices(group),
+    ...findServicesTestedByChecks(group, cluster),
+    ...findServicesStartedByNotifyScripts(group),
   ]);
   return groupByKey(all, ({ unit }) => unit);
 }
 
-function findCheckedServices(group: MovingGroup, { configurations }: FailoverCluster): Mention[] {
-  const { effects } = getEffectiveTracking(group.source);
+function findServicesTestedByChecks(group: MovingGroup, { configurations }: FailoverCluster): ServiceUse[] {
+  const { effects } = getEffectiveTrackEntries(group.source);
   const tracked = groupByKey(
     (['script', 'process'] as const).flatMap((kind) => effects.filter((effect) => effect.kind === kind)),
     buildTrackedObjectKey,
   );
-  return [...tracked.values()].flatMap((own): Mention[] => {
-    const [{ kind, name }] = own;
-    const [asked] = configurations
-      .filter(({ node }) => own.some((effect) => effect.node === node))
+  return [...tracked.values()].flatMap((checkEffects): ServiceUse[] => {
+    const [{ kind, name }] = checkEffects;
+    const [testedService] = configurations
+      .filter(({ node }) => checkEffects.some((effect) => effect.node === node))
       .flatMap(({ scripts, trackProcesses, scriptServices = [] }) => {
         const objects: readonly (VrrpScript | TrackedProcess)[] =
           kind === 'script' ? scripts : trackProcesses;
@@ -85,18 +85,21 @@ function findCheckedServices(group: MovingGroup, { configurations }: FailoverClu
       });
     // Do not suggest that Pacemaker manages the service if its check has the `reverse` option. Such a check prefers the
     // nodes on which the service is down.
-    if (!asked || own.some(({ reverse }) => reverse)) return [];
-    const isCounted = asked.isWhole && hasSameWeightOnAllNodes({ group, effects: own });
-    return [{ ...asked, group, role: isCounted ? 'counted' : 'asked besides', effects: own }];
+    if (!testedService || checkEffects.some(({ reverse }) => reverse)) return [];
+    const canReplaceCheck =
+      testedService.isWhole && hasSameWeightOnAllNodes({ group, effects: checkEffects });
+    return [
+      { ...testedService, group, role: canReplaceCheck ? 'counted' : 'asked besides', effects: checkEffects },
+    ];
   });
 }
 
 /** Finds the service that a check tests. `isWhole` in the result is true if the check tests nothing else. */
 function findServiceTestedByCheck(check: VrrpScript | TrackedProcess, guess: ScriptService | undefined) {
-  const whole = guess?.unit ?? findSystemdUnitCheckedByCommand(check);
+  const onlyTestedUnit = guess?.unit ?? findSystemdUnitCheckedByCommand(check);
   const text = check.argv.join(' ');
   const unit =
-    whole ??
+    onlyTestedUnit ??
     ('quorum' in check
       ? undefined
       : findCommandInShellCode(text, (argv) => findSystemdUnitCheckedByCommand({ argv })));
@@ -104,7 +107,7 @@ function findServiceTestedByCheck(check: VrrpScript | TrackedProcess, guess: Scr
   return [
     {
       unit: guessSystemdUnitOfProcess(unit),
-      isWhole: whole !== undefined,
+      isWhole: onlyTestedUnit !== undefined,
       text,
       from: check.directive,
       guess,
@@ -112,18 +115,18 @@ function findServiceTestedByCheck(check: VrrpScript | TrackedProcess, guess: Scr
   ];
 }
 
-function parseStartCommand(argv: readonly string[]): ServiceCall | undefined {
+function parseServiceStartCommand(argv: readonly string[]): ServiceCall | undefined {
   const call = parseSingleServiceAction(argv);
   return call?.verb === 'start' ? call : undefined;
 }
 
-function findStartedServices(group: MovingGroup): Mention[] {
-  return listNotifyScripts(group).flatMap(({ script: { event, argv, from }, call }): Mention[] => {
+function findServicesStartedByNotifyScripts(group: MovingGroup): ServiceUse[] {
+  return listNotifyScripts(group).flatMap(({ script: { event, argv, from }, call }): ServiceUse[] => {
     const text = argv.join(' ');
-    const starts = call?.verb === 'start' ? call : findCommandInShellCode(text, parseStartCommand);
-    if (event !== 'master' || !starts) return [];
+    const startCall = call?.verb === 'start' ? call : findCommandInShellCode(text, parseServiceStartCommand);
+    if (event !== 'master' || !startCall) return [];
     return [
-      { unit: starts.unit, group, role: call ? 'started' : 'started besides', effects: [], text, from },
+      { unit: startCall.unit, group, role: call ? 'started' : 'started besides', effects: [], text, from },
     ];
   });
 }
@@ -141,7 +144,7 @@ export function draftKp2pcmYaml(cluster: FailoverCluster, settings?: ClusterSett
   const groups = mapInstancesToResourceGroups(cluster, new ElementIds(), {}).filter(
     ({ addresses }) => addresses.length > 0,
   );
-  const mentioned = findServicesUsedByScripts(cluster, groups);
+  const usesByUnit = findServicesUsedByScripts(cluster, groups);
   const storage = groups.map((group) => ({
     instance: group.source.name,
     found: findStorageManagedByScripts(group, cluster),
@@ -163,8 +166,8 @@ export function draftKp2pcmYaml(cluster: FailoverCluster, settings?: ClusterSett
     ],
     draftNodesSection(cluster),
     draftFencingSection(cluster),
-    draftChecksSection(mentioned),
-    draftServicesSection(cluster, mentioned, storage),
+    draftChecksSection(usesByUnit),
+    draftServicesSection(cluster, usesByUnit, storage),
     draftDrbdSection(storage),
   ].filter((lines) => lines.length > 0);
   return `${sections.map((lines) => lines.join('\n')).join('\n\n')}\n`;
@@ -214,8 +217,8 @@ function draftFencingSection({ nodes }: FailoverCluster): string[] {
   ];
 }
 
-function draftChecksSection(mentioned: ReadonlyMap<string, readonly Mention[]>): string[] {
-  const guesses = [...mentioned.values()].flat().flatMap(({ guess }) => guess ?? []);
+function draftChecksSection(usesByUnit: ReadonlyMap<string, readonly ServiceUse[]>): string[] {
+  const guesses = [...usesByUnit.values()].flat().flatMap(({ guess }) => guess ?? []);
   if (guesses.length === 0) return [];
   return [
     ...formatExplanatoryYamlComment(
@@ -231,31 +234,35 @@ function draftChecksSection(mentioned: ReadonlyMap<string, readonly Mention[]>):
 
 function draftServicesSection(
   cluster: FailoverCluster,
-  mentioned: ReadonlyMap<string, readonly Mention[]>,
+  usesByUnit: ReadonlyMap<string, readonly ServiceUse[]>,
   storage: readonly GroupStorage[],
 ): string[] {
-  const taken = new Set(cluster.groups.map(({ name }) => name.toLowerCase()));
+  const usedNames = new Set(cluster.groups.map(({ name }) => name.toLowerCase()));
   const hasAddress = ({ instances }: FailoverGroup) =>
     instances.some(({ addresses }) => addresses.length > 0);
   // Choose the instance or sync group that the example service in the generated kp2pcm.yaml moves with. Prefer one that
   // has a VIP over one that has only virtual routes.
-  const moving = cluster.groups.find(hasAddress) ?? cluster.groups[0];
+  const exampleGroup = cluster.groups.find(hasAddress) ?? cluster.groups[0];
   // A node can run only one NFS server. If several instances use it, the draft suggests a clone instead of a server
   // that moves with the VIPs.
   const [server, ...otherServers] = storage.filter(({ found }) => found.nfsLine);
   const isMovingServer = server !== undefined && otherServers.length === 0;
-  const stored = storage.flatMap((own) =>
-    proposeDiskAndNfsServices(own.instance, own.found, isMovingServer && own === server),
+  const storageServices = storage.flatMap((groupStorage) =>
+    proposeDiskAndNfsServices(
+      groupStorage.instance,
+      groupStorage.found,
+      isMovingServer && groupStorage === server,
+    ),
   );
-  if (mentioned.size + stored.length === 0) {
+  if (usesByUnit.size + storageServices.length === 0) {
     return [
       ...formatExplanatoryYamlComment(
         'Services that move with the VIPs of an instance, or that run on every node.',
       ),
       ...commentOutYamlLines([
         'services:',
-        `  ${reserveUniqueServiceName('web', taken)}:`,
-        `    follows: ${quoteYaml(moving?.name ?? 'VI_1')}`,
+        `  ${reserveUniqueServiceName('web', usedNames)}:`,
+        `    follows: ${quoteYaml(exampleGroup?.name ?? 'VI_1')}`,
         '    nginx: {}',
       ]),
     ];
@@ -265,16 +272,16 @@ function draftServicesSection(
       'Services that your scripts check or start. Without these lines, the cluster runs your scripts as Keepalived did. If you enable the lines, Pacemaker starts, monitors and stops the services. A notify script that only starts or stops such a service is then no longer run. A check that only tests such a service is replaced by "needed-by", with the same weight.',
     ),
     ...commentOutYamlLines(['services:']),
-    ...stored.flatMap(({ name, remarks, lines }) => [
+    ...storageServices.flatMap(({ name, remarks, lines }) => [
       ...formatExplanatoryYamlComment(...remarks),
       ...commentOutYamlLines([
-        `  ${reserveUniqueServiceName(name, taken)}:`,
+        `  ${reserveUniqueServiceName(name, usedNames)}:`,
         ...lines.map((line) => `    ${line}`),
       ]),
     ]),
-    ...[...mentioned]
+    ...[...usesByUnit]
       .filter(([unit]) => !isMovingServer || !nfsServerUnits.includes(unit))
-      .flatMap(([unit, mentions]) => draftSystemdServiceYaml(unit, mentions, taken)),
+      .flatMap(([unit, mentions]) => draftSystemdServiceYaml(unit, mentions, usedNames)),
   ];
 }
 
@@ -299,25 +306,32 @@ function draftDrbdSection(storage: readonly GroupStorage[]): string[] {
 }
 
 /** Returns a service name that no instance or other service uses yet, and marks it as taken. */
-function reserveUniqueServiceName(wanted: string, taken: Set<string>): string {
-  let id = wanted;
-  for (let number = 2; taken.has(id.toLowerCase()); number++) id = `${wanted}-${number}`;
-  taken.add(id.toLowerCase());
+function reserveUniqueServiceName(preferredName: string, usedNames: Set<string>): string {
+  let id = preferredName;
+  for (let number = 2; usedNames.has(id.toLowerCase()); number++) id = `${preferredName}-${number}`;
+  usedNames.add(id.toLowerCase());
   return id;
 }
 
-function draftSystemdServiceYaml(unit: string, mentions: readonly Mention[], taken: Set<string>): string[] {
-  const filterByRole = (...roles: Mention['role'][]) => mentions.filter(({ role }) => roles.includes(role));
-  const starting = new Set(filterByRole('started', 'started besides').map(({ group }) => group.source.name));
-  const [follows] = starting.size === 1 ? starting : [];
+function draftSystemdServiceYaml(
+  unit: string,
+  mentions: readonly ServiceUse[],
+  usedNames: Set<string>,
+): string[] {
+  const filterByRole = (...roles: ServiceUse['role'][]) =>
+    mentions.filter(({ role }) => roles.includes(role));
+  const startingGroups = new Set(
+    filterByRole('started', 'started besides').map(({ group }) => group.source.name),
+  );
+  const [follows] = startingGroups.size === 1 ? startingGroups : [];
   // If keepalived.conf has no command that starts this service, a notify script file might start it. Find an instance
   // that checks the service and has such files, so that the generated kp2pcm.yaml can ask the user to review them.
-  const hiding = mentions.find(
-    ({ group }) => starting.size === 0 && listNotifyScriptFiles(group).length > 0,
+  const groupWithScriptFiles = mentions.find(
+    ({ group }) => startingGroups.size === 0 && listNotifyScriptFiles(group).length > 0,
   )?.group;
-  const needed = [...groupByKey(filterByRole('counted'), ({ group }) => group)].map(
-    ([{ source }, own]) =>
-      `      ${quoteYaml(source.name)}: ${sumWeightsToColocationScore(own.flatMap(({ effects }) => effects))}`,
+  const neededByLines = [...groupByKey(filterByRole('counted'), ({ group }) => group)].map(
+    ([{ source }, groupChecks]) =>
+      `      ${quoteYaml(source.name)}: ${sumWeightsToColocationScore(groupChecks.flatMap(({ effects }) => effects))}`,
   );
   const commands = [...groupByKey(mentions, ({ text }) => text).values()];
   // The name of the systemd unit is converted into a valid Pacemaker resource ID.
@@ -327,19 +341,19 @@ function draftSystemdServiceYaml(unit: string, mentions: readonly Mention[], tak
       ...commands.map(([{ text, from }]) => `${formatFileAndLine(from.directive.span)}: ${text}`),
       filterByRole('asked besides').length > 0 &&
         'A check tests more than this service, or its weight differs between nodes. That check is kept.',
-      (starting.size > 1 || filterByRole('started besides').length > 0) &&
+      (startingGroups.size > 1 || filterByRole('started besides').length > 0) &&
         'A notify script that starts this service will still run. Remove the commands that start and stop the service from that script.',
       follows !== undefined &&
-        needed.length > 0 &&
+        neededByLines.length > 0 &&
         'A check requires this service on every node, but the service would run only on the node that holds the VIPs. Remove the check.',
-      hiding &&
-        `${listNotifyScriptFiles(hiding).join(' and ')} might start and stop this service when the VIPs of ${hiding.source.name} move. If so, remove those commands from the script, and replace "clone" and "needed-by" below with follows: ${quoteYaml(hiding.source.name)}.`,
+      groupWithScriptFiles &&
+        `${listNotifyScriptFiles(groupWithScriptFiles).join(' and ')} might start and stop this service when the VIPs of ${groupWithScriptFiles.source.name} move. If so, remove those commands from the script, and replace "clone" and "needed-by" below with follows: ${quoteYaml(groupWithScriptFiles.source.name)}.`,
     ),
     ...commentOutYamlLines([
-      `  ${reserveUniqueServiceName(name.slice(0, 50), taken)}:`,
+      `  ${reserveUniqueServiceName(name.slice(0, 50), usedNames)}:`,
       `    agent: ${quoteYaml(`systemd:${unit}`)}`,
       ...(follows === undefined
-        ? ['    clone: true', ...(needed.length > 0 ? ['    needed-by:', ...needed] : [])]
+        ? ['    clone: true', ...(neededByLines.length > 0 ? ['    needed-by:', ...neededByLines] : [])]
         : [`    follows: ${quoteYaml(follows)}`]),
     ]),
   ];

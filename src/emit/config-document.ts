@@ -2,8 +2,8 @@ import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
 import { toJsonDiagnostic } from '../diagnostics/render-for-programs.ts';
 import {
   formatMacAddress,
-  type MadeInterface,
   mapInstancesToVirtualInterfaces,
+  type VirtualInterface,
 } from '../keepalived/instances/interfaces.ts';
 import type { Checker } from '../keepalived/lvs/checker.ts';
 import type { VirtualServer } from '../keepalived/lvs/virtual-server.ts';
@@ -27,18 +27,18 @@ import type {
 import type { BfdInstance } from '../keepalived/tracking/tracked-objects.ts';
 import { formatIpAddress, type IpAddress, type Network } from '../keepalived/words/ip-address.ts';
 import type { Setting } from '../keepalived/words/reading-log.ts';
-import { listEffectiveTrackEntries } from '../mapping/model/tracking.ts';
+import { listTrackEntriesUsedByKeepalived } from '../mapping/model/tracking.ts';
 import { formatTerminalSafeJson } from '../shell/quote-text.ts';
 
 /**
  * The JSON type of a value: undefined becomes null, an IP address becomes a string, and everything else is unchanged.
  */
-type Shown<T> = T extends undefined ? null : T extends IpAddress ? string : T;
+type JsonForm<T> = T extends undefined ? null : T extends IpAddress ? string : T;
 
 /** Copies the named fields of an object in the given order, and converts each value to its JSON form. */
-function copyFieldsAsJson<T extends object, Field extends keyof T>(thing: T, ...fields: readonly Field[]) {
-  const entries = fields.map((field) => [field, toJsonValue(thing[field])]);
-  return Object.fromEntries(entries) as { -readonly [F in Field]-?: Shown<T[F]> };
+function copyFieldsAsJson<T extends object, Field extends keyof T>(source: T, ...fields: readonly Field[]) {
+  const entries = fields.map((field) => [field, toJsonValue(source[field])]);
+  return Object.fromEntries(entries) as { -readonly [F in Field]-?: JsonForm<T[F]> };
 }
 
 /**
@@ -46,11 +46,11 @@ function copyFieldsAsJson<T extends object, Field extends keyof T>(thing: T, ...
  * holds a value and the directive that set it. Only the value is copied.
  */
 function copySettingValuesAsJson<Field extends string, T extends Readonly<Record<Field, Setting<unknown>>>>(
-  thing: T,
+  block: T,
   ...fields: readonly Field[]
 ) {
-  const entries = fields.map((field) => [field, toJsonValue(thing[field].value)]);
-  return Object.fromEntries(entries) as { -readonly [F in Field]: Shown<T[F]['value']> };
+  const entries = fields.map((field) => [field, toJsonValue(block[field].value)]);
+  return Object.fromEntries(entries) as { -readonly [F in Field]: JsonForm<T[F]['value']> };
 }
 
 function toJsonValue(value: unknown): unknown {
@@ -163,7 +163,7 @@ export function virtualServerToJson(server: VirtualServer) {
     ...lvsForwardingToJson(server.forwarding),
     persistenceTimeoutMs: server.persistenceTimeoutS * 1000,
     ...copyFieldsAsJson(server, 'persistenceGranularity', 'persistenceEngine'),
-    checkDefaults: checkDefaultsToJson(server),
+    checkDefaults: defaultCheckerSettingsToJson(server),
     ...copyFieldsAsJson(server, 'inhibitOnFailure', 'omega', 'haSuspend', 'quorum', 'hysteresis'),
     quorumUp: quorumUp ? commandToJson(quorumUp) : null,
     quorumDown: quorumDown ? commandToJson(quorumDown) : null,
@@ -192,7 +192,7 @@ function lvsForwardingToJson(forwarding: Forwarding | undefined) {
   return { method, tunnel: method === 'TUN' && tunnel ? tunnel : null };
 }
 
-function checkDefaultsToJson(server: CheckDefaults) {
+function defaultCheckerSettingsToJson(server: CheckDefaults) {
   return copyFieldsAsJson(
     server,
     'delayLoopMs',
@@ -213,7 +213,7 @@ function realServerToJson(server: VirtualServer['realServers'][number]) {
     notifyUp: notifyUp ? commandToJson(notifyUp) : null,
     notifyDown: notifyDown ? commandToJson(notifyDown) : null,
     ...copyFieldsAsJson(server, 'smtpAlert', 'virtualHost', 'snmpName'),
-    checkDefaults: checkDefaultsToJson(server),
+    checkDefaults: defaultCheckerSettingsToJson(server),
     checkers: server.checkers.map(checkerToJson),
   };
 }
@@ -245,7 +245,7 @@ function checkerToJson(checker: Checker) {
       const settings = { argv, ...copyFieldsAsJson(checker, 'timeoutMs', 'dynamic'), user, group };
       return {
         ...copyFieldsAsJson(checker, 'kind', 'alpha'),
-        repetition: checkTimingToJson(checker),
+        repetition: lvsCheckerTimingToJson(checker),
         ...settings,
       };
     }
@@ -256,10 +256,10 @@ function checkerToJson(checker: Checker) {
   }
 }
 
-type Connecting = Extract<Checker, { readonly connection: object }>;
+type NetworkChecker = Extract<Checker, { readonly connection: object }>;
 
-function networkCheckerToJson<Kind extends Connecting['kind']>(
-  checker: Connecting & { readonly kind: Kind },
+function networkCheckerToJson<Kind extends NetworkChecker['kind']>(
+  checker: NetworkChecker & { readonly kind: Kind },
 ) {
   const { connection: to } = checker;
   return {
@@ -269,11 +269,11 @@ function networkCheckerToJson<Kind extends Connecting['kind']>(
       ...copyFieldsAsJson(to, 'address', 'port', 'bindAddress', 'bindPort', 'bindInterface'),
       ...copyFieldsAsJson(to, 'connectTimeoutMs', 'firewallMark'),
     },
-    repetition: checkTimingToJson(checker),
+    repetition: lvsCheckerTimingToJson(checker),
   };
 }
 
-function checkTimingToJson(checker: Extract<Checker, { readonly retry: number }>) {
+function lvsCheckerTimingToJson(checker: Extract<Checker, { readonly retry: number }>) {
   return copyFieldsAsJson(
     checker,
     'delayLoopMs',
@@ -295,7 +295,7 @@ function urlToJson(url: Extract<Checker, { readonly kind: 'HTTP_GET' | 'SSL_GET'
 function instanceToJson(
   instance: VrrpInstance,
   syncGroups: readonly SyncGroup[],
-  made: MadeInterface | undefined,
+  createdInterface: VirtualInterface | undefined,
 ) {
   // If several sync groups list an instance, it belongs to the first one.
   const group = syncGroups.find(({ members }) => members.includes(instance.name));
@@ -308,7 +308,7 @@ function instanceToJson(
     virtualInterface: virtualInterface
       ? {
           ...copyFieldsAsJson(virtualInterface, 'kind', 'name'),
-          device: made?.name ?? null,
+          device: createdInterface?.name ?? null,
           mac: virtualInterface.mac ? formatMacAddress(virtualInterface.mac, virtualRouterId.value) : null,
           ...copyFieldsAsJson(virtualInterface, 'address', 'prefixLength', 'mode', 'sendsFromBase'),
         }
@@ -327,9 +327,9 @@ function instanceToJson(
     ...copySettingValuesAsJson(instance, 'preemptDelayMs', 'accepts', 'promotesSecondaries'),
     ...copySettingValuesAsJson(instance, 'sourceAddress', 'multicastGroup'),
     unicastPeers: instance.unicastPeers.map(({ address }) => formatAddress(address)),
-    addresses: instance.addresses.map((held) => ({
-      ...addressToJson(held, device),
-      ...copyFieldsAsJson(held, 'usesVmac', 'excluded'),
+    addresses: instance.addresses.map((vip) => ({
+      ...addressToJson(vip, device),
+      ...copyFieldsAsJson(vip, 'usesVmac', 'excluded'),
     })),
     virtualRoutes: instance.virtualRoutes.map(routeToJson),
     virtualRules: instance.virtualRules.map(ruleToJson),
@@ -344,7 +344,7 @@ function instanceToJson(
       extraInterfacesAll: all,
     },
     tracksOwnInterface: instance.tracksOwnInterface.value,
-    ...trackListsToJson({ ...instance, ...listEffectiveTrackEntries(instance, group) }),
+    ...trackListsToJson({ ...instance, ...listTrackEntriesUsedByKeepalived(instance, group) }),
     syncGroup: group?.name ?? null,
     notifyScripts: instance.notifyScripts.map(notifyScriptToJson),
     ...copySettingValuesAsJson(instance, 'notifiesDeleted', 'notifiesPriorityChanges', 'smtpAlert'),
@@ -362,14 +362,14 @@ function syncGroupToJson(group: SyncGroup) {
 }
 
 /** Converts the fields that virtual and static addresses have in common to JSON. */
-function addressToJson(held: VirtualAddress, defaultInterface: string | null) {
+function addressToJson(address: VirtualAddress, defaultInterface: string | null) {
   return {
-    ...copyFieldsAsJson(held, 'address', 'prefixLength'),
-    device: held.device ?? defaultInterface,
-    ...copyFieldsAsJson(held, 'label', 'broadcast'),
-    scope: held.scope ?? 'global',
-    ...copyFieldsAsJson(held, 'preferredLft', 'noPrefixRoute', 'noTrack'),
-    otherOptions: held.unusual,
+    ...copyFieldsAsJson(address, 'address', 'prefixLength'),
+    device: address.device ?? defaultInterface,
+    ...copyFieldsAsJson(address, 'label', 'broadcast'),
+    scope: address.scope ?? 'global',
+    ...copyFieldsAsJson(address, 'preferredLft', 'noPrefixRoute', 'noTrack'),
+    otherOptions: address.unusual,
   };
 }
 
@@ -422,11 +422,13 @@ export function emitConfig(document: ConfigDocument): string {
 
 function nodeToJson({ configuration, diagnostics }: DescribedNode) {
   const { instances, syncGroups, globals } = configuration;
-  const made = mapInstancesToVirtualInterfaces(configuration);
+  const virtualInterfaces = mapInstancesToVirtualInterfaces(configuration);
   return {
     name: configuration.node,
     file: configuration.file,
-    instances: instances.map((instance) => instanceToJson(instance, syncGroups, made.get(instance))),
+    instances: instances.map((instance) =>
+      instanceToJson(instance, syncGroups, virtualInterfaces.get(instance)),
+    ),
     scripts: configuration.scripts.map((script) => {
       const { argv, ...user } = commandToJson(script);
       const timing = copyFieldsAsJson(script, 'intervalMs', 'timeoutMs', 'rise', 'fall', 'weight', 'reverse');
@@ -442,21 +444,21 @@ function nodeToJson({ configuration, diagnostics }: DescribedNode) {
     bfdInstances: configuration.bfdInstances.map(bfdInstanceToJson),
     syncGroups: syncGroups.map(syncGroupToJson),
     trackGroups: configuration.trackGroups.map((group) => copyFieldsAsJson(group, 'name', 'members')),
-    staticAddresses: configuration.staticAddresses.map((held) => ({
-      ...addressToJson(held, globals.defaultInterface.value),
-      ...copyFieldsAsJson(held, 'trackGroup'),
+    staticAddresses: configuration.staticAddresses.map((staticAddress) => ({
+      ...addressToJson(staticAddress, globals.defaultInterface.value),
+      ...copyFieldsAsJson(staticAddress, 'trackGroup'),
     })),
     staticRoutes: configuration.staticRoutes.map(routeToJson),
     staticRules: configuration.staticRules.map(ruleToJson),
     virtualServers: configuration.virtualServers.map(virtualServerToJson),
     startupDelayMs: globals.startupDelayMs.value,
-    notifyFifo: fifoToJson(globals.notifyFifo),
-    vrrpNotifyFifo: fifoToJson(globals.vrrpNotifyFifo),
+    notifyFifo: notifyFifoToJson(globals.notifyFifo),
+    vrrpNotifyFifo: notifyFifoToJson(globals.vrrpNotifyFifo),
     diagnostics: diagnostics.map(toJsonDiagnostic),
   };
 }
 
-function fifoToJson({ path, user, script }: GlobalDefinitions['notifyFifo']) {
+function notifyFifoToJson({ path, user, script }: GlobalDefinitions['notifyFifo']) {
   if (path === undefined) return null;
   return { path, ...userToJson(user), script: script ? commandToJson(script) : null };
 }

@@ -17,7 +17,7 @@ import { explainCorosyncTokenSetup } from './target-token.ts';
 
 // The usage instructions that are written into a comment at the top of configure.crm. They must not contain `--`,
 // because crmsh stores comments as XML comments, where `--` is not allowed.
-const how = [
+const usageInstructions = [
   'To try this file in a shadow CIB, run: crm cib new kp2pcm, then crm -c kp2pcm configure load update configure.crm',
   'To load it, run: crm configure load update configure.crm. To load it while Keepalived still holds the VIPs, run crm configure property maintenance-mode=true first.',
 ];
@@ -28,13 +28,13 @@ const how = [
  */
 export function renderCrmshConfiguration(plan: Plan): string {
   const { properties, resources, constraints, colocations, orders, fencingLevels, alerts } = plan;
-  const settings = properties.map(({ name, value }) => `${name}=${quoteCrmsh(value)}`);
+  const settings = properties.map(({ name, value }) => `${name}=${quoteForCrmsh(value)}`);
   const addOriginComment = ({ origin }: { readonly origin: Origin }, ...lines: string[]) => [
     formatComment(formatReasonWithConfigLines(origin)),
     ...lines,
   ];
   const blocks = [
-    ...(settings.length > 0 ? [formatStatement(['property', ...settings])] : []),
+    ...(settings.length > 0 ? [formatCrmshStatement(['property', ...settings])] : []),
     ...resources.map((resource) => addOriginComment(resource, ...renderResource(resource))),
     ...constraints.map((constraint) => addOriginComment(constraint, renderLocationConstraint(constraint))),
     ...colocations.map((colocation) =>
@@ -55,7 +55,9 @@ export function renderCrmshConfiguration(plan: Plan): string {
     // Alerts are written as XML, because the alert syntax of crmsh cannot set the IDs of recipients.
     ...alerts.map((alert) => addOriginComment(alert, renderXmlStatement(renderAlertXml(alert)))),
   ];
-  const head = renderHeaderComment(plan, [...how, explainCorosyncTokenSetup(plan)]).map(formatComment);
+  const head = renderHeaderComment(plan, [...usageInstructions, explainCorosyncTokenSetup(plan)]).map(
+    formatComment,
+  );
   return `${[head, ...blocks].map((lines) => lines.join('\n')).join('\n\n')}\n`;
 }
 
@@ -63,21 +65,25 @@ function renderResource(resource: Resource): string[] {
   if (resource.kind === 'primitive') return renderPrimitive(resource);
   const { kind, id, meta } = resource;
   const inside = kind === 'group' ? resource.members.join(' ') : resource.of;
-  return formatStatement([`${kind} ${id} ${inside}`, formatClause('meta', meta)]);
+  return formatCrmshStatement([`${kind} ${id} ${inside}`, formatKeywordWithParameters('meta', meta)]);
 }
 
 function renderPrimitive(resource: Primitive): string[] {
   const { id, agent, attributes, attributesOnNodes = [], meta } = resource;
-  const values = [{ attributes }, ...attributesOnNodes].flatMap((given) => Object.values(given.attributes));
+  const values = [{ attributes }, ...attributesOnNodes].flatMap((parameterSet) =>
+    Object.values(parameterSet.attributes),
+  );
   if (!values.every(canWriteInCrmshSyntax)) return [renderXmlStatement(renderPrimitiveXml(resource))];
-  return formatStatement([
+  return formatCrmshStatement([
     `primitive ${id} ${agent}`,
-    formatClause('params', attributes),
+    formatKeywordWithParameters('params', attributes),
     ...attributesOnNodes.map((onNode) =>
-      formatClause(`params 1: rule #uname eq ${onNode.node}`, onNode.attributes),
+      formatKeywordWithParameters(`params 1: rule #uname eq ${onNode.node}`, onNode.attributes),
     ),
-    ...listOperationsWithDefaults(resource).map(({ name, options }) => formatClause(`op ${name}`, options)),
-    formatClause('meta', meta),
+    ...listOperationsWithDefaults(resource).map(({ name, options }) =>
+      formatKeywordWithParameters(`op ${name}`, options),
+    ),
+    formatKeywordWithParameters('meta', meta),
   ]);
 }
 
@@ -98,26 +104,26 @@ function renderXmlStatement(lines: readonly string[]): string {
 
 /** Returns the fencing_topology statement for all nodes. The devices of one level are separated by commas. */
 function renderFencingTopology(levels: readonly FencingLevel[]): string[] {
-  const parts = [...groupByKey(levels, ({ node }) => node)].map(([node, own]) => {
-    const tried = own.sort((a, b) => a.level - b.level).map(({ devices }) => devices.join(','));
-    return [`${node}:`, ...tried].join(' ');
+  const parts = [...groupByKey(levels, ({ node }) => node)].map(([node, nodeLevels]) => {
+    const deviceLists = nodeLevels.sort((a, b) => a.level - b.level).map(({ devices }) => devices.join(','));
+    return [`${node}:`, ...deviceLists].join(' ');
   });
   return [
     ...levels.map(({ origin }) => formatComment(formatReasonWithConfigLines(origin))),
-    ...formatStatement(['fencing_topology', ...parts]),
+    ...formatCrmshStatement(['fencing_topology', ...parts]),
   ];
 }
 
 /** Formats a crmsh statement with each part on its own continuation line. */
-function formatStatement(parts: readonly string[]): string[] {
+function formatCrmshStatement(parts: readonly string[]): string[] {
   const lines = parts.filter((line) => line !== '');
   return lines.map(
     (line, index) => `${index === 0 ? '' : '    '}${line}${index < lines.length - 1 ? ' \\' : ''}`,
   );
 }
 
-function formatClause(keyword: string, values: Readonly<Record<string, string>>): string {
-  const words = Object.entries(values).map(([name, value]) => `${name}=${quoteCrmsh(value)}`);
+function formatKeywordWithParameters(keyword: string, values: Readonly<Record<string, string>>): string {
+  const words = Object.entries(values).map(([name, value]) => `${name}=${quoteForCrmsh(value)}`);
   return words.length > 0 ? [keyword, ...words].join(' ') : '';
 }
 
@@ -134,7 +140,7 @@ function formatComment(text: string): string {
  * - If a backslash comes before a closing quote, the backslash is lost.
  * - If a value has non-ASCII characters, crmsh parses it as XML and drops everything after a double quote.
  */
-export function canCrmshStoreUnchanged(text: string): boolean {
+export function canCrmshStoreValueIntact(text: string): boolean {
   if (/^[ -~]*$/.test(text)) return !/\\$|\\"/.test(text);
   return /^[^"&<>\\\p{C}\p{Zl}\p{Zp}]*$/u.test(text);
 }
@@ -144,11 +150,11 @@ export function canCrmshStoreUnchanged(text: string): boolean {
  * crmsh would turn into XML character references.
  */
 function canWriteInCrmshSyntax(text: string): boolean {
-  return canCrmshStoreUnchanged(text) && /^[ -~]*$/.test(text);
+  return canCrmshStoreValueIntact(text) && /^[ -~]*$/.test(text);
 }
 
 /** Quotes a text as one word for crmsh, which splits lines like a shell but does not expand anything. */
-function quoteCrmsh(text: string): string {
+function quoteForCrmsh(text: string): string {
   if (!canWriteInCrmshSyntax(text)) throw new RangeError('a word for crmsh holds what crmsh does not keep');
   return quoteText(text);
 }

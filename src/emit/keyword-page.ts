@@ -1,7 +1,7 @@
 import {
-  type EntryShape,
+  type EntrySyntax,
   entryShapes,
-  findListEntryOption,
+  findOptionBySpelling,
   isTrackKeyword,
   trackWeights,
 } from '../../grammar/directives/entries.ts';
@@ -10,18 +10,21 @@ import {
   describeEffectOfRepeatedKeyword,
   describeKeywordSyntax,
   describeListEntryOption,
-  describeReleasesWithKeyword,
+  describeSupportingReleases,
   describeValidRange,
   findBlocksWithKeyword,
+  type KeywordWithPath,
   listKeywordsWithPaths,
   lookUpKeyword,
-  type PlacedKeyword,
   rootTable,
   suggestKeyword,
 } from '../../grammar/directives/index.ts';
 import type { DirectiveSpec, DirectiveTable } from '../../grammar/directives/spec.ts';
 import { groupByKey } from '../../grammar/source/grouped.ts';
-import { getDefaultOutcomeForKeyword, listPossibleOutcomes } from '../mapping/default-outcomes/index.ts';
+import {
+  getDefaultTranslationOfKeyword,
+  listPossibleTranslationOutcomes,
+} from '../mapping/default-outcomes/index.ts';
 import { wrapText } from './escaped-text.ts';
 
 const columns = 92;
@@ -30,16 +33,16 @@ const columns = 92;
  * Renders the `kp2pcm explain` pages for a keyword, one for each block in which it can appear. Blocks in which the
  * keyword has the same meaning share a page.
  */
-export function renderKeywordPages(placed: readonly PlacedKeyword[]): string {
-  const pages = placed.map(({ path, spec }) => {
-    const known = [
+export function renderKeywordPages(keywords: readonly KeywordWithPath[]): string {
+  const pages = keywords.map(({ path, spec }) => {
+    const detailLines = [
       ...renderKeywordRangeAndDefaults(spec, findKeywordsOfParentBlock(path)),
       ...describeBlockContents(spec),
       ...describeTranslationToPacemaker(path, spec),
     ];
     return {
       head: wrapText(describeKeywordSyntax(spec), columns, '  ').join('\n'),
-      body: [...wrapText(spec.meaning, columns), '', ...known].join('\n'),
+      body: [...wrapText(spec.meaning, columns), '', ...detailLines].join('\n'),
       block: path.slice(0, -1).join('/'),
     };
   });
@@ -52,9 +55,9 @@ export function renderKeywordPages(placed: readonly PlacedKeyword[]): string {
  * Renders the help that `kp2pcm explain` prints for an option inside a line, such as `brd` in a line of
  * virtual_ipaddress. The help covers every keepalived.conf block that accepts the option.
  */
-export function renderOptionPages(word: string, lists: readonly PlacedKeyword[]): string {
+export function renderHelpPagesForOption(word: string, lists: readonly KeywordWithPath[]): string {
   const pages = lists.flatMap(({ path, spec }) => {
-    const found = spec.entry && findListEntryOption(entryShapes[spec.entry], word);
+    const found = spec.entry && findOptionBySpelling(entryShapes[spec.entry], word);
     if (!found) return [];
     return [
       {
@@ -69,12 +72,18 @@ export function renderOptionPages(word: string, lists: readonly PlacedKeyword[])
 
 function mergeIdenticalPages(
   pages: readonly { readonly head: string; readonly body: string; readonly block: string }[],
-  whereOf: (blocks: readonly string[]) => string,
+  describeBlocks: (blocks: readonly string[]) => string,
 ): string {
   return [...groupByKey(pages, ({ head, body }) => `${head}\n${body}`).values()]
-    .map((same) => {
-      const [{ head, body }] = same;
-      return [head, ...wrapAndIndent(whereOf(same.map(({ block }) => block))), '', body, ''].join('\n');
+    .map((identicalPages) => {
+      const [{ head, body }] = identicalPages;
+      return [
+        head,
+        ...wrapAndIndent(describeBlocks(identicalPages.map(({ block }) => block))),
+        '',
+        body,
+        '',
+      ].join('\n');
     })
     .join('\n');
 }
@@ -94,7 +103,7 @@ function renderKeywordRangeAndDefaults(spec: DirectiveSpec, siblings: DirectiveT
     ['Default', spec.default],
     ['No value', describeEffectOfMissingValue(spec)],
     ['Repeated', describeEffectOfRepeatedKeyword(spec)],
-    ['Releases', describeReleasesWithKeyword(spec)],
+    ['Releases', describeSupportingReleases(spec)],
     ['Same as', spec.aliasOf],
     ['Aliases', spellings.join(', ') || undefined],
     ['Status', spec.deprecated && 'deprecated'],
@@ -110,11 +119,11 @@ function renderKeywordRangeAndDefaults(spec: DirectiveSpec, siblings: DirectiveT
  */
 function describeBlockContents({ children, entry, body }: DirectiveSpec): string[] {
   if (children) return ['', 'Contains:', ...wrapAndIndent(children.map(({ keyword }) => keyword).join(' '))];
-  if (entry) return ['', ...describeBlockLineSyntax(entryShapes[entry])];
+  if (entry) return ['', ...describeSyntaxOfLinesInBlock(entryShapes[entry])];
   return body === 'words' ? ['', 'Contains a list of words. Line breaks between them do not matter.'] : [];
 }
 
-function describeBlockLineSyntax({ form, tokens, unknownWord, notes }: EntryShape): string[] {
+function describeSyntaxOfLinesInBlock({ form, tokens, unknownWord, notes }: EntrySyntax): string[] {
   const other = tokens.length === 0 ? [] : [`Any other word ${unknownWord}.`];
   return [
     ...wrapText(`Each line: ${form}`, columns, '  '),
@@ -128,23 +137,23 @@ function describeBlockLineSyntax({ form, tokens, unknownWord, notes }: EntryShap
 
 function describeTranslationToPacemaker(path: readonly string[], { until }: DirectiveSpec): string[] {
   if (until !== undefined) return [];
-  const { reason, wayOut } = getDefaultOutcomeForKeyword(path);
-  const words = wayOut === undefined ? [reason] : [reason, `Workaround: ${wayOut}`];
-  const ends = listPossibleOutcomes(path)
+  const { reason, wayOut: workaround } = getDefaultTranslationOfKeyword(path);
+  const paragraphs = workaround === undefined ? [reason] : [reason, `Workaround: ${workaround}`];
+  const outcomes = listPossibleTranslationOutcomes(path)
     .join(', ')
     .replace(/, ([^,]+)$/, ' or $1, depending on its use');
-  return ['', `In Pacemaker: ${ends}`, ...words.flatMap((text) => wrapAndIndent(text))];
+  return ['', `In Pacemaker: ${outcomes}`, ...paragraphs.flatMap((text) => wrapAndIndent(text))];
 }
 
 /** Finds the keywords whose path ends with the given word, such as `priority` or `vrrp_instance/priority`. */
-export function findKeywords(word: string): PlacedKeyword[] {
+export function findKeywordsByNameOrPath(word: string): KeywordWithPath[] {
   return listKeywordsWithPaths().filter(({ path }) => `/${path.join('/')}`.endsWith(`/${word}`));
 }
 
 /** Finds the keepalived.conf blocks whose lines accept an option. For example, virtual_ipaddress accepts `brd`. */
-export function findBlocksAcceptingOption(word: string): PlacedKeyword[] {
+export function findBlocksAcceptingOption(word: string): KeywordWithPath[] {
   return listKeywordsWithPaths().filter(
-    ({ spec }) => spec.entry && findListEntryOption(entryShapes[spec.entry], word),
+    ({ spec }) => spec.entry && findOptionBySpelling(entryShapes[spec.entry], word),
   );
 }
 
@@ -163,15 +172,15 @@ export function suggestKeywords(word: string): readonly string[] {
   if (last === '') return [];
   const inBlock = suggestKeyword(last, parts.length > 1 ? findKeywordsOfParentBlock(parts) : []);
   if (inBlock !== undefined) return [[...parts.slice(0, -1), inBlock].join('/')];
-  const homes = findBlocksWithKeyword(last);
-  if (homes.length > 0)
-    return homes.map(({ keyword, block }) => (block === '' ? keyword : `${block}/${keyword}`));
+  const matchingBlocks = findBlocksWithKeyword(last);
+  if (matchingBlocks.length > 0)
+    return matchingBlocks.map(({ keyword, block }) => (block === '' ? keyword : `${block}/${keyword}`));
   // As a last resort, ask for a suggestion in every block. This catches words that Keepalived's manual documents by
   // mistake, where the parser expects a quite different keyword. suggestKeyword knows these mistakes, but corrects one
   // only when it is given the block that contains the correct keyword.
   return listKeywordsWithPaths().flatMap(({ path, spec }) => {
-    const meant = spec.children && suggestKeyword(last, spec.children);
-    return meant === undefined ? [] : [[...path, meant].join('/')];
+    const suggestion = spec.children && suggestKeyword(last, spec.children);
+    return suggestion === undefined ? [] : [[...path, suggestion].join('/')];
   });
 }
 

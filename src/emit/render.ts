@@ -73,11 +73,12 @@ function registerPartials(partials: (typeof migrate)['partials']): void {
 
 /** The template helper `{{sh word}}` quotes a value as one word of a shell command. */
 function quoteShellWord(word: unknown): string {
-  if (!isCommandWord(word)) throw new TypeError(`not a word for the shell: ${JSON.stringify(word)}`);
+  if (!isStringOrShellVariable(word))
+    throw new TypeError(`not a word for the shell: ${JSON.stringify(word)}`);
   return quoteWord(word);
 }
 
-function isCommandWord(value: unknown): value is CommandWord {
+function isStringOrShellVariable(value: unknown): value is CommandWord {
   if (typeof value === 'string') return true;
   if (typeof value !== 'object' || value === null) return false;
   return 'variable' in value && 'value' in value && 'suffix' in value;

@@ -6,7 +6,7 @@ import type { Plan, Primitive } from '../plan/plan.ts';
  * Maps each health check agent to a function that describes what the agent checks, such as `link of eth0`. The function
  * gets the parameters of the resource, and its result appears in MIGRATION.md.
  */
-const watched: Readonly<Record<string, (attributes: Primitive['attributes']) => string>> = {
+const checkDescribersByAgent: Readonly<Record<string, (attributes: Primitive['attributes']) => string>> = {
   'ocf:kp2pcm:track': ({ interface: link, command = '', user }) =>
     link === undefined ? `${command}${user === undefined ? '' : ` (as ${user})`}` : `link of ${link}`,
   'ocf:heartbeat:ethmonitor': ({ interface: link = '' }) => `link of ${link}`,
@@ -37,16 +37,22 @@ export function buildHealthCheckTableRows({
     ({ attribute }) => attribute,
   );
   return resources.flatMap((resource) => {
-    const what = resource.kind === 'primitive' && getOwnProperty(watched, resource.agent);
-    if (!what) return [];
+    const describeCheck =
+      resource.kind === 'primitive' && getOwnProperty(checkDescribersByAgent, resource.agent);
+    if (!describeCheck) return [];
     const { id, attributes } = resource;
-    const own = rules.get(attributes['name'] ?? '') ?? [];
-    const effects = own.map(
+    const checkRules = rules.get(attributes['name'] ?? '') ?? [];
+    const effects = checkRules.map(
       ({ resource: group, node, origin }) =>
         `${group}${node === undefined ? '' : ` on ${node}`}: ${origin.why}`,
     );
     return [
-      { id, what: what(attributes), timing: describeCheckTiming(resource), effects: [...new Set(effects)] },
+      {
+        id,
+        what: describeCheck(attributes),
+        timing: describeCheckTiming(resource),
+        effects: [...new Set(effects)],
+      },
     ];
   });
 }

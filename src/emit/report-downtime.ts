@@ -1,4 +1,4 @@
-import { getPlanResourceIndex, listMemberPrimitives, profileOf } from '../plan/contents.ts';
+import { getResourceLookupTables, listMemberPrimitives, profileOf } from '../plan/contents.ts';
 import { formatSeconds, pauseFactor } from '../plan/failover-time.ts';
 import type { Plan } from '../plan/plan.ts';
 import { joinWithAnd } from './report-instances.ts';
@@ -9,7 +9,7 @@ import { joinWithAnd } from './report-instances.ts';
  */
 export function buildDowntimeSection(plan: Plan) {
   const { tokenMs, failoverMs, fencing, downtime } = plan.cluster;
-  const { primitives, migrating } = getPlanResourceIndex(plan);
+  const { primitives, migrating } = getResourceLookupTables(plan);
   const names = {
     keepalived: 'Keepalived',
     standard: '`--agents standard`',
@@ -41,7 +41,7 @@ export function buildDowntimeSection(plan: Plan) {
  * promoted first.
  */
 function listResourcesStartedBeforeVips(plan: Plan): string[] {
-  const { services } = getPlanResourceIndex(plan);
+  const { services } = getResourceLookupTables(plan);
   const before = plan.instances.flatMap(({ group, addresses }) => {
     const members = listMemberPrimitives(plan, group);
     const first = members.findIndex(({ id }) => id === addresses[0]?.resource);

@@ -1,6 +1,6 @@
 import { getOwnProperty, groupByKey } from '../../grammar/source/grouped.ts';
 import { checkerUnit } from '../mapping/checker-unit.ts';
-import { getPlanResourceIndex, profileOf } from '../plan/contents.ts';
+import { getResourceLookupTables, profileOf } from '../plan/contents.ts';
 import { computeKnetLinkTimers } from '../plan/failover-time.ts';
 import { type CheckOffer, formatFileAndLine, type Plan, type Primitive } from '../plan/plan.ts';
 import { countCorosyncLinks } from './commands.ts';
@@ -59,14 +59,14 @@ const agentUses: Readonly<Record<string, readonly [does: string, without: string
  * Maps a Keepalived feature to a short description of the kp2pcm resource agent that implements it, for MIGRATION.md.
  * This table applies only with `--agents fast`, where kp2pcm's agents replace standard agents such as IPaddr2.
  */
-const fastUses: Readonly<Record<string, string>> = {
+const fastAgentDescriptions: Readonly<Record<string, string>> = {
   'virtual-address': 'manages VIPs',
   'virtual-route': 'adds routes',
   'track-interface': 'monitors links',
 };
 
 function describeAgentAndHowToAvoidIt(plan: Plan, { origin }: Primitive, offer: CheckOffer | undefined) {
-  const fastUse = profileOf(plan) === 'fast' ? getOwnProperty(fastUses, origin.rule) : undefined;
+  const fastUse = profileOf(plan) === 'fast' ? getOwnProperty(fastAgentDescriptions, origin.rule) : undefined;
   if (fastUse) return { does: fastUse, without: 'Run kp2pcm with `--agents standard`.' };
   const [does, without] = getOwnProperty(agentUses, origin.rule) ?? [origin.why, 'Remove the directive.'];
   return { does, without: offer ? 'Run kp2pcm with `--manage-services`.' : without };
@@ -75,8 +75,8 @@ function describeAgentAndHowToAvoidIt(plan: Plan, { origin }: Primitive, offer: 
 /** Lists the kp2pcm resource agents that the plan uses, each with the configuration lines that need it. */
 function listUsedKp2pcmAgents(plan: Plan) {
   const offers = new Map(plan.offers?.map((offer) => [offer.check, offer]));
-  const paths = new Map(plan.fates.map((fate) => [formatFileAndLine(fate), fate.path]));
-  const uses = getPlanResourceIndex(plan)
+  const paths = new Map(plan.fates.map((directive) => [formatFileAndLine(directive), directive.path]));
+  const uses = getResourceLookupTables(plan)
     .primitives.filter(({ agent }) => agent.startsWith('ocf:kp2pcm:'))
     .map((resource) => ({
       resource,
@@ -86,12 +86,12 @@ function listUsedKp2pcmAgents(plan: Plan) {
     origin.rule === 'notify-fifo' ? origin.from : [],
   );
   const rows = groupByKey(uses, ({ resource, does, without }) => `${resource.agent} ${does} ${without}`);
-  return [...rows.values()].map((alike) => {
-    const [{ resource, does, without }] = alike;
-    const own = alike.flatMap((use) => use.resource.origin.from);
+  return [...rows.values()].map((sameUses) => {
+    const [{ resource, does, without }] = sameUses;
+    const sourceLines = sameUses.flatMap((use) => use.resource.origin.from);
     // Cite the configuration lines that define the notify FIFO if the resource has no source lines of its own. That
     // happens when an instance has no notify scripts and needs the notify agent only to write to the FIFO.
-    const places = (own.length > 0 ? own : fifoLines).map(formatFileAndLine);
+    const places = (sourceLines.length > 0 ? sourceLines : fifoLines).map(formatFileAndLine);
     // Cite each directive only once in MIGRATION.md, although it usually appears in the keepalived.conf of every node.
     const directives = groupByKey(places, (place) => paths.get(place) ?? place);
     const lines = [...directives].map(([path, [first]]) => (path === first ? first : `${path} (${first})`));
@@ -101,7 +101,7 @@ function listUsedKp2pcmAgents(plan: Plan) {
 
 /** Lists the processes that run permanently on the nodes in addition to Corosync, Pacemaker and pcsd. */
 function listBackgroundProcesses(plan: Plan): string[] {
-  const { primitives } = getPlanResourceIndex(plan);
+  const { primitives } = getResourceLookupTables(plan);
   const hasReader = primitives.some(
     ({ agent, attributes }) => agent === 'ocf:kp2pcm:fifo' && 'script' in attributes,
   );
@@ -120,7 +120,7 @@ function listBackgroundProcesses(plan: Plan): string[] {
 }
 
 /** Returns the data for the "What changes on the nodes" section of the report. */
-export function buildNodeChangesSection(plan: Plan) {
+export function buildSectionAboutChangesOnNodes(plan: Plan) {
   const { cluster, nodes, properties, scripts = [] } = plan;
   const formatSetting = ([name, value]: readonly string[]) => `\`${name}=${value}\``;
   const timers = properties.filter(({ name }) => name === 'transition-delay' || name === 'dc-deadtime');

@@ -1,6 +1,6 @@
 import { groupByKey } from '../../grammar/source/grouped.ts';
-import { measureTerminalColumns } from '../diagnostics/render-human.ts';
-import { getPlanResourceIndex, listMemberPrimitives } from '../plan/contents.ts';
+import { measureDisplayWidth } from '../diagnostics/render-human.ts';
+import { getResourceLookupTables, listMemberPrimitives } from '../plan/contents.ts';
 import type { Plan, PlanAddress, PlanInstance, PlanInstanceNode, Primitive } from '../plan/plan.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { findPreferredNode, findPreferredNodes, rankHealthyNodes } from '../verify/placement-model.ts';
@@ -18,9 +18,9 @@ export function buildVrrpInstancesSection(plan: Plan) {
     placement: resources.has(instance.group)
       ? `the node where ${resources.get(instance.group)} is promoted`
       : describeActiveAndStandbyNodes(plan, instance),
-    addresses: instance.addresses.map((held) => ({
-      address: `${held.address}/${held.prefixLength}`,
-      interfaces: describeInterfaces(held),
+    addresses: instance.addresses.map((vip) => ({
+      address: `${vip.address}/${vip.prefixLength}`,
+      interfaces: describeInterfaces(vip),
     })),
   }));
 }
@@ -31,25 +31,25 @@ export function buildVrrpInstancesSection(plan: Plan) {
  */
 function describeActiveAndStandbyNodes(plan: Plan, instance: PlanInstance): string {
   const names = plan.nodes.map(({ name }) => name);
-  const holders = findPreferredNodes(plan, instance);
+  const preferredNodes = findPreferredNodes(plan, instance);
   const [first, ...others] = rankHealthyNodes(plan, instance);
-  const spare = others.filter(({ node }) => !holders.includes(node));
-  const never = names.filter((name) => instance.nodes.every(({ node }) => node !== name));
-  const either = names.length === 2 ? 'either node' : `one of ${joinWithAnd(holders)}`;
+  const standbyNodes = others.filter(({ node }) => !preferredNodes.includes(node));
+  const excludedNodes = names.filter((name) => instance.nodes.every(({ node }) => node !== name));
+  const either = names.length === 2 ? 'either node' : `one of ${joinWithAnd(preferredNodes)}`;
   // True if the weights of checks rank the nodes differently than the priorities alone would.
   const isByWeights = others.some(
     ({ score, sum }) => first && Math.sign(first.score - score) !== Math.sign(first.sum - sum),
   );
   const why = isByWeights ? ', plus the weights of its checks' : '';
   return [
-    `${holders.length > 1 ? either : holders[0]} (priority ${formatPriority(first)}${why})`,
-    ...(spare.length > 0
+    `${preferredNodes.length > 1 ? either : preferredNodes[0]} (priority ${formatPriority(first)}${why})`,
+    ...(standbyNodes.length > 0
       ? [
-          `It fails over to ${spare.map((holder) => `${holder.node} (priority ${formatPriority(holder)})`).join(', ')}`,
+          `It fails over to ${standbyNodes.map((standbyNode) => `${standbyNode.node} (priority ${formatPriority(standbyNode)})`).join(', ')}`,
         ]
       : []),
-    ...(never.length > 0 ? [`It never runs on ${joinWithAnd(never)}`] : []),
-    ...describeFailback(instance, holders),
+    ...(excludedNodes.length > 0 ? [`It never runs on ${joinWithAnd(excludedNodes)}`] : []),
+    ...describeFailback(instance, preferredNodes),
   ].join('. ');
 }
 
@@ -61,13 +61,13 @@ function formatPriority(member: PlanInstanceNode | undefined): string {
  * Returns a sentence for MIGRATION.md that says whether a resource group moves back to its preferred node after that
  * node recovers. If several nodes have the same highest score, the sentence says that the group stays where it is.
  */
-function describeFailback({ preempts, nodes }: PlanInstance, holders: readonly string[]): string[] {
+function describeFailback({ preempts, nodes }: PlanInstance, preferredNodes: readonly string[]): string[] {
   if (nodes.length < 2) return [];
   if (!preempts) return ['It does not fail back after a failover'];
   return [
-    holders.length > 1
+    preferredNodes.length > 1
       ? 'It does not move as long as the priorities are equal'
-      : `It fails back when ${holders[0]} recovers`,
+      : `It fails back when ${preferredNodes[0]} recovers`,
   ];
 }
 
@@ -96,14 +96,15 @@ function describeInterfaces({ interfaces }: PlanAddress): string {
 
 /** Explains how the scores in the cluster drawing are calculated, such as `Keepalived's priority + 1000`. */
 export function describeScoreFormula({ instances }: Pick<Plan, 'instances'>): string {
-  const known = instances.flatMap(({ group, nodes }) =>
+  const scoreOffsets = instances.flatMap(({ group, nodes }) =>
     nodes.flatMap(({ score, priority }) => (priority === undefined ? [] : { group, by: score - priority })),
   );
-  const raised = groupByKey(known, ({ by }) => by);
-  if ([...raised.keys()].some((by) => by < 0 || by % 1000 !== 0)) return "derived from Keepalived's priority";
-  const groups = [...raised].flatMap(([by, all]) => {
+  const groupsByOffset = groupByKey(scoreOffsets, ({ by }) => by);
+  if ([...groupsByOffset.keys()].some((by) => by < 0 || by % 1000 !== 0))
+    return "derived from Keepalived's priority";
+  const groups = [...groupsByOffset].flatMap(([by, all]) => {
     const names = [...new Set(all.map(({ group }) => group))];
-    return by === 0 ? [] : ` + ${by}${raised.size > 1 ? ` for ${joinWithAnd(names)}` : ''}`;
+    return by === 0 ? [] : ` + ${by}${groupsByOffset.size > 1 ? ` for ${joinWithAnd(names)}` : ''}`;
   });
   return `Keepalived's priority${groups.join(',')}`;
 }
@@ -114,10 +115,10 @@ export function describeScoreFormula({ instances }: Pick<Plan, 'instances'>): st
  * several interfaces.
  */
 export function listVipsDownDuringRollback(plan: Plan): string {
-  const silent = getPlanResourceIndex(plan).addresses.flatMap(({ address, byInterface }) =>
+  const interruptedVips = getResourceLookupTables(plan).addresses.flatMap(({ address, byInterface }) =>
     byInterface ? address : [],
   );
-  return joinWithAnd([...new Set(silent)]);
+  return joinWithAnd([...new Set(interruptedVips)]);
 }
 
 /**
@@ -126,32 +127,35 @@ export function listVipsDownDuringRollback(plan: Plan): string {
  */
 export function describeClusterLayout(plan: Plan): string {
   const { nodes, instances } = plan;
-  const holders = instances.map((instance) => findPreferredNode(plan, instance));
+  const preferredNodes = instances.map((instance) => findPreferredNode(plan, instance));
   // If two nodes have equal scores, the active node cannot be predicted.
-  if (holders.includes(undefined) || instances.some((instance) => instance.nodes.length < 2)) return '';
-  const able = new Set(instances.flatMap((instance) => instance.nodes.map(({ node }) => node)));
+  if (preferredNodes.includes(undefined) || instances.some((instance) => instance.nodes.length < 2))
+    return '';
+  const eligibleNodes = new Set(instances.flatMap((instance) => instance.nodes.map(({ node }) => node)));
   const names = nodes.map(({ name }) => name);
-  const working = names.filter((name) => holders.includes(name));
-  const spare = names.filter((name) => !holders.includes(name) && able.has(name));
-  const [work, wait] = [joinWithAnd(working), joinWithAnd(spare)];
-  if (spare.length === 0) {
-    const active = `${work} are active and can take over from each other.`;
+  const activeNodes = names.filter((name) => preferredNodes.includes(name));
+  const passiveNodes = names.filter((name) => !preferredNodes.includes(name) && eligibleNodes.has(name));
+  const [activeNames, passiveNames] = [joinWithAnd(activeNodes), joinWithAnd(passiveNodes)];
+  if (passiveNodes.length === 0) {
+    const active = `${activeNames} are active and can take over from each other.`;
     if (nodes.length === 2) return `The new cluster is active/active: ${active}`;
-    return working.length < 2 ? '' : `The new cluster is N-to-M: ${active}`;
+    return activeNodes.length < 2 ? '' : `The new cluster is N-to-M: ${active}`;
   }
-  const staying = instances.flatMap(({ preempts, group }) => (preempts ? [] : [group]));
-  const returns = staying.length === 0;
-  const isMixed = !returns && staying.length < instances.length;
-  const back = `${returns || isMixed ? 'fail back' : 'do not fail back'}${isMixed ? `, except for ${joinWithAnd(staying)}` : ''}`;
-  if (working.length === 1 && spare.length === 1)
-    return `The new cluster is active/passive: ${work} is active, and ${wait} is passive.`;
-  const when = `When a failed node recovers, its resource groups ${back}`;
-  if (spare.length > 1)
-    return `The new cluster has several passive nodes (N+M): ${work} ${working.length === 1 ? 'is' : 'are'} active, and ${wait} are passive. ${when}.`;
+  const groupsWithoutFailback = instances.flatMap(({ preempts, group }) => (preempts ? [] : [group]));
+  const allGroupsFailBack = groupsWithoutFailback.length === 0;
+  const isMixed = !allGroupsFailBack && groupsWithoutFailback.length < instances.length;
+  const failbackPhrase = `${allGroupsFailBack || isMixed ? 'fail back' : 'do not fail back'}${isMixed ? `, except for ${joinWithAnd(groupsWithoutFailback)}` : ''}`;
+  if (activeNodes.length === 1 && passiveNodes.length === 1)
+    return `The new cluster is active/passive: ${activeNames} is active, and ${passiveNames} is passive.`;
+  const failbackSentence = `When a failed node recovers, its resource groups ${failbackPhrase}`;
+  if (passiveNodes.length > 1)
+    return `The new cluster has several passive nodes (N+M): ${activeNames} ${activeNodes.length === 1 ? 'is' : 'are'} active, and ${passiveNames} are passive. ${failbackSentence}.`;
   // Call the layout "N-to-1" if all resource groups fail back, and "N+1" if none does. If only some groups fail back,
   // the layout has no name.
-  const layout = isMixed ? 'In the new cluster,' : `The new cluster is ${returns ? 'N-to-1' : 'N+1'}:`;
-  return `${layout} ${work} are active, and ${wait} is passive. ${when}.`;
+  const layout = isMixed
+    ? 'In the new cluster,'
+    : `The new cluster is ${allGroupsFailBack ? 'N-to-1' : 'N+1'}:`;
+  return `${layout} ${activeNames} are active, and ${passiveNames} is passive. ${failbackSentence}.`;
 }
 
 export function joinWithAnd(names: readonly string[]): string {
@@ -169,37 +173,37 @@ const boxColumns = 34;
  * The ASCII drawing of the cluster shows at most this many instances, to stay readable. MIGRATION.md lists all of them
  * further down.
  */
-const drawnInstances = 8;
-const drawnAddresses = 6;
+const maxDrawnInstances = 8;
+const maxDrawnAddresses = 6;
 
 /**
  * Draws the cluster in ASCII, with one box per node. A box shows the resource groups with their scores, the cloned
  * services and the fencing devices of that node.
  */
-export function drawCluster(plan: Plan): string[] {
-  const { clones, services, fenceDevices } = getPlanResourceIndex(plan);
-  const everywhere = clones.flatMap(({ of }) =>
+export function drawClusterDiagram(plan: Plan): string[] {
+  const { clones, services, fenceDevices } = getResourceLookupTables(plan);
+  const clonedServiceLines = clones.flatMap(({ of }) =>
     services.filter(({ id }) => id === of).map((service) => `o ${describeService(service)}`),
   );
-  const drawn = plan.instances.slice(0, drawnInstances);
+  const shownInstances = plan.instances.slice(0, maxDrawnInstances);
   const boxes = plan.nodes.map(({ name, addresses }): readonly string[] => {
     const devices = fenceDevices
-      .filter((device) => listFencedNodes(device).includes(name))
+      .filter((device) => listNodesThatDeviceCanFence(device).includes(name))
       .map(({ id }) => id);
     return [
       [name, ...addresses.slice(0, 1)].join('  '),
       devices.length === 0 ? '' : `X ${devices.join(', ')}`,
-      ...drawn.flatMap((instance) => drawResourceGroupOnNode(instance, name, plan)),
-      ...everywhere,
+      ...shownInstances.flatMap((instance) => drawResourceGroupOnNode(instance, name, plan)),
+      ...clonedServiceLines,
     ];
   });
-  const widths = boxes.flat().map((line) => measureTerminalColumns(escapeToSingleLine(line)));
+  const widths = boxes.flat().map((line) => measureDisplayWidth(escapeToSingleLine(line)));
   const width = Math.min(boxColumns, Math.max(12, ...widths));
   const perRow = Math.max(1, Math.floor((pageColumns + 2) / (width + 6)));
   const rows = Array.from({ length: Math.ceil(boxes.length / perRow) }, (_, row) =>
     drawNodeBoxesSideBySide(boxes.slice(row * perRow, (row + 1) * perRow), width),
   );
-  const more = plan.instances.length - drawn.length;
+  const more = plan.instances.length - shownInstances.length;
   return [
     ...rows.flatMap((row, index) => (index > 0 ? ['', ...row] : row)),
     ...(more > 0 ? [`and ${more} more groups, listed below`] : []),
@@ -224,24 +228,25 @@ export function buildClusterDrawingLegend(drawing: readonly string[]) {
  * lists the group's VIPs and services. Other boxes get blank lines instead, so that all boxes line up.
  */
 function drawResourceGroupOnNode(instance: PlanInstance, node: string, plan: Plan): string[] {
-  const inside = drawResourceGroupMembers(instance, plan);
-  const score = instance.nodes.find((holder) => holder.node === node)?.score;
+  const memberLines = drawResourceGroupMembers(instance, plan);
+  const score = instance.nodes.find((candidate) => candidate.node === node)?.score;
   const title = score === undefined ? '' : `${instance.group}  ${score}`;
-  const holders = findPreferredNodes(plan, instance);
-  if (holders.includes(node)) return [`${holders.length > 1 ? '?' : '*'} ${title}`, ...inside];
-  return [title && `  ${title}`, ...inside.map(() => '')];
+  const preferredNodes = findPreferredNodes(plan, instance);
+  if (preferredNodes.includes(node))
+    return [`${preferredNodes.length > 1 ? '?' : '*'} ${title}`, ...memberLines];
+  return [title && `  ${title}`, ...memberLines.map(() => '')];
 }
 
 /** Returns one line for each VIP and service of a resource group, in start order. */
 function drawResourceGroupMembers({ group, addresses }: PlanInstance, plan: Plan): string[] {
-  const held = groupByKey(addresses, ({ resource }) => resource);
+  const vipsByResource = groupByKey(addresses, ({ resource }) => resource);
   const lines = listMemberPrimitives(plan, group).flatMap(
     (member) =>
-      held.get(member.id)?.map(({ address, prefixLength }) => `    ${address}/${prefixLength}`) ??
+      vipsByResource.get(member.id)?.map(({ address, prefixLength }) => `    ${address}/${prefixLength}`) ??
       `    ${describeService(member)}`,
   );
-  if (lines.length <= drawnAddresses + 1) return lines;
-  return [...lines.slice(0, drawnAddresses), `    and ${lines.length - drawnAddresses} more`];
+  if (lines.length <= maxDrawnAddresses + 1) return lines;
+  return [...lines.slice(0, maxDrawnAddresses), `    and ${lines.length - maxDrawnAddresses} more`];
 }
 
 function describeService({ id, agent }: Primitive): string {
@@ -249,7 +254,7 @@ function describeService({ id, agent }: Primitive): string {
 }
 
 /** Returns the names of the nodes that a fencing device can fence. */
-function listFencedNodes({
+function listNodesThatDeviceCanFence({
   attributes: { pcmk_host_list: list = '', pcmk_host_map: map = '' },
 }: Primitive): string[] {
   return [...list.split(' '), ...map.split(';').map((entry) => entry.replace(/:.*/, ''))];
@@ -275,9 +280,9 @@ function drawNodeBoxesSideBySide(boxes: readonly (readonly string[])[], width: n
 
 function padOrTruncate(text = '', width: number): string {
   let shown = escapeToSingleLine(text);
-  if (measureTerminalColumns(shown) > width) {
-    while (measureTerminalColumns(shown) > width - 1) shown = shown.slice(0, -1);
+  if (measureDisplayWidth(shown) > width) {
+    while (measureDisplayWidth(shown) > width - 1) shown = shown.slice(0, -1);
     shown += '~';
   }
-  return shown + ' '.repeat(width - measureTerminalColumns(shown));
+  return shown + ' '.repeat(width - measureDisplayWidth(shown));
 }

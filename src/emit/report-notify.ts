@@ -1,9 +1,9 @@
 import { groupByKey } from '../../grammar/source/grouped.ts';
-import { getPlanResourceIndex } from '../plan/contents.ts';
+import { getResourceLookupTables } from '../plan/contents.ts';
 import type { Fate, Plan, Primitive } from '../plan/plan.ts';
 
 /** Maps each kind of notify script (master, backup and so on) to the text in MIGRATION.md that says when it runs. */
-const times: Readonly<Record<string, string>> = {
+const notifyEventDescriptions: Readonly<Record<string, string>> = {
   master: 'MASTER: the node has taken over the VIPs',
   backup:
     'BACKUP: the VIPs have moved to another node, or the node is ready again after startup, standby or FAULT',
@@ -19,12 +19,12 @@ const times: Readonly<Record<string, string>> = {
  */
 export function buildNotifyScriptTableRows(plan: Plan) {
   const nodes = plan.nodes.filter(({ file }) => file !== undefined).map(({ name }) => name);
-  return getPlanResourceIndex(plan).notifiers.flatMap(({ group, agent }) =>
-    Object.entries(times).flatMap(([event, when]) =>
+  return getResourceLookupTables(plan).notifiers.flatMap(({ group, agent }) =>
+    Object.entries(notifyEventDescriptions).flatMap(([event, when]) =>
       [...groupByKey(nodes, (node) => describeNotifyCommand(event, node, agent))].flatMap(
-        ([command, own]) => {
-          const [name = group] = splitAgentParameterForNode(agent.attributes['name'], own[0]);
-          const of = own.length === nodes.length ? name : `${name} on ${own.join(', ')}`;
+        ([command, commandNodes]) => {
+          const [name = group] = getParameterValueOnNode(agent.attributes['name'], commandNodes[0]);
+          const of = commandNodes.length === nodes.length ? name : `${name} on ${commandNodes.join(', ')}`;
           return command === '' ? [] : [{ of, when, command }];
         },
       ),
@@ -37,9 +37,9 @@ export function buildNotifyScriptTableRows(plan: Plan) {
  * if the plan has no such script.
  */
 export function buildExampleNotifyCommand(plan: Plan): string {
-  for (const { agent } of getPlanResourceIndex(plan).notifiers) {
+  for (const { agent } of getResourceLookupTables(plan).notifiers) {
     const readParameter = (parameter: string) =>
-      splitAgentParameterForNode(agent.attributes[parameter], plan.nodes[0]?.name);
+      getParameterValueOnNode(agent.attributes[parameter], plan.nodes[0]?.name);
     if (readParameter('notify').length === 0) continue;
     const { type = 'INSTANCE' } = agent.attributes;
     // A sync group has no priority, so its scripts get 0 as the priority argument.
@@ -67,22 +67,27 @@ export function findNodesMissingNotifyScripts(plan: Plan) {
       .map(getNotifyParameterName)
       .join(', ')
       .replace(/, (?=\w+$)/, ' and ');
-  const { notifiers, locations } = getPlanResourceIndex(plan);
+  const { notifiers, locations } = getResourceLookupTables(plan);
   return notifiers.flatMap(({ group, agent }) => {
     const bans = (locations.get(group) ?? []).filter(({ kind }) => kind === 'avoids');
     const members = nodes.filter((name) => !bans.some(({ node }) => node === name));
     const hasScript = (node: string, event: string) => parseNotifyCommand(node, event, agent).length > 0;
-    const isUndoneSomewhere = members.some((node) => releasingEvents.some((event) => hasScript(node, event)));
+    const hasAnyReleaseScript = members.some((node) =>
+      releasingEvents.some((event) => hasScript(node, event)),
+    );
     const incomplete = members
-      .filter((node) => hasScript(node, 'backup') || (hasScript(node, 'master') && isUndoneSomewhere))
+      .filter((node) => hasScript(node, 'backup') || (hasScript(node, 'master') && hasAnyReleaseScript))
       .map((node) => ({
         node,
         lacks: formatScriptNames(releasingEvents.filter((event) => !hasScript(node, event))),
       }))
       .filter(({ lacks }) => lacks !== '');
-    return [...groupByKey(incomplete, ({ lacks }) => lacks)].map(([lacks, alike]) => {
-      const [name = group] = splitAgentParameterForNode(agent.attributes['name'], alike[0].node);
-      const on = alike.length === members.length ? '' : ` on ${alike.map(({ node }) => node).join(', ')}`;
+    return [...groupByKey(incomplete, ({ lacks }) => lacks)].map(([lacks, affectedNodes]) => {
+      const [name = group] = getParameterValueOnNode(agent.attributes['name'], affectedNodes[0].node);
+      const on =
+        affectedNodes.length === members.length
+          ? ''
+          : ` on ${affectedNodes.map(({ node }) => node).join(', ')}`;
       return { of: `${name}${on}`, lacks };
     });
   });
@@ -99,18 +104,18 @@ export function isNotifyScriptDirective({ path }: Pick<Fate, 'path'>): boolean {
  */
 function describeNotifyCommand(event: string, node: string, { attributes }: Primitive): string {
   const parameter = getNotifyParameterName(event);
-  const command = splitAgentParameterForNode(attributes[parameter], node);
+  const command = getParameterValueOnNode(attributes[parameter], node);
   if (command.length === 0) return '';
-  const [user] = splitAgentParameterForNode(attributes[`${parameter}_user`] ?? attributes['user'], node);
-  const told =
+  const [user] = getParameterValueOnNode(attributes[`${parameter}_user`] ?? attributes['user'], node);
+  const appendedArguments =
     event === 'any'
       ? [
           attributes['type'] ?? 'INSTANCE',
-          ...splitAgentParameterForNode(attributes['name'], node),
+          ...getParameterValueOnNode(attributes['name'], node),
           'STATE PRIORITY',
         ]
       : [];
-  return [...command, ...told, ...(user === undefined ? [] : [`(as ${user})`])].join(' ');
+  return [...command, ...appendedArguments, ...(user === undefined ? [] : [`(as ${user})`])].join(' ');
 }
 
 const getNotifyParameterName = (event: string) => (event === 'any' ? 'notify' : `notify_${event}`);
@@ -120,7 +125,7 @@ const getNotifyParameterName = (event: string) => (event === 'any' ? 'notify' : 
  * event (master, backup and so on). Its `argv` is empty if the event has no script.
  */
 export function listNotifyCommands(node: string, agent: Primitive) {
-  return Object.keys(times).map((event) => ({
+  return Object.keys(notifyEventDescriptions).map((event) => ({
     id: agent.id,
     event,
     argv: parseNotifyCommand(node, event, agent),
@@ -133,15 +138,15 @@ export function listNotifyCommands(node: string, agent: Primitive) {
  */
 function parseNotifyCommand(node: string, event: string, { attributes }: Primitive): string[] {
   const words = (attributes[getNotifyParameterName(event)] ?? '').matchAll(/'([^']*)'|(\S+)/g);
-  const plain = [...words].map(([, quoted, word = '']) => quoted ?? word);
-  return selectParameterValueForNode(plain, node);
+  const unquotedWords = [...words].map(([, quoted, word = '']) => quoted ?? word);
+  return selectParameterValueForNode(unquotedWords, node);
 }
 
 /**
  * Returns the value that a parameter of kp2pcm's notify agent has on one node, as a list of shell words with their
  * quotes. One parameter can hold a different value for each node.
  */
-function splitAgentParameterForNode(text = '', node = ''): string[] {
+function getParameterValueOnNode(text = '', node = ''): string[] {
   return selectParameterValueForNode(text.match(/(?:'[^']*'|"[^"]*"|\\.|[^\s'"\\])+/g) ?? [], node);
 }
 
@@ -151,7 +156,9 @@ function splitAgentParameterForNode(text = '', node = ''): string[] {
  * written with `@@`.
  */
 function selectParameterValueForNode(words: readonly string[], node: string): string[] {
-  const own = words.slice(words.indexOf(`@${node}`) + 1);
-  const next = own.findIndex((word) => /^@(?!@)/.test(word));
-  return (next < 0 ? own : own.slice(0, next)).map((word) => word.replace(/^(['"]?)@@/, '$1@'));
+  const remainingWords = words.slice(words.indexOf(`@${node}`) + 1);
+  const next = remainingWords.findIndex((word) => /^@(?!@)/.test(word));
+  return (next < 0 ? remainingWords : remainingWords.slice(0, next)).map((word) =>
+    word.replace(/^(['"]?)@@/, '$1@'),
+  );
 }

@@ -13,7 +13,9 @@ import {
 
 /** Counts the directives per translation outcome, such as exact or manual. Outcomes that do not occur are omitted. */
 export function countDirectivesByOutcome({ fates }: Pick<Plan, 'fates'>): ReadonlyMap<FateKind, number> {
-  const counts = fateKinds.map((kind) => [kind, fates.filter(({ fate }) => fate === kind).length] as const);
+  const counts = fateKinds.map(
+    (kind) => [kind, fates.filter(({ fate: outcome }) => outcome === kind).length] as const,
+  );
   return new Map(counts.filter(([, count]) => count > 0));
 }
 
@@ -25,7 +27,7 @@ export function formatDirectiveCounts(plan: Pick<Plan, 'fates'>): string {
 }
 
 /** The maximum number of directives or source lines that one list in MIGRATION.md shows. plan.json has all of them. */
-const listedDirectives = 6;
+const maxListedDirectives = 6;
 
 /**
  * Selects the directives with one translation outcome, such as `approximate`, for a list in MIGRATION.md. Directives
@@ -33,21 +35,21 @@ const listedDirectives = 6;
  * once.
  */
 export function groupDirectivesByReason(fates: readonly Fate[], kind: FateKind) {
-  const own = fates.filter(({ fate }) => fate === kind);
-  const groups = groupByKey(own, ({ reason, wayOut }) => JSON.stringify([reason, wayOut]));
+  const matchingDirectives = fates.filter(({ fate }) => fate === kind);
+  const groups = groupByKey(matchingDirectives, ({ reason, wayOut }) => JSON.stringify([reason, wayOut]));
   return [...groups.values()].map((members) => {
     const [{ reason, wayOut = '' }] = members;
     const directives = [...groupByKey(members, ({ path }) => path)].map(([path, places]) => ({
       path,
-      places: formatSourceFiles(places),
+      places: formatSourceFileNames(places),
     }));
     return {
       reason,
       /** The workaround that MIGRATION.md suggests for these directives, or an empty string if none is needed. */
       wayOut,
-      directives: directives.slice(0, listedDirectives),
+      directives: directives.slice(0, maxListedDirectives),
       /** The number of further directives that were left out of the list. */
-      moreCount: Math.max(0, directives.length - listedDirectives),
+      moreCount: Math.max(0, directives.length - maxListedDirectives),
     };
   });
 }
@@ -63,19 +65,21 @@ export function isMissingInclude({ rule, fate, path }: Fate): boolean {
  * Returns the directives that the user must migrate by hand, but for which the plan has no step with instructions.
  * MIGRATION.md lists these directives separately.
  */
-export function findManualDirectivesWithoutInstructions({
+export function findDirectivesLackingMigrationStep({
   fates,
   manualSteps,
 }: Pick<Plan, 'fates' | 'manualSteps'>): Fate[] {
-  const told = new Set(manualSteps.flatMap(({ from }) => from.map(formatFileAndLine)));
-  return fates.filter((fate) => fate.fate === 'manual' && !told.has(formatFileAndLine(fate)));
+  const linesWithStep = new Set(manualSteps.flatMap(({ from }) => from.map(formatFileAndLine)));
+  return fates.filter(
+    (directive) => directive.fate === 'manual' && !linesWithStep.has(formatFileAndLine(directive)),
+  );
 }
 
 /** Formats source locations without duplicates, such as `lb1.conf:3, lb2.conf:4`. */
 export function formatSourceLines(places: readonly Place[]): string {
-  const named = [...new Set(places.map(formatFileAndLine))];
-  const more = named.length - listedDirectives;
-  return named.slice(0, listedDirectives).join(', ') + (more > 0 ? ` and ${more} more` : '');
+  const locations = [...new Set(places.map(formatFileAndLine))];
+  const more = locations.length - maxListedDirectives;
+  return locations.slice(0, maxListedDirectives).join(', ') + (more > 0 ? ` and ${more} more` : '');
 }
 
 /**
@@ -84,17 +88,19 @@ export function formatSourceLines(places: readonly Place[]): string {
  * approximate.
  */
 export function listApproximatedResourcesAndSettings(plan: Plan) {
-  const told = new Set(
-    plan.fates.flatMap((fate) => (fate.fate === 'approximate' ? [formatPositionKey(fate)] : [])),
+  const listedPositions = new Set(
+    plan.fates.flatMap((directive) =>
+      directive.fate === 'approximate' ? [formatPositionKey(directive)] : [],
+    ),
   );
   const isAlreadyListed = ({ from }: Origin) =>
-    from.length > 0 && from.every((place) => told.has(formatPositionKey(place)));
-  const found = listPlanElementsWithSourceLines(plan).filter(
+    from.length > 0 && from.every((place) => listedPositions.has(formatPositionKey(place)));
+  const approximatedElements = listPlanElementsWithSourceLines(plan).filter(
     ([, origin]) => origin.fidelity === 'approximate' && !isAlreadyListed(origin),
   );
-  return [...groupByKey(found, ([, { why }]) => why)].map(([why, all]) => ({
+  return [...groupByKey(approximatedElements, ([, { why }]) => why)].map(([why, all]) => ({
     why,
-    elements: all.map(([name, { from }]) => ({ name, places: formatSourceFiles(from) })),
+    elements: all.map(([name, { from }]) => ({ name, places: formatSourceFileNames(from) })),
   }));
 }
 
@@ -126,6 +132,6 @@ function describeConstraint(constraint: Constraint): string {
  * Formats the file names of source locations, such as `lb1.conf, lb2.conf`. Line numbers are omitted, so that adding a
  * comment to keepalived.conf does not change the report.
  */
-export function formatSourceFiles(places: readonly Place[]): string {
+export function formatSourceFileNames(places: readonly Place[]): string {
   return [...new Set(places.map(({ file }) => file))].join(', ');
 }

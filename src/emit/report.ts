@@ -6,22 +6,22 @@ import { ldirectordFilePath } from '../mapping/lvs/ldirectord.ts';
 import { findServicesControlledByNotifyScripts } from '../mapping/model/settled-services.ts';
 import { isCustomScriptRunAsRoot } from '../mapping/needed-scripts.ts';
 import { buildDefaultClusterName } from '../plan/cluster-name.ts';
-import { getPlanResourceIndex } from '../plan/contents.ts';
+import { getResourceLookupTables } from '../plan/contents.ts';
 import type { Fate, ManualStep, Plan } from '../plan/plan.ts';
 import { escapeToSingleLine, formatTerminalSafeJson } from '../shell/quote-text.ts';
 import type { Artefact } from '../translation.ts';
 import { findPreferredNode } from '../verify/placement-model.ts';
-import { buildPlainScriptsReportData } from './plain/report.ts';
+import { buildReportDataForPlainOption } from './plain/report.ts';
 import { renderTemplate } from './render.ts';
 import { buildHealthCheckTableRows } from './report-checks.ts';
 import { buildDowntimeSection } from './report-downtime.ts';
-import { buildNodeChangesSection } from './report-installed.ts';
+import { buildSectionAboutChangesOnNodes } from './report-installed.ts';
 import {
   buildClusterDrawingLegend,
   buildVrrpInstancesSection,
   describeClusterLayout,
   describeScoreFormula,
-  drawCluster,
+  drawClusterDiagram,
   joinWithAnd,
   listVipsDownDuringRollback,
 } from './report-instances.ts';
@@ -33,9 +33,9 @@ import {
   listNotifyCommands,
 } from './report-notify.ts';
 import {
-  findManualDirectivesWithoutInstructions,
+  findDirectivesLackingMigrationStep,
   formatDirectiveCounts,
-  formatSourceFiles,
+  formatSourceFileNames,
   groupDirectivesByReason,
   isMissingInclude,
   listApproximatedResourcesAndSettings,
@@ -71,8 +71,11 @@ function describeSecretSources({ secrets }: Plan): string {
  * RHEL.
  */
 function describeRequiredPackages(plan: Plan): string {
-  const needed = listAgentRequirements(getPlanResourceIndex(plan).primitives.map(({ agent }) => agent));
-  const listExtraPackages = (system: string) => needed.find(([call]) => call === system)?.slice(1) ?? [];
+  const requirements = listAgentRequirements(
+    getResourceLookupTables(plan).primitives.map(({ agent }) => agent),
+  );
+  const listExtraPackages = (system: string) =>
+    requirements.find(([call]) => call === system)?.slice(1) ?? [];
   const debian = [
     ...['pacemaker', 'corosync', 'pcs', 'resource-agents'],
     ...listExtraPackages('needs_debian_packages'),
@@ -84,13 +87,15 @@ function describeRequiredPackages(plan: Plan): string {
 
 /** Describes how Corosync reaches each node: by a known IP address or by the node name. */
 function describeCorosyncAddresses(nodes: Plan['nodes']): string {
-  const known = nodes.filter(({ addresses }) => addresses.length > 0);
-  const named = nodes.filter(({ addresses }) => addresses.length === 0).map(({ name }) => name);
-  const own = known.map(({ name, addresses }) => `${addresses.join(' and ')} (${name})`);
+  const nodesWithAddress = nodes.filter(({ addresses }) => addresses.length > 0);
+  const nodesWithoutAddress = nodes.filter(({ addresses }) => addresses.length === 0).map(({ name }) => name);
+  const addressTexts = nodesWithAddress.map(({ name, addresses }) => `${addresses.join(' and ')} (${name})`);
   return [
-    ...(own.length > 0 ? [`Corosync uses ${own.join(', ')}.`] : []),
-    ...(named.length > 0
-      ? [`Corosync finds ${joinWithAnd(named)} by name. A node name must not resolve to 127.0.1.1.`]
+    ...(addressTexts.length > 0 ? [`Corosync uses ${addressTexts.join(', ')}.`] : []),
+    ...(nodesWithoutAddress.length > 0
+      ? [
+          `Corosync finds ${joinWithAnd(nodesWithoutAddress)} by name. A node name must not resolve to 127.0.1.1.`,
+        ]
       : []),
     'You can set other addresses in kp2pcm.yaml.',
   ].join(' ');
@@ -116,27 +121,28 @@ function chooseNodeToRunMigrationOn(plan: Plan): string {
  * --manage-services. Each item also has the ID of the Pacemaker resource that runs the notify scripts.
  */
 function listServicesThatCouldReplaceNotifyScripts(plan: Plan) {
-  const { primitives, primitive, notifiers } = getPlanResourceIndex(plan);
-  const configured = plan.nodes.filter(({ file }) => file !== undefined);
-  const owners = notifiers.map(({ group, agent }) => ({
+  const { primitives, primitive, notifiers } = getResourceLookupTables(plan);
+  const nodesWithConfig = plan.nodes.filter(({ file }) => file !== undefined);
+  const notifyCommandsByGroup = notifiers.map(({ group, agent }) => ({
     group,
-    nodes: configured.map(({ name }) => listNotifyCommands(name, agent)),
+    nodes: nodesWithConfig.map(({ name }) => listNotifyCommands(name, agent)),
   }));
-  const run = new Set(primitives.flatMap(({ agent }) => listServiceNamesOfResourceAgent(agent)));
+  const managedUnits = new Set(primitives.flatMap(({ agent }) => listServiceNamesOfResourceAgent(agent)));
   // Find the resource groups whose notify scripts --manage-services would not replace, to leave them out of the result.
   // These groups cannot run unless a track_script or track_process check succeeds. Such a check may depend on a service
   // that a notify script starts. Checks that --manage-services itself replaces do not count.
-  const offered = new Set(plan.offers?.map(({ check }) => primitive(check)?.attributes['name']));
-  const waiting = plan.constraints.flatMap((rule) =>
+  const replaceableChecks = new Set(plan.offers?.map(({ check }) => primitive(check)?.attributes['name']));
+  const groupsWithRequiredCheck = plan.constraints.flatMap((rule) =>
     rule.kind === 'rule' &&
     rule.score === '-INFINITY' &&
     /^track-(?:script|process)$/.test(rule.origin.rule) &&
-    !offered.has(rule.attribute)
+    !replaceableChecks.has(rule.attribute)
       ? rule.resource
       : [],
   );
-  return findServicesControlledByNotifyScripts(owners, run).flatMap(({ unit, group, scripts: [first] }) =>
-    first && !waiting.includes(group) ? [{ id: first.id, group, unit }] : [],
+  return findServicesControlledByNotifyScripts(notifyCommandsByGroup, managedUnits).flatMap(
+    ({ unit, group, scripts: [first] }) =>
+      first && !groupsWithRequiredCheck.includes(group) ? [{ id: first.id, group, unit }] : [],
   );
 }
 
@@ -144,7 +150,7 @@ function listServicesThatCouldReplaceNotifyScripts(plan: Plan) {
 export function renderMigrationReport(plan: Plan): Artefact {
   const text = renderTemplate(
     'MIGRATION.md',
-    replaceAndEscapeNestedStrings(createExampleScriptPathReplacer(plan), buildReportTemplateData(plan)),
+    rewriteAllStringsInReportData(createFunctionToInsertScriptPath(plan), buildReportTemplateData(plan)),
   );
   // An omitted section of MIGRATION.md leaves extra blank lines, which are collapsed here. Values quoted from
   // keepalived.conf are not affected, because their line feeds have already been escaped.
@@ -160,19 +166,20 @@ export function renderPlanJson(plan: Plan): Artefact {
 function buildReportTemplateData(plan: Plan) {
   const { cluster, nodes, fates, files } = plan;
   const notifyScripts = buildNotifyScriptTableRows(plan);
-  const drawing = drawCluster(plan);
-  const belongsInNotifySection = (fate: Fate) => notifyScripts.length > 0 && isNotifyScriptDirective(fate);
-  const withoutScripts = fates.filter((fate) => !belongsInNotifySection(fate));
+  const drawing = drawClusterDiagram(plan);
+  const belongsInNotifySection = (directive: Fate) =>
+    notifyScripts.length > 0 && isNotifyScriptDirective(directive);
+  const withoutScripts = fates.filter((directive) => !belongsInNotifySection(directive));
   const differs = groupDirectivesByReason(withoutScripts, 'approximate');
   const approximations = listApproximatedResourcesAndSettings(plan);
-  const others = fates.filter((fate) => !isMissingInclude(fate));
+  const others = fates.filter((directive) => !isMissingInclude(directive));
   return {
     planId: plan.planId,
     sources: plan.sources.join(', '),
     clusterName: cluster.name,
     isNamedByDefault: cluster.name === buildDefaultClusterName(plan.nodes),
     missingIncludes: [...groupByKey(fates.filter(isMissingInclude), ({ path }) => path)].map(
-      ([path, places]) => ({ path, places: formatSourceFiles(places) }),
+      ([path, places]) => ({ path, places: formatSourceFileNames(places) }),
     ),
     packages: describeRequiredPackages(plan),
     reach: describeCorosyncAddresses(nodes),
@@ -188,8 +195,8 @@ function buildReportTemplateData(plan: Plan) {
     scores: describeScoreFormula(plan),
     silent: listVipsDownDuringRollback(plan),
     downtime: buildDowntimeSection(plan),
-    installed: buildNodeChangesSection(plan),
-    plain: buildPlainScriptsReportData(plan),
+    installed: buildSectionAboutChangesOnNodes(plan),
+    plain: buildReportDataForPlainOption(plan),
     ...listDecisionsForAdministrator(plan),
     instances: buildVrrpInstancesSection(plan),
     checks: buildHealthCheckTableRows(plan),
@@ -215,8 +222,8 @@ function listDecisionsForAdministrator(plan: Plan) {
   const listManualSteps = (when: ManualStep['when']) =>
     plan.manualSteps
       .filter((step) => step.when === when)
-      .map(({ title, instruction, from }) => ({ title, instruction, places: formatSourceFiles(from) }));
-  const manual = groupDirectivesByReason(findManualDirectivesWithoutInstructions(plan), 'manual');
+      .map(({ title, instruction, from }) => ({ title, instruction, places: formatSourceFileNames(from) }));
+  const manual = groupDirectivesByReason(findDirectivesLackingMigrationStep(plan), 'manual');
   const stepsAfter = listManualSteps('after');
   /** The checks and notify scripts that --manage-services would replace, each with its replacement. */
   const offers = [
@@ -235,7 +242,7 @@ function listDecisionsForAdministrator(plan: Plan) {
     summary,
     detail,
     help: help.replace(/^did you mean (.*)\?$/, 'check whether you meant $1'),
-    places: formatSourceFiles(from),
+    places: formatSourceFileNames(from),
   }));
   const isNone =
     minority === '' &&
@@ -260,7 +267,7 @@ function buildQuorumAndFencingSection(plan: Plan) {
     quorumPolicy: cluster.quorumPolicy,
     quorum: explainQuorum(cluster, nodes.length),
     fencingOff: cluster.fencing === 'none',
-    devices: getPlanResourceIndex(plan).fenceDevices.map(({ id, origin }) => ({ id, why: origin.why })),
+    devices: getResourceLookupTables(plan).fenceDevices.map(({ id, origin }) => ({ id, why: origin.why })),
     levels: fencingLevels.map(({ node, level, devices }) => ({ node, level, devices: devices.join(', ') })),
     secrets,
   };
@@ -270,21 +277,21 @@ function buildQuorumAndFencingSection(plan: Plan) {
  * Returns a function that replaces the example path /usr/local/bin/check in a text with the path of a real script from
  * this configuration.
  */
-function createExampleScriptPathReplacer({ scripts = [] }: Plan): (text: string) => string {
-  const own = scripts.find(isCustomScriptRunAsRoot)?.path;
-  if (own === undefined) return (text) => text;
-  return (text) => text.replace(/\/usr\/local\/bin\/check(?![\w./-])/g, () => own);
+function createFunctionToInsertScriptPath({ scripts = [] }: Plan): (text: string) => string {
+  const realScriptPath = scripts.find(isCustomScriptRunAsRoot)?.path;
+  if (realScriptPath === undefined) return (text) => text;
+  return (text) => text.replace(/\/usr\/local\/bin\/check(?![\w./-])/g, () => realScriptPath);
 }
 
 /**
  * Returns a copy of the data for MIGRATION.md in which every string, at any depth, has been passed through
  * `replaceText`. Control characters are escaped as well, because people also read MIGRATION.md in a terminal.
  */
-function replaceAndEscapeNestedStrings<T>(named: (text: string) => string, value: T): T {
-  if (typeof value === 'string') return escapeToSingleLine(named(value)) as T;
-  if (Array.isArray(value)) return value.map((item) => replaceAndEscapeNestedStrings(named, item)) as T;
+function rewriteAllStringsInReportData<T>(replaceText: (text: string) => string, value: T): T {
+  if (typeof value === 'string') return escapeToSingleLine(replaceText(value)) as T;
+  if (Array.isArray(value)) return value.map((item) => rewriteAllStringsInReportData(replaceText, item)) as T;
   if (typeof value !== 'object' || value === null) return value;
   return Object.fromEntries(
-    Object.entries(value).map(([name, field]) => [name, replaceAndEscapeNestedStrings(named, field)]),
+    Object.entries(value).map(([name, field]) => [name, rewriteAllStringsInReportData(replaceText, field)]),
   ) as T;
 }

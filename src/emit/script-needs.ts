@@ -1,8 +1,8 @@
 import { groupByKey } from '../../grammar/source/grouped.ts';
 import { findEquivalentReleases } from '../../grammar/source/release.ts';
-import { getPlanResourceIndex } from '../plan/contents.ts';
+import { getResourceLookupTables } from '../plan/contents.ts';
 import type { AttributeRule, Plan } from '../plan/plan.ts';
-import { type CommandWord, createNodeNameArgumentBuilder } from './command-words.ts';
+import { type CommandWord, createNodeNameFormatter } from './command-words.ts';
 
 /**
  * The programs that a resource agent needs, and the extra packages that provide them on Debian and on Fedora or RHEL.
@@ -39,16 +39,18 @@ const requirements: Readonly<Record<string, Requirement>> = {
 /**
  * Matches the fence agents that need their own package, because some releases of fence-agents-all do not include them.
  */
-const packagedAlone = /^stonith:fence_(aws|azure_arm|gce|virsh)$/;
+const separatelyPackagedFenceAgents = /^stonith:fence_(aws|azure_arm|gce|virsh)$/;
 
-function lookUpAgentProgramsAndPackages(agent: string): Requirement {
+function lookUpRequirementsOfAgent(agent: string): Requirement {
   const [, device] = /^stonith:(fence_.*)$/.exec(agent) ?? [];
-  const [, alone = 'all'] = packagedAlone.exec(agent) ?? [];
-  const fencing = { debian: 'fence-agents', fedora: `fence-agents-${alone.replaceAll('_', '-')}` };
-  const known = requirements[agent] ?? (device ? { programs: [device], ...fencing } : { programs: [] });
+  const [, packageSuffix = 'all'] = separatelyPackagedFenceAgents.exec(agent) ?? [];
+  const fencing = { debian: 'fence-agents', fedora: `fence-agents-${packageSuffix.replaceAll('_', '-')}` };
+  const requirement = requirements[agent] ?? (device ? { programs: [device], ...fencing } : { programs: [] });
   // Add the OCF agent itself to the required programs. kp2pcm's own agents are not added, because migrate.sh installs
   // them.
-  return /^ocf:(?!kp2pcm:)/.test(agent) ? { ...known, programs: [agent, ...known.programs] } : known;
+  return /^ocf:(?!kp2pcm:)/.test(agent)
+    ? { ...requirement, programs: [agent, ...requirement.programs] }
+    : requirement;
 }
 
 /**
@@ -56,7 +58,7 @@ function lookUpAgentProgramsAndPackages(agent: string): Requirement {
  * such as `needs_programs arping bc`. These shell functions are defined in templates/scripts/plan.sh.
  */
 export function listAgentRequirements(agents: readonly string[]): string[][] {
-  const all = [...new Set(agents)].sort().map(lookUpAgentProgramsAndPackages);
+  const all = [...new Set(agents)].sort().map(lookUpRequirementsOfAgent);
   const listPackages = (system: 'debian' | 'fedora') =>
     all.flatMap((requirement) => requirement[system]?.split(' ') ?? []);
   const calls = {
@@ -74,7 +76,7 @@ export function listAgentRequirements(agents: readonly string[]): string[][] {
  * resource group runs. That shell function is defined in templates/scripts/plan.sh.
  */
 export function listChecksThatAffectPlacement(plan: Plan): string[][] {
-  const { setting, clones } = getPlanResourceIndex(plan);
+  const { setting, clones } = getResourceLookupTables(plan);
   const attributes = plan.constraints.flatMap((rule) => {
     const agent = 'attribute' in rule ? setting.get(rule.attribute)?.at(-1) : undefined;
     if (!agent || !('attribute' in rule) || agent.agent === 'ocf:kp2pcm:preempt-delay') return [];
@@ -98,8 +100,8 @@ export function listChecksThatAffectPlacement(plan: Plan): string[][] {
   const grouped = groupByKey([...attributes, ...services], ({ name }) => name);
   return [...grouped.values()].map((all) => {
     const [{ name, agent, bad }] = all;
-    const needing = all.flatMap(({ by, isNeeded }) => (isNeeded ? [by] : []));
-    return ['declare_health_check', name, agent, bad, ...new Set(needing)];
+    const dependentGroups = all.flatMap(({ by, isNeeded }) => (isNeeded ? [by] : []));
+    return ['declare_health_check', name, agent, bad, ...new Set(dependentGroups)];
   });
 }
 
@@ -109,9 +111,9 @@ export function listChecksThatAffectPlacement(plan: Plan): string[][] {
  */
 function findAttributeValueOfFailedCheck(rule: Exclude<AttributeRule, { kind: 'unreported' }>): string {
   if (rule.kind === 'score-attribute') return '-INFINITY';
-  const compared = rule.operation === 'lt' ? '0' : rule.value;
-  if (rule.score === '-INFINITY' || rule.score < 0) return compared;
-  return compared === '0' ? '1' : '0';
+  const comparedValue = rule.operation === 'lt' ? '0' : rule.value;
+  if (rule.score === '-INFINITY' || rule.score < 0) return comparedValue;
+  return comparedValue === '0' ? '1' : '0';
 }
 
 /**
@@ -120,7 +122,7 @@ function findAttributeValueOfFailedCheck(rule: Exclude<AttributeRule, { kind: 'u
  */
 function listFailbackDelays(plan: Plan): string[][] {
   return plan.constraints.flatMap((rule) => {
-    const agents = (rule.kind === 'rule' && getPlanResourceIndex(plan).setting.get(rule.attribute)) || [];
+    const agents = (rule.kind === 'rule' && getResourceLookupTables(plan).setting.get(rule.attribute)) || [];
     const delays = agents.flatMap(({ agent, attributes }) =>
       agent === 'ocf:kp2pcm:preempt-delay' ? Number(attributes['delay']) : [],
     );
@@ -133,51 +135,58 @@ function listFailbackDelays(plan: Plan): string[][] {
  * They name the required files, packages and secrets, the health checks, and similar facts. These shell functions are
  * defined in templates/scripts/plan.sh.
  */
-export function listShellCallsDeclaringRequirements(plan: Plan): CommandWord[][] {
+export function listDeclarationsForGeneratedScript(plan: Plan): CommandWord[][] {
   const { release, scripts = [], secrets, balancers = [], nodes } = plan;
-  const { addresses, primitives } = getPlanResourceIndex(plan);
-  const word = createNodeNameArgumentBuilder(nodes);
-  const alike = release && findEquivalentReleases(release);
-  const wanted = groupByKey(scripts, ({ user = '', group = '', access, path }) =>
+  const { addresses, primitives } = getResourceLookupTables(plan);
+  const formatNodeName = createNodeNameFormatter(nodes);
+  const equivalentReleases = release && findEquivalentReleases(release);
+  const scriptsByRequirement = groupByKey(scripts, ({ user = '', group = '', access, path }) =>
     JSON.stringify([user, group, access, path]),
   );
-  const files = [...wanted.values()].flat();
+  const files = [...scriptsByRequirement.values()].flat();
   const listUnitsOfRule = (rule: string) =>
     primitives.flatMap(({ agent, origin }) =>
       origin.rule === rule && agent.startsWith('systemd:') ? [agent.slice('systemd:'.length)] : [],
     );
-  const [checked, notified] = [listUnitsOfRule('managed-service'), listUnitsOfRule('notified-service')];
+  const [unitsReplacingChecks, unitsReplacingNotifyScripts] = [
+    listUnitsOfRule('managed-service'),
+    listUnitsOfRule('notified-service'),
+  ];
   return [
-    ...(release && alike
+    ...(release && equivalentReleases
       ? [
           [
             'declare_keepalived_release',
             release,
             'from',
-            alike.from,
-            ...(alike.before ? ['before', alike.before] : []),
+            equivalentReleases.from,
+            ...(equivalentReleases.before ? ['before', equivalentReleases.before] : []),
           ],
         ]
       : []),
     ...files.map(({ node, user = '', group = '', access, path }) => [
-      ...['needs_file', 'on', word(node), 'to', access, path],
+      ...['needs_file', 'on', formatNodeName(node), 'to', access, path],
       ...(user === '' && group === '' ? [] : ['as', user]),
       ...(group === '' ? [] : [group]),
     ]),
     ...listAgentRequirements(primitives.map(({ agent }) => agent)),
     ...listChecksThatAffectPlacement(plan),
     ...listFailbackDelays(plan),
-    ...(checked.length > 0 ? [['declare_units_replacing_checks', ...checked]] : []),
-    ...(notified.length > 0 ? [['declare_units_replacing_notify_scripts', ...notified]] : []),
+    ...(unitsReplacingChecks.length > 0
+      ? [['record_units_that_replace_track_scripts', ...unitsReplacingChecks]]
+      : []),
+    ...(unitsReplacingNotifyScripts.length > 0
+      ? [['record_units_that_replace_notify_scripts', ...unitsReplacingNotifyScripts]]
+      : []),
     ...addresses.flatMap(({ resource, leaves }) =>
-      leaves ? [['declare_vip_moves_to_base_interface', resource, leaves]] : [],
+      leaves ? [['mark_vip_for_move_to_base_interface', resource, leaves]] : [],
     ),
     ...(balancers.length > 0
       ? [
           [
             'declare_load_balancer_nodes',
             balancers[0]?.keeper ?? '',
-            ...balancers.map(({ node }) => word(node)),
+            ...balancers.map(({ node }) => formatNodeName(node)),
           ],
         ]
       : []),

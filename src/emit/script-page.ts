@@ -5,15 +5,15 @@ import type { Plan, PlanFile } from '../plan/plan.ts';
 import { escapeToSingleLine, quoteText } from '../shell/quote-text.ts';
 import type { PcsDialect } from '../translation.ts';
 import {
-  createNodeNameArgumentBuilder,
+  createNodeNameFormatter,
   hasLiteralShellCharacters,
   type ScriptCommand,
-  wrapCommand,
+  splitCommandIntoLines,
 } from './command-words.ts';
 import { buildOrderedPcsCommands } from './commands.ts';
 import { wrapText } from './escaped-text.ts';
 import { explainQuorum } from './report-quorum.ts';
-import { listShellCallsDeclaringRequirements } from './script-needs.ts';
+import { listDeclarationsForGeneratedScript } from './script-needs.ts';
 
 const width = 112;
 
@@ -23,9 +23,9 @@ const width = 112;
  */
 export function buildScriptHeaderTemplateData(plan: Plan, pcs: PcsDialect) {
   const { nodes, cluster, files, instances, planId } = plan;
-  const word = createNodeNameArgumentBuilder(nodes);
+  const toNodeArgument = createNodeNameFormatter(nodes);
   const commands = buildOrderedPcsCommands(plan, pcs);
-  const needs = listShellCallsDeclaringRequirements(plan);
+  const needs = listDeclarationsForGeneratedScript(plan);
   const takeoverMs = Math.max(0, ...instances.map(({ failoverMs }) => failoverMs));
   return {
     planId,
@@ -35,9 +35,9 @@ export function buildScriptHeaderTemplateData(plan: Plan, pcs: PcsDialect) {
     ),
     installs: describeInstalledFiles(files),
     scores: wrapText(escapeToSingleLine(explainLocationScores(plan)), width),
-    variables: listNodeNameShellVariables(plan),
+    variables: listVariablesForGuessedNodeNames(plan),
     assumed: listHintsForGuessedNodeNames(plan),
-    nodes: nodes.map(({ name }) => word(name)),
+    nodes: nodes.map(({ name }) => toNodeArgument(name)),
     profile: profileOf(plan),
     clusterName: cluster.name,
     tokenMs: `${cluster.tokenMs}`,
@@ -47,7 +47,7 @@ export function buildScriptHeaderTemplateData(plan: Plan, pcs: PcsDialect) {
     pcs: pcs === 'portable' ? null : pcs,
     clusterCommands: wrapCommandsAndHeadings(commands.filter(({ step }) => step === 'cluster')),
     planCommands: wrapCommandsAndHeadings(commands.filter(({ step }) => step === 'configure')),
-    needs: needs.map(wrapCommand),
+    needs: needs.map(splitCommandIntoLines),
     literal: hasLiteralShellCharacters([...commands.flatMap(({ words }) => words), ...needs.flat()]),
     /**
      * The files that migrate.sh installs on the nodes. Resource agents are left out, because they have their own
@@ -58,7 +58,7 @@ export function buildScriptHeaderTemplateData(plan: Plan, pcs: PcsDialect) {
       .map(({ node, ...file }) => ({
         ...file,
         /** The only node on which the file is installed, or null if it is installed on all nodes. */
-        node: node === undefined ? null : word(node),
+        node: node === undefined ? null : toNodeArgument(node),
         why: escapeToSingleLine(file.why),
       })),
   };
@@ -76,7 +76,7 @@ export function wrapCommandsAndHeadings(commands: readonly ScriptCommand[]) {
   return commands.map(({ heading, words }, index) => ({
     isFirst: index === 0,
     comments: heading === undefined ? [] : wrapText(escapeToSingleLine(heading), width - 2),
-    lines: wrapCommand(words),
+    lines: splitCommandIntoLines(words),
   }));
 }
 
@@ -84,21 +84,22 @@ export function wrapCommandsAndHeadings(commands: readonly ScriptCommand[]) {
  * Returns the shell variables for the node names that kp2pcm had to guess. The user can edit them at the top of each
  * generated script.
  */
-export function listNodeNameShellVariables({ nodes }: Plan) {
+export function listVariablesForGuessedNodeNames({ nodes }: Plan) {
   // The variable assignments are padded to equal length, because shfmt aligns the trailing comments of adjacent lines.
   const lengthOf = (name: string, variable?: string) =>
     variable ? `${variable}${quoteText(name)}`.length : 0;
   const longest = Math.max(...nodes.map(({ name, variable }) => lengthOf(name, variable)));
   return nodes.flatMap(({ name, variable, file, addresses }) => {
     if (variable === undefined) return [];
-    const whose = file === undefined ? 'a node that the given files only mention' : `the node of ${file}`;
-    const known = addresses.length > 0 ? `, ${addresses.join(', ')}` : '';
+    const nodeDescription =
+      file === undefined ? 'a node that the given files only mention' : `the node of ${file}`;
+    const addressSuffix = addresses.length > 0 ? `, ${addresses.join(', ')}` : '';
     return [
       {
         name: variable,
         value: name,
         padding: ' '.repeat(longest - lengthOf(name, variable)),
-        comment: escapeToSingleLine(`assumed: the output of uname -n on ${whose}${known}`),
+        comment: escapeToSingleLine(`assumed: the output of uname -n on ${nodeDescription}${addressSuffix}`),
       },
     ];
   });
@@ -137,15 +138,15 @@ function describeInstalledFiles(files: readonly PlanFile[]): string {
 function explainLocationScores({ instances }: Plan): string {
   const rule = 'The node with the highest total score runs the group.';
   const start = 'A score in "prefers NODE=SCORE" is the priority of that node in keepalived.conf';
-  const known = (instances[0]?.nodes ?? []).flatMap(({ score, priority }) =>
+  const scoreOffsets = (instances[0]?.nodes ?? []).flatMap(({ score, priority }) =>
     priority === undefined ? [] : [score - priority],
   );
-  const [added = 0] = known;
+  const [offset = 0] = scoreOffsets;
   const reason = 'keeps the total above zero when rules lower it, because Pacemaker bans a node below zero';
-  if (added % 1000 !== 0 || known.some((other) => other !== added))
+  if (offset % 1000 !== 0 || scoreOffsets.some((other) => other !== offset))
     return `${start}, adjusted for what the group tracks or follows. An added thousand ${reason}. ${rule}`;
-  if (added === 0) return `${start}. ${rule}`;
-  return `${start} plus ${added}: ${added + 150} stands for priority 150. The ${added} ${reason}. ${rule}`;
+  if (offset === 0) return `${start}. ${rule}`;
+  return `${start} plus ${offset}: ${offset + 150} stands for priority 150. The ${offset} ${reason}. ${rule}`;
 }
 
 /**
@@ -154,11 +155,11 @@ function explainLocationScores({ instances }: Plan): string {
  */
 function listNotesForAdministrator(plan: Plan): string[] {
   const { cluster, nodes, manualSteps } = plan;
-  const before = manualSteps
+  const preparationSteps = manualSteps
     .filter(({ when }) => when === 'before')
     .map(({ title }) => title.replace(/\.$/, ''));
   return [
-    ...(before.length > 0 ? [`To do before the migration: ${before.join('; ')}.`] : []),
+    ...(preparationSteps.length > 0 ? [`To do before the migration: ${preparationSteps.join('; ')}.`] : []),
     cluster.fencing === 'none'
       ? 'Fencing is off, as with Keepalived. A node that hangs may keep VIPs that another node has taken over.'
       : 'Fencing is on: a node that stops responding is fenced before its VIPs start on another node.',

@@ -1,6 +1,6 @@
 import type { PartName } from '../../templates/scripts/index.ts';
 import { toCurrentAgentName } from '../earlier-releases/agent-names.ts';
-import { getPlanResourceIndex } from '../plan/contents.ts';
+import { getResourceLookupTables } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 
 export const scriptNames = ['migrate.sh', 'backup.sh', 'rollback.sh', 'check.sh'] as const;
@@ -16,16 +16,16 @@ interface Part {
   readonly when?: (plan: Plan) => boolean;
 }
 
-const all = scriptNames;
-const running: readonly ScriptName[] = ['migrate.sh', 'rollback.sh', 'check.sh'];
-const changing: readonly ScriptName[] = ['migrate.sh', 'rollback.sh'];
-const checking: readonly ScriptName[] = ['migrate.sh', 'check.sh'];
+const allScripts = scriptNames;
+const scriptsThatInspectCluster: readonly ScriptName[] = ['migrate.sh', 'rollback.sh', 'check.sh'];
+const scriptsThatChangeCluster: readonly ScriptName[] = ['migrate.sh', 'rollback.sh'];
+const scriptsThatRunChecks: readonly ScriptName[] = ['migrate.sh', 'check.sh'];
 
-const usesAgent = (pattern: RegExp) => (plan: Plan) =>
-  getPlanResourceIndex(plan).primitives.some(({ agent }) => pattern.test(agent));
+const createAgentPredicate = (pattern: RegExp) => (plan: Plan) =>
+  getResourceLookupTables(plan).primitives.some(({ agent }) => pattern.test(agent));
 
 /** True if Keepalived runs any user script, even one that the migration replaces or drops. */
-const runsUserScripts = ({ scripts = [], fates }: Plan) =>
+const hasUserScripts = ({ scripts = [], fates }: Plan) =>
   scripts.length > 0 ||
   fates.some(({ path }) => /\/(?:\w*script|notify\w*|misc_path|quorum_(?:up|down))$/.test(path));
 
@@ -35,7 +35,7 @@ const runsUserScripts = ({ scripts = [], fates }: Plan) =>
  */
 const hasNotifyScripts = (plan: Plan) =>
   plan.fates.some(({ rule }) => rule === 'covered-script') ||
-  getPlanResourceIndex(plan).primitives.some(
+  getResourceLookupTables(plan).primitives.some(
     ({ agent, origin }) => agent === 'ocf:kp2pcm:notify' || origin.rule === 'notified-service',
   );
 
@@ -47,11 +47,11 @@ const shouldBatchPcsCommands = ({ commands }: Plan) =>
   commands.filter(({ step }) => step === 'configure').length > 10;
 
 const usesKp2pcmVipAgent = (plan: Plan) =>
-  getPlanResourceIndex(plan).primitives.some(({ agent }) =>
+  getResourceLookupTables(plan).primitives.some(({ agent }) =>
     /^ocf:kp2pcm:(?:vip|address|addresses)$/.test(toCurrentAgentName(agent)),
   );
 
-const hasNfsServer = usesAgent(/^ocf:heartbeat:nfsserver$/);
+const hasNfsServer = createAgentPredicate(/^ocf:heartbeat:nfsserver$/);
 
 /**
  * The files of templates/scripts, in the order in which they appear in a generated script.
@@ -59,27 +59,27 @@ const hasNfsServer = usesAgent(/^ocf:heartbeat:nfsserver$/);
  * hook must come after the file that first assigns the variable.
  */
 const parts: readonly Part[] = [
-  { name: 'run', in: all },
-  { name: 'nodes', in: all },
-  { name: 'state-files', in: all },
-  { name: 'earlier-releases', in: all },
-  { name: 'plan', in: running },
-  { name: 'addresses', in: running },
-  { name: 'placeholders', in: changing },
+  { name: 'run', in: allScripts },
+  { name: 'nodes', in: allScripts },
+  { name: 'state-files', in: allScripts },
+  { name: 'earlier-releases', in: allScripts },
+  { name: 'plan', in: scriptsThatInspectCluster },
+  { name: 'addresses', in: scriptsThatInspectCluster },
+  { name: 'placeholders', in: scriptsThatChangeCluster },
   { name: 'keepalived', in: ['migrate.sh', 'rollback.sh', 'backup.sh'] },
-  { name: 'pacemaker', in: running },
-  { name: 'node-state', in: running },
-  { name: 'checklist', in: running },
-  { name: 'failover', in: checking },
+  { name: 'pacemaker', in: scriptsThatInspectCluster },
+  { name: 'node-state', in: scriptsThatInspectCluster },
+  { name: 'checklist', in: scriptsThatInspectCluster },
+  { name: 'failover', in: scriptsThatRunChecks },
   {
     name: 'ipv4-vips',
-    in: checking,
-    when: (plan) => getPlanResourceIndex(plan).addresses.some(({ family }) => family === 'ipv4'),
+    in: scriptsThatRunChecks,
+    when: (plan) => getResourceLookupTables(plan).addresses.some(({ family }) => family === 'ipv4'),
   },
-  { name: 'assumed-names', in: all, when: ({ nodes }) => nodes.some(({ variable }) => variable) },
-  { name: 'corosync-restart', in: changing },
+  { name: 'assumed-names', in: allScripts, when: ({ nodes }) => nodes.some(({ variable }) => variable) },
+  { name: 'corosync-restart', in: scriptsThatChangeCluster },
   { name: 'create-backup', in: ['migrate.sh', 'backup.sh'] },
-  { name: 'remove-plan', in: changing },
+  { name: 'remove-plan', in: scriptsThatChangeCluster },
   { name: 'packages', in: ['migrate.sh'] },
   { name: 'preflight', in: ['migrate.sh'] },
   { name: 'cluster', in: ['migrate.sh'] },
@@ -96,62 +96,71 @@ const parts: readonly Part[] = [
   { name: 'check', in: ['check.sh'] },
   {
     name: 'node-parameters',
-    in: running,
-    when: (plan) => getPlanResourceIndex(plan).primitives.some(({ attributesOnNodes }) => attributesOnNodes),
+    in: scriptsThatInspectCluster,
+    when: (plan) =>
+      getResourceLookupTables(plan).primitives.some(({ attributesOnNodes }) => attributesOnNodes),
   },
-  { name: 'daemons', in: changing, when: runsUserScripts },
-  { name: 'try-scripts', in: ['migrate.sh'], when: runsUserScripts },
+  { name: 'daemons', in: scriptsThatChangeCluster, when: hasUserScripts },
+  { name: 'try-scripts', in: ['migrate.sh'], when: hasUserScripts },
   {
     name: 'groups-without-vip',
-    in: checking,
+    in: scriptsThatRunChecks,
     when: ({ instances }) => instances.some(({ addresses }) => addresses.length === 0),
   },
   {
     name: 'watcher',
-    in: checking,
+    in: scriptsThatRunChecks,
     when: ({ files }) => files.some(({ path }) => path.endsWith('/watcher.py')),
   },
   { name: 'quiet-start', in: ['rollback.sh'], when: hasNotifyScripts },
   {
     name: 'allow-migrate',
     in: ['migrate.sh'],
-    when: (plan) => getPlanResourceIndex(plan).primitives.some(({ meta }) => 'allow-migrate' in meta),
+    when: (plan) => getResourceLookupTables(plan).primitives.some(({ meta }) => 'allow-migrate' in meta),
   },
   {
     name: 'ipv6-vips',
     in: ['migrate.sh'],
-    when: (plan) => getPlanResourceIndex(plan).primitives.some(({ attributes }) => 'nodad' in attributes),
+    when: (plan) => getResourceLookupTables(plan).primitives.some(({ attributes }) => 'nodad' in attributes),
   },
-  { name: 'address-lists', in: running, when: usesKp2pcmVipAgent },
-  { name: 'routes', in: changing, when: usesAgent(/^ocf:(?:heartbeat:Route|kp2pcm:ip-route)$/) },
-  { name: 'preempt-delay', in: ['check.sh'], when: usesAgent(/^ocf:kp2pcm:preempt-delay$/) },
+  { name: 'address-lists', in: scriptsThatInspectCluster, when: usesKp2pcmVipAgent },
+  {
+    name: 'routes',
+    in: scriptsThatChangeCluster,
+    when: createAgentPredicate(/^ocf:(?:heartbeat:Route|kp2pcm:ip-route)$/),
+  },
+  { name: 'preempt-delay', in: ['check.sh'], when: createAgentPredicate(/^ocf:kp2pcm:preempt-delay$/) },
   { name: 'fencing', in: ['migrate.sh'], when: ({ cluster }) => cluster.fencing !== 'none' },
   {
     name: 'banned-nodes',
-    in: checking,
+    in: scriptsThatRunChecks,
     when: ({ constraints }) => constraints.some(({ kind }) => kind === 'avoids'),
   },
   { name: 'secrets', in: ['migrate.sh'], when: ({ secrets: some }) => some.length > 0 },
-  { name: 'services', in: changing, when: usesAgent(/^systemd:|:(?:Filesystem|nginx|nfsserver)$/) },
-  { name: 'nfs', in: running, when: hasNfsServer },
+  {
+    name: 'services',
+    in: scriptsThatChangeCluster,
+    when: createAgentPredicate(/^systemd:|:(?:Filesystem|nginx|nfsserver)$/),
+  },
+  { name: 'nfs', in: scriptsThatInspectCluster, when: hasNfsServer },
   { name: 'nfs-preflight', in: ['migrate.sh'], when: hasNfsServer },
   { name: 'nfs-cutover', in: ['migrate.sh'], when: hasNfsServer },
   { name: 'nfs-rollback', in: ['rollback.sh'], when: hasNfsServer },
-  { name: 'follow-database', in: changing, when: ({ followed = [] }) => followed.length > 0 },
-  { name: 'mounts', in: checking, when: (plan) => getPlanResourceIndex(plan).hasMounts },
-  { name: 'adopt-states', in: ['migrate.sh'], when: usesAgent(/^ocf:kp2pcm:notify$/) },
+  { name: 'follow-database', in: scriptsThatChangeCluster, when: ({ followed = [] }) => followed.length > 0 },
+  { name: 'mounts', in: scriptsThatRunChecks, when: (plan) => getResourceLookupTables(plan).hasMounts },
+  { name: 'adopt-states', in: ['migrate.sh'], when: createAgentPredicate(/^ocf:kp2pcm:notify$/) },
   {
     name: 'virtual-interfaces',
     in: ['migrate.sh'],
     when: (plan) =>
-      getPlanResourceIndex(plan).addresses.some(({ leaves }) => leaves) ||
-      usesAgent(/^ocf:kp2pcm:vmac$/)(plan),
+      getResourceLookupTables(plan).addresses.some(({ leaves }) => leaves) ||
+      createAgentPredicate(/^ocf:kp2pcm:vmac$/)(plan),
   },
-  { name: 'balancers', in: running, when: ({ balancers: some = [] }) => some.length > 0 },
+  { name: 'balancers', in: scriptsThatInspectCluster, when: ({ balancers: some = [] }) => some.length > 0 },
   {
     name: 'give-back-network',
     in: ['rollback.sh'],
-    when: usesAgent(/^ocf:kp2pcm:(?:notify|fifo|vmac|no-accept)$|^ocf:heartbeat:Route$/),
+    when: createAgentPredicate(/^ocf:kp2pcm:(?:notify|fifo|vmac|no-accept)$|^ocf:heartbeat:Route$/),
   },
 ];
 

@@ -6,8 +6,8 @@ import { formatTerminalSafeJson } from '../shell/quote-text.ts';
 import type { Artefact, PcsDialect } from '../translation.ts';
 import { describeBuild, thisBuild } from './build-identity.ts';
 import {
-  formatLibraryFileAsSection,
   formatScriptSection,
+  formatShellFileWithHeading,
   lastLines,
   renderFunctionThatPrintsScript,
   type Script,
@@ -36,8 +36,9 @@ export function computeSha256(text: string): string {
  * @param commandLine The arguments with which kp2pcm was run. Omit them if the run cannot be repeated, for example
  * because the configuration came from standard input.
  */
-export function checksumsFile(artefacts: readonly Artefact[], given?: readonly string[]): string {
-  const words = given === undefined ? '' : ` ${formatTerminalSafeJson(given).replace(/\n */g, '')}`;
+export function checksumsFile(artefacts: readonly Artefact[], commandLine?: readonly string[]): string {
+  const words =
+    commandLine === undefined ? '' : ` ${formatTerminalSafeJson(commandLine).replace(/\n */g, '')}`;
   const sums = artefacts.map(({ name, text }) => `${computeSha256(text)}  ${name}\n`);
   return `# kp2pcm ${thisBuild.version}${words}\n# script code ${thisBuild.scriptCode}\n${sums.join('')}`;
 }
@@ -46,23 +47,26 @@ export function checksumsFile(artefacts: readonly Artefact[], given?: readonly s
  * Generates migrate.sh, backup.sh, rollback.sh and check.sh for a migration plan, or only the scripts in `names`. Each
  * script contains the ID of the plan.
  */
-export function emitScripts(
+export function renderMigrationScripts(
   plan: Plan,
   names: readonly ScriptName[] = scriptNames,
   pcs: PcsDialect = 'portable',
 ): Artefact[] {
-  const page = buildScriptHeaderTemplateData(plan, pcs);
-  const carried = (['rollback.sh', 'check.sh'] as const).filter(
+  const headerData = buildScriptHeaderTemplateData(plan, pcs);
+  const embeddedNames = (['rollback.sh', 'check.sh'] as const).filter(
     (name) => names.includes(name) || names.includes('migrate.sh'),
   );
-  const laidOut = new Map<ScriptName, Script>(
-    carried.map((name) => [name, assembleShellScript(name, page, selectLibraryFilesForScript(plan, name))]),
+  const embeddedScripts = new Map<ScriptName, Script>(
+    embeddedNames.map((name) => [
+      name,
+      assembleShellScript(name, headerData, selectLibraryFilesForScript(plan, name)),
+    ]),
   );
   return names.map((name) => {
     const parts = selectLibraryFilesForScript(plan, name);
-    const more =
-      name === 'migrate.sh' ? renderEmbeddedAgentsAndScripts(plan, parts, [...laidOut.values()]) : [];
-    const script = laidOut.get(name) ?? assembleShellScript(name, page, parts, more);
+    const extraSections =
+      name === 'migrate.sh' ? renderEmbeddedAgentsAndScripts(plan, parts, [...embeddedScripts.values()]) : [];
+    const script = embeddedScripts.get(name) ?? assembleShellScript(name, headerData, parts, extraSections);
     return { name, text: script.page + script.fixed, executable: true };
   });
 }
@@ -77,12 +81,14 @@ function assembleShellScript(
   name: ScriptName,
   page: ReturnType<typeof buildScriptHeaderTemplateData>,
   parts: readonly PartName[],
-  more: readonly Section[] = [],
+  extraSections: readonly Section[] = [],
 ): Script {
-  const fixed = [...parts.map(formatLibraryFileAsSection), ...more.map(({ text }) => text), lastLines].join(
-    '',
-  );
-  const titles = [...parts, ...more.flatMap((section) => section.titles)];
+  const fixed = [
+    ...parts.map(formatShellFileWithHeading),
+    ...extraSections.map(({ text }) => text),
+    lastLines,
+  ].join('');
+  const titles = [...parts, ...extraSections.flatMap((section) => section.titles)];
   const view = {
     ...page,
     version: describeBuild(thisBuild),
@@ -99,7 +105,7 @@ function assembleShellScript(
 function renderEmbeddedAgentsAndScripts(
   plan: Plan,
   parts: readonly PartName[],
-  others: readonly Script[],
+  embeddedScripts: readonly Script[],
 ): Section[] {
   const agents = plan.files.filter(isAgentFile);
   const titles = agents.map(({ path }) => `agent ${path.split('/').at(-1)}`);
@@ -107,7 +113,7 @@ function renderEmbeddedAgentsAndScripts(
     ...(agents.length > 0
       ? [{ titles, text: formatScriptSection('agents', renderInstallAgentsFunction(agents)) }]
       : []),
-    ...others.map((script) => ({
+    ...embeddedScripts.map((script) => ({
       titles: [`text of ${script.name}`],
       text: renderFunctionThatPrintsScript(script, parts),
     })),
@@ -123,14 +129,14 @@ function renderInstallAgentsFunction(agents: readonly PlanFile[]): string {
   return `install_agents() {\n${files.join('')}}\n`;
 }
 
-const sums = new Map<string, string>();
+const checksumCache = new Map<string, string>();
 
 /**
  * Returns the SHA-256 checksum of a script's code, and caches the result. The cache needs no size limit, because most
  * migration plans produce identical code.
  */
 function computeCachedChecksum(text: string): string {
-  const sum = sums.get(text) ?? computeSha256(text);
-  sums.set(text, sum);
+  const sum = checksumCache.get(text) ?? computeSha256(text);
+  checksumCache.set(text, sum);
   return sum;
 }

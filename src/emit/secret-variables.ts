@@ -11,7 +11,7 @@ export function listSecretVariables({ secrets }: Plan) {
 }
 
 /** Replaces each secret placeholder in the arguments of a command with a reference to the secret's shell variable. */
-export function insertSecretVariables(plan: Plan, words: readonly CommandWord[]): CommandWord[] {
+export function replaceSecretsWithVariables(plan: Plan, words: readonly CommandWord[]): CommandWord[] {
   const secrets = listSecretVariables(plan);
   return words.map((word) => {
     const found = secrets.find(({ placeholder }) => typeof word === 'string' && word.endsWith(placeholder));

@@ -20,16 +20,16 @@ export interface StorageProposal {
  */
 export function proposeDiskAndNfsServices(
   instance: string,
-  found: FoundStorage,
+  storage: FoundStorage,
   hasServer: boolean,
 ): StorageProposal[] {
   const follows = `follows: ${quoteYaml(instance)}`;
-  const exportedDisk = found.disks.find((disk) =>
-    found.exports.some((entry) => isExportUnderMountPoint(entry, disk)),
+  const exportedDisk = storage.disks.find((disk) =>
+    storage.exports.some((entry) => isExportUnderMountPoint(entry, disk)),
   );
-  const serverDisk = hasServer ? (exportedDisk ?? found.disks[0]) : undefined;
+  const serverDisk = hasServer ? (exportedDisk ?? storage.disks[0]) : undefined;
   // List the disks before the NFS server, so that Pacemaker mounts them before the server starts to export them.
-  const disks = found.disks
+  const disks = storage.disks
     .filter((disk) => disk !== serverDisk)
     .map((disk) => ({
       name: 'disk',
@@ -38,7 +38,7 @@ export function proposeDiskAndNfsServices(
     }));
   if (!hasServer) return disks;
   const exports = [
-    ...new Map(found.exports.map((entry) => [`${entry.directory} ${entry.clients}`, entry])).values(),
+    ...new Map(storage.exports.map((entry) => [`${entry.directory} ${entry.clients}`, entry])).values(),
   ];
   const example = {
     directory: serverDisk?.directory ?? '/srv/nfs',
@@ -86,12 +86,12 @@ function dropUnusableMountParameters({ device, directory, type }: Partial<MountE
 }
 
 function warnAboutExampleMountValues(disk: Partial<MountEntry>): string[] {
-  const unknown = Object.entries(dropUnusableMountParameters(disk)).flatMap(([key, value]) =>
+  const missingKeys = Object.entries(dropUnusableMountParameters(disk)).flatMap(([key, value]) =>
     value === undefined ? key : [],
   );
-  if (unknown.length === 0) return [];
+  if (missingKeys.length === 0) return [];
   return [
-    `These values are examples: ${unknown.join(', ')}. findmnt on the active node shows the real ones.`,
+    `These values are examples: ${missingKeys.join(', ')}. findmnt on the active node shows the real ones.`,
   ];
 }
 
@@ -130,13 +130,13 @@ function warnAboutExportsWithoutFsid(exports: readonly ExportEntry[]): string[] 
 function draftNfsExportsYaml(exports: readonly ExportEntry[]): string[] {
   const fsids = new Map<string, string>();
   for (const { directory, options } of exports) {
-    const [, given] = /(?:^|,)fsid=([^,]+)/.exec(options) ?? [];
-    if (given !== undefined) fsids.set(directory, given === 'root' ? '0' : given);
+    const [, configuredFsid] = /(?:^|,)fsid=([^,]+)/.exec(options) ?? [];
+    if (configuredFsid !== undefined) fsids.set(directory, configuredFsid === 'root' ? '0' : configuredFsid);
   }
-  const taken = new Set(fsids.values());
+  const usedFsids = new Set(fsids.values());
   let number = 0;
   return exports.flatMap(({ directory, clients, options }) => {
-    while (!fsids.has(directory)) if (!taken.has(`${++number}`)) fsids.set(directory, `${number}`);
+    while (!fsids.has(directory)) if (!usedFsids.has(`${++number}`)) fsids.set(directory, `${number}`);
     const others = options.split(',').filter((option) => option !== '' && !option.startsWith('fsid='));
     return [
       `- directory: ${quoteYaml(directory)}`,

@@ -1,7 +1,7 @@
 import { type Diagnostic, type Reported, report } from '../../grammar/source/diagnostic.ts';
 import { convertPositionToSpan } from '../mapping/contribution.ts';
 import { pacemakerFindings } from '../mapping/findings.ts';
-import { getPlanResourceIndex } from '../plan/contents.ts';
+import { getResourceLookupTables } from '../plan/contents.ts';
 import type { Plan, Primitive } from '../plan/plan.ts';
 import { isXmlText } from '../quote-xml.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
@@ -10,15 +10,15 @@ import { renderAnsibleVariables } from './ansible.ts';
 import { renderCibXml } from './cib.ts';
 import { hasLiteralShellCharacters } from './command-words.ts';
 import { buildOrderedPcsCommands } from './commands.ts';
-import { canCrmshStoreUnchanged, renderCrmshConfiguration } from './crmsh.ts';
+import { canCrmshStoreValueIntact, renderCrmshConfiguration } from './crmsh.ts';
 import { renderInstallFilesScript } from './install-files.ts';
 import { renderTemplate } from './render.ts';
-import { listNodeNameShellVariables, wrapCommandsAndHeadings } from './script-page.ts';
-import { insertSecretVariables, listSecretVariables } from './secret-variables.ts';
+import { listVariablesForGuessedNodeNames, wrapCommandsAndHeadings } from './script-page.ts';
+import { listSecretVariables, replaceSecretsWithVariables } from './secret-variables.ts';
 import { renderHeaderComment } from './target-head.ts';
 import { explainCorosyncTokenSetup } from './target-token.ts';
 
-const how = [
+const usageInstructions = [
   'Paste these commands into a root shell on one node of an existing cluster, or run this file there with bash -e. To configure the cluster while Keepalived still holds the VIPs, run pcs property set maintenance-mode=true first.',
   'The command pcs property set changes cluster-wide settings, including fencing. Leave it out if the cluster runs other resources.',
 ];
@@ -30,15 +30,15 @@ const how = [
 function renderConfigureScript(plan: Plan, pcs: PcsDialect = 'portable'): string {
   const commands = buildOrderedPcsCommands(plan, pcs)
     .filter(({ step }) => step === 'configure')
-    .map((command) => ({ ...command, words: insertSecretVariables(plan, command.words) }));
+    .map((command) => ({ ...command, words: replaceSecretsWithVariables(plan, command.words) }));
   return renderTemplate('configure.sh', {
     // Pass no secrets, so that the header does not ask the user to fill them in. configure.sh reads them itself.
     head: renderHeaderComment(
       { ...plan, secrets: [] },
-      [...how, explainCorosyncTokenSetup(plan)],
+      [...usageInstructions, explainCorosyncTokenSetup(plan)],
       'Set each variable below to the output of uname -n on that node.',
     ),
-    variables: listNodeNameShellVariables(plan),
+    variables: listVariablesForGuessedNodeNames(plan),
     secrets: listSecretVariables(plan),
     literal: hasLiteralShellCharacters(commands.flatMap(({ words }) => words)),
     planCommands: wrapCommandsAndHeadings(commands),
@@ -63,12 +63,12 @@ export function emitTarget(plan: Plan, name: TargetName, pcs?: PcsDialect): Repo
   // Skip the check of parameter values for install-files.sh, because that script contains no resource parameters.
   if (name === 'install-files.sh') return { value: write(plan), diagnostics: [] };
   // Check the values for Ansible against the rules of XML too, because the Ansible role writes them into the CIB.
-  const holds = name === 'configure.crm' ? canCrmshStoreUnchanged : isXmlText;
-  const { primitives } = getPlanResourceIndex(plan);
-  const refused = primitives.flatMap(({ id, attributes, attributesOnNodes = [], origin }) =>
+  const canStoreValue = name === 'configure.crm' ? canCrmshStoreValueIntact : isXmlText;
+  const { primitives } = getResourceLookupTables(plan);
+  const errors = primitives.flatMap(({ id, attributes, attributesOnNodes = [], origin }) =>
     [{ attributes }, ...attributesOnNodes]
-      .flatMap((own) => Object.entries(own.attributes))
-      .filter(([, value]) => !holds(value))
+      .flatMap((parameterSet) => Object.entries(parameterSet.attributes))
+      .filter(([, value]) => !canStoreValue(value))
       .map(([attribute]) =>
         report(pacemakerFindings.targetCannotHold, {
           summary: `${name} cannot represent the parameter ${attribute} of ${escapeToSingleLine(id)}`,
@@ -78,15 +78,15 @@ export function emitTarget(plan: Plan, name: TargetName, pcs?: PcsDialect): Repo
         }),
       ),
   );
-  const lost = name === 'ha_cluster.yml' ? primitives.flatMap(reportOmittedNodeParameters) : [];
-  return { value: refused.length === 0 ? write(plan, pcs) : undefined, diagnostics: [...refused, ...lost] };
+  const warnings = name === 'ha_cluster.yml' ? primitives.flatMap(reportOmittedPerNodeParameters) : [];
+  return { value: errors.length === 0 ? write(plan, pcs) : undefined, diagnostics: [...errors, ...warnings] };
 }
 
 /**
  * Warns that the Ansible output leaves out the parameters of a resource that differ between nodes. The Ansible role
  * ha_cluster supports only one value for all nodes.
  */
-function reportOmittedNodeParameters({
+function reportOmittedPerNodeParameters({
   id,
   agent,
   attributesOnNodes: [first] = [],
@@ -94,13 +94,13 @@ function reportOmittedNodeParameters({
 }: Primitive): Diagnostic[] {
   if (!first) return [];
   const isAddress = agent === 'ocf:heartbeat:IPaddr2';
-  const without = isAddress
+  const consequence = isAddress
     ? 'Without the parameter nic, IPaddr2 uses the interface that has a matching route.'
     : `Without the parameter, ${agent} does not start.`;
   return [
     report(pacemakerFindings.roleHasOneValue, {
       summary: `ha_cluster.yml leaves out ${Object.keys(first.attributes).join(', ')} of ${id}`,
-      detail: `The value differs between nodes, and the role supports only one value for all nodes. ${without}`,
+      detail: `The value differs between nodes, and the role supports only one value for all nodes. ${consequence}`,
       at: convertPositionToSpan(origin.from[0]),
       help: `${isAddress ? 'make sure that each node has a route to the VIP on the right interface, or ' : ''}use --emit cib`,
     }),

@@ -207,7 +207,7 @@ export function listEffectiveTrackedObjects(
 ): readonly TrackedObject[] {
   const { syncGroup, members } = contender;
   const weightsCount = !syncGroup || syncGroup.countsMemberWeights;
-  const own = member.tracked.flatMap((object): TrackedObject[] => {
+  const instanceChecks = member.tracked.flatMap((object): TrackedObject[] => {
     if (object.weight === 0) return [object];
     // Drop a weighted check if the instance has priority 255, because Keepalived never changes that priority.
     if (isAddressOwner(member)) return [];
@@ -219,12 +219,14 @@ export function listEffectiveTrackedObjects(
     return object.kind === 'file' && !object.ownWeight ? [{ ...object, weight: 0 }] : [];
   });
   // Add the checks of the sync group. They get weight 0 if any instance in the group has priority 255.
-  const hard = members.some(isAddressOwner);
-  const shared = (syncGroup?.tracked ?? []).map((object) => (hard ? { ...object, weight: 0 } : object));
+  const hasAddressOwner = members.some(isAddressOwner);
+  const groupChecks = (syncGroup?.tracked ?? []).map((object) =>
+    hasAddressOwner ? { ...object, weight: 0 } : object,
+  );
   // If both an instance and its sync group track the same script, file or other object, the instance's weight is used.
-  const isKnown = ({ kind, name }: TrackedObject) =>
-    own.some((object) => object.kind === kind && object.name === name);
-  return [...own, ...shared.filter((object) => !isKnown(object))];
+  const isTrackedByInstance = ({ kind, name }: TrackedObject) =>
+    instanceChecks.some((object) => object.kind === kind && object.name === name);
+  return [...instanceChecks, ...groupChecks.filter((object) => !isTrackedByInstance(object))];
 }
 
 /** Returns the effect of one check or tracked file on an instance: a change of priority, or `fault`. */
@@ -291,7 +293,7 @@ export function computeEffectivePriority(
  * True if this Keepalived release drops an advert whose VIPs differ from those of the receiving instance. Since 2.3.3,
  * Keepalived only logs the difference (see vrrp_check_packet).
  */
-export function dropsAdvertsWithOtherVips(release: Release): boolean {
+export function doesReleaseDropAdvertsOnVipMismatch(release: Release): boolean {
   return !isReleaseAtLeast(release, '2.3.3');
 }
 
@@ -346,12 +348,12 @@ function findChecksBrokenByNotifyScripts(contender: Contender): SelfStoppedCheck
  * Returns a copy of the election group that simulates every checked service as running on all nodes. The copy ignores
  * that notify scripts stop some of these services.
  */
-export function assumeAllServicesRunning(group: ElectionGroup): ElectionGroup {
+export function copyGroupWithAllServicesRunning(group: ElectionGroup): ElectionGroup {
   return transformTrackLists(group, (tracked) => tracked.map(({ stopped: _, ...object }) => object));
 }
 
 /** True if, on any node, an instance or sync group tracks a service and also stops that service in a notify script. */
-export function notifyScriptsStopCheckedService({ contenders }: ElectionGroup): boolean {
+export function hasCheckBrokenByNotifyScript({ contenders }: ElectionGroup): boolean {
   return contenders.some((contender) => findChecksBrokenByNotifyScripts(contender).length > 0);
 }
 
@@ -394,7 +396,7 @@ export function areSetsEqual(
  * still stopped after an event. A service counts as running again if the event made its check recover, or brought its
  * node back up.
  */
-export function dropChecksOfRestartedServices(
+export function selectChecksOfStillStoppedServices(
   stopped: ReadonlySet<string> = new Set(),
   before: Conditions,
   now: Conditions,
@@ -413,21 +415,24 @@ export function dropChecksOfRestartedServices(
  * that fail because a notify script has stopped the tested service.
  * @param previouslyStopped The value of `stopped` in the previous result of the same election.
  */
-export function applyStoppedServicesToChecks(
+export function addStoppedServicesToConditions(
   { contenders }: ElectionGroup,
-  own: ReadonlySet<string> | undefined,
+  previouslyStopped: ReadonlySet<string> | undefined,
   now: Conditions,
   before: Conditions = now,
 ): Conditions {
-  if (!now.stopped && !own) return now;
+  if (!now.stopped && !previouslyStopped) return now;
   // Also include the checks whose service was stopped by the notify script of a different instance or sync group.
-  const others = contenders.flatMap((contender) =>
+  const externallyStoppedKeys = contenders.flatMap((contender) =>
     listTrackedObjects(contender).flatMap((object) =>
       object.stopped?.isOwn === false ? buildTrackedObjectMapKey(contender.node, object) : [],
     ),
   );
-  const ofOthers = others.filter((key) => now.stopped?.has(key));
-  return { ...now, stopped: new Set([...dropChecksOfRestartedServices(own, before, now), ...ofOthers]) };
+  const failingKeys = externallyStoppedKeys.filter((key) => now.stopped?.has(key));
+  return {
+    ...now,
+    stopped: new Set([...selectChecksOfStillStoppedServices(previouslyStopped, before, now), ...failingKeys]),
+  };
 }
 
 /** The settings of an instance that determine its VRRP timers. */
@@ -483,15 +488,18 @@ export function settle(
   before: Masters,
   options: SettleOptions = {},
 ): readonly Settled[] {
-  if (!notifyScriptsStopCheckedService(group)) return runElection(group, conditions, before, options);
-  const ready = { ...conditions, stopped: findChecksOfStoppedServices(group, conditions, before, 'at once') };
-  return runElection(group, ready, before, options).flatMap((end) => {
-    const stopped = findChecksOfStoppedServices(group, ready, end.masters);
-    if (end.masters.join() === before.join() && areSetsEqual(stopped, ready.stopped))
+  if (!hasCheckBrokenByNotifyScript(group)) return runElection(group, conditions, before, options);
+  const initialConditions = {
+    ...conditions,
+    stopped: findChecksOfStoppedServices(group, conditions, before, 'at once'),
+  };
+  return runElection(group, initialConditions, before, options).flatMap((end) => {
+    const stopped = findChecksOfStoppedServices(group, initialConditions, end.masters);
+    if (end.masters.join() === before.join() && areSetsEqual(stopped, initialConditions.stopped))
       return { ...end, stopped };
     // Run the election again, because notify scripts have started or stopped tracked services. That changes the results
     // of the checks, and therefore the priorities.
-    return settle(group, { ...ready, stopped }, end.masters).map((later) => ({
+    return settle(group, { ...initialConditions, stopped }, end.masters).map((later) => ({
       ...later,
       withinMs: end.withinMs + later.withinMs,
     }));
@@ -505,27 +513,27 @@ function runElection(
   { saidGoodbye = false, started = [] }: SettleOptions,
 ): readonly Settled[] {
   const election = new ElectionRound(group, conditions, { saidGoodbye, started });
-  const ends = new Map<string, Settled>();
+  const stableResults = new Map<string, Settled>();
   const seen = new Set<string>();
   const masters = group.contenders.flatMap(({ node, members }, index) => {
-    const takes =
+    const takesOverAtStart =
       started.includes(node) &&
       members.some(({ takesAtStart }) => takesAtStart) &&
       members.every(({ preempts, takesAtStart }) => preempts || takesAtStart);
-    return (takes || before.includes(index)) && election.canBecomeMaster(index) ? [index] : [];
+    return (takesOverAtStart || before.includes(index)) && election.canBecomeMaster(index) ? [index] : [];
   });
-  const waiting: Settled[] = [{ masters, withinMs: 0 }];
-  for (let state = waiting.pop(); state; state = waiting.pop()) {
+  const pendingStates: Settled[] = [{ masters, withinMs: 0 }];
+  for (let state = pendingStates.pop(); state; state = pendingStates.pop()) {
     const key = state.masters.join();
-    const known = ends.get(key);
-    if (known && known.withinMs < state.withinMs) ends.set(key, state);
+    const earlierResult = stableResults.get(key);
+    if (earlierResult && earlierResult.withinMs < state.withinMs) stableResults.set(key, state);
     if (seen.has(key)) continue;
     seen.add(key);
     const next = election.simulateNextElectionStep(state);
-    if (next.length === 0) ends.set(key, state);
-    else waiting.push(...next);
+    if (next.length === 0) stableResults.set(key, state);
+    else pendingStates.push(...next);
   }
-  return [...ends.values()];
+  return [...stableResults.values()];
 }
 
 /** Returns the sorted names of the nodes that are master of at least one instance in the group. */
@@ -533,22 +541,22 @@ export function listMasterNodes({ contenders }: ElectionGroup, masters: Masters)
   return [...new Set(masters.flatMap((index) => contenders[index]?.node ?? []))].sort();
 }
 
-interface Entry {
+interface ContenderState {
   readonly contender: Contender;
-  readonly able: boolean;
+  readonly canBecomeMaster: boolean;
   /** The instances on this node with their effective priorities, by instance name. */
   readonly members: ReadonlyMap<string, { readonly member: ElectionMember; readonly priority: number }>;
 }
 
 class ElectionRound {
-  private readonly entries: readonly Entry[];
+  private readonly entries: readonly ContenderState[];
   private readonly options: Required<SettleOptions>;
 
   constructor(group: ElectionGroup, conditions: Conditions, options: Required<SettleOptions>) {
     this.options = options;
     this.entries = group.contenders.map((contender) => ({
       contender,
-      able: !conditions.away.has(contender.node) && !isInFault(contender, conditions),
+      canBecomeMaster: !conditions.away.has(contender.node) && !isInFault(contender, conditions),
       members: new Map(
         contender.members.map((member) => [
           member.instance,
@@ -559,7 +567,7 @@ class ElectionRound {
   }
 
   canBecomeMaster(index: number): boolean {
-    return this.entries[index]?.able ?? false;
+    return this.entries[index]?.canBecomeMaster ?? false;
   }
 
   /**
@@ -569,8 +577,8 @@ class ElectionRound {
   simulateNextElectionStep({ masters, withinMs }: Settled): Settled[] {
     const yielding = masters.filter((index) => masters.some((other) => this.yieldsToMaster(index, other)));
     if (yielding.length > 0) {
-      const removeMasters = (gone: readonly number[]) => ({
-        masters: masters.filter((index) => !gone.includes(index)),
+      const removeMasters = (losers: readonly number[]) => ({
+        masters: masters.filter((index) => !losers.includes(index)),
         withinMs,
       });
       // Remove the masters that lose against another master. If all of them would lose, only the one that first
@@ -579,13 +587,15 @@ class ElectionRound {
         ? [removeMasters(yielding)]
         : yielding.map((master) => removeMasters([master]));
     }
-    const wanting = this.entries.flatMap((entry, index) =>
-      entry.able && !masters.includes(index) && this.wantsToTakeOver(index, masters) ? [index] : [],
+    const challengers = this.entries.flatMap((entry, index) =>
+      entry.canBecomeMaster && !masters.includes(index) && this.wantsToTakeOver(index, masters)
+        ? [index]
+        : [],
     );
-    if (wanting.length === 0) return [];
-    const waits = wanting.map((index) => this.getTakeoverDelayMs(index, masters));
+    if (challengers.length === 0) return [];
+    const waits = challengers.map((index) => this.getTakeoverDelayMs(index, masters));
     const shortest = Math.min(...waits);
-    const first = wanting.filter((_, place) => waits[place] === shortest);
+    const first = challengers.filter((_, place) => waits[place] === shortest);
     // Return one result for each backup whose timer expires first, because any of them may win the race to become
     // master. The others then receive an advert with their own priority and stay backup. A higher source address does
     // not help them, because VRRP compares source addresses only between two masters.
@@ -600,10 +610,10 @@ class ElectionRound {
    * down as soon as one of its instances loses.
    */
   private yieldsToMaster(index: number, other: number): boolean {
-    return this.pairCompetingInstances(index, other).some(([own, heard]) => {
-      if (own.priority !== heard.priority) return own.priority < heard.priority;
-      if (own.member.givesWayToOwner) return !this.hasJustStarted(index) || this.hasJustStarted(other);
-      const [mine, theirs] = [own.member.sourceAddress, heard.member.sourceAddress];
+    return this.pairCompetingInstances(index, other).some(([receiver, sender]) => {
+      if (receiver.priority !== sender.priority) return receiver.priority < sender.priority;
+      if (receiver.member.givesWayToOwner) return !this.hasJustStarted(index) || this.hasJustStarted(other);
+      const [mine, theirs] = [receiver.member.sourceAddress, sender.member.sourceAddress];
       return mine === undefined || theirs === undefined || mine < theirs;
     });
   }
@@ -622,7 +632,7 @@ class ElectionRound {
   private wantsToTakeOver(index: number, masters: Masters): boolean {
     return masters.every((master) =>
       this.pairCompetingInstances(index, master).every(
-        ([own, heard]) => own.member.preempts && own.priority > heard.priority,
+        ([receiver, sender]) => receiver.member.preempts && receiver.priority > sender.priority,
       ),
     );
   }
@@ -646,10 +656,10 @@ class ElectionRound {
    * those adverts.
    */
   private pairCompetingInstances(index: number, other: number) {
-    const [own, heard] = [this.entries[index], this.entries[other]];
-    if (!own || !heard || own.contender.node === heard.contender.node) return [];
-    return [...own.members].flatMap(([instance, mine]) => {
-      const theirs = heard.members.get(instance);
+    const [receiver, sender] = [this.entries[index], this.entries[other]];
+    if (!receiver || !sender || receiver.contender.node === sender.contender.node) return [];
+    return [...receiver.members].flatMap(([instance, mine]) => {
+      const theirs = sender.members.get(instance);
       return theirs && acceptsAdvertsFrom(mine.member, theirs.member) ? [[mine, theirs] as const] : [];
     });
   }

@@ -24,24 +24,25 @@ export function findSettingsThatMakeKeepalivedExit(
   instances: readonly VrrpInstance[],
   { dynamicInterfaces }: GlobalDefinitions,
   release: Release,
-  isAssumed: boolean,
+  isReleaseAssumed: boolean,
 ): Diagnostic[] {
-  const twins = [...groupByKey(instances, buildRouterIdConflictKey).values()].flatMap((space) =>
-    space.flatMap((instance, index) => {
-      const twin = space.find(
-        (earlier, place) => place < index && haveConflictingRouterIds(earlier, instance),
-      );
-      return twin ? reportDuplicateRouterId(instance, twin) : [];
-    }),
+  const routerIdErrors = [...groupByKey(instances, buildRouterIdConflictKey).values()].flatMap(
+    (sameKeyInstances) =>
+      sameKeyInstances.flatMap((instance, index) => {
+        const twin = sameKeyInstances.find(
+          (earlier, place) => place < index && haveConflictingRouterIds(earlier, instance),
+        );
+        return twin ? reportDuplicateRouterId(instance, twin) : [];
+      }),
   );
   const others = instances.flatMap((instance) => [
     checkVirtualRouterId(instance),
-    checkInstanceInterface(instance, release, isAssumed),
+    checkInstanceInterface(instance, release, isReleaseAssumed),
     checkInstanceHasRequiredVip(instance, release),
-    dynamicInterfaces.value ? [] : checkVipDevOptions(instance),
+    dynamicInterfaces.value ? [] : reportInvalidVipDevice(instance),
     checkUnicastInStrictMode(instance, release),
   ]);
-  return [...others.flat(), ...twins];
+  return [...others.flat(), ...routerIdErrors];
 }
 
 /**
@@ -64,8 +65,8 @@ function findLastLineWithKeyword({ directive }: VrrpInstance, keyword: string): 
  * vrrp_instance line.
  */
 function findPositionOfKeywordValue(instance: VrrpInstance, keyword: string): Span {
-  const given = findLastLineWithKeyword(instance, keyword);
-  if (given) return getArgumentPosition(given);
+  const keywordLine = findLastLineWithKeyword(instance, keyword);
+  if (keywordLine) return getArgumentPosition(keywordLine);
   const misspelt = instance.directive.children.find(
     ({ verdict, directive: { words } }) =>
       verdict?.kind === 'unknown' && findSimilarName(words[0].value, [keyword]) !== undefined,
@@ -85,7 +86,7 @@ function checkVirtualRouterId(instance: VrrpInstance): Diagnostic | [] {
 }
 
 /** Reports a VIP whose `dev` option cannot name an interface on any host, such as the alias eth0:1. */
-function checkVipDevOptions({ addresses }: VrrpInstance): Diagnostic | [] {
+function reportInvalidVipDevice({ addresses }: VrrpInstance): Diagnostic | [] {
   const found = addresses.find(({ device }) => device !== undefined && !isValidInterfaceName(device));
   const { words } = found?.from.directive ?? { words: [] };
   const device = words.find((_, index) => words[index - 1]?.value === 'dev');
@@ -116,12 +117,12 @@ function releaseAlwaysRequiresInterface(release: Release): boolean {
 function checkUnicastWithoutInterface(
   instance: VrrpInstance,
   release: Release,
-  isAssumed: boolean,
+  isReleaseAssumed: boolean,
 ): Diagnostic | [] {
   const source = instance.sourceAddress.value;
   const isLocal = source !== undefined && isLinkLocal(source);
   const isSure = releaseAlwaysRequiresInterface(release) || isLocal;
-  if (!isSure && !isAssumed) return [];
+  if (!isSure && !isReleaseAssumed) return [];
   return report(keepalivedFindings.notRunToday, {
     summary: `keepalived ${isSure ? release : '2.2.5 to 2.2.7 (Debian 12)'} does not run vrrp_instance ${instance.name} without an interface`,
     detail: `${isLocal ? 'Its source address is link-local, so Keepalived' : isSure ? 'In this release Keepalived' : 'If the node has one of these releases, Keepalived'} exits, although the instance is unicast. This node holds no VIP today.`,
@@ -134,27 +135,27 @@ function checkUnicastWithoutInterface(
 function checkInstanceInterface(
   instance: VrrpInstance,
   release: Release,
-  isAssumed: boolean,
+  isReleaseAssumed: boolean,
 ): Diagnostic | [] {
   if (instance.interface.value !== undefined || hasKeywordWithoutValue(instance, 'interface')) return [];
   const isUnicast = instance.unicastPeers.length > 0;
   if (isUnicast && instance.sourceAddress.value)
-    return checkUnicastWithoutInterface(instance, release, isAssumed);
-  const given = findLastLineWithKeyword(instance, 'interface');
+    return checkUnicastWithoutInterface(instance, release, isReleaseAssumed);
+  const interfaceLine = findLastLineWithKeyword(instance, 'interface');
   const detail = releaseAlwaysRequiresInterface(release)
     ? `Keepalived exits: in ${release} every instance needs an interface.`
     : isUnicast
       ? 'Keepalived exits: without an interface a unicast instance needs unicast_src_ip.'
       : 'Keepalived exits: only a unicast instance with unicast_src_ip can run without an interface.';
   return report(keepalivedFindings.fatalValue, {
-    summary: `vrrp_instance ${instance.name} has no interface${given ? ' that it can run on' : ''}`,
+    summary: `vrrp_instance ${instance.name} has no interface${interfaceLine ? ' that it can run on' : ''}`,
     detail,
     at: findPositionOfKeywordValue(instance, 'interface'),
-    help: given ? 'give the name of a network interface' : 'add: interface NAME',
+    help: interfaceLine ? 'give the name of a network interface' : 'add: interface NAME',
     // The interface name may end in a colon, because it was copied from the output of `ip`.
-    suggestion: given && {
-      at: getArgumentPosition(given),
-      text: /^([^:/\s]+):$/.exec(getKeywordArgument(given))?.[1],
+    suggestion: interfaceLine && {
+      at: getArgumentPosition(interfaceLine),
+      text: /^([^:/\s]+):$/.exec(getKeywordArgument(interfaceLine))?.[1],
     },
   });
 }
@@ -164,7 +165,7 @@ function checkInstanceHasRequiredVip(instance: VrrpInstance, release: Release): 
   // Strict mode requires a VIP even if no_virtual_ipaddress is set (tested with 2.2.8, 2.3.4 and 2.4.3).
   const mayLackOne = findLinesByKeyword(instance.directive, 'no_virtual_ipaddress').length > 0;
   if (mayLackOne && !instance.strict.value) return [];
-  const needed =
+  const featureThatNeedsVip =
     instance.version.value === 3
       ? 'VRRP version 3'
       : instance.strict.value
@@ -172,10 +173,10 @@ function checkInstanceHasRequiredVip(instance: VrrpInstance, release: Release): 
         : instance.family === 'ipv6' && !isReleaseAtLeast(release, '2.2.8')
           ? 'IPv6'
           : undefined;
-  if (needed === undefined) return [];
+  if (featureThatNeedsVip === undefined) return [];
   return report(keepalivedFindings.fatalValue, {
     summary: `vrrp_instance ${instance.name} has no address in virtual_ipaddress`,
-    detail: `Keepalived exits: ${needed} needs at least one address there.`,
+    detail: `Keepalived exits: ${featureThatNeedsVip} needs at least one address there.`,
     at: instance.directive.directive.span,
     help: 'add an address there; virtual_ipaddress_excluded is not enough',
   });
@@ -252,7 +253,7 @@ function reportDuplicateRouterId(instance: VrrpInstance, twin: VrrpInstance): Di
  * Keepalived's parent process starts the VRRP process only if it finds a block such as vrrp_instance. The parent skips
  * other blocks by counting braces. After a missing }, it therefore skips the rest of the file.
  */
-export function checkVrrpProcessStarts(
+export function reportVrrpProcessNotStarting(
   ast: ConfigurationAst,
   instances: readonly VrrpInstance[],
   release: Release,
@@ -272,7 +273,7 @@ export function checkVrrpProcessStarts(
 }
 
 /** The top-level keywords that make Keepalived's parent process start the VRRP process. */
-const startsVrrp = new Set(['vrrp_instance', 'static_ipaddress', 'static_routes', 'static_rules']);
+const keywordsThatStartVrrp = new Set(['vrrp_instance', 'static_ipaddress', 'static_routes', 'static_rules']);
 
 /**
  * True if Keepalived's parent process sees a top-level keyword, such as vrrp_instance, that makes it start VRRP.
@@ -281,20 +282,20 @@ const startsVrrp = new Set(['vrrp_instance', 'static_ipaddress', 'static_routes'
  */
 function parentProcessFindsVrrpBlock(statements: readonly Statement[], release: Release): boolean {
   let table = rootTable;
-  let skipped = 0;
-  let awaited: 'skipped' | 'list' | undefined;
-  for (const read of iterateLinesAndBraces(statements)) {
-    const line = typeof read === 'string' ? read : read.words[0].value;
-    const entered = awaited;
-    awaited = undefined;
-    if (skipped > 0) skipped += line === '{' ? 1 : line === '}' ? -1 : 0;
-    else if (entered !== undefined && (line === '{' || entered === 'list')) skipped = 1;
+  let skipDepth = 0;
+  let nextBlockKind: 'skipped' | 'list' | undefined;
+  for (const lineOrBrace of iterateLinesAndBraces(statements)) {
+    const line = typeof lineOrBrace === 'string' ? lineOrBrace : lineOrBrace.words[0].value;
+    const currentBlockKind = nextBlockKind;
+    nextBlockKind = undefined;
+    if (skipDepth > 0) skipDepth += line === '{' ? 1 : line === '}' ? -1 : 0;
+    else if (currentBlockKind !== undefined && (line === '{' || currentBlockKind === 'list')) skipDepth = 1;
     else if (line === '}') table = rootTable;
     else if (line !== '{') {
       const spec = lookUpKeyword(table, line, release);
-      if (table === rootTable && startsVrrp.has(line)) return true;
+      if (table === rootTable && keywordsThatStartVrrp.has(line)) return true;
       if (table === rootTable && line === 'global_defs') table = spec?.children ?? rootTable;
-      else if (spec && spec.body !== 'nothing') awaited = table === rootTable ? 'skipped' : 'list';
+      else if (spec && spec.body !== 'nothing') nextBlockKind = table === rootTable ? 'skipped' : 'list';
     }
   }
   return false;

@@ -17,12 +17,12 @@ import {
   parseIpAddress,
 } from './words/ip-address.ts';
 import {
-  type Reading,
   type ReadingLog,
   readBoolean,
   readIntegerArgumentIgnoringSuffix,
   readSecondsAsMs,
   type Setting,
+  type ValueParseResult,
 } from './words/reading-log.ts';
 
 /** The settings in global_defs that affect VRRP. */
@@ -89,7 +89,7 @@ export function readGlobalDefs(blocks: readonly BoundDirective[], log: ReadingLo
     scriptUser:
       scriptUser.from || !isReleaseAtLeast(log.release, '1.3.0')
         ? scriptUser
-        : findDefaultUserOfEnableScriptSecurity(globals.children, log.release),
+        : findSecureDefaultScriptUser(globals.children, log.release),
   };
 }
 
@@ -111,7 +111,7 @@ function readMulticastGroup(
   log: ReadingLog,
 ): Setting<IpAddress> {
   const standard = parseIpAddress(fallback) ?? { family, value: 0n, text: fallback };
-  return log.readLastSetting(globals, keyword, standard, (line): Reading<IpAddress> => {
+  return log.readLastSetting(globals, keyword, standard, (line): ValueParseResult<IpAddress> => {
     const value = parseAddressIgnoringSuffix(getKeywordArgument(line));
     if (value?.family === family && isMulticast(value, 'any')) return { value };
     return { problem: `not a multicast address of ${family}` };
@@ -122,14 +122,14 @@ function readMulticastGroup(
  * Matches the global_defs keywords for scripts and FIFOs that take an optional user name, such as startup_script. When
  * Keepalived first reads such a line without a user name, it chooses the default user for all scripts.
  */
-const needsUser = /notify_fifo(?:_script)?$|^(?:startup|shutdown)_script$/;
+const keywordsWithOptionalUser = /notify_fifo(?:_script)?$|^(?:startup|shutdown)_script$/;
 
 /**
  * Returns the user keepalived_script if enable_script_security makes it the default user for scripts, and undefined
  * otherwise. The keyword has this effect since Keepalived 1.3.6.
  * If that account does not exist, Keepalived drops the scripts instead of running them as root (tested with 2.2.7).
  */
-function findDefaultUserOfEnableScriptSecurity(
+function findSecureDefaultScriptUser(
   lines: readonly BoundDirective[],
   release: Release,
 ): Setting<ScriptUser> | undefined {
@@ -138,7 +138,9 @@ function findDefaultUserOfEnableScriptSecurity(
   const from = lines.find(({ directive }) => {
     const keyword = directive.words[0].value;
     if (keyword === 'enable_script_security') return true;
-    return needsUser.test(keyword) && parseScriptLine(directive.text, release).rest.length === 0;
+    return (
+      keywordsWithOptionalUser.test(keyword) && parseScriptLine(directive.text, release).rest.length === 0
+    );
   });
   const isSecure = from?.directive.words[0].value === 'enable_script_security';
   return isSecure && isReleaseAtLeast(release, '1.3.6')
@@ -168,7 +170,7 @@ function readGlobalDefsScript(globals: BlockContent, keyword: string, log: Readi
   if (!from) return undefined;
   const { argv, rest } = parseScriptLine(from.directive.text, log.release);
   const before = globals.children.slice(0, globals.children.indexOf(from));
-  const user = findDefaultUserOfEnableScriptSecurity(before, log.release)?.value;
+  const user = findSecureDefaultScriptUser(before, log.release)?.value;
   if (argv.length > 0)
     return { argv, from, ...(user && { user }), ...resolveScriptUser(rest, from, globals) };
   log.markDirectiveIgnored(from, 'Keepalived cannot split the command into words, and ignores the script.');

@@ -33,7 +33,7 @@ export interface NodeConfiguration extends StaticEntries, LvsConfiguration {
    * The check and notify scripts that start, stop or test Keepalived. This field and the next three are filled in
    * later, when kp2pcm analyses the node's script files.
    */
-  readonly actingScripts?: readonly ActingScript[];
+  readonly actingScripts?: readonly ScriptTouchingKeepalived[];
   readonly stoppedChecks?: readonly StoppedCheck[];
   readonly scriptServices?: readonly ScriptService[];
   readonly storage?: NodeStorage;
@@ -66,7 +66,7 @@ export interface KeepalivedCall {
 }
 
 /** A check or notify script in the configuration that starts, stops or tests Keepalived itself. */
-export interface ActingScript {
+export interface ScriptTouchingKeepalived {
   /** A label for messages, such as `vrrp_script chk_db` or `notify_fault of VI_1`. */
   readonly what: string;
   /**
@@ -114,12 +114,12 @@ export interface StoppedCheck {
    * - `also`: yes, and the check tests other things too.
    * - `perhaps`: unknown, because the check only mentions the service or connects to the local host.
    */
-  readonly asks: Answer;
+  readonly asks: ServiceCheckCoverage;
   /** How many milliseconds Keepalived needs to mark the check as failed after the checked service has stopped. */
   readonly failsAfterMs: number;
 }
 
-export type Answer = 'only' | 'also' | 'perhaps';
+export type ServiceCheckCoverage = 'only' | 'also' | 'perhaps';
 
 /** kp2pcm's guess which systemd unit a vrrp_script checks, such as `nginx` for the script file check_nginx.sh. */
 export interface ScriptService {

@@ -4,7 +4,7 @@ import { keepalivedFindings } from './findings.ts';
 import { mistakeFindings } from './mistakes/findings.ts';
 
 /** The codes of the messages about text that Keepalived ignores, or reads differently than it is written. */
-const refused = collectMessageCodes(
+const ignoredOrMisreadCodes = collectMessageCodes(
   readerFindings.definitionNotSubstituted,
   readerFindings.undefinedDefinition,
   readerFindings.badSequence,
@@ -44,9 +44,12 @@ const refused = collectMessageCodes(
  * True if the message says that Keepalived ignores a line of keepalived.conf, or reads it differently than it is
  * written.
  */
-export function reportsIgnoredOrMisreadLine({ code, suggestion }: Diagnostic): boolean {
+export function isMessageAboutMisreadLine({ code, suggestion }: Diagnostic): boolean {
   // Messages with the code prefixNotMeant count only if they are about a netmask, which Keepalived refuses. The same
   // code also reports a missing prefix length, which Keepalived accepts. Only the netmask message suggests a fix, so
   // `suggestion` tells the two apart.
-  return refused.has(code) || (code === mistakeFindings.prefixNotMeant.code && suggestion !== undefined);
+  return (
+    ignoredOrMisreadCodes.has(code) ||
+    (code === mistakeFindings.prefixNotMeant.code && suggestion !== undefined)
+  );
 }

@@ -20,8 +20,8 @@ export function maskSecrets(ast: ConfigurationAst) {
     // The parser reads the braces in a password such as `auth_pass a{b}c` as a block, so the content of a block after a
     // password keyword is masked too.
     const last = words.at(-1)?.value ?? '';
-    const inside = secretKeyword.test(block) || secretKeyword.test(last) ? last : words[0].value;
-    return [maskPasswordsInDirective(directive, block, passwords), inside];
+    const childBlockKeyword = secretKeyword.test(block) || secretKeyword.test(last) ? last : words[0].value;
+    return [maskPasswordsInDirective(directive, block, passwords), childBlockKeyword];
   });
   return { ast: { ...ast, statements }, secrets: [...new Set(passwords.values())], passwords };
 }
@@ -50,11 +50,12 @@ function maskPasswordsInDirective(
  * Matches the password itself in a command line, with or without quotes. A word that starts like a variable, a path or
  * an option (`$`, `/`, `-`) is not taken for a password.
  */
-const value = String.raw`(?!["']?[-/$<{@*])(?:"[^"]+"|'[^']+'|[^\s"']+)`;
+const passwordValuePattern = String.raw`(?!["']?[-/$<{@*])(?:"[^"]+"|'[^']+'|[^\s"']+)`;
 
-const name = 'pass(?:w(?:or)?d|phrase)?|pwd|secret|token|api[-_]?key';
+const passwordNamePattern = 'pass(?:w(?:or)?d|phrase)?|pwd|secret|token|api[-_]?key';
 
-const buildPasswordPattern = (before: string, flags = 'gi') => new RegExp(`(${before})${value}`, flags);
+const buildPasswordPattern = (before: string, flags = 'gi') =>
+  new RegExp(`(${before})${passwordValuePattern}`, flags);
 
 /** Builds a pattern for an option that takes a password only in certain programs, such as -p in mysql. */
 const buildPasswordOptionPattern = (programs: string, letter: string) =>
@@ -62,8 +63,8 @@ const buildPasswordOptionPattern = (programs: string, letter: string) =>
 
 /** The patterns that find passwords in a command. The first group of each is the text before the password. */
 const passwordPatterns = [
-  buildPasswordPattern(String.raw`(?:^|[\s"'])--?[\w-]*(?:${name})(?:=|\s+)`),
-  buildPasswordPattern(String.raw`\b\w*(?:${name}|rediscli_auth)=`),
+  buildPasswordPattern(String.raw`(?:^|[\s"'])--?[\w-]*(?:${passwordNamePattern})(?:=|\s+)`),
+  buildPasswordPattern(String.raw`\b\w*(?:${passwordNamePattern}|rediscli_auth)=`),
   buildPasswordPattern(String.raw`[\s"'](?:pass|pwd|secret|token)\s+`),
   buildPasswordPattern(String.raw`\b(?:authorization:\s*\w+|x-[\w-]*(?:token|key):)\s+`),
   /(:\/\/[^\s/:@]*:)[^\s/@]+(?=@)/g,
@@ -81,7 +82,7 @@ export function maskCommandPasswords(line: string): string {
   // Return early if the line has no option, assignment or word that could introduce a password. This is true of most
   // lines, and it saves running the slower regular expressions.
   if (!/\s-|[=:]|["\s](?:pass|pwd|secret|token)\s|clustercheck\s/i.test(line)) return line;
-  return passwordPatterns.reduce((text, place) => text.replace(place, `$1${maskedSecret}`), line);
+  return passwordPatterns.reduce((text, pattern) => text.replace(pattern, `$1${maskedSecret}`), line);
 }
 
 export function commandContainsPassword(text: string): boolean {

@@ -1,10 +1,10 @@
 import { getOwnProperty } from '../../grammar/source/grouped.ts';
 import { isReleaseAtLeast, type Release } from '../../grammar/source/release.ts';
 import { type BlockContent, type BoundDirective, getKeywordArguments } from './words/bound-directive.ts';
-import type { Reading, ReadingLog, Setting } from './words/reading-log.ts';
+import type { ReadingLog, Setting, ValueParseResult } from './words/reading-log.ts';
 
 /** The default umask of Keepalived since 2.0.11. The resource agents use the same default. */
-export const usualUmask = 0o177;
+export const defaultKeepalivedUmask = 0o177;
 
 /** Reads the umask of the Keepalived process, which its scripts inherit. */
 export function readUmask(globals: BlockContent, log: ReadingLog): Setting<number> {
@@ -13,7 +13,7 @@ export function readUmask(globals: BlockContent, log: ReadingLog): Setting<numbe
 
 /** Returns the default umask of a release, according to keepalived/core/main.c. */
 function getDefaultUmaskOfRelease(release: Release): number {
-  if (isReleaseAtLeast(release, '2.0.11')) return usualUmask;
+  if (isReleaseAtLeast(release, '2.0.11')) return defaultKeepalivedUmask;
   return isReleaseAtLeast(release, '2.0.9') ? 0o022 : 0;
 }
 
@@ -30,7 +30,7 @@ const bitsByName: Readonly<Record<string, number>> = {
 };
 
 /** Parses a umask line like umask_handler in global_parser.c. Numbers follow C syntax, so `22` is decimal. */
-function readUmaskLine(line: BoundDirective): Reading<number> {
+function readUmaskLine(line: BoundDirective): ValueParseResult<number> {
   const words = getKeywordArguments(line);
   const [first = ''] = words;
   if (/^\d/.test(first)) {

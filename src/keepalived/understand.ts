@@ -1,11 +1,11 @@
 import type { ConfigurationAst } from '../../grammar/ast/nodes.ts';
 import type { Diagnostic, Reported } from '../../grammar/source/diagnostic.ts';
 import { defaultRelease, type Release } from '../../grammar/source/release.ts';
-import { checkVrrpProcessStarts, findSettingsThatMakeKeepalivedExit } from './fatal-problems.ts';
+import { findSettingsThatMakeKeepalivedExit, reportVrrpProcessNotStarting } from './fatal-problems.ts';
 import { readGlobalDefs } from './global-settings.ts';
 import {
-  checkDontTrackPrimary,
   checkInterfaceSettings,
+  reportIneffectiveDontTrackPrimary,
   reportLookalikeInterfaceNames,
 } from './instances/interfaces.ts';
 import {
@@ -35,13 +35,13 @@ export function interpretKeepalivedConf(
   ast: ConfigurationAst,
   node: string,
   file: string,
-  given?: Release,
+  requestedRelease?: Release,
   lacksFiles = false,
 ): Reported<NodeConfiguration> {
-  const release = given ?? defaultRelease;
+  const release = requestedRelease ?? defaultRelease;
   const words = splitQuotesLikeOldKeepalived(ast, release);
-  const { ast: shown, secrets, passwords } = maskSecrets(words.value);
-  const bound = assignDirectivesToBlocks(shown, release);
+  const { ast: maskedAst, secrets, passwords } = maskSecrets(words.value);
+  const bound = assignDirectivesToBlocks(maskedAst, release);
   const log = new ReadingLog(release);
   const blocks = bound.value.filter((block) => block.kind === 'keyword' && !block.verdict);
   const globals = readGlobalDefs(blocks, log);
@@ -55,13 +55,13 @@ export function interpretKeepalivedConf(
   // is defined above it.
   for (const block of blocks) {
     const keyword = block.directive.words[0].value;
-    definitions.readScriptFileProcessOrBfdBlock(block);
-    statics.readStaticOrTrackGroupBlock(block);
+    definitions.readBlockIfTrackable(block);
+    statics.readBlockIfStaticOrTrackGroup(block);
     if (keyword === 'vrrp_instance') {
       const context = { globals, definitions, preferences, interfacesTaken, log };
       const instance = readVrrpInstance(block, context);
       instances.push(instance);
-      checkDontTrackPrimary(instance, log);
+      reportIneffectiveDontTrackPrimary(instance, log);
       const name = instance.virtualInterface?.name;
       if (name !== undefined) interfacesTaken.add(name);
     } else if (keyword === 'vrrp_sync_group')
@@ -89,16 +89,20 @@ export function interpretKeepalivedConf(
   };
   // If Keepalived never starts its VRRP process, other errors in the instances do not matter.
   const fatal =
-    checkVrrpProcessStarts(shown, instances, release) ??
-    findSettingsThatMakeKeepalivedExit(instances, globals, release, !given);
-  const said = [words.diagnostics, bound.diagnostics, dropMessagesOfUnusedScripts(log.diagnostics, value)];
+    reportVrrpProcessNotStarting(maskedAst, instances, release) ??
+    findSettingsThatMakeKeepalivedExit(instances, globals, release, !requestedRelease);
+  const parseMessages = [
+    words.diagnostics,
+    bound.diagnostics,
+    dropWarningsAboutUntrackedScripts(log.diagnostics, value),
+  ];
   const mistakes = [reportLookalikeInterfaceNames(bound.value), findCommonMistakes(ast, value)];
-  const diagnostics = [...said, fatal, ...mistakes].flat();
-  return { value, diagnostics: removeFollowUpMessages(diagnostics, shown) };
+  const diagnostics = [...parseMessages, fatal, ...mistakes].flat();
+  return { value, diagnostics: removeFollowUpMessages(diagnostics, maskedAst) };
 }
 
 /** Removes the warnings and notes about vrrp_scripts that nothing tracks, because those scripts never run. */
-function dropMessagesOfUnusedScripts(
+function dropWarningsAboutUntrackedScripts(
   diagnostics: readonly Diagnostic[],
   configuration: NodeConfiguration,
 ): Diagnostic[] {

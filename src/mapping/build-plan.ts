@@ -35,33 +35,33 @@ import {
 import { pickNamesForExampleCommands } from './default-outcomes/index.ts';
 import { pacemakerFindings } from './findings.ts';
 import { type MovingGroup, mapInstancesToResourceGroups } from './model/moving-group.ts';
-import { reportUnitsWithoutProcess } from './model/placed-service.ts';
+import { warnOfSystemdUnitsThatNeverFail } from './model/placed-service.ts';
 import { computeNodeScores, decideStickiness } from './model/scores.ts';
 import {
   findChecksReplaceableByAgents,
   replaceScriptsWithClusterServices,
 } from './model/settled-services.ts';
 import { findScriptFilesRequiredOnNodes } from './needed-scripts.ts';
-import { decideOutcomes, defaultRuleName } from './outcomes.ts';
+import { decideReportEntriesForAllDirectives, defaultRuleName } from './outcomes.ts';
 import { chooseAgentProfile } from './profile.ts';
 import type { Rule, RuleContext } from './rule.ts';
 import { firstStageRules, secondStageRules } from './rules.ts';
 import { checkCorosyncLinkAddresses, validateServiceDefinitions } from './services/companion-checks.ts';
 import { reportUnknownAndDuplicateNames } from './services/companion-names.ts';
-import { copyFollowsSettingToResourceGroup } from './services/service.ts';
+import { linkGroupToPromotableResource } from './services/service.ts';
 import { collectChecksForTrackedObjects } from './tracking/check-kinds.ts';
 
 /**
  * Limits the length of the warning about passwords in script commands. After the first command with a password, the
  * warning lists at most this many more.
  */
-const shownLines = 10;
+const maxExtraPasswordLines = 10;
 
 /**
  * Creates one warning that lists the script commands containing a password. kp2pcm copies those commands unchanged into
  * its output.
  */
-function reportCommandPasswords(configurations: readonly NodeConfiguration[]): Diagnostic[] {
+function warnOfPasswordsInCommands(configurations: readonly NodeConfiguration[]): Diagnostic[] {
   const [first, ...others] = configurations.flatMap(({ directives, ignored }) =>
     [...walkDirectiveTree(directives)].filter(
       (line) =>
@@ -80,7 +80,7 @@ function reportCommandPasswords(configurations: readonly NodeConfiguration[]): D
         'The password is in the generated files, where anyone with access to their repository can read it. It is also in the cluster configuration, which the group haclient can read.',
       at: span,
       notes: others
-        .slice(0, shownLines)
+        .slice(0, maxExtraPasswordLines)
         .map(({ directive }) => ({ text: 'this command also contains a password', at: directive.span })),
       help: 'move the command into a script that only its user can read (chmod 700), and write the path of that script here',
     }),
@@ -98,37 +98,43 @@ export function buildPlan(
   options: TranslateOptions,
 ): Reported<PlanBody | undefined> {
   const ids = new ElementIds();
-  const named = mapInstancesToResourceGroups(cluster, ids, options).map((group) =>
-    copyFollowsSettingToResourceGroup(mergeAddressResources(group, ids), options.companion),
+  const allGroups = mapInstancesToResourceGroups(cluster, ids, options).map((group) =>
+    linkGroupToPromotableResource(mergeAddressResources(group, ids), options.companion),
   );
-  const groups = named.filter(
+  const groups = allGroups.filter(
     ({ addresses, heldElsewhere }) => addresses.length > 0 || heldElsewhere.length === 0,
   );
-  const emptied = named.filter((group) => !groups.includes(group));
+  const emptied = allGroups.filter((group) => !groups.includes(group));
   if (groups.length === 0)
-    return { value: undefined, diagnostics: cluster.groups.length === 0 ? [] : [reportNoVips(cluster)] };
-  const found = collectChecksForTrackedObjects(cluster, groups, ids, chooseAgentProfile(options));
+    return {
+      value: undefined,
+      diagnostics: cluster.groups.length === 0 ? [] : [reportThatNoInstanceHasVips(cluster)],
+    };
+  const allChecks = collectChecksForTrackedObjects(cluster, groups, ids, chooseAgentProfile(options));
   const { manageServices, companion } = options;
   const surroundings = { cluster, groups, companion };
   const { checks, services } = replaceScriptsWithClusterServices(
-    found,
+    allChecks,
     surroundings,
     manageServices ? ids : undefined,
   );
-  const offers = manageServices ? [] : findChecksReplaceableByAgents(found, surroundings);
+  const offers = manageServices ? [] : findChecksReplaceableByAgents(allChecks, surroundings);
   const context: RuleContext = { cluster, options, groups, emptied, checks, services, ids };
   const firstStage = applyTranslationRules(firstStageRules, context);
-  const constraints = mergePlanListFromTranslationRules(firstStage, 'constraints');
-  const made = [...firstStage, ...applyTranslationRules(secondStageRules, { ...context, constraints })];
-  const value = assemblePlan(context, made, readerLines.flat(), offers);
+  const constraints = collectFromTranslationResults(firstStage, 'constraints');
+  const ruleResults = [
+    ...firstStage,
+    ...applyTranslationRules(secondStageRules, { ...context, constraints }),
+  ];
+  const value = assemblePlan(context, ruleResults, readerLines.flat(), offers);
   return {
     value,
     diagnostics: [
-      ...mergePlanListFromTranslationRules(made, 'diagnostics'),
+      ...collectFromTranslationResults(ruleResults, 'diagnostics'),
       ...(companion ? validateKp2pcmYaml(companion, context, value) : []),
-      ...reportCommandPasswords(cluster.configurations),
+      ...warnOfPasswordsInCommands(cluster.configurations),
       ...reportValuesNotStorableInCib(value),
-      ...reportUnitsWithoutProcess(value),
+      ...warnOfSystemdUnitsThatNeverFail(value),
       ...createManualStepsForUntranslatedLines(value.fates).map(({ title, instruction, from: [first] }) =>
         reportManualStep(title.replace('Carry over ', ''), instruction, convertPositionToSpan(first)),
       ),
@@ -143,25 +149,32 @@ function applyTranslationRules<Context extends RuleContext>(
   rules: readonly Rule<Context>[],
   context: Context,
 ): RuleResult[] {
-  return rules.flatMap((rule) => [rule.apply(context)].flat().map((part) => ({ ...part, rule: rule.name })));
+  return rules.flatMap((rule) =>
+    [rule.contributeToPlan(context)].flat().map((part) => ({ ...part, rule: rule.name })),
+  );
 }
 
 function assemblePlan(
   context: RuleContext,
-  made: readonly RuleResult[],
+  ruleResults: readonly RuleResult[],
   readerLines: readonly ReaderLine[],
   offers: readonly CheckOffer[],
 ): PlanBody {
   const { cluster, options, groups } = context;
-  const { resources, orders } = enableLiveMigration(completeResourceGroupsAndClones(made), groups);
+  const { resources, orders } = enableLiveMigration(assembleFinalResourceList(ruleResults), groups);
   const instances = groups.map(summariseResourceGroupForPlan);
-  const outcomesByRule = made.flatMap(({ outcomes = [], rule }) =>
+  const outcomesByRule = ruleResults.flatMap(({ outcomes = [], rule }) =>
     outcomes.map((outcome) => ({ ...outcome, rule })),
   );
   const names = pickNamesForExampleCommands({ instances, resources });
-  const outcomes = decideOutcomes(cluster.configurations, readerLines, outcomesByRule, names);
-  const balancers = mergePlanListFromTranslationRules(made, 'balancers');
-  const followed = mergePlanListFromTranslationRules(made, 'followed');
+  const outcomes = decideReportEntriesForAllDirectives(
+    cluster.configurations,
+    readerLines,
+    outcomesByRule,
+    names,
+  );
+  const balancers = collectFromTranslationResults(ruleResults, 'balancers');
+  const followed = collectFromTranslationResults(ruleResults, 'followed');
   const scripts = findScriptFilesRequiredOnNodes(context);
   const files = new Set(cluster.configurations.map(({ file }) => file));
   return {
@@ -169,23 +182,23 @@ function assemblePlan(
     release: options.keepalived ?? defaultRelease,
     agents: chooseAgentProfile(options),
     nodes: buildPlanNodes(cluster, options),
-    cluster: mergeClusterSettings(made),
+    cluster: mergeClusterSettings(ruleResults),
     instances,
-    properties: mergePlanListFromTranslationRules(made, 'properties'),
+    properties: collectFromTranslationResults(ruleResults, 'properties'),
     resources,
-    constraints: makeRuleIdsUnique(mergePlanListFromTranslationRules(made, 'constraints'), resources),
-    colocations: mergePlanListFromTranslationRules(made, 'colocations'),
-    orders: [...mergePlanListFromTranslationRules(made, 'orders'), ...orders],
+    constraints: makeRuleIdsUnique(collectFromTranslationResults(ruleResults, 'constraints'), resources),
+    colocations: collectFromTranslationResults(ruleResults, 'colocations'),
+    orders: [...collectFromTranslationResults(ruleResults, 'orders'), ...orders],
     ...(followed.length > 0 && { followed }),
-    fencingLevels: mergePlanListFromTranslationRules(made, 'fencingLevels'),
-    alerts: mergePlanListFromTranslationRules(made, 'alerts'),
+    fencingLevels: collectFromTranslationResults(ruleResults, 'fencingLevels'),
+    alerts: collectFromTranslationResults(ruleResults, 'alerts'),
     ...(balancers.length > 0 && { balancers }),
     ...(offers.length > 0 && { offers }),
-    secrets: mergePlanListFromTranslationRules(made, 'secrets'),
+    secrets: collectFromTranslationResults(ruleResults, 'secrets'),
     ...(scripts.length > 0 && { scripts }),
-    files: collectFilesToInstall(made),
+    files: collectFilesToInstall(ruleResults),
     manualSteps: [
-      ...mergePlanListFromTranslationRules(made, 'manualSteps'),
+      ...collectFromTranslationResults(ruleResults, 'manualSteps'),
       ...createManualStepsForUntranslatedLines(outcomes),
     ],
     fates: outcomes,
@@ -193,11 +206,11 @@ function assemblePlan(
 }
 
 /** Collects one field, such as `resources`, from the results of all translation rules into a single list. */
-function mergePlanListFromTranslationRules<Name extends Exclude<keyof Contribution, 'cluster'>>(
-  made: readonly Contribution[],
+function collectFromTranslationResults<Name extends Exclude<keyof Contribution, 'cluster'>>(
+  ruleResults: readonly Contribution[],
   name: Name,
 ) {
-  return made.flatMap((part): readonly NonNullable<Contribution[Name]>[number][] => part[name] ?? []);
+  return ruleResults.flatMap((part): readonly NonNullable<Contribution[Name]>[number][] => part[name] ?? []);
 }
 
 function validateKp2pcmYaml(
@@ -214,15 +227,15 @@ function validateKp2pcmYaml(
 }
 
 /** Lists the files to install on the nodes, without duplicates. */
-function collectFilesToInstall(made: readonly Contribution[]): PlanFile[] {
-  const files = made.flatMap(({ resources = [], files: own = [] }) => [
+function collectFilesToInstall(ruleResults: readonly Contribution[]): PlanFile[] {
+  const files = ruleResults.flatMap(({ resources = [], files: ruleFiles = [] }) => [
     ...listAgentFilesForResources(resources),
-    ...own,
+    ...ruleFiles,
   ]);
   return [...new Map(files.map((file) => [`${file.node}:${file.path}`, file])).values()];
 }
 
-function reportNoVips(cluster: FailoverCluster): Diagnostic {
+function reportThatNoInstanceHasVips(cluster: FailoverCluster): Diagnostic {
   const [first] = cluster.groups;
   const at = first?.instances[0]?.members[0]?.configured.directive.directive.span;
   return report(pacemakerFindings.noAddresses, {
@@ -251,8 +264,8 @@ function buildPlanNodes(cluster: FailoverCluster, { companion }: TranslateOption
  * Merges the cluster settings that the translation rules produced. Together, the rules always provide every required
  * setting.
  */
-function mergeClusterSettings(made: readonly Contribution[]): ClusterSettings {
-  const parts = made.flatMap(({ cluster }) => (cluster ? [cluster] : []));
+function mergeClusterSettings(ruleResults: readonly Contribution[]): ClusterSettings {
+  const parts = ruleResults.flatMap(({ cluster }) => (cluster ? [cluster] : []));
   const settings = Object.assign({}, ...parts) as ClusterSettings;
   return { ...settings, origins: Object.assign({}, ...parts.map(({ origins }) => origins)) };
 }
@@ -261,29 +274,32 @@ function mergeClusterSettings(made: readonly Contribution[]): ClusterSettings {
  * Returns all resources that the translation rules created. One rule creates a resource group and other rules add
  * members and meta attributes to it, so those parts are merged here.
  */
-function completeResourceGroupsAndClones(made: readonly Contribution[]): Resource[] {
-  const groupMeta = groupByKey(mergePlanListFromTranslationRules(made, 'groupMeta'), ({ group }) => group);
-  const joining = groupByKey(mergePlanListFromTranslationRules(made, 'groupMembers'), ({ group }) => group);
-  const needed = new Set(
-    made.flatMap(({ colocations = [], orders = [] }) => [
+function assembleFinalResourceList(ruleResults: readonly Contribution[]): Resource[] {
+  const groupMeta = groupByKey(collectFromTranslationResults(ruleResults, 'groupMeta'), ({ group }) => group);
+  const addedMembers = groupByKey(
+    collectFromTranslationResults(ruleResults, 'groupMembers'),
+    ({ group }) => group,
+  );
+  const constrainedIds = new Set(
+    ruleResults.flatMap(({ colocations = [], orders = [] }) => [
       ...colocations.flatMap((colocation) => [colocation.resource, colocation.with]),
       ...orders.flatMap(({ first, second }) => [first, second]),
     ]),
   );
-  return mergePlanListFromTranslationRules(made, 'resources').map((resource) => {
+  return collectFromTranslationResults(ruleResults, 'resources').map((resource) => {
     // Set interleave on each clone that appears in a colocation or order constraint. Without interleave, restarting
     // the clone on one node would restart its dependent resources on all nodes.
-    if (resource.kind === 'clone' && needed.has(resource.id))
+    if (resource.kind === 'clone' && constrainedIds.has(resource.id))
       return { ...resource, meta: { interleave: 'true', ...resource.meta } };
     if (resource.kind !== 'group') return resource;
     const members = memberPlaces.flatMap((place) => [
       ...(place === 'addresses' ? resource.members : []),
-      ...(joining.get(resource.id) ?? []).flatMap((addition) =>
+      ...(addedMembers.get(resource.id) ?? []).flatMap((addition) =>
         addition.place === place ? addition.members : [],
       ),
     ]);
-    const more = (groupMeta.get(resource.id) ?? []).map(({ meta }) => meta);
-    return { ...resource, members, meta: Object.assign({}, ...more, resource.meta) };
+    const addedMeta = (groupMeta.get(resource.id) ?? []).map(({ meta }) => meta);
+    return { ...resource, members, meta: Object.assign({}, ...addedMeta, resource.meta) };
   });
 }
 
@@ -319,15 +335,15 @@ function summariseResourceGroupForPlan(group: MovingGroup): PlanInstance {
  * carry over. Lines with the same instruction share one step.
  */
 function createManualStepsForUntranslatedLines(outcomes: readonly Fate[]): ManualStep[] {
-  const left = outcomes.filter(({ fate, rule }) => fate === 'manual' && rule === defaultRuleName);
-  const byInstruction = groupByKey(left, ({ reason, wayOut }) => `${reason} ${wayOut}`);
-  return [...byInstruction].map(([instruction, found]) => {
-    const [first = '', ...others] = new Set(found.map(({ path }) => path));
+  const manualLines = outcomes.filter(({ fate, rule }) => fate === 'manual' && rule === defaultRuleName);
+  const byInstruction = groupByKey(manualLines, ({ reason, wayOut }) => `${reason} ${wayOut}`);
+  return [...byInstruction].map(([instruction, lines]) => {
+    const [first = '', ...others] = new Set(lines.map(({ path }) => path));
     return {
       title: `Carry over ${first}${others.length > 0 ? ` and ${others.length} more` : ''}`,
       instruction,
       when: 'before',
-      from: found.map(({ file, line, column }) => ({ file, line, column })),
+      from: lines.map(({ file, line, column }) => ({ file, line, column })),
     };
   });
 }

@@ -17,20 +17,20 @@ export function isStoredUnchangedInCib(text: string): boolean {
 /** Reports an error for each value in the plan that Pacemaker's tools would change or could not store. */
 export function reportValuesNotStorableInCib({ resources, alerts, secrets }: PlanBody): Diagnostic[] {
   const placeholders = new Set(secrets.map(({ placeholder }) => placeholder));
-  const isUnstorable = (owner: string, name: string, value: string) => {
+  const isUnstorable = (elementId: string, name: string, value: string) => {
     // Reject an ordinary value that equals one of the `@secret:…@` placeholders, which stand for passwords in the
     // migration plan. Such a value would wrongly be replaced with the password.
-    const isTaken = placeholders.has(value) && value !== `@secret:${owner}:${name}@`;
-    return isTaken || !isStoredUnchangedInCib(value);
+    const equalsPlaceholder = placeholders.has(value) && value !== `@secret:${elementId}:${name}@`;
+    return equalsPlaceholder || !isStoredUnchangedInCib(value);
   };
-  const owners = [
-    ...resources.map((resource) => ({ ...resource, lists: listAttributeSets(resource) })),
+  const cibElements = [
+    ...resources.map((resource) => ({ ...resource, lists: listAttributeSetsOfResource(resource) })),
     ...alerts.map((alert) => ({
       ...alert,
       lists: [alert.options, Object.fromEntries(alert.recipients.map(({ id, value }) => [id, value]))],
     })),
   ];
-  return owners.flatMap(({ id, origin, lists }) =>
+  return cibElements.flatMap(({ id, origin, lists }) =>
     lists
       .flatMap((list) => Object.entries(list))
       .filter(([name, value]) => isUnstorable(id, name, value))
@@ -48,7 +48,7 @@ export function reportValuesNotStorableInCib({ resources, alerts, secrets }: Pla
   );
 }
 
-function listAttributeSets(resource: Resource): Readonly<Record<string, string>>[] {
+function listAttributeSetsOfResource(resource: Resource): Readonly<Record<string, string>>[] {
   if (resource.kind !== 'primitive') return [resource.meta];
   const { attributes, attributesOnNodes = [], operations, meta } = resource;
   return [

@@ -1,5 +1,10 @@
 import { type Diagnostic, report, type Span } from '../../grammar/source/diagnostic.ts';
-import { type AgentName, agentBehind, agentPath, agentText } from '../../templates/agents/index.ts';
+import {
+  type AgentName,
+  agentText,
+  getAgentInstallPath,
+  resolveAgentAlias,
+} from '../../templates/agents/index.ts';
 import type { FailoverCluster } from '../cluster/failover-cluster.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
 import {
@@ -110,16 +115,16 @@ export function assignOutcome<Kind extends FateKind>(
   directives: readonly (BoundDirective | undefined)[],
   kind: Kind,
   reason: string,
-  ...[wayOut = '']: [Extract<Kind, LossKind>] extends [never] ? [] : [wayOut: string]
+  ...[workaround = '']: [Extract<Kind, LossKind>] extends [never] ? [] : [wayOut: string]
 ): RuleOutcome[] {
-  return attachOutcomeToDirectives(directives, buildDirectiveOutcome(kind, reason, wayOut));
+  return recordHowLinesAreTranslated(directives, buildDirectiveOutcome(kind, reason, workaround));
 }
 
-export function attachOutcomeToDirectives(
+export function recordHowLinesAreTranslated(
   directives: readonly (BoundDirective | undefined)[],
-  words: FateInWords,
+  outcome: FateInWords,
 ): RuleOutcome[] {
-  return directives.flatMap((directive) => (directive ? [{ ...words, directive }] : []));
+  return directives.flatMap((directive) => (directive ? [{ ...outcome, directive }] : []));
 }
 
 export function describeOriginOfPlanElement(
@@ -139,11 +144,11 @@ export function requireManualStep(
   title: string,
   from: readonly [BoundDirective, ...BoundDirective[]],
   reason: string,
-  wayOut: string,
+  workaround: string,
 ): Contribution {
-  const instruction = `${reason} ${wayOut}`;
+  const instruction = `${reason} ${workaround}`;
   return {
-    outcomes: assignOutcome([...walkDirectiveTree(from)], 'manual', reason, wayOut),
+    outcomes: assignOutcome([...walkDirectiveTree(from)], 'manual', reason, workaround),
     manualSteps: [{ title, instruction, when: 'before', from: listSourcePositions(from) }],
     diagnostics: [reportManualStep(from[0].path, instruction, from[0].directive.span)],
   };
@@ -151,12 +156,12 @@ export function requireManualStep(
 
 /** Creates a warning that kp2pcm cannot translate a setting, so the administrator must recreate it by hand. */
 export function reportManualStep(
-  what: string,
+  subject: string,
   instruction: string,
   at: Span | undefined,
   help = 'do this before the migration, or decide that you do not need it',
 ): Diagnostic {
-  const summary = `${what} must be carried over manually`;
+  const summary = `${subject} must be carried over manually`;
   return report(pacemakerFindings.byHand, { summary, detail: instruction, at, help });
 }
 
@@ -192,11 +197,14 @@ export function buildOperationsThatIgnoreFailures(
   interval: string,
   restartsAfterFailure = false,
 ): Operation[] {
-  const always = { timeout: '20s', 'on-fail': 'ignore' };
+  const ignoreFailure = { timeout: '20s', 'on-fail': 'ignore' };
   return [
-    { name: 'monitor', options: { interval, ...(restartsAfterFailure ? { timeout: '20s' } : always) } },
-    { name: 'start', options: always },
-    { name: 'stop', options: always },
+    {
+      name: 'monitor',
+      options: { interval, ...(restartsAfterFailure ? { timeout: '20s' } : ignoreFailure) },
+    },
+    { name: 'start', options: ignoreFailure },
+    { name: 'stop', options: ignoreFailure },
   ];
 }
 
@@ -240,16 +248,16 @@ export function cloneOnNodes(
 
 /** Formats node names for a sentence, such as `n1 and n3`. Returns `every node` if the list has all nodes. */
 export function formatNodeNames(
-  concerned: readonly string[],
+  selectedNodes: readonly string[],
   { nodes }: Pick<FailoverCluster, 'nodes'>,
 ): string {
-  const names = nodes.map(({ name }) => name).filter((name) => concerned.includes(name));
+  const names = nodes.map(({ name }) => name).filter((name) => selectedNodes.includes(name));
   if (names.length === nodes.length) return 'every node';
   return names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 }
 
 /** A short description of each of kp2pcm's resource agents, which the report and the migration scripts show. */
-const purposes: Readonly<Record<AgentName, string>> = {
+const agentDescriptions: Readonly<Record<AgentName, string>> = {
   vip: 'agent for VIPs that move without downtime or have options that IPaddr2 lacks',
   address: 'variant of the vip agent, for VIPs that IPaddr2 would add differently from Keepalived',
   addresses: 'variant of the vip agent, for many VIPs in one resource',
@@ -271,14 +279,14 @@ const purposes: Readonly<Record<AgentName, string>> = {
  * itself.
  */
 function collectAgentFiles(name: AgentName): PlanFile[] {
-  const behind = agentBehind(name);
-  const own: PlanFile = {
-    path: agentPath(name),
+  const baseAgent = resolveAgentAlias(name);
+  const agentFile: PlanFile = {
+    path: getAgentInstallPath(name),
     mode: '0755',
     content: agentText[name],
-    why: purposes[name],
+    why: agentDescriptions[name],
   };
-  return [...(behind ? collectAgentFiles(behind) : []), own];
+  return [...(baseAgent ? collectAgentFiles(baseAgent) : []), agentFile];
 }
 
 /** Returns the files of all kp2pcm agents that these resources use. */

@@ -6,7 +6,7 @@ import type { MovingGroup } from './model/moving-group.ts';
  * Creates an optional order constraint. Pacemaker applies it only if both resources start or stop in the same
  * transition.
  */
-export function createOptionalStartOrder(first: string, second: string, origin: Order['origin']): Order {
+export function createOptionalOrderConstraint(first: string, second: string, origin: Order['origin']): Order {
   return {
     id: `${first}-then-${second}`,
     first,
@@ -46,6 +46,6 @@ export function colocateWithClone(
   // Skip this if the cloned service starts after the group, because Pacemaker rejects a cycle of constraints.
   const waitsForClone = form === 'migrating' && !cloneStartsAfterGroup;
   const migration =
-    waitsForClone && first ? [createOptionalStartOrder(clone, first.id, { ...origin, why })] : [];
+    waitsForClone && first ? [createOptionalOrderConstraint(clone, first.id, { ...origin, why })] : [];
   return { colocations: [colocation], orders: [...migration, order] };
 }

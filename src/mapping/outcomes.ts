@@ -11,7 +11,7 @@ import {
 } from '../plan/plan.ts';
 import type { RuleOutcome } from './contribution.ts';
 import type { ExampleNames } from './default-outcomes/entry.ts';
-import { getDefaultOutcomeForKeyword } from './default-outcomes/index.ts';
+import { getDefaultTranslationOfKeyword } from './default-outcomes/index.ts';
 
 /**
  * plan.json names the mapping rule that translated each line of keepalived.conf. This name is used if no rule did. It
@@ -27,7 +27,7 @@ export const defaultRuleName = 'disposition';
  * 3. the default outcome of the keyword
  * Throws if two translation rules give different outcomes to one directive, because that is a bug in kp2pcm.
  */
-export function decideOutcomes(
+export function decideReportEntriesForAllDirectives(
   configurations: readonly NodeConfiguration[],
   readerLines: readonly ReaderLine[],
   byRule: readonly (RuleOutcome & { readonly rule: string })[],
@@ -43,15 +43,15 @@ export function decideOutcomes(
     }
     if (!other) ruleOutcomes.set(outcome.directive, outcome);
   }
-  const settled = configurations.flatMap((configuration) =>
+  const outcomes = configurations.flatMap((configuration) =>
     [...walkDirectiveTree(configuration.directives)].map((bound) =>
-      decideOutcome(bound, configuration, ruleOutcomes, names),
+      decideReportEntryForDirective(bound, configuration, ruleOutcomes, names),
     ),
   );
-  return mergeOutcomesOfSharedLines([...settled, ...readerLines.map(createPreprocessorLineOutcome)]);
+  return mergeDuplicateReportEntries([...outcomes, ...readerLines.map(describeEffectOfPreprocessorLine)]);
 }
 
-function decideOutcome(
+function decideReportEntryForDirective(
   bound: BoundDirective,
   { ignored }: NodeConfiguration,
   ruleOutcomes: ReadonlyMap<BoundDirective, RuleOutcome & { readonly rule: string }>,
@@ -62,12 +62,12 @@ function decideOutcome(
     return { ...common, fate: 'unknown', reason: bound.verdict.reason, rule: 'daemon' };
   const reason = ignored.get(bound);
   if (reason !== undefined) return { ...common, fate: 'ignored', reason, rule: 'daemon' };
-  const own = ruleOutcomes.get(bound);
-  if (own) {
-    const { directive: _, ...words } = own;
+  const ruleOutcome = ruleOutcomes.get(bound);
+  if (ruleOutcome) {
+    const { directive: _, ...words } = ruleOutcome;
     return { ...common, ...words };
   }
-  const defaultOutcome = getDefaultOutcomeForKeyword(bound.keywords, names);
+  const defaultOutcome = getDefaultTranslationOfKeyword(bound.keywords, names);
   const words =
     needsWorkaround(defaultOutcome.fate) && isEmptyBlock(bound, ignored) ? emptyBlockOutcome : defaultOutcome;
   return { ...common, ...words, rule: defaultRuleName };
@@ -103,7 +103,7 @@ const readerReasons: Record<ReaderLine['kind'], readonly [effective: string, idl
   ],
 };
 
-function createPreprocessorLineOutcome({ kind, label, effective, span }: ReaderLine): Fate {
+function describeEffectOfPreprocessorLine({ kind, label, effective, span }: ReaderLine): Fate {
   const reason = readerReasons[kind][effective ? 0 : 1];
   return {
     ...toSourcePosition(span),
@@ -119,20 +119,22 @@ function createPreprocessorLineOutcome({ kind, label, effective, span }: ReaderL
  * entries differ, the most serious one is kept, for example `manual` rather than `exact`. A line that `~SEQ` repeats
  * still has one entry for each repetition.
  */
-function mergeOutcomesOfSharedLines(settled: readonly Fate[]): Fate[] {
+function mergeDuplicateReportEntries(outcomes: readonly Fate[]): Fate[] {
   const isCondition = ({ rule, path }: Fate) => rule === 'reader' && path.startsWith('@');
   // A line such as `@lb1 priority 100` can have two report entries: one for `@lb1` and one for `priority`. Drop the
   // entry for `@lb1` if the other entry exists, so that the report lists the line only once.
-  const holding = new Set(settled.filter((outcome) => !isCondition(outcome)).map(formatFileAndLine));
+  const linesWithDirective = new Set(
+    outcomes.filter((outcome) => !isCondition(outcome)).map(formatFileAndLine),
+  );
   const merged = new Map<string, Fate>();
-  for (const outcome of settled) {
-    if (isCondition(outcome) && holding.has(formatFileAndLine(outcome))) continue;
+  for (const outcome of outcomes) {
+    if (isCondition(outcome) && linesWithDirective.has(formatFileAndLine(outcome))) continue;
     const key = `${formatFileAndLine(outcome)}:${outcome.column}:${outcome.path}`;
-    const known = merged.get(key);
-    if (!known || kindsBySeverity.indexOf(outcome.fate) > kindsBySeverity.indexOf(known.fate))
+    const previous = merged.get(key);
+    if (!previous || kindsBySeverity.indexOf(outcome.fate) > kindsBySeverity.indexOf(previous.fate))
       merged.set(key, outcome);
   }
-  return [...merged.values()].sort(compareByLocation);
+  return [...merged.values()].sort(compareByFileAndLine);
 }
 
 /** The possible results of translating a line of keepalived.conf, from the least to the most serious. */
@@ -146,6 +148,6 @@ const kindsBySeverity: readonly FateKind[] = [
   'manual',
 ];
 
-function compareByLocation(a: Fate, b: Fate): number {
+function compareByFileAndLine(a: Fate, b: Fate): number {
   return compareText(a.file, b.file) || a.line - b.line || a.column - b.column || compareText(a.path, b.path);
 }

@@ -1,4 +1,4 @@
-import { type AddressForm, addressFormsOf, needsFastProfile, profileOf } from '../plan/contents.ts';
+import { type AddressForm, addressFormsOf, profileOf, putsAllVipsInOneResource } from '../plan/contents.ts';
 import type { AgentProfile } from '../plan/plan.ts';
 import type { TranslateOptions } from '../translation.ts';
 
@@ -13,9 +13,9 @@ export function chooseAgentProfile({
   former,
 }: TranslateOptions): AgentProfile {
   if (agents) return agents;
-  if (addresses && needsFastProfile(addresses)) return 'fast';
+  if (addresses && putsAllVipsInOneResource(addresses)) return 'fast';
   if (earlierPlan) return profileOf(earlierPlan);
-  return [...(former?.values() ?? [])].some(needsFastProfile) ? 'fast' : 'standard';
+  return [...(former?.values() ?? [])].some(putsAllVipsInOneResource) ? 'fast' : 'standard';
 }
 
 /**

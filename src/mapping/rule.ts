@@ -4,7 +4,7 @@ import type { Constraint } from '../plan/plan.ts';
 import type { TranslateOptions } from '../translation.ts';
 import type { Contribution } from './contribution.ts';
 import type { MovingGroup } from './model/moving-group.ts';
-import type { SettledServices } from './model/settled-services.ts';
+import type { ServiceDecisions } from './model/settled-services.ts';
 import type { Checks } from './model/tracking.ts';
 
 /** The input of every mapping rule, such as the parsed Keepalived configurations and the command line options. */
@@ -18,7 +18,7 @@ export interface RuleContext {
   /** The instances and sync groups that get no resource group, because other groups already contain all their VIPs. */
   readonly emptied: readonly MovingGroup[];
   readonly checks: Checks;
-  readonly services: SettledServices;
+  readonly services: ServiceDecisions;
 }
 
 /**
@@ -35,7 +35,7 @@ export interface Rule<Context extends RuleContext = RuleContext> {
   /** Describes the rule in docs/rules.md, in the form "X becomes Y". */
   readonly sentence: string;
   /** Returns the resources, constraints and messages that this mapping rule adds to the migration plan. */
-  readonly apply: (context: Context) => Contribution | readonly Contribution[];
+  readonly contributeToPlan: (context: Context) => Contribution | readonly Contribution[];
 }
 
 export function isFencingEnabled({ options }: RuleContext): boolean {

@@ -32,7 +32,7 @@ function encodeWithPrintf(word: string): string {
  */
 export function joinShellWordsPerNode(lists: readonly MemberOf<readonly string[]>[]): string | undefined {
   if (lists.every(({ configured }) => configured.length === 0)) return undefined;
-  const written = lists
+  const encodedLists = lists
     // A leading @ is doubled, because the agent would otherwise read the word as a node name.
     .map(({ node, configured }) => ({
       node,
@@ -41,10 +41,10 @@ export function joinShellWordsPerNode(lists: readonly MemberOf<readonly string[]
     .sort((one, other) => (one.node < other.node ? -1 : 1));
   // The most common script arguments become the default for all nodes. In a tie, the arguments of the alphabetically
   // first node win.
-  const alike = [...groupByKey(written, ({ words }) => words).values()];
-  const usual = alike.sort((one, other) => other.length - one.length)[0]?.[0].words ?? '';
-  const sections = written.filter(({ words }) => words !== usual);
-  return [usual, ...sections.flatMap(({ node, words }) => [joinAsShellWords([`@${node}`]), words])]
+  const alike = [...groupByKey(encodedLists, ({ words }) => words).values()];
+  const defaultWords = alike.sort((one, other) => other.length - one.length)[0]?.[0].words ?? '';
+  const sections = encodedLists.filter(({ words }) => words !== defaultWords);
+  return [defaultWords, ...sections.flatMap(({ node, words }) => [joinAsShellWords([`@${node}`]), words])]
     .filter((text) => text !== '')
     .join(' ');
 }

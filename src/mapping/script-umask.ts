@@ -1,5 +1,5 @@
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
-import { usualUmask } from '../keepalived/umask.ts';
+import { defaultKeepalivedUmask } from '../keepalived/umask.ts';
 
 /**
  * Formats Keepalived's `umask` as a parameter for the resource agents that run scripts. Returns undefined if the value
@@ -7,5 +7,5 @@ import { usualUmask } from '../keepalived/umask.ts';
  */
 export function formatUmask({ globals }: NodeConfiguration): string | undefined {
   const { value } = globals.umask;
-  return value === usualUmask ? undefined : value.toString(8).padStart(4, '0');
+  return value === defaultKeepalivedUmask ? undefined : value.toString(8).padStart(4, '0');
 }

@@ -5,20 +5,21 @@ import { ConfigurationFilesSection } from './configurations.tsx';
 import { example } from './example.ts';
 import { MigrationView } from './migration-view.tsx';
 import { ConfigComparisonSection, ResultView } from './result-view.tsx';
-import { type GivenPage, translateFiles, useTranslation } from './translated.ts';
+import { type EmbeddedPageData, translateFiles, useTranslation } from './translated.ts';
 
-export function App({ given }: { readonly given: GivenPage }) {
-  const [files, setFiles] = useState(given.files);
-  const [options, setOptions] = useState(given.options);
+export function App({ initialData }: { readonly initialData: EmbeddedPageData }) {
+  const [files, setFiles] = useState(initialData.files);
+  const [options, setOptions] = useState(initialData.options);
   // Translate the example configuration in the background as a warm-up, because the first translation in a browser is
   // the slowest.
   useEffect(() => void setTimeout(() => translateFiles(example, {})), []);
-  const now = useTranslation(files, options);
+  const current = useTranslation(files, options);
   // While the files have an error, the page keeps showing the last cluster that translated successfully.
-  const last = useRef(now.subject);
-  last.current = now.subject ?? (now.files.length > 0 ? last.current : undefined);
-  const subject = last.current;
-  const isOld = subject !== now.subject;
+  const lastValidSubject = useRef(current.subject);
+  lastValidSubject.current =
+    current.subject ?? (current.files.length > 0 ? lastValidSubject.current : undefined);
+  const subject = lastValidSubject.current;
+  const isOld = subject !== current.subject;
   return (
     <>
       <header>
@@ -28,16 +29,21 @@ export function App({ given }: { readonly given: GivenPage }) {
       <main>
         {subject && (
           <div class={isOld ? 'old' : ''}>
-            <ClusterView subject={subject} isOld={isOld} missing={now.missing} />
+            <ClusterView subject={subject} isOld={isOld} missing={current.missing} />
             <MigrationView subject={subject} />
           </div>
         )}
-        <ConfigurationFilesSection title="Configurations" translated={now} files={files} onFiles={setFiles} />
+        <ConfigurationFilesSection
+          title="Configurations"
+          translated={current}
+          files={files}
+          onFiles={setFiles}
+        />
         {subject && (
           <ResultView
             subject={subject}
             isOld={isOld}
-            words={now.words}
+            words={current.words}
             options={options}
             onOptions={setOptions}
           />

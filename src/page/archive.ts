@@ -11,15 +11,19 @@ import type { PageOptions } from './file-set.ts';
 
 /** The earliest date that the ZIP format supports. A fixed date makes the archive reproducible. */
 const firstDate = new Date(1980, 0, 1);
-const unix = 3;
+const zipOsUnix = 3;
 
 /**
  * Lets the browser download the migration as a ZIP archive. The archive has the same files that `kp2pcm -o migration`
  * would write, and its scripts are executable.
  */
-export function downloadArchive(plan: Plan, words: readonly string[], { pcs }: PageOptions): void {
+export function downloadArchive(plan: Plan, commandArguments: readonly string[], { pcs }: PageOptions): void {
   const artefacts = emitArtefacts(plan, undefined, pcs);
-  const checksums = { name: checksumsName, text: checksumsFile(artefacts, words), executable: false };
+  const checksums = {
+    name: checksumsName,
+    text: checksumsFile(artefacts, commandArguments),
+    executable: false,
+  };
   const attributes = {
     name: gitAttributesName,
     text: renderGitAttributes(plan.plain ?? false),
@@ -27,7 +31,7 @@ export function downloadArchive(plan: Plan, words: readonly string[], { pcs }: P
   };
   const entries = [...artefacts, checksums, attributes].map(({ name, text, executable }) => [
     `migration/${name}`,
-    [strToU8(text), { os: unix, attrs: (executable ? 0o100755 : 0o100644) * 2 ** 16, mtime: firstDate }],
+    [strToU8(text), { os: zipOsUnix, attrs: (executable ? 0o100755 : 0o100644) * 2 ** 16, mtime: firstDate }],
   ]);
   const archive = zipSync(Object.fromEntries(entries)) as Uint8Array<ArrayBuffer>;
   const link = document.createElement('a');

@@ -35,28 +35,32 @@ interface ClusterPictureProps {
 
 /** Draws the nodes side by side, each with its resource groups and with buttons for its checks and links. */
 export function ClusterPicture({ plan, step, changes = [], onEvent, marked }: ClusterPictureProps) {
-  const drawn = plan.instances.slice(0, drawnGroups);
-  const isTall = drawn.length > groupsAboveButtons;
+  const drawnInstances = plan.instances.slice(0, drawnGroups);
+  const isTall = drawnInstances.length > groupsAboveButtons;
   return (
     <ul class={isTall ? 'nodes tall' : 'nodes'}>
       {plan.nodes.map(({ name }) => {
-        const own = changes.filter(({ breaks }) => breaks.node === name);
+        const nodeFailures = changes.filter(({ breaks }) => breaks.node === name);
         const isOff = step.conditions.away.has(name);
-        const switches = own.length > 0 && (
+        const switches = nodeFailures.length > 0 && (
           <div class="switches">
-            {own.map((change) => (
+            {nodeFailures.map((change) => (
               <FailureButton key={JSON.stringify(change.breaks)} {...{ change, step, onEvent }} />
             ))}
           </div>
         );
         // All nodes share the same grid rows: a header, one row per group, and a footer.
         return (
-          <li key={name} class={isOff ? 'node off' : 'node'} style={{ gridRow: `span ${drawn.length + 2}` }}>
+          <li
+            key={name}
+            class={isOff ? 'node off' : 'node'}
+            style={{ gridRow: `span ${drawnInstances.length + 2}` }}
+          >
             <div class="node-head">
               <h3>{name}</h3>
               {isTall && switches}
             </div>
-            {drawn.map((instance) => (
+            {drawnInstances.map((instance) => (
               <ResourceGroupBox key={instance.group} {...{ plan, instance, node: name, step, marked }} />
             ))}
             <div class="node-foot">
@@ -115,19 +119,19 @@ function ResourceGroupBox({ plan, instance, node, step, marked }: SlotProps) {
         <strong>{instance.group}</strong> runs where {followed.resource} is promoted
       </div>
     );
-  const found = step.groups.find(({ group }) => group === instance.group);
+  const simulatedGroup = step.groups.find(({ group }) => group === instance.group);
   // If the resource group cannot run on this node, an empty cell keeps the grid rows of all nodes aligned.
-  if (!found || !instance.nodes.some((holder) => holder.node === node)) return <div />;
-  const { keepalived, pacemaker } = found;
+  if (!simulatedGroup || !instance.nodes.some((candidate) => candidate.node === node)) return <div />;
+  const { keepalived, pacemaker } = simulatedGroup;
   const [before, after] = [keepalived.nodes.includes(node), pacemaker.nodes.includes(node)];
   const isHere = before || after;
-  const only = before === after ? '' : before ? 'only with Keepalived' : 'only with Pacemaker';
+  const differenceLabel = before === after ? '' : before ? 'only with Keepalived' : 'only with Pacemaker';
   const more = instance.addresses.length - shownAddresses;
   const isMarked = ({ address }: { readonly address: string }) => marked?.addresses.has(address) ?? false;
   const shown = [...instance.addresses].sort((a, b) => Number(isMarked(b)) - Number(isMarked(a)));
   return (
-    <div class={isHere ? `slot here ${only && 'differs'}` : 'slot'}>
-      <strong>{instance.group}</strong> {only && <em>{only}</em>}
+    <div class={isHere ? `slot here ${differenceLabel && 'differs'}` : 'slot'}>
+      <strong>{instance.group}</strong> {differenceLabel && <em>{differenceLabel}</em>}
       {isHere &&
         shown.slice(0, shownAddresses).map((address) => (
           <div key={`${address.resource} ${address.address}`} class={isMarked(address) ? marked?.as : ''}>
@@ -151,8 +155,8 @@ function ResourceGroupBox({ plan, instance, node, step, marked }: SlotProps) {
   );
 }
 
-function describeScore(who: string, score = 'does not use this node'): string {
-  return `${who}${isScore(score) ? ':' : ''} ${score}`;
+function describeScore(product: string, score = 'does not use this node'): string {
+  return `${product}${isScore(score) ? ':' : ''} ${score}`;
 }
 
 function listServiceIds(plan: Plan): string[] {
@@ -197,23 +201,23 @@ interface ClusterViewProps {
  * Pacemaker react.
  */
 export function ClusterView({ subject, isOld, missing }: ClusterViewProps) {
-  const [chosen, setEvents] = useState<readonly ClusterEvent[]>([]);
+  const [chosenEvents, setEvents] = useState<readonly ClusterEvent[]>([]);
   const changes = useMemo(() => keepOneFailurePerTrackedObject(changesOf(subject.elections)), [subject]);
   const steps = useMemo(() => {
     // After the user edits a file, simulated failures of nodes or checks that no longer exist are dropped.
-    const known = new Set(
+    const validEvents = new Set(
       changes.flatMap(({ breaks, heals }) => [breaks, heals]).map((event) => JSON.stringify(event)),
     );
-    const played = simulate(
+    const simulatedSteps = simulate(
       subject,
-      chosen.filter((event) => known.has(JSON.stringify(event))),
+      chosenEvents.filter((event) => validEvents.has(JSON.stringify(event))),
     );
     const following = new Set(subject.plan.followed?.map(({ group }) => group));
-    return played.map((step) => ({
+    return simulatedSteps.map((step) => ({
       ...step,
       groups: step.groups.filter(({ group }) => !following.has(group)),
     }));
-  }, [subject, changes, chosen]);
+  }, [subject, changes, chosenEvents]);
   const [step, ...earlier] = [...steps].reverse();
   if (!step) return null;
   const events = earlier.slice(0, -1);
@@ -231,7 +235,7 @@ export function ClusterView({ subject, isOld, missing }: ClusterViewProps) {
         plan={subject.plan}
         step={step}
         changes={changes}
-        onEvent={(event) => setEvents([...chosen, event])}
+        onEvent={(event) => setEvents([...chosenEvents, event])}
       />
       <div aria-live="polite">{step.event !== undefined && <EventSummary step={step} />}</div>
       {events.length > 0 && (
@@ -256,13 +260,14 @@ export function ClusterView({ subject, isOld, missing }: ClusterViewProps) {
  * Without this, a track_file would get several buttons, one for each value that can be written to the file.
  */
 function keepOneFailurePerTrackedObject(changes: readonly Change[]): Change[] {
-  const byThing = new Map<string, Change>();
+  const failuresByTarget = new Map<string, Change>();
   for (const change of changes) {
     const { breaks } = change;
-    const thing = JSON.stringify([breaks.node, 'object' in breaks && breaks.object]);
-    if (!byThing.has(thing) || (breaks.kind === 'writes' && breaks.value === 20)) byThing.set(thing, change);
+    const targetKey = JSON.stringify([breaks.node, 'object' in breaks && breaks.object]);
+    if (!failuresByTarget.has(targetKey) || (breaks.kind === 'writes' && breaks.value === 20))
+      failuresByTarget.set(targetKey, change);
   }
-  return [...byThing.values()];
+  return [...failuresByTarget.values()];
 }
 
 const shownGroups = 5;

@@ -15,7 +15,7 @@ import {
   wrapTextAsFileContent,
 } from './file-set.ts';
 import { DiagnosticList } from './messages.tsx';
-import type { Translated } from './translated.ts';
+import type { TranslatedFiles } from './translated.ts';
 
 interface AddedFilesProps {
   readonly files: readonly PageFile[];
@@ -80,16 +80,16 @@ function ConfigFileEditor({ file, diagnostics, place, onText }: EditorProps) {
   }, [place]);
   // Mark each line with the severity of its most severe message. The messages are sorted from notes to errors, because
   // a later entry overwrites an earlier one in the map.
-  const marked = new Map(
+  const severityByLine = new Map(
     diagnostics
       .flatMap(({ at, severity }) => (at?.file === file.path ? [[at.line, severity] as const] : []))
-      .sort(([, a], [, b]) => order.indexOf(b) - order.indexOf(a)),
+      .sort(([, a], [, b]) => severityOrder.indexOf(b) - severityOrder.indexOf(a)),
   );
   return (
     <div class="editor">
       <div class="numbers" ref={numbers} aria-hidden="true">
         <pre>{lines.map((_, index) => `${index + 1}\n`).join('')}</pre>
-        {[...marked].map(([line, severity]) => (
+        {[...severityByLine].map(([line, severity]) => (
           <span key={line} class={severity} style={{ top: `calc(var(--line) * ${line - 1})` }} />
         ))}
       </div>
@@ -111,7 +111,7 @@ function ConfigFileEditor({ file, diagnostics, place, onText }: EditorProps) {
   );
 }
 
-const order = ['error', 'warning', 'note'];
+const severityOrder = ['error', 'warning', 'note'];
 
 function selectRangeInTextArea(field: HTMLTextAreaElement, lines: readonly string[], at: Span): void {
   const toTextOffset = (line: number, column: number) =>
@@ -125,7 +125,7 @@ function selectRangeInTextArea(field: HTMLTextAreaElement, lines: readonly strin
 interface FileFieldsProps {
   readonly file: PageFile;
   readonly files: readonly PageFile[];
-  readonly translated: Translated;
+  readonly translated: TranslatedFiles;
   readonly onChange: (changed: Partial<PageFile>) => void;
   readonly onFiles: (files: readonly PageFile[]) => void;
 }
@@ -134,8 +134,8 @@ interface FileFieldsProps {
 function FileAndNodeNameFields({ file, files, translated, onChange, onFiles }: FileFieldsProps) {
   const rename = (path: string) => {
     if (path === '' || files.some((other) => other.path === path)) return;
-    const { place: whole = file.path } = file;
-    onChange({ path, place: whole.slice(0, whole.length - file.path.length) + path });
+    const { place: fullPath = file.path } = file;
+    onChange({ path, place: fullPath.slice(0, fullPath.length - file.path.length) + path });
   };
   const node = translated.translation.plan?.nodes.find((planNode) => planNode.file === file.path);
   return (
@@ -175,7 +175,7 @@ const emptyFile: PageFile = { path: 'keepalived.conf', content: wrapTextAsFileCo
 
 interface ConfigurationsProps {
   readonly title: string;
-  readonly translated: Translated;
+  readonly translated: TranslatedFiles;
   readonly files: readonly PageFile[];
   readonly onFiles: (files: readonly PageFile[]) => void;
 }
@@ -208,9 +208,9 @@ export function ConfigurationFilesSection({ title, translated, files, onFiles }:
     event.stopPropagation();
     // Catch read errors, because a browser may refuse to read a dropped directory if the page was opened from a
     // `file://` URL.
-    const read = await readDroppedFiles(event.dataTransfer).catch(() => undefined);
-    setRefused(read === undefined);
-    if (read) addAndSelectFiles(read);
+    const droppedFiles = await readDroppedFiles(event.dataTransfer).catch(() => undefined);
+    setRefused(droppedFiles === undefined);
+    if (droppedFiles) addAndSelectFiles(droppedFiles);
   };
   const diagnostics = files.every(isEmptyFile) ? [] : translated.translation.diagnostics;
   return (
@@ -256,14 +256,14 @@ export function ConfigurationFilesSection({ title, translated, files, onFiles }:
  * and closes the editor.
  */
 function useCollapseOnPhone(hasCluster: boolean) {
-  const fold = useState(true);
+  const openState = useState(true);
   const isDone = useRef(false);
   useLayoutEffect(() => {
     if (!hasCluster || isDone.current) return;
     isDone.current = true;
-    if (matchMedia('(max-width: 40rem)').matches) fold[1](false);
+    if (matchMedia('(max-width: 40rem)').matches) openState[1](false);
   }, [hasCluster]);
-  return fold;
+  return openState;
 }
 
 function createEmptyFile(files: readonly PageFile[]): PageFile {

@@ -45,11 +45,11 @@ async function readDirectory(directory: FileSystemDirectoryEntry): Promise<PageF
   const found: FileSystemEntry[] = [];
   // readEntries returns at most 100 entries per call, and an empty list at the end.
   for (;;) {
-    const some = await new Promise<FileSystemEntry[]>((resolve, reject) =>
+    const batch = await new Promise<FileSystemEntry[]>((resolve, reject) =>
       reader.readEntries(resolve, reject),
     );
-    if (some.length === 0) break;
-    found.push(...some);
+    if (batch.length === 0) break;
+    found.push(...batch);
   }
   const files = await Promise.all(
     found.map(async (entry) => {
@@ -114,11 +114,14 @@ const isKeepalivedConf = (path: string) => /(?:^|\/)keepalived\.conf$/.test(path
 export function addFiles(files: readonly PageFile[], added: readonly PageFile[]): readonly PageFile[] {
   const all = files.filter((file) => !isEmptyFile(file));
   for (const file of added) {
-    const known = all.findIndex((candidate) => getFullPath(candidate) === getFullPath(file));
-    if (known < 0) all.push(file);
-    else if (getFullPath(file) === 'keepalived.conf' && getFileText(file) !== getFileText(all[known] ?? file))
+    const existingIndex = all.findIndex((candidate) => getFullPath(candidate) === getFullPath(file));
+    if (existingIndex < 0) all.push(file);
+    else if (
+      getFullPath(file) === 'keepalived.conf' &&
+      getFileText(file) !== getFileText(all[existingIndex] ?? file)
+    )
       all.push({ ...file, place: `node${all.length + 1}/keepalived.conf` });
-    else all[known] = { ...all[known], ...file };
+    else all[existingIndex] = { ...all[existingIndex], ...file };
   }
   return makePathsRelative(all);
 }
@@ -126,8 +129,10 @@ export function addFiles(files: readonly PageFile[], added: readonly PageFile[])
 /** Sets the path of each file relative to the common directory of all files, as the command line does. */
 export function makePathsRelative(files: readonly PageFile[]): readonly PageFile[] {
   const [first = [], ...others] = files.map((file) => getFullPath(file).split('/').slice(0, -1));
-  const differs = first.findIndex((name, index) => others.some((directories) => directories[index] !== name));
-  const shared = (differs < 0 ? first : first.slice(0, differs)).join('/');
+  const firstDifference = first.findIndex((name, index) =>
+    others.some((directories) => directories[index] !== name),
+  );
+  const shared = (firstDifference < 0 ? first : first.slice(0, firstDifference)).join('/');
   return files.map((file) => {
     const place = getFullPath(file);
     return { ...file, place, path: shared === '' ? place : place.slice(shared.length + 1) };
@@ -150,13 +155,13 @@ export function findMainConfigFiles(files: readonly PageFile[]): readonly PageFi
 }
 
 /** The input for translating the files on the web page, and the kp2pcm arguments that would give the same result. */
-interface Given {
+interface PreparedInput {
   readonly input: TranslateInput;
-  readonly read: ReadSettings | undefined;
-  readonly words: readonly string[];
+  readonly parsedYaml: ReadSettings | undefined;
+  readonly commandArguments: readonly string[];
 }
 
-export function buildTranslationInput(files: readonly PageFile[], options: PageOptions): Given {
+export function buildTranslationInput(files: readonly PageFile[], options: PageOptions): PreparedInput {
   const { bystander: _, ...others } = options;
   const settings = files.find((file) => isYamlFile(file) && !isEmptyFile(file));
   const flags = Object.entries({
@@ -173,12 +178,12 @@ export function buildTranslationInput(files: readonly PageFile[], options: PageO
   // Check whether the user added only one configuration file, apart from YAML files. Only then may the node stay
   // unnamed. With more files, each node must be named, because kp2pcm resolves absolute include paths among the added
   // files only for named nodes.
-  const isAlone = mains.length === 1 && files.every((file) => file === mains[0] || isYamlFile(file));
-  const named = mains.map((file, index) => assignNodesToFile(file, index, isAlone));
+  const isOnlyFile = mains.length === 1 && files.every((file) => file === mains[0] || isYamlFile(file));
+  const named = mains.map((file, index) => assignNodesToFile(file, index, isOnlyFile));
   return {
     input: { nodes: named.flatMap(({ nodes }) => nodes), files: toFileTree(files), options: others },
-    read: settings && parseKp2pcmYaml(settings),
-    words: [...flags, ...named.flatMap(({ words }) => words)],
+    parsedYaml: settings && parseKp2pcmYaml(settings),
+    commandArguments: [...flags, ...named.flatMap(({ words }) => words)],
   };
 }
 
@@ -186,21 +191,21 @@ export function buildTranslationInput(files: readonly PageFile[], options: PageO
  * Determines the names of the nodes that use a keepalived.conf. Also returns the kp2pcm arguments for that file, such
  * as `lb1=keepalived.conf`, so that the web page can show an equivalent command.
  */
-function assignNodesToFile(file: PageFile, index: number, isAlone: boolean) {
+function assignNodesToFile(file: PageFile, index: number, isOnlyFile: boolean) {
   const { path } = file;
   const typedNames = (file.nodes ?? '').split(',').flatMap((name) => name.trim() || []);
-  const own = nodeNameOfFile(path);
-  const around = isKeepalivedConf(path) ? nodeNameOfDirectory(`/${getFullPath(file)}`) : undefined;
-  const isUnnamed = isAlone && typedNames.length !== 1 && around === undefined;
+  const nameFromFile = nodeNameOfFile(path);
+  const nameFromDirectory = isKeepalivedConf(path) ? nodeNameOfDirectory(`/${getFullPath(file)}`) : undefined;
+  const isUnnamed = isOnlyFile && typedNames.length !== 1 && nameFromDirectory === undefined;
   const isTree = /(?:^|\/)etc\/keepalived\/[^/]+$/.test(path) || (!isUnnamed && isKeepalivedConf(path));
   const input = { path, absoluteIncludes: isTree ? 'own-tree' : 'this-machine' } as const;
-  const [name = own ?? around ?? `node${index + 1}`, ...others] = typedNames;
+  const [name = nameFromFile ?? nameFromDirectory ?? `node${index + 1}`, ...others] = typedNames;
   if (isUnnamed && others.length > 0)
     return {
       nodes: typedNames.map((each): NodeInput => ({ ...input, name: each, named: true })),
       words: [`--nodes=${typedNames.join(',')}`, path],
     };
-  const word = isUnnamed || name === own ? path : `${name}=${path}`;
+  const word = isUnnamed || name === nameFromFile ? path : `${name}=${path}`;
   return { nodes: [{ ...input, name, named: !isUnnamed }], words: [word] };
 }
 

@@ -6,4 +6,4 @@ for (const name of ['dragover', 'drop']) addEventListener(name, (event) => event
 
 const json = document.getElementById('given')?.textContent?.trim();
 const place = document.getElementById('page');
-if (place) render(<App given={json ? JSON.parse(json) : { files: [], options: {} }} />, place);
+if (place) render(<App initialData={json ? JSON.parse(json) : { files: [], options: {} }} />, place);

@@ -2,8 +2,8 @@ import { useState } from 'preact/hooks';
 import type { Diagnostic, Span } from '../index.ts';
 
 /** The number of messages shown at first. The user can request more, in batches that keep the page responsive. */
-const fewShown = 5;
-const moreShown = 100;
+const initialMessageCount = 5;
+const messageBatchSize = 100;
 
 interface Props {
   readonly diagnostics: readonly Diagnostic[];
@@ -12,21 +12,21 @@ interface Props {
 
 /** Lists the messages with their advice. A click on a message's position opens that line in the editor. */
 export function DiagnosticList({ diagnostics, onOpen }: Props) {
-  const [most, setMost] = useState(fewShown);
+  const [shownCount, setShownCount] = useState(initialMessageCount);
   const bySeverity = (['error', 'warning', 'note'] as const).map((severity) =>
     diagnostics.filter((diagnostic) => diagnostic.severity === severity),
   );
   const counts = bySeverity.flatMap((some) =>
     some[0] ? `${some.length} ${some[0].severity}${some.length === 1 ? '' : 's'}` : [],
   );
-  const more = diagnostics.length - most;
+  const more = diagnostics.length - shownCount;
   return (
     <div class="messages">
       <p role="status">{counts.join(', ')}</p>
       <ul>
         {bySeverity
           .flat()
-          .slice(0, most)
+          .slice(0, shownCount)
           .map(({ at, severity, code, summary, detail, help, suggestion }, index) => (
             <li key={index} class={severity}>
               {at && (
@@ -50,8 +50,8 @@ export function DiagnosticList({ diagnostics, onOpen }: Props) {
           ))}
       </ul>
       {more > 0 && (
-        <button type="button" onClick={() => setMost(most + moreShown)}>
-          Show {Math.min(more, moreShown)} more
+        <button type="button" onClick={() => setShownCount(shownCount + messageBatchSize)}>
+          Show {Math.min(more, messageBatchSize)} more
         </button>
       )}
     </div>

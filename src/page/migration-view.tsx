@@ -2,11 +2,11 @@ import { useMemo } from 'preact/hooks';
 import { type Plan, type SimulatedStep, simulate, type VerificationSubject } from '../index.ts';
 
 /** The maximum number of nodes or VIPs that are listed by name. Further ones are only counted. */
-const mostNamed = 3;
+const maxListedNames = 3;
 
 /** A bar in the timeline of the migration or rollback, such as "Keepalived on lb1". A bar spans one or more phases. */
 interface Bar {
-  readonly moments: number;
+  readonly phaseCount: number;
   readonly kind: 'address' | 'keepalived' | 'watching' | 'pacemaker' | 'gap' | 'nothing';
   readonly text: string;
 }
@@ -18,25 +18,27 @@ interface Bar {
 export interface Timeline {
   readonly title: string;
   readonly script: string;
-  readonly moments: readonly string[];
-  readonly lanes: readonly (readonly Bar[])[];
+  readonly phases: readonly string[];
+  readonly rows: readonly (readonly Bar[])[];
   readonly note: string;
 }
 
 /** Returns the timelines of the migration and the rollback, which show what is running in each phase. */
 export function buildTimelines(plan: Plan, start: SimulatedStep): readonly [there: Timeline, back: Timeline] {
-  const holders = groupVipsByNode(plan, start);
+  const vipsByNode = groupVipsByNode(plan, start);
   const createVipLane = (text: string) => [createTimelineBar('address', 4, text)];
-  const addresses = [...holders].map(([node, held]) => createVipLane(`${node}: ${formatNameList(held)}`));
-  const more = addresses.length - mostNamed;
+  const addresses = [...vipsByNode].map(([node, held]) => createVipLane(`${node}: ${formatNameList(held)}`));
+  const more = addresses.length - maxListedNames;
   const shown =
-    more > 1 ? [...addresses.slice(0, mostNamed), createVipLane(`and on ${more} more nodes`)] : addresses;
+    more > 1
+      ? [...addresses.slice(0, maxListedNames), createVipLane(`and on ${more} more nodes`)]
+      : addresses;
   const nodes = plan.nodes.map(({ name }) => name);
-  const there: Timeline = {
+  const migration: Timeline = {
     title: 'Migration',
     script: 'migrate.sh',
-    moments: ['Before', 'Prepared', 'Cutover', 'After'],
-    lanes: [
+    phases: ['Before', 'Prepared', 'Cutover', 'After'],
+    rows: [
       ...shown,
       // This row shows when Keepalived runs, followed by the short time in which failover is not possible. The figure
       // of 0.1 s comes from docs/measured.md.
@@ -45,33 +47,33 @@ export function buildTimelines(plan: Plan, start: SimulatedStep): readonly [ther
         createTimelineBar('gap', 1, 'no failover for about 0.1 s'),
         createTimelineBar('nothing', 1),
       ],
-      [createTimelineBar('nothing', 1), watching, pacemaker],
+      [createTimelineBar('nothing', 1), maintenanceBar, pacemakerBar],
     ],
     note: 'The VIPs stay up on their current nodes. In the measurements, no packet was lost.',
   };
-  const back: Timeline = {
+  const rollback: Timeline = {
     title: 'Rollback',
     script: 'rollback.sh',
-    moments: ['Migrated', 'Paused', 'Handover', 'Rolled back'],
-    lanes: [
+    phases: ['Migrated', 'Paused', 'Handover', 'Rolled back'],
+    rows: [
       ...shown,
-      [pacemaker, watching, createTimelineBar('nothing', 1)],
-      ...buildKeepalivedRollbackTimelineRows(nodes, (name) => holders.has(name)),
+      [pacemakerBar, maintenanceBar, createTimelineBar('nothing', 1)],
+      ...buildRowsForKeepalivedRestart(nodes, (name) => vipsByNode.has(name)),
     ],
     note: `You can roll back from every step of the migration. In the measurements, no packet was lost.${describeRollbackDowntime(plan)}`,
   };
-  return [there, back];
+  return [migration, rollback];
 }
 
 /**
  * Returns the timeline rows that show when Keepalived runs during a rollback. Keepalived starts first on the nodes that
  * hold VIPs, and later on the other nodes.
  */
-function buildKeepalivedRollbackTimelineRows(
+function buildRowsForKeepalivedRestart(
   nodes: readonly string[],
-  isHolder: (name: string) => boolean,
+  holdsVips: (name: string) => boolean,
 ): Bar[][] {
-  const [first, others] = [nodes.filter(isHolder), nodes.filter((name) => !isHolder(name))];
+  const [first, others] = [nodes.filter(holdsVips), nodes.filter((name) => !holdsVips(name))];
   if (first.length === 0 || others.length === 0)
     return [
       [
@@ -91,46 +93,46 @@ function buildKeepalivedRollbackTimelineRows(
 }
 
 /** The timeline bar that shows when Pacemaker is in maintenance mode. */
-const watching = createTimelineBar('watching', 2, 'Pacemaker in maintenance mode');
-const pacemaker = createTimelineBar('pacemaker', 1, 'Pacemaker');
+const maintenanceBar = createTimelineBar('watching', 2, 'Pacemaker in maintenance mode');
+const pacemakerBar = createTimelineBar('pacemaker', 1, 'Pacemaker');
 
-function createKeepalivedTimelineBar(moments: number, nodes: readonly string[]): Bar {
-  return createTimelineBar('keepalived', moments, `Keepalived on ${formatNameList(nodes)}`);
+function createKeepalivedTimelineBar(phaseCount: number, nodes: readonly string[]): Bar {
+  return createTimelineBar('keepalived', phaseCount, `Keepalived on ${formatNameList(nodes)}`);
 }
 
-function createTimelineBar(kind: Bar['kind'], moments: number, text = ''): Bar {
-  return { kind, moments, text };
+function createTimelineBar(kind: Bar['kind'], phaseCount: number, text = ''): Bar {
+  return { kind, phaseCount, text };
 }
 
 /** Returns the VIPs of each node that holds at least one. */
 function groupVipsByNode({ nodes, instances }: Plan, { groups }: SimulatedStep): Map<string, string[]> {
   const byNode = nodes.map(({ name }) => {
     const held = groups.flatMap(({ group, keepalived }) => (keepalived.nodes.includes(name) ? group : []));
-    const own = instances.filter(({ group }) => held.includes(group));
-    return [name, own.flatMap(({ addresses }) => addresses.map(({ address }) => address))] as const;
+    const nodeInstances = instances.filter(({ group }) => held.includes(group));
+    return [name, nodeInstances.flatMap(({ addresses }) => addresses.map(({ address }) => address))] as const;
   });
   return new Map(byNode.filter(([, held]) => held.length > 0));
 }
 
 /** Returns a sentence about the VIPs that have downtime during a rollback, or an empty string if there are none. */
 function describeRollbackDowntime({ instances }: Plan): string {
-  const some = instances.flatMap(({ addresses }) =>
+  const interruptedVips = instances.flatMap(({ addresses }) =>
     addresses.flatMap(({ address, byInterface }) => (byInterface ? address : [])),
   );
-  return some.length === 0
+  return interruptedVips.length === 0
     ? ''
-    : ` These VIPs are down until Keepalived has started: ${formatNameList(some)}.`;
+    : ` These VIPs are down until Keepalived has started: ${formatNameList(interruptedVips)}.`;
 }
 
 function formatNameList(names: readonly string[]): string {
-  const more = names.length - mostNamed;
-  const shown = more > 0 ? [...names.slice(0, mostNamed - 1), `${more + 1} more`] : names;
+  const more = names.length - maxListedNames;
+  const shown = more > 0 ? [...names.slice(0, maxListedNames - 1), `${more + 1} more`] : names;
   return [shown.slice(0, -1).join(', '), ...shown.slice(-1)].filter((part) => part !== '').join(' and ');
 }
 
 /** Shows what is running in each phase of the migration and the rollback. */
 export function MigrationView({ subject }: { readonly subject: VerificationSubject }) {
-  const courses = useMemo(() => {
+  const timelines = useMemo(() => {
     const [start] = simulate(subject, []);
     return start ? buildTimelines(subject.plan, start) : [];
   }, [subject]);
@@ -138,15 +140,15 @@ export function MigrationView({ subject }: { readonly subject: VerificationSubje
     <section aria-labelledby="migration">
       <h2 id="migration">The migration</h2>
       <div class="sides">
-        {courses.map((course) => (
-          <TimelineTable key={course.script} {...course} />
+        {timelines.map((timeline) => (
+          <TimelineTable key={timeline.script} {...timeline} />
         ))}
       </div>
     </section>
   );
 }
 
-function TimelineTable({ title, script, moments, lanes, note }: Timeline) {
+function TimelineTable({ title, script, phases: moments, rows: lanes, note }: Timeline) {
   return (
     <figure>
       <table class="course">
@@ -165,7 +167,7 @@ function TimelineTable({ title, script, moments, lanes, note }: Timeline) {
         <tbody>
           {lanes.map((lane, index) => (
             <tr key={index}>
-              {lane.map(({ kind, moments: length, text }) => (
+              {lane.map(({ kind, phaseCount: length, text }) => (
                 <td key={kind} colSpan={length} class={kind === 'nothing' ? '' : `bar ${kind}`}>
                   {text}
                 </td>

@@ -278,7 +278,12 @@ function OptionsForm({ options, onOptions }: Pick<ResultViewProps, 'options' | '
     const { [name]: _, ...others } = options;
     onOptions(value === undefined || value === false ? others : { ...others, [name]: value });
   };
-  const renderSelect = (name: keyof PageOptions, label: string, usual: string, values: readonly string[]) => (
+  const renderSelect = (
+    name: keyof PageOptions,
+    label: string,
+    defaultLabel: string,
+    values: readonly string[],
+  ) => (
     <label>
       {label}{' '}
       <select
@@ -287,7 +292,7 @@ function OptionsForm({ options, onOptions }: Pick<ResultViewProps, 'options' | '
           setOption(name, (value || undefined) as PageOptions[typeof name])
         }
       >
-        <option value="">{usual}</option>
+        <option value="">{defaultLabel}</option>
         {values.map((value) => (
           <option key={value}>{value}</option>
         ))}

@@ -17,36 +17,38 @@ type Contender = ElectionGroup['contenders'][number];
  * location scores of the two nodes.
  */
 function addPeersWithoutConfigFile(elections: readonly ElectionGroup[], plan: Plan): ElectionGroup[] {
-  const unknown = plan.nodes.filter(({ file }) => file === undefined).map(({ name }) => name);
+  const peersWithoutFile = plan.nodes.filter(({ file }) => file === undefined).map(({ name }) => name);
   return elections.map((election) => {
-    const [known] = election.contenders;
-    const own = election.contenders.filter(({ node }) => node === known?.node);
+    const [firstContender] = election.contenders;
+    const firstNodeContenders = election.contenders.filter(({ node }) => node === firstContender?.node);
     return {
       ...election,
       contenders: [
         ...election.contenders,
-        ...unknown.flatMap((node) => own.map((contender) => copyVrrpSettingsToPeer(contender, node, plan))),
+        ...peersWithoutFile.flatMap((node) =>
+          firstNodeContenders.map((contender) => copyVrrpSettingsToPeer(contender, node, plan)),
+        ),
       ],
     };
   });
 }
 
-function copyVrrpSettingsToPeer(known: Contender, node: string, { instances }: Plan): Contender {
+function copyVrrpSettingsToPeer(original: Contender, node: string, { instances }: Plan): Contender {
   return {
-    ...known,
+    ...original,
     node,
-    members: known.members.map(
+    members: original.members.map(
       ({ takesAtStart: _, givesWayToOwner: _own, sourceAddress: _from, ...member }) => {
         const nodes = instances.find((instance) => instance.instances.includes(member.instance))?.nodes ?? [];
         const scoreOf = (name: string) => nodes.find((holder) => holder.node === name)?.score ?? 0;
-        return { ...member, priority: member.priority + scoreOf(node) - scoreOf(known.node) };
+        return { ...member, priority: member.priority + scoreOf(node) - scoreOf(original.node) };
       },
     ),
   };
 }
 
 /** The result of translating the files that the user has added to the web page. */
-export interface Translated {
+export interface TranslatedFiles {
   readonly files: readonly PageFile[];
   readonly translation: Translation;
   /** The cluster to simulate. Absent if the translation has an error. */
@@ -61,9 +63,13 @@ export function translateFiles(
   files: readonly PageFile[],
   options: PageOptions,
   earlierPlan?: Plan,
-): Translated {
-  const { input: given, read, words } = buildTranslationInput(files, options);
-  const input = earlierPlan ? { ...given, options: { ...given.options, earlierPlan } } : given;
+): TranslatedFiles {
+  const {
+    input: baseInput,
+    parsedYaml: read,
+    commandArguments: words,
+  } = buildTranslationInput(files, options);
+  const input = earlierPlan ? { ...baseInput, options: { ...baseInput.options, earlierPlan } } : baseInput;
   const translation = translateGiven(input, { read, bystander: options.bystander });
   const { plan, elections, diagnostics } = translation;
   const missing = (plan?.nodes ?? []).flatMap(({ name, file }) => (file === undefined ? name : []));
@@ -84,7 +90,7 @@ export function useTranslation(
   files: readonly PageFile[],
   options: PageOptions,
   earlierPlan?: Plan,
-): Translated {
+): TranslatedFiles {
   const [translated, setTranslated] = useState(() => translateFiles(files, options, earlierPlan));
   const tookMs = useRef(0);
   const isFirst = useRef(true);
@@ -107,7 +113,7 @@ export function useTranslation(
 }
 
 /** The data that `kp2pcm page FILES…` embeds in the page as JSON. */
-export interface GivenPage {
+export interface EmbeddedPageData {
   readonly files: readonly PageFile[];
   readonly options: PageOptions;
 }

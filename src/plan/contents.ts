@@ -4,12 +4,12 @@ import { toCurrentAgentName } from '../earlier-releases/agent-names.ts';
 import { profileOfEarlierPlans } from '../earlier-releases/stored-plans.ts';
 import type { AgentProfile, Plan, PlanBody, PlanSecret, Primitive } from './plan.ts';
 
-const known = new WeakMap<PlanBody, ReturnType<typeof buildPlanResourceIndex>>();
+const lookupTableCache = new WeakMap<PlanBody, ReturnType<typeof buildResourceLookupTables>>();
 
 /** Returns lookup tables and filtered lists of a plan's resources. The result is cached for each plan. */
-export function getPlanResourceIndex(plan: PlanBody): ReturnType<typeof buildPlanResourceIndex> {
-  const contents = known.get(plan) ?? buildPlanResourceIndex(plan);
-  known.set(plan, contents);
+export function getResourceLookupTables(plan: PlanBody): ReturnType<typeof buildResourceLookupTables> {
+  const contents = lookupTableCache.get(plan) ?? buildResourceLookupTables(plan);
+  lookupTableCache.set(plan, contents);
   return contents;
 }
 
@@ -23,26 +23,26 @@ export function profileOf({ agents }: Pick<PlanBody, 'agents'>): AgentProfile {
 
 /** Returns the resources that run the user's services, as opposed to VIPs, checks and other helper resources. */
 export function servicesOf(plan: PlanBody): readonly Primitive[] {
-  return getPlanResourceIndex(plan).services;
+  return getResourceLookupTables(plan).services;
 }
 
 /**
  * Returns the primitives of a group or clone in start order. For the ID of a primitive, returns just that primitive.
  */
 export function listMemberPrimitives(plan: PlanBody, id: string): Primitive[] {
-  const { byId, primitive } = getPlanResourceIndex(plan);
+  const { byId, primitive } = getResourceLookupTables(plan);
   const resource = byId.get(id);
   const ids = resource?.kind === 'group' ? resource.members : [resource?.kind === 'clone' ? resource.of : id];
   return ids.flatMap((member) => primitive(member) ?? []);
 }
 
-function buildPlanResourceIndex({ resources, instances, constraints }: PlanBody) {
+function buildResourceLookupTables({ resources, instances, constraints }: PlanBody) {
   const primitives = resources.filter((resource) => resource.kind === 'primitive');
   const groups = resources.filter((resource) => resource.kind === 'group');
   const clones = resources.filter((resource) => resource.kind === 'clone');
   const byId = new Map(resources.map((resource) => [resource.id, resource]));
-  const moving = new Set(groups.flatMap(({ members }) => members));
-  const inside = new Set([...moving, ...clones.map(({ of }) => of)]);
+  const groupMemberIds = new Set(groups.flatMap(({ members }) => members));
+  const nestedIds = new Set([...groupMemberIds, ...clones.map(({ of }) => of)]);
   const primitive = (id = '') => {
     const found = byId.get(id);
     return found?.kind === 'primitive' ? found : undefined;
@@ -55,7 +55,7 @@ function buildPlanResourceIndex({ resources, instances, constraints }: PlanBody)
     /** Returns the primitive with the given ID, or undefined if the ID belongs to a group or clone. */
     primitive,
     /** The resources that are not part of a group or clone. */
-    outermost: resources.filter(({ id }) => !inside.has(id)),
+    outermost: resources.filter(({ id }) => !nestedIds.has(id)),
     services: primitives.filter(({ origin }) => /^(?:managed-|notified-)?service$/.test(origin.rule)),
     fenceDevices: primitives.filter(({ agent }) => agent.startsWith('stonith:')),
     /**
@@ -64,7 +64,7 @@ function buildPlanResourceIndex({ resources, instances, constraints }: PlanBody)
      */
     hasMounts: primitives.some(
       ({ id, agent, attributes }) =>
-        agent === 'ocf:heartbeat:Filesystem' && 'directory' in attributes && moving.has(id),
+        agent === 'ocf:heartbeat:Filesystem' && 'directory' in attributes && groupMemberIds.has(id),
     ),
     /**
      * The resource groups that have notify scripts. `agent` is the resource that runs those scripts when the group
@@ -118,7 +118,7 @@ export type AddressForm = (typeof addressForms)[number];
  * True if the given value of `--addresses` puts all VIPs of a group into one resource. That requires `--agents fast`,
  * because only kp2pcm's own resource agents can manage several VIPs at once.
  */
-export function needsFastProfile(form: AddressForm): boolean {
+export function putsAllVipsInOneResource(form: AddressForm): boolean {
   return form !== 'single';
 }
 
@@ -129,7 +129,7 @@ export function needsFastProfile(form: AddressForm): boolean {
 export const migratingAgent = 'ocf:kp2pcm:vip';
 export const listAgent = 'ocf:kp2pcm:addresses';
 
-const forms: Readonly<Record<string, AddressForm>> = {
+const addressFormByAgent: Readonly<Record<string, AddressForm>> = {
   [migratingAgent]: 'migrating',
   [listAgent]: 'list',
   'ocf:heartbeat:IPaddr2': 'single',
@@ -151,12 +151,16 @@ export function addressFormsOf(plan: Plan): ReadonlyMap<string, AddressForm> {
   const { resources } = plan;
   if (profileOf(plan) === 'standard') return new Map(plan.instances.map(({ group }) => [group, 'single']));
   const byId = new Map(
-    getPlanResourceIndex(plan).primitives.map(({ id, agent }) => [id, forms[toCurrentAgentName(agent)]]),
+    getResourceLookupTables(plan).primitives.map(({ id, agent }) => [
+      id,
+      addressFormByAgent[toCurrentAgentName(agent)],
+    ]),
   );
   return new Map(
     resources.flatMap((resource) => {
-      const own = resource.kind === 'group' ? resource.members.map((id) => byId.get(id)) : [];
-      const form = own.find((found) => found === 'list') ?? own.find((found) => found !== undefined);
+      const memberForms = resource.kind === 'group' ? resource.members.map((id) => byId.get(id)) : [];
+      const form =
+        memberForms.find((found) => found === 'list') ?? memberForms.find((found) => found !== undefined);
       return form === undefined ? [] : [[resource.id, form]];
     }),
   );

@@ -10,8 +10,8 @@ export class ElementIds {
    * Maps each requested ID to the next number to append to it, such as 3 after `vip-2`. Without this map, finding an
    * unused ID would be slow when the same ID is requested thousands of times.
    */
-  private readonly next = new Map<string, number>();
-  private readonly nextAttribute = new Map<string, number>();
+  private readonly nextIdSuffix = new Map<string, number>();
+  private readonly nextAttributeSuffix = new Map<string, number>();
 
   /**
    * Reserves and returns an unused ID that resembles `wanted`. An XML ID starts with a letter or `_`, and contains only
@@ -19,12 +19,12 @@ export class ElementIds {
    */
   reserveId(wanted: string): string {
     const base = toValidXmlId(wanted);
-    for (let number = this.next.get(base) ?? 1; ; number++) {
+    for (let number = this.nextIdSuffix.get(base) ?? 1; ; number++) {
       const id = number === 1 ? base : `${base}-${number}`;
       // IDs that differ only in case count as equal, because they are easily confused. `ID-clone` is reserved too,
       // because pcs uses it for a clone.
       if (this.taken.has(id.toLowerCase())) continue;
-      this.next.set(base, number + 1);
+      this.nextIdSuffix.set(base, number + 1);
       this.taken.add(id.toLowerCase());
       this.taken.add(`${id}-clone`.toLowerCase());
       return id;
@@ -37,10 +37,10 @@ export class ElementIds {
    */
   reserveAttributeName(prefix: string, name: string): string {
     const base = toNodeAttributeName(prefix, name);
-    for (let number = this.nextAttribute.get(base) ?? 1; ; number++) {
+    for (let number = this.nextAttributeSuffix.get(base) ?? 1; ; number++) {
       const attribute = number === 1 ? base : `${base}_${number}`;
-      if (this.nextAttribute.has(attribute)) continue;
-      this.nextAttribute.set(attribute, 2).set(base, number + 1);
+      if (this.nextAttributeSuffix.has(attribute)) continue;
+      this.nextAttributeSuffix.set(attribute, 2).set(base, number + 1);
       return attribute;
     }
   }

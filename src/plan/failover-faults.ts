@@ -7,15 +7,17 @@ import { type FailoverFault, toSourcePosition } from './plan.ts';
  * first warning is kept. It gets a note with the file and line of each duplicate.
  */
 export function mergeDuplicateKeepalivedProblems(diagnostics: readonly Diagnostic[]): Diagnostic[] {
-  const alike = groupByKey(
+  const identicalWarnings = groupByKey(
     diagnostics.filter(({ isOfToday }) => isOfToday),
     ({ summary, detail, help, suggestion }) => JSON.stringify([summary, detail, help, suggestion]),
   );
-  const others = new Map([...alike.values()].map(([first, ...rest]) => [first, rest]));
+  const others = new Map([...identicalWarnings.values()].map(([first, ...rest]) => [first, rest]));
   return diagnostics.flatMap((diagnostic) => {
     if (!diagnostic.isOfToday) return diagnostic;
-    const further = others.get(diagnostic)?.map(({ at }) => ({ text: 'the same here', ...(at && { at }) }));
-    return further ? { ...diagnostic, notes: [...diagnostic.notes, ...further] } : [];
+    const duplicateNotes = others
+      .get(diagnostic)
+      ?.map(({ at }) => ({ text: 'the same here', ...(at && { at }) }));
+    return duplicateNotes ? { ...diagnostic, notes: [...diagnostic.notes, ...duplicateNotes] } : [];
   });
 }
 
@@ -28,7 +30,9 @@ const getProblemSeverityRank = ({ code }: Diagnostic) =>
 
 /** Extracts the problems of the existing Keepalived setup from the messages, with the most severe problem first. */
 export function listExistingKeepalivedProblems(diagnostics: readonly Diagnostic[]): FailoverFault[] {
-  const found = diagnostics.flatMap(({ suggestion: _, ...said }) => (said.isOfToday ? said : []));
+  const found = diagnostics.flatMap(({ suggestion: _, ...diagnostic }) =>
+    diagnostic.isOfToday ? diagnostic : [],
+  );
   return mergeDuplicateKeepalivedProblems(found)
     .sort((one, other) => getProblemSeverityRank(one) - getProblemSeverityRank(other))
     .map(({ summary, detail = '', help, at, notes }) => ({

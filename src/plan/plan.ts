@@ -322,12 +322,12 @@ export type Fate = Place &
  * Builds the record that says how well a line of keepalived.conf was translated, and why. The workaround for the user
  * is included only if the line was approximated or needs manual work.
  */
-export function buildDirectiveOutcome(fate: FateKind, reason: string, wayOut: string): FateInWords {
-  return needsWorkaround(fate) ? { fate, reason, wayOut } : { fate, reason };
+export function buildDirectiveOutcome(outcome: FateKind, reason: string, workaround: string): FateInWords {
+  return needsWorkaround(outcome) ? { fate: outcome, reason, wayOut: workaround } : { fate: outcome, reason };
 }
 
-export function needsWorkaround(fate: FateKind): fate is LossKind {
-  return lossKinds.some((kind) => kind === fate);
+export function needsWorkaround(outcome: FateKind): outcome is LossKind {
+  return lossKinds.some((kind) => kind === outcome);
 }
 
 export interface PlanNode {

@@ -11,13 +11,13 @@ const plainInDoubleQuotes = /^[ #%-[\]^_a-~]*$/;
  * Matches Unicode format characters, such as a right-to-left override. They can make a word look different from what
  * the shell runs.
  */
-const misleading = /([\p{Cf}\p{Zl}\p{Zp}]+)/u;
+const misleadingCharacters = /([\p{Cf}\p{Zl}\p{Zp}]+)/u;
 
 /**
  * These shell keywords are quoted, because ShellCheck mistakes them for syntax in arguments such as `order start A then
  * start B`.
  */
-const reserved = new Set(['then', 'do', 'done', 'fi', 'elif', 'esac']);
+const shellKeywords = new Set(['then', 'do', 'done', 'fi', 'elif', 'esac']);
 
 /**
  * Quotes a text as one word for sh and bash. Every value that is written into a shell script must go through this
@@ -27,10 +27,10 @@ const reserved = new Set(['then', 'do', 'done', 'fi', 'elif', 'esac']);
  */
 export function quoteText(text: string): string {
   if (text.includes('\0')) throw new RangeError('a word for the shell holds a NUL character');
-  if (plainWord.test(text) && !reserved.has(text)) return text;
-  if (misleading.test(text)) {
+  if (plainWord.test(text) && !shellKeywords.has(text)) return text;
+  if (misleadingCharacters.test(text)) {
     const parts = text
-      .split(misleading)
+      .split(misleadingCharacters)
       .map((part, index) => (index % 2 === 1 ? quoteAsOctalBytes(part) : part && quoteText(part)));
     return parts.join('');
   }
@@ -49,12 +49,12 @@ function quoteAsOctalBytes(text: string): string {
  * (see "Command lines" in systemd.service(5)). Bytes that are not printable ASCII are written as hexadecimal escapes.
  */
 export function quoteForSystemd(word: string): string {
-  const written = [...new TextEncoder().encode(word)].map((byte) => {
+  const escapedBytes = [...new TextEncoder().encode(word)].map((byte) => {
     if (byte < 0x20 || byte > 0x7e) return `\\x${byte.toString(16).padStart(2, '0')}`;
     const character = String.fromCharCode(byte);
     return character === '"' ? '\\"' : character.replace(/[%$\\]/, '$&$&');
   });
-  return `"${written.join('')}"`;
+  return `"${escapedBytes.join('')}"`;
 }
 
 /**
@@ -62,13 +62,13 @@ export function quoteForSystemd(word: string): string {
  * format characters, line and paragraph separators, and lone surrogates. It also matches the no-break space, which
  * looks like a space although Keepalived does not treat it as one.
  */
-const hidden = /(?![\t\n])[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}\u00a0]/gu;
+const invisibleCharacters = /(?![\t\n])[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}\u00a0]/gu;
 
 /**
  * Replaces invisible and control characters with their code points, such as `<U+001B>`. Tabs and line feeds are kept.
  */
 export function escapeInvisibleCharacters(text: string): string {
-  return text.replace(hidden, formatCodePoint);
+  return text.replace(invisibleCharacters, formatCodePoint);
 }
 
 /**
@@ -84,7 +84,7 @@ export function escapeToSingleLine(text: string): string {
  * so that the output is safe to print in a terminal.
  */
 export function formatTerminalSafeJson(value: unknown): string {
-  return `${JSON.stringify(value, null, 2).replace(hidden, escapeForJson)}\n`;
+  return `${JSON.stringify(value, null, 2).replace(invisibleCharacters, escapeForJson)}\n`;
 }
 
 /** Returns the JSON escape of a character. A character above U+FFFF needs two escapes, one for each surrogate. */

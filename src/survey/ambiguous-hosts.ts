@@ -1,26 +1,27 @@
 import { groupByKey } from '../../grammar/source/grouped.ts';
-import { formatUnicastAddressSet, listVipsThatIdentifyCluster } from '../cluster/host-groups.ts';
+import { joinSourceAndPeerAddresses, listVipsThatIdentifyCluster } from '../cluster/host-groups.ts';
 import type { NodeConfiguration, VrrpInstance } from '../keepalived/node-configuration.ts';
 import { toIpAddressKey } from '../keepalived/words/ip-address.ts';
 
 type Host = Pick<NodeConfiguration, 'node' | 'instances' | 'secrets'>;
 
 /** A host that has a given VIP in its configuration, together with the vrrp_instance that contains the VIP. */
-interface Holder {
+interface HostWithVip {
   readonly host: Host;
   readonly instance: VrrpInstance;
 }
 
 /** The maximum number of nodes that the distributions support in one Corosync cluster. */
-const mostNodes = 32;
+const maxClusterNodes = 32;
 
 /**
  * The Keepalived settings that must be equal on all nodes of one cluster. Of a password, Keepalived compares only the
  * first eight bytes.
  */
-const sharedSettings: Readonly<Record<string, (holder: Holder) => string>> = {
+const sharedSettings: Readonly<Record<string, (hostWithVip: HostWithVip) => string>> = {
   virtual_router_id: ({ instance }) => `${instance.virtualRouterId.value}`,
-  'unicast peers': ({ instance }) => formatUnicastAddressSet(instance) ?? `${instance.unicastPeers.length}`,
+  'unicast peers': ({ instance }) =>
+    joinSourceAndPeerAddresses(instance) ?? `${instance.unicastPeers.length}`,
   passwords: ({ host }) => [...new Set(host.secrets.map((secret) => secret.slice(0, 8)))].sort().join('\n'),
 };
 
@@ -35,17 +36,19 @@ export function explainWhyHostsMayBeSeveralClusters(hosts: readonly Host[]): str
       listVipsThatIdentifyCluster(instance).map((vip) => ({ host, instance, vip })),
     ),
   );
-  for (const listed of groupByKey(entries, ({ vip }) => toIpAddressKey(vip)).values()) {
-    const holders = [...new Map(listed.map((holder) => [holder.host, holder])).values()];
-    const signs = listEvidenceOfSeparateClusters(holders);
+  for (const vipEntries of groupByKey(entries, ({ vip }) => toIpAddressKey(vip)).values()) {
+    const hostsWithVip = [
+      ...new Map(vipEntries.map((hostWithVip) => [hostWithVip.host, hostWithVip])).values(),
+    ];
+    const signs = listEvidenceOfSeparateClusters(hostsWithVip);
     if (signs.length > 0)
-      return `${holders.length} hosts have the VIP ${listed[0].vip.text}, but ${signs.join(', and ')}. They may be one misconfigured cluster, or several clusters on separate networks.`;
+      return `${hostsWithVip.length} hosts have the VIP ${vipEntries[0].vip.text}, but ${signs.join(', and ')}. They may be one misconfigured cluster, or several clusters on separate networks.`;
   }
   const repeated = [...groupByKey(hosts, ({ node }) => node)].find(([, named]) => named.length > 1);
   if (repeated)
     return `${repeated[1].length} files are for a host named ${repeated[0]}, and share their VIPs with these hosts.`;
-  return hosts.length > mostNodes
-    ? `${hosts.length} hosts share their VIPs, and a Pacemaker cluster has at most ${mostNodes} nodes.`
+  return hosts.length > maxClusterNodes
+    ? `${hosts.length} hosts share their VIPs, and a Pacemaker cluster has at most ${maxClusterNodes} nodes.`
     : undefined;
 }
 
@@ -53,15 +56,15 @@ export function explainWhyHostsMayBeSeveralClusters(hosts: readonly Host[]): str
  * Lists the signs that hosts with the same VIP are really several clusters, such as different passwords. One host with
  * different settings is not enough, because a second cluster would need at least two hosts.
  */
-function listEvidenceOfSeparateClusters(holders: readonly Holder[]): string[] {
-  if (holders.length < 4) return [];
-  const countSharedValues = (readValue: (holder: Holder) => unknown): number =>
-    [...groupByKey(holders, readValue).values()].filter((alike) => alike.length > 1).length;
+function listEvidenceOfSeparateClusters(hostsWithVip: readonly HostWithVip[]): string[] {
+  if (hostsWithVip.length < 4) return [];
+  const countSharedValues = (readValue: (hostWithVip: HostWithVip) => unknown): number =>
+    [...groupByKey(hostsWithVip, readValue).values()].filter((alike) => alike.length > 1).length;
   const differing = Object.entries(sharedSettings).flatMap(([name, read]) =>
     countSharedValues(read) > 1 ? name : [],
   );
-  const masters = holders.filter(({ instance }) => instance.state.value === 'MASTER').length;
-  const priorities = holders.map(({ instance }) => instance.priority.value);
+  const masters = hostsWithVip.filter(({ instance }) => instance.state.value === 'MASTER').length;
+  const priorities = hostsWithVip.map(({ instance }) => instance.priority.value);
   const highest = priorities.reduce((one, other) => Math.max(one, other));
   const leaders = priorities.filter((priority) => priority === highest).length;
   // Count how many VRRP source addresses are used by more than one host. For a host without a source address, the host
@@ -69,7 +72,7 @@ function listEvidenceOfSeparateClusters(holders: readonly Holder[]): string[] {
   const repeatedSources = countSharedValues(
     ({ host, instance }) => instance.sourceAddress.value?.value ?? host,
   );
-  const hasSeveral = (count: number): boolean => count > 1 && count < holders.length;
+  const hasSeveral = (count: number): boolean => count > 1 && count < hostsWithVip.length;
   return [
     ...(differing.length > 0 ? [`they differ in ${differing.join(' and ')}`] : []),
     ...(repeatedSources > 1 ? [`${repeatedSources} source addresses are each used by several of them`] : []),

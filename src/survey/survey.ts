@@ -3,7 +3,7 @@ import { groupHostsIntoClusters } from '../cluster/host-groups.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
 import { toIpAddressKey } from '../keepalived/words/ip-address.ts';
 import { buildDefaultClusterName } from '../plan/cluster-name.ts';
-import { getPlanResourceIndex } from '../plan/contents.ts';
+import { getResourceLookupTables } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 import { readNodeConfigurations } from '../read-nodes.ts';
 import type { TranslateInput, Translation } from '../translation.ts';
@@ -120,7 +120,7 @@ export function summarizeHostGroupAsCluster(
 }
 
 function summarizePlan(plan: Plan): Pick<SurveyedCluster, 'wrongToday' | 'manualSteps' | 'agents'> {
-  const used = getPlanResourceIndex(plan).primitives.flatMap(
+  const used = getResourceLookupTables(plan).primitives.flatMap(
     ({ agent }) => /^ocf:kp2pcm:(.+)/.exec(agent)?.[1] ?? [],
   );
   // The alert agent that sends mail is not a resource, so its name is collected separately.

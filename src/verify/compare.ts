@@ -1,6 +1,6 @@
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
 import {
-  applyStoppedServicesToChecks,
+  addStoppedServicesToConditions,
   type ClusterEvent,
   type Conditions,
   type ElectionGroup,
@@ -9,14 +9,14 @@ import {
   type Settled,
   settle,
 } from '../keepalived/election.ts';
-import { getPlanResourceIndex, servicesOf } from '../plan/contents.ts';
+import { getResourceLookupTables, servicesOf } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 import {
   type Deviation,
   findResourceGroupForElection,
   listReportedBehaviourDifferences,
 } from './deviations.ts';
-import { keepPossibleEvents, listSubsets, type Scenario } from './scenarios.ts';
+import { dropEventsThatCannotHappen, listSubsets, type Scenario } from './scenarios.ts';
 
 /** The nodes on which Pacemaker runs a resource group. */
 export interface Placement {
@@ -74,15 +74,15 @@ export function formatPlacementKey({ nodes, whole, lacksService }: Placement): s
 export function parsePlacements(output: string, plan: Plan): Map<string, Placement> {
   const heading = output.search(/^Revised cluster status:/im);
   if (heading < 0) throw new Error(`crm_simulate did not print the result:\n${output}`);
-  const places = parseStartedResources(output.slice(heading));
+  const nodesByResource = parseStartedResources(output.slice(heading));
   const names = plan.nodes.map(({ name }) => name);
   const services = new Set(servicesOf(plan).map(({ id }) => id));
   return new Map(
-    getPlanResourceIndex(plan).groups.map(({ id, members }) => {
-      const missing = members.filter((member) => services.has(member) && !places.has(member));
+    getResourceLookupTables(plan).groups.map(({ id, members }) => {
+      const missing = members.filter((member) => services.has(member) && !nodesByResource.has(member));
       const perMember = members
         .filter((member) => !missing.includes(member))
-        .map((member) => places.get(member) ?? []);
+        .map((member) => nodesByResource.get(member) ?? []);
       const found = names.filter((name) => perMember.some((on) => on.includes(name)));
       const whole = found.length === 0 || perMember.every((on) => on.length === 1 && on[0] === found[0]);
       const lacksService = found.length > 0 && missing.length > 0;
@@ -160,10 +160,10 @@ export class GroupHistory {
    * True while this resource group is still being compared. The comparison ends after an unexplained difference between
    * Keepalived and Pacemaker, or if Keepalived never reaches a stable state.
    */
-  continues = true;
+  isComparable = true;
   private readonly seen: Observation[] = [];
   private explanation: readonly Deviation[] = [];
-  private belief: readonly ElectionState[] = [{ masters: [] }];
+  private possibleStates: readonly ElectionState[] = [{ masters: [] }];
 
   constructor(group: ComparedGroup) {
     this.group = group;
@@ -179,7 +179,7 @@ export class GroupHistory {
     const election = applyKnownDifferencesToElection(this.group, this.explanation);
     return listPossibleMasterNodes(
       election,
-      simulateNextVrrpElection(this.belief, election, conditions, this.seen.at(-1)?.conditions),
+      simulateNextVrrpElection(this.possibleStates, election, conditions, this.seen.at(-1)?.conditions),
     );
   }
 
@@ -199,16 +199,16 @@ export class GroupHistory {
     const election = applyKnownDifferencesToElection(this.group, this.explanation);
     const { possible, agreeing, isEarly } = this.compareWithKeepalived(
       index,
-      this.belief,
+      this.possibleStates,
       election,
       this.explanation,
     );
-    if (possible.length === 0) this.continues = false;
-    else if (agreeing.length > 0) this.belief = agreeing;
+    if (possible.length === 0) this.isComparable = false;
+    else if (agreeing.length > 0) this.possibleStates = agreeing;
     else {
       const expected = listPossibleMasterNodes(election, possible);
-      const announcedBy = this.findReportedCausesOfPlacementMismatch();
-      if (!announcedBy) this.continues = false;
+      const announcedBy = this.explainMismatchByKnownDifferences();
+      if (!announcedBy) this.isComparable = false;
       return { expected, found: (isEarly && early) || placement, isEarly, before, announcedBy };
     }
     return undefined;
@@ -220,14 +220,19 @@ export class GroupHistory {
    */
   private compareWithKeepalived(
     index: number,
-    belief: readonly ElectionState[],
+    possibleStates: readonly ElectionState[],
     election: ElectionGroup,
     explanation: readonly Deviation[],
   ) {
     const seen = this.seen[index];
     if (!seen) throw new RangeError('nothing was seen then');
     const { conditions, placement, start } = seen;
-    const possible = simulateNextVrrpElection(belief, election, conditions, this.seen[index - 1]?.conditions);
+    const possible = simulateNextVrrpElection(
+      possibleStates,
+      election,
+      conditions,
+      this.seen[index - 1]?.conditions,
+    );
     const isEarly =
       start !== undefined && !isPlacementAllowedBeforeFirstCheck(election, possible, start, explanation);
     const agreeing = possible.filter(
@@ -242,15 +247,15 @@ export class GroupHistory {
    * that kp2pcm told the user about when translating.
    * Returns the smallest set of them that makes the simulated Keepalived agree with Pacemaker after every event so far.
    */
-  private findReportedCausesOfPlacementMismatch(): readonly Deviation[] | undefined {
+  private explainMismatchByKnownDifferences(): readonly Deviation[] | undefined {
     const bySize = listSubsets(this.group.deviations).sort((a, b) => a.length - b.length);
     for (const chosen of bySize) {
       const election = applyKnownDifferencesToElection(this.group, chosen);
-      let belief: readonly ElectionState[] = [{ masters: [] }];
+      let possibleStates: readonly ElectionState[] = [{ masters: [] }];
       for (const index of this.seen.keys())
-        belief = this.compareWithKeepalived(index, belief, election, chosen).agreeing;
-      if (belief.length === 0) continue;
-      this.belief = belief;
+        possibleStates = this.compareWithKeepalived(index, possibleStates, election, chosen).agreeing;
+      if (possibleStates.length === 0) continue;
+      this.possibleStates = possibleStates;
       this.explanation = chosen;
       return chosen;
     }
@@ -262,18 +267,18 @@ function applyKnownDifferencesToElection(
   { election }: ComparedGroup,
   deviations: readonly Deviation[],
 ): ElectionGroup {
-  return deviations.reduce((group, { applied }) => applied(group), election);
+  return deviations.reduce((group, { applyToElection: applied }) => applied(group), election);
 }
 
 function simulateNextVrrpElection(
-  belief: readonly ElectionState[],
+  possibleStates: readonly ElectionState[],
   election: ElectionGroup,
   conditions: Conditions,
   last?: Conditions,
 ): readonly ElectionState[] {
   const started = [...(last?.away ?? [])].filter((node) => !conditions.away.has(node));
-  const next = belief.flatMap(({ masters, stopped }) =>
-    settle(election, applyStoppedServicesToChecks(election, stopped, conditions, last), masters, {
+  const next = possibleStates.flatMap(({ masters, stopped }) =>
+    settle(election, addStoppedServicesToConditions(election, stopped, conditions, last), masters, {
       started,
     }),
   );
@@ -286,9 +291,10 @@ function doMastersMatchPacemakerPlacement(
   { nodes, whole, lacksService }: Placement,
   explanation: readonly Deviation[],
 ): boolean {
-  const holders = listMasterNodes(election, masters);
-  if (lacksService) return holders.length === 0 && explanation.some(({ withoutService }) => withoutService);
-  return whole && holders.join() === nodes.join();
+  const masterNodes = listMasterNodes(election, masters);
+  if (lacksService)
+    return masterNodes.length === 0 && explanation.some(({ withoutService }) => withoutService);
+  return whole && masterNodes.join() === nodes.join();
 }
 
 /**
@@ -337,7 +343,7 @@ export interface Difference extends Divergence {
    * True if the difference arises because the Pacemaker cluster has lost quorum. Such a difference is expected, because
    * Keepalived has no quorum.
    */
-  readonly isMinority: boolean;
+  readonly isQuorumLoss: boolean;
   /** The number of scenarios in which the difference occurred. */
   readonly count: number;
 }
@@ -393,28 +399,28 @@ export class Comparison {
   async runScenarios(
     scenarios: Iterable<Scenario>,
     jobs: number,
-    progress: (played: number) => void = () => {},
+    progress: (finishedCount: number) => void = () => {},
   ): Promise<void> {
     const shown: Map<string, Difference>[] = [];
-    let played = 0;
-    const waiting = [...scenarios].entries();
+    let finishedCount = 0;
+    const queue = [...scenarios].entries();
     const runWorker = async () => {
-      for (const [place, scenario] of waiting) {
+      for (const [place, scenario] of queue) {
         shown[place] = await this.findDifferences(scenario);
-        progress(++played);
+        progress(++finishedCount);
       }
     };
     await Promise.all(Array.from({ length: jobs }, runWorker));
-    this.scenarios += played;
+    this.scenarios += finishedCount;
     for (const [key, difference] of shown.flatMap((differences) => [...differences])) {
-      const known = this.found.get(key);
-      const isShorter = !known || difference.scenario.length < known.scenario.length;
-      const shortest = isShorter ? await this.shortenScenario(key, difference) : known;
-      this.found.set(key, { ...shortest, count: (known?.count ?? 0) + 1 });
+      const previous = this.found.get(key);
+      const isShorter = !previous || difference.scenario.length < previous.scenario.length;
+      const shortest = isShorter ? await this.shortenScenario(key, difference) : previous;
+      this.found.set(key, { ...shortest, count: (previous?.count ?? 0) + 1 });
     }
   }
 
-  result(): Verification {
+  getVerificationResult(): Verification {
     const names = new Set(this.groups.map(({ election }) => election.name));
     return {
       scenarios: this.scenarios,
@@ -433,7 +439,7 @@ export class Comparison {
     const differences = new Map<string, Difference>();
     const histories = this.groups.map((group) => new GroupHistory(group));
     const compare = (state: PacemakerState, events: Scenario) => {
-      for (const history of histories.filter(({ continues }) => continues)) {
+      for (const history of histories.filter(({ isComparable: continues }) => continues)) {
         const divergence = this.comparePlacementAfterEvent(history, state);
         if (divergence) recordDifference(differences, history.group, divergence, events);
       }
@@ -442,7 +448,7 @@ export class Comparison {
     compare(state, []);
     for (const { before, group } of histories) if (before.length === 0) this.neverStarted.add(group.id);
     for (const [index, event] of scenario.entries()) {
-      if (histories.every(({ continues }) => !continues)) break;
+      if (histories.every(({ isComparable: continues }) => !continues)) break;
       state = await this.scheduler.next(state, event, { quorate: true });
       compare(state, scenario.slice(0, index + 1));
     }
@@ -472,7 +478,7 @@ export class Comparison {
       const expected = history.predictKeepalivedMasters(state.conditions);
       if (!placement) continue;
       const found = { ...placement, nodes: listLiveNodesWithVips(placement, state.conditions) };
-      if (expected.some((holders) => holders.join() === found.nodes.join())) continue;
+      if (expected.some((masterNodes) => masterNodes.join() === found.nodes.join())) continue;
       const divergence = { expected, found, isEarly: false, announcedBy: [] };
       recordDifference(this.found, history.group, { ...divergence, before: history.before }, scenario, true);
     }
@@ -495,8 +501,10 @@ export class Comparison {
   private async shortenScenario(key: string, difference: Difference): Promise<Difference> {
     let shortest = difference;
     for (let index = 0; index < shortest.scenario.length; ) {
-      const fewer = keepPossibleEvents(shortest.scenario.filter((_, place) => place !== index));
-      const shown = (await this.findDifferences(fewer)).get(key);
+      const shorterScenario = dropEventsThatCannotHappen(
+        shortest.scenario.filter((_, place) => place !== index),
+      );
+      const shown = (await this.findDifferences(shorterScenario)).get(key);
       if (shown && shown.scenario.length < shortest.scenario.length) {
         shortest = shown;
         index = 0;
@@ -511,17 +519,17 @@ function recordDifference(
   { id, election }: ComparedGroup,
   divergence: Divergence,
   scenario: Scenario,
-  isMinority = false,
+  isQuorumLoss = false,
 ): void {
   const { announcedBy, expected, found, isEarly } = divergence;
   const last = scenario.at(-1);
-  const kind = isMinority
+  const kind = isQuorumLoss
     ? 'minority'
     : announcedBy
       ? announcedBy.map(({ code }) => code).join()
       : `${last?.kind ?? 'start'}${isEarly ? ' early' : ''} ${expected.map((nodes) => nodes.join('+')).join('/')} ${formatPlacementKey(found)}`;
   const key = `${id} ${kind}`;
   if (!differences.has(key)) {
-    differences.set(key, { ...divergence, group: id, election, scenario, isMinority, count: 1 });
+    differences.set(key, { ...divergence, group: id, election, scenario, isQuorumLoss, count: 1 });
   }
 }

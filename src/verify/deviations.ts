@@ -28,7 +28,7 @@ import {
 export interface Deviation {
   /** The code of the message that tells the user about this difference from Keepalived, such as `KP304`. */
   readonly code: string;
-  readonly applied: (group: ElectionGroup) => ElectionGroup;
+  readonly applyToElection: (group: ElectionGroup) => ElectionGroup;
   /**
    * True if Pacemaker may keep the VIPs up even though their service, such as haproxy, has failed on every node.
    * Keepalived would remove the VIPs in that case.
@@ -43,13 +43,13 @@ export interface Deviation {
   readonly fates: readonly Fate[];
 }
 
-type Change = (group: ElectionGroup, instance: PlanInstance, plan: Plan) => ElectionGroup;
+type ElectionAdjustment = (group: ElectionGroup, instance: PlanInstance, plan: Plan) => ElectionGroup;
 
 /**
  * Maps the code of each message about a difference between Keepalived and Pacemaker to a function. The function changes
  * the simulated VRRP election so that it behaves as Pacemaker will.
  */
-const changes: Readonly<Record<string, Change>> = {
+const adjustmentsByMessageCode: Readonly<Record<string, ElectionAdjustment>> = {
   // Give all nodes the same preemption setting. Pacemaker imitates nopreempt with resource stickiness, which cannot
   // differ between nodes.
   KP304: (group, { preempts }) => overrideInstanceSettings(group, () => ({ preempts })),
@@ -76,7 +76,7 @@ const changes: Readonly<Record<string, Change>> = {
     overrideInstanceSettings(group, ({ members: [first] }) => getPriorityAndPreemption(first)),
   KP421: (group) =>
     overrideInstanceSettings(group, (contender) => ({ tracked: mergeTrackedObjects(contender) })),
-  KP211: joinSyncGroupOnAllNodes,
+  KP211: mergeInstancesIntoSyncGroup,
   KP203: (group) => overrideInstanceSettings(group, () => ({ virtualRouterId: 0 })),
   KP204: (group) => overrideInstanceSettings(group, () => ({ advertised: [] })),
   KP214: (group) => overrideInstanceSettings(group, () => ({ version: 3 })),
@@ -92,7 +92,7 @@ const changes: Readonly<Record<string, Change>> = {
 const createStoppedServiceRecord = (unit: string) =>
   ({ unit, state: 'backup', isOwn: false, isGuess: false, isNoticedFirst: false, by: [] }) as const;
 
-interface Announcements {
+interface PlanWithMessages {
   readonly plan: Plan;
   readonly diagnostics: readonly Diagnostic[];
 }
@@ -104,22 +104,22 @@ interface Announcements {
 export function listReportedBehaviourDifferences(
   group: ElectionGroup,
   instance: PlanInstance,
-  { plan, diagnostics }: Announcements,
+  { plan, diagnostics }: PlanWithMessages,
 ): Deviation[] {
-  const own = new Set(listConfigLinesAffectingElection(group).map(formatFileAndLine));
-  return Object.entries(changes).flatMap(([code, change]): Deviation[] => {
+  const electionLines = new Set(listConfigLinesAffectingElection(group).map(formatFileAndLine));
+  return Object.entries(adjustmentsByMessageCode).flatMap(([code, change]): Deviation[] => {
     const lines = diagnostics
       .filter((diagnostic) => diagnostic.code === code)
       .map(({ at, notes }) => [at, ...notes.map((note) => note.at)].flatMap((span) => span ?? []))
-      .filter((spans) => spans.some((span) => own.has(formatFileAndLine(span))))
+      .filter((spans) => spans.some((span) => electionLines.has(formatFileAndLine(span))))
       .flat();
     if (lines.length === 0) return [];
-    const applied = (election: ElectionGroup) => change(election, instance, plan);
+    const applyToElection = (election: ElectionGroup) => change(election, instance, plan);
     const withoutService = change === replaceChecksWithServices;
     return [
       {
         code,
-        applied,
+        applyToElection,
         withoutService,
         lines: keepOnePositionPerLine(lines),
         fates: findInexactlyTranslatedLines(plan, lines),
@@ -134,11 +134,11 @@ export function listReportedBehaviourDifferences(
  */
 export function adaptElectionToPacemakerBehaviour(
   group: ElectionGroup,
-  translation: Announcements,
+  translation: PlanWithMessages,
 ): ElectionGroup {
   const instance = findResourceGroupForElection(group, translation.plan);
   const deviations = instance ? listReportedBehaviourDifferences(group, instance, translation) : [];
-  return deviations.reduce((election, { applied }) => applied(election), group);
+  return deviations.reduce((election, { applyToElection: applied }) => applied(election), group);
 }
 
 /** Finds the resource group in the migration plan that replaces a VRRP instance or sync group. */
@@ -152,7 +152,7 @@ export function findResourceGroupForElection(
 
 function findInexactlyTranslatedLines({ fates }: Plan, lines: readonly Place[]): Fate[] {
   const keys = new Set(lines.map(formatFileAndLine));
-  return fates.filter((fate) => needsWorkaround(fate.fate) && keys.has(formatFileAndLine(fate)));
+  return fates.filter((outcome) => needsWorkaround(outcome.fate) && keys.has(formatFileAndLine(outcome)));
 }
 
 /** Returns the source lines that influence the elections of a group. */
@@ -197,12 +197,12 @@ function replaceChecksWithServices(
   const members = listMemberPrimitives(plan, id);
   const services = servicesOf(plan).flatMap((service) => {
     if (service.origin.rule === 'managed-service') return [];
-    const needed = plan.colocations.find(
+    const cloneColocation = plan.colocations.find(
       (colocation) => colocation.resource === id && colocation.with === `${service.id}-clone`,
     );
     const places = new Set(service.origin.from.map(formatFileAndLine));
     const isMember = members.includes(service);
-    const score = isMember ? 'INFINITY' : needed?.score;
+    const score = isMember ? 'INFINITY' : cloneColocation?.score;
     return score === undefined ? [] : [{ id: service.id, score, places, isMember }];
   });
   return transformTrackLists(group, (tracked) => {
@@ -219,8 +219,8 @@ function replaceChecksWithServices(
       const { stopped, ...check } = object;
       // With Keepalived, a check fails on backup nodes if a notify script stops the checked service there. Remove that
       // failure if the service is in the VIPs' resource group, because Pacemaker monitors it only on the active node.
-      const kept = service.isMember || !stopped ? check : object;
-      return [{ ...kept, weight: object.weight > 0 ? loss : -loss, reverse: false }];
+      const adjustedCheck = service.isMember || !stopped ? check : object;
+      return [{ ...adjustedCheck, weight: object.weight > 0 ? loss : -loss, reverse: false }];
     });
   });
 }
@@ -231,14 +231,19 @@ function getPriorityAndPreemption(member?: ElectionMember): Partial<ElectionMemb
 
 /** Completes a sync group on nodes that configure only some of its VRRP instances, by adding the missing instances. */
 function addMissingInstances(group: ElectionGroup): ElectionGroup {
-  const known = new Map(
+  const allMembers = new Map(
     group.contenders.flatMap(({ members }) => members.map((member) => [member.instance, member] as const)),
   );
   const contenders = group.contenders.map((contender) => {
-    const own = new Map(contender.members.map((member) => [member.instance, member]));
+    const nodeMembers = new Map(contender.members.map((member) => [member.instance, member]));
     const [first] = contender.members;
-    const like = { ...getPriorityAndPreemption(first), ...(first && { tracked: first.tracked }) };
-    const members = [...known].map(([name, member]) => own.get(name) ?? { ...member, ...like });
+    const inheritedSettings = {
+      ...getPriorityAndPreemption(first),
+      ...(first && { tracked: first.tracked }),
+    };
+    const members = [...allMembers].map(
+      ([name, member]) => nodeMembers.get(name) ?? { ...member, ...inheritedSettings },
+    );
     return { ...contender, members };
   });
   return { ...group, contenders };
@@ -258,16 +263,18 @@ function mergeTrackedObjects(contender: Contender): TrackedObject[] {
  * Changes a simulated VRRP election so that every node has the sync group, even if only some nodes configure it. On
  * each node, the separate VRRP instances are merged into one sync group.
  */
-function joinSyncGroupOnAllNodes(group: ElectionGroup): ElectionGroup {
-  const contenders = [...groupByKey(group.contenders, ({ node }) => node)].map(([node, some]): Contender => {
-    if (some.length === 1) return some[0];
-    const tied = some.flatMap(({ syncGroup }) => syncGroup ?? []);
-    const syncGroup = {
-      tracked: tied.flatMap(({ tracked }) => tracked),
-      countsMemberWeights: tied.some(({ countsMemberWeights }) => countsMemberWeights),
-      from: tied.flatMap(({ from }) => from),
-    };
-    return { node, members: some.flatMap(({ members }) => members), syncGroup };
-  });
+function mergeInstancesIntoSyncGroup(group: ElectionGroup): ElectionGroup {
+  const contenders = [...groupByKey(group.contenders, ({ node }) => node)].map(
+    ([node, nodeContenders]): Contender => {
+      if (nodeContenders.length === 1) return nodeContenders[0];
+      const syncGroups = nodeContenders.flatMap(({ syncGroup }) => syncGroup ?? []);
+      const syncGroup = {
+        tracked: syncGroups.flatMap(({ tracked }) => tracked),
+        countsMemberWeights: syncGroups.some(({ countsMemberWeights }) => countsMemberWeights),
+        from: syncGroups.flatMap(({ from }) => from),
+      };
+      return { node, members: nodeContenders.flatMap(({ members }) => members), syncGroup };
+    },
+  );
   return { ...group, contenders };
 }

@@ -1,5 +1,5 @@
 import { groupByKey } from '../../grammar/source/grouped.ts';
-import { getPlanResourceIndex } from '../plan/contents.ts';
+import { getResourceLookupTables } from '../plan/contents.ts';
 import type { Group, Plan } from '../plan/plan.ts';
 
 /**
@@ -8,7 +8,7 @@ import type { Group, Plan } from '../plan/plan.ts';
  * @returns One plan per part, or the whole plan if it cannot be split.
  */
 export function splitIntoIndependentParts(plan: Plan): Plan[] {
-  const { groups } = getPlanResourceIndex(plan);
+  const { groups } = getResourceLookupTables(plan);
   // Simulate all resource groups together if two nodes can have equal scores. Pacemaker then picks the node with fewer
   // resources, so the position of one group affects the others.
   // A two-node cluster is an exception: on a tie, a running group simply stays where it is.
@@ -41,7 +41,7 @@ function findInterdependentResources(plan: Plan): ReadonlyMap<string, readonly s
   // Find the clones that depend on no other resource. Such a clone runs in the same way wherever the resource groups
   // are. Two groups that need the same clone can therefore still be simulated separately.
   const shared = new Set(
-    getPlanResourceIndex(plan).clones.flatMap(({ id }) => (dependents.has(id) ? [] : id)),
+    getResourceLookupTables(plan).clones.flatMap(({ id }) => (dependents.has(id) ? [] : id)),
   );
   const members = plan.resources.flatMap((resource) => {
     const ids = resource.kind === 'group' ? resource.members : resource.kind === 'clone' ? [resource.of] : [];
@@ -63,24 +63,24 @@ function findInterdependentResources(plan: Plan): ReadonlyMap<string, readonly s
 
 /** True if some combination of failed checks gives two nodes the same score for the group. */
 function canNodesHaveEqualScores(plan: Plan, group: Group): boolean {
-  const locations = getPlanResourceIndex(plan).locations.get(group.id) ?? [];
+  const locations = getResourceLookupTables(plan).locations.get(group.id) ?? [];
   if (locations.some(({ kind }) => kind === 'score-attribute')) return true;
   const colocated = plan.colocations.filter(({ resource, with: other }) =>
     [resource, other].includes(group.id),
   );
-  const taken = new Set<number>();
+  const otherNodesSums = new Set<number>();
   for (const { name } of plan.nodes) {
-    const own = locations.filter(({ node }) => node === undefined || node === name);
-    if (own.some(({ kind }) => kind === 'avoids')) continue;
+    const nodeConstraints = locations.filter(({ node }) => node === undefined || node === name);
+    if (nodeConstraints.some(({ kind }) => kind === 'avoids')) continue;
     let sums = new Set([0]);
-    for (const constraint of [...own, ...colocated]) {
+    for (const constraint of [...nodeConstraints, ...colocated]) {
       if (!('score' in constraint) || typeof constraint.score !== 'number') continue;
       const { score } = constraint;
       const isAlwaysAdded = 'kind' in constraint && constraint.kind === 'prefers';
       sums = new Set([...sums].flatMap((sum) => (isAlwaysAdded ? [sum + score] : [sum, sum + score])));
     }
-    if ([...sums].some((sum) => taken.has(sum))) return true;
-    for (const sum of sums) taken.add(sum);
+    if ([...sums].some((sum) => otherNodesSums.has(sum))) return true;
+    for (const sum of sums) otherNodesSums.add(sum);
   }
   return false;
 }

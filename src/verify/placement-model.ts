@@ -6,18 +6,18 @@ import {
   type ClusterEvent,
   type Conditions,
   computePriorityAdjustment,
-  dropChecksOfRestartedServices,
   type ElectionGroup,
   findChecksOfStoppedServices,
   getTrackedObjectState,
+  hasCheckBrokenByNotifyScript,
   listTrackedObjects,
-  notifyScriptsStopCheckedService,
   type ObjectName,
+  selectChecksOfStillStoppedServices,
   type TrackedObject,
   usualConditions,
 } from '../keepalived/election.ts';
 import { listServiceNamesOfResourceAgent } from '../keepalived/services/service-idioms.ts';
-import { getPlanResourceIndex, listMemberPrimitives, servicesOf } from '../plan/contents.ts';
+import { getResourceLookupTables, listMemberPrimitives, servicesOf } from '../plan/contents.ts';
 import { attributePrefixes, toNodeAttributeName } from '../plan/element-ids.ts';
 import type { Constraint, Group, Place, Plan, PlanInstance, Primitive } from '../plan/plan.ts';
 import type { PacemakerState, Placement, Scheduler, VerificationSubject } from './compare.ts';
@@ -55,16 +55,16 @@ export interface WatchedAttribute {
  * A function that converts the state of a check to the value that a resource agent stores in its node attribute. The
  * state is 1 for success, 0 for failure, or the number in a tracked file.
  */
-type Writes = (state: number, parameters: Primitive['attributes']) => string;
+type AttributeEncoder = (state: number, parameters: Primitive['attributes']) => string;
 
-const encodeCheckFailureAsOne: Writes = (state) => (state === 0 ? '1' : '0');
-const encodeCheckSuccessAsOne: Writes = (state) => (state === 0 ? '0' : '1');
+const returnOneIfCheckFails: AttributeEncoder = (state) => (state === 0 ? '1' : '0');
+const returnOneIfCheckSucceeds: AttributeEncoder = (state) => (state === 0 ? '0' : '1');
 
-const writersByAgent: Readonly<Record<string, Writes>> = {
-  'ocf:kp2pcm:track': encodeCheckFailureAsOne,
-  'ocf:kp2pcm:track-process': encodeCheckFailureAsOne,
-  'ocf:heartbeat:ethmonitor': encodeCheckSuccessAsOne,
-  'ocf:pacemaker:ping': encodeCheckSuccessAsOne,
+const encodersByAgent: Readonly<Record<string, AttributeEncoder>> = {
+  'ocf:kp2pcm:track': returnOneIfCheckFails,
+  'ocf:kp2pcm:track-process': returnOneIfCheckFails,
+  'ocf:heartbeat:ethmonitor': returnOneIfCheckSucceeds,
+  'ocf:pacemaker:ping': returnOneIfCheckSucceeds,
   // `verify` compares only stable states, in which every preempt_delay has expired.
   'ocf:kp2pcm:preempt-delay': () => '0',
   'ocf:kp2pcm:track-file': (value, { weight = '1', reverse = 'false' }) => {
@@ -83,23 +83,23 @@ export function listNodeAttributesSetByChecks(
   groups: readonly ElectionGroup[],
 ): WatchedAttribute[] {
   const objects = groups.flatMap(({ contenders }) => contenders.flatMap(listTrackedObjects));
-  const { primitives, services } = getPlanResourceIndex(plan);
+  const { primitives, services } = getResourceLookupTables(plan);
   return primitives.flatMap((resource): WatchedAttribute | WatchedAttribute[] => {
     const { agent, attributes } = resource;
     if (services.includes(resource)) return listFailCountAttributes(resource, plan, objects);
     const attribute = attributes['name'];
     if (attribute === undefined) return [];
     const nodes = listNodesAllowedToRunClone(resource, plan);
-    const noticedWithinMs = createFailureDetectionEstimator(resource);
-    const writes = writersByAgent[agent];
-    if (!writes) return [];
+    const noticedWithinMs = makeFunctionForDetectionDelay(resource);
+    const encode = encodersByAgent[agent];
+    if (!encode) return [];
     const object = findTrackedObject(resource, objects);
     // Simulate the node attribute with a fixed value in two cases. The timer for preempt_delay has always expired,
     // because only stable states are simulated. And some checks always succeed under Pacemaker.
     if (agent === 'ocf:kp2pcm:preempt-delay' || (object && doesCheckAlwaysSucceed(object, objects)))
-      return { attribute, nodes, noticedWithinMs, writes: () => writes(1, attributes) };
+      return { attribute, nodes, noticedWithinMs, writes: () => encode(1, attributes) };
     return object
-      ? { attribute, object, nodes, noticedWithinMs, writes: (state) => writes(state, attributes) }
+      ? { attribute, object, nodes, noticedWithinMs, writes: (state) => encode(state, attributes) }
       : [];
   });
 }
@@ -108,22 +108,23 @@ export function listNodeAttributesSetByChecks(
  * A cache of the node attribute values that each plan has while all checks succeed. The migration report needs these
  * values several times per resource group.
  */
-const knownUsual = new WeakMap<Plan, ReadonlyMap<string, Attributes>>();
+const healthyAttributesCache = new WeakMap<Plan, ReadonlyMap<string, Attributes>>();
 
 /** Returns the attributes of each node while every check succeeds and every tracked file contains 0. */
 function computeAttributesOfHealthyNodes(plan: Plan): ReadonlyMap<string, Attributes> {
   const byNode = new Map(plan.nodes.map(({ name }) => [name, {} as Record<string, string>]));
-  for (const resource of getPlanResourceIndex(plan).primitives) {
+  for (const resource of getResourceLookupTables(plan).primitives) {
     const { agent, attributes } = resource;
-    const value = writersByAgent[agent]?.(agent === 'ocf:kp2pcm:track-file' ? 0 : 1, attributes);
+    const value = encodersByAgent[agent]?.(agent === 'ocf:kp2pcm:track-file' ? 0 : 1, attributes);
     if (value === undefined) continue;
     const nodes = listNodesAllowedToRunClone(resource, plan);
-    for (const [node, own] of byNode) if (nodes.includes(node)) own[attributes['name'] ?? ''] = value;
+    for (const [node, nodeAttributes] of byNode)
+      if (nodes.includes(node)) nodeAttributes[attributes['name'] ?? ''] = value;
   }
   return byNode;
 }
 
-function createFailureDetectionEstimator({
+function makeFunctionForDetectionDelay({
   agent,
   attributes,
   operations,
@@ -132,9 +133,14 @@ function createFailureDetectionEstimator({
   const isWatched = agent === 'ocf:kp2pcm:track' && attributes['interface'] !== undefined;
   const monitor = operations.find(({ name }) => name === 'monitor')?.options['interval'];
   const everyMs = parseDurationMs((isWatched ? '0' : (attributes['interval'] ?? monitor)) ?? '0');
-  const { fall = '1', rise = '1', repeat_count: looks = '1', repeat_interval: pause = '0' } = attributes;
-  const lookingMs = (Number(looks) - 1) * Number(pause) * 1000;
-  return (isFailure) => everyMs * Number(isFailure ? fall : rise) + lookingMs;
+  const {
+    fall = '1',
+    rise = '1',
+    repeat_count: repeatCount = '1',
+    repeat_interval: pause = '0',
+  } = attributes;
+  const repeatMs = (Number(repeatCount) - 1) * Number(pause) * 1000;
+  return (isFailure) => everyMs * Number(isFailure ? fall : rise) + repeatMs;
 }
 
 /** A failure timestamp in the year 2100, so that no failure-timeout expires during a simulation. */
@@ -154,18 +160,18 @@ function listFailCountAttributes(
   if (!object || interval === undefined) return [];
   const operation = `${service.id}#monitor_${parseDurationMs(interval)}`;
   const nodes = listNodesAllowedToRunClone(service, plan);
-  const counted = {
+  const commonFields = {
     object,
     nodes,
     isCounted: true,
-    noticedWithinMs: createFailureDetectionEstimator(service),
+    noticedWithinMs: makeFunctionForDetectionDelay(service),
   } as const;
   // Set the fail count of a failing service directly to INFINITY. `verify` compares only stable states, and by then the
   // service has reached its migration-threshold.
   const writes = (state: number) => (state === 0 ? 'INFINITY' : '0');
   return [
-    { ...counted, attribute: `fail-count-${operation}`, writes },
-    { ...counted, attribute: `last-failure-${operation}`, writes: () => neverExpires },
+    { ...commonFields, attribute: `fail-count-${operation}`, writes },
+    { ...commonFields, attribute: `last-failure-${operation}`, writes: () => neverExpires },
   ];
 }
 
@@ -190,7 +196,7 @@ function findTrackedObject(
   const defined = objects.filter(
     ({ kind, from }) =>
       kind !== 'interface' &&
-      from.some((span) => origin.from.some((place) => startsAtSourcePosition(span, place))),
+      from.some((span) => origin.from.some((place) => haveSameFileLineAndColumn(span, place))),
   );
   const findByAttribute = (attribute = '') =>
     defined.find(({ kind, name }) => toNodeAttributeName(attributePrefixes[kind], name) === attribute);
@@ -206,12 +212,12 @@ function doesCheckAlwaysSucceed({ kind, name }: ObjectName, objects: readonly Tr
   );
 }
 
-function startsAtSourcePosition(span: Span, place: Place): boolean {
+function haveSameFileLineAndColumn(span: Span, place: Place): boolean {
   return span.file === place.file && span.line === place.line && span.column === place.column;
 }
 
 function listNodesAllowedToRunClone({ id }: Primitive, plan: Plan): string[] {
-  const locations = getPlanResourceIndex(plan).locations.get(`${id}-clone`) ?? [];
+  const locations = getResourceLookupTables(plan).locations.get(`${id}-clone`) ?? [];
   const banned = locations.filter(({ kind }) => kind === 'avoids').map(({ node }) => node);
   return plan.nodes.map(({ name }) => name).filter((name) => !banned.includes(name));
 }
@@ -258,7 +264,7 @@ export class RunningServices {
 
   constructor({ plan, elections }: Pick<VerificationSubject, 'plan' | 'elections'>) {
     const services = new Set(servicesOf(plan));
-    const units = getPlanResourceIndex(plan).groups.flatMap(({ id: group }) =>
+    const units = getResourceLookupTables(plan).groups.flatMap(({ id: group }) =>
       listMemberPrimitives(plan, group)
         .filter((member) => services.has(member))
         .flatMap(({ agent }) => listServiceNamesOfResourceAgent(agent).map((unit) => ({ unit, group }))),
@@ -269,7 +275,7 @@ export class RunningServices {
       // moving.
       if (reverse) return undefined;
       const unit = stopped && !stopped.isGuess ? stopped.unit : asks;
-      return units.find((known) => known.unit === unit)?.group;
+      return units.find((groupService) => groupService.unit === unit)?.group;
     };
     this.members = elections.flatMap(({ contenders }) =>
       contenders.flatMap((contender) =>
@@ -280,7 +286,7 @@ export class RunningServices {
         }),
       ),
     );
-    this.elections = elections.filter(notifyScriptsStopCheckedService).flatMap((election) => {
+    this.elections = elections.filter(hasCheckBrokenByNotifyScript).flatMap((election) => {
       const instance = findResourceGroupForElection(election, plan);
       return instance ? [{ election, group: instance.group }] : [];
     });
@@ -316,7 +322,7 @@ export class RunningServices {
   applyEvent({ conditions: before, placements }: PacemakerState, event: ClusterEvent): Conditions {
     const now = after(before, event);
     return this.addCheckFailuresOfStoppedServices(
-      { ...now, stopped: dropChecksOfRestartedServices(before.stopped, before, now) },
+      { ...now, stopped: selectChecksOfStillStoppedServices(before.stopped, before, now) },
       placements,
       'at once',
     );
@@ -361,10 +367,10 @@ export class PlacementModel implements Scheduler {
    */
   constructor({ plan, elections }: VerificationSubject, tested: Plan = plan) {
     this.plan = tested;
-    this.groups = getPlanResourceIndex(tested).groups;
+    this.groups = getResourceLookupTables(tested).groups;
     this.watched = listNodeAttributesSetByChecks(plan, elections);
     this.running = new RunningServices({ plan, elections });
-    this.addresses = new Set(getPlanResourceIndex(tested).addresses.map(({ resource }) => resource));
+    this.addresses = new Set(getResourceLookupTables(tested).addresses.map(({ resource }) => resource));
   }
 
   start(): ModelledState {
@@ -392,10 +398,13 @@ export class PlacementModel implements Scheduler {
    * Chooses nodes for the resource groups again and again until no group moves. One round is not enough, because a
    * service moves with its group. That changes the results of its checks, which can move other groups.
    */
-  private placeGroupsUntilStable(state: ModelledState, left = maxSettleRounds): ModelledState {
-    const changed = left > 0 && this.running.updateChecksAfterServicesMove(state);
+  private placeGroupsUntilStable(state: ModelledState, roundsLeft = maxSettleRounds): ModelledState {
+    const changed = roundsLeft > 0 && this.running.updateChecksAfterServicesMove(state);
     return changed
-      ? this.placeGroupsUntilStable(this.chooseNodesForAllResourceGroups(changed, state.placements), left - 1)
+      ? this.placeGroupsUntilStable(
+          this.chooseNodesForAllResourceGroups(changed, state.placements),
+          roundsLeft - 1,
+        )
       : state;
   }
 
@@ -421,28 +430,30 @@ export class PlacementModel implements Scheduler {
 
   /**
    * Chooses a node for every resource group.
-   * @param isSilent Returns true for a node whose checks have no result yet.
+   * @param hasNoResultsYet Returns true for a node whose checks have no result yet.
    */
   private chooseNodesForAllResourceGroups(
     conditions: Conditions,
     before: Placements,
-    isSilent?: (node: string) => boolean,
+    hasNoResultsYet?: (node: string) => boolean,
   ): ModelledState {
     const nodes = this.plan.nodes
       .filter(({ name }) => !conditions.away.has(name))
       .map(({ name }) => {
-        const told = isSilent?.(name) ? this.watched.filter(({ isCounted }) => isCounted) : this.watched;
-        return { name, attributes: computeNodeAttributes(told, name, conditions) };
+        const availableAttributes = hasNoResultsYet?.(name)
+          ? this.watched.filter(({ isCounted }) => isCounted)
+          : this.watched;
+        return { name, attributes: computeNodeAttributes(availableAttributes, name, conditions) };
       });
     const scores = new Map(
       this.groups.map((group) => {
-        const [holder] = before.get(group.id)?.nodes ?? [];
+        const [activeNode] = before.get(group.id)?.nodes ?? [];
         return [
           group.id,
           new Map(
             nodes.map((node) => [
               node.name,
-              computeGroupScores(this.plan, group, node, node.name === holder),
+              computeGroupScores(this.plan, group, node, node.name === activeNode),
             ]),
           ),
         ];
@@ -471,11 +482,12 @@ export class PlacementModel implements Scheduler {
   private chooseNodeForResourceGroup(
     { members }: Group,
     places: readonly Candidate[],
-    holder: string | undefined,
+    activeNode: string | undefined,
   ): Placement {
-    const sound = places.filter(({ broken }) => broken < 0);
-    const [candidates, lacksService] = sound.length > 0 ? [sound, false] : [places, places.length > 0];
-    const [chosen] = selectBestNodes(candidates, holder);
+    const healthyNodes = places.filter(({ broken }) => broken < 0);
+    const [candidates, lacksService] =
+      healthyNodes.length > 0 ? [healthyNodes, false] : [places, places.length > 0];
+    const [chosen] = selectBestNodes(candidates, activeNode);
     const first = members.findIndex((id) => this.addresses.has(id));
     if (!chosen || (lacksService && chosen.broken < first)) return nowhere;
     return { nodes: [chosen.name], whole: true, lacksService };
@@ -486,15 +498,15 @@ export class PlacementModel implements Scheduler {
  * Sorts the nodes by their score for a resource group while all checks succeed, best first. `holder` is the node that
  * currently runs the group.
  */
-export function rankHealthyNodes(plan: Plan, { group: id, nodes }: PlanInstance, holder?: string) {
-  const usual = knownUsual.get(plan) ?? computeAttributesOfHealthyNodes(plan);
-  knownUsual.set(plan, usual);
-  const group = getPlanResourceIndex(plan).byId.get(id);
+export function rankHealthyNodes(plan: Plan, { group: id, nodes }: PlanInstance, activeNode?: string) {
+  const healthyAttributes = healthyAttributesCache.get(plan) ?? computeAttributesOfHealthyNodes(plan);
+  healthyAttributesCache.set(plan, healthyAttributes);
+  const group = getResourceLookupTables(plan).byId.get(id);
   return nodes
     .map((member) => {
-      const node = { name: member.node, attributes: usual.get(member.node) ?? {} };
+      const node = { name: member.node, attributes: healthyAttributes.get(member.node) ?? {} };
       const scores =
-        group?.kind === 'group' ? computeGroupScores(plan, group, node, node.name === holder) : [];
+        group?.kind === 'group' ? computeGroupScores(plan, group, node, node.name === activeNode) : [];
       // Ignore infinite scores, because they could ban a healthy node by mistake. The scores assume that every check
       // succeeds, but a check with `reverse` and weight 0 normally fails, and bans the node when it succeeds.
       return { ...member, name: node.name, sum: sumScores(scores.filter(Number.isFinite)) };
@@ -503,15 +515,19 @@ export function rankHealthyNodes(plan: Plan, { group: id, nodes }: PlanInstance,
 }
 
 /** Returns the nodes that have the best score for a group while all nodes are healthy. */
-export function findPreferredNodes(plan: Plan, instance: PlanInstance, holder?: string): string[] {
-  return selectBestNodes(rankHealthyNodes(plan, instance, holder), holder).map(({ name }) => name);
+export function findPreferredNodes(plan: Plan, instance: PlanInstance, activeNode?: string): string[] {
+  return selectBestNodes(rankHealthyNodes(plan, instance, activeNode), activeNode).map(({ name }) => name);
 }
 
 /**
  * Returns the node that runs a group while all nodes are healthy, or undefined if several nodes have the best score.
  */
-export function findPreferredNode(plan: Plan, instance: PlanInstance, holder?: string): string | undefined {
-  const [node, ...others] = findPreferredNodes(plan, instance, holder);
+export function findPreferredNode(
+  plan: Plan,
+  instance: PlanInstance,
+  activeNode?: string,
+): string | undefined {
+  const [node, ...others] = findPreferredNodes(plan, instance, activeNode);
   return others.length === 0 ? node : undefined;
 }
 
@@ -520,12 +536,12 @@ export function findPreferredNode(plan: Plan, instance: PlanInstance, holder?: s
  * that node is returned.
  */
 function selectBestNodes<T extends Pick<Candidate, 'name' | 'sum'>>(
-  places: readonly T[],
-  holder: string | undefined,
+  candidates: readonly T[],
+  activeNode: string | undefined,
 ): T[] {
-  const highest = Math.max(...places.map(({ sum }) => sum));
-  const best = places.filter(({ sum }) => sum === highest);
-  const staying = best.find(({ name }) => name === holder);
+  const highest = Math.max(...candidates.map(({ sum }) => sum));
+  const best = candidates.filter(({ sum }) => sum === highest);
+  const staying = best.find(({ name }) => name === activeNode);
   return staying ? [staying] : best;
 }
 
@@ -537,9 +553,9 @@ function computeGroupScores(
   plan: Plan,
   { id, members, meta }: Group,
   { name, attributes }: Node,
-  holds: boolean,
+  isActiveNode: boolean,
 ): Scores {
-  const ofConstraints = (getPlanResourceIndex(plan).locations.get(id) ?? []).map((constraint) =>
+  const ofConstraints = (getResourceLookupTables(plan).locations.get(id) ?? []).map((constraint) =>
     computeConstraintScore(name, attributes, constraint),
   );
   const ofClones = plan.colocations
@@ -550,14 +566,14 @@ function computeGroupScores(
       return runs ? Number(colocation.score) : 0;
     });
   // Pacemaker adds the stickiness once for each member of the group.
-  const stays = holds ? Number(meta['resource-stickiness'] ?? 0) * members.length : 0;
+  const stickiness = isActiveNode ? Number(meta['resource-stickiness'] ?? 0) * members.length : 0;
   // Sort the scores from high to low, so that they are displayed like a priority followed by weights, such as `150 −
   // 60`.
-  return [...ofConstraints, ...ofClones, stays].filter((score) => score !== 0).sort((a, b) => b - a);
+  return [...ofConstraints, ...ofClones, stickiness].filter((score) => score !== 0).sort((a, b) => b - a);
 }
 
 function hasResourceFailedOnNode(plan: Plan, id: string, attributes: Attributes): boolean {
-  const service = getPlanResourceIndex(plan).byId.get(id);
+  const service = getResourceLookupTables(plan).byId.get(id);
   return (
     service?.meta['migration-threshold'] !== '0' &&
     Object.entries(attributes).some(

@@ -86,7 +86,16 @@ export function buildVerificationReport(
 }
 
 function convertDifferenceToReportEntry(difference: Difference): ReportedDifference {
-  const { group, scenario, expected, found, announcedBy, count, election, isMinority } = difference;
+  const {
+    group,
+    scenario,
+    expected,
+    found,
+    announcedBy,
+    count,
+    election,
+    isQuorumLoss: isMinority,
+  } = difference;
   const lines = announcedBy
     ? announcedBy.flatMap((deviation) => deviation.lines)
     : listConfigLinesAffectingElection(election);
@@ -110,15 +119,18 @@ function convertDifferenceToReportEntry(difference: Difference): ReportedDiffere
  */
 function listUnsimulatedDifferences(
   diagnostics: readonly Diagnostic[],
-  seen: readonly ReportedDifference[],
+  simulatedDifferences: readonly ReportedDifference[],
 ): ReportedDifference[] {
-  const known = new Set(seen.flatMap(({ lines }) => lines.map(formatFileAndLine)));
+  const reportedLines = new Set(simulatedDifferences.flatMap(({ lines }) => lines.map(formatFileAndLine)));
   return diagnostics.flatMap(({ code, summary, at }): ReportedDifference[] => {
-    if (!['KP382', 'KP384', 'KP387'].includes(code) || !at || known.has(formatFileAndLine(at))) return [];
+    if (!['KP382', 'KP384', 'KP387'].includes(code) || !at || reportedLines.has(formatFileAndLine(at)))
+      return [];
     const sentence =
       code === 'KP387' ? summary : `${summary}: with Pacemaker, the VIPs stay on the active node`;
-    const nothing = { group: '', events: [], keepalived: [], pacemaker: [], scenarios: 0, fates: [] };
-    return [{ ...nothing, announced: true, codes: [code], sentence, lines: keepOnePositionPerLine([at]) }];
+    const emptyFields = { group: '', events: [], keepalived: [], pacemaker: [], scenarios: 0, fates: [] };
+    return [
+      { ...emptyFields, announced: true, codes: [code], sentence, lines: keepOnePositionPerLine([at]) },
+    ];
   });
 }
 
@@ -143,15 +155,15 @@ export function describeEvent(event: ClusterEvent): string {
 
 /** Describes a difference, for example `Keepalived keeps the VIPs on lb2, Pacemaker moves the VIPs to lb1`. */
 function describeDifference(difference: Difference): string {
-  const { scenario, before, expected, found, group, isEarly, isMinority } = difference;
+  const { scenario, before, expected, found, group, isEarly, isQuorumLoss: isMinority } = difference;
   const event = scenario.length === 0 ? 'At the start' : `After ${describeScenario(scenario)}`;
   const when = isEarly ? `${event}, until its checks have reported` : event;
   const keepalived = [...new Set(expected.map((nodes) => describeVipMove(before, nodes)))].join(' or ');
   const partly = !found.whole ? ', but not all of them' : found.lacksService ? ', without their service' : '';
   // If the VIPs are down after a loss of quorum, describe this as "runs the VIPs on no node". The wording "stops the
   // VIPs" could be wrong, because the VIPs may have gone down with a failed node.
-  const formerly = isMinority && found.nodes.length === 0 ? [] : before;
-  return `${when}: Keepalived ${keepalived}, Pacemaker ${describeVipMove(formerly, found.nodes)}${partly} (${group})`;
+  const previousNodes = isMinority && found.nodes.length === 0 ? [] : before;
+  return `${when}: Keepalived ${keepalived}, Pacemaker ${describeVipMove(previousNodes, found.nodes)}${partly} (${group})`;
 }
 
 /** Describes what happens to the VIPs, for example `moves the VIPs to lb2`. */
@@ -204,7 +216,7 @@ function renderText(report: VerificationReport): string {
 /**
  * The maximum number of configuration lines that `verify` lists for one difference between Keepalived and Pacemaker.
  */
-const mostLines = 12;
+const maxListedLines = 12;
 
 function renderDifference({
   sentence,
@@ -215,8 +227,8 @@ function renderDifference({
   scenarios,
 }: ReportedDifference): string {
   const title = announced ? `announced (${codes.join(', ')})` : 'UNANNOUNCED';
-  const places = lines.slice(0, mostLines).map(formatFileAndLine);
-  const more = lines.length > mostLines ? ` and ${lines.length - mostLines} more` : '';
+  const places = lines.slice(0, maxListedLines).map(formatFileAndLine);
+  const more = lines.length > maxListedLines ? ` and ${lines.length - maxListedLines} more` : '';
   const where = `${announced ? 'announced at' : 'decided by'} ${places.join(', ')}${more}`;
   const details = [
     scenarios === 0
@@ -228,8 +240,8 @@ function renderDifference({
   return `\n${[`${title}: ${sentence}`, ...details].join('\n   ')}`;
 }
 
-function formatCount(count: number, what: string): string {
-  return `${count} ${what}${count === 1 ? '' : 's'}`;
+function formatCount(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
 
 /**
@@ -262,5 +274,8 @@ function renderJunit({ differences, scenarios, compared, tools }: VerificationRe
 
 /** Escapes a text for an XML attribute or element. Control characters, which XML forbids, become U+FFFD. */
 function escapeXmlText(text: string): string {
-  return quoteXml([...text].map((sign) => (isXmlText(sign) ? sign : '\ufffd')).join('')).slice(1, -1);
+  return quoteXml([...text].map((character) => (isXmlText(character) ? character : '\ufffd')).join('')).slice(
+    1,
+    -1,
+  );
 }

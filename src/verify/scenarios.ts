@@ -18,7 +18,7 @@ export interface Change {
   readonly heals: ClusterEvent;
 }
 
-export interface ScenarioWishes {
+export interface ScenarioOptions {
   /** The minimum number of scenarios. Random scenarios are added until it is reached. */
   readonly count: number;
   /**
@@ -42,19 +42,20 @@ export interface ScenarioWishes {
  * 4. Random sequences of events.
  * @returns The scenarios, and the number of pairs that were left out to stay within `options.most`.
  */
-export function chooseScenarios(groups: readonly ElectionGroup[], options: ScenarioWishes) {
+export function chooseScenarios(groups: readonly ElectionGroup[], options: ScenarioOptions) {
   const { count, most = Number.POSITIVE_INFINITY, seed } = options;
   const random = createRandomGenerator(seed);
   const all = removeDuplicateFailures([...changesOf(groups), ...listUntrackedLinkFailures(groups)]);
   const changes = options.changes === undefined ? all : shuffleList(all, random).slice(0, options.changes);
-  const alone = listSingleFailureScenarios(changes);
-  const two = listDoubleFailureScenarios(changes);
-  const room = Math.max(0, most - alone.length);
-  const chosen = two.length > room ? shuffleList(two, random).slice(0, room) : two;
-  const more = listMultipleFailureScenarios(changes, count / 4).slice(0, room - chosen.length);
-  const scenarios = [...alone, ...chosen, ...more];
+  const singleFailures = listSingleFailureScenarios(changes);
+  const doubleFailures = listDoubleFailureScenarios(changes);
+  const room = Math.max(0, most - singleFailures.length);
+  const chosen =
+    doubleFailures.length > room ? shuffleList(doubleFailures, random).slice(0, room) : doubleFailures;
+  const multipleFailures = listMultipleFailureScenarios(changes, count / 4).slice(0, room - chosen.length);
+  const scenarios = [...singleFailures, ...chosen, ...multipleFailures];
   while (scenarios.length < count) scenarios.push(createRandomScenario(changes, random));
-  return { scenarios, pairsLeftOut: two.length - chosen.length };
+  return { scenarios, pairsLeftOut: doubleFailures.length - chosen.length };
 }
 
 /**
@@ -131,8 +132,8 @@ function listDoubleFailureScenarios(changes: readonly Change[]): Scenario[] {
 }
 
 /** Returns a scenario for every set of three or more failures, or no scenarios if there are too many sets. */
-function listMultipleFailureScenarios(changes: readonly Change[], most: number): Scenario[] {
-  if (2 ** changes.length > most) return [];
+function listMultipleFailureScenarios(changes: readonly Change[], maxSubsets: number): Scenario[] {
+  if (2 ** changes.length > maxSubsets) return [];
   return listSubsets(changes)
     .filter((chosen) => chosen.length > 2)
     .map((chosen) => [...chosen.map(({ breaks }) => breaks), ...chosen.map(({ heals }) => heals)])
@@ -147,11 +148,11 @@ export function listSubsets<T>(list: readonly T[]): T[][] {
 }
 
 function isScenarioPossible(scenario: Scenario): boolean {
-  return keepPossibleEvents(scenario).length === scenario.length;
+  return dropEventsThatCannotHappen(scenario).length === scenario.length;
 }
 
 /** Removes impossible events from a scenario, such as the recovery of a node that has not failed. */
-export function keepPossibleEvents(scenario: Scenario): Scenario {
+export function dropEventsThatCannotHappen(scenario: Scenario): Scenario {
   let conditions: Conditions = usualConditions;
   return scenario.filter((event) => {
     const possible = happens(conditions, event);

@@ -1,6 +1,6 @@
 import {
+  addStoppedServicesToConditions,
   after,
-  applyStoppedServicesToChecks,
   type ClusterEvent,
   type Conditions,
   computeEffectivePriority,
@@ -30,7 +30,7 @@ import { describeEvent, describeVipMove } from './report.ts';
  * If the event is the failure of a check or an interface, returns the mistakes that kp2pcm found in its Keepalived
  * configuration. Such a mistake can explain why the failure causes no failover.
  */
-function findProblemsOfFailedCheck(
+function findConfigMistakesInFailedCheck(
   event: ClusterEvent | undefined,
   { plan, elections }: VerificationSubject,
 ): readonly FailoverFault[] {
@@ -49,7 +49,7 @@ function findProblemsOfFailedCheck(
 /**
  * Describes on which nodes Keepalived or Pacemaker runs a group of VIPs, and the priorities or scores that led to this.
  */
-interface Holding {
+interface VipPlacement {
   readonly nodes: readonly string[];
   /** For each node, either its score (`150 − 60 = 90`) or the reason why it cannot hold the VIPs (`is down`). */
   readonly scores: ReadonlyMap<string, string>;
@@ -60,8 +60,8 @@ interface Holding {
 export interface SimulatedGroup {
   /** The ID of the resource group. */
   readonly group: string;
-  readonly keepalived: Holding;
-  readonly pacemaker: Holding;
+  readonly keepalived: VipPlacement;
+  readonly pacemaker: VipPlacement;
   /**
    * Set only if Keepalived and Pacemaker run the VIPs on different nodes. Lists the explanations for the user, such as
    * `message KP304` or `the quorum policy`.
@@ -106,7 +106,7 @@ export function simulate(subject: VerificationSubject, events: readonly ClusterE
       const { election, history } = group;
       const placement = now.placements.get(history.group.id);
       if (!placement) throw new Error(`the model has no group ${history.group.id}`);
-      const known = applyStoppedServicesToChecks(
+      const known = addStoppedServicesToConditions(
         election,
         group.settled.stopped,
         conditions,
@@ -119,18 +119,18 @@ export function simulate(subject: VerificationSubject, events: readonly ClusterE
       group.settled = possible.find(({ masters }) => nodesOf(masters).join() === placement.nodes.join()) ??
         possible[0] ?? { masters: [], withinMs: 0 };
       const divergence =
-        history.continues && hasQuorum
+        history.isComparable && hasQuorum
           ? history.comparePlacementAfterEvent(conditions, placement, now.early?.get(history.group.id))
           : undefined;
       if (divergence) group.differs = (divergence.announcedBy ?? []).map(({ code }) => `message ${code}`);
-      const holders = nodesOf(group.settled.masters);
-      const agrees = holders.join() === placement.nodes.join();
-      const settledConditions = applyStoppedServicesToChecks(election, group.settled.stopped, conditions);
+      const masterNodes = nodesOf(group.settled.masters);
+      const agrees = masterNodes.join() === placement.nodes.join();
+      const settledConditions = addStoppedServicesToConditions(election, group.settled.stopped, conditions);
       return {
         group: history.group.id,
         keepalived: describePlacement(
           formerNodes,
-          holders,
+          masterNodes,
           describePriorities(election, settledConditions),
           event && describeKeepalivedDelay(event, group.settled.withinMs, watched),
         ),
@@ -149,7 +149,7 @@ export function simulate(subject: VerificationSubject, events: readonly ClusterE
       ...(event && { event: describeEvent(event) }),
       conditions,
       groups: simulated,
-      faults: findProblemsOfFailedCheck(event, subject),
+      faults: findConfigMistakesInFailedCheck(event, subject),
     });
   }
   return steps;
@@ -195,19 +195,19 @@ function describePlacement(
   nodes: readonly string[],
   scores: ReadonlyMap<string, string>,
   time = '',
-): Holding {
+): VipPlacement {
   const isSame = before.join() === nodes.join();
   // If the active node has died and no other node can take over, the VIPs are down immediately.
-  const has = isSame
+  const delayText = isSame
     ? ''
     : nodes.length === 0 && before.every((node) => scores.get(node) === 'is down')
       ? ' at once'
       : time;
-  const first = [...scores].sort(([a], [b]) => Number(nodes.includes(b)) - Number(nodes.includes(a)));
-  const reasons = first.map(([node, score]) =>
+  const sortedScores = [...scores].sort(([a], [b]) => Number(nodes.includes(b)) - Number(nodes.includes(a)));
+  const reasons = sortedScores.map(([node, score]) =>
     isScore(score) ? `${node} has ${score}` : `${node} ${score}`,
   );
-  return { nodes, scores, sentence: `${describeVipMove(before, nodes)}${has}: ${reasons.join(', ')}` };
+  return { nodes, scores, sentence: `${describeVipMove(before, nodes)}${delayText}: ${reasons.join(', ')}` };
 }
 
 /**

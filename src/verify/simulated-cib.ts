@@ -5,7 +5,9 @@ export type Attributes = Readonly<Record<string, string>>;
 
 /** Returns a CIB in which all nodes are online with the given attributes, and no resource is running yet. */
 export function setOnlineNodes(cib: string, attributes: ReadonlyMap<string, Attributes>): string {
-  const nodes = [...attributes].map(([node, own]) => renderNodeState(node, own)).join('');
+  const nodes = [...attributes]
+    .map(([node, nodeAttributes]) => renderNodeState(node, nodeAttributes))
+    .join('');
   const names = [...attributes.keys()].map((node) => `<node id=${quoteXml(node)} uname=${quoteXml(node)}/>`);
   return cib
     .replace(/ have-quorum="[^"]*"/, '')
@@ -22,19 +24,19 @@ export function setOnlineNodes(cib: string, attributes: ReadonlyMap<string, Attr
 export function bringNodeBackOnline(cib: string, node: string, attributes: Attributes): string {
   return cib
     .replace(/<lrm_rsc_op [^>]*operation="migrate_(?:to|from)"[^>]*\/>/g, '')
-    .replace(createNodeStatePattern(node), () => renderNodeState(node, attributes));
+    .replace(buildRegexForNodeStateElement(node), () => renderNodeState(node, attributes));
 }
 
 /** Returns a CIB in which the attributes of a node have new values. */
 export function setNodeAttributes(cib: string, node: string, attributes: Attributes): string {
-  return cib.replace(createNodeStatePattern(node), (state) =>
+  return cib.replace(buildRegexForNodeStateElement(node), (state) =>
     state
       .replace(/\s*<transient_attributes[\s\S]*?<\/transient_attributes>/, '')
       .replace('</node_state>', () => `${renderTransientAttributes(node, attributes)}</node_state>`),
   );
 }
 
-function createNodeStatePattern(node: string): RegExp {
+function buildRegexForNodeStateElement(node: string): RegExp {
   const name = quoteXml(node).replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
   // The regular expression must be non-greedy. Otherwise it would run past an empty <node_state/> and include the next
   // node.
@@ -62,7 +64,7 @@ function renderTransientAttributes(node: string, attributes: Attributes): string
  * The number of VIPs that the simulation keeps in each resource group. Two are enough to show that a group moves as a
  * whole.
  */
-const kept = 2;
+const keptVipCount = 2;
 
 /**
  * Removes most VIPs from each resource group, in both the CIB and the plan, to speed up crm_simulate. The run time of
@@ -72,23 +74,25 @@ const kept = 2;
  */
 export function reduceVipCount(cib: string, plan: Plan): { readonly cib: string; readonly plan: Plan } {
   const { constraints, colocations, orders } = plan;
-  const bound = new Set([
+  const constrainedIds = new Set([
     ...constraints.map(({ resource }) => resource),
     ...colocations.flatMap(({ resource, with: other }) => [resource, other]),
     ...orders.flatMap(({ first, second }) => [first, second]),
   ]);
   const surplus = new Set(
     plan.instances.flatMap(({ addresses }) =>
-      [...new Set(addresses.map(({ resource }) => resource))].filter((id) => !bound.has(id)).slice(kept),
+      [...new Set(addresses.map(({ resource }) => resource))]
+        .filter((id) => !constrainedIds.has(id))
+        .slice(keptVipCount),
     ),
   );
-  const stays = new Map<string, number>();
+  const stickinessByNvpairId = new Map<string, number>();
   const resources = plan.resources.flatMap((resource): Plan['resources'] => {
     if (surplus.has(resource.id)) return [];
     if (resource.kind !== 'group') return [resource];
     const members = resource.members.filter((id) => !surplus.has(id));
     const stickiness = Number(resource.meta['resource-stickiness'] ?? 0);
-    stays.set(
+    stickinessByNvpairId.set(
       `${resource.id}-meta_attributes-resource-stickiness`,
       Math.ceil((stickiness * resource.members.length) / members.length),
     );
@@ -99,7 +103,7 @@ export function reduceVipCount(cib: string, plan: Plan): { readonly cib: string;
       surplus.has(id) ? '' : element,
     )
     .replace(/<nvpair [^>]*?\bid="([^"]*)"[^>]*>/g, (pair, id) => {
-      const score = stays.get(id);
+      const score = stickinessByNvpairId.get(id);
       return score === undefined ? pair : pair.replace(/ value="[^"]*"/, ` value="${score}"`);
     });
   return { cib: smaller, plan: { ...plan, resources } };

@@ -29,7 +29,7 @@ import vmac from './vmac?raw';
 import watcher from './watcher.py?raw';
 
 /** The shell code that several agents share. The key NAME stands for the file `parts/NAME.sh`. */
-const parts: Readonly<Record<string, string>> = {
+const sharedShellFiles: Readonly<Record<string, string>> = {
   announcement,
   'location-rule': locationRule,
   'check-kinds': checkKinds,
@@ -47,7 +47,7 @@ const parts: Readonly<Record<string, string>> = {
  * The shell code that keeps clusters of earlier kp2pcm releases working. The key NAME stands for the file
  * `earlier-releases/NAME.sh`.
  */
-const compatibilityParts: Readonly<Record<string, string>> = {
+const compatibilityShellFiles: Readonly<Record<string, string>> = {
   notify: earlierNotify,
   'old-watcher': oldWatcher,
   track: earlierTrack,
@@ -55,57 +55,63 @@ const compatibilityParts: Readonly<Record<string, string>> = {
 };
 
 /** The small Python programs that are embedded in agents. The key NAME stands for the file `parts/NAME.py`. */
-const programs: Readonly<Record<string, string>> = { announce, 'as-shown': asShown };
+const embeddedPythonPrograms: Readonly<Record<string, string>> = { announce, 'as-shown': asShown };
 
 /**
  * Replaces each line such as `. parts/NAME.sh` with that file's text, because an agent is installed as a single file.
  */
-function inlineParts(text: string): string {
+function inlineSourcedFiles(text: string): string {
   return text
-    .replace(/^\. parts\/(.+)\.sh\n\n?/gm, (_, name) => `${parts[name]}\n`)
-    .replace(/^\. earlier-releases\/(.+)\.sh\n\n?/gm, (_, name) => `${compatibilityParts[name]}\n`)
-    .replace(/\$\(cat parts\/(.+)\.py\)/g, (_, name) => `'\n${programs[name]?.replaceAll("'", "'\\''")}'`);
+    .replace(/^\. parts\/(.+)\.sh\n\n?/gm, (_, name) => `${sharedShellFiles[name]}\n`)
+    .replace(/^\. earlier-releases\/(.+)\.sh\n\n?/gm, (_, name) => `${compatibilityShellFiles[name]}\n`)
+    .replace(
+      /\$\(cat parts\/(.+)\.py\)/g,
+      (_, name) => `'\n${embeddedPythonPrograms[name]?.replaceAll("'", "'\\''")}'`,
+    );
 }
 
 /** Returns the text of an agent that only loads another agent from the same directory. */
-function createAlias(name: string): string {
+function createAliasAgentScript(name: string): string {
   return `#!/bin/sh\n#\n# This file is an alias of the agent ocf:kp2pcm:${name}.\n\n. "\${0%/*}/${name}"\n`;
 }
 
 /** `address` and `addresses` are old names of the agent `vip`. Clusters created by earlier releases still use them. */
-const earlierAgentNames = { address: createAlias('vip'), addresses: createAlias('vip') } as const;
+const earlierAgentNames = {
+  address: createAliasAgentScript('vip'),
+  addresses: createAliasAgentScript('vip'),
+} as const;
 
 /**
  * Returns the name of the agent that an alias loads, such as `track` for `track-file`. Both must be installed. Returns
  * undefined if the given agent is not an alias.
  */
-export function agentBehind(name: AgentName): AgentName | undefined {
+export function resolveAgentAlias(name: AgentName): AgentName | undefined {
   return /^\. "\$\{0%\/\*\}\/([\w-]+)"/m.exec(agentText[name])?.[1] as AgentName | undefined;
 }
 
 /** The source code of kp2pcm's OCF agents, its mail alert agent and its watcher daemon, keyed by name. */
 export const agentText = {
-  vip: inlineParts(vip),
+  vip: inlineSourcedFiles(vip),
   ...earlierAgentNames,
-  fifo: inlineParts(fifo),
-  mail: inlineParts(mail),
-  'no-accept': inlineParts(noAccept),
-  notify: inlineParts(notify),
-  'preempt-delay': inlineParts(preemptDelay),
-  'promote-secondaries': inlineParts(promoteSecondaries),
-  'ip-route': inlineParts(ipRoute),
-  rule: inlineParts(rule),
-  track: inlineParts(track),
-  'track-file': createAlias('track'),
-  'track-process': createAlias('track'),
-  vmac: inlineParts(vmac),
+  fifo: inlineSourcedFiles(fifo),
+  mail: inlineSourcedFiles(mail),
+  'no-accept': inlineSourcedFiles(noAccept),
+  notify: inlineSourcedFiles(notify),
+  'preempt-delay': inlineSourcedFiles(preemptDelay),
+  'promote-secondaries': inlineSourcedFiles(promoteSecondaries),
+  'ip-route': inlineSourcedFiles(ipRoute),
+  rule: inlineSourcedFiles(rule),
+  track: inlineSourcedFiles(track),
+  'track-file': createAliasAgentScript('track'),
+  'track-process': createAliasAgentScript('track'),
+  vmac: inlineSourcedFiles(vmac),
   'watcher.py': watcher,
 } as const;
 
 export type AgentName = Exclude<keyof typeof agentText, 'mail' | 'watcher.py'>;
 
 /** Returns the path at which Pacemaker expects the agent `ocf:kp2pcm:NAME`. */
-export function agentPath(name: AgentName): string {
+export function getAgentInstallPath(name: AgentName): string {
   return `/usr/lib/ocf/resource.d/kp2pcm/${name}`;
 }
 

@@ -4,13 +4,13 @@ register_vip_list() { # RESOURCE ADDRESS/LENGTH[%INTERFACE[:LABEL]]...
   for entry in "${@:2}"; do
     id=$1/${entry%%/*}
     register_vip "$id" "${plan["group $1"]}"
-    set_parameter "$id" ip "${entry%%/*}"
+    record_resource_parameter "$id" ip "${entry%%/*}"
     entry=${entry#*/}
-    set_parameter "$id" cidr_netmask "${entry%%\%*}"
+    record_resource_parameter "$id" cidr_netmask "${entry%%\%*}"
     interface=${entry#*%}
     for node in "${nodes[@]}"; do
       if [[ $entry != *%* ]]; then interface=${parameter_of["$1 nic@$node"]:-${parameter_of["$1 nic"]:--}}; fi
-      set_parameter "$id" "nic@$node" "${interface%%:*}"
+      record_resource_parameter "$id" "nic@$node" "${interface%%:*}"
     done
   done
 }

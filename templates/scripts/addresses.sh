@@ -6,7 +6,7 @@ print_planned_vips() {
 }
 
 # Prints INTERFACE/PREFIX wherever the node has the VIP on a wrong interface or with a wrong prefix length.
-list_unplanned_vip_interfaces() { # RESOURCE NODE
+list_wrong_interfaces_of_vip() { # RESOURCE NODE
   local place
   for place in ${facts["$2 has $1"]:-}; do
     if [[ $place != "${plan["place $1 $2"]:-}" ]]; then printf '%s ' "$place"; fi
@@ -19,7 +19,7 @@ describe_vip_problem() { # RESOURCE "NODE-THAT-HAS-IT..."
     '') echo "$address is down" ;;
     *' '*) echo "$address is on more than one node: $2" ;;
     *)
-      places=$(list_unplanned_vip_interfaces "$1" "$2")
+      places=$(list_wrong_interfaces_of_vip "$1" "$2")
       if [[ -n $places ]]; then echo "$address is ${places% } on $2, the plan says ${plan["place $1 $2"]}"; fi
       ;;
   esac

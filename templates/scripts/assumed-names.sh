@@ -54,7 +54,7 @@ assign_real_names_to_plan_nodes() { # "REAL-NAME..." KNOWN-NAME-OR-EMPTY...
   for found in "${names[@]}"; do free=${free/ $found / }; done
   for entry in "${ASSUMED[@]}"; do
     read -r variable clue <<<"$entry"
-    found=$(on_nodes "${clue:+$free}" node_print_if_has_address_or_priority "$clue" 2>/dev/null | xargs || true)
+    found=$(on_nodes "${clue:+$free}" node_match_own_address_or_priority "$clue" 2>/dev/null | xargs || true)
     if [[ $found != +([! ]) ]]; then continue; fi
     say "$found is $variable of the plan, because it has the $clue."
     names[${variable#NODE} - 1]=$found
@@ -69,7 +69,7 @@ assign_real_names_to_plan_nodes() { # "REAL-NAME..." KNOWN-NAME-OR-EMPTY...
 }
 
 # Tests if this node has the given IP address or VRRP priority. If so, prints a line, which on_nodes tags with the node.
-node_print_if_has_address_or_priority() { # "address ADDRESS" or "priority INSTANCE NUMBER"
+node_match_own_address_or_priority() { # "address ADDRESS" or "priority INSTANCE NUMBER"
   if [[ $1 == address* ]]; then
     if [[ -n $(ip -o addr show to "${1#* }") ]]; then echo; fi
   else

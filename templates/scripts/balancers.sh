@@ -15,13 +15,13 @@ start_real_server_checkers() {
 node_start_real_server_checker() { # CHECKER-UNIT
   systemctl daemon-reload
   systemctl enable "$1"
-  node_exclude_failed_servers systemctl start "$1"
+  node_start_lvs_without_failed_servers systemctl start "$1"
 }
 
 # Runs the command that starts Keepalived, and keeps traffic away from failed LVS real servers meanwhile. A starting
 # Keepalived adds all real servers to IPVS before it checks them. A server that was not in IPVS before has probably
 # failed, so it gets the weight 0. A timer restores the weight after five minutes, in case the server is healthy.
-node_exclude_failed_servers() { # START-COMMAND...
+node_start_lvs_without_failed_servers() { # START-COMMAND...
   local known new spared='' pid file patience=100
   if [[ ! -e /proc/net/ip_vs ]] || ! known=$(ipvsadm --save -n 2>/dev/null); then patience=0; fi
   # Warn about real servers that already have the weight 0 (inhibit_on_failure), because Keepalived may not reset it.
@@ -67,9 +67,9 @@ verify_real_server_checkers_run() {
     if ! is_reachable "$node"; then continue; fi
     state=$(on_node "$node" systemctl show --property=ActiveState,UnitFileState "$CHECKER_UNIT" | sort | tr '\n' ' ')
     case $state in
-      'ActiveState=active UnitFileState=enabled ') ok "Keepalived checks the real servers on $node" ;;
-      'ActiveState=active '*) not_ok "$CHECKER_UNIT would not start at the next boot of $node" ;;
-      *) not_ok "$CHECKER_UNIT does not run on $node, so the real servers are not checked there" ;;
+      'ActiveState=active UnitFileState=enabled ') report_passed_check "Keepalived checks the real servers on $node" ;;
+      'ActiveState=active '*) report_failed_check "$CHECKER_UNIT would not start at the next boot of $node" ;;
+      *) report_failed_check "$CHECKER_UNIT does not run on $node, so the real servers are not checked there" ;;
     esac
   done
 }

@@ -17,7 +17,7 @@ find_earlier_plan() {
   find_cib_ids_of_earlier_plans
   if ! has_earlier_plan || is_cutover_under_way; then
     set_work_dir "$own"
-  elif in_maintenance && [[ ! -e $WORK_DIR/holding-still ]]; then
+  elif is_in_maintenance_mode && [[ ! -e $WORK_DIR/holding-still ]]; then
     die "The cluster is in maintenance mode, which this script did not turn on. Turn it off first."
   else
     changing=yes
@@ -27,7 +27,7 @@ find_earlier_plan() {
 # True if the cluster is in maintenance mode because the cutover from Keepalived to Pacemaker is not finished.
 is_cutover_under_way() {
   local node
-  if ! in_maintenance; then return 1; fi
+  if ! is_in_maintenance_mode; then return 1; fi
   for node in "${reachable_nodes[@]}"; do
     if runs_keepalived "$node"; then return 0; fi
   done
@@ -50,7 +50,7 @@ preview_plan_update() {
   for node in $leaving_nodes; do say "  $node leaves the cluster"; done
   for node in ${cluster[missing]}; do say "  $node joins the cluster"; done
   if [[ -e $WORK_DIR/scripts/rollback.sh ]]; then
-    { diff -U 0 <(print_plan_function "$WORK_DIR/scripts/rollback.sh") <(print_plan_function "$0") || true; } |
+    { diff -U 0 <(extract_pcs_commands_from_script "$WORK_DIR/scripts/rollback.sh") <(extract_pcs_commands_from_script "$0") || true; } |
       sed -n 's/^[-+] /&/p'
   fi
   if is_cluster_created_by_migration; then dry_run=yes update_corosync_settings; fi
@@ -60,20 +60,20 @@ preview_plan_update() {
   exit_if_problems_found "The cluster has not been changed."
 }
 
-find_previous_agents_option() {
+read_installed_agent_profile() {
   sed -n 's/^AGENTS=\([a-z]*\).*/\1/p; /^cluster() {$/q' "$WORK_DIR/scripts/migrate.sh" 2>/dev/null | grep . ||
-    guess_agents_option_of_old_release "$WORK_DIR/new.xml"
+    guess_if_cib_uses_fast_or_standard_agents "$WORK_DIR/new.xml"
 }
 
 warn_if_agents_option_changed() {
   local profile
-  profile=$(find_previous_agents_option)
+  profile=$(read_installed_agent_profile)
   if [[ $profile == "$AGENTS" ]]; then return 0; fi
   warn "The cluster has the $profile profile, and this script converts it to the $AGENTS profile. To keep the profile," \
     "stop here and translate again with: kp2pcm --agents $profile"
 }
 
-print_plan_function() { # SCRIPT
+extract_pcs_commands_from_script() { # SCRIPT
   sed -n '/^plan() {$/,/^}$/p' "$1"
 }
 
@@ -146,7 +146,7 @@ report_vip_changes() {
       cost=', with a short downtime'
       if grep -qE "action: +$id +migrate_from on $later\$" <<<"$actions"; then cost=', without downtime'; fi
       say "  ${plan["address $resource"]} moves from $now to $later$cost$why"
-    elif [[ -n $(list_unplanned_vip_interfaces "$resource" "$now") ]]; then
+    elif [[ -n $(list_wrong_interfaces_of_vip "$resource" "$now") ]]; then
       say "  ${plan["address $resource"]} on $now becomes ${plan["place $resource $now"]}, with a short downtime"
     elif [[ -z $taken_over ]] && grep -qE "action: +$id +stop on $now\$" <<<"$actions"; then
       say "  ${plan["address $resource"]} restarts on $now, with a short downtime$why"
@@ -168,16 +168,16 @@ update_cluster_to_new_plan() {
   mv "$WORK_DIR/planned.new" "$WORK_DIR/planned.xml"
   copy_state_files_to_nodes
   if declare -F initialize_notify_agent_states >/dev/null; then initialize_notify_agent_states; fi
-  if [[ -n $taken_over ]] || in_maintenance; then start_maintenance; fi
+  if [[ -n $taken_over ]] || is_in_maintenance_mode; then start_maintenance_mode; fi
   if declare -F hand_routes_to_ip_route_agent >/dev/null; then hand_routes_to_ip_route_agent; fi
   apply_cib_patch first
-  if in_maintenance; then
+  if is_in_maintenance_mode; then
     # shellcheck disable=SC2086 # one word for each ID
     run on_nodes "${nodes[*]}" node_remove_agent_states $taken_over $remembered
     # shellcheck disable=SC2086 # one word for each ID
     run node_clear_resource_history $taken_over $remembered "${moving_groups[@]}"
     remove_leftover_vips in-place
-    end_maintenance
+    end_maintenance_mode
     reenable_units_removed_from_plan
   fi
   remove_leftover_vips

@@ -103,7 +103,7 @@ main() {
   find_this_node
   find_reachable_nodes
   exit_if_cluster_plan_differs
-  if ((${#reachable_nodes[@]} < ${#nodes[@]})); then not_ok "not every node answers"; fi
+  if ((${#reachable_nodes[@]} < ${#nodes[@]})); then report_failed_check "not every node answers"; fi
   if [[ ${option[brief]:-} == yes ]]; then
     print_brief_status
     return 0

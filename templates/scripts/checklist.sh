@@ -4,18 +4,18 @@ hooks[more_checks]='check_cluster check_services_enabled_at_boot check_fencing'
 quiet=no # With yes, only failed checks are printed.
 faults=()
 
-ok() {
+report_passed_check() {
   if [[ $quiet == no ]]; then say "ok      $*"; fi
 }
 
-not_ok() {
+report_failed_check() {
   increment_problem_count
   faults+=("$*")
   say "NOT OK  $*"
 }
 
 run_check_and_print_ok_or_failure() { # SUCCESS-TEXT FAILURE-TEXT COMMAND...
-  if "${@:3}"; then ok "$1"; else not_ok "$2"; fi
+  if "${@:3}"; then report_passed_check "$1"; else report_failed_check "$2"; fi
 }
 
 check_vips() {
@@ -26,13 +26,13 @@ check_vips() {
     if [[ $fault == *' is down' ]]; then fault+=$(print_why_vip_is_down "$resource"); fi
     run_check_and_print_ok_or_failure "${plan["address $resource"]} is on ${holders[$resource]:-} and nowhere else" "$fault" test -z "$fault"
     if [[ -n ${placeholders[$resource]:-} ]]; then
-      not_ok "${plan["address $resource"]} has a placeholder on lo of ${placeholders[$resource]}"
+      report_failed_check "${plan["address $resource"]} has a placeholder on lo of ${placeholders[$resource]}"
     fi
   done
   for resource in "${former_vips[@]}"; do
     for node in ${holders[$resource]:-}; do
       # Report the leftover VIP, but do not suggest deleting it, because clients may still use it.
-      not_ok "$resource of an earlier plan is still on $node (${facts["$node has $resource"]}), and will not move."
+      report_failed_check "$resource of an earlier plan is still on $node (${facts["$node has $resource"]}), and will not move."
     done
   done
 }
@@ -56,7 +56,7 @@ check_resource_groups() {
     for resource in ${plan["members $group"]}; do
       holding=${holders[$resource]:-}
       if [[ -z $holding || ${pacemaker["runs ${resource%%/*}"]:-} != "$holding" ]]; then
-        not_ok "$group: Pacemaker does not run $resource on ${holding:-any node}"
+        report_failed_check "$group: Pacemaker does not run $resource on ${holding:-any node}"
       fi
     done
     best=$(find_preferred_node "$group")
@@ -64,7 +64,7 @@ check_resource_groups() {
     if [[ $holding != "$best" ]]; then
       place="not on $best. Either it does not fail back, or a check lowers the score there (crm_simulate -sL)"
     fi
-    ok "$group runs on $holding, $place"
+    report_passed_check "$group runs on $holding, $place"
     for resource in ${pacemaker["parts $group"]:-}; do
       if [[ -n ${plan["address $resource"]:-} ]]; then continue; fi
       place=${pacemaker["runs $resource"]:-no node}
@@ -105,18 +105,18 @@ report_track_check_results() {
         state=$(get_health_check_result_on_node "$item" "$node")
       done
       if [[ $state == healthy ]]; then
-        ok "$name is healthy on $node"
+        report_passed_check "$name is healthy on $node"
       elif [[ $state == 'not known' && ${pacemaker["node $node"]:-} == online ]]; then
-        not_ok "$name has no result on $node, so a failure there would go unnoticed. See pcs status"
+        report_failed_check "$name has no result on $node, so a failure there would go unnoticed. See pcs status"
       else
         say "note    $name is $state on $node"
       fi
       if [[ $state == healthy || $state == 'not tracked'* ]]; then able+="$node "; fi
     done
     if [[ -z $able ]]; then
-      not_ok "$name is not healthy on any node. To see what it checks: pcs resource config $name"
+      report_failed_check "$name is not healthy on any node. To see what it checks: pcs resource config $name"
     elif [[ -n ${plan["needed $item"]} && $places == *' '?* && $able != *' '?* ]]; then
-      not_ok "$name is healthy only on ${able% }. If that node fails, the VIPs cannot fail over"
+      report_failed_check "$name is healthy only on ${able% }. If that node fails, the VIPs cannot fail over"
     fi
   done
 }
@@ -128,8 +128,8 @@ check_cluster() {
     state=${pacemaker["node $node"]:-}
     # Do not suggest ending a node's maintenance mode, because Pacemaker could then stop a VIP whose checks fail.
     case $state in
-      standby) not_ok "$node is on standby, so nothing can move there (pcs node unstandby $node)" ;;
-      maintenance) not_ok "$node is in maintenance mode, so nothing can move to it or away from it" ;;
+      standby) report_failed_check "$node is on standby, so nothing can move there (pcs node unstandby $node)" ;;
+      maintenance) report_failed_check "$node is in maintenance mode, so nothing can move to it or away from it" ;;
     esac
   done
   warn_of_hostnames_in_corosync_conf
@@ -138,7 +138,7 @@ check_cluster() {
   run_check_and_print_ok_or_failure "the cluster is not in maintenance mode" "the cluster is in maintenance mode, so it manages nothing" \
     test "$(read_cluster_property maintenance-mode)" != true
   if cibadmin --query --xpath "//rsc_location[starts-with(@id,'kp-cutover-')]" >/dev/null 2>&1; then
-    not_ok "the cutover has left temporary constraints. Run migrate.sh --step cutover again"
+    report_failed_check "the cutover has left temporary constraints. Run migrate.sh --step cutover again"
   fi
   check_constraints
   moves=$(list_pending_moves --live-check)
@@ -171,7 +171,7 @@ check_constraints() {
     text="pins $resource to a node or bans it from one ($id)"
     planned=${plan["score $resource $node"]:-}
     if [[ $id == cli-* && -n $node ]]; then
-      not_ok "a manual move still $text. Run: crm_resource --clear --resource $resource"
+      report_failed_check "a manual move still $text. Run: crm_resource --clear --resource $resource"
     elif [[ $id == cli-* ]]; then
       if [[ -n $end ]] && seconds=$(date -d "$end" +%s 2>/dev/null) && ((seconds < $(date +%s))); then continue; fi
       say "note    ${end:+until $end }a manual move $text. To undo it: crm_resource --clear --resource $resource"
@@ -193,19 +193,19 @@ check_services_enabled_at_boot() {
   local node text
   for node in "${reachable_nodes[@]}"; do
     if runs_keepalived "$node"; then
-      not_ok "Keepalived runs on $node"
+      report_failed_check "Keepalived runs on $node"
     elif [[ ${facts["$node UnitFileState"]} == enabled ]]; then
-      not_ok "Keepalived would start at the next boot of $node: systemctl disable $KEEPALIVED_UNIT"
+      report_failed_check "Keepalived would start at the next boot of $node: systemctl disable $KEEPALIVED_UNIT"
     elif [[ -n ${facts["$node starter"]:-} ]]; then
-      not_ok "Keepalived would start on $node with ${facts["$node starter"]}"
+      report_failed_check "Keepalived would start on $node with ${facts["$node starter"]}"
     else
-      ok "Keepalived is stopped and disabled on $node"
+      report_passed_check "Keepalived is stopped and disabled on $node"
     fi
     text="neither the cluster nor Keepalived starts when $node boots (pcs cluster enable $node)"
     if [[ ${facts["$node cluster-boot"]} == enabled ]]; then
-      ok "the cluster starts when $node boots"
+      report_passed_check "the cluster starts when $node boots"
     elif is_cluster_created_by_migration; then
-      not_ok "$text"
+      report_failed_check "$text"
     else
       say "note    $text"
     fi
@@ -214,9 +214,9 @@ check_services_enabled_at_boot() {
 
 check_fencing() {
   if [[ $(read_cluster_property stonith-enabled) != false && $(read_cluster_property fencing-enabled) != false ]]; then
-    ok "fencing is not disabled"
+    report_passed_check "fencing is not disabled"
   elif plan_has_fencing; then
-    not_ok "fencing is disabled, but the plan enables it"
+    report_failed_check "fencing is disabled, but the plan enables it"
   else
     say "FENCING IS OFF, as it was with Keepalived. A node that stops responding is assumed to be down, and a VIP" \
       "that cannot be stopped does not move."

@@ -7,7 +7,7 @@ auth_command=() setup_command=()
 link_timers=()         # Each timer has the form ping_interval=200.
 declare -A links_of=() # Maps each node to its `addr=` arguments for pcs.
 
-assume_no_cluster() { cluster[state]=none; }
+set_cluster_state_to_none() { cluster[state]=none; }
 
 # Fills the array `cluster` for the nodes. An empty cluster left by Debian's packages or an interrupted run is ignored.
 find_cluster() {

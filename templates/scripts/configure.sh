@@ -124,11 +124,11 @@ check_new_configuration() { # PREVIOUS-CONFIGURATION
 
 # Finishes removing a previous plan's resources from the CIB, for example after an interrupted rollback.sh.
 finish_plan_removal() {
-  if [[ -e $WORK_DIR/pushed && $(<"$WORK_DIR/pushed") != "$(compute_plan_checksum)" ]] && in_maintenance; then
+  if [[ -e $WORK_DIR/pushed && $(<"$WORK_DIR/pushed") != "$(compute_plan_checksum)" ]] && is_in_maintenance_mode; then
     write_state_file removing-plan
   fi
   if [[ ! -e $WORK_DIR/removing-plan ]]; then return 0; fi
-  if ! in_maintenance; then
+  if ! is_in_maintenance_mode; then
     die "rollback.sh was interrupted, and the cluster has left maintenance mode since. Run rollback.sh again first."
   fi
   say "The cluster is in maintenance mode and still has all or part of an earlier plan. That plan is removed first."
@@ -191,7 +191,7 @@ step_configure() {
     if is_plan_already_loaded "$scratch/live.xml"; then return 0; fi
     mv "$scratch/live.xml" "$before"
     # Refuse to continue in maintenance mode, unless a kp2pcm script such as an interrupted rollback.sh turned it on.
-    if in_maintenance && [[ ! -e $WORK_DIR/holding-still ]]; then
+    if is_in_maintenance_mode && [[ ! -e $WORK_DIR/holding-still ]]; then
       die "The cluster is in maintenance mode, which this script did not turn on. Turn it off first."
     fi
     inspect_existing_cluster "$before"

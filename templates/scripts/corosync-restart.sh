@@ -1,15 +1,15 @@
 # Without fencing, a node whose Corosync has crashed keeps its VIPs while another node starts them. Debian does not
 # restart Corosync, so this systemd drop-in does, which ends the split brain. rollback.sh removes the drop-in.
 COROSYNC_DROP_IN=/etc/systemd/system/corosync.service.d/kp2pcm.conf
-hooks[cluster_ready]+=' install_corosync_restart'
-hooks[at_end]+=' remove_corosync_restart'
+hooks[cluster_ready]+=' enable_corosync_auto_restart'
+hooks[at_end]+=' disable_corosync_auto_restart'
 
-install_corosync_restart() {
+enable_corosync_auto_restart() {
   if plan_has_fencing || ! is_cluster_created_by_migration || on_nodes "${nodes[*]}" test -e "$COROSYNC_DROP_IN"; then return 0; fi
   install_file "$COROSYNC_DROP_IN" 644 <<<$'[Service]\nRestart=on-failure\nRestartSec=1s'
 }
 
-remove_corosync_restart() { run on_nodes "${reachable_nodes[*]}" node_remove_drop_in "$COROSYNC_DROP_IN"; }
+disable_corosync_auto_restart() { run on_nodes "${reachable_nodes[*]}" node_remove_drop_in "$COROSYNC_DROP_IN"; }
 
 node_remove_drop_in() { # FILE
   if [[ ! -e $1 ]]; then return 0; fi

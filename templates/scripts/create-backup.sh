@@ -1,4 +1,4 @@
-node_backup() { # UNIT
+node_print_backup_archive() { # UNIT
   local directory
   directory=$(mktemp -d)
   systemctl show --property=UnitFileState,ActiveState,FragmentPath,DropInPaths,Restart,KillMode "$1" >"$directory/unit"
@@ -36,7 +36,7 @@ step_backup() {
   mkdir -p "$directory.new"
   for node in "${nodes[@]}"; do
     mkdir "$directory.new/$node"
-    on_node "$node" node_backup "$KEEPALIVED_UNIT" | tar -C "$directory.new/$node" -xf - ||
+    on_node "$node" node_print_backup_archive "$KEEPALIVED_UNIT" | tar -C "$directory.new/$node" -xf - ||
       die "The backup is not complete. See above."
     # Append the previous backup's list of enabled systemd units, because some may have been disabled since then.
     cat "$directory/$node/services" >>"$directory.new/$node/services" 2>/dev/null || true

@@ -17,7 +17,7 @@ step_cutover() {
   for node in "${nodes[@]}"; do
     if runs_keepalived "$node"; then running+="$node "; fi
   done
-  if in_maintenance; then
+  if is_in_maintenance_mode; then
     find_active_nodes
     exit_if_problems_found "The cutover needs each VIP on exactly one node. Nothing has been changed."
     if [[ -z $running && ! -e $WORK_DIR/cutover-begun ]]; then
@@ -60,13 +60,13 @@ hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
     # Kill Keepalived on all nodes at the same moment, because the last one running would take all VIPs. SIGKILL is used
     # because Keepalived removes its addresses and LVS virtual servers when it gets SIGTERM.
     log_description_and_run "SIGSTOP, then SIGKILL, to $KEEPALIVED_UNIT on ${nodes[*]} at the same moment" \
-      run_synchronized_on_nodes 2 "${nodes[*]}" node_suspend_and_kill "$KEEPALIVED_UNIT" "${facts[all]:-}" "${vip_keys[@]}" || case $? in
+      run_synchronized_on_nodes 2 "${nodes[*]}" node_suspend_and_kill_keepalived "$KEEPALIVED_UNIT" "${facts[all]:-}" "${vip_keys[@]}" || case $? in
       2) die "Keepalived still holds the VIPs. Run the script again." ;;
       *) die "Keepalived has not stopped on all nodes, and will soon take the other nodes' VIPs. Run rollback.sh." ;;
     esac
   fi
   run_functions "${hooks[after_stop]}"
-  end_maintenance
+  end_maintenance_mode
   run on_nodes "${nodes[*]}" node_kill_keepalived "$KEEPALIVED_UNIT" asleep
   run_functions "${hooks[when_managed]}"
 }
@@ -89,14 +89,14 @@ pin_resource_groups_to_active_node() { # GROUP...
     cibadmin --modify --allow-create --scope constraints --xml-text "<constraints>$constraints</constraints>"
 }
 
-start_maintenance() {
+start_maintenance_mode() {
   write_state_file holding-still
   copy_state_files_to_nodes
   run crm_attribute --type crm_config --name maintenance-mode --update true
   wait_until_idle
 }
 
-end_maintenance() {
+end_maintenance_mode() {
   run crm_attribute --type crm_config --name maintenance-mode --update false
   remove_state_files holding-still
   wait_until_idle
@@ -113,7 +113,7 @@ check_predicted_moves() { # ERROR-MESSAGE...
   cibadmin --query >"$copy"
   CIB_file=$copy cibadmin --delete-all --force --xpath '//rsc_location[starts-with(@id,"kp-cutover-")]'
   # Delete the health check results (kp_* node attributes) from the CIB copy. In maintenance mode, they are stale.
-  if in_maintenance; then
+  if is_in_maintenance_mode; then
     CIB_file=$copy cibadmin --delete-all --force --xpath "//transient_attributes//nvpair[starts-with(@name,'kp_')]"
   fi
   CIB_file=$copy crm_attribute --type crm_config --name maintenance-mode --update false
@@ -135,7 +135,7 @@ check_predicted_moves() { # ERROR-MESSAGE...
 
 # Suspends all of Keepalived's processes with SIGSTOP, so that none can remove the VIPs. Kills them once Keepalived is
 # suspended on every node. If that is not confirmed within 3 s, Keepalived is resumed instead.
-node_suspend_and_kill() { # UNIT EXPECTED-VIP-LOCATIONS VIP...
+node_suspend_and_kill_keepalived() { # UNIT EXPECTED-VIP-LOCATIONS VIP...
   local there state=asleep
   # Ignore SIGPIPE. If the ssh connection breaks, this function must go on and resume the Keepalived that it suspends.
   trap '' PIPE
@@ -168,7 +168,7 @@ finish_cutover() {
 # /etc cannot be masked, and only stays disabled.
 mask_keepalived() {
   local undo_script=$WORK_DIR/scripts-before/migrate.sh
-  if [[ -e $undo_script ]] && is_script_unable_to_unmask_keepalived "$undo_script"; then return 0; fi
+  if [[ -e $undo_script ]] && is_script_too_old_to_unmask_keepalived "$undo_script"; then return 0; fi
   run on_nodes "${nodes[*]}" systemctl mask "$KEEPALIVED_UNIT" || true
 }
 
@@ -187,7 +187,7 @@ remove_leftover_vips() { # [in-place]
       left=${facts["$node has $resource"]}
       if [[ " $runs " == *" $node "* ]]; then
         if [[ " $left " != *" ${plan["place $resource $node"]} "* ]]; then continue; fi
-        left=$(list_unplanned_vip_interfaces "$resource" "$node")
+        left=$(list_wrong_interfaces_of_vip "$resource" "$node")
       elif [[ ${1:-} == in-place ]]; then
         continue
       fi

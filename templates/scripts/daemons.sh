@@ -1,7 +1,7 @@
 # Moves daemons that Keepalived's scripts have started out of Keepalived's control group. Otherwise the cutover would
 # kill them together with Keepalived. node_signal_unit repeats this just before SIGKILL, for newer daemons.
 move_daemons_out_of_keepalived_cgroup() {
-  run on_nodes "${nodes[*]}" node_detach_daemons "$KEEPALIVED_UNIT" ||
+  run on_nodes "${nodes[*]}" node_move_daemons_out_of_cgroup "$KEEPALIVED_UNIT" ||
     die "The cutover would kill daemons that Keepalived's scripts have started. Keepalived has not been touched."
 }
 
@@ -26,7 +26,7 @@ node_list_keepalived_descendants() { # UNIT
 
 # Moves the daemons that Keepalived's scripts have started into a separate systemd scope, so that they survive when
 # Keepalived is killed. It retries, because systemd moves them with a delay and refuses if one of them has just exited.
-node_detach_daemons() { # UNIT [resume, to also send SIGCONT to the daemons]
+node_move_daemons_out_of_cgroup() { # UNIT [resume, to also send SIGCONT to the daemons]
   local attempt pids previous=
   for attempt in {1..30}; do
     mapfile -t pids < <(node_list_keepalived_descendants "$1" | awk '$1 == "daemon" { print $2 }')

@@ -38,8 +38,8 @@ recreate_pre_migration_cib_file() {
 }
 
 # Prints the value of --agents (fast or standard) that an old migration probably used, judging by its CIB.
-guess_agents_option_of_old_release() { # CIB-FILE
+guess_if_cib_uses_fast_or_standard_agents() { # CIB-FILE
   if grep -qs 'provider="kp2pcm"' "$1" && ! grep -q '"ethmonitor_' "$1"; then echo fast; else echo standard; fi
 }
 
-is_script_unable_to_unmask_keepalived() { ! grep -q node_unmask_keepalived "$1"; } # PATH-OF-MIGRATE.SH
+is_script_too_old_to_unmask_keepalived() { ! grep -q node_unmask_keepalived "$1"; } # PATH-OF-MIGRATE.SH

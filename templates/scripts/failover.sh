@@ -20,15 +20,15 @@ check_failover() {
         test -n "$target"
     done
   done
-  if [[ -n ${pacemaker[unmanaged]:-} ]] && ! in_maintenance; then
+  if [[ -n ${pacemaker[unmanaged]:-} ]] && ! is_in_maintenance_mode; then
     for resource in "${planned_ids[@]}"; do
-      if [[ " ${pacemaker[unmanaged]} " == *" $resource "* ]]; then not_ok "Pacemaker does not manage $resource"; fi
+      if [[ " ${pacemaker[unmanaged]} " == *" $resource "* ]]; then report_failed_check "Pacemaker does not manage $resource"; fi
     done
   fi
   # Check that the cluster keeps its quorum if one more node fails. crm_simulate does not check that.
   if [[ $(read_cluster_property no-quorum-policy) != ignore ]] && corosync-quorumtool -s 2>/dev/null | awk '
     /^Total votes:/ { votes = $3 } /^Quorum:/ { needed = $2 } END { exit !(votes && votes <= needed) }'; then
-    not_ok "no failover: the cluster loses its quorum if another node fails (corosync-quorumtool -s)"
+    report_failed_check "no failover: the cluster loses its quorum if another node fails (corosync-quorumtool -s)"
   fi
 }
 
@@ -43,7 +43,7 @@ check_node_health() {
       if [[ " ${plan[*]} " == *':kp2pcm:vmac '* && ${holders[$resource]:-} != "$node" ]]; then continue; fi
       places+=("${parameter_of["$resource ip"]} ${plan["place $resource $node"]%/*}")
     done
-    while read -r line; do not_ok "$node: $line"; done < <(on_node "$node" node_find_disk_and_link_faults "${places[@]}" || echo 'no answer')
+    while read -r line; do report_failed_check "$node: $line"; done < <(on_node "$node" node_find_disk_and_link_faults "${places[@]}" || echo 'no answer')
   done
 }
 

@@ -29,9 +29,9 @@ check_vips_are_on_promoted_node() {
   done
 }
 
-hooks[before_return]+=' warn_vips_stop_following_database'
+hooks[before_return]+=' warn_that_database_colocation_ends'
 
-warn_vips_stop_following_database() {
+warn_that_database_colocation_ends() {
   local group
   for_each_pcs_or_cibadmin_command plan record_database_colocation
   for group in "${!followed[@]}"; do

@@ -1,8 +1,8 @@
 # During a rollback, this part hands FIFOs, VMAC interfaces and routes from the resource agents back to Keepalived.
-hooks[before_return]+=' hand_fifos_vmacs_routes_to_keepalived'
+hooks[before_return]+=' return_network_setup_to_keepalived'
 hooks[after_return]+=' remove_no_accept_rules'
 
-hand_fifos_vmacs_routes_to_keepalived() {
+return_network_setup_to_keepalived() {
   local id word words interfaces='' fifos=()
   for id in "${planned_ids[@]}"; do
     case ${plan["agent $id"]:-} in
@@ -17,13 +17,13 @@ hand_fifos_vmacs_routes_to_keepalived() {
       ocf:heartbeat:Route) set_keepalived_route_protocol "$id" ;;
     esac
   done
-  run on_nodes "${reachable_nodes[*]}" node_reset_notify_agents "${fifos[@]}"
+  run on_nodes "${reachable_nodes[*]}" node_stop_fifo_readers_and_clear_state "${fifos[@]}"
   mapfile -t words < <(printf %s "$interfaces" | sort -u)
   if ((${#words[@]} > 0)); then run on_nodes "${reachable_nodes[*]}" node_clear_vmac_interface_aliases "${words[@]}"; fi
 }
 
 # Stops the scripts that read the notify FIFOs, which Keepalived starts again. Also deletes the saved VRRP states.
-node_reset_notify_agents() { # FIFO-RESOURCE...
+node_stop_fifo_readers_and_clear_state() { # FIFO-RESOURCE...
   local id agent=/usr/lib/ocf/resource.d/kp2pcm/fifo
   for id in "$@"; do
     if [[ -x $agent ]]; then OCF_RESOURCE_INSTANCE=$id "$agent" stop; fi
@@ -45,12 +45,12 @@ remove_no_accept_rules() {
   local id
   for id in "${planned_ids[@]}"; do
     if [[ ${plan["agent $id"]:-} == ocf:kp2pcm:no-accept ]]; then
-      run on_nodes "${reachable_nodes[*]}" node_stop_no_accept_agent "$id"
+      run on_nodes "${reachable_nodes[*]}" node_remove_vip_firewall_rules "$id"
     fi
   done
 }
 
-node_stop_no_accept_agent() { # NO-ACCEPT-RESOURCE
+node_remove_vip_firewall_rules() { # NO-ACCEPT-RESOURCE
   local agent=/usr/lib/ocf/resource.d/kp2pcm/no-accept
   if [[ -x $agent ]]; then OCF_RESOURCE_INSTANCE=$1 "$agent" stop; fi
 }

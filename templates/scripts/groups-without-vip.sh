@@ -19,9 +19,9 @@ check_groups_without_vip() {
       printf '%s\n' "${pacemaker["runs $id"]:-no node}"
     done | sort -u)
     if [[ $places == *[[:space:]]* ]]; then
-      not_ok "$group must run on exactly one node, but its resources run on: ${places//$'\n'/, }"
+      report_failed_check "$group must run on exactly one node, but its resources run on: ${places//$'\n'/, }"
     else
-      ok "$group runs on $places"
+      report_passed_check "$group runs on $places"
     fi
   done
 }

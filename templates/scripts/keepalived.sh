@@ -47,11 +47,11 @@ node_kill_keepalived() { # UNIT any|asleep
     node_wait_until_stopped "$1"
   fi
   node_restore_systemd_auto_restart "$1"
-  node_restore_arp_ignore
+  node_undo_temporary_network_changes
 }
 
 node_signal_unit() { # SIGNAL UNIT
-  if [[ $1 == SIGKILL ]] && declare -F node_detach_daemons >/dev/null; then node_detach_daemons "$2" resume || true; fi
+  if [[ $1 == SIGKILL ]] && declare -F node_move_daemons_out_of_cgroup >/dev/null; then node_move_daemons_out_of_cgroup "$2" resume || true; fi
   if systemctl is-active --quiet "$2"; then systemctl kill --signal="$1" "$2"; fi
 }
 

@@ -50,7 +50,7 @@ check_unreachable_nodes() {
   done
 }
 
-choose_keep_stop_or_destroy_cluster() {
+decide_whether_to_keep_cluster() {
   if [[ -n ${option["destroy-cluster"]:-} ]]; then
     if [[ -n $left_out ]]; then
       die "The cluster cannot be destroyed without ${left_out% }, which would keep running it."
@@ -79,7 +79,7 @@ assume_cluster_state_for_dry_run() {
   control_node=${reachable_nodes[0]:-}
   own_resources=${planned_ids[*]}
   is_cluster_created_by_migration() { :; }
-  choose_keep_stop_or_destroy_cluster
+  decide_whether_to_keep_cluster
   for resource in "${resources[@]}"; do assume_vip_is_on_node "$resource" "$(find_preferred_node "${plan["group $resource"]}")"; done
 }
 
@@ -113,7 +113,7 @@ enter_maintenance_for_rollback() {
     copy_state_files_to_nodes
   fi
   if [[ -n $control_node && -n $own_resources ]]; then
-    if [[ $dry_run == no ]] && ! in_maintenance; then
+    if [[ $dry_run == no ]] && ! is_in_maintenance_mode; then
       strays=any
       # If Pacemaker can move VIPs without downtime (allow-migrate), clear the constraints of `pcs resource move`. The
       # VIPs then return to their preferred nodes now. Otherwise Keepalived would move them later, with downtime.
@@ -129,7 +129,7 @@ enter_maintenance_for_rollback() {
   for node in "${reachable_nodes[@]}"; do
     if is_online "$node"; then continue; fi
     if [[ -z $own_resources || " ${facts["$node resource"]:-} " != *" ${own_resources%% *} "* ]]; then continue; fi
-    run on_node "$node" node_store_maintenance_mode "$control_node" ||
+    run on_node "$node" node_set_maintenance_mode_in_cib_file "$control_node" ||
       problem "The stored cluster configuration on $node could not be changed. The cluster no longer starts at boot" \
         "there. Run this script again before you start the cluster on that node."
   done
@@ -139,7 +139,7 @@ enter_maintenance_for_rollback() {
 
 # Turns maintenance mode on in the CIB file of a node that is currently not in the cluster. Otherwise Pacemaker would
 # take the VIPs if it started on that node later.
-node_store_maintenance_mode() { # CONTROL-NODE
+node_set_maintenance_mode_in_cib_file() { # CONTROL-NODE
   if systemctl is-active --quiet pacemaker.service; then
     echo "$this_node and $1 have lost contact (split brain). Stopping the cluster on $this_node."
     crm_attribute --type crm_config --name maintenance-mode --update true
@@ -154,7 +154,7 @@ node_store_maintenance_mode() { # CONTROL-NODE
   fi
 }
 
-keep_stop_or_destroy_cluster() {
+remove_plan_or_shut_down_cluster() {
   case $cluster_choice in
     keep)
       if [[ -n $own_resources && -z $control_node ]]; then return 0; fi

@@ -100,13 +100,13 @@ prepare_dry_run() {
   say "Not every node can be reached from here. This dry run assumes that there is no cluster yet, that Keepalived" \
     "runs on all nodes, and that each group is on its preferred node."
   set_reachable_nodes
-  assume_no_cluster
+  set_cluster_state_to_none
   for group in "${moving_groups[@]}"; do set_active_node "$group" "$(find_preferred_node "$group")"; done
 }
 
 clean_up() {
   local status=$?
-  if [[ $has_unconfirmed_agents == yes ]]; then remove_unused_agents "$(find_previous_agents_option)"; fi
+  if [[ $has_unconfirmed_agents == yes ]]; then remove_unused_agents "$(read_installed_agent_profile)"; fi
   if ((status != 0)); then warn "$advice"; fi
   rm -rf "$scratch"
 }
@@ -177,7 +177,7 @@ step_prepare() {
       die "The packages are installed, but ${lacks//$'\n'/, }. Install that manually, and run the script again."
     fi
     for node in ${password:+"${nodes[@]}"}; do
-      printf 'hacluster:%s\n' "$password" | on_node_with_input /dev/stdin "$node" node_set_password
+      printf 'hacluster:%s\n' "$password" | on_node_with_input /dev/stdin "$node" node_set_hacluster_password
     done
   fi
   run on_nodes "${nodes[*]}" systemctl enable --now pcsd.service
@@ -186,7 +186,7 @@ step_prepare() {
 }
 
 # Sets the password of hacluster if the account has none, as after the installation of the packages.
-node_set_password() {
+node_set_hacluster_password() {
   local line
   # read fails on an incomplete line, so a broken connection cannot set a truncated password.
   IFS= read -r line

@@ -8,9 +8,9 @@ check_mounts() {
     directory=${parameter_of["$id directory"]}
     active=${pacemaker["runs $id"]:-}
     if [[ -n $active ]] && is_reachable "$active" && on_node "$active" mountpoint -q -- "$directory"; then
-      ok "$directory is mounted on $active"
+      report_passed_check "$directory is mounted on $active"
     else
-      not_ok "$directory is not mounted on ${active:-any node}, and $id runs on ${active:-no node}"
+      report_failed_check "$directory is not mounted on ${active:-any node}, and $id runs on ${active:-no node}"
     fi
     others=
     for node in "${reachable_nodes[@]}"; do

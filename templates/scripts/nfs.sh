@@ -52,7 +52,7 @@ check_nfs_state() {
   active=${pacemaker["runs ${nfs[server]}"]:-}
   if [[ -z ${nfs[state]} ]] || ! is_reachable "${active:-no node}"; then return 0; fi
   if on_node "$active" node_uses_shared_nfs_state "${nfs[state]}"; then
-    ok "the NFS server keeps the state of its clients on the shared disk"
+    report_passed_check "the NFS server keeps the state of its clients on the shared disk"
   else
     say "note    the NFS server on $active still has its local state, so clients lose their locks at its next move or" \
       "restart. To choose that time (MIGRATION.md states the pause): pcs resource restart ${nfs[server]}"

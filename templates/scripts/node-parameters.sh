@@ -5,7 +5,7 @@ record_node_parameters() { # XML
   if [[ ! $1 =~ $of_node ]]; then return 0; fi
   local resource=${BASH_REMATCH[1]} node=${BASH_REMATCH[2]} rest=${BASH_REMATCH[3]}
   while [[ $rest =~ \ name=\"([^\"]*)\"\ value=\"([^\"]*)\"(.*) ]]; do
-    set_parameter "$resource" "${BASH_REMATCH[1]}@$node" "${BASH_REMATCH[2]}"
+    record_resource_parameter "$resource" "${BASH_REMATCH[1]}@$node" "${BASH_REMATCH[2]}"
     rest=${BASH_REMATCH[3]}
   done
 }

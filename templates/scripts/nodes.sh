@@ -34,7 +34,7 @@ is_reachable() { # NODE
 }
 
 # Saves the source of the node_* functions once, because collecting it for each command would be slow.
-collect_node_functions() {
+cache_source_of_remote_functions() {
   local names
   mapfile -t names < <(compgen -A function node_)
   node_functions=$(declare -f "${names[@]}")
@@ -48,16 +48,16 @@ on_node() { # NODE COMMAND...
 # The marker line `begin` separates the command's output from anything that the remote .bashrc prints.
 on_node_with_input() { # FILE NODE COMMAND...
   if [[ $2 == "$this_node" ]]; then
-    print_remote_program '{' "$@" | bash --norc -s
+    print_bash_script_to_run_on_node '{' "$@" | bash --norc -s
   else
-    { echo '((EUID == 0)) || exec sudo -n bash --norc -s' && print_remote_program '{ echo; echo begin' "$@"; } |
+    { echo '((EUID == 0)) || exec sudo -n bash --norc -s' && print_bash_script_to_run_on_node '{ echo; echo begin' "$@"; } |
       $KP_SSH "$2" bash --norc -s | sed -u '0,/^begin$/d'
   fi
 }
 
 # Prints the bash program that a node is to run. Braces around it ensure that nothing runs if the connection breaks
 # halfway. The node reads the program with head, because bash reads a pipe byte by byte, which is slow.
-print_remote_program() { # FIRST-LINE INPUT-FILE NODE COMMAND...
+print_bash_script_to_run_on_node() { # FIRST-LINE INPUT-FILE NODE COMMAND...
   local program
   # shellcheck disable=SC2016 # the node expands PATH
   printf -v program '%s\n' "$1" 'export LC_ALL=C PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin' 'umask 022' \

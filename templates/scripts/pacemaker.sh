@@ -20,7 +20,7 @@ is_cib_valid() { # --live-check, or --xml-file FILE
 
 die_unless_cib_is_valid() { is_cib_valid --xml-file "$1" || die "$2"$'\n'"$complaints"; } # FILE SENTENCE
 
-in_maintenance() {
+is_in_maintenance_mode() {
   [[ $(read_cluster_property maintenance-mode) == true ]]
 }
 

@@ -58,7 +58,7 @@ node_list_temporary_vips_on_lo() {
 }
 
 # Undoes the temporary changes to arp_ignore, routes and addresses. Does nothing while a VIP is still parked on lo.
-node_restore_arp_ignore() {
+node_undo_temporary_network_changes() {
   if [[ ! -e /run/kp2pcm.undo ]] || grep -qwFf <(node_list_temporary_vips_on_lo) <<<"$(ip -o addr show dev lo)"; then return 0; fi
   tac /run/kp2pcm.undo | bash --norc 2>/dev/null || true # Errors are ignored, because an interface may no longer exist.
   rm /run/kp2pcm.undo
@@ -69,7 +69,7 @@ node_remove_temporary_vips_from_lo() { # ADDRESS...
   for address in "$@"; do
     if [[ $address == *:* ]]; then node_remove_address "$address" lo/128; else node_remove_address "$address" lo/32; fi
   done
-  node_restore_arp_ignore
+  node_undo_temporary_network_changes
 }
 
 # Removes the temporary copies of VIPs that a rollback has put on lo. With `taken`, a copy is removed only if its VIP is

@@ -23,9 +23,9 @@ needs_programs() { requirements+=("$@"); }       # PROGRAM|AGENT...
 needs_debian_packages() { plan[debian]+=" $*"; } # PACKAGE...
 needs_fedora_packages() { plan[fedora]+=" $*"; } # PACKAGE...
 declare_preempt_delay() { plan["delay $1"]=$2; } # GROUP SECONDS
-declare_units_replacing_checks() { plan[checked_units]=$*; }
-declare_units_replacing_notify_scripts() { plan[notified_units]=$*; }
-declare_vip_moves_to_base_interface() { leaving[$1]=$2; }                      # VIP vmac|ipvlan
+record_units_that_replace_track_scripts() { plan[checked_units]=$*; }
+record_units_that_replace_notify_scripts() { plan[notified_units]=$*; }
+mark_vip_for_move_to_base_interface() { leaving[$1]=$2; }                      # VIP vmac|ipvlan
 needs_secret() { secrets+=("$@"); }                                            # PLACEHOLDER file|environment SOURCE
 declare_load_balancer_nodes() { plan[balanced_by]=$1 plan[balancers]=${*:2}; } # keepalived|ldirectord NODE...
 
@@ -46,11 +46,11 @@ for_each_pcs_or_cibadmin_command() { # FUNCTION-OF-THE-PLAN FUNCTION
 
 read_plan() {
   declare_needs
-  for_each_pcs_or_cibadmin_command plan record_plan_command
-  register_plan_vips
+  for_each_pcs_or_cibadmin_command plan parse_pcs_command_into_plan
+  build_vip_lookup_tables
 }
 
-record_plan_command() { # PROGRAM WORD...
+parse_pcs_command_into_plan() { # PROGRAM WORD...
   local word id=${4:-}
   case "$2 $3" in
     'property set')
@@ -84,11 +84,11 @@ record_plan_command() { # PROGRAM WORD...
   esac
 }
 
-set_parameter() { parameter_of["$1 $2"]=$3; }                # ID NAME VALUE
+record_resource_parameter() { parameter_of["$1 $2"]=$3; }                # ID NAME VALUE
 register_vip() { resources+=("$1") && plan["group $1"]=$2; } # VIP GROUP
 
 # Finds the VIPs among the plan's resources, and records the group, address and interface of each VIP in `plan`.
-register_plan_vips() {
+build_vip_lookup_tables() {
   local resource group address node interface key list
   local -A uses=()
   for resource in "${planned_ids[@]}"; do

@@ -1,5 +1,5 @@
 # Checks one node without changing it. Each line of output is `say`, `warn` or `problem`, followed by a message.
-node_preflight() { # VARIABLES
+node_run_preflight_checks() { # VARIABLES
   local name version text open='trusted .{1,10}active|high-availability|540[45]'
   eval "$1"
   node_list_missing_programs "${requirements[@]}" | sed "s/.*/$lacking/"
@@ -123,7 +123,7 @@ check_nodes() {
         "also use an account with passwordless sudo (User in ~/.ssh/config), or another command (KP_SSH)."
     fi
   done
-  query_nodes "${reachable_nodes[*]}" node_preflight \
+  query_nodes "${reachable_nodes[*]}" node_run_preflight_checks \
     "$(declare -p nodes requirements needed_files READ_AS PCS oldest_pcs KEEPALIVED_UNIT naming lacking links)"
   print_messages_from_nodes
   # Compare the versions of pcs, Pacemaker and Corosync between the nodes. Like pcs, ignore the package revisions.

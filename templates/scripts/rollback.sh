@@ -38,9 +38,9 @@ has_unit_property_in_backup() { # NODE PROPERTY=VALUE
 named_vips=() # The VIPs that a text search finds in Keepalived's files. It misses addresses in another notation.
 is_vip_in_keepalived_config() { [[ " ${named_vips[*]} " == *" $1 "* ]]; }
 
-check_keepalived() {
+check_keepalived_can_take_vips() {
   local resource names unnamed=
-  query_nodes "${reachable_nodes[*]}" node_check_keepalived "$KEEPALIVED_UNIT" "$WORK_DIR/backup" "${vip_keys[@]%%\%*}"
+  query_nodes "${reachable_nodes[*]}" node_check_keepalived_unit_and_config "$KEEPALIVED_UNIT" "$WORK_DIR/backup" "${vip_keys[@]%%\%*}"
   print_messages_from_nodes
   exit_if_problems_found "Nothing has been changed."
   names=$(awk '$2 == "names" { print tolower($3) }' <<<"$node_output")
@@ -58,7 +58,7 @@ check_keepalived() {
 }
 
 # Checks that Keepalived is installed, and reports the errors of keepalived --config-test that are new since the backup.
-node_check_keepalived() { # UNIT BACKUP-DIRECTORY VIP...
+node_check_keepalived_unit_and_config() { # UNIT BACKUP-DIRECTORY VIP...
   local state
   state=$(systemctl show --property=LoadState "$1")
   # Check that Keepalived is installed. systemd does not show that for a masked unit, so look for the program then.
@@ -76,8 +76,8 @@ node_check_keepalived() { # UNIT BACKUP-DIRECTORY VIP...
 node_start_keepalived_when_all_ready() { # UNIT
   echo ready
   read -r _
-  # Start Keepalived through the wrapper node_exclude_failed_servers if it is defined, which is only the case with LVS.
-  $(compgen -A function node_exclude_failed_servers) systemctl start "$1"
+  # Start Keepalived through the wrapper node_start_lvs_without_failed_servers if it is defined, which is only the case with LVS.
+  $(compgen -A function node_start_lvs_without_failed_servers) systemctl start "$1"
 }
 
 # Starts Keepalived on all active nodes at the same moment. If one node started earlier, it would receive no adverts and
@@ -133,7 +133,7 @@ wait_for_keepalived_vips() { # RESOURCE...
 # Starts Keepalived on the active nodes first, so that the VIPs stay where they are, and then on the other nodes.
 return_vips_to_keepalived() {
   local node resource up=("${!holders[@]}" "${!placeholders[@]}") start=(systemctl start)
-  if [[ -n ${plan[balancers]} ]]; then start=(node_exclude_failed_servers systemctl start); fi
+  if [[ -n ${plan[balancers]} ]]; then start=(node_start_lvs_without_failed_servers systemctl start); fi
   run on_nodes "${reachable_nodes[*]}" node_unmask_keepalived "$KEEPALIVED_UNIT"
   start_keepalived_on_active_nodes
   wait_for_keepalived_vips "${up[@]}" ||
@@ -205,9 +205,9 @@ main() {
     find_node_running_pacemaker
     read_cluster_resources
     check_unreachable_nodes
-    choose_keep_stop_or_destroy_cluster
+    decide_whether_to_keep_cluster
     warn_of_manually_added_cib_elements
-    check_keepalived
+    check_keepalived_can_take_vips
     confirm "Keepalived will take the VIPs back, and this script will $cluster_choice the cluster."
     trap 'if (($? != 0)); then warn "Fix the cause and run rollback.sh again. It continues from here."; fi' EXIT
   fi
@@ -217,7 +217,7 @@ main() {
   run_functions "${hooks[before_return]}"
   return_vips_to_keepalived
   run_functions "${hooks[after_return]}"
-  keep_stop_or_destroy_cluster
+  remove_plan_or_shut_down_cluster
   run_functions "${hooks[at_end]}"
   remove_state_files cutover-begun
   remove_unused_agents

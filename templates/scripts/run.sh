@@ -153,11 +153,11 @@ take_lock_and_open_log() { # SCRIPT
 # Each run locks its own node before it checks the others. If two runs start at the same moment, both stop.
 check_no_concurrent_kp2pcm_script() {
   local busy
-  busy=$(on_nodes "${nodes[*]}" node_print_if_locked "$LOCK_FILE" "$lock_token" 2>/dev/null | xargs || true)
+  busy=$(on_nodes "${nodes[*]}" node_report_lock_held_by_another_script "$LOCK_FILE" "$lock_token" 2>/dev/null | xargs || true)
   if [[ -n $busy ]]; then die "Another kp2pcm script is running on $busy. Nothing has been changed."; fi
 }
 
-node_print_if_locked() { # FILE TOKEN
+node_report_lock_held_by_another_script() { # FILE TOKEN
   if [[ ! -e $1 || $(<"$1") == "$2" ]]; then return 0; fi
   # Only exit status 1 of flock means that the lock is held.
   flock -n "$1" true || (($? != 1)) || echo

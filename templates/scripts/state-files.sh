@@ -48,7 +48,7 @@ node_extract_state_files() { # DIRECTORY NAME...
 declare -A newest=([node]='' [directory]='' [plan]='' [legacy]=no)
 
 find_newest_state_files() {
-  query_nodes "${reachable_nodes[*]}" node_list_state_file_copies "$WORK_DIR"
+  query_nodes "${reachable_nodes[*]}" node_list_state_directories "$WORK_DIR"
   read -r 'newest[node]' _ 'newest[directory]' 'newest[plan]' < <(awk -v here="$this_node" '
     $2 != "legacy" && ($2 > newest || $2 == newest && $1 == here) { newest = $2; found = $0 }
     END { print found }' <<<"$node_output")
@@ -71,7 +71,7 @@ fetch_newest_state_files() {
 }
 
 # Prints a line `SERIAL DIRECTORY PLAN` for each copy of the state files on this node.
-node_list_state_file_copies() { # DIRECTORY
+node_list_state_directories() { # DIRECTORY
   local directory
   if [[ -e $1/serial ]]; then echo "$(grep . "$1/serial" || echo 0) $1 $(cat "$1/plan" 2>/dev/null)"; fi
   for directory in $(node_list_plan_directories "$1"); do node_describe_legacy_state "$directory"; done

@@ -6,9 +6,9 @@ hooks[when_managed]+=' wait_for_first_check_results'
 # Keepalived. After the cutover, such a script would fail and Pacemaker would stop the VIPs.
 run_check_scripts_once() {
   local item id group node name words
-  query_nodes "${reachable_nodes[*]}" node_find_foreground_scripts "$KEEPALIVED_UNIT"
+  query_nodes "${reachable_nodes[*]}" node_report_long_running_scripts "$KEEPALIVED_UNIT"
   print_messages_from_nodes
-  for item in $(list_check_attributes); do
+  for item in $(list_attributes_set_by_track_scripts); do
     id=${plan["tracker $item"]}
     # Skip a track script with `weight 0 reverse`, because such a script has to fail on a healthy node.
     if [[ ${plan["bad $item"]} != 1 ]]; then continue; fi
@@ -24,7 +24,7 @@ run_check_scripts_once() {
   done
 }
 
-list_check_attributes() {
+list_attributes_set_by_track_scripts() {
   local item id
   for item in ${plan[watched]}; do
     id=${plan["tracker $item"]}
@@ -37,7 +37,7 @@ wait_for_first_check_results() {
   local item id node seconds began=$SECONDS
   if [[ $dry_run == yes ]]; then return 0; fi
   read_cluster_status "$this_node"
-  for item in $(list_check_attributes); do
+  for item in $(list_attributes_set_by_track_scripts); do
     id=${plan["tracker $item"]}
     seconds=${parameter_of["$id timeout"]:-10}
     for node in "${nodes[@]}"; do
@@ -51,7 +51,7 @@ wait_for_first_check_results() {
 }
 
 # Reports scripts that Keepalived started long ago and that still run, because killing Keepalived would end them too.
-node_find_foreground_scripts() { # UNIT
+node_report_long_running_scripts() { # UNIT
   local kind pid seconds name
   node_list_keepalived_descendants "$1" | sort -rnk 3 | sort -su -k 1,1 -k 4 | while read -r kind pid seconds name; do
     if [[ $kind == daemon ]] && ((seconds >= 2)); then
@@ -72,7 +72,7 @@ node_run_check_script_once() { # ID COMMAND USER GROUP TIMEOUT
   file=$(type -P -- "${words[0]}") || return 0
   if [[ -n $(node_print_why_file_cannot_execute "$file") ]]; then
     return 0
-  elif node_script_tests_if_keepalived_runs < <(echo "${words[*]}" && grep -I '' "$file"); then
+  elif node_detect_keepalived_status_check < <(echo "${words[*]}" && grep -I '' "$file"); then
     echo "problem the check $1 tests whether Keepalived runs. After the cutover it would fail on every node, and" \
       "Pacemaker would stop the VIPs. Remove that test from the check."
   else
@@ -89,7 +89,7 @@ node_run_check_script_once() { # ID COMMAND USER GROUP TIMEOUT
 
 # True if the shell code on standard input tests whether Keepalived runs. Each pipeline is examined alone, with quotes
 # removed. Pipelines that only print a message, or send Keepalived a signal other than 0, do not count.
-node_script_tests_if_keepalived_runs() {
+node_detect_keepalived_status_check() {
   local name='[ /]keepalived(\.service)?($|[ |)>`])'
   local query='\b(pgrep|pidof|pidwait|ps|is-active|(systemctl|service) .*status|SIGNAL0)\b'
   # shellcheck disable=SC2016 # it removes the $ that ends a pattern of grep

@@ -5,7 +5,7 @@ declare -A found_on=()
 # given. The VIP moves to the base interface, so its MAC address may change.
 check_virtual_interface() { # RESOURCE NODE FAULT
   local consequence interface more='' planned=${plan["place $1 $2"]}
-  interface=$(list_unplanned_vip_interfaces "$1" "$2")
+  interface=$(list_wrong_interfaces_of_vip "$1" "$2")
   if [[ ${interface#*/} != "${planned#*/} " ]]; then
     problem "${plan["group $1"]}: $3."
     return 0
@@ -27,12 +27,12 @@ check_virtual_interface() { # RESOURCE NODE FAULT
   fi
 }
 
-hooks[simulate_options]+=' assume_vips_on_base_interface'
+hooks[simulate_options]+=' print_options_to_simulate_running_vips'
 hooks[after_stop]+=' move_vips_off_vmac_interfaces'
 
 # Prints options that make crm_simulate treat the VIPs on VMAC interfaces as running. The cutover keeps these VIPs up,
 # but Pacemaker looks for them on the base interface and considers them stopped.
-assume_vips_on_base_interface() {
+print_options_to_simulate_running_vips() {
   local id
   for id in "${!found_on[@]}"; do
     printf '%s\n' --op-inject "${id}_monitor_0@${active_node[${plan["group $id"]}]}=0"
@@ -76,7 +76,7 @@ node_move_vips_to_base_interface() { # RESOURCE ADDRESS INTERFACE...
     node_remove_address "${places[@]:at:2}"
     node_delete_unused_interfaces "${places[at + 1]%/*}"
   done
-  node_restore_arp_ignore
+  node_undo_temporary_network_changes
 }
 
 node_delete_unused_interfaces() { # INTERFACE...

@@ -1,11 +1,11 @@
 # With `--agents fast`, a watcher daemon reacts to lost links and deleted VIPs. This part checks that it runs, because
 # Pacemaker notices a dead watcher only at the next monitor operation.
-hooks[more_checks]+=' check_watchers'
+hooks[more_checks]+=' check_that_link_watcher_daemons_run'
 
-check_watchers() {
+check_that_link_watcher_daemons_run() {
   local node
   for node in "${reachable_nodes[@]}"; do
-    if [[ ${pacemaker["node $node"]:-} != online ]] || ! needs_watcher "$node"; then continue; fi
+    if [[ ${pacemaker["node $node"]:-} != online ]] || ! should_run_link_watcher_daemon "$node"; then continue; fi
     run_check_and_print_ok_or_failure "the watcher runs on $node" \
       "the watcher is dead or hangs on $node, so a lost link moves no VIP. See systemctl status kp2pcm-watcher" \
       on_node "$node" node_has_live_watcher
@@ -13,7 +13,7 @@ check_watchers() {
 }
 
 # True if the node needs kp2pcm's watcher daemon, because a resource there relies on it to notice lost links or VIPs.
-needs_watcher() { # NODE
+should_run_link_watcher_daemon() { # NODE
   local id
   for id in "${planned_ids[@]}"; do
     if [[ " ${pacemaker["runs $id"]:-} " != *" $1 "* ]]; then continue; fi

@@ -3,15 +3,20 @@ import { afterEach, describe, expect, it } from 'vitest';
 import type { Plan, Primitive } from '../../src/plan/plan.ts';
 import { planNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
-import { addresses, closeHosts, isPossible, openHost } from './address-hosts.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
+import {
+  canUseNetworkNamespaces,
+  createTestHost,
+  destroyTestHosts,
+  listHostAddresses,
+} from './address-hosts.ts';
 import type { RoutingHost } from './routing-host.ts';
-import { functionsOf } from './script-function.ts';
+import { getScriptWithoutMainCall } from './script-function.ts';
 
 const success = 0;
 const notRunning = 7;
 
-afterEach(closeHosts);
+afterEach(destroyTestHosts);
 
 /**
  * Entries of virtual_ipaddress for the tests. They cover the address options, both alone and combined, including
@@ -54,88 +59,109 @@ const excluded = [
   '2001:db8::21 home preferred_lft forever',
   'ff05::99/128 autojoin',
 ];
-const refused = ['192.0.2.40/24 autojoin', '2001:db8::41/60 mngtmpaddr'];
+const rejectedEntries = ['192.0.2.40/24 autojoin', '2001:db8::41/60 mngtmpaddr'];
 
-const configurationOf = (addresses: readonly string[], others: readonly string[]) =>
-  vrrpInstance({
+const buildKeepalivedConf = (addresses: readonly string[], excludedAddresses: readonly string[]) =>
+  renderVrrpInstance({
     ...{ priority: 255, addresses },
-    lines: ['state MASTER', 'virtual_ipaddress_excluded {', ...others, '}'],
+    lines: ['state MASTER', 'virtual_ipaddress_excluded {', ...excludedAddresses, '}'],
   });
 
-function planOf(configuration: string): Plan {
+function planTwoNodeCluster(configuration: string): Plan {
   return planNodes({ lb1: configuration, lb2: configuration.replace('255', '100') }).plan;
 }
 
-const addressesOf = (plan: Plan): Primitive[] =>
+const listVipResources = (plan: Plan): Primitive[] =>
   plan.resources.flatMap((resource) =>
     resource.kind === 'primitive' && resource.agent.endsWith(':vip') ? [resource] : [],
   );
 
 /** Runs one action of the vip agent for each resource. Returns the exit statuses by resource ID. */
-function callAll(host: RoutingHost, action: string, resources: readonly Primitive[]) {
+function runActionOnResources(host: RoutingHost, action: string, resources: readonly Primitive[]) {
   return Object.fromEntries(
     resources.map(({ id, agent, attributes }) => {
       expect(agent).toBe('ocf:kp2pcm:vip');
-      return [id, host.call('vip', action, id, attributes).status];
+      return [id, host.runAgent('vip', action, id, attributes).status];
     }),
   );
 }
 
-const allAnswer = (resources: readonly Primitive[], status: number) =>
+const mapResourcesToStatus = (resources: readonly Primitive[], status: number) =>
   Object.fromEntries(resources.map(({ id }) => [id, status]));
 
-describe.skipIf(!isPossible || !requireTool('keepalived'))('ocf:kp2pcm:vip next to Keepalived', () => {
-  it('adds what Keepalived adds, of every option, and takes it away again', async () => {
-    const configuration = configurationOf(
-      [...entries, ...refused.slice(0, 1)],
-      [...excluded, ...refused.slice(1)],
-    );
-    const resources = addressesOf(planOf(configuration));
-    const wanted = resources.filter(
-      ({ attributes }) => !refused.some((entry) => entry.startsWith(`${attributes['ip']}/`)),
-    );
-    // To save time, run some of the checks below on every sixth resource only.
-    const few = wanted.filter((_, index) => index % 6 === 0);
-    const theirs = await openHost();
-    const ours = await openHost();
-    const before = addresses(ours);
-    await theirs.startDaemon(configuration);
-    expect(callAll(ours, 'monitor', few)).toEqual(allAnswer(few, notRunning));
-    expect(callAll(ours, 'start', wanted)).toEqual(allAnswer(wanted, success));
-    const [added, daemons] = [addresses(ours), addresses(theirs)];
-    expect(added.length - before.length).toBe(entries.length + excluded.length);
-    // Compare the addresses in sorted order. The order differs from Keepalived's, because VIPs without options share
-    // one resource and are added first.
-    expect(added.toSorted()).toEqual(daemons.toSorted());
-    expect(callAll(ours, 'monitor', wanted)).toEqual(allAnswer(wanted, success));
-    expect(callAll(ours, 'start', few)).toEqual(allAnswer(few, success));
-    expect(addresses(ours)).toEqual(added);
-    expect(callAll(ours, 'stop', wanted.toReversed())).toEqual(allAnswer(wanted, success));
-    expect(addresses(ours)).toEqual(before);
-    expect(callAll(ours, 'stop', few)).toEqual(allAnswer(few, success));
-  }, 300_000);
+describe.skipIf(!canUseNetworkNamespaces || !requireTool('keepalived'))(
+  'ocf:kp2pcm:vip next to Keepalived',
+  () => {
+    it('adds what Keepalived adds, of every option, and takes it away again', async () => {
+      const configuration = buildKeepalivedConf(
+        [...entries, ...rejectedEntries.slice(0, 1)],
+        [...excluded, ...rejectedEntries.slice(1)],
+      );
+      const resources = listVipResources(planTwoNodeCluster(configuration));
+      const acceptedResources = resources.filter(
+        ({ attributes }) => !rejectedEntries.some((entry) => entry.startsWith(`${attributes['ip']}/`)),
+      );
+      // To save time, run some of the checks below on every sixth resource only.
+      const sampledResources = acceptedResources.filter((_, index) => index % 6 === 0);
+      const keepalivedHost = await createTestHost();
+      const agentHost = await createTestHost();
+      const before = listHostAddresses(agentHost);
+      await keepalivedHost.startKeepalived(configuration);
+      expect(runActionOnResources(agentHost, 'monitor', sampledResources)).toEqual(
+        mapResourcesToStatus(sampledResources, notRunning),
+      );
+      expect(runActionOnResources(agentHost, 'start', acceptedResources)).toEqual(
+        mapResourcesToStatus(acceptedResources, success),
+      );
+      const [added, keepalivedAddresses] = [listHostAddresses(agentHost), listHostAddresses(keepalivedHost)];
+      expect(added.length - before.length).toBe(entries.length + excluded.length);
+      // Compare the addresses in sorted order. The order differs from Keepalived's, because VIPs without options share
+      // one resource and are added first.
+      expect(added.toSorted()).toEqual(keepalivedAddresses.toSorted());
+      expect(runActionOnResources(agentHost, 'monitor', acceptedResources)).toEqual(
+        mapResourcesToStatus(acceptedResources, success),
+      );
+      expect(runActionOnResources(agentHost, 'start', sampledResources)).toEqual(
+        mapResourcesToStatus(sampledResources, success),
+      );
+      expect(listHostAddresses(agentHost)).toEqual(added);
+      expect(runActionOnResources(agentHost, 'stop', acceptedResources.toReversed())).toEqual(
+        mapResourcesToStatus(acceptedResources, success),
+      );
+      expect(listHostAddresses(agentHost)).toEqual(before);
+      expect(runActionOnResources(agentHost, 'stop', sampledResources)).toEqual(
+        mapResourcesToStatus(sampledResources, success),
+      );
+    }, 300_000);
 
-  it('continues with what a killed daemon leaves', async () => {
-    const configuration = configurationOf(entries, excluded);
-    const resources = addressesOf(planOf(configuration));
-    const host = await openHost();
-    await host.startDaemon(configuration);
-    const held = addresses(host);
-    await host.killDaemon();
-    expect(callAll(host, 'monitor', resources)).toEqual(allAnswer(resources, success));
-    expect(callAll(host, 'start', resources)).toEqual(allAnswer(resources, success));
-    expect(addresses(host)).toEqual(held);
-    expect(callAll(host, 'stop', resources)).toEqual(allAnswer(resources, success));
-    expect(addresses(host).join('\n')).not.toMatch(/192\.0\.2\.1\d|198\.51\.100|2001:db8::1\d|autojoin/);
-  }, 300_000);
-});
+    it('continues with what a killed daemon leaves', async () => {
+      const configuration = buildKeepalivedConf(entries, excluded);
+      const resources = listVipResources(planTwoNodeCluster(configuration));
+      const host = await createTestHost();
+      await host.startKeepalived(configuration);
+      const held = listHostAddresses(host);
+      await host.killKeepalived();
+      expect(runActionOnResources(host, 'monitor', resources)).toEqual(
+        mapResourcesToStatus(resources, success),
+      );
+      expect(runActionOnResources(host, 'start', resources)).toEqual(
+        mapResourcesToStatus(resources, success),
+      );
+      expect(listHostAddresses(host)).toEqual(held);
+      expect(runActionOnResources(host, 'stop', resources)).toEqual(mapResourcesToStatus(resources, success));
+      expect(listHostAddresses(host).join('\n')).not.toMatch(
+        /192\.0\.2\.1\d|198\.51\.100|2001:db8::1\d|autojoin/,
+      );
+    }, 300_000);
+  },
+);
 
 /**
  * Runs a shell command on the test host, with the functions of rollback.sh defined. Paths under /run are redirected to
  * a temporary directory, because the test host shares /run with the real machine.
  */
-function onNode(host: RoutingHost, plan: Plan, command: string) {
-  const text = functionsOf(plan, 'rollback.sh').replaceAll('/run/', `${host.folder}/`) + command;
+function runWithRollbackFunctions(host: RoutingHost, plan: Plan, command: string) {
+  const text = getScriptWithoutMainCall(plan, 'rollback.sh').replaceAll('/run/', `${host.folder}/`) + command;
   return host.run(['bash', '--norc', '-c', text]);
 }
 
@@ -143,47 +169,49 @@ function onNode(host: RoutingHost, plan: Plan, command: string) {
  * Builds a shell command that finds the given VIPs on the node and moves them to the loopback interface. The sed call
  * converts "eth0 24" to "eth0/24", the format that node_move_vips_to_lo expects.
  */
-const makeRoom = (keys: string) =>
+const buildMoveVipsToLoCommand = (keys: string) =>
   `node_move_vips_to_lo $(node_find_addresses ${keys} | sed -E 's: ([0-9]+)$:/\\1:')`;
 
-describe.skipIf(!isPossible)('the scripts and an address with a peer', () => {
+describe.skipIf(!canUseNetworkNamespaces)('the scripts and an address with a peer', () => {
   it('find it with the length of its peer, and take it away', async () => {
-    const plan = planOf(
-      configurationOf(['192.0.2.12 peer 192.0.2.112'], ['2001:db8::16 peer 2001:db8::116']),
+    const plan = planTwoNodeCluster(
+      buildKeepalivedConf(['192.0.2.12 peer 192.0.2.112'], ['2001:db8::16 peer 2001:db8::116']),
     );
-    const host = await openHost();
-    const resources = addressesOf(plan);
-    expect(callAll(host, 'start', resources)).toEqual(allAnswer(resources, success));
+    const host = await createTestHost();
+    const resources = listVipResources(plan);
+    expect(runActionOnResources(host, 'start', resources)).toEqual(mapResourcesToStatus(resources, success));
     const keys = '192.0.2.12 2001:db8::16';
-    const find = () => onNode(host, plan, `node_find_addresses ${keys}`).output;
+    const find = () => runWithRollbackFunctions(host, plan, `node_find_addresses ${keys}`).output;
     expect(find()).toBe('192.0.2.12 eth0 32\n2001:db8::16 eth0 128\n');
-    expect(onNode(host, plan, makeRoom(keys))).toMatchObject({ status: 0 });
+    expect(runWithRollbackFunctions(host, plan, buildMoveVipsToLoCommand(keys))).toMatchObject({ status: 0 });
     expect(find()).toBe('192.0.2.12 lo 32\n2001:db8::16 lo 128\n');
-    expect(callAll(host, 'monitor', resources)).toEqual(allAnswer(resources, notRunning));
-    expect(callAll(host, 'start', resources)).toEqual(allAnswer(resources, success));
+    expect(runActionOnResources(host, 'monitor', resources)).toEqual(
+      mapResourcesToStatus(resources, notRunning),
+    );
+    expect(runActionOnResources(host, 'start', resources)).toEqual(mapResourcesToStatus(resources, success));
   });
 });
 
-describe.skipIf(!isPossible || !requireTool('keepalived'))(
+describe.skipIf(!canUseNetworkNamespaces || !requireTool('keepalived'))(
   'the scripts and the same address elsewhere',
   () => {
     /** Returns the keys by which rollback.sh identifies the VIPs on a node, such as `192.0.2.11` or `fe80::10%eth0`. */
-    function keysOn(plan: Plan, node: string): string[] {
+    function listVipKeysOnNode(plan: Plan, node: string): string[] {
       const list = `for resource in "\${resources[@]}"; do echo "\${plan["key $resource ${node}"]}"; done`;
-      const { stdout } = spawnSync('bash', ['-c', functionsOf(plan, 'rollback.sh') + list], {
+      const { stdout } = spawnSync('bash', ['-c', getScriptWithoutMainCall(plan, 'rollback.sh') + list], {
         encoding: 'utf8',
       });
       return stdout.trimEnd().split('\n');
     }
 
     it('tell it by its interface, give it no placeholder, and leave that of others alone', async () => {
-      const configuration = configurationOf(
+      const configuration = buildKeepalivedConf(
         ['192.0.2.10/24', '192.0.2.10/32 dev eth1', '192.0.2.11/24', '203.0.113.60/32 dev lo'],
         ['fe80::10/64', 'fe80::10/64 dev eth1', '2001:db8::11/64'],
       );
-      const plan = planOf(configuration);
-      const resources = addressesOf(plan);
-      const keys = keysOn(plan, 'lb2');
+      const plan = planTwoNodeCluster(configuration);
+      const resources = listVipResources(plan);
+      const keys = listVipKeysOnNode(plan, 'lb2');
       expect(keys.toSorted()).toEqual([
         '192.0.2.10%eth0',
         '192.0.2.10%eth1',
@@ -202,36 +230,42 @@ describe.skipIf(!isPossible || !requireTool('keepalived'))(
         'fe80::10%eth1 eth1 64',
         '2001:db8::11 eth0 64',
       ].sort();
-      const host = await openHost();
+      const host = await createTestHost();
       const run = (command: string) => {
-        const { status, output, log } = onNode(host, plan, command);
+        const { status, output, log } = runWithRollbackFunctions(host, plan, command);
         expect({ status, log }).toEqual({ status: 0, log: '' });
         return output.trimEnd().split('\n').sort();
       };
       // Put the same link-local address as a VIP on an unrelated interface, as can happen with a Docker bridge. The
       // scripts must leave that address alone.
-      host.ip([
+      host.runIpCommands([
         'link add docker0 type veth peer name far2',
         'address add fe80::10/64 dev docker0 nodad',
         'link set docker0 up',
       ]);
 
-      await host.startDaemon(configuration);
+      await host.startKeepalived(configuration);
       expect(run(`node_find_addresses ${keys.join(' ')}`)).toEqual(held);
-      await host.killDaemon();
-      expect(callAll(host, 'monitor', resources)).toEqual(allAnswer(resources, success));
+      await host.killKeepalived();
+      expect(runActionOnResources(host, 'monitor', resources)).toEqual(
+        mapResourcesToStatus(resources, success),
+      );
       expect(run(`node_find_addresses ${keys.join(' ')}`)).toEqual(held);
 
-      run(makeRoom(keys.join(' ')));
-      expect(callAll(host, 'monitor', resources)).toEqual(allAnswer(resources, notRunning));
+      run(buildMoveVipsToLoCommand(keys.join(' ')));
+      expect(runActionOnResources(host, 'monitor', resources)).toEqual(
+        mapResourcesToStatus(resources, notRunning),
+      );
       expect(run(`node_find_addresses ${keys.join(' ')}`)).toEqual([
         '192.0.2.11 lo 32',
         '2001:db8::11 lo 128',
       ]);
-      expect(addresses(host).join('\n')).toMatch(/docker0 .*fe80::10\/64/);
-      await host.startDaemon(configuration);
-      const back = run(`node_find_addresses ${keys.join(' ')}`);
-      expect(back.filter((line) => !/ lo (32|128)$/.test(line) || line.includes('%'))).toEqual(held);
+      expect(listHostAddresses(host).join('\n')).toMatch(/docker0 .*fe80::10\/64/);
+      await host.startKeepalived(configuration);
+      const addressesAfterRestart = run(`node_find_addresses ${keys.join(' ')}`);
+      expect(
+        addressesAfterRestart.filter((line) => !/ lo (32|128)$/.test(line) || line.includes('%')),
+      ).toEqual(held);
     }, 120_000);
   },
 );

@@ -13,36 +13,36 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inject } from 'vitest';
 import { type AgentName, agentText } from '../../templates/agents/index.ts';
-import { endWatcher } from './watching-process.ts';
+import { killWatcherProcessGroup } from './watching-process.ts';
 
 /** The OCF exit statuses that the tests expect from resource agents. */
-export const statuses = { running: 0, notInstalled: 5, notConfigured: 6, notRunning: 7 } as const;
+export const ocfStatuses = { running: 0, notInstalled: 5, notConfigured: 6, notRunning: 7 } as const;
 
 /**
  * Runs a resource agent in a temporary directory, with the environment variables that Pacemaker would set. A stub of
  * attrd_updater records the node attributes that the agent sets.
  */
-export class AgentStage {
+export class AgentSandbox {
   readonly folder = mkdtempSync(join(tmpdir(), 'kp2pcm-agent-'));
   /** The path of a file to which test scripts write their output. Every user may write to this file. */
   readonly record = join(this.folder, 'record');
   /** Extra environment variables for every call of the agent. */
   readonly variables: Record<string, string> = {};
   protected agent: string;
-  private readonly usual: Readonly<Record<string, string>>;
+  private readonly defaultParameters: Readonly<Record<string, string>>;
 
   /** @param defaultParameters the resource parameters for every call of the agent, unless the call overrides them */
-  constructor(agent: AgentName, usual: Readonly<Record<string, string>>) {
-    this.agent = agentFile(agent);
-    this.usual = usual;
+  constructor(agent: AgentName, defaultParameters: Readonly<Record<string, string>>) {
+    this.agent = getAgentPath(agent);
+    this.defaultParameters = defaultParameters;
     mkdirSync(join(this.folder, 'bin'));
     writeFileSync(this.record, '');
     chmodSync(this.record, 0o666);
     chmodSync(this.folder, 0o755);
-    this.program('bin/attrd_updater', `#!/bin/sh\necho "$*" >>${this.folder}/attributes\n`);
+    this.writeExecutable('bin/attrd_updater', `#!/bin/sh\necho "$*" >>${this.folder}/attributes\n`);
   }
 
-  program(name: string, text: string): string {
+  writeExecutable(name: string, text: string): string {
     const path = join(this.folder, name);
     // Replace the file atomically with a rename, because a background process may run the old version at any time.
     writeFileSync(`${path}.new`, text);
@@ -55,16 +55,15 @@ export class AgentStage {
    * Runs one action of the agent, and returns its exit status and standard error. `instance` is the name of the
    * Pacemaker resource.
    */
-  call(
+  runAction(
     action: string,
     parameters: Readonly<Record<string, string>> = {},
     shell = '/bin/sh',
     instance = 'agent:0',
   ) {
-    const reskey = Object.entries({ ...this.usual, ...parameters }).map(([key, value]) => [
-      `OCF_RESKEY_${key}`,
-      value,
-    ]);
+    const parameterVariables = Object.entries({ ...this.defaultParameters, ...parameters }).map(
+      ([key, value]) => [`OCF_RESKEY_${key}`, value],
+    );
     const result = spawnSync(shell, [this.agent, action], {
       encoding: 'utf8',
       timeout: 30_000,
@@ -74,24 +73,24 @@ export class AgentStage {
         HA_RSCTMP: join(this.folder, 'state'),
         OCF_RESOURCE_INSTANCE: instance,
         ...this.variables,
-        ...Object.fromEntries(reskey),
+        ...Object.fromEntries(parameterVariables),
       },
     });
     return { status: result.status, log: result.stderr };
   }
 
-  monitor(parameters: Readonly<Record<string, string>> = {}, shell?: string) {
-    return this.call('monitor', { CRM_meta_interval: '1000', ...parameters }, shell);
+  runRecurringMonitor(parameters: Readonly<Record<string, string>> = {}, shell?: string) {
+    return this.runAction('monitor', { CRM_meta_interval: '1000', ...parameters }, shell);
   }
 
   /**
    * Waits up to 10 seconds until the test scripts have written the given number of lines, and returns all their lines.
    * It waits 300 ms longer than necessary, so that the test also sees unexpected extra lines.
    */
-  recorded(lines: number): string[] {
+  waitForRecordedLines(lines: number): string[] {
     const read = () => readFileSync(this.record, 'utf8').split('\n').slice(0, -1);
-    for (let tries = 0; tries < 100 && read().length < lines; tries++) pause(100);
-    pause(300);
+    for (let tries = 0; tries < 100 && read().length < lines; tries++) sleepSync(100);
+    sleepSync(300);
     return read();
   }
 
@@ -99,7 +98,7 @@ export class AgentStage {
    * Returns all values that the agent has set for a node attribute, oldest first. A deletion of the attribute appears
    * as the value `gone`.
    */
-  attributes(name = 'kp_test'): string[] {
+  getAttributeHistory(name = 'kp_test'): string[] {
     const path = join(this.folder, 'attributes');
     if (!existsSync(path)) return [];
     const lines = readFileSync(path, 'utf8').split('\n').slice(0, -1);
@@ -112,7 +111,7 @@ export class AgentStage {
   }
 
   close(): void {
-    endWatcher(join(this.folder, 'state'));
+    killWatcherProcessGroup(join(this.folder, 'state'));
     // Rename the directory before deleting it, so that background scripts cannot create new files in it during the
     // deletion.
     renameSync(this.folder, `${this.folder}.over`);
@@ -120,7 +119,7 @@ export class AgentStage {
   }
 }
 
-export function pause(milliseconds: number): void {
+export function sleepSync(milliseconds: number): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, milliseconds);
 }
 
@@ -131,6 +130,6 @@ export const shellAgents = Object.keys(agentText).filter((name) => name !== 'wat
 )[];
 
 /** Returns the path of an agent's executable file. agent-folder.ts writes these files before the tests start. */
-export function agentFile(name: keyof typeof agentText): string {
+export function getAgentPath(name: keyof typeof agentText): string {
   return join(inject('agentFolder'), name);
 }

@@ -1,18 +1,30 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { closeNamespace, inNamespaceSync, namespace } from '../daemon/election/namespace.ts';
-import { addresses, call, closeHosts, isPossible, openHost, ownOf, settings } from './address-hosts.ts';
+import {
+  closeNamespace,
+  createNetworkNamespace,
+  runIpInNamespaceSync,
+} from '../daemon/election/namespace.ts';
+import {
+  canUseNetworkNamespaces,
+  createTestHost,
+  destroyTestHosts,
+  listHostAddresses,
+  listTestVips,
+  runVipAgent,
+  sampleVipParameters,
+} from './address-hosts.ts';
 import type { RoutingHost } from './routing-host.ts';
 
 const success = 0;
 const failed = 1;
 const notRunning = 7;
 
-const clients: Awaited<ReturnType<typeof namespace>>[] = [];
+const clients: Awaited<ReturnType<typeof createNetworkNamespace>>[] = [];
 afterEach(async () => {
   for (const client of clients.splice(0)) closeNamespace(client);
-  await closeHosts();
+  await destroyTestHosts();
 });
 
 const wrongMac = '02:00:5e:10:00:77';
@@ -21,33 +33,33 @@ const wrongMac = '02:00:5e:10:00:77';
  * Creates a client on the host's network. The client's neighbour cache has a wrong MAC address for the given IP
  * address, as it would after a failover.
  */
-async function neighbourOf(host: RoutingHost, address: string) {
-  const client = await namespace();
+async function createClientWithStaleMac(host: RoutingHost, address: string) {
+  const client = await createNetworkNamespace();
   clients.push(client);
-  host.ip([`link set far0 netns ${client.pid}`]);
-  const mislead = () =>
-    inNamespaceSync(client, [`neighbour replace ${address} lladdr ${wrongMac} dev far0 nud stale`]);
-  inNamespaceSync(client, [
+  host.runIpCommands([`link set far0 netns ${client.pid}`]);
+  const setStaleMac = () =>
+    runIpInNamespaceSync(client, [`neighbour replace ${address} lladdr ${wrongMac} dev far0 nud stale`]);
+  runIpInNamespaceSync(client, [
     'link set far0 up',
     'address add 192.0.2.99/24 dev far0',
     'address add 2001:db8::99/64 dev far0 nodad',
     'address add fe80::99/64 dev far0 nodad',
   ]);
-  mislead();
-  const known = () =>
+  setStaleMac();
+  const readNeighbourEntry = () =>
     host.run(['nsenter', '-t', `${client.pid}`, '-n', 'ip', 'neighbour', 'show', address]).output;
-  expect(known()).toContain(wrongMac);
-  return { known, mislead };
+  expect(readNeighbourEntry()).toContain(wrongMac);
+  return { known: readNeighbourEntry, mislead: setStaleMac };
 }
 
-const macOf = (host: RoutingHost) =>
+const getEth0MacAddress = (host: RoutingHost) =>
   /link\/ether (\S+)/.exec(host.run(['ip', 'link', 'show', 'eth0']).output)?.[1] ?? 'none';
 
 /**
  * Finds the background process that sends gratuitous ARP or neighbour advertisements for the VIPs. Returns undefined if
  * there is no PID file for that process.
  */
-function announcerOf(host: RoutingHost) {
+function findGratuitousArpProcess(host: RoutingHost) {
   const pidFile = join(host.folder, 'state/vip-ip-VI_1.pid');
   if (!existsSync(pidFile)) return undefined;
   const process = `/proc/${readFileSync(pidFile, 'utf8').trim()}`;
@@ -56,124 +68,134 @@ function announcerOf(host: RoutingHost) {
   return { process, runs };
 }
 
-describe.skipIf(!isPossible)('the announcement of ocf:kp2pcm:vip', () => {
+describe.skipIf(!canUseNetworkNamespaces)('the announcement of ocf:kp2pcm:vip', () => {
   it.each([
     { ip: '192.0.2.10', cidr_netmask: '32', nic: 'eth0', scope: 'link', arp_count: '2' },
     { ip: '192.0.2.10/24%eth0:web', arp_count: '2' },
     { ip: '2001:db8::10', cidr_netmask: '64', nic: 'eth0', home: 'true', nodad: 'true', arp_count: '2' },
     { ip: 'fe80::10', cidr_netmask: '64', nic: 'eth0', nodad: 'true', arp_count: '2' },
   ])('tells a neighbour that remembers another host: %j', async (parameters) => {
-    const host = await openHost();
-    const { known } = await neighbourOf(host, parameters.ip.replace(/\/.*/, ''));
-    expect(call(host, 'start', parameters).status).toBe(success);
-    await expect.poll(known).toContain(macOf(host));
+    const host = await createTestHost();
+    const { known: readNeighbourEntry } = await createClientWithStaleMac(
+      host,
+      parameters.ip.replace(/\/.*/, ''),
+    );
+    expect(runVipAgent(host, 'start', parameters).status).toBe(success);
+    await expect.poll(readNeighbourEntry).toContain(getEth0MacAddress(host));
   });
 
-  it.each([settings, { ip: '2001:db8::10', cidr_netmask: '64', nic: 'eth0', nodad: 'true' }])(
+  it.each([sampleVipParameters, { ip: '2001:db8::10', cidr_netmask: '64', nic: 'eth0', nodad: 'true' }])(
     'ends when the address is stopped, and comes again at a monitor if that is asked for: %j',
     async (address) => {
-      const host = await openHost();
+      const host = await createTestHost();
       const parameters = { ...address, arp_count: '1000', arp_count_refresh: '1000' };
-      call(host, 'start', parameters);
-      const first = announcerOf(host);
+      runVipAgent(host, 'start', parameters);
+      const first = findGratuitousArpProcess(host);
       expect(first?.runs()).toBe(true);
-      call(host, 'stop', parameters);
+      runVipAgent(host, 'stop', parameters);
       await expect.poll(() => first?.runs()).toBe(false);
-      expect(announcerOf(host)).toBeUndefined();
+      expect(findGratuitousArpProcess(host)).toBeUndefined();
 
-      call(host, 'start', { ...parameters, arp_count: '0' });
-      call(host, 'monitor', parameters);
-      expect(announcerOf(host)).toBeUndefined();
-      call(host, 'monitor', { ...parameters, CRM_meta_interval: '10000' });
-      expect(announcerOf(host)?.runs()).toBe(true);
-      call(host, 'stop', parameters);
+      runVipAgent(host, 'start', { ...parameters, arp_count: '0' });
+      runVipAgent(host, 'monitor', parameters);
+      expect(findGratuitousArpProcess(host)).toBeUndefined();
+      runVipAgent(host, 'monitor', { ...parameters, CRM_meta_interval: '10000' });
+      expect(findGratuitousArpProcess(host)?.runs()).toBe(true);
+      runVipAgent(host, 'stop', parameters);
     },
   );
 });
 
-describe.skipIf(!isPossible)('the migration of ocf:kp2pcm:vip', () => {
+describe.skipIf(!canUseNetworkNamespaces)('the migration of ocf:kp2pcm:vip', () => {
   const list = { ip: '192.0.2.10/24 2001:db8:9::1/64%eth1', nic: 'eth0', nodad: 'true' };
 
   it('announces the addresses on the new node, and once more at its first monitor, when the old one is silent', async () => {
-    const host = await openHost();
-    const before = addresses(host);
-    const { known, mislead } = await neighbourOf(host, '192.0.2.10');
+    const host = await createTestHost();
+    const before = listHostAddresses(host);
+    const { known: readNeighbourEntry, mislead: setStaleMac } = await createClientWithStaleMac(
+      host,
+      '192.0.2.10',
+    );
     const parameters = { ...list, arp_count: '2' };
-    const mark = join(host.folder, 'state/vip-ip-VI_1.state-migrated');
-    expect(call(host, 'migrate_from', parameters)).toMatchObject({ status: success, log: '' });
+    const migrationMarkerFile = join(host.folder, 'state/vip-ip-VI_1.state-migrated');
+    expect(runVipAgent(host, 'migrate_from', parameters)).toMatchObject({ status: success, log: '' });
     // Check without waiting. The client must know the new MAC address when migrate_from returns, because Pacemaker
     // stops the VIP on the old node next.
-    expect(known()).toContain(macOf(host));
-    expect(addresses(host)).toHaveLength(before.length + 2);
-    await expect.poll(() => announcerOf(host)?.runs()).toBe(false);
+    expect(readNeighbourEntry()).toContain(getEth0MacAddress(host));
+    expect(listHostAddresses(host)).toHaveLength(before.length + 2);
+    await expect.poll(() => findGratuitousArpProcess(host)?.runs()).toBe(false);
 
     // Give the client the wrong MAC address again. This simulates the old node, which answers ARP requests until it
     // removes the VIP.
-    mislead();
-    expect(call(host, 'monitor', parameters).status).toBe(success);
-    expect(existsSync(mark)).toBe(true);
-    const monitor = () => call(host, 'monitor', { ...parameters, CRM_meta_interval: '10000' }).status;
+    setStaleMac();
+    expect(runVipAgent(host, 'monitor', parameters).status).toBe(success);
+    expect(existsSync(migrationMarkerFile)).toBe(true);
+    const monitor = () => runVipAgent(host, 'monitor', { ...parameters, CRM_meta_interval: '10000' }).status;
     expect(monitor()).toBe(success);
-    await expect.poll(known).toContain(macOf(host));
-    expect(existsSync(mark)).toBe(false);
+    await expect.poll(readNeighbourEntry).toContain(getEth0MacAddress(host));
+    expect(existsSync(migrationMarkerFile)).toBe(false);
 
-    const last = announcerOf(host)?.process;
+    const last = findGratuitousArpProcess(host)?.process;
     expect(monitor()).toBe(success);
-    expect(announcerOf(host)?.process).toBe(last);
-    expect(call(host, 'stop', parameters).status).toBe(success);
-    expect(addresses(host)).toEqual(before);
+    expect(findGratuitousArpProcess(host)?.process).toBe(last);
+    expect(runVipAgent(host, 'stop', parameters).status).toBe(success);
+    expect(listHostAddresses(host)).toEqual(before);
   });
 
   it('calls no client to the new node before the last route is there', async () => {
-    const host = await openHost();
-    const { known } = await neighbourOf(host, '192.0.2.10');
-    call(host, 'migrate_from', { ...list, arp_count: '1', arp_after: 'last' });
+    const host = await createTestHost();
+    const { known: readNeighbourEntry } = await createClientWithStaleMac(host, '192.0.2.10');
+    runVipAgent(host, 'migrate_from', { ...list, arp_count: '1', arp_after: 'last' });
     // Wait long enough for a gratuitous ARP to arrive. None should be sent yet, because the agent must wait for the
     // route.
     expect(host.run(['sleep', '0.7']).status).toBe(success);
-    expect(known()).toContain(wrongMac);
-    host.call('ip-route', 'migrate_from', 'last', { destination: '203.0.113.0/24', options: 'dev eth0' });
-    await expect.poll(known).toContain(macOf(host));
+    expect(readNeighbourEntry()).toContain(wrongMac);
+    host.runAgent('ip-route', 'migrate_from', 'last', { destination: '203.0.113.0/24', options: 'dev eth0' });
+    await expect.poll(readNeighbourEntry).toContain(getEth0MacAddress(host));
   });
 
   it('tries again at each monitor what the kernel has refused', async () => {
-    const host = await openHost();
-    const forbid = (value: number) =>
+    const host = await createTestHost();
+    const setDisableIpv6 = (value: number) =>
       host.run(['sh', '-c', `echo ${value} >/proc/sys/net/ipv6/conf/eth1/disable_ipv6`]);
-    const monitor = () => call(host, 'monitor', { ...list, CRM_meta_interval: '10000' });
-    forbid(1);
-    expect(call(host, 'migrate_from', list).log).toContain('could not add');
+    const monitor = () => runVipAgent(host, 'monitor', { ...list, CRM_meta_interval: '10000' });
+    setDisableIpv6(1);
+    expect(runVipAgent(host, 'migrate_from', list).log).toContain('could not add');
     expect(monitor()).toMatchObject({ status: success, log: '' });
-    forbid(0);
+    setDisableIpv6(0);
     expect(monitor().status).toBe(success);
-    expect(ownOf(host)).toContain('2001:db8:9::1/64');
+    expect(listTestVips(host)).toContain('2001:db8:9::1/64');
   });
 
   it('silences the old node, which keeps the addresses until its stop', async () => {
-    const host = await openHost();
-    const before = addresses(host);
+    const host = await createTestHost();
+    const before = listHostAddresses(host);
     const parameters = { ...list, arp_count: '1000' };
-    call(host, 'start', parameters);
-    const held = addresses(host);
-    const announcer = announcerOf(host);
+    runVipAgent(host, 'start', parameters);
+    const held = listHostAddresses(host);
+    const announcer = findGratuitousArpProcess(host);
     expect(announcer?.runs()).toBe(true);
-    expect(call(host, 'migrate_to', parameters)).toMatchObject({ status: success, log: '' });
+    expect(runVipAgent(host, 'migrate_to', parameters)).toMatchObject({ status: success, log: '' });
     await expect.poll(() => announcer?.runs()).toBe(false);
-    expect(announcerOf(host)).toBeUndefined();
-    expect(addresses(host)).toEqual(held);
-    expect(call(host, 'monitor', parameters).status).toBe(success);
-    expect(call(host, 'stop', parameters).status).toBe(success);
-    expect(addresses(host)).toEqual(before);
-    expect(call(host, 'monitor', parameters).status).toBe(notRunning);
+    expect(findGratuitousArpProcess(host)).toBeUndefined();
+    expect(listHostAddresses(host)).toEqual(held);
+    expect(runVipAgent(host, 'monitor', parameters).status).toBe(success);
+    expect(runVipAgent(host, 'stop', parameters).status).toBe(success);
+    expect(listHostAddresses(host)).toEqual(before);
+    expect(runVipAgent(host, 'monitor', parameters).status).toBe(notRunning);
   });
 });
 
-describe.skipIf(!isPossible)('an address that ip does not delete', () => {
+describe.skipIf(!canUseNetworkNamespaces)('an address that ip does not delete', () => {
   /**
    * Runs the stop action of the vip agent with a wrapper around `ip` that rejects some `ip address` subcommands.
    * `rejectedCommands` is a regular expression, such as `del|change`.
    */
-  function stopWithout(host: RoutingHost, refused: string, parameters: Readonly<Record<string, string>>) {
+  function stopVipWithFailingIpCommand(
+    host: RoutingHost,
+    refused: string,
+    parameters: Readonly<Record<string, string>>,
+  ) {
     const bin = join(host.folder, 'bin');
     mkdirSync(bin);
     const real = host.run(['sh', '-c', 'command -v ip']).output.trim();
@@ -183,29 +205,29 @@ sed -E '/^address (${refused}) /{ s/.*/RTNETLINK answers: Operation not permitte
 d; }' | ${real} "$@"
 `;
     writeFileSync(join(bin, 'ip'), text, { mode: 0o755 });
-    return host.call('vip', 'stop', 'ip-VI_1', parameters, { PATH: `${bin}:${process.env['PATH']}` });
+    return host.runAgent('vip', 'stop', 'ip-VI_1', parameters, { PATH: `${bin}:${process.env['PATH']}` });
   }
 
   it.each([
     { ip: '198.51.100.1/24 198.51.100.2/24%eth0:web 2001:db8:9::1/64', nic: 'eth0', nodad: 'true' },
     { ip: '198.51.100.1', peer: '198.51.100.9', cidr_netmask: '32', nic: 'eth0' },
   ])('is removed by the kernel, since another node has it: %j', async (parameters) => {
-    const host = await openHost();
-    const before = addresses(host);
-    expect(call(host, 'start', parameters).status).toBe(success);
-    expect(addresses(host)).not.toEqual(before);
-    expect(stopWithout(host, 'del', parameters)).toMatchObject({ status: success, log: '' });
-    expect(addresses(host)).toEqual(before);
+    const host = await createTestHost();
+    const before = listHostAddresses(host);
+    expect(runVipAgent(host, 'start', parameters).status).toBe(success);
+    expect(listHostAddresses(host)).not.toEqual(before);
+    expect(stopVipWithFailingIpCommand(host, 'del', parameters)).toMatchObject({ status: success, log: '' });
+    expect(listHostAddresses(host)).toEqual(before);
   });
 
   it('is a failure of the stop if it stays', async () => {
-    const host = await openHost();
+    const host = await createTestHost();
     const parameters = { ip: '198.51.100.1/24', nic: 'eth0' };
-    call(host, 'start', parameters);
-    expect(stopWithout(host, 'del|change', parameters)).toMatchObject({
+    runVipAgent(host, 'start', parameters);
+    expect(stopVipWithFailingIpCommand(host, 'del|change', parameters)).toMatchObject({
       status: failed,
       log: expect.stringMatching(/could not remove the VIPs: .*198\.51\.100\.1\/24.*not permitted/),
     });
-    expect(ownOf(host)).toEqual(['198.51.100.1/24']);
+    expect(listTestVips(host)).toEqual(['198.51.100.1/24']);
   });
 });

@@ -4,130 +4,136 @@ import type { AgentName } from '../../templates/agents/index.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
 import { requireTool } from '../require-tool.ts';
 import {
-  addresses,
-  call,
-  closeHosts,
-  isPossible,
-  openHost,
-  ownOf,
+  canUseNetworkNamespaces,
+  createTestHost,
+  destroyTestHosts,
+  listHostAddresses,
+  listTestVips,
   type Parameters,
-  settings,
+  runVipAgent,
+  sampleVipParameters,
 } from './address-hosts.ts';
-import { agentFile } from './agent-stage.ts';
+import { getAgentPath } from './agent-stage.ts';
 
 const success = 0;
 const failed = 1;
 const notConfigured = 6;
 const notRunning = 7;
 
-afterEach(closeHosts);
+afterEach(destroyTestHosts);
 
-describe.skipIf(!isPossible)('ocf:kp2pcm:vip with a list', () => {
+describe.skipIf(!canUseNetworkNamespaces)('ocf:kp2pcm:vip with a list', () => {
   it('has two hundred addresses of both families, and none after its stop', async () => {
-    const host = await openHost();
-    const before = addresses(host);
+    const host = await createTestHost();
+    const before = listHostAddresses(host);
     const numbered = Array.from(
       { length: 200 },
       (_, index) => `198.51.${100 + (index >> 8)}.${index & 255}/16`,
     );
     const all = [...numbered, '2001:db8:9::1/64', '2001:db8:9::2/64'];
-    expect(call(host, 'monitor', all.join(' ')).status).toBe(7);
-    expect(call(host, 'start', all.join(' '))).toMatchObject({ status: 0, log: '' });
-    expect(ownOf(host).sort()).toEqual([...all].sort());
-    expect(call(host, 'monitor', all.join(' ')).status).toBe(0);
-    expect(call(host, 'stop', all.join(' ')).status).toBe(0);
-    expect(addresses(host)).toEqual(before);
-    expect(call(host, 'stop', all.join(' ')).status).toBe(0);
+    expect(runVipAgent(host, 'monitor', all.join(' ')).status).toBe(7);
+    expect(runVipAgent(host, 'start', all.join(' '))).toMatchObject({ status: 0, log: '' });
+    expect(listTestVips(host).sort()).toEqual([...all].sort());
+    expect(runVipAgent(host, 'monitor', all.join(' ')).status).toBe(0);
+    expect(runVipAgent(host, 'stop', all.join(' ')).status).toBe(0);
+    expect(listHostAddresses(host)).toEqual(before);
+    expect(runVipAgent(host, 'stop', all.join(' ')).status).toBe(0);
   });
 
   it('takes addresses that are there as they are, and names the missing ones', async () => {
-    const host = await openHost();
-    host.ip(['address add 198.51.100.1/24 dev eth0', 'address add 198.51.100.2/24 dev eth0']);
-    expect(call(host, 'monitor', '198.51.100.1/24 198.51.100.2/24').status).toBe(0);
+    const host = await createTestHost();
+    host.runIpCommands(['address add 198.51.100.1/24 dev eth0', 'address add 198.51.100.2/24 dev eth0']);
+    expect(runVipAgent(host, 'monitor', '198.51.100.1/24 198.51.100.2/24').status).toBe(0);
     const list = '198.51.100.1/24 198.51.100.2/24 198.51.100.3/24';
-    expect(call(host, 'monitor', list)).toMatchObject({
+    expect(runVipAgent(host, 'monitor', list)).toMatchObject({
       status: 1,
       log: expect.stringContaining('ocf-exit-reason:VIPs are missing: 198.51.100.3/24%eth0'),
     });
-    expect(call(host, 'start', list).status).toBe(0);
-    expect(ownOf(host)).toEqual(list.split(' '));
+    expect(runVipAgent(host, 'start', list).status).toBe(0);
+    expect(listTestVips(host)).toEqual(list.split(' '));
   });
 
   it('is not kept by the state of an earlier list, after which nothing has stopped it', async () => {
-    const host = await openHost();
-    expect(call(host, 'start', '198.51.100.1/24 198.51.100.2/24').status).toBe(0);
-    host.ip(['address del 198.51.100.2/24 dev eth0']);
-    expect(call(host, 'monitor', '198.51.100.1/24')).toMatchObject({ status: 0, log: '' });
-    expect(call(host, 'monitor', '198.51.100.3/24').status).toBe(7);
+    const host = await createTestHost();
+    expect(runVipAgent(host, 'start', '198.51.100.1/24 198.51.100.2/24').status).toBe(0);
+    host.runIpCommands(['address del 198.51.100.2/24 dev eth0']);
+    expect(runVipAgent(host, 'monitor', '198.51.100.1/24')).toMatchObject({ status: 0, log: '' });
+    expect(runVipAgent(host, 'monitor', '198.51.100.3/24').status).toBe(7);
   });
 
   it('has some on other interfaces', async () => {
-    const host = await openHost();
+    const host = await createTestHost();
     const list = '198.51.100.1/24 198.51.101.1/24%eth1';
-    expect(call(host, 'start', list).status).toBe(0);
+    expect(runVipAgent(host, 'start', list).status).toBe(0);
     expect(
-      addresses(host)
+      listHostAddresses(host)
         .filter((line) => line.startsWith('eth1 '))
         .join(),
     ).toContain('198.51.101.1/24');
-    host.ip(['address del 198.51.101.1/24 dev eth1', 'address add 198.51.101.1/24 dev eth0']);
-    expect(call(host, 'monitor', list).status).toBe(1);
-    host.ip(['address del 198.51.101.1/24 dev eth0']);
-    expect(call(host, 'stop', list).status).toBe(0);
-    expect(ownOf(host)).toEqual([]);
+    host.runIpCommands(['address del 198.51.101.1/24 dev eth1', 'address add 198.51.101.1/24 dev eth0']);
+    expect(runVipAgent(host, 'monitor', list).status).toBe(1);
+    host.runIpCommands(['address del 198.51.101.1/24 dev eth0']);
+    expect(runVipAgent(host, 'stop', list).status).toBe(0);
+    expect(listTestVips(host)).toEqual([]);
   });
 
   it('takes a changed list without touching the others', async () => {
-    const host = await openHost();
-    expect(call(host, 'start', '198.51.100.1/24 198.51.100.2/24').status).toBe(0);
-    expect(call(host, 'reload', '198.51.100.2/24 198.51.100.3/24').status).toBe(0);
-    expect(ownOf(host)).toEqual(['198.51.100.2/24', '198.51.100.3/24']);
+    const host = await createTestHost();
+    expect(runVipAgent(host, 'start', '198.51.100.1/24 198.51.100.2/24').status).toBe(0);
+    expect(runVipAgent(host, 'reload', '198.51.100.2/24 198.51.100.3/24').status).toBe(0);
+    expect(listTestVips(host)).toEqual(['198.51.100.2/24', '198.51.100.3/24']);
   });
 
   it.each(['198.51.100.300/24', '198.51.100.3/33', 'nonsense'])(
     'keeps the others up when the list gets a mistake: %s',
     async (mistake) => {
-      const host = await openHost();
+      const host = await createTestHost();
       const before = '198.51.100.1/24 198.51.100.2/24';
-      call(host, 'start', before);
+      runVipAgent(host, 'start', before);
       const after = `${before} ${mistake}`;
-      const reloaded = call(host, 'reload', after);
+      const reloaded = runVipAgent(host, 'reload', after);
       expect(reloaded).toMatchObject({ status: 0, log: expect.stringContaining(mistake) });
-      expect(call(host, 'monitor', after).status).toBe(0);
-      expect(ownOf(host)).toEqual(before.split(' '));
-      call(host, 'stop', after);
-      expect(call(host, 'start', after).status).toBe(0);
-      expect(ownOf(host)).toEqual(before.split(' '));
+      expect(runVipAgent(host, 'monitor', after).status).toBe(0);
+      expect(listTestVips(host)).toEqual(before.split(' '));
+      runVipAgent(host, 'stop', after);
+      expect(runVipAgent(host, 'start', after).status).toBe(0);
+      expect(listTestVips(host)).toEqual(before.split(' '));
     },
   );
 
   it('knows an IPv6 address in any notation', async () => {
-    const host = await openHost();
+    const host = await createTestHost();
     const list = '2001:DB8:9:0::01/64 198.51.100.1/24';
-    for (const action of ['start', 'monitor']) expect(call(host, action, list).status).toBe(0);
-    expect(ownOf(host)).toContain('2001:db8:9::1/64');
-    expect(call(host, 'stop', list).status).toBe(0);
-    expect(ownOf(host)).toEqual([]);
+    for (const action of ['start', 'monitor']) expect(runVipAgent(host, action, list).status).toBe(0);
+    expect(listTestVips(host)).toContain('2001:db8:9::1/64');
+    expect(runVipAgent(host, 'stop', list).status).toBe(0);
+    expect(listTestVips(host)).toEqual([]);
   });
 
   it('fails where an interface is missing: another node may have it', async () => {
-    const host = await openHost();
-    expect(call(host, 'start', '198.51.100.1/24 198.51.100.2/24%eth7').status).toBe(1);
+    const host = await createTestHost();
+    expect(runVipAgent(host, 'start', '198.51.100.1/24 198.51.100.2/24%eth7').status).toBe(1);
   });
 
   it('gives each the label that stands with it', async () => {
-    const host = await openHost();
+    const host = await createTestHost();
     const list = '198.51.100.1/24%eth0:web 198.51.100.2/24 198.51.101.1/24%eth1:db';
-    const labels = () =>
-      addresses(host).flatMap((line) => /(198\.51\S+) .* (\S+)\\ /.exec(line)?.slice(1).join(' ') ?? []);
-    expect(call(host, 'start', list)).toMatchObject({ status: 0, log: '' });
-    expect(labels()).toEqual(['198.51.100.1/24 eth0:web', '198.51.100.2/24 eth0', '198.51.101.1/24 eth1:db']);
-    expect(call(host, 'monitor', list).status).toBe(0);
+    const listAddressLabels = () =>
+      listHostAddresses(host).flatMap(
+        (line) => /(198\.51\S+) .* (\S+)\\ /.exec(line)?.slice(1).join(' ') ?? [],
+      );
+    expect(runVipAgent(host, 'start', list)).toMatchObject({ status: 0, log: '' });
+    expect(listAddressLabels()).toEqual([
+      '198.51.100.1/24 eth0:web',
+      '198.51.100.2/24 eth0',
+      '198.51.101.1/24 eth1:db',
+    ]);
+    expect(runVipAgent(host, 'monitor', list).status).toBe(0);
     const changed = list.replace('web', 'mail');
-    expect(call(host, 'reload', changed).status).toBe(0);
-    expect(labels()).toContain('198.51.100.1/24 eth0:mail');
-    expect(call(host, 'stop', changed).status).toBe(0);
-    expect(ownOf(host)).toEqual([]);
+    expect(runVipAgent(host, 'reload', changed).status).toBe(0);
+    expect(listAddressLabels()).toContain('198.51.100.1/24 eth0:mail');
+    expect(runVipAgent(host, 'stop', changed).status).toBe(0);
+    expect(listTestVips(host)).toEqual([]);
   });
 
   it.each([
@@ -138,18 +144,24 @@ describe.skipIf(!isPossible)('ocf:kp2pcm:vip with a list', () => {
     '*/24',
     '',
   ])('refuses %j', async (list) => {
-    const host = await openHost();
-    expect(call(host, 'start', list).status).toBe(6);
+    const host = await createTestHost();
+    expect(runVipAgent(host, 'start', list).status).toBe(6);
   });
 });
 
-describe.skipIf(!isPossible)('ocf:kp2pcm:vip with options', () => {
+describe.skipIf(!canUseNetworkNamespaces)('ocf:kp2pcm:vip with options', () => {
   it.each([
-    [settings, '198.51.100.10/24'],
-    [{ ...settings, broadcast: '198.51.100.255' }, '198.51.100.10/24 scope link'],
-    [{ ...settings, noprefixroute: 'yes' }, '198.51.100.10/24 scope link'],
-    [{ ...settings, cidr_netmask: '', peer: '192.0.2.9', scope: '' }, '198.51.100.10 peer 192.0.2.8/32'],
-    [{ ...settings, cidr_netmask: '32', scope: 'host' }, '198.51.100.10 peer 192.0.2.8/32 scope host'],
+    [sampleVipParameters, '198.51.100.10/24'],
+    [{ ...sampleVipParameters, broadcast: '198.51.100.255' }, '198.51.100.10/24 scope link'],
+    [{ ...sampleVipParameters, noprefixroute: 'yes' }, '198.51.100.10/24 scope link'],
+    [
+      { ...sampleVipParameters, cidr_netmask: '', peer: '192.0.2.9', scope: '' },
+      '198.51.100.10 peer 192.0.2.8/32',
+    ],
+    [
+      { ...sampleVipParameters, cidr_netmask: '32', scope: 'host' },
+      '198.51.100.10 peer 192.0.2.8/32 scope host',
+    ],
     [{ ip: '2001:db8::9', cidr_netmask: '64', nic: 'eth0', home: 'true' }, '2001:db8::9/64'],
     [
       { ip: '2001:db8::9', nic: 'eth0', home: '1', preferred_lft: '0' },
@@ -157,16 +169,16 @@ describe.skipIf(!isPossible)('ocf:kp2pcm:vip with options', () => {
     ],
     [{ ip: '2001:db8::9', nic: 'eth0', peer: '2001:db8::8' }, '2001:db8::9 peer 2001:db8::7/128'],
   ])('does not take it for running with other options, and adds it again: %j', async (parameters, other) => {
-    const host = await openHost();
-    host.ip([`address add ${other} dev eth0${parameters.ip.includes(':') ? ' nodad' : ''}`]);
-    expect(call(host, 'monitor', parameters).status).toBe(notRunning);
-    expect(call(host, 'start', parameters)).toMatchObject({
+    const host = await createTestHost();
+    host.runIpCommands([`address add ${other} dev eth0${parameters.ip.includes(':') ? ' nodad' : ''}`]);
+    expect(runVipAgent(host, 'monitor', parameters).status).toBe(notRunning);
+    expect(runVipAgent(host, 'start', parameters)).toMatchObject({
       status: success,
       log: expect.stringContaining('with different options'),
     });
-    expect(call(host, 'monitor', parameters).status).toBe(success);
-    expect(call(host, 'stop', parameters).status).toBe(success);
-    expect(addresses(host).join('\n')).not.toMatch(/198\.51\.100|2001:db8::9/);
+    expect(runVipAgent(host, 'monitor', parameters).status).toBe(success);
+    expect(runVipAgent(host, 'stop', parameters).status).toBe(success);
+    expect(listHostAddresses(host).join('\n')).not.toMatch(/198\.51\.100|2001:db8::9/);
   });
 
   it.each([
@@ -174,27 +186,27 @@ describe.skipIf(!isPossible)('ocf:kp2pcm:vip with options', () => {
     ['another prefix', 'address add 198.51.100.10/25 dev eth0 scope link'],
     ['lo, as a placeholder', 'address add 198.51.100.10/32 dev lo'],
   ])('leaves the same address alone on %s', async (_, command) => {
-    const host = await openHost();
-    host.ip([command]);
-    const before = addresses(host);
-    expect(call(host, 'monitor', settings).status).toBe(notRunning);
-    expect(call(host, 'start', settings)).toMatchObject({ status: success, log: '' });
-    expect(addresses(host)).toHaveLength(before.length + 1);
-    expect(call(host, 'stop', settings).status).toBe(success);
-    expect(addresses(host)).toEqual(before);
+    const host = await createTestHost();
+    host.runIpCommands([command]);
+    const before = listHostAddresses(host);
+    expect(runVipAgent(host, 'monitor', sampleVipParameters).status).toBe(notRunning);
+    expect(runVipAgent(host, 'start', sampleVipParameters)).toMatchObject({ status: success, log: '' });
+    expect(listHostAddresses(host)).toHaveLength(before.length + 1);
+    expect(runVipAgent(host, 'stop', sampleVipParameters).status).toBe(success);
+    expect(listHostAddresses(host)).toEqual(before);
   });
 
   it('does not take the name of an interface for an option', async () => {
-    const host = await openHost();
-    host.ip(['link set eth0 down', 'link set eth0 name autojoin', 'link set autojoin up']);
-    const parameters = { ...settings, nic: 'autojoin' };
-    expect(call(host, 'start', parameters)).toMatchObject({ status: success, log: '' });
-    expect(call(host, 'monitor', { ...parameters, autojoin: 'true' }).status).toBe(notRunning);
-    expect(call(host, 'stop', parameters).status).toBe(success);
+    const host = await createTestHost();
+    host.runIpCommands(['link set eth0 down', 'link set eth0 name autojoin', 'link set autojoin up']);
+    const parameters = { ...sampleVipParameters, nic: 'autojoin' };
+    expect(runVipAgent(host, 'start', parameters)).toMatchObject({ status: success, log: '' });
+    expect(runVipAgent(host, 'monitor', { ...parameters, autojoin: 'true' }).status).toBe(notRunning);
+    expect(runVipAgent(host, 'stop', parameters).status).toBe(success);
   });
 
   it('still runs when the time is over for which the address is preferred', async () => {
-    const host = await openHost();
+    const host = await createTestHost();
     const parameters = {
       ip: '2001:db8::9',
       cidr_netmask: '64',
@@ -202,34 +214,34 @@ describe.skipIf(!isPossible)('ocf:kp2pcm:vip with options', () => {
       home: 'true',
       preferred_lft: '60',
     };
-    expect(call(host, 'start', parameters).status).toBe(success);
-    host.ip(['address change 2001:db8::9/64 dev eth0 home preferred_lft 0']);
-    expect(addresses(host).join('\n')).toMatch(/2001:db8::9\/64 .*deprecated/);
-    expect(call(host, 'monitor', parameters).status).toBe(success);
+    expect(runVipAgent(host, 'start', parameters).status).toBe(success);
+    host.runIpCommands(['address change 2001:db8::9/64 dev eth0 home preferred_lft 0']);
+    expect(listHostAddresses(host).join('\n')).toMatch(/2001:db8::9\/64 .*deprecated/);
+    expect(runVipAgent(host, 'monitor', parameters).status).toBe(success);
   });
 
   it('says what the kernel refuses', async () => {
-    const host = await openHost();
-    const started = call(host, 'start', { ...settings, ip: '192.0.2.10' });
+    const host = await createTestHost();
+    const started = runVipAgent(host, 'start', { ...sampleVipParameters, ip: '192.0.2.10' });
     expect(started).toMatchObject({
       status: failed,
       log: expect.stringContaining('could not add 192.0.2.10/24%eth0'),
     });
-    expect(call(host, 'start', { ...settings, nic: 'none' }).status).toBe(failed);
-    expect(call(host, 'monitor', { ...settings, nic: 'none' }).status).toBe(notRunning);
-    expect(call(host, 'stop', { ...settings, nic: 'none' }).status).toBe(success);
+    expect(runVipAgent(host, 'start', { ...sampleVipParameters, nic: 'none' }).status).toBe(failed);
+    expect(runVipAgent(host, 'monitor', { ...sampleVipParameters, nic: 'none' }).status).toBe(notRunning);
+    expect(runVipAgent(host, 'stop', { ...sampleVipParameters, nic: 'none' }).status).toBe(success);
   });
 
   it('does not start where another host has the address and detection is wanted', async () => {
-    const host = await openHost();
-    host.ip(['address add 2001:db8::9/64 dev far0 nodad']);
+    const host = await createTestHost();
+    host.runIpCommands(['address add 2001:db8::9/64 dev far0 nodad']);
     const parameters = { ip: '2001:db8::9', cidr_netmask: '64', nic: 'eth0' };
-    const { status, log } = call(host, 'start', parameters);
+    const { status, log } = runVipAgent(host, 'start', parameters);
     expect({ status, log }).toEqual({
       status: failed,
       log: expect.stringContaining('another host already uses'),
     });
-    expect(call(host, 'monitor', parameters).status).toBe(notRunning);
+    expect(runVipAgent(host, 'monitor', parameters).status).toBe(notRunning);
   });
 
   it.each([
@@ -237,20 +249,20 @@ describe.skipIf(!isPossible)('ocf:kp2pcm:vip with options', () => {
     ['fe80::9', '64'],
     ['fe80::9', '128'],
   ])('starts at once where another host has %s/%s, as Keepalived does', async (ip, cidr_netmask) => {
-    const host = await openHost();
+    const host = await createTestHost();
     const parameters = { ip, cidr_netmask, nic: 'eth0', nodad: 'true' };
-    host.ip([`address add ${ip}/64 dev far0 nodad`]);
+    host.runIpCommands([`address add ${ip}/64 dev far0 nodad`]);
     // Check that the agent skips duplicate address detection. Otherwise the start would fail, or the address would
     // still be tentative.
-    expect(call(host, 'start', parameters)).toMatchObject({ status: success, log: '' });
+    expect(runVipAgent(host, 'start', parameters)).toMatchObject({ status: success, log: '' });
     expect(host.run(['ip', '-6', 'addr', 'show', 'dev', 'eth0', 'tentative']).output).toBe('');
-    expect(call(host, 'monitor', parameters).status).toBe(success);
-    expect(call(host, 'stop', parameters).status).toBe(success);
+    expect(runVipAgent(host, 'monitor', parameters).status).toBe(success);
+    expect(runVipAgent(host, 'stop', parameters).status).toBe(success);
     expect(host.run(['ip', '-6', 'addr', 'show', 'dev', 'eth0']).output).not.toContain(`${ip}/`);
   });
 
   it('refuses what it cannot use, and does not fail to stop', async () => {
-    const host = await openHost();
+    const host = await createTestHost();
     const refused = [
       { ip: '' },
       { ip: '192.0.2.10;dev' },
@@ -264,22 +276,25 @@ describe.skipIf(!isPossible)('ocf:kp2pcm:vip with options', () => {
       { preferred_lft: 'soon' },
       { ip: '2001:db8::9', cidr_netmask: '64' },
     ];
-    for (const wrong of refused) {
-      const parameters = { ...settings, ...wrong };
-      const { status, log } = call(host, 'validate-all', parameters);
-      expect({ wrong, status, log }).toEqual({
-        wrong,
+    for (const invalidParameters of refused) {
+      const parameters = { ...sampleVipParameters, ...invalidParameters };
+      const { status, log } = runVipAgent(host, 'validate-all', parameters);
+      expect({ wrong: invalidParameters, status, log }).toEqual({
+        wrong: invalidParameters,
         status: notConfigured,
         log: expect.stringMatching(/^ocf-exit-reason:./),
       });
-      const answers = ['start', 'stop'].map((action) => call(host, action, parameters).status);
-      expect({ wrong, answers }).toEqual({ wrong, answers: [notConfigured, success] });
+      const answers = ['start', 'stop'].map((action) => runVipAgent(host, action, parameters).status);
+      expect({ wrong: invalidParameters, answers }).toEqual({
+        wrong: invalidParameters,
+        answers: [notConfigured, success],
+      });
     }
   });
 
   it('makes nothing else of a hostile value', async () => {
-    const host = await openHost();
-    const before = addresses(host);
+    const host = await createTestHost();
+    const before = listHostAddresses(host);
     for (const parameter of [
       'ip',
       'cidr_netmask',
@@ -291,27 +306,27 @@ describe.skipIf(!isPossible)('ocf:kp2pcm:vip with options', () => {
       'arp_count',
     ])
       for (const text of hostileTexts.filter((value) => value !== '')) {
-        const { status } = call(host, 'start', { ...settings, [parameter]: text });
+        const { status } = runVipAgent(host, 'start', { ...sampleVipParameters, [parameter]: text });
         // Expect the start to fail for every parameter except iflabel, because the kernel accepts almost any text as an
         // address label.
         if (parameter !== 'iflabel') expect(status).not.toBe(success);
-        else if (status === success) expect(addresses(host).join('\n')).toContain(`eth0:${text}\\ `);
-        call(host, 'stop', { ...settings, [parameter]: text });
+        else if (status === success) expect(listHostAddresses(host).join('\n')).toContain(`eth0:${text}\\ `);
+        runVipAgent(host, 'stop', { ...sampleVipParameters, [parameter]: text });
       }
-    expect(addresses(host)).toEqual(before);
+    expect(listHostAddresses(host)).toEqual(before);
     expect(existsSync('/tmp/kp2pcm-injected')).toBe(false);
   }, 60_000);
 });
 
-describe.skipIf(!isPossible)('the names that clusters of earlier plans have for it', () => {
+describe.skipIf(!canUseNetworkNamespaces)('the names that clusters of earlier plans have for it', () => {
   const names: [AgentName, Parameters, held: string[]][] = [
-    ['vip', settings, ['198.51.100.10/24']],
+    ['vip', sampleVipParameters, ['198.51.100.10/24']],
     [
       'vip',
       { ip: '198.51.100.1/24 2001:db8:9::1/64', nic: 'eth0', nodad: '1' },
       ['198.51.100.1/24', '2001:db8:9::1/64'],
     ],
-    ['address', settings, ['198.51.100.10/24']],
+    ['address', sampleVipParameters, ['198.51.100.10/24']],
     [
       'addresses',
       { addresses: '198.51.100.1/24 2001:db8:9::1/64%eth1', nic: 'eth0' },
@@ -320,24 +335,28 @@ describe.skipIf(!isPossible)('the names that clusters of earlier plans have for 
   ];
 
   it.each(names)('%s with its parameters: %j', async (agent, parameters, held) => {
-    const host = await openHost();
-    const answer = (action: string) => host.call(agent, action, 'vip-1', parameters).status;
-    expect([answer('monitor'), answer('start'), answer('monitor')]).toEqual([notRunning, success, success]);
-    expect(ownOf(host)).toEqual(held);
-    expect([answer('stop'), answer('monitor')]).toEqual([success, notRunning]);
-    expect(ownOf(host)).toEqual([]);
+    const host = await createTestHost();
+    const getActionStatus = (action: string) => host.runAgent(agent, action, 'vip-1', parameters).status;
+    expect([getActionStatus('monitor'), getActionStatus('start'), getActionStatus('monitor')]).toEqual([
+      notRunning,
+      success,
+      success,
+    ]);
+    expect(listTestVips(host)).toEqual(held);
+    expect([getActionStatus('stop'), getActionStatus('monitor')]).toEqual([success, notRunning]);
+    expect(listTestVips(host)).toEqual([]);
   });
 
   it('addresses wants a prefix length with each', async () => {
-    const host = await openHost();
+    const host = await createTestHost();
     const parameters = { addresses: '198.51.100.1', nic: 'eth0' };
-    expect(host.call('addresses', 'start', 'vips-1', parameters).status).toBe(notConfigured);
+    expect(host.runAgent('addresses', 'start', 'vips-1', parameters).status).toBe(notConfigured);
   });
 
   it.skipIf(!requireTool('ocf-tester')).each(names)('%s passes ocf-tester: %j', async (agent, parameters) => {
-    const host = await openHost();
+    const host = await createTestHost();
     const options = Object.entries(parameters).flatMap(([key, value]) => ['-o', `${key}=${value}`]);
-    expect(host.run(['ocf-tester', '-n', agent, ...options, agentFile(agent)]).output).toMatch(
+    expect(host.run(['ocf-tester', '-n', agent, ...options, getAgentPath(agent)]).output).toMatch(
       /passed all tests/,
     );
   });

@@ -6,13 +6,13 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { joinAsShellWords } from '../../src/mapping/script-arguments.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
-import { agentFile } from './agent-stage.ts';
+import { getAgentPath } from './agent-stage.ts';
 
-const agent = agentFile('mail');
+const agent = getAgentPath('mail');
 
 let folder = '';
 
-function program(name: string, text: string): void {
+function writeExecutable(name: string, text: string): void {
   writeFileSync(join(folder, name), text);
   chmodSync(join(folder, name), 0o755);
 }
@@ -20,19 +20,23 @@ function program(name: string, text: string): void {
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'kp2pcm-mail-'));
   mkdirSync(join(folder, 'attributes'));
-  program('crm_node', '#!/bin/sh\necho lb1\n');
-  program(
+  writeExecutable('crm_node', '#!/bin/sh\necho lb1\n');
+  writeExecutable(
     'attrd_updater',
     `#!/bin/sh\n[ -f "${folder}/attributes/$3" ] || exit 105\nprintf 'name="%s" host="lb1" value="%s"\\n' "$3" "$(cat "${folder}/attributes/$3")"\n`,
   );
-  program('sendmail', `#!/bin/sh\nprintf '%s\\0' "$@" >>${folder}/arguments\ncat >>${folder}/mails\n`);
-  program('logger', `#!/bin/sh\necho "$*" >>${folder}/log\n`);
+  writeExecutable(
+    'sendmail',
+    `#!/bin/sh\nprintf '%s\\0' "$@" >>${folder}/arguments\ncat >>${folder}/mails\n`,
+  );
+  writeExecutable('logger', `#!/bin/sh\necho "$*" >>${folder}/log\n`);
 });
 
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 const setAttribute = (name: string, value: string) => writeFileSync(join(folder, 'attributes', name), value);
-const mails = () => (existsSync(join(folder, 'mails')) ? readFileSync(join(folder, 'mails'), 'utf8') : '');
+const readSentMails = () =>
+  existsSync(join(folder, 'mails')) ? readFileSync(join(folder, 'mails'), 'utf8') : '';
 
 /** The default Pacemaker alert event of these tests: a VIP resource has started successfully on lb1. */
 const event = {
@@ -51,28 +55,32 @@ const options = { watch: 'vip-192.0.2.10 vip-192.0.2.10 INSTANCE VI_1', sender: 
  * Runs the mail alert agent with the environment variables that Pacemaker would set. The call is asynchronous, so that
  * a mock SMTP server in the test process can answer the agent.
  */
-async function alert(
-  about: Partial<typeof event>,
-  given: Readonly<Record<string, string>> = options,
+async function runMailAlert(
+  eventOverrides: Partial<typeof event>,
+  alertOptions: Readonly<Record<string, string>> = options,
 ): Promise<void> {
-  const variables = Object.entries({ ...event, ...about }).map(([name, value]) => [
+  const variables = Object.entries({ ...event, ...eventOverrides }).map(([name, value]) => [
     `CRM_alert_${name}`,
     value,
   ]);
   const child = spawn(agent, [], {
     stdio: ['ignore', 'inherit', 'inherit'],
-    env: { PATH: `${folder}:${process.env['PATH']}`, ...Object.fromEntries(variables), ...given },
+    env: { PATH: `${folder}:${process.env['PATH']}`, ...Object.fromEntries(variables), ...alertOptions },
   });
   const status = await new Promise((resolve) => child.on('close', resolve));
   expect(status).toBe(0);
 }
 
-const subjects = () => [...mails().matchAll(/^Subject: (.*)$/gm)].map(([, subject]) => subject);
+const listMailSubjects = () =>
+  [...readSentMails().matchAll(/^Subject: (.*)$/gm)].map(([, subject]) => subject);
 
 describe('the alert that sends mail', () => {
   it('hands sendmail the mail that Keepalived sent', async () => {
-    await alert({});
-    const text = mails().replace(/^Date: \w{3}, \d\d \w{3} \d{4} \d\d:\d\d:\d\d [-+]\d{4}$/m, 'Date: -');
+    await runMailAlert({});
+    const text = readSentMails().replace(
+      /^Date: \w{3}, \d\d \w{3} \d{4} \d\d:\d\d:\d\d [-+]\d{4}$/m,
+      'Date: -',
+    );
     expect(text).toBe(
       [
         ...['Date: -', 'From: lb@example.com', 'Subject: [lb1] VRRP Instance VI_1 - Entering MASTER state'],
@@ -85,19 +93,19 @@ describe('the alert that sends mail', () => {
   });
 
   it('tells BACKUP, FAULT and Stopping apart', async () => {
-    const given = {
+    const alertOptions = {
       ...options,
       faults: 'other kp_other eq 1 vip-192.0.2.10 kp_chk eq 1 vip-192.0.2.10 kp_link lt 1',
     };
     setAttribute('kp_other', '1');
     setAttribute('kp_chk', '0');
-    await alert({ task: 'stop' }, given);
+    await runMailAlert({ task: 'stop' }, alertOptions);
     setAttribute('kp_chk', '1');
-    await alert({ task: 'stop' }, given);
-    await alert({ task: 'stop' }, { ...given, no_email_faults: 'true' });
+    await runMailAlert({ task: 'stop' }, alertOptions);
+    await runMailAlert({ task: 'stop' }, { ...alertOptions, no_email_faults: 'true' });
     setAttribute('shutdown', '1795775286');
-    await alert({ task: 'stop' }, given);
-    expect(subjects()).toEqual(
+    await runMailAlert({ task: 'stop' }, alertOptions);
+    expect(listMailSubjects()).toEqual(
       ['Entering BACKUP state', 'Entering FAULT state', 'Stopping'].map(
         (state) => `[lb1] VRRP Instance VI_1 - ${state}`,
       ),
@@ -105,21 +113,21 @@ describe('the alert that sends mail', () => {
   });
 
   it('names a sync group, and the node as its router_id does', async () => {
-    const given = { watch: "first last GROUP 'a b'", router_ids: "lb2 R2 lb1 'R 1'" };
-    await alert({ rsc: 'first' }, given);
-    await alert({ rsc: 'last' }, given);
-    await alert({ rsc: 'last', task: 'stop' }, given);
-    await alert({ rsc: 'first', task: 'stop' }, given);
-    expect(subjects()).toEqual([
+    const alertOptions = { watch: "first last GROUP 'a b'", router_ids: "lb2 R2 lb1 'R 1'" };
+    await runMailAlert({ rsc: 'first' }, alertOptions);
+    await runMailAlert({ rsc: 'last' }, alertOptions);
+    await runMailAlert({ rsc: 'last', task: 'stop' }, alertOptions);
+    await runMailAlert({ rsc: 'first', task: 'stop' }, alertOptions);
+    expect(listMailSubjects()).toEqual([
       '[R 1] VRRP Group a b - Entering MASTER state',
       '[R 1] VRRP Group a b - Entering BACKUP state',
     ]);
-    expect(mails()).toMatch(/^From: root@lb1$/m);
-    expect(mails()).toMatch(/^=> All VRRP group instances are now in BACKUP state <=$/m);
+    expect(readSentMails()).toMatch(/^From: root@lb1$/m);
+    expect(readSentMails()).toMatch(/^=> All VRRP group instances are now in BACKUP state <=$/m);
   });
 
   it('has of each setting what its own node says', async () => {
-    const given = {
+    const alertOptions = {
       ...options,
       sender_of_nodes: 'lb2 two@x.com lb1 one@x.com',
       server: '192.0.2.1 25',
@@ -129,20 +137,20 @@ describe('the alert that sends mail', () => {
       faults: 'vip-192.0.2.10 kp_chk eq 1',
     };
     setAttribute('kp_chk', '1');
-    await alert({ task: 'stop' }, given);
-    expect(subjects()).toEqual(['[lb1] VRRP Instance VI_1 - Entering FAULT state']);
-    expect(mails()).toMatch(/^From: one@x.com$/m);
+    await runMailAlert({ task: 'stop' }, alertOptions);
+    expect(listMailSubjects()).toEqual(['[lb1] VRRP Instance VI_1 - Entering FAULT state']);
+    expect(readSentMails()).toMatch(/^From: one@x.com$/m);
   });
 
   it('sends nothing for the recipients of another node, nor about what only another tells of', async () => {
-    await alert({}, { ...options, spared: 'lb1 admin@example.com' });
-    await alert({}, { ...options, silent: 'lb1 INSTANCE VI_1' });
-    expect(mails()).toBe('');
-    await alert(
+    await runMailAlert({}, { ...options, spared: 'lb1 admin@example.com' });
+    await runMailAlert({}, { ...options, silent: 'lb1 INSTANCE VI_1' });
+    expect(readSentMails()).toBe('');
+    await runMailAlert(
       {},
       { ...options, spared: 'lb2 admin@example.com lb1 b@x.com', silent: 'lb2 INSTANCE VI_1 lb1 GROUP VI_1' },
     );
-    expect(subjects()).toHaveLength(1);
+    expect(listMailSubjects()).toHaveLength(1);
   });
 
   it.each([
@@ -153,18 +161,18 @@ describe('the alert that sends mail', () => {
     ['of a node', { kind: 'node' }],
     ['without a recipient', { recipient: '' }],
   ])('sends nothing at an event %s', async (_, about) => {
-    await alert(about);
-    expect(mails()).toBe('');
+    await runMailAlert(about);
+    expect(readSentMails()).toBe('');
   });
 
   it('speaks SMTP with a server as Keepalived does', async () => {
-    const heard: string[] = [];
+    const receivedLines: string[] = [];
     const server = createServer((socket) => {
       let inData = false;
       socket.write('220-two lines\r\n220 ready\r\n');
       socket.on('data', (chunk) => {
         for (const line of chunk.toString('latin1').split(/(?<=\n)/)) {
-          heard.push(line);
+          receivedLines.push(line);
           if (inData) {
             if (line === '.\r\n') {
               inData = false;
@@ -180,9 +188,9 @@ describe('the alert that sends mail', () => {
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const address = server.address();
     const port = typeof address === 'object' ? address?.port : 0;
-    await alert({}, { ...options, server: `127.0.0.1 ${port}`, helo: 'lb1.example.com' });
+    await runMailAlert({}, { ...options, server: `127.0.0.1 ${port}`, helo: 'lb1.example.com' });
     server.close();
-    const lines = heard
+    const lines = receivedLines
       .join('')
       .replace(/^Date: .*$/m, 'Date: -')
       .split('\r\n');
@@ -201,13 +209,13 @@ describe('the alert that sends mail', () => {
       ],
       ...['To: admin@example.com', '', '=> VRRP Instance is now owning VRRP VIPs <=', '', '.', 'QUIT', ''],
     ]);
-    expect(mails()).toBe('');
+    expect(readSentMails()).toBe('');
   });
 
   it('says in the log that nobody took the mail, and does not fail', async () => {
-    await alert({}, { ...options, server: '127.0.0.1 1' });
-    program('sendmail', '#!/bin/sh\nexit 75\n');
-    await alert({});
+    await runMailAlert({}, { ...options, server: '127.0.0.1 1' });
+    writeExecutable('sendmail', '#!/bin/sh\nexit 75\n');
+    await runMailAlert({});
     const log = readFileSync(join(folder, 'log'), 'utf8').trim().split('\n');
     expect(log).toHaveLength(2);
     expect(log[0]).toMatch(/the mail to admin@example\.com could not be sent: \[lb1\] VRRP/);
@@ -217,7 +225,7 @@ describe('the alert that sends mail', () => {
     for (const text of hostileTexts) {
       rmSync(join(folder, 'mails'), { force: true });
       const words = joinAsShellWords(['v', 'v', 'INSTANCE', text]);
-      await alert(
+      await runMailAlert(
         { rsc: 'v' },
         {
           watch: words,
@@ -226,8 +234,8 @@ describe('the alert that sends mail', () => {
         },
       );
       const line = text.replace(/[\r\n]/g, ' ');
-      expect(subjects()).toEqual([`[${line}] VRRP Instance ${line} - Entering MASTER state`]);
-      expect(mails().split('\n')).toHaveLength(9);
+      expect(listMailSubjects()).toEqual([`[${line}] VRRP Instance ${line} - Entering MASTER state`]);
+      expect(readSentMails().split('\n')).toHaveLength(9);
     }
     expect(existsSync('/tmp/kp2pcm-injected')).toBe(false);
   });

@@ -5,13 +5,13 @@ import {
   generateNetworkdFiles,
   generateStaticNetworkScript,
 } from '../../src/mapping/network/static-network.ts';
-import { understandText } from '../keepalived/understand-text.ts';
+import { parseKeepalivedConf } from '../keepalived/understand-text.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
-import { addresses, closeHosts, openHost } from './address-hosts.ts';
+import { createTestHost, destroyTestHosts, listHostAddresses } from './address-hosts.ts';
 import type { RoutingHost } from './routing-host.ts';
 
 const networkd = '/lib/systemd/systemd-networkd';
-const isPossible =
+const canRunNetworkd =
   ['ip', networkd].every(requireTool) && requireRoot('networkd runs in namespaces of its own');
 
 const entries = `static_ipaddress {
@@ -41,7 +41,7 @@ static_rules {
   tos 0x10 oif eth0 uidrange 10-20 table 100 suppress_prefixlength 8 preference 54
 }
 `;
-const unsayable = `static_ipaddress {
+const entriesUnsupportedByNetworkd = `static_ipaddress {
   198.18.8.103/24 dev eth0 preferred_lft 900
   2001:db8::103/64 dev eth0 preferred_lft 900
 }
@@ -57,9 +57,9 @@ static_rules {
   from 192.0.2.2 table office preference 51
 }
 `;
-const filesOf = (text: string) => generateNetworkdFiles(understandText(text).value);
+const translateToNetworkdFiles = (text: string) => generateNetworkdFiles(parseKeepalivedConf(text).value);
 
-afterEach(closeHosts, 60_000);
+afterEach(destroyTestHosts, 60_000);
 
 /**
  * Runs systemd-networkd on the test host for 8 seconds, with the drop-in files that kp2pcm generates from the given
@@ -67,17 +67,17 @@ afterEach(closeHosts, 60_000);
  * udev and /sys is read-only.
  */
 function runNetworkd(host: RoutingHost, text: string): void {
-  const own: Readonly<Record<string, string>> = {
+  const baseAddressSettings: Readonly<Record<string, string>> = {
     eth0: 'Address=192.0.2.1/24\n[Address]\nAddress=2001:db8::1/64\nDuplicateAddressDetection=none\n',
     eth1: 'Address=203.0.113.1/24\n',
   };
-  for (const [link, lines] of Object.entries(own)) {
+  for (const [link, lines] of Object.entries(baseAddressSettings)) {
     const network = `[Match]\nName=${link}\n[Network]\nLinkLocalAddressing=no\nIPv6AcceptRA=no\n${lines}`;
     writeFileSync(join(host.folder, `${link}.network`), network);
   }
-  for (const { interface: link, content } of filesOf(text))
+  for (const { interface: link, content } of translateToNetworkdFiles(text))
     writeFileSync(join(host.folder, `${link}.conf`), content);
-  const copies = Object.keys(own).map(
+  const copies = Object.keys(baseAddressSettings).map(
     (link) =>
       `mkdir ${link}.network.d; cp '${host.folder}/${link}.network' .; cp '${host.folder}/${link}.conf' ${link}.network.d/50.conf`,
   );
@@ -102,39 +102,39 @@ timeout -s KILL 8 ${networkd} || true`;
  * Returns the host's routes and policy rules, without two harmless differences between networkd and the `ip` command.
  * networkd sets its own `proto` value. It also adds `lookup main` to `prohibit` rules, where it has no effect.
  */
-const routing = (host: RoutingHost) =>
+const listNormalisedRoutesAndRules = (host: RoutingHost) =>
   host
-    .routing()
+    .listRoutesAndRules()
     .map((line) => line.replace(/ proto (?:static|keepalived|18)(?= |$)/, ''))
     .map((line) => line.replace(/ lookup main (prohibit)$/, ' $1'));
 
 describe('the lines for systemd-networkd', () => {
-  it.skipIf(!isPossible)(
+  it.skipIf(!canRunNetworkd)(
     'make what the script makes',
     async () => {
-      const byScript = await openHost();
+      const byScript = await createTestHost();
       const path = join(byScript.folder, 'static');
-      writeFileSync(path, generateStaticNetworkScript(understandText(entries).value) ?? '');
+      writeFileSync(path, generateStaticNetworkScript(parseKeepalivedConf(entries).value) ?? '');
       const { log } = byScript.run(['/bin/sh', path, 'start']);
       expect(log).toBe('');
-      expect(filesOf(entries).map(({ needsUnit }) => needsUnit)).toEqual([false, false]);
-      const byNetworkd = await openHost();
+      expect(translateToNetworkdFiles(entries).map(({ needsUnit }) => needsUnit)).toEqual([false, false]);
+      const byNetworkd = await createTestHost();
       // Remove the existing addresses first, because networkd 252 cannot take them over. It reports "Numerical result
       // out of range".
-      byNetworkd.ip(['address flush dev eth0', 'address flush dev eth1']);
+      byNetworkd.runIpCommands(['address flush dev eth0', 'address flush dev eth1']);
       runNetworkd(byNetworkd, entries);
-      const sorted = (host: RoutingHost) =>
-        addresses(host)
+      const listSortedAddresses = (host: RoutingHost) =>
+        listHostAddresses(host)
           .map((line) => line.replace(/ brd 192.0.2.255| brd 203.0.113.255| secondary/g, ''))
           .toSorted();
-      expect(sorted(byNetworkd)).toEqual(sorted(byScript));
-      expect(routing(byNetworkd)).toEqual(routing(byScript));
+      expect(listSortedAddresses(byNetworkd)).toEqual(listSortedAddresses(byScript));
+      expect(listNormalisedRoutesAndRules(byNetworkd)).toEqual(listNormalisedRoutesAndRules(byScript));
     },
     60_000,
   );
 
   it('name each word that has none there, and leave the entry to the unit', () => {
-    const [file, ...others] = filesOf(unsayable);
+    const [file, ...others] = translateToNetworkdFiles(entriesUnsupportedByNetworkd);
     expect(others).toEqual([]);
     expect(file).toMatchObject({ interface: 'eth0', needsUnit: true });
     const named = [...(file?.content.matchAll(/^# systemd.network\(5\) cannot express: (.*)$/gm) ?? [])];
@@ -166,7 +166,7 @@ describe('the lines for systemd-networkd', () => {
       [false],
     ],
   ])('take the place of the unit only where they say everything: %s', (_, text, alone) => {
-    const files = filesOf(text);
+    const files = translateToNetworkdFiles(text);
     expect(files.map(({ content }) => content.includes('leave the unit disabled'))).toEqual(alone);
     expect(
       files.map(({ content }) => !content.includes('from /usr/local/sbin/kp2pcm-static-network')),

@@ -2,25 +2,25 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { requireTool } from '../require-tool.ts';
-import { AgentStage } from './agent-stage.ts';
+import { AgentSandbox } from './agent-stage.ts';
 
 /** The CIB XML of the notify clone under test. In a real cluster, this clone runs the notify scripts on every node. */
 const clone = `<clone id="agent-clone"><primitive id="agent" class="ocf" provider="kp2pcm" type="notify"/></clone>`;
-const teller = `<group id="VI_1"><primitive id="master-VI_1" class="ocf" provider="kp2pcm" type="notify">
+const groupWithNotifyMember = `<group id="VI_1"><primitive id="master-VI_1" class="ocf" provider="kp2pcm" type="notify">
 <instance_attributes id="p"><nvpair id="t" name="tell" value="agent"/></instance_attributes></primitive></group>`;
-const other = `<primitive id="agent0" class="ocf" provider="kp2pcm" type="notify"/>`;
-const stopped = `<meta_attributes id="m"><nvpair id="r" name="target-role" value="Stopped"/></meta_attributes>`;
+const unrelatedResource = `<primitive id="agent0" class="ocf" provider="kp2pcm" type="notify"/>`;
+const stoppedTargetRole = `<meta_attributes id="m"><nvpair id="r" name="target-role" value="Stopped"/></meta_attributes>`;
 
-let stage: AgentStage;
+let sandbox: AgentSandbox;
 
-function configure(resources: string): void {
+function writeCibWithResources(resources: string): void {
   const text = `<cib validate-with="pacemaker-3.0" crm_feature_set="3.3.0" epoch="1" num_updates="0" admin_epoch="0">
 <configuration><crm_config/><nodes/><resources>${resources}</resources><constraints/></configuration><status/></cib>`;
-  writeFileSync(join(stage.folder, 'cib.xml'), text);
+  writeFileSync(join(sandbox.folder, 'cib.xml'), text);
 }
 
 beforeEach(() => {
-  stage = new AgentStage('notify', {
+  sandbox = new AgentSandbox('notify', {
     name: 'VI_1',
     priority: '150',
     user: 'root',
@@ -28,74 +28,74 @@ beforeEach(() => {
     CRM_meta_interval: '5000',
   });
   // Let the cibadmin stub run the real cibadmin on a CIB file, so that the test needs no cluster.
-  const cib = `CIB_file=${stage.folder}/cib.xml PATH=\${PATH#*:}`;
-  stage.program(
+  const cib = `CIB_file=${sandbox.folder}/cib.xml PATH=\${PATH#*:}`;
+  sandbox.writeExecutable(
     'bin/cibadmin',
-    `#!/bin/sh\n[ ! -e ${stage.folder}/gone ] || exit 102\n${cib} exec cibadmin "$@"\n`,
+    `#!/bin/sh\n[ ! -e ${sandbox.folder}/gone ] || exit 102\n${cib} exec cibadmin "$@"\n`,
   );
-  stage.program('bin/attrd_updater', '#!/bin/sh\nexit 105\n');
-  stage.program('bin/crm_attribute', '#!/bin/sh\necho off\n');
-  stage.program('script', `#!/bin/sh\necho "$*" >>${stage.record}\n`);
+  sandbox.writeExecutable('bin/attrd_updater', '#!/bin/sh\nexit 105\n');
+  sandbox.writeExecutable('bin/crm_attribute', '#!/bin/sh\necho off\n');
+  sandbox.writeExecutable('script', `#!/bin/sh\necho "$*" >>${sandbox.record}\n`);
 });
 
-afterEach(() => stage.close());
+afterEach(() => sandbox.close());
 
 /** Starts and stops the notify clone. Returns the lines that the notify scripts wrote because of the stop, sorted. */
-function stop(deleted: string, lines: number): string[] {
+function startAndStopNotifyClone(deleted: string, lines: number): string[] {
   const parameters = {
     deleted,
-    notify: `${stage.folder}/script any`,
-    notify_deleted: `${stage.folder}/script deleted`,
+    notify: `${sandbox.folder}/script any`,
+    notify_deleted: `${sandbox.folder}/script deleted`,
   };
-  stage.call('start', parameters);
-  stage.recorded(1);
+  sandbox.runAction('start', parameters);
+  sandbox.waitForRecordedLines(1);
   // Call stop without the script parameters, because Pacemaker may omit them when it stops a deleted resource.
-  expect(stage.call('stop').status).toBe(0);
-  return stage
-    .recorded(1 + lines)
+  expect(sandbox.runAction('stop').status).toBe(0);
+  return sandbox
+    .waitForRecordedLines(1 + lines)
     .slice(1)
     .toSorted();
 }
 
-const told = ['any INSTANCE VI_1 DELETED 150', 'deleted'];
+const expectedDeletedLines = ['any INSTANCE VI_1 DELETED 150', 'deleted'];
 
 describe.skipIf(!requireTool('cibadmin'))('the agent ocf:kp2pcm:notify, as its clone stops', () => {
   it.each([
-    ['is no longer configured', other],
+    ['is no longer configured', unrelatedResource],
     [
       'is disabled, as pcs does before it deletes',
-      clone.replace('type="notify"/>', `type="notify">${stopped}</primitive>`) + other,
+      clone.replace('type="notify"/>', `type="notify">${stoppedTargetRole}</primitive>`) + unrelatedResource,
     ],
-    ['is disabled as a clone', clone.replace('</clone>', `${stopped}</clone>`)],
+    ['is disabled as a clone', clone.replace('</clone>', `${stoppedTargetRole}</clone>`)],
   ])('tells DELETED where the group has been deleted and the clone %s', (_, resources) => {
-    configure(resources);
-    expect(stop('true', told.length)).toEqual(told);
+    writeCibWithResources(resources);
+    expect(startAndStopNotifyClone('true', expectedDeletedLines.length)).toEqual(expectedDeletedLines);
   });
 
   it.each([
-    ['the group is still there', teller],
-    ['both are there, as when parameters change', clone + teller],
+    ['the group is still there', groupWithNotifyMember],
+    ['both are there, as when parameters change', clone + groupWithNotifyMember],
     ['only the clone is there', clone],
   ])('tells nothing where %s', (_, resources) => {
-    configure(resources);
-    expect(stop('true', 0)).toEqual([]);
+    writeCibWithResources(resources);
+    expect(startAndStopNotifyClone('true', 0)).toEqual([]);
   });
 
   it('tells nothing where notify_deleted is not asked for on this node', () => {
-    configure(other);
-    expect(stop('@lb2 true', 0)).toEqual([]);
+    writeCibWithResources(unrelatedResource);
+    expect(startAndStopNotifyClone('@lb2 true', 0)).toEqual([]);
   });
 
   it('tells nothing where the configuration cannot be asked', () => {
-    configure(other);
-    writeFileSync(join(stage.folder, 'gone'), '');
-    expect(stop('true', 0)).toEqual([]);
+    writeCibWithResources(unrelatedResource);
+    writeFileSync(join(sandbox.folder, 'gone'), '');
+    expect(startAndStopNotifyClone('true', 0)).toEqual([]);
   });
 
   it('begins with BACKUP where the instance comes back', () => {
-    configure(other);
-    stop('true', told.length);
-    stage.call('start', { notify: `${stage.folder}/script any` });
-    expect(stage.recorded(4).at(-1)).toBe('any INSTANCE VI_1 BACKUP 150');
+    writeCibWithResources(unrelatedResource);
+    startAndStopNotifyClone('true', expectedDeletedLines.length);
+    sandbox.runAction('start', { notify: `${sandbox.folder}/script any` });
+    expect(sandbox.waitForRecordedLines(4).at(-1)).toBe('any INSTANCE VI_1 BACKUP 150');
   });
 });

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { requireRoot, requireTool } from '../require-tool.ts';
-import { AgentStage } from './agent-stage.ts';
+import { AgentSandbox } from './agent-stage.ts';
 
 /**
  * A CIB with two nodes and a clone of the resource `web`. A second resource, `web2`, never fails. It checks that the
@@ -28,62 +28,62 @@ const configuration = `<cib validate-with="pacemaker-3.0" epoch="1" num_updates=
 describe.skipIf(!requireRoot('the agent runs the scripts as their user') || !requireTool('crm_simulate'))(
   'the notify agent with a service',
   () => {
-    let stage: AgentStage;
+    let sandbox: AgentSandbox;
     let cib = '';
     const simulate = (...options: string[]) =>
       execFileSync('crm_simulate', ['--quiet', '--xml-file', cib, '--save-output', cib, ...options]);
-    const startBoth = () => {
+    const startBothNodes = () => {
       writeFileSync(cib, configuration);
       simulate('--simulate', '--node-up', 'lb1', '--node-up', 'lb2');
     };
-    const failOn = (node: string) => simulate('--op-inject', `web_monitor_2000@${node}=7`);
+    const injectMonitorFailure = (node: string) => simulate('--op-inject', `web_monitor_2000@${node}=7`);
 
     beforeEach(() => {
-      stage = new AgentStage('notify', {
+      sandbox = new AgentSandbox('notify', {
         CRM_meta_on_node: 'lb1',
         name: 'VI_1',
         priority: '150',
         user: 'root',
       });
-      cib = join(stage.folder, 'cib.xml');
+      cib = join(sandbox.folder, 'cib.xml');
       const real = execFileSync('sh', ['-c', 'command -v crm_mon'], { encoding: 'utf8' }).trim();
-      stage.program('bin/crm_mon', `#!/bin/sh\nCIB_file=${cib} exec ${real} "$@"\n`);
-      startBoth();
+      sandbox.writeExecutable('bin/crm_mon', `#!/bin/sh\nCIB_file=${cib} exec ${real} "$@"\n`);
+      startBothNodes();
     });
-    afterEach(() => stage.close());
+    afterEach(() => sandbox.close());
 
     function callAgent(action: string, rules: string): void {
-      const notify = stage.program('recorder', `#!/bin/sh\necho "$3 $4" >>${stage.record}\n`);
-      expect(stage.call(action, { notify, rules, CRM_meta_interval: '5000' }).status).toBe(0);
+      const notify = sandbox.writeExecutable('recorder', `#!/bin/sh\necho "$3 $4" >>${sandbox.record}\n`);
+      expect(sandbox.runAction(action, { notify, rules, CRM_meta_interval: '5000' }).status).toBe(0);
     }
 
     it('reports FAULT from the failure of the service on its own node until the service runs again', () => {
       const rules = 'web service stopped -INFINITY';
       callAgent('start', rules);
-      failOn('lb2');
+      injectMonitorFailure('lb2');
       callAgent('monitor', rules);
-      expect(stage.recorded(1)).toEqual(['BACKUP 150']);
-      failOn('lb1');
+      expect(sandbox.waitForRecordedLines(1)).toEqual(['BACKUP 150']);
+      injectMonitorFailure('lb1');
       callAgent('monitor', rules);
-      expect(stage.recorded(2)).toEqual(['BACKUP 150', 'FAULT 150']);
+      expect(sandbox.waitForRecordedLines(2)).toEqual(['BACKUP 150', 'FAULT 150']);
       // Simulate the next cluster transition, in which Pacemaker stops the failed `web` resource.
       simulate('--simulate');
       callAgent('monitor', rules);
-      startBoth();
+      startBothNodes();
       callAgent('monitor', rules);
-      expect(stage.recorded(3)).toEqual(['BACKUP 150', 'FAULT 150', 'BACKUP 150']);
+      expect(sandbox.waitForRecordedLines(3)).toEqual(['BACKUP 150', 'FAULT 150', 'BACKUP 150']);
     });
 
     it('adds the weights of services to the priority', () => {
-      failOn('lb1');
+      injectMonitorFailure('lb1');
       callAgent('start', 'web service stopped -20 web service started 7 web2 service started 3');
-      expect(stage.recorded(1)).toEqual(['BACKUP 133']);
+      expect(sandbox.waitForRecordedLines(1)).toEqual(['BACKUP 133']);
     });
 
     it('does not report FAULT if the cluster does not answer', () => {
       writeFileSync(cib, '');
       callAgent('start', 'web service stopped -INFINITY');
-      expect(stage.recorded(1)).toEqual(['BACKUP 150']);
+      expect(sandbox.waitForRecordedLines(1)).toEqual(['BACKUP 150']);
     });
   },
 );

@@ -3,9 +3,9 @@ import { rmSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { agentText } from '../../templates/agents/index.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
-import { agentFile } from './agent-stage.ts';
+import { getAgentPath } from './agent-stage.ts';
 
-const agent = agentFile('notify');
+const agent = getAgentPath('notify');
 
 describe('the text of ocf:kp2pcm:notify', () => {
   it.skipIf(!requireTool('xmllint'))('describes each parameter that it reads, in valid XML', () => {

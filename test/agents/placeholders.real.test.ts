@@ -1,12 +1,16 @@
 import { type ChildProcess, spawnSync } from 'node:child_process';
 import { afterEach, describe, expect, it } from 'vitest';
-import { emitScripts } from '../../src/emit/scripts.ts';
+import { renderMigrationScripts } from '../../src/emit/scripts.ts';
 import type { Plan } from '../../src/plan/plan.ts';
-import { closeNamespace, inNamespaceSync, namespace } from '../daemon/election/namespace.ts';
+import {
+  closeNamespace,
+  createNetworkNamespace,
+  runIpInNamespaceSync,
+} from '../daemon/election/namespace.ts';
 import { planNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
-import { closeHosts, isPossible, openHost } from './address-hosts.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
+import { canUseNetworkNamespaces, createTestHost, destroyTestHosts } from './address-hosts.ts';
 import type { RoutingHost } from './routing-host.ts';
 
 const hostMac = '02:00:5e:10:00:01';
@@ -15,22 +19,22 @@ const clients: ChildProcess[] = [];
 
 afterEach(async () => {
   for (const client of clients.splice(0)) closeNamespace(client);
-  await closeHosts();
+  await destroyTestHosts();
 });
 
 /**
  * The VIPs of these tests. The host has no other address in their subnets, which is common where public addresses are
  * scarce.
  */
-const held = ['198.51.100.10', '2001:db8:9::10'];
+const vips = ['198.51.100.10', '2001:db8:9::10'];
 
-function plan(): Plan {
+function buildSamplePlan(): Plan {
   const lines = 'virtual_ipaddress_excluded {\n2001:db8:9::10/64\n}';
-  return planNodes({ lb1: vrrpInstance({ lines, addresses: ['198.51.100.10/24'] }) }).plan;
+  return planNodes({ lb1: renderVrrpInstance({ lines, addresses: ['198.51.100.10/24'] }) }).plan;
 }
 
-function onNode(host: RoutingHost, command: string) {
-  const script = emitScripts(plan(), ['rollback.sh'])[0]?.text ?? '';
+function runWithRollbackFunctions(host: RoutingHost, command: string) {
+  const script = renderMigrationScripts(buildSamplePlan(), ['rollback.sh'])[0]?.text ?? '';
   const functions = script.match(/^node_\w+\(\) \{[\s\S]*?^\}$/gm) ?? [];
   // Redirect /run to a temporary directory, because the test host shares /run with the real machine.
   const text = [...functions, command].join('\n').replaceAll('/run/', `${host.folder}/`);
@@ -38,17 +42,17 @@ function onNode(host: RoutingHost, command: string) {
   expect(host.run(words)).toMatchObject({ status: 0, log: '' });
 }
 
-describe.skipIf(!isPossible || !requireTool('ping'))('a placeholder', () => {
+describe.skipIf(!canUseNetworkNamespaces || !requireTool('ping'))('a placeholder', () => {
   it.each([
     ['where the host has no other address in it', []],
     ['where the interface has no other address', ['address flush dev eth0']],
   ])('answers the hosts of its network, %s, and leaves nothing behind', async (_, before) => {
-    const host = await openHost();
-    host.ip(before);
-    const client = await namespace();
+    const host = await createTestHost();
+    host.runIpCommands(before);
+    const client = await createNetworkNamespace();
     clients.push(client);
-    host.ip([`link set far0 netns ${client.pid}`, `link set eth0 address ${hostMac}`]);
-    inNamespaceSync(client, [
+    host.runIpCommands([`link set far0 netns ${client.pid}`, `link set eth0 address ${hostMac}`]);
+    runIpInNamespaceSync(client, [
       `link set far0 address ${clientMac}`,
       'link set far0 up',
       'address add 198.51.100.99/24 dev far0',
@@ -57,37 +61,40 @@ describe.skipIf(!isPossible || !requireTool('ping'))('a placeholder', () => {
       // does not answer neighbour discovery for an IPv6 address on lo.
       `neighbour add 2001:db8:9::10 lladdr ${hostMac} dev far0 nud permanent`,
     ]);
-    const found = () => [...host.routing(), host.run(['ip', '-o', 'address']).output];
-    const alone = found();
-    host.ip([
+    const snapshotNetworkState = () => [
+      ...host.listRoutesAndRules(),
+      host.run(['ip', '-o', 'address']).output,
+    ];
+    const initialState = snapshotNetworkState();
+    host.runIpCommands([
       'address add 198.51.100.10/24 dev eth0',
       'address add 2001:db8:9::10/64 dev eth0 nodad',
       `neighbour add 2001:db8:9::99 lladdr ${clientMac} dev eth0 nud permanent`,
     ]);
-    const answers = () =>
-      held.map((address) => {
+    const pingVipsFromClient = () =>
+      vips.map((address) => {
         const ping = ['ping', '-q', '-c', '2', '-i', '0.2', '-W', '1', address];
         return spawnSync('nsenter', ['-t', `${client.pid}`, '-n', ...ping]).status === 0;
       });
-    expect(answers()).toEqual([true, true]);
-    onNode(host, `node_move_vips_to_lo ${held[0]} eth0/24 ${held[1]} eth0/64`);
+    expect(pingVipsFromClient()).toEqual([true, true]);
+    runWithRollbackFunctions(host, `node_move_vips_to_lo ${vips[0]} eth0/24 ${vips[1]} eth0/64`);
     expect(host.run(['ip', '-o', 'address', 'show', 'dev', 'eth0']).output).not.toMatch(/198\.51|db8:9/);
-    expect(answers()).toEqual([true, true]);
-    onNode(host, `node_remove_temporary_vips_from_lo ${held.join(' ')}`);
-    expect(found()).toEqual(alone);
+    expect(pingVipsFromClient()).toEqual([true, true]);
+    runWithRollbackFunctions(host, `node_remove_temporary_vips_from_lo ${vips.join(' ')}`);
+    expect(snapshotNetworkState()).toEqual(initialState);
   });
 
   it('answers a new client where arp_ignore is set, and leaves the others of its network', async () => {
-    const host = await openHost();
-    const client = await namespace();
+    const host = await createTestHost();
+    const client = await createNetworkNamespace();
     clients.push(client);
-    host.ip([
+    host.runIpCommands([
       `link set far0 netns ${client.pid}`,
       'address flush dev eth0',
       'address add 198.51.100.10/24 dev eth0',
       'address add 198.51.100.11/24 dev eth0',
     ]);
-    inNamespaceSync(client, ['link set far0 up', 'address add 198.51.100.99/24 dev far0']);
+    runIpInNamespaceSync(client, ['link set far0 up', 'address add 198.51.100.99/24 dev far0']);
     const settings = '/proc/sys/net/ipv4/conf/{all/arp_ignore,eth0/promote_secondaries}';
     const read = () => host.run(['bash', '-c', `cat ${settings}`]).output;
     host.run([
@@ -95,21 +102,21 @@ describe.skipIf(!isPossible || !requireTool('ping'))('a placeholder', () => {
       '-c',
       'cd /proc/sys/net/ipv4/conf; echo 1 >all/arp_ignore; echo 0 >eth0/promote_secondaries',
     ]);
-    onNode(host, 'node_move_vips_to_lo 198.51.100.10 eth0/24');
-    // Simulate the start of a second run of the script, which calls node_restore_arp_ignore. The VIPs must still answer
+    runWithRollbackFunctions(host, 'node_move_vips_to_lo 198.51.100.10 eth0/24');
+    // Simulate the start of a second run of the script, which calls node_undo_temporary_network_changes. The VIPs must still answer
     // afterwards.
-    onNode(host, 'node_restore_arp_ignore');
+    runWithRollbackFunctions(host, 'node_undo_temporary_network_changes');
     const ping = ['ping', '-q', '-c', '1', '-W', '1'];
     for (const address of ['198.51.100.10', '198.51.100.11'])
       expect(spawnSync('nsenter', ['-t', `${client.pid}`, '-n', ...ping, address]).status, address).toBe(0);
-    onNode(host, 'node_remove_temporary_vips_from_lo 198.51.100.10');
+    runWithRollbackFunctions(host, 'node_remove_temporary_vips_from_lo 198.51.100.10');
     expect(read()).toBe('1\n0\n');
   });
 
   it('takes a link-local address from its own interface alone', async () => {
-    const host = await openHost();
-    host.ip(['address add fe80::5/64 dev eth0 nodad', 'address add fe80::5/64 dev eth1 nodad']);
-    onNode(host, 'node_remove_address fe80::5 eth0/64');
+    const host = await createTestHost();
+    host.runIpCommands(['address add fe80::5/64 dev eth0 nodad', 'address add fe80::5/64 dev eth1 nodad']);
+    runWithRollbackFunctions(host, 'node_remove_address fe80::5 eth0/64');
     expect(host.run(['ip', '-o', 'address', 'show', 'to', 'fe80::5']).output).toMatch(/^\d+: eth1 [^\n]*\n$/);
   });
 });

@@ -4,24 +4,24 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { agentText } from '../../templates/agents/index.ts';
-import { statuses } from './agent-stage.ts';
+import { ocfStatuses } from './agent-stage.ts';
 
 it('addresses start on a node without python3, by the Python of its own tools', () => {
   const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-python-'));
-  const program = (name: string, text: string) =>
+  const writeShellScript = (name: string, text: string) =>
     writeFileSync(join(folder, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
   try {
     mkdirSync(join(folder, 'bin'));
     const others = readdirSync('/usr/bin').filter((name) => name !== 'ip' && !name.startsWith('python'));
     for (const name of others) symlinkSync(join('/usr/bin', name), join(folder, 'bin', name));
-    program(
+    writeShellScript(
       'bin/ip',
       `case "$*" in
 *-batch*) cat >${folder}/up ;;
 *show*) if [ -e ${folder}/up ]; then echo '1: lo inet 192.0.2.10/24 scope global lo'; fi ;;
 esac`,
     );
-    program('platform-python', 'exit 0');
+    writeShellScript('platform-python', 'exit 0');
     const agent = agentText.vip.replace('/usr/libexec/platform-python', `${folder}/platform-python`);
     writeFileSync(join(folder, 'vip'), agent);
     writeFileSync(join(folder, 'addresses'), agentText.addresses);
@@ -35,7 +35,7 @@ esac`,
         OCF_RESKEY_nic: 'lo',
       },
     });
-    expect(status, stderr).toBe(statuses.running);
+    expect(status, stderr).toBe(ocfStatuses.running);
   } finally {
     rmSync(folder, { recursive: true });
   }

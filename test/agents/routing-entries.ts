@@ -78,7 +78,8 @@ export const hostRoutes = [
   'route add 198.51.147.0/24 via 192.0.2.9',
 ] as const;
 
-export const leftOver = 'route add 198.51.141.0/24 via 192.0.2.254 dev eth0 proto 18 scope global';
+export const leftoverKeepalivedRoute =
+  'route add 198.51.141.0/24 via 192.0.2.254 dev eth0 proto 18 scope global';
 
 /** Entries of virtual_rules that together cover the options and actions of policy routing rules. */
 export const ruleEntries = [

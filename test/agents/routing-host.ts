@@ -13,8 +13,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { AgentName } from '../../templates/agents/index.ts';
-import { closeNamespace, inNamespaceSync, namespace } from '../daemon/election/namespace.ts';
-import { agentFile } from './agent-stage.ts';
+import {
+  closeNamespace,
+  createNetworkNamespace,
+  runIpInNamespaceSync,
+} from '../daemon/election/namespace.ts';
+import { getAgentPath } from './agent-stage.ts';
 
 /**
  * A simulated host in its own network namespace. It has eth0 with 192.0.2.1 and 2001:db8::1, and eth1 with 203.0.113.1.
@@ -22,15 +26,15 @@ import { agentFile } from './agent-stage.ts';
  */
 export class RoutingHost {
   readonly folder = mkdtempSync(join(tmpdir(), 'kp2pcm-routing-'));
-  private readonly holder: ChildProcess;
+  private readonly namespaceProcess: ChildProcess;
   private daemon?: ChildProcess;
 
-  private constructor(holder: ChildProcess) {
-    this.holder = holder;
+  private constructor(namespaceProcess: ChildProcess) {
+    this.namespaceProcess = namespaceProcess;
   }
 
   static async open(): Promise<RoutingHost> {
-    const host = new RoutingHost(await namespace());
+    const host = new RoutingHost(await createNetworkNamespace());
     // Turn off automatic IPv6 link-local addresses (addrgenmode none), because they would appear at an unpredictable
     // time during a test.
     const links = ['eth0', 'eth1'].flatMap((name, number) => [
@@ -40,44 +44,52 @@ export class RoutingHost {
       `link set far${number} up`,
       `link set ${name} up`,
     ]);
-    host.ip(['link set lo up', ...links, 'address add 192.0.2.1/24 dev eth0']);
-    host.ip(['address add 203.0.113.1/24 dev eth1', 'address add 2001:db8::1/64 dev eth0 nodad']);
+    host.runIpCommands(['link set lo up', ...links, 'address add 192.0.2.1/24 dev eth0']);
+    host.runIpCommands(['address add 203.0.113.1/24 dev eth1', 'address add 2001:db8::1/64 dev eth0 nodad']);
     return host;
   }
 
-  ip(commands: readonly string[]): void {
-    inNamespaceSync(this.holder, commands);
+  runIpCommands(commands: readonly string[]): void {
+    runIpInNamespaceSync(this.namespaceProcess, commands);
   }
 
   /** Runs a program in the host's network namespace, and returns its exit status and output. */
   run(argv: readonly string[], environment: Readonly<Record<string, string>> = {}) {
-    const { status, stdout, stderr } = spawnSync('nsenter', ['-t', `${this.holder.pid}`, '-n', ...argv], {
-      encoding: 'utf8',
-      env: { PATH: process.env['PATH'], HA_RSCTMP: join(this.folder, 'state'), ...environment },
-    });
+    const { status, stdout, stderr } = spawnSync(
+      'nsenter',
+      ['-t', `${this.namespaceProcess.pid}`, '-n', ...argv],
+      {
+        encoding: 'utf8',
+        env: { PATH: process.env['PATH'], HA_RSCTMP: join(this.folder, 'state'), ...environment },
+      },
+    );
     return { status, output: stdout, log: stderr };
   }
 
   /**
    * Runs one action of a kp2pcm resource agent on this host, with the environment variables that Pacemaker would set.
    */
-  call(
+  runAgent(
     agent: AgentName,
     action: string,
     instance: string,
     parameters: Readonly<Record<string, string>>,
     variables: Readonly<Record<string, string>> = {},
   ) {
-    const reskey = Object.entries(parameters).map(([key, value]) => [`OCF_RESKEY_${key}`, value]);
-    const environment = { OCF_RESOURCE_INSTANCE: instance, ...Object.fromEntries(reskey), ...variables };
-    return this.run(['/bin/sh', agentFile(agent), action], environment);
+    const parameterVariables = Object.entries(parameters).map(([key, value]) => [`OCF_RESKEY_${key}`, value]);
+    const environment = {
+      OCF_RESOURCE_INSTANCE: instance,
+      ...Object.fromEntries(parameterVariables),
+      ...variables,
+    };
+    return this.run(['/bin/sh', getAgentPath(agent), action], environment);
   }
 
   /**
    * Returns the routes of all routing tables and all policy rules, as sorted lines. Entries that the kernel created
    * itself (`proto kernel`) are left out.
    */
-  routing(): string[] {
+  listRoutesAndRules(): string[] {
     const shown = ['-4', '-6'].flatMap((family) => [
       this.run(['ip', '-d', family, '-o', 'route', 'show', 'table', 'all']).output,
       this.run(['ip', '-d', family, '-o', 'rule', 'show']).output,
@@ -93,7 +105,7 @@ export class RoutingHost {
    * Starts Keepalived on this host and waits until its log contains `expectedLogText`. By default, it waits until
    * Keepalived is MASTER.
    */
-  async startDaemon(configuration: string, until = 'Entering MASTER STATE'): Promise<void> {
+  async startKeepalived(configuration: string, expectedLogText = 'Entering MASTER STATE'): Promise<void> {
     const file = (name: string) => join(this.folder, name);
     writeFileSync(file('keepalived.conf'), configuration);
     // Remove the PID files of an earlier Keepalived that was killed. If that process is still a zombie, the new
@@ -112,16 +124,17 @@ export class RoutingHost {
       '-r',
       file('vrrp'),
     ];
-    this.daemon = spawn('nsenter', ['-t', `${this.holder.pid}`, '-n', 'keepalived', ...words], {
+    this.daemon = spawn('nsenter', ['-t', `${this.namespaceProcess.pid}`, '-n', 'keepalived', ...words], {
       stdio: ['ignore', log, log],
     });
-    await this.logged(until);
+    await this.waitForLogMessage(expectedLogText);
     // Also wait until Keepalived logs that it announces the VIPs. It does that only after it has added the addresses,
     // routes and rules.
-    if (until.includes('MASTER')) await this.logged('Sending/queueing ', until);
+    if (expectedLogText.includes('MASTER'))
+      await this.waitForLogMessage('Sending/queueing ', expectedLogText);
   }
 
-  async stopDaemon(): Promise<void> {
+  async stopKeepalived(): Promise<void> {
     const { daemon } = this;
     delete this.daemon;
     if (!daemon || daemon.exitCode !== null) return;
@@ -134,15 +147,15 @@ export class RoutingHost {
    * Kills Keepalived so that it cannot remove its VIPs, as migrate.sh does when Pacemaker adopts them. All Keepalived
    * processes get SIGSTOP first and then SIGKILL.
    */
-  async killDaemon(): Promise<void> {
+  async killKeepalived(): Promise<void> {
     const { daemon } = this;
     delete this.daemon;
     if (!daemon) throw new Error('no daemon runs');
     const children = readFileSync(`/proc/${daemon.pid}/task/${daemon.pid}/children`, 'utf8').trim();
-    const processes = [daemon.pid ?? 0, ...children.split(' ').map(Number)];
+    const listProcessesInNamespace = [daemon.pid ?? 0, ...children.split(' ').map(Number)];
     const ended = new Promise((resolve) => daemon.once('exit', resolve));
     for (const signal of ['SIGSTOP', 'SIGKILL'] as const)
-      for (const pid of processes) process.kill(pid, signal);
+      for (const pid of listProcessesInNamespace) process.kill(pid, signal);
     await ended;
   }
 
@@ -150,7 +163,7 @@ export class RoutingHost {
    * Waits until Keepalived's log contains `text`. If `after` is given, only the part of the log from that string
    * onwards is searched.
    */
-  async logged(text: string, after = ''): Promise<void> {
+  async waitForLogMessage(text: string, after = ''): Promise<void> {
     const path = join(this.folder, 'log');
     for (let tries = 0; tries < 1000; tries++) {
       const log = existsSync(path) ? readFileSync(path, 'utf8') : '';
@@ -164,31 +177,37 @@ export class RoutingHost {
    * Returns the PIDs of all processes in the host's network namespace, except the process that keeps the namespace
    * alive.
    */
-  private processes(): number[] {
-    const networkOf = (pid: string | number) => {
+  private listProcessesInNamespace(): number[] {
+    const getNetworkNamespace = (pid: string | number) => {
       try {
         return readlinkSync(`/proc/${pid}/ns/net`);
       } catch {
         return '';
       }
     };
-    const own = networkOf(this.holder.pid ?? 0);
+    const hostNamespace = getNetworkNamespace(this.namespaceProcess.pid ?? 0);
     const others = readdirSync('/proc').filter(
-      (name) => /^\d+$/.test(name) && Number(name) !== this.holder.pid,
+      (name) => /^\d+$/.test(name) && Number(name) !== this.namespaceProcess.pid,
     );
-    return own === '' ? [] : others.filter((pid) => networkOf(pid) === own).map(Number);
+    return hostNamespace === ''
+      ? []
+      : others.filter((pid) => getNetworkNamespace(pid) === hostNamespace).map(Number);
   }
 
   async close(): Promise<void> {
     // Kill Keepalived, because a clean stop is slow. Its addresses and routes disappear with the network namespace
     // anyway.
-    if (this.daemon?.exitCode === null) await this.killDaemon();
+    if (this.daemon?.exitCode === null) await this.killKeepalived();
     // Kill the background processes of the agents, because they could write to the temporary directory while it is
     // deleted.
-    for (let left = this.processes(); left.length > 0; left = this.processes())
+    for (
+      let remainingPids = this.listProcessesInNamespace();
+      remainingPids.length > 0;
+      remainingPids = this.listProcessesInNamespace()
+    )
       // Ignore errors from kill, because some of the processes may have exited in the meantime.
-      spawnSync('kill', ['-KILL', ...left.map(String)]);
-    closeNamespace(this.holder);
+      spawnSync('kill', ['-KILL', ...remainingPids.map(String)]);
+    closeNamespace(this.namespaceProcess);
     rmSync(this.folder, { recursive: true, force: true });
   }
 }

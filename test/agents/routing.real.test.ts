@@ -2,36 +2,45 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Route, RoutingRule } from '../../src/keepalived/routing/routing-configuration.ts';
-import { toPolicyRuleAgentParameters, toRouteParameters } from '../../src/mapping/network/virtual-routing.ts';
+import {
+  convertPolicyRuleToParameters,
+  convertRouteToParameters,
+} from '../../src/mapping/network/virtual-routing.ts';
 import { joinAsShellWords } from '../../src/mapping/script-arguments.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
-import { understandText } from '../keepalived/understand-text.ts';
+import { parseKeepalivedConf } from '../keepalived/understand-text.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
-import { agentFile } from './agent-stage.ts';
-import { hostRoutes, leftOver, refusedRoutes, routeEntries, ruleEntries } from './routing-entries.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
+import { getAgentPath } from './agent-stage.ts';
+import {
+  hostRoutes,
+  leftoverKeepalivedRoute,
+  refusedRoutes,
+  routeEntries,
+  ruleEntries,
+} from './routing-entries.ts';
 import { RoutingHost } from './routing-host.ts';
 
 const success = 0;
 const failed = 1;
 const notConfigured = 6;
 const notRunning = 7;
-const isPossible = requireTool('ip') && requireRoot('routes are added in a network namespace');
+const canUseNetworkNamespaces = requireTool('ip') && requireRoot('routes are added in a network namespace');
 
 let host: RoutingHost;
 beforeAll(async () => {
-  if (isPossible) host = await RoutingHost.open();
+  if (canUseNetworkNamespaces) host = await RoutingHost.open();
 });
 afterAll(() => host?.close());
 
-const configurationOf = (routes: readonly string[], rules: readonly string[]) =>
-  vrrpInstance({
+const buildKeepalivedConf = (routes: readonly string[], rules: readonly string[]) =>
+  renderVrrpInstance({
     ...{ priority: 255, addresses: ['192.0.2.10/24'] },
     lines: ['state MASTER', 'virtual_routes {', ...routes, '}', 'virtual_rules {', ...rules, '}'],
   });
 
-function readEntries(routes: readonly string[], rules: readonly string[]) {
-  const [instance] = understandText(configurationOf(routes, rules)).value.instances;
+function parseRoutesAndRules(routes: readonly string[], rules: readonly string[]) {
+  const [instance] = parseKeepalivedConf(buildKeepalivedConf(routes, rules)).value.instances;
   if (instance?.virtualRoutes.length !== routes.length || instance.virtualRules.length !== rules.length)
     throw new Error('an entry is not read');
   return instance;
@@ -45,33 +54,33 @@ interface Resource {
   readonly parameters: Readonly<Record<string, string>>;
 }
 
-const routeResource = (route: Route, index: number): Resource => ({
+const toRouteResource = (route: Route, index: number): Resource => ({
   agent: 'ip-route',
   id: `route-${index}`,
   entry: route.from.directive.words.map(({ value }) => value).join(' '),
-  parameters: toRouteParameters(route),
+  parameters: convertRouteToParameters(route),
 });
 
-const ruleResource = (rule: RoutingRule, index: number): Resource => ({
+const toPolicyRuleResource = (rule: RoutingRule, index: number): Resource => ({
   agent: 'rule',
   id: `rule-${index}`,
   entry: rule.from.directive.words.map(({ value }) => value).join(' '),
-  parameters: toPolicyRuleAgentParameters(rule),
+  parameters: convertPolicyRuleToParameters(rule),
 });
 
 /**
  * Runs one agent action for each resource. Returns the exit statuses, keyed by the resource's line in keepalived.conf.
  */
-function callAll(action: string, resources: readonly Resource[]): Record<string, number | null> {
+function runActionOnResources(action: string, resources: readonly Resource[]): Record<string, number | null> {
   return Object.fromEntries(
     resources.map(({ agent, id, entry, parameters }) => [
       entry,
-      host.call(agent, action, id, parameters).status,
+      host.runAgent(agent, action, id, parameters).status,
     ]),
   );
 }
 
-const allAnswer = (resources: readonly Resource[], status: number) =>
+const mapResourcesToStatus = (resources: readonly Resource[], status: number) =>
   Object.fromEntries(resources.map(({ entry }) => [entry, status]));
 
 const oneRoute = {
@@ -80,7 +89,7 @@ const oneRoute = {
 };
 const oneRule = { rule: 'from 192.0.2.7 priority 50 table 100' };
 
-describe.skipIf(!isPossible)('the agents ocf:kp2pcm:ip-route and ocf:kp2pcm:rule', () => {
+describe.skipIf(!canUseNetworkNamespaces)('the agents ocf:kp2pcm:ip-route and ocf:kp2pcm:rule', () => {
   it.each([
     ['ip-route', oneRoute, 'route del 198.51.100.0/24', 'route add 198.51.100.0/24 via 192.0.2.9'],
     [
@@ -92,18 +101,21 @@ describe.skipIf(!isPossible)('the agents ocf:kp2pcm:ip-route and ocf:kp2pcm:rule
   ] as const)(
     '%s notices that what it added is gone, and adds it again',
     (agent, parameters, deletion, other) => {
-      const answer = (action: string) => host.call(agent, action, 'deleted', parameters).status;
-      expect(answer('start')).toBe(success);
-      host.ip([deletion, other]);
-      expect(answer('monitor')).toBe(notRunning);
-      const recurring = () =>
-        host.call(agent, 'monitor', 'deleted', { ...parameters, CRM_meta_interval: '10000' });
-      expect(recurring()).toMatchObject({ status: success, log: expect.stringContaining('was added again') });
-      expect(answer('monitor')).toBe(success);
-      expect(answer('stop')).toBe(success);
-      expect(recurring().status).toBe(notRunning);
+      const getActionStatus = (action: string) => host.runAgent(agent, action, 'deleted', parameters).status;
+      expect(getActionStatus('start')).toBe(success);
+      host.runIpCommands([deletion, other]);
+      expect(getActionStatus('monitor')).toBe(notRunning);
+      const runRecurringMonitor = () =>
+        host.runAgent(agent, 'monitor', 'deleted', { ...parameters, CRM_meta_interval: '10000' });
+      expect(runRecurringMonitor()).toMatchObject({
+        status: success,
+        log: expect.stringContaining('was added again'),
+      });
+      expect(getActionStatus('monitor')).toBe(success);
+      expect(getActionStatus('stop')).toBe(success);
+      expect(runRecurringMonitor().status).toBe(notRunning);
       // Check that the agent did not remove the other program's route or rule. This deletion fails if it did.
-      host.ip([other.replace(' add ', ' del ')]);
+      host.runIpCommands([other.replace(' add ', ' del ')]);
     },
   );
 
@@ -113,33 +125,33 @@ describe.skipIf(!isPossible)('the agents ocf:kp2pcm:ip-route and ocf:kp2pcm:rule
   ] as const)(
     '%s takes what Keepalived has left as it is, without a moment of absence',
     (agent, parameters) => {
-      const before = host.routing();
-      host.call(agent, 'start', 'left', parameters);
+      const before = host.listRoutesAndRules();
+      host.runAgent(agent, 'start', 'left', parameters);
       rmSync(join(host.folder, `state/${agent}-left.state`));
       const real = host.run(['sh', '-c', 'command -v ip']).output.trim();
       const bin = mkdtempSync(join(host.folder, 'bin-'));
       writeFileSync(join(bin, 'ip'), `#!/bin/sh\n[ "$3" != del ] && exec ${real} "$@"\n`, { mode: 0o755 });
       const path = { PATH: `${bin}:${process.env['PATH']}` };
-      expect(host.call(agent, 'start', 'left', parameters, path).status).toBe(success);
-      expect(host.call(agent, 'monitor', 'left', parameters).status).toBe(success);
-      expect(host.call(agent, 'stop', 'left', parameters).status).toBe(success);
-      expect(host.routing()).toEqual(before);
+      expect(host.runAgent(agent, 'start', 'left', parameters, path).status).toBe(success);
+      expect(host.runAgent(agent, 'monitor', 'left', parameters).status).toBe(success);
+      expect(host.runAgent(agent, 'stop', 'left', parameters).status).toBe(success);
+      expect(host.listRoutesAndRules()).toEqual(before);
     },
   );
 
   it('take no static route of IPv6 for their own', () => {
     const alike = { destination: '2001:db8:77::/48', family: 'ipv6', options: 'dev eth0 proto 18' };
-    host.ip(['route add 2001:db8:77::/48 dev eth0 proto static']);
-    expect(host.call('ip-route', 'start', 'alike', alike).status).toBe(failed);
-    expect(host.call('ip-route', 'stop', 'alike', alike).status).toBe(success);
-    host.ip(['route del 2001:db8:77::/48 dev eth0 proto static']);
+    host.runIpCommands(['route add 2001:db8:77::/48 dev eth0 proto static']);
+    expect(host.runAgent('ip-route', 'start', 'alike', alike).status).toBe(failed);
+    expect(host.runAgent('ip-route', 'stop', 'alike', alike).status).toBe(success);
+    host.runIpCommands(['route del 2001:db8:77::/48 dev eth0 proto static']);
   });
 
   it('end no migration with a route that the kernel refuses', () => {
     const refused = { ...oneRoute, options: 'dev missing0' };
-    expect(host.call('ip-route', 'start', 'refused', refused).status).toBe(failed);
-    expect(host.call('ip-route', 'migrate_from', 'refused', refused).status).toBe(success);
-    expect(host.call('ip-route', 'stop', 'refused', refused).status).toBe(success);
+    expect(host.runAgent('ip-route', 'start', 'refused', refused).status).toBe(failed);
+    expect(host.runAgent('ip-route', 'migrate_from', 'refused', refused).status).toBe(success);
+    expect(host.runAgent('ip-route', 'stop', 'refused', refused).status).toBe(success);
   });
 
   it.each([
@@ -151,10 +163,10 @@ describe.skipIf(!isPossible)('the agents ocf:kp2pcm:ip-route and ocf:kp2pcm:rule
     ['rule', { rule: '' }],
     ['rule', { rule: "from 'x" }],
   ] as const)('%s says what it cannot use: %j', (agent, parameters) => {
-    const { status, log } = host.call(agent, 'validate-all', 'invalid', parameters);
+    const { status, log } = host.runAgent(agent, 'validate-all', 'invalid', parameters);
     expect(status).toBe(notConfigured);
     expect(log).not.toBe('');
-    expect(host.call(agent, 'stop', 'invalid', parameters).status).toBe(success);
+    expect(host.runAgent(agent, 'stop', 'invalid', parameters).status).toBe(success);
   });
 
   it('hand every word to ip as it is', () => {
@@ -165,7 +177,7 @@ describe.skipIf(!isPossible)('the agents ocf:kp2pcm:ip-route and ocf:kp2pcm:rule
     const options = joinAsShellWords(words);
     const path = { PATH: `${host.folder}:${process.env['PATH']}` };
     const start = (agent: 'ip-route' | 'rule', parameters: Record<string, string>) => {
-      host.call(agent, 'start', 'hostile', parameters, path);
+      host.runAgent(agent, 'start', 'hostile', parameters, path);
       const seen = readFileSync(join(host.folder, 'words'), 'utf8').split('\0');
       rmSync(join(host.folder, 'words'));
       return seen;
@@ -187,48 +199,63 @@ describe.skipIf(!isPossible)('the agents ocf:kp2pcm:ip-route and ocf:kp2pcm:rule
     (agent) => {
       const parameters = Object.entries(agent === 'ip-route' ? oneRoute : oneRule);
       const options = parameters.flatMap(([key, value]) => ['-o', `${key}=${value}`]);
-      const { output } = host.run(['ocf-tester', '-n', 'kp2pcm_test', ...options, agentFile(agent)]);
+      const { output } = host.run(['ocf-tester', '-n', 'kp2pcm_test', ...options, getAgentPath(agent)]);
       expect(output).toMatch(/passed all tests/);
     },
   );
 });
 
-describe.skipIf(!isPossible || !requireTool('keepalived'))(
+describe.skipIf(!canUseNetworkNamespaces || !requireTool('keepalived'))(
   'the agents next to a daemon that is master',
   () => {
     it('put into the kernel what it puts there, of every option and kind, and take it away again', {
       timeout: 400_000,
     }, async () => {
-      const { virtualRoutes, virtualRules } = readEntries([...routeEntries, ...refusedRoutes], ruleEntries);
-      const resources = [...virtualRoutes.map(routeResource), ...virtualRules.map(ruleResource)];
-      const [refused, taken] = [
+      const { virtualRoutes, virtualRules } = parseRoutesAndRules(
+        [...routeEntries, ...refusedRoutes],
+        ruleEntries,
+      );
+      const resources = [...virtualRoutes.map(toRouteResource), ...virtualRules.map(toPolicyRuleResource)];
+      const [refused, acceptedResources] = [
         resources.slice(routeEntries.length, virtualRoutes.length),
         resources.filter((_, index) => index < routeEntries.length || index >= virtualRoutes.length),
       ];
-      host.ip(hostRoutes);
-      const before = host.routing();
+      host.runIpCommands(hostRoutes);
+      const before = host.listRoutesAndRules();
 
-      host.ip([leftOver]);
-      await host.startDaemon(configurationOf([...routeEntries, ...refusedRoutes], ruleEntries));
-      const withDaemon = host.routing();
-      await host.stopDaemon();
-      expect(host.routing()).toEqual(before);
+      host.runIpCommands([leftoverKeepalivedRoute]);
+      await host.startKeepalived(buildKeepalivedConf([...routeEntries, ...refusedRoutes], ruleEntries));
+      const withDaemon = host.listRoutesAndRules();
+      await host.stopKeepalived();
+      expect(host.listRoutesAndRules()).toEqual(before);
       expect(withDaemon.length - before.length).toBeGreaterThan(80);
 
-      host.ip(['address add 192.0.2.10/24 dev eth0', leftOver]);
-      const few = taken.filter((_, index) => index % 12 === 0);
-      expect(callAll('monitor', few)).toEqual(allAnswer(few, notRunning));
-      expect(callAll('start', taken)).toEqual(allAnswer(taken, success));
-      expect(callAll('start', refused)).toEqual(allAnswer(refused, failed));
-      expect(host.routing()).toEqual(withDaemon);
-      expect(callAll('monitor', resources)).toEqual(allAnswer(resources, success));
-      expect(callAll('start', few)).toEqual(allAnswer(few, success));
-      expect(host.routing()).toEqual(withDaemon);
+      host.runIpCommands(['address add 192.0.2.10/24 dev eth0', leftoverKeepalivedRoute]);
+      const sampledResources = acceptedResources.filter((_, index) => index % 12 === 0);
+      expect(runActionOnResources('monitor', sampledResources)).toEqual(
+        mapResourcesToStatus(sampledResources, notRunning),
+      );
+      expect(runActionOnResources('start', acceptedResources)).toEqual(
+        mapResourcesToStatus(acceptedResources, success),
+      );
+      expect(runActionOnResources('start', refused)).toEqual(mapResourcesToStatus(refused, failed));
+      expect(host.listRoutesAndRules()).toEqual(withDaemon);
+      expect(runActionOnResources('monitor', resources)).toEqual(mapResourcesToStatus(resources, success));
+      expect(runActionOnResources('start', sampledResources)).toEqual(
+        mapResourcesToStatus(sampledResources, success),
+      );
+      expect(host.listRoutesAndRules()).toEqual(withDaemon);
 
-      expect(callAll('stop', resources.toReversed())).toEqual(allAnswer(resources, success));
-      expect(host.routing()).toEqual(before);
-      expect(callAll('monitor', few)).toEqual(allAnswer(few, notRunning));
-      expect(callAll('stop', few)).toEqual(allAnswer(few, success));
+      expect(runActionOnResources('stop', resources.toReversed())).toEqual(
+        mapResourcesToStatus(resources, success),
+      );
+      expect(host.listRoutesAndRules()).toEqual(before);
+      expect(runActionOnResources('monitor', sampledResources)).toEqual(
+        mapResourcesToStatus(sampledResources, notRunning),
+      );
+      expect(runActionOnResources('stop', sampledResources)).toEqual(
+        mapResourcesToStatus(sampledResources, success),
+      );
     });
   },
 );

@@ -1,9 +1,9 @@
-import { emitScripts } from '../../src/emit/scripts.ts';
+import { renderMigrationScripts } from '../../src/emit/scripts.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 
 /** Returns the source code of one shell function from a generated script, such as migrate.sh. */
-export function functionOf(plan: Plan, name: string, script: string): string {
-  const text = emitScripts(plan).find((artefact) => artefact.name === script)?.text ?? '';
+export function extractShellFunction(plan: Plan, name: string, script: string): string {
+  const text = renderMigrationScripts(plan).find((artefact) => artefact.name === script)?.text ?? '';
   const [found] = new RegExp(`^${name}\\(\\) \\{[\\s\\S]*?^\\}$`, 'm').exec(text) ?? [];
   if (found === undefined) throw new Error(`${script} lacks ${name}`);
   return found;
@@ -13,7 +13,7 @@ export function functionOf(plan: Plan, name: string, script: string): string {
  * Returns the source code of a generated script, with the final call of `main` replaced by `read_plan`. A test can
  * append a command to it to call any function of the script.
  */
-export function functionsOf(plan: Plan, script: string): string {
-  const text = emitScripts(plan).find(({ name }) => name === script)?.text ?? '';
+export function getScriptWithoutMainCall(plan: Plan, script: string): string {
+  const text = renderMigrationScripts(plan).find(({ name }) => name === script)?.text ?? '';
   return `${text.replace(/\nmain "\$@"\n$/, '\n')}read_plan\n`;
 }

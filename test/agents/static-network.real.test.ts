@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { generateStaticNetworkScript } from '../../src/mapping/network/static-network.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
-import { understandText } from '../keepalived/understand-text.ts';
+import { parseKeepalivedConf } from '../keepalived/understand-text.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
 import { RoutingHost } from './routing-host.ts';
 
@@ -45,11 +45,12 @@ vrrp_instance VI_1 {
 }
 `;
 
-const isPossible = requireTool('ip') && requireRoot('addresses are added in a network namespace');
+const canUseNetworkNamespaces =
+  requireTool('ip') && requireRoot('addresses are added in a network namespace');
 
 let host: RoutingHost;
 beforeAll(async () => {
-  if (isPossible) host = await RoutingHost.open();
+  if (canUseNetworkNamespaces) host = await RoutingHost.open();
 });
 afterAll(() => host?.close());
 
@@ -57,7 +58,7 @@ afterAll(() => host?.close());
  * Returns the host's IP addresses except the VIP, as sorted lines. Details that change over time, such as lifetimes and
  * the `tentative` flag, are masked so that results can be compared.
  */
-function addresses(): string[] {
+function listAddressesExceptVip(): string[] {
   const { output } = host.run(['ip', '-o', 'address', 'show']);
   const lines = output.split('\n').map((line) =>
     line
@@ -71,7 +72,7 @@ function addresses(): string[] {
 }
 
 describe('the script for static entries', () => {
-  const script = generateStaticNetworkScript(understandText(configuration).value) ?? '';
+  const script = generateStaticNetworkScript(parseKeepalivedConf(configuration).value) ?? '';
 
   it.skipIf(!requireTool('shellcheck') || !requireTool('shfmt'))(
     'passes ShellCheck, and shfmt has nothing to change',
@@ -83,7 +84,7 @@ describe('the script for static entries', () => {
 
   it.each(hostileTexts.filter((text) => text !== ''))('hands %j to ip as it is', (text) => {
     const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-static-'));
-    const { value } = understandText(configuration);
+    const { value } = parseKeepalivedConf(configuration);
     const [route] = value.staticRoutes;
     const hostile = route ? [{ ...route, device: text, table: text }] : [];
     const words = join(folder, 'words');
@@ -105,10 +106,10 @@ describe('the script for static entries', () => {
   });
 
   it('is none where there is nothing static', () => {
-    expect(generateStaticNetworkScript(understandText('vrrp_instance VI_1 {\n}').value)).toBeUndefined();
+    expect(generateStaticNetworkScript(parseKeepalivedConf('vrrp_instance VI_1 {\n}').value)).toBeUndefined();
   });
 
-  it.skipIf(!isPossible || !requireTool('keepalived'))(
+  it.skipIf(!canUseNetworkNamespaces || !requireTool('keepalived'))(
     'adds what Keepalived adds, and takes it away again',
     {
       timeout: 120_000,
@@ -117,27 +118,27 @@ describe('the script for static entries', () => {
       const path = join(host.folder, 'static');
       writeFileSync(path, script);
       chmodSync(path, 0o755);
-      const before = [addresses(), host.routing()];
-      await host.startDaemon(configuration);
-      const withDaemon = [addresses(), host.routing()];
-      await host.stopDaemon();
+      const before = [listAddressesExceptVip(), host.listRoutesAndRules()];
+      await host.startKeepalived(configuration);
+      const withDaemon = [listAddressesExceptVip(), host.listRoutesAndRules()];
+      await host.stopKeepalived();
       // Delete the address with a peer by hand, because Keepalived 2.2.7 fails to remove it when it stops.
       host.run('ip address del 198.18.9.104 peer 198.18.9.105/32 dev eth0'.split(' '));
-      expect([addresses(), host.routing()]).toEqual(before);
+      expect([listAddressesExceptVip(), host.listRoutesAndRules()]).toEqual(before);
       expect(withDaemon).not.toEqual(before);
       expect(host.run([path, 'start'])).toMatchObject({ status: 0, log: '' });
-      expect([addresses(), host.routing()]).toEqual(withDaemon);
+      expect([listAddressesExceptVip(), host.listRoutesAndRules()]).toEqual(withDaemon);
       expect(host.run([path, 'start']).status).toBe(0);
-      expect([addresses(), host.routing()]).toEqual(withDaemon);
+      expect([listAddressesExceptVip(), host.listRoutesAndRules()]).toEqual(withDaemon);
       expect(host.run([path, 'stop'])).toMatchObject({ status: 0, log: '' });
-      expect([addresses(), host.routing()]).toEqual(before);
+      expect([listAddressesExceptVip(), host.listRoutesAndRules()]).toEqual(before);
       // Simulate the cutover to Pacemaker by killing Keepalived. The static addresses and routes must remain, and the
       // script must start successfully although they already exist.
-      await host.startDaemon(configuration);
-      await host.killDaemon();
-      expect([addresses(), host.routing()]).toEqual(withDaemon);
+      await host.startKeepalived(configuration);
+      await host.killKeepalived();
+      expect([listAddressesExceptVip(), host.listRoutesAndRules()]).toEqual(withDaemon);
       expect(host.run([path, 'start']).status).toBe(0);
-      expect([addresses(), host.routing()]).toEqual(withDaemon);
+      expect([listAddressesExceptVip(), host.listRoutesAndRules()]).toEqual(withDaemon);
     },
   );
 });

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { AgentName } from '../../templates/agents/index.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
-import { AgentStage, agentFile, shellAgents } from './agent-stage.ts';
+import { AgentSandbox, getAgentPath, shellAgents } from './agent-stage.ts';
 
 /**
  * The resource parameters with which ocf-tester runs each agent. Agents that are not listed here are skipped, because
@@ -16,7 +16,7 @@ const parameters: Readonly<Partial<Record<AgentName, readonly string[]>>> = {
   'track-file': ['file=/var/lib/kp2pcm-test', 'name=kp_test'],
   'track-process': ['process=init', 'name=kp_test'],
 };
-const files = shellAgents.map(agentFile);
+const files = shellAgents.map(getAgentPath);
 
 describe('the texts of the agents', () => {
   it.skipIf(!requireTool('shellcheck'))('pass ShellCheck', () => {
@@ -29,7 +29,7 @@ describe('the texts of the agents', () => {
 });
 
 describe.each(shellAgents.filter((name): name is AgentName => name !== 'mail'))('ocf:kp2pcm:%s', (name) => {
-  const agent = agentFile(name);
+  const agent = getAgentPath(name);
 
   it.skipIf(!requireTool('xmllint'))('describes itself in valid XML', () => {
     const metadata = execFileSync('/bin/sh', [agent, 'meta-data'], { encoding: 'utf8' });
@@ -39,18 +39,18 @@ describe.each(shellAgents.filter((name): name is AgentName => name !== 'mail'))(
   it.skipIf(!parameters[name] || !requireTool('ocf-tester') || !requireRoot('ocf-tester writes to /run'))(
     'passes ocf-tester',
     () => {
-      const stage = new AgentStage(name, {});
+      const sandbox = new AgentSandbox(name, {});
       const options = (parameters[name] ?? []).flatMap((parameter) => ['-o', parameter]);
       const output = execFileSync('ocf-tester', ['-n', 'kp2pcm_test', ...options, agent], {
         encoding: 'utf8',
         env: {
           ...process.env,
-          PATH: `${stage.folder}/bin:${process.env['PATH']}`,
-          HA_RSCTMP: join(stage.folder, 'state'),
+          PATH: `${sandbox.folder}/bin:${process.env['PATH']}`,
+          HA_RSCTMP: join(sandbox.folder, 'state'),
         },
         stdio: 'pipe',
       });
-      stage.close();
+      sandbox.close();
       expect(output).toMatch(/passed all tests/);
     },
   );

@@ -16,18 +16,18 @@ import { computePriorityAdjustment } from '../../src/keepalived/election.ts';
 import { joinAsShellWords } from '../../src/mapping/script-arguments.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
 import { requireTool } from '../require-tool.ts';
-import { TrackingStage } from './tracking-stage.ts';
+import { TrackAgentSandbox } from './tracking-stage.ts';
 
-let stage: TrackingStage;
+let sandbox: TrackAgentSandbox;
 let file = '';
 
 beforeEach(() => {
-  stage = new TrackingStage();
-  file = join(stage.folder, 'drain');
+  sandbox = new TrackAgentSandbox();
+  file = join(sandbox.folder, 'drain');
 });
-afterEach(() => stage.close());
+afterEach(() => sandbox.close());
 
-const write = (text: string) => writeFileSync(file, text);
+const writeTrackedFile = (text: string) => writeFileSync(file, text);
 
 /**
  * Pairs of the content of a tracked file and the number that Keepalived reads from it with strtol. `undefined` means
@@ -63,91 +63,94 @@ const contents: readonly (readonly [string, number | undefined])[] = [
 
 describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a file', () => {
   it('reads a file as Keepalived does, and keeps the number before one that it cannot use', async () => {
-    const path = (place: number) => `${file}-${place}`;
-    for (const place of contents.keys()) {
-      writeFileSync(path(place), '33');
-      stage.start(`${place}`, { file: path(place) });
+    const path = (index: number) => `${file}-${index}`;
+    for (const index of contents.keys()) {
+      writeFileSync(path(index), '33');
+      sandbox.startResource(`${index}`, { file: path(index) });
     }
-    for (const place of contents.keys()) await stage.told(`${place}`, ['33']);
-    for (const [place, [text]] of contents.entries()) writeFileSync(path(place), text);
-    for (const [place, [, value]] of contents.entries())
-      await stage.toldLast(`${place}`, shown(value ?? 33, 1, false));
+    for (const index of contents.keys()) await sandbox.waitForAttributeHistory(`${index}`, ['33']);
+    for (const [index, [text]] of contents.entries()) writeFileSync(path(index), text);
+    for (const [index, [, value]] of contents.entries())
+      await sandbox.waitForAttributeValue(`${index}`, computeExpectedAttributeValue(value ?? 33, 1, false));
   });
 
   it('says what the value does to a priority, by weight and reverse', async () => {
     const kinds = [1, -1, 2, -254, 0].flatMap((weight) =>
       [false, true].map((reverse) => ({ weight, reverse })),
     );
-    write('0');
-    for (const [place, { weight, reverse }] of kinds.entries())
-      stage.start(`${place}`, { file, weight: `${weight}`, ...(reverse && { reverse: 'true' }) });
+    writeTrackedFile('0');
+    for (const [index, { weight, reverse }] of kinds.entries())
+      sandbox.startResource(`${index}`, { file, weight: `${weight}`, ...(reverse && { reverse: 'true' }) });
     for (const value of [0, 1, -1, 127, -253, 254, 100000]) {
-      write(`${value}\n`);
-      for (const [place, { weight, reverse }] of kinds.entries())
-        await stage.toldLast(`${place}`, shown(value, weight, reverse));
+      writeTrackedFile(`${value}\n`);
+      for (const [index, { weight, reverse }] of kinds.entries())
+        await sandbox.waitForAttributeValue(
+          `${index}`,
+          computeExpectedAttributeValue(value, weight, reverse),
+        );
     }
   });
 
   it('keeps the number while `check >file` has emptied the file and says nothing yet, as Keepalived does', async () => {
-    write('5');
-    stage.start('a', { file });
-    await stage.told('a', ['5']);
+    writeTrackedFile('5');
+    sandbox.startResource('a', { file });
+    await sandbox.waitForAttributeHistory('a', ['5']);
     const descriptor = openSync(file, 'w');
-    stage.check('a');
+    sandbox.monitorAndWaitForCheck('a');
     writeSync(descriptor, '7\n');
     closeSync(descriptor);
-    await stage.told('a', ['5', '7']);
-    write('');
-    await stage.told('a', ['5', '7', '0']);
+    await sandbox.waitForAttributeHistory('a', ['5', '7']);
+    writeTrackedFile('');
+    await sandbox.waitForAttributeHistory('a', ['5', '7', '0']);
   });
 
   it('takes a file that is not there, or not plain, as 0, and one that comes at its value', async () => {
-    stage.start('a', { file });
-    await stage.told('a', ['0']);
-    write('5');
-    await stage.told('a', ['0', '5']);
+    sandbox.startResource('a', { file });
+    await sandbox.waitForAttributeHistory('a', ['0']);
+    writeTrackedFile('5');
+    await sandbox.waitForAttributeHistory('a', ['0', '5']);
     rmSync(file);
-    await stage.told('a', ['0', '5', '0']);
-    write('5');
-    await stage.told('a', ['0', '5', '0', '5']);
+    await sandbox.waitForAttributeHistory('a', ['0', '5', '0']);
+    writeTrackedFile('5');
+    await sandbox.waitForAttributeHistory('a', ['0', '5', '0', '5']);
     rmSync(file);
     mkdirSync(file);
-    await stage.told('a', ['0', '5', '0', '5', '0']);
+    await sandbox.waitForAttributeHistory('a', ['0', '5', '0', '5', '0']);
   });
 
   it('tracks nothing while the directory is not there, as Keepalived does, and begins when it comes', async () => {
-    const folder = join(stage.folder, 'later');
+    const folder = join(sandbox.folder, 'later');
     file = join(folder, 'drain');
     // Resource `a` checks that a missing directory is not treated as a file that contains 0. With weight 0 and
     // `reverse`, such a file would cause a FAULT.
-    stage.start('a', { file, weight: '0', reverse: 'true' });
-    stage.start('b', { file });
-    for (const name of ['a', 'b']) await stage.told(name, ['0']);
-    const filled = () => {
+    sandbox.startResource('a', { file, weight: '0', reverse: 'true' });
+    sandbox.startResource('b', { file });
+    for (const name of ['a', 'b']) await sandbox.waitForAttributeHistory(name, ['0']);
+    const createDirectoryAndFile = () => {
       mkdirSync(folder);
-      write('3');
+      writeTrackedFile('3');
     };
-    filled();
-    await stage.told('b', ['0', '3']);
+    createDirectoryAndFile();
+    await sandbox.waitForAttributeHistory('b', ['0', '3']);
     rmSync(folder, { recursive: true });
-    await stage.told('b', ['0', '3', '0']);
-    filled();
-    await stage.told('b', ['0', '3', '0', '3']);
+    await sandbox.waitForAttributeHistory('b', ['0', '3', '0']);
+    createDirectoryAndFile();
+    await sandbox.waitForAttributeHistory('b', ['0', '3', '0', '3']);
   });
 
   it('writes the first value where there is no file, or over it, and into nothing that is not a regular file', () => {
-    stage.start('a', { file, init: '-12' });
+    sandbox.startResource('a', { file, init: '-12' });
     expect(readFileSync(file, 'utf8')).toBe('-12\n');
-    write('5\n');
-    stage.start('a', { file, init: '-12' });
+    writeTrackedFile('5\n');
+    sandbox.startResource('a', { file, init: '-12' });
     expect(readFileSync(file, 'utf8')).toBe('5\n');
     // Backdate the file, because the agent overwrites only a file that was written before the last boot.
     utimesSync(file, 1, 1);
-    stage.start('a', { file, init: '0', overwrite: 'true' });
+    sandbox.startResource('a', { file, init: '0', overwrite: 'true' });
     expect(readFileSync(file, 'utf8')).toBe('0\n');
     rmSync(file);
     mkdirSync(file);
-    expect(stage.of('start', 'a', { file, init: '4', overwrite: 'true' })).toMatchObject({
+    expect(sandbox.runResourceAction('start', 'a', { file, init: '4', overwrite: 'true' })).toMatchObject({
       status: 0,
       log: expect.stringContaining('not a regular file'),
     });
@@ -155,26 +158,27 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a file', () => {
 
   it('keeps what the application has written since the boot, at the cutover and at a restart', () => {
     const parameters = { file, weight: '0', init: '1', overwrite: 'true' };
-    write('0\n');
-    stage.start('a', parameters);
-    stage.start('a', parameters);
-    expect([readFileSync(file, 'utf8'), stage.attributes('kp_a')]).toEqual(['0\n', ['0', '0']]);
+    writeTrackedFile('0\n');
+    sandbox.startResource('a', parameters);
+    sandbox.startResource('a', parameters);
+    expect([readFileSync(file, 'utf8'), sandbox.getAttributeHistory('kp_a')]).toEqual(['0\n', ['0', '0']]);
   });
 
   it('follows no link when it writes', () => {
-    const other = join(stage.folder, 'other');
+    const other = join(sandbox.folder, 'other');
     symlinkSync(other, file);
-    stage.start('a', { file, init: '4' });
+    sandbox.startResource('a', { file, init: '4' });
     expect(existsSync(other)).toBe(false);
     expect(readFileSync(file, 'utf8')).toBe('4\n');
   });
 
   it.each(['/bin/sh', '/bin/bash'])('finds files of any name: %s', async (shell) => {
-    for (const [place, text] of hostileTexts.entries()) {
-      const path = join(stage.folder, text.replaceAll('/', '_'));
-      stage.start(`${place}`, { file: joinAsShellWords([path]), init: `${place + 1}` }, shell);
+    for (const [index, text] of hostileTexts.entries()) {
+      const path = join(sandbox.folder, text.replaceAll('/', '_'));
+      sandbox.startResource(`${index}`, { file: joinAsShellWords([path]), init: `${index + 1}` }, shell);
     }
-    for (const place of hostileTexts.keys()) await stage.told(`${place}`, [`${place + 1}`]);
+    for (const index of hostileTexts.keys())
+      await sandbox.waitForAttributeHistory(`${index}`, [`${index + 1}`]);
     expect(existsSync('/tmp/kp2pcm-injected')).toBe(false);
   });
 });
@@ -183,7 +187,7 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a file', () => {
  * Returns the node attribute value that the agent should set for a number in a tracked file. It is the priority
  * adjustment that Keepalived would apply, or -INFINITY for a FAULT.
  */
-function shown(value: number, weight: number, reverse: boolean): string {
+function computeExpectedAttributeValue(value: number, weight: number, reverse: boolean): string {
   const adjustment = computePriorityAdjustment({ kind: 'file', weight, reverse }, value);
   return adjustment === 'fault' ? '-INFINITY' : `${adjustment}`;
 }

@@ -5,27 +5,27 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { joinAsShellWords } from '../../src/mapping/script-arguments.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
 import { requireTool } from '../require-tool.ts';
-import { TrackingStage } from './tracking-stage.ts';
+import { TrackAgentSandbox } from './tracking-stage.ts';
 
-let stage: TrackingStage;
+let sandbox: TrackAgentSandbox;
 const started: ChildProcess[] = [];
 /** A process name that no other process on this machine uses. */
-const own = `kp2pcm-${process.pid}`;
+const uniqueProcessName = `kp2pcm-${process.pid}`;
 
 beforeEach(() => {
-  stage = new TrackingStage();
+  sandbox = new TrackAgentSandbox();
 });
 
 afterEach(() => {
   for (const child of started.splice(0)) child.kill('SIGKILL');
-  stage.close();
+  sandbox.close();
 });
 
 /**
  * Starts an idle bash process for the agent to track. Its command line begins with `argv0` and ends with the given
  * arguments.
  */
-async function run(argv0: string, ...words: string[]): Promise<ChildProcess> {
+async function startDummyProcess(argv0: string, ...words: string[]): Promise<ChildProcess> {
   // Use `bash -c` as the dummy process, because it accepts any extra arguments and keeps them in its command line.
   const script = 'read -r; exit';
   const child = spawn('/bin/bash', ['-c', script, ...words], { argv0, stdio: ['pipe', 'ignore', 'ignore'] });
@@ -34,7 +34,7 @@ async function run(argv0: string, ...words: string[]): Promise<ChildProcess> {
   return child;
 }
 
-async function end(child: ChildProcess | undefined): Promise<void> {
+async function killProcessAndWait(child: ChildProcess | undefined): Promise<void> {
   const ended = new Promise((resolve) => child?.once('exit', resolve));
   child?.kill('SIGKILL');
   await ended;
@@ -43,96 +43,111 @@ async function end(child: ChildProcess | undefined): Promise<void> {
 describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a process', () => {
   it.each(['gawk', 'mawk'])('compares the kernel’s name, the command, or the arguments: %s', async (awk) => {
     if (!requireTool(awk)) return;
-    stage.program('bin/awk', `#!/bin/sh\nexec ${awk} "$@"\n`);
+    sandbox.writeExecutable('bin/awk', `#!/bin/sh\nexec ${awk} "$@"\n`);
     const script = ['-c', 'read -r; exit'];
-    await run(own, 'one', 'two');
-    const compared: readonly (readonly [argv: readonly string[], match: string, isFound: boolean])[] = [
-      [[own], 'command', true],
-      [[`${own}x`], 'command', false],
-      [[own.slice(0, -1)], 'command', false],
-      [[own, 'other'], 'command', true],
-      [[own], 'exact', false],
-      [[own, ...script, 'one', 'two'], 'exact', true],
-      [[own, ...script, 'one'], 'exact', false],
-      [[own, ...script, 'one'], 'partial', true],
-      [[own, ...script, 'on'], 'partial', false],
-      [[own, ...script, 'on'], 'initial', true],
-      [[own, ...script, 'two'], 'initial', false],
-      [[own, ...script, 'one', 'two', 'three'], 'initial', false],
-      [[own], 'partial', true],
+    await startDummyProcess(uniqueProcessName, 'one', 'two');
+    const matchCases: readonly (readonly [argv: readonly string[], match: string, isFound: boolean])[] = [
+      [[uniqueProcessName], 'command', true],
+      [[`${uniqueProcessName}x`], 'command', false],
+      [[uniqueProcessName.slice(0, -1)], 'command', false],
+      [[uniqueProcessName, 'other'], 'command', true],
+      [[uniqueProcessName], 'exact', false],
+      [[uniqueProcessName, ...script, 'one', 'two'], 'exact', true],
+      [[uniqueProcessName, ...script, 'one'], 'exact', false],
+      [[uniqueProcessName, ...script, 'one'], 'partial', true],
+      [[uniqueProcessName, ...script, 'on'], 'partial', false],
+      [[uniqueProcessName, ...script, 'on'], 'initial', true],
+      [[uniqueProcessName, ...script, 'two'], 'initial', false],
+      [[uniqueProcessName, ...script, 'one', 'two', 'three'], 'initial', false],
+      [[uniqueProcessName], 'partial', true],
       // The mode `name` compares the kernel's process name. That is the name of the executable (bash), not argv[0].
-      [[own], 'name', false],
+      [[uniqueProcessName], 'name', false],
       [['bash'], 'name', true],
     ];
-    for (const [place, [argv, match]] of compared.entries())
-      stage.start(`${place}`, { process: joinAsShellWords(argv), match });
-    for (const [place, [, , isFound]] of compared.entries())
-      await stage.told(`${place}`, [isFound ? '0' : '1']);
+    for (const [index, [argv, match]] of matchCases.entries())
+      sandbox.startResource(`${index}`, { process: joinAsShellWords(argv), match });
+    for (const [index, [, , isFound]] of matchCases.entries())
+      await sandbox.waitForAttributeHistory(`${index}`, [isFound ? '0' : '1']);
   });
 
   it.each(['/bin/sh', '/bin/bash'])('finds any words, and notices their end: %s', async (shell) => {
-    for (const [place, text] of hostileTexts.entries()) {
-      await run(`${text}${own}`, text, '');
-      const argv = [`${text}${own}`, '-c', 'read -r; exit', text, ''];
-      stage.start(`${place}`, { process: joinAsShellWords(argv), match: 'exact' }, shell);
+    for (const [index, text] of hostileTexts.entries()) {
+      await startDummyProcess(`${text}${uniqueProcessName}`, text, '');
+      const argv = [`${text}${uniqueProcessName}`, '-c', 'read -r; exit', text, ''];
+      sandbox.startResource(`${index}`, { process: joinAsShellWords(argv), match: 'exact' }, shell);
     }
-    for (const place of hostileTexts.keys()) await stage.told(`${place}`, ['0']);
-    for (const child of started) await end(child);
-    for (const place of hostileTexts.keys()) await stage.told(`${place}`, ['0', '1']);
+    for (const index of hostileTexts.keys()) await sandbox.waitForAttributeHistory(`${index}`, ['0']);
+    for (const child of started) await killProcessAndWait(child);
+    for (const index of hostileTexts.keys()) await sandbox.waitForAttributeHistory(`${index}`, ['0', '1']);
   });
 
   it('wants enough to run, and not too many', async () => {
-    stage.start('a', { process: own, match: 'command', quorum: '2', quorum_max: '3' });
-    stage.start('none', { process: own, match: 'command', quorum: '0', quorum_max: '0' });
-    await stage.told('a', ['1']);
-    await stage.told('none', ['0']);
-    await run(own);
-    await stage.told('none', ['0', '1']);
-    await run(own);
-    await stage.told('a', ['1', '0']);
-    await run(own);
-    await run(own);
-    await stage.told('a', ['1', '0', '1']);
-    await end(started[0]);
-    await stage.told('a', ['1', '0', '1', '0']);
-    await end(started[1]);
-    await end(started[2]);
-    await stage.told('a', ['1', '0', '1', '0', '1']);
+    sandbox.startResource('a', {
+      process: uniqueProcessName,
+      match: 'command',
+      quorum: '2',
+      quorum_max: '3',
+    });
+    sandbox.startResource('none', {
+      process: uniqueProcessName,
+      match: 'command',
+      quorum: '0',
+      quorum_max: '0',
+    });
+    await sandbox.waitForAttributeHistory('a', ['1']);
+    await sandbox.waitForAttributeHistory('none', ['0']);
+    await startDummyProcess(uniqueProcessName);
+    await sandbox.waitForAttributeHistory('none', ['0', '1']);
+    await startDummyProcess(uniqueProcessName);
+    await sandbox.waitForAttributeHistory('a', ['1', '0']);
+    await startDummyProcess(uniqueProcessName);
+    await startDummyProcess(uniqueProcessName);
+    await sandbox.waitForAttributeHistory('a', ['1', '0', '1']);
+    await killProcessAndWait(started[0]);
+    await sandbox.waitForAttributeHistory('a', ['1', '0', '1', '0']);
+    await killProcessAndWait(started[1]);
+    await killProcessAndWait(started[2]);
+    await sandbox.waitForAttributeHistory('a', ['1', '0', '1', '0', '1']);
   });
 
   it('waits after ends and forks as long as it is told, but not for the first process', async () => {
-    const parameters = { process: own, match: 'command', terminate_delay: '0.6', fork_delay: '600' };
-    stage.start('a', parameters);
-    stage.start('two', { ...parameters, quorum: '2' });
-    await stage.told('a', ['1']);
-    const child = await run(own);
-    await stage.told('a', ['1', '0']);
-    await run(own);
-    stage.check('two');
+    const parameters = {
+      process: uniqueProcessName,
+      match: 'command',
+      terminate_delay: '0.6',
+      fork_delay: '600',
+    };
+    sandbox.startResource('a', parameters);
+    sandbox.startResource('two', { ...parameters, quorum: '2' });
+    await sandbox.waitForAttributeHistory('a', ['1']);
+    const child = await startDummyProcess(uniqueProcessName);
+    await sandbox.waitForAttributeHistory('a', ['1', '0']);
+    await startDummyProcess(uniqueProcessName);
+    sandbox.monitorAndWaitForCheck('two');
     const ended = Date.now();
-    await end(child);
-    await end(started[1]);
-    await stage.told('a', ['1', '0', '1']);
+    await killProcessAndWait(child);
+    await killProcessAndWait(started[1]);
+    await sandbox.waitForAttributeHistory('a', ['1', '0', '1']);
     expect(Date.now() - ended).toBeGreaterThan(500);
-    expect(stage.attributes('kp_two')).toEqual(['1']);
+    expect(sandbox.getAttributeHistory('kp_two')).toEqual(['1']);
   });
 
   it('forgets a change that does not last', async () => {
-    const child = await run(own);
-    stage.start('a', { process: own, match: 'command', terminate_delay: '4' });
+    const child = await startDummyProcess(uniqueProcessName);
+    sandbox.startResource('a', { process: uniqueProcessName, match: 'command', terminate_delay: '4' });
     // Track the same process without a delay in resource `b`. Its attribute shows when the agent has noticed each
     // change.
-    stage.start('b', { process: own, match: 'command' });
-    for (const name of ['a', 'b']) await stage.told(name, ['0']);
-    await end(child);
-    stage.check('a');
-    await stage.told('b', ['0', '1']);
-    const next = await run(own);
-    await stage.told('b', ['0', '1', '0']);
-    stage.check('a');
+    sandbox.startResource('b', { process: uniqueProcessName, match: 'command' });
+    for (const name of ['a', 'b']) await sandbox.waitForAttributeHistory(name, ['0']);
+    await killProcessAndWait(child);
+    sandbox.monitorAndWaitForCheck('a');
+    await sandbox.waitForAttributeHistory('b', ['0', '1']);
+    const next = await startDummyProcess(uniqueProcessName);
+    await sandbox.waitForAttributeHistory('b', ['0', '1', '0']);
+    sandbox.monitorAndWaitForCheck('a');
     const ended = Date.now();
-    await end(next);
-    await stage.told('a', ['0', '1']);
+    await killProcessAndWait(next);
+    await sandbox.waitForAttributeHistory('a', ['0', '1']);
     expect(Date.now() - ended).toBeGreaterThan(3900);
   });
 });

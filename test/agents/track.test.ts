@@ -2,20 +2,20 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { AgentName } from '../../templates/agents/index.ts';
-import { AgentStage, statuses } from './agent-stage.ts';
+import { AgentSandbox, ocfStatuses } from './agent-stage.ts';
 
-const { notConfigured, notInstalled, notRunning } = statuses;
+const { notConfigured, notInstalled, notRunning } = ocfStatuses;
 
-let stage: AgentStage;
-beforeEach(() => open('track'));
-afterEach(() => stage.close());
+let sandbox: AgentSandbox;
+beforeEach(() => createSandboxForAgent('track'));
+afterEach(() => sandbox.close());
 
-function open(agent: AgentName): void {
-  stage = new AgentStage(agent, { name: 'kp_test', user: 'root' });
+function createSandboxForAgent(agent: AgentName): void {
+  sandbox = new AgentSandbox(agent, { name: 'kp_test', user: 'root' });
 }
 
 /** Valid sample parameters of the track agent, for each thing that it can track. */
-const kinds = {
+const sampleParameters = {
   command: { command: '/bin/true 80', interval: '0.5', timeout: '5', rise: '2' },
   interface: { interface: 'eth0' },
   file: { file: '/a', weight: '-254', init: '-3', overwrite: 'true' },
@@ -23,8 +23,8 @@ const kinds = {
 };
 
 describe('the agent ocf:kp2pcm:track', () => {
-  it.each(Object.values(kinds))('takes %j', (parameters) => {
-    expect(stage.call('validate-all', parameters)).toEqual({ status: 0, log: '' });
+  it.each(Object.values(sampleParameters))('takes %j', (parameters) => {
+    expect(sandbox.runAction('validate-all', parameters)).toEqual({ status: 0, log: '' });
   });
 
   it.each([
@@ -54,37 +54,37 @@ describe('the agent ocf:kp2pcm:track', () => {
     ['a quorum that is no number', 'process', { quorum: '-1' }, notConfigured],
     ['a highest number that is none', 'process', { quorum_max: 'x' }, notConfigured],
     ['a delay that is no number', 'process', { fork_delay: '1s' }, notConfigured],
-  ] as const)('refuses %s, and can be stopped with it', (_, kind, wrong, expected) => {
-    const parameters = { ...kinds[kind], ...wrong };
-    const { status, log } = stage.call('validate-all', parameters);
+  ] as const)('refuses %s, and can be stopped with it', (_, kind, invalidParameters, expected) => {
+    const parameters = { ...sampleParameters[kind], ...invalidParameters };
+    const { status, log } = sandbox.runAction('validate-all', parameters);
     expect(status).toBe(expected);
     expect(log).toMatch(/^ocf-exit-reason:./);
-    expect(stage.call('stop', parameters).status).toBe(0);
+    expect(sandbox.runAction('stop', parameters).status).toBe(0);
   });
 
   it('is not running before its start', () => {
-    expect(stage.call('monitor', kinds.interface).status).toBe(notRunning);
-    expect(stage.monitor(kinds.interface).status).toBe(notRunning);
+    expect(sandbox.runAction('monitor', sampleParameters.interface).status).toBe(notRunning);
+    expect(sandbox.runRecurringMonitor(sampleParameters.interface).status).toBe(notRunning);
   });
 
   it('lets a node that can never track count as one that does not', () => {
-    const impossible = { ...kinds.command, user: 'no-such-user' };
-    expect(stage.call('start', impossible).status).toBe(notInstalled);
-    expect(stage.call('start', { ...kinds.file, weight: 'x' }).status).toBe(notConfigured);
-    expect(stage.attributes()).toEqual(['absent', '0']);
-    expect(stage.call('monitor', impossible).status).toBe(notRunning);
-    expect(existsSync(join(stage.folder, 'state/track-agent.state'))).toBe(false);
+    const impossible = { ...sampleParameters.command, user: 'no-such-user' };
+    expect(sandbox.runAction('start', impossible).status).toBe(notInstalled);
+    expect(sandbox.runAction('start', { ...sampleParameters.file, weight: 'x' }).status).toBe(notConfigured);
+    expect(sandbox.getAttributeHistory()).toEqual(['absent', '0']);
+    expect(sandbox.runAction('monitor', impossible).status).toBe(notRunning);
+    expect(existsSync(join(sandbox.folder, 'state/track-agent.state'))).toBe(false);
   });
 
   it.each([
-    ['track-file', kinds.file],
-    ['track-process', kinds.process],
+    ['track-file', sampleParameters.file],
+    ['track-process', sampleParameters.process],
   ] as const)('has the name %s in clusters of earlier plans', (agent, parameters) => {
-    stage.close();
-    open(agent);
-    expect(stage.call('validate-all', parameters)).toEqual({ status: 0, log: '' });
-    expect(stage.call('meta-data').status).toBe(0);
-    expect(stage.call('validate-all', { ...parameters, name: '' }).log).toMatch(
+    sandbox.close();
+    createSandboxForAgent(agent);
+    expect(sandbox.runAction('validate-all', parameters)).toEqual({ status: 0, log: '' });
+    expect(sandbox.runAction('meta-data').status).toBe(0);
+    expect(sandbox.runAction('validate-all', { ...parameters, name: '' }).log).toMatch(
       'ocf-exit-reason:name must be',
     );
   });

@@ -5,28 +5,32 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { mapInstancesToVirtualInterfaces } from '../../src/keepalived/instances/interfaces.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { translate } from '../../src/translate.ts';
-import { closeNamespace, inNamespaceSync, namespace } from '../daemon/election/namespace.ts';
-import { understandText } from '../keepalived/understand-text.ts';
+import {
+  closeNamespace,
+  createNetworkNamespace,
+  runIpInNamespaceSync,
+} from '../daemon/election/namespace.ts';
+import { parseKeepalivedConf } from '../keepalived/understand-text.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
-import { agentFile } from './agent-stage.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
+import { getAgentPath } from './agent-stage.ts';
 import { RoutingHost } from './routing-host.ts';
-import { functionOf } from './script-function.ts';
+import { extractShellFunction } from './script-function.ts';
 
 const success = 0;
 const failed = 1;
 const notConfigured = 6;
 const notRunning = 7;
 const addressAgent = '/usr/lib/ocf/resource.d/heartbeat/IPaddr2';
-const isPossible =
+const canRunKeepalived =
   ['ip', 'keepalived'].every(requireTool) && requireRoot('interfaces are made in a network namespace');
-const hasAddresses = isPossible && [addressAgent, 'ping', 'crm_resource'].every(requireTool);
+const canRunIpaddr2 = canRunKeepalived && [addressAgent, 'ping', 'crm_resource'].every(requireTool);
 
 const clientMac = '02:00:5e:10:00:99';
 const hosts: RoutingHost[] = [];
 const clients: ChildProcess[] = [];
 
-async function openHost(): Promise<RoutingHost> {
+async function createTestHost(): Promise<RoutingHost> {
   const host = await RoutingHost.open();
   hosts.push(host);
   return host;
@@ -38,15 +42,15 @@ async function openHost(): Promise<RoutingHost> {
  * out from eth0 with the VIP as its sender. The client would then learn the MAC address of eth0 instead of the virtual
  * MAC address. Keepalived has the same problem.
  */
-async function openClient(host: RoutingHost): Promise<ChildProcess> {
-  const client = await namespace();
+async function createTestClient(host: RoutingHost): Promise<ChildProcess> {
+  const client = await createNetworkNamespace();
   clients.push(client);
-  host.ip([
+  host.runIpCommands([
     `link set far0 address ${clientMac}`,
     `link set far0 netns ${client.pid}`,
     `neighbour add 192.0.2.99 lladdr ${clientMac} dev eth0 nud permanent`,
   ]);
-  inNamespaceSync(client, ['link set far0 up', 'address add 192.0.2.99/24 dev far0']);
+  runIpInNamespaceSync(client, ['link set far0 up', 'address add 192.0.2.99/24 dev far0']);
   return client;
 }
 
@@ -59,16 +63,21 @@ afterEach(async () => {
  * Returns a keepalived.conf with one VRRP instance. `vmacLines` is its use_vmac directive, and `addressBlocks` has its
  * blocks of VIPs.
  */
-const configurationOf = (use: string, lists: string, state = 'MASTER', priority = 255) =>
-  vrrpInstance({ id: 51, priority, lines: [`state ${state}`, use, lists], addresses: [] });
+const buildKeepalivedConf = (vmacLines: string, addressBlocks: string, state = 'MASTER', priority = 255) =>
+  renderVrrpInstance({
+    id: 51,
+    priority,
+    lines: [`state ${state}`, vmacLines, addressBlocks],
+    addresses: [],
+  });
 
 const oneAddress = 'virtual_ipaddress {\n192.0.2.10/24\n}';
 
 /** Returns the parameters of the vmac agent for the first VMAC interface in a keepalived.conf. */
-function parametersOf(configuration: string, families = 'ipv4'): Record<string, string> {
-  const [made] = mapInstancesToVirtualInterfaces(understandText(configuration).value).values();
-  if (made?.mac === undefined) throw new Error('no virtual MAC address is read');
-  return { interface: made.name, base: made.base, mac: made.mac, families };
+function getVmacAgentParameters(configuration: string, families = 'ipv4'): Record<string, string> {
+  const [vmacInterface] = mapInstancesToVirtualInterfaces(parseKeepalivedConf(configuration).value).values();
+  if (vmacInterface?.mac === undefined) throw new Error('no virtual MAC address is read');
+  return { interface: vmacInterface.name, base: vmacInterface.base, mac: vmacInterface.mac, families };
 }
 
 /**
@@ -76,7 +85,7 @@ function parametersOf(configuration: string, families = 'ipv4'): Record<string, 
  * The rp_filter setting of other interfaces is left out because of a bug in Keepalived 2.2.7. It copies the value of
  * `all` to every interface except the last one.
  */
-function made(host: RoutingHost, name: string): string[] {
+function readInterfaceSettings(host: RoutingHost, name: string): string[] {
   const link = host.run(['ip', '-o', '-d', 'link', 'show', 'dev', name]).output;
   const settings = host.run([
     'bash',
@@ -92,12 +101,12 @@ function made(host: RoutingHost, name: string): string[] {
   ];
 }
 
-const call = (host: RoutingHost, action: string, parameters: Record<string, string>) =>
-  host.call('vmac', action, 'vmac-1', parameters);
+const runVmacAgent = (host: RoutingHost, action: string, parameters: Record<string, string>) =>
+  host.runAgent('vmac', action, 'vmac-1', parameters);
 
 const address = { ip: '192.0.2.10', cidr_netmask: '24' };
 
-function callAddress(host: RoutingHost, action: string, nic: string) {
+function runIpaddr2Agent(host: RoutingHost, action: string, nic: string) {
   const parameters = Object.entries({ ...address, nic }).map(([key, value]) => [`OCF_RESKEY_${key}`, value]);
   return host.run([addressAgent, action], {
     OCF_ROOT: '/usr/lib/ocf',
@@ -107,7 +116,7 @@ function callAddress(host: RoutingHost, action: string, nic: string) {
   });
 }
 
-describe.skipIf(!isPossible)('ocf:kp2pcm:vmac next to Keepalived', () => {
+describe.skipIf(!canRunKeepalived)('ocf:kp2pcm:vmac next to Keepalived', () => {
   it.each([
     ['an IPv4 instance', 'use_vmac', oneAddress, 'ipv4'],
     ['one that sends from below', 'use_vmac\nvmac_xmit_base', oneAddress, 'ipv4'],
@@ -120,57 +129,59 @@ describe.skipIf(!isPossible)('ocf:kp2pcm:vmac next to Keepalived', () => {
       'ipv4 ipv6',
     ],
   ])('makes the very interface that Keepalived makes: %s', async (_, use, addresses, families) => {
-    const configuration = configurationOf(use, addresses);
-    const parameters = parametersOf(configuration, families);
+    const configuration = buildKeepalivedConf(use, addresses);
+    const parameters = getVmacAgentParameters(configuration, families);
     const name = parameters['interface'] ?? '';
     const prepare = ['sh', '-c', 'echo 1 >/proc/sys/net/ipv4/conf/all/rp_filter'];
-    const theirs = await openHost();
-    const ours = await openHost();
-    for (const host of [theirs, ours]) {
+    const keepalivedHost = await createTestHost();
+    const agentHost = await createTestHost();
+    for (const host of [keepalivedHost, agentHost]) {
       host.run(prepare);
       // Add a link-local address, because Keepalived needs it as the source address of IPv6 VRRP adverts.
-      host.ip(['address add fe80::1/64 dev eth0 nodad']);
+      host.runIpCommands(['address add fe80::1/64 dev eth0 nodad']);
     }
-    await theirs.startDaemon(configuration);
-    expect(call(ours, 'start', parameters)).toMatchObject({ status: success, log: '' });
-    expect(made(theirs, name)[0]).toMatch(/macvlan mode private/);
-    expect(made(ours, name)).toEqual(made(theirs, name));
-    expect(call(ours, 'monitor', parameters).status).toBe(success);
-    expect(call(ours, 'stop', parameters).status).toBe(success);
-    expect(ours.run(['ip', 'link', 'show', 'dev', name]).status).not.toBe(0);
+    await keepalivedHost.startKeepalived(configuration);
+    expect(runVmacAgent(agentHost, 'start', parameters)).toMatchObject({ status: success, log: '' });
+    expect(readInterfaceSettings(keepalivedHost, name)[0]).toMatch(/macvlan mode private/);
+    expect(readInterfaceSettings(agentHost, name)).toEqual(readInterfaceSettings(keepalivedHost, name));
+    expect(runVmacAgent(agentHost, 'monitor', parameters).status).toBe(success);
+    expect(runVmacAgent(agentHost, 'stop', parameters).status).toBe(success);
+    expect(agentHost.run(['ip', 'link', 'show', 'dev', name]).status).not.toBe(0);
   });
 
   it('does not take the interface of a daemon that is BACKUP for running, only that of a master', async () => {
-    const host = await openHost();
-    const backup = configurationOf('use_vmac', oneAddress, 'BACKUP', 100);
-    await host.startDaemon(backup, 'Entering BACKUP STATE');
-    expect(call(host, 'monitor', parametersOf(backup)).status).toBe(notRunning);
-    await host.logged('Entering MASTER STATE');
-    await expect.poll(() => call(host, 'monitor', parametersOf(backup)).status).toBe(success);
+    const host = await createTestHost();
+    const backup = buildKeepalivedConf('use_vmac', oneAddress, 'BACKUP', 100);
+    await host.startKeepalived(backup, 'Entering BACKUP STATE');
+    expect(runVmacAgent(host, 'monitor', getVmacAgentParameters(backup)).status).toBe(notRunning);
+    await host.waitForLogMessage('Entering MASTER STATE');
+    await expect
+      .poll(() => runVmacAgent(host, 'monitor', getVmacAgentParameters(backup)).status)
+      .toBe(success);
   });
 });
 
-describe.skipIf(!isPossible)('ocf:kp2pcm:vmac', () => {
+describe.skipIf(!canRunKeepalived)('ocf:kp2pcm:vmac', () => {
   const parameters = { interface: 'vrrp.51', base: 'eth0', mac: '00:00:5E:00:01:33' };
 
   it('stops, runs and starts whether the interface below is up or not', async () => {
-    const host = await openHost();
-    expect(call(host, 'start', parameters).status).toBe(success);
-    host.ip(['link set eth0 down']);
-    expect(call(host, 'monitor', parameters).status).toBe(success);
-    expect(call(host, 'stop', parameters).status).toBe(success);
-    expect(call(host, 'stop', parameters).status).toBe(success);
-    expect(call(host, 'start', parameters).status).toBe(success);
-    expect(call(host, 'monitor', parameters).status).toBe(success);
+    const host = await createTestHost();
+    expect(runVmacAgent(host, 'start', parameters).status).toBe(success);
+    host.runIpCommands(['link set eth0 down']);
+    expect(runVmacAgent(host, 'monitor', parameters).status).toBe(success);
+    expect(runVmacAgent(host, 'stop', parameters).status).toBe(success);
+    expect(runVmacAgent(host, 'stop', parameters).status).toBe(success);
+    expect(runVmacAgent(host, 'start', parameters).status).toBe(success);
+    expect(runVmacAgent(host, 'monitor', parameters).status).toBe(success);
   });
 
   it('is not running where the interface is down, and sets it up again', async () => {
-    const host = await openHost();
-    call(host, 'start', parameters);
-    host.ip(['link set vrrp.51 down']);
-    expect(call(host, 'monitor', parameters).status).toBe(notRunning);
-    expect(call(host, 'start', parameters).status).toBe(success);
-    expect(call(host, 'monitor', parameters).status).toBe(success);
+    const host = await createTestHost();
+    runVmacAgent(host, 'start', parameters);
+    host.runIpCommands(['link set vrrp.51 down']);
+    expect(runVmacAgent(host, 'monitor', parameters).status).toBe(notRunning);
+    expect(runVmacAgent(host, 'start', parameters).status).toBe(success);
+    expect(runVmacAgent(host, 'monitor', parameters).status).toBe(success);
   });
 
   it.each([
@@ -180,17 +191,17 @@ describe.skipIf(!isPossible)('ocf:kp2pcm:vmac', () => {
       'link add link eth1 name vrrp.51 address 00:00:5e:00:01:33 type macvlan mode private',
     ],
   ])('neither starts with nor runs on an interface of that name with %s', async (_, command) => {
-    const host = await openHost();
-    host.ip([command, 'link set vrrp.51 up', 'address add 192.0.2.10/24 dev vrrp.51']);
-    expect(call(host, 'monitor', parameters).status).toBe(notRunning);
-    expect(call(host, 'start', parameters)).toMatchObject({
+    const host = await createTestHost();
+    host.runIpCommands([command, 'link set vrrp.51 up', 'address add 192.0.2.10/24 dev vrrp.51']);
+    expect(runVmacAgent(host, 'monitor', parameters).status).toBe(notRunning);
+    expect(runVmacAgent(host, 'start', parameters)).toMatchObject({
       status: failed,
       log: expect.stringContaining('vrrp.51 already exists'),
     });
   });
 
   it('refuses what it cannot use, and does not fail to stop', async () => {
-    const host = await openHost();
+    const host = await createTestHost();
     const refused = [
       { mac: '00:00:5e:00:01' },
       { mac: '' },
@@ -199,50 +210,52 @@ describe.skipIf(!isPossible)('ocf:kp2pcm:vmac', () => {
       { families: 'ipx' },
     ];
     for (const wrong of refused) {
-      const answer = (action: string) => call(host, action, { ...parameters, ...wrong }).status;
-      const answers = ['validate-all', 'start', 'stop'].map(answer);
+      const getActionStatus = (action: string) =>
+        runVmacAgent(host, action, { ...parameters, ...wrong }).status;
+      const answers = ['validate-all', 'start', 'stop'].map(getActionStatus);
       expect({ wrong, answers }).toEqual({ wrong, answers: [notConfigured, notConfigured, success] });
     }
   });
 
   it('is stopped, and cannot start, only on a node for which no rule sets its base', async () => {
-    const host = await openHost();
-    const answer = (action: string) => call(host, action, { ...parameters, base: '' }).status;
-    expect(['monitor', 'start', 'stop'].map(answer)).toEqual([7, 5, success]);
+    const host = await createTestHost();
+    const getActionStatus = (action: string) =>
+      runVmacAgent(host, action, { ...parameters, base: '' }).status;
+    expect(['monitor', 'start', 'stop'].map(getActionStatus)).toEqual([7, 5, success]);
   });
 
   it.skipIf(!requireTool('ocf-tester'))('passes ocf-tester', async () => {
-    const host = await openHost();
+    const host = await createTestHost();
     const options = Object.entries(parameters).flatMap(([key, value]) => ['-o', `${key}=${value}`]);
-    expect(host.run(['ocf-tester', '-n', 'vmac', ...options, agentFile('vmac')]).output).toMatch(
+    expect(host.run(['ocf-tester', '-n', 'vmac', ...options, getAgentPath('vmac')]).output).toMatch(
       /passed all tests/,
     );
   });
 });
 
 /** Starts to ping the VIP from the client every 10 ms. The ping runs until the test calls `stop()` on the result. */
-function ping(client: ChildProcess) {
+function startPingingVip(client: ChildProcess) {
   const words = ['-t', `${client.pid}`, '-n', 'ping', '-i', '0.01', '192.0.2.10'];
   const pinger = spawn('nsenter', words, { stdio: ['ignore', 'pipe', 'inherit'] });
   let output = '';
   pinger.stdout.on('data', (text) => {
     output += text;
   });
-  const answered = () => output.split(' bytes from ').length - 1;
+  const countReplies = () => output.split(' bytes from ').length - 1;
   return {
     /**
      * Waits for more than 20 further ping replies. This ensures that pings are sent after the previous test step, even
      * on a fast machine.
      */
-    async moreAnswers() {
-      const before = answered();
-      await expect.poll(answered).toBeGreaterThan(before + 20);
+    async waitForMoreReplies() {
+      const before = countReplies();
+      await expect.poll(countReplies).toBeGreaterThan(before + 20);
     },
     /**
      * Stops the ping and returns the number of lost packets. Packets sent after the last reply do not count as lost,
      * because they may still be in transit.
      */
-    async end() {
+    async stop() {
       const ended = new Promise((resolve) => pinger.once('close', resolve));
       pinger.kill('SIGINT');
       await ended;
@@ -254,71 +267,73 @@ function ping(client: ChildProcess) {
   };
 }
 
-function neighbour(host: RoutingHost, client: ChildProcess): string {
+function readClientArpEntry(host: RoutingHost, client: ChildProcess): string {
   const words = ['nsenter', '-t', `${client.pid}`, '-n', 'ip', 'neighbour', 'show', '192.0.2.10'];
   return host.run(words).output;
 }
 
-describe.skipIf(!hasAddresses)('the cutover of a virtual MAC address', () => {
-  const configuration = configurationOf('use_vmac', oneAddress);
-  const parameters = parametersOf(configuration);
+describe.skipIf(!canRunIpaddr2)('the cutover of a virtual MAC address', () => {
+  const configuration = buildKeepalivedConf('use_vmac', oneAddress);
+  const parameters = getVmacAgentParameters(configuration);
 
   it('loses no packet when the agent adopts what a killed daemon leaves, and keeps the MAC address', async () => {
-    const host = await openHost();
-    const client = await openClient(host);
-    await host.startDaemon(configuration);
-    const probes = ping(client);
-    await probes.moreAnswers();
-    expect(neighbour(host, client)).toMatch(/00:00:5e:00:01:33/);
-    await host.killDaemon();
-    expect(call(host, 'monitor', parameters).status).toBe(success);
-    expect(callAddress(host, 'monitor', 'vrrp.51').status).toBe(success);
-    expect(call(host, 'start', parameters).status).toBe(success);
-    expect(callAddress(host, 'start', 'vrrp.51').status).toBe(success);
-    expect(call(host, 'monitor', { ...parameters, CRM_meta_interval: '10000' }).status).toBe(success);
-    await probes.moreAnswers();
-    expect(await probes.end()).toEqual({ lost: 0 });
-    expect(neighbour(host, client)).toMatch(/00:00:5e:00:01:33/);
+    const host = await createTestHost();
+    const client = await createTestClient(host);
+    await host.startKeepalived(configuration);
+    const probes = startPingingVip(client);
+    await probes.waitForMoreReplies();
+    expect(readClientArpEntry(host, client)).toMatch(/00:00:5e:00:01:33/);
+    await host.killKeepalived();
+    expect(runVmacAgent(host, 'monitor', parameters).status).toBe(success);
+    expect(runIpaddr2Agent(host, 'monitor', 'vrrp.51').status).toBe(success);
+    expect(runVmacAgent(host, 'start', parameters).status).toBe(success);
+    expect(runIpaddr2Agent(host, 'start', 'vrrp.51').status).toBe(success);
+    expect(runVmacAgent(host, 'monitor', { ...parameters, CRM_meta_interval: '10000' }).status).toBe(success);
+    await probes.waitForMoreReplies();
+    expect(await probes.stop()).toEqual({ lost: 0 });
+    expect(readClientArpEntry(host, client)).toMatch(/00:00:5e:00:01:33/);
     // Simulate a failover away from this node and a failback. The VIP and the VMAC interface stop and start in the
     // order of their resource group.
-    expect(callAddress(host, 'stop', 'vrrp.51').status).toBe(success);
-    expect(call(host, 'monitor', parameters).status).toBe(success);
-    expect(call(host, 'stop', parameters).status).toBe(success);
-    expect(call(host, 'monitor', parameters).status).toBe(notRunning);
-    expect(callAddress(host, 'monitor', 'vrrp.51').status).toBe(notRunning);
-    expect(call(host, 'start', parameters).status).toBe(success);
-    expect(callAddress(host, 'start', 'vrrp.51').status).toBe(success);
-    const again = ping(client);
-    await again.moreAnswers();
-    expect(neighbour(host, client)).toMatch(/00:00:5e:00:01:33/);
-    expect(await again.end()).toEqual({ lost: 0 });
+    expect(runIpaddr2Agent(host, 'stop', 'vrrp.51').status).toBe(success);
+    expect(runVmacAgent(host, 'monitor', parameters).status).toBe(success);
+    expect(runVmacAgent(host, 'stop', parameters).status).toBe(success);
+    expect(runVmacAgent(host, 'monitor', parameters).status).toBe(notRunning);
+    expect(runIpaddr2Agent(host, 'monitor', 'vrrp.51').status).toBe(notRunning);
+    expect(runVmacAgent(host, 'start', parameters).status).toBe(success);
+    expect(runIpaddr2Agent(host, 'start', 'vrrp.51').status).toBe(success);
+    const again = startPingingVip(client);
+    await again.waitForMoreReplies();
+    expect(readClientArpEntry(host, client)).toMatch(/00:00:5e:00:01:33/);
+    expect(await again.stop()).toEqual({ lost: 0 });
   });
 
   it('loses no packet when the addresses leave it, and the client knows the MAC address of the node then', async () => {
-    const host = await openHost();
-    const client = await openClient(host);
-    await host.startDaemon(configuration);
-    const probes = ping(client);
-    await probes.moreAnswers();
-    expect(neighbour(host, client)).toMatch(/00:00:5e:00:01:33/);
-    await host.killDaemon();
+    const host = await createTestHost();
+    const client = await createTestClient(host);
+    await host.startKeepalived(configuration);
+    const probes = startPingingVip(client);
+    await probes.waitForMoreReplies();
+    expect(readClientArpEntry(host, client)).toMatch(/00:00:5e:00:01:33/);
+    await host.killKeepalived();
     // Write a CIB file that defines the VIP resource. The script starts the VIP with crm_resource, which reads the
     // parameters from the CIB.
     const cib = join(host.folder, 'cib.xml');
-    writeFileSync(cib, cibWith({ ...address, nic: 'eth0' }));
-    const { status, log } = host.run(['bash', '-euc', leavingFunctions(host.folder)], { CIB_file: cib });
+    writeFileSync(cib, buildCibWithVip({ ...address, nic: 'eth0' }));
+    const { status, log } = host.run(['bash', '-euc', buildScriptToMoveVipOffVmac(host.folder)], {
+      CIB_file: cib,
+    });
     expect({ status, log }).toMatchObject({ status: success });
-    expect(callAddress(host, 'monitor', 'eth0').status).toBe(success);
+    expect(runIpaddr2Agent(host, 'monitor', 'eth0').status).toBe(success);
     expect(host.run(['ip', 'link', 'show', 'dev', 'vrrp.51']).status).not.toBe(0);
-    await expect.poll(() => neighbour(host, client)).not.toMatch(/00:00:5e:00:01:33/);
-    await probes.moreAnswers();
-    expect(await probes.end()).toEqual({ lost: 0 });
+    await expect.poll(() => readClientArpEntry(host, client)).not.toMatch(/00:00:5e:00:01:33/);
+    await probes.waitForMoreReplies();
+    expect(await probes.stop()).toEqual({ lost: 0 });
   });
 });
 
 /** Builds a shell script that moves the VIP from the VMAC interface to eth0, using the functions of migrate.sh. */
-function leavingFunctions(folder: string): string {
-  const { plan } = translateTwo(configurationOf('use_vmac', oneAddress));
+function buildScriptToMoveVipOffVmac(folder: string): string {
+  const { plan } = translateForTwoNodes(buildKeepalivedConf('use_vmac', oneAddress));
   const names = [
     'move_vips_to_base_interface',
     'set_arp_ignore',
@@ -327,12 +342,12 @@ function leavingFunctions(folder: string): string {
     'remove_address',
     'delete_unused_interfaces',
   ];
-  const functions = names.map((name) => functionOf(plan, `node_${name}`, 'migrate.sh')).join('\n');
+  const functions = names.map((name) => extractShellFunction(plan, `node_${name}`, 'migrate.sh')).join('\n');
   // Redirect /run to a temporary directory, because the test host shares /run with the real machine.
   return `${functions.replaceAll('/run/', `${folder}/`)}\nnode_move_vips_to_base_interface vip 192.0.2.10 eth0`;
 }
 
-function translateTwo(text: string): { readonly plan: Plan } {
+function translateForTwoNodes(text: string): { readonly plan: Plan } {
   const nodes = ['lb1', 'lb2'].map((name) => ({ name, path: `${name}.conf`, named: true }));
   const files = { read: () => ({ kind: 'text', text, encoding: 'utf-8' }) as const, match: () => [] };
   const { plan } = translate({ nodes, files, options: {} });
@@ -340,7 +355,7 @@ function translateTwo(text: string): { readonly plan: Plan } {
   return { plan };
 }
 
-function cibWith(parameters: Readonly<Record<string, string>>): string {
+function buildCibWithVip(parameters: Readonly<Record<string, string>>): string {
   const pairs = Object.entries(parameters).map(
     ([name, value]) => `<nvpair id="vip-${name}" name="${name}" value="${value}"/>`,
   );

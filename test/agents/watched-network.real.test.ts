@@ -2,30 +2,30 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { requireTool } from '../require-tool.ts';
-import { closeHosts, isPossible, openHost, ownOf } from './address-hosts.ts';
-import { agentFile, statuses } from './agent-stage.ts';
+import { canUseNetworkNamespaces, createTestHost, destroyTestHosts, listTestVips } from './address-hosts.ts';
+import { getAgentPath, ocfStatuses } from './agent-stage.ts';
 import type { RoutingHost } from './routing-host.ts';
 
-afterEach(closeHosts);
+afterEach(destroyTestHosts);
 
 /**
  * Polling options for a link change that must be reported quickly. The test runs no monitor action, so only the watcher
  * process can report the change.
  */
-const atOnce = { timeout: 2_500, interval: 20 };
+const fastPollOptions = { timeout: 2_500, interval: 20 };
 
 /**
  * Starts a resource of ocf:kp2pcm:track for each interface. Returns a function that lists the node attribute values
  * reported so far for an interface.
  */
-function trackLinks(host: RoutingHost, names: readonly string[]): (name: string) => string[] {
+function startTrackingInterfaces(host: RoutingHost, names: readonly string[]): (name: string) => string[] {
   const record = join(host.folder, 'attributes');
   const updater = join(host.folder, 'attrd_updater');
   writeFileSync(updater, `#!/bin/sh\necho "$2 $4" >>${record}\n`, { mode: 0o755 });
   // Mount a new /sys for the agent, because /sys shows the interfaces of the network namespace in which it was mounted.
   const start = ['unshare', '--mount', 'sh', '-c', 'mount -t sysfs none /sys && exec /bin/sh "$0" start'];
   for (const [place, name] of names.entries()) {
-    const started = host.run([...start, agentFile('track')], {
+    const started = host.run([...start, getAgentPath('track')], {
       PATH: `${host.folder}:${process.env['PATH']}`,
       OCF_RESOURCE_INSTANCE: `link-${place}`,
       OCF_RESKEY_CRM_meta_on_node: 'lb1',
@@ -48,24 +48,26 @@ const route = { destination: '203.0.113.0/24', options: 'dev eth0 src 198.51.100
  * `unmanagedState`, the stub also reports that Pacemaker does not manage them. Returns a function that runs the monitor
  * action.
  */
-function startAddresses(
+function startVipsWithStubCluster(
   host: RoutingHost,
   list: string,
-  left?: 'in maintenance' | 'unmanaged',
+  unmanagedState?: 'in maintenance' | 'unmanaged',
 ): () => number | null {
-  const said = `<pacemaker-result>
-<cluster_options maintenance-mode="${left === 'in maintenance'}"/>
+  const clusterStatusXml = `<pacemaker-result>
+<cluster_options maintenance-mode="${unmanagedState === 'in maintenance'}"/>
 <node name="lb1" online="true" maintenance="false"/>
 <group id="VI_1">
-<resource id="ip-VI_1" resource_agent="ocf:kp2pcm:vip" managed="${left !== 'unmanaged'}"><node name="lb1"/></resource>
+<resource id="ip-VI_1" resource_agent="ocf:kp2pcm:vip" managed="${unmanagedState !== 'unmanaged'}"><node name="lb1"/></resource>
 <resource id="way-out" resource_agent="ocf:kp2pcm:ip-route" managed="true"><node name="lb1"/></resource>
 </group>
 </pacemaker-result>`;
-  writeFileSync(join(host.folder, 'crm_mon'), `#!/bin/sh\ncat <<'END'\n${said}\nEND\n`, { mode: 0o755 });
+  writeFileSync(join(host.folder, 'crm_mon'), `#!/bin/sh\ncat <<'END'\n${clusterStatusXml}\nEND\n`, {
+    mode: 0o755,
+  });
   const check = `#!/bin/sh
 [ "$*" = '--force-check --resource way-out' ] || exit
 OCF_RESOURCE_INSTANCE=way-out OCF_RESKEY_CRM_meta_interval=0 OCF_RESKEY_destination=${route.destination} \\
-  OCF_RESKEY_options='${route.options}' exec ${agentFile('ip-route')} monitor\n`;
+  OCF_RESKEY_options='${route.options}' exec ${getAgentPath('ip-route')} monitor\n`;
   writeFileSync(join(host.folder, 'crm_resource'), check, { mode: 0o755 });
   const variables = {
     PATH: `${host.folder}:${process.env['PATH']}`,
@@ -73,88 +75,94 @@ OCF_RESOURCE_INSTANCE=way-out OCF_RESKEY_CRM_meta_interval=0 OCF_RESKEY_destinat
   };
   const call = (action: string, more = {}) => {
     const parameters = { ip: list, nic: 'eth0', nodad: 'true', ...more };
-    return host.call('vip', action, 'ip-VI_1', parameters, variables).status;
+    return host.runAgent('vip', action, 'ip-VI_1', parameters, variables).status;
   };
   expect(call('start')).toBe(0);
   return () => call('monitor', { CRM_meta_interval: '30000' });
 }
 
-describe.skipIf(!isPossible || !requireTool('python3'))('what the kernel tells the watcher', () => {
-  it('of a link: down, without a carrier, gone, and back once it stays, whatever its name is', async () => {
-    const host = await openHost();
-    const odd = "a;b'$(x)ü";
-    const pair = (name: string) => [
-      `link add ${name} type veth peer name peer`,
-      'link set peer up',
-      `link set ${name} up`,
-    ];
-    host.ip(pair(odd));
-    const told = trackLinks(host, ['eth0', 'eth1', odd, 'none']);
-    for (const name of ['eth0', 'eth1', odd]) await expect.poll(() => told(name)).toEqual(['0']);
-    await expect.poll(() => told('none')).toEqual(['1']);
-    host.ip(['link set eth0 down', 'link set far1 down', 'link del peer']);
-    for (const name of ['eth0', 'eth1', odd]) await expect.poll(() => told(name), atOnce).toEqual(['0', '1']);
-    // Make the link flap. The watcher must not report a link as up until it stays up.
-    host.run(['sh', '-c', 'for state in up down up down; do ip link set eth0 $state; sleep 0.1; done']);
-    host.ip(['link set eth0 up', 'link set far1 up', ...pair('none')]);
-    for (const name of ['eth0', 'eth1']) await expect.poll(() => told(name)).toEqual(['0', '1', '0']);
-    await expect.poll(() => told('none')).toEqual(['1', '0']);
-  });
+describe.skipIf(!canUseNetworkNamespaces || !requireTool('python3'))(
+  'what the kernel tells the watcher',
+  () => {
+    it('of a link: down, without a carrier, gone, and back once it stays, whatever its name is', async () => {
+      const host = await createTestHost();
+      const unusualName = "a;b'$(x)ü";
+      const buildVethPairCommands = (name: string) => [
+        `link add ${name} type veth peer name peer`,
+        'link set peer up',
+        `link set ${name} up`,
+      ];
+      host.runIpCommands(buildVethPairCommands(unusualName));
+      const getReportedValues = startTrackingInterfaces(host, ['eth0', 'eth1', unusualName, 'none']);
+      for (const name of ['eth0', 'eth1', unusualName])
+        await expect.poll(() => getReportedValues(name)).toEqual(['0']);
+      await expect.poll(() => getReportedValues('none')).toEqual(['1']);
+      host.runIpCommands(['link set eth0 down', 'link set far1 down', 'link del peer']);
+      for (const name of ['eth0', 'eth1', unusualName])
+        await expect.poll(() => getReportedValues(name), fastPollOptions).toEqual(['0', '1']);
+      // Make the link flap. The watcher must not report a link as up until it stays up.
+      host.run(['sh', '-c', 'for state in up down up down; do ip link set eth0 $state; sleep 0.1; done']);
+      host.runIpCommands(['link set eth0 up', 'link set far1 up', ...buildVethPairCommands('none')]);
+      for (const name of ['eth0', 'eth1'])
+        await expect.poll(() => getReportedValues(name)).toEqual(['0', '1', '0']);
+      await expect.poll(() => getReportedValues('none')).toEqual(['1', '0']);
+    });
 
-  it('of addresses that somebody deletes, which are back with their routes, long before its next look', async () => {
-    const host = await openHost();
-    const list = Array.from({ length: 20 }, (_, number) => `198.51.100.${number + 1}/24`);
-    startAddresses(host, [...list, '2001:db8:9::1/64'].join(' '));
-    expect(host.call('ip-route', 'start', 'way-out', route).status).toBe(0);
-    await expect.poll(() => existsSync(join(host.folder, 'state/kp2pcm/heartbeat'))).toBe(true);
-    for (const deleted of [
-      ['address del 198.51.100.7/24 dev eth0'],
-      ['address flush dev eth0 to 198.51.100.0/24'],
-      ['address del 2001:db8:9::1/64 dev eth0'],
-    ]) {
-      host.ip(deleted);
-      await expect.poll(() => ownOf(host).length).toBe(21);
-      await expect.poll(() => host.run(['ip', 'route']).output).toContain(route.destination);
-    }
-  });
-
-  it.each(['in maintenance', 'unmanaged'] as const)(
-    'of an address that is %s, and stays away',
-    async (left) => {
-      const host = await openHost();
-      const monitor = startAddresses(host, '198.51.100.1/24', left);
+    it('of addresses that somebody deletes, which are back with their routes, long before its next look', async () => {
+      const host = await createTestHost();
+      const list = Array.from({ length: 20 }, (_, number) => `198.51.100.${number + 1}/24`);
+      startVipsWithStubCluster(host, [...list, '2001:db8:9::1/64'].join(' '));
+      expect(host.runAgent('ip-route', 'start', 'way-out', route).status).toBe(0);
       await expect.poll(() => existsSync(join(host.folder, 'state/kp2pcm/heartbeat'))).toBe(true);
-      const asked = join(host.folder, 'asked');
-      const crmMon = readFileSync(join(host.folder, 'crm_mon'), 'utf8');
-      writeFileSync(join(host.folder, 'crm_mon'), crmMon.replace('cat', `echo >>${asked}; cat`));
-      host.ip(['address del 198.51.100.1/24 dev eth0']);
-      await expect.poll(() => existsSync(asked)).toBe(true);
-      const watcher = readFileSync(join(host.folder, 'state/kp2pcm/heartbeat'), 'utf8').split(' ')[0] ?? '';
-      expect(host.run(['pgrep', '-P', watcher, '-f', 'AGENT. monitor']).output).toBe('');
-      expect(monitor()).toBe(statuses.notRunning);
-      expect(ownOf(host)).toEqual([]);
-    },
-  );
+      for (const deleted of [
+        ['address del 198.51.100.7/24 dev eth0'],
+        ['address flush dev eth0 to 198.51.100.0/24'],
+        ['address del 2001:db8:9::1/64 dev eth0'],
+      ]) {
+        host.runIpCommands(deleted);
+        await expect.poll(() => listTestVips(host).length).toBe(21);
+        await expect.poll(() => host.run(['ip', 'route']).output).toContain(route.destination);
+      }
+    });
 
-  it('of an address that its agent has stopped or replaced meanwhile, which stays away', async () => {
-    const host = await openHost();
-    const state = join(host.folder, 'state/vip-ip-VI_1.state');
-    const isOver = `until [ -z "$(pgrep -f '^/bin/sh .*(/IPaddr2|AGENT.) monitor' -P "$(cut -d' ' -f1 ${host.folder}/state/kp2pcm/heartbeat)")" ]; do sleep 0.05; done`;
-    for (const meanwhile of [`rm ${state}`, `sed -i '1s/.*/198.51.100.2\\/24%eth0/' ${state}`]) {
-      startAddresses(host, '198.51.100.1/24');
-      await expect.poll(() => existsSync(join(host.folder, 'state/kp2pcm/heartbeat'))).toBe(true);
-      // Delete the VIP while holding the lock of the state file, as the vip agent does. Wait until the watcher's
-      // monitor call blocks on that lock, and then remove or change the state file.
-      const stopped = host.run([
-        'sh',
-        '-c',
-        `exec 9>${state}.lock; flock 9
+    it.each(['in maintenance', 'unmanaged'] as const)(
+      'of an address that is %s, and stays away',
+      async (left) => {
+        const host = await createTestHost();
+        const monitor = startVipsWithStubCluster(host, '198.51.100.1/24', left);
+        await expect.poll(() => existsSync(join(host.folder, 'state/kp2pcm/heartbeat'))).toBe(true);
+        const crmMonCallLog = join(host.folder, 'asked');
+        const crmMon = readFileSync(join(host.folder, 'crm_mon'), 'utf8');
+        writeFileSync(join(host.folder, 'crm_mon'), crmMon.replace('cat', `echo >>${crmMonCallLog}; cat`));
+        host.runIpCommands(['address del 198.51.100.1/24 dev eth0']);
+        await expect.poll(() => existsSync(crmMonCallLog)).toBe(true);
+        const watcher = readFileSync(join(host.folder, 'state/kp2pcm/heartbeat'), 'utf8').split(' ')[0] ?? '';
+        expect(host.run(['pgrep', '-P', watcher, '-f', 'AGENT. monitor']).output).toBe('');
+        expect(monitor()).toBe(ocfStatuses.notRunning);
+        expect(listTestVips(host)).toEqual([]);
+      },
+    );
+
+    it('of an address that its agent has stopped or replaced meanwhile, which stays away', async () => {
+      const host = await createTestHost();
+      const state = join(host.folder, 'state/vip-ip-VI_1.state');
+      const waitForMonitorCommand = `until [ -z "$(pgrep -f '^/bin/sh .*(/IPaddr2|AGENT.) monitor' -P "$(cut -d' ' -f1 ${host.folder}/state/kp2pcm/heartbeat)")" ]; do sleep 0.05; done`;
+      for (const stateFileChange of [`rm ${state}`, `sed -i '1s/.*/198.51.100.2\\/24%eth0/' ${state}`]) {
+        startVipsWithStubCluster(host, '198.51.100.1/24');
+        await expect.poll(() => existsSync(join(host.folder, 'state/kp2pcm/heartbeat'))).toBe(true);
+        // Delete the VIP while holding the lock of the state file, as the vip agent does. Wait until the watcher's
+        // monitor call blocks on that lock, and then remove or change the state file.
+        const stopped = host.run([
+          'sh',
+          '-c',
+          `exec 9>${state}.lock; flock 9
 ip address del 198.51.100.1/24 dev eth0
 until grep -q -- "-> FLOCK.*:$(stat -c %i ${state}.lock) " /proc/locks; do sleep 0.02; done
-${meanwhile}; flock -u 9; exec 9>&-; ${isOver}`,
-      ]);
-      expect(stopped).toMatchObject({ status: 0, log: '' });
-      expect(ownOf(host)).toEqual([]);
-    }
-  });
-});
+${stateFileChange}; flock -u 9; exec 9>&-; ${waitForMonitorCommand}`,
+        ]);
+        expect(stopped).toMatchObject({ status: 0, log: '' });
+        expect(listTestVips(host)).toEqual([]);
+      }
+    });
+  },
+);

@@ -3,28 +3,38 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { requireTool } from '../require-tool.ts';
 
-const pathOf = (relative: string) => fileURLToPath(new URL(relative, import.meta.url));
-const program = pathOf('../../templates/agents/watcher.py');
+const resolveRelativePath = (relative: string) => fileURLToPath(new URL(relative, import.meta.url));
+const program = resolveRelativePath('../../templates/agents/watcher.py');
 
-function run(command: string, ...words: string[]) {
-  const env = { ...process.env, PYTHONPATH: pathOf('../../templates/agents') };
-  const { status, stdout, stderr } = spawnSync(command, words, { cwd: pathOf('.'), encoding: 'utf8', env });
+function runWithPythonPath(command: string, ...words: string[]) {
+  const env = { ...process.env, PYTHONPATH: resolveRelativePath('../../templates/agents') };
+  const { status, stdout, stderr } = spawnSync(command, words, {
+    cwd: resolveRelativePath('.'),
+    encoding: 'utf8',
+    env,
+  });
   return { status, output: stdout + stderr };
 }
 
 describe('the program watcher.py', () => {
   it.skipIf(!requireTool('python3'))('passes its unit tests', () => {
-    const { output } = run('python3', '-B', '-m', 'unittest', 'watcher_test');
+    const { output } = runWithPythonPath('python3', '-B', '-m', 'unittest', 'watcher_test');
     expect(output).toMatch(/^Ran [1-9]\d* tests.*\n\nOK\n/m);
   });
 
   it.skipIf(!requireTool('python3'))('has the syntax of Python 3.6, which RHEL 8 has', () => {
     const parse = 'import ast, sys; ast.parse(open(sys.argv[1]).read(), feature_version=(3, 6))';
-    expect(run('python3', '-c', parse, program)).toEqual({ status: 0, output: '' });
+    expect(runWithPythonPath('python3', '-c', parse, program)).toEqual({ status: 0, output: '' });
   });
 
   it.skipIf(!requireTool('mypy'))('passes mypy --strict', () => {
-    const checked = run('mypy', '--strict', '--cache-dir=/dev/null', '--no-error-summary', program);
+    const checked = runWithPythonPath(
+      'mypy',
+      '--strict',
+      '--cache-dir=/dev/null',
+      '--no-error-summary',
+      program,
+    );
     expect(checked).toEqual({ status: 0, output: '' });
   });
 });

@@ -1,16 +1,16 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { version } from '../../src/version.ts';
-import { configuration, useWorkplace } from './cli-run.ts';
+import { buildSampleKeepalivedConf, useTemporaryDirectory } from './cli-run.ts';
 
-const { write, path, kp2pcm } = useWorkplace();
+const { write, path, kp2pcm } = useTemporaryDirectory();
 
-const pair = { 'lb1.conf': configuration(150), 'lb2.conf': configuration(100) };
+const pair = { 'lb1.conf': buildSampleKeepalivedConf(150), 'lb2.conf': buildSampleKeepalivedConf(100) };
 const names = ['lb1.conf', 'lb2.conf'];
-const check = () => kp2pcm(['--check', '-o', 'migration']);
-const firstLine = () => readFileSync(path('migration', 'kp2pcm.sha256'), 'utf8').split('\n')[0];
+const runCheckOnOutputDirectory = () => kp2pcm(['--check', '-o', 'migration']);
+const readChecksumFileHeader = () => readFileSync(path('migration', 'kp2pcm.sha256'), 'utf8').split('\n')[0];
 
-function replaceFirstLine(line: string) {
+function replaceChecksumFileHeader(line: string) {
   const file = path('migration', 'kp2pcm.sha256');
   writeFileSync(file, readFileSync(file, 'utf8').replace(/^.*\n/, line));
 }
@@ -38,14 +38,14 @@ describe('a committed bundle', () => {
   ])('remembers %s', async (_what, words, remembered) => {
     write({ ...pair, '-x.conf': pair['lb1.conf'] });
     await kp2pcm(['-o', 'migration', ...words]);
-    expect(firstLine()).toBe(`# kp2pcm ${version} ${JSON.stringify(remembered)}`);
-    expect(await check()).toMatchObject({ exitCode: 0, stdout: '' });
+    expect(readChecksumFileHeader()).toBe(`# kp2pcm ${version} ${JSON.stringify(remembered)}`);
+    expect(await runCheckOnOutputDirectory()).toMatchObject({ exitCode: 0, stdout: '' });
   });
 
   test('has no absolute paths: on another machine the repository lies elsewhere', async () => {
     write(pair);
     await kp2pcm(['-o', 'migration', path('lb1.conf'), `lb2=${path('lb2.conf')}`]);
-    expect(firstLine()).toBe(`# kp2pcm ${version} ["lb1.conf","lb2=lb2.conf"]`);
+    expect(readChecksumFileHeader()).toBe(`# kp2pcm ${version} ["lb1.conf","lb2=lb2.conf"]`);
   });
 
   test('is compared with other options if they are given', async () => {
@@ -68,8 +68,8 @@ describe('a committed bundle', () => {
   ])('with %s needs the names of the files', async (_what, line, problem) => {
     write(pair);
     await kp2pcm(['-o', 'migration', ...names]);
-    replaceFirstLine(line);
-    const { exitCode, stdout, stderr } = await check();
+    replaceChecksumFileHeader(line);
+    const { exitCode, stdout, stderr } = await runCheckOnOutputDirectory();
     expect(stderr).toContain('error[KP458]');
     expect(stderr).toContain(problem);
     expect({ exitCode, stdout }).toEqual({ exitCode: 2, stdout: '' });
@@ -78,9 +78,9 @@ describe('a committed bundle', () => {
 
   test('from a pipe cannot be checked without files', async () => {
     write(pair);
-    await kp2pcm(['-o', 'migration', '-'], { stdin: configuration(100) });
-    expect(firstLine()).toBe(`# kp2pcm ${version}`);
-    expect((await check()).stderr).toContain('error[KP458]');
+    await kp2pcm(['-o', 'migration', '-'], { stdin: buildSampleKeepalivedConf(100) });
+    expect(readChecksumFileHeader()).toBe(`# kp2pcm ${version}`);
+    expect((await runCheckOnOutputDirectory()).stderr).toContain('error[KP458]');
   });
 });
 
@@ -88,16 +88,16 @@ describe('an option with which a directory was written before, and that is missi
   const check = 'vrrp_script chk_nginx {\nscript "/usr/bin/killall -0 nginx"\ninterval 2\nuser root\n}\n';
   const tracked = 'track_script {\nchk_nginx\n}\n';
   const services = {
-    'lb1.conf': check + configuration(150, tracked),
-    'lb2.conf': check + configuration(100, tracked),
+    'lb1.conf': check + buildSampleKeepalivedConf(150, tracked),
+    'lb2.conf': check + buildSampleKeepalivedConf(100, tracked),
   };
-  const writeAgain = (...words: string[]) => kp2pcm(['-o', 'migration', ...words, ...names]);
+  const writeOutputDirectory = (...words: string[]) => kp2pcm(['-o', 'migration', ...words, ...names]);
 
   test('is named once with its meaning, also if 0.2.0 wrote the directory', async () => {
     write(services);
-    await writeAgain('--manage-services');
-    replaceFirstLine('# kp2pcm 0.2.0 ["--manage-services","lb1.conf","lb2.conf"]\n');
-    const { exitCode, stderr } = await writeAgain();
+    await writeOutputDirectory('--manage-services');
+    replaceChecksumFileHeader('# kp2pcm 0.2.0 ["--manage-services","lb1.conf","lb2.conf"]\n');
+    const { exitCode, stderr } = await writeOutputDirectory();
     expect(exitCode).toBe(0);
     expect(
       stderr,
@@ -106,7 +106,7 @@ describe('an option with which a directory was written before, and that is missi
    help: to keep the option, write the directory again with --manage-services
 `);
     expect(readFileSync(path('migration', 'migrate.sh'), 'utf8')).toContain('ocf:kp2pcm:track');
-    expect((await writeAgain()).stderr).not.toContain('KP461');
+    expect((await writeOutputDirectory()).stderr).not.toContain('KP461');
   });
 
   test.each([
@@ -115,15 +115,15 @@ describe('an option with which a directory was written before, and that is missi
     ['is kept anyway', ['--addresses', 'list']],
   ])('is not named if it %s', async (_what, words) => {
     write(pair);
-    await writeAgain(...words);
-    expect((await writeAgain()).stderr).not.toContain('KP461');
+    await writeOutputDirectory(...words);
+    expect((await writeOutputDirectory()).stderr).not.toContain('KP461');
   });
 
   test('is not named if it has another value', async () => {
     write(pair);
-    await writeAgain('--quorum', 'stop');
-    expect((await writeAgain('--quorum', 'freeze')).stderr).not.toContain('KP461');
-    expect((await writeAgain()).stderr).toContain('with --quorum=freeze, but');
+    await writeOutputDirectory('--quorum', 'stop');
+    expect((await writeOutputDirectory('--quorum', 'freeze')).stderr).not.toContain('KP461');
+    expect((await writeOutputDirectory()).stderr).toContain('with --quorum=freeze, but');
   });
 });
 
@@ -131,15 +131,15 @@ describe('why a bundle differs', () => {
   test.each<[string, () => void, string]>([
     [
       'another configuration',
-      () => write({ 'lb1.conf': configuration(160) }),
+      () => write({ 'lb1.conf': buildSampleKeepalivedConf(160) }),
       "the configuration or an option has changed since 'migration' was written",
     ],
     [
       'another release',
       () => {
-        replaceFirstLine('# kp2pcm 0.1.9 ["lb1.conf","lb2.conf"]\n');
+        replaceChecksumFileHeader('# kp2pcm 0.1.9 ["lb1.conf","lb2.conf"]\n');
         // Add only a blank line to the configuration. This changes the line numbers in plan.json, but not the cluster.
-        write({ 'lb1.conf': `\n${configuration(150)}` });
+        write({ 'lb1.conf': `\n${buildSampleKeepalivedConf(150)}` });
       },
       `kp2pcm 0.1.9 wrote 'migration', and this is ${version}: this alone may explain the difference`,
     ],
@@ -152,7 +152,7 @@ describe('why a bundle differs', () => {
     write(pair);
     await kp2pcm(['-o', 'migration', ...names]);
     change();
-    const { exitCode, stderr } = await check();
+    const { exitCode, stderr } = await runCheckOnOutputDirectory();
     expect(stderr).toContain(`error[KP459]: ${reason}`);
     expect(stderr.match(/KP459\]/g)).toHaveLength(1);
     expect(exitCode).toBe(1);
@@ -165,7 +165,7 @@ describe('why a bundle differs', () => {
       write({
         [`migration/${name}`]: readFileSync(path('migration', name), 'utf8').replaceAll('\n', '\r\n'),
       });
-    const { exitCode, stdout, stderr } = await check();
+    const { exitCode, stdout, stderr } = await runCheckOnOutputDirectory();
     expect(stderr).toMatch(/error\[KP459\]: .* Windows line endings[\s\S]*migration\/\.gitattributes/);
     expect({ exitCode, stdout }).toEqual({ exitCode: 1, stdout: '' });
   });
@@ -173,9 +173,9 @@ describe('why a bundle differs', () => {
   test('another release and another configuration are both named', async () => {
     write(pair);
     await kp2pcm(['-o', 'migration', ...names]);
-    replaceFirstLine('# kp2pcm 0.1.9 ["lb1.conf","lb2.conf"]\n');
-    write({ 'lb1.conf': configuration(160) });
-    const { stderr } = await check();
+    replaceChecksumFileHeader('# kp2pcm 0.1.9 ["lb1.conf","lb2.conf"]\n');
+    write({ 'lb1.conf': buildSampleKeepalivedConf(160) });
+    const { stderr } = await runCheckOnOutputDirectory();
     expect(stderr).toContain(
       "error[KP459]: the configuration or an option has changed since 'migration' was written",
     );
@@ -184,11 +184,11 @@ describe('why a bundle differs', () => {
 });
 
 describe('the resources of addresses in a bundle', () => {
-  const many = (count: number) => {
+  const buildConfigurationWithVips = (count: number) => {
     const addresses = Array.from({ length: count }, (_, index) => `192.0.2.${index + 50}/24`);
-    return configuration(150).replace('192.0.2.50/24', addresses.join('\n'));
+    return buildSampleKeepalivedConf(150).replace('192.0.2.50/24', addresses.join('\n'));
   };
-  const resources = async (directory: string, text: string, ...options: string[]) => {
+  const translateAndListVipResources = async (directory: string, text: string, ...options: string[]) => {
     write({ 'lb1.conf': text });
     await kp2pcm(['-o', directory, ...options, 'lb1.conf']);
     expect((await kp2pcm(['--check', '-o', directory])).exitCode).toBe(0);
@@ -197,20 +197,28 @@ describe('the resources of addresses in a bundle', () => {
   };
 
   test('keep their form, whatever the number of addresses becomes', async () => {
-    expect(await resources('new', many(1), '--agents', 'fast')).toEqual(['ip-VI_1']);
-    expect(await resources('new', many(9))).toEqual(['ip-VI_1']);
-    expect(await resources('few', many(2), '--addresses', 'single')).toHaveLength(2);
-    expect(await resources('few', many(9))).toHaveLength(9);
-    expect(await resources('many', many(9), '--addresses', 'list')).toEqual(['vips-VI_1']);
-    expect(await resources('many', many(1))).toEqual(['vips-VI_1']);
-    expect(await resources('many', many(1), '--addresses', 'migrating')).toEqual(['ip-VI_1']);
+    expect(
+      await translateAndListVipResources('new', buildConfigurationWithVips(1), '--agents', 'fast'),
+    ).toEqual(['ip-VI_1']);
+    expect(await translateAndListVipResources('new', buildConfigurationWithVips(9))).toEqual(['ip-VI_1']);
+    expect(
+      await translateAndListVipResources('few', buildConfigurationWithVips(2), '--addresses', 'single'),
+    ).toHaveLength(2);
+    expect(await translateAndListVipResources('few', buildConfigurationWithVips(9))).toHaveLength(9);
+    expect(
+      await translateAndListVipResources('many', buildConfigurationWithVips(9), '--addresses', 'list'),
+    ).toEqual(['vips-VI_1']);
+    expect(await translateAndListVipResources('many', buildConfigurationWithVips(1))).toEqual(['vips-VI_1']);
+    expect(
+      await translateAndListVipResources('many', buildConfigurationWithVips(1), '--addresses', 'migrating'),
+    ).toEqual(['ip-VI_1']);
   });
 
   test('keep the agent of routes in a group that has no address', async () => {
     const route = 'virtual_routes {\n198.51.100.0/24 via 192.0.2.254 dev eth0\n}';
-    const text = configuration(150).replace(/virtual_ipaddress \{[^}]*\}/, route);
-    await resources('routes', text, '--addresses', 'single');
-    await resources('routes', text);
+    const text = buildSampleKeepalivedConf(150).replace(/virtual_ipaddress \{[^}]*\}/, route);
+    await translateAndListVipResources('routes', text, '--addresses', 'single');
+    await translateAndListVipResources('routes', text);
     expect(readFileSync(path('routes', 'migrate.sh'), 'utf8')).toMatch(
       /resource create \S+ ocf:heartbeat:Route/,
     );

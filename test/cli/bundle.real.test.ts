@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { cases, runCase } from '../fixtures.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
+import { cases, runCliOnFixture } from '../fixtures.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-bundle-'));
 const dist = join(folder, 'dist');
-const read = (path: string) => readFileSync(path, 'utf8');
+const readTextFile = (path: string) => readFileSync(path, 'utf8');
 const sample = ['fixtures/start/haproxy-pair/lb1.conf', 'fixtures/start/haproxy-pair/lb2.conf'];
 
 beforeAll(() => {
@@ -22,14 +22,14 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const { NODE_OPTIONS: _options, ...env } = process.env;
 
 /** Executes a file directly, so that its #! line selects the interpreter. Returns the exit status and the output. */
-function run(program: string, words: readonly string[]) {
+function runExecutable(program: string, words: readonly string[]) {
   const { status, stdout, stderr } = spawnSync(program, words, { cwd: root, encoding: 'utf8', env });
   return { status, stdout, stderr };
 }
 
-const kp2pcm = (...words: string[]) => run(join(dist, 'kp2pcm.cjs'), words);
+const runBuiltKp2pcm = (...words: string[]) => runExecutable(join(dist, 'kp2pcm.cjs'), words);
 
-function bash(script: string, variables: Readonly<Record<string, string>> = {}) {
+function runBashScript(script: string, variables: Readonly<Record<string, string>> = {}) {
   const { status, stdout, stderr } = spawnSync('bash', ['-c', script], {
     cwd: root,
     encoding: 'utf8',
@@ -51,17 +51,17 @@ describe('what is built', () => {
 
   it.each(['program.cjs', 'index.js'])('%s holds no compiler of templates', (name) => {
     const message = 'Parse error on line ';
-    expect(read(join(root, 'node_modules/handlebars/dist/cjs/handlebars/compiler/parser.js'))).toContain(
-      message,
-    );
-    expect(read(join(dist, name))).not.toContain(message);
+    expect(
+      readTextFile(join(root, 'node_modules/handlebars/dist/cjs/handlebars/compiler/parser.js')),
+    ).toContain(message);
+    expect(readTextFile(join(dist, name))).not.toContain(message);
   });
 
   it('holds a library that asks for no module of Node', () => {
     const modules = /(?:\bfrom|\bimport|\brequire\s*\(|\bimport\s*\()\s*["'](?:node:|fs|path|process)/g;
-    expect(read(join(dist, 'index.js')).match(modules) ?? []).toEqual([]);
+    expect(readTextFile(join(dist, 'index.js')).match(modules) ?? []).toEqual([]);
     // Check that the regular expression works: it must match program.cjs, which does import Node.js modules.
-    expect(read(join(dist, 'program.cjs'))).toMatch(modules);
+    expect(readTextFile(join(dist, 'program.cjs'))).toMatch(modules);
   });
 
   it('holds a program of ASCII only, since its loader reads a byte as a character', () => {
@@ -70,55 +70,59 @@ describe('what is built', () => {
 
   it('names no directory of the machine that built it', () => {
     for (const name of ['kp2pcm.cjs', 'program.cjs', 'index.js']) {
-      expect(read(join(dist, name))).not.toContain(root);
+      expect(readTextFile(join(dist, name))).not.toContain(root);
     }
   });
 });
 
 describe('the command as it is published', () => {
   it('says the version of the package', () => {
-    const { version } = JSON.parse(read(join(root, 'package.json')));
-    expect(kp2pcm('--version')).toEqual({ status: 0, stdout: `${version}\n`, stderr: '' });
+    const { version } = JSON.parse(readTextFile(join(root, 'package.json')));
+    expect(runBuiltKp2pcm('--version')).toEqual({ status: 0, stdout: `${version}\n`, stderr: '' });
   });
 
   it('knows the signs that are not ASCII: typographic quotes', () => {
     const file = join(folder, 'quotes.conf');
     writeFileSync(file, 'vrrp_script check {\n  script “/bin/true”\n}\n');
-    expect(kp2pcm('check', file).stderr).toContain('warning[KP051]: Keepalived does not treat “ as a quote');
+    expect(runBuiltKp2pcm('check', file).stderr).toContain(
+      'warning[KP051]: Keepalived does not treat “ as a quote',
+    );
   });
 
   it('prints what the sources print', async () => {
     const source = cases.find(({ name }) => name === 'start/haproxy-pair');
     if (!source) throw new Error('the sample is gone');
-    const { stdout, stderr } = await runCase(source, '--emit', 'plan');
-    expect(kp2pcm('--emit', 'plan', ...sample)).toEqual({ status: 0, stdout, stderr });
+    const { stdout, stderr } = await runCliOnFixture(source, '--emit', 'plan');
+    expect(runBuiltKp2pcm('--emit', 'plan', ...sample)).toEqual({ status: 0, stdout, stderr });
   });
 
   it('ends as the command does: with 1 for a difference, with 3 and an empty stdout for nothing to translate', () => {
-    expect(kp2pcm('diff', ...sample).status).toBe(1);
-    expect(kp2pcm('no-such-file.conf')).toMatchObject({ status: 3, stdout: '' });
+    expect(runBuiltKp2pcm('diff', ...sample).status).toBe(1);
+    expect(runBuiltKp2pcm('no-such-file.conf')).toMatchObject({ status: 3, stdout: '' });
   });
 
   it('writes all of a long output into a pipe, and is silent when its reader goes away', () => {
     // Use 250 VRRP instances, so that the output is larger than the buffer of a pipe.
-    const instances = Array.from({ length: 250 }, (_, index) => vrrpInstance({ id: index + 1 }));
+    const instances = Array.from({ length: 250 }, (_, index) => renderVrrpInstance({ id: index + 1 }));
     const [FILE, LOG] = [join(folder, 'long.conf'), join(folder, 'errors')];
     writeFileSync(FILE, instances.join(''));
-    const whole = bash('"$KP2PCM" --emit plan "$FILE" 2>/dev/null | cat', { FILE });
+    const whole = runBashScript('"$KP2PCM" --emit plan "$FILE" 2>/dev/null | cat', { FILE });
     expect(JSON.parse(whole.stdout).instances).toHaveLength(250);
     const script = '"$KP2PCM" --emit plan "$FILE" 2>"$LOG" | head -1; echo "${PIPESTATUS[0]}"';
-    expect(bash(script, { FILE, LOG }).stdout).toBe('{\n0\n');
-    expect(read(LOG)).not.toMatch(/EPIPE|Error:/);
+    expect(runBashScript(script, { FILE, LOG }).stdout).toBe('{\n0\n');
+    expect(readTextFile(LOG)).not.toMatch(/EPIPE|Error:/);
   });
 
   it('reads a file from a process substitution', () => {
-    const { status, stdout } = bash(`"$KP2PCM" --emit plan lb1=<(cat ${sample[0]}) lb2=${sample[1]}`);
+    const { status, stdout } = runBashScript(
+      `"$KP2PCM" --emit plan lb1=<(cat ${sample[0]}) lb2=${sample[1]}`,
+    );
     expect(status).toBe(0);
     expect(JSON.parse(stdout).nodes).toHaveLength(2);
   });
 
   it('ends with 2 and a reason when its output cannot be written', () => {
-    const { status, stderr } = bash(`"$KP2PCM" ${sample.join(' ')} >/dev/full`);
+    const { status, stderr } = runBashScript(`"$KP2PCM" ${sample.join(' ')} >/dev/full`);
     expect(stderr).toContain('kp2pcm: cannot write the output: ');
     expect(status).toBe(2);
   });
@@ -126,7 +130,7 @@ describe('the command as it is published', () => {
   it('leaves no half a script when the disk fills up while it is written', () => {
     const script = join(folder, 'half.sh');
     const words = `trap '' XFSZ; ulimit -f 20; "$KP2PCM" ${sample.join(' ')} >"$SCRIPT"`;
-    const { status, stderr } = bash(words, { SCRIPT: script });
+    const { status, stderr } = runBashScript(words, { SCRIPT: script });
     expect(stderr).toContain('kp2pcm: cannot write the output: ');
     expect(status).toBe(2);
     expect(statSync(script).size).toBe(0);
@@ -135,16 +139,16 @@ describe('the command as it is published', () => {
   it('runs through a symbolic link, which is how npm installs it', () => {
     const link = join(folder, 'kp2pcm');
     symlinkSync(join(dist, 'kp2pcm.cjs'), link);
-    expect(run(link, ['--version']).status).toBe(0);
+    expect(runExecutable(link, ['--version']).status).toBe(0);
   });
 
   it('does the same without its compiled code, and with code that V8 refuses', () => {
-    const expected = kp2pcm(...sample);
+    const expected = runBuiltKp2pcm(...sample);
     const cache = join(dist, 'program.cache');
     writeFileSync(cache, 'no code at all');
-    expect(kp2pcm(...sample)).toEqual(expected);
+    expect(runBuiltKp2pcm(...sample)).toEqual(expected);
     rmSync(cache);
-    expect(kp2pcm(...sample)).toEqual(expected);
+    expect(runBuiltKp2pcm(...sample)).toEqual(expected);
   });
 });
 
@@ -166,7 +170,7 @@ describe.skipIf(process.platform !== 'linux')('the command on Node', () => {
       );
       expect(topics.size).toBeGreaterThan(9);
       for (const topic of topics.values()) {
-        const { stdout } = await runCase(topic, '--emit', 'plan');
+        const { stdout } = await runCliOnFixture(topic, '--emit', 'plan');
         const words = [join(dist, 'kp2pcm.cjs'), '--emit', 'plan', ...topic.arguments];
         const run = spawnSync(node, words, { cwd: topic.folder, encoding: 'utf8', env, maxBuffer: 2 ** 26 });
         expect({ name: topic.name, stdout: run.stdout }).toEqual({ name: topic.name, stdout });
@@ -177,7 +181,9 @@ describe.skipIf(process.platform !== 'linux')('the command on Node', () => {
 });
 
 describe('the README', () => {
-  const commands = [...read(join(root, 'README.md')).matchAll(/^npm ci && (.+)$/gm)].map((match) => match[1]);
+  const commands = [...readTextFile(join(root, 'README.md')).matchAll(/^npm ci && (.+)$/gm)].map(
+    (match) => match[1],
+  );
 
   it('has two commands for a fresh clone', () => {
     expect(commands).toHaveLength(2);
@@ -187,8 +193,8 @@ describe('the README', () => {
   it('writes a script that bash can read with the first of them', () => {
     const target = join(folder, 'migrate.sh');
     const command = (commands[0] ?? '').replace('dist/', `${dist}/`).replace('migrate.sh', target);
-    expect(bash(command).status).toBe(0);
-    expect(bash(`bash -n ${target}`)).toMatchObject({ status: 0, stderr: '' });
-    expect(read(target)).toContain('\nplan() {\n');
+    expect(runBashScript(command).status).toBe(0);
+    expect(runBashScript(`bash -n ${target}`)).toMatchObject({ status: 0, stderr: '' });
+    expect(readTextFile(target)).toContain('\nplan() {\n');
   });
 });

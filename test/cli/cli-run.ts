@@ -12,7 +12,7 @@ interface CliRun {
   readonly stderr: string;
 }
 
-interface CliWorld {
+interface CliEnvironment {
   /** The text on standard input, or an error that is thrown when standard input is read. */
   readonly stdin?: string | Error;
   readonly env?: Readonly<Record<string, string>>;
@@ -21,41 +21,44 @@ interface CliWorld {
 }
 
 /** Runs kp2pcm inside the test process, with captured output streams. */
-async function runInProcess(argv: readonly string[], world: CliWorld & { cwd: string }): Promise<CliRun> {
+async function runInProcess(
+  argv: readonly string[],
+  environment: CliEnvironment & { cwd: string },
+): Promise<CliRun> {
   const written = { stdout: '', stderr: '' };
-  const sink = (name: keyof typeof written) => ({
+  const createCapturingStream = (name: keyof typeof written) => ({
     write: (text: string) => {
       written[name] += text;
     },
-    isTTY: world.terminal ?? false,
+    isTTY: environment.terminal ?? false,
   });
-  async function* input() {
-    if (world.stdin instanceof Error) throw world.stdin;
-    yield Buffer.from(world.stdin ?? '');
+  async function* generateStdinChunks() {
+    if (environment.stdin instanceof Error) throw environment.stdin;
+    yield Buffer.from(environment.stdin ?? '');
   }
   const io: CliIo = {
-    stdout: sink('stdout'),
-    stderr: sink('stderr'),
-    stdin: input(),
-    cwd: world.cwd,
-    env: world.env ?? {},
+    stdout: createCapturingStream('stdout'),
+    stderr: createCapturingStream('stderr'),
+    stdin: generateStdinChunks(),
+    cwd: environment.cwd,
+    env: environment.env ?? {},
     page: () => '<script id="given"></script>',
   };
   const exitCode = await runCli(argv, io);
   return { exitCode, ...written };
 }
 
-export interface Workplace {
+export interface TestDirectory {
   /** Returns the absolute path of a file in the test's temporary directory. */
   path(...names: string[]): string;
   /** Writes files into the test directory, creating subdirectories as needed. */
   write(files: Readonly<Record<string, string>>): void;
   /** Runs kp2pcm in the test directory. */
-  kp2pcm(argv: readonly string[], world?: CliWorld): Promise<CliRun>;
+  kp2pcm(argv: readonly string[], environment?: CliEnvironment): Promise<CliRun>;
 }
 
 /** Gives each test in a file its own temporary directory. */
-export function useWorkplace(): Workplace {
+export function useTemporaryDirectory(): TestDirectory {
   let root = '';
   beforeEach(() => {
     root = mkdtempSync(join(tmpdir(), 'kp2pcm-cli-'));
@@ -70,12 +73,12 @@ export function useWorkplace(): Workplace {
         writeFileSync(path(name), text);
       }
     },
-    kp2pcm: (argv, world = {}) => runInProcess(argv, { cwd: root, ...world }),
+    kp2pcm: (argv, environment = {}) => runInProcess(argv, { cwd: root, ...environment }),
   };
 }
 
 /** Returns a small keepalived.conf for one node. */
-export function configuration(priority: number, more = ''): string {
+export function buildSampleKeepalivedConf(priority: number, extraLines = ''): string {
   return `vrrp_instance VI_1 {
     state BACKUP
     interface eth0
@@ -89,6 +92,6 @@ export function configuration(priority: number, more = ''): string {
     virtual_ipaddress {
         192.0.2.50/24
     }
-${more}}
+${extraLines}}
 `;
 }

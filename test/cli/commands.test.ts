@@ -2,11 +2,11 @@ import { chmodSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writ
 import { describe, expect, test } from 'vitest';
 import { catalogue } from '../../src/diagnostics/catalogue.ts';
 import { artefactNames } from '../../src/translation.ts';
-import { configuration, useWorkplace } from './cli-run.ts';
+import { buildSampleKeepalivedConf, useTemporaryDirectory } from './cli-run.ts';
 
-const { write, path, kp2pcm } = useWorkplace();
+const { write, path, kp2pcm } = useTemporaryDirectory();
 
-const pair = { 'lb1.conf': configuration(150), 'lb2.conf': configuration(100) };
+const pair = { 'lb1.conf': buildSampleKeepalivedConf(150), 'lb2.conf': buildSampleKeepalivedConf(100) };
 
 describe('kp2pcm -o', () => {
   test('writes the bundle, and the same files as --emit prints', async () => {
@@ -62,7 +62,7 @@ describe('kp2pcm --check -o', () => {
     write(pair);
     await kp2pcm(['-o', 'migration', 'lb1.conf', 'lb2.conf']);
     const before = readFileSync(path('migration', 'migrate.sh'), 'utf8');
-    write({ 'lb1.conf': configuration(160) });
+    write({ 'lb1.conf': buildSampleKeepalivedConf(160) });
     const { exitCode, stdout } = await check();
     expect(exitCode).toBe(1);
     expect(stdout).toMatch(/^The priority of VI_1 is now 160 on lb1 \(was 150\)/m);
@@ -111,7 +111,7 @@ test('-o names the edited lines of a script, without their values, and writes no
   const text = readFileSync(script, 'utf8').replace(/^TOKEN=.*/m, 'TOKEN=3000');
   writeFileSync(script, text);
   const line = text.split('\n').indexOf('TOKEN=3000') + 1;
-  write({ 'lb1.conf': configuration(160) });
+  write({ 'lb1.conf': buildSampleKeepalivedConf(160) });
   const { exitCode, stderr } = await kp2pcm(['-o', 'migration', 'lb1.conf', 'lb2.conf']);
   expect(stderr).toContain(`error[KP456]: 'migrate.sh' in 'migration' was edited: line ${line} (TOKEN)\n`);
   expect(exitCode).toBe(2);
@@ -130,7 +130,7 @@ describe('kp2pcm check', () => {
   });
 
   test('--strict counts, before and after the command', async () => {
-    write({ ...pair, 'lb1.conf': configuration(150, '    use_vmac\n') });
+    write({ ...pair, 'lb1.conf': buildSampleKeepalivedConf(150, '    use_vmac\n') });
     for (const argv of [
       ['check', '--strict'],
       ['--strict', 'check'],
@@ -144,7 +144,7 @@ describe('kp2pcm check', () => {
   });
 
   test.each(['json', 'sarif'])('%s is one document on stderr, also with --strict', async (format) => {
-    write({ ...pair, 'lb1.conf': configuration(150, '    use_vmac\n    prioritty 9\n') });
+    write({ ...pair, 'lb1.conf': buildSampleKeepalivedConf(150, '    use_vmac\n    prioritty 9\n') });
     const { stderr } = await kp2pcm(['check', '--strict', '--diagnostics', format, 'lb1.conf', 'lb2.conf']);
     expect(JSON.parse(stderr)).toBeTypeOf('object');
     expect(stderr).toContain('KP411');
@@ -153,7 +153,10 @@ describe('kp2pcm check', () => {
   test.each(['sarif', 'github'])(
     '%s names files as they lie, seen from the working directory',
     async (format) => {
-      write({ 'ha/lb1.conf': configuration(150, '    prioritty 9\n'), 'ha/lb2.conf': pair['lb2.conf'] });
+      write({
+        'ha/lb1.conf': buildSampleKeepalivedConf(150, '    prioritty 9\n'),
+        'ha/lb2.conf': pair['lb2.conf'],
+      });
       const { stderr } = await kp2pcm(['check', '--diagnostics', format, 'ha/lb1.conf', 'ha/lb2.conf']);
       expect(stderr).toMatch(/["=]ha\/lb1\.conf[",]/);
     },
@@ -175,14 +178,14 @@ describe('kp2pcm explain', () => {
   });
 
   test('a message that also comes for a sync group is explained for one', async () => {
-    const node = (priority: number) => {
-      const second = configuration(priority)
+    const buildNodeConfiguration = (priority: number) => {
+      const second = buildSampleKeepalivedConf(priority)
         .replace('VI_1', 'VI_2')
         .replace('51', '52')
         .replace('.50/', '.51/');
-      return `vrrp_sync_group G {\ngroup {\nVI_1\nVI_2\n}\n}\n${configuration(priority, 'nopreempt\n')}${second}`;
+      return `vrrp_sync_group G {\ngroup {\nVI_1\nVI_2\n}\n}\n${buildSampleKeepalivedConf(priority, 'nopreempt\n')}${second}`;
     };
-    write({ 'lb1.conf': node(150), 'lb2.conf': node(100) });
+    write({ 'lb1.conf': buildNodeConfiguration(150), 'lb2.conf': buildNodeConfiguration(100) });
     expect((await kp2pcm(['check', 'lb1.conf', 'lb2.conf'])).stderr).toContain('warning[KP304]: in G');
     expect((await kp2pcm(['explain', 'KP304'])).stdout).toContain('sync group');
   });
@@ -206,18 +209,18 @@ describe('kp2pcm diff', () => {
   });
 
   test('two files are compared by what is in them, not by what they are called', async () => {
-    write({ 'old.conf': configuration(150), 'new.conf': configuration(150) });
+    write({ 'old.conf': buildSampleKeepalivedConf(150), 'new.conf': buildSampleKeepalivedConf(150) });
     expect(await kp2pcm(['diff', 'old.conf', 'new.conf'])).toMatchObject({ exitCode: 0 });
   });
 
   test('old and new are no names of nodes', async () => {
-    write({ ...pair, 'new.conf': configuration(160) });
+    write({ ...pair, 'new.conf': buildSampleKeepalivedConf(160) });
     const { stdout } = await kp2pcm(['diff', 'lb1.conf', 'new.conf']);
     expect(stdout).toContain('160 on lb1 (was 150)');
   });
 
   test('files that the command line gives to different nodes are no old and new state', async () => {
-    write({ ...pair, 'new.conf': configuration(160) });
+    write({ ...pair, 'new.conf': buildSampleKeepalivedConf(160) });
     const { exitCode, stdout, stderr } = await kp2pcm(['diff', 'lb1=lb1.conf', 'lb2=lb2.conf']);
     expect({ exitCode, stdout }).toEqual({ exitCode: 2, stdout: '' });
     expect(stderr).toMatch(
@@ -232,31 +235,31 @@ describe('kp2pcm diff', () => {
   });
 
   test.each([
-    ['two files', ['old.conf', 'lb1.conf'], { 'old.conf': configuration(140) }],
+    ['two files', ['old.conf', 'lb1.conf'], { 'old.conf': buildSampleKeepalivedConf(140) }],
     [
       'two directories with a file per node',
       ['old', 'new'],
       {
-        'old/lb1.conf': configuration(140),
-        'old/lb2.conf': configuration(100),
-        'new/lb1.conf': configuration(150),
-        'new/lb2.conf': configuration(100),
+        'old/lb1.conf': buildSampleKeepalivedConf(140),
+        'old/lb2.conf': buildSampleKeepalivedConf(100),
+        'new/lb1.conf': buildSampleKeepalivedConf(150),
+        'new/lb2.conf': buildSampleKeepalivedConf(100),
       },
     ],
     [
       'two directories with a directory per node',
       ['old', 'new'],
       {
-        'old/lb1/keepalived.conf': configuration(140),
-        'old/lb2/keepalived.conf': configuration(100),
-        'new/lb1/keepalived.conf': configuration(150),
-        'new/lb2/keepalived.conf': configuration(100),
+        'old/lb1/keepalived.conf': buildSampleKeepalivedConf(140),
+        'old/lb2/keepalived.conf': buildSampleKeepalivedConf(100),
+        'new/lb1/keepalived.conf': buildSampleKeepalivedConf(150),
+        'new/lb2/keepalived.conf': buildSampleKeepalivedConf(100),
       },
     ],
     [
       'two lists',
       ['lb1=old1.conf,lb2=lb2.conf', 'lb1=lb1.conf,lb2=lb2.conf'],
-      { 'old1.conf': configuration(140) },
+      { 'old1.conf': buildSampleKeepalivedConf(140) },
     ],
   ])('%s: a changed priority is told by its meaning', async (_what, [before = '', after = ''], files) => {
     write({ ...pair, ...files });
@@ -270,7 +273,7 @@ describe('kp2pcm diff', () => {
     write(pair);
     await kp2pcm(['-o', 'migration', 'lb1.conf', 'lb2.conf']);
     expect(await kp2pcm(['diff', 'migration', 'lb1=lb1.conf,lb2=lb2.conf'])).toMatchObject({ exitCode: 0 });
-    write({ 'lb1.conf': configuration(160) });
+    write({ 'lb1.conf': buildSampleKeepalivedConf(160) });
     const { exitCode, stdout } = await kp2pcm(['diff', 'migration', 'lb1=lb1.conf,lb2=lb2.conf']);
     expect(stdout).toContain('160 on lb1 (was 150)');
     expect(exitCode).toBe(1);
@@ -278,27 +281,30 @@ describe('kp2pcm diff', () => {
 
   test('a former version from standard input is compared with the file', async () => {
     write(pair);
-    const { stdout } = await kp2pcm(['diff', '-', 'lb1.conf'], { stdin: configuration(140) });
+    const { stdout } = await kp2pcm(['diff', '-', 'lb1.conf'], { stdin: buildSampleKeepalivedConf(140) });
     expect(stdout).toContain('150 on lb1 (was 140)');
     expect(stdout).not.toContain('<stdin>');
   });
 
   test('a comment more is no change in meaning', async () => {
-    write({ 'old.conf': configuration(150), 'new.conf': `# a remark\n${configuration(150)}` });
+    write({
+      'old.conf': buildSampleKeepalivedConf(150),
+      'new.conf': `# a remark\n${buildSampleKeepalivedConf(150)}`,
+    });
     const { exitCode, stdout } = await kp2pcm(['diff', 'old.conf', 'new.conf']);
     expect(stdout).toMatch(/^The cluster stays the same/);
     expect(exitCode).toBe(1);
   });
 
   test('--format markdown is a comment for a pull request', async () => {
-    write({ ...pair, 'old.conf': configuration(140) });
+    write({ ...pair, 'old.conf': buildSampleKeepalivedConf(140) });
     const { stdout } = await kp2pcm(['diff', '--format', 'markdown', 'old.conf', 'lb1.conf']);
     expect(stdout).toMatch(/^### /);
     expect(stdout).toMatch(/<details><summary>\d+ changed commands/);
   });
 
   test('a side that cannot be translated is exit code 3, and the messages point into its own file', async () => {
-    write({ ...pair, 'old.conf': `${configuration(150)}}\n` });
+    write({ ...pair, 'old.conf': `${buildSampleKeepalivedConf(150)}}\n` });
     const { exitCode, stdout, stderr } = await kp2pcm(['diff', 'old.conf', 'lb1.conf']);
     expect(stderr).toContain('old.conf:15:1');
     expect(stderr).toContain("error[KP408]: 'old.conf' cannot be translated");
@@ -335,9 +341,9 @@ describe('kp2pcm diff', () => {
 
 describe('--keepalived', () => {
   const lines = 'vrrp_script c {\nscript "/usr/bin/c"\ninterval 0.5\n}\n';
-  const node = (priority: number) =>
-    lines + configuration(priority).replace('priority', 'track_script {\nc\n}\npriority');
-  const files = { 'lb1.conf': node(150), 'lb2.conf': node(100) };
+  const buildNodeConfiguration = (priority: number) =>
+    lines + buildSampleKeepalivedConf(priority).replace('priority', 'track_script {\nc\n}\npriority');
+  const files = { 'lb1.conf': buildNodeConfiguration(150), 'lb2.conf': buildNodeConfiguration(100) };
 
   test('reads as the release does that it names, in every command that reads files', async () => {
     write(files);

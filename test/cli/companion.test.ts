@@ -1,19 +1,22 @@
 import { describe, expect, it, test } from 'vitest';
-import { configuration, useWorkplace } from './cli-run.ts';
+import { buildSampleKeepalivedConf, useTemporaryDirectory } from './cli-run.ts';
 
-const { kp2pcm, path, write } = useWorkplace();
+const { kp2pcm, path, write } = useTemporaryDirectory();
 
-const pair = { 'lb1.conf': configuration(150), 'lb2.conf': configuration(100) };
+const pair = { 'lb1.conf': buildSampleKeepalivedConf(150), 'lb2.conf': buildSampleKeepalivedConf(100) };
 const files = ['lb1.conf', 'lb2.conf'];
-const named = 'cluster:\n  name: from-the-file\n';
-const sourcesOf = (stdout: string) => JSON.parse(stdout).sources;
+const yamlWithClusterName = 'cluster:\n  name: from-the-file\n';
+const parseSourcesFromPlan = (stdout: string) => JSON.parse(stdout).sources;
 
 describe('accepted warnings', () => {
-  const accepting = (...entries: string[]) =>
+  const buildAcceptedWarningsYaml = (...entries: string[]) =>
     `accepted:\n${entries.map((entry) => `  - ${entry}\n`).join('')}`;
 
   it('become notes with their reason, and --fail-on warning passes', async () => {
-    write({ ...pair, 'kp2pcm.yaml': accepting('{ message: KP303, reason: "devices come in spring" }') });
+    write({
+      ...pair,
+      'kp2pcm.yaml': buildAcceptedWarningsYaml('{ message: KP303, reason: "devices come in spring" }'),
+    });
     const { exitCode, stderr } = await kp2pcm(['check', '--fail-on', 'warning', ...files]);
     expect(stderr).toMatch(/note\[KP303\][\s\S]*accepted: devices come in spring\n +kp2pcm.yaml:2:/);
     expect(exitCode).toBe(0);
@@ -22,7 +25,7 @@ describe('accepted warnings', () => {
   it('are only those that the entry is about; one that accepts nothing is named, and no error is accepted', async () => {
     write({
       ...pair,
-      'kp2pcm.yaml': accepting(
+      'kp2pcm.yaml': buildAcceptedWarningsYaml(
         '{ message: KP303, about: another, reason: x }',
         '{ message: KP106, reason: x }',
       ),
@@ -37,11 +40,11 @@ describe('accepted warnings', () => {
 
 describe('a kp2pcm.yaml next to the configurations', () => {
   it('is read, said, and listed among the sources of every generated file', async () => {
-    write({ ...pair, 'kp2pcm.yaml': named });
+    write({ ...pair, 'kp2pcm.yaml': yamlWithClusterName });
     const plan = await kp2pcm(['--emit', 'plan', ...files]);
     expect(plan.exitCode).toBe(0);
     expect(plan.stderr).toContain('note[KP438]: kp2pcm.yaml was found and is used');
-    expect(sourcesOf(plan.stdout)).toEqual(['lb1.conf', 'lb2.conf', 'kp2pcm.yaml']);
+    expect(parseSourcesFromPlan(plan.stdout)).toEqual(['lb1.conf', 'lb2.conf', 'kp2pcm.yaml']);
     for (const artefact of ['migrate', 'report', 'cib']) {
       const { stdout } = await kp2pcm(['--emit', artefact, ...files]);
       expect(stdout).toContain('lb1.conf, lb2.conf, kp2pcm.yaml');
@@ -52,40 +55,44 @@ describe('a kp2pcm.yaml next to the configurations', () => {
     write({
       'lb1/keepalived.conf': pair['lb1.conf'],
       'lb2/keepalived.conf': pair['lb2.conf'],
-      'kp2pcm.yaml': named,
+      'kp2pcm.yaml': yamlWithClusterName,
     });
     const { stdout } = await kp2pcm(['--emit', 'plan', 'lb1/keepalived.conf', 'lb2/keepalived.conf']);
-    expect(sourcesOf(stdout)).toContain('kp2pcm.yaml');
+    expect(parseSourcesFromPlan(stdout)).toContain('kp2pcm.yaml');
   });
 
   it('is found from wherever kp2pcm is called, and from nowhere else', async () => {
-    write({ 'ha/lb1.conf': pair['lb1.conf'], 'ha/lb2.conf': pair['lb2.conf'], 'kp2pcm.yaml': named });
+    write({
+      'ha/lb1.conf': pair['lb1.conf'],
+      'ha/lb2.conf': pair['lb2.conf'],
+      'kp2pcm.yaml': yamlWithClusterName,
+    });
     const without = await kp2pcm(['--emit', 'plan', 'ha/lb1.conf', 'ha/lb2.conf']);
-    expect(sourcesOf(without.stdout)).not.toContain('kp2pcm.yaml');
-    write({ 'ha/kp2pcm.yaml': named });
+    expect(parseSourcesFromPlan(without.stdout)).not.toContain('kp2pcm.yaml');
+    write({ 'ha/kp2pcm.yaml': yamlWithClusterName });
     const inside = await kp2pcm(['--emit', 'plan', ...files], { cwd: path('ha') });
-    expect(sourcesOf(inside.stdout)).toContain('kp2pcm.yaml');
+    expect(parseSourcesFromPlan(inside.stdout)).toContain('kp2pcm.yaml');
     expect((await kp2pcm(['--emit', 'plan', 'ha/lb1.conf', 'ha/lb2.conf'])).stdout).toBe(inside.stdout);
   });
 
   it('is read from the working directory for standard input, which lies nowhere', async () => {
-    write({ 'kp2pcm.yaml': named });
-    const { stdout } = await kp2pcm(['--emit', 'plan', '-'], { stdin: configuration(150) });
-    expect(sourcesOf(stdout)).toContain('kp2pcm.yaml');
+    write({ 'kp2pcm.yaml': yamlWithClusterName });
+    const { stdout } = await kp2pcm(['--emit', 'plan', '-'], { stdin: buildSampleKeepalivedConf(150) });
+    expect(parseSourcesFromPlan(stdout)).toContain('kp2pcm.yaml');
   });
 
   it('is left alone where --no-companion says so', async () => {
     write({ ...pair, 'kp2pcm.yaml': 'no: [yaml' });
     const { exitCode, stdout, stderr } = await kp2pcm(['--no-companion', '--emit', 'plan', ...files]);
     expect(exitCode).toBe(0);
-    expect(sourcesOf(stdout)).toEqual(files);
+    expect(parseSourcesFromPlan(stdout)).toEqual(files);
     expect(stderr).not.toContain('KP438');
   });
 });
 
 describe('--companion', () => {
   it('names another file, in place of the one that lies there', async () => {
-    write({ ...pair, 'kp2pcm.yaml': 'no: [yaml', 'sub/other.yaml': named });
+    write({ ...pair, 'kp2pcm.yaml': 'no: [yaml', 'sub/other.yaml': yamlWithClusterName });
     const { exitCode, stdout, stderr } = await kp2pcm([
       '--companion',
       'sub/other.yaml',
@@ -94,15 +101,19 @@ describe('--companion', () => {
       ...files,
     ]);
     expect(exitCode).toBe(0);
-    expect(sourcesOf(stdout)).toContain('sub/other.yaml');
+    expect(parseSourcesFromPlan(stdout)).toContain('sub/other.yaml');
     expect(stderr).not.toContain('KP438');
   });
 
   it('shows of a file that lies elsewhere the name alone', async () => {
-    write({ 'ha/lb1.conf': pair['lb1.conf'], 'ha/lb2.conf': pair['lb2.conf'], 'private/other.yaml': named });
+    write({
+      'ha/lb1.conf': pair['lb1.conf'],
+      'ha/lb2.conf': pair['lb2.conf'],
+      'private/other.yaml': yamlWithClusterName,
+    });
     const words = ['--companion', path('private/other.yaml'), '--emit', 'plan', 'ha/lb1.conf', 'ha/lb2.conf'];
     const { stdout } = await kp2pcm(words);
-    expect(sourcesOf(stdout)).toEqual(['lb1.conf', 'lb2.conf', 'other.yaml']);
+    expect(parseSourcesFromPlan(stdout)).toEqual(['lb1.conf', 'lb2.conf', 'other.yaml']);
   });
 
   it.each([
@@ -155,7 +166,11 @@ it('never shows a password, whatever is wrong with it', async () => {
 });
 
 it('is compared on both sides of a diff', async () => {
-  write({ 'old/lb1.conf': pair['lb1.conf'], 'new/lb1.conf': pair['lb1.conf'], 'new/kp2pcm.yaml': named });
+  write({
+    'old/lb1.conf': pair['lb1.conf'],
+    'new/lb1.conf': pair['lb1.conf'],
+    'new/kp2pcm.yaml': yamlWithClusterName,
+  });
   const { exitCode, stdout } = await kp2pcm(['diff', 'old', 'new']);
   expect(exitCode).toBe(1);
   expect(stdout).toContain('The cluster is now called from-the-file');
@@ -169,7 +184,7 @@ test.each([
   'kp2pcm.json',
   'kp2pmc.yaml',
 ])('%s is named as not read, with the option that reads it', async (name) => {
-  write({ ...pair, [name]: named });
+  write({ ...pair, [name]: yamlWithClusterName });
   const { stderr } = await kp2pcm(['check', ...files]);
   expect(stderr).toContain(`warning[KP454]: ${name} is not read`);
   expect((await kp2pcm(['check', '--companion', name, ...files])).stderr).not.toContain('KP454');
@@ -179,8 +194,8 @@ test('a kp2pcm.yaml that lies elsewhere is named as not read, with a path that -
   write({
     'ha/lb1/keepalived/keepalived.conf': pair['lb1.conf'],
     'ha/lb2/keepalived/keepalived.conf': pair['lb2.conf'],
-    'ha/lb1/kp2pcm.yaml': named,
-    'kp2pcm.yaml': named,
+    'ha/lb1/kp2pcm.yaml': yamlWithClusterName,
+    'kp2pcm.yaml': yamlWithClusterName,
   });
   const { stderr } = await kp2pcm(['check', 'ha/lb1', 'ha/lb2']);
   expect(stderr).toMatch(/KP454\]: kp2pcm\.yaml is not read.*KP454\]: ha\/lb1\/kp2pcm\.yaml is not read/s);
@@ -192,7 +207,7 @@ test('a kp2pcm.yaml that lies elsewhere is named as not read, with a path that -
     'ha/lb1',
     'ha/lb2',
   ]);
-  expect(sourcesOf(stdout)).toContain('lb1/kp2pcm.yaml');
+  expect(parseSourcesFromPlan(stdout)).toContain('lb1/kp2pcm.yaml');
 });
 
 test('an empty settings file is said to be empty', async () => {
@@ -201,8 +216,12 @@ test('an empty settings file is said to be empty', async () => {
 });
 
 test('a copy next to kp2pcm.yaml, and what is named otherwise, are nothing to speak of', async () => {
-  write({ ...pair, 'kp2pcm.yaml': named, 'kp2pcm.yaml.bak': named });
+  write({ ...pair, 'kp2pcm.yaml': yamlWithClusterName, 'kp2pcm.yaml.bak': yamlWithClusterName });
   expect((await kp2pcm(['check', ...files])).stderr).not.toContain('KP454');
-  write({ 'else/lb1.conf': pair['lb1.conf'], 'else/pcs.yaml': named, 'else/kp2pcm.sha256': '' });
+  write({
+    'else/lb1.conf': pair['lb1.conf'],
+    'else/pcs.yaml': yamlWithClusterName,
+    'else/kp2pcm.sha256': '',
+  });
   expect((await kp2pcm(['check', 'lb1.conf'], { cwd: path('else') })).stderr).not.toContain('KP454');
 });

@@ -26,7 +26,7 @@ beforeAll(() => {
 
 afterAll(() => rmSync(root, { recursive: true }));
 
-const tree = (given: readonly string[] = []) =>
+const createTestFileTree = (given: readonly string[] = []) =>
   createDiskFileTree({ root, given: new Map(given.map((name) => [name, { path: join(root, name) }])) });
 
 test.each([
@@ -40,16 +40,16 @@ test.each([
   ['a.conf/b.conf', { kind: 'missing' }],
   ['loop.conf', { kind: 'forbidden' }],
 ])('%s reads as %j', (path, content) => {
-  expect(tree().read(path)).toEqual(content);
+  expect(createTestFileTree().read(path)).toEqual(content);
 });
 
 test('that a copy is executable does not matter: it says nothing of the file on the node', () => {
-  expect(tree().read('run.conf')).toMatchObject({ kind: 'text' });
-  expect(tree(['run.conf']).read('run.conf')).toMatchObject({ kind: 'text' });
+  expect(createTestFileTree().read('run.conf')).toMatchObject({ kind: 'text' });
+  expect(createTestFileTree(['run.conf']).read('run.conf')).toMatchObject({ kind: 'text' });
 });
 
 test('an included pipe without a writer is refused and does not hold the program up', () => {
-  expect(tree().read('pipe.conf')).toEqual({ kind: 'special' });
+  expect(createTestFileTree().read('pipe.conf')).toEqual({ kind: 'special' });
 });
 
 test('a named device that never ends is read up to the limit', () => {
@@ -58,7 +58,7 @@ test('a named device that never ends is read up to the limit', () => {
 });
 
 test('a file is read once, so that all nodes see one text', () => {
-  const once = tree();
+  const once = createTestFileTree();
   writeFileSync(join(root, 'changing.conf'), 'before');
   const first = once.read('changing.conf');
   writeFileSync(join(root, 'changing.conf'), 'after');
@@ -66,73 +66,80 @@ test('a file is read once, so that all nodes see one text', () => {
 });
 
 test('patterns give paths in the terms of the pattern, relative or absolute', () => {
-  expect(tree().match('conf.d/*.conf')).toEqual(['conf.d/x.conf']);
-  expect(tree().match(`${root}/conf.d/*.conf`)).toEqual([`${root}/conf.d/x.conf`]);
-  expect(tree().match('none/*.conf')).toEqual([]);
+  expect(createTestFileTree().match('conf.d/*.conf')).toEqual(['conf.d/x.conf']);
+  expect(createTestFileTree().match(`${root}/conf.d/*.conf`)).toEqual([`${root}/conf.d/x.conf`]);
+  expect(createTestFileTree().match('none/*.conf')).toEqual([]);
 });
 
 test('standard input is not read beyond the limit', async () => {
   let chunks = 0;
-  async function* endless() {
+  async function* generateEndlessInput() {
     for (;;) {
       chunks++;
       yield new Uint8Array(1024 * 1024);
     }
   }
-  expect(await readStandardInput(endless())).toEqual({ kind: 'too-large' });
+  expect(await readStandardInput(generateEndlessInput())).toEqual({ kind: 'too-large' });
   expect(chunks).toBe(33);
 });
 
 test('a character that two chunks of standard input share survives', async () => {
-  async function* halves() {
+  async function* generateSplitCharacter() {
     yield new Uint8Array([0xc3]);
     yield new Uint8Array([0xbc]);
   }
-  expect(await readStandardInput(halves())).toEqual({ kind: 'text', text: 'ü', encoding: 'utf-8' });
+  expect(await readStandardInput(generateSplitCharacter())).toEqual({
+    kind: 'text',
+    text: 'ü',
+    encoding: 'utf-8',
+  });
 });
 
-async function decoded(bytes: Buffer) {
-  async function* input() {
+async function decodeAsStandardInput(bytes: Buffer) {
+  async function* generateSingleChunk() {
     yield bytes;
   }
-  return await readStandardInput(input());
+  return await readStandardInput(generateSingleChunk());
 }
 
 test('one foreign byte leaves the words that are UTF-8 as they are', async () => {
   const bytes = Buffer.concat([Buffer.from('# M'), Buffer.from([0xfc]), Buffer.from('\nprüfe.sh\n')]);
-  expect(await decoded(bytes)).toMatchObject({ text: '# Mü\nprüfe.sh\n', foreignAt: [3] });
+  expect(await decodeAsStandardInput(bytes)).toMatchObject({ text: '# Mü\nprüfe.sh\n', foreignAt: [3] });
 });
 
-function utf32(text: string): Buffer {
+function encodeUtf32(text: string): Buffer {
   return Buffer.from(Uint32Array.from(text, (letter) => letter.codePointAt(0) ?? 0).buffer);
 }
 
-const utf16 = (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le');
+const encodeUtf16WithBom = (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le');
 
 test.each([
-  ['as PowerShell writes it', utf16('# Привет, 世界 😀\r\nglobal_defs {\r\n}\r\n')],
-  ['with the other order of bytes', utf16('# Привет, 世界 😀\nglobal_defs {\n}\n').swap16()],
+  ['as PowerShell writes it', encodeUtf16WithBom('# Привет, 世界 😀\r\nglobal_defs {\r\n}\r\n')],
+  ['with the other order of bytes', encodeUtf16WithBom('# Привет, 世界 😀\nglobal_defs {\n}\n').swap16()],
 ])('UTF-16 with its mark is read like any other text: %s', async (_, bytes) => {
   const text = '# Привет, 世界 😀\nglobal_defs {\n}\n';
-  expect(await decoded(bytes)).toEqual({ kind: 'text', text, encoding: 'utf-8' });
+  expect(await decodeAsStandardInput(bytes)).toEqual({ kind: 'text', text, encoding: 'utf-8' });
 });
 
 test.each([
-  ['UTF-16', utf16('global_defs {\n}\n').subarray(0, -1)],
+  ['UTF-16', encodeUtf16WithBom('global_defs {\n}\n').subarray(0, -1)],
   [
     'UTF-16',
-    Buffer.concat([utf16('global_defs {\n}\n'), Buffer.from('vrrp_instance VI_1 {\n  priority 100\n')]),
+    Buffer.concat([
+      encodeUtf16WithBom('global_defs {\n}\n'),
+      Buffer.from('vrrp_instance VI_1 {\n  priority 100\n'),
+    ]),
   ],
-  ['UTF-16', utf16('# \ud83d\n')],
+  ['UTF-16', encodeUtf16WithBom('# \ud83d\n')],
   ['UTF-16LE', Buffer.from('global_defs {\n}\n', 'utf16le')],
   ['UTF-16BE', Buffer.from('global_defs {\n}\n', 'utf16le').swap16()],
   ['UTF-16LE', Buffer.from('# Привет\nglobal_defs {\n}\n', 'utf16le')],
-  ['UTF-32', utf32('\ufeffglobal_defs {\n}\n')],
-  ['UTF-32', utf32('\ufeffglobal_defs {\n}\n').swap32()],
-  ['UTF-32LE', utf32('global_defs {\n}\n')],
-  ['UTF-32BE', utf32('global_defs {\n}\n').swap32()],
+  ['UTF-32', encodeUtf32('\ufeffglobal_defs {\n}\n')],
+  ['UTF-32', encodeUtf32('\ufeffglobal_defs {\n}\n').swap32()],
+  ['UTF-32LE', encodeUtf32('global_defs {\n}\n')],
+  ['UTF-32BE', encodeUtf32('global_defs {\n}\n').swap32()],
   ['old-mac', Buffer.from('global_defs {\r}\r')],
   ['gzip', gzipSync('global_defs {\n}\n')],
 ])('%s is known by its bytes', async (form, bytes) => {
-  expect(await decoded(bytes)).toEqual({ kind: 'binary', form });
+  expect(await decodeAsStandardInput(bytes)).toEqual({ kind: 'binary', form });
 });

@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
-import { configuration, useWorkplace } from './cli-run.ts';
+import { buildSampleKeepalivedConf, useTemporaryDirectory } from './cli-run.ts';
 
-const { write, kp2pcm } = useWorkplace();
+const { write, kp2pcm } = useTemporaryDirectory();
 
-const pair = { 'lb1.conf': configuration(150), 'lb2.conf': configuration(100) };
+const pair = { 'lb1.conf': buildSampleKeepalivedConf(150), 'lb2.conf': buildSampleKeepalivedConf(100) };
 
 describe('kp2pcm --emit config', () => {
   test('prints each node, and the messages on stderr as usual', async () => {
-    write({ 'lb1.conf': configuration(150, '    prioritty 9\n'), 'lb2.conf': pair['lb2.conf'] });
+    write({ 'lb1.conf': buildSampleKeepalivedConf(150, '    prioritty 9\n'), 'lb2.conf': pair['lb2.conf'] });
     const { exitCode, stdout, stderr } = await kp2pcm(['--emit', 'config', 'lb1.conf', 'lb2.conf']);
     const { nodes } = JSON.parse(stdout);
     const codes = nodes.map(({ diagnostics }: { diagnostics: { code: string }[] }) =>
@@ -20,7 +20,7 @@ describe('kp2pcm --emit config', () => {
   });
 
   test('reads one file once for each name of --nodes', async () => {
-    write({ 'both.conf': configuration(100, '@lb1 priority 150\n@lb2 priority 90\n') });
+    write({ 'both.conf': buildSampleKeepalivedConf(100, '@lb1 priority 150\n@lb2 priority 90\n') });
     const { stdout } = await kp2pcm(['--emit', 'config', '--nodes', 'lb1,lb2', 'both.conf']);
     const { nodes } = JSON.parse(stdout);
     expect(nodes).toMatchObject([

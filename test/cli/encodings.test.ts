@@ -1,12 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { configuration, useWorkplace } from './cli-run.ts';
+import { buildSampleKeepalivedConf, useTemporaryDirectory } from './cli-run.ts';
 
-const { path, kp2pcm } = useWorkplace();
+const { path, kp2pcm } = useTemporaryDirectory();
 
 const texts = {
-  'lb1.conf': `include checks.conf\n${configuration(150)}`,
-  'lb2.conf': configuration(100),
+  'lb1.conf': `include checks.conf\n${buildSampleKeepalivedConf(150)}`,
+  'lb2.conf': buildSampleKeepalivedConf(100),
   'checks.conf': 'vrrp_script été {\nscript "/usr/bin/test -e /tmp/été"\n}\n',
   'kp2pcm.yaml': 'cluster:\n  name: shop\n',
 };

@@ -11,10 +11,10 @@ const project = fileURLToPath(new URL('../../', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-executable-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const isPossible =
+const canRunInChroot =
   ['chroot', 'ldd'].every(requireTool) && requireRoot('the program runs in a root of its own');
 
-describe.skipIf(!isPossible)('the executable', () => {
+describe.skipIf(!canRunInChroot)('the executable', () => {
   it('translates and prints the page where there is no Node and no other file, as the package of npm does', () => {
     const [dist, root] = [join(folder, 'dist'), join(folder, 'root')];
     execFileSync(process.execPath, ['build/build.mjs', dist], { cwd: project, stdio: 'pipe' });
@@ -29,7 +29,7 @@ describe.skipIf(!isPossible)('the executable', () => {
     }
     const sample = join(project, 'fixtures/start/haproxy-pair');
     cpSync(sample, join(root, 'sample'), { recursive: true });
-    const run = (program: string, ...words: string[]) => {
+    const runProgram = (program: string, ...words: string[]) => {
       const { status, stdout, stderr } = spawnSync(program, words, {
         cwd: sample,
         encoding: 'utf8',
@@ -37,10 +37,10 @@ describe.skipIf(!isPossible)('the executable', () => {
       });
       return { status, stdout, stderr };
     };
-    const expected = run(join(dist, 'kp2pcm.cjs'), 'lb1.conf', 'lb2.conf');
+    const expected = runProgram(join(dist, 'kp2pcm.cjs'), 'lb1.conf', 'lb2.conf');
     expect(expected.status).toBe(0);
-    expect(run('chroot', root, '/kp2pcm', 'sample/lb1.conf', 'sample/lb2.conf')).toEqual(expected);
-    const page = run('chroot', root, '/kp2pcm', 'page');
+    expect(runProgram('chroot', root, '/kp2pcm', 'sample/lb1.conf', 'sample/lb2.conf')).toEqual(expected);
+    const page = runProgram('chroot', root, '/kp2pcm', 'page');
     expect([page.stderr, page.stdout === readFileSync(join(dist, 'kp2pcm.html'), 'utf8')]).toEqual([
       '',
       true,

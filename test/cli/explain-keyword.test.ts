@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { listKeywordsWithPaths } from '../../grammar/directives/index.ts';
-import { useWorkplace } from './cli-run.ts';
+import { useTemporaryDirectory } from './cli-run.ts';
 
-const { kp2pcm } = useWorkplace();
+const { kp2pcm } = useTemporaryDirectory();
 
 describe('kp2pcm explain with a keyword', () => {
   test('tells shape, range, default, releases, meaning and what becomes of it', async () => {
@@ -19,12 +19,12 @@ describe('kp2pcm explain with a keyword', () => {
   });
 
   test('shows every block that knows it, and only the one that is named', async () => {
-    const blocks = (text: string) => [...text.matchAll(/^ {2}in (\S+)$/gm)].map((match) => match[1]);
-    expect(blocks((await kp2pcm(['explain', 'user'])).stdout)).toEqual([
+    const listBlockNames = (text: string) => [...text.matchAll(/^ {2}in (\S+)$/gm)].map((match) => match[1]);
+    expect(listBlockNames((await kp2pcm(['explain', 'user'])).stdout)).toEqual([
       'vrrp_script',
       'virtual_server/real_server/MISC_CHECK',
     ]);
-    expect(blocks((await kp2pcm(['explain', 'MISC_CHECK/user'])).stdout)).toEqual([
+    expect(listBlockNames((await kp2pcm(['explain', 'MISC_CHECK/user'])).stdout)).toEqual([
       'virtual_server/real_server/MISC_CHECK',
     ]);
   });
@@ -53,9 +53,9 @@ describe('kp2pcm explain with a keyword', () => {
     ['vrrp_script/wieght', 'vrrp_script/weight'],
     ['vrrp_script/priority', 'vrrp_instance/priority'],
     ['state_file_location', 'global_defs/state_dump_file'],
-  ])('%s is wrong use, and %s is suggested', async (word, meant) => {
+  ])('%s is wrong use, and %s is suggested', async (word, suggestion) => {
     const { exitCode, stdout, stderr } = await kp2pcm(['explain', word]);
-    expect(stderr).toContain(`did you mean ${meant}?`);
+    expect(stderr).toContain(`did you mean ${suggestion}?`);
     expect([exitCode, stdout]).toEqual([2, '']);
   });
 

@@ -1,35 +1,35 @@
 import { describe, expect, test } from 'vitest';
 import { commandNames, listCommandOptions } from '../../src/cli/parse-arguments.ts';
-import { configuration, useWorkplace } from './cli-run.ts';
+import { buildSampleKeepalivedConf, useTemporaryDirectory } from './cli-run.ts';
 
-const { write, kp2pcm } = useWorkplace();
+const { write, kp2pcm } = useTemporaryDirectory();
 
 type CommandName = (typeof commandNames)[number];
 
 /** Runs `--help` for a command. Returns a map from the flags of each option to the option's description. */
-async function readHelp(command: CommandName): Promise<Map<string, string>> {
+async function readOptionDescriptions(command: CommandName): Promise<Map<string, string>> {
   const { stdout } = await kp2pcm(command === 'translate' ? ['--help'] : [command, '--help']);
   const rows = stdout.replace(/\n {3,}/g, ' ').matchAll(/^ {2}(-.*?) {2,}(.*)$/gm);
   return new Map([...rows].map(([, flags = '', meaning = '']) => [flags, meaning]));
 }
 
-async function readDefault(command: CommandName, flag: string): Promise<string> {
+async function readDefaultFromHelp(command: CommandName, flag: string): Promise<string> {
   const [, meaning = ''] =
-    [...(await readHelp(command))].find(([flags]) => flags.startsWith(`${flag} `)) ?? [];
+    [...(await readOptionDescriptions(command))].find(([flags]) => flags.startsWith(`${flag} `)) ?? [];
   return /\(default: (.*)\)$/.exec(meaning)?.[1] ?? '';
 }
 
 describe.each(commandNames)('the help of %s', (command) => {
   test('lists every option that the command accepts', async () => {
     const accepted = listCommandOptions(command).map(({ flags }) => flags);
-    const listed = [...(await readHelp(command)).keys()].filter(
+    const listed = [...(await readOptionDescriptions(command)).keys()].filter(
       (flags) => !/--(?:help|version)$/.test(flags),
     );
     expect(listed).toEqual(accepted);
   });
 
   test('gives a default for every option with a value, except for the directory and lists of nodes', async () => {
-    const withoutDefault = [...(await readHelp(command))].filter(
+    const withoutDefault = [...(await readOptionDescriptions(command))].filter(
       ([flags, meaning]) => /<(?!dir>|a,b)/.test(flags) && !meaning.includes('(default: '),
     );
     expect(withoutDefault).toEqual([]);
@@ -47,9 +47,14 @@ describe('a default in the help is the value that applies without the option', (
     }
 }
 `;
-  const createFile = (priority: number): string => configuration(priority, '    use_vmac\n') + balancer;
+  const buildConfiguration = (priority: number): string =>
+    buildSampleKeepalivedConf(priority, '    use_vmac\n') + balancer;
   const pair = ['lb1.conf', 'lb2.conf'];
-  const files = { 'lb1.conf': createFile(150), 'lb2.conf': createFile(100), 'lb3.conf': createFile(50) };
+  const files = {
+    'lb1.conf': buildConfiguration(150),
+    'lb2.conf': buildConfiguration(100),
+    'lb3.conf': buildConfiguration(50),
+  };
 
   test.each<[CommandName, string, string, readonly string[]]>([
     ['translate', '--emit', 'rollback', pair],
@@ -64,19 +69,21 @@ describe('a default in the help is the value that applies without the option', (
     ['survey', '--format', 'json', pair],
   ])('%s %s', async (command, flag, otherValue, words) => {
     write(files);
-    const run = (...options: string[]) =>
+    const runWithOptions = (...options: string[]) =>
       kp2pcm([...(command === 'translate' ? [] : [command]), ...options, ...words]);
-    const withoutOption = await run();
+    const withoutOption = await runWithOptions();
     expect(withoutOption.stdout).not.toBe('');
-    expect(await run(flag, await readDefault(command, flag))).toEqual(withoutOption);
-    expect(await run(flag, otherValue)).not.toEqual(withoutOption);
+    expect(await runWithOptions(flag, await readDefaultFromHelp(command, flag))).toEqual(withoutOption);
+    expect(await runWithOptions(flag, otherValue)).not.toEqual(withoutOption);
   });
 
   const readPlan = async (...words: string[]) => JSON.parse((await kp2pcm(['--emit=plan', ...words])).stdout);
 
   test('--addresses depends on the profile', async () => {
     write(files);
-    expect(await readDefault('translate', '--addresses')).toBe('single, or migrating with --agents fast');
+    expect(await readDefaultFromHelp('translate', '--addresses')).toBe(
+      'single, or migrating with --agents fast',
+    );
     const readResources = async (...options: string[]) => (await readPlan(...options, ...pair)).resources;
     expect(await readResources()).toEqual(await readResources('--addresses=single'));
     const fast = await readResources('--agents=fast');
@@ -86,10 +93,10 @@ describe('a default in the help is the value that applies without the option', (
 
   test('--quorum and --cluster-name depend on the nodes', async () => {
     write(files);
-    expect(await readDefault('translate', '--quorum')).toBe(
+    expect(await readDefaultFromHelp('translate', '--quorum')).toBe(
       'ignore for two nodes without fencing, otherwise stop',
     );
-    expect(await readDefault('translate', '--cluster-name')).toBe('the node names, such as lb1-lb2');
+    expect(await readDefaultFromHelp('translate', '--cluster-name')).toBe('the node names, such as lb1-lb2');
     expect((await readPlan(...pair)).cluster).toMatchObject({ quorumPolicy: 'ignore', name: 'lb1-lb2' });
     expect((await readPlan(...pair, 'lb3.conf')).cluster.quorumPolicy).toBe('stop');
   });

@@ -1,16 +1,16 @@
 import { expect, test } from 'vitest';
 import { type InputRequest, resolveInputs } from '../../src/cli/inputs.ts';
 
-const resolve = (words: readonly string[], more: Partial<InputRequest> = {}) =>
+const resolveArguments = (words: readonly string[], more: Partial<InputRequest> = {}) =>
   resolveInputs({ words, cwd: '/home/admin/ha', ...more });
 
-const nodesOf = (words: readonly string[], more?: Partial<InputRequest>) =>
-  resolve(words, more).value.nodes.map(
+const describeResolvedNodes = (words: readonly string[], more?: Partial<InputRequest>) =>
+  resolveArguments(words, more).value.nodes.map(
     ({ name, path, named }) => `${name}=${path}${named ? '' : ' assumed'}`,
   );
 
-const codesOf = (words: readonly string[], more?: Partial<InputRequest>) =>
-  resolve(words, more).diagnostics.map(({ code }) => code);
+const listDiagnosticCodes = (words: readonly string[], more?: Partial<InputRequest>) =>
+  resolveArguments(words, more).diagnostics.map(({ code }) => code);
 
 test.each([
   ['a name before the equals sign is the node', ['lb1=x.conf', 'lb2=y.conf'], ['lb1=x.conf', 'lb2=y.conf']],
@@ -39,12 +39,12 @@ test.each([
   ['an odd name of an only file is no node name', ['my file!.conf'], ['node1=my file!.conf assumed']],
   ['a path with an equals sign is given with its directory', ['./a=b.conf'], ['node1=a=b.conf assumed']],
 ])('%s', (_what, words, nodes) => {
-  expect(codesOf(words)).toEqual([]);
-  expect(nodesOf(words)).toEqual(nodes);
+  expect(listDiagnosticCodes(words)).toEqual([]);
+  expect(describeResolvedNodes(words)).toEqual(nodes);
 });
 
 test('one file is read once for each of the given nodes', () => {
-  expect(nodesOf(['keepalived.conf'], { nodes: ['lb1', 'lb2'] })).toEqual([
+  expect(describeResolvedNodes(['keepalived.conf'], { nodes: ['lb1', 'lb2'] })).toEqual([
     'lb1=keepalived.conf',
     'lb2=keepalived.conf',
   ]);
@@ -59,33 +59,40 @@ test.each([
   ['several pipes without names', ['/dev/fd/63', '/dev/fd/62'], ['KP403', 'KP403']],
   ['no file after the equals sign', ['lb1='], ['KP401']],
 ])('%s is one clear error', (_what, words, codes) => {
-  expect(codesOf(words)).toEqual(codes);
+  expect(listDiagnosticCodes(words)).toEqual(codes);
 });
 
 test('a name that is given twice for one file is an error', () => {
-  expect(codesOf(['k.conf'], { nodes: ['a', 'a'] })).toEqual(['KP402']);
+  expect(listDiagnosticCodes(['k.conf'], { nodes: ['a', 'a'] })).toEqual(['KP402']);
 });
 
 test('files without any telling name are refused', () => {
-  expect(codesOf(['/keepalived.conf', '/etc/keepalived/keepalived.conf'])).toEqual(['KP403', 'KP403']);
+  expect(listDiagnosticCodes(['/keepalived.conf', '/etc/keepalived/keepalived.conf'])).toEqual([
+    'KP403',
+    'KP403',
+  ]);
 });
 
 test('paths are shown from the directory that all files share, wherever kp2pcm is called', () => {
   const words = ['/srv/ha/lb1/keepalived.conf', '/srv/ha/lb2/keepalived.conf'];
-  const paths = (cwd: string) => resolve(words, { cwd }).value.nodes.map(({ path }) => path);
-  expect(paths('/')).toEqual(['lb1/keepalived.conf', 'lb2/keepalived.conf']);
-  expect(paths('/srv/ha/lb1')).toEqual(paths('/'));
-  expect(resolve(words).value.root).toBe('/srv/ha');
+  const listDisplayedPaths = (cwd: string) =>
+    resolveArguments(words, { cwd }).value.nodes.map(({ path }) => path);
+  expect(listDisplayedPaths('/')).toEqual(['lb1/keepalived.conf', 'lb2/keepalived.conf']);
+  expect(listDisplayedPaths('/srv/ha/lb1')).toEqual(listDisplayedPaths('/'));
+  expect(resolveArguments(words).value.root).toBe('/srv/ha');
 });
 
 test('files from different corners of the disk are shown by the endings that tell their directories apart', () => {
-  const paths = (words: string[]) => resolve(words).value.nodes.map(({ path }) => path);
-  expect(paths(['/tmp/lb1.conf', '/srv/ha/lb2.conf'])).toEqual(['tmp/lb1.conf', 'ha/lb2.conf']);
-  expect(paths(['/tmp/ha/lb1.conf', '/srv/ha/lb2.conf'])).toEqual(['tmp/ha/lb1.conf', 'srv/ha/lb2.conf']);
+  const listDisplayedPaths = (words: string[]) => resolveArguments(words).value.nodes.map(({ path }) => path);
+  expect(listDisplayedPaths(['/tmp/lb1.conf', '/srv/ha/lb2.conf'])).toEqual(['tmp/lb1.conf', 'ha/lb2.conf']);
+  expect(listDisplayedPaths(['/tmp/ha/lb1.conf', '/srv/ha/lb2.conf'])).toEqual([
+    'tmp/ha/lb1.conf',
+    'srv/ha/lb2.conf',
+  ]);
 });
 
 test('directories that only begin alike are not shared', () => {
-  expect(resolve(['/srv/lb/a.conf', '/srv/lb2/b.conf']).value.root).toBe('/srv');
+  expect(resolveArguments(['/srv/lb/a.conf', '/srv/lb2/b.conf']).value.root).toBe('/srv');
 });
 
 test.each([
@@ -103,10 +110,10 @@ test.each([
   ['lb1/keepalived.conf.20240501', 'lb1'],
   ['keepalived.conf.192.0.2.1', '192.0.2.1'],
 ])('%s is the file of %s, whatever a copy has behind its name', (file, node) => {
-  expect(nodesOf([file, 'x=y.conf'])[0]).toBe(`${node}=${file}`);
+  expect(describeResolvedNodes([file, 'x=y.conf'])[0]).toBe(`${node}=${file}`);
 });
 
 test('a help line with a file name can be pasted into a shell', () => {
-  const [problem] = resolve(['lb 1.conf', 'lb2.conf']).diagnostics;
+  const [problem] = resolveArguments(['lb 1.conf', 'lb2.conf']).diagnostics;
   expect(problem?.help).toMatch(/ 'NAME=lb 1\.conf'$/);
 });

@@ -2,32 +2,32 @@ import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
-import { configuration, useWorkplace } from './cli-run.ts';
+import { buildSampleKeepalivedConf, useTemporaryDirectory } from './cli-run.ts';
 
-const { kp2pcm, path, write } = useWorkplace();
+const { kp2pcm, path, write } = useTemporaryDirectory();
 
-const tree = (node: string, priority: number) => ({
+const buildNodeFiles = (node: string, priority: number) => ({
   [`${node}/etc/keepalived/keepalived.conf`]: 'include /etc/keepalived/conf.d/*.conf\n',
-  [`${node}/etc/keepalived/conf.d/web.conf`]: configuration(priority),
+  [`${node}/etc/keepalived/conf.d/web.conf`]: buildSampleKeepalivedConf(priority),
 });
 
-async function prioritiesOf(...words: string[]): Promise<number[]> {
+async function readPlannedPriorities(...words: string[]): Promise<number[]> {
   const { stdout } = await kp2pcm(['--strict', '--emit', 'plan', ...words]);
   return JSON.parse(stdout).instances[0].nodes.map(({ priority }: { priority: number }) => priority);
 }
 
 describe('an absolute path in an include', () => {
   test('is looked for in the tree of the node that includes it', async () => {
-    write({ ...tree('lb1', 150), ...tree('lb2', 100) });
-    expect(await prioritiesOf('lb1', 'lb2')).toEqual([150, 100]);
+    write({ ...buildNodeFiles('lb1', 150), ...buildNodeFiles('lb2', 100) });
+    expect(await readPlannedPriorities('lb1', 'lb2')).toEqual([150, 100]);
     const files = ['lb1', 'lb2'].map((node) => `${node}/etc/keepalived/keepalived.conf`);
-    expect(await prioritiesOf(...files)).toEqual([150, 100]);
+    expect(await readPlannedPriorities(...files)).toEqual([150, 100]);
     const { exitCode } = await kp2pcm(['check', '--strict', 'lb1', 'lb2']);
     expect(exitCode).toBe(0);
   });
 
   test('is looked for in the tree of an only node, which the directory names', async () => {
-    write(tree('lb1', 150));
+    write(buildNodeFiles('lb1', 150));
     const { exitCode, stdout } = await kp2pcm(['--emit', 'plan', 'lb1']);
     expect(exitCode).toBe(0);
     expect(JSON.parse(stdout).instances[0].nodes[0]).toMatchObject({ node: 'lb1', priority: 150 });
@@ -40,16 +40,16 @@ describe('an absolute path in an include', () => {
     ] as const) {
       write({
         [`${node}/keepalived/keepalived.conf`]: 'include /etc/keepalived/conf.d/*.conf\n',
-        [`${node}/keepalived/conf.d/web.conf`]: configuration(priority),
+        [`${node}/keepalived/conf.d/web.conf`]: buildSampleKeepalivedConf(priority),
       });
     }
-    expect(await prioritiesOf('lb1', 'lb2')).toEqual([150, 100]);
+    expect(await readPlannedPriorities('lb1', 'lb2')).toEqual([150, 100]);
     const { exitCode, stdout } = await kp2pcm(['diff', 'lb1', 'lb2']);
     expect([exitCode, stdout]).toEqual([1, expect.not.stringContaining('lb2')]);
   });
 
   test('is looked for on this machine if there is no tree, which is said and not strict', async () => {
-    write({ 'here.conf': configuration(150), 'lb1.conf': `include ${path('here.conf')}\n` });
+    write({ 'here.conf': buildSampleKeepalivedConf(150), 'lb1.conf': `include ${path('here.conf')}\n` });
     const { exitCode, stderr } = await kp2pcm(['check', '--strict', 'lb1.conf']);
     expect(stderr).toContain('warning[KP060]');
     expect(exitCode).toBe(1);
@@ -59,14 +59,14 @@ describe('an absolute path in an include', () => {
 test('an included file that is missing is asked for where it is then found, in a tree of its node', async () => {
   const include = 'include /etc/keepalived/kp2pcm-test/web.conf\n';
   write({ 'lb1.conf': include, 'lb1/etc/keepalived/keepalived.conf': include });
-  write({ 'lb1/etc/keepalived/kp2pcm-test/web.conf': configuration(150) });
+  write({ 'lb1/etc/keepalived/kp2pcm-test/web.conf': buildSampleKeepalivedConf(150) });
   const { stderr } = await kp2pcm(['check', 'lb1.conf']);
   expect(stderr).toMatch(/KP010.*help: copy .* NODE\/etc\/keepalived.* kp2pcm lb1\/ lb2\/\n/s);
   expect((await kp2pcm(['check', 'lb1/'])).stderr).not.toContain('KP010');
 });
 
 describe('a symbolic link in a copied tree', () => {
-  const link = (name: string, target: string) => {
+  const createSymlink = (name: string, target: string) => {
     mkdirSync(dirname(path(name)), { recursive: true });
     symlinkSync(target, path(name));
   };
@@ -77,20 +77,20 @@ describe('a symbolic link in a copied tree', () => {
       const etc = `${node}/etc/keepalived`;
       write({
         [`${etc}/main/used.conf`]: 'include /etc/keepalived/enabled/*.conf\n',
-        [`${node}/opt/web.conf`]: configuration(150 - index),
+        [`${node}/opt/web.conf`]: buildSampleKeepalivedConf(150 - index),
       });
-      link(`${etc}/keepalived.conf`, '/etc/keepalived/main/used.conf');
-      link(`${etc}/enabled`, '/etc/keepalived/on');
-      link(`${etc}/on/web.conf`, '/opt/web.conf');
+      createSymlink(`${etc}/keepalived.conf`, '/etc/keepalived/main/used.conf');
+      createSymlink(`${etc}/enabled`, '/etc/keepalived/on');
+      createSymlink(`${etc}/on/web.conf`, '/opt/web.conf');
     });
-    expect(await prioritiesOf('lb1', 'lb2')).toEqual([150, 149]);
+    expect(await readPlannedPriorities('lb1', 'lb2')).toEqual([150, 149]);
   });
 
   test('to what was not copied is an error, though this machine has a file there', async () => {
-    write({ 'here/web.conf': configuration(150) });
+    write({ 'here/web.conf': buildSampleKeepalivedConf(150) });
     for (const node of nodes) {
       write({ [`trees/${node}/keepalived.conf`]: 'include conf.d/*.conf\n' });
-      link(`trees/${node}/conf.d/web.conf`, path('here/web.conf'));
+      createSymlink(`trees/${node}/conf.d/web.conf`, path('here/web.conf'));
     }
     const { exitCode, stderr } = await kp2pcm(['trees/lb1', 'trees/lb2']);
     expect(exitCode).toBe(3);
@@ -100,8 +100,8 @@ describe('a symbolic link in a copied tree', () => {
   });
 
   test('is followed on this machine if there is no tree, which is said', async () => {
-    write({ 'here/web.conf': configuration(150), 'copies/lb1.conf': 'include web.conf\n' });
-    link('copies/web.conf', path('here/web.conf'));
+    write({ 'here/web.conf': buildSampleKeepalivedConf(150), 'copies/lb1.conf': 'include web.conf\n' });
+    createSymlink('copies/web.conf', path('here/web.conf'));
     const { exitCode, stderr } = await kp2pcm(['check', 'copies/lb1.conf']);
     expect(exitCode).toBe(0);
     expect(stderr).toContain(`warning[KP060]: ${path('here/web.conf')} is read on the machine`);
@@ -112,7 +112,7 @@ test.each([
   ['UTF-16', Buffer.from('global_defs {\n}\n', 'utf16le')],
   ['compressed with gzip', gzipSync('global_defs {\n}\n')],
 ])('an included file that is %s is an error', async (form, bytes) => {
-  write({ 'lb1.conf': `include web.conf\n${configuration(150)}` });
+  write({ 'lb1.conf': `include web.conf\n${buildSampleKeepalivedConf(150)}` });
   writeFileSync(path('web.conf'), bytes);
   const { exitCode, stderr } = await kp2pcm(['lb1.conf']);
   expect(exitCode).toBe(3);
@@ -120,7 +120,10 @@ test.each([
 });
 
 test('an include without a match is a warning, and not strict', async () => {
-  write({ 'lb1.conf': `include none/*.conf\n${configuration(150)}`, 'lb2.conf': configuration(100) });
+  write({
+    'lb1.conf': `include none/*.conf\n${buildSampleKeepalivedConf(150)}`,
+    'lb2.conf': buildSampleKeepalivedConf(100),
+  });
   const { exitCode, stderr } = await kp2pcm(['check', '--strict', 'lb1.conf', 'lb2.conf']);
   expect(stderr).toContain('warning[KP011]: no file matches none/*.conf');
   expect(exitCode).toBe(1);
@@ -128,7 +131,10 @@ test('an include without a match is a warning, and not strict', async () => {
 });
 
 test('a node whose instances stand in files that were not copied has the include named as the cause', async () => {
-  write({ 'lb1.conf': configuration(150), 'lb2.conf': 'global_defs {\n}\ninclude none/*.conf\n' });
+  write({
+    'lb1.conf': buildSampleKeepalivedConf(150),
+    'lb2.conf': 'global_defs {\n}\ninclude none/*.conf\n',
+  });
   const { exitCode, stderr } = await kp2pcm(['lb1.conf', 'lb2.conf']);
   expect(exitCode).toBe(3);
   expect(stderr).toMatch(
@@ -138,14 +144,17 @@ test('a node whose instances stand in files that were not copied has the include
 
 test('one included file for several nodes is named with them, and not strict', async () => {
   const main = 'include conf.d/*.conf\n';
-  write({ 'lb1.conf': main, 'lb2.conf': main, 'conf.d/web.conf': configuration(150) });
+  write({ 'lb1.conf': main, 'lb2.conf': main, 'conf.d/web.conf': buildSampleKeepalivedConf(150) });
   const { exitCode, stderr } = await kp2pcm(['check', '--strict', 'lb1.conf', 'lb2.conf']);
   expect(stderr).toContain('warning[KP061]: one copy of conf.d/web.conf is used for lb1, lb2');
   expect(exitCode).toBe(1);
 });
 
 test('an unknown keyword is not strict', async () => {
-  write({ 'lb1.conf': configuration(150, '    prioritty 9\n'), 'lb2.conf': configuration(100) });
+  write({
+    'lb1.conf': buildSampleKeepalivedConf(150, '    prioritty 9\n'),
+    'lb2.conf': buildSampleKeepalivedConf(100),
+  });
   const { exitCode, stderr } = await kp2pcm(['check', '--strict', 'lb1.conf', 'lb2.conf']);
   expect(stderr).toContain('not exact: 1 unknown');
   expect(exitCode).toBe(1);

@@ -9,11 +9,11 @@ import {
   renderZshCompletion,
 } from '../../build/package/completions.ts';
 import { renderManPage } from '../../build/package/man-page.ts';
-import { commandForms } from '../../src/cli/parse-arguments.ts';
+import { commandDefinitions } from '../../src/cli/parse-arguments.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 
-function completed(...words: string[]): string[] {
+function listBashCompletions(...words: string[]): string[] {
   const script = `${renderBashCompletion()}COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1))
     _kp2pcm kp2pcm "\${COMP_WORDS[-1]}" "\${COMP_WORDS[-2]}"; printf '%s\\n' "\${COMPREPLY[@]}"`;
   return execFileSync('bash', ['-c', script, 'bash', 'kp2pcm', ...words], { encoding: 'utf8' })
@@ -23,7 +23,7 @@ function completed(...words: string[]): string[] {
 
 it('the man page and the completions have all options of all commands', () => {
   const page = renderManPage().replaceAll('\\-', '-');
-  for (const { options } of Object.values(commandForms))
+  for (const { options } of Object.values(commandDefinitions))
     for (const flags of Object.values(options).flatMap((rows) => Object.keys(rows))) {
       const name = /--([\w-]+)/.exec(flags)?.[1];
       expect(page).toContain(`\\fB${flags}\\fR`);
@@ -37,11 +37,11 @@ it('the man page has the exit codes in a section of their own, after all options
 });
 
 it('bash completes commands, options and their values, and leaves files to itself', () => {
-  expect(completed('ver')).toEqual(['verify']);
-  expect(completed('lb1.conf', '--emit', 'r')).toEqual(['rollback', 'report']);
-  expect(completed('diff', '--format', '')).toEqual(['text', 'markdown', 'json']);
-  expect(completed('verify', '--sc')).toEqual(['--scenarios']);
-  expect(completed('check', 'lb1')).toEqual(['']);
+  expect(listBashCompletions('ver')).toEqual(['verify']);
+  expect(listBashCompletions('lb1.conf', '--emit', 'r')).toEqual(['rollback', 'report']);
+  expect(listBashCompletions('diff', '--format', '')).toEqual(['text', 'markdown', 'json']);
+  expect(listBashCompletions('verify', '--sc')).toEqual(['--scenarios']);
+  expect(listBashCompletions('check', 'lb1')).toEqual(['']);
 });
 
 it('the package of npm has every file that its documents link to', () => {

@@ -1,14 +1,14 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { configuration, useWorkplace } from './cli-run.ts';
+import { buildSampleKeepalivedConf, useTemporaryDirectory } from './cli-run.ts';
 
-const { write, path, kp2pcm } = useWorkplace();
+const { write, path, kp2pcm } = useTemporaryDirectory();
 
 /**
  * Runs kp2pcm with a named pipe called `pipe` in its working directory. The first read of the pipe returns `text`.
  * Later reads return nothing, as with the shell's process substitution `<(…)`.
  */
-function withPipe(text: string, argv: readonly string[]) {
+function runWithNamedPipe(text: string, argv: readonly string[]) {
   write({ text });
   execFileSync('mkfifo', [path('pipe')]);
   const writer = spawn('sh', ['-c', 'cat text > pipe; while :; do : > pipe; done'], { cwd: path() });
@@ -16,20 +16,20 @@ function withPipe(text: string, argv: readonly string[]) {
 }
 
 test('a line that the page would cut is refused, also if it comes through a pipe', async () => {
-  const long = configuration(150, `# ${'x'.repeat(2000)}\n`);
-  const { exitCode, stderr } = await withPipe(long, ['page', 'lb1=pipe']);
+  const long = buildSampleKeepalivedConf(150, `# ${'x'.repeat(2000)}\n`);
+  const { exitCode, stderr } = await runWithNamedPipe(long, ['page', 'lb1=pipe']);
   expect(stderr).toContain('error[KP460]: pipe has a line of more than 2000 characters');
   expect(exitCode).toBe(2);
 });
 
 test('both sides of a comparison have the settings that come through a pipe', async () => {
-  write({ 'lb1.conf': configuration(150) });
+  write({ 'lb1.conf': buildSampleKeepalivedConf(150) });
   const argv = ['diff', '--companion', 'pipe', 'lb1.conf', 'lb1.conf'];
-  expect(await withPipe('cluster: { name: web }', argv)).toMatchObject({ exitCode: 0 });
+  expect(await runWithNamedPipe('cluster: { name: web }', argv)).toMatchObject({ exitCode: 0 });
 });
 
 test('the error of an old side that comes through a pipe is about its text', async () => {
-  write({ 'lb1.conf': configuration(150) });
-  const { stderr } = await withPipe('# vrrp_instance VI_1 {\n', ['diff', 'lb1=pipe', 'lb1=lb1.conf']);
+  write({ 'lb1.conf': buildSampleKeepalivedConf(150) });
+  const { stderr } = await runWithNamedPipe('# vrrp_instance VI_1 {\n', ['diff', 'lb1=pipe', 'lb1=lb1.conf']);
   expect(stderr).toContain('Its vrrp_instance on line 1 is commented out.');
 });

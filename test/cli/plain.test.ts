@@ -1,12 +1,15 @@
 import { readFileSync } from 'node:fs';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { configuration, useWorkplace } from './cli-run.ts';
+import { buildSampleKeepalivedConf, useTemporaryDirectory } from './cli-run.ts';
 
-const { write, path, kp2pcm } = useWorkplace();
+const { write, path, kp2pcm } = useTemporaryDirectory();
 const files = ['lb1.conf', 'lb2.conf'];
-const isPlain = () => readFileSync(path('out', 'migrate.sh'), 'utf8').includes('with --plain');
+const wasGeneratedWithPlainOption = () =>
+  readFileSync(path('out', 'migrate.sh'), 'utf8').includes('with --plain');
 
-beforeEach(() => write({ 'lb1.conf': configuration(150), 'lb2.conf': configuration(100) }));
+beforeEach(() =>
+  write({ 'lb1.conf': buildSampleKeepalivedConf(150), 'lb2.conf': buildSampleKeepalivedConf(100) }),
+);
 
 describe('an output directory that was written with --plain', () => {
   beforeEach(async () => {
@@ -20,23 +23,27 @@ describe('an output directory that was written with --plain', () => {
   });
 
   it('fails --check after a change of the configuration', async () => {
-    write({ 'lb1.conf': configuration(160) });
+    write({ 'lb1.conf': buildSampleKeepalivedConf(160) });
     expect((await kp2pcm(['--check', '-o', 'out'])).exitCode).toBe(1);
   });
 
   it('stays plain when it is written again, until --no-plain is given', async () => {
-    write({ 'lb1.conf': configuration(160) });
+    write({ 'lb1.conf': buildSampleKeepalivedConf(160) });
     await kp2pcm(['-o', 'out', ...files]);
-    expect(isPlain()).toBe(true);
+    expect(wasGeneratedWithPlainOption()).toBe(true);
     expect((await kp2pcm(['--check', '-o', 'out'])).exitCode).toBe(0);
     await kp2pcm(['--no-plain', '-o', 'out', ...files]);
-    expect(isPlain()).toBe(false);
+    expect(wasGeneratedWithPlainOption()).toBe(false);
     expect((await kp2pcm(['--check', '-o', 'out'])).exitCode).toBe(0);
   });
 
   it('is not changed by --agents fast, and the message names --no-plain', async () => {
     const { exitCode, stderr } = await kp2pcm(['--agents', 'fast', '-o', 'out', ...files]);
-    expect([exitCode, stderr, isPlain()]).toEqual([3, expect.stringContaining('--no-plain'), true]);
+    expect([exitCode, stderr, wasGeneratedWithPlainOption()]).toEqual([
+      3,
+      expect.stringContaining('--no-plain'),
+      true,
+    ]);
   });
 });
 
@@ -46,7 +53,10 @@ describe('--plain', () => {
   });
 
   it('is an option of check too, which then reports a refusal', async () => {
-    write({ 'lb1.conf': configuration(150, 'use_vmac\n'), 'lb2.conf': configuration(100, 'use_vmac\n') });
+    write({
+      'lb1.conf': buildSampleKeepalivedConf(150, 'use_vmac\n'),
+      'lb2.conf': buildSampleKeepalivedConf(100, 'use_vmac\n'),
+    });
     const { exitCode, stderr } = await kp2pcm(['check', '--plain', ...files]);
     expect([exitCode, stderr]).toEqual([3, expect.stringContaining('KP520')]);
   });

@@ -2,22 +2,26 @@ import { appendFileSync, cpSync, existsSync, readFileSync, rmSync } from 'node:f
 import { describe, expect, test } from 'vitest';
 import { profileOf } from '../../src/plan/contents.ts';
 import type { Plan } from '../../src/plan/plan.ts';
-import { pairConfiguration } from '../example-clusters.ts';
-import { useWorkplace } from './cli-run.ts';
+import { buildExampleKeepalivedConf } from '../example-clusters.ts';
+import { useTemporaryDirectory } from './cli-run.ts';
 
-const { write, path, kp2pcm } = useWorkplace();
-const read = (name: string): string => readFileSync(path(name), 'utf8');
-const edit = (name: string, from: string | RegExp, to: string): void =>
-  write({ [name]: read(name).replace(from, to) });
+const { write, path, kp2pcm } = useTemporaryDirectory();
+const readTestFile = (name: string): string => readFileSync(path(name), 'utf8');
+const replaceInFile = (name: string, from: string | RegExp, to: string): void =>
+  write({ [name]: readTestFile(name).replace(from, to) });
 
 /**
  * Writes the configurations of two nodes (a.conf and b.conf) into `directory`. Then runs kp2pcm in that directory to
  * generate the output directory `out`.
  */
-async function addCluster(directory: string, cluster: number, ...options: string[]): Promise<void> {
+async function generateClusterDirectory(
+  directory: string,
+  cluster: number,
+  ...options: string[]
+): Promise<void> {
   write({
-    [`${directory}/a.conf`]: pairConfiguration({ cluster, priority: 150 }),
-    [`${directory}/b.conf`]: pairConfiguration({ cluster, priority: 100 }),
+    [`${directory}/a.conf`]: buildExampleKeepalivedConf({ cluster, priority: 150 }),
+    [`${directory}/b.conf`]: buildExampleKeepalivedConf({ cluster, priority: 100 }),
   });
   const words = ['--fencing', 'none', ...options, '-o', 'out', 'a.conf', 'b.conf'];
   expect((await kp2pcm(words, { cwd: path(directory) })).exitCode).toBe(0);
@@ -25,9 +29,9 @@ async function addCluster(directory: string, cluster: number, ...options: string
 
 describe('kp2pcm regenerate', () => {
   test('writes only what has changed, with the remembered options, and --check agrees', async () => {
-    await addCluster('db', 1, '--cluster-name', 'shop');
-    await addCluster('web', 2);
-    edit('db/b.conf', 'priority 100', 'priority 200');
+    await generateClusterDirectory('db', 1, '--cluster-name', 'shop');
+    await generateClusterDirectory('web', 2);
+    replaceInFile('db/b.conf', 'priority 100', 'priority 200');
     const checked = await kp2pcm(['regenerate', '--check']);
     expect(checked.exitCode).toBe(1);
     expect(checked.stdout).toMatch(
@@ -38,44 +42,44 @@ describe('kp2pcm regenerate', () => {
       exitCode: 0,
       stdout: 'db/out: regenerated\n2 output directories: 1 up to date, 1 regenerated\n',
     });
-    expect(read('db/out/plan.json')).toContain('"name": "shop"');
+    expect(readTestFile('db/out/plan.json')).toContain('"name": "shop"');
     expect((await kp2pcm(['--check', '-o', 'out'], { cwd: path('db') })).exitCode).toBe(0);
   });
 
   test('keeps the profile and the cluster name that only plan.json has', async () => {
-    await addCluster('new/db', 1, '--agents', 'fast', '--cluster-name', 'keepalived');
-    edit('new/db/out/kp2pcm.sha256', /"--agents=fast","--cluster-name=keepalived",/, '');
+    await generateClusterDirectory('new/db', 1, '--agents', 'fast', '--cluster-name', 'keepalived');
+    replaceInFile('new/db/out/kp2pcm.sha256', /"--agents=fast","--cluster-name=keepalived",/, '');
     expect((await kp2pcm(['regenerate', 'new'])).exitCode).toBe(0);
-    const plan: Plan = JSON.parse(read('new/db/out/plan.json'));
+    const plan: Plan = JSON.parse(readTestFile('new/db/out/plan.json'));
     expect([profileOf(plan), plan.cluster.name]).toEqual(['fast', 'keepalived']);
-    expect(read('new/db/out/kp2pcm.sha256')).not.toContain('fast');
+    expect(readTestFile('new/db/out/kp2pcm.sha256')).not.toContain('fast');
     cpSync(path('new'), path('old'), { recursive: true });
     expect((await kp2pcm(['diff', '-r', 'old', 'new'])).stdout).toBe('No difference in 1 cluster.\n');
     expect((await kp2pcm(['regenerate', 'new'])).stdout).toBe('1 output directory: 1 up to date\n');
   });
 
   test('continues after a directory that fails, and names the file with its path', async () => {
-    await addCluster('db', 1);
-    await addCluster('edited', 2);
-    await addCluster('web', 3);
-    edit('db/a.conf', /^/, 'include /no/such[\nvrrp_instance {\n');
+    await generateClusterDirectory('db', 1);
+    await generateClusterDirectory('edited', 2);
+    await generateClusterDirectory('web', 3);
+    replaceInFile('db/a.conf', /^/, 'include /no/such[\nvrrp_instance {\n');
     write({ 'db/b.conf': '\0\0binary' });
     appendFileSync(path('edited/out/check.sh'), 'true\n');
-    edit('web/b.conf', 'priority 100', 'priority 90');
+    replaceInFile('web/b.conf', 'priority 100', 'priority 90');
     const { exitCode, stdout, stderr } = await kp2pcm(['regenerate']);
     expect(stdout).toBe(
       'db/out: failed\nedited/out: failed\nweb/out: regenerated\n3 output directories: 1 regenerated, 2 failed\n',
     );
     expect(stderr).toContain('db/a.conf:1');
-    expect([exitCode, read('edited/out/check.sh').endsWith('true\n')]).toEqual([3, true]);
+    expect([exitCode, readTestFile('edited/out/check.sh').endsWith('true\n')]).toEqual([3, true]);
     expect((await kp2pcm(['regenerate', '--overwrite', 'edited'])).stdout).toContain('1 regenerated');
   });
 
   test('tells files of the same name apart by their VIPs, and refuses to guess', async () => {
-    await addCluster('.', 1);
-    await addCluster('staging', 2);
+    await generateClusterDirectory('.', 1);
+    await generateClusterDirectory('staging', 2);
     expect((await kp2pcm(['regenerate', '--check'])).stdout).toBe('2 output directories: 2 up to date\n');
-    for (const name of ['a.conf', 'b.conf']) edit(name, '10.0.1.100', '10.0.2.100');
+    for (const name of ['a.conf', 'b.conf']) replaceInFile(name, '10.0.1.100', '10.0.2.100');
     const { exitCode, stderr } = await kp2pcm(['regenerate', 'staging']);
     expect(stderr).toContain("these files exist in 'staging' and in '.'");
     expect(exitCode).toBe(2);
@@ -91,25 +95,28 @@ describe('kp2pcm regenerate', () => {
   });
 
   test.each(['regenerate', 'survey'])('a configuration named %s is still translated', async (name) => {
-    write({ [name]: pairConfiguration({ priority: 150 }), 'b.conf': pairConfiguration({ priority: 100 }) });
+    write({
+      [name]: buildExampleKeepalivedConf({ priority: 150 }),
+      'b.conf': buildExampleKeepalivedConf({ priority: 100 }),
+    });
     expect((await kp2pcm(['-o', 'out', name, 'b.conf'])).exitCode).toBe(0);
     expect((await kp2pcm(['--check', '-o', 'out'])).exitCode).toBe(0);
   });
 });
 
 describe('kp2pcm diff --recursive', () => {
-  const comment = async (): Promise<string> =>
+  const runMarkdownDiff = async (): Promise<string> =>
     (await kp2pcm(['diff', '-r', '--format', 'markdown', 'old', 'new'])).stdout;
 
   test('has a summary on top, a section for each change, and nothing about unchanged clusters', async () => {
     for (const [index, name] of ['broken', 'forgotten', 'gone', 'same'].entries())
-      await addCluster(`new/${name}`, index);
+      await generateClusterDirectory(`new/${name}`, index);
     cpSync(path('new'), path('old'), { recursive: true });
     rmSync(path('new/gone'), { recursive: true });
     rmSync(path('new/broken/a.conf'));
-    edit('new/forgotten/b.conf', 'priority 100', 'priority 200');
-    await addCluster('new/added', 9);
-    const text = await comment();
+    replaceInFile('new/forgotten/b.conf', 'priority 100', 'priority 200');
+    await generateClusterDirectory('new/added', 9);
+    const text = await runMarkdownDiff();
     expect(text).toContain(`4 of 5 clusters have changes. 2 output directories are not up to date.
 
 | Cluster | Directory | What changes |
@@ -130,27 +137,27 @@ describe('kp2pcm diff --recursive', () => {
   });
 
   test('names a script that was edited by hand', async () => {
-    await addCluster('new/db', 1);
+    await generateClusterDirectory('new/db', 1);
     cpSync(path('new'), path('old'), { recursive: true });
     appendFileSync(path('new/db/out/rollback.sh'), 'reboot\n');
-    expect(await comment()).toContain('missing or were edited: db/out/rollback.sh');
+    expect(await runMarkdownDiff()).toContain('missing or were edited: db/out/rollback.sh');
   });
 });
 
 describe('the .gitattributes of an output directory', () => {
   test('marks plan.json as generated, and is left alone once the user has changed it', async () => {
-    await addCluster('db', 1);
-    expect(read('db/out/.gitattributes')).toMatch(/^\/plan\.json .*linguist-generated/m);
-    edit('db/out/.gitattributes', /^\/rollback.*\n/m, '');
-    const changed = read('db/out/.gitattributes');
+    await generateClusterDirectory('db', 1);
+    expect(readTestFile('db/out/.gitattributes')).toMatch(/^\/plan\.json .*linguist-generated/m);
+    replaceInFile('db/out/.gitattributes', /^\/rollback.*\n/m, '');
+    const changed = readTestFile('db/out/.gitattributes');
     expect((await kp2pcm(['regenerate'])).exitCode).toBe(0);
-    expect(read('db/out/.gitattributes')).toBe(changed);
+    expect(readTestFile('db/out/.gitattributes')).toBe(changed);
   });
 
   test('of the user is not replaced, and none is required', async () => {
     write({ 'db/out/.gitattributes': '* -diff\n' });
-    await addCluster('db', 1);
-    expect([read('db/out/.gitattributes'), existsSync(path('db/out/.gitattributes.old'))]).toEqual([
+    await generateClusterDirectory('db', 1);
+    expect([readTestFile('db/out/.gitattributes'), existsSync(path('db/out/.gitattributes.old'))]).toEqual([
       '* -diff\n',
       false,
     ]);
@@ -160,10 +167,10 @@ describe('the .gitattributes of an output directory', () => {
 });
 
 test('after an upgrade that changes the plan, --check does not blame the configuration', async () => {
-  await addCluster('.', 1);
+  await generateClusterDirectory('.', 1);
   // Imitate an output directory of kp2pcm 0.2.0. Its plan differs from the plan that the current version generates, and
   // its kp2pcm.sha256 has no checksum of the script code.
-  edit('out/plan.json', /"timeout": "\d+s"/, '"timeout": "77s"');
+  replaceInFile('out/plan.json', /"timeout": "\d+s"/, '"timeout": "77s"');
   write({ 'out/kp2pcm.sha256': '# kp2pcm 0.2.0 ["--fencing=none","a.conf","b.conf"]\n' });
   const { exitCode, stderr } = await kp2pcm(['--check', '-o', 'out']);
   expect(stderr.match(/(?<=error\[KP459\]: ).*/g)).toEqual([

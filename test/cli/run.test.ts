@@ -1,11 +1,11 @@
 import { mkdirSync, truncateSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { artefactNames } from '../../src/translation.ts';
-import { configuration, useWorkplace } from './cli-run.ts';
+import { buildSampleKeepalivedConf, useTemporaryDirectory } from './cli-run.ts';
 
-const { write, path, kp2pcm } = useWorkplace();
+const { write, path, kp2pcm } = useTemporaryDirectory();
 
-const pair = { 'lb1.conf': configuration(150), 'lb2.conf': configuration(100) };
+const pair = { 'lb1.conf': buildSampleKeepalivedConf(150), 'lb2.conf': buildSampleKeepalivedConf(100) };
 
 describe('the generated file goes to stdout, and all else to stderr', () => {
   test('two files give the script of a cluster', async () => {
@@ -40,7 +40,7 @@ describe('the generated file goes to stdout, and all else to stderr', () => {
   });
 
   test('a warning is on stderr with its place', async () => {
-    write({ ...pair, 'lb1.conf': configuration(150, '    prioritty 9\n') });
+    write({ ...pair, 'lb1.conf': buildSampleKeepalivedConf(150, '    prioritty 9\n') });
     const { exitCode, stdout, stderr } = await kp2pcm(['lb1.conf', 'lb2.conf']);
     expect(exitCode).toBe(0);
     expect(stderr).toContain('lb1.conf:14:5');
@@ -75,7 +75,9 @@ describe('the generated file goes to stdout, and all else to stderr', () => {
 
 describe('inputs', () => {
   test('standard input is a file', async () => {
-    const { exitCode, stdout } = await kp2pcm(['--emit', 'plan', '-'], { stdin: configuration(150) });
+    const { exitCode, stdout } = await kp2pcm(['--emit', 'plan', '-'], {
+      stdin: buildSampleKeepalivedConf(150),
+    });
     expect(exitCode).toBe(0);
     expect(JSON.parse(stdout).sources).toEqual(['<stdin>']);
     expect(JSON.parse(stdout).nodes[0]).toMatchObject({ name: 'node1', file: '<stdin>' });
@@ -88,7 +90,7 @@ describe('inputs', () => {
   });
 
   test('one file with @id lines serves several nodes', async () => {
-    const text = configuration(0).replace(
+    const text = buildSampleKeepalivedConf(0).replace(
       '    priority 0\n',
       '    @lb1 priority 150\n    @lb2 priority 100\n',
     );
@@ -164,7 +166,7 @@ describe('a configuration that cannot be translated is exit code 3, with nothing
       'a definition that refers to itself',
       () => writeFileSync(path('bad.conf'), '$A=${A}x\nrouter_id ${A}\n'),
     ],
-    ['a brace too many', () => writeFileSync(path('bad.conf'), `${configuration(100)}}\n`)],
+    ['a brace too many', () => writeFileSync(path('bad.conf'), `${buildSampleKeepalivedConf(100)}}\n`)],
     ['no instance at all', () => writeFileSync(path('bad.conf'), 'global_defs {\n}\n')],
     ['an empty file', () => writeFileSync(path('bad.conf'), '')],
   ])('%s', async (_what, prepare) => {
@@ -176,7 +178,7 @@ describe('a configuration that cannot be translated is exit code 3, with nothing
   });
 
   test('several errors in one file are all reported', async () => {
-    write({ 'bad.conf': `${configuration(100)}}\n}\n` });
+    write({ 'bad.conf': `${buildSampleKeepalivedConf(100)}}\n}\n` });
     const { stderr } = await kp2pcm(['bad.conf']);
     expect(stderr).toContain('bad.conf:15:1');
     expect(stderr).toContain('bad.conf:16:1');
@@ -209,7 +211,7 @@ describe("a file that is no node's configuration", () => {
 });
 
 describe('--strict', () => {
-  const lossy = { ...pair, 'lb1.conf': configuration(150, '    use_vmac\n') };
+  const lossy = { ...pair, 'lb1.conf': buildSampleKeepalivedConf(150, '    use_vmac\n') };
 
   test('anything approximate ends with exit code 1, and the generated file is printed anyway', async () => {
     write(lossy);
@@ -240,7 +242,7 @@ describe('--strict', () => {
     ['a number', '    garp_master_delay 1O\n'],
     ['an option', '    track_script {\n        chk_web weigth 20\n    }\n'],
   ])('a mistake in %s ends with exit code 1', async (_what, lines) => {
-    write({ ...pair, 'lb1.conf': check + configuration(150, lines) });
+    write({ ...pair, 'lb1.conf': check + buildSampleKeepalivedConf(150, lines) });
     const { exitCode, stderr } = await kp2pcm(['check', '--strict', 'lb1.conf', 'lb2.conf']);
     expect(stderr).toContain('not exact: 1 not used as written');
     expect(exitCode).toBe(1);
@@ -248,7 +250,10 @@ describe('--strict', () => {
 
   test('what Keepalived takes as written passes, unusual as it may be', async () => {
     const unusual = `    priority 150\n    virtual_ipaddress_excluded {\n        192.0.2.51\n        2001:db8::1\n    }\n`;
-    const files = { 'lb1.conf': configuration(140, unusual), 'lb2.conf': configuration(100, unusual) };
+    const files = {
+      'lb1.conf': buildSampleKeepalivedConf(140, unusual),
+      'lb2.conf': buildSampleKeepalivedConf(100, unusual),
+    };
     write(files);
     const { exitCode, stderr } = await kp2pcm(['check', '--strict', 'lb1.conf', 'lb2.conf']);
     expect(stderr).toMatch(/KP108.*KP167/s);
@@ -282,8 +287,8 @@ describe('colour', () => {
     ['a dumb terminal gets none', { terminal: true, env: { TERM: 'dumb' } }, [], false],
     ['always means always', { terminal: false, env: { NO_COLOR: '1' } }, ['--color', 'always'], true],
     ['never means never', { terminal: true }, ['--color=never'], false],
-  ])('%s', async (_what, world, options, coloured) => {
-    const { stderr } = await kp2pcm([...options, ...argv], world);
+  ])('%s', async (_what, environment, options, coloured) => {
+    const { stderr } = await kp2pcm([...options, ...argv], environment);
     expect(stderr.includes('\x1b[')).toBe(coloured);
   });
 });

@@ -2,148 +2,164 @@ import { describe, expect, it } from 'vitest';
 import { renderHuman } from '../../src/diagnostics/render-human.ts';
 import { translateNodes } from '../memory-tree.ts';
 
-const instance = (lines: string, name = 'VI_1') => `vrrp_instance ${name} {\ninterface eth0\n${lines}\n}\n`;
+const formatInstance = (lines: string, name = 'VI_1') =>
+  `vrrp_instance ${name} {\ninterface eth0\n${lines}\n}\n`;
 const vip = 'virtual_ipaddress {\n192.0.2.10/24\n}';
-const usual = (rest = '') => `virtual_router_id 51\npriority 100\n${rest}\n${vip}`;
-const lower = (rest = '') => usual(rest).replace('100', '90');
-const auth = (password: string, type = 'PASS') =>
+const buildPriority100Settings = (rest = '') => `virtual_router_id 51\npriority 100\n${rest}\n${vip}`;
+const buildPriority90Settings = (rest = '') => buildPriority100Settings(rest).replace('100', '90');
+const formatAuthentication = (password: string, type = 'PASS') =>
   `authentication {\nauth_type ${type}\nauth_pass ${password}\n}`;
-const unicast = (own: string, peer: string) => `unicast_src_ip ${own}\nunicast_peer {\n${peer}\n}`;
-const check = (command = '/bin/true') => `vrrp_script chk {\nscript "${command}"\n}\n`;
-const weighted = check().replace('}', 'weight -60\n}');
-const tracked = 'track_script {\nchk\n}';
+const formatUnicastSettings = (own: string, peer: string) =>
+  `unicast_src_ip ${own}\nunicast_peer {\n${peer}\n}`;
+const formatVrrpScript = (command = '/bin/true') => `vrrp_script chk {\nscript "${command}"\n}\n`;
+const weightedScript = formatVrrpScript().replace('}', 'weight -60\n}');
+const trackScriptBlock = 'track_script {\nchk\n}';
 
 /**
  * Test cases in which the configurations of two nodes disagree. Each row has a title, the two configurations, the
  * expected diagnostic code, and the two pieces of text that the diagnostic and its first note must point to.
  */
-const rows: readonly (readonly [string, string, string, string, string, string])[] = [
+const mismatchCases: readonly (readonly [string, string, string, string, string, string])[] = [
   [
     'identifiers',
-    instance(usual()),
-    instance(lower().replace('51', '52')),
+    formatInstance(buildPriority100Settings()),
+    formatInstance(buildPriority90Settings().replace('51', '52')),
     'KP203',
     'virtual_router_id 51',
     'virtual_router_id 52',
   ],
   [
     'addresses',
-    instance(usual()),
-    instance(lower().replace('{\n', '{\n192.0.2.11/24\n')),
+    formatInstance(buildPriority100Settings()),
+    formatInstance(buildPriority90Settings().replace('{\n', '{\n192.0.2.11/24\n')),
     'KP204',
     '192.0.2.11/24',
     '192.0.2.10/24',
   ],
   [
     'priorities that are equal',
-    instance(usual()),
-    instance(usual()),
+    formatInstance(buildPriority100Settings()),
+    formatInstance(buildPriority100Settings()),
     'KP205',
     'priority 100',
     'priority 100',
   ],
   [
     'two masters',
-    instance(usual('state MASTER')),
-    instance(lower('state MASTER')),
+    formatInstance(buildPriority100Settings('state MASTER')),
+    formatInstance(buildPriority90Settings('state MASTER')),
     'KP206',
     'state MASTER',
     'state MASTER',
   ],
   [
     'a master that is lower',
-    instance(usual('state BACKUP')),
-    instance(lower('state MASTER')),
+    formatInstance(buildPriority100Settings('state BACKUP')),
+    formatInstance(buildPriority90Settings('state MASTER')),
     'KP207',
     'priority 90',
     'priority 100',
   ],
   [
     'intervals',
-    instance(usual('advert_int 1')),
-    instance(lower('advert_int 2')),
+    formatInstance(buildPriority100Settings('advert_int 1')),
+    formatInstance(buildPriority90Settings('advert_int 2')),
     'KP208',
     'advert_int 1',
     'advert_int 2',
   ],
   [
     'passwords',
-    instance(usual(auth('one'))),
-    instance(lower(auth('two'))),
+    formatInstance(buildPriority100Settings(formatAuthentication('one'))),
+    formatInstance(buildPriority90Settings(formatAuthentication('two'))),
     'KP213',
     'auth_pass one',
     'auth_pass two',
   ],
   [
     'authentication on one node',
-    instance(usual()),
-    instance(lower(auth('two'))),
+    formatInstance(buildPriority100Settings()),
+    formatInstance(buildPriority90Settings(formatAuthentication('two'))),
     'KP213',
     'vrrp_instance VI_1',
     'auth_pass two',
   ],
   [
     'kinds of authentication',
-    instance(usual(auth('one'))),
-    instance(lower(auth('one', 'AH'))),
+    formatInstance(buildPriority100Settings(formatAuthentication('one'))),
+    formatInstance(buildPriority90Settings(formatAuthentication('one', 'AH'))),
     'KP213',
     'auth_pass one',
     'auth_pass one',
   ],
-  ['versions', instance(usual()), instance(lower('version 3')), 'KP214', 'vrrp_instance VI_1', 'version 3'],
+  [
+    'versions',
+    formatInstance(buildPriority100Settings()),
+    formatInstance(buildPriority90Settings('version 3')),
+    'KP214',
+    'vrrp_instance VI_1',
+    'version 3',
+  ],
   [
     'unicast on one node',
-    instance(usual()),
-    instance(lower(unicast('192.0.2.2', '192.0.2.1'))),
+    formatInstance(buildPriority100Settings()),
+    formatInstance(buildPriority90Settings(formatUnicastSettings('192.0.2.2', '192.0.2.1'))),
     'KP215',
     'vrrp_instance VI_1',
     '192.0.2.1',
   ],
   [
     'peers that do not name each other',
-    instance(usual(unicast('192.0.2.1', '192.0.2.9'))),
-    instance(lower(unicast('192.0.2.2', '192.0.2.1'))),
+    formatInstance(buildPriority100Settings(formatUnicastSettings('192.0.2.1', '192.0.2.9'))),
+    formatInstance(buildPriority90Settings(formatUnicastSettings('192.0.2.2', '192.0.2.1'))),
     'KP215',
     '192.0.2.9',
     'unicast_src_ip 192.0.2.2',
   ],
   [
     'scripts that are tracked',
-    check() + instance(usual(tracked)),
-    check() + instance(lower()),
+    formatVrrpScript() + formatInstance(buildPriority100Settings(trackScriptBlock)),
+    formatVrrpScript() + formatInstance(buildPriority90Settings()),
     'KP216',
     'chk',
     'vrrp_instance VI_1',
   ],
-  ['names', instance(usual(), 'A'), instance(lower(), 'B'), 'KP217', 'A', 'B'],
+  [
+    'names',
+    formatInstance(buildPriority100Settings(), 'A'),
+    formatInstance(buildPriority90Settings(), 'B'),
+    'KP217',
+    'A',
+    'B',
+  ],
   [
     'nopreempt, where it does nothing',
-    instance(usual()),
-    instance(lower('nopreempt')),
+    formatInstance(buildPriority100Settings()),
+    formatInstance(buildPriority90Settings('nopreempt')),
     'KP218',
     'nopreempt',
     'priority 100',
   ],
   [
     'nopreempt, where all but it have it',
-    instance(usual('nopreempt')),
-    instance(lower()),
+    formatInstance(buildPriority100Settings('nopreempt')),
+    formatInstance(buildPriority90Settings()),
     'KP219',
     'nopreempt',
     'vrrp_instance VI_1',
   ],
   [
     'nopreempt, where it counts',
-    weighted + instance(usual(`nopreempt\n${tracked}`)),
-    weighted + instance(lower(tracked)),
+    weightedScript + formatInstance(buildPriority100Settings(`nopreempt\n${trackScriptBlock}`)),
+    weightedScript + formatInstance(buildPriority90Settings(trackScriptBlock)),
     'KP304',
     'nopreempt',
     'vrrp_instance VI_1',
   ],
   [
     'commands',
-    check() + instance(usual(tracked)),
-    check('/bin/false') + instance(lower(tracked)),
+    formatVrrpScript() + formatInstance(buildPriority100Settings(trackScriptBlock)),
+    formatVrrpScript('/bin/false') + formatInstance(buildPriority90Settings(trackScriptBlock)),
     'KP311',
     'vrrp_script chk',
     'vrrp_script chk',
@@ -155,125 +171,161 @@ const rows: readonly (readonly [string, string, string, string, string, string])
  * priorities, or `state MASTER` on the node with the lower priority.
  */
 it.each([
-  ['KP205', usual(), usual(), 'The VIPs stay on the active node, both with Keepalived and with Pacemaker'],
   [
     'KP205',
-    usual(tracked),
-    usual(tracked),
+    buildPriority100Settings(),
+    buildPriority100Settings(),
+    'The VIPs stay on the active node, both with Keepalived and with Pacemaker',
+  ],
+  [
+    'KP205',
+    buildPriority100Settings(trackScriptBlock),
+    buildPriority100Settings(trackScriptBlock),
     'The VIPs stay on the active node until a weight changes a priority',
   ],
   [
     'KP205',
-    usual('state MASTER').replace('100', '255'),
-    usual('state MASTER').replace('100', '255'),
+    buildPriority100Settings('state MASTER').replace('100', '255'),
+    buildPriority100Settings('state MASTER').replace('100', '255'),
     'a node on which Keepalived starts takes over the VIPs from the other',
   ],
   [
     'KP205',
-    usual('state BACKUP').replace('100', '255'),
-    usual('state BACKUP').replace('100', '255'),
+    buildPriority100Settings('state BACKUP').replace('100', '255'),
+    buildPriority100Settings('state BACKUP').replace('100', '255'),
     'The VIPs stay on the active node,',
   ],
-  ['KP207', usual('state BACKUP'), lower('state MASTER'), 'the highest priority takes over the VIPs'],
   [
     'KP207',
-    usual('state BACKUP\nnopreempt'),
-    lower('state MASTER'),
+    buildPriority100Settings('state BACKUP'),
+    buildPriority90Settings('state MASTER'),
+    'the highest priority takes over the VIPs',
+  ],
+  [
+    'KP207',
+    buildPriority100Settings('state BACKUP\nnopreempt'),
+    buildPriority90Settings('state MASTER'),
     'Because of nopreempt, lb1 does not take the VIPs back',
   ],
 ])('%s tells what Keepalived does: %#', (code, lb1, lb2, words) => {
-  const { diagnostics } = translateNodes({ lb1: weighted + instance(lb1), lb2: weighted + instance(lb2) });
+  const { diagnostics } = translateNodes({
+    lb1: weightedScript + formatInstance(lb1),
+    lb2: weightedScript + formatInstance(lb2),
+  });
   expect(diagnostics.find((diagnostic) => diagnostic.code === code)?.detail).toContain(words);
 });
 
 it.each([
   [
     '1.4.5',
-    usual('state MASTER'),
+    buildPriority100Settings('state MASTER'),
     'With state MASTER, a node on which Keepalived starts takes over the VIPs from a node with a lower',
   ],
-  ['2.0.0', usual('state MASTER'), 'The VIPs stay on the active node'],
+  ['2.0.0', buildPriority100Settings('state MASTER'), 'The VIPs stay on the active node'],
   [
     '2.3.3',
-    usual('state MASTER').replace('100', '255'),
+    buildPriority100Settings('state MASTER').replace('100', '255'),
     'takes over the VIPs from a node with a lower source address',
   ],
 ] as const)('of equal priorities it is said what %s does: %#', (keepalived, lines, words) => {
-  const { diagnostics } = translateNodes({ lb1: instance(lines), lb2: instance(lines) }, { keepalived });
+  const { diagnostics } = translateNodes(
+    { lb1: formatInstance(lines), lb2: formatInstance(lines) },
+    { keepalived },
+  );
   expect(diagnostics.find(({ code }) => code === 'KP205')?.detail).toContain(words);
 });
 
 it('nopreempt that state MASTER clears on the lower node is not called missing', () => {
   const { diagnostics } = translateNodes({
-    lb1: instance(usual('nopreempt')),
-    lb2: instance(lower('state MASTER\nnopreempt')),
+    lb1: formatInstance(buildPriority100Settings('nopreempt')),
+    lb2: formatInstance(buildPriority90Settings('state MASTER\nnopreempt')),
   });
   expect(diagnostics.map(({ code }) => code)).not.toContain('KP219');
 });
 
 it('a name that differs is said of the node that has it', () => {
-  const { diagnostics } = translateNodes({ lb1: instance(usual(), 'WAN'), lb2: instance(lower(), 'EXT') });
+  const { diagnostics } = translateNodes({
+    lb1: formatInstance(buildPriority100Settings(), 'WAN'),
+    lb2: formatInstance(buildPriority90Settings(), 'EXT'),
+  });
   expect(diagnostics.find(({ code }) => code === 'KP217')?.summary).toBe('EXT of lb2 is called WAN on lb1');
 });
 
 describe('nodes that do not agree', () => {
-  it.each(rows)('on %s: one message, with both places and what to do', (_, lb1, lb2, code, here, there) => {
-    const { diagnostics, sources } = translateNodes({ lb1, lb2 });
-    const found = diagnostics.filter((candidate) => candidate.code === code);
-    expect(found).toHaveLength(1);
-    const [diagnostic] = found;
-    const texts: Record<string, string> = { 'lb1.conf': lb1, 'lb2.conf': lb2 };
-    const marked = [diagnostic?.at, diagnostic?.notes[0]?.at].map((at) =>
-      at ? texts[at.file]?.split('\n')[at.line - 1]?.slice(at.column - 1, at.endColumn - 1) : undefined,
-    );
-    expect(marked).toEqual([here, there]);
-    expect(diagnostic?.at?.file).not.toBe(diagnostic?.notes[0]?.at?.file);
-    expect(diagnostic?.detail).toBeDefined();
-    expect(diagnostic?.help ?? diagnostic?.notes.length).toBeTruthy();
-    expect(renderHuman(diagnostics, { sources })).not.toMatch(/auth_pass (?:one|two)/);
-  });
+  it.each(mismatchCases)(
+    'on %s: one message, with both places and what to do',
+    (_, lb1, lb2, code, here, there) => {
+      const { diagnostics, sources } = translateNodes({ lb1, lb2 });
+      const found = diagnostics.filter((candidate) => candidate.code === code);
+      expect(found).toHaveLength(1);
+      const [diagnostic] = found;
+      const texts: Record<string, string> = { 'lb1.conf': lb1, 'lb2.conf': lb2 };
+      const marked = [diagnostic?.at, diagnostic?.notes[0]?.at].map((at) =>
+        at ? texts[at.file]?.split('\n')[at.line - 1]?.slice(at.column - 1, at.endColumn - 1) : undefined,
+      );
+      expect(marked).toEqual([here, there]);
+      expect(diagnostic?.at?.file).not.toBe(diagnostic?.notes[0]?.at?.file);
+      expect(diagnostic?.detail).toBeDefined();
+      expect(diagnostic?.help ?? diagnostic?.notes.length).toBeTruthy();
+      expect(renderHuman(diagnostics, { sources })).not.toMatch(/auth_pass (?:one|two)/);
+    },
+  );
 
   it('on nopreempt on the lowest of three nodes: the others still take the addresses back', () => {
     const { diagnostics } = translateNodes({
-      lb1: instance(usual()),
-      lb2: instance(usual()),
-      lb3: instance(lower('nopreempt')),
+      lb1: formatInstance(buildPriority100Settings()),
+      lb2: formatInstance(buildPriority100Settings()),
+      lb3: formatInstance(buildPriority90Settings('nopreempt')),
     });
     const found = diagnostics.filter(({ code }) => code === 'KP218');
     expect(found.map(({ at }) => at?.file)).toEqual(['lb3.conf']);
   });
 
   it.each([
-    ['what they write, but in no way that counts', usual(auth('12345678a')), lower(auth('12345678b'))],
+    [
+      'what they write, but in no way that counts',
+      buildPriority100Settings(formatAuthentication('12345678a')),
+      buildPriority90Settings(formatAuthentication('12345678b')),
+    ],
     [
       'intervals in version 3, where the master’s is learnt',
-      usual('version 3\nadvert_int 1'),
-      lower('version 3\nadvert_int 2'),
+      buildPriority100Settings('version 3\nadvert_int 1'),
+      buildPriority90Settings('version 3\nadvert_int 2'),
     ],
     [
       'passwords in version 3, which has none',
-      usual(`version 3\n${auth('one')}`),
-      lower(`version 3\n${auth('two')}`),
+      buildPriority100Settings(`version 3\n${formatAuthentication('one')}`),
+      buildPriority90Settings(`version 3\n${formatAuthentication('two')}`),
     ],
-    ['excluded addresses that one node advertises to nobody', usual(), lower()],
+    [
+      'excluded addresses that one node advertises to nobody',
+      buildPriority100Settings(),
+      buildPriority90Settings(),
+    ],
   ])('nothing is said of %s', (_, lb1, lb2) => {
-    const codes = translateNodes({ lb1: instance(lb1), lb2: instance(lb2) }).diagnostics.map(
+    const codes = translateNodes({ lb1: formatInstance(lb1), lb2: formatInstance(lb2) }).diagnostics.map(
       ({ code }) => code,
     );
     expect(codes.filter((code) => code.startsWith('KP2'))).toEqual([]);
   });
 
   it('lists all addresses that a node lacks in one message', () => {
-    const many = lower().replace('{\n', '{\n192.0.2.11/24\n192.0.2.12/24\n');
-    const { diagnostics } = translateNodes({ lb1: instance(usual()), lb2: instance(many) });
+    const many = buildPriority90Settings().replace('{\n', '{\n192.0.2.11/24\n192.0.2.12/24\n');
+    const { diagnostics } = translateNodes({
+      lb1: formatInstance(buildPriority100Settings()),
+      lb2: formatInstance(many),
+    });
     const summaries = diagnostics.flatMap(({ code, summary }) => (code === 'KP204' ? [summary] : []));
     expect(summaries).toEqual([expect.stringContaining('lb1 lacks 192.0.2.11, 192.0.2.12')]);
   });
 
   it('says of an address that one node excludes from its adverts that both become master', () => {
-    const excluding = lower().replace(vip, `${vip}\nvirtual_ipaddress_excluded {\n192.0.2.11/24\n}`);
-    const listing = usual().replace('{\n', '{\n192.0.2.11/24\n');
-    const { diagnostics } = translateNodes({ lb1: instance(listing), lb2: instance(excluding) });
+    const excluding = buildPriority90Settings().replace(
+      vip,
+      `${vip}\nvirtual_ipaddress_excluded {\n192.0.2.11/24\n}`,
+    );
+    const listing = buildPriority100Settings().replace('{\n', '{\n192.0.2.11/24\n');
+    const { diagnostics } = translateNodes({ lb1: formatInstance(listing), lb2: formatInstance(excluding) });
     const found = diagnostics.filter(({ code }) => code === 'KP204');
     expect(found.map(({ detail }) => detail)).toEqual([expect.stringContaining('both nodes become master')]);
   });

@@ -2,12 +2,12 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { ownJudge } from '../daemon/judge.ts';
-import { Stage } from '../daemon/stage.ts';
+import { findInstalledKeepalived } from '../daemon/judge.ts';
+import { KeepalivedSandbox } from '../daemon/stage.ts';
 import { translateNodes } from '../memory-tree.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
 
-const judge = ownJudge();
+const judge = findInstalledKeepalived();
 const peers = 'unicast_peer {\n198.18.0.2\n}';
 
 /**
@@ -24,20 +24,23 @@ it.skipIf(!judge)(
   'a node that lacks its source address is in FAULT where the message says so',
   async () => {
     if (!judge) return;
-    const stage = new Stage(judge);
+    const stage = new KeepalivedSandbox(judge);
     const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-source-'));
     try {
       const file = join(folder, 'keepalived.conf');
       const found: Record<string, boolean[]> = {};
       for (const [name, lines] of rows) {
-        const [lb1, lb2] = [100, 90].map((priority) => vrrpInstance({ priority, lines })) as [string, string];
+        const [lb1, lb2] = [100, 90].map((priority) => renderVrrpInstance({ priority, lines })) as [
+          string,
+          string,
+        ];
         const { diagnostics } = translateNodes({ lb1, lb2 });
         const detail = diagnostics.find(({ code }) => code === 'KP222')?.detail ?? '';
         writeFileSync(file, lb1);
         const things = { users: [], programs: [], folders: [], files: new Map(), hasBfd: false };
-        stage.place(file, { ...things, interfaces: ['eth0'] }, []);
+        stage.installConfiguration(file, { ...things, interfaces: ['eth0'] }, []);
         const log = ['--vrrp', '--dont-fork', '--log-console', '--log-detail'];
-        const { output } = await stage.run(file, log, (text) => /Entering \w+ STATE/.test(text));
+        const { output } = await stage.runKeepalived(file, log, (text) => /Entering \w+ STATE/.test(text));
         expect(output, name).toMatch(/Entering (?:BACKUP|FAULT) STATE/);
         found[name] = [/FAULT/.test(detail), /src address not configured/.test(output)];
       }

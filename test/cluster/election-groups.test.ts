@@ -1,28 +1,28 @@
 import { expect, it } from 'vitest';
-import { translateAlone, translateNodes } from '../memory-tree.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
+import { translateNodes, translateSingleFile } from '../memory-tree.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
 
-interface Tracked {
+interface NodeOptions {
   readonly priority: number;
   readonly weights: readonly number[];
   readonly more?: string;
 }
 
-function node({ priority, weights, more = '' }: Tracked): string {
+function buildNodeConfiguration({ priority, weights, more = '' }: NodeOptions): string {
   const scripts = weights.map((weight, n) => `vrrp_script c${n} {\nscript /bin/c${n}\nweight ${weight}\n}\n`);
   const entries = weights.map((_, n) => `c${n}`);
   const lines = [more, 'track_script {', ...entries, '}'];
-  return vrrpInstance({ before: scripts.join(''), priority, lines });
+  return renderVrrpInstance({ before: scripts.join(''), priority, lines });
 }
 
-const idle = (text: ReturnType<typeof translateNodes>) =>
-  text.diagnostics.filter(({ code }) => code === 'KP390');
+const findIneffectiveWeightWarnings = (translation: ReturnType<typeof translateNodes>) =>
+  translation.diagnostics.filter(({ code }) => code === 'KP390');
 
-const pair = (first: number, second: number, weights: readonly number[], more = '') =>
-  idle(
+const listWeightWarningsForPair = (first: number, second: number, weights: readonly number[], more = '') =>
+  findIneffectiveWeightWarnings(
     translateNodes({
-      lb1: node({ priority: first, weights, more }),
-      lb2: node({ priority: second, weights, more }),
+      lb1: buildNodeConfiguration({ priority: first, weights, more }),
+      lb2: buildNodeConfiguration({ priority: second, weights, more }),
     }),
   );
 
@@ -44,23 +44,23 @@ it.each([
   ['one that adds nothing to another', 130, 100, [-2, -60], '', ['c0'], 'a weight below -30'],
   ['a hard condition', 103, 50, [0], '', [], ''],
 ] as const)('a check is said to move nothing: %s', (_, first, second, weights, more, names, help) => {
-  const found = pair(first, second, weights, more);
+  const found = listWeightWarningsForPair(first, second, weights, more);
   expect(found.map(({ summary }) => summary.split(' ')[1])).toEqual(names);
   for (const diagnostic of found) expect(diagnostic.help).toContain(help);
 });
 
 it('what the message advises is true of the other node too, which need not track the check', () => {
-  const [found] = idle(
+  const [found] = findIneffectiveWeightWarnings(
     translateNodes({
-      lb1: node({ priority: 200, weights: [2] }),
-      lb2: node({ priority: 99, weights: [] }).replace(/track_script \{\n\}/, ''),
+      lb1: buildNodeConfiguration({ priority: 200, weights: [2] }),
+      lb2: buildNodeConfiguration({ priority: 99, weights: [] }).replace(/track_script \{\n\}/, ''),
     }),
   );
   expect(found?.help).toContain('a weight below -101, or weight 0');
 });
 
 it('weights of an address owner move nothing', () => {
-  const [found, ...more] = pair(255, 252, [-50]);
+  const [found, ...more] = listWeightWarningsForPair(255, 252, [-50]);
   expect(more).toEqual([]);
   expect(found?.detail).toContain('Keepalived ignores weights on a node with priority 255');
   expect(found?.help).toContain('give the check weight 0');
@@ -68,21 +68,28 @@ it('weights of an address owner move nothing', () => {
 
 it('a check that moves the addresses in Pacemaker alone is left to the message of that difference', () => {
   const texts = {
-    lb1: node({ priority: 150, weights: [-60], more: 'state MASTER\nnopreempt' }),
-    lb2: node({ priority: 100, weights: [-60], more: 'nopreempt' }),
+    lb1: buildNodeConfiguration({ priority: 150, weights: [-60], more: 'state MASTER\nnopreempt' }),
+    lb2: buildNodeConfiguration({ priority: 100, weights: [-60], more: 'nopreempt' }),
   };
   const { diagnostics } = translateNodes(texts);
   expect(diagnostics.map(({ code }) => code)).toContain('KP304');
   expect(diagnostics.map(({ code }) => code)).not.toContain('KP390');
-  const synced = (priority: number) =>
+  const buildSyncGroupConfiguration = (priority: number) =>
     'vrrp_sync_group G {\ngroup {\nVI_1\nVI_2\n}\n}\n' +
-    vrrpInstance({ id: 1, priority, lines: 'track_interface {\neth5 weight -60\n}' }) +
-    vrrpInstance({ id: 2, priority });
-  const codes = translateNodes({ lb1: synced(150), lb2: synced(100) }).diagnostics.map(({ code }) => code);
+    renderVrrpInstance({ id: 1, priority, lines: 'track_interface {\neth5 weight -60\n}' }) +
+    renderVrrpInstance({ id: 2, priority });
+  const codes = translateNodes({
+    lb1: buildSyncGroupConfiguration(150),
+    lb2: buildSyncGroupConfiguration(100),
+  }).diagnostics.map(({ code }) => code);
   expect(codes).toContain('KP421');
   expect(codes).not.toContain('KP390');
 });
 
 it('nothing is said of a check where the priority of the peer is not known', () => {
-  expect(idle(translateAlone(node({ priority: 103, weights: [-2] })))).toEqual([]);
+  expect(
+    findIneffectiveWeightWarnings(
+      translateSingleFile(buildNodeConfiguration({ priority: 103, weights: [-2] })),
+    ),
+  ).toEqual([]);
 });

@@ -3,11 +3,11 @@ import { parse } from '../../grammar/parse.ts';
 import { preprocessNodeConfiguration } from '../../grammar/reader/read-node.ts';
 import { mergeNodeConfigurations } from '../../src/cluster/join.ts';
 import { interpretKeepalivedConf } from '../../src/keepalived/understand.ts';
-import { memoryTree } from '../memory-tree.ts';
-import { type InstanceText, vrrpInstance } from '../vrrp-instance.ts';
+import { createMemoryTree } from '../memory-tree.ts';
+import { type InstanceOptions, renderVrrpInstance } from '../vrrp-instance.ts';
 
-function joinTexts(texts: Record<string, string>, named = true) {
-  const files = memoryTree(texts);
+function parseAndMergeConfigurations(texts: Record<string, string>, named = true) {
+  const files = createMemoryTree(texts);
   const inputs = Object.keys(texts).map((name) => ({ name, path: name, named }));
   const configurations = inputs.map(({ name, path }) => {
     const { value } = preprocessNodeConfiguration({ path, configId: name, files });
@@ -24,8 +24,8 @@ function joinTexts(texts: Record<string, string>, named = true) {
 }
 
 /** Returns the text of a vrrp_instance with the defaults for these tests. Its default VIP has no prefix length. */
-const instance = (told: InstanceText = {}) =>
-  vrrpInstance({ id: 51, name: 'VI_1', priority: 100, addresses: ['10.0.0.5'], ...told });
+const buildVrrpInstance = (overrides: InstanceOptions = {}) =>
+  renderVrrpInstance({ id: 51, name: 'VI_1', priority: 100, addresses: ['10.0.0.5'], ...overrides });
 
 describe('instances of different nodes are one', () => {
   it.each([
@@ -36,23 +36,26 @@ describe('instances of different nodes are one', () => {
   ])('%s', (_, first, second) => {
     const low = { priority: 90 };
     expect(
-      joinTexts({ lb1: instance(first), lb2: instance({ ...second, ...low }) }).cluster.groups,
+      parseAndMergeConfigurations({
+        lb1: buildVrrpInstance(first),
+        lb2: buildVrrpInstance({ ...second, ...low }),
+      }).cluster.groups,
     ).toHaveLength(1);
   });
 
   it('not when only the identifier is equal and there are several candidates', () => {
     const two =
-      instance({ name: 'A', interface: 'eth0', addresses: ['10.0.0.1'] }) +
-      instance({ name: 'B', interface: 'eth1', addresses: ['10.0.0.2'] });
-    const other = instance({ name: 'C', interface: 'eth9', addresses: ['10.0.0.9'] });
-    expect(joinTexts({ lb1: two, lb2: other }).groups).toHaveLength(3);
+      buildVrrpInstance({ name: 'A', interface: 'eth0', addresses: ['10.0.0.1'] }) +
+      buildVrrpInstance({ name: 'B', interface: 'eth1', addresses: ['10.0.0.2'] });
+    const other = buildVrrpInstance({ name: 'C', interface: 'eth9', addresses: ['10.0.0.9'] });
+    expect(parseAndMergeConfigurations({ lb1: two, lb2: other }).groups).toHaveLength(3);
   });
 
   it('each with its own partner when several share an identifier', () => {
     const both =
-      instance({ name: 'A', interface: 'eth0', addresses: ['10.0.0.1'] }) +
-      instance({ name: 'B', interface: 'eth1', addresses: ['10.0.0.2'] });
-    const { groups } = joinTexts({ lb1: both, lb2: both.replaceAll('100', '90') });
+      buildVrrpInstance({ name: 'A', interface: 'eth0', addresses: ['10.0.0.1'] }) +
+      buildVrrpInstance({ name: 'B', interface: 'eth1', addresses: ['10.0.0.2'] });
+    const { groups } = parseAndMergeConfigurations({ lb1: both, lb2: both.replaceAll('100', '90') });
     expect(groups).toEqual([
       { name: 'A', instances: ['A: lb1 lb2'] },
       { name: 'B', instances: ['B: lb1 lb2'] },
@@ -62,22 +65,22 @@ describe('instances of different nodes are one', () => {
 
 describe('sync groups', () => {
   const two =
-    instance({ name: 'A', id: 1, addresses: ['10.0.0.1'] }) +
-    instance({ name: 'B', id: 2, addresses: ['10.0.0.2'] });
+    buildVrrpInstance({ name: 'A', id: 1, addresses: ['10.0.0.1'] }) +
+    buildVrrpInstance({ name: 'B', id: 2, addresses: ['10.0.0.2'] });
   const group = 'vrrp_sync_group G {\ngroup {\nA B\n}\n}\n';
   it('make one group of their members, whether named before or after them', () => {
     const expected = [{ name: 'G', instances: ['A: lb1 lb2', 'B: lb1 lb2'] }];
-    expect(joinTexts({ lb1: group + two, lb2: two + group }).groups).toEqual(expected);
+    expect(parseAndMergeConfigurations({ lb1: group + two, lb2: two + group }).groups).toEqual(expected);
   });
 
   it('that only one node has hold everywhere', () => {
-    expect(joinTexts({ lb1: two + group, lb2: two }).groups).toHaveLength(1);
+    expect(parseAndMergeConfigurations({ lb1: two + group, lb2: two }).groups).toHaveLength(1);
   });
 
   it('with other members on another node are reported and united', () => {
-    const more = two + instance({ name: 'C', id: 3, addresses: ['10.0.0.3'] });
+    const more = two + buildVrrpInstance({ name: 'C', id: 3, addresses: ['10.0.0.3'] });
     const wider = 'vrrp_sync_group G {\ngroup {\nA B C\n}\n}\n';
-    const { groups, codes } = joinTexts({ lb1: more + group, lb2: more + wider });
+    const { groups, codes } = parseAndMergeConfigurations({ lb1: more + group, lb2: more + wider });
     expect(groups).toHaveLength(1);
     expect(codes).toContain('KP211');
   });
@@ -86,38 +89,44 @@ describe('sync groups', () => {
 describe('disagreements', () => {
   const low = { priority: 90 };
   it.each([
-    ['KP203', instance(), instance({ ...low, id: 52 })],
-    ['KP204', instance(), instance({ ...low, addresses: ['10.0.0.5', '10.0.0.6'] })],
-    ['KP205', instance(), instance()],
+    ['KP203', buildVrrpInstance(), buildVrrpInstance({ ...low, id: 52 })],
+    ['KP204', buildVrrpInstance(), buildVrrpInstance({ ...low, addresses: ['10.0.0.5', '10.0.0.6'] })],
+    ['KP205', buildVrrpInstance(), buildVrrpInstance()],
     [
       'KP206',
-      instance({ lines: 'state MASTER', priority: 100 }),
-      instance({ lines: 'state MASTER', priority: 90 }),
+      buildVrrpInstance({ lines: 'state MASTER', priority: 100 }),
+      buildVrrpInstance({ lines: 'state MASTER', priority: 90 }),
     ],
-    ['KP207', instance({ lines: 'state MASTER', priority: 80 }), instance(low)],
-    ['KP208', instance(), instance({ priority: 90, lines: 'advert_int 2' })],
-    ['KP209', instance() + instance({ name: 'B', id: 9, addresses: ['10.0.0.9'] }), instance(low)],
+    ['KP207', buildVrrpInstance({ lines: 'state MASTER', priority: 80 }), buildVrrpInstance(low)],
+    ['KP208', buildVrrpInstance(), buildVrrpInstance({ priority: 90, lines: 'advert_int 2' })],
+    [
+      'KP209',
+      buildVrrpInstance() + buildVrrpInstance({ name: 'B', id: 9, addresses: ['10.0.0.9'] }),
+      buildVrrpInstance(low),
+    ],
     [
       'KP210',
-      instance({ lines: 'unicast_src_ip 10.0.0.11\nunicast_peer {\n10.0.0.12\n10.0.0.13\n}' }),
-      instance({ priority: 90, lines: 'unicast_src_ip 10.0.0.12\nunicast_peer {\n10.0.0.11\n}' }),
+      buildVrrpInstance({ lines: 'unicast_src_ip 10.0.0.11\nunicast_peer {\n10.0.0.12\n10.0.0.13\n}' }),
+      buildVrrpInstance({ priority: 90, lines: 'unicast_src_ip 10.0.0.12\nunicast_peer {\n10.0.0.11\n}' }),
     ],
-    ['KP212', instance(), instance({ ...low, addresses: ['10.0.0.5/24'] })],
+    ['KP212', buildVrrpInstance(), buildVrrpInstance({ ...low, addresses: ['10.0.0.5/24'] })],
   ])('%s', (code, lb1, lb2) => {
-    const { codes, diagnostics } = joinTexts({ lb1, lb2 });
+    const { codes, diagnostics } = parseAndMergeConfigurations({ lb1, lb2 });
     expect(codes).toEqual([code]);
     expect(diagnostics[0]?.at).toBeDefined();
   });
 
   it('are none in a pair that agrees', () => {
-    expect(joinTexts({ lb1: instance(), lb2: instance(low) }).codes).toEqual([]);
+    expect(
+      parseAndMergeConfigurations({ lb1: buildVrrpInstance(), lb2: buildVrrpInstance(low) }).codes,
+    ).toEqual([]);
   });
 });
 
 describe('one file', () => {
   it('takes its peers from unicast_peer, with their addresses', () => {
     const lines = 'unicast_src_ip 10.0.0.11\nunicast_peer {\n10.0.0.12\n10.0.0.13\n}';
-    const { cluster, codes } = joinTexts({ node1: instance({ lines }) }, false);
+    const { cluster, codes } = parseAndMergeConfigurations({ node1: buildVrrpInstance({ lines }) }, false);
     expect(cluster.nodes).toEqual([
       { name: 'node1', named: false, addresses: ['10.0.0.11'], file: 'node1' },
       { name: 'node2', named: false, addresses: ['10.0.0.12'] },
@@ -127,10 +136,12 @@ describe('one file', () => {
   });
 
   it('assumes one peer when it names none', () => {
-    expect(joinTexts({ lb1: instance() }).cluster.nodes.map(({ name }) => name)).toEqual(['lb1', 'node2']);
+    expect(
+      parseAndMergeConfigurations({ lb1: buildVrrpInstance() }).cluster.nodes.map(({ name }) => name),
+    ).toEqual(['lb1', 'node2']);
   });
 });
 
 it('nothing to move is an error', () => {
-  expect(joinTexts({ lb1: 'global_defs {\n}' }).codes).toEqual(['KP201']);
+  expect(parseAndMergeConfigurations({ lb1: 'global_defs {\n}' }).codes).toEqual(['KP201']);
 });

@@ -1,50 +1,50 @@
 import { expect, it } from 'vitest';
-import { translateAlone, translateNodes } from '../memory-tree.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
+import { translateNodes, translateSingleFile } from '../memory-tree.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
 
-const unicast = (id: number, source: string | undefined, peers: string, more = {}) =>
-  vrrpInstance({
+const buildUnicastInstance = (id: number, source: string | undefined, peers: string, more = {}) =>
+  renderVrrpInstance({
     id,
     lines: [source ? `unicast_src_ip ${source}` : '', `unicast_peer {\n${peers.replaceAll(' ', '\n')}\n}`],
     ...more,
   });
 const [own, peer, third] = ['192.0.2.101', '192.0.2.102', '192.0.2.103'];
-const first = unicast(1, own, peer);
+const first = buildUnicastInstance(1, own, peer);
 
-const summaries = ({ diagnostics }: ReturnType<typeof translateAlone>) =>
+const listWrongPeerWarnings = ({ diagnostics }: ReturnType<typeof translateSingleFile>) =>
   diagnostics.filter(({ code }) => code === 'KP223').map(({ summary }) => summary);
 
 it.each([
-  ['source and peer are swapped', unicast(2, peer, own)],
-  ['only the peer is wrong', unicast(2, third, own)],
-  ['the instance has no source', unicast(2, undefined, own)],
+  ['source and peer are swapped', buildUnicastInstance(2, peer, own)],
+  ['only the peer is wrong', buildUnicastInstance(2, third, own)],
+  ['the instance has no source', buildUnicastInstance(2, undefined, own)],
 ])('a peer that is the source of another instance is reported once: %s', (_, second) => {
-  const translation = translateAlone(first + second);
+  const translation = translateSingleFile(first + second);
   const summary = `${own} is a unicast peer of VI_2 and the source address of VI_1 in the same file`;
-  expect(summaries(translation)).toEqual([summary]);
+  expect(listWrongPeerWarnings(translation)).toEqual([summary]);
   expect(translation.plan?.faults).toMatchObject([{ summary }]);
 });
 
 it('a VIP as a peer is reported, unless the other node owns that address', () => {
-  const lb2 = unicast(1, peer, '192.0.2.1');
-  expect(summaries(translateAlone(lb2))).toEqual([
+  const lb2 = buildUnicastInstance(1, peer, '192.0.2.1');
+  expect(listWrongPeerWarnings(translateSingleFile(lb2))).toEqual([
     '192.0.2.1 is a unicast peer of VI_1 and a VIP of VI_1 in the same file',
   ]);
-  const lb1 = unicast(1, '192.0.2.1', peer, { priority: 255 });
-  expect(summaries(translateNodes({ lb1, lb2 }))).toEqual([]);
+  const lb1 = buildUnicastInstance(1, '192.0.2.1', peer, { priority: 255 });
+  expect(listWrongPeerWarnings(translateNodes({ lb1, lb2 }))).toEqual([]);
 });
 
 it.each([
-  ['the instances agree', first + unicast(2, own, peer)],
+  ['the instances agree', first + buildUnicastInstance(2, own, peer)],
   [
     'each instance lists all nodes',
-    unicast(1, own, `${own} ${peer}`) + unicast(2, undefined, `${own} ${peer}`),
+    buildUnicastInstance(1, own, `${own} ${peer}`) + buildUnicastInstance(2, undefined, `${own} ${peer}`),
   ],
   [
     'link-local addresses are on different interfaces',
-    unicast(1, 'fe80::1', 'fe80::2', { addresses: ['2001:db8:1::9/64'] }) +
-      unicast(2, 'fe80::2', 'fe80::1', { addresses: ['2001:db8:2::9/64'], interface: 'eth1' }),
+    buildUnicastInstance(1, 'fe80::1', 'fe80::2', { addresses: ['2001:db8:1::9/64'] }) +
+      buildUnicastInstance(2, 'fe80::2', 'fe80::1', { addresses: ['2001:db8:2::9/64'], interface: 'eth1' }),
   ],
 ])('nothing is reported if %s', (_, text) => {
-  expect(summaries(translateAlone(text))).toEqual([]);
+  expect(listWrongPeerWarnings(translateSingleFile(text))).toEqual([]);
 });

@@ -1,7 +1,7 @@
 import { initCompanion, translate } from '../../src/translate.ts';
-import { memoryTree } from '../memory-tree.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
-import { companionOf } from './companion-of.ts';
+import { createMemoryTree } from '../memory-tree.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
+import { parseKp2pcmYaml } from './companion-of.ts';
 
 export const scripts =
   'vrrp_script ha {\nscript "killall -0 haproxy"\nweight -20\n}\nvrrp_script ng {\nscript "pidof nginx"\nweight 60\n}\n';
@@ -15,23 +15,26 @@ export const formatTrackScript = (...entries: readonly string[]) =>
  */
 export const buildTwoInstanceConfiguration = ([first, second]: readonly [number, number], more = '') =>
   scripts +
-  vrrpInstance({ id: 1, priority: first, lines: [formatTrackScript('ha', 'ng'), more] }) +
-  vrrpInstance({ id: 2, priority: second, lines: formatTrackScript('ha weight 0', 'ng') });
+  renderVrrpInstance({ id: 1, priority: first, lines: [formatTrackScript('ha', 'ng'), more] }) +
+  renderVrrpInstance({ id: 2, priority: second, lines: formatTrackScript('ha weight 0', 'ng') });
 
-export const inputOf = (text: (priorities: readonly [number, number]) => string) => ({
+export const buildTwoNodeInput = (buildConfiguration: (priorities: readonly [number, number]) => string) => ({
   nodes: ['lb1', 'lb2'].map((name) => ({ name, path: `${name}.conf`, named: true })),
   options: {},
-  files: memoryTree({ 'lb1.conf': text([150, 100]), 'lb2.conf': text([100, 150]) }),
+  files: createMemoryTree({
+    'lb1.conf': buildConfiguration([150, 100]),
+    'lb2.conf': buildConfiguration([100, 150]),
+  }),
 });
 
 /** Returns the `services` section that `kp2pcm init` suggests, with the comment signs removed. */
-export function readSuggestedServices(input: ReturnType<typeof inputOf>): string {
+export function readSuggestedServices(input: ReturnType<typeof buildTwoNodeInput>): string {
   const text = initCompanion(input).text ?? '';
   return text.slice(text.indexOf('# services:')).replace(/^# /gm, '');
 }
 
-export function translateWithServices(input: ReturnType<typeof inputOf>, services: string) {
-  const translation = translate({ ...input, options: { companion: companionOf(services) } });
+export function translateWithServices(input: ReturnType<typeof buildTwoNodeInput>, services: string) {
+  const translation = translate({ ...input, options: { companion: parseKp2pcmYaml(services) } });
   if (!translation.plan) throw new Error(JSON.stringify(translation.diagnostics));
   return { ...translation, plan: translation.plan };
 }

@@ -4,28 +4,32 @@ import { describe, expect, it } from 'vitest';
 import { translate } from '../../src/translate.ts';
 import { chooseScenarios } from '../../src/verify/scenarios.ts';
 import { requireTool } from '../require-tool.ts';
-import { describeUnannouncedDifferences, subjectOf, verifyWithCrmSimulate } from '../verify/play.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
+import {
+  describeUnannouncedDifferences,
+  toVerificationSubject,
+  verifyWithCrmSimulate,
+} from '../verify/play.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
 import {
   buildTwoInstanceConfiguration,
+  buildTwoNodeInput,
   formatTrackScript,
-  inputOf,
   readSuggestedServices,
   translateWithServices,
 } from './checked-pair.ts';
-import { companionOf } from './companion-of.ts';
+import { parseKp2pcmYaml } from './companion-of.ts';
 
 const agents = '/usr/lib/ocf/resource.d/heartbeat';
 
-const checksIn = ({ plan }: ReturnType<typeof translateWithServices>) =>
+const listCheckResourceIds = ({ plan }: ReturnType<typeof translateWithServices>) =>
   plan.resources.flatMap(({ id }) => (/^(?:check|process)-[^.]*(?<!-clone)$/.test(id) ? [id] : []));
-const clone = (neededBy: string) =>
+const buildClonedServiceYaml = (neededBy: string) =>
   `services:\n  web:\n    agent: systemd:haproxy\n    clone: true\n    needed-by: ${neededBy}\n`;
 
 describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a service in place of its checks', () => {
   it('with which Pacemaker holds the addresses where Keepalived did', async () => {
-    const input = inputOf((priorities) => buildTwoInstanceConfiguration(priorities));
-    const subject = subjectOf(translateWithServices(input, readSuggestedServices(input)));
+    const input = buildTwoNodeInput((priorities) => buildTwoInstanceConfiguration(priorities));
+    const subject = toVerificationSubject(translateWithServices(input, readSuggestedServices(input)));
     if (!subject) throw new Error('no subject');
     const { scenarios } = chooseScenarios(subject.elections, { count: 20, most: 40, seed: 3 });
     expect(scenarios.length).toBeGreaterThan(20);
@@ -35,8 +39,8 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a service in 
   it.each(['[VI_1, VI_2]', '{ VI_1: 5, VI_2: 100 }'])(
     'explains all that is different by its own weights: %s',
     async (neededBy) => {
-      const input = inputOf((priorities) => buildTwoInstanceConfiguration(priorities));
-      const subject = subjectOf(translateWithServices(input, clone(neededBy)));
+      const input = buildTwoNodeInput((priorities) => buildTwoInstanceConfiguration(priorities));
+      const subject = toVerificationSubject(translateWithServices(input, buildClonedServiceYaml(neededBy)));
       if (!subject) throw new Error('no subject');
       const { scenarios } = chooseScenarios(subject.elections, { count: 20, most: 40, seed: 3 });
       const report = await verifyWithCrmSimulate(subject, scenarios);
@@ -53,20 +57,23 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a service in 
     'that follows the instance runs on the other node when its holder dies, whatever its check weighs: %i',
     async (weight, difference) => {
       const script = `vrrp_script ng {\nscript "pidof nginx"\nweight ${weight}\n}\n`;
-      const input = inputOf(
-        ([priority]) => script + vrrpInstance({ priority, lines: formatTrackScript('ng') }),
+      const input = buildTwoNodeInput(
+        ([priority]) => script + renderVrrpInstance({ priority, lines: formatTrackScript('ng') }),
       );
-      const made = translateWithServices(input, 'services:\n  web:\n    follows: VI_1\n    nginx: {}\n');
-      expect(checksIn(made)).toEqual([]);
-      const subject = subjectOf(made);
+      const translation = translateWithServices(
+        input,
+        'services:\n  web:\n    follows: VI_1\n    nginx: {}\n',
+      );
+      expect(listCheckResourceIds(translation)).toEqual([]);
+      const subject = toVerificationSubject(translation);
       if (!subject) throw new Error('no subject');
-      const fails = (node: string) =>
+      const createScriptFailureEvent = (node: string) =>
         ({ kind: 'fails', node, object: { kind: 'script', name: 'ng' } }) as const;
       const report = await verifyWithCrmSimulate(subject, [
         [{ kind: 'dies', node: 'lb1' }],
-        [fails('lb1')],
-        [fails('lb2'), { kind: 'dies', node: 'lb1' }],
-        [fails('lb1'), fails('lb2')],
+        [createScriptFailureEvent('lb1')],
+        [createScriptFailureEvent('lb2'), { kind: 'dies', node: 'lb1' }],
+        [createScriptFailureEvent('lb1'), createScriptFailureEvent('lb2')],
       ]);
       expect(describeUnannouncedDifferences(report)).toBe('');
       expect(report.differences.map(({ sentence }) => sentence).join()).toContain(difference);
@@ -77,13 +84,13 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a service in 
 describe.skipIf(!requireTool('/usr/lib/ocf/resource.d/heartbeat/IPaddr2'))(
   'an agent that needs promotion',
   () => {
-    const findingsOf = (lines: string) => {
-      const companion = companionOf(`fencing: none\nservices:\n  one:\n${lines}`);
-      const made = translate({
-        ...inputOf((priorities) => buildTwoInstanceConfiguration(priorities)),
+    const listServiceDiagnostics = (lines: string) => {
+      const companion = parseKp2pcmYaml(`fencing: none\nservices:\n  one:\n${lines}`);
+      const translation = translate({
+        ...buildTwoNodeInput((priorities) => buildTwoInstanceConfiguration(priorities)),
         options: { companion },
       });
-      return made.diagnostics.filter(({ code }) => code.startsWith('KP44'));
+      return translation.diagnostics.filter(({ code }) => code.startsWith('KP44'));
     };
 
     it('is known by the action promote of its own metadata', () => {
@@ -95,10 +102,10 @@ describe.skipIf(!requireTool('/usr/lib/ocf/resource.d/heartbeat/IPaddr2'))(
       );
       expect(promoting.length).toBeGreaterThan(5);
       for (const name of promoting.filter((agent) => !alone.includes(agent)))
-        expect([name, findingsOf(`    clone: true\n    agent: ocf:heartbeat:${name}\n`)]).toMatchObject([
+        expect([
           name,
-          [{ code: 'KP443' }],
-        ]);
+          listServiceDiagnostics(`    clone: true\n    agent: ocf:heartbeat:${name}\n`),
+        ]).toMatchObject([name, [{ code: 'KP443' }]]);
     });
   },
 );

@@ -3,18 +3,19 @@ import { stringify } from 'yaml';
 import { readCompanion } from '../../src/companion/companion.ts';
 import { hasTypographicQuoteOrSpace } from '../../src/companion/read-yaml.ts';
 import { shownCompanion } from '../../src/companion/shown-companion.ts';
-import { fullCompanion } from './full-companion.ts';
+import { settingsWithEveryKey } from './full-companion.ts';
 
-const read = (text: string) => readCompanion(text, 'kp2pcm.yaml');
-const said = (text: string) => read(text).diagnostics.map(({ code, summary }) => `${code} ${summary}`);
+const readSettings = (text: string) => readCompanion(text, 'kp2pcm.yaml');
+const listDiagnostics = (text: string) =>
+  readSettings(text).diagnostics.map(({ code, summary }) => `${code} ${summary}`);
 
 /** Returns a kp2pcm.yaml with one IPMI fencing device. `line` is added to the settings of the device. */
-const device = (line: string) =>
+const buildFencingDeviceYaml = (line: string) =>
   `fencing:\n  devices:\n    d:\n      kind: ipmi\n      nodes: lb1\n      ${line}\n`;
 
 describe('a settings file', () => {
   it('is read into what the rules ask for', () => {
-    const { value } = read(stringify(fullCompanion));
+    const { value } = readSettings(stringify(settingsWithEveryKey));
     expect(value).toMatchObject({
       cluster: { tokenMs: { value: 1500, at: { line: 3, column: 10 } }, quorum: { value: 'stop' } },
       nodes: [{ name: { value: 'lb1' }, addresses: [{ value: '10.0.0.1' }, { value: 'fd00::1' }] }, {}],
@@ -62,7 +63,7 @@ describe('a settings file', () => {
   });
 
   it('says `fencing: none` where that is a decision', () => {
-    expect(read('fencing: none\n').value?.fencing).toMatchObject({
+    expect(readSettings('fencing: none\n').value?.fencing).toMatchObject({
       kind: 'none',
       at: { line: 1, column: 10 },
     });
@@ -75,7 +76,7 @@ describe('a settings file', () => {
     ['nothing at all', 'services:\n', 'KP433 services takes a mapping, not an empty value'],
     [
       'an odd time',
-      device('delay: soon'),
+      buildFencingDeviceYaml('delay: soon'),
       "KP433 fencing.devices.d.delay takes a time such as 10s, 500ms or 2min, not 'soon'",
     ],
     [
@@ -90,7 +91,7 @@ describe('a settings file', () => {
     ],
     [
       'a parameter that pcs would cut',
-      device('parameters: {"a=b": c}'),
+      buildFencingDeviceYaml('parameters: {"a=b": c}'),
       "KP433 'a=b' is not a parameter name of letters, digits, `_`, `-` and `.`",
     ],
     [
@@ -109,12 +110,12 @@ describe('a settings file', () => {
       "KP434 'after' cannot be used with 'follows'",
     ],
   ])('with %s is refused in words', (_what, text, message) => {
-    expect(said(text)).toEqual([message]);
+    expect(listDiagnostics(text)).toEqual([message]);
   });
 
   it('reports every mistake at once', () => {
     const text = 'cluster:\n  nmae: x\n  token: 1\nfencing: off\nservices: []\n';
-    expect(read(text).diagnostics.map(({ code, at }) => `${code} ${at?.line}`)).toEqual([
+    expect(readSettings(text).diagnostics.map(({ code, at }) => `${code} ${at?.line}`)).toEqual([
       ...['KP432 2', 'KP433 3', 'KP433 4', 'KP433 5'],
     ]);
   });
@@ -123,23 +124,23 @@ describe('a settings file', () => {
 const secret = 'hunter2-Pa55';
 
 describe('a secret in a settings file', () => {
-  const written = [
-    device(`parameters: {ip: 10.0.0.1, password: ${secret}}`),
-    device(`parameters: {ip: 10.0.0.1, password: "${secret}"}`),
-    device(`parameters:\n        passwd: ${secret}`),
-    device(`parameters:\n        "snmp_priv_passwd": '${secret}'`),
-    device(`parameters:\n        secret_key: |\n          ${secret}`),
-    device(`parameters:\n        password:\n          ${secret}`),
-    device(`parameters:\n        password:\n          - ${secret}`),
-    device(`parameters:\n        password: [${secret}]`),
-    device(`parameters:\n        password: {text: ${secret}}`),
-    device(`password: ${secret}`),
-    device(`parameters: {password: &p ${secret}}`),
+  const textsWithSecret = [
+    buildFencingDeviceYaml(`parameters: {ip: 10.0.0.1, password: ${secret}}`),
+    buildFencingDeviceYaml(`parameters: {ip: 10.0.0.1, password: "${secret}"}`),
+    buildFencingDeviceYaml(`parameters:\n        passwd: ${secret}`),
+    buildFencingDeviceYaml(`parameters:\n        "snmp_priv_passwd": '${secret}'`),
+    buildFencingDeviceYaml(`parameters:\n        secret_key: |\n          ${secret}`),
+    buildFencingDeviceYaml(`parameters:\n        password:\n          ${secret}`),
+    buildFencingDeviceYaml(`parameters:\n        password:\n          - ${secret}`),
+    buildFencingDeviceYaml(`parameters:\n        password: [${secret}]`),
+    buildFencingDeviceYaml(`parameters:\n        password: {text: ${secret}}`),
+    buildFencingDeviceYaml(`password: ${secret}`),
+    buildFencingDeviceYaml(`parameters: {password: &p ${secret}}`),
     `services: {db: {agent: "ocf:heartbeat:mysql", follows: A, parameters: {test_passwd: ${secret}}}}\n`,
   ];
 
-  it.each(written)('is refused and in no message or frame: %j', (text) => {
-    const { value, diagnostics } = read(text);
+  it.each(textsWithSecret)('is refused and in no message or frame: %j', (text) => {
+    const { value, diagnostics } = readSettings(text);
     expect(value).toBeUndefined();
     expect(diagnostics.length).toBeGreaterThan(0);
     expect(JSON.stringify(diagnostics)).not.toContain(secret);
@@ -147,13 +148,13 @@ describe('a secret in a settings file', () => {
   });
 
   it.each([
-    device(`password: ${secret}\n  bad`),
-    device(`parameters:\n\tpassword: ${secret}`),
-    device(`parameters: {password: "${secret}`),
-    device(`parameters:\n        passwrod: ${secret}`),
-    device(`parameters:\n        Password: @${secret}`),
+    buildFencingDeviceYaml(`password: ${secret}\n  bad`),
+    buildFencingDeviceYaml(`parameters:\n\tpassword: ${secret}`),
+    buildFencingDeviceYaml(`parameters: {password: "${secret}`),
+    buildFencingDeviceYaml(`parameters:\n        passwrod: ${secret}`),
+    buildFencingDeviceYaml(`parameters:\n        Password: @${secret}`),
   ])('is in no message or frame of a text that is no settings file: %j', (text) => {
-    const { diagnostics } = read(text);
+    const { diagnostics } = readSettings(text);
     expect(diagnostics.length).toBeGreaterThan(0);
     expect(JSON.stringify(diagnostics)).not.toContain(secret);
     expect(shownCompanion(text).join('\n')).not.toContain(secret);
@@ -161,20 +162,22 @@ describe('a secret in a settings file', () => {
 
   it('is no secret where a file, a program or a time stands', () => {
     const text = [
-      device('parameters:\n        password_script: /usr/local/sbin/p\n        identity_file: /root/key'),
+      buildFencingDeviceYaml(
+        'parameters:\n        password_script: /usr/local/sbin/p\n        identity_file: /root/key',
+      ),
       'cluster:\n  token: 1500ms\n',
     ];
     for (const each of text) {
-      expect(said(each)).toEqual([]);
+      expect(listDiagnostics(each)).toEqual([]);
       expect(shownCompanion(each).join('\n')).toBe(each);
     }
   });
 
   it('is shown as a reference where it is one', () => {
-    const text = device(
+    const text = buildFencingDeviceYaml(
       'parameters:\n        password:\n          file: /root/x\n        passwd: { environment: X }',
     );
-    expect(said(text)).toEqual([]);
+    expect(listDiagnostics(text)).toEqual([]);
     expect(shownCompanion(text).join('\n')).toBe(text);
   });
 });

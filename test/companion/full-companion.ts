@@ -1,5 +1,5 @@
 /** The content of a kp2pcm.yaml that uses every supported key, as a JavaScript object. */
-export const fullCompanion = {
+export const settingsWithEveryKey = {
   cluster: { name: 'web', token: '1500ms', quorum: 'stop' },
   nodes: {
     lb1: { addresses: ['10.0.0.1', 'fd00::1'] },

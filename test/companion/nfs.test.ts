@@ -2,27 +2,33 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { reportUnsupportedByPlainScripts } from '../../src/emit/plain/refusals.ts';
 import { parseExports } from '../../src/keepalived/services/storage-files.ts';
-import { getPlanResourceIndex } from '../../src/plan/contents.ts';
+import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import { initCompanion, translate } from '../../src/translate.ts';
 import type { TranslateInput } from '../../src/translation.ts';
-import { cases, translationInput } from '../fixtures.ts';
-import { codesOf, memoryTree } from '../memory-tree.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
-import { companionOf } from './companion-of.ts';
+import { buildTranslateInputForFixture, cases } from '../fixtures.ts';
+import { createMemoryTree, listDiagnosticCodes } from '../memory-tree.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
+import { parseKp2pcmYaml } from './companion-of.ts';
 
 /**
  * Returns the translation input for two identical nodes. `lines` are added to their vrrp_instance. `files` are
  * additional files on each node, such as /etc/exports.
  */
-function pairWith(lines: readonly string[], files: Readonly<Record<string, string>> = {}): TranslateInput {
+function buildTwoNodeInput(
+  lines: readonly string[],
+  files: Readonly<Record<string, string>> = {},
+): TranslateInput {
   const check = 'vrrp_script chk {\nscript "systemctl is-active nfs-server"\ninterval 2\n}\n';
-  const own = { ...files, '/etc/keepalived/keepalived.conf': check + vrrpInstance({ id: 50, lines }) };
+  const nodeFiles = {
+    ...files,
+    '/etc/keepalived/keepalived.conf': check + renderVrrpInstance({ id: 50, lines }),
+  };
   const names = ['lb1', 'lb2'];
-  const all = names.flatMap((name) => Object.entries(own).map(([path, text]) => [name + path, text]));
+  const all = names.flatMap((name) => Object.entries(nodeFiles).map(([path, text]) => [name + path, text]));
   const nodeOf = (name: string) => ({ name, path: `${name}/etc/keepalived/keepalived.conf`, named: true });
   return {
     nodes: names.map((name) => ({ ...nodeOf(name), absoluteIncludes: 'own-tree' })),
-    files: memoryTree(Object.fromEntries(all)),
+    files: createMemoryTree(Object.fromEntries(all)),
     options: {},
   };
 }
@@ -38,11 +44,12 @@ const service = `services:
       exports: [{ directory: /data/share, clients: "*" }]
 `;
 
-const translateWith = (input: TranslateInput, settings: string) =>
-  translate({ ...input, options: { companion: companionOf(settings) } });
-const storageCodes = (input: TranslateInput, settings = '') =>
-  codesOf(translateWith(input, settings)).filter((code) => code.startsWith('KP50'));
-const takeProposals = (input: TranslateInput) => (initCompanion(input).text ?? '').replace(/^# /gm, '');
+const translateWithSettings = (input: TranslateInput, settings: string) =>
+  translate({ ...input, options: { companion: parseKp2pcmYaml(settings) } });
+const listStorageDiagnosticCodes = (input: TranslateInput, settings = '') =>
+  listDiagnosticCodes(translateWithSettings(input, settings)).filter((code) => code.startsWith('KP50'));
+const readSuggestedSettings = (input: TranslateInput) =>
+  (initCompanion(input).text ?? '').replace(/^# /gm, '');
 
 const stateScript = `#!/bin/bash
 DISK=/dev/drbd0
@@ -63,28 +70,34 @@ esac
 
 describe('the translation', () => {
   it('repeats the warning about a mount without fencing as a task of the report', () => {
-    const steps = translate(pairWith([tracked, ...mounting])).plan?.manualSteps ?? [];
+    const steps = translate(buildTwoNodeInput([tracked, ...mounting])).plan?.manualSteps ?? [];
     const step = steps.find(({ title }) => title === 'Let the cluster manage the disk');
     expect(step?.instruction).toMatch(/mounts \/dev\/sdb1.*destroys the data/);
   });
 
   it('names an NFS server, and warns of a mount without fencing', () => {
-    expect(storageCodes(pairWith([tracked, ...mounting]))).toEqual(['KP500', 'KP501']);
+    expect(listStorageDiagnosticCodes(buildTwoNodeInput([tracked, ...mounting]))).toEqual(['KP500', 'KP501']);
   });
 
   it('warns of a mount in a notify script with fencing too', () => {
-    expect(storageCodes(pairWith(mounting), fencing)).toEqual(['KP502']);
+    expect(listStorageDiagnosticCodes(buildTwoNodeInput(mounting), fencing)).toEqual(['KP502']);
   });
 
   it.each(['files:/export /mnt', '-t cifs //files/share /mnt', '--bind /a /b', '-o remount,rw /data'])(
     'does not take mount %s for a shared disk',
-    (words) => expect(storageCodes(pairWith([`notify_master "/bin/mount ${words}"`]))).toEqual([]),
+    (words) =>
+      expect(listStorageDiagnosticCodes(buildTwoNodeInput([`notify_master "/bin/mount ${words}"`]))).toEqual(
+        [],
+      ),
   );
 
   it('gives the usual group with the usual intervals, and no agent of kp2pcm', () => {
-    const { plan, diagnostics } = translateWith(pairWith([tracked, ...mounting]), fencing + service);
+    const { plan, diagnostics } = translateWithSettings(
+      buildTwoNodeInput([tracked, ...mounting]),
+      fencing + service,
+    );
     if (!plan) throw new Error('no plan');
-    const { primitive, primitives } = getPlanResourceIndex(plan);
+    const { primitive, primitives } = getResourceLookupTables(plan);
     const members = plan.resources.flatMap((resource) => (resource.kind === 'group' ? resource.members : []));
     const described = members.map((id) => {
       const monitor = primitive(id)?.operations.find(({ name }) => name === 'monitor');
@@ -107,7 +120,9 @@ describe('the translation', () => {
       '/etc/nfs.conf.d/kp2pcm.conf',
     ]);
     expect(diagnostics.find(({ code }) => code === 'KP354')?.detail).toContain('the VIPs are down too');
-    expect(codesOf({ diagnostics }).filter((code) => /^KP(?:355|381|50.)$/.test(code))).toEqual(['KP503']);
+    expect(listDiagnosticCodes({ diagnostics }).filter((code) => /^KP(?:355|381|50.)$/.test(code))).toEqual([
+      'KP503',
+    ]);
   });
 
   it.each([
@@ -119,8 +134,11 @@ describe('the translation', () => {
     ['DRBD, which the instance does not follow', 'drbdadm primary r0\nmount /data\n'],
     ['an unknown content', undefined],
   ])('still runs a notify script with %s', (_, text) => {
-    const input = pairWith(['notify_master /opt/up.sh'], text === undefined ? {} : { '/opt/up.sh': text });
-    const { plan } = translateWith(input, fencing + service);
+    const input = buildTwoNodeInput(
+      ['notify_master /opt/up.sh'],
+      text === undefined ? {} : { '/opt/up.sh': text },
+    );
+    const { plan } = translateWithSettings(input, fencing + service);
     expect(plan?.resources.map(({ id }) => id)).toContain('notify-VI_50');
     expect(plan?.manualSteps.map(({ title }) => title)).toContain(
       'Remove nfs from the notify scripts of VI_50',
@@ -130,42 +148,43 @@ describe('the translation', () => {
 
 describe('kp2pcm init', () => {
   it('says that an fsid is new if /etc/exports has none', () => {
-    const draftWith = (options: string) =>
-      initCompanion(pairWith([tracked, ...mounting], { '/etc/exports': `/data *(${options})\n` })).text;
-    expect(draftWith('rw')).toContain('The fsid of /data is new.');
-    expect(draftWith('rw,fsid=7')).not.toContain('is new.');
+    const runInitWithExportOptions = (options: string) =>
+      initCompanion(buildTwoNodeInput([tracked, ...mounting], { '/etc/exports': `/data *(${options})\n` }))
+        .text;
+    expect(runInitWithExportOptions('rw')).toContain('The fsid of /data is new.');
+    expect(runInitWithExportOptions('rw,fsid=7')).not.toContain('is new.');
   });
 
   it('proposes the services of the example in docs/nfs.md', () => {
     const fixture = cases.find(({ name }) => name === 'companion/nfs-three-nodes');
     if (!fixture) throw new Error('no fixture');
-    const input = translationInput(fixture);
+    const input = buildTranslateInputForFixture(fixture);
     const settings = readFileSync(`${fixture.folder}/kp2pcm.yaml`, 'utf8');
-    const servicesIn = (text: string) =>
-      companionOf(text).services.map(({ what }) =>
+    const serializeServices = (text: string) =>
+      parseKp2pcmYaml(text).services.map(({ what }) =>
         JSON.stringify(what, (key, value) => (key === 'at' ? undefined : value)),
       );
-    expect(servicesIn(takeProposals(input))).toEqual(servicesIn(settings));
+    expect(serializeServices(readSuggestedSettings(input))).toEqual(serializeServices(settings));
     expect(readFileSync(new URL('../../docs/nfs.md', import.meta.url), 'utf8')).toContain(settings);
   });
 
   it('marks the values that only the commands cannot give as examples', () => {
-    const text = initCompanion(pairWith([tracked, ...mounting])).text ?? '';
+    const text = initCompanion(buildTwoNodeInput([tracked, ...mounting])).text ?? '';
     expect(text).toContain('These values are examples: type.');
     expect(text).toContain('The export is an example');
-    expect(companionOf(text.replace(/^# /gm, '')).services).toMatchObject([
+    expect(parseKp2pcmYaml(text.replace(/^# /gm, '')).services).toMatchObject([
       { what: { nfs: { filesystem: { device: '/dev/sdb1', directory: '/data' } } } },
     ]);
   });
 
   it('reads a script file with DRBD, and its proposal replaces that script', () => {
     const exports = '/srv/nfs/a 10.0.0.0/8(rw) backup(ro)\n/srv/nfs/b *(ro,fsid=1)\n';
-    const input = pairWith(['notify /opt/state.sh'], {
+    const input = buildTwoNodeInput(['notify /opt/state.sh'], {
       '/opt/state.sh': stateScript,
       '/etc/exports': exports,
     });
-    const proposals = takeProposals(input);
-    expect(companionOf(proposals)).toMatchObject({
+    const proposals = readSuggestedSettings(input);
+    expect(parseKp2pcmYaml(proposals)).toMatchObject({
       instances: [{ follows: { value: 'drbd-r0-clone' } }],
       services: [
         {
@@ -178,8 +197,10 @@ describe('kp2pcm init', () => {
         },
       ],
     });
-    expect(storageCodes(input, proposals)).toEqual(['KP503']);
-    expect(translateWith(input, proposals).plan?.resources.map(({ id }) => id)).not.toContain('notify-VI_50');
+    expect(listStorageDiagnosticCodes(input, proposals)).toEqual(['KP503']);
+    expect(translateWithSettings(input, proposals).plan?.resources.map(({ id }) => id)).not.toContain(
+      'notify-VI_50',
+    );
   });
 });
 

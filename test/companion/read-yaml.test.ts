@@ -4,21 +4,21 @@ import { readCompanion } from '../../src/companion/companion.ts';
 import { maxCharacters, readYaml } from '../../src/companion/read-yaml.ts';
 import type { YamlValue } from '../../src/companion/shape.ts';
 
-const read = (text: string) => readYaml(text, 'kp2pcm.yaml');
-const found = (text: string) =>
-  read(text).diagnostics.map(({ code, at }) => (at ? `${code} ${at.line}:${at.column}` : code));
+const parseYamlText = (text: string) => readYaml(text, 'kp2pcm.yaml');
+const listErrorCodesAndPositions = (text: string) =>
+  parseYamlText(text).diagnostics.map(({ code, at }) => (at ? `${code} ${at.line}:${at.column}` : code));
 
-function plainOf(value: YamlValue | undefined): unknown {
+function toPlainValue(value: YamlValue | undefined): unknown {
   if (!value) return undefined;
   if (value.kind === 'scalar') return value.text;
-  if (value.kind === 'list') return value.items.map(plainOf);
-  return Object.fromEntries(value.entries.map(({ key, value: inner }) => [key, plainOf(inner)]));
+  if (value.kind === 'list') return value.items.map(toPlainValue);
+  return Object.fromEntries(value.entries.map(({ key, value: inner }) => [key, toPlainValue(inner)]));
 }
 
 describe('a YAML document', () => {
   it('keeps every scalar as the text that stands there', () => {
     const text = 'a: 4.10\nb: yes\nc: 0x1F\nd: ~\ne:\nf: "5"\ng: 12:30\nh: 010\n';
-    expect(plainOf(read(text).value)).toEqual({
+    expect(toPlainValue(parseYamlText(text).value)).toEqual({
       ...{ a: '4.10', b: 'yes', c: '0x1F', d: '~', e: '', f: '5', g: '12:30', h: '010' },
     });
   });
@@ -44,14 +44,14 @@ describe('a YAML document', () => {
       ]),
     ],
   ])('with %s is read', (_what, text, value) => {
-    expect(found(text)).toEqual([]);
-    expect(plainOf(read(text).value)).toEqual(value);
+    expect(listErrorCodesAndPositions(text)).toEqual([]);
+    expect(toPlainValue(parseYamlText(text).value)).toEqual(value);
   });
 
   it.each(['', '\n', '# nothing\n', '---\n'])(
     'without content (%j) has no value, and that is no error',
     (text) => {
-      expect(found(text)).toEqual([]);
+      expect(listErrorCodesAndPositions(text)).toEqual([]);
       expect(readCompanion(text, 'kp2pcm.yaml').value).toEqual({
         ...{ file: 'kp2pcm.yaml', cluster: {}, nodes: [], services: [] },
       });
@@ -82,14 +82,16 @@ describe('a YAML document', () => {
     ],
     ['more than a settings file has', `a: ${'x'.repeat(maxCharacters)}`, ['KP430']],
   ])('with %s is refused at its place', (_what, text, codes) => {
-    expect(found(text)).toEqual(codes);
+    expect(listErrorCodesAndPositions(text)).toEqual(codes);
   });
 
   it('with aliases of aliases of aliases is refused', () => {
     const levels = Array.from({ length: 20 }, (_, level) =>
       level === 0 ? 'l0: &l0 [x, x]' : `l${level}: &l${level} [*l${level - 1}, *l${level - 1}]`,
     );
-    expect(found(`${levels.join('\n')}\n`).map((entry) => entry.slice(0, 5))).toEqual(['KP436']);
+    expect(listErrorCodesAndPositions(`${levels.join('\n')}\n`).map((entry) => entry.slice(0, 5))).toEqual([
+      'KP436',
+    ]);
   });
 
   it('of any text gives a value or an error, and no exception', () => {

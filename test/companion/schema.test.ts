@@ -3,8 +3,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { companionSchema, readCompanion } from '../../src/companion/companion.ts';
-import { fieldsOf, noteFields } from '../docs/schema-fields.ts';
-import { fullCompanion } from './full-companion.ts';
+import { collectUsedFieldPaths, listSchemaFieldPaths } from '../docs/schema-fields.ts';
+import { settingsWithEveryKey } from './full-companion.ts';
 
 const schema = companionSchema();
 // Turn off Ajv's strictTypes and strictRequired checks. They would reject valid parts of the schema, such as a rule
@@ -16,7 +16,7 @@ const validate = new Ajv2020({
   strictRequired: false,
 }).compile(schema);
 
-const isRead = (text: string) => readCompanion(text, 'kp2pcm.yaml').value !== undefined;
+const isAcceptedByKp2pcm = (text: string) => readCompanion(text, 'kp2pcm.yaml').value !== undefined;
 
 type Json = string | number | boolean | null | readonly Json[] | { readonly [key: string]: Json };
 
@@ -24,7 +24,7 @@ type Json = string | number | boolean | null | readonly Json[] | { readonly [key
  * Values to insert at random positions in kp2pcm.yaml. They are a mix, so that some changed files are valid and most
  * are not.
  */
-const odd: readonly Json[] = [
+const sampleValues: readonly Json[] = [
   ...[
     '',
     'x',
@@ -55,11 +55,19 @@ const odd: readonly Json[] = [
   ],
 ];
 
-const keys = [...new Set(keysOf(fullCompanion)), 'passwd', 'constructor', '__proto__', 'a=b', ' ', 'x'];
+const keys = [
+  ...new Set(listKeysRecursively(settingsWithEveryKey)),
+  'passwd',
+  'constructor',
+  '__proto__',
+  'a=b',
+  ' ',
+  'x',
+];
 
-function keysOf(value: Json): string[] {
+function listKeysRecursively(value: Json): string[] {
   if (typeof value !== 'object' || value === null) return [];
-  return Object.entries(value).flatMap(([key, inner]) => [key, ...keysOf(inner as Json)]);
+  return Object.entries(value).flatMap(([key, inner]) => [key, ...listKeysRecursively(inner as Json)]);
 }
 
 interface Change {
@@ -75,12 +83,12 @@ const changes = fc.array(
     place: fc.nat(200),
     how: fc.constantFrom('replace', 'remove', 'rename', 'add' as const),
     key: fc.constantFrom(...keys),
-    value: fc.constantFrom(...odd),
+    value: fc.constantFrom(...sampleValues),
   }),
   { minLength: 1, maxLength: 3 },
 ) as fc.Arbitrary<Change[]>;
 
-function changed(document: Json, { place, how, key, value }: Change): Json {
+function applyChange(document: Json, { place, how, key, value }: Change): Json {
   let at = -1;
   const visit = (node: Json): Json => {
     if (typeof node !== 'object' || node === null) return node;
@@ -112,38 +120,38 @@ function changed(document: Json, { place, how, key, value }: Change): Json {
 
 describe('the schema of kp2pcm.yaml', () => {
   it('takes a file with every key, and so does kp2pcm', () => {
-    validate(fullCompanion);
+    validate(settingsWithEveryKey);
     expect(validate.errors ?? []).toEqual([]);
-    expect(readCompanion(stringify(fullCompanion), 'kp2pcm.yaml').diagnostics).toEqual([]);
+    expect(readCompanion(stringify(settingsWithEveryKey), 'kp2pcm.yaml').diagnostics).toEqual([]);
   });
 
   it('has a key for everything that the file with every key says, and no more', () => {
     const seen = new Set<string>();
-    const document = schema as unknown as Parameters<typeof noteFields>[1];
-    noteFields(fullCompanion, document, seen);
-    expect(fieldsOf(document).filter((field) => field.startsWith('document.') && !seen.has(field))).toEqual(
-      [],
-    );
+    const document = schema as unknown as Parameters<typeof collectUsedFieldPaths>[1];
+    collectUsedFieldPaths(settingsWithEveryKey, document, seen);
     expect(
-      fieldsOf(document)
+      listSchemaFieldPaths(document).filter((field) => field.startsWith('document.') && !seen.has(field)),
+    ).toEqual([]);
+    expect(
+      listSchemaFieldPaths(document)
         .map((field) => field.split('.').at(-1))
         .filter((key) => !keys.includes(key ?? '')),
     ).toEqual([]);
   });
 
   it('accepts and refuses what kp2pcm accepts and refuses', () => {
-    let [taken, refused] = [0, 0];
+    let [acceptedCount, refusedCount] = [0, 0];
     fc.assert(
       fc.property(changes, (list) => {
-        const document = list.reduce(changed, fullCompanion as Json);
+        const document = list.reduce(applyChange, settingsWithEveryKey as Json);
         const valid = validate(document);
-        expect(isRead(stringify(document)), stringify(document)).toBe(valid);
-        if (valid) taken++;
-        else refused++;
+        expect(isAcceptedByKp2pcm(stringify(document)), stringify(document)).toBe(valid);
+        if (valid) acceptedCount++;
+        else refusedCount++;
       }),
       { numRuns: 250 },
     );
     // Make sure that the random changes produced both valid and invalid documents, or the test would prove little.
-    expect(Math.min(taken, refused)).toBeGreaterThan(20);
+    expect(Math.min(acceptedCount, refusedCount)).toBeGreaterThan(20);
   });
 });

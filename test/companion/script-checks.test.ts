@@ -2,16 +2,20 @@ import { describe, expect, it } from 'vitest';
 import { readCompanion } from '../../src/companion/companion.ts';
 import { initCompanion, translate } from '../../src/translate.ts';
 import type { TranslateInput, TranslateOptions, Translation } from '../../src/translation.ts';
-import { codesOf, memoryTree } from '../memory-tree.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
-import { companionOf } from './companion-of.ts';
+import { createMemoryTree, listDiagnosticCodes } from '../memory-tree.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
+import { parseKp2pcmYaml } from './companion-of.ts';
 
 /**
  * Returns the translation input for two nodes whose only track script runs `file`. If `content` is given, the input
  * also contains that script file for each node.
  */
-function pairWith(file: string, content?: string, options: TranslateOptions = {}): TranslateInput {
-  const text = `vrrp_script chk {\nscript ${file}\n}\n${vrrpInstance({ id: 50, lines: 'track_script {\nchk\n}' })}`;
+function buildInputWithTrackScript(
+  file: string,
+  content?: string,
+  options: TranslateOptions = {},
+): TranslateInput {
+  const text = `vrrp_script chk {\nscript ${file}\n}\n${renderVrrpInstance({ id: 50, lines: 'track_script {\nchk\n}' })}`;
   const names = ['lb1', 'lb2'];
   const pathOf = (name: string) => `${name}/etc/keepalived/keepalived.conf`;
   const files = names.flatMap((name) => [
@@ -20,62 +24,73 @@ function pairWith(file: string, content?: string, options: TranslateOptions = {}
   ]);
   return {
     nodes: names.map((name) => ({ name, path: pathOf(name), named: true, absoluteIncludes: 'own-tree' })),
-    files: memoryTree(Object.fromEntries(files)),
+    files: createMemoryTree(Object.fromEntries(files)),
     options,
   };
 }
 
-const agentsOf = ({ plan }: Translation) =>
+const listResourceAgents = ({ plan }: Translation) =>
   plan?.resources.flatMap((resource) => (resource.kind === 'primitive' ? resource.agent : [])) ?? [];
 
 const nginxScript = '/etc/keepalived/check_nginx.sh';
-const declared = companionOf('checks: { chk: { service: nginx.service } }');
+const settingsWithNginxCheck = parseKp2pcmYaml('checks: { chk: { service: nginx.service } }');
 
 describe('a check with a script file', () => {
   it('stays a check as long as kp2pcm.yaml does not name its service', () => {
-    const translation = translate(pairWith(nginxScript, undefined, { manageServices: true }));
-    expect(agentsOf(translation)).not.toContain('systemd:nginx');
+    const translation = translate(
+      buildInputWithTrackScript(nginxScript, undefined, { manageServices: true }),
+    );
+    expect(listResourceAgents(translation)).not.toContain('systemd:nginx');
     expect(translation.plan?.scripts?.map(({ path }) => path)).toContain(nginxScript);
   });
 
   it('becomes the service that kp2pcm.yaml names, and the nodes do not need the file', () => {
     const translation = translate(
-      pairWith(nginxScript, undefined, { manageServices: true, companion: declared }),
+      buildInputWithTrackScript(nginxScript, undefined, {
+        manageServices: true,
+        companion: settingsWithNginxCheck,
+      }),
     );
-    expect(agentsOf(translation)).toContain('systemd:nginx');
+    expect(listResourceAgents(translation)).toContain('systemd:nginx');
     expect(translation.plan?.resources.map(({ id }) => id)).not.toContain('check-chk');
     expect(translation.plan?.colocations).toMatchObject([{ with: 'nginx-clone', score: 'INFINITY' }]);
     expect(translation.plan?.scripts).toBeUndefined();
   });
 
   it('is offered for --manage-services once kp2pcm.yaml names its service', () => {
-    const { plan } = translate(pairWith(nginxScript, undefined, { companion: declared }));
+    const { plan } = translate(
+      buildInputWithTrackScript(nginxScript, undefined, { companion: settingsWithNginxCheck }),
+    );
     expect(plan?.offers).toEqual([{ check: 'check-chk', agent: 'systemd:nginx' }]);
   });
 
   it('is not reported for starting Keepalived once the cluster does not run it', () => {
     const content = 'pidof nginx && systemctl start keepalived\n';
-    expect(codesOf(translate(pairWith(nginxScript, content)))).toContain('KP383');
-    const options = { manageServices: true, companion: declared };
-    expect(codesOf(translate(pairWith(nginxScript, content, options)))).not.toContain('KP383');
+    expect(listDiagnosticCodes(translate(buildInputWithTrackScript(nginxScript, content)))).toContain(
+      'KP383',
+    );
+    const options = { manageServices: true, companion: settingsWithNginxCheck };
+    expect(
+      listDiagnosticCodes(translate(buildInputWithTrackScript(nginxScript, content, options))),
+    ).not.toContain('KP383');
   });
 
   it('must have the name of a tracked vrrp_script in kp2pcm.yaml', () => {
-    const companion = companionOf('checks: { chk2: { service: nginx } }');
-    const { diagnostics } = translate(pairWith(nginxScript, undefined, { companion }));
+    const companion = parseKp2pcmYaml('checks: { chk2: { service: nginx } }');
+    const { diagnostics } = translate(buildInputWithTrackScript(nginxScript, undefined, { companion }));
     expect(diagnostics.filter(({ code }) => code === 'KP439')).toMatchObject([{ help: 'known names: chk' }]);
   });
 
   it.each(['keepalived', 'keepalived.service', '-x', 'a b'])('cannot stand for the unit %s', (unit) => {
-    expect(codesOf(readCompanion(`checks: { chk: { service: "${unit}" } }`, 'kp2pcm.yaml'))).toEqual([
-      'KP433',
-    ]);
+    expect(
+      listDiagnosticCodes(readCompanion(`checks: { chk: { service: "${unit}" } }`, 'kp2pcm.yaml')),
+    ).toEqual(['KP433']);
   });
 });
 
 describe('kp2pcm init', () => {
-  const takeProposals = (input: TranslateInput) =>
-    companionOf((initCompanion(input).text ?? '').replace(/^# /gm, ''));
+  const readSuggestedSettings = (input: TranslateInput) =>
+    parseKp2pcmYaml((initCompanion(input).text ?? '').replace(/^# /gm, ''));
 
   it.each([
     [nginxScript, undefined, ['nginx']],
@@ -85,13 +100,15 @@ describe('kp2pcm init', () => {
     [nginxScript, 'pidof nginx && pidof haproxy\n', undefined],
     ['/opt/check_disk.sh', undefined, undefined],
   ])('proposes for %s with the content %j the services %j', (file, content, services) => {
-    expect(takeProposals(pairWith(file, content)).checks?.map(({ service }) => service)).toEqual(services);
+    expect(
+      readSuggestedSettings(buildInputWithTrackScript(file, content)).checks?.map(({ service }) => service),
+    ).toEqual(services);
   });
 
   it('proposes a service that replaces the check without --manage-services', () => {
-    const input = pairWith(nginxScript);
-    const translation = translate({ ...input, options: { companion: takeProposals(input) } });
-    expect(agentsOf(translation)).toContain('systemd:nginx');
+    const input = buildInputWithTrackScript(nginxScript);
+    const translation = translate({ ...input, options: { companion: readSuggestedSettings(input) } });
+    expect(listResourceAgents(translation)).toContain('systemd:nginx');
     expect(translation.plan?.resources.map(({ id }) => id)).not.toContain('check-chk');
   });
 });

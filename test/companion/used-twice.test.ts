@@ -1,38 +1,38 @@
 import { describe, expect, it } from 'vitest';
 import { assignFsids } from '../../src/mapping/services/service-resources.ts';
 import { translateNodes } from '../memory-tree.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
-import { companionOf } from './companion-of.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
+import { parseKp2pcmYaml } from './companion-of.ts';
 
-const apart = vrrpInstance({ id: 1 }) + vrrpInstance({ id: 2 });
-const together = `vrrp_sync_group G {\ngroup {\nVI_1\nVI_2\n}\n}\n${apart}`;
+const independentInstances = renderVrrpInstance({ id: 1 }) + renderVrrpInstance({ id: 2 });
+const instancesInSyncGroup = `vrrp_sync_group G {\ngroup {\nVI_1\nVI_2\n}\n}\n${independentInstances}`;
 
-const translated = (services: string, text = apart) =>
+const translateWithServices = (services: string, text = independentInstances) =>
   translateNodes(
     { lb1: text, lb2: text },
-    { companion: companionOf(`fencing: none\nservices:\n${services}`) },
+    { companion: parseKp2pcmYaml(`fencing: none\nservices:\n${services}`) },
   );
 
-const errors = (services: string, configuration?: string) =>
-  translated(services, configuration)
+const listErrorCodesAndLines = (services: string, configuration?: string) =>
+  translateWithServices(services, configuration)
     .diagnostics.filter(({ severity }) => severity === 'error')
     .map(({ code, at, notes }) => [code, at?.line, ...notes.map((note) => note.at?.line)]);
 
-const disk = (device: string, directory: string, type = 'ext4') =>
+const formatFilesystemYaml = (device: string, directory: string, type = 'ext4') =>
   `filesystem: { device: ${device}, directory: ${directory}, type: ${type} }`;
-const nfs = (name: string) => `nfs: { exports: [{ directory: /${name}, clients: "*" }] }`;
+const formatNfsExportYaml = (name: string) => `nfs: { exports: [{ directory: /${name}, clients: "*" }] }`;
 
 describe('two services', () => {
   it.each([
-    ['a disk', disk('/dev/x', '/a'), disk('/dev/x', '/b')],
-    ['a directory', disk('/dev/x', '/a'), disk('/dev/y', '/a/')],
+    ['a disk', formatFilesystemYaml('/dev/x', '/a'), formatFilesystemYaml('/dev/x', '/b')],
+    ['a directory', formatFilesystemYaml('/dev/x', '/a'), formatFilesystemYaml('/dev/y', '/a/')],
     [
       'a disk, by whatever agent',
-      disk('/dev/x', '/a'),
+      formatFilesystemYaml('/dev/x', '/a'),
       'agent: ocf:heartbeat:Filesystem, parameters: { device: /dev/x, directory: /b, fstype: xfs }',
     ],
-    ['the NFS server', nfs('a'), nfs('b')],
-    ['the NFS server, by its unit', nfs('a'), 'agent: systemd:nfs-server'],
+    ['the NFS server', formatNfsExportYaml('a'), formatNfsExportYaml('b')],
+    ['the NFS server, by its unit', formatNfsExportYaml('a'), 'agent: systemd:nfs-server'],
     ['the configuration of nginx', 'nginx: {}', 'nginx: { configuration: /etc/nginx/nginx.conf }'],
     ['the configuration of nginx, by its unit', 'agent: systemd:nginx', 'nginx: {}'],
     ['the configuration of Apache', 'agent: ocf:heartbeat:apache', 'agent: systemd:httpd'],
@@ -43,59 +43,69 @@ describe('two services', () => {
     ],
   ])('of different instances may not both have %s', (_what, one, other) => {
     const services = `  one: { follows: VI_1, ${one} }\n  two: { follows: VI_2, ${other} }\n`;
-    expect(errors(services)).toEqual([['KP450', 4, 3]]);
+    expect(listErrorCodesAndLines(services)).toEqual([['KP450', 4, 3]]);
   });
 
   it.each([
-    ['different disks', disk('/dev/x', '/a'), disk('/dev/y', '/b')],
-    ['a share of another server', disk('s:/x', '/a', 'nfs4'), disk('s:/x', '/b', 'nfs4')],
+    ['different disks', formatFilesystemYaml('/dev/x', '/a'), formatFilesystemYaml('/dev/y', '/b')],
+    [
+      'a share of another server',
+      formatFilesystemYaml('s:/x', '/a', 'nfs4'),
+      formatFilesystemYaml('s:/x', '/b', 'nfs4'),
+    ],
     ['an nginx with a configuration each', 'nginx: {}', 'nginx: { configuration: /etc/nginx/b.conf }'],
   ])('may have %s', (_what, one, other) => {
-    expect(errors(`  one: { follows: VI_1, ${one} }\n  two: { follows: VI_2, ${other} }\n`)).toEqual([]);
+    expect(
+      listErrorCodesAndLines(`  one: { follows: VI_1, ${one} }\n  two: { follows: VI_2, ${other} }\n`),
+    ).toEqual([]);
   });
 
   it('that move together may mount one disk in two places, and still not in one', () => {
-    const services = (directory: string) =>
-      `  one: { follows: VI_1, ${disk('/dev/x', '/a')} }\n  two: { follows: VI_2, ${disk('/dev/x', directory)} }\n`;
-    expect(errors(services('/b'), together)).toEqual([]);
-    expect(errors(services('/a'), together)).toEqual([['KP450', 4, 3]]);
+    const buildServicesOnOneDisk = (directory: string) =>
+      `  one: { follows: VI_1, ${formatFilesystemYaml('/dev/x', '/a')} }\n  two: { follows: VI_2, ${formatFilesystemYaml('/dev/x', directory)} }\n`;
+    expect(listErrorCodesAndLines(buildServicesOnOneDisk('/b'), instancesInSyncGroup)).toEqual([]);
+    expect(listErrorCodesAndLines(buildServicesOnOneDisk('/a'), instancesInSyncGroup)).toEqual([
+      ['KP450', 4, 3],
+    ]);
   });
 
   it('may export from two nodes at once by one server on every node', () => {
-    const part = (number: number) =>
-      `  disk${number}: { follows: VI_${number}, ${disk(`/dev/x${number}`, `/srv/${number}`)} }\n` +
+    const formatDiskAndExportYaml = (number: number) =>
+      `  disk${number}: { follows: VI_${number}, ${formatFilesystemYaml(`/dev/x${number}`, `/srv/${number}`)} }\n` +
       `  export${number}: { follows: VI_${number}, start: before, agent: ocf:heartbeat:exportfs, parameters: { directory: /srv/${number}, clientspec: "*", fsid: ${number} } }\n`;
     const server = '  server: { clone: true, agent: systemd:nfs-server, needed-by: [VI_1, VI_2] }\n';
-    expect(errors(server + part(1) + part(2))).toEqual([]);
+    expect(listErrorCodesAndLines(server + formatDiskAndExportYaml(1) + formatDiskAndExportYaml(2))).toEqual(
+      [],
+    );
   });
 });
 
 describe('services that start after each other', () => {
-  const chain = (...steps: readonly (readonly [string, string])[]) =>
+  const formatOrderedServices = (...steps: readonly (readonly [string, string])[]) =>
     steps
       .map(([name, after]) => `  ${name}: { clone: true, agent: "systemd:${name}", after: ${after} }\n`)
       .join('');
 
   it.each([
-    ['itself', chain(['a', 'a']), [['KP451', 3]]],
-    ['a pair', chain(['a', 'b'], ['b', 'a']), [['KP451', 3, 4]]],
+    ['itself', formatOrderedServices(['a', 'a']), [['KP451', 3]]],
+    ['a pair', formatOrderedServices(['a', 'b'], ['b', 'a']), [['KP451', 3, 4]]],
     [
       'three, and one that waits for them',
-      chain(['x', 'a'], ['a', 'b'], ['b', 'c'], ['c', 'a']),
+      formatOrderedServices(['x', 'a'], ['a', 'b'], ['b', 'c'], ['c', 'a']),
       [['KP451', 4, 5, 6]],
     ],
     [
       'no circle',
-      `${chain(['a', '[VI_1, b, c]'], ['b', 'c'])}  c: { clone: true, agent: "systemd:c" }\n`,
+      `${formatOrderedServices(['a', '[VI_1, b, c]'], ['b', 'c'])}  c: { clone: true, agent: "systemd:c" }\n`,
       [],
     ],
   ])('are refused with the places of the circle: %s', (_what, services, expected) => {
-    expect(errors(services)).toEqual(expected);
+    expect(listErrorCodesAndLines(services)).toEqual(expected);
   });
 });
 
 describe('exports', () => {
-  const given = (...fsids: readonly (string | undefined)[]) =>
+  const buildExportsWithFsids = (...fsids: readonly (string | undefined)[]) =>
     fsids.map((value) =>
       value === undefined
         ? {}
@@ -103,26 +113,28 @@ describe('exports', () => {
     );
 
   it('are numbered by their places around the numbers that are given', () => {
-    expect(assignFsids(given(undefined, '7', undefined))).toEqual(['1', '7', '3']);
-    expect(assignFsids(given(undefined, '1'))).toEqual(['10001', '1']);
+    expect(assignFsids(buildExportsWithFsids(undefined, '7', undefined))).toEqual(['1', '7', '3']);
+    expect(assignFsids(buildExportsWithFsids(undefined, '1'))).toEqual(['10001', '1']);
   });
 
   it('keep their numbers when another one is added', () => {
-    const before = given(undefined, '1', undefined);
+    const before = buildExportsWithFsids(undefined, '1', undefined);
     for (const added of [undefined, '5', '2'])
-      expect(assignFsids([...before, ...given(added)]).slice(0, 3)).toEqual(assignFsids(before));
+      expect(assignFsids([...before, ...buildExportsWithFsids(added)]).slice(0, 3)).toEqual(
+        assignFsids(before),
+      );
   });
 
   it('of different directories may not have one fsid', () => {
-    const exported = (second: string) =>
+    const formatExportsWithSameFsid = (second: string) =>
       `  a: { follows: VI_1, nfs: { exports: [ { directory: /x, clients: "10.0.0.1", fsid: 5 }, { directory: ${second}, clients: "10.0.0.2", fsid: "05" } ] } }\n`;
-    expect(errors(exported('/y'))).toEqual([['KP452', 3, 3]]);
-    expect(errors(exported('/x'))).toEqual([]);
+    expect(listErrorCodesAndLines(formatExportsWithSameFsid('/y'))).toEqual([['KP452', 3, 3]]);
+    expect(listErrorCodesAndLines(formatExportsWithSameFsid('/x'))).toEqual([]);
   });
 });
 
 describe('clients of NFSv3', () => {
-  const { plan } = translated(`  share: { follows: VI_1, ${nfs('a')} }\n`);
+  const { plan } = translateWithServices(`  share: { follows: VI_1, ${formatNfsExportYaml('a')} }\n`);
   if (!plan) throw new Error('no plan');
 
   it('are notified of their locks after the addresses have come, and not by the server before', () => {

@@ -1,11 +1,11 @@
 import { isReleaseAtLeast, type Release } from '../../grammar/source/release.ts';
-import { daemonReading } from './daemon-reading.ts';
-import { daemonServers, endOfCheckerDump } from './daemon-servers.ts';
-import { hasReachedInterfaces, hasSaidSessions, isWhole } from './dump.ts';
-import { missingInterfaces, type NamedThings } from './named-things.ts';
+import { parseVrrpAndBfdDumps } from './daemon-reading.ts';
+import { endOfCheckerDump, parseLvsDump } from './daemon-servers.ts';
+import { hasInterfacesSection, isBfdDumpComplete, isVrrpDumpComplete } from './dump.ts';
+import { findMissingInterfacesInLog, type HostRequirements } from './named-things.ts';
 import { endOfDump } from './old-dumps.ts';
-import type { Reading } from './reading.ts';
-import type { DaemonRun, Stage } from './stage.ts';
+import type { ParsedSettings } from './reading.ts';
+import type { DaemonRun, KeepalivedSandbox } from './stage.ts';
 
 /**
  * How Keepalived reacts to a configuration. It either runs (`accepted`) or exits with an error (`refused`). `crashes`
@@ -13,12 +13,12 @@ import type { DaemonRun, Stage } from './stage.ts';
  */
 export type Verdict = 'accepted' | 'refused' | 'crashes' | 'never ends';
 
-export interface Question {
+export interface DaemonRequest {
   readonly file: string;
   readonly configId: string;
-  readonly named: NamedThings;
+  readonly named: HostRequirements;
   /** The sandbox in which Keepalived runs. The configuration file must already have been copied into it. */
-  readonly stage: Stage;
+  readonly stage: KeepalivedSandbox;
   /** True if the file has LVS configuration, so that Keepalived's checker process must be run too. */
   readonly hasServers: boolean;
 }
@@ -27,8 +27,10 @@ export interface Question {
  * Runs the real Keepalived on a configuration file. Returns whether Keepalived accepts the file, and the values that it
  * parsed. The steps are `--config-test`, a dump of the VRRP process, and a dump of the LVS checker process.
  */
-export async function askDaemon(question: Question): Promise<{ verdict: Verdict; reading?: Reading }> {
-  const { file, configId, named, stage, hasServers } = question;
+export async function parseWithRealKeepalived(
+  request: DaemonRequest,
+): Promise<{ verdict: Verdict; reading?: ParsedSettings }> {
+  const { file, configId, named, stage, hasServers } = request;
   const { release } = stage.judge;
   const words = isReleaseAtLeast(release, '1.3.0') ? ['--config-id', configId] : [];
   const interfaces = [...named.interfaces];
@@ -36,40 +38,40 @@ export async function askDaemon(question: Question): Promise<{ verdict: Verdict;
   // because some interfaces can never be created.
   const canTest = isReleaseAtLeast(release, '2.0.4');
   for (let round = 0; canTest && round < 3; round++) {
-    const test = await stage.run(file, ['--config-test', ...words]);
+    const test = await stage.runKeepalived(file, ['--config-test', ...words]);
     // Skip the configuration test after a timeout. In 2.2.7 it can hang on a file with which the daemon runs normally.
     if (test.timedOut) break;
     if (hasCrashed(test)) return { verdict: 'crashes' };
-    const missing = missingInterfaces(test.output).filter((name) => !interfaces.includes(name));
+    const missing = findMissingInterfacesInLog(test.output).filter((name) => !interfaces.includes(name));
     if (missing.length > 0) {
       interfaces.push(...missing);
       stage.setInterfaces(interfaces);
       continue;
     }
     // Trust the exit status only from Keepalived 2.2 on. Older releases also report failure for a mere unknown keyword.
-    if (isReleaseAtLeast(release, '2.2.0') && isRefusal(test)) return { verdict: 'refused' };
+    if (isReleaseAtLeast(release, '2.2.0') && hasConfigTestFailed(test)) return { verdict: 'refused' };
     break;
   }
   const noBfd = isReleaseAtLeast(release, '2.0.0') ? ['--no_bfd'] : [];
   const log = ['--dont-fork', '--log-console', '--log-detail', '--dump-conf', ...words];
-  const isEnough = (output: string) => hasSaidEnough(output, release);
-  const run = await stage.run(file, ['--vrrp', ...noBfd, ...log], isEnough, dumpMs);
+  const isDumpComplete = (output: string) => hasVrrpDumpEnded(output, release);
+  const run = await stage.runKeepalived(file, ['--vrrp', ...noBfd, ...log], isDumpComplete, dumpTimeoutMs);
   // Up to Keepalived 2.0, the parent process keeps running after its VRRP process has rejected the configuration. For
   // these releases, a timeout therefore means that the file was refused.
-  const waits = !isReleaseAtLeast(release, '2.1.0');
+  const parentSurvivesRefusal = !isReleaseAtLeast(release, '2.1.0');
   // Treat a dump that has reached the list of interfaces as complete. That list comes last, and with very many
   // interfaces the time limit expires before it ends.
-  if (!isEnough(run.output) && !hasReachedInterfaces(run.output))
-    return { verdict: run.timedOut && !waits ? 'never ends' : 'refused' };
-  const sessions = named.hasBfd && isReleaseAtLeast(release, '2.2.0') ? await askForSessions(question) : '';
-  const reading = new Map(daemonReading(run.output, sessions, named.users, release));
+  if (!isDumpComplete(run.output) && !hasInterfacesSection(run.output))
+    return { verdict: run.timedOut && !parentSurvivesRefusal ? 'never ends' : 'refused' };
+  const sessions = named.hasBfd && isReleaseAtLeast(release, '2.2.0') ? await dumpBfdSessions(request) : '';
+  const reading = new Map(parseVrrpAndBfdDumps(run.output, sessions, named.users, release));
   // Read the virtual servers only from Keepalived 2.2 on, because older releases use other field names in the dump.
   if (hasServers && isReleaseAtLeast(release, '2.2.0')) {
     const options = ['--check', ...noBfd, ...log];
-    const { output, timedOut } = await stage.run(file, options, hasCheckersSaidEnough, dumpMs);
-    if (timedOut || output.includes(crash)) return { verdict: 'accepted', reading };
-    reading.set(checkerProcess, hasCheckersSaidEnough(output) ? 'runs' : 'ends');
-    for (const [key, value] of daemonServers(output, named.users)) reading.set(key, value);
+    const { output, timedOut } = await stage.runKeepalived(file, options, hasCheckerDumpEnded, dumpTimeoutMs);
+    if (timedOut || output.includes(checkerCrashMessage)) return { verdict: 'accepted', reading };
+    reading.set(checkerProcessKey, hasCheckerDumpEnded(output) ? 'runs' : 'ends');
+    for (const [key, value] of parseLvsDump(output, named.users)) reading.set(key, value);
   }
   return { verdict: 'accepted', reading };
 }
@@ -78,32 +80,32 @@ export async function askDaemon(question: Question): Promise<{ verdict: Verdict;
  * Runs Keepalived to get the configuration dump of its BFD process. This needs a separate run, because the dumps of the
  * BFD and VRRP processes would be mixed up in one log.
  */
-async function askForSessions({ file, configId, stage }: Question): Promise<string> {
+async function dumpBfdSessions({ file, configId, stage }: DaemonRequest): Promise<string> {
   const options = ['--check', '--dont-fork', '--log-console', '--log-detail', '--dump-conf'];
   const words = [...options, '--config-id', configId];
   // If no BFD session is configured, nothing marks the end of the dump. The run then ends at its time limit.
-  return (await stage.run(file, words, hasSaidSessions)).output;
+  return (await stage.runKeepalived(file, words, isBfdDumpComplete)).output;
 }
 
 /**
  * The time limit for a configuration dump. Without it, a dump of tens of thousands of LVS servers would take minutes.
  */
-const dumpMs = 15_000;
+const dumpTimeoutMs = 15_000;
 
 /**
  * The key that records whether Keepalived's LVS checker process ran. If the key is missing from the parsed values, they
  * contain no data about virtual servers.
  */
-export const checkerProcess = 'checker process';
+export const checkerProcessKey = 'checker process';
 
 /**
  * The log message for a crash of Keepalived's LVS checker process. The exit status does not show such a crash, because
  * the parent process keeps running and restarts the checker.
  */
-const crash = 'exited due to segmentation fault';
+const checkerCrashMessage = 'exited due to segmentation fault';
 
-export function hasCheckersSaidEnough(output: string): boolean {
-  return [endOfCheckerDump, 'keepalived has no configuration to run', crash].some((sign) =>
+export function hasCheckerDumpEnded(output: string): boolean {
+  return [endOfCheckerDump, 'keepalived has no configuration to run', checkerCrashMessage].some((sign) =>
     output.includes(sign),
   );
 }
@@ -112,8 +114,8 @@ export function hasCheckersSaidEnough(output: string): boolean {
  * True if Keepalived has logged its complete VRRP dump. Also true if Keepalived reports that it has nothing to run,
  * because no dump will follow in that case.
  */
-function hasSaidEnough(output: string, release: Release): boolean {
-  const isEnd = isReleaseAtLeast(release, '2.2.0') ? isWhole(output) : endOfDump.test(output);
+function hasVrrpDumpEnded(output: string, release: Release): boolean {
+  const isEnd = isReleaseAtLeast(release, '2.2.0') ? isVrrpDumpComplete(output) : endOfDump.test(output);
   return isEnd || output.includes('keepalived has no configuration to run');
 }
 
@@ -125,10 +127,10 @@ function hasCrashed({ status, signal }: DaemonRun): boolean {
  * True if the exit status of `keepalived --config-test` means that the file is rejected. Status 0 means no problems.
  * Statuses 5 and 6 mean problems that do not prevent Keepalived from running.
  */
-function isRefusal({ status }: DaemonRun): boolean {
-  if (status === undefined || status === stageFailed) throw new Error('the stage could not be set');
+function hasConfigTestFailed({ status }: DaemonRun): boolean {
+  if (status === undefined || status === sandboxFailureStatus) throw new Error('the stage could not be set');
   return ![0, 5, 6].includes(status);
 }
 
 /** The exit status of stage.sh when it cannot set up the sandbox for Keepalived. */
-const stageFailed = 99;
+const sandboxFailureStatus = 99;

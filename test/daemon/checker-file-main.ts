@@ -2,13 +2,13 @@
 // For each keepalived.conf in the directories, kp2pcm generates a reduced file with only the LVS part. This script
 // checks that the real Keepalived reads the same LVS configuration from both files.
 import { existsSync } from 'node:fs';
-import { compareCheckerFile } from './checker-file.ts';
-import { configIdsOf, configurationFiles } from './configuration-files.ts';
-import { findJudge } from './judge.ts';
-import { Stage } from './stage.ts';
+import { compareLvsOnlyFileWithOriginal } from './checker-file.ts';
+import { findConfigurationFiles, listConfigIdsToTest } from './configuration-files.ts';
+import { findKeepalivedBinary } from './judge.ts';
+import { KeepalivedSandbox } from './stage.ts';
 
 const paths = process.argv.slice(2);
-const judge = findJudge();
+const judge = findKeepalivedBinary();
 if (paths.length === 0 || !paths.every((path) => existsSync(path))) {
   process.stderr.write('usage: npm run compare:checker-file -- FOLDER-OR-FILE...\n');
   process.exitCode = 2;
@@ -16,12 +16,12 @@ if (paths.length === 0 || !paths.every((path) => existsSync(path))) {
   process.stderr.write('no keepalived can be asked here\n');
   process.exitCode = 2;
 } else {
-  const stage = new Stage(judge);
+  const stage = new KeepalivedSandbox(judge);
   const counts = { readings: 0, lines: 0, different: 0, unknown: 0 };
   try {
-    for (const file of paths.flatMap(configurationFiles)) {
-      for (const configId of configIdsOf(file)) {
-        const comparison = await compareCheckerFile(file, configId, stage);
+    for (const file of paths.flatMap(findConfigurationFiles)) {
+      for (const configId of listConfigIdsToTest(file)) {
+        const comparison = await compareLvsOnlyFileWithOriginal(file, configId, stage);
         if (!comparison) continue;
         counts.readings++;
         counts.lines += comparison.lines;

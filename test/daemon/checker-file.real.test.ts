@@ -1,29 +1,29 @@
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { type CheckerFileComparison, compareCheckerFile } from './checker-file.ts';
-import { configIdsOf, configurationFiles } from './configuration-files.ts';
-import { ownJudge } from './judge.ts';
-import { Stage } from './stage.ts';
+import { type CheckerFileComparison, compareLvsOnlyFileWithOriginal } from './checker-file.ts';
+import { findConfigurationFiles, listConfigIdsToTest } from './configuration-files.ts';
+import { findInstalledKeepalived } from './judge.ts';
+import { KeepalivedSandbox } from './stage.ts';
 
-const judge = ownJudge();
+const judge = findInstalledKeepalived();
 
 /**
  * The LVS configurations to test. lvs-defects.conf is excluded, because it triggers a Keepalived bug that mixes up the
  * health checkers of two servers.
  */
 const files = ['configurations', '../../fixtures/lvs']
-  .flatMap((name) => configurationFiles(fileURLToPath(new URL(name, import.meta.url))))
+  .flatMap((name) => findConfigurationFiles(fileURLToPath(new URL(name, import.meta.url))))
   .filter((file) => /lvs/.test(file) && !file.endsWith('/lvs-defects.conf'));
 
 describe.skipIf(!judge)('the file that is left for the checkers', () => {
   const comparisons: CheckerFileComparison[] = [];
   beforeAll(async () => {
     if (!judge) return;
-    const stage = new Stage(judge);
+    const stage = new KeepalivedSandbox(judge);
     try {
       for (const file of files) {
-        for (const configId of configIdsOf(file)) {
-          const comparison = await compareCheckerFile(file, configId, stage);
+        for (const configId of listConfigIdsToTest(file)) {
+          const comparison = await compareLvsOnlyFileWithOriginal(file, configId, stage);
           if (comparison) comparisons.push(comparison);
         }
       }

@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isReleaseAtLeast } from '../../grammar/source/release.ts';
 import { buildLvsOnlyKeepalivedConf } from '../../src/keepalived/lvs/checker-file.ts';
-import { hasCheckersSaidEnough } from './ask-daemon.ts';
-import { readFile } from './compare-file.ts';
+import { hasCheckerDumpEnded } from './ask-daemon.ts';
+import { parseFileWithKp2pcm } from './compare-file.ts';
 import { endOfCheckerDump } from './daemon-servers.ts';
-import { namedThings } from './named-things.ts';
-import { logEntries } from './old-dumps.ts';
-import type { Stage } from './stage.ts';
+import { collectHostRequirements } from './named-things.ts';
+import { splitLogIntoEntries } from './old-dumps.ts';
+import type { KeepalivedSandbox } from './stage.ts';
 
 /**
  * The result of comparing two configuration dumps of Keepalived. One dump is of the original keepalived.conf. The other
@@ -29,16 +29,16 @@ export interface CheckerFileComparison {
  * Checks that Keepalived reads the same LVS configuration from `file` and from the LVS-only file that kp2pcm generates.
  * Returns undefined if `file` has errors or no virtual servers.
  */
-export async function compareCheckerFile(
+export async function compareLvsOnlyFileWithOriginal(
   file: string,
   configId: string,
-  stage: Stage,
+  stage: KeepalivedSandbox,
 ): Promise<CheckerFileComparison | undefined> {
-  const dumps = await dumpsOf(file, configId, stage);
+  const dumps = await dumpOriginalAndLvsOnlyFile(file, configId, stage);
   if (!dumps) return undefined;
-  const [original, left] = dumps;
-  const unknown = !original || !left;
-  const differences = unknown ? [] : differenceOf(original, left);
+  const [original, lvsOnly] = dumps;
+  const unknown = !original || !lvsOnly;
+  const differences = unknown ? [] : diffDumps(original, lvsOnly);
   return { file, configId, lines: original?.length ?? 0, differences, unknown };
 }
 
@@ -46,33 +46,37 @@ export async function compareCheckerFile(
  * Returns Keepalived's dumps of the original file and of the generated LVS-only file. A dump is undefined if Keepalived
  * did not complete it.
  */
-async function dumpsOf(file: string, configId: string, stage: Stage) {
+async function dumpOriginalAndLvsOnlyFile(file: string, configId: string, stage: KeepalivedSandbox) {
   const { release } = stage.judge;
-  const read = readFile(file, configId, release);
-  const reduced = buildLvsOnlyKeepalivedConf(read.configuration);
-  if (!reduced || read.errors.length > 0) return undefined;
-  const named = namedThings(read.text, read.configuration);
-  stage.place(file, named, read.included);
-  const original = await dumpOf(file, configId, stage);
+  const parsed = parseFileWithKp2pcm(file, configId, release);
+  const reduced = buildLvsOnlyKeepalivedConf(parsed.configuration);
+  if (!reduced || parsed.errors.length > 0) return undefined;
+  const named = collectHostRequirements(parsed.text, parsed.configuration);
+  stage.installConfiguration(file, named, parsed.included);
+  const original = await dumpLvsConfiguration(file, configId, stage);
   const folder = mkdtempSync(join(tmpdir(), 'checker-file-'));
   try {
-    const place = join(folder, 'checker.conf');
-    writeFileSync(place, reduced.text);
-    stage.place(place, named, []);
-    return [original, await dumpOf(place, configId, stage)] as const;
+    const lvsOnlyPath = join(folder, 'checker.conf');
+    writeFileSync(lvsOnlyPath, reduced.text);
+    stage.installConfiguration(lvsOnlyPath, named, []);
+    return [original, await dumpLvsConfiguration(lvsOnlyPath, configId, stage)] as const;
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
-const dumpMs = 15_000;
+const dumpTimeoutMs = 15_000;
 
-async function dumpOf(file: string, configId: string, stage: Stage): Promise<string[] | undefined> {
+async function dumpLvsConfiguration(
+  file: string,
+  configId: string,
+  stage: KeepalivedSandbox,
+): Promise<string[] | undefined> {
   const noBfd = isReleaseAtLeast(stage.judge.release, '2.0.0') ? ['--no_bfd'] : [];
   const words = ['--check', ...noBfd, '--dont-fork', '--log-console', '--log-detail', '--dump-conf'];
   const id = ['--config-id', configId];
-  const { output } = await stage.run(file, [...words, ...id], hasCheckersSaidEnough, dumpMs);
-  const entries = logEntries(output);
+  const { output } = await stage.runKeepalived(file, [...words, ...id], hasCheckerDumpEnded, dumpTimeoutMs);
+  const entries = splitLogIntoEntries(output);
   const [start, end] = [
     entries.findIndex((entry) => entry.includes('------< Global definitions >------')),
     entries.findIndex((entry) => entry.includes(endOfCheckerDump)),
@@ -84,11 +88,11 @@ async function dumpOf(file: string, configId: string, stage: Stage): Promise<str
  * Returns the lines that only the original dump has (prefixed with `-`) and those that only the other dump has (`+`).
  * If both dumps have the same lines in a different order, returns one message that says so.
  */
-function differenceOf(original: readonly string[], left: readonly string[]): string[] {
-  const [before, after] = [original, left].map((lines) =>
-    lines.filter((line) => dumped.test(line) && !passing.test(line)),
+function diffDumps(original: readonly string[], lvsOnly: readonly string[]): string[] {
+  const [before, after] = [original, lvsOnly].map((lines) =>
+    lines.filter((line) => dumpLinePattern.test(line) && !ignoredLinePattern.test(line)),
   );
-  const only = (lines: readonly string[], others: readonly string[], sign: string) => {
+  const listUnmatchedLines = (lines: readonly string[], others: readonly string[], sign: string) => {
     const rest = new Map<string, number>();
     for (const line of others) rest.set(line, (rest.get(line) ?? 0) + 1);
     return lines.flatMap((line) => {
@@ -97,7 +101,10 @@ function differenceOf(original: readonly string[], left: readonly string[]): str
       return count > 0 ? [] : [`${sign} ${line}`];
     });
   };
-  const differences = [...only(before ?? [], after ?? [], '-'), ...only(after ?? [], before ?? [], '+')];
+  const differences = [
+    ...listUnmatchedLines(before ?? [], after ?? [], '-'),
+    ...listUnmatchedLines(after ?? [], before ?? [], '+'),
+  ];
   if (differences.length > 0 || before?.join('\n') === after?.join('\n')) return differences;
   return ['the same lines in another order'];
 }
@@ -106,13 +113,13 @@ function differenceOf(original: readonly string[], left: readonly string[]): str
  * Matches a line of Keepalived's configuration dump: a heading or an indented line. Other log messages are not
  * indented.
  */
-const dumped = /^(?: |------<)/;
+const dumpLinePattern = /^(?: |------<)/;
 
 /**
  * Matches dump lines that the comparison ignores. They show VRRP settings, or other settings that kp2pcm deliberately
  * leaves out of the LVS-only file.
  */
-const passing = new RegExp(
+const ignoredLinePattern = new RegExp(
   [
     'VRRP|vrrp| Gratuitous | LVS syncd syncid = ',
     ' Send emails for fault transitions = ',

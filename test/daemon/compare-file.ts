@@ -7,16 +7,16 @@ import { createDiskFileTree } from '../../src/cli/disk-file-tree.ts';
 import { buildConfigDocument } from '../../src/emit/config-document.ts';
 import type { NodeConfiguration } from '../../src/keepalived/node-configuration.ts';
 import { interpretKeepalivedConf } from '../../src/keepalived/understand.ts';
-import { askDaemon, checkerProcess, type Verdict } from './ask-daemon.ts';
-import { documentReading, documentServers } from './document-reading.ts';
+import { checkerProcessKey, parseWithRealKeepalived, type Verdict } from './ask-daemon.ts';
+import { buildExpectedLvsValues, buildExpectedVrrpValues } from './document-reading.ts';
 import { type Explanation, explanations } from './explained.ts';
-import { defaultUser, namedThings } from './named-things.ts';
-import { asDumped } from './old-dumps.ts';
-import { type ConfigNode, compareReadings, type Difference, type Reading } from './reading.ts';
-import type { Stage } from './stage.ts';
+import { collectHostRequirements, getDefaultScriptUser } from './named-things.ts';
+import { removeIncomparableSettings } from './old-dumps.ts';
+import { type ConfigNode, compareParsedSettings, type Difference, type ParsedSettings } from './reading.ts';
+import type { KeepalivedSandbox } from './stage.ts';
 
 /** The result of parsing a keepalived.conf with kp2pcm for one node. */
-export interface ReadFile {
+export interface ParsedFile {
   readonly release: Release;
   readonly configuration: NodeConfiguration;
   /** The configuration in the format that `kp2pcm --emit config` prints. */
@@ -46,38 +46,49 @@ export interface FileComparison {
 }
 
 /** Parses a file for one node with both kp2pcm and the real Keepalived, and compares the resulting values. */
-export async function compareFile(file: string, configId: string, stage: Stage): Promise<FileComparison> {
+export async function compareFileWithKeepalived(
+  file: string,
+  configId: string,
+  stage: KeepalivedSandbox,
+): Promise<FileComparison> {
   const { release } = stage.judge;
-  const read = readFile(file, configId, release);
-  const named = namedThings(read.text, read.configuration);
-  stage.place(file, named, read.included);
-  const hasServers = /^(?:virtual_server|virtual_server_group|SSL)$/m.test(read.text.replace(/[ \t].*/g, ''));
-  const { verdict, reading } = await askDaemon({ file, configId, named, stage, hasServers });
+  const parsed = parseFileWithKp2pcm(file, configId, release);
+  const named = collectHostRequirements(parsed.text, parsed.configuration);
+  stage.installConfiguration(file, named, parsed.included);
+  const hasServers = /^(?:virtual_server|virtual_server_group|SSL)$/m.test(
+    parsed.text.replace(/[ \t].*/g, ''),
+  );
+  const { verdict, reading } = await parseWithRealKeepalived({ file, configId, named, stage, hasServers });
   const daemon = new Map([['verdict', verdict], ...(reading ?? [])]);
-  const user = isReleaseAtLeast(release, '1.3.0') ? defaultUser(named) : 'root';
-  const ours = (node: ConfigNode): Reading =>
+  const user = isReleaseAtLeast(release, '1.3.0') ? getDefaultScriptUser(named) : 'root';
+  const buildKp2pcmValues = (node: ConfigNode): ParsedSettings =>
     new Map([
-      ['verdict', read.errors.length > 0 ? 'refused' : 'accepted'],
-      ...(reading ? asDumped(documentReading(node, user), release) : []),
-      ...(reading?.has(checkerProcess) ? asDumped(documentServers(node, user), release) : []),
+      ['verdict', parsed.errors.length > 0 ? 'refused' : 'accepted'],
+      ...(reading ? removeIncomparableSettings(buildExpectedVrrpValues(node, user), release) : []),
+      ...(reading?.has(checkerProcessKey)
+        ? removeIncomparableSettings(buildExpectedLvsValues(node, user), release)
+        : []),
     ]);
-  const { differences, compared } = compareReadings(ours(read.node), daemon);
-  const explain = explainer(read, (node) => compareReadings(ours(node), daemon).differences);
+  const { differences, compared } = compareParsedSettings(buildKp2pcmValues(parsed.node), daemon);
+  const explain = createDifferenceExplainer(
+    parsed,
+    (node) => compareParsedSettings(buildKp2pcmValues(node), daemon).differences,
+  );
   const explained = differences.map((difference) => ({ difference, by: explain(difference) }));
   return {
     file,
     configId,
     verdict,
-    instances: read.node.instances.length,
-    virtualServers: reading?.has(checkerProcess) ? read.node.virtualServers.length : 0,
+    instances: parsed.node.instances.length,
+    virtualServers: reading?.has(checkerProcessKey) ? parsed.node.virtualServers.length : 0,
     compared,
-    lacksServers: hasServers && reading !== undefined && !reading.has(checkerProcess),
+    lacksServers: hasServers && reading !== undefined && !reading.has(checkerProcessKey),
     unexplained: explained.flatMap(({ difference, by }) => (by ? [] : [difference])),
     explained: explained.flatMap(({ difference, by }) => (by ? [{ difference, by }] : [])),
   };
 }
 
-export function readFile(file: string, configId: string, release: Release): ReadFile {
+export function parseFileWithKp2pcm(file: string, configId: string, release: Release): ParsedFile {
   const path = basename(file);
   const files = createDiskFileTree({ root: dirname(file), given: new Map([[path, { path: file }]]) });
   const { value: source, diagnostics: found } = preprocessNodeConfiguration({
@@ -105,23 +116,24 @@ export function readFile(file: string, configId: string, release: Release): Read
  * Returns a function that looks up a difference between kp2pcm and Keepalived in the list of known differences
  * (explained.ts). An entry matches if its `explains` returns true, or if its `adjust` makes the difference disappear.
  */
-function explainer(
-  read: ReadFile,
+function createDifferenceExplainer(
+  parsed: ParsedFile,
   differencesOf: (node: ConfigNode) => readonly Difference[],
 ): (difference: Difference) => Explanation | undefined {
-  const left = new Map<Explanation, ReadonlySet<string>>();
-  const staysWith = (explanation: Explanation, key: string): boolean => {
+  const remainingKeys = new Map<Explanation, ReadonlySet<string>>();
+  const stillDiffersAfterAdjusting = (explanation: Explanation, key: string): boolean => {
     if (!explanation.adjust) return true;
-    const known = left.get(explanation);
-    if (known) return known.has(key);
-    const keys = new Set(differencesOf(explanation.adjust(read.node)).map((other) => other.key));
-    left.set(explanation, keys);
+    const cachedKeys = remainingKeys.get(explanation);
+    if (cachedKeys) return cachedKeys.has(key);
+    const keys = new Set(differencesOf(explanation.adjust(parsed.node)).map((other) => other.key));
+    remainingKeys.set(explanation, keys);
     return keys.has(key);
   };
   return (difference) =>
     explanations.find(
       (explanation) =>
-        explanation.applies?.(read.release) !== false &&
-        (explanation.explains?.(difference, read) || !staysWith(explanation, difference.key)),
+        explanation.applies?.(parsed.release) !== false &&
+        (explanation.explains?.(difference, parsed) ||
+          !stillDiffersAfterAdjusting(explanation, difference.key)),
     );
 }

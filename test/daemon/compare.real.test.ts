@@ -1,13 +1,13 @@
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { compareAll, type Summary, shownDifferences } from './compare-all.ts';
-import { configurationFiles } from './configuration-files.ts';
+import { compareFilesWithKeepalived, formatUnexplainedDifferences, type Summary } from './compare-all.ts';
+import { findConfigurationFiles } from './configuration-files.ts';
 import { explanations } from './explained.ts';
-import { ownJudge } from './judge.ts';
+import { findInstalledKeepalived } from './judge.ts';
 
 const [own, fixtures] = ['configurations', '../../fixtures'].map((name) =>
-  configurationFiles(fileURLToPath(new URL(name, import.meta.url))),
+  findConfigurationFiles(fileURLToPath(new URL(name, import.meta.url))),
 ) as [string[], string[]];
 
 /**
@@ -22,16 +22,16 @@ const files = [
   ),
 ];
 
-const judge = ownJudge();
+const judge = findInstalledKeepalived();
 
 describe.skipIf(!judge)('the real daemon', () => {
   let summary: Summary;
   beforeAll(async () => {
-    if (judge) summary = await compareAll(judge, files);
+    if (judge) summary = await compareFilesWithKeepalived(judge, files);
   }, 300_000);
 
   it('reads every configuration of the project as the project does', () => {
-    expect(summary.comparisons.map(shownDifferences).filter((text) => text !== '')).toEqual([]);
+    expect(summary.comparisons.map(formatUnexplainedDifferences).filter((text) => text !== '')).toEqual([]);
   });
 
   it('was asked for the values of instances, not only for its verdicts', () => {
@@ -51,7 +51,7 @@ describe.skipIf(!judge)('the real daemon', () => {
   });
 
   const needed = explanations.filter(
-    ({ applies, isChance }) => judge && !isChance && applies?.(judge.release) !== false,
+    ({ applies, isRandom: isChance }) => judge && !isChance && applies?.(judge.release) !== false,
   );
   it.each(needed.map(({ name }) => name))('still differs where this explains it: %s', (name) => {
     expect(summary.uses.get(name)).toBeGreaterThan(0);

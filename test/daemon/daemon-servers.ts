@@ -1,6 +1,11 @@
-import { commandOf, milliseconds, trackEntryOf, userName } from './daemon-reading.ts';
-import { logEntries } from './old-dumps.ts';
-import { type Reading, valuesOf } from './reading.ts';
+import {
+  parseCommandAndUser,
+  parseTrackEntry,
+  resolveUserAndGroupNames,
+  toMilliseconds,
+} from './daemon-reading.ts';
+import { splitLogIntoEntries } from './old-dumps.ts';
+import { flattenToKeyValuePairs, type ParsedSettings } from './reading.ts';
 
 /** The log message that Keepalived's LVS checker process prints after it has finished its configuration dump. */
 export const endOfCheckerDump = 'Activating BFD healthchecker';
@@ -9,15 +14,15 @@ export const endOfCheckerDump = 'Activating BFD healthchecker';
  * Converts the dump of Keepalived's LVS checker process to the field names of `kp2pcm --emit config`. `users` lists the
  * accounts in the test sandbox and is used to turn user IDs into names.
  */
-export function daemonServers(output: string, users: readonly string[]): Reading {
-  return new ServerDump(users).read(logEntries(output));
+export function parseLvsDump(output: string, users: readonly string[]): ParsedSettings {
+  return new LvsDumpParser(users).parseLogEntries(splitLogIntoEntries(output));
 }
 
 /**
  * The fields of one object in Keepalived's dump, such as a real server. A nested field has a key with a space:
  * `connection port` stands for `connection.port`.
  */
-type Part = Record<string, unknown>;
+type DumpedFields = Record<string, unknown>;
 
 /** Maps the field names of virtual and real servers in Keepalived's dump to those of `kp2pcm --emit config`. */
 const serverFields: Readonly<Record<string, string>> = {
@@ -83,7 +88,7 @@ const checkerFields: Readonly<Record<string, string>> = {
 };
 
 /** Fields of Keepalived's dump that are not compared, because they show runtime state or repeat another field. */
-const passing = new Set([
+const ignoredFields = new Set([
   ...['alive', 'quorum_state_up', 'reloaded', 'RS set', 'num failed checkers', 'Hashed'],
   ...['effective weight', 'previous effective_weight', 'Enabled', 'Up', 'Has run', 'Current weight'],
   ...['Retries iterations', 'Default delay before retry', 'Last ran', 'Last status', 'Regex ref count'],
@@ -94,7 +99,7 @@ const passing = new Set([
  * Dump lines that contain two values, such as `quorum = 1, hysteresis = 0`. Each entry lists the name of the first
  * value, the separator, and the name of the second value.
  */
-const pairs: Readonly<Record<string, readonly [string, string, string]>> = {
+const twoValueFields: Readonly<Record<string, readonly [string, string, string]>> = {
   quorum: ['quorum', ', hysteresis = ', 'hysteresis'],
   'connection limit range': ['lowerThreshold', ' -> ', 'upperThreshold'],
   'Regex min offset': ['regex minOffset', ', max_offset = ', 'regex maxOffset'],
@@ -104,38 +109,39 @@ const pairs: Readonly<Record<string, readonly [string, string, string]>> = {
  * Matches the huge numbers that Keepalived dumps for unset timers and retry counts. They occur in health checkers that
  * react to events instead of polling.
  */
-const unset = /^(?:18446744073709551615 us|4294967295)$/;
+const unsetValuePattern = /^(?:18446744073709551615 us|4294967295)$/;
 
 const families: Readonly<Record<string, readonly string[]>> = {
   ...{ inet: ['ipv4'], inet6: ['ipv6'], 'IPv4 & IPv6': ['ipv4', 'ipv6'] },
 };
 
 /** Parses the LVS dump of Keepalived line by line. Each field is added to the most recent server, checker or URL. */
-class ServerDump {
+class LvsDumpParser {
   private readonly users: readonly string[];
-  private readonly groups: { readonly name: string; addresses: Part[]; fwmarks: Part[] }[] = [];
-  private readonly virtualServers: (Part & { readonly realServers: Part[] })[] = [];
-  private readonly checkers: (Part & { readonly urls: Part[] })[] = [];
-  private part: Part = {};
+  private readonly groups: { readonly name: string; addresses: DumpedFields[]; fwmarks: DumpedFields[] }[] =
+    [];
+  private readonly virtualServers: (DumpedFields & { readonly realServers: DumpedFields[] })[] = [];
+  private readonly checkers: (DumpedFields & { readonly urls: DumpedFields[] })[] = [];
+  private part: DumpedFields = {};
 
   constructor(users: readonly string[]) {
     this.users = users;
   }
 
-  read(entries: readonly string[]): Reading {
+  parseLogEntries(entries: readonly string[]): ParsedSettings {
     let section: string | undefined;
     for (const entry of entries) {
       const title = /^ *------< (.*) >------$/.exec(entry)?.[1];
       if (title !== undefined) section = title;
-      else if (section === 'Virtual server group') this.readGroup(entry);
-      else if (section === 'Virtual server') this.readVirtualServer(entry);
-      else if (section === 'Real server') this.readRealServer(entry);
-      else if (section === 'Health checkers') this.readChecker(entry);
+      else if (section === 'Virtual server group') this.readVirtualServerGroupLine(entry);
+      else if (section === 'Virtual server') this.readVirtualServerLine(entry);
+      else if (section === 'Real server') this.readRealServerLine(entry);
+      else if (section === 'Health checkers') this.readHealthCheckerLine(entry);
     }
-    return new Map(valuesOf({ virtualServers: this.virtualServers, checkers: this.checkers }));
+    return new Map(flattenToKeyValuePairs({ virtualServers: this.virtualServers, checkers: this.checkers }));
   }
 
-  private readGroup(entry: string): void {
+  private readVirtualServerGroupLine(entry: string): void {
     const name = /^ Virtual Server Group = (.*), IPv4 = \w+, IPv6 = \w+$/s.exec(entry)?.[1];
     if (name !== undefined) this.groups.push({ name, addresses: [], fwmarks: [] });
     const group = this.groups.at(-1);
@@ -146,7 +152,7 @@ class ServerDump {
     if (fwmark) group?.fwmarks.push({ fwmark, family: family?.toLowerCase() });
   }
 
-  private readVirtualServer(entry: string): void {
+  private readVirtualServerLine(entry: string): void {
     const [, kind, value = ''] = /^ VS (GROUP|FWMARK|VIP) = (.*)$/s.exec(entry) ?? [];
     const [, sorryAddress, sorryPort] = /^ {3}sorry server .*?= \[(.*)\]:\w+:(\d+)$/.exec(entry) ?? [];
     if (kind !== undefined) {
@@ -167,7 +173,7 @@ class ServerDump {
     } else this.readField(entry, serverFields);
   }
 
-  private readRealServer(entry: string): void {
+  private readRealServerLine(entry: string): void {
     const [, address, port] = /^ {3}RIP = (\S+), RPORT = (\d+), WEIGHT = /.exec(entry) ?? [];
     if (address !== undefined) {
       this.part = { address, port, trackFiles: [], trackBfds: [] };
@@ -175,11 +181,11 @@ class ServerDump {
     } else if (/^ {5}(?!RS (?:up|down) notify script = )\S/.test(entry)) {
       const isFile = / weight -?\d+(?: reverse)?$/.test(entry);
       const followed = this.part[isFile ? 'trackFiles' : 'trackBfds'] as unknown[];
-      followed.push(isFile ? trackEntryOf(entry.trim()) : entry.trim());
+      followed.push(isFile ? parseTrackEntry(entry.trim()) : entry.trim());
     } else this.readField(entry, serverFields);
   }
 
-  private readChecker(entry: string): void {
+  private readHealthCheckerLine(entry: string): void {
     const url = /^ {3}Checked url = (.*)$/s.exec(entry)?.[1];
     const [, kind, httpProtocol] =
       /^ {3}Keepalive method = (\w+)(?:, http protocol (\S+))?$/.exec(entry) ?? [];
@@ -206,19 +212,20 @@ class ServerDump {
     const [, name = '', value, state] =
       /^ {3,5}(?:default )?(\S.*?)(?:(?: = |: )(.*)|(?: is)? (ON|OFF|(?:un)?set))?$/s.exec(entry) ?? [];
     const text = value ?? state ?? (name in fields ? 'on' : undefined);
-    if (text !== undefined && !passing.has(name) && !unset.test(text)) this.set(fields[name] ?? name, text);
+    if (text !== undefined && !ignoredFields.has(name) && !unsetValuePattern.test(text))
+      this.storeField(fields[name] ?? name, text);
   }
 
-  private set(key: string, text: string): void {
+  private storeField(key: string, text: string): void {
     const { part } = this;
-    const [first, between, second] = pairs[key] ?? [];
-    if (key === 'forwarding method') Object.assign(part, forwardingOf(text));
+    const [first, between, second] = twoValueFields[key] ?? [];
+    if (key === 'forwarding method') Object.assign(part, parseForwardingMethod(text));
     else if (first && between && second) [part[first], part[second]] = text.split(between);
     else if (key === 'Address family') part['families'] = families[text];
-    else if (key === 'uid:gid') part['user'] = userName(text, this.users);
-    else if (/, uid:gid \d+:\d+$/.test(text)) part[key] = commandOf(text, this.users);
+    else if (key === 'uid:gid') part['user'] = resolveUserAndGroupNames(text, this.users);
+    else if (/, uid:gid \d+:\d+$/.test(text)) part[key] = parseCommandAndUser(text, this.users);
     else if (key === 'onePacket') part[key] = text.replace(' (inactive due to not UDP)', '');
-    else if (key.endsWith('Ms')) part[key] = milliseconds(text);
+    else if (key.endsWith('Ms')) part[key] = toMilliseconds(text);
     else part[key] = key === 'argv' ? text : text.replace(/^(['"])(.*)\1$/s, '$2');
   }
 }
@@ -229,7 +236,7 @@ const checksums: Readonly<Record<string, string>> = { checksum: 'csum', 'remote 
  * Parses an LVS forwarding method from Keepalived's dump, such as `DR` or `TUN, type = GUE, port = 5, no checksum`.
  * Keepalived dumps `0x7` if no method is set.
  */
-function forwardingOf(text: string): Part {
+function parseForwardingMethod(text: string): DumpedFields {
   const [method, type, ...rest] = text.split(', ');
   if (method !== 'TUN') return { method: method?.endsWith('0x7') ? null : method };
   const port = rest[0]?.startsWith('port = ') ? rest.shift()?.slice('port = '.length) : 0;

@@ -1,9 +1,14 @@
 import { formatAddress } from '../../src/emit/config-document.ts';
 import { parseIpAddress } from '../../src/keepalived/words/ip-address.ts';
-import { checkerProcess } from './ask-daemon.ts';
-import { folderPath, programPath } from './named-things.ts';
-import { type ConfigNode, type Reading, shownCommand, valuesOf } from './reading.ts';
-import { shownRoute, shownRule } from './shown-route.ts';
+import { checkerProcessKey } from './ask-daemon.ts';
+import { resolveProgramPath, toAbsoluteSandboxPath } from './named-things.ts';
+import {
+  type ConfigNode,
+  flattenToKeyValuePairs,
+  formatCommandLikeKeepalived,
+  type ParsedSettings,
+} from './reading.ts';
+import { formatRouteLikeKeepalived, formatRuleLikeKeepalived } from './shown-route.ts';
 
 type Instance = ConfigNode['instances'][number];
 type Address = Instance['addresses'][number];
@@ -13,34 +18,34 @@ type Checker = ConfigNode['virtualServers'][number]['realServers'][number]['chec
  * Returns the values that Keepalived's VRRP and BFD processes should dump, given the output of `kp2pcm --emit config`
  * for one node. `user` is the default user for scripts.
  */
-export function documentReading(document: ConfigNode, user: string): Reading {
-  const node = asRun(document, user);
+export function buildExpectedVrrpValues(document: ConfigNode, user: string): ParsedSettings {
+  const node = resolveProgramsAndUsers(document, user);
   const { instances, syncGroups, bfdInstances, staticAddresses, staticRoutes, staticRules } = node;
   const bfdSessions = bfdInstances.flatMap(({ weight, reverse, ...bfd }) => (bfd.session ? bfd : []));
   // Expect only BFD sessions if there are no instances and no static addresses, routes or rules. Keepalived starts no
   // VRRP process in that case.
   if ([instances, staticAddresses, staticRoutes, staticRules].every(({ length }) => length === 0))
-    return new Map(valuesOf({ bfdSessions }));
-  const holders = [...instances, ...syncGroups];
+    return new Map(flattenToKeyValuePairs({ bfdSessions }));
+  const instancesAndGroups = [...instances, ...syncGroups];
   const isTracked = (list: 'trackScripts' | 'trackFiles', name: string) =>
-    holders.some((holder) => holder[list].some((entry) => entry.name === name));
+    instancesAndGroups.some((instanceOrGroup) => instanceOrGroup[list].some((entry) => entry.name === name));
   return new Map(
-    valuesOf({
+    flattenToKeyValuePairs({
       ...node,
-      instances: instances.map(toldInstance),
-      syncGroups: syncGroups.flatMap((group) => toldGroup(group, instances)),
+      instances: instances.map(convertInstanceToDumpFormat),
+      syncGroups: syncGroups.flatMap((group) => convertSyncGroupToDumpFormat(group, instances)),
       // Leave out scripts and files that no instance or sync group tracks, because Keepalived discards them.
       scripts: node.scripts.filter(({ name }) => isTracked('trackScripts', name)),
       trackFiles: node.trackFiles
         .filter(({ name }) => isTracked('trackFiles', name))
-        .map((file) => ({ ...file, path: folderPath(file.path) })),
+        .map((file) => ({ ...file, path: toAbsoluteSandboxPath(file.path) })),
       trackProcesses: node.trackProcesses.map((tracked) => ({ ...tracked, argv: tracked.argv.join(' ') })),
-      bfdInstances: bfdInstances.filter(({ informsVrrp }) => informsVrrp).map(weightOf),
+      bfdInstances: bfdInstances.filter(({ informsVrrp }) => informsVrrp).map(pickNameAndWeight),
       bfdSessions,
       trackGroups: node.trackGroups.filter(({ members }) => members.length > 0),
-      staticAddresses: staticAddresses.map((held) => shownAddress(held)),
-      staticRoutes: staticRoutes.map(shownRoute),
-      staticRules: staticRules.map(shownRule),
+      staticAddresses: staticAddresses.map((held) => formatAddressAsInDump(held)),
+      staticRoutes: staticRoutes.map(formatRouteLikeKeepalived),
+      staticRules: staticRules.map(formatRuleLikeKeepalived),
       // Leave out the virtual servers, because the LVS checker process dumps them and the VRRP process does not.
       virtualServers: null,
     }),
@@ -51,36 +56,36 @@ export function documentReading(document: ConfigNode, user: string): Reading {
  * Returns a copy of the configuration in which commands look as they do in Keepalived's dump. Each program gets its
  * absolute path, and a missing user or group gets its default.
  */
-function asRun<T>(part: T, standard: string): T {
-  const run = (_key: string, value: unknown) => {
+function resolveProgramsAndUsers<T>(part: T, defaultUser: string): T {
+  const resolveProgramAndUser = (_key: string, value: unknown) => {
     if (typeof value !== 'object' || value === null || !('user' in value && 'group' in value)) return value;
     const { user, group, ...rest } = value;
     const [command = '', ...words] = 'argv' in value ? (value.argv as string[]) : [];
     return {
       ...rest,
-      ...('argv' in value && { argv: shownCommand([programPath(command), ...words]) }),
-      user: `${user ?? standard}:${group ?? user ?? standard}`,
+      ...('argv' in value && { argv: formatCommandLikeKeepalived([resolveProgramPath(command), ...words]) }),
+      user: `${user ?? defaultUser}:${group ?? user ?? defaultUser}`,
     };
   };
-  return JSON.parse(JSON.stringify(part, run));
+  return JSON.parse(JSON.stringify(part, resolveProgramAndUser));
 }
 
-function toldInstance(instance: Instance) {
-  const held = (excluded: boolean) =>
+function convertInstanceToDumpFormat(instance: Instance) {
+  const formatAddresses = (excluded: boolean) =>
     instance.addresses
       .filter((address) => address.excluded === excluded)
-      .map((address) => shownAddress(address, hasOwnVmac(instance, address)));
+      .map((address) => formatAddressAsInDump(address, keepsUseVmacOption(instance, address)));
   const { virtualInterface: made } = instance;
   return {
     ...instance,
     virtualInterface: made?.kind === 'ipvlan' ? { ...made, mode: made.mode ?? 'bridge' } : made,
     // Ignore the `state` of an instance in a sync group, because Keepalived starts all members in the same state.
     state: instance.syncGroup === null ? instance.state : null,
-    addresses: held(false),
-    excludedAddresses: held(true),
-    virtualRoutes: instance.virtualRoutes.map(shownRoute),
-    virtualRules: instance.virtualRules.map(shownRule),
-    notifyScripts: byEvent(instance.notifyScripts),
+    addresses: formatAddresses(false),
+    excludedAddresses: formatAddresses(true),
+    virtualRoutes: instance.virtualRoutes.map(formatRouteLikeKeepalived),
+    virtualRules: instance.virtualRules.map(formatRuleLikeKeepalived),
+    notifyScripts: indexNotifyScriptsByEvent(instance.notifyScripts),
   };
 }
 
@@ -88,18 +93,23 @@ function toldInstance(instance: Instance) {
  * Converts a sync group to the form in Keepalived's dump. Returns an empty list for a group without members, because
  * Keepalived removes such a group.
  */
-function toldGroup(group: ConfigNode['syncGroups'][number], instances: readonly Instance[]) {
+function convertSyncGroupToDumpFormat(
+  group: ConfigNode['syncGroups'][number],
+  instances: readonly Instance[],
+) {
   const members = group.members.filter((member) =>
     instances.some(({ name, syncGroup }) => name === member && syncGroup === group.name),
   );
-  return members.length === 0 ? [] : [{ ...group, members, notifyScripts: byEvent(group.notifyScripts) }];
+  return members.length === 0
+    ? []
+    : [{ ...group, members, notifyScripts: indexNotifyScriptsByEvent(group.notifyScripts) }];
 }
 
-function byEvent(scripts: Instance['notifyScripts']) {
+function indexNotifyScriptsByEvent(scripts: Instance['notifyScripts']) {
   return Object.fromEntries(scripts.map(({ event, ...command }) => [event, command]));
 }
 
-function weightOf({ name, weight, reverse }: Instance['trackFiles'][number]) {
+function pickNameAndWeight({ name, weight, reverse }: Instance['trackFiles'][number]) {
   return { name, weight, reverse };
 }
 
@@ -107,33 +117,34 @@ function weightOf({ name, weight, reverse }: Instance['trackFiles'][number]) {
  * True if Keepalived keeps the `use_vmac` option of a single VIP. Keepalived drops the option if a setting of the whole
  * instance already puts that VIP on a virtual interface.
  */
-function hasOwnVmac(instance: Instance, { device, address, usesVmac }: Address): boolean {
+function keepsUseVmacOption(instance: Instance, { device, address, usesVmac }: Address): boolean {
   const isOwn = device === instance.interface && address.includes(':') === (instance.family === 'ipv6');
   return usesVmac && !(isOwn ? instance.virtualInterface : instance.usesVmacForAddresses);
 }
 
 /** Formats an address and its options as they appear in Keepalived's configuration dump. */
-function shownAddress(
-  held: Omit<Address, 'usesVmac' | 'excluded'> & { readonly trackGroup?: string | null },
+function formatAddressAsInDump(
+  entry: Omit<Address, 'usesVmac' | 'excluded'> & { readonly trackGroup?: string | null },
   withVmac = false,
 ): string {
-  const { address, prefixLength, otherOptions } = held;
-  const lifetime = held.preferredLft ?? (prefixLength === 128 ? '0' : 'forever');
+  const { address, prefixLength, otherOptions } = entry;
+  const lifetime = entry.preferredLft ?? (prefixLength === 128 ? '0' : 'forever');
   const peer = otherOptions.find((option) => option.startsWith('peer '))?.slice('peer '.length);
-  const flags = (...names: readonly string[]) => names.filter((name) => otherOptions.includes(name));
+  const keepEnabledFlags = (...names: readonly string[]) =>
+    names.filter((name) => otherOptions.includes(name));
   return [
     `${address}/${prefixLength}`,
-    ...(held.broadcast === null ? [] : ['brd', held.broadcast]),
-    ...['dev', held.device ?? 'none'],
+    ...(entry.broadcast === null ? [] : ['brd', entry.broadcast]),
+    ...['dev', entry.device ?? 'none'],
     ...(withVmac ? ['use_vmac'] : []),
-    ...['scope', held.scope],
-    ...(held.label === null ? [] : ['label', held.label]),
+    ...['scope', entry.scope],
+    ...(entry.label === null ? [] : ['label', entry.label]),
     ...(peer === undefined ? [] : ['peer', `${formatAddress(parseIpAddress(peer))}/${prefixLength}`]),
-    ...flags('home', '-nodad', 'mngtmpaddr'),
-    ...(held.noPrefixRoute ? ['noprefixroute'] : []),
-    ...flags('autojoin'),
-    ...(held.noTrack ? ['no_track'] : []),
-    ...(held.trackGroup ? ['track_group', held.trackGroup] : []),
+    ...keepEnabledFlags('home', '-nodad', 'mngtmpaddr'),
+    ...(entry.noPrefixRoute ? ['noprefixroute'] : []),
+    ...keepEnabledFlags('autojoin'),
+    ...(entry.noTrack ? ['no_track'] : []),
+    ...(entry.trackGroup ? ['track_group', entry.trackGroup] : []),
     ...(!address.includes(':') ? [] : lifetime === '0' ? ['deprecated'] : ['preferred_lft', lifetime]),
   ].join(' ');
 }
@@ -142,49 +153,56 @@ function shownAddress(
  * Returns the values that Keepalived's LVS checker process should dump, given the output of `kp2pcm --emit config` for
  * one node.
  */
-export function documentServers(document: ConfigNode, user: string): Reading {
-  const { virtualServers } = asRun(document, user);
+export function buildExpectedLvsValues(document: ConfigNode, user: string): ParsedSettings {
+  const { virtualServers } = resolveProgramsAndUsers(document, user);
   const checkers = virtualServers.flatMap(({ realServers }) =>
     realServers.flatMap((server) => server.checkers),
   );
-  const isFile = ({ kind }: Checker) => kind === 'FILE_CHECK';
+  const isFileCheck = ({ kind }: Checker) => kind === 'FILE_CHECK';
   return new Map(
-    valuesOf({
-      [checkerProcess]: 'runs',
+    flattenToKeyValuePairs({
+      [checkerProcessKey]: 'runs',
       virtualServers: virtualServers.map(({ schedulerFlags, realServers, ...server }) => ({
         ...server,
         schedulerFlags: Object.fromEntries(schedulerFlags.map((flag) => [flag, true])),
         realServers: realServers.map(({ checkers: own, ...real }) => ({
           ...real,
           trackFiles: own.flatMap((checker) =>
-            checker.kind === 'FILE_CHECK' ? weightOf({ ...checker, name: checker.trackFile }) : [],
+            checker.kind === 'FILE_CHECK' ? pickNameAndWeight({ ...checker, name: checker.trackFile }) : [],
           ),
           trackBfds: own.flatMap((checker) => (checker.kind === 'BFD_CHECK' ? checker.bfdInstance : [])),
         })),
       })),
       // Put the FILE_CHECK checkers last, because Keepalived dumps them after all other checkers.
-      checkers: [...checkers.filter((checker) => !isFile(checker)), ...checkers.filter(isFile)].map(
-        toldChecker,
+      checkers: [...checkers.filter((checker) => !isFileCheck(checker)), ...checkers.filter(isFileCheck)].map(
+        convertCheckerToDumpFormat,
       ),
     }),
   );
 }
 
-function toldChecker(checker: Checker) {
+function convertCheckerToDumpFormat(checker: Checker) {
   if (checker.kind === 'FILE_CHECK') return { kind: checker.kind, trackFile: checker.trackFile };
   if (checker.kind === 'BFD_CHECK') return { ...checker, bfdInstance: null, name: checker.bfdInstance };
   const { retry, delayBeforeRetryMs } = checker.repetition;
   const repetition = { ...checker.repetition, delayBeforeRetryMs: retry === 0 ? null : delayBeforeRetryMs };
-  if ('urls' in checker) return { ...checker, repetition, urls: checker.urls.map(toldUrl) };
+  if ('urls' in checker) return { ...checker, repetition, urls: checker.urls.map(convertUrlToDumpFormat) };
   if (checker.kind !== 'UDP_CHECK') return { ...checker, repetition };
   // Compare only the lengths of the UDP payload and reply, because the dump parser does not read their content.
-  const bytes = (digits: string | null) => (digits ?? '').length / 2;
+  const countHexBytes = (digits: string | null) => (digits ?? '').length / 2;
   const { payload, reply } = checker;
-  const told = reply && { ...reply, pattern: bytes(reply.pattern), mask: reply.pattern?.includes('x') };
-  return { ...checker, repetition, payload: bytes(payload), reply: told };
+  const dumpedReply = reply && {
+    ...reply,
+    pattern: countHexBytes(reply.pattern),
+    mask: reply.pattern?.includes('x'),
+  };
+  return { ...checker, repetition, payload: countHexBytes(payload), reply: dumpedReply };
 }
 
-function toldUrl({ statusCodes, ...url }: Extract<Checker, { urls: unknown }>['urls'][number]) {
+function convertUrlToDumpFormat({
+  statusCodes,
+  ...url
+}: Extract<Checker, { urls: unknown }>['urls'][number]) {
   const codes = statusCodes.map(({ first, last }) => (first === last ? first : `${first}-${last}`));
   return { ...url, statusCodes: codes.join(' ') };
 }

@@ -1,4 +1,4 @@
-import { inNewTerms, logEntries, timestamp } from './old-dumps.ts';
+import { modernizeDumpLine, splitLogIntoEntries, timestamp } from './old-dumps.ts';
 
 /**
  * One object in Keepalived's configuration dump, such as a VRRP instance. `fields` has its `NAME = VALUE` lines and
@@ -30,7 +30,7 @@ export function parseDump(output: string): Dump {
   let fields: Map<string, string> | undefined;
   let lists = new Map<string, string[]>();
   let list: string[] = [];
-  for (const text of logEntries(output).map(inNewTerms)) {
+  for (const text of splitLogIntoEntries(output).map(modernizeDumpLine)) {
     const title = /^------< (.*) >------$/.exec(text)?.[1];
     const head = objectHead.exec(text);
     if (title !== undefined) {
@@ -55,7 +55,7 @@ export function parseDump(output: string): Dump {
   return { objects, sections };
 }
 
-export function hasReachedInterfaces(output: string): boolean {
+export function hasInterfacesSection(output: string): boolean {
   return output.includes(interfaceHeading);
 }
 
@@ -63,7 +63,7 @@ export function hasReachedInterfaces(output: string): boolean {
  * True if Keepalived's VRRP dump is complete, that is, a normal log message follows its last section (the interfaces).
  * Without a VRRP instance no such message comes, so the heading of that section is enough.
  */
-export function isWhole(output: string): boolean {
+export function isVrrpDumpComplete(output: string): boolean {
   const start = output.indexOf(interfaceHeading);
   if (start < 0) return false;
   if (!output.includes('------< VRRP Topology >------')) return true;
@@ -77,6 +77,6 @@ export function isWhole(output: string): boolean {
 }
 
 /** True if Keepalived's BFD process has finished its dump. The first log message about a session marks the end. */
-export function hasSaidSessions(output: string): boolean {
+export function isBfdDumpComplete(output: string): boolean {
   return /^[^\n]*\d{4}: (?:\(\S+\) |sendto\(\))/m.test(output.split('------< BFD Topology >------')[1] ?? '');
 }

@@ -1,7 +1,7 @@
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
 import { isReleaseAtLeast, type Release } from '../../grammar/source/release.ts';
 import { type Family, getAddressBitLength } from '../../src/keepalived/words/ip-address.ts';
-import type { ReadFile } from './compare-file.ts';
+import type { ParsedFile } from './compare-file.ts';
 import type { ConfigNode, Difference } from './reading.ts';
 
 /**
@@ -14,17 +14,17 @@ export interface Explanation {
   /** True if the difference exists in the given Keepalived release. If omitted, it exists in all releases. */
   readonly applies?: (release: Release) => boolean;
   /** True if the difference depends on a random number, so a test run does not always show it. */
-  readonly isChance?: true;
+  readonly isRandom?: true;
   /**
    * Changes kp2pcm's parse result so that it imitates Keepalived. Any difference that disappears after this change
    * counts as explained.
    */
   readonly adjust?: (node: ConfigNode) => ConfigNode;
-  readonly explains?: (difference: Difference, read: ReadFile) => boolean;
+  readonly explains?: (difference: Difference, read: ParsedFile) => boolean;
 }
 
 /** Predicates that recognise the errors with which kp2pcm deliberately rejects a file that Keepalived accepts. */
-const deliberate = {
+const deliberateRejections = {
   strayClose: ({ code }: Diagnostic) => code === 'KP040',
   includeLoop: ({ code }: Diagnostic) => code === 'KP012',
   prefixZero: ({ summary }: Diagnostic) => summary.endsWith('is not a prefix length'),
@@ -35,12 +35,14 @@ const deliberate = {
  * Returns a predicate that is true if kp2pcm rejected the configuration for the given reason, and all its errors are
  * deliberate rejections.
  */
-function refusedFor(reason: keyof typeof deliberate): NonNullable<Explanation['explains']> {
-  const reasons = Object.values(deliberate);
+function createRejectionMatcher(
+  reason: keyof typeof deliberateRejections,
+): NonNullable<Explanation['explains']> {
+  const reasons = Object.values(deliberateRejections);
   return ({ key, ours }, { errors }) =>
     key === 'verdict' &&
     ours === 'refused' &&
-    errors.some(deliberate[reason]) &&
+    errors.some(deliberateRejections[reason]) &&
     errors.every((error) => reasons.some((isReason) => isReason(error)));
 }
 
@@ -48,12 +50,12 @@ export const explanations: readonly Explanation[] = [
   {
     name: 'surplus closing brace',
     why: 'Keepalived ignores it. Usually a block was closed earlier than its author meant, so the project refuses to guess.',
-    explains: refusedFor('strayClose'),
+    explains: createRejectionMatcher('strayClose'),
   },
   {
     name: 'include loop',
     why: 'Keepalived reads on until its file descriptors run out; the project cuts the loop and refuses.',
-    explains: refusedFor('includeLoop'),
+    explains: createRejectionMatcher('includeLoop'),
   },
   {
     name: 'definition loop',
@@ -64,14 +66,14 @@ export const explanations: readonly Explanation[] = [
   {
     name: 'prefix length 0 by mistake',
     why: 'Keepalived reads /x as /0, which makes the whole world a local network; the project refuses.',
-    explains: refusedFor('prefixZero'),
+    explains: createRejectionMatcher('prefixZero'),
   },
   {
     name: 'instances behind a brace that is not closed',
     why: 'Keepalived runs, but starts no process for VRRP; the project refuses.',
     explains: (difference, read) =>
-      refusedFor('vrrpNotStarted')(difference, read) ||
-      (difference.key !== 'verdict' && read.errors.some(deliberate.vrrpNotStarted)),
+      createRejectionMatcher('vrrpNotStarted')(difference, read) ||
+      (difference.key !== 'verdict' && read.errors.some(deliberateRejections.vrrpNotStarted)),
   },
   {
     name: 'unicast without an interface',
@@ -88,7 +90,7 @@ export const explanations: readonly Explanation[] = [
   },
   {
     name: 'random number',
-    isChance: true,
+    isRandom: true,
     why: 'Keepalived draws a number at each start; the project takes the lowest.',
     explains: ({ ours, daemon }, { remarks }) =>
       remarks.some(({ code }) => code === 'KP023') &&
@@ -98,7 +100,7 @@ export const explanations: readonly Explanation[] = [
     name: 'bare command of a user',
     why: '2.2 and 2.3 drop a script without a path that runs as another user than root, for want of a privilege that it has just given up; other releases look for the program first.',
     applies: (release) => isReleaseAtLeast(release, '2.2.0') && !isReleaseAtLeast(release, '2.4.0'),
-    adjust: (node) => withoutScripts(node, isBareCommandOfUser),
+    adjust: (node) => removeDroppedScripts(node, isNonRootScriptWithoutPath),
   },
   {
     name: 'command that no program has',
@@ -187,7 +189,7 @@ export const explanations: readonly Explanation[] = [
     name: 'account that cannot exist',
     why: 'No account has a name with a sign before it; which accounts a host has, the project cannot know.',
     adjust: (node) =>
-      withoutScripts(node, ({ user, group }) => [user, group].some((name) => /^[-+]/.test(name ?? ''))),
+      removeDroppedScripts(node, ({ user, group }) => [user, group].some((name) => /^[-+]/.test(name ?? ''))),
   },
   {
     name: 'check without an address',
@@ -214,7 +216,10 @@ export const explanations: readonly Explanation[] = [
     why: 'Keepalived moves the surplus to the excluded ones, which are held anyway.',
     adjust: (node) => ({
       ...node,
-      instances: node.instances.map((instance) => ({ ...instance, addresses: asAdvertised(instance) })),
+      instances: node.instances.map((instance) => ({
+        ...instance,
+        addresses: markSurplusVipsAsExcluded(instance),
+      })),
     }),
   },
   {
@@ -229,9 +234,9 @@ export const explanations: readonly Explanation[] = [
 
 const droppedWithCheckers = /^real_server .* is ignored: it is not of the virtual server's family$/;
 
-type Call = Pick<ConfigNode['scripts'][number], 'argv' | 'user' | 'group'>;
+type ScriptCall = Pick<ConfigNode['scripts'][number], 'argv' | 'user' | 'group'>;
 
-function isBareCommandOfUser({ argv, user }: Call): boolean {
+function isNonRootScriptWithoutPath({ argv, user }: ScriptCall): boolean {
   return user !== null && user !== 'root' && !(argv[0] ?? '').includes('/');
 }
 
@@ -239,30 +244,30 @@ function isBareCommandOfUser({ argv, user }: Call): boolean {
  * Returns a node's parsed configuration without the scripts that Keepalived would drop. The track_script entries that
  * refer to those scripts are removed too.
  */
-function withoutScripts(node: ConfigNode, isDropped: (call: Call) => boolean): ConfigNode {
+function removeDroppedScripts(node: ConfigNode, isDropped: (call: ScriptCall) => boolean): ConfigNode {
   const dropped = new Set(node.scripts.filter(isDropped).map(({ name }) => name));
-  const isCall = (part: unknown): part is Call =>
+  const isScriptCall = (part: unknown): part is ScriptCall =>
     typeof part === 'object' && part !== null && 'argv' in part && 'user' in part;
-  const left = (key: string, part: unknown) => {
-    if (!Array.isArray(part)) return isCall(part) && isDropped(part) ? null : part;
+  const filterDroppedScripts = (key: string, part: unknown) => {
+    if (!Array.isArray(part)) return isScriptCall(part) && isDropped(part) ? null : part;
     const entries = key === 'trackScripts' ? part.filter(({ name }) => !dropped.has(name)) : part;
-    return entries.filter((entry) => !(isCall(entry) && isDropped(entry)));
+    return entries.filter((entry) => !(isScriptCall(entry) && isDropped(entry)));
   };
-  return JSON.parse(JSON.stringify(node, left));
+  return JSON.parse(JSON.stringify(node, filterDroppedScripts));
 }
 
 /**
  * Returns how many VIPs fit into one VRRP advert: as many as a 1500-byte frame holds after its headers, but at most
  * 255.
  */
-function advertised(family: Family): number {
+function getMaxVipsPerAdvert(family: Family): number {
   const headers = family === 'ipv4' ? 14 + 20 + 8 + 8 : 14 + 40 + 8;
   return Math.min(255, Math.floor((1500 - headers) / (getAddressBitLength(family) / 8)));
 }
 
-function asAdvertised({ addresses, family }: ConfigNode['instances'][number]) {
+function markSurplusVipsAsExcluded({ addresses, family }: ConfigNode['instances'][number]) {
   const listed = addresses.filter(({ excluded }) => !excluded);
-  const limit = advertised(family);
+  const limit = getMaxVipsPerAdvert(family);
   const surplus = listed.slice(limit).map((address) => ({ ...address, excluded: true }));
   return [...listed.slice(0, limit), ...addresses.filter(({ excluded }) => excluded), ...surplus];
 }

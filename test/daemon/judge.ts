@@ -3,7 +3,7 @@ import { isReleaseAtLeast, type Release, releaseNamed } from '../../grammar/sour
 import { requireRoot, requireTool } from '../require-tool.ts';
 
 /** A real Keepalived binary that the tests compare kp2pcm with. */
-export interface Judge {
+export interface ReferenceKeepalived {
   /** The directory into which Keepalived and its libraries were unpacked. Absent for the installed Keepalived. */
   readonly root?: string;
   /** The version that `keepalived --version` prints. kp2pcm parses the configurations as this version would. */
@@ -14,16 +14,16 @@ export interface Judge {
  * Returns the installed Keepalived if the tests can run it and its version is 2.2.x. The tests need 2.2.x because
  * kp2pcm imitates that version by default.
  */
-export function ownJudge(): Judge | undefined {
-  const judge = findJudge();
-  if (!judge || isOwnRelease(judge)) return judge;
+export function findInstalledKeepalived(): ReferenceKeepalived | undefined {
+  const judge = findKeepalivedBinary();
+  if (!judge || isSupportedKeepalivedRelease(judge)) return judge;
   process.stderr.write(
     `\n*** keepalived ${judge.release} is not a 2.2, whose reading is the one to compare with: SKIPPED ***\n\n`,
   );
   return undefined;
 }
 
-function isOwnRelease({ release }: Judge): boolean {
+function isSupportedKeepalivedRelease({ release }: ReferenceKeepalived): boolean {
   return isReleaseAtLeast(release, '2.2.0') && !isReleaseAtLeast(release, '2.3.0');
 }
 
@@ -31,7 +31,7 @@ function isOwnRelease({ release }: Judge): boolean {
  * Finds the Keepalived that is unpacked in `root`, or else the installed one, and reads its version. Returns undefined
  * if a required tool is missing or the tests do not run as root.
  */
-export function findJudge(root?: string): Judge | undefined {
+export function findKeepalivedBinary(root?: string): ReferenceKeepalived | undefined {
   const tools = [
     'unshare',
     'timeout',

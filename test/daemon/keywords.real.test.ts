@@ -16,7 +16,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
  * The opening lines for each kind of block. They include the settings that Keepalived requires in that block, so that
  * only the keyword under test can cause an error.
  */
-const heads: Readonly<Record<string, string>> = {
+const blockOpenings: Readonly<Record<string, string>> = {
   vrrp_instance: 'vrrp_instance V {\ninterface lo\nvirtual_router_id 5',
   vrrp_sync_group: 'vrrp_sync_group G {\ngroup {\nV\nW\n}',
   vrrp_script: 'vrrp_script S {',
@@ -33,17 +33,17 @@ const heads: Readonly<Record<string, string>> = {
 /** A url block to put into every HTTP_GET and SSL_GET check, because Keepalived 2.2.7 crashes without one. */
 const url = 'url {\npath /\nstatus_code 200\n}';
 
-const neededIn: Readonly<Record<string, readonly string[]>> = {
+const requiredLinesByBlock: Readonly<Record<string, readonly string[]>> = {
   GET: [url],
   url: ['path /'],
   FILE_CHECK: ['track_file F'],
 };
 
-function configuration(path: readonly string[], line: string): string {
+function wrapLineInParentBlocks(path: readonly string[], line: string): string {
   const blocks = path.slice(0, -1);
-  const open = blocks.map((block) => heads[block] ?? `${block} {`);
+  const open = blocks.map((block) => blockOpenings[block] ?? `${block} {`);
   const last = blocks.at(-1) ?? '';
-  const needed = neededIn[last.replace(/^(?:HTTP|SSL)_/, '')] ?? [];
+  const needed = requiredLinesByBlock[last.replace(/^(?:HTTP|SSL)_/, '')] ?? [];
   const before = last === 'FILE_CHECK' ? ['track_file F {\nfile /tmp/kp2pcm\n}'] : [];
   return [...before, ...open, ...needed, line, ...blocks.map(() => '}'), ''].join('\n');
 }
@@ -53,21 +53,21 @@ interface ConfigTest {
   readonly crashed: boolean;
 }
 
-const tested = new Map<string, ConfigTest>();
+const configTestCache = new Map<string, ConfigTest>();
 
 /**
  * Runs `keepalived --config-test` on the text. Returns the output and whether Keepalived crashed. Results are cached.
  */
-function configTest(text: string): ConfigTest {
-  const known = tested.get(text);
-  if (known) return known;
+function runKeepalivedConfigTest(text: string): ConfigTest {
+  const cached = configTestCache.get(text);
+  if (cached) return cached;
   const file = join(folder, 'keepalived.conf');
   writeFileSync(file, text);
   const { stdout, stderr, signal } = spawnSync('keepalived', ['--config-test', '--use-file', file], {
     encoding: 'utf8',
   });
   const result = { output: stdout + stderr, crashed: signal !== null };
-  tested.set(text, result);
+  configTestCache.set(text, result);
   return result;
 }
 
@@ -75,7 +75,7 @@ function configTest(text: string): ConfigTest {
  * Returns configuration text with the keyword and no arguments. A block keyword also gets its braces and any required
  * content.
  */
-function alone({ keyword, body }: DirectiveSpec): string {
+function formatKeywordWithoutArguments({ keyword, body }: DirectiveSpec): string {
   if (body === 'nothing') return keyword;
   return `${keyword} {\n${keyword.endsWith('_GET') ? url : ''}\n}`;
 }
@@ -88,19 +88,19 @@ const samples: Partial<Record<ArgumentType, string>> = {
   none: '',
 };
 
-function release(since: string): readonly number[] {
+function parseVersionNumbers(since: string): readonly number[] {
   return since.replace(/^<=/, '').split('.').map(Number);
 }
 
-function isAtMost(since: string, version: string): boolean {
+function isAvailableInVersion(since: string, version: string): boolean {
   if (since.startsWith('>')) return false;
-  const wanted = release(since);
-  const given = release(version);
-  const differing = wanted.findIndex((part, place) => part !== given[place]);
-  return differing === -1 || (wanted[differing] ?? 0) < (given[differing] ?? 0);
+  const required = parseVersionNumbers(since);
+  const actual = parseVersionNumbers(version);
+  const differing = required.findIndex((part, place) => part !== actual[place]);
+  return differing === -1 || (required[differing] ?? 0) < (actual[differing] ?? 0);
 }
 
-function installedVersion(): string {
+function getInstalledKeepalivedVersion(): string {
   const { stdout, stderr } = spawnSync('keepalived', ['--version'], { encoding: 'utf8' });
   return /v(\d+\.\d+\.\d+)/.exec(stdout + stderr)?.[1] ?? '0.0.0';
 }
@@ -108,8 +108,8 @@ function installedVersion(): string {
 // Use a long timeout, because these tests start Keepalived once for each keyword. One test takes about a minute, and
 // longer on a busy machine.
 describe.skipIf(!ready)('the installed keepalived', { timeout: 400_000 }, () => {
-  const version = ready ? installedVersion() : '0.0.0';
-  const known = placedKeywords.filter(({ spec }) => isAtMost(spec.since, version));
+  const version = ready ? getInstalledKeepalivedVersion() : '0.0.0';
+  const known = placedKeywords.filter(({ spec }) => isAvailableInVersion(spec.since, version));
   // Allow `vrrp_ipsets` to be unknown, because Keepalived builds without iptables, such as Debian's, lack it.
   const optional = new Set(['vrrp_ipsets']);
 
@@ -120,7 +120,9 @@ describe.skipIf(!ready)('the installed keepalived', { timeout: 400_000 }, () => 
 
   it('knows every keyword that the tables say it knows, in its block', () => {
     const unknown = known.filter(({ path, spec }) => {
-      const { output } = configTest(configuration(path, alone(spec)));
+      const { output } = runKeepalivedConfigTest(
+        wrapLineInParentBlocks(path, formatKeywordWithoutArguments(spec)),
+      );
       return output.includes(`Unknown keyword '${spec.keyword}'`) && !optional.has(spec.keyword);
     });
     expect(unknown.map(({ path }) => path.join('/'))).toEqual([]);
@@ -128,13 +130,15 @@ describe.skipIf(!ready)('the installed keepalived', { timeout: 400_000 }, () => 
 
   it('does not know keywords that are newer than it', () => {
     const newer = placedKeywords.filter(
-      ({ spec }) => !isAtMost(spec.since, version) && spec.body === 'nothing',
+      ({ spec }) => !isAvailableInVersion(spec.since, version) && spec.body === 'nothing',
     );
     const parents = newer.filter(({ path }) =>
       known.some((one) => one.path.join() === path.slice(0, -1).join()),
     );
     const understood = parents.filter(({ path, spec }) => {
-      const { output } = configTest(configuration(path, alone(spec)));
+      const { output } = runKeepalivedConfigTest(
+        wrapLineInParentBlocks(path, formatKeywordWithoutArguments(spec)),
+      );
       return !output.includes(`Unknown keyword '${spec.keyword}'`);
     });
     expect(understood.map(({ path }) => path.join('/'))).toEqual([]);
@@ -144,8 +148,11 @@ describe.skipIf(!ready)('the installed keepalived', { timeout: 400_000 }, () => 
   // release, and other releases may differ.
   it.skipIf(version !== '2.2.7')('exits for a missing word exactly where the tables say so', () => {
     const differing = known.filter(({ path, spec }) => {
-      const line = spec.keyword === 'bfd_instance' ? 'bfd_instance {\nneighbor_ip 10.0.0.2\n}' : alone(spec);
-      const { output, crashed } = configTest(configuration(path, line));
+      const line =
+        spec.keyword === 'bfd_instance'
+          ? 'bfd_instance {\nneighbor_ip 10.0.0.2\n}'
+          : formatKeywordWithoutArguments(spec);
+      const { output, crashed } = runKeepalivedConfigTest(wrapLineInParentBlocks(path, line));
       const exits = output.includes('is missing a parameter') || crashed;
       return exits !== spec.minArgs > 0;
     });
@@ -161,49 +168,54 @@ describe.skipIf(!ready)('the installed keepalived', { timeout: 400_000 }, () => 
     const bounded = known.filter(
       ({ spec }) => (spec.limits ?? /^u?int\b/.test(spec.type)) && !unbounded.has(spec.keyword),
     );
-    const raisesZero = ({ spec }: PlacedKeyword) => spec.range?.startsWith('0 becomes 1') ?? false;
-    const rangeOf = ({ spec }: PlacedKeyword) => spec.limits ?? getNumericLimits(spec);
+    const isZeroTreatedAsOne = ({ spec }: PlacedKeyword) => spec.range?.startsWith('0 becomes 1') ?? false;
+    const getAllowedRange = ({ spec }: PlacedKeyword) => spec.limits ?? getNumericLimits(spec);
 
     /**
      * Tests each numeric keyword with the value that `numberOf` returns, and reports whether Keepalived complained. All
      * keywords of one block are tested in a single run of Keepalived.
      */
-    const askAbout = (numberOf: (row: PlacedKeyword) => number | undefined) => {
-      const blocks = new Map<string, { told: string; line: string }[]>();
+    const testNumericKeywords = (numberOf: (row: PlacedKeyword) => number | undefined) => {
+      const blocks = new Map<string, { label: string; line: string }[]>();
       for (const row of bounded) {
         const number = numberOf(row);
         if (number === undefined) continue;
         const { keyword } = row.spec;
         const block = row.path.slice(0, -1).join('/');
         const line = `${keyword === 'lvs_timeouts' ? `${keyword} tcp` : keyword} ${number}`;
-        blocks.set(block, [...(blocks.get(block) ?? []), { told: `${block}/${line}`, line }]);
+        blocks.set(block, [...(blocks.get(block) ?? []), { label: `${block}/${line}`, line }]);
       }
       return [...blocks].flatMap(([block, rows]) => {
-        const text = configuration([...block.split('/'), ''], rows.map(({ line }) => line).join('\n'));
-        const { output } = configTest(text);
-        return rows.map(({ told, line }) => {
+        const text = wrapLineInParentBlocks(
+          [...block.split('/'), ''],
+          rows.map(({ line }) => line).join('\n'),
+        );
+        const { output } = runKeepalivedConfigTest(text);
+        return rows.map(({ label, line }) => {
           const at = text.split('\n').indexOf(line) + 1;
-          return { told, complains: output.includes(`Line ${at})`) };
+          return { told: label, complains: output.includes(`Line ${at})`) };
         });
       });
     };
 
     it('takes the least and the greatest that the tables name', () => {
       expect(bounded.length).toBeGreaterThan(80);
-      const least = askAbout((row) => (raisesZero(row) ? undefined : rangeOf(row)[0]));
-      const greatest = askAbout((row) => rangeOf(row)[1]);
+      const least = testNumericKeywords((row) =>
+        isZeroTreatedAsOne(row) ? undefined : getAllowedRange(row)[0],
+      );
+      const greatest = testNumericKeywords((row) => getAllowedRange(row)[1]);
       const refused = [...least, ...greatest].filter(({ complains }) => complains);
-      expect(refused.map(({ told }) => told)).toEqual([]);
+      expect(refused.map(({ told: label }) => label)).toEqual([]);
     });
 
     it('complains of a number beyond them', () => {
-      const below = askAbout((row) => rangeOf(row)[0] - 1);
-      const above = askAbout((row) => {
-        const [, high] = rangeOf(row);
+      const below = testNumericKeywords((row) => getAllowedRange(row)[0] - 1);
+      const above = testNumericKeywords((row) => {
+        const [, high] = getAllowedRange(row);
         return high === undefined ? undefined : high + 1;
       });
-      const taken = [...below, ...above].filter(({ complains }) => !complains);
-      expect(taken.map(({ told }) => told)).toEqual([]);
+      const accepted = [...below, ...above].filter(({ complains }) => !complains);
+      expect(accepted.map(({ told: label }) => label)).toEqual([]);
     });
   });
 
@@ -213,7 +225,7 @@ describe.skipIf(!ready)('the installed keepalived', { timeout: 400_000 }, () => 
     const silent = first.filter(({ path, spec }) => {
       const sample = spec.keyword === 'digest' ? '0'.repeat(32) : (samples[spec.type] ?? '5');
       const line = spec.body === 'words' ? `${spec.keyword} {\nV\n}` : `${spec.keyword} ${sample}`;
-      const { output } = configTest(configuration(path, `${line}\n${line}`));
+      const { output } = runKeepalivedConfigTest(wrapLineInParentBlocks(path, `${line}\n${line}`));
       return !/already|duplicate|Unknown keyword 'group'/i.test(output);
     });
     expect(silent.map(({ path }) => path.join('/'))).toEqual([]);

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import type { VirtualServer } from '../../src/keepalived/lvs/virtual-server.ts';
 import type { NodeConfiguration, ScriptUser } from '../../src/keepalived/node-configuration.ts';
-import { routingFiles } from './routing-files.ts';
+import { buildRoutingLookupFiles } from './routing-files.ts';
 
 /** The uid of the first stub user in Keepalived's test sandbox. Further users get the following numbers. */
 export const firstUserId = 3000;
@@ -13,7 +13,7 @@ const programFolder = '/usr/bin';
 const scriptAccount = 'keepalived_script';
 
 /** The interfaces, users and files that a keepalived.conf expects to find on its host. */
-export interface NamedThings {
+export interface HostRequirements {
   readonly interfaces: readonly string[];
   readonly users: readonly string[];
   /** The absolute paths of the scripts and programs that the configuration runs. */
@@ -32,34 +32,34 @@ export interface NamedThings {
  * Users and programs come from kp2pcm's parse result. If kp2pcm parses a name wrongly, Keepalived does not find it and
  * drops the script, so the comparison reports a difference.
  */
-export function namedThings(text: string, configuration: NodeConfiguration): NamedThings {
+export function collectHostRequirements(text: string, configuration: NodeConfiguration): HostRequirements {
   const { startupScript, shutdownScript, notifyFifo, vrrpNotifyFifo } = configuration.globals;
   const fifos = [notifyFifo, vrrpNotifyFifo];
-  const ofGlobals = [startupScript, shutdownScript, ...fifos.map(({ script }) => script)];
+  const globalScripts = [startupScript, shutdownScript, ...fifos.map(({ script }) => script)];
   const callers = [...configuration.instances, ...configuration.syncGroups];
   const calls = [
     ...configuration.scripts,
     ...callers.flatMap(({ notifyScripts }) => notifyScripts),
-    ...ofGlobals.flatMap((script) => script ?? []),
-    ...configuration.virtualServers.flatMap(callsOf),
+    ...globalScripts.flatMap((script) => script ?? []),
+    ...configuration.virtualServers.flatMap(listVirtualServerScripts),
   ];
   const account = /^\s*enable_script_security/m.test(text) ? [scriptAccount] : [];
   const users = [
     configuration.globals.scriptUser?.value,
     ...[...calls, ...fifos].map(({ user }) => user),
-  ].flatMap(namesOf);
+  ].flatMap(listUserAndGroupNames);
   return {
-    interfaces: interfacesIn(text),
-    users: [...new Set([...account, ...users, ...usersIn(text)])].filter(
+    interfaces: findInterfaceNamesInConfig(text),
+    users: [...new Set([...account, ...users, ...findUserNamesInConfig(text)])].filter(
       (name) => name !== 'root' && /^[^\s:]+$/.test(name),
     ),
-    programs: [...new Set(calls.map(({ argv }) => programPath(argv[0] ?? '')))].filter(
+    programs: [...new Set(calls.map(({ argv }) => resolveProgramPath(argv[0] ?? '')))].filter(
       (path) => path.startsWith('/') && path !== '/',
     ),
     folders: [...configuration.trackFiles, ...fifos].flatMap(({ path }) =>
-      path === undefined ? [] : posix.dirname(folderPath(path)),
+      path === undefined ? [] : posix.dirname(toAbsoluteSandboxPath(path)),
     ),
-    files: routingFiles(configuration),
+    files: buildRoutingLookupFiles(configuration),
     hasBfd: /^\s*bfd_instance/m.test(text),
   };
 }
@@ -68,19 +68,19 @@ export function namedThings(text: string, configuration: NodeConfiguration): Nam
  * Returns the absolute path that Keepalived reports for a command in the test sandbox. A bare name is found in PATH. A
  * relative path starts at Keepalived's working directory, which is `/`.
  */
-export function programPath(command: string): string {
+export function resolveProgramPath(command: string): string {
   return command.includes('/') ? posix.resolve('/', command) : `${programFolder}/${command}`;
 }
 
 /**
  * Returns the absolute path of a tracked file or FIFO. A relative path starts at Keepalived's working directory, `/`.
  */
-export function folderPath(path: string): string {
+export function toAbsoluteSandboxPath(path: string): string {
   return posix.resolve('/', path);
 }
 
 /** Lists the scripts that an LVS virtual server runs: quorum scripts, notify scripts and MISC_CHECK commands. */
-function callsOf({
+function listVirtualServerScripts({
   quorumUp,
   quorumDown,
   realServers,
@@ -96,37 +96,37 @@ function callsOf({
   return [...notified.filter((script) => script !== undefined), ...checks];
 }
 
-function namesOf(user: ScriptUser | undefined): string[] {
+function listUserAndGroupNames(user: ScriptUser | undefined): string[] {
   return user ? [user.user, ...(user.group === undefined ? [] : [user.group])] : [];
 }
 
 /** Returns the user that runs a script for which the configuration specifies no user. */
-export function defaultUser(named: NamedThings): string {
-  return named.users.includes(scriptAccount) ? scriptAccount : 'root';
+export function getDefaultScriptUser(requirements: HostRequirements): string {
+  return requirements.users.includes(scriptAccount) ? scriptAccount : 'root';
 }
 
-function usersIn(text: string): string[] {
+function findUserNamesInConfig(text: string): string[] {
   return [...text.matchAll(/^(?:user|script_user)[ \t]+(.*)$/gm)].flatMap(([, words = '']) =>
     words.split(/\s+/).map((word) => word.replaceAll('"', '')),
   );
 }
 
-function interfacesIn(text: string): string[] {
+function findInterfaceNamesInConfig(text: string): string[] {
   const named = [
     ...text.matchAll(/(?:^|\s)(?:interface|dev|[io]if|default_interface|track_interface\n\{)\s+(\S+)/g),
   ];
   // Always include eth0, because it is the default value of default_interface.
-  return usableInterfaces(['eth0', ...named.map(([, name = '']) => name)]);
+  return keepValidInterfaceNames(['eth0', ...named.map(([, name = '']) => name)]);
 }
 
 /** Returns the names of the interfaces that Keepalived's log reports as missing. */
-export function missingInterfaces(output: string): string[] {
+export function findMissingInterfacesInLog(output: string): string[] {
   const complaints = [
     /interface (\S+) (?:\S+ )*doesn't exist/g,
     /unknown interface (\S+)/gi,
     /Non-existent interface (\S+) /g,
   ];
-  return usableInterfaces(
+  return keepValidInterfaceNames(
     complaints.flatMap((complaint) => [...output.matchAll(complaint)].map(([, name = '']) => name)),
   );
 }
@@ -135,7 +135,7 @@ export function missingInterfaces(output: string): string[] {
  * Returns the names for which the test sandbox should create an interface. Drops duplicates, `lo`, invalid names, and
  * names that are really IPv4 addresses.
  */
-function usableInterfaces(names: readonly string[]): string[] {
+function keepValidInterfaceNames(names: readonly string[]): string[] {
   const plain = names.map((name) => name.replaceAll('"', ''));
   return [...new Set(plain)].filter(
     (name) =>

@@ -3,16 +3,16 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { codesOf, translateAlone } from '../memory-tree.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
-import { findJudge } from './judge.ts';
+import { listDiagnosticCodes, translateSingleFile } from '../memory-tree.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
+import { findKeepalivedBinary } from './judge.ts';
 
-const judge = findJudge();
+const judge = findKeepalivedBinary();
 const options = judge ? { keepalived: judge.release } : {};
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-not-run-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-function configTest(text: string): string {
+function runKeepalivedConfigTest(text: string): string {
   const file = join(folder, 'keepalived.conf');
   writeFileSync(file, text);
   const { stdout, stderr } = spawnSync('keepalived', ['--config-test', '--use-file', file], {
@@ -22,12 +22,12 @@ function configTest(text: string): string {
 }
 
 const script = 'vrrp_script chk {\nscript "/bin/true"\n}\n';
-const tracking = (...globals: string[]) =>
-  `global_defs {\n${globals.join('\n')}\n}\n${script}${vrrpInstance({ interface: 'lo0', lines: 'track_script {\nchk\n}' })}`;
+const buildConfigWithTrackScript = (...globals: string[]) =>
+  `global_defs {\n${globals.join('\n')}\n}\n${script}${renderVrrpInstance({ interface: 'lo0', lines: 'track_script {\nchk\n}' })}`;
 const secure = 'enable_script_security';
 const noUser = 'Unable to set default user for vrrp script chk - removing';
 
-const unicast = (lines: string) =>
+const buildUnicastInstance = (lines: string) =>
   `vrrp_instance A {\nvirtual_router_id 5\n${lines}\nunicast_peer {\n192.0.2.9\n}\nvirtual_ipaddress {\n192.0.2.5/24 dev lo\n}\n}\n`;
 const noInterface = '(A) Unknown interface!';
 
@@ -37,22 +37,22 @@ describe.skipIf(!judge)('the installed keepalived', () => {
   // Skip this test if the user keepalived_script exists on this machine. Keepalived would then keep the scripts instead
   // of removing them.
   it.skipIf(hasAccount).each([
-    ['script security alone', tracking(secure), true],
-    ['no script security', tracking(), false],
-    ['a script_user', tracking(secure, 'script_user root'), false],
-    ['a FIFO without a user before', tracking(`notify_fifo ${folder}/fifo`, secure), false],
-    ['a FIFO of a user before', tracking(`notify_fifo ${folder}/fifo root`, secure), true],
+    ['script security alone', buildConfigWithTrackScript(secure), true],
+    ['no script security', buildConfigWithTrackScript(), false],
+    ['a script_user', buildConfigWithTrackScript(secure, 'script_user root'), false],
+    ['a FIFO without a user before', buildConfigWithTrackScript(`notify_fifo ${folder}/fifo`, secure), false],
+    ['a FIFO of a user before', buildConfigWithTrackScript(`notify_fifo ${folder}/fifo root`, secure), true],
   ])('removes a check, and the message says so: %s', (_, text, isRemoved) => {
-    expect(configTest(text).includes(noUser)).toBe(isRemoved);
-    expect(codesOf(translateAlone(text, options)).includes('KP158')).toBe(isRemoved);
+    expect(runKeepalivedConfigTest(text).includes(noUser)).toBe(isRemoved);
+    expect(listDiagnosticCodes(translateSingleFile(text, options)).includes('KP158')).toBe(isRemoved);
   });
 
   it.each([
     ['with a source', 'unicast_src_ip 192.0.2.8'],
     ['on an interface', 'interface lo0\nunicast_src_ip 192.0.2.8'],
   ])('refuses a unicast instance %s exactly where the message says so', (_, lines) => {
-    const text = unicast(lines);
-    const codes = codesOf(translateAlone(text, options));
-    expect(codes.includes('KP158')).toBe(configTest(text).includes(noInterface));
+    const text = buildUnicastInstance(lines);
+    const codes = listDiagnosticCodes(translateSingleFile(text, options));
+    expect(codes.includes('KP158')).toBe(runKeepalivedConfigTest(text).includes(noInterface));
   });
 });

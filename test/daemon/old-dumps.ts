@@ -1,5 +1,5 @@
 import { isReleaseAtLeast, type Release } from '../../grammar/source/release.ts';
-import type { Reading } from './reading.ts';
+import type { ParsedSettings } from './reading.ts';
 
 // Helpers that make the configuration dumps of other Keepalived releases comparable with the dump of 2.2.
 
@@ -15,7 +15,7 @@ export const timestamp = /^\w{3} \w{3} [ \d]\d \d\d:\d\d:\d\d \d{4}: /;
  * Splits Keepalived's log into entries. Each entry starts with a timestamp and can span several lines. Keepalived 1.2
  * writes no timestamps, so there each line is an entry.
  */
-export function logEntries(output: string): string[] {
+export function splitLogIntoEntries(output: string): string[] {
   const lines = output.split('\n');
   if (!lines.some((line) => timestamp.test(line))) return lines;
   const entries: string[] = [];
@@ -26,7 +26,7 @@ export function logEntries(output: string): string[] {
   return entries;
 }
 
-const newTerms: readonly (readonly [RegExp, string])[] = [
+const dumpWordingChanges: readonly (readonly [RegExp, string])[] = [
   [/^ {3}Run+ing on device = /, '   Interface = '],
   [/^ {3}Want State = /, '   Wantstate = '],
   [/^ {3}Using VRRPv(\d)$/, '   VRRP Version = $1'],
@@ -34,8 +34,8 @@ const newTerms: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Rewrites a line from an old Keepalived's configuration dump in the wording that Keepalived 2.2 uses. */
-export function inNewTerms(line: string): string {
-  const term = newTerms.find(([old]) => old.test(line));
+export function modernizeDumpLine(line: string): string {
+  const term = dumpWordingChanges.find(([old]) => old.test(line));
   return term ? line.replace(...term) : line;
 }
 
@@ -43,7 +43,7 @@ export function inNewTerms(line: string): string {
  * The settings that cannot be compared, because Keepalived's configuration dump omits them or prints them in an
  * unusable form. An entry with `until` applies only to releases before that version.
  */
-const untold: readonly { readonly until?: Release; readonly key: RegExp }[] = [
+const incomparableSettings: readonly { readonly until?: Release; readonly key: RegExp }[] = [
   { key: /^(?:name|file)$|^instances .*: (?:family|virtualInterface (?:name|mac))$/ },
   { key: /: (?:initial \w+|persistenceEngine)$/ },
   // Ignore the regex options, because Keepalived's dump lists all possible options, not just the enabled ones.
@@ -57,12 +57,14 @@ const untold: readonly { readonly until?: Release; readonly key: RegExp }[] = [
 ];
 
 /** Removes the settings that cannot be compared with the configuration dump of the given Keepalived release. */
-export function asDumped(reading: Reading, release: Release): Reading {
-  const keys = untold
+export function removeIncomparableSettings(settings: ParsedSettings, release: Release): ParsedSettings {
+  const keys = incomparableSettings
     .filter(({ until }) => !until || !isReleaseAtLeast(release, until))
     .map(({ key }) => key);
-  const told = [...reading].filter(([key]) => !keys.some((pattern) => pattern.test(key)));
-  if (isReleaseAtLeast(release, '2.1.0')) return new Map(told);
+  const comparable = [...settings].filter(([key]) => !keys.some((pattern) => pattern.test(key)));
+  if (isReleaseAtLeast(release, '2.1.0')) return new Map(comparable);
   // Remove the lifetime options from IPv6 addresses, because they cannot be compared before Keepalived 2.1.
-  return new Map(told.map(([key, value]) => [key, value.replace(/ (?:deprecated|preferred_lft \S+)$/, '')]));
+  return new Map(
+    comparable.map(([key, value]) => [key, value.replace(/ (?:deprecated|preferred_lft \S+)$/, '')]),
+  );
 }

@@ -9,7 +9,7 @@ type Kind = keyof typeof routingNames;
  * is a hash of the name, small enough to be valid everywhere. A collision cannot fail a test; it can only hide a mix-up
  * of the two names.
  */
-export function numberOfName(kind: Kind, name: string): number {
+export function hashRoutingNameToNumber(kind: Kind, name: string): number {
   const sum = [...name].reduce((hash, character) => (hash * 31 + character.charCodeAt(0)) % 50, 0);
   return (kind === 'transport' ? 60 : 100) + sum;
 }
@@ -18,7 +18,7 @@ export function numberOfName(kind: Kind, name: string): number {
  * Builds lookup files such as /etc/iproute2/rt_tables for the test sandbox. They define every name that the
  * configuration's routes and rules use, so that Keepalived can resolve it.
  */
-export function routingFiles({ directives }: NodeConfiguration): Map<string, string> {
+export function buildRoutingLookupFiles({ directives }: NodeConfiguration): Map<string, string> {
   const files = new Map<string, string>();
   const words = new Set<string>();
   for (const bound of walkDirectiveTree(directives)) {
@@ -29,13 +29,13 @@ export function routingFiles({ directives }: NodeConfiguration): Map<string, str
   // Treat every word of a route or rule as a possible name. Skip numbers and IP addresses, because Keepalived never
   // looks them up.
   const names = [...words].filter((name) => /^[^\s\d#.:][^\s#.:]*$/.test(name));
-  for (const [kind, { file, known }] of Object.entries(routingNames)) {
+  for (const [kind, { file, builtInNames }] of Object.entries(routingNames)) {
     const lines = names
-      .filter((name) => !Object.hasOwn(known, name))
+      .filter((name) => !Object.hasOwn(builtInNames, name))
       .map((name) =>
         kind === 'transport'
-          ? `${name} ${numberOfName('transport', name)}\n`
-          : `${numberOfName(kind as Kind, name)} ${name}\n`,
+          ? `${name} ${hashRoutingNameToNumber('transport', name)}\n`
+          : `${hashRoutingNameToNumber(kind as Kind, name)} ${name}\n`,
       );
     files.set(file, lines.join(''));
   }

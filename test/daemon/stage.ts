@@ -17,23 +17,23 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isReleaseAtLeast } from '../../grammar/source/release.ts';
-import type { Judge } from './judge.ts';
-import { firstUserId, type NamedThings } from './named-things.ts';
+import type { ReferenceKeepalived } from './judge.ts';
+import { firstUserId, type HostRequirements } from './named-things.ts';
 
-const entrance = fileURLToPath(new URL('stage.sh', import.meta.url));
-const standIn = fileURLToPath(new URL('ipvs-stand-in.c', import.meta.url));
+const launcherScript = fileURLToPath(new URL('stage.sh', import.meta.url));
+const ipvsStubSource = fileURLToPath(new URL('ipvs-stand-in.c', import.meta.url));
 const configurationFolder = '/etc/keepalived';
 /** The time after which a Keepalived run is killed. If it is still parsing by then, it counts as an endless loop. */
-const runMs = 8000;
+const runTimeoutMs = 8000;
 
 /**
  * Keepalived's configuration dump counts as complete after this long without new output. The wait is needed because the
  * dump arrives in pieces on a busy machine.
  */
-const usualQuietMs = 300;
+const defaultQuietMs = 300;
 
 /** If Keepalived never stops logging, its dump is considered complete after this time. */
-const talkMs = 5000;
+const maxDumpMs = 5000;
 
 export interface DaemonRun {
   /** Keepalived's exit status, or undefined if a signal or the time limit stopped it. */
@@ -48,14 +48,14 @@ export interface DaemonRun {
  * A chroot sandbox in which tests run the real Keepalived. It needs root. The sandbox has a stub for every program,
  * user and interface that a configuration names. Without the stubs, Keepalived would drop parts of the configuration.
  */
-export class Stage {
-  readonly judge: Judge;
+export class KeepalivedSandbox {
+  readonly judge: ReferenceKeepalived;
   private readonly root = mkdtempSync(join(tmpdir(), 'compare-daemon-'));
   private readonly added: string[] = [];
   /** How long Keepalived must print nothing before its output counts as complete. */
-  quietMs = usualQuietMs;
+  quietMs = defaultQuietMs;
 
-  constructor(judge: Judge) {
+  constructor(judge: ReferenceKeepalived) {
     this.judge = judge;
     // Make the chroot directory readable for all users, because some scripts do not run as root.
     chmodSync(this.root, 0o755);
@@ -66,27 +66,29 @@ export class Stage {
     mkdirSync(join(this.root, 'var'));
     symlinkSync('/run', join(this.root, 'var/run'));
     execFileSync('mknod', [join(this.root, 'dev/null'), 'c', '1', '3']);
-    const { daemon, libraries } = judge.root === undefined ? ownProgram() : programIn(judge.root);
-    this.install(daemon, '/usr/sbin/keepalived');
+    const { daemon, libraries } =
+      judge.root === undefined ? locateInstalledKeepalivedFiles() : locateUnpackedKeepalivedFiles(judge.root);
+    this.copyExecutableIntoSandbox(daemon, '/usr/sbin/keepalived');
     // Install a shell for Keepalived 2.4 and later. They run `ip` through /bin/sh to get its version, and crash if
     // there is no shell.
     if (isReleaseAtLeast(judge.release, '2.4.0'))
-      this.install(inRoot(judge.root ?? '/', '/usr/bin/dash'), '/bin/sh');
-    for (const library of libraries) this.install(inRoot(judge.root ?? '/', library), library);
+      this.copyExecutableIntoSandbox(resolvePathInChroot(judge.root ?? '/', '/usr/bin/dash'), '/bin/sh');
+    for (const library of libraries)
+      this.copyExecutableIntoSandbox(resolvePathInChroot(judge.root ?? '/', library), library);
     // Preload the IPVS stub only for the installed Keepalived, because the stub is compiled for this machine's
     // libraries.
-    if (judge.root === undefined) this.preload(standIn);
+    if (judge.root === undefined) this.compileAndPreloadLibrary(ipvsStubSource);
   }
 
   /** Compiles a C file into a shared library, and makes every program in the sandbox preload it. */
-  private preload(source: string): void {
+  private compileAndPreloadLibrary(source: string): void {
     const library = `/usr/lib/${basename(source, '.c')}.so`;
     mkdirSync(join(this.root, dirname(library)), { recursive: true });
     execFileSync('gcc', ['-shared', '-fPIC', '-nostdlib', '-o', join(this.root, library), source]);
     writeFileSync(join(this.root, 'etc/ld.so.preload'), `${library}\n`);
   }
 
-  private install(from: string, to: string): void {
+  private copyExecutableIntoSandbox(from: string, to: string): void {
     mkdirSync(dirname(join(this.root, to)), { recursive: true });
     copyFileSync(from, join(this.root, to));
     chmodSync(join(this.root, to), 0o755);
@@ -97,8 +99,8 @@ export class Stage {
    * If it includes other files, its whole directory and the included files are copied too. The paths in `included` are
    * relative to that directory.
    */
-  place(file: string, named: NamedThings, included: readonly string[]): void {
-    this.clear();
+  installConfiguration(file: string, requirements: HostRequirements, included: readonly string[]): void {
+    this.removePreviousConfiguration();
     const folder = join(this.root, configurationFolder);
     mkdirSync(folder, { recursive: true });
     // Copy keepalived.config-opts if it exists, because Debian's Keepalived 2.3 does not start without it.
@@ -107,22 +109,22 @@ export class Stage {
     if (included.length > 0) cpSync(dirname(file), folder, { recursive: true });
     for (const path of [basename(file), ...included]) {
       const place = join(this.root, resolve(configurationFolder, path));
-      this.makeFolder(dirname(place));
+      this.createTemporaryDirectory(dirname(place));
       copyFileSync(resolve(dirname(file), path), place);
     }
-    this.makeReadable(folder);
-    for (const program of named.programs) this.addProgram(program);
-    for (const path of named.folders) this.addFolder(path);
-    for (const [path, text] of named.files) {
+    this.removeExecutePermissions(folder);
+    for (const program of requirements.programs) this.createStubProgram(program);
+    for (const path of requirements.folders) this.tryToCreateDirectory(path);
+    for (const [path, text] of requirements.files) {
       mkdirSync(dirname(join(this.root, path)), { recursive: true });
       writeFileSync(join(this.root, path), text);
     }
-    const ids = named.users.map((name, index) => ({ name, id: firstUserId + index }));
+    const ids = requirements.users.map((name, index) => ({ name, id: firstUserId + index }));
     const passwd = ids.map(({ name, id }) => `${name}:x:${id}:${id}::/:/bin/sh\n`);
     const group = ids.map(({ name, id }) => `${name}:x:${id}:\n`);
     writeFileSync(join(this.root, 'etc/passwd'), `root:x:0:0::/:/bin/sh\n${passwd.join('')}`);
     writeFileSync(join(this.root, 'etc/group'), `root:x:0:\n${group.join('')}`);
-    this.setInterfaces(named.interfaces);
+    this.setInterfaces(requirements.interfaces);
   }
 
   /**
@@ -141,27 +143,27 @@ export class Stage {
   }
 
   /** Sets all files in the directory tree to mode 644, because Keepalived refuses executable configuration files. */
-  private makeReadable(folder: string): void {
+  private removeExecutePermissions(folder: string): void {
     for (const entry of readdirSync(folder, { withFileTypes: true })) {
       const path = join(folder, entry.name);
-      if (entry.isDirectory()) this.makeReadable(path);
+      if (entry.isDirectory()) this.removeExecutePermissions(path);
       else chmodSync(path, 0o644);
     }
   }
 
-  private addFolder(path: string): void {
+  private tryToCreateDirectory(path: string): void {
     try {
-      this.makeFolder(join(this.root, path));
+      this.createTemporaryDirectory(join(this.root, path));
     } catch {
       // Ignore a path that cannot be a directory. It could not exist on a real host either.
     }
   }
 
-  private addProgram(path: string): void {
+  private createStubProgram(path: string): void {
     const place = join(this.root, path);
     if (existsSync(place)) return;
     try {
-      this.makeFolder(dirname(place));
+      this.createTemporaryDirectory(dirname(place));
       writeFileSync(place, '#!/bin/sh\n', { mode: 0o755 });
       chmodSync(place, 0o755);
       this.added.push(place);
@@ -172,12 +174,12 @@ export class Stage {
   }
 
   /** Creates a directory with its parents. Records the topmost new directory, so that it can be removed later. */
-  private makeFolder(folder: string): void {
+  private createTemporaryDirectory(folder: string): void {
     const first = mkdirSync(folder, { recursive: true });
     if (first !== undefined) this.added.push(first);
   }
 
-  private clear(): void {
+  private removePreviousConfiguration(): void {
     for (const path of [...this.added.splice(0), join(this.root, configurationFolder)]) {
       rmSync(path, { recursive: true, force: true });
     }
@@ -187,44 +189,51 @@ export class Stage {
    * Runs Keepalived in the sandbox with the given configuration file. The run ends when Keepalived exits, when the time
    * limit is reached, or shortly after `isEnough` returns true for the output.
    */
-  run(
+  runKeepalived(
     file: string,
     options: readonly string[],
     isEnough = (_output: string) => false,
-    limitMs = runMs,
+    limitMs = runTimeoutMs,
   ): Promise<DaemonRun> {
-    const own = ['--net', '--pid', '--mount', '--uts', '--ipc', '--fork', '--kill-child'];
+    const namespaceOptions = ['--net', '--pid', '--mount', '--uts', '--ipc', '--fork', '--kill-child'];
     const configuration = `${configurationFolder}/${basename(file)}`;
     const namespace = isReleaseAtLeast(this.judge.release, '1.2.24') ? ['-s', 'own'] : [];
-    const daemon = [entrance, this.root, '-f', configuration, ...namespace, ...options];
+    const daemon = [launcherScript, this.root, '-f', configuration, ...namespace, ...options];
     // Also wrap the command in `timeout`, so that Keepalived is stopped even if the test process is killed.
-    const words = ['--signal=KILL', String((2 * limitMs) / 1000), 'unshare', ...own, '/bin/sh', ...daemon];
+    const words = [
+      '--signal=KILL',
+      String((2 * limitMs) / 1000),
+      'unshare',
+      ...namespaceOptions,
+      '/bin/sh',
+      ...daemon,
+    ];
     return new Promise((resolve, reject) => {
       const child = spawn('timeout', words, { stdio: ['ignore', 'pipe', 'pipe'], detached: true });
       let output = '';
       let timedOut = false;
-      const end = () => {
+      const killProcessGroup = () => {
         if (child.pid !== undefined && child.exitCode === null && child.signalCode === null)
           process.kill(-child.pid, 'SIGKILL');
       };
       const timer = setTimeout(() => {
         timedOut = true;
-        end();
+        killProcessGroup();
       }, limitMs);
-      let quiet: NodeJS.Timeout | undefined;
-      let talk: NodeJS.Timeout | undefined;
-      const collect = (chunk: string) => {
+      let quietTimer: NodeJS.Timeout | undefined;
+      let dumpTimer: NodeJS.Timeout | undefined;
+      const collectOutput = (chunk: string) => {
         output += chunk;
-        clearTimeout(quiet);
+        clearTimeout(quietTimer);
         if (!isEnough(output)) return;
-        quiet = setTimeout(end, this.quietMs);
-        talk ??= setTimeout(end, talkMs);
+        quietTimer = setTimeout(killProcessGroup, this.quietMs);
+        dumpTimer ??= setTimeout(killProcessGroup, maxDumpMs);
       };
-      child.stdout.setEncoding('utf8').on('data', collect);
-      child.stderr.setEncoding('utf8').on('data', collect);
+      child.stdout.setEncoding('utf8').on('data', collectOutput);
+      child.stderr.setEncoding('utf8').on('data', collectOutput);
       child.on('error', reject);
       child.on('close', (code, signal) => {
-        for (const one of [timer, quiet, talk]) clearTimeout(one);
+        for (const one of [timer, quietTimer, dumpTimer]) clearTimeout(one);
         resolve({ status: code ?? undefined, signal: signal ?? undefined, timedOut, output });
       });
     });
@@ -236,46 +245,48 @@ export class Stage {
 }
 
 /** The paths of a Keepalived binary and of the shared libraries that it loads. */
-interface Program {
+interface BinaryWithLibraries {
   readonly daemon: string;
   readonly libraries: readonly string[];
 }
 
-function ownProgram(): Program {
+function locateInstalledKeepalivedFiles(): BinaryWithLibraries {
   const daemon = execFileSync('/bin/sh', ['-c', 'command -v keepalived'], { encoding: 'utf8' }).trim();
-  return { daemon, libraries: pathsIn(execFileSync('ldd', [daemon], { encoding: 'utf8' })) };
+  return { daemon, libraries: parseLibraryPathsFromLdd(execFileSync('ldd', [daemon], { encoding: 'utf8' })) };
 }
 
 /**
  * Finds the Keepalived binary and its libraries in an unpacked release. Uses the dynamic loader of that release,
  * because `ldd` would list this machine's libraries.
  */
-function programIn(root: string): Program {
+function locateUnpackedKeepalivedFiles(root: string): BinaryWithLibraries {
   const program = '/usr/sbin/keepalived';
   const loader = ['/lib64/ld-linux-x86-64.so.2', '/lib/ld-linux-aarch64.so.1'].find((path) =>
-    existsSync(inRoot(root, path)),
+    existsSync(resolvePathInChroot(root, path)),
   );
   if (loader === undefined) throw new Error(`${root} holds no loader of programs`);
-  const linked = pathsIn(execFileSync('chroot', [root, loader, '--list', program], { encoding: 'utf8' }));
+  const linked = parseLibraryPathsFromLdd(
+    execFileSync('chroot', [root, loader, '--list', program], { encoding: 'utf8' }),
+  );
   // Add libnss_files, which the loader does not list. glibc up to 2.33 loads it at run time to look up users.
   const accounts = linked
     .filter((path) => path.includes('/libc.so'))
     .map((path) => join(dirname(path), 'libnss_files.so.2'))
-    .filter((path) => existsSync(inRoot(root, path)));
+    .filter((path) => existsSync(resolvePathInChroot(root, path)));
   return { daemon: join(root, program), libraries: [loader, ...linked, ...accounts] };
 }
 
 /**
  * Resolves a path inside a chroot directory. Follows symbolic links, and treats absolute targets as relative to `root`.
  */
-function inRoot(root: string, path: string): string {
+function resolvePathInChroot(root: string, path: string): string {
   const place = join(root, path);
   const target = lstatSync(place, { throwIfNoEntry: false })?.isSymbolicLink()
     ? readlinkSync(place)
     : undefined;
-  return target === undefined ? place : inRoot(root, resolve(dirname(path), target));
+  return target === undefined ? place : resolvePathInChroot(root, resolve(dirname(path), target));
 }
 
-function pathsIn(listing: string): string[] {
+function parseLibraryPathsFromLdd(listing: string): string[] {
   return listing.match(/(?<=\s)\/\S+/g) ?? [];
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { measureTerminalColumns, renderCodeFrame } from '../../src/diagnostics/render-human.ts';
+import { measureDisplayWidth, renderCodeFrame } from '../../src/diagnostics/render-human.ts';
 
-const at = (line: number, column: number, endColumn: number, endLine = line) => ({
+const createSourceSpan = (line: number, column: number, endColumn: number, endLine = line) => ({
   file: 'a.conf',
   line,
   column,
@@ -10,7 +10,7 @@ const at = (line: number, column: number, endColumn: number, endLine = line) => 
 });
 
 /** Renders the source excerpt of a diagnostic and returns the text that its `~~~` line underlines in a terminal. */
-function underlined(lines: readonly string[], span: ReturnType<typeof at>): string {
+function getUnderlinedText(lines: readonly string[], span: ReturnType<typeof createSourceSpan>): string {
   const frame = renderCodeFrame(lines, span);
   const source = frame.at(-2)?.text ?? '';
   const underline = frame.at(-1)?.text ?? '';
@@ -20,19 +20,16 @@ function underlined(lines: readonly string[], span: ReturnType<typeof at>): stri
   let found = '';
   for (const character of source) {
     if (column >= start && column < end) found += character;
-    column += measureTerminalColumns(character);
+    column += measureDisplayWidth(character);
   }
   return found;
 }
 
 test('the underline stands below the place, with the two lines above it', () => {
   const lines = ['vrrp_script chk {', '    script "/bin/x"', '    weight -20', '}'];
-  expect(renderCodeFrame(lines, at(3, 5, 15)).map(({ gutter, text }) => `${gutter}|${text}`)).toEqual([
-    '1|vrrp_script chk {',
-    '2|    script "/bin/x"',
-    '3|    weight -20',
-    '|    ~~~~~~~~~~',
-  ]);
+  expect(
+    renderCodeFrame(lines, createSourceSpan(3, 5, 15)).map(({ gutter, text }) => `${gutter}|${text}`),
+  ).toEqual(['1|vrrp_script chk {', '2|    script "/bin/x"', '3|    weight -20', '|    ~~~~~~~~~~']);
 });
 
 test.each([
@@ -43,33 +40,33 @@ test.each([
   ['an emoji, two code units, before it', '🙂 priority', 4, 12, 'priority'],
   ['a control character before it', 'a\x1b priority', 4, 12, 'priority'],
 ])('the underline stands below the place with %s', (_what, line, column, endColumn, word) => {
-  expect(underlined([line], at(1, column, endColumn))).toBe(word);
+  expect(getUnderlinedText([line], createSourceSpan(1, column, endColumn))).toBe(word);
 });
 
 test('a place in a very long line is shown with a part of the line', () => {
   const line = `${'x'.repeat(5000)} priority ${'y'.repeat(5000)}`;
-  const frame = renderCodeFrame([line], at(1, 5002, 5010));
-  expect(underlined([line], at(1, 5002, 5010))).toBe('priority');
-  for (const { text } of frame) expect(measureTerminalColumns(text)).toBeLessThan(110);
+  const frame = renderCodeFrame([line], createSourceSpan(1, 5002, 5010));
+  expect(getUnderlinedText([line], createSourceSpan(1, 5002, 5010))).toBe('priority');
+  for (const { text } of frame) expect(measureDisplayWidth(text)).toBeLessThan(110);
 });
 
 test('a place of several lines is underlined to the end of its first', () => {
-  expect(underlined(['  group {', '  }'], at(1, 3, 4, 2))).toBe('group {');
+  expect(getUnderlinedText(['  group {', '  }'], createSourceSpan(1, 3, 4, 2))).toBe('group {');
 });
 
 test('a place at the very end of a line still gets a mark', () => {
-  const frame = renderCodeFrame(['abc'], at(1, 4, 4));
+  const frame = renderCodeFrame(['abc'], createSourceSpan(1, 4, 4));
   expect(frame.at(-1)?.text).toBe('   ~');
 });
 
 test('a place without a length marks the word that starts there', () => {
-  expect(underlined(['  priority 100'], at(1, 3, 3))).toBe('priority');
+  expect(getUnderlinedText(['  priority 100'], createSourceSpan(1, 3, 3))).toBe('priority');
 });
 
 test('a line that the source does not have gives no frame', () => {
-  expect(renderCodeFrame(['one'], at(2, 1, 2))).toEqual([]);
+  expect(renderCodeFrame(['one'], createSourceSpan(2, 1, 2))).toEqual([]);
 });
 
 test('a carriage return at the end of a line is not shown', () => {
-  expect(renderCodeFrame(['priority 100\r'], at(1, 1, 9))[0]?.text).toBe('priority 100');
+  expect(renderCodeFrame(['priority 100\r'], createSourceSpan(1, 1, 9))[0]?.text).toBe('priority 100');
 });

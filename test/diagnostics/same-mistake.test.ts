@@ -1,20 +1,20 @@
 import { expect, it } from 'vitest';
 import { renderHuman } from '../../src/diagnostics/render-human.ts';
 import { translateNodes } from '../memory-tree.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
 
 const ids = Array.from({ length: 13 }, (_, index) => index + 1);
-const instances = (lines: string) => ids.map((id) => vrrpInstance({ id, lines })).join('');
+const buildManyVrrpInstances = (lines: string) => ids.map((id) => renderVrrpInstance({ id, lines })).join('');
 
-function shown(lb1: string): string {
+function renderDiagnosticsForConfig(lb1: string): string {
   const { diagnostics, sources } = translateNodes({ lb1 });
   return renderHuman(diagnostics, { sources });
 }
 
 it('what is wrong in the same way in many places is one message with all places', () => {
-  const lb1 = instances('colour blue');
+  const lb1 = buildManyVrrpInstances('colour blue');
   const places = lb1.split('\n').flatMap((line, index) => (line === 'colour blue' ? index + 1 : []));
-  const text = shown(lb1);
+  const text = renderDiagnosticsForConfig(lb1);
   expect(text.match(/unknown keyword 'colour'/g)).toHaveLength(1);
   const [, second, ...others] = places.map((line) => `lb1.conf:${line}`);
   expect(text).toContain(
@@ -23,10 +23,14 @@ it('what is wrong in the same way in many places is one message with all places'
 });
 
 it('one typo in many places is one message', () => {
-  expect(shown(instances('prioritty 100')).match(/'prioritty'/g)).toHaveLength(1);
+  expect(
+    renderDiagnosticsForConfig(buildManyVrrpInstances('prioritty 100')).match(/'prioritty'/g),
+  ).toHaveLength(1);
 });
 
 it('a message that is folded to one line keeps the right name', () => {
   const lines = ['colour blue', 'shape round', 'taste sweet', 'vrrp_version 3'];
-  expect(shown(vrrpInstance({ lines }))).toContain("'vrrp_version' in vrrp_instance; write 'version' here\n");
+  expect(renderDiagnosticsForConfig(renderVrrpInstance({ lines }))).toContain(
+    "'vrrp_version' in vrrp_instance; write 'version' here\n",
+  );
 });

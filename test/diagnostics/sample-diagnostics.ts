@@ -9,7 +9,7 @@ export const sources: readonly ShownSource[] = [
   { name: 'lb2.conf', lines: ['vrrp_instance VI_1 {', '    priority 100', '}'] },
 ];
 
-const at = (file: string, line: number, column: number, endColumn: number) => ({
+const createSourceSpan = (file: string, line: number, column: number, endColumn: number) => ({
   file,
   line,
   column,
@@ -23,10 +23,13 @@ export const misspelt: Diagnostic = {
   severity: 'warning',
   summary: "unknown keyword 'prioritty'",
   detail: 'Keepalived ignores the line.',
-  at: at('lb1.conf', 3, 5, 14),
-  notes: [{ text: 'the other node has it right', at: at('lb2.conf', 2, 5, 17) }, { text: 'a remark' }],
+  at: createSourceSpan('lb1.conf', 3, 5, 14),
+  notes: [
+    { text: 'the other node has it right', at: createSourceSpan('lb2.conf', 2, 5, 17) },
+    { text: 'a remark' },
+  ],
   help: "did you mean 'priority'?",
-  suggestion: { at: at('lb1.conf', 3, 5, 14), text: 'priority' },
+  suggestion: { at: createSourceSpan('lb1.conf', 3, 5, 14), text: 'priority' },
 };
 
 export const plain: Diagnostic = {
@@ -42,7 +45,7 @@ export function createManyDiagnostics(count: number, severity: Diagnostic['sever
     code: 'KP105',
     severity,
     summary: `finding ${index + 1}`,
-    at: at('lb1.conf', 1, 1, 5),
+    at: createSourceSpan('lb1.conf', 1, 1, 5),
     notes: [],
   }));
 }

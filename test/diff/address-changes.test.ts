@@ -5,12 +5,12 @@ import { summarizeChanges } from '../../src/diff/summary.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../src/translation.ts';
 import { planNodes } from '../memory-tree.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
 
 /**
  * Settings for a two-node test cluster with two VRRP instances. By default, VI_WEB prefers lb1 and VI_API prefers lb2.
  */
-interface Pair {
+interface PairSettings {
   readonly web?: readonly string[];
   readonly api?: readonly string[];
   readonly names?: readonly [string, string];
@@ -18,43 +18,53 @@ interface Pair {
   readonly more?: string;
 }
 
-function pair(
+function planTwoNodeCluster(
   {
     web = ['192.0.2.50/24'],
     api = ['192.0.2.60/24', '192.0.2.51/24'],
     names = ['VI_WEB', 'VI_API'],
     priorities = [150, 100],
     more = '',
-  }: Pair = {},
+  }: PairSettings = {},
   options: TranslateOptions = { addresses: 'single' },
 ): Plan {
-  const node = (first: number, second: number) =>
-    vrrpInstance({ name: names[0], id: 51, priority: first, lines: more, addresses: web }) +
-    vrrpInstance({ name: names[1], id: 52, priority: second, lines: more, addresses: api });
-  return planNodes({ lb1: node(priorities[0], 100), lb2: node(priorities[1], 150) }, options).plan;
+  const buildNodeConfig = (first: number, second: number) =>
+    renderVrrpInstance({ name: names[0], id: 51, priority: first, lines: more, addresses: web }) +
+    renderVrrpInstance({ name: names[1], id: 52, priority: second, lines: more, addresses: api });
+  return planNodes(
+    { lb1: buildNodeConfig(priorities[0], 100), lb2: buildNodeConfig(priorities[1], 150) },
+    options,
+  ).plan;
 }
 
-const all = '192.0.2.50 192.0.2.60 192.0.2.51';
-const stay = (addresses = all) => `stay where they are, without downtime: ${addresses}`;
+const allVips = '192.0.2.50 192.0.2.60 192.0.2.51';
+const formatUnchangedVipsMessage = (addresses = allVips) =>
+  `stay where they are, without downtime: ${addresses}`;
 
 describe('what becomes of the addresses', () => {
-  test.each<[string, Pair, readonly string[]]>([
+  test.each<[string, PairSettings, readonly string[]]>([
     [
       'another prefix length is a short break of this address alone',
       { web: ['192.0.2.50/25'] },
-      ['192.0.2.50 on lb1 becomes eth0/25, with a short downtime', stay('192.0.2.60 192.0.2.51')],
+      [
+        '192.0.2.50 on lb1 becomes eth0/25, with a short downtime',
+        formatUnchangedVipsMessage('192.0.2.60 192.0.2.51'),
+      ],
     ],
     [
       'another interface, too',
       { api: ['192.0.2.60/24', '192.0.2.51/24 dev eth1'] },
-      ['192.0.2.51 on lb2 becomes eth1/24, with a short downtime', stay('192.0.2.50 192.0.2.60')],
+      [
+        '192.0.2.51 on lb2 becomes eth1/24, with a short downtime',
+        formatUnchangedVipsMessage('192.0.2.50 192.0.2.60'),
+      ],
     ],
     [
       'another label starts it again',
       { web: ['192.0.2.50/24 label eth0:1'] },
       [
         '192.0.2.50 restarts on lb1, with a short downtime: vip-192.0.2.50 gets a new iflabel',
-        stay('192.0.2.60 192.0.2.51'),
+        formatUnchangedVipsMessage('192.0.2.60 192.0.2.51'),
       ],
     ],
     [
@@ -62,7 +72,7 @@ describe('what becomes of the addresses', () => {
       { web: ['192.0.2.51/24', '192.0.2.50/24'], api: ['192.0.2.60/24'] },
       [
         '192.0.2.51 moves from lb2 to lb1, with a short downtime: it now belongs to VI_WEB instead of VI_API',
-        stay('192.0.2.50 192.0.2.60'),
+        formatUnchangedVipsMessage('192.0.2.50 192.0.2.60'),
       ],
     ],
     [
@@ -72,56 +82,80 @@ describe('what becomes of the addresses', () => {
         '192.0.2.52 is added on lb1',
         '192.0.2.61 is added on lb2',
         '192.0.2.50 is removed from lb1',
-        stay('192.0.2.60 192.0.2.51'),
+        formatUnchangedVipsMessage('192.0.2.60 192.0.2.51'),
       ],
     ],
-    ['a priority that leaves the order moves nothing', { priorities: [120, 100] }, [stay()]],
+    [
+      'a priority that leaves the order moves nothing',
+      { priorities: [120, 100] },
+      [formatUnchangedVipsMessage()],
+    ],
     [
       'with another best node the group moves',
       { priorities: [90, 100] },
       [
         '192.0.2.50 moves from lb1 to lb2, with a short downtime: lb2 has the highest score for VI_WEB',
-        stay('192.0.2.60 192.0.2.51'),
+        formatUnchangedVipsMessage('192.0.2.60 192.0.2.51'),
       ],
     ],
-    ['with nopreempt it does not', { priorities: [90, 100], more: 'nopreempt' }, [stay()]],
-    ['with equal priorities it does not', { priorities: [100, 100] }, [stay()]],
-    ['another name of an instance moves nothing', { names: ['VI_1', 'VI_API'] }, [stay()]],
-    ['two that swap their names move nothing', { names: ['VI_API', 'VI_WEB'] }, [stay()]],
+    [
+      'with nopreempt it does not',
+      { priorities: [90, 100], more: 'nopreempt' },
+      [formatUnchangedVipsMessage()],
+    ],
+    ['with equal priorities it does not', { priorities: [100, 100] }, [formatUnchangedVipsMessage()]],
+    [
+      'another name of an instance moves nothing',
+      { names: ['VI_1', 'VI_API'] },
+      [formatUnchangedVipsMessage()],
+    ],
+    [
+      'two that swap their names move nothing',
+      { names: ['VI_API', 'VI_WEB'] },
+      [formatUnchangedVipsMessage()],
+    ],
   ])('%s', (_what, after, lines) => {
-    expect(describeVipChanges(pair(), pair(after))).toEqual(lines);
+    expect(describeVipChanges(planTwoNodeCluster(), planTwoNodeCluster(after))).toEqual(lines);
   });
 
   test('addresses are handed over between a resource of each and a shared one, which changes only what differs', () => {
     const list = { addresses: 'list' } as const;
-    expect(describeVipChanges(pair(), pair({}, list))).toEqual([stay()]);
+    expect(describeVipChanges(planTwoNodeCluster(), planTwoNodeCluster({}, list))).toEqual([
+      formatUnchangedVipsMessage(),
+    ]);
     expect(
-      describeVipChanges(pair({}, list), pair({ api: ['192.0.2.60/24', '192.0.2.51/25'] }, list)),
-    ).toEqual(['192.0.2.51 on lb2 becomes eth0/25, with a short downtime', stay('192.0.2.50 192.0.2.60')]);
+      describeVipChanges(
+        planTwoNodeCluster({}, list),
+        planTwoNodeCluster({ api: ['192.0.2.60/24', '192.0.2.51/25'] }, list),
+      ),
+    ).toEqual([
+      '192.0.2.51 on lb2 becomes eth0/25, with a short downtime',
+      formatUnchangedVipsMessage('192.0.2.50 192.0.2.60'),
+    ]);
   });
 
   test('an address that comes to a second interface is added there', () => {
-    const twice = pair({ web: ['192.0.2.50/24', '192.0.2.50/24 dev eth1'] });
-    expect(describeVipChanges(pair(), twice)).toEqual([
+    const twice = planTwoNodeCluster({ web: ['192.0.2.50/24', '192.0.2.50/24 dev eth1'] });
+    expect(describeVipChanges(planTwoNodeCluster(), twice)).toEqual([
       '192.0.2.50%eth0 restarts on lb1, with a short downtime: vip-192.0.2.50 gets a new agent',
       '192.0.2.50%eth1 is added on lb1',
-      stay('192.0.2.60 192.0.2.51'),
+      formatUnchangedVipsMessage('192.0.2.60 192.0.2.51'),
     ]);
   });
 
   test('a check that raises the score of one node alone can move them', () => {
     const check = 'vrrp_script chk {\nscript /bin/true\nweight 60\n}\n';
-    const planWith = (tracked: string) => {
-      const lb1 = vrrpInstance({ before: check, priority: 100, lines: tracked });
-      return planNodes({ lb1, lb2: vrrpInstance({ before: check, priority: 120 }) }).plan;
+    const planWithTrackingLines = (tracked: string) => {
+      const lb1 = renderVrrpInstance({ before: check, priority: 100, lines: tracked });
+      return planNodes({ lb1, lb2: renderVrrpInstance({ before: check, priority: 120 }) }).plan;
     };
-    expect(describeVipChanges(planWith(''), planWith('track_script {\nchk\n}\n'))).toEqual([
-      '192.0.2.1 moves from lb2 to lb1, without downtime: lb1 has the highest score for VI_1',
-    ]);
+    expect(
+      describeVipChanges(planWithTrackingLines(''), planWithTrackingLines('track_script {\nchk\n}\n')),
+    ).toEqual(['192.0.2.1 moves from lb2 to lb1, without downtime: lb1 has the highest score for VI_1']);
   });
 
   test('where no node was preferred, none is named from which an address moves', () => {
-    const [line] = describeVipChanges(pair({ priorities: [100, 100] }), pair());
+    const [line] = describeVipChanges(planTwoNodeCluster({ priorities: [100, 100] }), planTwoNodeCluster());
     expect(line).toBe(
       '192.0.2.50 moves to lb1, with a short downtime if it was on another node: lb1 has the highest score for VI_WEB',
     );
@@ -129,7 +163,7 @@ describe('what becomes of the addresses', () => {
 });
 
 test('swapped names of instances are said as such, and not as other priorities', () => {
-  const [before, after] = [pair(), pair({ names: ['VI_API', 'VI_WEB'] })];
+  const [before, after] = [planTwoNodeCluster(), planTwoNodeCluster({ names: ['VI_API', 'VI_WEB'] })];
   expect(summarizeChanges(before, after, comparePlans(before, after))).toEqual([
     'The group VI_WEB is now called VI_API.',
     'The group VI_API is now called VI_WEB.',

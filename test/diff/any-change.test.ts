@@ -2,9 +2,9 @@ import { expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { comparePlans } from '../../src/diff/compare-plans.ts';
 import type { Plan } from '../../src/plan/plan.ts';
-import { companionOf } from '../companion/companion-of.ts';
+import { parseKp2pcmYaml } from '../companion/companion-of.ts';
 import { planNodes } from '../memory-tree.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
 
 const before = [
   'global_defs {\nnotification_email {\nops@example.org\n}\nsmtp_server 192.0.2.25\n}',
@@ -12,16 +12,20 @@ const before = [
   'track_file drain {\nfile /run/drain\n}\n',
 ].join('\n');
 const lines = ['state BACKUP', 'nopreempt', 'smtp_alert', 'track_script {\nweb\n}', 'track_file {\ndrain\n}'];
-const device = (node: string) => ({ kind: 'ipmi', nodes: node, parameters: { ip: `${node}-bmc` } });
-const companion = companionOf(
+const createIpmiFenceDevice = (node: string) => ({
+  kind: 'ipmi',
+  nodes: node,
+  parameters: { ip: `${node}-bmc` },
+});
+const companion = parseKp2pcmYaml(
   stringify({
     nodes: { lb1: { addresses: ['10.0.0.1'] }, lb2: { addresses: ['10.0.0.2'] } },
-    fencing: { devices: { ipmi1: device('lb1'), ipmi2: device('lb2') } },
+    fencing: { devices: { ipmi1: createIpmiFenceDevice('lb1'), ipmi2: createIpmiFenceDevice('lb2') } },
   }),
 );
 const nodes = {
-  lb1: vrrpInstance({ before, lines, interface: 'eth0', priority: 110 }),
-  lb2: vrrpInstance({ before, lines, interface: 'ens3', priority: 100 }),
+  lb1: renderVrrpInstance({ before, lines, interface: 'eth0', priority: 110 }),
+  lb2: renderVrrpInstance({ before, lines, interface: 'ens3', priority: 100 }),
 };
 
 /** The fields of a plan that describe what is deployed to the cluster and its nodes. */
@@ -34,7 +38,7 @@ const deployedParts = [
  * Matches the paths of plan fields whose changes need not be reported: explanations, source locations, downtime
  * estimates, generated ids and `kind` tags.
  */
-const withoutMeaning =
+const ignoredFieldPaths =
   /\/(?:origins?|why|from|file|downtime|kind)(?:\/|$)|^\/(?:constraints|colocations|orders|alerts\/\d+\/recipients)\/\d+\/id$/;
 
 /** Yields one copy of a JSON value for each of its leaves, with only that leaf changed. Also yields the leaf's path. */
@@ -58,7 +62,7 @@ it.each(['standard', 'fast'] as const)('a change of any value in a %s plan is re
         value,
       })),
     )
-    .filter(({ path }) => path.includes('/attributes/') || !withoutMeaning.test(path));
+    .filter(({ path }) => path.includes('/attributes/') || !ignoredFieldPaths.test(path));
   const paths = changes.map(({ path }) => path).join('\n');
   for (const covered of ['/operations/', '/resource-stickiness', '/attributesOnNodes/', '/recipients/'])
     expect(paths).toContain(covered);

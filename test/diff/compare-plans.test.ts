@@ -6,7 +6,7 @@ import { samplePlans } from '../emit/sample-plans.ts';
 const plan = samplePlans['pair'] as Plan;
 
 /** Returns a copy of a plan with different source line numbers, explanations and rule names. */
-function moved<T>(value: T): T {
+function changeLineNumbersAndReasons<T>(value: T): T {
   return JSON.parse(JSON.stringify(value), (name, field) => {
     if (name === 'line') return field + 100;
     if (name === 'why' || name === 'reason') return `${field}, said otherwise`;
@@ -15,11 +15,11 @@ function moved<T>(value: T): T {
   });
 }
 
-const withResources = (change: (resource: Resource) => Resource[]): Plan => ({
+const mapPlanResources = (change: (resource: Resource) => Resource[]): Plan => ({
   ...plan,
   resources: plan.resources.flatMap(change),
 });
-const withConstraints = (change: (constraint: Constraint) => Constraint[]): Plan => ({
+const mapPlanConstraints = (change: (constraint: Constraint) => Constraint[]): Plan => ({
   ...plan,
   constraints: plan.constraints.flatMap(change),
 });
@@ -29,11 +29,13 @@ test('a plan equals itself', () => {
 });
 
 test('moved lines, other reasons and another plan id change nothing in meaning', () => {
-  expect(comparePlans(plan, { ...moved(plan), planId: 'ffffffffffff', sources: ['x.conf'] })).toEqual([]);
+  expect(
+    comparePlans(plan, { ...changeLineNumbersAndReasons(plan), planId: 'ffffffffffff', sources: ['x.conf'] }),
+  ).toEqual([]);
 });
 
 test('another priority is one changed preference, although its id holds the score', () => {
-  const after = withConstraints((constraint) =>
+  const after = mapPlanConstraints((constraint) =>
     constraint.kind === 'prefers' && constraint.node === 'lb1'
       ? [{ ...constraint, score: 1160, id: 'location-VI_1-lb1-1160' }]
       : [constraint],
@@ -49,7 +51,7 @@ test('another priority is one changed preference, although its id holds the scor
 });
 
 test('an added address is a new resource and a longer group', () => {
-  const before = withResources((resource) => {
+  const before = mapPlanResources((resource) => {
     if (resource.id === 'VI_1_ip2') return [];
     return resource.kind === 'group' ? [{ ...resource, members: ['VI_1_ip1'] }] : [resource];
   });
@@ -60,15 +62,15 @@ test('an added address is a new resource and a longer group', () => {
 });
 
 test('what is added one way round is removed the other way round', () => {
-  const without = withResources((resource) => (resource.kind === 'clone' ? [] : [resource]));
-  const names = (changes: ReturnType<typeof comparePlans>) => changes.map(({ name }) => name);
+  const without = mapPlanResources((resource) => (resource.kind === 'clone' ? [] : [resource]));
+  const listChangeNames = (changes: ReturnType<typeof comparePlans>) => changes.map(({ name }) => name);
   expect(comparePlans(plan, without).every(({ kind }) => kind === 'removed')).toBe(true);
-  expect(names(comparePlans(plan, without))).toEqual(names(comparePlans(without, plan)));
+  expect(listChangeNames(comparePlans(plan, without))).toEqual(listChangeNames(comparePlans(without, plan)));
 });
 
 test('two rules on one attribute do not hide each other', () => {
   const origin: Origin = { rule: 'r', fidelity: 'exact', why: 'w', from: [] };
-  const rule = (score: number, id: string): Constraint => ({
+  const createRuleConstraint = (score: number, id: string): Constraint => ({
     kind: 'rule',
     id,
     resource: 'VI_1',
@@ -78,8 +80,8 @@ test('two rules on one attribute do not hide each other', () => {
     value: '1',
     origin,
   });
-  const before = { ...plan, constraints: [rule(-10, 'a'), rule(-20, 'b')] };
-  const after = { ...plan, constraints: [rule(-15, 'a'), rule(-30, 'b')] };
+  const before = { ...plan, constraints: [createRuleConstraint(-10, 'a'), createRuleConstraint(-20, 'b')] };
+  const after = { ...plan, constraints: [createRuleConstraint(-15, 'a'), createRuleConstraint(-30, 'b')] };
   expect(comparePlans(before, after)).toMatchObject([
     { kind: 'changed', fields: [{ before: '-10', after: '-15' }] },
     { kind: 'changed', fields: [{ before: '-20', after: '-30' }] },

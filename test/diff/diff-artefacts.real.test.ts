@@ -6,11 +6,16 @@ import { describe, expect, test } from 'vitest';
 import { diffArtefacts } from '../../src/diff/compare-plans.ts';
 import { requireTool } from '../require-tool.ts';
 
-const lines = (count: number) => Array.from({ length: count }, (_, index) => `line ${index}\n`).join('');
+const generateNumberedLines = (count: number) =>
+  Array.from({ length: count }, (_, index) => `line ${index}\n`).join('');
 
 describe.skipIf(!requireTool('git'))('git applies the diff, and the old text becomes the new one', () => {
   test.each([
-    ['a change', lines(30), lines(30).replace('line 3\n', 'x\n').replace('line 25\n', '')],
+    [
+      'a change',
+      generateNumberedLines(30),
+      generateNumberedLines(30).replace('line 3\n', 'x\n').replace('line 25\n', ''),
+    ],
     ['a text that loses its final line feed', 'a\nb\n', 'a\nb'],
     ['a text that gains one', 'a\nb', 'a\nb\n'],
     ['lines that look like diff headers', '--- x\n+++ y\n', '--- x\n+++ y\n@@ z\n-- \n'],
@@ -22,8 +27,9 @@ describe.skipIf(!requireTool('git'))('git applies the diff, and the old text bec
     try {
       const file = join(folder, 'migrate.sh');
       if (before !== undefined) writeFileSync(file, before);
-      const asList = (text: string | undefined) => (text === undefined ? [] : [{ name: 'migrate.sh', text }]);
-      const [diff] = diffArtefacts(asList(before), asList(after));
+      const toGeneratedFileList = (text: string | undefined) =>
+        text === undefined ? [] : [{ name: 'migrate.sh', text }];
+      const [diff] = diffArtefacts(toGeneratedFileList(before), toGeneratedFileList(after));
       execFileSync('git', ['apply', '--unsafe-paths', '-'], {
         cwd: folder,
         input: diff?.patch,

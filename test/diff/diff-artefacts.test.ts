@@ -1,19 +1,23 @@
 import { expect, test } from 'vitest';
 import { type ComparedArtefact, diffArtefacts } from '../../src/diff/compare-plans.ts';
 
-const script = (text: string, executable = true): ComparedArtefact => ({
+const createMigrateScriptFile = (text: string, executable = true): ComparedArtefact => ({
   name: 'migrate.sh',
   text,
   executable,
 });
-const lines = (count: number) => Array.from({ length: count }, (_, index) => `line ${index}\n`).join('');
+const generateNumberedLines = (count: number) =>
+  Array.from({ length: count }, (_, index) => `line ${index}\n`).join('');
 
 test('equal generated files have no diff', () => {
-  expect(diffArtefacts([script('a\n')], [script('a\n')])).toEqual([]);
+  expect(diffArtefacts([createMigrateScriptFile('a\n')], [createMigrateScriptFile('a\n')])).toEqual([]);
 });
 
 test('a changed line is shown with three lines around it', () => {
-  const [diff] = diffArtefacts([script(lines(20))], [script(lines(20).replace('line 10\n', 'other\n'))]);
+  const [diff] = diffArtefacts(
+    [createMigrateScriptFile(generateNumberedLines(20))],
+    [createMigrateScriptFile(generateNumberedLines(20).replace('line 10\n', 'other\n'))],
+  );
   expect(diff).toMatchObject({ name: 'migrate.sh', kind: 'changed', addedLines: 1, removedLines: 1 });
   expect(diff?.patch).toBe(`--- a/migrate.sh
 +++ b/migrate.sh
@@ -30,12 +34,12 @@ test('a changed line is shown with three lines around it', () => {
 });
 
 test('a lost run bit is a difference', () => {
-  const [diff] = diffArtefacts([script('a\n', false)], [script('a\n')]);
+  const [diff] = diffArtefacts([createMigrateScriptFile('a\n', false)], [createMigrateScriptFile('a\n')]);
   expect(diff?.patch).toBe('old mode 100644\nnew mode 100755\n');
 });
 
 test('an unknown run bit is none', () => {
-  expect(diffArtefacts([{ name: 'migrate.sh', text: 'a\n' }], [script('a\n')])).toEqual([]);
+  expect(diffArtefacts([{ name: 'migrate.sh', text: 'a\n' }], [createMigrateScriptFile('a\n')])).toEqual([]);
 });
 
 test('new and removed generated files are shown whole', () => {
@@ -47,6 +51,9 @@ test('new and removed generated files are shown whole', () => {
 });
 
 test('texts without a line in common are said to be too different, and are not compared line by line', () => {
-  const [diff] = diffArtefacts([script(lines(5_000))], [script(lines(5_000).replaceAll('line', 'word'))]);
+  const [diff] = diffArtefacts(
+    [createMigrateScriptFile(generateNumberedLines(5_000))],
+    [createMigrateScriptFile(generateNumberedLines(5_000).replaceAll('line', 'word'))],
+  );
   expect(diff?.patch).toContain('@@ more than 4000 lines differ: 5000 lines before, 5000 after @@\n');
 });

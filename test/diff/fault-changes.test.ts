@@ -3,17 +3,17 @@ import { compareBundles } from '../../src/diff/compare-bundles.ts';
 import { renderMarkdown } from '../../src/diff/render.ts';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
 import { planNodes } from '../memory-tree.ts';
-import { vrrpPair } from '../vrrp-instance.ts';
+import { renderVrrpPair } from '../vrrp-instance.ts';
 
-function sideOf(texts: Readonly<Record<string, string>>) {
+function generatePlanAndFiles(texts: Readonly<Record<string, string>>) {
   const { plan } = planNodes(texts, { agents: 'standard' });
   return { plan, artefacts: emitArtefacts(plan) };
 }
 
 it('a change that causes a split brain under Keepalived is not called a change of texts', () => {
-  const { lb1, lb2 } = vrrpPair();
-  const healthy = sideOf({ lb1, lb2 });
-  const split = sideOf({ lb1, lb2: lb2.replace('virtual_router_id 1', 'virtual_router_id 2') });
+  const { lb1, lb2 } = renderVrrpPair();
+  const healthy = generatePlanAndFiles({ lb1, lb2 });
+  const split = generatePlanAndFiles({ lb1, lb2: lb2.replace('virtual_router_id 1', 'virtual_router_id 2') });
   const comment = renderMarkdown(compareBundles(healthy, split), {});
   expect(comment).toMatch(/New problem in the Keepalived configuration: .*virtual.{1,2}router.{1,2}id/);
   expect(comment).not.toContain('Only comments');

@@ -29,9 +29,9 @@ const comparison: Comparison = {
   changes,
   artefacts,
 };
-const nothing: Comparison = { summary: [], commands: [], changes: [], artefacts: [] };
+const emptyComparison: Comparison = { summary: [], commands: [], changes: [], artefacts: [] };
 
-const short = `Effect on the VIPs:
+const expectedShortText = `Effect on the VIPs:
   192.0.2.50 moves from lb2 to lb1
   stay where they are, without downtime: 192.0.2.60
 
@@ -44,8 +44,8 @@ The checks stay the same.
 const patch = '--- a/migrate.sh\n+++ b/migrate.sh\n@@ -1,2 +1,2 @@\n a\n-b\n+c\n';
 
 test('the text has sentences, then the commands, and the differences of files only if they are wanted', () => {
-  expect(renderText(comparison)).toBe(short);
-  expect(renderText(comparison, { texts: true })).toBe(`${short}\n${patch}`);
+  expect(renderText(comparison)).toBe(expectedShortText);
+  expect(renderText(comparison, { texts: true })).toBe(`${expectedShortText}\n${patch}`);
 });
 
 test('colours change nothing but the colours', () => {
@@ -84,7 +84,7 @@ test('for programs there is everything', () => {
 
 test('backticks in a generated file do not end its fence', () => {
   const diff = diffArtefacts([], [{ name: 'MIGRATION.md', text: '````sh\nx\n````\n' }]);
-  const markdown = renderMarkdown({ ...nothing, artefacts: diff }, { texts: true });
+  const markdown = renderMarkdown({ ...emptyComparison, artefacts: diff }, { texts: true });
   const fences = markdown.split('\n').filter((line) => /^`{5}/.test(line));
   expect(fences).toEqual(['`````diff', '`````']);
 });
@@ -120,24 +120,29 @@ test('a comment fits into what GitHub takes, and says what it leaves out', () =>
 });
 
 test('control characters of a generated file are made visible', () => {
-  const hostile = { ...nothing, artefacts: diffArtefacts([], [{ name: 'x', text: '\x1b[2Jgone\n' }]) };
+  const hostile = {
+    ...emptyComparison,
+    artefacts: diffArtefacts([], [{ name: 'x', text: '\x1b[2Jgone\n' }]),
+  };
   expect(renderText(hostile, { texts: true })).toContain('+<U+001B>[2Jgone');
   expect(renderMarkdown(hostile, { texts: true })).toContain('+<U+001B>[2Jgone');
 });
 
 test('the same on both sides is no difference; other texts alone are no change in meaning', () => {
-  expect(renderText(nothing)).toBe('No difference.\n');
+  expect(renderText(emptyComparison)).toBe('No difference.\n');
   expect(
-    renderText({ ...nothing, artefacts }),
+    renderText({ ...emptyComparison, artefacts }),
   ).toBe(`The cluster stays the same. Only comments, explanations or line numbers differ.
 Files that differ: migrate.sh (+1 −1). Use --texts to see the changed lines.
 `);
 });
 
 test('edited files and lines without effect are named, whatever else changes', () => {
-  const told = { edited: ['m/migrate.sh'], losses: ['x is ignored: it is of the other family'] };
+  const notices = { edited: ['m/migrate.sh'], losses: ['x is ignored: it is of the other family'] };
   const text =
     'These files are missing or were edited: m/migrate.sh.\nx is ignored: it is of the other family\n';
-  expect(renderText({ ...nothing, artefacts, ...told })).toContain(`${text}The plan stays the same.\n`);
-  expect(renderText({ ...nothing, ...told })).toBe(`No difference.\n${text}`);
+  expect(renderText({ ...emptyComparison, artefacts, ...notices })).toContain(
+    `${text}The plan stays the same.\n`,
+  );
+  expect(renderText({ ...emptyComparison, ...notices })).toBe(`No difference.\n${text}`);
 });

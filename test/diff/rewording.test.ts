@@ -2,13 +2,13 @@ import { describe, expect, it } from 'vitest';
 import { compareBundles } from '../../src/diff/compare-bundles.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { planNodes } from '../memory-tree.ts';
-import { vrrpPair } from '../vrrp-instance.ts';
+import { renderVrrpPair } from '../vrrp-instance.ts';
 
 const check = {
   before: 'vrrp_script web {\nscript "/opt/check"\nweight -1\n}',
   lines: 'track_script {\nweb\n}',
 };
-const texts = vrrpPair(check);
+const texts = renderVrrpPair(check);
 const { plan } = planNodes(texts, { agents: 'standard' });
 
 /** Returns a copy of the plan with different messages and comments, as an older kp2pcm might have written it. */

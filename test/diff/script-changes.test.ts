@@ -3,10 +3,10 @@ import { type Compared, compareBundles } from '../../src/diff/compare-bundles.ts
 import { renderMarkdown, renderText } from '../../src/diff/render.ts';
 import type { BuildIdentity } from '../../src/emit/build-identity.ts';
 import { computeSha256 } from '../../src/emit/scripts.ts';
-import { pairConfiguration } from '../example-clusters.ts';
+import { buildExampleKeepalivedConf } from '../example-clusters.ts';
 import { planNodes } from '../memory-tree.ts';
 
-interface Side {
+interface OutputSettings {
   readonly priority?: number;
   readonly code?: string;
   readonly agent?: string;
@@ -14,13 +14,16 @@ interface Side {
 }
 
 /** Builds an in-memory output directory for a comparison. Its rollback.sh has the layout that kp2pcm 0.2.0 wrote. */
-function writtenWith({
+function buildFakeOutputDirectory({
   priority = 150,
   code = 'true',
   agent = 'true',
   build = { version: '0.2.0' },
-}: Side): Compared {
-  const texts = { lb1: pairConfiguration({ priority }), lb2: pairConfiguration({ priority: 100 }) };
+}: OutputSettings): Compared {
+  const texts = {
+    lb1: buildExampleKeepalivedConf({ priority }),
+    lb2: buildExampleKeepalivedConf({ priority: 100 }),
+  };
   const { plan } = planNodes(texts, { clusterName: 'web' });
   const text = `#!/bin/bash
 plan() { pcs constraint location VI_0 prefers lb1=${priority}; }
@@ -38,18 +41,19 @@ ${code}
   return { plan: { ...plan, files }, artefacts, build };
 }
 
-const compare = (before: Side, after: Side) => compareBundles(writtenWith(before), writtenWith(after));
+const compareFakeOutputDirectories = (before: OutputSettings, after: OutputSettings) =>
+  compareBundles(buildFakeOutputDirectory(before), buildFakeOutputDirectory(after));
 const sameName =
   'Another version of kp2pcm wrote the new files, although both have the version number 0.2.0.';
 const scriptCode = 'Script code has changed in rollback.sh.';
 
 test('new script code of a build with the same version number is not called a difference of texts', () => {
-  const text = renderText(compare({}, { code: 'ipvsadm -C' }));
+  const text = renderText(compareFakeOutputDirectories({}, { code: 'ipvsadm -C' }));
   expect(text).toContain(`${sameName}\n${scriptCode}\nThe plan stays the same.\n`);
   expect(text).not.toContain('Only comments');
 });
 
-test.each<[string, Side, string[] | undefined]>([
+test.each<[string, OutputSettings, string[] | undefined]>([
   ['another priority alone', { priority: 160 }, undefined],
   ['another priority and new script code', { priority: 160, code: 'ipvsadm -C' }, [sameName, scriptCode]],
   ['a new comment in the script code', { code: '# Why.\ntrue' }, [sameName]],
@@ -60,11 +64,13 @@ test.each<[string, Side, string[] | undefined]>([
     ['Another version of kp2pcm wrote the new files: 0.3.0 (script code abc) instead of 0.2.0.'],
   ],
 ])('the comparison tells the changed code from the changed plan: %s', (_what, after, sentences) => {
-  expect(compare({}, after).code).toEqual(sentences);
+  expect(compareFakeOutputDirectories({}, after).code).toEqual(sentences);
 });
 
 test('the heading of a comment names the cluster and its nodes', () => {
-  expect(renderMarkdown(compare({}, { priority: 160 }))).toMatch(/^### .* of the cluster web \(lb1, lb2\)\n/);
+  expect(renderMarkdown(compareFakeOutputDirectories({}, { priority: 160 }))).toMatch(
+    /^### .* of the cluster web \(lb1, lb2\)\n/,
+  );
 });
 
 test.each([
@@ -72,6 +78,9 @@ test.each([
   ['mail -s @org/team, _@all and `@x`.', 'mail -s `@org/team`, \\_`@all` and \\``@x`\\`.'],
   ['root@example.com gets mail.', 'root@example.com gets mail.'],
 ])('a comment has each @name in a code span, where it mentions nobody: %s', (sentence, shown) => {
-  const markdown = renderMarkdown({ ...compare({}, { priority: 160 }), summary: [sentence] });
+  const markdown = renderMarkdown({
+    ...compareFakeOutputDirectories({}, { priority: 160 }),
+    summary: [sentence],
+  });
   expect(markdown).toContain(`\n- ${shown}\n`);
 });

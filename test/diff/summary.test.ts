@@ -6,43 +6,48 @@ import type { Plan } from '../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../src/translation.ts';
 import { planNodes } from '../memory-tree.ts';
 
-const sample = (name: string) =>
+const readSampleConfig = (name: string) =>
   readFileSync(new URL(`../../fixtures/start/haproxy-pair/${name}.conf`, import.meta.url), 'utf8');
-const [lb1, lb2] = [sample('lb1'), sample('lb2')];
+const [lb1, lb2] = [readSampleConfig('lb1'), readSampleConfig('lb2')];
 
-function planOf(texts: Readonly<Record<string, string>>, options?: TranslateOptions) {
+function translateToPlan(texts: Readonly<Record<string, string>>, options?: TranslateOptions) {
   return planNodes(texts, options).plan;
 }
 
-function told(texts: Readonly<Record<string, string>>, options?: TranslateOptions) {
-  const [before, after] = [planOf({ lb1, lb2 }), planOf(texts, options)];
+function summarizeConfigChange(texts: Readonly<Record<string, string>>, options?: TranslateOptions) {
+  const [before, after] = [translateToPlan({ lb1, lb2 }), translateToPlan(texts, options)];
   return summarizeChanges(before, after, comparePlans(before, after));
 }
 
-const onBoth = (from: string | RegExp, to: string) => ({
+const replaceInBothConfigs = (from: string | RegExp, to: string) => ({
   lb1: lb1.replace(from, to),
   lb2: lb2.replace(from, to),
 });
 const second = lb1.slice(lb1.indexOf('vrrp_instance')).replace('VI_WEB', 'VI_2').replace('51', '52');
 
 test('which failures move the addresses elsewhere than before comes first', () => {
-  const withWeight = (weight: string) => planOf(onBoth('weight -60', `weight ${weight}`));
-  const told = (before: string, after: string) => {
-    const [old, fresh] = [withWeight(before), withWeight(after)];
+  const planWithCheckWeight = (weight: string) =>
+    translateToPlan(replaceInBothConfigs('weight -60', `weight ${weight}`));
+  const summarizeConfigChange = (before: string, after: string) => {
+    const [old, fresh] = [planWithCheckWeight(before), planWithCheckWeight(after)];
     return summarizeChanges(old, fresh, comparePlans(old, fresh))[0];
   };
   const cause = 'If check-chk_haproxy fails on lb1, VI_WEB';
-  expect(told('-60', '-10')).toBe(`${cause} stays there. Before the change, it moved to lb2.`);
-  expect(told('-10', '-60')).toBe(`${cause} moves to lb2. Before the change, it stayed there.`);
-  expect(told('-60', '-70')).toMatch(/score -70/);
+  expect(summarizeConfigChange('-60', '-10')).toBe(
+    `${cause} stays there. Before the change, it moved to lb2.`,
+  );
+  expect(summarizeConfigChange('-10', '-60')).toBe(
+    `${cause} moves to lb2. Before the change, it stayed there.`,
+  );
+  expect(summarizeConfigChange('-60', '-70')).toMatch(/score -70/);
 });
 
 test('an address more is told where the addresses are, also in a shared resource', () => {
-  const plan = (count: number) => {
+  const planWithVipCount = (count: number) => {
     const addresses = Array.from({ length: count }, (_, index) => `198.51.100.${index + 1}/24`);
-    return planOf(onBoth(/^.*10\.20\.0\.10.*\n/m, `${addresses.join('\n')}\n`));
+    return translateToPlan(replaceInBothConfigs(/^.*10\.20\.0\.10.*\n/m, `${addresses.join('\n')}\n`));
   };
-  const [before, after] = [plan(3), plan(4)];
+  const [before, after] = [planWithVipCount(3), planWithVipCount(4)];
   expect(summarizeChanges(before, after, comparePlans(before, after))).toEqual([
     'The checks stay the same.',
     'If a node fails, its VIPs are up on another node after about 3.1 s, as before.',
@@ -50,7 +55,7 @@ test('an address more is told where the addresses are, also in a shared resource
 });
 
 test('a plan of 0.2.0, whose monitors were the checks, is read with its own agents', () => {
-  const now = planOf({ lb1, lb2 });
+  const now = translateToPlan({ lb1, lb2 });
   const text = JSON.stringify(now)
     .replaceAll('interface-eth0', 'link-eth0')
     .replaceAll(
@@ -58,11 +63,11 @@ test('a plan of 0.2.0, whose monitors were the checks, is read with its own agen
       '"kp_link_eth0","operation":"lt","value":"1"',
     )
     .replaceAll('kp_interface_eth0', 'kp_link_eth0');
-  const former = JSON.parse(text, (_, value) => {
+  const oldPlan = JSON.parse(text, (_, value) => {
     if (value?.id === 'link-eth0') return { ...value, agent: 'ocf:heartbeat:ethmonitor' };
     return value;
   }) as Plan;
-  expect(summarizeChanges(former, now, comparePlans(former, now))).toEqual([
+  expect(summarizeChanges(oldPlan, now, comparePlans(oldPlan, now))).toEqual([
     'interface-eth0 is a new check (link of eth0, on every change): VI_WEB: cannot run where eth0 has no link.',
     'link-eth0 is no longer checked.',
     'If a node fails, its VIPs are up on another node after about 3.1 s, as before.',
@@ -91,17 +96,17 @@ describe('the sentences about a change', () => {
     ],
     [
       'another interval of a check',
-      onBoth('interval 2', 'interval 5'),
+      replaceInBothConfigs('interval 2', 'interval 5'),
       'check-chk_haproxy now runs every 5s, fall 2, rise 2 (was: every 2s, fall 2, rise 2).',
     ],
     [
       'another weight',
-      onBoth('weight -60', 'weight -70'),
+      replaceInBothConfigs('weight -60', 'weight -70'),
       'check-chk_haproxy now has a different effect: VI_WEB: score -70 where chk_haproxy fails.',
     ],
     [
       'another time of failover',
-      onBoth('advert_int 1', 'advert_int 3'),
+      replaceInBothConfigs('advert_int 1', 'advert_int 3'),
       'If a node fails, its VIPs are up on another node after about 8.5 s instead of 3.1 s.',
     ],
     [
@@ -118,14 +123,16 @@ describe('the sentences about a change', () => {
       'The group VI_2 is new, and prefers lb1.',
     ],
   ])('%s is said plainly, in at most ten lines', (_what, texts, sentence) => {
-    const sentences = told(texts);
+    const sentences = summarizeConfigChange(texts);
     expect(sentences).toContain(sentence);
     expect(sentences.length).toBeLessThanOrEqual(10);
   });
 
   test('of one file only its own priority is told, and the peer is said to be assumed', () => {
     const [before, after] = ['150', '160'].map((priority) =>
-      planOf({ lb1: lb1.replace('priority 150', `priority ${priority}`).replace('MASTER', 'BACKUP') }),
+      translateToPlan({
+        lb1: lb1.replace('priority 150', `priority ${priority}`).replace('MASTER', 'BACKUP'),
+      }),
     ) as [Plan, Plan];
     const sentences = summarizeChanges(before, after, comparePlans(before, after));
     expect(sentences.filter((sentence) => /priorit|node2/.test(sentence))).toEqual([
@@ -135,11 +142,18 @@ describe('the sentences about a change', () => {
   });
 
   test('a score that only holds before the first report of the checks is explained', () => {
-    const about = (sentences: readonly string[]) => sentences.filter((sentence) => /reported/.test(sentence));
-    expect(about(told(onBoth('weight -60', 'weight -160')))).toEqual([
+    const keepSentencesAboutReporting = (sentences: readonly string[]) =>
+      sentences.filter((sentence) => /reported/.test(sentence));
+    expect(
+      keepSentencesAboutReporting(summarizeConfigChange(replaceInBothConfigs('weight -60', 'weight -160'))),
+    ).toEqual([
       'Constraints that end in -unreported get a new score. Their effect stays the same: a node does not take over VIPs from another node until its checks have reported.',
     ]);
-    expect(about(told({ lb1: lb1.replace('priority 150', 'priority 160'), lb2 }))).toEqual([]);
+    expect(
+      keepSentencesAboutReporting(
+        summarizeConfigChange({ lb1: lb1.replace('priority 150', 'priority 160'), lb2 }),
+      ),
+    ).toEqual([]);
   });
 
   test('more changes than ten are counted', () => {
@@ -147,8 +161,9 @@ describe('the sentences about a change', () => {
     const blocks = checks
       .map((name) => `vrrp_script ${name} {\nscript /bin/${name}\nweight -1\n}\n`)
       .join('');
-    const more = (text: string) => blocks + text.replace(/^ +chk_haproxy\n/m, `$&${checks.join('\n')}\n`);
-    const sentences = told({ lb1: more(lb1), lb2: more(lb2) });
+    const addManyTrackScripts = (text: string) =>
+      blocks + text.replace(/^ +chk_haproxy\n/m, `$&${checks.join('\n')}\n`);
+    const sentences = summarizeConfigChange({ lb1: addManyTrackScripts(lb1), lb2: addManyTrackScripts(lb2) });
     expect(sentences).toHaveLength(10);
     expect(sentences.at(-1)).toMatch(
       /^\d+ more changes are not shown\. Use --format json to see all of them\.$/,
@@ -156,19 +171,19 @@ describe('the sentences about a change', () => {
   });
 
   test('an option can change the cluster, too', () => {
-    expect(told({ lb1, lb2 }, { clusterName: 'web' })).toContain(
+    expect(summarizeConfigChange({ lb1, lb2 }, { clusterName: 'web' })).toContain(
       'The cluster is now called web instead of lb1-lb2.',
     );
   });
 
   test('there are none if only a comment is new', () => {
-    expect(told({ lb1: `# a comment\n${lb1}`, lb2 })).toEqual([]);
+    expect(summarizeConfigChange({ lb1: `# a comment\n${lb1}`, lb2 })).toEqual([]);
   });
 });
 
 test('the commands that changed are those that an administrator would type', () => {
-  const after = planOf({ lb1: lb1.replace('priority 150', 'priority 160'), lb2 });
-  expect(listChangedCommands(planOf({ lb1, lb2 }), after)).toEqual([
+  const after = translateToPlan({ lb1: lb1.replace('priority 150', 'priority 160'), lb2 });
+  expect(listChangedCommands(translateToPlan({ lb1, lb2 }), after)).toEqual([
     '- pcs constraint location VI_WEB prefers lb1=1150 lb2=1100',
     '+ pcs constraint location VI_WEB prefers lb1=1160 lb2=1100',
   ]);

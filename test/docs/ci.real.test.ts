@@ -6,9 +6,9 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
 import { thisBuild } from '../../src/emit/build-identity.ts';
-import { pairConfiguration } from '../example-clusters.ts';
+import { buildExampleKeepalivedConf } from '../example-clusters.ts';
 import { requireTool } from '../require-tool.ts';
-import { type CommentService, serviceToken, startCommentService } from './comment-service.ts';
+import { type MockCommentApi, mockApiToken, startMockCommentApi } from './comment-service.ts';
 
 // These tests run the CI examples of docs/ci.md unchanged, with the real npm, git and curl. The test repository holds
 // three clusters. Only the API for pull request comments is mocked.
@@ -26,7 +26,7 @@ interface Run {
 }
 
 /** Runs a shell script in the test repository, in the same way as a CI service runs a step. */
-function run(script: string, variables: Readonly<Record<string, string>> = {}): Promise<Run> {
+function runCiScript(script: string, variables: Readonly<Record<string, string>> = {}): Promise<Run> {
   const env = { ...process.env, no_proxy: '127.0.0.1', npm_config_offline: 'true', ...variables };
   return new Promise((resolve) => {
     execFile('bash', ['-eo', 'pipefail', '-c', script], { cwd: work, env }, (error, stdout, stderr) =>
@@ -36,38 +36,40 @@ function run(script: string, variables: Readonly<Record<string, string>> = {}): 
 }
 
 /** Runs shell commands as the author of a pull request would, and expects success. `kp2pcm` is the current build. */
-async function runAsAuthor(script: string): Promise<void> {
-  const ran = await run(`kp2pcm() { ${folder}/current/package/dist/kp2pcm.cjs "$@"; }\n${script}`);
-  expect(ran).toMatchObject({ status: 0 });
+async function runAsPullRequestAuthor(script: string): Promise<void> {
+  const result = await runCiScript(`kp2pcm() { ${folder}/current/package/dist/kp2pcm.cjs "$@"; }\n${script}`);
+  expect(result).toMatchObject({ status: 0 });
 }
 
-async function push(commands: string): Promise<void> {
-  await runAsAuthor(`git checkout -q change; ${commands}; git add -A; git commit -qm change --allow-empty`);
+async function commitToPullRequest(commands: string): Promise<void> {
+  await runAsPullRequestAuthor(
+    `git checkout -q change; ${commands}; git add -A; git commit -qm change --allow-empty`,
+  );
 }
 
-async function openPullRequest(kind: 'github' | 'gitlab'): Promise<CommentService> {
-  await runAsAuthor('git checkout -q -f -B change main; git clean -qfd');
-  const service = await startCommentService(kind);
+async function openPullRequest(kind: 'github' | 'gitlab'): Promise<MockCommentApi> {
+  await runAsPullRequestAuthor('git checkout -q -f -B change main; git clean -qfd');
+  const service = await startMockCommentApi(kind);
   onTestFinished(service.close);
   return service;
 }
 
 /** Runs all steps of the example GitHub workflow on the pull request's merge commit, and returns their exit codes. */
-async function runGithubJob({ url }: CommentService): Promise<number[]> {
-  await runAsAuthor('git checkout -q --detach main; git merge -q --no-ff -m merge change');
+async function runGithubJob({ url }: MockCommentApi): Promise<number[]> {
+  await runAsPullRequestAuthor('git checkout -q --detach main; git merge -q --no-ff -m merge change');
   const temporary = mkdtempSync(join(folder, 'runner-'));
   const pathFile = join(temporary, 'path');
   writeFileSync(pathFile, '');
   const statuses: number[] = [];
   for (const step of github.jobs.migration.steps.filter(({ run: script }: { run?: string }) => script)) {
-    const { status } = await run(step.run, {
+    const { status } = await runCiScript(step.run, {
       PATH: [...readFileSync(pathFile, 'utf8').split('\n').filter(Boolean), process.env['PATH']].join(':'),
       RUNNER_TEMP: temporary,
       GITHUB_PATH: pathFile,
       GITHUB_STEP_SUMMARY: join(temporary, 'summary'),
       GITHUB_API_URL: url,
       GITHUB_REPOSITORY: 'ops/clusters',
-      ...(step.env && { TOKEN: serviceToken, PULL_REQUEST: '7' }),
+      ...(step.env && { TOKEN: mockApiToken, PULL_REQUEST: '7' }),
     });
     statuses.push(status);
   }
@@ -77,8 +79,8 @@ async function runGithubJob({ url }: CommentService): Promise<number[]> {
 }
 
 /** Runs the example GitLab job. Every call uses the same checkout, like a runner that is reused between jobs. */
-function runGitlabJob({ url }: CommentService): Promise<Run> {
-  return run(gitlab.migration.script.join('\n'), {
+function runGitlabJob({ url }: MockCommentApi): Promise<Run> {
+  return runCiScript(gitlab.migration.script.join('\n'), {
     CI_API_V4_URL: url,
     CI_PROJECT_ID: '3',
     CI_MERGE_REQUEST_IID: '7',
@@ -86,7 +88,7 @@ function runGitlabJob({ url }: CommentService): Promise<Run> {
       cwd: work,
       encoding: 'utf8',
     }).trim(),
-    COMMENT_TOKEN: serviceToken,
+    COMMENT_TOKEN: mockApiToken,
   });
 }
 
@@ -94,7 +96,7 @@ function runGitlabJob({ url }: CommentService): Promise<Run> {
  * Builds two npm packages of kp2pcm, to test an upgrade. One is the current build. The other generates a rollback.sh
  * with one extra line of code.
  */
-function makePackages(): void {
+function buildNpmPackages(): void {
   const [current, other] = ['current', 'other'].map((name) => join(folder, name, 'package')) as [
     string,
     string,
@@ -117,18 +119,18 @@ const priorityEffect = 'VI_0 is now active on db2. Before the change, it was act
 
 describe.skipIf(!isReady)('the recipes for pull requests', () => {
   beforeAll(async () => {
-    makePackages();
+    buildNpmPackages();
     for (const [cluster, name] of ['db', 'mail', 'web'].entries()) {
       mkdirSync(join(work, 'clusters', name), { recursive: true });
       for (const [index, priority] of [150, 100].entries())
         writeFileSync(
           join(work, 'clusters', name, `${name}${index + 1}.conf`),
-          pairConfiguration({ cluster, priority }),
+          buildExampleKeepalivedConf({ cluster, priority }),
         );
     }
     // Run kp2pcm from the repository root for one cluster, and from the cluster's directory for the other two. The CI
     // examples must work with both kinds of relative path.
-    await runAsAuthor(`git init -q -b main; git config user.email a@example.org; git config user.name a
+    await runAsPullRequestAuthor(`git init -q -b main; git config user.email a@example.org; git config user.name a
       mkdir tools; cp ../current.tgz tools/kp2pcm.tgz
       kp2pcm --fencing none -o clusters/web/migration clusters/web/*.conf
       for name in db mail; do (cd clusters/$name; kp2pcm --fencing none -o migration ./*.conf); done
@@ -138,48 +140,48 @@ describe.skipIf(!isReady)('the recipes for pull requests', () => {
 
   test('GitHub shows the effect of a forgotten regeneration, and updates its comment after the next push', async () => {
     const service = await openPullRequest('github');
-    await push(raisePriority);
+    await commitToPullRequest(raisePriority);
     expect(await runGithubJob(service)).toEqual([0, 1, 0, 0, 0]);
     expect(service.comments[1]?.body).toContain(
       '1 of 3 clusters has changes. 1 output directory is not up to date.',
     );
     expect(service.comments[1]?.body).toContain(priorityEffect);
-    await push('kp2pcm regenerate');
+    await commitToPullRequest('kp2pcm regenerate');
     expect(await runGithubJob(service)).toEqual([0, 0, 0, 0, 0]);
-    const [other, own, ...more] = service.comments.map(({ body }) => body);
+    const [other, kp2pcmComment, ...more] = service.comments.map(({ body }) => body);
     expect([other, more]).toEqual(['Coverage is unchanged.', []]);
-    expect(own).toContain('#### Cluster db1-db2 (db1, db2) in clusters/db/migration');
-    expect(own).toContain(priorityEffect);
-    expect(own).not.toMatch(/up to date|out of date|mail|web/);
+    expect(kp2pcmComment).toContain('#### Cluster db1-db2 (db1, db2) in clusters/db/migration');
+    expect(kp2pcmComment).toContain(priorityEffect);
+    expect(kp2pcmComment).not.toMatch(/up to date|out of date|mail|web/);
   });
 
   test('GitLab names an upgrade as the cause, and works again on the same runner', async () => {
     const service = await openPullRequest('gitlab');
-    await push('true');
+    await commitToPullRequest('true');
     expect([(await runGitlabJob(service)).status, service.comments.length]).toEqual([0, 1]);
-    await push('cp ../other.tgz tools/kp2pcm.tgz');
+    await commitToPullRequest('cp ../other.tgz tools/kp2pcm.tgz');
     const forgotten = await runGitlabJob(service);
     expect(forgotten.status).toBe(1);
     expect(forgotten.output).toContain(`and this is ${thisBuild.version} (script code ${otherChecksum})`);
     expect(forgotten.output).not.toContain('the configuration or an option has changed');
-    await push(`${folder}/other/package/dist/kp2pcm.cjs regenerate`);
+    await commitToPullRequest(`${folder}/other/package/dist/kp2pcm.cjs regenerate`);
     expect(await runGitlabJob(service)).toMatchObject({ status: 0 });
-    const [, own = '', ...more] = service.comments.map(({ body }) => body);
+    const [, kp2pcmComment = '', ...more] = service.comments.map(({ body }) => body);
     expect(more).toEqual([]);
-    expect(own).toContain('3 of 3 clusters have changes.\n');
-    expect(own.match(/Another version of kp2pcm wrote the new files/g)).toHaveLength(3);
-    expect(own.match(/Script code has changed in .*rollback\.sh/g)).toHaveLength(3);
+    expect(kp2pcmComment).toContain('3 of 3 clusters have changes.\n');
+    expect(kp2pcmComment.match(/Another version of kp2pcm wrote the new files/g)).toHaveLength(3);
+    expect(kp2pcmComment.match(/Script code has changed in .*rollback\.sh/g)).toHaveLength(3);
   });
 
   test('the pre-commit hook fails until the directory is regenerated', async () => {
     const [{ entry }] = preCommit.repos[0].hooks;
-    await runAsAuthor(`git checkout -q -f -B change main; ${raisePriority}
+    await runAsPullRequestAuthor(`git checkout -q -f -B change main; ${raisePriority}
       status=0; ${entry} || status=$?; [ $status = 1 ]
       kp2pcm regenerate; ${entry}`);
   });
 
   test('Git marks plan.json as generated, but not the files that a person reads', async () => {
-    const { output } = await run(
+    const { output } = await runCiScript(
       'cd clusters/db/migration; git check-attr linguist-generated plan.json migrate.sh MIGRATION.md',
     );
     expect(output.match(/\w+$/gm)).toEqual(['set', 'unspecified', 'unspecified']);

@@ -8,26 +8,26 @@ interface Comment {
   body: string;
 }
 
-export interface CommentService {
+export interface MockCommentApi {
   readonly url: string;
   readonly comments: Comment[];
   close(): void;
 }
 
 /** The only access token that the mock GitHub and GitLab API accepts. */
-export const serviceToken = 'token-of-the-test';
+export const mockApiToken = 'token-of-the-test';
 
 const routes = {
   github: {
     list: '/repos/ops/clusters/issues/7/comments',
     one: /^PATCH \/repos\/ops\/clusters\/issues\/comments\/(\d+)$/,
-    isAuthorized: ({ headers }: IncomingMessage) => headers.authorization === `Bearer ${serviceToken}`,
+    isAuthorized: ({ headers }: IncomingMessage) => headers.authorization === `Bearer ${mockApiToken}`,
     readBody: (sent: string): string => JSON.parse(sent).body,
   },
   gitlab: {
     list: '/projects/3/merge_requests/7/notes',
     one: /^PUT \/projects\/3\/merge_requests\/7\/notes\/(\d+)$/,
-    isAuthorized: ({ headers }: IncomingMessage) => headers['private-token'] === serviceToken,
+    isAuthorized: ({ headers }: IncomingMessage) => headers['private-token'] === mockApiToken,
     readBody: (sent: string): string => new URLSearchParams(sent).get('body') ?? '',
   },
 };
@@ -36,7 +36,7 @@ const routes = {
  * Starts a local mock of the GitHub or GitLab API for the comments on one pull request. The pull request already has
  * one comment from another bot.
  */
-export async function startCommentService(kind: keyof typeof routes): Promise<CommentService> {
+export async function startMockCommentApi(kind: keyof typeof routes): Promise<MockCommentApi> {
   const { list, one, isAuthorized, readBody } = routes[kind];
   const comments: Comment[] = [{ id: 1, user: { type: 'Bot' }, body: 'Coverage is unchanged.' }];
   const server = createServer(async (request, response) => {

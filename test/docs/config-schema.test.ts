@@ -2,14 +2,17 @@ import { readFileSync } from 'node:fs';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { expect, it } from 'vitest';
 import { configFormat } from '../../src/emit/config-document.ts';
-import { cases, runCase } from '../fixtures.ts';
-import { fieldsOf, noteFields } from './schema-fields.ts';
+import { cases, runCliOnFixture } from '../fixtures.ts';
+import { collectUsedFieldPaths, listSchemaFieldPaths } from './schema-fields.ts';
 
 const schema = JSON.parse(readFileSync(new URL('../../docs/config.schema.json', import.meta.url), 'utf8'));
 const validate = new Ajv2020({ allErrors: true, strict: true }).compile(schema);
 
 const runs = await Promise.all(
-  cases.map(async (fixture) => ({ name: fixture.name, ...(await runCase(fixture, '--emit', 'config')) })),
+  cases.map(async (fixture) => ({
+    name: fixture.name,
+    ...(await runCliOnFixture(fixture, '--emit', 'config')),
+  })),
 );
 const printed = runs
   .filter(({ exitCode }) => exitCode === 0)
@@ -22,8 +25,8 @@ it.each(printed)('what is understood of $name has the documented fields and no o
 
 it('every documented field is in the document of some fixture', () => {
   const seen = new Set<string>();
-  for (const { document } of printed) noteFields(document, schema, seen);
-  expect(fieldsOf(schema).filter((field) => !seen.has(field))).toEqual([]);
+  for (const { document } of printed) collectUsedFieldPaths(document, schema, seen);
+  expect(listSchemaFieldPaths(schema).filter((field) => !seen.has(field))).toEqual([]);
 });
 
 it('nothing is printed of a file that cannot be read, and something of one that only balances load', () => {

@@ -2,24 +2,24 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { companionBlocks } from '../../docs/generate/companion-reference.ts';
-import { grammarBlocks } from '../../docs/generate/grammar-blocks.ts';
-import { grammarDiagrams } from '../../docs/generate/grammar-diagrams.ts';
-import { keywordBlocks } from '../../docs/generate/keyword-reference.ts';
-import { type Blocks, fillMarkedBlocks, jsonBlock } from '../../docs/generate/marked-blocks.ts';
-import { messageList } from '../../docs/generate/message-list.ts';
-import { planExample } from '../../docs/generate/plan-example.ts';
-import { ruleBlocks } from '../../docs/generate/rules-table.ts';
-import { schemaFieldBlocks } from '../../docs/generate/schema-fields.ts';
-import { commandForms } from '../../src/cli/parse-arguments.ts';
+import { generateYamlReferenceSections } from '../../docs/generate/companion-reference.ts';
+import { generateGrammarSections } from '../../docs/generate/grammar-blocks.ts';
+import { generateGrammarDiagrams } from '../../docs/generate/grammar-diagrams.ts';
+import { generateKeywordSections } from '../../docs/generate/keyword-reference.ts';
+import { type Blocks, fillMarkedBlocks, renderJsonCodeBlock } from '../../docs/generate/marked-blocks.ts';
+import { renderMessageList } from '../../docs/generate/message-list.ts';
+import { renderPlanExample } from '../../docs/generate/plan-example.ts';
+import { generateRulesSection } from '../../docs/generate/rules-table.ts';
+import { generateSchemaFieldTables } from '../../docs/generate/schema-fields.ts';
+import { commandDefinitions } from '../../src/cli/parse-arguments.ts';
 import { companionSchema } from '../../src/companion/companion.ts';
 import { catalogue } from '../../src/diagnostics/catalogue.ts';
-import { cases, runCase } from '../fixtures.ts';
-import { quietDiffsTable } from '../tools/quiet-diffs.ts';
-import { fixturePlans, planOf } from './fixture-plans.ts';
+import { cases, runCliOnFixture } from '../fixtures.ts';
+import { renderDiffSizeTable } from '../tools/quiet-diffs.ts';
+import { fixturePlans, getFixturePlan } from './fixture-plans.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
-const read = (path: string) => readFileSync(`${root}${path}`, 'utf8');
+const readRepositoryFile = (path: string) => readFileSync(`${root}${path}`, 'utf8');
 
 /** An example for grammar/README.md that shows the main syntax features of keepalived.conf. */
 const shownConfiguration = `$SITE=berlin            ! a definition
@@ -38,51 +38,54 @@ const shownLine = `$NET=192.0.2
 @lb1 ~SEQ(i, 10, 11) virtual_server \${NET}.$i 80 { lb_algo rr } ! two of them
 `;
 
-function sampleCase() {
+function getSampleFixture() {
   const sample = cases.find(({ name }) => name === 'start/haproxy-pair');
   if (!sample) throw new Error('the sample of the documents is gone');
   return sample;
 }
 
-async function helpBlock() {
-  const { stdout } = await runCase({ ...sampleCase(), arguments: ['--help'] });
+async function renderHelpAsCodeBlock() {
+  const { stdout } = await runCliOnFixture({ ...getSampleFixture(), arguments: ['--help'] });
   return `\`\`\`\n${stdout.trimEnd()}\n\`\`\``;
 }
 
-async function exampleConfig() {
-  const { stdout } = await runCase({ ...sampleCase(), arguments: ['--emit', 'config', 'lb1.conf'] });
+async function renderExampleConfigJson() {
+  const { stdout } = await runCliOnFixture({
+    ...getSampleFixture(),
+    arguments: ['--emit', 'config', 'lb1.conf'],
+  });
   const isEmpty = (value: unknown) => value === null || value === false || `${value}` === '';
-  return jsonBlock(JSON.parse(stdout, (_, value) => (isEmpty(value) ? undefined : value)));
+  return renderJsonCodeBlock(JSON.parse(stdout, (_, value) => (isEmpty(value) ? undefined : value)));
 }
 
-const blocksOf: Readonly<Record<string, () => Blocks | Promise<Blocks>>> = {
-  'grammar/README.md': () => grammarBlocks(shownConfiguration, shownLine),
-  'CONTRIBUTING.md': () => ({ 'quiet-diffs': quietDiffsTable() }),
-  'docs/companion.md': companionBlocks,
+const blockGeneratorsByPage: Readonly<Record<string, () => Blocks | Promise<Blocks>>> = {
+  'grammar/README.md': () => generateGrammarSections(shownConfiguration, shownLine),
+  'CONTRIBUTING.md': () => ({ 'quiet-diffs': renderDiffSizeTable() }),
+  'docs/companion.md': generateYamlReferenceSections,
   'docs/config-format.md': async () => ({
-    ...schemaFieldBlocks(JSON.parse(read('docs/config.schema.json'))),
-    example: await exampleConfig(),
+    ...generateSchemaFieldTables(JSON.parse(readRepositoryFile('docs/config.schema.json'))),
+    example: await renderExampleConfigJson(),
   }),
-  'docs/keywords.md': keywordBlocks,
-  'docs/messages.md': () => ({ messages: messageList(catalogue) }),
+  'docs/keywords.md': generateKeywordSections,
+  'docs/messages.md': () => ({ messages: renderMessageList(catalogue) }),
   'docs/plan-format.md': () => ({
-    ...schemaFieldBlocks(JSON.parse(read('docs/plan.schema.json'))),
-    example: planExample(planOf('start/haproxy-pair')),
+    ...generateSchemaFieldTables(JSON.parse(readRepositoryFile('docs/plan.schema.json'))),
+    example: renderPlanExample(getFixturePlan('start/haproxy-pair')),
   }),
-  'docs/rules.md': () => ruleBlocks([...fixturePlans.values()]),
-  'docs/usage.md': async () => ({ help: await helpBlock() }),
+  'docs/rules.md': () => generateRulesSection([...fixturePlans.values()]),
+  'docs/usage.md': async () => ({ help: await renderHelpAsCodeBlock() }),
 };
 
 describe('the generated parts of the documents', () => {
-  it.each(Object.keys(blocksOf))('%s is what `npm run docs` would write', async (path) => {
-    const blocks = (await blocksOf[path]?.()) ?? {};
-    await expect(fillMarkedBlocks(read(path), blocks)).toMatchFileSnapshot(`${root}${path}`);
+  it.each(Object.keys(blockGeneratorsByPage))('%s is what `npm run docs` would write', async (path) => {
+    const blocks = (await blockGeneratorsByPage[path]?.()) ?? {};
+    await expect(fillMarkedBlocks(readRepositoryFile(path), blocks)).toMatchFileSnapshot(`${root}${path}`);
   });
 });
 
 it('the help names each option of a translation, also those that only docs/usage.md explains', async () => {
-  const help = await helpBlock();
-  const flags = Object.values(commandForms.translate.options).flatMap((rows) => Object.keys(rows));
+  const help = await renderHelpAsCodeBlock();
+  const flags = Object.values(commandDefinitions.translate.options).flatMap((rows) => Object.keys(rows));
   const names = flags.map((flag) => /--[\w-]+/.exec(flag)?.[0] ?? flag);
   expect(names).toContain('--addresses');
   expect(names.filter((name) => !help.includes(name))).toEqual([]);
@@ -94,13 +97,13 @@ it('the schema of kp2pcm.yaml is what `npm run docs` would write', async () => {
 });
 
 describe('the railroad diagrams of the grammar', () => {
-  it.each([...grammarDiagrams()])('%s is what `npm run docs` would draw', async (rule, drawing) => {
+  it.each([...generateGrammarDiagrams()])('%s is what `npm run docs` would draw', async (rule, drawing) => {
     await expect(drawing).toMatchFileSnapshot(`${root}grammar/diagrams/${rule}.svg`);
   });
 
   it('are shown, each of them', () => {
-    for (const rule of grammarDiagrams().keys())
-      expect(read('grammar/README.md')).toContain(`![${rule}](diagrams/${rule}.svg)`);
+    for (const rule of generateGrammarDiagrams().keys())
+      expect(readRepositoryFile('grammar/README.md')).toContain(`![${rule}](diagrams/${rule}.svg)`);
   });
 });
 
@@ -114,13 +117,13 @@ const documents = [
 
 describe('the links of the documents', () => {
   it.each(documents)('%s points only at what is there', (path) => {
-    const links = [...read(path).matchAll(/\]\(([^)\s]+)\)/g)].map((match) => match[1] ?? '');
+    const links = [...readRepositoryFile(path).matchAll(/\]\(([^)\s]+)\)/g)].map((match) => match[1] ?? '');
     const broken = links.filter((link) => {
       if (/^https?:/.test(link)) return false;
       const [file = '', anchor] = link.split('#');
       const target = file === '' ? path : posix.join(posix.dirname(path), file);
       if (!existsSync(`${root}${target}`)) return true;
-      return anchor !== undefined && !anchorsOf(read(target)).includes(anchor);
+      return anchor !== undefined && !listHeadingAnchors(readRepositoryFile(target)).includes(anchor);
     });
     expect(broken).toEqual([]);
   });
@@ -128,7 +131,9 @@ describe('the links of the documents', () => {
 
 it('an example that adds an address to a group puts it before what reports that the addresses are up', () => {
   const commands = documents.flatMap((path) => [
-    ...read(path).matchAll(/pcs resource create [^`\n]*:IPaddr2 [^`\n]*--group (\S+) ?([^`\n]*)/g),
+    ...readRepositoryFile(path).matchAll(
+      /pcs resource create [^`\n]*:IPaddr2 [^`\n]*--group (\S+) ?([^`\n]*)/g,
+    ),
   ]);
   expect(commands.map(([, , place]) => /^--after vip-[\d.]+$/.test(place ?? ''))).toEqual([true]);
 });
@@ -157,11 +162,11 @@ it.each([
   ['ci', 'what the upload needs in a private repository', /^permissions:\n(?: .*\n)* {2}actions: read$/m],
   ['ci', 'the filter and the variable that a pull request needs', /`pr:NUMBER`[\s\S]*must not be protected/],
 ])('docs/%s.md names %s', (name, _, words) => {
-  expect(read(`docs/${name}.md`)).toMatch(words);
+  expect(readRepositoryFile(`docs/${name}.md`)).toMatch(words);
 });
 
 /** Returns the link anchors that GitHub generates for the headings of a Markdown document. */
-function anchorsOf(document: string): string[] {
+function listHeadingAnchors(document: string): string[] {
   return [...document.matchAll(/^#+ (.+)$/gm)].map((match) =>
     (match[1] ?? '')
       .toLowerCase()

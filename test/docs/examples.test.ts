@@ -3,14 +3,14 @@ import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { fillMarkedBlocks } from '../../docs/generate/marked-blocks.ts';
 import { readCompanion } from '../../src/companion/companion.ts';
-import { useWorkplace } from '../cli/cli-run.ts';
+import { useTemporaryDirectory } from '../cli/cli-run.ts';
 
 // These tests run the examples of the manual with the configurations that the pages show.
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
-const workplace = useWorkplace();
+const workplace = useTemporaryDirectory();
 
-function read(path: string): string {
+function readRepositoryFile(path: string): string {
   return readFileSync(`${root}${path}`, 'utf8');
 }
 
@@ -18,7 +18,7 @@ function read(path: string): string {
  * Returns the code blocks of a Markdown file that are in the given languages. Indented blocks lose their indentation.
  */
 function findCodeBlocks(path: string, ...languages: string[]): string[] {
-  return [...read(path).matchAll(/^( *)```(\w*)\n([\s\S]*?)^\1```$/gm)]
+  return [...readRepositoryFile(path).matchAll(/^( *)```(\w*)\n([\s\S]*?)^\1```$/gm)]
     .filter(([, , language = '']) => languages.includes(language))
     .map(([, indentation, , text = '']) => text.replace(new RegExp(`^${indentation}`, 'gm'), ''));
 }
@@ -26,7 +26,7 @@ function findCodeBlocks(path: string, ...languages: string[]): string[] {
 /**
  * Writes the given MASTER configuration and a matching BACKUP configuration, under all file names that the manual uses.
  */
-function writePair(master: string): void {
+function writeMasterAndBackupConfigs(master: string): void {
   const backup = master.replace('state MASTER', 'state BACKUP').replace(/priority \d+/, 'priority 90');
   workplace.write({
     'keepalived.conf': master,
@@ -41,8 +41,10 @@ const [firstPair = ''] = findCodeBlocks('docs/migration.md', 'text');
 const [haproxyPair = ''] = findCodeBlocks('docs/services.md', 'text');
 const translation = ['-o', 'migration/', 'lb1=lb1.conf', 'lb2=lb2.conf'];
 
-async function expectOutputBlock(path: string, name: string, output: string): Promise<void> {
-  const filled = fillMarkedBlocks(read(path), { [name]: `\`\`\`\n${output.trimEnd()}\n\`\`\`` });
+async function expectPageToShowOutput(path: string, name: string, output: string): Promise<void> {
+  const filled = fillMarkedBlocks(readRepositoryFile(path), {
+    [name]: `\`\`\`\n${output.trimEnd()}\n\`\`\``,
+  });
   await expect(filled).toMatchFileSnapshot(`${root}${path}`);
 }
 
@@ -56,7 +58,7 @@ it('the README shows pcs commands that its configuration really becomes', async 
       .split('\n')
       .map((line) => line.trim().replace(/ +/g, ' '))
       .filter((line) => line.startsWith('pcs '));
-  writePair(readColumn(0));
+  writeMasterAndBackupConfigs(readColumn(0));
   const { stdout } = await workplace.kp2pcm(['--emit', 'pcs', 'lb1.conf', 'lb2.conf']);
   const shown = splitCommands(readColumn(1));
   expect(shown).toHaveLength(4);
@@ -64,7 +66,7 @@ it('the README shows pcs commands that its configuration really becomes', async 
 });
 
 it('the README shows real lines of the plain migrate.sh', async () => {
-  writePair(firstPair);
+  writeMasterAndBackupConfigs(firstPair);
   const { stdout } = await workplace.kp2pcm(['--plain', 'lb1.conf', 'lb2.conf']);
   const excerpt = findCodeBlocks('README.md', 'sh').find((block) => block.includes('kill_keepalived')) ?? '';
   const parts = excerpt.split('…\n');
@@ -73,17 +75,19 @@ it('the README shows real lines of the plain migrate.sh', async () => {
 });
 
 it('docs/migration.md shows the real output of the translation', async () => {
-  writePair(firstPair);
+  writeMasterAndBackupConfigs(firstPair);
   const { stdout, stderr } = await workplace.kp2pcm(translation);
-  await expectOutputBlock('docs/migration.md', 'translation', stdout + stderr);
+  await expectPageToShowOutput('docs/migration.md', 'translation', stdout + stderr);
 });
 
 it('docs/changes.md shows the real output of diff', async () => {
-  writePair(firstPair);
+  writeMasterAndBackupConfigs(firstPair);
   await workplace.kp2pcm(translation);
-  writePair(firstPair.replace(/ +192\.0\.2\.10\/24\n/, (line) => line + line.replace('.10', '.11')));
+  writeMasterAndBackupConfigs(
+    firstPair.replace(/ +192\.0\.2\.10\/24\n/, (line) => line + line.replace('.10', '.11')),
+  );
   const { stdout } = await workplace.kp2pcm(['diff', 'migration/', 'lb1=lb1.conf,lb2=lb2.conf']);
-  await expectOutputBlock('docs/changes.md', 'diff', stdout);
+  await expectPageToShowOutput('docs/changes.md', 'diff', stdout);
 });
 
 it.each([
@@ -95,7 +99,7 @@ it.each([
   ['plain', firstPair],
   ['upgrading', firstPair],
 ])('the kp2pcm commands of docs/%s.md succeed', async (page, configuration) => {
-  writePair(configuration);
+  writeMasterAndBackupConfigs(configuration);
   if (page === 'fencing')
     workplace.write({ 'kp2pcm.yaml': findCodeBlocks('docs/fencing.md', 'yaml').join('') });
   await workplace.kp2pcm(translation);
@@ -123,5 +127,5 @@ it.each(['companion', 'database', 'fencing', 'services'])(
 
 it('the README links to every page of the manual', () => {
   const pages = readdirSync(`${root}docs`).filter((name) => name.endsWith('.md'));
-  expect(pages.filter((name) => !read('README.md').includes(`](docs/${name})`))).toEqual([]);
+  expect(pages.filter((name) => !readRepositoryFile('README.md').includes(`](docs/${name})`))).toEqual([]);
 });

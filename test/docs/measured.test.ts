@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { measuredPage } from '../nodes/prove/measured-page.ts';
+import { renderMeasuredPage } from '../nodes/prove/measured-page.ts';
 import { readResults } from '../nodes/prove/results.ts';
 
 const page = new URL('../../docs/measured.md', import.meta.url);
 
 it('docs/measured.md says what npm run cluster:prove has measured', async () => {
-  const filled = measuredPage(readFileSync(page, 'utf8'), readResults());
+  const filled = renderMeasuredPage(readFileSync(page, 'utf8'), readResults());
   await expect(filled).toMatchFileSnapshot('../../docs/measured.md');
 });

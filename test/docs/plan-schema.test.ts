@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { fateKinds, planFormat } from '../../src/plan/plan.ts';
 import { samplePlans } from '../emit/sample-plans.ts';
 import { fixturePlans } from './fixture-plans.ts';
-import { fieldsOf, noteFields } from './schema-fields.ts';
+import { collectUsedFieldPaths, listSchemaFieldPaths } from './schema-fields.ts';
 
 const schema = JSON.parse(readFileSync(new URL('../../docs/plan.schema.json', import.meta.url), 'utf8'));
 const validate = new Ajv2020({ allErrors: true, strict: true }).compile(schema);
@@ -23,8 +23,8 @@ it.each(plans)('the plan of $name has the documented fields and no others', ({ p
 it('every documented field is in some plan', () => {
   const seen = new Set<string>();
   const further = [{ plan: samplePlans['related'] }, { plan: { ...samplePlans['related'], plain: true } }];
-  for (const { plan } of [...plans, ...further]) noteFields(plan, schema, seen);
-  expect(fieldsOf(schema).filter((field) => !seen.has(field))).toEqual([]);
+  for (const { plan } of [...plans, ...further]) collectUsedFieldPaths(plan, schema, seen);
+  expect(listSchemaFieldPaths(schema).filter((field) => !seen.has(field))).toEqual([]);
 });
 
 it('the document speaks of the version and the outcomes that the program knows', () => {

@@ -13,20 +13,20 @@ export interface DocumentSchema extends Schema {
 }
 
 /** Lists the paths of all fields that a JSON schema defines, for example `cluster.origins.name`. */
-export function fieldsOf({ $defs, properties }: DocumentSchema): string[] {
-  const inside = (name: string, fields: Schema['properties'] = {}): string[] =>
+export function listSchemaFieldPaths({ $defs, properties }: DocumentSchema): string[] {
+  const listNestedFieldPaths = (name: string, fields: Schema['properties'] = {}): string[] =>
     Object.entries(fields).flatMap(([field, { properties: inner }]) => [
       `${name}.${field}`,
-      ...inside(`${name}.${field}`, inner),
+      ...listNestedFieldPaths(`${name}.${field}`, inner),
     ]);
   return [
-    ...inside('document', properties),
-    ...Object.entries($defs).flatMap(([name, part]) => inside(name, part.properties)),
+    ...listNestedFieldPaths('document', properties),
+    ...Object.entries($defs).flatMap(([name, part]) => listNestedFieldPaths(name, part.properties)),
   ];
 }
 
 /** Walks a JSON value together with its schema, and adds the path of each field in the value to `seen`. */
-export function noteFields(
+export function collectUsedFieldPaths(
   value: unknown,
   schema: DocumentSchema,
   seen: Set<string>,
@@ -34,35 +34,41 @@ export function noteFields(
   name = 'document',
 ): void {
   if (part.$ref !== undefined) {
-    noteFields(value, schema, seen, definitionOf(part.$ref, schema), nameOf(part.$ref));
+    collectUsedFieldPaths(
+      value,
+      schema,
+      seen,
+      resolveSchemaRef(part.$ref, schema),
+      getNameFromSchemaRef(part.$ref),
+    );
   } else if (Array.isArray(value)) {
-    for (const item of value) if (part.items) noteFields(item, schema, seen, part.items, name);
+    for (const item of value) if (part.items) collectUsedFieldPaths(item, schema, seen, part.items, name);
   } else if (part.oneOf) {
     const chosen = part.oneOf.find(
-      ({ $ref }) => $ref !== undefined && isOf(value, definitionOf($ref, schema)),
+      ({ $ref }) => $ref !== undefined && hasKindAllowedBySchema(value, resolveSchemaRef($ref, schema)),
     );
-    if (chosen) noteFields(value, schema, seen, chosen, name);
+    if (chosen) collectUsedFieldPaths(value, schema, seen, chosen, name);
   } else if (typeof value === 'object' && value !== null && part.properties) {
     for (const [field, inner] of Object.entries(value)) {
       seen.add(`${name}.${field}`);
-      const known = part.properties[field];
-      if (known) noteFields(inner, schema, seen, known, `${name}.${field}`);
+      const fieldSchema = part.properties[field];
+      if (fieldSchema) collectUsedFieldPaths(inner, schema, seen, fieldSchema, `${name}.${field}`);
     }
   }
 }
 
-function nameOf(reference: string): string {
+function getNameFromSchemaRef(reference: string): string {
   return reference.split('/').at(-1) ?? '';
 }
 
-function definitionOf(reference: string, { $defs }: DocumentSchema): Schema | undefined {
-  return $defs[nameOf(reference)];
+function resolveSchemaRef(reference: string, { $defs }: DocumentSchema): Schema | undefined {
+  return $defs[getNameFromSchemaRef(reference)];
 }
 
 /**
  * True if the `kind` field of an object matches the given schema. Used to choose among the alternatives of a `oneOf`.
  */
-function isOf(value: unknown, definition: Schema | undefined): boolean {
+function hasKindAllowedBySchema(value: unknown, definition: Schema | undefined): boolean {
   if (typeof value !== 'object' || value === null) return false;
   const { kind } = value as { kind?: unknown };
   const allowed = definition?.properties?.['kind'];

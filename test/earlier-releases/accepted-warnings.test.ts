@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { groupByKey } from '../../grammar/source/grouped.ts';
 import { isAcceptedWarning } from '../../src/companion/accepted.ts';
-import { undoRewording } from '../../src/earlier-releases/warning-lines/rewording.ts';
+import { restoreOldPhraseInWarning } from '../../src/earlier-releases/warning-lines/rewording.ts';
 import { translate } from '../../src/index.ts';
-import { translatedCases, translationInput } from '../fixtures.ts';
+import { buildTranslateInputForFixture, translatedCases } from '../fixtures.ts';
 
 // Each line of released-warnings.txt has a fixture name, a warning code, and the warning's first line in a released
 // version. Never regenerate that file, because the test needs the old wording.
@@ -18,7 +18,7 @@ const released = [...text.matchAll(/^(\S+) (\S+) (.*)$/gm)].map(([, fixture = ''
 describe('an `accepted` entry that quotes the whole released first line', () => {
   it.each([...groupByKey(released, ({ fixture }) => fixture)])('still matches in %s', (name, entries) => {
     const [fixture] = translatedCases.filter((candidate) => candidate.name === name);
-    const diagnostics = fixture ? translate(translationInput(fixture)).diagnostics : [];
+    const diagnostics = fixture ? translate(buildTranslateInputForFixture(fixture)).diagnostics : [];
     const unmatched = entries.filter(({ code, about }) => {
       const at = { file: 'kp2pcm.yaml', line: 1, column: 1, endLine: 1, endColumn: 1 };
       const entry = { message: { value: code, at }, about, reason: 'reviewed' };
@@ -40,6 +40,6 @@ describe('undoRewording', () => {
     ['VI_1: the VIP $& is down', 'the VIP {vip} is down', '{vip} is away', 'VI_1: $& is away'],
     ['the VIP x is up', 'the VIP {vip} is down', '{vip} is away', 'the VIP x is up'],
   ])('restores "%s"', (line, now, earlier, expected) => {
-    expect(undoRewording(line, { code: 'KP000', now, earlier })).toBe(expected);
+    expect(restoreOldPhraseInWarning(line, { code: 'KP000', now, earlier })).toBe(expected);
   });
 });

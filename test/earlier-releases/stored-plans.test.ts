@@ -2,9 +2,9 @@ import { expect, it } from 'vitest';
 import { addMissingPlanListFields } from '../../src/earlier-releases/stored-plans.ts';
 import { addressFormsOf, emitTarget, type Plan, profileOf } from '../../src/index.ts';
 import { planNodes } from '../memory-tree.ts';
-import { vrrpPair } from '../vrrp-instance.ts';
+import { renderVrrpPair } from '../vrrp-instance.ts';
 
-const { plan } = planNodes(vrrpPair(), { agents: 'fast' });
+const { plan } = planNodes(renderVrrpPair(), { agents: 'fast' });
 
 /** The test plan as an earlier kp2pcm stored it: without the `agents` field, and with the old name of the VIP agent. */
 const earlierPlan: Plan = JSON.parse(

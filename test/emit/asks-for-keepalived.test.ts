@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 
-function asksForKeepalived(code: string): boolean {
+function isDetectedAsKeepalivedCheck(code: string): boolean {
   const program = `set -euo pipefail; declare -A hooks; . templates/scripts/try-scripts.sh
-    if node_script_tests_if_keepalived_runs <<<"$1"; then echo yes; else echo no; fi`;
+    if node_detect_keepalived_status_check <<<"$1"; then echo yes; else echo no; fi`;
   const { stdout, stderr } = spawnSync('bash', ['-c', program, 'bash', code], {
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'pipe'],
@@ -25,7 +25,7 @@ it.each([
   'kill -0 $(pidof keepalived)',
   'kill -0 $(cat /run/keepalived.pid)',
 ])('preflight sees that a check asks whether Keepalived runs: %s', (code) => {
-  expect(asksForKeepalived(code)).toBe(true);
+  expect(isDetectedAsKeepalivedCheck(code)).toBe(true);
 });
 
 it.each([
@@ -37,5 +37,5 @@ it.each([
   'logger -t check "ps finds no nginx for keepalived"',
   'true # pgrep keepalived',
 ])('preflight does not take this for such a question: %s', (code) => {
-  expect(asksForKeepalived(code)).toBe(false);
+  expect(isDetectedAsKeepalivedCheck(code)).toBe(false);
 });

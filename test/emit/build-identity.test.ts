@@ -3,9 +3,9 @@ import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { computeScriptCodeChecksum } from '../../build/precompile.mjs';
 import { thisBuild } from '../../src/emit/build-identity.ts';
-import { configuration, useWorkplace } from '../cli/cli-run.ts';
+import { buildSampleKeepalivedConf, useTemporaryDirectory } from '../cli/cli-run.ts';
 
-const { write, path, kp2pcm } = useWorkplace();
+const { write, path, kp2pcm } = useTemporaryDirectory();
 const templates = fileURLToPath(new URL('../../templates', import.meta.url));
 
 test.each([
@@ -23,7 +23,7 @@ test.each([
 });
 
 test('migrate.sh on standard output and the output directory both record the checksum', async () => {
-  write({ 'lb1.conf': configuration(150) });
+  write({ 'lb1.conf': buildSampleKeepalivedConf(150) });
   const { version, scriptCode } = thisBuild;
   expect(scriptCode).toMatch(/^[0-9a-f]{12}$/);
   expect((await kp2pcm(['lb1.conf'])).stdout).toContain(`# kp2pcm ${version} (script code ${scriptCode})`);

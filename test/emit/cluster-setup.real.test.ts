@@ -17,15 +17,15 @@ const { pair, IPv6: ipv6 } = samplePlans as Readonly<Record<string, Plan>>;
  * Returns a copy of the plan with eight Corosync links, which is the maximum. The links alternate between IPv4 and
  * IPv6.
  */
-function manyLinks({ format: _, planId: __, commands: ___, ...body }: Plan): Plan {
+function addEightCorosyncLinks({ format: _, planId: __, commands: ___, ...body }: Plan): Plan {
   const links = [1, 2, 3, 4, 5, 6, 7, 8];
-  const address = (link: number, node: number) =>
+  const getLinkAddress = (link: number, node: number) =>
     link % 2 ? `10.0.${link}.${node}` : `fd00:${link}::${node}`;
   return addIdAndCommandsToPlan({
     ...body,
     nodes: body.nodes.map((node, index) => ({
       ...node,
-      addresses: links.map((link) => address(link, index + 1)),
+      addresses: links.map((link) => getLinkAddress(link, index + 1)),
     })),
   });
 }
@@ -34,7 +34,7 @@ describe.skipIf(!requireTool('pcs'))('pcs', () => {
   it.each([
     ['IPv4', pair],
     ['IPv6', ipv6],
-    ['eight links of both families', pair && manyLinks(pair)],
+    ['eight links of both families', pair && addEightCorosyncLinks(pair)],
   ])('accepts the set-up of the cluster, and writes its token and links: %s', (name, plan) => {
     if (!plan) throw new Error('no such sample');
     const file = join(folder, name);
@@ -60,34 +60,42 @@ describe.skipIf(!requireTool('pcs'))('pcs', () => {
       ['transport', 'knet', 'link', 'ping_interval=300', 'ping_timeout=900'],
     ],
   ])('writes into corosync.conf what migrate.sh makes of its links: %s', (name, count, transport) => {
-    const write = (kind: string, addresses: (node: number) => readonly string[], more: readonly string[]) => {
+    const generateCorosyncConf = (
+      kind: string,
+      addresses: (node: number) => readonly string[],
+      more: readonly string[],
+    ) => {
       const file = join(folder, `${kind} ${name}`);
       const nodes = [1, 2].flatMap((node) => [`lb${node}`, ...addresses(node).map((one) => `addr=${one}`)]);
       const words = ['cluster', 'setup', 'web', ...nodes, ...more, '--force', `--corosync_conf=${file}`];
       execFileSync('pcs', words, { stdio: 'pipe' });
       return file;
     };
-    const links = (node: number) => [`192.0.2.${node}`, `198.51.100.${node}`].slice(0, count);
+    const listLinkAddresses = (node: number) => [`192.0.2.${node}`, `198.51.100.${node}`].slice(0, count);
     const wanted = ['transport', 'knet', ...Array.from({ length: count }, () => timers).flat()];
-    const right = write('right', links, wanted);
-    const file = write('old', (node) => [`lb${node}`, ...links(node).slice(1)], transport);
+    const expectedFile = generateCorosyncConf('right', listLinkAddresses, wanted);
+    const file = generateCorosyncConf(
+      'old',
+      (node) => [`lb${node}`, ...listLinkAddresses(node).slice(1)],
+      transport,
+    );
     // Extract only the function under test from cluster.sh. Other code in that file would delete this machine's real
     // corosync.conf.
     const [text = ''] =
       /^node_write_corosync_link_settings\(\) \{[\s\S]*?^\}$/m.exec(
         readFileSync('templates/scripts/cluster.sh', 'utf8'),
       ) ?? [];
-    const own = text.replace('file=/etc/corosync/corosync.conf', 'file=$FILE');
-    expect(own).not.toMatch(/\/etc\//);
-    const program = `${own}\nnode_write_corosync_link_settings "$@"`;
+    const functionUnderTest = text.replace('file=/etc/corosync/corosync.conf', 'file=$FILE');
+    expect(functionUnderTest).not.toMatch(/\/etc\//);
+    const program = `${functionUnderTest}\nnode_write_corosync_link_settings "$@"`;
     const arguments_ = ['-euc', program, 'bash', 'lb1=192.0.2.1 lb2=192.0.2.2', ...timers.slice(1)];
     execFileSync('bash', arguments_, { env: { ...process.env, FILE: file }, stdio: 'pipe' });
     // Sort the lines in each section of corosync.conf before comparing, because their order does not matter.
-    const sections = (path: string) =>
+    const readSortedConfigSections = (path: string) =>
       readFileSync(path, 'utf8')
         .replace(/ *cluster_uuid.*\n/, '')
         .split('}')
         .map((section) => section.split(/\s*\n\s*/).sort());
-    expect(sections(file)).toEqual(sections(right));
+    expect(readSortedConfigSections(file)).toEqual(readSortedConfigSections(expectedFile));
   });
 });

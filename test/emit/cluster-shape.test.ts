@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { buildVrrpInstancesSection, describeClusterLayout } from '../../src/emit/report-instances.ts';
 import { translateNodes } from '../memory-tree.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
 
 it.each([
   [
@@ -20,10 +20,14 @@ it.each([
     'In the new cluster, a and b are active, and c is passive. When a failed node recovers, its resource groups fail back, except for VI_2.',
   ],
 ])('the shape says of each group whether it goes back: %j and %j', (first, second, shape) => {
-  const node = (one: number, two: number) =>
-    vrrpInstance({ id: 1, priority: one, lines: first }) +
-    vrrpInstance({ id: 2, priority: two, lines: second });
-  const { plan } = translateNodes({ a: node(150, 100), b: node(100, 150), c: node(50, 50) });
+  const buildNodeConfig = (one: number, two: number) =>
+    renderVrrpInstance({ id: 1, priority: one, lines: first }) +
+    renderVrrpInstance({ id: 2, priority: two, lines: second });
+  const { plan } = translateNodes({
+    a: buildNodeConfig(150, 100),
+    b: buildNodeConfig(100, 150),
+    c: buildNodeConfig(50, 50),
+  });
   expect(plan && describeClusterLayout(plan)).toBe(shape);
 });
 
@@ -34,8 +38,8 @@ it.each([
 ])('with a check of %s on the second node only, the report names %s as active', (weight, active, words) => {
   const check = `vrrp_script chk {\nscript /bin/true\n${weight}\n}\n`;
   const { plan } = translateNodes({
-    a: vrrpInstance({ id: 1, priority: 150 }),
-    b: check + vrrpInstance({ id: 1, priority: 100, lines: 'track_script {\nchk\n}' }),
+    a: renderVrrpInstance({ id: 1, priority: 150 }),
+    b: check + renderVrrpInstance({ id: 1, priority: 100, lines: 'track_script {\nchk\n}' }),
   });
   expect(plan && describeClusterLayout(plan)).toContain(`: ${active} is active`);
   expect(plan && buildVrrpInstancesSection(plan)[0]?.placement).toContain(words);

@@ -4,23 +4,25 @@ import { addIdAndCommandsToPlan, buildOrderedPcsCommands } from '../../src/emit/
 import type { Plan, PlanBody } from '../../src/plan/plan.ts';
 import { samplePlans } from './sample-plans.ts';
 
-function sample(name: string): Plan {
+function getSamplePlan(name: string): Plan {
   const plan = samplePlans[name];
   if (!plan) throw new Error(`no sample plan ${name}`);
   return plan;
 }
 
-function bodyOf({ format: _, planId: __, commands: ___, ...body }: Plan): PlanBody {
+function stripGeneratedPlanFields({ format: _, planId: __, commands: ___, ...body }: Plan): PlanBody {
   return body;
 }
 
-const lines = (plan: Plan) => plan.commands.map(({ argv }) => argv.join(' '));
-const cluster = (plan: Plan) =>
+const listCommandLines = (plan: Plan) => plan.commands.map(({ argv }) => argv.join(' '));
+const listClusterSetupCommands = (plan: Plan) =>
   plan.commands.filter(({ step }) => step === 'cluster').map(({ argv }) => argv);
 
 describe('the commands of a plan', () => {
   it('make the cluster first, then properties, then each group and each agent with its constraints', () => {
-    const order = lines(sample('pair')).map((line) => line.split(' ').slice(1, 3).join(' '));
+    const order = listCommandLines(getSamplePlan('pair')).map((line) =>
+      line.split(' ').slice(1, 3).join(' '),
+    );
     expect(order).toEqual([
       ...['host auth', 'cluster setup', 'property set'],
       ...['resource create', 'resource create', 'resource group', 'resource meta', 'constraint location'],
@@ -30,7 +32,7 @@ describe('the commands of a plan', () => {
   });
 
   it('never carry a password', () => {
-    expect(lines(sample('pair'))[0]).toBe(
+    expect(listCommandLines(getSamplePlan('pair'))[0]).toBe(
       'pcs host auth lb1 addr=192.0.2.11 lb2 addr=192.0.2.12 -u hacluster',
     );
   });
@@ -43,7 +45,7 @@ describe('the commands of a plan', () => {
   ])(
     'give up a link only after a node if it is the only one, else before: token %i, %i links',
     (tokenMs, count, timeouts) => {
-      const { cluster: settings, ...body } = bodyOf(sample('pair'));
+      const { cluster: settings, ...body } = stripGeneratedPlanFields(getSamplePlan('pair'));
       const nodes = body.nodes.map((node) => ({
         ...node,
         addresses: [
@@ -52,27 +54,29 @@ describe('the commands of a plan', () => {
         ].slice(0, count),
       }));
       const links = timeouts.map((timeout) => `link ping_interval=200 ping_timeout=${timeout} pong_count=1`);
-      expect(lines(addIdAndCommandsToPlan({ ...body, nodes, cluster: { ...settings, tokenMs } }))[1]).toMatch(
+      expect(
+        listCommandLines(addIdAndCommandsToPlan({ ...body, nodes, cluster: { ...settings, tokenMs } }))[1],
+      ).toMatch(
         new RegExp(` transport knet ${links.join(' ')} totem token=${tokenMs} token_coefficient=0 --enable$`),
       );
     },
   );
 
   it('give all nodes of a group their scores on one line', () => {
-    expect(lines(sample('three nodes'))).toContain(
+    expect(listCommandLines(getSamplePlan('three nodes'))).toContain(
       'pcs constraint location VI_db prefers web-1.example.net=50 web-2.example.net=60 db1=200',
     );
   });
 
   it('write a rule in words, since pcs 0.11 refuses one string', () => {
-    expect(sample('single file').commands.at(-1)?.argv.slice(3)).toEqual([
+    expect(getSamplePlan('single file').commands.at(-1)?.argv.slice(3)).toEqual([
       ...['VI_1', 'rule', 'id=VI_1-only-node2-rule', 'constraint-id=VI_1-only-node2', 'score=-20'],
       ...['kp_x', 'eq', '1', 'and', '#uname', 'eq', 'node2'],
     ]);
   });
 
   it('take assumed names, and the name and token of the cluster, from variables of the script', () => {
-    const words = buildOrderedPcsCommands(sample('single file')).flatMap((command) => command.words);
+    const words = buildOrderedPcsCommands(getSamplePlan('single file')).flatMap((command) => command.words);
     const variables = words
       .filter((word) => typeof word !== 'string')
       .map(({ variable, suffix }) => variable + suffix);
@@ -90,42 +94,48 @@ describe('the commands of a plan', () => {
   });
 
   it('give Corosync as many links as every node has addresses', () => {
-    const body = bodyOf(sample('pair'));
-    const withAddresses = (...addresses: string[][]) =>
+    const body = stripGeneratedPlanFields(getSamplePlan('pair'));
+    const planWithNodeAddresses = (...addresses: string[][]) =>
       addIdAndCommandsToPlan({
         ...body,
         nodes: body.nodes.map((node, i) => ({ ...node, addresses: addresses[i] ?? [] })),
       });
-    const addressesIn = (plan: Plan, index: number) =>
-      cluster(plan)[index]?.filter((word) => word.startsWith('addr='));
-    const two = withAddresses(['192.0.2.1', '198.51.100.1'], ['192.0.2.2', '198.51.100.2', '203.0.113.2']);
-    expect(addressesIn(two, 1)).toHaveLength(4);
+    const listAddrArguments = (plan: Plan, index: number) =>
+      listClusterSetupCommands(plan)[index]?.filter((word) => word.startsWith('addr='));
+    const two = planWithNodeAddresses(
+      ['192.0.2.1', '198.51.100.1'],
+      ['192.0.2.2', '198.51.100.2', '203.0.113.2'],
+    );
+    expect(listAddrArguments(two, 1)).toHaveLength(4);
     // Expect only one address per node in `pcs host auth`, because pcs connects to each node through one address.
-    expect(addressesIn(two, 0)).toEqual(['addr=192.0.2.1', 'addr=192.0.2.2']);
+    expect(listAddrArguments(two, 0)).toEqual(['addr=192.0.2.1', 'addr=192.0.2.2']);
     // Expect no addresses at all if one node has none. Corosync would use that node's name instead. The name might
     // resolve to IPv6 while the other node uses IPv4, and Corosync rejects such a mix.
-    expect(addressesIn(withAddresses(['192.0.2.1', '198.51.100.1'], []), 1)).toEqual([]);
+    expect(listAddrArguments(planWithNodeAddresses(['192.0.2.1', '198.51.100.1'], []), 1)).toEqual([]);
   });
 });
 
 describe('the id of a plan', () => {
   it('is twelve hexadecimal digits and does not depend on the order of keys', () => {
-    const plan = sample('pair');
+    const plan = getSamplePlan('pair');
     expect(plan.planId).toMatch(/^[0-9a-f]{12}$/);
-    const reversed = Object.fromEntries(Object.entries(bodyOf(plan)).reverse()) as unknown as PlanBody;
+    const reversed = Object.fromEntries(
+      Object.entries(stripGeneratedPlanFields(plan)).reverse(),
+    ) as unknown as PlanBody;
     expect(addIdAndCommandsToPlan(reversed).planId).toBe(plan.planId);
   });
 
   it('changes with what a rollback goes by, and with nothing else', () => {
-    const plan = sample('pair');
-    const body = bodyOf(plan);
-    const idWith = (change: Partial<PlanBody>) => addIdAndCommandsToPlan({ ...body, ...change }).planId;
-    expect(idWith({ cluster: { ...body.cluster, tokenMs: 1319 } })).toBe(plan.planId);
-    expect(idWith({ constraints: [] })).toBe(plan.planId);
-    expect(idWith({ resources: body.resources.slice(1) })).not.toBe(plan.planId);
-    expect(idWith({ nodes: body.nodes.map((node) => ({ ...node, name: `${node.name}x` })) })).not.toBe(
-      plan.planId,
-    );
+    const plan = getSamplePlan('pair');
+    const body = stripGeneratedPlanFields(plan);
+    const getPlanIdAfterChange = (change: Partial<PlanBody>) =>
+      addIdAndCommandsToPlan({ ...body, ...change }).planId;
+    expect(getPlanIdAfterChange({ cluster: { ...body.cluster, tokenMs: 1319 } })).toBe(plan.planId);
+    expect(getPlanIdAfterChange({ constraints: [] })).toBe(plan.planId);
+    expect(getPlanIdAfterChange({ resources: body.resources.slice(1) })).not.toBe(plan.planId);
+    expect(
+      getPlanIdAfterChange({ nodes: body.nodes.map((node) => ({ ...node, name: `${node.name}x` })) }),
+    ).not.toBe(plan.planId);
     const ids = Object.values(samplePlans).map(({ planId }) => planId);
     expect(new Set(ids).size).toBe(ids.length);
   });

@@ -3,27 +3,28 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { buildConfigDocument, type ConfigDocument } from '../../src/emit/config-document.ts';
 import { formatIpAddress, parseIpAddress } from '../../src/keepalived/words/ip-address.ts';
-import { understandText } from '../keepalived/understand-text.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
+import { parseKeepalivedConf } from '../keepalived/understand-text.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
 
-function nodeOf(text: string): ConfigDocument['nodes'][number] {
-  const { value, diagnostics } = understandText(text);
+function parseToConfigDocumentNode(text: string): ConfigDocument['nodes'][number] {
+  const { value, diagnostics } = parseKeepalivedConf(text);
   const [node] = buildConfigDocument([{ configuration: value, diagnostics }]).nodes;
   if (!node) throw new Error('no node');
   return node;
 }
 
-const instance = (name: string, lines: string) => vrrpInstance({ name, lines, addresses: [] });
+const buildInstanceWithoutVips = (name: string, lines: string) =>
+  renderVrrpInstance({ name, lines, addresses: [] });
 
 describe('what is understood of an address', () => {
   it('has its device resolved and its text in one form', () => {
-    const [held] = nodeOf(
-      instance(
+    const [parsedInstance] = parseToConfigDocumentNode(
+      buildInstanceWithoutVips(
         'V',
         'virtual_ipaddress {\n192.0.2.1/24 brd + label eth0:1\n192.0.2.2 dev eth9 scope link\n}\nvirtual_ipaddress_excluded {\n2001:DB8:0:0:0:0:0:0A/64\n}',
       ),
     ).instances;
-    expect(held?.addresses).toMatchObject([
+    expect(parsedInstance?.addresses).toMatchObject([
       {
         address: '192.0.2.1',
         prefixLength: 24,
@@ -57,9 +58,13 @@ describe('what is understood of an address', () => {
   it('has no device where a unicast instance has no interface', () => {
     const text =
       'vrrp_instance V {\nvirtual_router_id 5\nunicast_src_ip 192.0.2.8\nunicast_peer {\n192.0.2.9\n}\nvirtual_ipaddress {\n192.0.2.1\n}\n}';
-    const [held] = nodeOf(text).instances;
-    expect(held).toMatchObject({ interface: null, sourceAddress: '192.0.2.8', unicastPeers: ['192.0.2.9'] });
-    expect(held?.addresses[0]?.device).toBeNull();
+    const [parsedInstance] = parseToConfigDocumentNode(text).instances;
+    expect(parsedInstance).toMatchObject({
+      interface: null,
+      sourceAddress: '192.0.2.8',
+      unicastPeers: ['192.0.2.9'],
+    });
+    expect(parsedInstance?.addresses[0]?.device).toBeNull();
   });
 
   it('is written as the C library spells it', () => {
@@ -71,8 +76,8 @@ describe('what is understood of an address', () => {
         fc.pre(groups.slice(0, 6).some((part) => part !== 0));
         const text = groups.map((part) => part.toString(16)).join(':');
         const address = parseIpAddress(text);
-        const spelt = new SocketAddress({ address: text, family: 'ipv6' }).address;
-        expect(address && formatIpAddress(address.family, address.value)).toBe(spelt);
+        const expectedText = new SocketAddress({ address: text, family: 'ipv6' }).address;
+        expect(address && formatIpAddress(address.family, address.value)).toBe(expectedText);
       }),
     );
     const mapped = parseIpAddress('0:0:0:0:0:FFFF:C000:201');
@@ -82,19 +87,26 @@ describe('what is understood of an address', () => {
 
 describe('what is understood of an instance', () => {
   it('is what Keepalived uses, not what is written', () => {
-    const [held] = nodeOf(
-      instance('V', 'state MASTER\npriority 999\nadvert_int 1.4\nnopreempt\npreempt_delay 9'),
+    const [parsedInstance] = parseToConfigDocumentNode(
+      buildInstanceWithoutVips('V', 'state MASTER\npriority 999\nadvert_int 1.4\nnopreempt\npreempt_delay 9'),
     ).instances;
-    expect(held).toMatchObject({ priority: 100, advertIntervalMs: 1000, preempt: true, preemptDelayMs: 0 });
+    expect(parsedInstance).toMatchObject({
+      priority: 100,
+      advertIntervalMs: 1000,
+      preempt: true,
+      preemptDelayMs: 0,
+    });
   });
 
   it('lacks the weights that an address owner and a member of a sync group lose', () => {
     const script = 'vrrp_script S {\nscript /bin/true\nweight -9\n}\n';
     const tracks = 'track_script {\nS\n}\ntrack_interface {\neth7 weight 5\n}';
-    const owner = nodeOf(script + instance('V', `priority 255\n${tracks}`)).instances[0];
+    const owner = parseToConfigDocumentNode(script + buildInstanceWithoutVips('V', `priority 255\n${tracks}`))
+      .instances[0];
     expect(owner).toMatchObject({ trackScripts: [], trackInterfaces: [] });
     const group = 'vrrp_sync_group G {\ngroup {\nV\n}\n}\n';
-    const member = nodeOf(group + script + instance('V', tracks)).instances[0];
+    const member = parseToConfigDocumentNode(group + script + buildInstanceWithoutVips('V', tracks))
+      .instances[0];
     // Expect the interface to keep its weight in a sync group. Keepalived logs that it ignores the weight, but still
     // applies it. The tests in test/daemon/election confirm this with the real Keepalived.
     expect(member).toMatchObject({
@@ -105,14 +117,18 @@ describe('what is understood of an instance', () => {
     const file = 'track_file F {\nfile /run/f\nweight -2\n}\n';
     const process = 'vrrp_track_process P {\nprocess p\nweight 3\n}\n';
     const others = 'track_file {\nF\n}\ntrack_process {\nP\n}';
-    expect(nodeOf(file + process + group + instance('V', others)).instances[0]).toMatchObject({
+    expect(
+      parseToConfigDocumentNode(file + process + group + buildInstanceWithoutVips('V', others)).instances[0],
+    ).toMatchObject({
       trackFiles: [],
       trackProcesses: [{ name: 'P', weight: 3, reverse: false }],
     });
-    expect(nodeOf(file + instance('V', others.slice(0, 16))).instances[0]).toMatchObject({
+    expect(
+      parseToConfigDocumentNode(file + buildInstanceWithoutVips('V', others.slice(0, 16))).instances[0],
+    ).toMatchObject({
       trackFiles: [{ name: 'F', weight: -2, reverse: false }],
     });
-    const alone = nodeOf(script + instance('V', tracks)).instances[0];
+    const alone = parseToConfigDocumentNode(script + buildInstanceWithoutVips('V', tracks)).instances[0];
     expect(alone).toMatchObject({
       syncGroup: null,
       trackScripts: [{ name: 'S', weight: -9, reverse: false }],
@@ -124,7 +140,7 @@ describe('what is understood of an instance', () => {
 it('a script has its words, its times and its user', () => {
   const text =
     'global_defs {\nscript_user nobody\n}\nvrrp_script S {\nscript "/bin/a \'b c\'"\ninterval 3\nfall 2\n}\nvrrp_script T {\nscript /bin/t\ntimeout 9\nuser x y\n}';
-  expect(nodeOf(text).scripts).toMatchObject([
+  expect(parseToConfigDocumentNode(text).scripts).toMatchObject([
     {
       name: 'S',
       argv: ['/bin/a', 'b c'],

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { virtualServerToJson } from '../../src/emit/config-document.ts';
-import { understandText } from '../keepalived/understand-text.ts';
+import { parseKeepalivedConf } from '../keepalived/understand-text.ts';
 
 const text = `
 virtual_server_group WEB {
@@ -47,7 +47,7 @@ real_server 2001:0db8::0002 443 {
 `;
 
 describe('the virtual servers of --emit config', () => {
-  const shown = understandText(text).value.virtualServers.map(virtualServerToJson);
+  const shown = parseKeepalivedConf(text).value.virtualServers.map(virtualServerToJson);
 
   it('are plain values: JSON holds all of them', () => {
     expect(JSON.parse(JSON.stringify(shown))).toEqual(shown);

@@ -6,22 +6,23 @@ import type { Plan } from '../../src/plan/plan.ts';
 import type { PcsDialect } from '../../src/translation.ts';
 import { samplePlans } from './sample-plans.ts';
 
-function bodyOf({ format: _, planId: __, commands: ___, ...body }: Plan) {
+function stripGeneratedPlanFields({ format: _, planId: __, commands: ___, ...body }: Plan) {
   return body;
 }
 
-const body = bodyOf(samplePlans['single file'] as Plan);
-const lastOf = (pcs: PcsDialect) => addIdAndCommandsToPlan(body, pcs).commands.at(-1)?.argv.slice(3);
-const scriptFor = (pcs: PcsDialect) =>
+const body = stripGeneratedPlanFields(samplePlans['single file'] as Plan);
+const getLastCommandArguments = (pcs: PcsDialect) =>
+  addIdAndCommandsToPlan(body, pcs).commands.at(-1)?.argv.slice(3);
+const emitMigrateScriptForPcsVersion = (pcs: PcsDialect) =>
   emitArtefacts(addIdAndCommandsToPlan(body, pcs), ['migrate.sh'], pcs)[0]?.text ?? '';
 
 describe('the commands for one version of pcs', () => {
   it('have a rule in words up to 0.11 and as one string for 0.12', () => {
     const head = ['VI_1', 'rule', 'id=VI_1-only-node2-rule', 'constraint-id=VI_1-only-node2', 'score=-20'];
     const words = ['kp_x', 'eq', '1', 'and', '#uname', 'eq', 'node2'];
-    expect(lastOf('0.10')).toEqual([...head, ...words]);
-    expect(lastOf('0.11')).toEqual([...head, ...words]);
-    expect(lastOf('0.12')).toEqual([...head, words.join(' ')]);
+    expect(getLastCommandArguments('0.10')).toEqual([...head, ...words]);
+    expect(getLastCommandArguments('0.11')).toEqual([...head, ...words]);
+    expect(getLastCommandArguments('0.12')).toEqual([...head, words.join(' ')]);
   });
 
   it('keep an assumed name in its variable, also inside the string of a rule', () => {
@@ -32,7 +33,7 @@ describe('the commands for one version of pcs', () => {
   });
 
   it('belong to a plan whose scripts refuse another version', () => {
-    expect(scriptFor('0.12')).toMatch(/^PCS=0\.12 /m);
-    expect(scriptFor('portable')).not.toMatch(/^PCS=/m);
+    expect(emitMigrateScriptForPcsVersion('0.12')).toMatch(/^PCS=0\.12 /m);
+    expect(emitMigrateScriptForPcsVersion('portable')).not.toMatch(/^PCS=/m);
   });
 });

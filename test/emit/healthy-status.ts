@@ -5,7 +5,7 @@ import type { Plan } from '../../src/plan/plan.ts';
  * Returns the XML status of crm_mon for a healthy cluster in which all VIPs, and one service per group, run on the
  * given node.
  */
-export function healthy(plan: Plan, node: string): string {
+export function buildHealthyCrmMonXml(plan: Plan, node: string): string {
   const members = plan.nodes.map(({ name }) => `<node name="${name}" id="1" online="true" standby="false"/>`);
   const running = plan.instances.flatMap(({ group, addresses }) => [
     `<group id="${group}" number_resources="2">`,

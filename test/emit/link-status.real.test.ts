@@ -5,10 +5,10 @@ import { afterAll, describe, expect, it } from 'vitest';
 import type { Plan } from '../../src/plan/plan.ts';
 import { planNodes } from '../memory-tree.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
-import { vrrpPair } from '../vrrp-instance.ts';
+import { renderVrrpPair } from '../vrrp-instance.ts';
 import { samplePlans } from './sample-plans.ts';
 import { StubWorld } from './stub-world.ts';
-import { contentOfCib } from './targets/cib-content.ts';
+import { normaliseCib } from './targets/cib-content.ts';
 import { Machine } from './targets/machine.ts';
 
 const ready = ['pcs', 'cibadmin', 'crm_verify'].every(requireTool) && requireRoot('pcs must find the agents');
@@ -28,16 +28,16 @@ describe.skipIf(!ready)('what IPaddr2 does with a link by itself', () => {
    * Runs migrate.sh's `disable_link_status_check` on the plan's CIB, and returns the resulting resources. `agent` is
    * the content of the stub IPaddr2 file that the function inspects.
    */
-  function changedFor(plan: Plan, agent: string): Primitive[] {
+  function runDisableLinkStatusCheck(plan: Plan, agent: string): Primitive[] {
     const world = new StubWorld(plan);
     try {
       mkdirSync(join(world.folder, 'resource.d/heartbeat'), { recursive: true });
-      world.lay('resource.d/heartbeat/IPaddr2', agent);
+      world.writeFile('resource.d/heartbeat/IPaddr2', agent);
       const file = join(folder, 'changed.xml');
       writeFileSync(file, machine.buildCibWithPcs(plan).cib);
       const commands = `OCF_ROOT='${world.folder}'; disable_link_status_check '${file}'`;
-      expect(world.call('migrate.sh', commands).status).toBe(0);
-      return contentOfCib(machine.accept(readFileSync(file, 'utf8'))).resources as Primitive[];
+      expect(world.callScriptFunctions('migrate.sh', commands).status).toBe(0);
+      return normaliseCib(machine.verifyCibText(readFileSync(file, 'utf8'))).resources as Primitive[];
     } finally {
       world.remove();
     }
@@ -45,12 +45,12 @@ describe.skipIf(!ready)('what IPaddr2 does with a link by itself', () => {
 
   it.each([
     [['ocf:heartbeat:IPaddr2', 'ocf:kp2pcm:address'], samplePlans['same address elsewhere'] as Plan],
-    [['ocf:kp2pcm:vip'], planNodes(vrrpPair()).plan],
+    [['ocf:kp2pcm:vip'], planNodes(renderVrrpPair()).plan],
   ])('is turned off where the agent knows how, and for its addresses alone: %j', (agents, plan) => {
-    const before = contentOfCib(machine.buildCibWithPcs(plan).cib).resources as Primitive[];
+    const before = normaliseCib(machine.buildCibWithPcs(plan).cib).resources as Primitive[];
     expect(before.map(({ agent }) => agent)).toEqual(expect.arrayContaining(agents));
-    expect(changedFor(plan, '<parameter name="nic">')).toEqual(before);
-    expect(changedFor(plan, '<parameter name="check_link_status">')).toEqual(
+    expect(runDisableLinkStatusCheck(plan, '<parameter name="nic">')).toEqual(before);
+    expect(runDisableLinkStatusCheck(plan, '<parameter name="check_link_status">')).toEqual(
       before.map((resource) =>
         resource.agent === 'ocf:heartbeat:IPaddr2'
           ? { ...resource, attributes: { ...resource.attributes, check_link_status: 'false' } }

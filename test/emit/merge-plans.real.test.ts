@@ -10,13 +10,13 @@ import type { Plan } from '../../src/plan/plan.ts';
 import { fixturePlans } from '../docs/fixture-plans.ts';
 import { planNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';
-import { vrrpInstance, vrrpPair } from '../vrrp-instance.ts';
-import { contentOfCib } from './targets/cib-content.ts';
+import { renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
+import { normaliseCib } from './targets/cib-content.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-merge-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-const fileOf = (name: string, text: string): string => {
+const writeTemporaryFile = (name: string, text: string): string => {
   const file = join(folder, name);
   writeFileSync(file, text);
   return file;
@@ -28,20 +28,20 @@ const program = fileURLToPath(new URL('../../templates/scripts/merge-plans.py', 
  * Runs merge-plans.py to update a cluster from the plan `before` to the plan `after`. `live` can edit the cluster's CIB
  * first, to simulate manual changes. Returns the script's output, the intermediate CIB and the final CIB.
  */
-function merge(before: Plan, after: Plan, live: (cib: string) => string = (cib) => cib) {
+function runMergePlansScript(before: Plan, after: Plan, live: (cib: string) => string = (cib) => cib) {
   const [old, fresh] = [renderCibXml(before), renderCibXml(after)];
   const [first, next] = [join(folder, 'first.xml'), join(folder, 'next.xml')];
   // Pass the new plan first, then the earlier plans. List the new plan among the earlier plans too, as happens after an
   // interrupted run of migrate.sh.
-  const plans = [fresh, old, fresh].map((text, index) => fileOf(`${index}.xml`, text));
-  const words = [program, fileOf('live.xml', live(old)), first, next, ...plans];
+  const plans = [fresh, old, fresh].map((text, index) => writeTemporaryFile(`${index}.xml`, text));
+  const words = [program, writeTemporaryFile('live.xml', live(old)), first, next, ...plans];
   const { status, stdout, stderr } = spawnSync('/usr/bin/python3', words, { encoding: 'utf8' });
   expect(stderr).toBe('');
   expect(status).toBe(0);
   return { said: stdout, first: readFileSync(first, 'utf8'), cib: readFileSync(next, 'utf8') };
 }
 
-const pair = (
+const planTwoNodeCluster = (
   addresses: readonly string[],
   more = '',
   priority = 150,
@@ -49,14 +49,17 @@ const pair = (
   form: AddressForm = 'single',
 ): Plan => {
   const before = `vrrp_script web {\nscript "/bin/true"\n${more}\n}\n`;
-  const told = { before, name, lines: 'track_script {\nweb\n}', addresses };
-  const lb1 = vrrpInstance({ ...told, priority });
-  return planNodes({ lb1, lb2: vrrpInstance({ ...told, priority: 100 }) }, { addresses: form }).plan;
+  const instanceSettings = { before, name, lines: 'track_script {\nweb\n}', addresses };
+  const lb1 = renderVrrpInstance({ ...instanceSettings, priority });
+  return planNodes(
+    { lb1, lb2: renderVrrpInstance({ ...instanceSettings, priority: 100 }) },
+    { addresses: form },
+  ).plan;
 };
 const [one, two, three] = ['192.0.2.10/24', '192.0.2.11/24', '192.0.2.12/24'] as const;
 
-const membersIn = (cib: string) =>
-  contentOfCib(cib).resources.flatMap((resource) => {
+const listGroupMembers = (cib: string) =>
+  normaliseCib(cib).resources.flatMap((resource) => {
     const { id, members } = resource as { id: string; members?: readonly string[] };
     return members ? [`${id}: ${members.join(' ')}`] : [];
   });
@@ -66,21 +69,24 @@ describe.skipIf(!requireTool('python3'))('the change from one plan to the next',
     // Test only every fourth fixture, because testing all of them takes about 15 seconds.
     const plans = [...fixturePlans].filter((_, index) => index % 4 === 0);
     for (const [index, [name, plan]] of plans.entries()) {
-      const [former, before] = plans.at(index - 1) ?? [name, plan];
-      expect(contentOfCib(merge(before, plan).cib), `${former} to ${name}`).toEqual(
-        contentOfCib(renderCibXml(plan)),
+      const [previousName, before] = plans.at(index - 1) ?? [name, plan];
+      expect(normaliseCib(runMergePlansScript(before, plan).cib), `${previousName} to ${name}`).toEqual(
+        normaliseCib(renderCibXml(plan)),
       );
     }
   });
 
   it('starts what is new or changed behind the others, and then puts it into the order of the plan', () => {
-    const { first, cib } = merge(pair([one, two]), pair([three, '192.0.2.10/25', two]));
-    expect(membersIn(first)).toEqual(['VI_1: vip-192.0.2.11 vip-192.0.2.12 vip-192.0.2.10']);
-    expect(membersIn(cib)).toEqual(['VI_1: vip-192.0.2.12 vip-192.0.2.10 vip-192.0.2.11']);
+    const { first, cib } = runMergePlansScript(
+      planTwoNodeCluster([one, two]),
+      planTwoNodeCluster([three, '192.0.2.10/25', two]),
+    );
+    expect(listGroupMembers(first)).toEqual(['VI_1: vip-192.0.2.11 vip-192.0.2.12 vip-192.0.2.10']);
+    expect(listGroupMembers(cib)).toEqual(['VI_1: vip-192.0.2.12 vip-192.0.2.10 vip-192.0.2.11']);
   });
 
   it('lets Pacemaker forget, and not stop, a VIP or a route that gets another agent', () => {
-    const texts = vrrpPair({
+    const texts = renderVrrpPair({
       addresses: [one],
       lines: 'virtual_routes {\n198.51.100.0/24 via 192.0.2.254 dev eth0\n}',
     });
@@ -91,78 +97,95 @@ describe.skipIf(!requireTool('python3'))('the change from one plan to the next',
         .replaceAll('kp2pcm:vip', 'kp2pcm:IPaddr2')
         .replaceAll('kp2pcm:ip-route', 'kp2pcm:route'),
     );
-    expect(merge(withOldNames, fast).said).toMatch(/^release ip-VI_1 route-198.51.100.0-24$/m);
-    expect(merge(fast, standard).said).toMatch(/^release ip-VI_1 route-198.51.100.0-24$/m);
-    expect(merge(standard, fast).said).toMatch(/^release vip-192.0.2.10 route-198.51.100.0-24$/m);
-    expect(merge(fast, fast).said).toMatch(/^release$/m);
+    expect(runMergePlansScript(withOldNames, fast).said).toMatch(/^release ip-VI_1 route-198.51.100.0-24$/m);
+    expect(runMergePlansScript(fast, standard).said).toMatch(/^release ip-VI_1 route-198.51.100.0-24$/m);
+    expect(runMergePlansScript(standard, fast).said).toMatch(
+      /^release vip-192.0.2.10 route-198.51.100.0-24$/m,
+    );
+    expect(runMergePlansScript(fast, fast).said).toMatch(/^release$/m);
   });
 
   it('recognises a group by its addresses, with what people have added to it', () => {
     const added = '<primitive id="own" class="ocf" provider="heartbeat" type="Dummy"/></group>';
-    const byHand = (cib: string) =>
+    const applyManualChanges = (cib: string) =>
       cib
         .replace('</group>', added)
         .replace('</constraints>', '<rsc_location id="mine" rsc="VI_1" node="lb3" score="5"/>$&');
-    const { said, cib } = merge(pair([one]), pair([one], '', 150, 'VI_WEB'), byHand);
-    expect(membersIn(cib)).toEqual(['VI_WEB: vip-192.0.2.10 own']);
+    const { said: output, cib } = runMergePlansScript(
+      planTwoNodeCluster([one]),
+      planTwoNodeCluster([one], '', 150, 'VI_WEB'),
+      applyManualChanges,
+    );
+    expect(listGroupMembers(cib)).toEqual(['VI_WEB: vip-192.0.2.10 own']);
     expect(cib).toContain('<rsc_location id="mine" rsc="VI_WEB"');
-    expect(said).toMatch(/^had .*\nrelease\nunits\ngroup VI_WEB 192.0.2.10\n$/);
+    expect(output).toMatch(/^had .*\nrelease\nunits\ngroup VI_WEB 192.0.2.10\n$/);
   });
 
   it('is the same again if the cluster has it already, whatever names instances have changed', () => {
-    const cluster = (names: readonly string[], addresses: readonly string[]) => {
-      const text = (priority: number) =>
+    const planWithNamedInstances = (names: readonly string[], addresses: readonly string[]) => {
+      const buildNodeConfig = (priority: number) =>
         names.map((name, index) =>
-          vrrpInstance({ id: index + 1, name, priority, addresses: addresses.slice(index, index + 1) }),
+          renderVrrpInstance({ id: index + 1, name, priority, addresses: addresses.slice(index, index + 1) }),
         );
-      const texts = { lb1: text(150).join(''), lb2: text(100).join('') };
+      const texts = { lb1: buildNodeConfig(150).join(''), lb2: buildNodeConfig(100).join('') };
       return planNodes(texts, { addresses: 'single' }).plan;
     };
-    const before = cluster(['VI_1', 'VI_2', 'VI_3'], [one, two, three]);
+    const before = planWithNamedInstances(['VI_1', 'VI_2', 'VI_3'], [one, two, three]);
     for (const after of [
-      cluster(['VI_1', 'VI_2'], [two, three]),
-      cluster(['VI_2', 'VI_1', 'VI_3'], [one, two, three]),
+      planWithNamedInstances(['VI_1', 'VI_2'], [two, three]),
+      planWithNamedInstances(['VI_2', 'VI_1', 'VI_3'], [one, two, three]),
     ]) {
-      const { cib } = merge(before, after);
-      const again = merge(before, after, () => cib);
-      expect(membersIn(again.cib)).toEqual(membersIn(cib));
-      expect(contentOfCib(again.cib)).toEqual(contentOfCib(cib));
+      const { cib } = runMergePlansScript(before, after);
+      const again = runMergePlansScript(before, after, () => cib);
+      expect(listGroupMembers(again.cib)).toEqual(listGroupMembers(cib));
+      expect(normaliseCib(again.cib)).toEqual(normaliseCib(cib));
       expect(again.said).not.toMatch(/^say/m);
     }
   });
 
   it('keeps what people have added to a group that goes, and takes over an address that they have added', () => {
-    const own = (address: string) =>
+    const buildManualVipXml = (address: string) =>
       `<primitive id="own" class="ocf" provider="heartbeat" type="IPaddr2"><instance_attributes id="own-a"><nvpair id="own-ip" name="ip" value="${address}"/></instance_attributes></primitive></group>`;
-    const add = (address: string) => (cib: string) =>
+    const createCibEditThatAddsVip = (address: string) => (cib: string) =>
       cib.replace(
         /<\/group>([\s\S]*)<\/configuration>/,
-        `${own(address)}$1<acls><acl_role id="ops"><acl_permission id="write" kind="write" reference="VI_1"/></acl_role></acls></configuration>`,
+        `${buildManualVipXml(address)}$1<acls><acl_role id="ops"><acl_permission id="write" kind="write" reference="VI_1"/></acl_role></acls></configuration>`,
       );
-    const gone = merge(pair([one]), pair([two], '', 150, 'VI_WEB'), add('192.0.2.99'));
-    expect(membersIn(gone.cib).sort()).toEqual(['VI_1: own', 'VI_WEB: vip-192.0.2.11']);
-    expect(gone.said).toMatch(/^say VI_1 leaves the plan, but is kept .* added to it by hand: own$/m);
-    const taken = merge(pair([one]), pair([one, two], '', 150, 'VI_WEB'), add('192.0.2.11'));
-    expect(membersIn(taken.cib)).toEqual(['VI_WEB: vip-192.0.2.10 vip-192.0.2.11']);
-    expect(taken.said).toMatch(/^release own$/m);
-    expect(taken.cib).toContain('reference="VI_WEB"');
+    const groupRemoved = runMergePlansScript(
+      planTwoNodeCluster([one]),
+      planTwoNodeCluster([two], '', 150, 'VI_WEB'),
+      createCibEditThatAddsVip('192.0.2.99'),
+    );
+    expect(listGroupMembers(groupRemoved.cib).sort()).toEqual(['VI_1: own', 'VI_WEB: vip-192.0.2.11']);
+    expect(groupRemoved.said).toMatch(/^say VI_1 leaves the plan, but is kept .* added to it by hand: own$/m);
+    const vipAdopted = runMergePlansScript(
+      planTwoNodeCluster([one]),
+      planTwoNodeCluster([one, two], '', 150, 'VI_WEB'),
+      createCibEditThatAddsVip('192.0.2.11'),
+    );
+    expect(listGroupMembers(vipAdopted.cib)).toEqual(['VI_WEB: vip-192.0.2.10 vip-192.0.2.11']);
+    expect(vipAdopted.said).toMatch(/^release own$/m);
+    expect(vipAdopted.cib).toContain('reference="VI_WEB"');
   });
 
   it('names the constraint of an administrator that goes with its group, and none of its own', () => {
-    const both = (second: string) => {
-      const text = (priority: number) =>
-        vrrpInstance({ name: 'VI_1', priority, addresses: [one] }) +
+    const planWithSecondInstance = (second: string) => {
+      const buildNodeConfig = (priority: number) =>
+        renderVrrpInstance({ name: 'VI_1', priority, addresses: [one] }) +
         second.replace('PRIORITY', `${priority}`);
-      return planNodes({ lb1: text(150), lb2: text(100) }, { addresses: 'single' }).plan;
+      return planNodes({ lb1: buildNodeConfig(150), lb2: buildNodeConfig(100) }, { addresses: 'single' })
+        .plan;
     };
-    const before = both(vrrpInstance({ id: 2, addresses: [two], lines: 'priority PRIORITY' }));
+    const before = planWithSecondInstance(
+      renderVrrpInstance({ id: 2, addresses: [two], lines: 'priority PRIORITY' }),
+    );
     const own = ['mine', 'kp-cutover-VI_2'].map(
       (id) => `<rsc_location id="${id}" rsc="VI_2" node="lb2" score="-5"/>`,
     );
-    const { said, cib } = merge(before, pair([one, two]), (text) =>
+    const { said: output, cib } = runMergePlansScript(before, planTwoNodeCluster([one, two]), (text) =>
       text.replace('</constraints>', `${own.join('')}$&`),
     );
-    expect(said.match(/^say .* (?:is removed|leaves the plan).*/gm)).toEqual([
+    expect(output.match(/^say .* (?:is removed|leaves the plan).*/gm)).toEqual([
       'say mine was added by hand, and is removed because the resource that it refers to is gone.',
     ]);
     expect(cib).not.toContain('"VI_2"');
@@ -176,8 +199,10 @@ describe.skipIf(!requireTool('python3'))('the change from one plan to the next',
   ])(
     'says which resources must not stop, since others have their addresses: %s to %s',
     (from, to, released) => {
-      const [before, after] = [from, to].map((form) => pair([one, two, three], '', 150, 'VI_1', form));
-      expect(before && after && merge(before, after).said).toContain(`\nrelease ${released}\n`);
+      const [before, after] = [from, to].map((form) =>
+        planTwoNodeCluster([one, two, three], '', 150, 'VI_1', form),
+      );
+      expect(before && after && runMergePlansScript(before, after).said).toContain(`\nrelease ${released}\n`);
     },
   );
 
@@ -187,21 +212,24 @@ describe.skipIf(!requireTool('python3'))('the change from one plan to the next',
   ])(
     'keeps the order of a shared list, whatever the plan says, and gives its resource the new name of the group: %s',
     (form, id, name) => {
-      const after = pair([three, two, one], '', 150, 'VI_WEB', form);
-      const { said, cib } = merge(pair([one, two, three], '', 150, 'VI_1', form), after);
-      expect(membersIn(cib)).toEqual([`VI_WEB: ${id}-VI_WEB`]);
-      expect(contentOfCib(cib).resources).toContainEqual(
+      const after = planTwoNodeCluster([three, two, one], '', 150, 'VI_WEB', form);
+      const { said: output, cib } = runMergePlansScript(
+        planTwoNodeCluster([one, two, three], '', 150, 'VI_1', form),
+        after,
+      );
+      expect(listGroupMembers(cib)).toEqual([`VI_WEB: ${id}-VI_WEB`]);
+      expect(normaliseCib(cib).resources).toContainEqual(
         expect.objectContaining({
           id: `${id}-VI_WEB`,
           attributes: expect.objectContaining({ [name]: [one, two, three].join(' ') }),
         }),
       );
-      expect(said).toContain(`\nrelease ${id}-VI_1\n`);
+      expect(output).toContain(`\nrelease ${id}-VI_1\n`);
     },
   );
 
   it('leaves what people have added, changed or removed, and names what the plan wants otherwise', () => {
-    const byHand = (cib: string) =>
+    const applyManualChanges = (cib: string) =>
       cib
         .replace('</group>', '<primitive id="own" class="ocf" provider="heartbeat" type="Dummy"/></group>')
         .replace(/value="60s"/, 'value="90s"')
@@ -210,8 +238,12 @@ describe.skipIf(!requireTool('python3'))('the change from one plan to the next',
           '</constraints>',
           '<rsc_location id="pattern" rsc-pattern="db-.*" node="lb3" score="5"/><rsc_location id="own-score" rsc="VI_1" node="lb3" score="5"/>$&',
         );
-    const { said, cib } = merge(pair([one]), pair([one, two]), byHand);
-    const [group] = contentOfCib(cib).resources.filter(
+    const { said: output, cib } = runMergePlansScript(
+      planTwoNodeCluster([one]),
+      planTwoNodeCluster([one, two]),
+      applyManualChanges,
+    );
+    const [group] = normaliseCib(cib).resources.filter(
       (resource) => (resource as { id: string }).id === 'VI_1',
     );
     expect(group).toMatchObject({
@@ -220,10 +252,12 @@ describe.skipIf(!requireTool('python3'))('the change from one plan to the next',
     });
     expect(cib).toContain('id="own-score"');
     expect(cib).toContain('id="pattern"');
-    expect(said).not.toMatch(/^say/m);
+    expect(output).not.toMatch(/^say/m);
 
-    const checked = merge(pair([one], 'fall 3'), pair([one], 'fall 5'), (text) =>
-      text.replace(/(name="fall" value=")3"/, '$19"'),
+    const checked = runMergePlansScript(
+      planTwoNodeCluster([one], 'fall 3'),
+      planTwoNodeCluster([one], 'fall 5'),
+      (text) => text.replace(/(name="fall" value=")3"/, '$19"'),
     );
     expect(checked.said).toMatch(/^say check-web-\S*fall was changed by hand, and the plan overwrites/m);
   });

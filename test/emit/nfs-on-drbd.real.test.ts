@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { emitTarget } from '../../src/emit/target.ts';
-import { companionOf } from '../companion/companion-of.ts';
+import { parseKp2pcmYaml } from '../companion/companion-of.ts';
 import { planNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';
-import { vrrpPair } from '../vrrp-instance.ts';
+import { renderVrrpPair } from '../vrrp-instance.ts';
 import { StubWorld } from './stub-world.ts';
 
-const companion = companionOf(`fencing: none
+const companion = parseKp2pcmYaml(`fencing: none
 instances: { VI_1: { follows: drbd-clone } }
 services:
   nfs:
@@ -21,19 +21,19 @@ services:
 `);
 
 describe.skipIf(!['pcs', 'crm_simulate'].every(requireTool))('an NFS server on DRBD', () => {
-  const { plan } = planNodes(vrrpPair({}), { agents: 'standard', companion });
+  const { plan } = planNodes(renderVrrpPair({}), { agents: 'standard', companion });
   const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-drbd-'));
   const [configured, file] = [join(folder, 'configured.xml'), join(folder, 'cib.xml')];
-  const run = (program: string, ...words: string[]) =>
+  const runWithCibFile = (program: string, ...words: string[]) =>
     execFileSync(program, words, {
       encoding: 'utf8',
       stdio: 'pipe',
       env: { ...process.env, CIB_file: file },
     });
   const setAttribute = (node: string, name: string, value: string) =>
-    run('crm_attribute', '--node', node, '--name', name, `--update=${value}`);
-  const simulate = (...options: string[]) =>
-    run('crm_simulate', '-S', '-x', file, '-O', file, '--quorum=1', ...options);
+    runWithCibFile('crm_attribute', '--node', node, '--name', name, `--update=${value}`);
+  const runCrmSimulate = (...options: string[]) =>
+    runWithCibFile('crm_simulate', '-S', '-x', file, '-O', file, '--quorum=1', ...options);
   /** Lists the actions in crm_simulate's output in execution order, in the form `nfs-fs start lb1`. */
   const listActions = (output: string) =>
     [
@@ -44,66 +44,73 @@ describe.skipIf(!['pcs', 'crm_simulate'].every(requireTool))('an NFS server on D
       .map(([, id, action, node]) => `${id} ${action} ${node}`)
       .filter((action) => !action.startsWith('drbd start'));
   const members = ['nfs-fs', 'nfs-server', 'nfs-export-1', 'vip-192.0.2.1', 'nfs-notify'];
-  const startOn = (node: string) => [`drbd promote ${node}`, ...members.map((id) => `${id} start ${node}`)];
+  const listExpectedStartActions = (node: string) => [
+    `drbd promote ${node}`,
+    ...members.map((id) => `${id} start ${node}`),
+  ];
 
   /**
    * Restores the initial CIB and sets the promotion scores of lb1 and lb2. In a real cluster, the DRBD agent sets these
    * scores from the state of the disk.
    */
-  function reset(...scores: readonly string[]): void {
+  function resetCibWithPromotionScores(...scores: readonly string[]): void {
     copyFileSync(configured, file);
     for (const [index, score] of scores.entries()) setAttribute(`lb${index + 1}`, 'master-drbd', score);
   }
 
   beforeAll(() => {
     writeFileSync(file, emitTarget(plan, 'cib.xml').value ?? '');
-    run('crm_simulate', '-x', file, '-O', file, '--node-up', 'lb1', '--node-up', 'lb2');
+    runWithCibFile('crm_simulate', '-x', file, '-O', file, '--node-up', 'lb1', '--node-up', 'lb2');
     // Use the Stateful agent in place of DRBD, because Pacemaker's scheduler treats all promotable agents alike.
-    run('pcs', '-f', file, 'resource', 'create', 'drbd', 'ocf:pacemaker:Stateful', 'promotable');
+    runWithCibFile('pcs', '-f', file, 'resource', 'create', 'drbd', 'ocf:pacemaker:Stateful', 'promotable');
     for (const { argv } of plan.commands)
-      if (argv.includes('drbd-clone')) run('pcs', '-f', file, ...argv.slice(1));
+      if (argv.includes('drbd-clone')) runWithCibFile('pcs', '-f', file, ...argv.slice(1));
     for (const node of ['lb1', 'lb2']) setAttribute(node, 'ethmonitor_eth0', '1');
     copyFileSync(file, configured);
   }, 180_000);
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   it('mounts the disk only after the promotion, on the node that is promoted', () => {
-    reset('5', '10000');
-    expect(listActions(simulate())).toEqual(startOn('lb2'));
+    resetCibWithPromotionScores('5', '10000');
+    expect(listActions(runCrmSimulate())).toEqual(listExpectedStartActions('lb2'));
   });
 
   it('starts nothing while no node can be promoted', () => {
-    reset('-INFINITY', '-INFINITY');
-    expect(listActions(simulate())).toEqual([]);
+    resetCibWithPromotionScores('-INFINITY', '-INFINITY');
+    expect(listActions(runCrmSimulate())).toEqual([]);
   });
 
   it('unmounts the disk before the demotion at a planned move', () => {
-    reset('10000', '10000');
-    expect(listActions(simulate())).toEqual(startOn('lb1'));
+    resetCibWithPromotionScores('10000', '10000');
+    expect(listActions(runCrmSimulate())).toEqual(listExpectedStartActions('lb1'));
     setAttribute('lb1', 'master-drbd', '-INFINITY');
     const stops = members.map((id) => `${id} stop lb1`).reverse();
-    expect(listActions(simulate())).toEqual([...stops, 'drbd demote lb1', ...startOn('lb2')]);
+    expect(listActions(runCrmSimulate())).toEqual([
+      ...stops,
+      'drbd demote lb1',
+      ...listExpectedStartActions('lb2'),
+    ]);
   });
 
   it('follows the promotion after the death of the active node', () => {
-    reset('10000', '10000');
-    simulate();
-    expect(listActions(simulate('--node-down', 'lb1'))).toEqual(startOn('lb2'));
+    resetCibWithPromotionScores('10000', '10000');
+    runCrmSimulate();
+    expect(listActions(runCrmSimulate('--node-down', 'lb1'))).toEqual(listExpectedStartActions('lb2'));
   });
 
   it('is predicted to stay at the cutover, although Keepalived’s check needs the server on every node', () => {
-    reset('10000', '10000');
-    simulate();
-    run('crm_simulate', '-x', file, '-O', file, '--op-inject', 'nfs-server_monitor_0@lb2=0');
+    resetCibWithPromotionScores('10000', '10000');
+    runCrmSimulate();
+    runWithCibFile('crm_simulate', '-x', file, '-O', file, '--op-inject', 'nfs-server_monitor_0@lb2=0');
     const world = new StubWorld(plan);
-    const { output } = world.call(
+    const { output } = world.callScriptFunctions(
       'migrate.sh',
       'changing=no; set_active_node VI_1 lb1; assume_standby_servers_stopped',
     );
     world.remove();
-    const predict = (...options: string[]) =>
-      listActions(run('crm_simulate', '-S', '-x', file, '--quorum=1', ...options));
-    expect(predict()).toContain('nfs-server stop lb1');
-    expect(predict(...output.trim().split('\n'))).toEqual([]);
+    const predictResourceActions = (...options: string[]) =>
+      listActions(runWithCibFile('crm_simulate', '-S', '-x', file, '--quorum=1', ...options));
+    expect(predictResourceActions()).toContain('nfs-server stop lb1');
+    expect(predictResourceActions(...output.trim().split('\n'))).toEqual([]);
   });
 });

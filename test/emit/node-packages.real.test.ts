@@ -7,7 +7,7 @@ import { requireTool } from '../require-tool.ts';
  * Returns what migrate.sh needs for a plan with the given agent: the required programs and agents, or the Debian or
  * Fedora packages. The result includes the basic items that every plan needs.
  */
-function needed(agent: string, list: 'requirements' | 'debian' | 'fedora'): string[] {
+function listDependenciesForAgent(agent: string, list: 'requirements' | 'debian' | 'fedora'): string[] {
   const program = `set -euo pipefail
     . templates/scripts/plan.sh
     . templates/scripts/packages.sh
@@ -29,14 +29,15 @@ describe('the packages that --install installs', () => {
   ])('have on Debian the program of %s', (agent, tool) => {
     const path = execFileSync('which', [tool], { encoding: 'utf8' }).trim();
     const [owner = ''] = execFileSync('dpkg', ['-S', path], { encoding: 'utf8' }).split(':');
-    expect(needed(agent, 'debian')).toContain(owner);
+    expect(listDependenciesForAgent(agent, 'debian')).toContain(owner);
   });
 
   it('are the agents of resource-agents by its names in Debian and in Ubuntu 24.04, and no others', () => {
-    const pattern = needed('ocf:heartbeat:IPaddr2', 'debian').find((name) => name.startsWith('^')) ?? '';
+    const pattern =
+      listDependenciesForAgent('ocf:heartbeat:IPaddr2', 'debian').find((name) => name.startsWith('^')) ?? '';
     const names = ['', '-base', '-extra', '-dev', '-paf'].map((end) => `resource-agents${end}`);
-    const taken = names.filter((name) => new RegExp(pattern).test(name));
-    expect(taken).toEqual(['resource-agents', 'resource-agents-base', 'resource-agents-extra']);
+    const matchingNames = names.filter((name) => new RegExp(pattern).test(name));
+    expect(matchingNames).toEqual(['resource-agents', 'resource-agents-base', 'resource-agents-extra']);
   });
 
   it.each([
@@ -45,13 +46,14 @@ describe('the packages that --install installs', () => {
     ['stonith:fence_xvm', 'fence-virt'],
     ['ocf:heartbeat:ldirectord', 'ldirectord'],
   ])('have on Fedora and its relatives, for %s, %s', (agent, name) => {
-    expect(needed(agent, 'fedora')).toContain(name);
-    expect(needed('ocf:heartbeat:IPaddr2', 'fedora')).not.toContain(name);
+    expect(listDependenciesForAgent(agent, 'fedora')).toContain(name);
+    expect(listDependenciesForAgent('ocf:heartbeat:IPaddr2', 'fedora')).not.toContain(name);
   });
 });
 
 it('an agent of kp2pcm is not looked for before it is installed, but what it needs is', () => {
-  const agents = (agent: string) => needed(agent, 'requirements').filter((name) => /^(ocf:|nft)/.test(name));
-  expect(agents('ocf:kp2pcm:track')).toEqual([]);
-  expect(agents('ocf:kp2pcm:no-accept')).toEqual(['nft']);
+  const listRequiredAgentsAndNft = (agent: string) =>
+    listDependenciesForAgent(agent, 'requirements').filter((name) => /^(ocf:|nft)/.test(name));
+  expect(listRequiredAgentsAndNft('ocf:kp2pcm:track')).toEqual([]);
+  expect(listRequiredAgentsAndNft('ocf:kp2pcm:no-accept')).toEqual(['nft']);
 });

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { quietDiffs } from '../tools/quiet-diffs.ts';
+import { measureOutputDiffSizes } from '../tools/quiet-diffs.ts';
 
 test.each([
   // A new comment changes one line of the report, because the report cites a line number of keepalived.conf.
   ['a comment', 1],
   ['another priority', 6],
   ['a further address, on both nodes', 25],
-])('%s changes no more than %d lines of the scripts and the report', (change, most) => {
-  const lines = [...(quietDiffs().get(change)?.values() ?? [Number.NaN])];
-  expect(lines.reduce((sum, count) => sum + count, 0)).toBeLessThanOrEqual(most);
+])('%s changes no more than %d lines of the scripts and the report', (change, maxChangedLines) => {
+  const lines = [...(measureOutputDiffSizes().get(change)?.values() ?? [Number.NaN])];
+  expect(lines.reduce((sum, count) => sum + count, 0)).toBeLessThanOrEqual(maxChangedLines);
 });

@@ -5,7 +5,11 @@ import { quoteWord } from '../../src/emit/command-words.ts';
 import { hostileTexts } from './sample-plans.ts';
 
 /** Lets a real shell parse a line of arguments, and returns the words that the shell produces. */
-function wordsOf(shell: string, line: string, environment: Record<string, string> = {}): string[] {
+function parseWordsWithShell(
+  shell: string,
+  line: string,
+  environment: Record<string, string> = {},
+): string[] {
   const output = execFileSync(shell, ['-c', `printf '%s\\0' ${line}`], {
     encoding: 'utf8',
     // Give the shell no standard input. If that is a socket, bash assumes a remote login and reads ~/.bashrc.
@@ -15,18 +19,18 @@ function wordsOf(shell: string, line: string, environment: Record<string, string
   return output.split('\0').slice(0, -1);
 }
 
-const withoutNul = fc.string({ unit: 'binary' }).filter((text) => !text.includes('\0'));
-const nasty = fc
+const textWithoutNul = fc.string({ unit: 'binary' }).filter((text) => !text.includes('\0'));
+const textOfSpecialCharacters = fc
   .array(fc.constantFrom(...'\'"\\$`!*?[]{}()<>|&;#~= \t\n-a'), { maxLength: 12 })
   .map((cs) => cs.join(''));
-const anyWord = fc.oneof(withoutNul, nasty, fc.constantFrom(...hostileTexts));
+const anyWord = fc.oneof(textWithoutNul, textOfSpecialCharacters, fc.constantFrom(...hostileTexts));
 
 describe.each(['/bin/sh', '/bin/bash'])('quoteWord and %s', (shell) => {
   it('give back every text unchanged, whatever is in it', () => {
     fc.assert(
       // Test 500 words with one shell process, because starting the shell takes longer than parsing them all.
       fc.property(fc.array(anyWord, { minLength: 500, maxLength: 500 }), (words) => {
-        expect(wordsOf(shell, words.map((word) => quoteWord(word)).join(' '))).toEqual(words);
+        expect(parseWordsWithShell(shell, words.map((word) => quoteWord(word)).join(' '))).toEqual(words);
       }),
       { numRuns: 5 },
     );
@@ -38,7 +42,9 @@ describe.each(['/bin/sh', '/bin/bash'])('quoteWord and %s', (shell) => {
         const words = pairs.map(([value, suffix], index) => ({ variable: `NODE${index}`, value, suffix }));
         const environment = Object.fromEntries(words.map(({ variable, value }) => [variable, value]));
         const line = words.map((word) => quoteWord(word)).join(' ');
-        expect(wordsOf(shell, line, environment)).toEqual(pairs.map(([value, suffix]) => value + suffix));
+        expect(parseWordsWithShell(shell, line, environment)).toEqual(
+          pairs.map(([value, suffix]) => value + suffix),
+        );
       }),
       { numRuns: 2 },
     );
@@ -63,7 +69,7 @@ describe('quoteWord', () => {
   it('shows a reader no other word than the shell runs', () => {
     const word = "it's \u202ehs.retsam";
     expect(quoteWord(word)).not.toMatch(/\p{Cf}/u);
-    expect(wordsOf('/bin/sh', quoteWord(word))).toEqual([word]);
+    expect(parseWordsWithShell('/bin/sh', quoteWord(word))).toEqual([word]);
   });
 
   it('refuses a NUL character, which no argument can hold', () => {

@@ -16,9 +16,9 @@ import { groupByKey } from '../../grammar/source/grouped.ts';
 import { renderCibXml } from '../../src/emit/cib.ts';
 import { listAgentRequirements, listChecksThatAffectPlacement } from '../../src/emit/script-needs.ts';
 import { formatIpAddress, parseIpAddress } from '../../src/keepalived/words/ip-address.ts';
-import { getPlanResourceIndex } from '../../src/plan/contents.ts';
+import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import type { Plan } from '../../src/plan/plan.ts';
-import { CorosyncWorld } from './corosync-world.ts';
+import { StubCorosyncCluster } from './corosync-world.ts';
 
 const rules = readFileSync(new URL('rules.sh', import.meta.url), 'utf8');
 
@@ -26,18 +26,18 @@ const rules = readFileSync(new URL('rules.sh', import.meta.url), 'utf8');
  * Simulated nodes that keep state. Commands of the scripts change that state, and rules.sh simulates how Keepalived and
  * Pacemaker react.
  */
-export class ReactingWorld extends CorosyncWorld {
+export class ReactingWorld extends StubCorosyncCluster {
   /** Sets up nodes on which Keepalived is running, with each VIP on its preferred node. */
   constructor(plan: Plan) {
     super(plan);
     const nodes = plan.nodes.map(({ name }) => name);
     for (const name of ['on', 'boot', 'masked', 'started', 'corosync']) mkdirSync(join(this.folder, name));
     for (const node of nodes)
-      for (const name of ['on', 'boot']) this.lay(`${name}/${node}-keepalived`, 'yes\n');
-    this.lay('planned', formatPlannedVips(plan));
-    this.lay('planned-cib', renderCibXml(plan));
+      for (const name of ['on', 'boot']) this.writeFile(`${name}/${node}-keepalived`, 'yes\n');
+    this.writeFile('planned', formatPlannedVips(plan));
+    this.writeFile('planned-cib', renderCibXml(plan));
     const [[, ...needed] = []] = listAgentRequirements(
-      getPlanResourceIndex(plan).primitives.map(({ agent }) => agent),
+      getResourceLookupTables(plan).primitives.map(({ agent }) => agent),
     );
     for (const name of needed) {
       const path = name.startsWith('ocf:')
@@ -50,43 +50,43 @@ export class ReactingWorld extends CorosyncWorld {
     const cloned = plan.resources.flatMap((resource) =>
       resource.kind === 'clone' ? [`${resource.of}\n`] : [],
     );
-    this.lay('clones', cloned.join(''));
+    this.writeFile('clones', cloned.join(''));
     const withVip = plan.instances.flatMap(({ group, addresses }) => (addresses.length > 0 ? group : []));
     const others = plan.resources.filter(({ kind, id }) => kind === 'group' && !withVip.includes(id));
-    this.lay('groups-without-vip', others.map(({ id }) => `${id}\n`).join(''));
-    this.lay('addresses', '');
-    this.lay('asleep/status', 'State:\tT (stopped)\n');
+    this.writeFile('groups-without-vip', others.map(({ id }) => `${id}\n`).join(''));
+    this.writeFile('addresses', '');
+    this.writeFile('asleep/status', 'State:\tT (stopped)\n');
     // Set the node attributes to values that mean that every health check succeeds.
     const values = listChecksThatAffectPlacement(plan).map(
       ([, name, , bad]) => `<attribute name="${name}" value="${bad === '0' ? 1 : 0}"/>\n`,
     );
-    this.lay('attributes', values.join(''));
+    this.writeFile('attributes', values.join(''));
     const answers = `${this.folder}-answers`;
     mkdirSync(answers);
     const settings = `ALL_NODES='${nodes.join(' ')}'\nanswers='${answers}'\n`;
-    this.lay('stand-ins', `${this.read('stand-ins')}\n${settings}${rules}`);
-    this.layCluster({ name: plan.cluster.name, token: plan.cluster.tokenMs }, undefined, 'made');
-    this.call('check.sh', 'react\necho "$no_configuration" >"$STUB_WORLD/cib"');
-    this.lay('hook', 'answer_call "$@"\n');
-    this.lay('calls', '');
+    this.writeFile('stand-ins', `${this.readFile('stand-ins')}\n${settings}${rules}`);
+    this.writeCorosyncFiles({ name: plan.cluster.name, token: plan.cluster.tokenMs }, undefined, 'made');
+    this.callScriptFunctions('check.sh', 'react\necho "$no_configuration" >"$STUB_WORLD/cib"');
+    this.writeFile('hook', 'answer_call "$@"\n');
+    this.writeFile('calls', '');
   }
 
   /** Replaces the scripts with those of another plan for the same nodes. */
-  laySecondPlan(next: Plan): void {
-    this.layScripts(next);
-    this.lay('planned-next', formatPlannedVips(next));
-    this.lay('planned-cib', renderCibXml(next));
+  replaceScriptsWithNextPlan(next: Plan): void {
+    this.writeGeneratedScripts(next);
+    this.writeFile('planned-next', formatPlannedVips(next));
+    this.writeFile('planned-cib', renderCibXml(next));
   }
 
   /** Lists the nodes that hold a VIP on an interface other than lo. */
-  holders(address: string): string[] {
-    const lines = (this.read('addresses') ?? '').split('\n').map((line) => line.split(' '));
+  listNodesWithVip(address: string): string[] {
+    const lines = (this.readFile('addresses') ?? '').split('\n').map((line) => line.split(' '));
     return lines.flatMap(([node = '', held, place]) => (held === address && place !== 'lo' ? [node] : []));
   }
 
   /** The VIPs of the plan. */
-  get addresses(): string[] {
-    return (this.read('planned') ?? '')
+  get vips(): string[] {
+    return (this.readFile('planned') ?? '')
       .trim()
       .split('\n')
       .map((line) => line.split(' ')[0] ?? '');
@@ -95,15 +95,15 @@ export class ReactingWorld extends CorosyncWorld {
   /**
    * Lists the Keepalived and Pacemaker units that are running (`on`) or enabled (`boot`), in the form `lb1-keepalived`.
    */
-  units(which: 'on' | 'boot'): string[] {
+  listSystemdUnits(which: 'on' | 'boot'): string[] {
     const names = readdirSync(join(this.folder, which)).sort();
     return names.filter(
-      (name) => /-(?:keepalived|pacemaker)$/.test(name) && this.read(`${which}/${name}`) !== '',
+      (name) => /-(?:keepalived|pacemaker)$/.test(name) && this.readFile(`${which}/${name}`) !== '',
     );
   }
 
   get isInMaintenance(): boolean {
-    return Boolean(this.read('primitives')) && /^true/.test(this.read('maintenance-mode') ?? '');
+    return Boolean(this.readFile('primitives')) && /^true/.test(this.readFile('maintenance-mode') ?? '');
   }
 
   /** Returns an independent copy of the simulated nodes in their current state. */
@@ -119,7 +119,7 @@ export class ReactingWorld extends CorosyncWorld {
    * A hash of the files that hold the state of the simulated nodes. If two simulations have the same hash, a script
    * behaves the same way in both.
    */
-  get state(): string {
+  get stateHash(): string {
     const hash = createHash('sha256');
     for (const name of readdirSync(this.folder, { recursive: true, encoding: 'utf8' }).sort()) {
       const path = join(this.folder, name);
@@ -131,13 +131,13 @@ export class ReactingWorld extends CorosyncWorld {
   }
 
   /** Removes the injected fault, so that later commands succeed. */
-  endFault(): void {
+  removeInjectedFault(): void {
     for (const name of ['fault', 'fault-before', 'turns', 'main', 'work/full'])
       rmSync(join(this.folder, name), { force: true });
   }
 
   /** Moves the state files to a small tmpfs, so that a test can fill up their disk. */
-  limitNotes(): void {
+  moveStateFilesToSmallDisk(): void {
     const work = join(this.folder, 'work');
     const saved = `${work}-saved`;
     mkdirSync(work, { recursive: true });
@@ -147,7 +147,7 @@ export class ReactingWorld extends CorosyncWorld {
     rmSync(saved, { recursive: true });
   }
 
-  fillNotes(): void {
+  fillStateFileDisk(): void {
     spawnSync('dd', ['if=/dev/zero', `of=${join(this.folder, 'work/full')}`, 'bs=4k'], { stdio: 'ignore' });
   }
 
@@ -160,7 +160,7 @@ export class ReactingWorld extends CorosyncWorld {
 }
 
 /** Formats an IP address as the kernel prints it. */
-function formatLikeKernel(text: string): string {
+function formatAddressLikeKernel(text: string): string {
   const address = parseIpAddress(text);
   return address ? formatIpAddress(address.family, address.value) : text;
 }
@@ -175,7 +175,14 @@ function formatPlannedVips({ instances, constraints }: Plan): string {
     const together = [...groupByKey(addresses, ({ resource }) => resource).values()].flat();
     return together.map(({ address, prefixLength, interfaces, resource }) => {
       const places = Object.entries(interfaces).map(([node, name]) => `${node}:${name}`);
-      return [formatLikeKernel(address), places.join(';'), prefixLength, resource, group, ...nodes].join(' ');
+      return [
+        formatAddressLikeKernel(address),
+        places.join(';'),
+        prefixLength,
+        resource,
+        group,
+        ...nodes,
+      ].join(' ');
     });
   });
   return `${lines.join('\n')}\n`;

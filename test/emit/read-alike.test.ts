@@ -6,17 +6,17 @@ import { findEquivalentReleases, type Release } from '../../grammar/source/relea
  * Returns the output of preflight on a node that has the Keepalived version `installed`, when the plan was translated
  * for the version `plannedRelease`.
  */
-function said(readAs: Release, installed: string): string {
-  const { from, before = '' } = findEquivalentReleases(readAs);
-  // Stub everything else that node_preflight checks, so that only the Keepalived version can cause a message.
+function runKeepalivedVersionCheck(plannedRelease: Release, installed: string): string {
+  const { from, before = '' } = findEquivalentReleases(plannedRelease);
+  // Stub everything else that node_run_preflight_checks checks, so that only the Keepalived version can cause a message.
   const program = `set -euo pipefail
     node_list_missing_programs() { :; }; command() { false; }; systemctl() { echo LoadState=loaded; }; pgrep() { :; }
     firewall-cmd() { false; }
     keepalived() { echo 'Keepalived v${installed} (01/01,2024)'; }
     . templates/scripts/preflight.sh
     requirements=() nodes=() needed_files=() lacking='' naming='' links='' KEEPALIVED_UNIT=keepalived.service
-    READ_AS=(${readAs} ${from} ${before})
-    node_preflight :`;
+    READ_AS=(${plannedRelease} ${from} ${before})
+    node_run_preflight_checks :`;
   return execFileSync('bash', ['-c', program], { encoding: 'utf8' });
 }
 
@@ -31,7 +31,7 @@ it.each<[Release, string, boolean]>([
   ['2.3.4', '2.3.1', false],
   ['2.4.3', '2.4.10', true],
 ])('a plan for %s on a node with %s: read alike is %s', (readAs, installed, isAlike) => {
-  const text = said(readAs, installed);
+  const text = runKeepalivedVersionCheck(readAs, installed);
   if (isAlike) expect(text).toBe('');
   else expect(text).toContain(`Translate again with --keepalived ${installed},`);
 });

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { renderCibXml } from '../../src/emit/cib.ts';
-import { planOf } from '../docs/fixture-plans.ts';
+import { getFixturePlan } from '../docs/fixture-plans.ts';
 import { requireTool } from '../require-tool.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-remove-'));
@@ -14,7 +14,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
  * Constraints, tags and ACLs that an administrator has added to the CIB. Pacemaker refuses to delete the plan's
  * resource group VI_WEB while any of them refers to it.
  */
-const references = `<rsc_order id="own-order"><resource_set id="own-set">
+const manuallyAddedXml = `<rsc_order id="own-order"><resource_set id="own-set">
 <resource_ref id="VI_WEB"/><resource_ref id="db"/></resource_set></rsc_order>
 <rsc_location id="cli-prefer-VI_WEB" rsc="VI_WEB" node="lb2" score="INFINITY"/>
 <rsc_location id="cli-ban-db-on-lb2" rsc="db" node="lb2" score="-INFINITY"/>
@@ -27,11 +27,11 @@ const references = `<rsc_order id="own-order"><resource_set id="own-set">
 it.skipIf(!requireTool('cibadmin'))(
   'a plan goes from the cluster, although somebody has a tag, a permission and an order with it, and only its own moves end',
   () => {
-    const plan = planOf('start/haproxy-pair');
+    const plan = getFixturePlan('start/haproxy-pair');
     const file = join(folder, 'cib.xml');
     const added = renderCibXml(plan)
       .replace('</resources>', '<primitive id="db" class="ocf" provider="pacemaker" type="Dummy"/>$&')
-      .replace('</constraints>', references);
+      .replace('</constraints>', manuallyAddedXml);
     writeFileSync(file, added);
     const env = { ...process.env, CIB_file: file };
     const program = `set -euo pipefail
@@ -46,8 +46,10 @@ it.skipIf(!requireTool('cibadmin'))(
       crm_verify --xml-file "$CIB_file"`;
     const moves = execFileSync('bash', ['-c', program], { env, encoding: 'utf8', stdio: 'pipe' });
     expect(moves).toBe('cli-ban-db-on-lb2\n');
-    const left = readFileSync(file, 'utf8');
-    const ids = [...left.matchAll(/<(?:primitive|group|clone|rsc_\w+|tag|obj_ref|acl_\w+) id="([^"]*)"/g)];
+    const remainingCib = readFileSync(file, 'utf8');
+    const ids = [
+      ...remainingCib.matchAll(/<(?:primitive|group|clone|rsc_\w+|tag|obj_ref|acl_\w+) id="([^"]*)"/g),
+    ];
     expect(ids.map(([, id]) => id)).toEqual(['db', 'cli-ban-db-on-lb2', 'both', 'db', 'ops', 'other']);
   },
 );

@@ -5,26 +5,26 @@ import { samplePlans } from './sample-plans.ts';
 
 const plan = Object.values(samplePlans)[0];
 if (!plan) throw new Error('there is no sample plan');
-const view = { ...buildScriptHeaderTemplateData(plan, 'portable'), version: '1', parts: [], sum: '' };
-const changed = (change: Partial<Record<keyof typeof view, unknown>>) => () =>
-  renderTemplate('migrate.sh', { ...view, ...change });
+const templateData = { ...buildScriptHeaderTemplateData(plan, 'portable'), version: '1', parts: [], sum: '' };
+const createRenderCallWith = (change: Partial<Record<keyof typeof templateData, unknown>>) => () =>
+  renderTemplate('migrate.sh', { ...templateData, ...change });
 
 describe('a template', () => {
   it('throws when a comment would become a second line of code', () => {
-    expect(changed({ sources: 'a.conf\nrm -rf /' })).toThrow(/comment/);
-    expect(changed({ failover: 'a\rb' })).toThrow(/comment/);
+    expect(createRenderCallWith({ sources: 'a.conf\nrm -rf /' })).toThrow(/comment/);
+    expect(createRenderCallWith({ failover: 'a\rb' })).toThrow(/comment/);
   });
 
   it('throws when a word of a command is missing or is not a word', () => {
-    expect(changed({ clusterName: undefined })).toThrow(/word/);
-    expect(changed({ clusterName: 7 })).toThrow(/word/);
+    expect(createRenderCallWith({ clusterName: undefined })).toThrow(/word/);
+    expect(createRenderCallWith({ clusterName: 7 })).toThrow(/word/);
   });
 
   it('throws when a file has the line that ends its here-document, or no end of its last line', () => {
-    const withContent = (content: string) =>
-      changed({ files: [{ path: '/a', mode: '0644', why: 'a', node: null, content }] });
-    expect(withContent('a\n')).not.toThrow();
-    expect(withContent('a\nKP2PCM_END_OF_FILE\nrm -rf /\n')).toThrow(/line/);
-    expect(withContent('a')).toThrow(/end/);
+    const createRenderCallWithFile = (content: string) =>
+      createRenderCallWith({ files: [{ path: '/a', mode: '0644', why: 'a', node: null, content }] });
+    expect(createRenderCallWithFile('a\n')).not.toThrow();
+    expect(createRenderCallWithFile('a\nKP2PCM_END_OF_FILE\nrm -rf /\n')).toThrow(/line/);
+    expect(createRenderCallWithFile('a')).toThrow(/end/);
   });
 });

@@ -13,17 +13,17 @@ test.each([
 ] as const)(
   '%s with %i nodes: a partition and the start of a single node are explained',
   (policy, count, partition, singleNodeStart) => {
-    const story = explainQuorum({ quorumPolicy: policy, fencing: 'none' }, count);
-    expect(story.partition).toMatch(partition);
-    expect(story.singleNodeStart).toMatch(singleNodeStart);
+    const explanation = explainQuorum({ quorumPolicy: policy, fencing: 'none' }, count);
+    expect(explanation.partition).toMatch(partition);
+    expect(explanation.singleNodeStart).toMatch(singleNodeStart);
   },
 );
 
 test('with fencing, the report neither recommends --quorum ignore nor promises that a split brain heals', () => {
-  const advice = (fencing: 'devices' | 'none') =>
+  const describeMajorityForFencing = (fencing: 'devices' | 'none') =>
     describeMajorityRequirement({ quorumPolicy: 'stop', fencing }, 3);
-  expect(advice('none')).toContain('--quorum ignore');
-  expect(advice('devices')).not.toContain('--quorum ignore');
+  expect(describeMajorityForFencing('none')).toContain('--quorum ignore');
+  expect(describeMajorityForFencing('devices')).not.toContain('--quorum ignore');
   expect(explainQuorum({ quorumPolicy: 'ignore', fencing: 'devices' }, 3).partition).toContain(
     'fence the others',
   );

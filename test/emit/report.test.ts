@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import { renderMigrationReport, renderPlanJson } from '../../src/emit/report.ts';
-import { emitScripts } from '../../src/emit/scripts.ts';
+import { renderMigrationScripts } from '../../src/emit/scripts.ts';
 import type { Fate, Plan, PlanInstance } from '../../src/plan/plan.ts';
 import { planNodes, translateNodes } from '../memory-tree.ts';
-import { vrrpInstance, vrrpPair } from '../vrrp-instance.ts';
+import { renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
 import { samplePlans } from './sample-plans.ts';
 
-const planNamed = (name: string) => samplePlans[name] as Plan;
-const textOf = (plan: Plan) => renderMigrationReport(plan).text;
-const pair = planNamed('pair');
+const getSamplePlan = (name: string) => samplePlans[name] as Plan;
+const renderReportText = (plan: Plan) => renderMigrationReport(plan).text;
+const pair = getSamplePlan('pair');
 
 const headings = [
   '# From Keepalived to Pacemaker',
@@ -27,12 +27,12 @@ const headings = [
 ];
 
 /** Splits a row of a Markdown table into cells. A bar that is escaped with a backslash does not end a cell. */
-function cells(row: string): string[] {
+function splitTableRow(row: string): string[] {
   return row.split(/(?<!\\)\|/).slice(1, -1);
 }
 
 describe.each(Object.entries(samplePlans))('the report of %s', (_name, plan) => {
-  const text = textOf(plan);
+  const text = renderReportText(plan);
   const lines = text.split('\n');
 
   test('has its sections and no other heading', () => {
@@ -43,8 +43,8 @@ describe.each(Object.entries(samplePlans))('the report of %s', (_name, plan) => 
     let head = 0;
     for (const line of lines) {
       if (!line.startsWith('|')) head = 0;
-      else if (head === 0) head = cells(line).length;
-      else expect(cells(line), line).toHaveLength(head);
+      else if (head === 0) head = splitTableRow(line).length;
+      else expect(splitTableRow(line), line).toHaveLength(head);
     }
   });
 
@@ -62,7 +62,7 @@ describe.each(Object.entries(samplePlans))('the report of %s', (_name, plan) => 
   });
 
   test('is the same a second time, with single blank lines and one line feed at its end', () => {
-    expect(textOf(plan)).toBe(text);
+    expect(renderReportText(plan)).toBe(text);
     expect(text).not.toContain('\n\n\n');
     expect(text).toMatch(/[^\n]\n$/);
   });
@@ -76,8 +76,8 @@ describe.each(Object.entries(samplePlans))('the report of %s', (_name, plan) => 
 
 describe('where an instance runs', () => {
   const [instance] = pair.instances as [PlanInstance];
-  const withNodes = (nodes: PlanInstance['nodes'], preempts = true) =>
-    textOf({
+  const renderReportWithNodes = (nodes: PlanInstance['nodes'], preempts = true) =>
+    renderReportText({
       ...pair,
       instances: [{ ...instance, nodes, preempts }],
       constraints: pair.constraints.map((one) =>
@@ -87,16 +87,16 @@ describe('where an instance runs', () => {
   const equal = instance.nodes.map((node) => ({ ...node, priority: 100, score: 100 }));
 
   test('the highest score, then the others, and whether it returns', () => {
-    expect(textOf(pair)).toContain(
+    expect(renderReportText(pair)).toContain(
       '- **VI_1** (VRID 51) runs on lb1 (priority 1150). It fails over to lb2 (priority 1100). It fails back when lb1 recovers.',
     );
   });
 
   test('equal priorities with nopreempt: on either node, where it stays', () => {
-    expect(withNodes(equal, false)).toContain(
+    expect(renderReportWithNodes(equal, false)).toContain(
       'runs on either node (priority 100). It does not fail back after a failover.',
     );
-    expect(withNodes(equal)).toContain('It does not move as long as the priorities are equal.');
+    expect(renderReportWithNodes(equal)).toContain('It does not move as long as the priorities are equal.');
   });
 
   test('the priority is that of Keepalived, or not known', () => {
@@ -104,20 +104,20 @@ describe('where an instance runs', () => {
       { node: 'lb1', priority: 150, score: 1150 },
       { node: 'lb2', score: 1149 },
     ];
-    expect(withNodes(nodes)).toContain(
+    expect(renderReportWithNodes(nodes)).toContain(
       'runs on lb1 (priority 150). It fails over to lb2 (priority unknown). It',
     );
   });
 
   test('a node that may not hold it is never the one', () => {
-    expect(textOf(planNamed('three nodes'))).toMatch(
+    expect(renderReportText(getSamplePlan('three nodes'))).toMatch(
       /\*\*VI_web\*\* .*\. It never runs on \S+\. It does not fail back/,
     );
   });
 });
 
 test('interfaces that differ are named with their nodes', () => {
-  const text = textOf({
+  const text = renderReportText({
     ...pair,
     instances: pair.instances.map((instance) => ({
       ...instance,
@@ -131,25 +131,25 @@ test('interfaces that differ are named with their nodes', () => {
 });
 
 test('a check says what it runs, how often, and what follows', () => {
-  expect(textOf(pair)).toContain(
+  expect(renderReportText(pair)).toContain(
     '| chk_haproxy | /usr/bin/killall -0 haproxy | every 2s, fall 2, rise 2 | VI_1: the check chk_haproxy failed: -60 |',
   );
-  expect(textOf(pair)).toContain('| VI_1: eth0 is down |');
+  expect(renderReportText(pair)).toContain('| VI_1: eth0 is down |');
 });
 
 test('an assumed name is listed with its variable', () => {
-  expect(textOf(planNamed('single file'))).toContain('- node2 (script variable `NODE2`)');
-  expect(textOf(pair)).not.toContain('Names to confirm');
+  expect(renderReportText(getSamplePlan('single file'))).toContain('- node2 (script variable `NODE2`)');
+  expect(renderReportText(pair)).not.toContain('Names to confirm');
 });
 
 test('a manual step is a check box with its places', () => {
-  expect(textOf(pair)).toContain(
+  expect(renderReportText(pair)).toContain(
     '- [ ] **Move the notify scripts.** notify_master /etc/keepalived/up.sh is not run any more. (lb1.conf)',
   );
 });
 
 describe('manual directives', () => {
-  const fate = (line: number, path: string): Fate => ({
+  const buildManualOutcome = (line: number, path: string): Fate => ({
     file: 'lb1.conf',
     line,
     column: 1,
@@ -161,33 +161,41 @@ describe('manual directives', () => {
   });
 
   test('one that a manual step covers is not listed twice', () => {
-    const text = textOf({ ...pair, fates: [fate(31, 'vrrp_instance VI_1/notify_master')] });
+    const text = renderReportText({
+      ...pair,
+      fates: [buildManualOutcome(31, 'vrrp_instance VI_1/notify_master')],
+    });
     expect(text).not.toContain('do this manually');
   });
 
   test('one without a step is a check box of its own', () => {
-    const text = textOf({ ...pair, fates: [fate(9, 'a'), fate(10, 'b')] });
+    const text = renderReportText({
+      ...pair,
+      fates: [buildManualOutcome(9, 'a'), buildManualOutcome(10, 'b')],
+    });
     expect(text).toContain(
       '- [ ] do this manually\n  **Workaround:** or leave it\n  - a (lb1.conf)\n  - b (lb1.conf)\n',
     );
   });
 
   test('a plan without manual steps says so', () => {
-    expect(textOf({ ...pair, fates: [], manualSteps: [] })).toContain(
+    expect(renderReportText({ ...pair, fates: [], manualSteps: [] })).toContain(
       '## Decisions and follow-up tasks\n\nNone.\n',
     );
   });
 
   test('many directives with one reason are cut, with a pointer to the rest', () => {
-    const fates = Array.from({ length: 20 }, (_, index) => fate(100 + index, `vrrp_instance VI_${index}/x`));
-    const text = textOf({ ...pair, fates });
+    const fates = Array.from({ length: 20 }, (_, index) =>
+      buildManualOutcome(100 + index, `vrrp_instance VI_${index}/x`),
+    );
+    const text = renderReportText({ ...pair, fates });
     expect(text).toContain('  - vrrp_instance VI_5/x (lb1.conf)\n  - and 14 more, see plan.json\n');
     expect(text).not.toContain('VI_6/x');
   });
 });
 
 test('what differs is grouped by its reason, with the workaround, path and places', () => {
-  expect(textOf(pair)).toContain(
+  expect(renderReportText(pair)).toContain(
     '- comes back at once\n  **Workaround:** Do it manually, or live without it.\n  - vrrp_instance VI_1/preempt_delay (lb1.conf)\n',
   );
 });
@@ -197,17 +205,19 @@ test('an approximate part of the plan is named with its reason', () => {
     ...constraint,
     origin: { ...constraint.origin, fidelity: 'approximate' as const, why: 'its file is not known' },
   }));
-  const text = textOf({ ...pair, constraints });
+  const text = renderReportText({ ...pair, constraints });
   expect(text).toContain('- its file is not known\n  - VI_1 prefers lb1 with 1150 (lb1.conf)\n');
 });
 
 test('it begins with the plan’s id', () => {
-  expect(textOf(pair)).toContain(`The plan ID is ${pair.planId}.`);
+  expect(renderReportText(pair)).toContain(`The plan ID is ${pair.planId}.`);
 });
 
 test('every command of the run section is one that its script knows', () => {
-  const scripts = new Map(emitScripts(pair).map(({ name, text }): [string, string] => [name, text]));
-  const commands = [...textOf(pair).matchAll(/^bash (\S+)((?: [^#\s]+)*)/gm)];
+  const scripts = new Map(
+    renderMigrationScripts(pair).map(({ name, text }): [string, string] => [name, text]),
+  );
+  const commands = [...renderReportText(pair).matchAll(/^bash (\S+)((?: [^#\s]+)*)/gm)];
   expect(commands.length).toBeGreaterThan(4);
   for (const [, script = '', options = ''] of commands) {
     const [option = '', step] = options.trim().split(' ');
@@ -223,33 +233,35 @@ test('a command between backticks stays a code span, and nothing else of Markdow
     when: 'before' as const,
     from: [],
   };
-  const text = textOf({ ...pair, manualSteps: [step] });
+  const text = renderReportText({ ...pair, manualSteps: [step] });
   expect(text).toContain('run `pcs alert create a*b`, \\<b\\>not\\</b\\> \\*this\\* \\| \\[that\\](u)');
 });
 
 describe('quorum', () => {
   test('with three nodes somebody has to accept that a minority has no address, unless it keeps them', () => {
-    const three = planNamed('three nodes');
-    const said = 'If fewer than 2 of the 3 nodes are up, all VIPs are down.';
-    expect(textOf(three)).toContain(said);
-    expect(textOf({ ...three, cluster: { ...three.cluster, quorumPolicy: 'freeze' } })).not.toContain(said);
-    expect(textOf({ ...pair, cluster: { ...pair.cluster, quorumPolicy: 'stop' } })).not.toContain(
+    const three = getSamplePlan('three nodes');
+    const expectedText = 'If fewer than 2 of the 3 nodes are up, all VIPs are down.';
+    expect(renderReportText(three)).toContain(expectedText);
+    expect(
+      renderReportText({ ...three, cluster: { ...three.cluster, quorumPolicy: 'freeze' } }),
+    ).not.toContain(expectedText);
+    expect(renderReportText({ ...pair, cluster: { ...pair.cluster, quorumPolicy: 'stop' } })).not.toContain(
       'needs a majority',
     );
   });
 
   test('the policy of the plan is the one that is told', () => {
-    expect(textOf(planNamed('three nodes'))).toContain('`no-quorum-policy=stop`');
+    expect(renderReportText(getSamplePlan('three nodes'))).toContain('`no-quorum-policy=stop`');
   });
 
   test('fencing is never silently off', () => {
-    expect(textOf(pair)).toContain('**Fencing is off**');
+    expect(renderReportText(pair)).toContain('**Fencing is off**');
   });
 
   test('only with fencing do nodes that start at once wait 20 s', () => {
     const wait = 'no resources start in the first 20 s';
-    expect(textOf(pair)).not.toContain(wait);
-    expect(textOf({ ...pair, cluster: { ...pair.cluster, fencing: 'devices' } })).toContain(wait);
+    expect(renderReportText(pair)).not.toContain(wait);
+    expect(renderReportText({ ...pair, cluster: { ...pair.cluster, fencing: 'devices' } })).toContain(wait);
   });
 });
 
@@ -266,17 +278,17 @@ describe('plan.json', () => {
 test.each([
   ['', 'The cutover does not interrupt the virtual servers'],
   ['global_defs {\nlvs_flush\n}\n', 'The cutover interrupts the virtual servers. Because of `lvs_flush`'],
-])('the report says of balanced services what the cutover does to them: %j', (globals, said) => {
+])('the report says of balanced services what the cutover does to them: %j', (globals, expectedText) => {
   const server =
     'virtual_server 192.0.2.1 80 {\nprotocol TCP\nlb_algo rr\nlb_kind NAT\nreal_server 192.0.2.9 80 {\n}\n}\n';
-  const text = globals + vrrpInstance() + server;
+  const text = globals + renderVrrpInstance() + server;
   const { plan } = translateNodes({ lb1: text, lb2: text });
-  expect(plan && textOf(plan)).toContain(said);
+  expect(plan && renderReportText(plan)).toContain(expectedText);
 });
 
 test('a command of the configuration is shown with all of its backticks', () => {
   const before = 'vrrp_script chk {\nscript "/bin/chk a`b`c `d e`"\n}\n';
-  const row = textOf(planNodes(vrrpPair({ before, lines: 'track_script {\nchk\n}' })).plan)
+  const row = renderReportText(planNodes(renderVrrpPair({ before, lines: 'track_script {\nchk\n}' })).plan)
     .split('\n')
     .find((line) => line.startsWith('| check-chk'));
   expect(row?.match(/\\`/g)).toHaveLength(4);
@@ -285,16 +297,18 @@ test('a command of the configuration is shown with all of its backticks', () => 
 
 test('what holds for several addresses is told once, and lists them', () => {
   const addresses = ['10.0.0.5/24', '10.0.0.6/24', '10.0.0.7/24'];
-  const text = textOf(planNodes(vrrpPair({ lines: 'use_vmac', addresses })).plan);
+  const text = renderReportText(planNodes(renderVrrpPair({ lines: 'use_vmac', addresses })).plan);
   const paragraphs = text.split('\n').filter((line) => line.length > 100 && !line.startsWith('|'));
   expect(paragraphs.filter((line, index) => paragraphs.indexOf(line) !== index)).toEqual([]);
   expect(text.match(/loses its virtual MAC address/g)).toHaveLength(1);
 });
 
 test('a notify script is shown with its arguments, those that Keepalived adds, and what is different', () => {
-  const node = (name: string) =>
+  const buildNodeConfiguration = (name: string) =>
     `vrrp_instance A {\ninterface eth0\nvirtual_router_id 5\nvirtual_ipaddress {\n10.0.0.5/24\n}\nnotify "/bin/up 'two words' @${name}" root\nnotify_fault /bin/down\n}\n`;
-  const text = textOf(translateNodes({ lb1: node('x'), lb2: node('y') }).plan as Plan);
+  const text = renderReportText(
+    translateNodes({ lb1: buildNodeConfiguration('x'), lb2: buildNodeConfiguration('y') }).plan as Plan,
+  );
   expect(text).toContain(
     "| A on lb2 | at every state change | /bin/up 'two words' @y INSTANCE A STATE PRIORITY (as root) |",
   );
@@ -307,50 +321,57 @@ test('a notify script is shown with its arguments, those that Keepalived adds, a
 test('an example of a script is one of this configuration', () => {
   const before =
     'global_defs {\nenable_script_security\n}\nvrrp_script c {\nscript /opt/check_web\nuser root\n}\n';
-  const text = textOf(planNodes(vrrpPair({ before, lines: 'track_script {\nc\n}' })).plan);
+  const text = renderReportText(planNodes(renderVrrpPair({ before, lines: 'track_script {\nc\n}' })).plan);
   expect(text).toContain('`namei -l /opt/check_web` shows');
 });
 
 describe('the first page', () => {
-  const firstPageOf = (plan: Plan) => textOf(plan).split('## VRRP instances')[0] ?? '';
+  const renderReportFirstPage = (plan: Plan) => renderReportText(plan).split('## VRRP instances')[0] ?? '';
 
   test('says that an included file was missing, and nobody claims that the nodes ignored it', () => {
     const include = 'include more.conf\ninclude conf.d/*.conf\n';
-    const text = textOf(planNodes(vrrpPair({ before: include })).plan);
+    const text = renderReportText(planNodes(renderVrrpPair({ before: include })).plan);
     expect(text).toMatch(
       /Incomplete: these included files were missing[^#]*- include more\.conf \(lb1\.conf, lb2\.conf\)\n- include conf\.d/,
     );
     expect(text.match(/include more/g)).toHaveLength(1);
     expect(text).not.toContain('Keepalived ignores them too');
-    expect(textOf(pair)).not.toContain('Incomplete');
+    expect(renderReportText(pair)).not.toContain('Incomplete');
   });
 
   test('names the addresses that a rollback takes away for a moment', () => {
     const addresses = ['192.0.2.5/24', 'fe80::5/64'];
     const { plan } = planNodes({
-      lb1: vrrpInstance({ addresses: ['192.0.2.5/24'] }) + vrrpInstance({ id: 2, addresses: ['fe80::5/64'] }),
-      lb2: vrrpInstance({ addresses: ['192.0.2.5/24'] }) + vrrpInstance({ id: 2, addresses: ['fe80::5/64'] }),
+      lb1:
+        renderVrrpInstance({ addresses: ['192.0.2.5/24'] }) +
+        renderVrrpInstance({ id: 2, addresses: ['fe80::5/64'] }),
+      lb2:
+        renderVrrpInstance({ addresses: ['192.0.2.5/24'] }) +
+        renderVrrpInstance({ id: 2, addresses: ['fe80::5/64'] }),
     });
     expect(
       addresses.filter((address) =>
-        firstPageOf(plan).includes(`exception is ${address.replace(/\/.*/, '')}: `),
+        renderReportFirstPage(plan).includes(`exception is ${address.replace(/\/.*/, '')}: `),
       ),
     ).toEqual(['fe80::5/64']);
   });
 
   test('names the node with most addresses for the scripts', () => {
-    const single = vrrpPair({ priority: 1 });
-    const two = (priority: number) =>
-      vrrpInstance({ id: 2, priority, addresses: ['192.0.2.2/24', '192.0.2.3/24'] });
-    const { plan } = planNodes({ lb1: single.lb1 + two(100), lb2: single.lb2 + two(150) });
-    expect(firstPageOf(plan)).toContain('copy this directory to lb2.');
-    expect(firstPageOf(pair)).toContain('copy this directory to lb1.');
+    const single = renderVrrpPair({ priority: 1 });
+    const buildInstanceWithTwoVips = (priority: number) =>
+      renderVrrpInstance({ id: 2, priority, addresses: ['192.0.2.2/24', '192.0.2.3/24'] });
+    const { plan } = planNodes({
+      lb1: single.lb1 + buildInstanceWithTwoVips(100),
+      lb2: single.lb2 + buildInstanceWithTwoVips(150),
+    });
+    expect(renderReportFirstPage(plan)).toContain('copy this directory to lb2.');
+    expect(renderReportFirstPage(pair)).toContain('copy this directory to lb1.');
   });
 
   test('lists the packages that migrate.sh installs', () => {
-    const [, list = ''] = /every node needs (.*?) \(/.exec(firstPageOf(pair)) ?? [];
+    const [, list = ''] = /every node needs (.*?) \(/.exec(renderReportFirstPage(pair)) ?? [];
     expect(list).toContain('pacemaker, ');
-    const [script] = emitScripts(pair, ['migrate.sh']);
+    const [script] = renderMigrationScripts(pair, ['migrate.sh']);
     const installed = script?.text.match(/^ *needs_debian_packages .*/gm)?.join('\n');
     for (const name of list.split(', ')) expect(installed).toContain(name);
   });
@@ -361,7 +382,7 @@ describe('the first page', () => {
     ] as const;
     const [device] = pair.resources.filter((resource) => resource.kind === 'primitive');
     const fence = { ...device, id: 'f', agent: 'stonith:fence_ipmilan' } as Plan['resources'][number];
-    const text = firstPageOf({ ...pair, secrets, resources: [...pair.resources, fence] });
+    const text = renderReportFirstPage({ ...pair, secrets, resources: [...pair.resources, fence] });
     expect(text).toContain(
       "iputils-arping, bc, fence-agents (these are Debian's names; Ubuntu 24.04 uses resource-agents-base and resource-agents-extra; RHEL uses iputils, fence-agents-all)",
     );
@@ -370,18 +391,22 @@ describe('the first page', () => {
 
   test('says by how much the scores are above the priorities', () => {
     const before = 'vrrp_script c {\nscript /bin/c\nweight -120\n}\n';
-    const raised = planNodes(vrrpPair({ before, lines: 'track_script {\nc\n}' })).plan;
-    expect(firstPageOf(raised)).toContain("The score is Keepalived's priority + 1000.");
-    expect(firstPageOf(planNodes(vrrpPair()).plan)).toContain("The score is Keepalived's priority.");
+    const raised = planNodes(renderVrrpPair({ before, lines: 'track_script {\nc\n}' })).plan;
+    expect(renderReportFirstPage(raised)).toContain("The score is Keepalived's priority + 1000.");
+    expect(renderReportFirstPage(planNodes(renderVrrpPair()).plan)).toContain(
+      "The score is Keepalived's priority.",
+    );
   });
 
   test.each([
     ['', 'lacks notify_fault and notify_stop.'],
     ['notify_stop /bin/down', 'lacks notify_fault.'],
     ['notify_stop /bin/down\nnotify_fault /bin/down', undefined],
-  ])('warns of a notify_backup that is not all: with %j', (more, said) => {
-    const text = firstPageOf(planNodes(vrrpPair({ lines: `notify_backup /bin/down\n${more}` })).plan);
-    if (said === undefined) expect(text).not.toContain('lacks notify_');
-    else expect(text).toContain(said);
+  ])('warns of a notify_backup that is not all: with %j', (more, expectedText) => {
+    const text = renderReportFirstPage(
+      planNodes(renderVrrpPair({ lines: `notify_backup /bin/down\n${more}` })).plan,
+    );
+    if (expectedText === undefined) expect(text).not.toContain('lacks notify_');
+    else expect(text).toContain(expectedText);
   });
 });

@@ -14,33 +14,33 @@ import {
   type Primitive,
   type Resource,
 } from '../../src/plan/plan.ts';
-import { agentPath, agentText } from '../../templates/agents/index.ts';
+import { agentText, getAgentInstallPath } from '../../templates/agents/index.ts';
 
-const place = (file: string, line: number) => ({ file, line, column: 3 });
+const buildSourceLocation = (file: string, line: number) => ({ file, line, column: 3 });
 
-const origin = (why: string, file = 'lb1.conf', line = 7): Origin => ({
+const buildOrigin = (why: string, file = 'lb1.conf', line = 7): Origin => ({
   rule: 'sample',
   fidelity: 'exact',
   why,
-  from: [place(file, line)],
+  from: [buildSourceLocation(file, line)],
 });
 
 const buildSampleOutcome = (kind: Fate['fate'], path: string, reason: string, line = 4): Fate => ({
-  ...place('lb1.conf', line),
+  ...buildSourceLocation('lb1.conf', line),
   path,
   ...buildDirectiveOutcome(kind, reason, 'Do it manually, or live without it.'),
   rule: 'sample',
 });
 
 const trackFile: PlanFile = {
-  path: agentPath('track'),
+  path: getAgentInstallPath('track'),
   mode: '755',
   content: agentText.track,
   why: 'the OCF agent that runs the track scripts',
 };
 
 const addressFile: PlanFile = {
-  path: agentPath('address'),
+  path: getAgentInstallPath('address'),
   mode: '755',
   content: agentText.address,
   why: 'agent for addresses that IPaddr2 would not add as Keepalived does',
@@ -63,14 +63,14 @@ interface SampleInstance {
   readonly interface?: string;
 }
 
-function instanceOf({
+function buildPlanInstance({
   name,
   addresses,
   scores,
   stickiness,
   interface: nic = 'eth0',
 }: SampleInstance): PlanInstance {
-  const holders = Object.entries(scores).flatMap(([node, score]) =>
+  const eligibleNodes = Object.entries(scores).flatMap(([node, score]) =>
     score === null ? [] : [{ node, score }],
   );
   return {
@@ -82,16 +82,21 @@ function instanceOf({
       address: ip,
       prefixLength: prefix,
       family: ip.includes(':') ? 'ipv6' : 'ipv4',
-      interfaces: Object.fromEntries(holders.map(({ node }) => [node, only ?? nic])),
+      interfaces: Object.fromEntries(eligibleNodes.map(({ node }) => [node, only ?? nic])),
       ...(only !== undefined && { byInterface: true }),
     })),
-    nodes: holders.map(({ node, score }) => ({ node, score, priority: score, state: 'BACKUP' })),
+    nodes: eligibleNodes.map(({ node, score }) => ({ node, score, priority: score, state: 'BACKUP' })),
     preempts: (stickiness ?? 0) === 0,
     failoverMs: 3414,
   };
 }
 
-function resourcesOf({ name, addresses, stickiness, interface: nic = 'eth0' }: SampleInstance): Resource[] {
+function buildVipResources({
+  name,
+  addresses,
+  stickiness,
+  interface: nic = 'eth0',
+}: SampleInstance): Resource[] {
   const primitives = addresses.map(
     ({ ip, prefix, extra, only }, index): Primitive => ({
       kind: 'primitive',
@@ -102,7 +107,7 @@ function resourcesOf({ name, addresses, stickiness, interface: nic = 'eth0' }: S
       attributes: { ip, cidr_netmask: `${prefix}`, nic: only ?? nic, ...extra },
       operations: [{ name: 'monitor', options: { interval: '10s', timeout: '20s' } }],
       meta: { 'migration-threshold': '3', 'failure-timeout': '60s' },
-      origin: origin(`virtual address ${ip}/${prefix} of ${name}`),
+      origin: buildOrigin(`virtual address ${ip}/${prefix} of ${name}`),
     }),
   );
   return [
@@ -112,15 +117,15 @@ function resourcesOf({ name, addresses, stickiness, interface: nic = 'eth0' }: S
       id: name,
       members: primitives.map(({ id }) => id),
       meta: { 'resource-stickiness': `${stickiness ?? 0}` },
-      origin: origin(`the addresses of ${name} move together`),
+      origin: buildOrigin(`the addresses of ${name} move together`),
     },
   ];
 }
 
-function constraintsOf({ name, scores }: SampleInstance): Constraint[] {
+function buildLocationConstraints({ name, scores }: SampleInstance): Constraint[] {
   return Object.entries(scores).map(([node, score]): Constraint => {
     const why = score === null ? `${node} has no ${name}` : `priority ${score} on ${node}`;
-    const common = { resource: name, node, origin: origin(why, `${node}.conf`, 12) };
+    const common = { resource: name, node, origin: buildOrigin(why, `${node}.conf`, 12) };
     return score === null
       ? { kind: 'avoids', id: deriveLocationConstraintId(name, node, '-INFINITY'), ...common }
       : { kind: 'prefers', id: deriveLocationConstraintId(name, node, score), score, ...common };
@@ -135,7 +140,7 @@ interface Sample {
   readonly quorumPolicy?: PlanBody['cluster']['quorumPolicy'];
 }
 
-function planOf({
+function buildSamplePlan({
   nodes,
   instances,
   more = {},
@@ -152,22 +157,22 @@ function planOf({
       quorumPolicy,
       fencing: 'none',
       origins: {
-        name: origin('the name of the cluster'),
-        token: origin(
+        name: buildOrigin('the name of the cluster'),
+        token: buildOrigin(
           'advert_int 1 gives 3.4 s until a backup takes over; a token of 1318 ms gives about 3.2 s',
         ),
-        quorum: origin('two nodes: the survivor must continue, as Keepalived does'),
-        fencing: origin('Keepalived has no fencing'),
+        quorum: buildOrigin('two nodes: the survivor must continue, as Keepalived does'),
+        fencing: buildOrigin('Keepalived has no fencing'),
       },
     },
-    instances: instances.map(instanceOf),
+    instances: instances.map(buildPlanInstance),
     properties: [
-      { name: 'stonith-enabled', value: 'false', origin: origin('no fencing device is configured') },
-      { name: 'no-quorum-policy', value: quorumPolicy, origin: origin('quorum policy') },
+      { name: 'stonith-enabled', value: 'false', origin: buildOrigin('no fencing device is configured') },
+      { name: 'no-quorum-policy', value: quorumPolicy, origin: buildOrigin('quorum policy') },
       ...(more.properties ?? []),
     ],
-    resources: [...instances.flatMap(resourcesOf), ...(more.resources ?? [])],
-    constraints: [...instances.flatMap(constraintsOf), ...(more.constraints ?? [])],
+    resources: [...instances.flatMap(buildVipResources), ...(more.resources ?? [])],
+    constraints: [...instances.flatMap(buildLocationConstraints), ...(more.constraints ?? [])],
     colocations: more.colocations ?? [],
     orders: more.orders ?? [],
     ...(more.balancers && { balancers: more.balancers }),
@@ -216,14 +221,14 @@ function buildHealthCheck(
           { name: 'start' as const, options: { timeout: '6s' } },
         ],
         meta: {},
-        origin: origin(why),
+        origin: buildOrigin(why),
       },
       {
         kind: 'clone' as const,
         id: `${id}-clone`,
         of: id,
         meta: { interleave: 'true' },
-        origin: origin(why),
+        origin: buildOrigin(why),
       },
     ],
     constraints: [
@@ -235,7 +240,7 @@ function buildHealthCheck(
         attribute,
         operation: 'eq' as const,
         value: '1',
-        origin: origin(`${why} failed: ${score}`),
+        origin: buildOrigin(`${why} failed: ${score}`),
       },
     ],
   };
@@ -256,18 +261,18 @@ const pairLink: Resource[] = [
     attributes: { interface: 'eth0', name: 'kp_if_eth0', link_status_only: 'true' },
     operations: [{ name: 'monitor', options: { interval: '2s', timeout: '60s' } }],
     meta: {},
-    origin: origin('Keepalived tracks the interface of an instance'),
+    origin: buildOrigin('Keepalived tracks the interface of an instance'),
   },
   {
     kind: 'clone',
     id: 'link_eth0-clone',
     of: 'link_eth0',
     meta: {},
-    origin: origin('on every node, as Keepalived does'),
+    origin: buildOrigin('on every node, as Keepalived does'),
   },
 ];
 
-const pair = planOf({
+const pair = buildSamplePlan({
   nodes: [buildNode('lb1', '192.0.2.11'), buildNode('lb2', '192.0.2.12')],
   instances: [
     {
@@ -291,7 +296,7 @@ const pair = planOf({
         attribute: 'kp_if_eth0',
         operation: 'lt',
         value: '1',
-        origin: origin('eth0 is down'),
+        origin: buildOrigin('eth0 is down'),
       },
     ],
     files: [trackFile],
@@ -300,7 +305,7 @@ const pair = planOf({
         title: 'Move the notify scripts',
         instruction: 'notify_master /etc/keepalived/up.sh is not run any more.',
         when: 'after',
-        from: [place('lb1.conf', 31)],
+        from: [buildSourceLocation('lb1.conf', 31)],
       },
     ],
     fates: [
@@ -316,7 +321,7 @@ const pair = planOf({
   },
 });
 
-const threeNodes = planOf({
+const threeNodes = buildSamplePlan({
   nodes: [buildNode('web-1.example.net'), buildNode('web-2.example.net'), buildNode('db1')],
   quorumPolicy: 'stop',
   instances: [
@@ -335,7 +340,7 @@ const threeNodes = planOf({
   ],
 });
 
-const ipv6 = planOf({
+const ipv6 = buildSamplePlan({
   nodes: [buildNode('lb1', '2001:db8::11'), buildNode('lb2', '2001:db8::12')],
   instances: [
     {
@@ -349,7 +354,7 @@ const ipv6 = planOf({
   ],
 });
 
-const sameElsewhere = planOf({
+const sameVipOnTwoInterfaces = buildSamplePlan({
   nodes: [buildNode('lb1'), buildNode('lb2')],
   instances: [
     {
@@ -372,7 +377,7 @@ const sameElsewhere = planOf({
   more: { files: [addressFile] },
 });
 
-const singleFile = planOf({
+const singleFile = buildSamplePlan({
   nodes: [
     { name: 'node1', addresses: ['192.0.2.11'], file: 'keepalived.conf', variable: 'NODE1' },
     { name: 'node2', addresses: ['192.0.2.12'], variable: 'NODE2' },
@@ -391,13 +396,13 @@ const singleFile = planOf({
         operation: 'eq',
         value: '1',
         node: 'node2',
-        origin: origin('only node2 tracks it'),
+        origin: buildOrigin('only node2 tracks it'),
       },
     ],
   },
 });
 
-const activeActive = planOf({
+const activeActive = buildSamplePlan({
   nodes: [buildNode('lb1'), buildNode('lb2')],
   instances: [
     { name: 'VI_1', addresses: [{ ip: '192.0.2.50', prefix: 24 }], scores: { lb1: 150, lb2: 100 } },
@@ -415,7 +420,7 @@ const activeActive = planOf({
         id: 'VI_1-drain',
         resource: 'VI_1',
         attribute: 'kp_drain',
-        origin: origin('every node tracks the file'),
+        origin: buildOrigin('every node tracks the file'),
       },
       {
         kind: 'score-attribute',
@@ -423,7 +428,7 @@ const activeActive = planOf({
         resource: 'VI_2',
         attribute: 'kp_drain',
         node: 'lb2',
-        origin: origin('only lb2 tracks the file'),
+        origin: buildOrigin('only lb2 tracks the file'),
       },
       {
         kind: 'unreported',
@@ -431,7 +436,7 @@ const activeActive = planOf({
         resource: 'VI_1',
         score: -51,
         attributes: ['kp_drain', 'kp_link_eth0'],
-        origin: origin('every node tracks them'),
+        origin: buildOrigin('every node tracks them'),
       },
       {
         kind: 'unreported',
@@ -440,7 +445,7 @@ const activeActive = planOf({
         score: -51,
         attributes: ['kp_link_eth0'],
         node: 'lb1',
-        origin: origin('lb1 tracks one'),
+        origin: buildOrigin('lb1 tracks one'),
       },
       {
         kind: 'unreported',
@@ -449,13 +454,13 @@ const activeActive = planOf({
         score: -51,
         attributes: ['kp_drain', 'kp_link_eth0'],
         node: 'lb2',
-        origin: origin('lb2 tracks two'),
+        origin: buildOrigin('lb2 tracks two'),
       },
     ],
   },
 });
 
-const fenceOf = (node: string): Resource => ({
+const buildFenceDevice = (node: string): Resource => ({
   kind: 'primitive',
   id: `fence-${node}`,
   agent: 'stonith:fence_ipmilan',
@@ -467,10 +472,10 @@ const fenceOf = (node: string): Resource => ({
   },
   operations: [{ name: 'monitor', options: { interval: '60s' } }],
   meta: {},
-  origin: origin(`the device that cuts ${node} off`),
+  origin: buildOrigin(`the device that cuts ${node} off`),
 });
 
-const serviceOf = (id: string): Resource[] => [
+const buildClonedResource = (id: string): Resource[] => [
   {
     kind: 'primitive',
     id,
@@ -478,14 +483,14 @@ const serviceOf = (id: string): Resource[] => [
     attributes: { interface: id },
     operations: [{ name: 'monitor', options: { interval: '2s', timeout: '20s', 'on-fail': 'ignore' } }],
     meta: { 'migration-threshold': '1' },
-    origin: origin(`the service ${id}`),
+    origin: buildOrigin(`the service ${id}`),
   },
   {
     kind: 'clone',
     id: `${id}-clone`,
     of: id,
     meta: { interleave: 'true' },
-    origin: origin('on every node'),
+    origin: buildOrigin('on every node'),
   },
 ];
 
@@ -493,37 +498,49 @@ const serviceOf = (id: string): Resource[] => [
  * A sample plan with fence devices, an alert, and two cloned resources. The VIP prefers a node that runs `web`, and
  * requires a node that runs `db`.
  */
-const related = planOf({
+const planWithDependencies = buildSamplePlan({
   nodes: [buildNode('lb1'), buildNode('lb2')],
   instances: [
     { name: 'VI_1', addresses: [{ ip: '192.0.2.50', prefix: 24 }], scores: { lb1: 150, lb2: 100 } },
   ],
   more: {
-    resources: [...['lb1', 'lb2'].map(fenceOf), ...['web', 'db'].flatMap(serviceOf)],
+    resources: [...['lb1', 'lb2'].map(buildFenceDevice), ...['web', 'db'].flatMap(buildClonedResource)],
     fencingLevels: [
       ...['lb1', 'lb2'].map((node) => ({
         ...{ id: `fl-${node}-1`, node, level: 1, devices: [`fence-${node}`] },
-        origin: origin(`the device of ${node}`),
+        origin: buildOrigin(`the device of ${node}`),
       })),
-      { id: 'fl-lb1-2', node: 'lb1', level: 2, devices: ['fence-lb2', 'fence-lb1'], origin: origin('then') },
+      {
+        id: 'fl-lb1-2',
+        node: 'lb1',
+        level: 2,
+        devices: ['fence-lb2', 'fence-lb1'],
+        origin: buildOrigin('then'),
+      },
     ],
     colocations: [
-      { id: 'VI_1-web', resource: 'VI_1', with: 'web-clone', score: 60, origin: origin('weight 60') },
-      { id: 'VI_1-db', resource: 'VI_1', with: 'db-clone', score: 'INFINITY', origin: origin('weight 0') },
+      { id: 'VI_1-web', resource: 'VI_1', with: 'web-clone', score: 60, origin: buildOrigin('weight 60') },
+      {
+        id: 'VI_1-db',
+        resource: 'VI_1',
+        with: 'db-clone',
+        score: 'INFINITY',
+        origin: buildOrigin('weight 0'),
+      },
     ],
     orders: [
       {
         ...{ id: 'db-first', first: 'db-clone', second: 'VI_1', action: 'start' as const },
-        ...{ strength: 'Mandatory' as const, symmetrical: true, origin: origin('db binds first') },
+        ...{ strength: 'Mandatory' as const, symmetrical: true, origin: buildOrigin('db binds first') },
       },
       {
         ...{ id: 'web-last', first: 'VI_1', second: 'web-clone', action: 'stop' as const },
-        ...{ strength: 'Optional' as const, symmetrical: false, origin: origin('web lets go last') },
+        ...{ strength: 'Optional' as const, symmetrical: false, origin: buildOrigin('web lets go last') },
       },
       {
         ...{ id: 'web-up', first: 'web-clone', second: 'VI_1', action: 'start' as const },
         ...{ secondAction: 'stop' as const, strength: 'Optional' as const, symmetrical: false },
-        origin: origin('VI_1 goes where web runs'),
+        origin: buildOrigin('VI_1 goes where web runs'),
       },
     ],
     alerts: [
@@ -535,7 +552,7 @@ const related = planOf({
           { id: 'mail-1', value: 'ops@example.net' },
           { id: 'mail-2', value: '$(two) & <x>' },
         ],
-        origin: origin('mail about moves'),
+        origin: buildOrigin('mail about moves'),
       },
     ],
     files: [
@@ -566,7 +583,7 @@ const hostileChecks = hostileTexts.map((text, index) =>
   buildHealthCheck(`chk_${index}`, `kp_${index}`, ['/bin/true', text, "'"], 'VI_1', -10),
 );
 
-const hostile = planOf({
+const hostile = buildSamplePlan({
   nodes: [buildNode('lb1'), buildNode('lb2')],
   clusterName: `it's $(a) "cluster"`,
   instances: [
@@ -598,9 +615,9 @@ export const samplePlans: Readonly<Record<string, Plan>> = {
   pair,
   'three nodes': threeNodes,
   IPv6: ipv6,
-  'same address elsewhere': sameElsewhere,
+  'same address elsewhere': sameVipOnTwoInterfaces,
   'single file': singleFile,
   'active/active': activeActive,
-  related,
+  related: planWithDependencies,
   'hostile strings': hostile,
 };

@@ -1,29 +1,32 @@
 import { expect, it } from 'vitest';
-import { emitScripts } from '../../src/emit/scripts.ts';
+import { renderMigrationScripts } from '../../src/emit/scripts.ts';
 import type { Plan } from '../../src/plan/plan.ts';
-import { planOf } from '../docs/fixture-plans.ts';
-import { planNodes, translateAlone } from '../memory-tree.ts';
-import { vrrpInstance, vrrpPair } from '../vrrp-instance.ts';
+import { getFixturePlan } from '../docs/fixture-plans.ts';
+import { planNodes, translateSingleFile } from '../memory-tree.ts';
+import { renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
 
-const linesOf = (text: string) => text.split('\n').length - 1;
+const countLines = (text: string) => text.split('\n').length - 1;
 
-const emitMigrate = (plan: Plan) => emitScripts(plan, ['migrate.sh'])[0]?.text ?? '';
+const renderMigrateScript = (plan: Plan) => renderMigrationScripts(plan, ['migrate.sh'])[0]?.text ?? '';
 
-const pageOf = (plan: Plan) => emitMigrate(plan).split(/^# Below this line/m)[0] ?? '';
+const renderPlanSpecificSection = (plan: Plan) =>
+  renderMigrateScript(plan).split(/^# Below this line/m)[0] ?? '';
 
 it('what is particular to the plan of the sample pair fits on a page', () => {
-  expect(linesOf(pageOf(planOf('start/haproxy-pair')))).toBeLessThanOrEqual(100);
+  expect(countLines(renderPlanSpecificSection(getFixturePlan('start/haproxy-pair')))).toBeLessThanOrEqual(
+    100,
+  );
 });
 
 it('each further address adds three lines to it at most', () => {
-  const linesWith = (count: number) => {
+  const countLinesForVipCount = (count: number) => {
     const addresses = Array.from(
       { length: count },
       (_, index) => `192.0.2.${index + 1}/24 label eth0:a${index}`,
     );
-    return linesOf(pageOf(planNodes(vrrpPair({ addresses })).plan));
+    return countLines(renderPlanSpecificSection(planNodes(renderVrrpPair({ addresses })).plan));
   };
-  expect(linesWith(30) - linesWith(10)).toBeLessThanOrEqual(60);
+  expect(countLinesForVipCount(30) - countLinesForVipCount(10)).toBeLessThanOrEqual(60);
 });
 
 it.each([
@@ -46,24 +49,25 @@ it.each([
     ['unicast_src_ip 192.0.2.2', 'unicast_peer {', '192.0.2.1', '192.0.2.3', '}'],
   ],
 ])('the whole migrate.sh for the file of %s and the VIP %s has at most 4,000 lines', (_, address, lines) => {
-  const { plan } = translateAlone(vrrpInstance({ priority: 150, addresses: [address], lines }), {
+  const { plan } = translateSingleFile(renderVrrpInstance({ priority: 150, addresses: [address], lines }), {
     agents: 'standard',
   });
-  const text = plan ? emitMigrate(plan) : '';
+  const text = plan ? renderMigrateScript(plan) : '';
   expect(text).toMatch(/^print_rollback_script\(\) \{$[\s\S]*^print_check_script\(\) \{$/m);
-  expect(linesOf(text)).toBeLessThanOrEqual(4000);
+  expect(countLines(text)).toBeLessThanOrEqual(4000);
 });
 
 // If this test fails, shorten the scripts or the agents. Do not raise the limit, because administrators have to review
 // every line of migrate.sh.
 it('the whole migrate.sh of the sample pair, with the agent for its check, has at most 5,200 lines', () => {
-  const text = emitMigrate(planOf('start/haproxy-pair'));
+  const text = renderMigrateScript(getFixturePlan('start/haproxy-pair'));
   expect(text).toContain('/usr/lib/ocf/resource.d/kp2pcm/track');
-  expect(linesOf(text)).toBeLessThanOrEqual(5200);
+  expect(countLines(text)).toBeLessThanOrEqual(5200);
 });
 
 it('migrate.sh has each part once, although the scripts that it carries share many', () => {
-  const headings = emitMigrate(planOf('start/haproxy-pair')).match(/^# === [^=]*(?= =)/gm) ?? [];
+  const headings =
+    renderMigrateScript(getFixturePlan('start/haproxy-pair')).match(/^# === [^=]*(?= =)/gm) ?? [];
   expect(headings).toContain('# === rollback');
   expect(headings).toEqual([...new Set(headings)]);
 });

@@ -1,33 +1,33 @@
 import { expect, it } from 'vitest';
 import { scriptParts } from '../../templates/scripts/index.ts';
 
-const namesIn = (text: string, pattern: RegExp) =>
+const findVariableNames = (text: string, pattern: RegExp) =>
   [...text.matchAll(pattern)].flatMap(([, words = '']) => words.match(/(?<=^| |')[A-Za-z_]\w*/g) ?? []);
 
 /** Matches the `NAME=VALUE` in `NAME=VALUE COMMAND`. Such an assignment applies only to that one command. */
-const forOneCommand = /(?<=\s)(?<!\blocal .*)(?:\w+=[^\s;('"]* )+(?=[a-z_]+(?:[\s;]|$))/g;
+const singleCommandAssignment = /(?<=\s)(?<!\blocal .*)(?:\w+=[^\s;('"]* )+(?=[a-z_]+(?:[\s;]|$))/g;
 const assignment = /(?<=^|\s)([A-Za-z_]\w*)(?:\[.*?\])?\+?=/gm;
 const input = /\b(?:read(?: -\w+(?: "[^"]*")?)+|mapfile -t|for(?= \w+ in )) ((?:(?!in )[\w'[\]]+ ?)+)/g;
 const expansion = /(?:\$\{?[!#]?|\(\()([A-Za-z_]\w*)/g;
 
 /** Lists the global shell variables that a script part sets and reads. Local variables are left out. */
-function variablesOf(part: string) {
-  const code = part.replace(/^ *#.*/gm, '').replace(forOneCommand, '');
+function listGlobalVariables(part: string) {
+  const code = part.replace(/^ *#.*/gm, '').replace(singleCommandAssignment, '');
   const pieces = code.split(/^(\w+\(\) \{(?:.*; \}.*|[\s\S]*?^\})$)/m);
-  const find = (...patterns: readonly RegExp[]) =>
+  const findNonLocalNames = (...patterns: readonly RegExp[]) =>
     pieces.flatMap((piece) => {
-      const locals = namesIn(piece, /\blocal (.*)/g);
-      const names = patterns.flatMap((pattern) => namesIn(piece, pattern));
+      const locals = findVariableNames(piece, /\blocal (.*)/g);
+      const names = patterns.flatMap((pattern) => findVariableNames(piece, pattern));
       return names.filter((name) => name !== '_' && !locals.includes(name));
     });
-  return { sets: find(assignment, input), reads: find(expansion) };
+  return { sets: findNonLocalNames(assignment, input), reads: findNonLocalNames(expansion) };
 }
 
 const parts = Object.entries(scriptParts)
   .filter(([, text]) => !text.includes('END_OF_PYTHON'))
-  .map(([name, text]) => ({ name, ...variablesOf(text) }));
+  .map(([name, text]) => ({ name, ...listGlobalVariables(text) }));
 
-const shared = [...new Set(parts.flatMap(({ reads }) => reads))]
+const sharedVariables = [...new Set(parts.flatMap(({ reads }) => reads))]
   .filter((variable) => parts.filter(({ sets, reads }) => [...sets, ...reads].includes(variable)).length > 1)
   .map((variable) => ({
     variable,
@@ -43,9 +43,14 @@ const shared = [...new Set(parts.flatMap(({ reads }) => reads))]
   );
 
 it('a variable that parts of the scripts share is set in one of them alone, except for the hooks', () => {
-  expect(shared.filter(({ owners }) => owners.length > 1).map(({ variable }) => variable)).toEqual(['hooks']);
+  expect(sharedVariables.filter(({ owners }) => owners.length > 1).map(({ variable }) => variable)).toEqual([
+    'hooks',
+  ]);
 });
 
 it('the parts share no more variables than they did: a new answer is a key of a table that is there', () => {
-  expect(shared.length, shared.map(({ variable }) => variable).join(' ')).toBeLessThanOrEqual(38);
+  expect(
+    sharedVariables.length,
+    sharedVariables.map(({ variable }) => variable).join(' '),
+  ).toBeLessThanOrEqual(38);
 });

@@ -3,8 +3,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { emitScripts } from '../../src/emit/scripts.ts';
-import { cover } from '../cover.ts';
+import { renderMigrationScripts } from '../../src/emit/scripts.ts';
+import { selectInputsCoveringAllFeatures } from '../cover.ts';
 import { requireTool } from '../require-tool.ts';
 import { allPlans } from './targets/written-plans.ts';
 
@@ -19,9 +19,9 @@ const templateLines = new Set(
 );
 
 /** A small selection of generated scripts. Together they contain every template line that any test plan uses. */
-const scripts = cover(
+const scripts = selectInputsCoveringAllFeatures(
   allPlans.flatMap(([plan, content]) =>
-    emitScripts(content).map(({ name, text }) => ({
+    renderMigrationScripts(content).map(({ name, text }) => ({
       name: `${plan.replaceAll(/\W/g, '-')}-${name}`,
       text,
       kinds: new Set(text.split('\n').filter((line) => templateLines.has(line))),
@@ -33,18 +33,18 @@ for (const { name, text } of scripts) writeFileSync(join(folder, name), text);
 const names = scripts.map(({ name }) => name);
 
 /** Runs a linter on all selected scripts and returns its output. Each message names the file that it is about. */
-function saidBy(program: string, ...options: readonly string[]): string {
+function runLinterOnScripts(program: string, ...options: readonly string[]): string {
   const { stdout, stderr } = spawnSync(program, [...options, ...names], { cwd: folder, encoding: 'utf8' });
   return stdout + stderr;
 }
 
 describe(`the scripts ${names.join(', ')}`, () => {
   it.skipIf(!requireTool('shellcheck'))('pass ShellCheck', () => {
-    expect(saidBy('shellcheck', '--format=gcc')).toBe('');
+    expect(runLinterOnScripts('shellcheck', '--format=gcc')).toBe('');
   });
 
   it.skipIf(!requireTool('shfmt'))('are laid out as shfmt -i 2 -ci lays out', () => {
-    expect(saidBy('shfmt', '-i', '2', '-ci', '-d')).toBe('');
+    expect(runLinterOnScripts('shfmt', '-i', '2', '-ci', '-d')).toBe('');
   });
 
   it.skipIf(!requireTool('pyflakes3'))(

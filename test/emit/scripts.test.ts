@@ -3,17 +3,17 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { emitScripts } from '../../src/emit/scripts.ts';
+import { renderMigrationScripts } from '../../src/emit/scripts.ts';
 import type { Artefact } from '../../src/translation.ts';
 import { samplePlans } from './sample-plans.ts';
 
 const scripts: ReadonlyMap<string, Artefact> = new Map(
   Object.entries(samplePlans).flatMap(([name, plan]) =>
-    emitScripts(plan).map((script) => [`${script.name}, ${name}`, script] as const),
+    renderMigrationScripts(plan).map((script) => [`${script.name}, ${name}`, script] as const),
   ),
 );
 
-function textOf(name: string, script: string): string {
+function getScriptText(name: string, script: string): string {
   const found = scripts.get(`${script}, ${name}`)?.text;
   if (found === undefined) throw new Error(`no ${script} of ${name}`);
   return found;
@@ -45,29 +45,29 @@ describe('the scripts of a plan', () => {
   it('carry its id on a line of its own, by which they know each other', () => {
     for (const [name, { planId }] of Object.entries(samplePlans)) {
       for (const script of ['migrate.sh', 'backup.sh', 'rollback.sh', 'check.sh']) {
-        expect(textOf(name, script).split('\n')).toContain(`PLAN_ID=${planId}`);
+        expect(getScriptText(name, script).split('\n')).toContain(`PLAN_ID=${planId}`);
       }
     }
   });
 
   it('say in the head of migrate.sh what is to be decided: fencing, quorum, and what is left to do', () => {
-    const text = textOf('pair', 'migrate.sh');
+    const text = getScriptText('pair', 'migrate.sh');
     const head = text.slice(0, text.indexOf('\n\n'));
     expect(head).toMatch(/^# - Fencing is off, as with Keepalived/m);
     expect(head).not.toContain('Lines that behave differently');
   });
 
   it('have the commands of the plan as an administrator would type them, each group and agent with its heading', () => {
-    expect(textOf('pair', 'migrate.sh')).toContain(
+    expect(getScriptText('pair', 'migrate.sh')).toContain(
       '\n\n  # the addresses of VI_1 move together\n  pcs resource create VI_1_ip1 ocf:heartbeat:IPaddr2 ip=192.0.2.50 ',
     );
-    expect(textOf('pair', 'migrate.sh')).toContain(
+    expect(getScriptText('pair', 'migrate.sh')).toContain(
       '  pcs constraint location VI_1 prefers lb1=1150 lb2=1100\n',
     );
   });
 
   it('hold assumed names in variables, and write them nowhere else', () => {
-    const text = textOf('single file', 'migrate.sh');
+    const text = getScriptText('single file', 'migrate.sh');
     expect(text).toMatch(/^NODE1=node1 #/m);
     expect(text).toMatch(/^NODE2=node2 #/m);
     const code = text.split('\n').filter((line) => !/^\s*#/.test(line) && !line.startsWith('NODE'));
@@ -79,6 +79,6 @@ describe('the scripts of a plan', () => {
   it('hold the files of the plan as they are', () => {
     const plan = samplePlans['hostile strings'];
     for (const { content } of plan?.files ?? [])
-      expect(textOf('hostile strings', 'migrate.sh')).toContain(content);
+      expect(getScriptText('hostile strings', 'migrate.sh')).toContain(content);
   });
 });

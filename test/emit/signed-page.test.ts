@@ -2,59 +2,69 @@ import { expect, test } from 'vitest';
 import { comparePlans } from '../../src/diff/compare-plans.ts';
 import { summarizeChanges } from '../../src/diff/summary.ts';
 import { renderMigrationReport } from '../../src/emit/report.ts';
-import { emitScripts } from '../../src/emit/scripts.ts';
+import { renderMigrationScripts } from '../../src/emit/scripts.ts';
 import { formatSeconds } from '../../src/plan/failover-time.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { planNodes } from '../memory-tree.ts';
-import { vrrpInstance, vrrpPair } from '../vrrp-instance.ts';
+import { renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
 
-const textOf = (plan: Plan) => renderMigrationReport(plan).text;
+const renderReportText = (plan: Plan) => renderMigrationReport(plan).text;
 
 test('a plan has one failover time, in the report, in migrate.sh and in a comparison', () => {
   const addresses = ['10.0.0.5/24', '10.0.0.6/24', '10.0.0.7/24'];
-  const before = planNodes(vrrpPair()).plan;
-  const { plan } = planNodes(vrrpPair({ addresses }), { addresses: 'single' });
+  const before = planNodes(renderVrrpPair()).plan;
+  const { plan } = planNodes(renderVrrpPair({ addresses }), { addresses: 'single' });
   const time = formatSeconds(plan.cluster.failoverMs);
   expect(time).not.toBe(formatSeconds(before.cluster.failoverMs));
-  expect(textOf(plan)).toMatch(new RegExp(`this plan.* \\| up to ${time} \\|$`, 'm'));
-  expect(textOf(plan)).toContain('| Keepalived | 0.6 s | up to 3.6 s |');
-  expect(emitScripts(plan, ['migrate.sh'])[0]?.text).toContain(`are up elsewhere in about ${time}\n`);
+  expect(renderReportText(plan)).toMatch(new RegExp(`this plan.* \\| up to ${time} \\|$`, 'm'));
+  expect(renderReportText(plan)).toContain('| Keepalived | 0.6 s | up to 3.6 s |');
+  expect(renderMigrationScripts(plan, ['migrate.sh'])[0]?.text).toContain(
+    `are up elsewhere in about ${time}\n`,
+  );
   expect(summarizeChanges(before, plan, comparePlans(before, plan)).join(' ')).toContain(
     `are up on another node after about ${time} instead of`,
   );
 });
 
 test('nothing says that addresses are away at a planned move, unless they are', () => {
-  const moves = (plan: Plan) => /this plan.*? \| (.+?) \|/.exec(textOf(plan))?.[1];
-  expect(moves(planNodes(vrrpPair()).plan)).toBe('none');
-  expect(moves(planNodes(vrrpPair(), { addresses: 'single' }).plan)).toMatch(/^0\.\d s$/);
+  const getDowntimeOfPlannedMove = (plan: Plan) =>
+    /this plan.*? \| (.+?) \|/.exec(renderReportText(plan))?.[1];
+  expect(getDowntimeOfPlannedMove(planNodes(renderVrrpPair()).plan)).toBe('none');
+  expect(getDowntimeOfPlannedMove(planNodes(renderVrrpPair(), { addresses: 'single' }).plan)).toMatch(
+    /^0\.\d s$/,
+  );
 });
 
 test('the later way back needs what the page says, and each step of migrate.sh has a line for the night', () => {
-  const text = textOf(planNodes(vrrpPair()).plan);
+  const text = renderReportText(planNodes(renderVrrpPair()).plan);
   const [later = ''] = /^- \*\*A rollback.*/m.exec(text) ?? [];
   for (const kept of ['keepalived package', '/etc/keepalived', '/var/lib/kp2pcm'])
     expect(later).toContain(kept);
   const rows = text.split('| Stopped in |')[1]?.split('\n\n')[0] ?? '';
-  const [migrate] = emitScripts(planNodes(vrrpPair()).plan, ['migrate.sh']);
+  const [migrate] = renderMigrationScripts(planNodes(renderVrrpPair()).plan, ['migrate.sh']);
   const [, steps = ''] = /all_steps='([a-z ]+)'/.exec(migrate?.text ?? '') ?? [];
   expect(steps.split(' ').length).toBeGreaterThan(5);
   for (const step of steps.split(' ')) expect(rows).toMatch(new RegExp(`^\\|.*\\b${step}\\b.*\\|`, 'm'));
 });
 
 test('the legend explains the signs that the drawing has, and no others', () => {
-  const legendOf = (plan: Plan) => /^`[*?oX]` marks .*/m.exec(textOf(plan))?.[0].match(/`.`/g);
-  expect(legendOf(planNodes(vrrpPair()).plan)).toEqual(['`*`']);
-  const same = vrrpInstance();
-  expect(legendOf(planNodes({ lb1: same, lb2: same }).plan)).toEqual(['`?`']);
+  const listLegendSymbols = (plan: Plan) =>
+    /^`[*?oX]` marks .*/m.exec(renderReportText(plan))?.[0].match(/`.`/g);
+  expect(listLegendSymbols(planNodes(renderVrrpPair()).plan)).toEqual(['`*`']);
+  const same = renderVrrpInstance();
+  expect(listLegendSymbols(planNodes({ lb1: same, lb2: same }).plan)).toEqual(['`?`']);
 });
 
 test('what only scripts of root are exposed to is said where root runs some, with the name of one', () => {
-  const withScript = (user: string) =>
-    vrrpPair({
+  const buildConfigsWithScriptUser = (user: string) =>
+    renderVrrpPair({
       before: `global_defs {\nenable_script_security\n}\nvrrp_script c {\nscript /opt/check\nuser ${user}\n}\n`,
       lines: 'track_script {\nc\n}',
     });
-  expect(textOf(planNodes(withScript('root')).plan)).toContain('`namei -l /opt/check` shows');
-  expect(textOf(planNodes(withScript('nobody')).plan)).not.toContain('script as root');
+  expect(renderReportText(planNodes(buildConfigsWithScriptUser('root')).plan)).toContain(
+    '`namei -l /opt/check` shows',
+  );
+  expect(renderReportText(planNodes(buildConfigsWithScriptUser('nobody')).plan)).not.toContain(
+    'script as root',
+  );
 });

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Plan } from '../../src/plan/plan.ts';
 import { translate } from '../../src/translate.ts';
-import { cases, translationInput } from '../fixtures.ts';
+import { buildTranslateInputForFixture, cases } from '../fixtures.ts';
 import { StubWorld } from './stub-world.ts';
 
 const worlds: StubWorld[] = [];
@@ -11,9 +11,9 @@ afterEach(() => {
   for (const world of worlds.splice(0)) world.remove();
 });
 
-function worldOf(fixture: string): { readonly world: StubWorld; readonly plan: Plan } {
+function simulateNodesOfFixture(fixture: string): { readonly world: StubWorld; readonly plan: Plan } {
   const found = cases.find(({ name }) => name === fixture);
-  const plan = found && translate(translationInput(found)).plan;
+  const plan = found && translate(buildTranslateInputForFixture(found)).plan;
   if (!plan) throw new Error(`no plan of ${fixture}`);
   const world = new StubWorld(plan);
   worlds.push(world);
@@ -21,9 +21,9 @@ function worldOf(fixture: string): { readonly world: StubWorld; readonly plan: P
 }
 
 /** Lists the systemctl calls on a node in order, except the read-only calls `show` and `is-active`. */
-const unitCalls = (world: StubWorld, node: string) =>
+const listSystemctlChanges = (world: StubWorld, node: string) =>
   world
-    .calls('systemctl')
+    .listCalls('systemctl')
     .filter((call) => call.node === node && !['show', 'is-active'].includes(call.words[0] ?? ''))
     .map(({ words }) => words.join(' '));
 
@@ -31,8 +31,8 @@ const checker = 'keepalived-checker.service';
 
 describe('scripts of nodes that balance, with stubs for their tools', () => {
   it('show in a dry run that Keepalived continues as a checker once it has stopped, and only where it balances', () => {
-    const { world } = worldOf('lvs/kept-checker');
-    const { output } = world.run('migrate.sh', ['--dry-run']);
+    const { world } = simulateNodesOfFixture('lvs/kept-checker');
+    const { output } = world.runScript('migrate.sh', ['--dry-run']);
     const lines = output.split('\n').filter((line) => line.startsWith('+'));
     const starts = lines.filter((line) => line.includes('node_start_real_server_checker'));
     expect(starts).toEqual([
@@ -47,8 +47,8 @@ describe('scripts of nodes that balance, with stubs for their tools', () => {
   });
 
   it('put the file of each node on that node, and the unit where it balances', () => {
-    const { world, plan } = worldOf('lvs/kept-checker');
-    const { output } = world.run('migrate.sh', ['--dry-run', '--step', 'prepare']);
+    const { world, plan } = simulateNodesOfFixture('lvs/kept-checker');
+    const { output } = world.runScript('migrate.sh', ['--dry-run', '--step', 'prepare']);
     const installed = output
       .match(/install \S+ on \S+/g)
       ?.filter((line) => line.includes('keepalived-checker'));
@@ -74,9 +74,9 @@ describe('scripts of nodes that balance, with stubs for their tools', () => {
     ],
     ['inactive', 'disabled', /^NOT OK {2}keepalived-checker\.service does not run on (\S+), /gm],
   ])('check the checkers of the nodes that balance: %s and %s', (active, enabled, message) => {
-    const { world } = worldOf('lvs/kept-checker');
-    world.layUnit(active, enabled);
-    const { output } = world.call(
+    const { world } = simulateNodesOfFixture('lvs/kept-checker');
+    world.setKeepalivedUnitState(active, enabled);
+    const { output } = world.callScriptFunctions(
       'check.sh',
       'reachable_nodes=("${nodes[@]}")\nverify_real_server_checkers_run',
     );
@@ -84,24 +84,24 @@ describe('scripts of nodes that balance, with stubs for their tools', () => {
   });
 
   it('take the checkers away before Keepalived comes back, without an end that clears the services', () => {
-    const { world } = worldOf('lvs/kept-checker');
-    world.run('rollback.sh', ['--yes']);
-    const calls = unitCalls(world, 'dir1');
-    const gone = calls.indexOf(`stop ${checker}`);
+    const { world } = simulateNodesOfFixture('lvs/kept-checker');
+    world.runScript('rollback.sh', ['--yes']);
+    const calls = listSystemctlChanges(world, 'dir1');
+    const stopIndex = calls.indexOf(`stop ${checker}`);
     expect(calls.indexOf(`kill --signal=SIGSTOP ${checker}`)).toBeLessThan(
       calls.indexOf(`kill --signal=SIGKILL ${checker}`),
     );
-    expect(calls.indexOf(`kill --signal=SIGKILL ${checker}`)).toBeLessThan(gone);
-    expect(gone).toBeGreaterThan(0);
-    const started = calls.indexOf('start keepalived.service');
-    if (started >= 0) expect(gone).toBeLessThan(started);
-    expect(unitCalls(world, 'web3').join()).not.toContain(checker);
+    expect(calls.indexOf(`kill --signal=SIGKILL ${checker}`)).toBeLessThan(stopIndex);
+    expect(stopIndex).toBeGreaterThan(0);
+    const startIndex = calls.indexOf('start keepalived.service');
+    if (startIndex >= 0) expect(stopIndex).toBeLessThan(startIndex);
+    expect(listSystemctlChanges(world, 'web3').join()).not.toContain(checker);
   });
 
   it('end ldirectord before Keepalived comes back, and have no unit for it', () => {
-    const { world } = worldOf('lvs/ldirectord');
-    const { output } = world.run('rollback.sh', ['--dry-run']);
+    const { world } = simulateNodesOfFixture('lvs/ldirectord');
+    const { output } = world.runScript('rollback.sh', ['--dry-run']);
     expect(output).toMatch(/node_kill_ldirectord[\s\S]*start keepalived\.service/);
-    expect(world.run('migrate.sh', ['--dry-run']).output).not.toContain(checker);
+    expect(world.runScript('migrate.sh', ['--dry-run']).output).not.toContain(checker);
   });
 });

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import type { Plan } from '../../src/plan/plan.ts';
 import { planNodes } from '../memory-tree.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
-import { healthy } from './healthy-status.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
+import { buildHealthyCrmMonXml } from './healthy-status.ts';
 import { ReactingWorld } from './reacting-world.ts';
 import { StubWorld } from './stub-world.ts';
 
@@ -13,96 +13,96 @@ afterEach(() => {
   for (const world of worlds.splice(0)) world.remove();
 });
 
-const pair = (priority: number): Plan => {
-  const lb1 = vrrpInstance({ priority });
-  return planNodes({ lb1, lb2: vrrpInstance({ priority: 100 }) }).plan;
+const buildTwoNodePlan = (priority: number): Plan => {
+  const lb1 = renderVrrpInstance({ priority });
+  return planNodes({ lb1, lb2: renderVrrpInstance({ priority: 100 }) }).plan;
 };
 
 /**
  * Simulated nodes that have been migrated with a first plan. Their scripts have then been replaced with those of a
  * second plan, which has a different priority.
  */
-let first: ReactingWorld;
+let migratedNodes: ReactingWorld;
 
-function migrated(): ReactingWorld {
-  const world = first.copy();
+function copyMigratedNodes(): ReactingWorld {
+  const world = migratedNodes.copy();
   worlds.push(world);
   return world;
 }
 
-const change = (world: ReactingWorld, script = 'migrate.sh') => world.run(script, ['--yes']);
+const applyPlanChange = (world: ReactingWorld, script = 'migrate.sh') => world.runScript(script, ['--yes']);
 /** Kills the script just before its first command that matches the shell pattern `call`. */
-const killBefore = (world: ReactingWorld, call: string) =>
-  world.lay(
+const killScriptBeforeCommand = (world: ReactingWorld, call: string) =>
+  world.writeFile(
     'fault-before',
     `if [[ "$name $*" == ${call} ]]; then : >"$STUB_WORLD/fault-before"; kill -KILL "$(<"$STUB_WORLD/main")"; exit 1; fi\n`,
   );
 
 describe('a change of the plan', () => {
   beforeAll(() => {
-    first = new ReactingWorld(pair(150));
-    const { status, output } = change(first);
+    migratedNodes = new ReactingWorld(buildTwoNodePlan(150));
+    const { status, output } = applyPlanChange(migratedNodes);
     expect(status, output).toBe(0);
-    first.endFault();
-    first.laySecondPlan(pair(160));
+    migratedNodes.removeInjectedFault();
+    migratedNodes.replaceScriptsWithNextPlan(buildTwoNodePlan(160));
   });
-  afterAll(() => first.remove());
+  afterAll(() => migratedNodes.remove());
 
   it('is undone by the script that it names, from where that lies, and so is the undoing', () => {
-    const world = migrated();
+    const world = copyMigratedNodes();
     const undo = /^To undo the change: KP_WORK_DIR=(\S+) bash \1\/scripts-before\/migrate\.sh$/m;
-    const text = world.read('scripts/migrate.sh');
-    const before = world.read('work/scripts/migrate.sh');
+    const text = world.readFile('scripts/migrate.sh');
+    const before = world.readFile('work/scripts/migrate.sh');
     expect(before).not.toBe(text);
-    expect(change(world).output).toMatch(undo);
-    expect(world.read('work/scripts-before/migrate.sh')).toBe(before);
+    expect(applyPlanChange(world).output).toMatch(undo);
+    expect(world.readFile('work/scripts-before/migrate.sh')).toBe(before);
     // Check that a run that changes nothing does not print the undo command, and that lb2 will not print it either.
-    expect(world.run('migrate.sh', ['--yes', '--step', 'check']).output).toMatch(/^ok .*\nDone\.$/m);
-    expect(world.read('copies/lb2/undo-untold')).toBeUndefined();
-    world.endFault();
-    world.laySecondPlan(pair(150));
-    const { status, output } = change(world, '../work/scripts-before/migrate.sh');
+    expect(world.runScript('migrate.sh', ['--yes', '--step', 'check']).output).toMatch(/^ok .*\nDone\.$/m);
+    expect(world.readFile('copies/lb2/undo-untold')).toBeUndefined();
+    world.removeInjectedFault();
+    world.replaceScriptsWithNextPlan(buildTwoNodePlan(150));
+    const { status, output } = applyPlanChange(world, '../work/scripts-before/migrate.sh');
     expect(status, output).toBe(0);
     expect(output).toMatch(undo);
     for (const script of ['migrate.sh', 'rollback.sh', 'check.sh'])
-      expect(world.read(`work/scripts/${script}`)).toContain(before?.match(/^PLAN_ID=.*$/m)?.[0]);
-    expect(world.read('work/scripts/migrate.sh')).toBe(before);
-    expect(world.read('work/scripts-before/migrate.sh')).toBe(text);
+      expect(world.readFile(`work/scripts/${script}`)).toContain(before?.match(/^PLAN_ID=.*$/m)?.[0]);
+    expect(world.readFile('work/scripts/migrate.sh')).toBe(before);
+    expect(world.readFile('work/scripts-before/migrate.sh')).toBe(text);
   });
 
   it('is refused where Keepalived would start again on a member, and not on a node that joins', () => {
-    const world = migrated();
-    world.lay('masked/lb2-keepalived', '');
-    world.lay('boot/lb2-keepalived', 'yes\n');
-    const preflight = (more: string) =>
-      world.call(
+    const world = copyMigratedNodes();
+    world.writeFile('masked/lb2-keepalived', '');
+    world.writeFile('boot/lb2-keepalived', 'yes\n');
+    const runPreflight = (more: string) =>
+      world.callScriptFunctions(
         'migrate.sh',
         `this_node=lb1 reachable_nodes=(lb1 lb2) changing=yes
 check_nodes() { ${more}; }
 step_preflight`,
       );
-    const { status, output } = preflight('facts["lb1 starter"]=haproxy.service');
+    const { status, output } = runPreflight('facts["lb1 starter"]=haproxy.service');
     expect(output.match(/(?<=^!! ).*/gm)).toEqual([
       expect.stringMatching(/^lb1: systemd starts keepalived\.service with haproxy\.service too/),
       'Keepalived would start at the next boot of lb2: systemctl disable keepalived.service',
       '2 problem(s). Nothing has been changed.',
     ]);
     expect(status).toBe(1);
-    expect(preflight("cluster[missing]='lb2 '")).toMatchObject({ status: 0 });
+    expect(runPreflight("cluster[missing]='lb2 '")).toMatchObject({ status: 0 });
   });
 
   it.each(["'cibadmin --patch '*", "'crm_simulate --simulate --live-check'"])(
     'that is interrupted before %s continues, and leaves the way back to the plan before it',
     (call) => {
-      const world = migrated();
-      const before = world.read('work/scripts/migrate.sh');
-      killBefore(world, call);
-      expect(change(world).status).not.toBe(0);
-      world.endFault();
-      const { status, output } = change(world);
+      const world = copyMigratedNodes();
+      const before = world.readFile('work/scripts/migrate.sh');
+      killScriptBeforeCommand(world, call);
+      expect(applyPlanChange(world).status).not.toBe(0);
+      world.removeInjectedFault();
+      const { status, output } = applyPlanChange(world);
       expect(status, output).toBe(0);
       expect(output).toContain('To undo the change: ');
-      expect(world.read('work/scripts-before/migrate.sh')).toBe(before);
+      expect(world.readFile('work/scripts-before/migrate.sh')).toBe(before);
     },
   );
 
@@ -110,8 +110,8 @@ step_preflight`,
    * Returns simulated nodes that have the state files of an early kp2pcm release, and on which a later migrate.sh was
    * killed in the cluster step.
    */
-  function stopped(release: '0.1.0' | '0.2.0'): ReactingWorld {
-    const world = migrated();
+  function simulateInterruptedUpgrade(release: '0.1.0' | '0.2.0'): ReactingWorld {
+    const world = copyMigratedNodes();
     // Give the state files the layout of the early releases: a directory named after the plan ID, with no serial
     // number.
     const old = join(world.folder, '0123456789ab');
@@ -120,34 +120,38 @@ step_preflight`,
     if (release === '0.2.0') renameSync(join(old, 'before.xml'), join(old, 'base.xml'));
     else {
       rmSync(join(old, 'scripts'), { recursive: true });
-      world.lay('0123456789ab/pushed', '');
-      world.lay('0123456789ab/before.xml', world.read('cib') ?? '');
+      world.writeFile('0123456789ab/pushed', '');
+      world.writeFile('0123456789ab/before.xml', world.readFile('cib') ?? '');
     }
     // Let lb1 extract state files into the directory where the scripts read them. Only lb2 keeps using `copies`.
-    world.edit('migrate.sh', /set -- "\$STUB_WORLD\/copies\/\$STUB_NODE"/, '[[ $STUB_NODE == lb1 ]] || $&');
+    world.editScript(
+      'migrate.sh',
+      /set -- "\$STUB_WORLD\/copies\/\$STUB_NODE"/,
+      '[[ $STUB_NODE == lb1 ]] || $&',
+    );
     // Disable the old rollback script only on lb1, because the simulated nodes share the old state directory.
-    world.edit(
+    world.editScript(
       'migrate.sh',
       /^node_disable_old_rollback_script\(\) \{.*/m,
       '$&\n  if [[ $this_node != lb1 ]]; then return 0; fi',
     );
-    killBefore(world, "'systemctl is-active --quiet pacemaker.service'");
-    expect(world.run('migrate.sh', ['--yes', '--step', 'cluster']).output).toMatch(/^== cluster$/m);
-    world.endFault();
+    killScriptBeforeCommand(world, "'systemctl is-active --quiet pacemaker.service'");
+    expect(world.runScript('migrate.sh', ['--yes', '--step', 'cluster']).output).toMatch(/^== cluster$/m);
+    world.removeInjectedFault();
     return world;
   }
 
   it('of a cluster that 0.1.0 has migrated is still one after a stop in the step cluster, and has a way back', () => {
-    const world = stopped('0.1.0');
-    const { status, output } = world.run('migrate.sh', ['--step', 'preflight']);
+    const world = simulateInterruptedUpgrade('0.1.0');
+    const { status, output } = world.runScript('migrate.sh', ['--step', 'preflight']);
     expect(output).toMatch(/Pacemaker already holds the VIPs under an earlier plan/);
     expect(status, output).toBe(0);
-    expect(world.read('work/scripts/rollback.sh')).toBe(world.read('scripts/rollback.sh'));
+    expect(world.readFile('work/scripts/rollback.sh')).toBe(world.readFile('scripts/rollback.sh'));
   });
 
   it('of a cluster that 0.2.0 has migrated continues after a stop in the step cluster', () => {
-    const world = stopped('0.2.0');
-    const { status, output } = change(world);
+    const world = simulateInterruptedUpgrade('0.2.0');
+    const { status, output } = applyPlanChange(world);
     expect(output).toMatch(/Pacemaker already holds the VIPs under an earlier plan/);
     expect(status, output).toBe(0);
     expect(existsSync(join(world.folder, 'work/scripts-before/migrate.sh'))).toBe(true);
@@ -155,24 +159,24 @@ step_preflight`,
 });
 
 describe('an address that a change moves', () => {
-  const plan = pair(150);
+  const plan = buildTwoNodePlan(150);
   const address = '192.0.2.1/24 dev eth0';
 
   /** Returns simulated nodes on which lb1 still holds the VIP, while Pacemaker's status already shows it on lb2. */
-  function moving(): StubWorld {
+  function simulateVipAboutToMove(): StubWorld {
     const world = new StubWorld(plan);
     worlds.push(world);
-    world.layUnit('inactive', 'disabled');
-    world.lay('status', healthy(plan, 'lb2'));
+    world.setKeepalivedUnitState('inactive', 'disabled');
+    world.writeFile('status', buildHealthyCrmMonXml(plan, 'lb2'));
     return world;
   }
 
   it('stays where it is until Pacemaker may start it elsewhere', () => {
-    const world = moving();
-    world.lay('maintenance-mode', 'true\n');
+    const world = simulateVipAboutToMove();
+    world.writeFile('maintenance-mode', 'true\n');
     const others =
-      'copy_plan_scripts_to_nodes copy_state_files_to_nodes start_maintenance apply_cib_patch node_clear_resource_history remove_cutover_constraints';
-    const { status, output } = world.call(
+      'copy_plan_scripts_to_nodes copy_state_files_to_nodes start_maintenance_mode apply_cib_patch node_clear_resource_history remove_cutover_constraints';
+    const { status, output } = world.callScriptFunctions(
       'migrate.sh',
       `this_node=lb1 reachable_nodes=(lb1 lb2) scratch=$STUB_WORLD
 for each in ${others}; do eval "$each() { :; }"; done
@@ -182,16 +186,16 @@ update_cluster_to_new_plan`,
     );
     expect(status, output).toBe(0);
     const [managed, removed] = ['maintenance-mode --update false', `addr del ${address}`].map((end) =>
-      world.calls().findIndex(({ words }) => words.join(' ').endsWith(end)),
+      world.listCalls().findIndex(({ words }) => words.join(' ').endsWith(end)),
     );
     expect(managed).toBeGreaterThan(-1);
     expect(removed).toBeGreaterThan(managed ?? 0);
   });
 
   it('is where Pacemaker runs it, if an interrupted run has left it on the other node too', () => {
-    const world = moving();
-    world.lay('addresses', world.addressesOn('lb1') + world.addressesOn('lb2'));
-    const { output } = world.call(
+    const world = simulateVipAboutToMove();
+    world.writeFile('addresses', world.formatVipsOnNode('lb1') + world.formatVipsOnNode('lb2'));
+    const { output } = world.callScriptFunctions(
       'migrate.sh',
       `this_node=lb1 reachable_nodes=(lb1 lb2) scratch=$STUB_WORLD
 merge_plans() { echo 'group VI_1 192.0.2.1'; }
@@ -203,22 +207,30 @@ echo "\${active_node[*]}"`,
   });
 
   it('has no failover only as long as Pacemaker remembers its group, whatever else is about to end', () => {
-    const world = moving();
+    const world = simulateVipAboutToMove();
     const old = '<resource id="old-check" removed="true">\n<node name="lb1" id="1"/>\n</resource>\n</x>';
-    const status = healthy(plan, 'lb1').replace('</x>', old);
-    world.lay('status', status);
-    world.lay('forgotten', status.replaceAll(/(role="Started">)\n<node.*/g, '$1'));
-    world.lay('hook', 'if [[ $name == sleep ]]; then cp "$STUB_WORLD/forgotten" "$STUB_WORLD/status"; fi\n');
-    expect(world.call('migrate.sh', 'node_clear_resource_history VI_1')).toMatchObject({ status: 0 });
-    expect(world.calls('sleep')).toHaveLength(1);
+    const status = buildHealthyCrmMonXml(plan, 'lb1').replace('</x>', old);
+    world.writeFile('status', status);
+    world.writeFile('forgotten', status.replaceAll(/(role="Started">)\n<node.*/g, '$1'));
+    world.writeFile(
+      'hook',
+      'if [[ $name == sleep ]]; then cp "$STUB_WORLD/forgotten" "$STUB_WORLD/status"; fi\n',
+    );
+    expect(world.callScriptFunctions('migrate.sh', 'node_clear_resource_history VI_1')).toMatchObject({
+      status: 0,
+    });
+    expect(world.listCalls('sleep')).toHaveLength(1);
     // Check that the script does not use `crm_resource --wait`. That would wait for the deleted health check, which
     // cannot stop in maintenance mode.
-    expect(world.calls('crm_resource').flatMap(({ words }) => words)).not.toContain('--wait');
+    expect(world.listCalls('crm_resource').flatMap(({ words }) => words)).not.toContain('--wait');
   });
 
   it('is announced by a simulation in which a node that joins is up', () => {
-    const world = moving();
-    world.call('migrate.sh', `this_node=lb1 cluster[missing]='lb2 ' scratch=$STUB_WORLD\nreport_vip_changes`);
-    expect(world.calls('crm_simulate')[0]?.words.join(' ')).toMatch(/first\.xml --node-up lb2 /);
+    const world = simulateVipAboutToMove();
+    world.callScriptFunctions(
+      'migrate.sh',
+      `this_node=lb1 cluster[missing]='lb2 ' scratch=$STUB_WORLD\nreport_vip_changes`,
+    );
+    expect(world.listCalls('crm_simulate')[0]?.words.join(' ')).toMatch(/first\.xml --node-up lb2 /);
   });
 });

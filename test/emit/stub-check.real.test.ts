@@ -3,7 +3,7 @@ import { lstatSync, mkdirSync, readdirSync, statSync, symlinkSync } from 'node:f
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Plan, Resource } from '../../src/plan/plan.ts';
-import { healthy } from './healthy-status.ts';
+import { buildHealthyCrmMonXml } from './healthy-status.ts';
 import { samplePlans } from './sample-plans.ts';
 import { StubWorld } from './stub-world.ts';
 
@@ -12,21 +12,21 @@ afterEach(() => {
   for (const world of worlds.splice(0)) world.remove();
 });
 
-function worldOf(which: string | Plan): { readonly world: StubWorld; readonly plan: Plan } {
-  const plan = typeof which === 'string' ? samplePlans[which] : which;
-  if (!plan) throw new Error(`no sample plan ${which}`);
+function createSimulatedNodes(planOrName: string | Plan): { readonly world: StubWorld; readonly plan: Plan } {
+  const plan = typeof planOrName === 'string' ? samplePlans[planOrName] : planOrName;
+  if (!plan) throw new Error(`no sample plan ${planOrName}`);
   const world = new StubWorld(plan);
   worlds.push(world);
   return { world, plan };
 }
 
 /** Returns simulated nodes after a complete migration: Keepalived is stopped and the cluster is healthy. */
-function migrated(which: string | Plan): StubWorld {
-  const { world, plan } = worldOf(which);
-  world.layUnit('inactive', 'disabled');
-  world.lay('status', healthy(plan, plan.nodes[0]?.name ?? ''));
-  world.lay('nothing-found', '');
-  world.lay('stonith-enabled', 'false\n');
+function simulateMigratedCluster(planOrName: string | Plan): StubWorld {
+  const { world, plan } = createSimulatedNodes(planOrName);
+  world.setKeepalivedUnitState('inactive', 'disabled');
+  world.writeFile('status', buildHealthyCrmMonXml(plan, plan.nodes[0]?.name ?? ''));
+  world.writeFile('nothing-found', '');
+  world.writeFile('stonith-enabled', 'false\n');
   return world;
 }
 
@@ -34,14 +34,14 @@ describe('check.sh with stubs for its tools', () => {
   it.each(['IPv6', 'same address elsewhere', 'active/active'])(
     'finds nothing wrong where nothing is, and changes nothing: %s',
     (name) => {
-      const world = migrated(name);
-      const { status, output } = world.run('check.sh', []);
+      const world = simulateMigratedCluster(name);
+      const { status, output } = world.runScript('check.sh', []);
       expect(output).not.toMatch(/NOT OK/);
       expect(output).toMatch(/, which has the highest score\nok {6}\S+-service runs there too\n/);
       expect(output).toMatch(/FENCING IS OFF[\s\S]*All checks passed/);
       expect(status).toBe(0);
-      expect(world.calls('pcs')).toEqual([]);
-      expect(world.calls('systemctl').filter(({ words }) => words[0] !== 'show')).toEqual([]);
+      expect(world.listCalls('pcs')).toEqual([]);
+      expect(world.listCalls('systemctl').filter(({ words }) => words[0] !== 'show')).toEqual([]);
     },
   );
 
@@ -82,9 +82,10 @@ describe('check.sh with stubs for its tools', () => {
       ],
     },
   ])('finds each fault, and nothing else: $faults', ({ faults, ...changes }) => {
-    const world = migrated('pair');
-    for (const [file, change] of Object.entries(changes)) world.lay(file, change(world.read(file) ?? ''));
-    const { status, output } = world.run('check.sh', []);
+    const world = simulateMigratedCluster('pair');
+    for (const [file, change] of Object.entries(changes))
+      world.writeFile(file, change(world.readFile(file) ?? ''));
+    const { status, output } = world.runScript('check.sh', []);
     expect(output.match(/(?<=^NOT OK {2}).*/gm)).toEqual(faults);
     expect(output).toContain(`${faults.length} check(s) failed`);
     expect(status).toBe(1);
@@ -94,10 +95,10 @@ describe('check.sh with stubs for its tools', () => {
     ['that is gone from one of its interfaces', 'lb1 fe80::50 eth1 64\n', '', /fe80::50%eth1 is down/],
     ['that another node has too', '', 'lb2 fe80::50 eth0 64\n', /fe80::50%eth0 is on more than one node/],
     ['that is gone from lo', 'lb1 192.0.2.51 lo 32\n', '', /192\.0\.2\.51%lo is down/],
-  ])('finds an address that counts on its interface alone, %s', (_, gone, more, message) => {
-    const world = migrated('same address elsewhere');
-    world.lay('addresses', (world.read('addresses') ?? '').replace(gone, '') + more);
-    const { status, output } = world.run('check.sh', []);
+  ])('finds an address that counts on its interface alone, %s', (_, removedLine, more, message) => {
+    const world = simulateMigratedCluster('same address elsewhere');
+    world.writeFile('addresses', (world.readFile('addresses') ?? '').replace(removedLine, '') + more);
+    const { status, output } = world.runScript('check.sh', []);
     expect(output.match(/NOT OK .* is (?:on|down)/g)).toHaveLength(1);
     expect(output).toMatch(message);
     expect(status).toBe(1);
@@ -133,41 +134,44 @@ describe('check.sh with stubs for its tools', () => {
       resource.kind === 'group' ? { ...resource, members: [...resource.members, disk.id] } : resource,
     );
     const plan: Plan = { ...sample, resources: [disk, ...resources] };
-    const world = migrated(plan);
-    world.lay('mounts', mounts);
-    const { status, output } = world.run('check.sh', []);
+    const world = simulateMigratedCluster(plan);
+    world.writeFile('mounts', mounts);
+    const { status, output } = world.runScript('check.sh', []);
     expect(output).toMatch(message);
     expect(status).toBe(expected);
   });
 
   it('names what still holds a group of the plan, and the command that ends it', () => {
-    const world = migrated('pair');
-    const fixed = (id: string, resource: string, score: string, node = 'lb2') =>
+    const world = simulateMigratedCluster('pair');
+    const buildLocationConstraintXml = (id: string, resource: string, score: string, node = 'lb2') =>
       `  <rsc_location id="${id}" rsc="${resource}" node="${node}" score="${score}"/>`;
     // Build a ban with an end time, in the form that `crm_resource --lifetime` writes in Pacemaker 2.1.5.
-    const until = (id: string, end: string) => `  <rsc_location id="${id}" rsc="VI_1" role="Started">
+    const buildExpiringBanXml = (
+      id: string,
+      end: string,
+    ) => `  <rsc_location id="${id}" rsc="VI_1" role="Started">
     <rule id="${id}-rule" score="-INFINITY" boolean-op="and">
       <expression id="${id}-expr" attribute="#uname" operation="eq" value="lb1" type="string"/>
       <date_expression id="${id}-lifetime" operation="lt" end="${end}"/>
     </rule>
   </rsc_location>`;
     const found = [
-      fixed('cli-prefer-VI_1', 'VI_1', 'INFINITY'),
-      fixed('cli-ban-VI_1_ip1-on-lb2', 'VI_1_ip1', '-INFINITY'),
-      until('cli-ban-VI_1-on-lb1', '2999-01-01 00:00:00Z'),
-      fixed('mine', 'VI_1', '-INFINITY'),
+      buildLocationConstraintXml('cli-prefer-VI_1', 'VI_1', 'INFINITY'),
+      buildLocationConstraintXml('cli-ban-VI_1_ip1-on-lb2', 'VI_1_ip1', '-INFINITY'),
+      buildExpiringBanXml('cli-ban-VI_1-on-lb1', '2999-01-01 00:00:00Z'),
+      buildLocationConstraintXml('mine', 'VI_1', '-INFINITY'),
       // check.sh must not report the next four constraints: an expired ban, a ban of a resource that is not in the
       // plan, a low score that a health check outweighs, and migrate.sh's own ban from a node outside the plan.
-      until('cli-ban-VI_1-on-lb2', '2001-01-01 00:00:00 +01:00'),
-      fixed('cli-ban-db-on-lb2', 'db', '-INFINITY'),
-      fixed('slight', 'VI_1', '50'),
-      fixed('other-node', 'VI_1', '-INFINITY', 'db1'),
+      buildExpiringBanXml('cli-ban-VI_1-on-lb2', '2001-01-01 00:00:00 +01:00'),
+      buildLocationConstraintXml('cli-ban-db-on-lb2', 'db', '-INFINITY'),
+      buildLocationConstraintXml('slight', 'VI_1', '50'),
+      buildLocationConstraintXml('other-node', 'VI_1', '-INFINITY', 'db1'),
     ].join('\n');
-    world.lay(
+    world.writeFile(
       'hook',
       `if [[ "$name $*" == 'cibadmin --query --scope constraints' ]]; then echo '${found}'; fi\n`,
     );
-    const { output } = world.run('check.sh', []);
+    const { output } = world.runScript('check.sh', []);
     expect(output.match(/^(?:NOT OK|note) .* pins .*/gm)).toEqual([
       'NOT OK  a manual move still pins VI_1 to a node or bans it from one (cli-prefer-VI_1). Run: crm_resource --clear --resource VI_1',
       'NOT OK  a manual move still pins VI_1_ip1 to a node or bans it from one (cli-ban-VI_1_ip1-on-lb2). Run: crm_resource --clear --resource VI_1_ip1',
@@ -178,22 +182,25 @@ describe('check.sh with stubs for its tools', () => {
   });
 
   it('is a plugin whose status tells an address that is away from what cannot be known', () => {
-    const world = migrated('pair');
-    world.lay('hook', 'if [[ $name == crm_mon ]]; then exit 102; fi\n');
-    const brief = (...more: readonly string[]) => world.run('check.sh', ['--brief', ...more]);
-    expect(brief()).toMatchObject({ status: 3, output: expect.stringMatching(/^UNKNOWN - /m) });
-    expect(brief('--breif')).toMatchObject({ status: 3, output: expect.stringMatching(/^UNKNOWN - /m) });
-    expect(world.run('check.sh', ['--breif', '--brief']).status).toBe(3);
-    expect(world.run('check.sh', ['--breif']).status).toBe(2);
-    world.lay('addresses', 'lb1 192.0.2.51 eth0 32\n');
-    expect(brief()).toMatchObject({ status: 2, output: 'CRITICAL - 192.0.2.50 is down\n' });
+    const world = simulateMigratedCluster('pair');
+    world.writeFile('hook', 'if [[ $name == crm_mon ]]; then exit 102; fi\n');
+    const runBriefCheck = (...more: readonly string[]) => world.runScript('check.sh', ['--brief', ...more]);
+    expect(runBriefCheck()).toMatchObject({ status: 3, output: expect.stringMatching(/^UNKNOWN - /m) });
+    expect(runBriefCheck('--breif')).toMatchObject({
+      status: 3,
+      output: expect.stringMatching(/^UNKNOWN - /m),
+    });
+    expect(world.runScript('check.sh', ['--breif', '--brief']).status).toBe(3);
+    expect(world.runScript('check.sh', ['--breif']).status).toBe(2);
+    world.writeFile('addresses', 'lb1 192.0.2.51 eth0 32\n');
+    expect(runBriefCheck()).toMatchObject({ status: 2, output: 'CRITICAL - 192.0.2.50 is down\n' });
   });
 
   it('finds constraints that a cutover has left', () => {
-    const { world, plan } = worldOf('pair');
-    world.layUnit('inactive', 'disabled');
-    world.lay('status', healthy(plan, 'lb1'));
-    const { status, output } = world.run('check.sh', []);
+    const { world, plan } = createSimulatedNodes('pair');
+    world.setKeepalivedUnitState('inactive', 'disabled');
+    world.writeFile('status', buildHealthyCrmMonXml(plan, 'lb1'));
+    const { status, output } = world.runScript('check.sh', []);
     expect(output).toMatch(/the cutover has left temporary constraints/);
     expect(status).toBe(1);
   });
@@ -201,41 +208,41 @@ describe('check.sh with stubs for its tools', () => {
 
 describe('backup.sh with stubs for its tools', () => {
   it('saves every node with checksums that are right, for root only', () => {
-    const { world } = worldOf('pair');
-    expect(world.run('backup.sh', []).status).toBe(0);
+    const { world } = createSimulatedNodes('pair');
+    expect(world.runScript('backup.sh', []).status).toBe(0);
     const folder = join(world.folder, 'work/backup');
     expect(readdirSync(folder)).toEqual(['SHA256SUMS', 'lb1', 'lb2']);
     execFileSync('sha256sum', ['--check', '--quiet', 'SHA256SUMS'], { cwd: folder });
-    expect(world.read('work/backup/lb2/unit')).toMatch(/^UnitFileState=enabled$/m);
+    expect(world.readFile('work/backup/lb2/unit')).toMatch(/^UnitFileState=enabled$/m);
     for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
       expect(statSync(join(folder, name)).mode & 0o077, name).toBe(0);
     }
   });
 
   it('saves what links lead to, and is not kept by one that leads nowhere or in a circle', () => {
-    const { world } = worldOf('pair');
-    world.edit('backup.sh', /^ {2}cd \/$/m, '  cd "$STUB_WORLD/root"');
+    const { world } = createSimulatedNodes('pair');
+    world.editScript('backup.sh', /^ {2}cd \/$/m, '  cd "$STUB_WORLD/root"');
     const keepalived = join(world.folder, 'root/etc/keepalived');
     for (const path of [keepalived, join(world.folder, 'srv')]) mkdirSync(path, { recursive: true });
-    world.lay('srv/real.conf', 'vrrp_instance VI_1 {\n');
+    world.writeFile('srv/real.conf', 'vrrp_instance VI_1 {\n');
     symlinkSync(join(world.folder, 'srv/real.conf'), join(keepalived, 'keepalived.conf'));
     symlinkSync('/nowhere', join(keepalived, 'old.conf'));
     symlinkSync('..', join(keepalived, 'up'));
-    const { status, output } = world.run('backup.sh', []);
+    const { status, output } = world.runScript('backup.sh', []);
     expect(output).toMatch(/The backup is in/);
     expect(status).toBe(0);
     const saved = 'work/backup/lb2/etc/keepalived/keepalived.conf';
     expect(lstatSync(join(world.folder, saved)).isFile()).toBe(true);
-    expect(world.read(saved)).toBe('vrrp_instance VI_1 {\n');
-    expect(world.read('work/backup/lb2/links')).toContain('etc/keepalived/old.conf -> /nowhere\n');
+    expect(world.readFile(saved)).toBe('vrrp_instance VI_1 {\n');
+    expect(world.readFile('work/backup/lb2/links')).toContain('etc/keepalived/old.conf -> /nowhere\n');
   });
 
   it('does not renew a backup once the cutover has begun', () => {
-    const { world } = worldOf('pair');
-    world.run('backup.sh', []);
-    world.layUnit('inactive', 'disabled');
-    world.lay('work/cutover-begun', '');
-    expect(world.run('backup.sh', []).output).toMatch(/from before the cutover is kept/);
-    expect(world.read('work/backup/lb1/unit')).toMatch(/^UnitFileState=enabled$/m);
+    const { world } = createSimulatedNodes('pair');
+    world.runScript('backup.sh', []);
+    world.setKeepalivedUnitState('inactive', 'disabled');
+    world.writeFile('work/cutover-begun', '');
+    expect(world.runScript('backup.sh', []).output).toMatch(/from before the cutover is kept/);
+    expect(world.readFile('work/backup/lb1/unit')).toMatch(/^UnitFileState=enabled$/m);
   });
 });

@@ -1,40 +1,42 @@
 import { renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { CorosyncWorld } from './corosync-world.ts';
+import { StubCorosyncCluster } from './corosync-world.ts';
 import { samplePlans } from './sample-plans.ts';
 
-const worlds: CorosyncWorld[] = [];
+const worlds: StubCorosyncCluster[] = [];
 afterEach(() => {
   for (const world of worlds.splice(0)) world.remove();
 });
 
-function worldOf(name: string): CorosyncWorld {
+function createSimulatedNodes(name: string): StubCorosyncCluster {
   const plan = samplePlans[name];
   if (!plan) throw new Error(`no sample plan ${name}`);
-  const world = new CorosyncWorld(plan);
+  const world = new StubCorosyncCluster(plan);
   worlds.push(world);
   return world;
 }
 
-const stepCluster = (world: CorosyncWorld) => world.run('migrate.sh', ['--step', 'cluster', '--yes']);
+const runClusterStep = (world: StubCorosyncCluster) =>
+  world.runScript('migrate.sh', ['--step', 'cluster', '--yes']);
 
 describe('migrate.sh takes a cluster for its own', () => {
-  const destroy = (world: CorosyncWorld) => world.run('rollback.sh', ['--yes', '--destroy-cluster']);
-  const made = { name: 'keepalived', token: 1318, key: 'first' };
+  const rollBackAndDestroyCluster = (world: StubCorosyncCluster) =>
+    world.runScript('rollback.sh', ['--yes', '--destroy-cluster']);
+  const plannedCluster = { name: 'keepalived', token: 1318, key: 'first' };
 
   it('not when its own attempt left nothing, and somebody has made one since', () => {
-    const world = worldOf('pair');
-    world.lay('hook', 'if [[ "$name $*" == "pcs cluster setup "* ]]; then exit 1; fi\n');
-    const failed = stepCluster(world);
+    const world = createSimulatedNodes('pair');
+    world.writeFile('hook', 'if [[ "$name $*" == "pcs cluster setup "* ]]; then exit 1; fi\n');
+    const failed = runClusterStep(world);
     expect(failed.output).toMatch(/pcs failed to create the cluster/);
     expect(failed.status).toBe(1);
     // Simulate an administrator who creates the cluster by hand, with the same command that migrate.sh has printed.
-    world.layCluster(made);
-    const before = world.clusterCommands().length;
-    expect(stepCluster(world)).toMatchObject({ status: 0 });
-    expect(world.clusterCommands().slice(before)).toEqual([]);
-    const { status, output } = destroy(world);
+    world.writeCorosyncFiles(plannedCluster);
+    const before = world.listPcsClusterCommands().length;
+    expect(runClusterStep(world)).toMatchObject({ status: 0 });
+    expect(world.listPcsClusterCommands().slice(before)).toEqual([]);
+    const { status, output } = rollBackAndDestroyCluster(world);
     expect(output).toMatch(/a cluster that migrate\.sh did not create/);
     expect(status).toBe(1);
   });
@@ -43,51 +45,51 @@ describe('migrate.sh takes a cluster for its own', () => {
     ['the one that it began', 1318, 'destroy'],
     ['another', 3000, 'refuse'],
   ])('when it was killed in the attempt and finds %s', (_, token, expected) => {
-    const world = worldOf('pair');
-    world.lay(
+    const world = createSimulatedNodes('pair');
+    world.writeFile(
       'hook',
       'if [[ "$name $*" == "pcs cluster setup "* ]]; then kill -9 "$(<"$STUB_WORLD/pid")"; fi\n',
     );
-    world.edit('migrate.sh', /^set -euo pipefail$/m, 'set -euo pipefail\necho $$$$ >"$STUB_WORLD/pid"');
-    expect(stepCluster(world).status).toBeNull();
-    world.layCluster({ ...made, token });
-    world.lay('hook', '');
-    expect(stepCluster(world)).toMatchObject({ status: 0 });
+    world.editScript('migrate.sh', /^set -euo pipefail$/m, 'set -euo pipefail\necho $$$$ >"$STUB_WORLD/pid"');
+    expect(runClusterStep(world).status).toBeNull();
+    world.writeCorosyncFiles({ ...plannedCluster, token });
+    world.writeFile('hook', '');
+    expect(runClusterStep(world)).toMatchObject({ status: 0 });
     // Set Corosync's token to the value of the plan, as the cluster step of migrate.sh advises.
-    world.layCluster(made);
-    expect(destroy(world).output).toMatch(
+    world.writeCorosyncFiles(plannedCluster);
+    expect(rollBackAndDestroyCluster(world).output).toMatch(
       expected === 'destroy' ? /The cluster has been destroyed/ : /a cluster that migrate\.sh did not create/,
     );
   });
 
   it('not when the one that it made is gone, and there is another of the same name', () => {
-    const world = worldOf('pair');
-    world.lay(
+    const world = createSimulatedNodes('pair');
+    world.writeFile(
       'hook',
       'if [[ "$name $*" == "pcs cluster setup "* ]]; then cp -r "$STUB_WORLD"/{made,corosync}; fi\n',
     );
-    world.layCluster(made);
+    world.writeCorosyncFiles(plannedCluster);
     renameSync(join(world.folder, 'corosync'), join(world.folder, 'made'));
-    expect(stepCluster(world)).toMatchObject({ status: 0 });
-    world.layCluster({ ...made, key: 'second' });
-    expect(destroy(world).output).toMatch(/a cluster that migrate\.sh did not create/);
-    world.layCluster(made);
-    expect(destroy(world).output).toMatch(/The cluster has been destroyed/);
+    expect(runClusterStep(world)).toMatchObject({ status: 0 });
+    world.writeCorosyncFiles({ ...plannedCluster, key: 'second' });
+    expect(rollBackAndDestroyCluster(world).output).toMatch(/a cluster that migrate\.sh did not create/);
+    world.writeCorosyncFiles(plannedCluster);
+    expect(rollBackAndDestroyCluster(world).output).toMatch(/The cluster has been destroyed/);
   });
 });
 
 describe('migrate.sh sets in an empty cluster', () => {
-  const setIn = (world: CorosyncWorld) => {
-    const { output } = world.run('migrate.sh', ['--step', 'configure', '--yes']);
+  const configureAndListProperties = (world: StubCorosyncCluster) => {
+    const { output } = world.runScript('migrate.sh', ['--step', 'configure', '--yes']);
     expect(output).toMatch(/Done\./);
-    const set = world.calls('pcs').filter(({ words }) => words[2] === 'property');
+    const set = world.listCalls('pcs').filter(({ words }) => words[2] === 'property');
     return { output, set: set.flatMap(({ words }) => words.slice(4)) };
   };
 
   it('only the properties that its administrator has not set', () => {
-    const world = worldOf('pair');
-    world.lay('no-quorum-policy', 'suicide\n');
-    const { output, set } = setIn(world);
+    const world = createSimulatedNodes('pair');
+    world.writeFile('no-quorum-policy', 'suicide\n');
+    const { output, set } = configureAndListProperties(world);
     expect(output).toMatch(
       /keeps its setting no-quorum-policy=suicide\. The plan would set no-quorum-policy=ignore/,
     );
@@ -102,22 +104,25 @@ describe('migrate.sh sets in an empty cluster', () => {
     // A watchdog timeout of 0 does not mean fencing. `pcs stonith sbd disable` leaves this value behind.
     ['stonith-watchdog-timeout', '0', ['stonith-enabled=false', 'no-quorum-policy=ignore']],
   ])('no other fencing than it has: %s=%s', (name, value, expected) => {
-    const world = worldOf('pair');
-    world.lay(name, `${value}\n`);
+    const world = createSimulatedNodes('pair');
+    world.writeFile(name, `${value}\n`);
     expect(
-      world.call(
+      world.callScriptFunctions(
         'migrate.sh',
         'keeps_properties=yes\nset_cluster_properties stonith-enabled=false no-quorum-policy=ignore\nrun_queued_commands',
       ).status,
     ).toBe(0);
-    expect(world.calls('pcs').flatMap(({ words }) => words.slice(4))).toEqual(expected);
+    expect(world.listCalls('pcs').flatMap(({ words }) => words.slice(4))).toEqual(expected);
   });
 
   it('all properties of the plan, if it has made the cluster', () => {
-    const world = worldOf('pair');
-    expect(stepCluster(world).status).toBe(0);
-    world.lay('no-quorum-policy', 'stop\n');
-    expect(setIn(world).set).toEqual(['stonith-enabled=false', 'no-quorum-policy=ignore']);
+    const world = createSimulatedNodes('pair');
+    expect(runClusterStep(world).status).toBe(0);
+    world.writeFile('no-quorum-policy', 'stop\n');
+    expect(configureAndListProperties(world).set).toEqual([
+      'stonith-enabled=false',
+      'no-quorum-policy=ignore',
+    ]);
   });
 });
 
@@ -125,22 +130,22 @@ describe('a cluster that does not start at boot', () => {
   const disabled = 'UnitFileState=disabled\n';
 
   it('is named before the cutover, if it was there before', () => {
-    const world = worldOf('pair');
-    world.layCluster({ name: 'db' });
-    world.lay('pacemaker.service', disabled);
-    const { status, output } = stepCluster(world);
+    const world = createSimulatedNodes('pair');
+    world.writeCorosyncFiles({ name: 'db' });
+    world.writeFile('pacemaker.service', disabled);
+    const { status, output } = runClusterStep(world);
     for (const node of ['lb1', 'lb2'])
       expect(output).toContain(`!! Neither the cluster nor Keepalived will start when ${node} boots`);
     expect(status).toBe(0);
-    world.lay('pacemaker.service', 'UnitFileState=enabled\n');
-    expect(stepCluster(world).output).not.toContain('Neither the cluster nor Keepalived');
+    world.writeFile('pacemaker.service', 'UnitFileState=enabled\n');
+    expect(runClusterStep(world).output).not.toContain('Neither the cluster nor Keepalived');
   });
 
   it('stops migrate.sh, if that has made it and pcs cannot enable it', () => {
-    const world = worldOf('pair');
-    world.lay('hook', 'if [[ "$name $*" == "pcs cluster enable "* ]]; then exit 1; fi\n');
-    world.lay('pacemaker.service', disabled);
-    const { status, output } = stepCluster(world);
+    const world = createSimulatedNodes('pair');
+    world.writeFile('hook', 'if [[ "$name $*" == "pcs cluster enable "* ]]; then exit 1; fi\n');
+    world.writeFile('pacemaker.service', disabled);
+    const { status, output } = runClusterStep(world);
     expect(output).toMatch(/Neither the cluster nor Keepalived would start at boot/);
     expect(status).toBe(1);
   });
@@ -149,91 +154,95 @@ describe('a cluster that does not start at boot', () => {
     ['a failure', true, /^NOT OK {2}neither the cluster nor Keepalived starts when lb2 boots/m],
     ['a note', false, /^note {4}neither the cluster nor Keepalived starts when lb2 boots/m],
   ])('is %s to check.sh, as migrate.sh has made it or not', (_, isMade, expected) => {
-    const world = worldOf('pair');
-    if (isMade) stepCluster(world);
-    world.lay('pacemaker.service', disabled);
-    expect(world.run('check.sh', []).output).toMatch(expected);
+    const world = createSimulatedNodes('pair');
+    if (isMade) runClusterStep(world);
+    world.writeFile('pacemaker.service', disabled);
+    expect(world.runScript('check.sh', []).output).toMatch(expected);
   });
 });
 
 it('names in corosync.conf are told with their remedy, and so is a cloud-init that would forget them', () => {
-  const world = worldOf('pair');
-  world.layCluster({ name: 'db' });
-  const notes = (commands: string) =>
+  const world = createSimulatedNodes('pair');
+  world.writeCorosyncFiles({ name: 'db' });
+  const runAndListNotices = (commands: string) =>
     world
-      .call(
+      .callScriptFunctions(
         'migrate.sh',
         `this_node=lb1 reachable_nodes=(lb1 lb2)\ncheck_nodes() { :; }\ncollect_node_facts\n${commands}`,
       )
       .output.match(/(?<=^note {4}).*/gm);
-  const named = (cure: string) =>
-    ['lb1', 'lb2'].map((node) => expect.stringMatching(`^corosync.conf uses the name ${node}, .* ${cure}`));
-  const rewritten = (node: string) =>
+  const expectHostnameNotices = (advice: string) =>
+    ['lb1', 'lb2'].map((node) => expect.stringMatching(`^corosync.conf uses the name ${node}, .* ${advice}`));
+  const expectCloudInitNotice = (node: string) =>
     expect.stringMatching(`^cloud-init rewrites /etc/hosts on ${node} .* ssh `);
-  world.lay('etc/lb1/cloud.cfg', 'manage_etc_hosts: false\n# manage_etc_hosts: true\n');
-  world.lay('etc/lb2/hosts', "# Your system has configured 'manage_etc_hosts' as True.\n");
+  world.writeFile('etc/lb1/cloud.cfg', 'manage_etc_hosts: false\n# manage_etc_hosts: true\n');
+  world.writeFile('etc/lb2/hosts', "# Your system has configured 'manage_etc_hosts' as True.\n");
   for (const commands of ['check_cluster', 'option[no-rollback]=yes\nstep_preflight'])
-    expect(notes(commands)).toEqual([...named('pcs cluster sync$'), rewritten('lb2')]);
-  world.lay('etc/lb1/cloud.cfg.d/99.cfg', 'manage_etc_hosts: true\n');
-  world.lay('etc/lb2/cloud-init.disabled', '');
-  expect(notes('is_cluster_created_by_migration() { :; }\nwarn_of_hostnames_in_corosync_conf')).toEqual([
-    ...named('Run migrate.sh again'),
-    rewritten('lb1'),
-  ]);
-  expect(notes('facts["lb1 address"]="192.0.2.1 fd00::2"\nwarn_of_hostnames_in_corosync_conf')).toBeNull();
+    expect(runAndListNotices(commands)).toEqual([
+      ...expectHostnameNotices('pcs cluster sync$'),
+      expectCloudInitNotice('lb2'),
+    ]);
+  world.writeFile('etc/lb1/cloud.cfg.d/99.cfg', 'manage_etc_hosts: true\n');
+  world.writeFile('etc/lb2/cloud-init.disabled', '');
+  expect(
+    runAndListNotices('is_cluster_created_by_migration() { :; }\nwarn_of_hostnames_in_corosync_conf'),
+  ).toEqual([...expectHostnameNotices('Run migrate.sh again'), expectCloudInitNotice('lb1')]);
+  expect(
+    runAndListNotices('facts["lb1 address"]="192.0.2.1 fd00::2"\nwarn_of_hostnames_in_corosync_conf'),
+  ).toBeNull();
 });
 
 describe('the token and the links', () => {
-  const withToken = (token: number) => {
-    const world = worldOf('pair');
-    world.layCluster({ name: 'db' });
-    world.lay('runtime.config.totem.token', `runtime.config.totem.token (u32) = ${token}\n`);
+  const simulateClusterWithToken = (token: number) => {
+    const world = createSimulatedNodes('pair');
+    world.writeCorosyncFiles({ name: 'db' });
+    world.writeFile('runtime.config.totem.token', `runtime.config.totem.token (u32) = ${token}\n`);
     return world;
   };
 
   it('of a cluster that was there before are compared with those of the plan, and not changed', () => {
-    const world = withToken(3650);
-    const { status, output } = stepCluster(world);
+    const world = simulateClusterWithToken(3650);
+    const { status, output } = runClusterStep(world);
     expect(output).toMatch(/token is 3650 ms .* takes about 8 s\. To make it about as fast .* token=1318 /);
     expect(output).toMatch(/: pcs cluster config update totem token=1318 token_coefficient=0$/m);
     expect(status).toBe(0);
-    expect(world.clusterCommands()).toEqual([]);
+    expect(world.listPcsClusterCommands()).toEqual([]);
   });
 
   it('of a cluster that migrate.sh has made are set, the timers by a second reload, and names become addresses', () => {
-    const world = withToken(1000);
+    const world = simulateClusterWithToken(1000);
     const file = 'corosync/lb1/corosync.conf';
-    const changes = () => {
-      world.lay('calls', '');
+    const updateCorosyncAndListCommands = () => {
+      world.writeFile('calls', '');
       const compare = `this_node=lb1 reachable_nodes=(lb1 lb2)
 is_cluster_created_by_migration() { :; }
 for_each_pcs_or_cibadmin_command cluster parse_cluster_setup_command
 collect_node_facts
 update_corosync_settings`;
-      world.call('migrate.sh', compare);
-      return world.clusterCommands();
+      world.callScriptFunctions('migrate.sh', compare);
+      return world.listPcsClusterCommands();
     };
     const update = [
       'lb1: cluster config update totem token=1318 token_coefficient=0',
       'lb1: cluster reload corosync',
     ];
-    expect(changes()).toEqual(update);
-    expect(world.read(file)?.match(/ring0_addr: .*/g)).toEqual([
+    expect(updateCorosyncAndListCommands()).toEqual(update);
+    expect(world.readFile(file)?.match(/ring0_addr: .*/g)).toEqual([
       'ring0_addr: 192.0.2.1',
       'ring0_addr: 192.0.2.2',
     ]);
-    world.lay('runtime.config.totem.token', 'runtime.config.totem.token (u32) = 1318\n');
-    expect(changes()).toEqual([]);
+    world.writeFile('runtime.config.totem.token', 'runtime.config.totem.token (u32) = 1318\n');
+    expect(updateCorosyncAndListCommands()).toEqual([]);
     // Remove the knet timers from corosync.conf, as if an earlier kp2pcm release had created the cluster.
-    world.lay(file, world.read(file)?.replaceAll(/.*knet_.*\n/g, '') ?? '');
-    expect(changes()).toEqual(update);
-    expect(world.read(file)).toMatch(/knet_ping_interval: 200/);
+    world.writeFile(file, world.readFile(file)?.replaceAll(/.*knet_.*\n/g, '') ?? '');
+    expect(updateCorosyncAndListCommands()).toEqual(update);
+    expect(world.readFile(file)).toMatch(/knet_ping_interval: 200/);
   });
 
   it('of a new cluster have addresses, also where the plan has names alone and the cluster that of a node', () => {
-    const world = worldOf('pair');
-    world.lay('hosts', '127.0.1.1 lb1\nfd00::1 lb1\n192.0.2.1 lb1\n192.0.2.2 lb2\n');
-    const { output } = world.call(
+    const world = createSimulatedNodes('pair');
+    world.writeFile('hosts', '127.0.1.1 lb1\nfd00::1 lb1\n192.0.2.1 lb1\n192.0.2.2 lb2\n');
+    const { output } = world.callScriptFunctions(
       'migrate.sh',
       `dry_run=yes links_of=()
 setup_command=(pcs cluster setup lb1 lb1 lb2 transport knet totem token=1318 --enable)
@@ -253,12 +262,12 @@ describe('a cluster that only some of the nodes belong to', () => {
    * Returns three simulated nodes, of which only `members` belong to a cluster. `pcs cluster node add` adds the
    * remaining node.
    */
-  function partial(members: readonly string[]): CorosyncWorld {
-    const world = worldOf('three nodes');
-    world.layCluster({ name: 'db', members });
-    world.layCluster({ name: 'db' }, all, 'after');
+  function simulateClusterWithMissingNode(members: readonly string[]): StubCorosyncCluster {
+    const world = createSimulatedNodes('three nodes');
+    world.writeCorosyncFiles({ name: 'db', members });
+    world.writeCorosyncFiles({ name: 'db' }, all, 'after');
     const put = 'rm -r "$STUB_WORLD/corosync"; mv "$STUB_WORLD"/{after,corosync}';
-    world.lay('hook', `if [[ "$name $*" == "pcs cluster node add "* ]]; then ${put}; fi\n`);
+    world.writeFile('hook', `if [[ "$name $*" == "pcs cluster node add "* ]]; then ${put}; fi\n`);
     return world;
   }
 
@@ -266,67 +275,67 @@ describe('a cluster that only some of the nodes belong to', () => {
     ['the script runs on a member', [first, second], third, first],
     ['the script runs on the one that is missing', [second, third], first, second],
   ])('takes in the others, by a member, where %s', (_, members, missing, member) => {
-    const world = partial(members);
+    const world = simulateClusterWithMissingNode(members);
     rmSync(join(world.folder, 'authorized'));
-    world.lay('password', 's3cr3t word\n');
+    world.writeFile('password', 's3cr3t word\n');
     const words = ['--step', 'cluster', '--yes', '--password-file', `${world.folder}/password`];
-    expect(world.run('migrate.sh', words)).toMatchObject({ status: 0 });
-    const added = world.clusterCommands();
+    expect(world.runScript('migrate.sh', words)).toMatchObject({ status: 0 });
+    const added = world.listPcsClusterCommands();
     expect(added).toHaveLength(1);
     expect(added[0]).toMatch(`${member}: cluster node add ${missing} `);
     expect(added[0]).toMatch(/ --start --enable --wait=60$/);
-    expect(world.calls('pcs').find(({ words: [verb] }) => verb === 'host')?.node).toBe(member);
-    expect(world.read('authorized')).toBe('s3cr3t word\n');
-    expect(world.read('calls')).not.toContain('s3cr3t');
+    expect(world.listCalls('pcs').find(({ words: [verb] }) => verb === 'host')?.node).toBe(member);
+    expect(world.readFile('authorized')).toBe('s3cr3t word\n');
+    expect(world.readFile('calls')).not.toContain('s3cr3t');
 
-    const rollback = world.run('rollback.sh', ['--yes']);
+    const rollback = world.runScript('rollback.sh', ['--yes']);
     expect(rollback.output).toContain(`migrate.sh added ${missing} to the cluster, and it stays a member`);
-    expect(world.clusterCommands()).toEqual(added);
+    expect(world.listPcsClusterCommands()).toEqual(added);
   });
 
   it('is as before where pcs cannot add a node, and rollback.sh says nothing of that node', () => {
-    const world = partial([first, second]);
-    world.lay('hook', 'if [[ "$name $*" == "pcs cluster node add "* ]]; then exit 1; fi\n');
-    const { status, output } = stepCluster(world);
+    const world = simulateClusterWithMissingNode([first, second]);
+    world.writeFile('hook', 'if [[ "$name $*" == "pcs cluster node add "* ]]; then exit 1; fi\n');
+    const { status, output } = runClusterStep(world);
     expect(output).toContain(`pcs failed to add ${third}. See above`);
     expect(status).toBe(1);
-    expect(world.read('work/added-nodes')).toBe('');
+    expect(world.readFile('work/added-nodes')).toBe('');
   });
 
   it('gives one that joins an address, and lets no Keepalived start there beside Pacemaker', () => {
-    const world = partial([first, second]);
-    world.call(
+    const world = simulateClusterWithMissingNode([first, second]);
+    world.callScriptFunctions(
       'migrate.sh',
       `mkdir "$WORK_DIR"\nthis_node=${first} changing=yes cluster[inside]='${first} ' cluster[missing]='${third} '\nadd_missing_nodes`,
     );
     // Check that the script looks up the IP address of the new node, because the plan does not contain one.
-    expect(world.clusterCommands()[0]).toContain(`node add ${third} addr=192.0.2.3 --start`);
-    const calls = world.calls().map(({ node, words }) => `${node} ${words.slice(0, 3).join(' ')}`);
+    expect(world.listPcsClusterCommands()[0]).toContain(`node add ${third} addr=192.0.2.3 --start`);
+    const calls = world.listCalls().map(({ node, words }) => `${node} ${words.slice(0, 3).join(' ')}`);
     const disabled = calls.indexOf(`${third} disable keepalived.service`);
     expect(disabled).toBeGreaterThan(-1);
     expect(disabled).toBeLessThan(calls.indexOf(`${first} cluster node add`));
   });
 
   it('is not changed without a yes', () => {
-    const world = partial([first, second]);
-    const { status, output } = world.run('migrate.sh', ['--step', 'cluster']);
+    const world = simulateClusterWithMissingNode([first, second]);
+    const { status, output } = world.runScript('migrate.sh', ['--step', 'cluster']);
     expect(output).toMatch(`The cluster step adds ${third} to it`);
     expect(status).toBe(1);
-    expect(world.clusterCommands()).toEqual([]);
+    expect(world.listPcsClusterCommands()).toEqual([]);
   });
 
   it('is left alone where another has lost its corosync.conf, or belongs to another cluster', () => {
-    const lost = worldOf('three nodes');
-    lost.layCluster({ name: 'db' }, [first, second]);
-    const other = worldOf('three nodes');
-    other.layCluster({ name: 'db', members: [first, second] });
-    other.layCluster({ name: 'web', members: [third] });
+    const lost = createSimulatedNodes('three nodes');
+    lost.writeCorosyncFiles({ name: 'db' }, [first, second]);
+    const other = createSimulatedNodes('three nodes');
+    other.writeCorosyncFiles({ name: 'db', members: [first, second] });
+    other.writeCorosyncFiles({ name: 'web', members: [third] });
     for (const world of [lost, other]) {
-      const { status, output } = stepCluster(world);
+      const { status, output } = runClusterStep(world);
       expect(output).toMatch(/This script never destroys a cluster/);
       expect(output).toMatch(/new machine .* pcs cluster node remove NODE --skip-offline --force\. Then run/);
       expect(status).toBe(1);
-      expect(world.clusterCommands()).toEqual([]);
+      expect(world.listPcsClusterCommands()).toEqual([]);
     }
   });
 });

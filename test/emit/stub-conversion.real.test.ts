@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import type { AgentProfile, Plan } from '../../src/plan/plan.ts';
 import { planNodes } from '../memory-tree.ts';
-import { vrrpPair } from '../vrrp-instance.ts';
+import { renderVrrpPair } from '../vrrp-instance.ts';
 import { ReactingWorld } from './reacting-world.ts';
 import { StubWorld } from './stub-world.ts';
 
@@ -12,12 +12,12 @@ afterEach(() => {
   for (const world of worlds.splice(0)) world.remove();
 });
 
-const planFor = (agents: AgentProfile, addresses = ['192.0.2.50/24']): Plan =>
-  planNodes(vrrpPair({ addresses }), { agents }).plan;
+const buildPlanForProfile = (agents: AgentProfile, addresses = ['192.0.2.50/24']): Plan =>
+  planNodes(renderVrrpPair({ addresses }), { agents }).plan;
 
 const agentDirectory = 'files/lb1/usr/lib/ocf/resource.d/kp2pcm';
 
-function listAgents(world: StubWorld): string[] {
+function listInstalledAgents(world: StubWorld): string[] {
   const path = join(world.folder, agentDirectory);
   return existsSync(path) ? readdirSync(path).sort() : [];
 }
@@ -26,25 +26,28 @@ describe('a script that meets the cluster of another plan', () => {
   let migrated: ReactingWorld;
 
   beforeAll(() => {
-    migrated = new ReactingWorld(planFor('standard'));
-    const { status, output } = migrated.run('migrate.sh', ['--yes']);
+    migrated = new ReactingWorld(buildPlanForProfile('standard'));
+    const { status, output } = migrated.runScript('migrate.sh', ['--yes']);
     expect(status, output).toBe(0);
-    migrated.endFault();
-    migrated.lay('earlier-check.sh', migrated.read('scripts/check.sh') ?? '');
+    migrated.removeInjectedFault();
+    migrated.writeFile('earlier-check.sh', migrated.readFile('scripts/check.sh') ?? '');
   }, 600_000);
   afterAll(() => migrated.remove());
 
-  function meet(plan: Plan): ReactingWorld {
+  function copyClusterWithNewScripts(plan: Plan): ReactingWorld {
     const world = migrated.copy();
     worlds.push(world);
-    world.laySecondPlan(plan);
+    world.replaceScriptsWithNextPlan(plan);
     return world;
   }
 
   it('names the profile, the name and the token before it asks, and leaves no agents if nobody agrees', () => {
-    const fast = planFor('fast');
-    const world = meet({ ...fast, cluster: { ...fast.cluster, name: 'other', tokenMs: 3000 } });
-    const { status, output } = world.run('migrate.sh', []);
+    const fast = buildPlanForProfile('fast');
+    const world = copyClusterWithNewScripts({
+      ...fast,
+      cluster: { ...fast.cluster, name: 'other', tokenMs: 3000 },
+    });
+    const { status, output } = world.runScript('migrate.sh', []);
     expect(status).toBe(1);
     const [before = '', after] = output.split('There is no terminal to read the answer from');
     expect(after).toBeDefined();
@@ -54,25 +57,27 @@ describe('a script that meets the cluster of another plan', () => {
     expect(before).toContain('The cluster keeps its name, lb1-lb2,');
     expect(before).toMatch(/token changes from (\d+) ms to 3000 ms.* token: \1ms /);
     expect(before).toContain('install /usr/lib/ocf/resource.d/kp2pcm/vip on lb1');
-    expect(listAgents(world)).toEqual([]);
+    expect(listInstalledAgents(world)).toEqual([]);
   });
 
   it('says none of that for the same profile, and the earlier check.sh then names the current one', () => {
-    const world = meet(planFor('standard', ['192.0.2.50/24', '192.0.2.73/24']));
-    const changed = world.run('migrate.sh', ['--yes', '--step', 'configure']);
+    const world = copyClusterWithNewScripts(
+      buildPlanForProfile('standard', ['192.0.2.50/24', '192.0.2.73/24']),
+    );
+    const changed = world.runScript('migrate.sh', ['--yes', '--step', 'configure']);
     expect(changed.status, changed.output).toBe(0);
     expect(changed.output).not.toMatch(/profile|keeps its name|token changes/);
-    expect(world.calls('pcs').filter(({ words }) => words.includes('--force'))).toEqual([]);
+    expect(world.listCalls('pcs').filter(({ words }) => words.includes('--force'))).toEqual([]);
     const current = /Run on lb1: KP_WORK_DIR=(\S+) bash \1\/scripts\/check\.sh\n$/;
-    const full = world.run('../earlier-check.sh', []);
-    const brief = world.run('../earlier-check.sh', ['--brief']);
+    const full = world.runScript('../earlier-check.sh', []);
+    const brief = world.runScript('../earlier-check.sh', ['--brief']);
     expect([full.status, brief.status]).toEqual([1, 3]);
     expect(full.output).toMatch(current);
     expect(brief.output).toMatch(/^UNKNOWN - The cluster runs the plan .*\n$/);
     expect(brief.output).toMatch(current);
     // The check.sh of earlier releases advises deleting each VIP of this file that it does not know.
-    expect(world.read('work/places')).toBe('');
-    expect(world.read('work/all-places')).toContain('lb1 192.0.2.73 eth0/24\n');
+    expect(world.readFile('work/places')).toBe('');
+    expect(world.readFile('work/all-places')).toContain('lb1 192.0.2.73 eth0/24\n');
   });
 });
 
@@ -93,21 +98,21 @@ describe('the removal of unused agents', () => {
     ['standard', 'kp2pcm:track', ['foreign', 'track']],
     ['standard', 'heartbeat:IPaddr2', ['foreign']],
   ])('in the %s profile keeps what a stopped cluster with %s needs', (profile, agent, kept) => {
-    const world = new StubWorld(planFor('standard'));
+    const world = new StubWorld(buildPlanForProfile('standard'));
     worlds.push(world);
-    for (const [name, text] of Object.entries(installed)) world.lay(`${agentDirectory}/${name}`, text);
+    for (const [name, text] of Object.entries(installed)) world.writeFile(`${agentDirectory}/${name}`, text);
     const [provider, type] = agent.split(':');
-    world.lay(
+    world.writeFile(
       'stored/cib.xml',
       `<primitive type="${type}" id="a" provider="${provider}"/><primitive type="route"/>`,
     );
-    world.lay('states/kp2pcm/alive', '');
-    const { status, output } = world.call(
+    world.writeFile('states/kp2pcm/alive', '');
+    const { status, output } = world.callScriptFunctions(
       'rollback.sh',
       `cibadmin() { false; }\nnode_remove_unused_agents ${profile}`,
     );
     expect(status, output).toBe(0);
-    expect(listAgents(world)).toEqual(kept);
-    expect(world.read('states/kp2pcm/alive') !== undefined).toBe(kept.includes('track'));
+    expect(listInstalledAgents(world)).toEqual(kept);
+    expect(world.readFile('states/kp2pcm/alive') !== undefined).toBe(kept.includes('track'));
   });
 });

@@ -2,8 +2,8 @@ import { uptime } from 'node:os';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Plan } from '../../src/plan/plan.ts';
 import { planNodes } from '../memory-tree.ts';
-import { vrrpPair } from '../vrrp-instance.ts';
-import { healthy } from './healthy-status.ts';
+import { renderVrrpPair } from '../vrrp-instance.ts';
+import { buildHealthyCrmMonXml } from './healthy-status.ts';
 import { samplePlans } from './sample-plans.ts';
 import { StubWorld } from './stub-world.ts';
 
@@ -18,51 +18,60 @@ const pair = samplePlans['pair'] as Plan;
  * Runs `check.sh --brief` on two healthy simulated nodes. `files` replaces files from which the stubs answer, so that a
  * test can inject a fault.
  */
-function checkBriefly(files: Readonly<Record<string, string>>, plan = pair) {
+function runBriefCheck(files: Readonly<Record<string, string>>, plan = pair) {
   const world = new StubWorld(plan);
   worlds.push(world);
-  world.layUnit('inactive', 'disabled');
-  world.lay('status', healthy(plan, 'lb1'));
-  world.lay('nothing-found', '');
-  for (const [name, text] of Object.entries(files)) world.lay(name, text);
-  return world.run('check.sh', ['--brief']);
+  world.setKeepalivedUnitState('inactive', 'disabled');
+  world.writeFile('status', buildHealthyCrmMonXml(plan, 'lb1'));
+  world.writeFile('nothing-found', '');
+  for (const [name, text] of Object.entries(files)) world.writeFile(name, text);
+  return world.runScript('check.sh', ['--brief']);
 }
 
 /** Returns shell code for the stubs' hook file. The code prints `text` when the command `call` runs on lb2. */
-const answerOnStandbyNode = (call: string, text: string) =>
+const buildHookForStandbyNode = (call: string, text: string) =>
   `if [[ "$STUB_NODE $name $*" == 'lb2 ${call}' ]]; then echo '${text}'; fi\n`;
 
 const members = ['VI_1_ip1', 'VI_1_ip2', 'VI_1-service'];
-const simulate = (line: (id: string) => string) => members.map((id) => `  * ${line(id)}\n`).join('');
+const buildCrmSimulateOutput = (line: (id: string) => string) =>
+  members.map((id) => `  * ${line(id)}\n`).join('');
 
 describe('check.sh asks whether a failover would work', () => {
   it.each([
-    ['moves', simulate((id) => `Move       ${id}     ( lb1 -> lb2 )`)],
-    ['starts', simulate((id) => `Start      ${id}     (        lb2 )`)],
+    ['moves', buildCrmSimulateOutput((id) => `Move       ${id}     ( lb1 -> lb2 )`)],
+    ['starts', buildCrmSimulateOutput((id) => `Start      ${id}     (        lb2 )`)],
   ])('and is OK if the scheduler %s the group elsewhere', (_, failover) => {
-    expect(checkBriefly({ failover })).toMatchObject({ status: 0, output: expect.stringMatching(/^OK/) });
+    expect(runBriefCheck({ failover })).toMatchObject({ status: 0, output: expect.stringMatching(/^OK/) });
   });
 
   it.each<[string, Record<string, string>, string]>([
     ['the scheduler does nothing', { failover: '' }, 'if lb1 fails, Pacemaker starts VI_1_ip1 on no other'],
     [
       'the move is blocked',
-      { failover: simulate((id) => `Move ${id} ( lb1 -> lb2 )  due to unrunnable stop (blocked)`) },
+      {
+        failover: buildCrmSimulateOutput(
+          (id) => `Move ${id} ( lb1 -> lb2 )  due to unrunnable stop (blocked)`,
+        ),
+      },
       'Pacemaker starts VI_1_ip1 on no other',
     ],
     [
       'the service cannot follow its VIP',
-      { failover: simulate((id) => (id.endsWith('service') ? `Stop ${id} ( lb1 )` : `Start ${id} ( lb2 )`)) },
+      {
+        failover: buildCrmSimulateOutput((id) =>
+          id.endsWith('service') ? `Stop ${id} ( lb1 )` : `Start ${id} ( lb2 )`,
+        ),
+      },
       'Pacemaker starts VI_1-service on no other',
     ],
     [
       'a resource is unmanaged',
-      { status: healthy(pair, 'lb1').replace('id="VI_1_ip1"', '$& managed="false"') },
+      { status: buildHealthyCrmMonXml(pair, 'lb1').replace('id="VI_1_ip1"', '$& managed="false"') },
       'Pacemaker does not manage VI_1_ip1',
     ],
     [
       'a check reports nothing on one node',
-      { status: healthy(pair, 'lb1').replace(/<attribute name="kp_chk_haproxy".*\n/, '') },
+      { status: buildHealthyCrmMonXml(pair, 'lb1').replace(/<attribute name="kp_chk_haproxy".*\n/, '') },
       'chk_haproxy has no result on lb1',
     ],
     [
@@ -79,7 +88,9 @@ describe('check.sh asks whether a failover would work', () => {
     ],
     [
       'the standby node has no link',
-      { hook: answerOnStandbyNode('ip -o link show dev eth0', '2: eth0: <NO-CARRIER,UP> state DOWN mode') },
+      {
+        hook: buildHookForStandbyNode('ip -o link show dev eth0', '2: eth0: <NO-CARRIER,UP> state DOWN mode'),
+      },
       'lb2: the link of eth0 is down',
     ],
     [
@@ -92,8 +103,8 @@ describe('check.sh asks whether a failover would work', () => {
       {
         promote_secondaries: '0\n',
         hook:
-          answerOnStandbyNode('ip -o -4 addr show dev eth0 primary', '2: eth0 inet 192.0.2.50/24') +
-          answerOnStandbyNode(
+          buildHookForStandbyNode('ip -o -4 addr show dev eth0 primary', '2: eth0 inet 192.0.2.50/24') +
+          buildHookForStandbyNode(
             'ip -o -4 addr show dev eth0 secondary to 192.0.2.50/24',
             '2: eth0 inet 192.0.2.2/24',
           ),
@@ -101,7 +112,7 @@ describe('check.sh asks whether a failover would work', () => {
       "the next move of 192.0.2.50/24 would also delete the node's own address",
     ],
   ])('and warns if %s', (_, files, text) => {
-    const { status, output } = checkBriefly(files);
+    const { status, output } = runBriefCheck(files);
     expect(output).toContain(text);
     expect(status).toBe(1);
   });
@@ -109,22 +120,22 @@ describe('check.sh asks whether a failover would work', () => {
   it('and is CRITICAL if a node that ssh cannot reach still answers ARP for the VIP', () => {
     const reply = 'Unicast reply from 192.0.2.50 [02:00:00:00:00:02]  0.5ms';
     const hook = `if [[ $name == arping ]]; then echo '${reply}'; fi\n`;
-    const { status, output } = checkBriefly({ unreachable: 'lb2\n', hook });
+    const { status, output } = runBriefCheck({ unreachable: 'lb2\n', hook });
     expect(output).toMatch(/CRITICAL - .*192\.0\.2\.50 is on more than one node: lb1, .* 02:00:00:00:00:02/);
     expect(status).toBe(2);
-    expect(checkBriefly({ unreachable: 'lb2\n' }).status).toBe(1);
+    expect(runBriefCheck({ unreachable: 'lb2\n' }).status).toBe(1);
   });
 
   it('and is CRITICAL if a renamed interface has kept the VIP', () => {
     const addresses = 'lb1 192.0.2.50 eth0 24\nlb1 192.0.2.51 eth0 32\nlb2 192.0.2.50 lan0 24\n';
-    expect(checkBriefly({ addresses })).toMatchObject({
+    expect(runBriefCheck({ addresses })).toMatchObject({
       status: 2,
       output: 'CRITICAL - 192.0.2.50 is on more than one node: lb1 lb2\n',
     });
   });
 
   it('and advises no command that deletes a VIP of an earlier plan', () => {
-    const { output } = checkBriefly({
+    const { output } = runBriefCheck({
       'work/places': 'lb1 192.0.2.73 eth0/24\n',
       addresses: 'lb1 192.0.2.50 eth0 24\nlb1 192.0.2.51 eth0 32\nlb1 192.0.2.73 eth0 24\n',
     });
@@ -134,7 +145,7 @@ describe('check.sh asks whether a failover would work', () => {
 });
 
 describe('check.sh and the watcher of the fast profile', () => {
-  const { plan } = planNodes(vrrpPair({ addresses: ['192.0.2.50/24'] }), { agents: 'fast' });
+  const { plan } = planNodes(renderVrrpPair({ addresses: ['192.0.2.50/24'] }), { agents: 'fast' });
   // A heartbeat holds the system uptime. Give the healthy watcher a heartbeat in the future, so that it does not expire
   // on a slow test machine.
   const now = Math.floor(uptime());
@@ -145,7 +156,7 @@ describe('check.sh and the watcher of the fast profile', () => {
     ['is dead', `0 ${now + 3600}\n`, 1],
     ['has been stopped', '', 1],
   ])('tell whether it %s', (_, heartbeat, expected) => {
-    const { status, output } = checkBriefly({ heartbeat }, plan);
+    const { status, output } = runBriefCheck({ heartbeat }, plan);
     expect(output.includes('the watcher is dead or hangs on lb1')).toBe(expected === 1);
     expect(status).toBe(expected);
   });
@@ -155,21 +166,24 @@ it('check.sh expects no failover of a group that the plan bans from all other no
   const [{ origin }] = pair.constraints as [Plan['constraints'][number]];
   const ban = { kind: 'avoids', id: 'ban', resource: 'VI_1', node: 'lb2', origin } as const;
   const banned = { ...pair, constraints: [...pair.constraints, ban] };
-  expect(checkBriefly({ failover: '\n' }).output).toContain('no failover');
-  expect(checkBriefly({ failover: '\n' }, banned).output).toMatch(/^OK/);
+  expect(runBriefCheck({ failover: '\n' }).output).toContain('no failover');
+  expect(runBriefCheck({ failover: '\n' }, banned).output).toMatch(/^OK/);
 });
 
 describe('check.sh and a group without a VIP', () => {
-  const text = (priority: number) =>
+  const buildInstanceWithoutVip = (priority: number) =>
     `vrrp_instance STORE {\ninterface eth0\nvirtual_router_id 5\npriority ${priority}\nnotify /bin/true\n}\n`;
-  const { plan } = planNodes({ lb1: text(150), lb2: text(100) }, { agents: 'standard' });
-  const stopped = healthy(plan, 'lb1').replace(/>\n<node.*\n<\/resource>/, '/>');
+  const { plan } = planNodes(
+    { lb1: buildInstanceWithoutVip(150), lb2: buildInstanceWithoutVip(100) },
+    { agents: 'standard' },
+  );
+  const stopped = buildHealthyCrmMonXml(plan, 'lb1').replace(/>\n<node.*\n<\/resource>/, '/>');
 
   it.each<[string, Record<string, string>, RegExp]>([
     ['runs', {}, /^OK/],
     ['is stopped', { status: stopped }, /^CRITICAL - STORE must run on exactly one node, .*: no node/],
     ['cannot move', { failover: '' }, /^WARNING - no failover: if lb1 fails/],
   ])('tell whether it %s', (_, files, result) => {
-    expect(checkBriefly(files, plan).output).toMatch(result);
+    expect(runBriefCheck(files, plan).output).toMatch(result);
   });
 });

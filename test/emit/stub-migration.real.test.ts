@@ -1,17 +1,17 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Plan } from '../../src/plan/plan.ts';
 import { scriptParts } from '../../templates/scripts/index.ts';
-import { CorosyncWorld } from './corosync-world.ts';
-import { healthy } from './healthy-status.ts';
+import { StubCorosyncCluster } from './corosync-world.ts';
+import { buildHealthyCrmMonXml } from './healthy-status.ts';
 import { ReactingWorld } from './reacting-world.ts';
 import { samplePlans } from './sample-plans.ts';
 
-const worlds: CorosyncWorld[] = [];
+const worlds: StubCorosyncCluster[] = [];
 afterEach(() => {
   for (const world of worlds.splice(0)) world.remove();
 });
 
-function planOf(name: string): Plan {
+function getSamplePlan(name: string): Plan {
   const plan = samplePlans[name];
   if (!plan) throw new Error(`no sample plan ${name}`);
   return plan;
@@ -21,53 +21,55 @@ function planOf(name: string): Plan {
  * Shell code that detects downtime. It runs after each stub call, and writes the call to the file `lost` if a VIP is on
  * no node.
  */
-const noteLosses = `for address in 192.0.2.50 192.0.2.51; do
+const downtimeDetector = `for address in 192.0.2.50 192.0.2.51; do
   if [[ $(<"$STUB_WORLD/addresses") != *" $address "* ]]; then echo "$address: $name $*" >>"$STUB_WORLD/lost"; fi
 done
 `;
 
 /** Sorts the first two commands of a list. They run on both nodes in parallel, so their order varies. */
-const inOrder = ([first = '', second = '', ...more]: readonly string[]) => [
+const sortFirstTwoCommands = ([first = '', second = '', ...more]: readonly string[]) => [
   ...[first, second].sort(),
   ...more,
 ];
 
 describe('the scripts of a pair, with stand-ins for all that they call', () => {
   it('call nothing of the part for earlier releases in a first migration and its rollback', () => {
-    const world = new ReactingWorld(planOf('pair'));
+    const world = new ReactingWorld(getSamplePlan('pair'));
     worlds.push(world);
     const functions = scriptParts['earlier-releases'].match(/^\w+(?=\(\) \{)/gm) ?? [];
     expect(functions).toContain('node_disable_old_rollback_script');
     for (const script of ['migrate.sh', 'rollback.sh']) {
       const starts = new RegExp(`^(${functions.join('|')})\\(\\) \\{`, 'gm');
-      world.edit(script, starts, '$& echo $1 >>"$STUB_WORLD/legacy-calls";');
-      const { status, output } = world.run(script, ['--yes']);
+      world.editScript(script, starts, '$& echo $1 >>"$STUB_WORLD/legacy-calls";');
+      const { status, output } = world.runScript(script, ['--yes']);
       expect(status, output).toBe(0);
     }
-    expect(world.read('legacy-calls')).toBeUndefined();
+    expect(world.readFile('legacy-calls')).toBeUndefined();
   });
 
   it('hand the addresses over and back, each answered for at every moment', () => {
-    const plan = planOf('pair');
+    const plan = getSamplePlan('pair');
     const world = new ReactingWorld(plan);
     worlds.push(world);
-    world.lay('fault', noteLosses);
-    const before = world.read('addresses');
+    world.writeFile('fault', downtimeDetector);
+    const before = world.readFile('addresses');
     // Use the scripts' own code for ssh connections, not the faster replacement that the other tests use.
     const connection = { KP_SSH: 'eval stand_in ssh' };
-    const migrated = world.run('migrate.sh', ['--yes'], connection);
+    const migrated = world.runScript('migrate.sh', ['--yes'], connection);
     expect(migrated.output).toMatch(/^== check$[\s\S]*^Done\.$/m);
     expect(migrated.status).toBe(0);
-    expect(world.read('addresses')).toBe(before);
+    expect(world.readFile('addresses')).toBe(before);
     // Check that Keepalived's systemd unit is masked, so that reinstalling the package cannot start Keepalived.
-    for (const node of ['lb1', 'lb2']) expect(world.read(`masked/${node}-keepalived`)).toBe('yes\n');
-    const made = plan.commands.filter(({ step, argv }) => step === 'cluster' && argv[1] === 'cluster');
-    expect(made).toHaveLength(1);
-    const forth = world.changes();
-    expect(inOrder(forth)).toEqual([
+    for (const node of ['lb1', 'lb2']) expect(world.readFile(`masked/${node}-keepalived`)).toBe('yes\n');
+    const setupCommands = plan.commands.filter(
+      ({ step, argv }) => step === 'cluster' && argv[1] === 'cluster',
+    );
+    expect(setupCommands).toHaveLength(1);
+    const migrationChanges = world.listChangingCommands();
+    expect(sortFirstTwoCommands(migrationChanges)).toEqual([
       'lb1: systemctl enable --now pcsd.service',
       'lb2: systemctl enable --now pcsd.service',
-      ...made.map(({ argv }) => `lb1: ${argv.join(' ')}`),
+      ...setupCommands.map(({ argv }) => `lb1: ${argv.join(' ')}`),
       'lb1: pcs cluster start --all',
       `lb1: cibadmin --replace --scope configuration --xml-file ${world.folder}/work/new.xml`,
       ...[1, 2].map(() => expect.stringMatching(/^lb[12]: systemctl disable keepalived.service$/)),
@@ -76,19 +78,19 @@ describe('the scripts of a pair, with stand-ins for all that they call', () => {
       ),
       'lb1: crm_attribute --type crm_config --name maintenance-mode --update false',
     ]);
-    const offline = world.calls('pcs').filter(({ words }) => words[0] === '-f');
+    const offline = world.listCalls('pcs').filter(({ words }) => words[0] === '-f');
     expect(offline.map(({ words }) => ['pcs', ...words.slice(2)])).toEqual(
       plan.commands.filter(({ step }) => step === 'configure').map(({ argv }) => argv),
     );
     for (const { path, content } of plan.files)
-      for (const node of ['lb1', 'lb2']) expect(world.read(`files/${node}${path}`)).toBe(content);
+      for (const node of ['lb1', 'lb2']) expect(world.readFile(`files/${node}${path}`)).toBe(content);
 
-    const { status, output } = world.run('rollback.sh', ['--yes'], connection);
+    const { status, output } = world.runScript('rollback.sh', ['--yes'], connection);
     expect(output).toMatch(/Keepalived holds the VIPs/);
     expect(status).toBe(0);
-    expect(world.read('addresses')).toBe(before);
-    expect(world.read('lost')).toBeUndefined();
-    expect(world.changes().slice(forth.length)).toEqual([
+    expect(world.readFile('addresses')).toBe(before);
+    expect(world.readFile('lost')).toBeUndefined();
+    expect(world.listChangingCommands().slice(migrationChanges.length)).toEqual([
       'lb1: crm_attribute --type crm_config --name maintenance-mode --update true',
       'lb1: ip addr add 192.0.2.50/32 dev lo',
       'lb1: ip addr add 192.0.2.51/32 dev lo',
@@ -107,27 +109,27 @@ describe('the scripts of a pair, with stand-ins for all that they call', () => {
   });
 
   it('show in a dry run each word of the plan as a shell reads it, and change nothing', () => {
-    const plan = planOf('hostile strings');
-    const world = new CorosyncWorld(plan);
+    const plan = getSamplePlan('hostile strings');
+    const world = new StubCorosyncCluster(plan);
     worlds.push(world);
-    const { status, output } = world.run('migrate.sh', ['--dry-run']);
+    const { status, output } = world.runScript('migrate.sh', ['--dry-run']);
     expect(status).toBe(0);
-    const shown = world.shownWords(output);
+    const shown = world.parseDryRunPcsCommands(output);
     expect(shown).toEqual(plan.commands.filter(({ step }) => step === 'configure').map(({ argv }) => argv));
-    expect(world.changes()).toEqual([]);
-    expect(world.read('work/migrate.log')).toBeUndefined();
+    expect(world.listChangingCommands()).toEqual([]);
+    expect(world.readFile('work/migrate.log')).toBeUndefined();
   });
 
   it('name each fault, and nothing else', () => {
-    const plan = planOf('pair');
-    const world = new CorosyncWorld(plan);
+    const plan = getSamplePlan('pair');
+    const world = new StubCorosyncCluster(plan);
     worlds.push(world);
-    world.lay('status', healthy(plan, 'lb1'));
-    world.lay('pacemaker.service', 'ActiveState=active\nUnitFileState=enabled\n');
-    world.layUnit('inactive', 'disabled');
-    world.lay('nothing-found', '');
-    world.lay('addresses', 'lb1 192.0.2.50 eth0 32\nlb1 192.0.2.51 eth0 32\nlb2 192.0.2.51 eth0 32\n');
-    const { status, output } = world.run('check.sh', []);
+    world.writeFile('status', buildHealthyCrmMonXml(plan, 'lb1'));
+    world.writeFile('pacemaker.service', 'ActiveState=active\nUnitFileState=enabled\n');
+    world.setKeepalivedUnitState('inactive', 'disabled');
+    world.writeFile('nothing-found', '');
+    world.writeFile('addresses', 'lb1 192.0.2.50 eth0 32\nlb1 192.0.2.51 eth0 32\nlb2 192.0.2.51 eth0 32\n');
+    const { status, output } = world.runScript('check.sh', []);
     expect(output.match(/(?<=^NOT OK {2}).*/gm)).toEqual([
       '192.0.2.50 is eth0/32 on lb1, the plan says eth0/24',
       '192.0.2.51 is on more than one node: lb1 lb2',
@@ -136,14 +138,14 @@ describe('the scripts of a pair, with stand-ins for all that they call', () => {
     ]);
     expect(output).toMatch(/4 check\(s\) failed/);
     expect(status).toBe(1);
-    const brief = world.run('check.sh', ['--brief']);
+    const brief = world.runScript('check.sh', ['--brief']);
     expect(brief.output).toMatch(
       /^CRITICAL - 192\.0\.2\.50 is eth0\/32 on lb1.*;192\.0\.2\.51 is on more.*\n$/,
     );
     expect(brief.status).toBe(2);
-    world.lay('addresses', 'lb1 192.0.2.50 eth0 24\nlb1 192.0.2.51 eth0 32\n');
-    world.lay('simulation', ' * Move VI_1 ( lb1 -> lb2 )\n');
-    const warned = world.run('check.sh', ['--brief']);
+    world.writeFile('addresses', 'lb1 192.0.2.50 eth0 24\nlb1 192.0.2.51 eth0 32\n');
+    world.writeFile('simulation', ' * Move VI_1 ( lb1 -> lb2 )\n');
+    const warned = world.runScript('check.sh', ['--brief']);
     expect(warned.output).toMatch(/^WARNING - .*Pacemaker is about to do this: .*lb2 \)\n$/);
     expect(warned.status).toBe(1);
   });

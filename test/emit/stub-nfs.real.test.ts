@@ -2,18 +2,18 @@ import { spawn, spawnSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, readlinkSync, renameSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { planOf } from '../docs/fixture-plans.ts';
+import { getFixturePlan } from '../docs/fixture-plans.ts';
 import { requireTool } from '../require-tool.ts';
 import { StubWorld } from './stub-world.ts';
 
-const plan = planOf('companion/nfs-three-nodes');
+const plan = getFixturePlan('companion/nfs-three-nodes');
 const liveExport = '/data/share  192.0.2.0/24(sync,wdelay,hide,fsid=1,sec=sys,rw)\n';
 
 /**
  * Stubs for the programs that the scripts' NFS functions call. The `findmnt` stub reads the file `disk`, which has a
  * line `NODE DIRECTORY` for each mount of the shared disk.
  */
-const standIns = `
+const nfsStubs = `
 findmnt() {
   if [[ $1 == --fstab ]]; then grep -s . "$STUB_WORLD/fstab-options"; return; fi
   grep "^$STUB_NODE " "$STUB_WORLD/disk" | cut -d' ' -f2 | grep .
@@ -30,51 +30,55 @@ beforeEach(() => {
   world = new StubWorld(plan);
   // Edit the scripts so that they use files in the test's directory, not the system files of this machine.
   for (const script of ['migrate.sh', 'rollback.sh', 'check.sh']) {
-    world.edit(script, /(?<=[ >="])(?:\/etc\/hosts|\/var\/lib\/nfs)(?![\w.-])/g, '$STUB_WORLD/$STUB_NODE$&');
-    world.edit(
+    world.editScript(
+      script,
+      /(?<=[ >="])(?:\/etc\/hosts|\/var\/lib\/nfs)(?![\w.-])/g,
+      '$STUB_WORLD/$STUB_NODE$&',
+    );
+    world.editScript(
       script,
       /(?<=node_(?:disable|restore)_nfs_server\(\) \{).*/g,
       ' set -- "${@:1:$#-1}" "${*: -1}-$this_node"',
     );
-    world.edit(script, /=\/data\b/g, `=${world.folder}/data`);
-    world.edit(script, /\/run\/resource-agents(?=\})/g, '$STUB_WORLD/states');
+    world.editScript(script, /=\/data\b/g, `=${world.folder}/data`);
+    world.editScript(script, /\/run\/resource-agents(?=\})/g, '$STUB_WORLD/states');
   }
   for (const node of ['node1', 'node2', 'node3']) {
-    world.lay(`${node}/etc/hosts`, '127.0.0.1 localhost');
-    world.lay(`${node}/var/lib/nfs/sm/client`, '');
+    world.writeFile(`${node}/etc/hosts`, '127.0.0.1 localhost');
+    world.writeFile(`${node}/var/lib/nfs/sm/client`, '');
   }
   mkdirSync(join(world.folder, 'data/share'), { recursive: true });
-  world.lay('disk', `node1 ${world.folder}/data\n`);
-  world.lay('mounts', `node1 ${world.folder}/data\n`);
-  world.lay('exports', world.folder + liveExport);
-  world.lay('statd', '4242\n');
+  world.writeFile('disk', `node1 ${world.folder}/data\n`);
+  world.writeFile('mounts', `node1 ${world.folder}/data\n`);
+  world.writeFile('exports', world.folder + liveExport);
+  world.writeFile('statd', '4242\n');
 });
 afterEach(() => world.remove());
 
 /** Runs shell commands that call functions of a generated script, with node1 as the active NFS server. */
-function callIn(script: string, commands: string) {
-  const state = `collect_node_functions; find_this_node; find_reachable_nodes; collect_node_facts; changing=no
+function callScriptOnActiveNode(script: string, commands: string) {
+  const state = `cache_source_of_remote_functions; find_this_node; find_reachable_nodes; collect_node_facts; changing=no
     pacemaker+=(['runs nfs-fs']=node1 ['runs nfs-server']=node1)`;
-  return world.call(script, `${standIns}\n${state}\n${commands}`);
+  return world.callScriptFunctions(script, `${nfsStubs}\n${state}\n${commands}`);
 }
 
-const listUnitChanges = () =>
+const listNfsServerUnitChanges = () =>
   world
-    .changes()
+    .listChangingCommands()
     .filter((call) => call.includes('nfs-server'))
     .sort();
 
 describe('the preflight for an NFS server', () => {
   function runPreflight() {
-    const { output, status } = callIn('migrate.sh', 'check_nfs_server; exit "$problems"');
+    const { output, status } = callScriptOnActiveNode('migrate.sh', 'check_nfs_server; exit "$problems"');
     // Remove the message that /dev/sdb1 does not exist, because a test machine does not have the shared disk.
     return { status, output: output.replace(/^.* the device \/dev\/sdb1 does not exist\..*\n/gm, '') };
   }
 
   it('accepts a server that runs as planned, and changes nothing', () => {
-    world.lay('fstab-options', 'noatime,noauto\n');
+    world.writeFile('fstab-options', 'noatime,noauto\n');
     expect(runPreflight()).toEqual({ output: '', status: 0 });
-    expect(world.changes()).toEqual([]);
+    expect(world.listChangingCommands()).toEqual([]);
   });
 
   it.each([
@@ -88,51 +92,52 @@ describe('the preflight for an NFS server', () => {
     ['exports', `WORLD${liveExport}/srv  <world>(ro)\n`, 'the export /srv * is not in kp2pcm.yaml', 0],
     ['exports', '', 'is not exported to 192.0.2.0/24 now', 0],
   ])('reports %s with %j', (file, text, message, problems) => {
-    world.lay(file, text.replace('WORLD', world.folder));
+    world.writeFile(file, text.replace('WORLD', world.folder));
     expect(runPreflight()).toEqual({ output: expect.stringContaining(message), status: problems });
   });
 });
 
 describe('the cutover of an NFS server', () => {
-  const takeOver = () => callIn('migrate.sh', 'find_active_nodes; take_over_nfs_server; configure_nfs_nodes');
-  const giveBack = () =>
-    callIn(
+  const runNfsCutover = () =>
+    callScriptOnActiveNode('migrate.sh', 'find_active_nodes; take_over_nfs_server; configure_nfs_nodes');
+  const runNfsRollback = () =>
+    callScriptOnActiveNode(
       'rollback.sh',
       'move_nfs_state_to_local_disk; return_nfs_server_to_systemd; warn_if_nfs_state_on_shared_disk',
     );
   const scopeFile = 'files/node2/etc/systemd/system/nfs-server.service.d/kp2pcm.conf';
 
   it('stops the other servers, never the active one, and prepares the notification of clients', () => {
-    expect(takeOver().status).toBe(0);
-    expect(world.calls('systemctl').filter(({ words }) => words.includes('disable'))).toHaveLength(3);
-    expect(listUnitChanges()).toEqual(
+    expect(runNfsCutover().status).toBe(0);
+    expect(world.listCalls('systemctl').filter(({ words }) => words.includes('disable'))).toHaveLength(3);
+    expect(listNfsServerUnitChanges()).toEqual(
       ['node2', 'node3'].map((node) => `${node}: systemctl stop nfs-server.service rpc-statd.service`),
     );
     expect(readlinkSync(join(world.folder, 'data/nfsinfo/statd'))).toBe('.');
-    expect(world.read('node2/etc/hosts')).toMatch(
+    expect(world.readFile('node2/etc/hosts')).toMatch(
       /^127.0.0.1 localhost\n192\.0\.2\.200 nfs-192-0-2-200 #.*\n$/,
     );
   });
 
   it('is undone by rollback.sh, even if it has run twice', () => {
-    takeOver();
-    world.layUnit('inactive', 'disabled');
-    expect(takeOver().status).toBe(0);
-    world.lay('calls', '');
-    expect(giveBack()).toMatchObject({ status: 0, output: expect.not.stringContaining('!!') });
-    expect(listUnitChanges()).toEqual(
+    runNfsCutover();
+    world.setKeepalivedUnitState('inactive', 'disabled');
+    expect(runNfsCutover().status).toBe(0);
+    world.writeFile('calls', '');
+    expect(runNfsRollback()).toMatchObject({ status: 0, output: expect.not.stringContaining('!!') });
+    expect(listNfsServerUnitChanges()).toEqual(
       ['node1', 'node2', 'node3'].map((node) => `${node}: systemctl start nfs-server.service`),
     );
-    expect(world.calls('systemctl').filter(({ words }) => words.includes('enable'))).toHaveLength(3);
-    expect(world.read('node2/etc/hosts')).toBe('127.0.0.1 localhost\n');
+    expect(world.listCalls('systemctl').filter(({ words }) => words.includes('enable'))).toHaveLength(3);
+    expect(world.readFile('node2/etc/hosts')).toBe('127.0.0.1 localhost\n');
   });
 
   /** Simulates how the nfsserver agent mounts /var/lib/nfs from the shared disk. A symbolic link replaces the mount. */
-  function mountSharedState(): void {
+  function mountSharedNfsState(): void {
     const [local, shared] = [join(world.folder, 'node1/var/lib/nfs'), join(world.folder, 'data/nfsinfo')];
     renameSync(local, shared);
     symlinkSync(shared, local);
-    world.lay('data/nfsinfo/etab', 'the exports');
+    world.writeFile('data/nfsinfo/etab', 'the exports');
   }
 
   const helperCalls = ['stop', 'start'].map(
@@ -141,37 +146,41 @@ describe('the cutover of an NFS server', () => {
   );
 
   it('is followed by a note until the server uses the shared state', () => {
-    expect(callIn('check.sh', 'check_nfs_state').output).toContain('pcs resource restart nfs-server');
-    mountSharedState();
-    expect(callIn('check.sh', 'check_nfs_state').output).toMatch(/^ok /);
+    expect(callScriptOnActiveNode('check.sh', 'check_nfs_state').output).toContain(
+      'pcs resource restart nfs-server',
+    );
+    mountSharedNfsState();
+    expect(callScriptOnActiveNode('check.sh', 'check_nfs_state').output).toMatch(/^ok /);
   });
 
   it('is undone without a restart of the server after the state has moved to the shared disk', () => {
-    mountSharedState();
-    expect(giveBack()).toMatchObject({ status: 0, output: expect.not.stringContaining('!!') });
-    expect(world.changes()).toEqual(helperCalls);
-    expect(world.read('node1/var/lib/nfs/etab')).toBe('the exports');
-    expect(world.read('node1/var/lib/nfs/sm/client')).toBe('');
-    expect(callIn('check.sh', 'check_nfs_state').output).toMatch(/^note /);
+    mountSharedNfsState();
+    expect(runNfsRollback()).toMatchObject({ status: 0, output: expect.not.stringContaining('!!') });
+    expect(world.listChangingCommands()).toEqual(helperCalls);
+    expect(world.readFile('node1/var/lib/nfs/etab')).toBe('the exports');
+    expect(world.readFile('node1/var/lib/nfs/sm/client')).toBe('');
+    expect(callScriptOnActiveNode('check.sh', 'check_nfs_state').output).toMatch(/^note /);
   });
 
   it('is undone with a warning, and with all daemons running, if the shared state cannot be unmounted', () => {
-    mountSharedState();
-    world.lay('busy', '');
-    expect(giveBack().output).toMatch(/!! node1: .* is still mounted from the shared disk/);
-    expect(world.changes()).toEqual(helperCalls);
+    mountSharedNfsState();
+    world.writeFile('busy', '');
+    expect(runNfsRollback().output).toMatch(/!! node1: .* is still mounted from the shared disk/);
+    expect(world.listChangingCommands()).toEqual(helperCalls);
   });
 
   it.each([
     ['name="nfs_server_scope"', true],
     ['name="nfs_ip"', false],
   ])('sets the scope in one way only if the agent has %s', (metadata, hasParameter) => {
-    world.lay('ocf/resource.d/heartbeat/nfsserver', metadata);
+    world.writeFile('ocf/resource.d/heartbeat/nfsserver', metadata);
     const commands =
       'OCF_ROOT=$STUB_WORLD/ocf; for_each_pcs_or_cibadmin_command plan queue_plan_command; configure_nfs_nodes';
-    const { output } = callIn('migrate.sh', commands);
+    const { output } = callScriptOnActiveNode('migrate.sh', commands);
     expect(output.includes('nfs_server_scope=nfs-192.0.2.200')).toBe(hasParameter);
-    expect(world.read(scopeFile)?.includes('echo nfs-192.0.2.200 >')).toBe(hasParameter ? undefined : true);
+    expect(world.readFile(scopeFile)?.includes('echo nfs-192.0.2.200 >')).toBe(
+      hasParameter ? undefined : true,
+    );
   });
 
   it.skipIf(!requireTool('crm_resource'))('lets the real agent nfsnotify find itself started', () => {
@@ -184,13 +193,13 @@ describe('the cutover of an NFS server', () => {
       OCF_RESOURCE_INSTANCE: 'nfs-notify',
       HA_RSCTMP: join(world.folder, 'states'),
     };
-    const monitor = () =>
+    const runNfsnotifyMonitor = () =>
       spawnSync('/usr/lib/ocf/resource.d/heartbeat/nfsnotify', ['monitor'], { env }).status;
     try {
-      world.lay('statd', `${statd.pid}\n`);
-      expect(monitor()).toBe(7);
-      takeOver();
-      expect(monitor()).toBe(0);
+      world.writeFile('statd', `${statd.pid}\n`);
+      expect(runNfsnotifyMonitor()).toBe(7);
+      runNfsCutover();
+      expect(runNfsnotifyMonitor()).toBe(0);
     } finally {
       statd.kill();
     }
@@ -198,8 +207,8 @@ describe('the cutover of an NFS server', () => {
 });
 
 it('check.sh finds the disk at another directory of another node', () => {
-  const checkMounts = () => callIn('check.sh', 'check_mounts; exit "$problems"');
+  const checkMounts = () => callScriptOnActiveNode('check.sh', 'check_mounts; exit "$problems"');
   expect(checkMounts().status).toBe(0);
-  world.lay('disk', 'node2 /var/lib/nfs\n');
+  world.writeFile('disk', 'node2 /var/lib/nfs\n');
   expect(checkMounts()).toEqual({ status: 1, output: expect.stringContaining('is mounted on node2, where') });
 });

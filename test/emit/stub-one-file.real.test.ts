@@ -2,8 +2,8 @@ import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Plan } from '../../src/plan/plan.ts';
-import { planNodes, translateAlone } from '../memory-tree.ts';
-import { vrrpInstance, vrrpPair } from '../vrrp-instance.ts';
+import { planNodes, translateSingleFile } from '../memory-tree.ts';
+import { renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
 import { samplePlans } from './sample-plans.ts';
 import { StubWorld } from './stub-world.ts';
 
@@ -16,90 +16,92 @@ afterEach(() => {
  * Returns simulated nodes on which migrate.sh is the only script. The other generated scripts are moved to `emitted/`,
  * so that tests can compare with them.
  */
-function createWorld(plan: Plan): StubWorld {
+function simulateNodesWithOneScript(plan: Plan): StubWorld {
   const world = new StubWorld(plan);
   worlds.push(world);
   for (const name of ['backup.sh', 'rollback.sh', 'check.sh']) {
-    world.lay(`emitted/${name}`, world.read(`scripts/${name}`) ?? '');
+    world.writeFile(`emitted/${name}`, world.readFile(`scripts/${name}`) ?? '');
     rmSync(join(world.folder, 'scripts', name));
   }
   return world;
 }
 
 const listScripts = (world: StubWorld) => readdirSync(join(world.folder, 'scripts')).sort();
-const backUp = ['--step', 'backup', '--yes'];
+const backupOptions = ['--step', 'backup', '--yes'];
 
 describe('migrate.sh without the other scripts', () => {
-  const pair = planNodes(vrrpPair(), { agents: 'standard' }).plan;
+  const pair = planNodes(renderVrrpPair(), { agents: 'standard' }).plan;
 
   it('writes rollback.sh beside itself, and with check.sh to every node, before its first step', () => {
-    const world = createWorld(pair);
-    const { status, output } = world.run('migrate.sh', backUp);
+    const world = simulateNodesWithOneScript(pair);
+    const { status, output } = world.runScript('migrate.sh', backupOptions);
     expect(status, output).toBe(0);
     expect(output).toMatch(/^Wrote \S+\/scripts\/rollback\.sh\..*\n== backup$/m);
     expect(listScripts(world)).toEqual(['migrate.sh', 'rollback.sh']);
     for (const path of ['scripts/rollback.sh', 'work/scripts/rollback.sh', 'copies/lb2/scripts/rollback.sh'])
-      expect(world.read(path) === world.read('emitted/rollback.sh'), path).toBe(true);
-    expect(world.read('copies/lb2/scripts/check.sh') === world.read('emitted/check.sh')).toBe(true);
+      expect(world.readFile(path) === world.readFile('emitted/rollback.sh'), path).toBe(true);
+    expect(world.readFile('copies/lb2/scripts/check.sh') === world.readFile('emitted/check.sh')).toBe(true);
   });
 
   it('writes nothing in preflight and in a dry run', () => {
-    const world = createWorld(pair);
+    const world = simulateNodesWithOneScript(pair);
     for (const options of [['--step', 'preflight'], ['--dry-run']]) {
-      const { status, output } = world.run('migrate.sh', options);
+      const { status, output } = world.runScript('migrate.sh', options);
       expect(status, output).toBe(0);
     }
     expect(listScripts(world)).toEqual(['migrate.sh']);
   });
 
   it('keeps each different rollback.sh under a number, and does not keep its own again', () => {
-    const world = createWorld(pair);
+    const world = simulateNodesWithOneScript(pair);
     for (const text of ['first\n', 'second\n']) {
-      world.lay('scripts/rollback.sh', text);
-      expect(world.run('migrate.sh', backUp).output).toMatch(/was a different file\. It is kept as /);
+      world.writeFile('scripts/rollback.sh', text);
+      expect(world.runScript('migrate.sh', backupOptions).output).toMatch(
+        /was a different file\. It is kept as /,
+      );
     }
-    world.run('migrate.sh', backUp);
+    world.runScript('migrate.sh', backupOptions);
     expect(listScripts(world)).toEqual(['migrate.sh', 'rollback.sh', 'rollback.sh.1', 'rollback.sh.2']);
-    expect([1, 2].map((number) => world.read(`scripts/rollback.sh.${number}`))).toEqual([
+    expect([1, 2].map((number) => world.readFile(`scripts/rollback.sh.${number}`))).toEqual([
       'first\n',
       'second\n',
     ]);
   });
 
   it('uses the rollback.sh of an output directory, or the one given, and writes none with --no-rollback', () => {
-    const own = `PLAN_ID=${pair.planId}\n# reviewed\n`;
-    const directory = createWorld(pair);
-    directory.lay('scripts/kp2pcm.sha256', '');
-    directory.lay('scripts/rollback.sh', own);
-    directory.run('migrate.sh', backUp);
-    expect([directory.read('scripts/rollback.sh'), directory.read('work/scripts/rollback.sh')]).toEqual([
-      own,
-      own,
-    ]);
+    const reviewedScript = `PLAN_ID=${pair.planId}\n# reviewed\n`;
+    const directory = simulateNodesWithOneScript(pair);
+    directory.writeFile('scripts/kp2pcm.sha256', '');
+    directory.writeFile('scripts/rollback.sh', reviewedScript);
+    directory.runScript('migrate.sh', backupOptions);
+    expect([
+      directory.readFile('scripts/rollback.sh'),
+      directory.readFile('work/scripts/rollback.sh'),
+    ]).toEqual([reviewedScript, reviewedScript]);
 
-    const world = createWorld(pair);
-    world.lay('given.sh', own);
-    world.run('migrate.sh', [...backUp, '--rollback', join(world.folder, 'given.sh')]);
-    expect(world.read('work/scripts/rollback.sh')).toBe(own);
-    expect(world.run('migrate.sh', [...backUp, '--no-rollback']).status).toBe(0);
+    const world = simulateNodesWithOneScript(pair);
+    world.writeFile('given.sh', reviewedScript);
+    world.runScript('migrate.sh', [...backupOptions, '--rollback', join(world.folder, 'given.sh')]);
+    expect(world.readFile('work/scripts/rollback.sh')).toBe(reviewedScript);
+    expect(world.runScript('migrate.sh', [...backupOptions, '--no-rollback']).status).toBe(0);
     expect(listScripts(world)).toEqual(['migrate.sh']);
   });
 
   it('passes an edited unit name on to the scripts that it writes', () => {
-    const world = createWorld(pair);
-    world.edit('migrate.sh', /^KEEPALIVED_UNIT=.*/m, 'KEEPALIVED_UNIT=vrrp.service');
-    world.run('migrate.sh', backUp);
+    const world = simulateNodesWithOneScript(pair);
+    world.editScript('migrate.sh', /^KEEPALIVED_UNIT=.*/m, 'KEEPALIVED_UNIT=vrrp.service');
+    world.runScript('migrate.sh', backupOptions);
     for (const path of ['scripts/rollback.sh', 'work/scripts/check.sh'])
-      expect(world.read(path)).toMatch(/^KEEPALIVED_UNIT=vrrp\.service$/m);
+      expect(world.readFile(path)).toMatch(/^KEEPALIVED_UNIT=vrrp\.service$/m);
   });
 
   it('stops in preflight if bash reads it from a pipe', () => {
-    const world = createWorld(pair);
-    world.lay('piped', 'bash <(cat "$STUB_WORLD/scripts/migrate.sh") --step preflight,cutover --yes\n');
-    const { status, output } = world.run('../piped', []);
+    const world = simulateNodesWithOneScript(pair);
+    world.writeFile('piped', 'bash <(cat "$STUB_WORLD/scripts/migrate.sh") --step preflight,cutover --yes\n');
+    const { status, output } = world.runScript('../piped', []);
     expect(status).toBe(1);
     expect(output).toContain('cannot write rollback.sh, because bash reads it from a pipe');
-    expect(world.changes()).toEqual([]);
+    expect(world.listChangingCommands()).toEqual([]);
   });
 
   it('prints the scripts of every sample plan byte for byte, also where a value looks like a heading', () => {
@@ -110,77 +112,87 @@ describe('migrate.sh without the other scripts', () => {
       files: [{ path: '/etc/x', mode: '0644', content: lookalike, why: 'a file' }],
     };
     for (const [name, plan] of Object.entries({ ...samplePlans, hostile })) {
-      const world = createWorld(plan);
+      const world = simulateNodesWithOneScript(plan);
       for (const script of ['rollback', 'check']) {
-        const { output } = world.call('migrate.sh', `print_${script}_script`);
-        expect(output === world.read(`emitted/${script}.sh`), `${name}: ${script}.sh`).toBe(true);
+        const { output } = world.callScriptFunctions('migrate.sh', `print_${script}_script`);
+        expect(output === world.readFile(`emitted/${script}.sh`), `${name}: ${script}.sh`).toBe(true);
       }
     }
   });
 });
 
 describe('assumed node names', () => {
-  const fileOf = (priority: number, lines: readonly string[] = []) =>
-    vrrpInstance({ priority, lines, addresses: ['192.0.2.50/24'] });
+  const buildKeepalivedConf = (priority: number, lines: readonly string[] = []) =>
+    renderVrrpInstance({ priority, lines, addresses: ['192.0.2.50/24'] });
 
-  function createNodes(text: string): StubWorld {
-    const { plan } = translateAlone(text, { agents: 'standard' });
+  function simulateNodesFromOneConfig(text: string): StubWorld {
+    const { plan } = translateSingleFile(text, { agents: 'standard' });
     if (!plan) throw new Error('no plan');
-    const world = createWorld(plan);
-    world.lay('hosts', '192.0.2.1 lb1\n192.0.2.2 lb2\n192.0.2.3 lb3\n');
-    world.lay('addresses', [1, 2, 3].map((number) => `lb${number} 192.0.2.${number} eth0 24\n`).join(''));
+    const world = simulateNodesWithOneScript(plan);
+    world.writeFile('hosts', '192.0.2.1 lb1\n192.0.2.2 lb2\n192.0.2.3 lb3\n');
+    world.writeFile(
+      'addresses',
+      [1, 2, 3].map((number) => `lb${number} 192.0.2.${number} eth0 24\n`).join(''),
+    );
     return world;
   }
 
-  const runOn = (world: StubWorld, node: string, script: string, options: readonly string[]) =>
-    world.run(script, options, { STUB_NODE: node });
+  const runScriptOnNode = (world: StubWorld, node: string, script: string, options: readonly string[]) =>
+    world.runScript(script, options, { STUB_NODE: node });
 
-  const readNames = (world: StubWorld) => world.read('work/scripts/rollback.sh')?.match(/(?<=^NODE\d=)\S+/gm);
+  const readNodeNamesFromRollback = (world: StubWorld) =>
+    world.readFile('work/scripts/rollback.sh')?.match(/(?<=^NODE\d=)\S+/gm);
 
   it('are the name of this machine and of --peer, in the cluster and in the written scripts', () => {
-    const world = createNodes(fileOf(100));
-    const { status, output } = runOn(world, 'lb2', 'migrate.sh', [...backUp, '--peer', 'lb1']);
+    const world = simulateNodesFromOneConfig(buildKeepalivedConf(100));
+    const { status, output } = runScriptOnNode(world, 'lb2', 'migrate.sh', [
+      ...backupOptions,
+      '--peer',
+      'lb1',
+    ]);
     expect(status, output).toBe(0);
-    expect(readNames(world)).toEqual(['lb2', 'lb1']);
-    expect(world.read('work/scripts/migrate.sh')).toMatch(/^CLUSTER_NAME=lb1-lb2$/m);
-    expect(runOn(world, 'lb1', 'migrate.sh', ['--dry-run', '--step', 'cluster']).output).toContain(
+    expect(readNodeNamesFromRollback(world)).toEqual(['lb2', 'lb1']);
+    expect(world.readFile('work/scripts/migrate.sh')).toMatch(/^CLUSTER_NAME=lb1-lb2$/m);
+    expect(runScriptOnNode(world, 'lb1', 'migrate.sh', ['--dry-run', '--step', 'cluster']).output).toContain(
       '+ pcs cluster setup lb1-lb2 lb2 addr=192.0.2.2 lb1 addr=192.0.2.1 ',
     );
     // Check that both copies of rollback.sh know the real node names. The copy from the output directory reads them
     // from the state files. The copy that migrate.sh wrote contains them, so it works without state files.
-    expect(runOn(world, 'lb1', '../emitted/rollback.sh', ['--dry-run']).output).toContain("'lb2 lb1'");
+    expect(runScriptOnNode(world, 'lb1', '../emitted/rollback.sh', ['--dry-run']).output).toContain(
+      "'lb2 lb1'",
+    );
     rmSync(join(world.folder, 'work'), { recursive: true });
-    expect(runOn(world, 'lb1', 'rollback.sh', ['--dry-run']).output).toContain("'lb2 lb1'");
+    expect(runScriptOnNode(world, 'lb1', 'rollback.sh', ['--dry-run']).output).toContain("'lb2 lb1'");
   });
 
   it('stay the same when the script runs again on the other node', () => {
-    const world = createNodes(fileOf(150));
-    runOn(world, 'lb1', 'migrate.sh', [...backUp, '--peer', 'lb2']);
-    expect(runOn(world, 'lb2', 'migrate.sh', [...backUp, '--peer', 'lb1']).status).toBe(0);
-    expect(readNames(world)).toEqual(['lb1', 'lb2']);
+    const world = simulateNodesFromOneConfig(buildKeepalivedConf(150));
+    runScriptOnNode(world, 'lb1', 'migrate.sh', [...backupOptions, '--peer', 'lb2']);
+    expect(runScriptOnNode(world, 'lb2', 'migrate.sh', [...backupOptions, '--peer', 'lb1']).status).toBe(0);
+    expect(readNodeNamesFromRollback(world)).toEqual(['lb1', 'lb2']);
   });
 
   it('give the priority of the file to the node that has it, wherever the script runs', () => {
-    const world = createNodes(fileOf(150, ['state MASTER']));
-    world.lay('etc/lb1/keepalived.conf', fileOf(150));
-    world.lay('etc/lb2/keepalived.conf', fileOf(100));
-    const { output } = runOn(world, 'lb2', 'migrate.sh', [...backUp, '--peer', 'lb1']);
+    const world = simulateNodesFromOneConfig(buildKeepalivedConf(150, ['state MASTER']));
+    world.writeFile('etc/lb1/keepalived.conf', buildKeepalivedConf(150));
+    world.writeFile('etc/lb2/keepalived.conf', buildKeepalivedConf(100));
+    const { output } = runScriptOnNode(world, 'lb2', 'migrate.sh', [...backupOptions, '--peer', 'lb1']);
     expect(output).toContain('lb1 is NODE1 of the plan, because it has the priority VI_1 150.');
-    expect(readNames(world)).toEqual(['lb1', 'lb2']);
+    expect(readNodeNamesFromRollback(world)).toEqual(['lb1', 'lb2']);
   });
 
   it('follow the unicast addresses, in whatever order the peers are given', () => {
     const unicast = ['unicast_src_ip 192.0.2.2', 'unicast_peer {', '192.0.2.3', '192.0.2.1', '}'];
-    const world = createNodes(fileOf(100, unicast));
-    runOn(world, 'lb1', 'migrate.sh', [...backUp, '--peer', 'lb3', '--peer', 'lb2']);
-    expect(readNames(world)).toEqual(['lb2', 'lb3', 'lb1']);
+    const world = simulateNodesFromOneConfig(buildKeepalivedConf(100, unicast));
+    runScriptOnNode(world, 'lb1', 'migrate.sh', [...backupOptions, '--peer', 'lb3', '--peer', 'lb2']);
+    expect(readNodeNamesFromRollback(world)).toEqual(['lb2', 'lb3', 'lb1']);
   });
 
   it('are used as they are where somebody has edited them', () => {
-    const world = createNodes(fileOf(100));
-    world.edit('migrate.sh', /^NODE1=node1(.*)\nNODE2=node2/m, 'NODE1=lb2$1\nNODE2=lb1');
-    expect(runOn(world, 'lb1', 'migrate.sh', backUp).status).toBe(0);
-    expect(readNames(world)).toEqual(['lb2', 'lb1']);
+    const world = simulateNodesFromOneConfig(buildKeepalivedConf(100));
+    world.editScript('migrate.sh', /^NODE1=node1(.*)\nNODE2=node2/m, 'NODE1=lb2$1\nNODE2=lb1');
+    expect(runScriptOnNode(world, 'lb1', 'migrate.sh', backupOptions).status).toBe(0);
+    expect(readNodeNamesFromRollback(world)).toEqual(['lb2', 'lb1']);
   });
 
   it.each([
@@ -190,16 +202,16 @@ describe('assumed node names', () => {
     [['--peer', '192.0.2.2'], /192\.0\.2\.2 is not a host name/],
     [['--peer', 'a;b'], /'a;b' is not a host name/],
   ])('stop the script before it does anything, with %j', (options, message) => {
-    const world = createNodes(fileOf(100));
-    const { status, output } = runOn(world, 'lb1', 'migrate.sh', ['--yes', ...options]);
+    const world = simulateNodesFromOneConfig(buildKeepalivedConf(100));
+    const { status, output } = runScriptOnNode(world, 'lb1', 'migrate.sh', ['--yes', ...options]);
     expect(status).toBe(1);
     expect(output).toMatch(message);
-    expect(world.calls('ssh')).toEqual([]);
+    expect(world.listCalls('ssh')).toEqual([]);
     expect(existsSync(join(world.folder, 'work'))).toBe(false);
   });
 
   it('are asked for on a terminal', () => {
-    const world = createNodes(fileOf(100));
+    const world = simulateNodesFromOneConfig(buildKeepalivedConf(100));
     const program = `import os, pty, sys
 pid, terminal = pty.fork()
 if pid == 0:
@@ -211,9 +223,11 @@ try:
 except OSError:
     os.waitpid(pid, 0)
 `;
-    world.lay('terminal.py', program);
-    world.lay('on-terminal', 'python3 "$STUB_WORLD/terminal.py"\n');
-    expect(runOn(world, 'lb1', '../on-terminal', []).output).toContain('Names of the others (uname -n):');
-    expect(readNames(world)).toEqual(['lb1', 'lb2']);
+    world.writeFile('terminal.py', program);
+    world.writeFile('on-terminal', 'python3 "$STUB_WORLD/terminal.py"\n');
+    expect(runScriptOnNode(world, 'lb1', '../on-terminal', []).output).toContain(
+      'Names of the others (uname -n):',
+    );
+    expect(readNodeNamesFromRollback(world)).toEqual(['lb1', 'lb2']);
   });
 });

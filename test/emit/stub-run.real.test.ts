@@ -6,7 +6,7 @@ import { StubWorld } from './stub-world.ts';
 
 const worlds: StubWorld[] = [];
 
-function worldOf(name: string): { readonly world: StubWorld; readonly plan: Plan } {
+function createSimulatedNodes(name: string): { readonly world: StubWorld; readonly plan: Plan } {
   const plan = samplePlans[name];
   if (!plan) throw new Error(`no sample plan ${name}`);
   const world = new StubWorld(plan);
@@ -15,7 +15,7 @@ function worldOf(name: string): { readonly world: StubWorld; readonly plan: Plan
 }
 
 /** Returns two simulated nodes. The first VIP is on vrrp.51, the interface that Keepalived creates for `use_vmac`. */
-function leavingWorld() {
+function simulateNodesWithVmac() {
   const sample = samplePlans['pair'];
   if (!sample) throw new Error('no sample plan');
   const instances = sample.instances.map((instance) => ({
@@ -26,7 +26,7 @@ function leavingWorld() {
   }));
   const world = new StubWorld({ ...sample, instances });
   worlds.push(world);
-  world.lay('addresses', 'lb1 192.0.2.50 vrrp.51 24\nlb1 192.0.2.51 eth0 32\n');
+  world.writeFile('addresses', 'lb1 192.0.2.50 vrrp.51 24\nlb1 192.0.2.51 eth0 32\n');
   return { world };
 }
 
@@ -34,171 +34,188 @@ afterEach(() => {
   for (const world of worlds.splice(0)) world.remove();
 });
 
-const pcsCalls = (world: StubWorld) => world.calls('pcs').map(({ words }) => ['pcs', ...words]);
+const listPcsCalls = (world: StubWorld) => world.listCalls('pcs').map(({ words }) => ['pcs', ...words]);
 
-const offline = (world: StubWorld) =>
-  pcsCalls(world)
+const listPcsCallsOnCibFile = (world: StubWorld) =>
+  listPcsCalls(world)
     .filter(([, option]) => option === '-f')
     .map(([program, , , ...words]) => [program, ...words]);
 
-const configureOf = (plan: Plan) =>
+const listConfigureCommands = (plan: Plan) =>
   plan.commands.filter(({ step }) => step === 'configure').map(({ argv }) => argv);
 
-const online = (plan: Plan) =>
+const buildStatusWithAllNodesOnline = (plan: Plan) =>
   `<x>${plan.nodes.map(({ name }) => `\n<node name="${name}" id="1" online="true"/>`).join('')}\n</x>`;
 
 describe('migrate.sh with stubs for its tools', () => {
   it('hands pcs exactly the words of the plan in the step configure, whatever is in them', () => {
-    const { world, plan } = worldOf('hostile strings');
-    const { status, output } = world.run('migrate.sh', ['--step', 'configure', '--yes']);
+    const { world, plan } = createSimulatedNodes('hostile strings');
+    const { status, output } = world.runScript('migrate.sh', ['--step', 'configure', '--yes']);
     expect(output).toMatch(/Done\./);
     expect(status).toBe(0);
-    expect(offline(world)).toEqual(configureOf(plan));
-    expect(world.changes().at(-1)).toMatch(/cibadmin --replace --scope configuration/);
+    expect(listPcsCallsOnCibFile(world)).toEqual(listConfigureCommands(plan));
+    expect(world.listChangingCommands().at(-1)).toMatch(/cibadmin --replace --scope configuration/);
     expect(existsSync('/tmp/kp2pcm-injected')).toBe(false);
   });
 
   it('puts in the names that an operator has written at its head, and the new name of the fencing property', () => {
-    const { world } = worldOf('single file');
-    world.edit('migrate.sh', /^NODE2=.*$/m, "NODE2='lb2.example.net'");
-    world.run('migrate.sh', ['--step', 'configure', '--yes'], { STUB_PACEMAKER: '3.0.2' });
+    const { world } = createSimulatedNodes('single file');
+    world.editScript('migrate.sh', /^NODE2=.*$/m, "NODE2='lb2.example.net'");
+    world.runScript('migrate.sh', ['--step', 'configure', '--yes'], { STUB_PACEMAKER: '3.0.2' });
     const prefers = ['pcs', 'constraint', 'location', 'VI_1', 'prefers', 'node1=150', 'lb2.example.net=100'];
-    expect(offline(world)).toContainEqual(prefers);
-    expect(offline(world)[0]?.slice(0, 4)).toEqual(['pcs', 'property', 'set', 'fencing-enabled=false']);
+    expect(listPcsCallsOnCibFile(world)).toContainEqual(prefers);
+    expect(listPcsCallsOnCibFile(world)[0]?.slice(0, 4)).toEqual([
+      'pcs',
+      'property',
+      'set',
+      'fencing-enabled=false',
+    ]);
   });
 
   it('pushes a configuration once: run again, it leaves the cluster alone', () => {
-    const { world, plan } = worldOf('pair');
-    const configure = () => world.run('migrate.sh', ['--step', 'configure', '--yes']);
-    expect(configure().status).toBe(0);
-    world.lay('cib', plan.resources.map(({ id }) => `<primitive id="${id}"/>\n`).join(''));
-    const before = pcsCalls(world).length;
-    const { status, output } = configure();
+    const { world, plan } = createSimulatedNodes('pair');
+    const runConfigureStep = () => world.runScript('migrate.sh', ['--step', 'configure', '--yes']);
+    expect(runConfigureStep().status).toBe(0);
+    world.writeFile('cib', plan.resources.map(({ id }) => `<primitive id="${id}"/>\n`).join(''));
+    const before = listPcsCalls(world).length;
+    const { status, output } = runConfigureStep();
     expect(output).toMatch(/already has this configuration/);
     expect(status).toBe(0);
-    expect(pcsCalls(world)).toHaveLength(before);
+    expect(listPcsCalls(world)).toHaveLength(before);
     // Change a priority in migrate.sh. The VIPs stay the same, but the script must notice that the cluster has a
     // different configuration.
-    world.edit('migrate.sh', /lb1=1150/, 'lb1=1160');
-    expect(configure().output).toMatch(/and this plan did not create them/);
+    world.editScript('migrate.sh', /lb1=1150/, 'lb1=1160');
+    expect(runConfigureStep().output).toMatch(/and this plan did not create them/);
   });
 
   it('leaves the properties of a cluster with other resources alone, and stops at resources of the same name', () => {
-    const { world, plan } = worldOf('pair');
-    world.lay('cib', '<primitive id="database"/>\n');
-    expect(world.run('migrate.sh', ['--step', 'configure', '--yes']).output).toMatch(
+    const { world, plan } = createSimulatedNodes('pair');
+    world.writeFile('cib', '<primitive id="database"/>\n');
+    expect(world.runScript('migrate.sh', ['--step', 'configure', '--yes']).output).toMatch(
       /its properties are kept/,
     );
-    const set = offline(world).filter(([, word]) => word === 'property');
+    const set = listPcsCallsOnCibFile(world).filter(([, word]) => word === 'property');
     expect(set).toEqual([]);
-    const other = worldOf('pair').world;
-    other.lay('cib', `<primitive id="${plan.resources[0]?.id}"/>\n`);
-    const { status, output } = other.run('migrate.sh', ['--step', 'configure', '--yes']);
+    const other = createSimulatedNodes('pair').world;
+    other.writeFile('cib', `<primitive id="${plan.resources[0]?.id}"/>\n`);
+    const { status, output } = other.runScript('migrate.sh', ['--step', 'configure', '--yes']);
     expect(status).toBe(1);
     expect(output).toMatch(/some of the resources/);
-    expect(offline(other)).toEqual([]);
+    expect(listPcsCallsOnCibFile(other)).toEqual([]);
   });
 
   it('pushes nothing when the cluster would move what runs', () => {
-    const { world } = worldOf('pair');
-    world.lay('simulation', ' * Move       database     ( lb1 -> lb2 )\n');
-    const { status, output } = world.run('migrate.sh', ['--step', 'configure', '--yes']);
+    const { world } = createSimulatedNodes('pair');
+    world.writeFile('simulation', ' * Move       database     ( lb1 -> lb2 )\n');
+    const { status, output } = world.runScript('migrate.sh', ['--step', 'configure', '--yes']);
     expect(status).toBe(1);
     expect(output).toMatch(/Move {7}database/);
-    expect(world.changes().filter((call) => call.includes('--replace'))).toEqual([]);
+    expect(world.listChangingCommands().filter((call) => call.includes('--replace'))).toEqual([]);
   });
 
   it('hands pcs the words of the plan in the step cluster, and the password on standard input only', () => {
-    const { world, plan } = worldOf('pair');
-    world.lay('password', 's3cr3t word\n');
-    world.lay('status', online(plan));
+    const { world, plan } = createSimulatedNodes('pair');
+    world.writeFile('password', 's3cr3t word\n');
+    world.writeFile('status', buildStatusWithAllNodesOnline(plan));
     const options = ['--step', 'cluster', '--yes', '--password-file', `${world.folder}/password`];
-    const { status, output } = world.run('migrate.sh', options);
+    const { status, output } = world.runScript('migrate.sh', options);
     expect(status).toBe(0);
     const planned = plan.commands.filter(({ step }) => step === 'cluster').map(({ argv }) => argv);
     expect(
-      pcsCalls(world).filter((words) => !['status', 'destroy', 'start'].some((word) => words.includes(word))),
+      listPcsCalls(world).filter(
+        (words) => !['status', 'destroy', 'start'].some((word) => words.includes(word)),
+      ),
     ).toEqual(planned);
-    expect(world.read('authorized')).toBe('s3cr3t word\n');
-    for (const text of [output, world.read('work/migrate.log'), world.read('calls')])
+    expect(world.readFile('authorized')).toBe('s3cr3t word\n');
+    for (const text of [output, world.readFile('work/migrate.log'), world.readFile('calls')])
       expect(text).not.toContain('s3cr3t');
   });
 
   it('shows with --dry-run a way back without a node', () => {
-    const { output } = worldOf('pair').world.run('rollback.sh', ['--dry-run', '--without', 'lb2']);
+    const { output } = createSimulatedNodes('pair').world.runScript('rollback.sh', [
+      '--dry-run',
+      '--without',
+      'lb2',
+    ]);
     expect(output).toMatch(/start keepalived\.service at the same moment on lb1\n/);
     expect(output).not.toMatch(/lb2/);
   });
 
   it.each(Object.keys(samplePlans))('shows with --dry-run what it would do, and does nothing: %s', (name) => {
-    const { world, plan } = worldOf(name);
-    const { status, output } = world.run('migrate.sh', ['--dry-run']);
+    const { world, plan } = createSimulatedNodes(name);
+    const { status, output } = world.runScript('migrate.sh', ['--dry-run']);
     expect(status).toBe(0);
-    expect(world.shownWords(output)).toEqual(configureOf(plan));
+    expect(world.parseDryRunPcsCommands(output)).toEqual(listConfigureCommands(plan));
     for (const script of name === 'pair' ? ['backup.sh', 'rollback.sh'] : [])
-      expect(world.run(script, ['--dry-run'])).toMatchObject({
+      expect(world.runScript(script, ['--dry-run'])).toMatchObject({
         status: 0,
         output: expect.stringMatching(/^\+ /m),
       });
-    expect(world.changes()).toEqual([]);
-    expect(world.read('lock')).toBeUndefined();
+    expect(world.listChangingCommands()).toEqual([]);
+    expect(world.readFile('lock')).toBeUndefined();
   });
 
   it('shows with --dry-run all steps on a machine that reaches no node', () => {
-    const { world } = worldOf('pair');
-    world.lay('hook', 'if [[ $name == uname ]]; then STUB_NODE=laptop; fi\n');
-    world.lay('unreachable', 'lb1\nlb2\n');
-    const { status, output } = world.run('migrate.sh', ['--dry-run']);
+    const { world } = createSimulatedNodes('pair');
+    world.writeFile('hook', 'if [[ $name == uname ]]; then STUB_NODE=laptop; fi\n');
+    world.writeFile('unreachable', 'lb1\nlb2\n');
+    const { status, output } = world.runScript('migrate.sh', ['--dry-run']);
     expect(output).toMatch(/Not every node can be reached from here[\s\S]* maintenance-mode --update false/);
     expect(status).toBe(0);
   });
 
   it('begins no cutover without the rollback.sh of the same plan', () => {
-    const { world } = worldOf('pair');
-    world.lay('maintenance-mode', 'true\n');
-    const cutover = (...more: string[]) => world.run('migrate.sh', ['--step', 'cutover', '--yes', ...more]);
-    world.lay('other-rollback.sh', 'PLAN_ID=000000000000\n');
-    expect(cutover('--rollback', `${world.folder}/other-rollback.sh`).output).toMatch(
+    const { world } = createSimulatedNodes('pair');
+    world.writeFile('maintenance-mode', 'true\n');
+    const runCutoverStep = (...more: string[]) =>
+      world.runScript('migrate.sh', ['--step', 'cutover', '--yes', ...more]);
+    world.writeFile('other-rollback.sh', 'PLAN_ID=000000000000\n');
+    expect(runCutoverStep('--rollback', `${world.folder}/other-rollback.sh`).output).toMatch(
       /does not belong to the plan/,
     );
-    expect(cutover('--rollback', `${world.folder}/none.sh`).output).toMatch(/none\.sh does not exist/);
-    expect(world.calls('systemctl').filter(({ words }) => words[0] === 'disable')).toEqual([]);
-    expect(cutover().output).not.toMatch(/rollback\.sh\. Name it/);
+    expect(runCutoverStep('--rollback', `${world.folder}/none.sh`).output).toMatch(/none\.sh does not exist/);
+    expect(world.listCalls('systemctl').filter(({ words }) => words[0] === 'disable')).toEqual([]);
+    expect(runCutoverStep().output).not.toMatch(/rollback\.sh\. Name it/);
   });
 
   it('ends in a second rollback the maintenance mode of one that was interrupted after it had removed the plan', () => {
-    const { world } = worldOf('pair');
-    const ends = () => {
-      const updates = () => world.calls('crm_attribute').filter(({ words }) => words.includes('--update'));
-      const before = updates().length;
-      expect(world.run('rollback.sh', ['--yes', '--keep-cluster']).output).toMatch(/Keepalived holds/);
-      return updates()
+    const { world } = createSimulatedNodes('pair');
+    const rollBackAndListMaintenanceExits = () => {
+      const listAttributeUpdates = () =>
+        world.listCalls('crm_attribute').filter(({ words }) => words.includes('--update'));
+      const before = listAttributeUpdates().length;
+      expect(world.runScript('rollback.sh', ['--yes', '--keep-cluster']).output).toMatch(/Keepalived holds/);
+      return listAttributeUpdates()
         .slice(before)
         .filter(({ words }) => words.includes('false'));
     };
-    expect(ends()).toEqual([]);
-    world.lay('work/holding-still', '');
-    for (const script of ['migrate.sh', 'rollback.sh']) world.run(script, ['--dry-run']);
-    expect(ends()).toHaveLength(1);
-    expect(world.read('work/holding-still')).toBeUndefined();
+    expect(rollBackAndListMaintenanceExits()).toEqual([]);
+    world.writeFile('work/holding-still', '');
+    for (const script of ['migrate.sh', 'rollback.sh']) world.runScript(script, ['--dry-run']);
+    expect(rollBackAndListMaintenanceExits()).toHaveLength(1);
+    expect(world.readFile('work/holding-still')).toBeUndefined();
   });
 
   it('takes out first what a rollback left of the plan that was interrupted meanwhile', () => {
-    const { world, plan } = worldOf('pair');
-    world.lay('cib', plan.resources.map(({ id }) => `<primitive id="${id}"/>\n`).join(''));
-    for (const marker of ['pushed', 'holding-still', 'removing-plan']) world.lay(`work/${marker}`, '');
-    const configure = () => world.run('migrate.sh', ['--step', 'configure', '--yes']);
-    const deleted = () => world.calls('cibadmin').filter(({ words }) => words.includes('--delete-all'));
+    const { world, plan } = createSimulatedNodes('pair');
+    world.writeFile('cib', plan.resources.map(({ id }) => `<primitive id="${id}"/>\n`).join(''));
+    for (const marker of ['pushed', 'holding-still', 'removing-plan']) world.writeFile(`work/${marker}`, '');
+    const runConfigureStep = () => world.runScript('migrate.sh', ['--step', 'configure', '--yes']);
+    const listCibDeletions = () =>
+      world.listCalls('cibadmin').filter(({ words }) => words.includes('--delete-all'));
 
-    expect(configure().output).toMatch(/has left maintenance mode since\. Run rollback\.sh again/);
-    expect(deleted()).toEqual([]);
+    expect(runConfigureStep().output).toMatch(/has left maintenance mode since\. Run rollback\.sh again/);
+    expect(listCibDeletions()).toEqual([]);
 
-    world.lay('maintenance-mode', 'true\n');
-    const { output } = configure();
+    world.writeFile('maintenance-mode', 'true\n');
+    const { output } = runConfigureStep();
     expect(output).toMatch(/That plan is removed first/);
     expect(output).not.toMatch(/already has this configuration\./);
-    expect(deleted().map(({ words }) => words.at(-1))).toEqual([expect.stringContaining(".='VI_1'")]);
-    for (const marker of ['pushed', 'removing-plan']) expect(world.read(`work/${marker}`)).toBeUndefined();
+    expect(listCibDeletions().map(({ words }) => words.at(-1))).toEqual([
+      expect.stringContaining(".='VI_1'"),
+    ]);
+    for (const marker of ['pushed', 'removing-plan'])
+      expect(world.readFile(`work/${marker}`)).toBeUndefined();
   });
 
   it.each([
@@ -222,50 +239,50 @@ describe('migrate.sh with stubs for its tools', () => {
       [/192\.0\.2\.50 is vrrp\.51\/24 on lb1/],
     ],
   ])('stops before anything is changed at %s', (_, file, text, messages) => {
-    const { world } = worldOf('pair');
-    world.lay(file, text);
-    const { status, output } = world.run('migrate.sh', ['--yes']);
+    const { world } = createSimulatedNodes('pair');
+    world.writeFile(file, text);
+    const { status, output } = world.runScript('migrate.sh', ['--yes']);
     expect(status).toBe(1);
     for (const message of messages) expect(output).toMatch(message);
     expect(output).toMatch(/Stopped in the preflight step[\s\S]*Nothing has been changed/);
-    expect(world.read('work/backup/SHA256SUMS')).toBeUndefined();
+    expect(world.readFile('work/backup/SHA256SUMS')).toBeUndefined();
   });
 
   it('takes an address that counts on its interface alone for nothing elsewhere, and adopts it', () => {
-    const { world } = worldOf('same address elsewhere');
+    const { world } = createSimulatedNodes('same address elsewhere');
     const others = ['lb1', 'lb2'].map((node) => `${node} fe80::50 docker0 64\n${node} fe80::50 lo 128\n`);
-    world.lay('addresses', (world.read('addresses') ?? '') + others.join(''));
-    const { status, output } = world.run('migrate.sh', ['--step', 'preflight']);
+    world.writeFile('addresses', (world.readFile('addresses') ?? '') + others.join(''));
+    const { status, output } = world.runScript('migrate.sh', ['--step', 'preflight']);
     expect(output).toMatch(/VI_1: lb1 holds its VIPs[\s\S]*VI_2: lb1 holds its VIPs/);
     expect(status).toBe(0);
-    const rollback = world.run('rollback.sh', ['--dry-run']).output;
+    const rollback = world.runScript('rollback.sh', ['--dry-run']).output;
     expect(rollback).toMatch(
       /node_move_vips_to_lo fe80::50%eth0 eth0\/64 192\.0\.2\.50 eth0\/24 fe80::50%eth1 eth1\/64 192\.0\.2\.51%lo lo\/32$/m,
     );
-    world.lay('addresses', 'lb1 192.0.2.50 eth0 24\nlb1 192.0.2.51 lo 32\nlb1 fe80::50 eth1 128\n');
-    const wrong = world.run('migrate.sh', ['--step', 'preflight']);
+    world.writeFile('addresses', 'lb1 192.0.2.50 eth0 24\nlb1 192.0.2.51 lo 32\nlb1 fe80::50 eth1 128\n');
+    const wrong = world.runScript('migrate.sh', ['--step', 'preflight']);
     expect(wrong.output).toMatch(/VI_1: fe80::50%eth0 is down\./);
     expect(wrong.output).toMatch(/VI_2: fe80::50%eth1 is eth1\/128 on lb1, the plan says eth1\/64/);
   });
 
   it('stops at an address that leaves its virtual MAC address, says why, and continues when that is accepted', () => {
-    const { world } = leavingWorld();
-    const refused = world.run('migrate.sh', ['--step', 'preflight']);
+    const { world } = simulateNodesWithVmac();
+    const refused = world.runScript('migrate.sh', ['--step', 'preflight']);
     expect(refused.status).toBe(1);
     expect(refused.output).toMatch(
       /192\.0\.2\.50 is on vrrp\.51 of lb1 and gets the MAC address of eth0 at the cutover/,
     );
     expect(refused.output).toMatch(/--accept-new-mac\. To keep the virtual MAC address/);
-    const accepted = world.run('migrate.sh', ['--step', 'preflight', '--accept-new-mac']);
+    const accepted = world.runScript('migrate.sh', ['--step', 'preflight', '--accept-new-mac']);
     expect(accepted.output).toMatch(/is on vrrp\.51 of lb1 and gets .*\(--accept-new-mac\)/);
     expect(accepted.status).toBe(0);
-    world.lay('addresses', 'lb1 192.0.2.50 vrrp.51 32\nlb1 192.0.2.51 eth0 32\n');
-    const otherPrefix = world.run('migrate.sh', ['--step', 'preflight', '--accept-new-mac']);
+    world.writeFile('addresses', 'lb1 192.0.2.50 vrrp.51 32\nlb1 192.0.2.51 eth0 32\n');
+    const otherPrefix = world.runScript('migrate.sh', ['--step', 'preflight', '--accept-new-mac']);
     expect(otherPrefix.output).toMatch(/is vrrp\.51\/32 on lb1, the plan says eth0\/24/);
   });
 
   it('installs what the plan needs, and stops where a node lacks something anyway', () => {
-    const { plan } = worldOf('IPv6');
+    const { plan } = createSimulatedNodes('IPv6');
     const [first] = plan.resources.filter((resource) => resource.kind === 'primitive');
     if (!first) throw new Error('no primitive');
     const more = ['stonith:fence_ipmilan', 'ocf:heartbeat:none-such'].map((agent, index) => ({
@@ -275,8 +292,8 @@ describe('migrate.sh with stubs for its tools', () => {
     }));
     const world = new StubWorld({ ...plan, files: [], resources: [...plan.resources, ...more] });
     worlds.push(world);
-    const { status, output } = world.run('migrate.sh', ['--step', 'prepare', '--install', '--yes']);
-    expect(world.calls('apt-get')[0]?.words).toEqual(
+    const { status, output } = world.runScript('migrate.sh', ['--step', 'prepare', '--install', '--yes']);
+    expect(world.listCalls('apt-get')[0]?.words).toEqual(
       expect.arrayContaining(['install', 'pcs', 'fence-agents']),
     );
     expect(output).toMatch(/lb1 still lacks .*ocf:heartbeat:none-such.*Install that manually/);
@@ -284,27 +301,33 @@ describe('migrate.sh with stubs for its tools', () => {
   });
 
   it('lets an address leave its virtual MAC address after Keepalived is dead and before Pacemaker manages it', () => {
-    const { world } = leavingWorld();
-    world.lay('maintenance-mode', 'true\n');
-    const { output } = world.run('migrate.sh', ['--step', 'cutover', '--dry-run']);
-    const at = (text: string) => output.indexOf(text);
-    expect(at('then SIGKILL')).toBeGreaterThan(0);
-    expect(at('node_move_vips_to_base_interface VI_1_ip1 192.0.2.50 eth0')).toBeGreaterThan(
-      at('then SIGKILL'),
+    const { world } = simulateNodesWithVmac();
+    world.writeFile('maintenance-mode', 'true\n');
+    const { output } = world.runScript('migrate.sh', ['--step', 'cutover', '--dry-run']);
+    const findPositionInOutput = (text: string) => output.indexOf(text);
+    expect(findPositionInOutput('then SIGKILL')).toBeGreaterThan(0);
+    expect(findPositionInOutput('node_move_vips_to_base_interface VI_1_ip1 192.0.2.50 eth0')).toBeGreaterThan(
+      findPositionInOutput('then SIGKILL'),
     );
-    expect(at('maintenance-mode --update false')).toBeGreaterThan(at('node_move_vips_to_base_interface'));
+    expect(findPositionInOutput('maintenance-mode --update false')).toBeGreaterThan(
+      findPositionInOutput('node_move_vips_to_base_interface'),
+    );
   });
 
   it('takes the steps with blanks between them too', () => {
-    const { output } = worldOf('pair').world.run('migrate.sh', ['--dry-run', '--step', 'backup check']);
+    const { output } = createSimulatedNodes('pair').world.runScript('migrate.sh', [
+      '--dry-run',
+      '--step',
+      'backup check',
+    ]);
     expect(output.match(/^== .*/gm)).toEqual(['== backup', '== check']);
   });
 
   it('refuses a step that does not exist, and an option that it does not know', () => {
-    const { world } = worldOf('pair');
-    expect(world.run('migrate.sh', ['--step', 'cutovr']).status).toBe(2);
-    expect(world.run('migrate.sh', ['--frobnicate']).status).toBe(2);
-    expect(world.run('migrate.sh', ['--step']).status).toBe(2);
-    expect(world.calls()).toEqual([]);
+    const { world } = createSimulatedNodes('pair');
+    expect(world.runScript('migrate.sh', ['--step', 'cutovr']).status).toBe(2);
+    expect(world.runScript('migrate.sh', ['--frobnicate']).status).toBe(2);
+    expect(world.runScript('migrate.sh', ['--step']).status).toBe(2);
+    expect(world.listCalls()).toEqual([]);
   });
 });

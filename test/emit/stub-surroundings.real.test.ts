@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Plan } from '../../src/plan/plan.ts';
 import { planNodes } from '../memory-tree.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
-import { CorosyncWorld } from './corosync-world.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
+import { StubCorosyncCluster } from './corosync-world.ts';
 import { ReactingWorld } from './reacting-world.ts';
 import { samplePlans } from './sample-plans.ts';
 import type { StubWorld } from './stub-world.ts';
@@ -16,23 +16,26 @@ afterEach(() => {
   for (const world of worlds.splice(0)) world.remove();
 });
 
-function keep<World extends StubWorld>(world: World): World {
+function registerForCleanup<World extends StubWorld>(world: World): World {
   worlds.push(world);
   return world;
 }
 
 const pair = samplePlans['pair'] as Plan;
-const preflight = (world: StubWorld) => world.run('migrate.sh', ['--step', 'preflight', '--no-rollback']);
-const warningsIn = (output: string) => output.match(/(?<=^!! lb1: ).*/gm) ?? [];
+const runPreflight = (world: StubWorld) =>
+  world.runScript('migrate.sh', ['--step', 'preflight', '--no-rollback']);
+const extractWarningsForLb1 = (output: string) => output.match(/(?<=^!! lb1: ).*/gm) ?? [];
 
-function planPair(before: string, lines: readonly string[], address = '192.0.2.50/24'): Plan {
-  const text = (priority: number) => before + vrrpInstance({ priority, lines, addresses: [address] });
-  return planNodes({ lb1: text(150), lb2: text(100) }, { agents: 'standard' }).plan;
+function buildTwoNodePlan(before: string, lines: readonly string[], address = '192.0.2.50/24'): Plan {
+  const buildKeepalivedConf = (priority: number) =>
+    before + renderVrrpInstance({ priority, lines, addresses: [address] });
+  return planNodes({ lb1: buildKeepalivedConf(150), lb2: buildKeepalivedConf(100) }, { agents: 'standard' })
+    .plan;
 }
 
 describe("preflight and Keepalived's unit", () => {
   it('names what the administrator has added to the unit, without the values of variables', () => {
-    const world = keep(new CorosyncWorld(pair));
+    const world = registerForCleanup(new StubCorosyncCluster(pair));
     const unit = `# /lib/systemd/system/keepalived.service
 Wants=packaged.service
 Environment=PACKAGED=1
@@ -42,9 +45,9 @@ Environment=FLOATING_IPS=198.51.100.9 "TOKEN=top secret"
 EnvironmentFile=-/etc/site.env
 ExecStopPost=
 ExecStopPost=/usr/local/bin/release --key secret`;
-    world.lay('hook', `if [[ "$name $1" == 'systemctl cat' ]]; then echo '${unit}'; fi\n`);
-    const { status, output } = preflight(world);
-    expect(warningsIn(output)).toEqual([
+    world.writeFile('hook', `if [[ "$name $1" == 'systemctl cat' ]]; then echo '${unit}'; fi\n`);
+    const { status, output } = runPreflight(world);
+    expect(extractWarningsForLb1(output)).toEqual([
       expect.stringMatching(/starts route-reader\.service, .*systemctl enable route-reader\.service$/),
       expect.stringMatching(/sets FLOATING_IPS TOKEN\. .*\/etc\/kp2pcm\/environment/),
       expect.stringMatching(/reads variables from \/etc\/site\.env/),
@@ -60,46 +63,50 @@ ExecStopPost=/usr/local/bin/release --key secret`;
     [`/system.slice/ceph@keepalived.service/libpod-payload-${id}`, /container 0123456789ab .*ceph@keep/],
     ['/system.slice/vrrp.service', /in vrrp\.service\. .* set KEEPALIVED_UNIT=vrrp\.service/],
   ])('has one message for a Keepalived in %s', (group, message) => {
-    const world = keep(new CorosyncWorld(pair));
-    world.lay('process/cgroup', `0::${group}\n`);
-    world.lay('keepalived-processes', `..${world.folder}/process\n`);
-    world.lay('unit', 'LoadState=not-found\nActiveState=inactive\n');
-    world.lay('vrrp.service', 'ExecStart={ path=/usr/sbin/keepalived }\n');
-    const { status, output } = preflight(world);
-    expect(warningsIn(output)).toEqual([expect.stringMatching(message)]);
+    const world = registerForCleanup(new StubCorosyncCluster(pair));
+    world.writeFile('process/cgroup', `0::${group}\n`);
+    world.writeFile('keepalived-processes', `..${world.folder}/process\n`);
+    world.writeFile('unit', 'LoadState=not-found\nActiveState=inactive\n');
+    world.writeFile('vrrp.service', 'ExecStart={ path=/usr/sbin/keepalived }\n');
+    const { status, output } = runPreflight(world);
+    expect(extractWarningsForLb1(output)).toEqual([expect.stringMatching(message)]);
     expect(status).toBe(1);
   });
 });
 
 describe('preflight and a Corosync without Pacemaker', () => {
   it('stops on a Proxmox VE host', () => {
-    const world = keep(new CorosyncWorld(pair));
-    world.layCluster({ name: 'homelab' });
-    world.lay('etc/lb1/pve/.version', '');
-    const { status, output } = preflight(world);
-    expect(warningsIn(output)).toEqual([expect.stringContaining('Its Corosync belongs to the hypervisor')]);
+    const world = registerForCleanup(new StubCorosyncCluster(pair));
+    world.writeCorosyncFiles({ name: 'homelab' });
+    world.writeFile('etc/lb1/pve/.version', '');
+    const { status, output } = runPreflight(world);
+    expect(extractWarningsForLb1(output)).toEqual([
+      expect.stringContaining('Its Corosync belongs to the hypervisor'),
+    ]);
     expect(status).toBe(1);
   });
 
   it('stops where Pacemaker has never run with that corosync.conf', () => {
-    const world = keep(new ReactingWorld(pair));
-    world.layCluster({ name: 'sheepdog' });
-    const { status, output } = preflight(world);
-    expect(warningsIn(output)).toEqual([expect.stringContaining('Pacemaker has never run here')]);
+    const world = registerForCleanup(new ReactingWorld(pair));
+    world.writeCorosyncFiles({ name: 'sheepdog' });
+    const { status, output } = runPreflight(world);
+    expect(extractWarningsForLb1(output)).toEqual([expect.stringContaining('Pacemaker has never run here')]);
     expect(status).toBe(1);
   });
 });
 
 describe('preflight runs each check where the VIP depends on it', () => {
-  function tryCheck(text: string) {
-    const files = keep(new CorosyncWorld(pair));
-    files.lay('check', text);
+  function runPreflightWithTrackScript(text: string) {
+    const files = registerForCleanup(new StubCorosyncCluster(pair));
+    files.writeFile('check', text);
     const path = join(files.folder, 'check');
     chmodSync(path, 0o755);
     const script = `vrrp_script chk {\nscript ${path}\nuser root\n}\n`;
-    const world = keep(new ReactingWorld(planPair(script, ['track_script {', 'chk', '}'])));
-    const { status, output } = preflight(world);
-    return { status, warnings: warningsIn(output) };
+    const world = registerForCleanup(
+      new ReactingWorld(buildTwoNodePlan(script, ['track_script {', 'chk', '}'])),
+    );
+    const { status, output } = runPreflight(world);
+    return { status, warnings: extractWarningsForLb1(output) };
   }
 
   it.each([
@@ -108,73 +115,86 @@ describe('preflight runs each check where the VIP depends on it', () => {
     ['exit 1\n', 0, /does not begin with #!, so it has never run/],
     ['#!/bin/sh\r\nexit 1\r\n', 0, /has Windows line endings/],
   ])('and reports %j', (text, status, message) => {
-    expect(tryCheck(text)).toEqual({ status, warnings: [expect.stringMatching(message)] });
+    expect(runPreflightWithTrackScript(text)).toEqual({ status, warnings: [expect.stringMatching(message)] });
   });
 
   it('and says nothing about one that succeeds', () => {
-    expect(tryCheck('#!/bin/sh\n')).toEqual({ status: 0, warnings: [] });
+    expect(runPreflightWithTrackScript('#!/bin/sh\n')).toEqual({ status: 0, warnings: [] });
   });
 });
 
 describe('migrate.sh', () => {
   it('does not offer or accept --accept-moves if Pacemaker would stop a VIP', () => {
-    const world = keep(new CorosyncWorld(pair));
-    world.lay('maintenance-mode', 'true\n');
-    world.lay('work/backup/SHA256SUMS', 'sums\n');
-    world.lay('simulation', '  * Stop       VI_1_ip1     ( lb1 )  due to node availability\n');
-    const { status, output } = world.run('migrate.sh', ['--step', 'cutover', '--yes', '--accept-moves']);
+    const world = registerForCleanup(new StubCorosyncCluster(pair));
+    world.writeFile('maintenance-mode', 'true\n');
+    world.writeFile('work/backup/SHA256SUMS', 'sums\n');
+    world.writeFile('simulation', '  * Stop       VI_1_ip1     ( lb1 )  due to node availability\n');
+    const { status, output } = world.runScript('migrate.sh', [
+      '--step',
+      'cutover',
+      '--yes',
+      '--accept-moves',
+    ]);
     expect(output).toContain('Pacemaker would stop a VIP');
     expect(output).not.toContain('--accept-moves');
-    expect(world.changes()).toEqual([]);
+    expect(world.listChangingCommands()).toEqual([]);
     expect(status).toBe(1);
   });
 
   it('lets systemd restart Corosync in a cluster without fencing, until the rollback', () => {
-    const world = keep(new ReactingWorld(planPair('', [])));
+    const world = registerForCleanup(new ReactingWorld(buildTwoNodePlan('', [])));
     const dropIn = 'files/lb2/etc/systemd/system/corosync.service.d/kp2pcm.conf';
-    world.lay('stonith-enabled', 'false\n');
-    expect(world.run('migrate.sh', ['--yes'])).toMatchObject({ status: 0 });
-    expect(world.read(dropIn)).toContain('Restart=on-failure');
-    expect(world.run('rollback.sh', ['--yes'])).toMatchObject({ status: 0 });
-    expect(world.read(dropIn)).toBeUndefined();
+    world.writeFile('stonith-enabled', 'false\n');
+    expect(world.runScript('migrate.sh', ['--yes'])).toMatchObject({ status: 0 });
+    expect(world.readFile(dropIn)).toContain('Restart=on-failure');
+    expect(world.runScript('rollback.sh', ['--yes'])).toMatchObject({ status: 0 });
+    expect(world.readFile(dropIn)).toBeUndefined();
   });
 
   it("takes allow-migrate only from the plan's resources if Pacemaker is too old", () => {
-    const text = (priority: number) => vrrpInstance({ name: 'V', priority, addresses: ['192.0.2.50/24'] });
-    const world = keep(new CorosyncWorld(planNodes({ lb1: text(150), lb2: text(100) }).plan));
-    const setting = (id: string) =>
+    const buildKeepalivedConf = (priority: number) =>
+      renderVrrpInstance({ name: 'V', priority, addresses: ['192.0.2.50/24'] });
+    const world = registerForCleanup(
+      new StubCorosyncCluster(
+        planNodes({ lb1: buildKeepalivedConf(150), lb2: buildKeepalivedConf(100) }).plan,
+      ),
+    );
+    const buildAllowMigrateXml = (id: string) =>
       `<nvpair id="${id}-meta_attributes-allow-migrate" name="allow-migrate" value="true"/>\n`;
-    world.lay('new.xml', setting('ip-V') + setting('vm'));
+    world.writeFile('new.xml', buildAllowMigrateXml('ip-V') + buildAllowMigrateXml('vm'));
     const commands =
       'set_reachable_nodes lb1; changing=no; disable_unsafe_live_migration "$STUB_WORLD/new.xml"';
-    world.call('migrate.sh', `export STUB_PACEMAKER=2.0.3; ${commands}`);
-    expect(world.read('new.xml')).toBe(setting('vm'));
+    world.callScriptFunctions('migrate.sh', `export STUB_PACEMAKER=2.0.3; ${commands}`);
+    expect(world.readFile('new.xml')).toBe(buildAllowMigrateXml('vm'));
   });
 
   it.each([
     ['<parameter name="nodad">', true],
     ['<parameter name="ip">', false],
   ])('gives IPaddr2 nodad only if it has that parameter: %s', (agent, hasParameter) => {
-    const world = keep(new CorosyncWorld(planPair('', [], '2001:db8::50/64')));
-    world.lay('ocf/resource.d/heartbeat/IPaddr2', agent);
-    world.lay('ocf/lib/heartbeat/ocf-directories', 'HA_BIN=/nowhere\n');
+    const world = registerForCleanup(new StubCorosyncCluster(buildTwoNodePlan('', [], '2001:db8::50/64')));
+    world.writeFile('ocf/resource.d/heartbeat/IPaddr2', agent);
+    world.writeFile('ocf/lib/heartbeat/ocf-directories', 'HA_BIN=/nowhere\n');
     const commands =
       'changing=no; set_reachable_nodes lb1; check_ipv6_announcements; for_each_pcs_or_cibadmin_command plan queue_plan_command';
-    const { output } = world.call('migrate.sh', `OCF_ROOT=$STUB_WORLD/ocf; ${commands}`);
+    const { output } = world.callScriptFunctions('migrate.sh', `OCF_ROOT=$STUB_WORLD/ocf; ${commands}`);
     expect(output.includes('nodad=true')).toBe(hasParameter);
     expect(output).toContain('there is no /nowhere/send_ua');
   });
 });
 
 describe('a plan with notify scripts', () => {
-  const plan = planPair('', ['notify_master /bin/true', 'notify_backup /bin/false']);
+  const plan = buildTwoNodePlan('', ['notify_master /bin/true', 'notify_backup /bin/false']);
   const hideScripts =
     'this_node=lb1; set_reachable_nodes lb1 lb2; collect_node_facts; suppress_notify_scripts_at_start';
 
   it('has a preflight that stops at a script in the foreground, and names a daemon that survives', () => {
     const processes = "printf '%s\\n' 'script 10 60 openvpn' 'script 11 0 check.sh' 'daemon 12 60 nginx'";
-    const commands = `node_list_keepalived_descendants() { ${processes}; }; node_find_foreground_scripts unit`;
-    const { output } = keep(new CorosyncWorld(plan)).call('migrate.sh', commands);
+    const commands = `node_list_keepalived_descendants() { ${processes}; }; node_report_long_running_scripts unit`;
+    const { output } = registerForCleanup(new StubCorosyncCluster(plan)).callScriptFunctions(
+      'migrate.sh',
+      commands,
+    );
     expect(output.trim().split('\n')).toEqual([
       expect.stringMatching(/^say nginx \(process 12\) .* keeps running/),
       expect.stringMatching(/^problem openvpn \(process 10\) .* would die with it/),
@@ -184,21 +204,21 @@ describe('a plan with notify scripts', () => {
   it.each([
     ['reloads Keepalived if the VIP has stayed', 'lb1', 'reload'],
     ['restarts Keepalived if the VIP has moved', 'lb2', 'restart'],
-  ])('hides them in included files too, and %s', (_, holder, action) => {
-    const world = keep(new CorosyncWorld(plan));
-    world.layUnit('inactive', 'disabled');
-    world.lay('etc/lb1/keepalived.conf', 'notify_master a\ninclude *.inc\n');
-    world.lay('etc/lb1/more.inc', '  @lb1 notify_backup b\nnotify_stop c\n');
-    world.lay('moved', world.addressesOn(holder));
+  ])('hides them in included files too, and %s', (_, activeNode, action) => {
+    const world = registerForCleanup(new StubCorosyncCluster(plan));
+    world.setKeepalivedUnitState('inactive', 'disabled');
+    world.writeFile('etc/lb1/keepalived.conf', 'notify_master a\ninclude *.inc\n');
+    world.writeFile('etc/lb1/more.inc', '  @lb1 notify_backup b\nnotify_stop c\n');
+    world.writeFile('moved', world.formatVipsOnNode(activeNode));
     const commands = `${hideScripts}; cat "$STUB_WORLD"/quiet-lb1/[12]
       cp "$STUB_WORLD/moved" "$STUB_WORLD/addresses"; restore_notify_scripts`;
-    const { output } = world.call('rollback.sh', commands);
+    const { output } = world.callScriptFunctions('rollback.sh', commands);
     expect(output).toContain('\n\ninclude *.inc\n\nnotify_stop c\n');
-    expect(world.calls('mount').map(({ node }) => node)).toEqual(['lb1', 'lb1']);
-    expect(world.calls('systemctl').map(({ words }) => words.join(' '))).toContain(
+    expect(world.listCalls('mount').map(({ node }) => node)).toEqual(['lb1', 'lb1']);
+    expect(world.listCalls('systemctl').map(({ words }) => words.join(' '))).toContain(
       `${action} keepalived.service`,
     );
-    expect(world.read('quiet-lb1/files')).toBeUndefined();
+    expect(world.readFile('quiet-lb1/files')).toBeUndefined();
   });
 
   it.each([
@@ -209,20 +229,22 @@ describe('a plan with notify scripts', () => {
       'restart',
     ],
   ])('%s', (_, named, action) => {
-    const world = keep(new CorosyncWorld(plan));
-    world.layUnit('inactive', 'disabled');
-    world.lay('etc/lb1/keepalived.conf', 'notify_master a\n');
+    const world = registerForCleanup(new StubCorosyncCluster(plan));
+    world.setKeepalivedUnitState('inactive', 'disabled');
+    world.writeFile('etc/lb1/keepalived.conf', 'notify_master a\n');
     const commands = `${hideScripts}; named_vips=${named}; : >"$STUB_WORLD/addresses"; restore_notify_scripts`;
-    world.call('rollback.sh', commands);
-    const actions = world.calls('systemctl').map(({ words }) => words[0]);
+    world.callScriptFunctions('rollback.sh', commands);
+    const actions = world.listCalls('systemctl').map(({ words }) => words[0]);
     expect(actions.filter((word) => word === 'reload' || word === 'restart')).toEqual([action]);
   });
 
   it('hides none of them if one comes from a variable', () => {
-    const world = keep(new CorosyncWorld(plan));
-    world.layUnit('inactive', 'disabled');
-    world.lay('etc/lb1/keepalived.conf', '$DOWN=notify_backup b\nnotify_master a\n$DOWN\n');
-    expect(world.call('rollback.sh', hideScripts).output).toContain('notify scripts when it starts on lb1');
-    expect(world.calls('mount')).toEqual([]);
+    const world = registerForCleanup(new StubCorosyncCluster(plan));
+    world.setKeepalivedUnitState('inactive', 'disabled');
+    world.writeFile('etc/lb1/keepalived.conf', '$DOWN=notify_backup b\nnotify_master a\n$DOWN\n');
+    expect(world.callScriptFunctions('rollback.sh', hideScripts).output).toContain(
+      'notify scripts when it starts on lb1',
+    );
+    expect(world.listCalls('mount')).toEqual([]);
   });
 });

@@ -1,6 +1,6 @@
 import { afterEach, expect, it } from 'vitest';
 import type { Plan } from '../../src/plan/plan.ts';
-import { healthy } from './healthy-status.ts';
+import { buildHealthyCrmMonXml } from './healthy-status.ts';
 import { samplePlans } from './sample-plans.ts';
 import { StubWorld } from './stub-world.ts';
 
@@ -12,7 +12,7 @@ afterEach(() => {
 const pair = samplePlans['pair'] as Plan;
 
 /** The sample plan for two nodes, changed so that the VIPs may not run on a node where chk_haproxy fails. */
-const needing: Plan = {
+const planWithMandatoryCheck: Plan = {
   ...pair,
   constraints: pair.constraints.map((constraint) =>
     constraint.kind === 'rule' && constraint.attribute === 'kp_chk_haproxy'
@@ -25,30 +25,32 @@ const needing: Plan = {
  * Runs check.sh on a healthy cluster whose crm_mon status has been edited by `change`. Returns the exit status and the
  * output lines about chk_haproxy.
  */
-function checked(
+function runCheckWithEditedStatus(
   change: (status: string) => string,
   plan = pair,
 ): { readonly lines: string[]; readonly status: number | null } {
   const world = new StubWorld(plan);
   worlds.push(world);
-  world.layUnit('inactive', 'disabled');
-  world.lay('status', change(healthy(plan, 'lb1')));
-  world.lay('nothing-found', '');
-  world.lay('stonith-enabled', 'false\n');
-  const { output, status } = world.run('check.sh', []);
+  world.setKeepalivedUnitState('inactive', 'disabled');
+  world.writeFile('status', change(buildHealthyCrmMonXml(plan, 'lb1')));
+  world.writeFile('nothing-found', '');
+  world.writeFile('stonith-enabled', 'false\n');
+  const { output, status } = world.runScript('check.sh', []);
   return { lines: output.match(/.*chk_haproxy.*/g) ?? [], status };
 }
 
 const attribute = /<attribute name="kp_chk_haproxy" value="0"\/>/;
 
 it('check.sh names each check on each node, and one that fails on a single node is no fault', () => {
-  const { lines, status } = checked((text) => text.replace(attribute, (found) => found.replace('0', '1')));
+  const { lines, status } = runCheckWithEditedStatus((text) =>
+    text.replace(attribute, (found) => found.replace('0', '1')),
+  );
   expect(lines).toEqual(['note    chk_haproxy is failing on lb1', 'ok      chk_haproxy is healthy on lb2']);
   expect(status).toBe(0);
 });
 
 it('check.sh is not content with a check that is bad or not known on every node', () => {
-  const { lines, status } = checked((text) =>
+  const { lines, status } = runCheckWithEditedStatus((text) =>
     text.replace(attribute, (found) => found.replace('0', '1')).replace(attribute, ''),
   );
   expect(lines).toEqual([
@@ -60,10 +62,16 @@ it('check.sh is not content with a check that is bad or not known on every node'
 });
 
 it('check.sh warns when the addresses have nowhere to go, and counts a check for good whose command is not there', () => {
-  const bad = checked((text) => text.replace(attribute, (found) => found.replace('0', '1')), needing);
+  const bad = runCheckWithEditedStatus(
+    (text) => text.replace(attribute, (found) => found.replace('0', '1')),
+    planWithMandatoryCheck,
+  );
   expect(bad.lines.at(-1)).toMatch(/^NOT OK {2}chk_haproxy is healthy only on lb2/);
   expect(bad.status).toBe(1);
-  const absent = checked((text) => text.replace(attribute, (found) => found.replace('0', 'absent')), needing);
+  const absent = runCheckWithEditedStatus(
+    (text) => text.replace(attribute, (found) => found.replace('0', 'absent')),
+    planWithMandatoryCheck,
+  );
   expect(absent.lines[0]).toMatch(/^note {4}chk_haproxy is not tracked, .* on lb1$/);
   expect(absent.status).toBe(0);
 });

@@ -10,16 +10,16 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { emitScripts } from '../../src/emit/scripts.ts';
+import { renderMigrationScripts } from '../../src/emit/scripts.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 
-const standIns = readFileSync(new URL('stand-ins.sh', import.meta.url), 'utf8');
+const stubFunctions = readFileSync(new URL('stand-ins.sh', import.meta.url), 'utf8');
 
 /**
  * An executable file that forwards to the stub function of the same name. Callers other than bash cannot see shell
  * functions, and would otherwise run the real program of this machine.
  */
-const program = `#!/bin/bash
+const stubExecutable = `#!/bin/bash
 stand_in "\${0##*/}" "$@"
 `;
 
@@ -28,7 +28,7 @@ stand_in "\${0##*/}" "$@"
  * The stub handles `pcs -f FILE` without starting bash, unless the test has a hook. If the file `planned-cib` exists,
  * the stub copies it to FILE and ignores the hook.
  */
-const pythonProgram = `#! /usr/bin/python3 -IS
+const pcsStub = `#! /usr/bin/python3 -IS
 import os, sys
 world, words = os.environ["STUB_WORLD"], sys.argv[1:]
 if words == ["--version"]:
@@ -45,7 +45,7 @@ if words[0] == "-f" and (os.path.exists(planned) or not os.path.exists(world + "
 os.execvp("bash", ["bash", "-c", "pcs \\"$@\\"", "pcs"] + words)
 `;
 
-const programs = [
+const stubbedPrograms = [
   ...['ssh', 'uname', 'getent', 'ip', 'systemctl', 'mountpoint', 'pgrep', 'flock', 'setpriv', 'arping', 'bc'],
   ...[
     'pcs',
@@ -69,7 +69,7 @@ export interface StubRun {
  * Rewrites a generated script so that it can run in a test. System paths such as /etc/corosync point into the test's
  * directory, the current user counts as root, and no ssh connection is made.
  */
-function inWorld(script: string): string {
+function adaptScriptToStubs(script: string): string {
   return (
     script
       .replaceAll(/\(\(EUID (.)= 0\)\)/g, '((${STUB_USER:-0} $1= 0))')
@@ -124,37 +124,37 @@ export class StubWorld {
   readonly folder = mkdtempSync(join(tmpdir(), 'kp2pcm-stubs-'));
   private readonly plan: Plan;
   /** The node that the scripts run on. */
-  private readonly here: string;
+  private readonly localNode: string;
 
   constructor(plan: Plan) {
     this.plan = plan;
-    this.here = plan.nodes[0]?.name ?? '';
+    this.localNode = plan.nodes[0]?.name ?? '';
     for (const name of ['bin', 'scripts', 'stored']) mkdirSync(join(this.folder, name));
-    this.lay('stand-ins', standIns);
-    writeFileSync(join(this.folder, 'program'), program, { mode: 0o755 });
-    for (const name of programs) symlinkSync('../program', join(this.folder, 'bin', name));
+    this.writeFile('stand-ins', stubFunctions);
+    writeFileSync(join(this.folder, 'program'), stubExecutable, { mode: 0o755 });
+    for (const name of stubbedPrograms) symlinkSync('../program', join(this.folder, 'bin', name));
     mkdirSync(join(this.folder, 'agents/heartbeat'), { recursive: true });
     for (const name of ['IPaddr2', 'ethmonitor'])
       symlinkSync('../../program', join(this.folder, 'agents/heartbeat', name));
     rmSync(join(this.folder, 'bin', 'pcs'));
-    writeFileSync(join(this.folder, 'bin', 'pcs'), pythonProgram, { mode: 0o755 });
-    this.layScripts(plan);
-    this.lay('hosts', plan.nodes.map(({ name }, index) => `192.0.2.${index + 1} ${name}\n`).join(''));
-    this.layUnit('active', 'enabled');
+    writeFileSync(join(this.folder, 'bin', 'pcs'), pcsStub, { mode: 0o755 });
+    this.writeGeneratedScripts(plan);
+    this.writeFile('hosts', plan.nodes.map(({ name }, index) => `192.0.2.${index + 1} ${name}\n`).join(''));
+    this.setKeepalivedUnitState('active', 'enabled');
     // Give kp2pcm's watcher process a heartbeat far in the future, so that the scripts always consider it alive.
-    this.lay('heartbeat', '1 9999999999\n');
-    this.lay('arp_ignore', '0\n');
-    this.lay('promote_secondaries', '1\n');
-    this.lay('addresses', this.addressesOn(this.here));
+    this.writeFile('heartbeat', '1 9999999999\n');
+    this.writeFile('arp_ignore', '0\n');
+    this.writeFile('promote_secondaries', '1\n');
+    this.writeFile('addresses', this.formatVipsOnNode(this.localNode));
   }
 
-  protected layScripts(plan: Plan): void {
-    for (const { name, text } of emitScripts(plan))
-      writeFileSync(join(this.folder, 'scripts', name), inWorld(text));
+  protected writeGeneratedScripts(plan: Plan): void {
+    for (const { name, text } of renderMigrationScripts(plan))
+      writeFileSync(join(this.folder, 'scripts', name), adaptScriptToStubs(text));
   }
 
   /** Returns the content of the stubs' file `addresses` for the case that the given node holds all VIPs of the plan. */
-  addressesOn(node: string): string {
+  formatVipsOnNode(node: string): string {
     const addresses = this.plan.instances.flatMap((instance) => instance.addresses);
     return addresses
       .map(
@@ -164,50 +164,50 @@ export class StubWorld {
   }
 
   /** Sets the ActiveState and UnitFileState that the systemctl stub reports for Keepalived on every node. */
-  layUnit(active: string, enabled: string): void {
+  setKeepalivedUnitState(active: string, enabled: string): void {
     const more = 'LoadState=loaded\nRestart=no\n';
-    this.lay('unit', `ActiveState=${active}\nUnitFileState=${enabled}\n${more}`);
+    this.writeFile('unit', `ActiveState=${active}\nUnitFileState=${enabled}\n${more}`);
   }
 
   /** Writes a file in the test's directory, for example one from which a stub reads its answer. */
-  lay(name: string, text: string): void {
+  writeFile(name: string, text: string): void {
     mkdirSync(dirname(join(this.folder, name)), { recursive: true });
     writeFileSync(join(this.folder, name), text);
   }
 
   /** Removes the stubs of the named programs, so that the scripts run the real programs of this machine. */
-  unstub(...names: readonly string[]): void {
+  useRealPrograms(...names: readonly string[]): void {
     for (const name of names) rmSync(join(this.folder, 'bin', name));
   }
 
   /** Replaces text in a generated script. */
-  edit(script: string, from: RegExp, to: string): void {
+  editScript(script: string, from: RegExp, to: string): void {
     const path = join(this.folder, 'scripts', script);
     writeFileSync(path, readFileSync(path, 'utf8').replace(from, to));
   }
 
-  run(script: string, words: readonly string[], environment: Record<string, string> = {}): StubRun {
-    return this.start([join(this.folder, 'scripts', script), ...words], environment);
+  runScript(script: string, words: readonly string[], environment: Record<string, string> = {}): StubRun {
+    return this.runBash([join(this.folder, 'scripts', script), ...words], environment);
   }
 
   /** Runs shell commands that can call the functions of a generated script. The script's `main` is not run. */
-  call(script: string, commands: string): StubRun {
-    const functions = (this.read(`scripts/${script}`) ?? '').replace(/\nmain "\$@"\n$/, '\n');
+  callScriptFunctions(script: string, commands: string): StubRun {
+    const functions = (this.readFile(`scripts/${script}`) ?? '').replace(/\nmain "\$@"\n$/, '\n');
     const planned = 'if declare -F read_plan >/dev/null; then read_plan; fi';
-    this.lay('scripts/alone', `${functions}${planned}\n${commands}\n`);
-    return this.run('alone', []);
+    this.writeFile('scripts/alone', `${functions}${planned}\n${commands}\n`);
+    return this.runScript('alone', []);
   }
 
   /**
    * Runs a script with its output going to a closed pipe, as after a lost ssh session. The last line of the returned
    * output is the script's exit status.
    */
-  runUnread(script: string, words: readonly string[]): StubRun {
+  runScriptWithClosedOutput(script: string, words: readonly string[]): StubRun {
     const program = 'bash "$@" 2>&1 | sleep 0; echo "${PIPESTATUS[0]}"';
-    return this.start(['-c', program, 'bash', join(this.folder, 'scripts', script), ...words], {});
+    return this.runBash(['-c', program, 'bash', join(this.folder, 'scripts', script), ...words], {});
   }
 
-  private start(words: readonly string[], environment: Record<string, string>): StubRun {
+  private runBash(words: readonly string[], environment: Record<string, string>): StubRun {
     const result = spawnSync('bash', words, {
       encoding: 'utf8',
       // Give bash no standard input. If that is a socket, bash assumes a remote login and reads ~/.bashrc.
@@ -216,7 +216,7 @@ export class StubWorld {
         PATH: `${join(this.folder, 'bin')}:${process.env['PATH']}`,
         BASH_ENV: join(this.folder, 'stand-ins'),
         STUB_WORLD: this.folder,
-        STUB_NODE: this.here,
+        STUB_NODE: this.localNode,
         KP_WORK_DIR: join(this.folder, 'work'),
         KP_LOCK_FILE: join(this.folder, 'lock'),
         KP_SSH: 'stand_in ssh',
@@ -230,36 +230,36 @@ export class StubWorld {
    * Finds the `pcs -f FILE` commands in the output of a dry run, and lets bash split each of them into words. The words
    * `-f FILE` are left out.
    */
-  shownWords(output: string): string[][] {
+  parseDryRunPcsCommands(output: string): string[][] {
     const word = /(?:\$'(?:\\[\s\S]|[^'\\])*'|'[^']*'|\\[\s\S]|[^'\\\n])*/;
     const shown = output.match(new RegExp(`(?<=^\\+ )pcs -f ${word.source}$`, 'gm')) ?? [];
     const read = ["pcs() { printf '%s\\0' pcs \"${@:3}\" ''; }", ...shown].join('\n');
-    return splitRecords(spawnSync('bash', ['-c', read], { encoding: 'utf8' }).stdout);
+    return parseCallLog(spawnSync('bash', ['-c', read], { encoding: 'utf8' }).stdout);
   }
 
   /**
    * Lists the recorded calls of one stubbed program, or of all programs, with the node and the arguments of each call.
    */
-  calls(
+  listCalls(
     program?: string,
   ): { readonly node: string; readonly program: string; readonly words: readonly string[] }[] {
     const path = join(this.folder, 'calls');
     if (!existsSync(path)) return [];
-    const records = splitRecords(readFileSync(path, 'utf8'));
+    const records = parseCallLog(readFileSync(path, 'utf8'));
     const all = records.map(([node = '', name = '', ...words]) => ({ node, program: name, words }));
     return program === undefined ? all : all.filter((call) => call.program === program);
   }
 
   /** Lists the recorded commands that change a node or the cluster, in the order in which they ran. */
-  changes(): string[] {
+  listChangingCommands(): string[] {
     const changing =
       /: (?:systemctl (?:start|stop|enable|disable|kill) |ip addr (?:add|del) |pcs (?:cluster|property|host) |cibadmin --replace |crm_attribute --type .*--update |apt-get )/;
-    return this.calls()
+    return this.listCalls()
       .map(({ node, program, words }) => `${node}: ${program} ${words.join(' ')}`)
       .filter((call) => changing.test(call));
   }
 
-  read(name: string): string | undefined {
+  readFile(name: string): string | undefined {
     const path = join(this.folder, name);
     return existsSync(path) ? readFileSync(path, 'utf8') : undefined;
   }
@@ -273,7 +273,7 @@ export class StubWorld {
  * Splits a log of stub calls into one list of words per call. Each word ends with a NUL character, and each call ends
  * with one more.
  */
-function splitRecords(text: string): string[][] {
+function parseCallLog(text: string): string[][] {
   const records: string[][] = [];
   let record: string[] = [];
   const words = text.split('\0');

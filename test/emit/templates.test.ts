@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { renderTemplate } from '../../src/emit/render.ts';
 import { buildScriptHeaderTemplateData } from '../../src/emit/script-page.ts';
 import { scriptNames } from '../../src/emit/script-parts.ts';
-import { emitScripts } from '../../src/emit/scripts.ts';
+import { renderMigrationScripts } from '../../src/emit/scripts.ts';
 import { samplePlans } from './sample-plans.ts';
 
 const folder = new URL('../../templates/', import.meta.url);
@@ -16,7 +16,7 @@ const sources = [...templates, ...partials.map((name) => `partials/${name}`)].ma
 }));
 
 /** Lists the first name in each `{{…}}` expression of a Handlebars template. For `{{sh value}}`, that is `sh`. */
-function substitutions(text: string): string[] {
+function listTemplateExpressionNames(text: string): string[] {
   const found: string[] = [];
   const visitor = new Handlebars.Visitor();
   visitor.MustacheStatement = ({ path }) => {
@@ -30,40 +30,42 @@ function substitutions(text: string): string[] {
  * Wraps template data in a proxy that throws when a template reads a field that does not exist. Without the proxy,
  * Handlebars would silently render an empty string.
  */
-function strict<T>(value: T, path = 'view'): T {
+function wrapToThrowOnMissingField<T>(value: T, path = 'view'): T {
   if (typeof value !== 'object' || value === null) return value;
   return new Proxy(value, {
     get(target, key, receiver) {
       if (typeof key === 'string' && !(key in target) && key !== 'toHTML')
         throw new Error(`${path} has no ${key}`);
-      return strict(Reflect.get(target, key, receiver), `${path}.${String(key)}`);
+      return wrapToThrowOnMissingField(Reflect.get(target, key, receiver), `${path}.${String(key)}`);
     },
   });
 }
 
 describe('the templates of the scripts', () => {
   it.each(sources)('let no value into a script except through a helper: $name', ({ text }) => {
-    expect(substitutions(text).filter((name) => !['sh', 'comment', 'verbatim'].includes(name))).toEqual([]);
+    expect(
+      listTemplateExpressionNames(text).filter((name) => !['sh', 'comment', 'verbatim'].includes(name)),
+    ).toEqual([]);
   });
 
   it.each(Object.entries(samplePlans))('ask for no field that the view lacks: %s', (_, plan) => {
     const view = { ...buildScriptHeaderTemplateData(plan, 'portable'), version: '1', parts: ['a'], sum: 'b' };
     for (const name of scriptNames)
-      expect(renderTemplate(name, strict(view))).toBe(renderTemplate(name, view));
+      expect(renderTemplate(name, wrapToThrowOnMissingField(view))).toBe(renderTemplate(name, view));
   });
 });
 
-const firstLine = /^# Below this line nothing depends on the plan/m;
+const sharedCodeMarker = /^# Below this line nothing depends on the plan/m;
 
 describe('the scripts', () => {
   it('have the same text below the page of the plan wherever they have the same parts', () => {
     const texts = new Map<string, string>();
     for (const plan of Object.values(samplePlans))
-      for (const { name, text } of emitScripts(plan)) {
-        const [, fixed = ''] = text.split(firstLine);
-        const parts = `${name} ${/^# kp2pcm [\s\S]*?^# ---/m.exec(fixed)?.[0]}`;
-        expect(texts.get(parts) ?? fixed).toBe(fixed);
-        texts.set(parts, fixed);
+      for (const { name, text } of renderMigrationScripts(plan)) {
+        const [, sharedCode = ''] = text.split(sharedCodeMarker);
+        const parts = `${name} ${/^# kp2pcm [\s\S]*?^# ---/m.exec(sharedCode)?.[0]}`;
+        expect(texts.get(parts) ?? sharedCode).toBe(sharedCode);
+        texts.set(parts, sharedCode);
       }
     expect(texts.size).toBeLessThan(Object.keys(samplePlans).length * scriptNames.length);
   });

@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { compareText } from '../../grammar/source/diagnostic.ts';
 import { thisBuild } from '../../src/emit/build-identity.ts';
 import { type Diagnostic, type Plan, renderHuman } from '../../src/index.ts';
-import { cases, type FixtureCase, runCaseFrom } from '../fixtures.ts';
-import { differentLines, pageOf } from './different-lines.ts';
-import { shortForm } from './short-form.ts';
-import { sentencesOf, wordingOf } from './wording.ts';
+import { cases, type FixtureCase, runCliOnFixtureFromDirectory } from '../fixtures.ts';
+import { diffMigrateScriptHeaders, extractScriptHeader } from './different-lines.ts';
+import { summariseTranslation } from './short-form.ts';
+import { keepOnlyOrdinaryWords, splitIntoSentences } from './wording.ts';
 
-interface Run {
+interface FixtureResult {
   readonly diagnostics: readonly Diagnostic[];
   readonly plan?: Plan;
   /** The contents of the output files, by file name. */
@@ -20,18 +20,25 @@ interface Run {
  * Runs `kp2pcm -o FOLDER` on a fixture and returns the messages, the plan and the output files. The working directory
  * is `/` instead of the fixture's directory, because the output must not depend on it.
  */
-async function run(fixture: FixtureCase): Promise<Run> {
+async function translateFixtureWithCli(fixture: FixtureCase): Promise<FixtureResult> {
   const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-golden-'));
   try {
-    const bundle = join(folder, 'bundle');
-    const result = await runCaseFrom('/', fixture, '--diagnostics', 'json', '-o', bundle);
+    const outputDirectory = join(folder, 'bundle');
+    const result = await runCliOnFixtureFromDirectory(
+      '/',
+      fixture,
+      '--diagnostics',
+      'json',
+      '-o',
+      outputDirectory,
+    );
     if (result.exitCode !== fixture.exitCode || result.stdout !== '')
       throw new Error(`${fixture.name} ends with ${result.exitCode}: ${result.stdout}${result.stderr}`);
-    const names = existsSync(bundle) ? readdirSync(bundle) : [];
+    const names = existsSync(outputDirectory) ? readdirSync(outputDirectory) : [];
     // Replace the checksum of the script code with a placeholder, because it changes whenever a template changes.
-    const read = (name: string): string =>
-      readFileSync(join(bundle, name), 'utf8').replaceAll(thisBuild.scriptCode, 'CHECKSUM');
-    const files = new Map(names.map((name) => [name, read(name)]));
+    const readOutputFile = (name: string): string =>
+      readFileSync(join(outputDirectory, name), 'utf8').replaceAll(thisBuild.scriptCode, 'CHECKSUM');
+    const files = new Map(names.map((name) => [name, readOutputFile(name)]));
     const plan = files.get('plan.json');
     const { diagnostics } = JSON.parse(result.stderr);
     return { diagnostics, files, ...(plan && { plan: JSON.parse(plan) }) };
@@ -41,23 +48,23 @@ async function run(fixture: FixtureCase): Promise<Run> {
 }
 
 /** Generates the contents of all golden files, which `npm run golden` writes. The keys are paths below fixtures/. */
-export async function expectedFiles(): Promise<Map<string, string>> {
-  const runs = new Map<string, Run>();
-  for (const fixture of cases) runs.set(fixture.name, await run(fixture));
+export async function generateGoldenFiles(): Promise<Map<string, string>> {
+  const runs = new Map<string, FixtureResult>();
+  for (const fixture of cases) runs.set(fixture.name, await translateFixtureWithCli(fixture));
   const sample = runs.get('start/haproxy-pair')?.files ?? new Map<string, string>();
   const expected = new Map<string, string>();
   for (const { name, kept } of cases) {
-    const { diagnostics, plan, files } = runs.get(name) as Run;
-    expected.set(`${name}/expected.txt`, shortForm(diagnostics, plan));
+    const { diagnostics, plan, files } = runs.get(name) as FixtureResult;
+    expected.set(`${name}/expected.txt`, summariseTranslation(diagnostics, plan));
     for (const file of kept) {
       const text =
         file === 'scripts.diff'
-          ? differentLines(sample, files, kept.includes('MIGRATION.md'))
-          : pageOf(files.get(file) ?? '');
+          ? diffMigrateScriptHeaders(sample, files, kept.includes('MIGRATION.md'))
+          : extractScriptHeader(files.get(file) ?? '');
       expected.set(`${name}/expected/${file}`, text);
     }
   }
-  const names = namesIn([...runs.values()].flatMap(({ plan }) => plan ?? []));
+  const names = collectNodeAndResourceNames([...runs.values()].flatMap(({ plan }) => plan ?? []));
   expected.set('messages.txt', renderMessagesFile(runs, names));
   expected.set('sentences.txt', renderSentencesFile(runs, names, [...expected.values()]));
   return expected;
@@ -67,7 +74,7 @@ export async function expectedFiles(): Promise<Map<string, string>> {
  * Collects the node and resource names of the plans. These names are ignored when sentences are compared, so that the
  * same sentence about two different nodes counts as one.
  */
-function namesIn(plans: readonly Plan[]): ReadonlySet<string> {
+function collectNodeAndResourceNames(plans: readonly Plan[]): ReadonlySet<string> {
   const ids = plans.flatMap(({ resources }) =>
     resources.map(({ id }) => id.replace(/^[a-z]+-|-clone$/g, '')),
   );
@@ -78,12 +85,12 @@ function namesIn(plans: readonly Plan[]): ReadonlySet<string> {
  * Renders fixtures/messages.txt, which shows the diagnostics of all fixtures in full. Diagnostics that differ only in
  * names and values are shown once.
  */
-function renderMessagesFile(runs: ReadonlyMap<string, Run>, names: ReadonlySet<string>): string {
+function renderMessagesFile(runs: ReadonlyMap<string, FixtureResult>, names: ReadonlySet<string>): string {
   const seen = new Map<string, string>();
   for (const [name, { diagnostics }] of runs)
     for (const diagnostic of diagnostics) {
       const [text = ''] = renderHuman([diagnostic]).split(/\n\n\d+ (?:error|warning|note)/);
-      const key = `${diagnostic.code} ${wordingOf(text, { names })}`;
+      const key = `${diagnostic.code} ${keepOnlyOrdinaryWords(text, { names })}`;
       if (!seen.has(key)) seen.set(key, `${name}: ${text}`);
     }
   const byCode = [...seen].sort(([one], [other]) => compareText(one.slice(0, 5), other.slice(0, 5)));
@@ -95,22 +102,22 @@ function renderMessagesFile(runs: ReadonlyMap<string, Run>, names: ReadonlySet<s
  * contains. Each sentence is listed once, under the first fixture that produces it.
  */
 function renderSentencesFile(
-  runs: ReadonlyMap<string, Run>,
+  runs: ReadonlyMap<string, FixtureResult>,
   names: ReadonlySet<string>,
-  others: readonly string[],
+  otherGoldenTexts: readonly string[],
 ): string {
-  const least = 3;
+  const minWords = 3;
   const seen = new Set<string>();
-  const fresh = (text: string) =>
-    sentencesOf(text).filter((sentence) => {
-      const wording = wordingOf(sentence, { names, least });
+  const takeUnseenSentences = (text: string) =>
+    splitIntoSentences(text).filter((sentence) => {
+      const wording = keepOnlyOrdinaryWords(sentence, { names, least: minWords });
       return wording !== '' && !seen.has(wording) && seen.add(wording);
     });
-  others.forEach(fresh);
+  otherGoldenTexts.forEach(takeUnseenSentences);
   return [...runs]
     .map(([name, { files }]) => {
-      const said = fresh(`${files.get('MIGRATION.md')}\n${files.get('plan.json')}`);
-      return said.length > 0 ? `== ${name}\n${said.join('\n')}\n` : '';
+      const newSentences = takeUnseenSentences(`${files.get('MIGRATION.md')}\n${files.get('plan.json')}`);
+      return newSentences.length > 0 ? `== ${name}\n${newSentences.join('\n')}\n` : '';
     })
     .filter(Boolean)
     .join('\n');

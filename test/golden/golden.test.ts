@@ -2,23 +2,24 @@ import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { cases } from '../fixtures.ts';
-import { expectedFiles } from './expected.ts';
-import { sentencesOf, wordingOf } from './wording.ts';
+import { generateGoldenFiles } from './expected.ts';
+import { keepOnlyOrdinaryWords, splitIntoSentences } from './wording.ts';
 
 const root = join(import.meta.dirname, '../../fixtures');
-const expected = await expectedFiles();
+const expected = await generateGoldenFiles();
 
 it('there is an expected file for each part, and no other', () => {
   const { snapshotState } = expect.getState() as unknown as {
     snapshotState: { snapshotUpdateState: string };
   };
-  const kept = readdirSync(root, { recursive: true, encoding: 'utf8' }).filter((path) =>
+  const existingPaths = readdirSync(root, { recursive: true, encoding: 'utf8' }).filter((path) =>
     /^(?:[^/]+\.txt|[^/]+\/[^/]+\/expected(?:\.txt|\/.+))$/.test(path),
   );
   // In a normal test run, fail if a golden file is missing or obsolete. Under `npm run golden`, delete the obsolete
   // files instead.
-  if (snapshotState.snapshotUpdateState !== 'all') expect(kept.sort()).toEqual([...expected.keys()].sort());
-  else for (const path of kept) if (!expected.has(path)) rmSync(join(root, path));
+  if (snapshotState.snapshotUpdateState !== 'all')
+    expect(existingPaths.sort()).toEqual([...expected.keys()].sort());
+  else for (const path of existingPaths) if (!expected.has(path)) rmSync(join(root, path));
 });
 
 it.each([...expected])('%s is as expected', (path, text) =>
@@ -28,7 +29,9 @@ it.each([...expected])('%s is as expected', (path, text) =>
 it('a sentence stands in five expected files at most, so that its change is read', () => {
   const files = new Map<string, string[]>();
   for (const [path, text] of expected)
-    for (const wording of new Set(sentencesOf(text).map((sentence) => wordingOf(sentence, { least: 4 }))))
+    for (const wording of new Set(
+      splitIntoSentences(text).map((sentence) => keepOnlyOrdinaryWords(sentence, { least: 4 })),
+    ))
       if (wording) files.set(wording, [...(files.get(wording) ?? []), path]);
   expect([...files].filter(([, paths]) => paths.length > 5)).toEqual([]);
 });

@@ -7,7 +7,7 @@ import { agentText } from '../../templates/agents/index.ts';
  * Regex replacements that shorten the commands for expected.txt by removing text that is the same in every plan. A
  * command that becomes empty is not shown.
  */
-const shorter: readonly (readonly [RegExp, string])[] = [
+const commandAbbreviations: readonly (readonly [RegExp, string])[] = [
   [/^pcs (host auth|cluster start|cluster enable) .*/, ''],
   [
     /^pcs cluster setup (.*?) transport knet(?: link ping_interval=200 ping_timeout=\d+ pong_count=1)+ totem (token=\d+) token_coefficient=0 --enable$/,
@@ -48,9 +48,9 @@ const shorter: readonly (readonly [RegExp, string])[] = [
   [/^pcs (constraint location |constraint |resource )?/, ''],
 ];
 
-function shortCommand(argv: readonly string[]): string {
+function abbreviateCommand(argv: readonly string[]): string {
   const words = argv.map((word) => (word === '#uname' ? word : quoteText(word)));
-  return shorter.reduce((text, [from, to]) => text.replace(from, to), words.join(' '));
+  return commandAbbreviations.reduce((text, [from, to]) => text.replace(from, to), words.join(' '));
 }
 
 /**
@@ -67,7 +67,7 @@ function mergeEqualLines(lines: readonly (readonly [string, string])[]): string[
  * Lists the code, severity and locations of each message. KP303 (no fencing) is omitted, because almost every plan has
  * it.
  */
-function messageLines(diagnostics: readonly Diagnostic[]): string[] {
+function formatDiagnosticLines(diagnostics: readonly Diagnostic[]): string[] {
   const shown = diagnostics.filter(({ code }) => code !== 'KP303');
   return mergeEqualLines(
     shown.map(({ code, severity, at }) => [`${code} ${severity}`, at ? `${at.file}:${at.line}` : '']),
@@ -85,34 +85,37 @@ function listOutcomeLines({ fates }: Plan): string[] {
  * Lists the files that the plan installs, with their contents, except for kp2pcm's resource agents. If several nodes
  * get a file at the same path, lines that were already shown for that path are left out.
  */
-function fileLines(files: readonly PlanFile[]): string[] {
-  const shipped: readonly string[] = Object.values(agentText);
+function formatInstalledFiles(files: readonly PlanFile[]): string[] {
+  const agentTexts: readonly string[] = Object.values(agentText);
   const seen = new Set<string>();
   return files
-    .filter(({ content }) => !shipped.includes(content))
+    .filter(({ content }) => !agentTexts.includes(content))
     .flatMap(({ path, mode, node = 'all nodes', content }) => {
-      const fresh = content.split('\n').filter((line) => line && !seen.has(`${path} ${line}`));
-      for (const line of fresh) seen.add(`${path} ${line}`);
-      return [`${path} ${mode} on ${node}`, ...fresh.map((line) => `  ${line}`)];
+      const newLines = content.split('\n').filter((line) => line && !seen.has(`${path} ${line}`));
+      for (const line of newLines) seen.add(`${path} ${line}`);
+      return [`${path} ${mode} on ${node}`, ...newLines.map((line) => `  ${line}`)];
     });
 }
 
 /** Formats one line with the failover time after the migration (Pacemaker) and before it (Keepalived). */
-function failoverLine({ cluster, instances }: Plan): string {
-  const before = instances.map(({ group, failoverMs }) => `${group} ${failoverMs}`);
-  return `failover ${cluster.failoverMs} ms  before: ${before.join(', ')}`;
+function formatFailoverTimes({ cluster, instances }: Plan): string {
+  const keepalivedTimes = instances.map(({ group, failoverMs }) => `${group} ${failoverMs}`);
+  return `failover ${cluster.failoverMs} ms  before: ${keepalivedTimes.join(', ')}`;
 }
 
 /**
  * Summarises a translation for expected.txt. The summary lists the messages, the directives whose behaviour is not
  * fully preserved, the commands, and the files to install.
  */
-export function shortForm(diagnostics: readonly Diagnostic[], plan: Plan | undefined): string {
-  const parts = [messageLines(diagnostics)];
+export function summariseTranslation(diagnostics: readonly Diagnostic[], plan: Plan | undefined): string {
+  const parts = [formatDiagnosticLines(diagnostics)];
   if (plan)
     parts.push(
       listOutcomeLines(plan),
-      [...plan.commands.map(({ argv }) => shortCommand(argv)).filter(Boolean), failoverLine(plan)],
+      [
+        ...plan.commands.map(({ argv }) => abbreviateCommand(argv)).filter(Boolean),
+        formatFailoverTimes(plan),
+      ],
       [
         ...mergeEqualLines(
           (plan.scripts ?? []).map(({ path, access, user = '', node }) => [
@@ -129,7 +132,7 @@ export function shortForm(diagnostics: readonly Diagnostic[], plan: Plan | undef
           .filter(({ title }) => !/^(?:Decide on fencing|Give Corosync a link)/.test(title))
           .map(({ title, when }) => `${when}: ${title}`),
       ],
-      fileLines(plan.files),
+      formatInstalledFiles(plan.files),
     );
   return `${parts
     .filter((lines) => lines.length > 0)

@@ -34,7 +34,7 @@ beforeAll(() => {
 
 afterAll(() => rmSync(root, { recursive: true }));
 
-const glob = (pattern: string) =>
+const findMatchingTestFiles = (pattern: string) =>
   findPathsMatchingGlob(pattern, {
     list: (directory) => {
       try {
@@ -48,7 +48,7 @@ const glob = (pattern: string) =>
   });
 
 /** A Python program that prints the expected matches. It calls glob(3) with GLOB_BRACE, as Keepalived does. */
-const oracle = `
+const libcGlobProgram = `
 import ctypes, os, sys
 libc = ctypes.CDLL(None)
 os.chdir(sys.argv[1])
@@ -101,11 +101,14 @@ describe.skipIf(!requireTool('python3'))('a pattern matches what glob(3) with GL
   let expected: string[][] = [];
   beforeAll(() => {
     const env = { ...process.env, LC_ALL: 'C.UTF-8' };
-    const said = execFileSync('python3', ['-c', oracle, root, ...patterns], { encoding: 'utf8', env });
-    expected = said.split('\n').map((line) => line.split('\0').filter((path) => path !== ''));
+    const output = execFileSync('python3', ['-c', libcGlobProgram, root, ...patterns], {
+      encoding: 'utf8',
+      env,
+    });
+    expected = output.split('\n').map((line) => line.split('\0').filter((path) => path !== ''));
   });
 
   test.each(patterns.map((pattern, index) => [pattern, index] as const))('%s', (pattern, index) => {
-    expect(glob(pattern)).toEqual(expected[index]);
+    expect(findMatchingTestFiles(pattern)).toEqual(expected[index]);
   });
 });

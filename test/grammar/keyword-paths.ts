@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { type PlacedKeyword, listKeywordsWithPaths as placed } from '../../grammar/directives/index.ts';
+import { type KeywordWithPath, listKeywordsWithPaths as placed } from '../../grammar/directives/index.ts';
 
-export type { PlacedKeyword };
+export type { KeywordWithPath as PlacedKeyword };
 
 /**
  * The paths of all keywords in Keepalived's source code from 1.2.1 to after 2.4.3, such as `vrrp_instance/priority`.
@@ -13,10 +13,14 @@ export const knownPaths: readonly string[] = readFileSync(
   .trim()
   .split('\n');
 
-const all = placed();
+const allKeywords = placed();
 
 /** The keywords in the tables that have not been removed from Keepalived, in table order. */
-export const placedKeywords: readonly PlacedKeyword[] = all.filter(({ spec }) => spec.until === undefined);
+export const placedKeywords: readonly KeywordWithPath[] = allKeywords.filter(
+  ({ spec }) => spec.until === undefined,
+);
 
 /** The keywords that only old releases of Keepalived support. */
-export const removedKeywords: readonly PlacedKeyword[] = all.filter(({ spec }) => spec.until !== undefined);
+export const removedKeywords: readonly KeywordWithPath[] = allKeywords.filter(
+  ({ spec }) => spec.until !== undefined,
+);

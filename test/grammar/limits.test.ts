@@ -1,20 +1,23 @@
 import { expect, it } from 'vitest';
 import { preprocessNodeConfiguration } from '../../grammar/reader/read-node.ts';
-import { memoryTree } from '../memory-tree.ts';
+import { createMemoryTree } from '../memory-tree.ts';
 
-function readMessages(text: string, included: Readonly<Record<string, string>> = {}): string[] {
-  const files = memoryTree({ 'lb1.conf': text, ...included });
+function collectPreprocessorMessages(
+  text: string,
+  included: Readonly<Record<string, string>> = {},
+): string[] {
+  const files = createMemoryTree({ 'lb1.conf': text, ...included });
   const { diagnostics } = preprocessNodeConfiguration({ path: 'lb1.conf', configId: 'lb1', files });
   return diagnostics.map(({ code, summary }) => `${code} ${summary}`);
 }
 
-const times = (count: number, line: (index: number) => string) =>
+const generateRepeatedText = (count: number, line: (index: number) => string) =>
   Array.from({ length: count }, (_, index) => line(index)).join('');
 
 it.each([
   [
     'many substitutions',
-    `$L0=x\n${times(4, (level) => `$L${level + 1}=${`\${L${level}}`.repeat(6)}\n`)}router_id $L4\n`,
+    `$L0=x\n${generateRepeatedText(4, (level) => `$L${level + 1}=${`\${L${level}}`.repeat(6)}\n`)}router_id $L4\n`,
     'more than 512 definitions are substituted',
   ],
   [
@@ -24,11 +27,11 @@ it.each([
   ],
   [
     'a chain that is deeper than the call stack',
-    `${times(20_000, (level) => `$L${level}=$L${level + 1}\n`)}router_id $L0\n`,
+    `${generateRepeatedText(20_000, (level) => `$L${level}=$L${level + 1}\n`)}router_id $L0\n`,
     'more than 512 definitions are substituted',
   ],
 ])('definitions without a cycle are refused with the limit that they reach: %s', (_, text, limit) => {
-  expect(readMessages(text)).toEqual([`KP032 the line becomes too large here: ${limit}`]);
+  expect(collectPreprocessorMessages(text)).toEqual([`KP032 the line becomes too large here: ${limit}`]);
 });
 
 it.each([
@@ -36,12 +39,12 @@ it.each([
   ['in the head of a sequence', '$LOOP=${LOOP}\n~SEQ(i, 1, ${LOOP}) a\n'],
   ['in a definition of several lines', '$LOOP=\\\na\\\n$LOOP\n$LOOP\n'],
 ])('the definition that contains itself is named as the cause: %s', (_, text) => {
-  expect(readMessages(text)).toEqual(['KP020 ${LOOP} refers to itself']);
+  expect(collectPreprocessorMessages(text)).toEqual(['KP020 ${LOOP} refers to itself']);
 });
 
 it('a long chain of includes is not called a loop', () => {
   const chain = Array.from({ length: 40 }, (_, index) => [`${index}.conf`, `include ${index + 1}.conf\n`]);
-  expect(readMessages('include 0.conf\n', Object.fromEntries(chain))).toEqual([
+  expect(collectPreprocessorMessages('include 0.conf\n', Object.fromEntries(chain))).toEqual([
     'KP032 includes are nested too deeply here: 32 files are open already',
   ]);
 });

@@ -3,10 +3,10 @@ import { describe, expect, it } from 'vitest';
 import type { Statement } from '../../grammar/ast/nodes.ts';
 import { createLexer, KeepalivedParser, parse } from '../../grammar/parse.ts';
 import { preprocessNodeConfiguration } from '../../grammar/reader/read-node.ts';
-import { memoryTree } from '../memory-tree.ts';
+import { createMemoryTree } from '../memory-tree.ts';
 
 function parseText(text: string) {
-  const files = memoryTree({ 'keepalived.conf': text });
+  const files = createMemoryTree({ 'keepalived.conf': text });
   return parse(
     preprocessNodeConfiguration({ path: 'keepalived.conf', configId: 'lb1', files }).value.logical,
   );
@@ -16,10 +16,10 @@ function parseText(text: string) {
  * Converts a syntax tree into nested arrays and objects that are easy to compare. For example, `a b { c }` becomes `[{
  * 'a|b': ['c'] }]`.
  */
-function shape(statements: readonly Statement[]): unknown[] {
+function simplifySyntaxTree(statements: readonly Statement[]): unknown[] {
   return statements.map((statement) => {
     if (statement.kind === 'stray-close') return '}';
-    const inside = statement.block && shape(statement.block.statements);
+    const inside = statement.block && simplifySyntaxTree(statement.block.statements);
     if (statement.kind === 'stray-block') return { inside };
     const words = statement.words.map((word) => word.value).join('|');
     return inside ? { [words]: inside } : words;
@@ -46,7 +46,7 @@ describe('structure', () => {
     ['a\tb\fc\vd', ['a|b|c|d']],
     ['naïve 名前', ['naïve|名前']],
   ])('%j', (text, expected) => {
-    expect(shape(parseText(text).value.statements)).toEqual(expected);
+    expect(simplifySyntaxTree(parseText(text).value.statements)).toEqual(expected);
   });
 });
 
@@ -62,7 +62,7 @@ describe('what is wrong with the structure is said once, at its place', () => {
   });
 
   it('and the rest of the file is still read', () => {
-    expect(shape(parseText('a { b }\n}\nc { d }').value.statements)).toEqual([
+    expect(simplifySyntaxTree(parseText('a { b }\n}\nc { d }').value.statements)).toEqual([
       { a: ['b'] },
       '}',
       { c: ['d'] },
@@ -100,14 +100,18 @@ it('layout does not matter: comments, blank lines, CRLF, indentation and brace s
       fc.array(gap, { minLength: 1, maxLength: 5 }),
       (trees, gaps) => {
         let used = 0;
-        const print = (node: unknown, eol: () => string): string => {
+        const printSyntaxNode = (node: unknown, eol: () => string): string => {
           if (typeof node === 'string') return node + eol();
           const { head, body } = node as { head: string; body: unknown[] };
-          return `${head} {${eol()}${body.map((child) => print(child, eol)).join('')}}${eol()}`;
+          return `${head} {${eol()}${body.map((child) => printSyntaxNode(child, eol)).join('')}}${eol()}`;
         };
-        const plain = trees.map((node) => print(node, () => '\n')).join('');
-        const varied = trees.map((node) => print(node, () => gaps[used++ % gaps.length] ?? '\n')).join('');
-        expect(shape(parseText(varied).value.statements)).toEqual(shape(parseText(plain).value.statements));
+        const plain = trees.map((node) => printSyntaxNode(node, () => '\n')).join('');
+        const varied = trees
+          .map((node) => printSyntaxNode(node, () => gaps[used++ % gaps.length] ?? '\n'))
+          .join('');
+        expect(simplifySyntaxTree(parseText(varied).value.statements)).toEqual(
+          simplifySyntaxTree(parseText(plain).value.statements),
+        );
       },
     ),
     { numRuns: 300 },

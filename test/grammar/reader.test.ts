@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { preprocessNodeConfiguration } from '../../grammar/reader/read-node.ts';
-import { memoryTree } from '../memory-tree.ts';
+import { createMemoryTree } from '../memory-tree.ts';
 
-function read(files: Record<string, string>, configId = 'lb1') {
+function preprocessFiles(files: Record<string, string>, configId = 'lb1') {
   const outcome = preprocessNodeConfiguration({
     path: 'keepalived.conf',
     configId,
-    files: memoryTree(files),
+    files: createMemoryTree(files),
   });
   return {
     lines: outcome.value.logical.lines.map(({ text }) => text),
@@ -16,8 +16,8 @@ function read(files: Record<string, string>, configId = 'lb1') {
   };
 }
 
-function linesOf(text: string, configId?: string): string[] {
-  return read({ 'keepalived.conf': text }, configId).lines;
+function preprocessIntoLines(text: string, configId?: string): string[] {
+  return preprocessFiles({ 'keepalived.conf': text }, configId).lines;
 }
 
 describe('comments', () => {
@@ -33,15 +33,17 @@ describe('comments', () => {
     ['debug 1 # x \\', ['debug 1\\']],
     ['   \t', []],
   ])('%j is read as %j', (text, expected) => {
-    expect(linesOf(text)).toEqual(expected);
+    expect(preprocessIntoLines(text)).toEqual(expected);
   });
 
   it('keeps an escaped comment sign in global_defs, which is stripped only once', () => {
-    expect(linesOf('global_defs {\n router_id a\\#b\n}')).toContain('router_id a#b');
+    expect(preprocessIntoLines('global_defs {\n router_id a\\#b\n}')).toContain('router_id a#b');
   });
 
   it('warns about a comment sign that cuts a word, without showing the word', () => {
-    const { diagnostics } = read({ 'keepalived.conf': 'router_id secret#word\nauth_pass secret#word' });
+    const { diagnostics } = preprocessFiles({
+      'keepalived.conf': 'router_id secret#word\nauth_pass secret#word',
+    });
     expect(diagnostics.map(({ code }) => code)).toEqual(['KP035', 'KP056']);
     expect(JSON.stringify(diagnostics)).not.toContain('secret');
   });
@@ -56,15 +58,15 @@ describe('braces', () => {
     'a { b } c\r\n{\r\n}\r\n',
     '\ta\t{\tb\t}\tc\t{\t}',
   ])('%j is one reading', (text) => {
-    expect(linesOf(text)).toEqual(block);
+    expect(preprocessIntoLines(text)).toEqual(block);
   });
 
   it('are plain text inside double quotes', () => {
-    expect(linesOf('script "awk {print}"')).toEqual(['script "awk {print}"']);
+    expect(preprocessIntoLines('script "awk {print}"')).toEqual(['script "awk {print}"']);
   });
 
   it('stop the reader when thousands of them nest, with one error', () => {
-    const { codes } = read({ 'keepalived.conf': 'a {\n'.repeat(10_000) });
+    const { codes } = preprocessFiles({ 'keepalived.conf': 'a {\n'.repeat(10_000) });
     expect(codes).toEqual(['KP030']);
   });
 });
@@ -85,18 +87,18 @@ describe('definitions', () => {
     ['p a${_HASH}b', ['p a']],
     ['$A = 1', ['$A = 1']],
   ])('%j is read as %j', (text, expected) => {
-    expect(linesOf(text)).toEqual(expected);
+    expect(preprocessIntoLines(text)).toEqual(expected);
   });
 
   it.each(['$A=${A}2\np $A', '$A=${B}\n$B=${A}\np ${A}', '$A=${B}${B}\n$B=${A}\np $A'])(
     '%j ends in an error',
     (text) => {
-      expect(read({ 'keepalived.conf': text }).codes).toEqual(['KP020']);
+      expect(preprocessFiles({ 'keepalived.conf': text }).codes).toEqual(['KP020']);
     },
   );
 
   it('that are named but not substituted are pointed out', () => {
-    const { codes, lines } = read({ 'keepalived.conf': '$IP=10.0.0.1\nv {\n$IP/24\n}' });
+    const { codes, lines } = preprocessFiles({ 'keepalived.conf': '$IP=10.0.0.1\nv {\n$IP/24\n}' });
     expect(codes).toEqual(['KP021']);
     expect(lines).toContain('$IP/24');
   });
@@ -118,7 +120,7 @@ describe('sequences', () => {
     ['~SEQ(1,2) a', ['a', 'a']],
     ['~SEQ(I,) a${I}', ['a1', 'a0']],
   ])('%j is read as %j', (text, expected) => {
-    expect(linesOf(text)).toEqual(expected);
+    expect(preprocessIntoLines(text)).toEqual(expected);
   });
 
   it.each([
@@ -130,25 +132,25 @@ describe('sequences', () => {
     '~LST(A,b c,d) a',
     '~LST(A,1,{2,3}) a',
   ])('%j is reported and dropped', (text) => {
-    expect(read({ 'keepalived.conf': text })).toMatchObject({ lines: [], codes: ['KP024'] });
+    expect(preprocessFiles({ 'keepalived.conf': text })).toMatchObject({ lines: [], codes: ['KP024'] });
   });
 });
 
 describe('conditions', () => {
   const text = '@lb1 a 1\n@lb2 b 2\n@^lb1 c 3\n@^lb2 d 4\n@lb1\n@lb1 @lb1 e';
   it('hold on the node of that name', () => {
-    expect(linesOf(text, 'lb1')).toEqual(['a 1', 'd 4', '@lb1 e']);
-    expect(linesOf(text, 'lb2')).toEqual(['b 2', 'c 3']);
+    expect(preprocessIntoLines(text, 'lb1')).toEqual(['a 1', 'd 4', '@lb1 e']);
+    expect(preprocessIntoLines(text, 'lb2')).toEqual(['b 2', 'c 3']);
   });
 
   it('that hold on no node are told to whoever counts directives', () => {
-    const { readerLines } = read({ 'keepalived.conf': '@lb3 priority 1' });
+    const { readerLines } = preprocessFiles({ 'keepalived.conf': '@lb3 priority 1' });
     expect(readerLines).toMatchObject([{ kind: 'condition', label: '@lb3', effective: false }]);
   });
 });
 
 describe('includes that are not first on their line', () => {
-  const files = (text: string) => ({
+  const buildFilesWithIncludes = (text: string) => ({
     'keepalived.conf': text,
     'a.conf': 'a1\na2',
     'b.conf': 'b1',
@@ -156,7 +158,8 @@ describe('includes that are not first on their line', () => {
     'sub/b.conf': 'sub b',
     'nested.conf': 'n {\ninclude a.conf\n}',
   });
-  const words = (text: string) => read(files(text)).lines.join(' ');
+  const preprocessIntoOneLine = (text: string) =>
+    preprocessFiles(buildFilesWithIncludes(text)).lines.join(' ');
 
   it.each([
     ['behind a brace', 'k { include a.conf\n}', 'k { a1 a2 a1 a2 }'],
@@ -165,8 +168,8 @@ describe('includes that are not first on their line', () => {
     ['with an include of its own', '@lb1 include nested.conf', 'n { a1 a2 } n { a1 a2 }'],
     ['in a sequence: the last file first', '~LST(f,a,b) include ${f}.conf\nend', 'b1 a1 a2 b1 a1 a2 end'],
   ])('are read twice, %s', (_, text, expected) => {
-    expect(words(text)).toBe(expected);
-    expect(read(files(text)).codes).toContain('KP014');
+    expect(preprocessIntoOneLine(text)).toBe(expected);
+    expect(preprocessFiles(buildFilesWithIncludes(text)).codes).toContain('KP014');
   });
 
   it.each([
@@ -174,19 +177,22 @@ describe('includes that are not first on their line', () => {
     ['in a block of the parent process', 'global_defs { include b.conf\n}', 'global_defs { b1 }'],
     ['in a definition of several lines', '$T=\\\ninclude a.conf\\\ninclude b.conf\n$T', 'b1 a1 a2'],
   ])('are read once: %s', (_, text, expected) => {
-    expect(words(text)).toBe(expected);
-    expect(read(files(text)).codes).not.toContain('KP014');
+    expect(preprocessIntoOneLine(text)).toBe(expected);
+    expect(preprocessFiles(buildFilesWithIncludes(text)).codes).not.toContain('KP014');
   });
 
   it('looks the file of a round up from the directory of the file before', () => {
-    const { lines, codes } = read(files('~LST(f,a,b) include sub/${f}.conf'));
+    const { lines, codes } = preprocessFiles(buildFilesWithIncludes('~LST(f,a,b) include sub/${f}.conf'));
     expect(lines).toEqual(['sub a', 'sub a']);
     expect(codes).toEqual(['KP014', 'KP015', 'KP010']);
   });
 
   it('says once that files of a sequence come in the reverse order, and nothing of a single one', () => {
-    expect(read(files('~LST(f,a,b,a,b) include ${f}.conf')).codes).toEqual(['KP014', 'KP015']);
-    expect(read(files('~LST(f,a) include ${f}.conf')).codes).toEqual(['KP014']);
+    expect(preprocessFiles(buildFilesWithIncludes('~LST(f,a,b,a,b) include ${f}.conf')).codes).toEqual([
+      'KP014',
+      'KP015',
+    ]);
+    expect(preprocessFiles(buildFilesWithIncludes('~LST(f,a) include ${f}.conf')).codes).toEqual(['KP014']);
   });
 
   it.each([
@@ -194,7 +200,7 @@ describe('includes that are not first on their line', () => {
     ['2.2.8', 'k { b1 b1 }', ['KP014']],
     ['2.4.0', 'k { b1 }', ['KP014']],
   ] as const)('keepalived %s reads %s', (release, expected, codes) => {
-    const tree = memoryTree(files('k { include b.conf\n}'));
+    const tree = createMemoryTree(buildFilesWithIncludes('k { include b.conf\n}'));
     const outcome = preprocessNodeConfiguration({
       path: 'keepalived.conf',
       configId: 'lb1',
@@ -207,8 +213,10 @@ describe('includes that are not first on their line', () => {
 
   it('warns of a comment that makes Keepalived crash', () => {
     const tree = { 'keepalived.conf': '@lb1 include a.conf', 'a.conf': '# comment\nb' };
-    expect(read(tree).diagnostics[0]?.detail).toContain('crash');
-    expect(read({ ...tree, 'a.conf': ' # comment\nb' }).diagnostics[0]?.detail).not.toContain('crash');
+    expect(preprocessFiles(tree).diagnostics[0]?.detail).toContain('crash');
+    expect(preprocessFiles({ ...tree, 'a.conf': ' # comment\nb' }).diagnostics[0]?.detail).not.toContain(
+      'crash',
+    );
   });
 });
 
@@ -220,11 +228,11 @@ describe('includes', () => {
       'conf.d/2.conf': 'c',
       'conf.d/more/x.conf': 'd',
     };
-    expect(read(files).lines).toEqual(['a', '{', 'b', 'd', 'c', '}']);
+    expect(preprocessFiles(files).lines).toEqual(['a', '{', 'b', 'd', 'c', '}']);
   });
 
   it('may close a block that another file opened', () => {
-    expect(read({ 'keepalived.conf': 'a {\ninclude end.conf', 'end.conf': 'b }' }).lines).toEqual([
+    expect(preprocessFiles({ 'keepalived.conf': 'a {\ninclude end.conf', 'end.conf': 'b }' }).lines).toEqual([
       'a',
       '{',
       'b',
@@ -257,12 +265,12 @@ describe('includes', () => {
       'closed.conf': 'forbidden',
       'end.conf': '',
     } as const;
-    expect(read(files).codes).toEqual(codes);
+    expect(preprocessFiles(files).codes).toEqual(codes);
   });
 
   it('of two files that include each other end in one error', () => {
     const files = { 'keepalived.conf': 'include a.conf', 'a.conf': 'include keepalived.conf' };
-    expect(read(files).codes).toEqual(['KP012']);
+    expect(preprocessFiles(files).codes).toEqual(['KP012']);
   });
 });
 
@@ -272,7 +280,7 @@ describe('places', () => {
     const { value } = preprocessNodeConfiguration({
       path: 'keepalived.conf',
       configId: 'lb1',
-      files: memoryTree(files),
+      files: createMemoryTree(files),
     });
     const shown = value.logical.lines.map((line) => {
       const place = line.runs[0]?.place;
@@ -292,30 +300,30 @@ describe('places', () => {
 });
 
 it('a line longer than Keepalived’s buffer continues as a line of its own', () => {
-  const { lines } = read({ 'keepalived.conf': `# ${'x'.repeat(1021)}priority 7\nstate MASTER` });
+  const { lines } = preprocessFiles({ 'keepalived.conf': `# ${'x'.repeat(1021)}priority 7\nstate MASTER` });
   expect(lines).toEqual(['priority 7', 'state MASTER']);
 });
 
 it('a byte order mark sticks to the first word, as in Keepalived', () => {
-  const { lines, codes } = read({ 'keepalived.conf': '\uFEFFglobal_defs {\n}' });
+  const { lines, codes } = preprocessFiles({ 'keepalived.conf': '\uFEFFglobal_defs {\n}' });
   expect(lines[0]).toBe('\uFEFFglobal_defs');
   expect(codes).toEqual(['KP003']);
 });
 
 it('a byte that is no UTF-8 is a note in a comment and a warning in a value, where it stands', () => {
-  const remark = (text: string) => {
+  const getLatin1MessageAndPosition = (text: string) => {
     const content = { kind: 'text', text, encoding: 'latin1', foreignAt: [text.indexOf('ü')] } as const;
     const files = { read: () => content, match: () => [] };
     const [found] = preprocessNodeConfiguration({ path: 'lb1.conf', configId: 'lb1', files }).diagnostics;
     return [found?.code, found?.at?.line, found?.at?.column];
   };
-  expect(remark('a\n# für\n')).toEqual(['KP002', 2, 4]);
-  expect(remark('a\nfür\n')).toEqual(['KP063', 2, 2]);
+  expect(getLatin1MessageAndPosition('a\n# für\n')).toEqual(['KP002', 2, 4]);
+  expect(getLatin1MessageAndPosition('a\nfür\n')).toEqual(['KP063', 2, 2]);
 });
 
 it('refuses a large file that begins without a keyword before it reads the rest', () => {
   const log = 'Dec 21 10:00:00 lb1 Keepalived_vrrp[812]: (VI_1) Entering MASTER STATE\n'.repeat(20_000);
-  expect(read({ 'keepalived.conf': log })).toMatchObject({ lines: [], codes: ['KP001'] });
+  expect(preprocessFiles({ 'keepalived.conf': log })).toMatchObject({ lines: [], codes: ['KP001'] });
   const commented = `${'# Managed by a program\n'.repeat(60_000)}vrrp_instance VI_1 {\n}\n`;
-  expect(read({ 'keepalived.conf': commented }).codes).toEqual([]);
+  expect(preprocessFiles({ 'keepalived.conf': commented }).codes).toEqual([]);
 });

@@ -8,13 +8,13 @@ import {
   type Release,
   releaseNamed,
   series,
-  toKeepalivedOptionValue,
+  shortenReleaseForCommandLine,
 } from '../../grammar/source/release.ts';
-import { memoryTree } from '../memory-tree.ts';
+import { createMemoryTree } from '../memory-tree.ts';
 
 /** Preprocesses a configuration as the given Keepalived release does, and returns the lines and the message codes. */
-function read(text: string, release: Release): { lines: string[]; codes: string[] } {
-  const files = memoryTree({ 'keepalived.conf': text, 'a.conf': 'priority 1', 'b.conf': 'priority 2' });
+function preprocessAsRelease(text: string, release: Release): { lines: string[]; codes: string[] } {
+  const files = createMemoryTree({ 'keepalived.conf': text, 'a.conf': 'priority 1', 'b.conf': 'priority 2' });
   const { value, diagnostics } = preprocessNodeConfiguration({
     path: 'keepalived.conf',
     configId: 'lb1',
@@ -50,8 +50,8 @@ describe('a release', () => {
   });
 
   it('is asked for by its series where that stands for it or a later one', () => {
-    expect(toKeepalivedOptionValue('2.3.3')).toBe('2.3');
-    expect(toKeepalivedOptionValue('1.2.24')).toBe('1.2.24');
+    expect(shortenReleaseForCommandLine('2.3.3')).toBe('2.3');
+    expect(shortenReleaseForCommandLine('1.2.24')).toBe('1.2.24');
   });
 
   it('reads as those do between which nothing has changed', () => {
@@ -62,13 +62,13 @@ describe('a release', () => {
   });
 
   it('has changed something wherever the sources compare with it', () => {
-    const compared = ['src', 'grammar'].flatMap((room) =>
-      readdirSync(room, { recursive: true, encoding: 'utf8' })
+    const compared = ['src', 'grammar'].flatMap((directory) =>
+      readdirSync(directory, { recursive: true, encoding: 'utf8' })
         // Skip fatal-problems.ts. Its release checks only decide whether Keepalived rejects a configuration, so they
         // never lead to a different plan.
         .filter((path) => path.endsWith('.ts') && !path.endsWith('fatal-problems.ts'))
         .flatMap((path) => [
-          ...readFileSync(`${room}/${path}`, 'utf8').matchAll(/isReleaseAtLeast\([^()]*, '([\d.]+)'\)/g),
+          ...readFileSync(`${directory}/${path}`, 'utf8').matchAll(/isReleaseAtLeast\([^()]*, '([\d.]+)'\)/g),
         ])
         .map(([, release]) => release),
     );
@@ -95,11 +95,17 @@ const rows: readonly (readonly [by: string, Release, text: string, lines: string
     'run: 1.2.24, 1.3.9',
     '1.3.9',
     'vrrp_instance V {\nauth_pass pa\\#ss\n}',
-    block('auth_pass pa\\'),
+    wrapInInstanceBlock('auth_pass pa\\'),
     ['KP035'],
   ],
-  ['run: 2.0.20', '2.0.20', 'vrrp_instance V {\nauth_pass pa\\#ss\n}', block('auth_pass pa#ss'), []],
-  ['run: 2.2.7', '2.2.7', 'vrrp_instance V {\nauth_pass pa\\#ss\n}', block('auth_pass pa'), []],
+  [
+    'run: 2.0.20',
+    '2.0.20',
+    'vrrp_instance V {\nauth_pass pa\\#ss\n}',
+    wrapInInstanceBlock('auth_pass pa#ss'),
+    [],
+  ],
+  ['run: 2.2.7', '2.2.7', 'vrrp_instance V {\nauth_pass pa\\#ss\n}', wrapInInstanceBlock('auth_pass pa'), []],
   [
     'run: 2.2.7',
     '2.2.7',
@@ -151,18 +157,18 @@ const rows: readonly (readonly [by: string, Release, text: string, lines: string
   ['run: 2.4.3', '2.4.3', `a ${'x'.repeat(1020)}`, [`a ${'x'.repeat(1020)}`], []],
 ];
 
-function block(line: string): string[] {
+function wrapInInstanceBlock(line: string): string[] {
   return ['vrrp_instance V', '{', line, '}'];
 }
 
 describe('the line reader', () => {
   it.each(rows)('reads as measured (%s) for %s: %s', (_, release, text, lines, codes) => {
-    const seen = read(text, release);
-    expect(seen.lines).toEqual(lines);
-    expect(seen.codes).toEqual(codes);
+    const result = preprocessAsRelease(text, release);
+    expect(result.lines).toEqual(lines);
+    expect(result.codes).toEqual(codes);
   });
 
   it('says a form that the release does not read only once', () => {
-    expect(read('$A=1\n$B=2\n@x y\n', '1.2.19').codes).toEqual(['KP036', 'KP036']);
+    expect(preprocessAsRelease('$A=1\n$B=2\n@x y\n', '1.2.19').codes).toEqual(['KP036', 'KP036']);
   });
 });

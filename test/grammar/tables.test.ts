@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { entryShapes, findListEntryOption, trackWeights } from '../../grammar/directives/entries.ts';
+import { entryShapes, findOptionBySpelling, trackWeights } from '../../grammar/directives/entries.ts';
 import { lookUpKeyword, rootTable } from '../../grammar/directives/index.ts';
 import { argumentTypes } from '../../grammar/directives/spec.ts';
 import { knownPaths, placedKeywords, removedKeywords } from './keyword-paths.ts';
@@ -34,7 +34,7 @@ describe('the tables of the language', () => {
   it('have no cell that a row cannot have, and no word in it that means nothing', () => {
     const facts =
       /^(?:keyword|body|type|args|minArgs|default|limits|range|repeat|since|until|deprecated|aliasOf|notes|meaning|children|entry)$/;
-    const odd = [...placedKeywords, ...removedKeywords].filter(
+    const invalidKeywords = [...placedKeywords, ...removedKeywords].filter(
       ({ spec }) =>
         !Object.keys(spec).every((fact) => facts.test(fact)) ||
         !argumentTypes.includes(spec.type) ||
@@ -43,13 +43,13 @@ describe('the tables of the language', () => {
         !(spec.limits ?? []).every(Number.isFinite) ||
         (spec.entry !== undefined && !Object.hasOwn(entryShapes, spec.entry)),
     );
-    expect(odd.map(({ path }) => path.join('/'))).toEqual([]);
+    expect(invalidKeywords.map(({ path }) => path.join('/'))).toEqual([]);
   });
 
   it('lead from every other spelling to a keyword of the same block that is none', () => {
-    const others = placedKeywords.filter(({ spec }) => spec.aliasOf !== undefined);
-    expect(others).toHaveLength(17);
-    for (const { path, spec } of others) {
+    const aliases = placedKeywords.filter(({ spec }) => spec.aliasOf !== undefined);
+    expect(aliases).toHaveLength(17);
+    for (const { path, spec } of aliases) {
       const original = [...path.slice(0, -1), spec.aliasOf].join('/');
       const target = placedKeywords.find((candidate) => candidate.path.join('/') === original);
       expect(target, original).toBeDefined();
@@ -109,11 +109,11 @@ describe('the shapes of entries', () => {
     ['track', 'weight', 'weight <INT>'],
     ['unicast-peer', 'min_ttl', 'min_ttl 0..255'],
   ] as const)('of an %s know %s as %s', (kind, word, shape) => {
-    expect(findListEntryOption(entryShapes[kind], word)?.shape).toBe(shape);
+    expect(findOptionBySpelling(entryShapes[kind], word)?.shape).toBe(shape);
   });
 
   it('do not take a value for a token', () => {
-    expect(findListEntryOption(entryShapes.address, '10.0.0.1')).toBeUndefined();
+    expect(findOptionBySpelling(entryShapes.address, '10.0.0.1')).toBeUndefined();
   });
 
   it('bound the weight of every kind of track entry', () => {

@@ -2,19 +2,19 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { readFile } from '../daemon/compare-file.ts';
-import { ownJudge } from '../daemon/judge.ts';
-import { namedThings } from '../daemon/named-things.ts';
-import { Stage } from '../daemon/stage.ts';
+import { parseFileWithKp2pcm } from '../daemon/compare-file.ts';
+import { findInstalledKeepalived } from '../daemon/judge.ts';
+import { collectHostRequirements } from '../daemon/named-things.ts';
+import { KeepalivedSandbox } from '../daemon/stage.ts';
 import { applySuggestion, collectMessages, withSuggestion } from './typical-mistakes.ts';
 
-const judge = ownJudge();
+const judge = findInstalledKeepalived();
 
 it.skipIf(!judge)(
   'Keepalived has nothing to say of a text that was corrected as a message proposes',
   async () => {
     if (!judge) return;
-    const stage = new Stage(judge);
+    const stage = new KeepalivedSandbox(judge);
     const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-advice-'));
     const complaints: string[] = [];
     try {
@@ -25,9 +25,9 @@ it.skipIf(!judge)(
         if (!suggestion) throw new Error(`${what}: no suggestion`);
         const file = join(folder, 'keepalived.conf');
         writeFileSync(file, applySuggestion(text, suggestion));
-        const read = readFile(file, 'lb1', judge.release);
-        stage.place(file, namedThings(read.text, read.configuration), []);
-        const { status, output } = await stage.run(file, ['--config-test']);
+        const read = parseFileWithKp2pcm(file, 'lb1', judge.release);
+        stage.installConfiguration(file, collectHostRequirements(read.text, read.configuration), []);
+        const { status, output } = await stage.runKeepalived(file, ['--config-test']);
         if (status !== 0) complaints.push(`${what}: ${status} ${output}`);
       }
     } finally {

@@ -1,33 +1,36 @@
 import { describe, expect, it } from 'vitest';
-import { vrrpInstance } from '../vrrp-instance.ts';
-import { instanceWith, understandText } from './understand-text.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
+import { parseInstanceWithLines, parseKeepalivedConf } from './understand-text.ts';
 
-const instance = (name: string, id: number) => vrrpInstance({ name, id });
-const namesIn = (text: string) => understandText(text).value.instances.map(({ name }) => name);
+const buildInstanceBlock = (name: string, id: number) => renderVrrpInstance({ name, id });
+const parseInstanceNames = (text: string) =>
+  parseKeepalivedConf(text).value.instances.map(({ name }) => name);
 
 describe('blocks that the VRRP process does not read', () => {
   it('last to their own brace, whatever an unknown block in them does', () => {
-    const text = `global_defs {\nunheard_of {\n${instance('INSIDE', 1)}\n}\nvrrp_version 3\n}\n${instance('AFTER', 2)}`;
-    expect(namesIn(text)).toEqual(['AFTER']);
-    expect(understandText(text).value.globals.vrrpVersion.value).toBe(2);
+    const text = `global_defs {\nunheard_of {\n${buildInstanceBlock('INSIDE', 1)}\n}\nvrrp_version 3\n}\n${buildInstanceBlock('AFTER', 2)}`;
+    expect(parseInstanceNames(text)).toEqual(['AFTER']);
+    expect(parseKeepalivedConf(text).value.globals.vrrpVersion.value).toBe(2);
   });
 
   it('are no blocks without their brace, so that an instance in the next line counts', () => {
-    expect(namesIn(`global_defs\n${instance('A', 1)}\n${instance('B', 2)}`)).toEqual(['A', 'B']);
-    expect(namesIn(`global_defs\nrouter_id x\n}\n${instance('A', 1)}`)).toEqual(['A']);
+    expect(
+      parseInstanceNames(`global_defs\n${buildInstanceBlock('A', 1)}\n${buildInstanceBlock('B', 2)}`),
+    ).toEqual(['A', 'B']);
+    expect(parseInstanceNames(`global_defs\nrouter_id x\n}\n${buildInstanceBlock('A', 1)}`)).toEqual(['A']);
   });
 
   it('are over where their braces are, even if a block in them lacks its own', () => {
     const server = 'virtual_server 192.0.2.9 80 {\nreal_server 192.0.2.8 80\nweight 3\n}\n';
-    expect(namesIn(`${server}${instance('A', 1)}`)).toEqual(['A']);
-    expect(namesIn(`${server}quorum 1\n}\n${instance('A', 1)}`)).toEqual(['A']);
+    expect(parseInstanceNames(`${server}${buildInstanceBlock('A', 1)}`)).toEqual(['A']);
+    expect(parseInstanceNames(`${server}quorum 1\n}\n${buildInstanceBlock('A', 1)}`)).toEqual(['A']);
   });
 });
 
 describe('a block that Keepalived means to skip but that has no brace', () => {
   it('goes to the last one of its kind before it', () => {
-    const { instances } = understandText(
-      `${instance('A', 1)}\n${instance('B', 2)}\nvrrp_instance A\npriority 77\n}\n${instance('C', 3)}`,
+    const { instances } = parseKeepalivedConf(
+      `${buildInstanceBlock('A', 1)}\n${buildInstanceBlock('B', 2)}\nvrrp_instance A\npriority 77\n}\n${buildInstanceBlock('C', 3)}`,
     ).value;
     expect(instances.map(({ name, priority }) => [name, priority.value])).toEqual([
       ['A', 100],
@@ -37,8 +40,8 @@ describe('a block that Keepalived means to skip but that has no brace', () => {
   });
 
   it('does not swallow the blocks behind it where there is none before it', () => {
-    const text = `vrrp_instance\nvrrp_instance X {\nunheard_of { } }\n${instance('A', 1)}`;
-    expect(namesIn(text)).toEqual(['A']);
+    const text = `vrrp_instance\nvrrp_instance X {\nunheard_of { } }\n${buildInstanceBlock('A', 1)}`;
+    expect(parseInstanceNames(text)).toEqual(['A']);
   });
 });
 
@@ -46,14 +49,16 @@ describe('words between a keyword and its brace', () => {
   it.each(['track_script chk', 'virtual_ipaddress 192.0.2.10', 'authentication PASS'])(
     'are no part of the block: %s',
     (head) => {
-      const { instance: read, codes } = instanceWith(`${head} {\n}`);
+      const { instance: read, codes } = parseInstanceWithLines(`${head} {\n}`);
       expect(codes).toContain('KP116');
       expect([...read.trackScripts, ...read.addresses]).toEqual([]);
     },
   );
 
   it('name a block that takes a name', () => {
-    expect(understandText(instance('A', 1)).diagnostics.map(({ code }) => code)).not.toContain('KP116');
+    expect(parseKeepalivedConf(buildInstanceBlock('A', 1)).diagnostics.map(({ code }) => code)).not.toContain(
+      'KP116',
+    );
   });
 });
 
@@ -69,7 +74,7 @@ describe('lines that make Keepalived exit', () => {
     ['an impossible interface', 'track_interface {\neth1,eth2,eth3,eth4\n}', 'KP106'],
     ['a notify script that is missing', 'notify_master', 'KP104'],
   ])('%s', (_, lines, code) => {
-    expect(instanceWith(`virtual_ipaddress {\n192.0.2.10\n}\n${lines}`).codes).toContain(code);
+    expect(parseInstanceWithLines(`virtual_ipaddress {\n192.0.2.10\n}\n${lines}`).codes).toContain(code);
   });
 
   it.each([
@@ -77,7 +82,7 @@ describe('lines that make Keepalived exit', () => {
     ['a route that ends in a value', 'virtual_routes {\n198.51.100.0/24 via 192.0.2.1 dev dev\n}'],
     ['a notify script whose quote is not closed', 'notify_master "/bin/master'],
   ])('are not: %s', (_, lines) => {
-    const { codes } = instanceWith(`virtual_ipaddress {\n192.0.2.10\n}\n${lines}`);
+    const { codes } = parseInstanceWithLines(`virtual_ipaddress {\n192.0.2.10\n}\n${lines}`);
     expect(codes).not.toContain('KP104');
     expect(codes).not.toContain('KP106');
   });

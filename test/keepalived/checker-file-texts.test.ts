@@ -4,10 +4,10 @@ import { virtualServerToJson } from '../../src/emit/config-document.ts';
 import { buildLvsOnlyKeepalivedConf } from '../../src/keepalived/lvs/checker-file.ts';
 import { buildLdirectordFiles } from '../../src/mapping/lvs/ldirectord-files.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
-import { understandText } from './understand-text.ts';
+import { parseKeepalivedConf } from './understand-text.ts';
 
 /** Generates texts with special characters that can appear between double quotes in keepalived.conf. */
-const quoted = fc
+const quotableText = fc
   .oneof(
     fc
       .array(fc.constantFrom(..."'\\$`<>&;:#!-={}%?*@|[](),+ \té日ax/"), { maxLength: 10 })
@@ -17,7 +17,13 @@ const quoted = fc
   )
   .map((text) => text.replace(/["\r\n\0]/g, ''));
 
-const configuration = ([a = '', b = '', c = '', d = '', e = '']: readonly string[]) => `global_defs {
+const buildLvsConfigurationWithTexts = ([
+  a = '',
+  b = '',
+  c = '',
+  d = '',
+  e = '',
+]: readonly string[]) => `global_defs {
 notification_email {
 "${a}"
 }
@@ -53,19 +59,19 @@ misc_path "/bin/x ${d}"
 }
 `;
 
-const texts = fc.array(quoted, { minLength: 5, maxLength: 5 });
+const texts = fc.array(quotableText, { minLength: 5, maxLength: 5 });
 
 it('the file for the checkers is read as what the whole configuration is, or names the line that it lacks', () => {
   let compared = 0;
   fc.assert(
-    fc.property(texts, (given) => {
-      const whole = understandText(configuration(given)).value;
-      const file = buildLvsOnlyKeepalivedConf(whole);
+    fc.property(texts, (values) => {
+      const original = parseKeepalivedConf(buildLvsConfigurationWithTexts(values)).value;
+      const file = buildLvsOnlyKeepalivedConf(original);
       if (!file || file.unwritable.length > 0) return;
-      compared += whole.virtualServers.length;
-      const again = understandText(file.text).value;
-      expect(again.virtualServers.map(virtualServerToJson)).toEqual(
-        whole.virtualServers.map(virtualServerToJson),
+      compared += original.virtualServers.length;
+      const reparsed = parseKeepalivedConf(file.text).value;
+      expect(reparsed.virtualServers.map(virtualServerToJson)).toEqual(
+        original.virtualServers.map(virtualServerToJson),
       );
     }),
     { numRuns: 80 },
@@ -80,8 +86,10 @@ it('the file for the checkers is read as what the whole configuration is, or nam
 it('no text begins a line, a comment or a setting of its own in ldirectord.cf', () => {
   const setting = /^(?:virtual=\S+| {4}[a-z0-9]+=[^#]*)$/;
   fc.assert(
-    fc.property(texts, (given) => {
-      const { virtualServers, directives } = understandText(configuration(given)).value;
+    fc.property(texts, (values) => {
+      const { virtualServers, directives } = parseKeepalivedConf(
+        buildLvsConfigurationWithTexts(values),
+      ).value;
       const { text } = buildLdirectordFiles(virtualServers, directives);
       const [head = '', ...sections] = text.trimEnd().split('\n\n');
       expect(head.split('\n').slice(1).join('\n')).toMatch(

@@ -4,27 +4,29 @@ import { virtualServerToJson } from '../../src/emit/config-document.ts';
 import { buildLvsOnlyKeepalivedConf } from '../../src/keepalived/lvs/checker-file.ts';
 import type { NodeConfiguration } from '../../src/keepalived/node-configuration.ts';
 import { fixtureSubjects } from '../laws/subjects.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
-import { understandText } from './understand-text.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
+import { parseKeepalivedConf } from './understand-text.ts';
 
-const service = (lines: string) =>
+const buildVirtualServerBlock = (lines: string) =>
   `virtual_server 198.51.100.1 80 {\nprotocol TCP\nlb_algo rr\nlb_kind NAT\n${lines}\n}\n`;
-const server = 'real_server 198.51.100.2 80 {\n}';
+const realServerBlock = 'real_server 198.51.100.2 80 {\n}';
 
-function left(text: string, release: Release = '2.2.7') {
-  const file = buildLvsOnlyKeepalivedConf(understandText(text, release).value);
+function extractLvsConfiguration(text: string, release: Release = '2.2.7') {
+  const file = buildLvsOnlyKeepalivedConf(parseKeepalivedConf(text, release).value);
   if (!file) throw new Error('nothing to balance');
   return file;
 }
 
 describe('the configuration for the checkers alone', () => {
   it('is none without a virtual server that counts', () => {
-    expect(buildLvsOnlyKeepalivedConf(understandText(service('')).value)).toBeUndefined();
+    expect(
+      buildLvsOnlyKeepalivedConf(parseKeepalivedConf(buildVirtualServerBlock('')).value),
+    ).toBeUndefined();
   });
 
   it('has no VRRP, and of global_defs what checkers read', () => {
-    const text = `global_defs {\nrouter_id lb\nvrrp_version 3\n}\n${vrrpInstance({ lines: 'authentication {\nauth_pass secret\n}' })}${service(server)}`;
-    expect(left(text).text).toBe(
+    const text = `global_defs {\nrouter_id lb\nvrrp_version 3\n}\n${renderVrrpInstance({ lines: 'authentication {\nauth_pass secret\n}' })}${buildVirtualServerBlock(realServerBlock)}`;
+    expect(extractLvsConfiguration(text).text).toBe(
       `global_defs {
     router_id lb
 }
@@ -41,20 +43,22 @@ virtual_server 198.51.100.1 80 {
 
   it('has the files and sessions that checks follow, and no others', () => {
     const check = 'real_server 198.51.100.2 80 {\nFILE_CHECK {\ntrack_file used\n}\n}';
-    const text = `track_file used {\nfile /run/a\n}\ntrack_file other {\nfile /run/b\n}\n${service(check)}`;
-    expect(left(text).text).toContain('track_file used {\n    file /run/a\n}\n');
-    expect(left(text).text).not.toContain('other');
+    const text = `track_file used {\nfile /run/a\n}\ntrack_file other {\nfile /run/b\n}\n${buildVirtualServerBlock(check)}`;
+    expect(extractLvsConfiguration(text).text).toContain('track_file used {\n    file /run/a\n}\n');
+    expect(extractLvsConfiguration(text).text).not.toContain('other');
   });
 
   it('has definitions in their places, and neither unknown words nor servers that Keepalived drops', () => {
-    const text = `$TO=198.51.100.3\n${service(`typo 1\nreal_server $TO 80 {\n}\nreal_server fd00::1 80 {\n}`)}`;
-    const { text: written } = left(text);
+    const text = `$TO=198.51.100.3\n${buildVirtualServerBlock(`typo 1\nreal_server $TO 80 {\n}\nreal_server fd00::1 80 {\n}`)}`;
+    const { text: written } = extractLvsConfiguration(text);
     expect(written).toContain('real_server 198.51.100.3 80 {');
     expect(written).not.toMatch(/typo|fd00|\$/);
   });
 
   it('has no password: another file is included in its place', () => {
-    const { text, password } = left(`SSL {\npassword geheim\nkey /etc/key\n}\n${service(server)}`);
+    const { text, password } = extractLvsConfiguration(
+      `SSL {\npassword geheim\nkey /etc/key\n}\n${buildVirtualServerBlock(realServerBlock)}`,
+    );
     expect(text).toContain(
       'SSL {\n    include /etc/keepalived/keepalived-checker.secret\n    key /etc/key\n}',
     );
@@ -63,49 +67,65 @@ virtual_server 198.51.100.1 80 {
   });
 
   it('has the sync daemon without its instance, whose number is kept', () => {
-    const text = (words: string) =>
-      `global_defs {\nlvs_sync_daemon ${words}\n}\n${vrrpInstance({ name: 'V', id: 5 })}${service(server)}`;
-    expect(left(text('eth1 V')).text).toContain('lvs_sync_daemon eth1 id 5\n');
-    expect(left(text('eth1 V 9')).text).toContain('lvs_sync_daemon eth1 id 9\n');
-    expect(left(text('eth1 inst V ttl 3 id 7')).text).toContain('lvs_sync_daemon eth1 ttl 3 id 7\n');
-    expect(left(text('eth1')).text).toContain('lvs_sync_daemon eth1\n');
-    expect(left(text('eth1 V'), '1.4.5').text).not.toContain('lvs_sync_daemon');
+    const buildConfiguration = (words: string) =>
+      `global_defs {\nlvs_sync_daemon ${words}\n}\n${renderVrrpInstance({ name: 'V', id: 5 })}${buildVirtualServerBlock(realServerBlock)}`;
+    expect(extractLvsConfiguration(buildConfiguration('eth1 V')).text).toContain(
+      'lvs_sync_daemon eth1 id 5\n',
+    );
+    expect(extractLvsConfiguration(buildConfiguration('eth1 V 9')).text).toContain(
+      'lvs_sync_daemon eth1 id 9\n',
+    );
+    expect(extractLvsConfiguration(buildConfiguration('eth1 inst V ttl 3 id 7')).text).toContain(
+      'lvs_sync_daemon eth1 ttl 3 id 7\n',
+    );
+    expect(extractLvsConfiguration(buildConfiguration('eth1')).text).toContain('lvs_sync_daemon eth1\n');
+    expect(extractLvsConfiguration(buildConfiguration('eth1 V'), '1.4.5').text).not.toContain(
+      'lvs_sync_daemon',
+    );
   });
 
   it('has what an instance says of the sync daemon as a global line, unless a global one says otherwise', () => {
-    const text = (globals: string) =>
-      `${globals}${vrrpInstance({ id: 5, lines: 'lvs_sync_daemon_interface eth1' })}${service(server)}`;
-    expect(left(text('')).text).toMatch(/^global_defs \{\n {4}lvs_sync_daemon eth1 id 5\n\}\n/);
-    const global = left(text('global_defs {\nlvs_sync_daemon eth2\n}\n')).text;
+    const buildConfiguration = (globals: string) =>
+      `${globals}${renderVrrpInstance({ id: 5, lines: 'lvs_sync_daemon_interface eth1' })}${buildVirtualServerBlock(realServerBlock)}`;
+    expect(extractLvsConfiguration(buildConfiguration('')).text).toMatch(
+      /^global_defs \{\n {4}lvs_sync_daemon eth1 id 5\n\}\n/,
+    );
+    const global = extractLvsConfiguration(
+      buildConfiguration('global_defs {\nlvs_sync_daemon eth2\n}\n'),
+    ).text;
     expect(global).toContain('lvs_sync_daemon eth2\n');
     expect(global).not.toContain('eth1');
-    expect(left(text(''), '1.4.5').text).not.toContain('lvs_sync_daemon');
+    expect(extractLvsConfiguration(buildConfiguration(''), '1.4.5').text).not.toContain('lvs_sync_daemon');
   });
 
   it('does not grow a line beyond what Keepalived takes', () => {
     const path = `/${'a'.repeat(980)}`;
     const check = `real_server 198.51.100.2 80 {\nHTTP_GET {\nurl {\npath ${path}\n}\n}\n}`;
-    expect(left(service(check)).text).toContain(`\npath ${path}\n`);
+    expect(extractLvsConfiguration(buildVirtualServerBlock(check)).text).toContain(`\npath ${path}\n`);
   });
 
   it('protects a sign of comments where Keepalived takes the protection away', () => {
-    const { text } = left(`global_defs {\nrouter_id a\\#b\n}\n${service(server)}`);
+    const { text } = extractLvsConfiguration(
+      `global_defs {\nrouter_id a\\#b\n}\n${buildVirtualServerBlock(realServerBlock)}`,
+    );
     expect(text).toContain('router_id a\\#b\n');
   });
 
   it('is read as what the whole configuration is, in all fixtures', () => {
-    const served = (configuration: NodeConfiguration) =>
+    const serialiseVirtualServers = (configuration: NodeConfiguration) =>
       configuration.virtualServers.map(virtualServerToJson);
     let compared = 0;
     for (const { name, input } of fixtureSubjects) {
       for (const { path } of input.nodes) {
         const content = input.files.read(path);
         if (content.kind !== 'text') continue;
-        const whole = understandText(content.text).value;
-        const file = buildLvsOnlyKeepalivedConf(whole);
+        const original = parseKeepalivedConf(content.text).value;
+        const file = buildLvsOnlyKeepalivedConf(original);
         if (!file) continue;
         compared++;
-        expect(served(understandText(file.text).value), `${name}: ${path}`).toEqual(served(whole));
+        expect(serialiseVirtualServers(parseKeepalivedConf(file.text).value), `${name}: ${path}`).toEqual(
+          serialiseVirtualServers(original),
+        );
       }
     }
     expect(compared).toBeGreaterThan(3);

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { understandText } from './understand-text.ts';
+import { parseKeepalivedConf } from './understand-text.ts';
 
 /** Parses a real_server block with these lines, and returns its checkers, the messages and the ignored directives. */
-function read(lines: string, before = '') {
+function parseRealServerCheckers(lines: string, before = '') {
   const text = `${before}\nvirtual_server 192.0.2.1 80 {\nprotocol TCP\nlb_algo rr\nlb_kind NAT\nreal_server 192.0.2.2 80 {\n${lines}\n}\n}`;
-  const { value, diagnostics } = understandText(text);
+  const { value, diagnostics } = parseKeepalivedConf(text);
   return {
     checkers: value.virtualServers.flatMap(({ realServers }) =>
       realServers.flatMap((realServer) => realServer.checkers),
@@ -15,45 +15,50 @@ function read(lines: string, before = '') {
 }
 
 describe('a UDP check', () => {
-  const bytes = (line: string) => read(`UDP_CHECK {\n${line}\n}`).checkers[0];
+  const parseUdpCheck = (line: string) => parseRealServerCheckers(`UDP_CHECK {\n${line}\n}`).checkers[0];
 
   it('sends the bytes that its digits say, single digits before a space among them', () => {
-    expect(bytes('payload 00 fF a b0c')).toMatchObject({ payload: '00ff0ab00c' });
-    expect(bytes('payload "0 1"')).toMatchObject({ payload: '0001' });
-    expect(bytes('payload 0g')).toHaveProperty('payload', undefined);
-    expect(bytes('payload 0x')).toHaveProperty('payload', undefined);
+    expect(parseUdpCheck('payload 00 fF a b0c')).toMatchObject({ payload: '00ff0ab00c' });
+    expect(parseUdpCheck('payload "0 1"')).toMatchObject({ payload: '0001' });
+    expect(parseUdpCheck('payload 0g')).toHaveProperty('payload', undefined);
+    expect(parseUdpCheck('payload 0x')).toHaveProperty('payload', undefined);
   });
 
   it('knows digits that may be any only in the reply', () => {
-    expect(bytes('require_reply 0X fx')).toMatchObject({ reply: { pattern: '0xfx', maxLength: 255 } });
-    expect(bytes('require_reply')).toHaveProperty('reply', { minLength: 0, maxLength: 255 });
-    expect(bytes('payload 00')).toHaveProperty('reply', undefined);
+    expect(parseUdpCheck('require_reply 0X fx')).toMatchObject({
+      reply: { pattern: '0xfx', maxLength: 255 },
+    });
+    expect(parseUdpCheck('require_reply')).toHaveProperty('reply', { minLength: 0, maxLength: 255 });
+    expect(parseUdpCheck('payload 00')).toHaveProperty('reply', undefined);
   });
 
   it('that no reply can satisfy is said to fail always', () => {
-    const { said } = read('UDP_CHECK {\nrequire_reply\nmin_reply_length 300\n}');
+    const { said } = parseRealServerCheckers('UDP_CHECK {\nrequire_reply\nmin_reply_length 300\n}');
     expect(said).toEqual(['KP131 no reply is between 300 and 255 bytes long']);
   });
 });
 
 describe('an HTTP check', () => {
-  const url = (lines: string) => read(`HTTP_GET {\nurl {\npath /\n${lines}\n}\n}`);
+  const parseHttpCheckUrl = (lines: string) =>
+    parseRealServerCheckers(`HTTP_GET {\nurl {\npath /\n${lines}\n}\n}`);
 
   it('has the options of its regex, and says which Keepalived does not know', () => {
-    const { checkers, said } = url('regex ok\nregex_options caseless greedy\nregex_options utf');
+    const { checkers, said } = parseHttpCheckUrl(
+      'regex ok\nregex_options caseless greedy\nregex_options utf',
+    );
     expect(checkers).toMatchObject([{ urls: [{ regex: { pattern: 'ok', options: ['caseless', 'utf'] } }] }]);
     expect(said).toEqual(['KP107 regex_options greedy: not an option that Keepalived knows']);
   });
 
   it('ignores what belongs to a regex where there is none', () => {
-    const { checkers, ignored, said } = url('regex_no_match\nregex_min_offset 4');
+    const { checkers, ignored, said } = parseHttpCheckUrl('regex_no_match\nregex_min_offset 4');
     expect(checkers[0]).toHaveProperty(['urls', 0, 'regex'], undefined);
     expect(ignored).toEqual(['regex_no_match', 'regex_min_offset 4']);
     expect(said).toHaveLength(2);
   });
 
   it('joins status codes to ranges, and says which are none', () => {
-    const { checkers, said } = url('status_code 203 200-202 7 301');
+    const { checkers, said } = parseHttpCheckUrl('status_code 203 200-202 7 301');
     expect(checkers).toMatchObject([
       {
         urls: [
@@ -70,7 +75,7 @@ describe('an HTTP check', () => {
   });
 
   it('without a url is left out with all that it says', () => {
-    const { checkers, said, ignored } = read('SSL_GET {\nconnect_port 443\n}');
+    const { checkers, said, ignored } = parseRealServerCheckers('SSL_GET {\nconnect_port 443\n}');
     expect(checkers).toEqual([]);
     expect(said).toEqual(['KP134 this SSL_GET is ignored: it has no url with a path']);
     expect(ignored).toEqual(['SSL_GET', 'connect_port 443']);
@@ -81,7 +86,7 @@ describe('a checker', () => {
   it('inherits from its real server, and that from the virtual server', () => {
     const text =
       'virtual_server 192.0.2.1 80 {\nprotocol TCP\nlb_algo rr\nlb_kind NAT\ndelay_loop 7\nretry 4\nalpha\nreal_server 192.0.2.2 80 {\nretry 5\nTCP_CHECK {\n}\nTCP_CHECK {\nalpha no\nretry 0\n}\n}\nwarmup 1\n}';
-    const [server] = understandText(text).value.virtualServers;
+    const [server] = parseKeepalivedConf(text).value.virtualServers;
     expect(server?.realServers[0]?.checkers).toMatchObject([
       { delayLoopMs: 7000, retry: 5, warmupMs: 1000, delayBeforeRetryMs: 1000, alpha: true },
       { delayLoopMs: 7000, retry: 0, warmupMs: 1000, alpha: false },
@@ -91,8 +96,11 @@ describe('a checker', () => {
   it('that follows a file or a BFD session needs it defined before', () => {
     const checks = 'FILE_CHECK {\ntrack_file load\n}\nBFD_CHECK {\nname router\n}';
     const before = 'track_file load {\nfile /tmp/load\n}\nbfd_instance router {\nneighbor_ip 192.0.2.9\n}';
-    expect(read(checks, before).checkers).toMatchObject([{ trackFile: 'load' }, { bfdInstance: 'router' }]);
-    expect(read(checks).said).toEqual([
+    expect(parseRealServerCheckers(checks, before).checkers).toMatchObject([
+      { trackFile: 'load' },
+      { bfdInstance: 'router' },
+    ]);
+    expect(parseRealServerCheckers(checks).said).toEqual([
       'KP107 track_file load: no track_file of this name is defined before',
       'KP134 this FILE_CHECK is ignored: it has no track_file that is defined before',
       'KP134 this BFD_CHECK is ignored: no bfd_instance router is defined before',
@@ -101,11 +109,11 @@ describe('a checker', () => {
 
   it('of a BFD session hears nothing of one that is for VRRP alone', () => {
     const before = 'bfd_instance router {\nneighbor_ip 192.0.2.9\nvrrp\n}';
-    expect(read('BFD_CHECK {\nname router\n}', before).checkers).toEqual([]);
+    expect(parseRealServerCheckers('BFD_CHECK {\nname router\n}', before).checkers).toEqual([]);
   });
 
   it('by a command without quotes has the command alone, and says so', () => {
-    const { checkers, said } = read('MISC_CHECK {\nmisc_path /usr/bin/check -p 80\n}');
+    const { checkers, said } = parseRealServerCheckers('MISC_CHECK {\nmisc_path /usr/bin/check -p 80\n}');
     expect(checkers).toMatchObject([{ argv: ['/usr/bin/check'] }]);
     expect(said).toContain('KP113 MISC_CHECK runs only /usr/bin/check');
   });

@@ -46,11 +46,11 @@ it.each(Object.entries(scripts))('a script comes to the commands that bash runs:
     writeFileSync(file, `systemctl() { echo "systemctl $*"; }\n${script}\n`);
     for (const state of ['MASTER', 'BACKUP', 'FAULT']) {
       const words = ['INSTANCE', 'VI_1', state, '100'];
-      const said = execFileSync('bash', ['-c', '. "$0" "$@"; true', file, ...words], { encoding: 'utf8' });
+      const output = execFileSync('bash', ['-c', '. "$0" "$@"; true', file, ...words], { encoding: 'utf8' });
       const found = listCommandsRunByShellScript(script, words).flatMap(({ text }) =>
         text.startsWith('systemctl') ? [text] : [],
       );
-      expect([state, ...found]).toEqual([state, ...(said.match(/.+/g) ?? [])]);
+      expect([state, ...found]).toEqual([state, ...(output.match(/.+/g) ?? [])]);
     }
   } finally {
     rmSync(folder, { recursive: true });

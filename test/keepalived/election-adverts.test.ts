@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { listMasterNodes, settle, usualConditions } from '../../src/keepalived/election.ts';
 import { planNodes } from '../memory-tree.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
 
 /** Simulates a VRRP election in which lb2 starts as MASTER. Returns the MASTER nodes of each possible result. */
-function electFrom(lb1: string, lb2: string): (readonly string[])[] {
+function electMastersStartingFromLb2(lb1: string, lb2: string): (readonly string[])[] {
   const [group] = planNodes({ lb1, lb2 }).elections ?? [];
   if (!group) throw new Error('no election');
   return settle(group, usualConditions, [1]).map(({ masters }) => listMasterNodes(group, masters));
@@ -12,16 +12,21 @@ function electFrom(lb1: string, lb2: string): (readonly string[])[] {
 
 // The test in test/nodes/two-daemons.real.test.ts confirms this split brain with two real Keepalived daemons.
 it('a node with VRRP version 2 does not hear one with version 3, so both are master', () => {
-  const lb1 = vrrpInstance({ priority: 150 });
-  expect(electFrom(lb1, vrrpInstance({ priority: 100 }))).toEqual([['lb1']]);
-  expect(electFrom(lb1, vrrpInstance({ priority: 100, lines: 'version 3' }))).toEqual([['lb1', 'lb2']]);
+  const lb1 = renderVrrpInstance({ priority: 150 });
+  expect(electMastersStartingFromLb2(lb1, renderVrrpInstance({ priority: 100 }))).toEqual([['lb1']]);
+  expect(electMastersStartingFromLb2(lb1, renderVrrpInstance({ priority: 100, lines: 'version 3' }))).toEqual(
+    [['lb1', 'lb2']],
+  );
 });
 
 it('the address owner takes the VIP from a master with the highest other priority', () => {
   const before = 'vrrp_script web {\nscript "/opt/ask"\nweight 100\n}\n';
-  const owner = vrrpInstance({ priority: 255 });
-  expect(electFrom(owner, vrrpInstance({ priority: 254 }))).toEqual([['lb1']]);
-  expect(electFrom(owner, vrrpInstance({ before, priority: 200, lines: 'track_script {\nweb\n}' }))).toEqual([
-    ['lb1'],
-  ]);
+  const owner = renderVrrpInstance({ priority: 255 });
+  expect(electMastersStartingFromLb2(owner, renderVrrpInstance({ priority: 254 }))).toEqual([['lb1']]);
+  expect(
+    electMastersStartingFromLb2(
+      owner,
+      renderVrrpInstance({ before, priority: 200, lines: 'track_script {\nweb\n}' }),
+    ),
+  ).toEqual([['lb1']]);
 });

@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import { codesOf as allCodesOf, translateAlone } from '../memory-tree.ts';
-import { understandText } from './understand-text.ts';
+import { listDiagnosticCodes as allCodesOf, translateSingleFile } from '../memory-tree.ts';
+import { parseKeepalivedConf } from './understand-text.ts';
 
 const address = 'virtual_ipaddress {\n192.0.2.10\n}';
 const source = 'unicast_src_ip 192.0.2.1';
-const unicast = (peer: string) => `${source}\nunicast_peer {\n${peer}\n}\n${address}`;
+const buildUnicastSettings = (peer: string) => `${source}\nunicast_peer {\n${peer}\n}\n${address}`;
 
-function codesOf(...blocks: string[]): string[] {
+function collectFatalErrorCodes(...blocks: string[]): string[] {
   const named = blocks.map(
     (lines, index) => `vrrp_instance VI_${index} {\nvirtual_router_id 51\n${lines}\n}`,
   );
-  return understandText(named.join('\n')).codes.filter((code) => code === 'KP106');
+  return parseKeepalivedConf(named.join('\n')).codes.filter((code) => code === 'KP106');
 }
 
 describe('what Keepalived exits at', () => {
@@ -25,15 +25,17 @@ describe('what Keepalived exits at', () => {
     ],
     ['strict mode without an address', 'interface eth0\nstrict_mode'],
   ])('%s', (_, lines) => {
-    expect(codesOf(lines)).toEqual(['KP106']);
+    expect(collectFatalErrorCodes(lines)).toEqual(['KP106']);
   });
 
   it('does not hold a name that is too long against an earlier one', () => {
-    expect(codesOf(`interface eth0\ninterface a-name-that-is-too-long\n${address}`)).toEqual([]);
+    expect(collectFatalErrorCodes(`interface eth0\ninterface a-name-that-is-too-long\n${address}`)).toEqual(
+      [],
+    );
   });
 
   it('an IPv4 instance of version 2 may be without an address', () => {
-    expect(codesOf('interface eth0')).toEqual([]);
+    expect(collectFatalErrorCodes('interface eth0')).toEqual([]);
   });
 });
 
@@ -49,17 +51,20 @@ describe('an instance whose addresses are all excluded', () => {
     ['2.4.3', 'version 2\nunicast_src_ip fe80::1', 0],
   ] as const)('in %s with "%s"', (keepalived, lines, errors) => {
     const text = `vrrp_instance VI_1 {\nvirtual_router_id 51\n${excluded}\n${lines}\n}`;
-    const codes = allCodesOf(translateAlone(text, { keepalived })).filter((code) => code === 'KP106');
+    const codes = allCodesOf(translateSingleFile(text, { keepalived })).filter((code) => code === 'KP106');
     expect(codes).toHaveLength(errors);
   });
 });
 
 it('strict mode refuses unicast on an interface only', () => {
-  const lines = `virtual_router_id 51\nstrict_mode\n${unicast('192.0.2.2')}`.replace('2.10', '2.10 dev eth0');
-  const errors = ['', 'interface eth0\n'].map((own) =>
-    allCodesOf(translateAlone(`vrrp_instance VI_1 {\n${own}${lines}\n}`, { keepalived: '2.4.3' })).includes(
-      'KP106',
-    ),
+  const lines = `virtual_router_id 51\nstrict_mode\n${buildUnicastSettings('192.0.2.2')}`.replace(
+    '2.10',
+    '2.10 dev eth0',
+  );
+  const errors = ['', 'interface eth0\n'].map((interfaceLine) =>
+    allCodesOf(
+      translateSingleFile(`vrrp_instance VI_1 {\n${interfaceLine}${lines}\n}`, { keepalived: '2.4.3' }),
+    ).includes('KP106'),
   );
   expect(errors).toEqual([false, true]);
 });
@@ -72,12 +77,22 @@ describe('two instances with one virtual_router_id', () => {
     ['of two families', body, 'interface eth0\nvirtual_ipaddress {\nfe80::1\n}', 0],
     ['in two multicast groups', body, `${body}\nmcast_dst_ip 224.0.1.18`, 0],
     ['in the standard group, said or not', body, `${body}\nmcast_dst_ip 224.0.0.18`, 1],
-    ['one of them unicast', body, `interface eth0\n${unicast('192.0.2.2')}`, 0],
-    ['with a peer in common', unicast('192.0.2.2\n192.0.2.3'), unicast('192.0.2.3'), 1],
-    ['with other peers', unicast('192.0.2.2'), unicast('192.0.2.3'), 0],
-    ['from another source', unicast('192.0.2.2'), unicast('192.0.2.2').replace('2.1', '2.11'), 0],
+    ['one of them unicast', body, `interface eth0\n${buildUnicastSettings('192.0.2.2')}`, 0],
+    [
+      'with a peer in common',
+      buildUnicastSettings('192.0.2.2\n192.0.2.3'),
+      buildUnicastSettings('192.0.2.3'),
+      1,
+    ],
+    ['with other peers', buildUnicastSettings('192.0.2.2'), buildUnicastSettings('192.0.2.3'), 0],
+    [
+      'from another source',
+      buildUnicastSettings('192.0.2.2'),
+      buildUnicastSettings('192.0.2.2').replace('2.1', '2.11'),
+      0,
+    ],
   ])('%s', (_, first, second, conflicts) => {
-    expect(codesOf(first, second)).toHaveLength(conflicts);
+    expect(collectFatalErrorCodes(first, second)).toHaveLength(conflicts);
   });
 
   it('in the group of global_defs and in the standard one', () => {
@@ -85,7 +100,7 @@ describe('two instances with one virtual_router_id', () => {
     const texts = ['', 'mcast_dst_ip 224.0.0.18', 'mcast_dst_ip 224.0.0.19'].map(
       (line, index) => `vrrp_instance VI_${index} {\nvirtual_router_id 51\n${body}\n${line}\n}`,
     );
-    const conflicts = understandText(group + texts.join('\n')).diagnostics.filter(
+    const conflicts = parseKeepalivedConf(group + texts.join('\n')).diagnostics.filter(
       ({ code }) => code === 'KP106',
     );
     expect(conflicts.map(({ summary }) => summary)).toEqual([
@@ -101,7 +116,7 @@ describe('two instances with one virtual_router_id', () => {
     const text = [first, second].map(
       (lines, index) => `vrrp_instance VI_${index} {\nvirtual_router_id 51\n${lines}\n${body}\n}`,
     );
-    const { diagnostics } = understandText(text.join('\n'));
+    const { diagnostics } = parseKeepalivedConf(text.join('\n'));
     const help = diagnostics.find(({ code }) => code === 'KP106')?.help ?? '';
     expect(help).toContain('its own virtual_router_id');
     expect(help.includes('give each node its own file')).toBe(isPasted);

@@ -21,12 +21,12 @@ export function listFunctionsWithSuggestions(): string[] {
     const text = readFileSync(file, 'utf8');
     if (!text.includes('suggestion')) return [];
     const found = new Set<string>();
-    const visit = (node: ts.Node, around: string): void => {
+    const visit = (node: ts.Node, enclosingFunction: string): void => {
       const name =
         ts.isFunctionDeclaration(node) || ts.isMethodDeclaration(node) ? node.name?.getText() : undefined;
-      const isGiven = ts.isPropertyAssignment(node) || ts.isShorthandPropertyAssignment(node);
-      if (isGiven && node.name.getText() === 'suggestion') found.add(around);
-      ts.forEachChild(node, (child) => visit(child, name ?? around));
+      const isProperty = ts.isPropertyAssignment(node) || ts.isShorthandPropertyAssignment(node);
+      if (isProperty && node.name.getText() === 'suggestion') found.add(enclosingFunction);
+      ts.forEachChild(node, (child) => visit(child, name ?? enclosingFunction));
     };
     visit(ts.createSourceFile(file, text, ts.ScriptTarget.Latest, true), file);
     return [...found];
@@ -47,8 +47,8 @@ export async function traceSuggestingFunctions(): Promise<ReadonlySet<string>> {
     plugins: [createEsbuildTemplatePlugin()],
   });
   const head = 'function report(finding, details) {';
-  const noted = `${head} if (details.suggestion?.text !== undefined) stacks.push(new Error().stack);`;
-  const code = `export const stacks = [];\n${(outputFiles[0]?.text ?? '').replace(head, noted)}`;
+  const instrumentedHead = `${head} if (details.suggestion?.text !== undefined) stacks.push(new Error().stack);`;
+  const code = `export const stacks = [];\n${(outputFiles[0]?.text ?? '').replace(head, instrumentedHead)}`;
   const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-corrections-'));
   try {
     const file = join(folder, 'sources.mjs');

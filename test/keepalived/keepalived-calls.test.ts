@@ -48,9 +48,9 @@ const lines = {
     '/etc/keepalived/stop.sh',
   ],
 };
-const all = Object.entries(lines).flatMap(([verb, some]) => some.map((line) => [line, verb] as const));
+const testCases = Object.entries(lines).flatMap(([verb, some]) => some.map((line) => [line, verb] as const));
 
-it.each(all)('%s: %s', (line, verb) => {
+it.each(testCases)('%s: %s', (line, verb) => {
   expect(
     findKeepalivedStartStopCommands(`#!/bin/sh\n${line}\n`).map((call) => [call.line, call.verb]),
   ).toEqual(verb === 'nothing' ? [] : [[2, verb]]);
@@ -61,12 +61,12 @@ it('the preflight finds the same in a file on a node, and stops at a start', () 
   try {
     const file = join(directory, 'check.sh');
     // Start the script with a comment that is not valid UTF-8, to check that the remaining lines are still scanned.
-    writeFileSync(file, Buffer.from(`# \xb2\xe2\n${all.map(([line]) => line).join('\n')}\n`, 'latin1'));
+    writeFileSync(file, Buffer.from(`# \xb2\xe2\n${testCases.map(([line]) => line).join('\n')}\n`, 'latin1'));
     const program =
       'set -euo pipefail; declare -A hooks; . templates/scripts/try-scripts.sh; node_scan_for_keepalived_calls run "$1"';
-    const said = execFileSync('bash', ['-c', program, 'bash', file], { encoding: 'utf8' });
-    const found = said.split('\n').map((line) => line.replace(/(:\d+ \S+).*/, '$1'));
-    const expected = all.flatMap(([, verb], index) => {
+    const output = execFileSync('bash', ['-c', program, 'bash', file], { encoding: 'utf8' });
+    const found = output.split('\n').map((line) => line.replace(/(:\d+ \S+).*/, '$1'));
+    const expected = testCases.flatMap(([, verb], index) => {
       const place = `${file}:${index + 2}`;
       return verb === 'nothing' ? [] : verb === 'start' ? `problem ${place} starts` : `warn ${place} stops`;
     });

@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest';
 import type { Release } from '../../grammar/source/release.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
-import { understandText } from './understand-text.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
+import { parseKeepalivedConf } from './understand-text.ts';
 
 /**
  * Returns whether a configuration gets KP158 ("Keepalived does not run this today") under the given release, together
  * with the codes of the other messages. The script security warning KP165 is ignored.
  */
-function told(text: string, release: Release): [isNotRun: boolean, others: string[]] {
-  const codes = understandText(text, release).codes.filter((code) => code !== 'KP165');
+function collectNotRunDiagnostics(text: string, release: Release): [isNotRun: boolean, others: string[]] {
+  const codes = parseKeepalivedConf(text, release).codes.filter((code) => code !== 'KP165');
   return [codes.includes('KP158'), codes.filter((code) => code !== 'KP158')];
 }
 
@@ -19,12 +19,17 @@ const definitions = [
   'vrrp_track_process chk {\nprocess nginx\n}\n',
   'vrrp_track_file chk {\nfile /run/chk\n}\n',
 ].join('');
-const tracks = (list: string) => `${list} {\nchk\n}`;
+const buildTrackingBlock = (list: string) => `${list} {\nchk\n}`;
 
 /** Builds a sync group of two instances. The first instance has a tracking block of the given kind (track_script…). */
-function memberOf(list: string, ofGroup = ''): string {
-  const group = `vrrp_sync_group G {\ngroup {\nVI_1\nVI_2\n}\n${ofGroup}\n}\n`;
-  return definitions + group + vrrpInstance({ lines: tracks(list) }) + vrrpInstance({ id: 2 });
+function buildSyncGroupWithTracking(list: string, groupLines = ''): string {
+  const group = `vrrp_sync_group G {\ngroup {\nVI_1\nVI_2\n}\n${groupLines}\n}\n`;
+  return (
+    definitions +
+    group +
+    renderVrrpInstance({ lines: buildTrackingBlock(list) }) +
+    renderVrrpInstance({ id: 2 })
+  );
 }
 
 // The expected values come from the function vrrp_complete_instance in the source code of each Keepalived release.
@@ -41,20 +46,34 @@ it.each<[Release, string, boolean, string[]]>([
   ['2.2.2', 'track_bfd', false, []],
   ['2.1.5', 'track_process', false, []],
 ])('%s and %s in a member of a sync group: it is lost: %s', (release, list, isLost, others) => {
-  expect(told(memberOf(list), release)).toEqual([isLost, others]);
+  expect(collectNotRunDiagnostics(buildSyncGroupWithTracking(list), release)).toEqual([isLost, others]);
 });
 
 it('a check that a release loses stays in the translation', () => {
-  const [member] = understandText(memberOf('track_file'), '2.1.5').value.instances;
+  const [member] = parseKeepalivedConf(buildSyncGroupWithTracking('track_file'), '2.1.5').value.instances;
   expect(member?.trackFiles).toMatchObject([{ name: 'chk', weight: 0 }]);
 });
 
 it('2.1 loses no check that the group tracks too or whose weight counts, and those of an address owner', () => {
-  const isLost = (text: string) => told(text, '2.1.5')[0];
-  expect(isLost(memberOf('track_script', tracks('track_script')))).toBe(false);
-  expect(isLost(memberOf('track_script', 'sync_group_tracking_weight'))).toBe(false);
-  expect(isLost(definitions + vrrpInstance({ priority: 255, lines: tracks('track_script') }))).toBe(true);
-  expect(isLost(definitions + vrrpInstance({ priority: 254, lines: tracks('track_script') }))).toBe(false);
+  const isCheckIgnoredByRelease215 = (text: string) => collectNotRunDiagnostics(text, '2.1.5')[0];
+  expect(
+    isCheckIgnoredByRelease215(
+      buildSyncGroupWithTracking('track_script', buildTrackingBlock('track_script')),
+    ),
+  ).toBe(false);
+  expect(
+    isCheckIgnoredByRelease215(buildSyncGroupWithTracking('track_script', 'sync_group_tracking_weight')),
+  ).toBe(false);
+  expect(
+    isCheckIgnoredByRelease215(
+      definitions + renderVrrpInstance({ priority: 255, lines: buildTrackingBlock('track_script') }),
+    ),
+  ).toBe(true);
+  expect(
+    isCheckIgnoredByRelease215(
+      definitions + renderVrrpInstance({ priority: 254, lines: buildTrackingBlock('track_script') }),
+    ),
+  ).toBe(false);
 });
 
 // The expected values come from the function chk_min_cfg in the source code of each Keepalived release. The tests in
@@ -75,9 +94,9 @@ it.each<[Release, string, boolean]>([
     ? ['2001:db8::9', 'fe80::5/64']
     : ['192.0.2.9', '192.0.2.5/24'];
   const lines = `unicast_src_ip ${source}\nunicast_peer {\n${peer}\n}`;
-  const text = vrrpInstance({ lines, addresses: [`${address} dev eth0`] });
-  expect(told(text.replace('interface eth0\n', ''), release)[0]).toBe(isNotRun);
-  expect(told(text, release)[0]).toBe(false);
+  const text = renderVrrpInstance({ lines, addresses: [`${address} dev eth0`] });
+  expect(collectNotRunDiagnostics(text.replace('interface eth0\n', ''), release)[0]).toBe(isNotRun);
+  expect(collectNotRunDiagnostics(text, release)[0]).toBe(false);
 });
 
 // According to Keepalived's source code, enable_script_security makes keepalived_script the default user from 1.3.6 on.
@@ -92,11 +111,11 @@ it.each<[Release, string, string | undefined]>([
 ])('%s and script security behind "%s": the user of all scripts is %s', (release, before, user) => {
   const secure = `global_defs {\n${before}\nenable_script_security\n}\n`;
   const texts = [
-    script + vrrpInstance({ lines: tracks('track_script') }),
-    vrrpInstance({ lines: 'notify_master "/usr/bin/note"' }),
+    script + renderVrrpInstance({ lines: buildTrackingBlock('track_script') }),
+    renderVrrpInstance({ lines: 'notify_master "/usr/bin/note"' }),
   ];
   for (const text of texts) {
-    const { value, codes } = understandText(secure + text, release);
+    const { value, codes } = parseKeepalivedConf(secure + text, release);
     const calls = [...value.scripts, ...value.instances.flatMap(({ notifyScripts }) => notifyScripts)];
     expect(calls.map((call) => call.user?.user)).toEqual([user]);
     expect(codes.includes('KP158')).toBe(user === 'keepalived_script');
@@ -105,15 +124,16 @@ it.each<[Release, string, string | undefined]>([
 
 it('says nothing of the account where each script has a user, or none is run', () => {
   const secure = 'global_defs {\nenable_script_security\n}\n';
-  const ofRoot = script.replace('}', 'user root\n}') + vrrpInstance({ lines: tracks('track_script') });
-  expect(told(secure + ofRoot, '2.2.8')).toEqual([false, []]);
-  expect(told(secure + script + vrrpInstance(), '2.2.8')[0]).toBe(false);
+  const scriptRunAsRoot =
+    script.replace('}', 'user root\n}') + renderVrrpInstance({ lines: buildTrackingBlock('track_script') });
+  expect(collectNotRunDiagnostics(secure + scriptRunAsRoot, '2.2.8')).toEqual([false, []]);
+  expect(collectNotRunDiagnostics(secure + script + renderVrrpInstance(), '2.2.8')[0]).toBe(false);
 });
 
 it('counts the scripts of checkers, which nothing changes', () => {
   const server =
     'virtual_server 192.0.2.1 80 {\nprotocol TCP\nlb_algo rr\nlb_kind DR\nreal_server 192.0.2.2 80 {\nnotify_up /usr/bin/up\nMISC_CHECK {\nmisc_path /usr/bin/chk\n}\n}\n}\n';
-  const { diagnostics } = understandText(`global_defs {\nenable_script_security\n}\n${server}`);
+  const { diagnostics } = parseKeepalivedConf(`global_defs {\nenable_script_security\n}\n${server}`);
   const [found] = diagnostics.filter(({ code }) => code === 'KP158');
   expect(found?.summary).toContain('2 scripts');
   expect(found?.detail).toContain('the same applies to the scripts of the load balancer');
@@ -123,8 +143,8 @@ it('counts the scripts of checkers, which nothing changes', () => {
 // back to the user keepalived_script.
 it('script_user without a name is ignored', () => {
   const globals = 'global_defs {\nenable_script_security\nscript_user\n}\n';
-  const { value, codes, diagnostics } = understandText(
-    globals + script + vrrpInstance({ lines: tracks('track_script') }),
+  const { value, codes, diagnostics } = parseKeepalivedConf(
+    globals + script + renderVrrpInstance({ lines: buildTrackingBlock('track_script') }),
     '2.2.7',
   );
   expect([value.scripts[0]?.user, codes]).toEqual([{ user: 'keepalived_script' }, ['KP107', 'KP158']]);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Release } from '../../grammar/source/release.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
-import { understandText } from './understand-text.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
+import { parseKeepalivedConf } from './understand-text.ts';
 
 it.each<[Release, string, string, string]>([
   // In these cases, the keyword comes from another Keepalived release and has a different name in the given release.
@@ -22,7 +22,7 @@ it.each<[Release, string, string, string]>([
   ['2.2.8', '', 'track_process chk {\nprocess nginx\n}', 'vrrp_track_process'],
   ['2.2.8', 'vrrp_sync_group G', 'bfd_instance {\nchk\n}', 'track_bfd'],
 ])('%s in "%s": the message about %j says %s', (release, block, lines, name) => {
-  const { diagnostics } = understandText(block === '' ? lines : `${block} {\n${lines}\n}`, release);
+  const { diagnostics } = parseKeepalivedConf(block === '' ? lines : `${block} {\n${lines}\n}`, release);
   expect(diagnostics.flatMap(({ suggestion }) => suggestion?.text ?? [])).toEqual([name]);
 });
 
@@ -31,7 +31,7 @@ it.each([
   ['script /usr/bin/chk', 'global_defs'],
   ['vrrp_script chk {\nscript /usr/bin/chk\n}', 'vrrp_instance A'],
 ])('%j has no other name in %s', (lines, block) => {
-  const { diagnostics } = understandText(`${block} {\n${lines}\n}`);
+  const { diagnostics } = parseKeepalivedConf(`${block} {\n${lines}\n}`);
   expect(diagnostics.length).toBeGreaterThan(0);
   expect(diagnostics.flatMap(({ suggestion }) => suggestion?.text ?? [])).toEqual([]);
 });
@@ -40,6 +40,8 @@ it.each<[Release, string[]]>([
   ['2.0.20', ['KP150']],
   ['2.1.0', []],
 ])('%s: a check whose definition has another name is no second message', (release, codes) => {
-  const tracking = vrrpInstance({ lines: 'track_file {\nchk\n}' });
-  expect(understandText(`track_file chk {\nfile /run/chk\n}\n${tracking}`, release).codes).toEqual(codes);
+  const tracking = renderVrrpInstance({ lines: 'track_file {\nchk\n}' });
+  expect(parseKeepalivedConf(`track_file chk {\nfile /run/chk\n}\n${tracking}`, release).codes).toEqual(
+    codes,
+  );
 });

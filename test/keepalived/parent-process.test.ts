@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { vrrpInstance } from '../vrrp-instance.ts';
-import { understandText } from './understand-text.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
+import { parseKeepalivedConf } from './understand-text.ts';
 
-const instance = vrrpInstance();
+const instance = renderVrrpInstance();
 const unclosed = 'vrrp_script a {\nscript "/bin/a"\nvrrp_script b {\nscript "/bin/b"\n}';
 
 describe('a process for VRRP', () => {
@@ -21,7 +21,7 @@ describe('a process for VRRP', () => {
     ],
     ['a keyword without its block', `virtual_server_group G\n${instance}`],
   ])('starts for %s', (_, text) => {
-    const { value, codes } = understandText(text);
+    const { value, codes } = parseKeepalivedConf(text);
     expect(value.instances.map(({ name }) => name)).toEqual(['VI_1']);
     expect(codes).not.toContain('KP121');
   });
@@ -30,11 +30,11 @@ describe('a process for VRRP', () => {
     ['in a script block that is not closed', `${unclosed}\n${instance}`],
     ['in global_defs that has no brace', `global_defs\n${instance}`],
   ])('does not start for an instance %s', (_, text) => {
-    expect(understandText(text).codes).toContain('KP121');
+    expect(parseKeepalivedConf(text).codes).toContain('KP121');
   });
 
   it('is all that is said of the instances when it does not start', () => {
     const broken = instance.replace('virtual_router_id 1', 'virtual_router_id 300');
-    expect(understandText(`${unclosed}\n${broken}`).codes).not.toContain('KP106');
+    expect(parseKeepalivedConf(`${unclosed}\n${broken}`).codes).not.toContain('KP106');
   });
 });

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { instanceWith, understandText } from './understand-text.ts';
+import { parseInstanceWithLines, parseKeepalivedConf } from './understand-text.ts';
 
-function scriptWith(lines: string) {
-  return understandText(`vrrp_script chk {\nscript "/bin/check"\n${lines}\n}`).value.scripts[0];
+function parseVrrpScriptWithLines(lines: string) {
+  return parseKeepalivedConf(`vrrp_script chk {\nscript "/bin/check"\n${lines}\n}`).value.scripts[0];
 }
 
 describe('numbers with rubbish behind them', () => {
@@ -19,27 +19,27 @@ describe('numbers with rubbish behind them', () => {
     ['timeout 2s', 'timeoutMs', 2000],
     ['interval 3\ntimeout -1', 'timeoutMs', 3000],
   ] as const)('in a vrrp_script %j makes %s %i: the digits before it count', (lines, field, value) => {
-    expect(scriptWith(lines)?.[field]).toBe(value);
+    expect(parseVrrpScriptWithLines(lines)?.[field]).toBe(value);
   });
 
   it('spoil an identifier and a priority, whose readers are strict', () => {
-    expect(instanceWith('priority 150\npriority 200x').instance.priority.value).toBe(100);
-    expect(instanceWith('virtual_router_id 52x').instance.virtualRouterId.value).toBe(1);
+    expect(parseInstanceWithLines('priority 150\npriority 200x').instance.priority.value).toBe(100);
+    expect(parseInstanceWithLines('virtual_router_id 52x').instance.virtualRouterId.value).toBe(1);
   });
 
   it('count in down_timer_adverts, of the instance and of global_defs', () => {
-    expect(instanceWith('down_timer_adverts 7x').instance.downTimerAdverts.value).toBe(7);
+    expect(parseInstanceWithLines('down_timer_adverts 7x').instance.downTimerAdverts.value).toBe(7);
     const globals = 'global_defs {\nvrrp_down_timer_adverts 4x\n}';
-    expect(instanceWith('', globals).instance.downTimerAdverts.value).toBe(4);
+    expect(parseInstanceWithLines('', globals).instance.downTimerAdverts.value).toBe(4);
   });
 
   it('count in the weight of a track entry; one out of range leaves the definition’s', () => {
     const script = 'vrrp_script chk {\nscript "/bin/check"\nweight -300\n}';
-    const weightOf = (entry: string) =>
-      instanceWith(`track_script {\n${entry}\n}`, script).instance.trackScripts[0];
-    expect(weightOf('chk weight 5x')?.weight).toBe(5);
-    expect(weightOf('chk weight 254')?.weight).toBe(253);
-    expect(weightOf('chk weight 255 reverse')).toMatchObject({ weight: -300, reverse: true });
+    const parseTrackScriptEntry = (entry: string) =>
+      parseInstanceWithLines(`track_script {\n${entry}\n}`, script).instance.trackScripts[0];
+    expect(parseTrackScriptEntry('chk weight 5x')?.weight).toBe(5);
+    expect(parseTrackScriptEntry('chk weight 254')?.weight).toBe(253);
+    expect(parseTrackScriptEntry('chk weight 255 reverse')).toMatchObject({ weight: -300, reverse: true });
   });
 });
 
@@ -51,6 +51,6 @@ describe('seconds', () => {
     ['version 3\nadvert_int .015', 20],
     ['version 3\nadvert_int 0', 1000],
   ])('%j: the point moves six places before the rubbish is isolated: %i ms', (lines, milliseconds) => {
-    expect(instanceWith(lines).instance.advertIntervalMs.value).toBe(milliseconds);
+    expect(parseInstanceWithLines(lines).instance.advertIntervalMs.value).toBe(milliseconds);
   });
 });

@@ -2,28 +2,38 @@ import { describe, expect, it } from 'vitest';
 import { recogniseServiceOrPingCheck } from '../../src/keepalived/services/service-idioms.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
 
-const service = (unit: string, isGuess: boolean) => ({ kind: 'service', unit, isGuess });
-const ping = (host: string, source?: string) => ({ kind: 'ping', host, ...(source && { source }) });
+const buildExpectedServiceCheck = (unit: string, isGuess: boolean) => ({ kind: 'service', unit, isGuess });
+const buildExpectedPingCheck = (host: string, source?: string) => ({
+  kind: 'ping',
+  host,
+  ...(source && { source }),
+});
 
 describe('a command that looks after something is recognised', () => {
   it.each([
-    [['killall', '-0', 'haproxy'], service('haproxy', true)],
-    [['/usr/bin/killall', '-q', '-s', '0', 'nginx'], service('nginx', true)],
-    [['/usr/bin/pkill', '-0', 'haproxy'], service('haproxy', true)],
-    [['pidof', 'haproxy'], service('haproxy', true)],
-    [['/sbin/pidof', '-s', '-x', '/usr/sbin/haproxy'], service('haproxy', true)],
-    [['pgrep', '-x', 'mariadbd'], service('mariadb', true)],
-    [['/usr/bin/pgrep', 'postgres'], service('postgresql', true)],
-    [['systemctl', 'is-active', '--quiet', 'nginx.service'], service('nginx', false)],
-    [['systemctl', 'status', 'haproxy@main'], service('haproxy@main', false)],
-    [['/usr/sbin/service', 'mysql', 'status'], service('mysql', false)],
-    [['/etc/init.d/named', 'status'], service('named', false)],
-    [['/bin/sh', '-c', 'killall -0 haproxy'], service('haproxy', true)],
-    [['sh', '-c', 'pidof haproxy >/dev/null 2>&1'], service('haproxy', true)],
-    [['/usr/bin/bash', '-c', ' exec systemctl is-active nginx &> /dev/null '], service('nginx', false)],
-    [['ping', '-c1', '192.0.2.1'], ping('192.0.2.1')],
-    [['/bin/ping', '-c', '2', '-W', '1', '-q', 'gw.example.com'], ping('gw.example.com')],
-    [['ping6', '-c1', '-I', '2001:db8::1', '2001:db8::2'], ping('2001:db8::2', '2001:db8::1')],
+    [['killall', '-0', 'haproxy'], buildExpectedServiceCheck('haproxy', true)],
+    [['/usr/bin/killall', '-q', '-s', '0', 'nginx'], buildExpectedServiceCheck('nginx', true)],
+    [['/usr/bin/pkill', '-0', 'haproxy'], buildExpectedServiceCheck('haproxy', true)],
+    [['pidof', 'haproxy'], buildExpectedServiceCheck('haproxy', true)],
+    [['/sbin/pidof', '-s', '-x', '/usr/sbin/haproxy'], buildExpectedServiceCheck('haproxy', true)],
+    [['pgrep', '-x', 'mariadbd'], buildExpectedServiceCheck('mariadb', true)],
+    [['/usr/bin/pgrep', 'postgres'], buildExpectedServiceCheck('postgresql', true)],
+    [['systemctl', 'is-active', '--quiet', 'nginx.service'], buildExpectedServiceCheck('nginx', false)],
+    [['systemctl', 'status', 'haproxy@main'], buildExpectedServiceCheck('haproxy@main', false)],
+    [['/usr/sbin/service', 'mysql', 'status'], buildExpectedServiceCheck('mysql', false)],
+    [['/etc/init.d/named', 'status'], buildExpectedServiceCheck('named', false)],
+    [['/bin/sh', '-c', 'killall -0 haproxy'], buildExpectedServiceCheck('haproxy', true)],
+    [['sh', '-c', 'pidof haproxy >/dev/null 2>&1'], buildExpectedServiceCheck('haproxy', true)],
+    [
+      ['/usr/bin/bash', '-c', ' exec systemctl is-active nginx &> /dev/null '],
+      buildExpectedServiceCheck('nginx', false),
+    ],
+    [['ping', '-c1', '192.0.2.1'], buildExpectedPingCheck('192.0.2.1')],
+    [['/bin/ping', '-c', '2', '-W', '1', '-q', 'gw.example.com'], buildExpectedPingCheck('gw.example.com')],
+    [
+      ['ping6', '-c1', '-I', '2001:db8::1', '2001:db8::2'],
+      buildExpectedPingCheck('2001:db8::2', '2001:db8::1'),
+    ],
   ])('%j', (argv, expected) => {
     expect(recogniseServiceOrPingCheck({ argv })).toEqual(expected);
   });

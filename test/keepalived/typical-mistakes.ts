@@ -1,36 +1,46 @@
 import type { Diagnostic, Span } from '../../grammar/source/diagnostic.ts';
-import { translateAlone } from '../memory-tree.ts';
+import { translateSingleFile } from '../memory-tree.ts';
 
-export const secure = 'global_defs {\n  enable_script_security\n  script_user root\n}\n';
-export const check = `${secure}vrrp_script chk_web {\n  script "/bin/true"\n}\n`;
+export const scriptSecurityGlobals = 'global_defs {\n  enable_script_security\n  script_user root\n}\n';
+export const trackScriptDefinition = `${scriptSecurityGlobals}vrrp_script chk_web {\n  script "/bin/true"\n}\n`;
 
 /** Builds a vrrp_instance block with the given lines. A line replaces the default line that has the same keyword. */
-export function instance(lines = '', entries = '    192.0.2.10/24'): string {
-  const usual = ['state BACKUP', 'interface eth0', 'virtual_router_id 51', 'priority 100'];
-  const own = lines.split('\n').filter((line) => line !== '');
-  const kept = usual.filter((line) => !own.some((other) => sameKeyword(line, other)));
-  const head = [...kept, ...own].map((line) => `  ${line}`).join('\n');
+export function buildInstanceBlock(lines = '', entries = '    192.0.2.10/24'): string {
+  const defaultLines = ['state BACKUP', 'interface eth0', 'virtual_router_id 51', 'priority 100'];
+  const customLines = lines.split('\n').filter((line) => line !== '');
+  const remainingDefaults = defaultLines.filter(
+    (line) => !customLines.some((other) => startsWithSameKeyword(line, other)),
+  );
+  const head = [...remainingDefaults, ...customLines].map((line) => `  ${line}`).join('\n');
   return `vrrp_instance VI_1 {\n${head}\n  virtual_ipaddress {\n${entries}\n  }\n}\n`;
 }
 
-function sameKeyword(line: string, other: string): boolean {
+function startsWithSameKeyword(line: string, other: string): boolean {
   const [keyword = ''] = line.split(' ');
   return new RegExp(`^[\\s\\u00a0]*${keyword}(?![a-z_])`).test(other.replace(/\u200b/g, ''));
 }
 
 /** A second, valid vrrp_instance for test cases that need two instances. */
-const other = instance('virtual_router_id 52', '    192.0.2.20/24').replace('VI_1', 'VI_2');
+const secondInstance = buildInstanceBlock('virtual_router_id 52', '    192.0.2.20/24').replace(
+  'VI_1',
+  'VI_2',
+);
 
-export const pass = (line: string) => instance(`authentication {\n  auth_type PASS\n  ${line}\n  }`);
-export const tracks = (entries: string) => instance(`track_script {\n    ${entries}\n  }`);
-export const script = (line: string) => `${secure}vrrp_script chk_web {\n  ${line}\n}\n${tracks('chk_web')}`;
+export const buildInstanceWithPassword = (line: string) =>
+  buildInstanceBlock(`authentication {\n  auth_type PASS\n  ${line}\n  }`);
+export const buildInstanceWithTrackScript = (entries: string) =>
+  buildInstanceBlock(`track_script {\n    ${entries}\n  }`);
+export const buildConfigurationWithScript = (line: string) =>
+  `${scriptSecurityGlobals}vrrp_script chk_web {\n  ${line}\n}\n${buildInstanceWithTrackScript('chk_web')}`;
 
 /**
  * Translates a configuration and returns its diagnostics. General messages that are unrelated to the tested mistake are
  * left out, such as "only one node's configuration is known" and "there is no fencing".
  */
 export function collectMessages(text: string): Diagnostic[] {
-  return translateAlone(text).diagnostics.filter(({ code }) => !/^KP(?:202|30[13]|310|312|341)$/.test(code));
+  return translateSingleFile(text).diagnostics.filter(
+    ({ code }) => !/^KP(?:202|30[13]|310|312|341)$/.test(code),
+  );
 }
 
 export function getMarkedText(text: string, at: Span | undefined): string {
@@ -40,152 +50,222 @@ export function getMarkedText(text: string, at: Span | undefined): string {
   return lines[at.line - 1]?.slice(at.column - 1, at.endColumn - 1) ?? '';
 }
 
-export function applySuggestion(text: string, { at, text: instead }: { at: Span; text: string }): string {
+export function applySuggestion(text: string, { at, text: replacement }: { at: Span; text: string }): string {
   const lines = text.split('\n');
   const line = lines[at.line - 1] ?? '';
-  lines[at.line - 1] = line.slice(0, at.column - 1) + instead + line.slice(at.endColumn - 1);
+  lines[at.line - 1] = line.slice(0, at.column - 1) + replacement + line.slice(at.endColumn - 1);
   return lines.join('\n');
 }
 
 /** A test case: its name, the configuration, the expected message code, and the text that the message must point at. */
-export type Row = readonly [string, string, string, string];
+export type MistakeCase = readonly [string, string, string, string];
 
-export const withSuggestion: readonly Row[] = [
-  ['nopreempt with state MASTER', instance('state MASTER\nnopreempt'), 'KP109', 'nopreempt'],
-  ['a small state', instance('state backup'), 'KP107', 'backup'],
-  ['a state of another product', instance('state SLAVE'), 'KP107', 'SLAVE'],
+export const withSuggestion: readonly MistakeCase[] = [
+  ['nopreempt with state MASTER', buildInstanceBlock('state MASTER\nnopreempt'), 'KP109', 'nopreempt'],
+  ['a small state', buildInstanceBlock('state backup'), 'KP107', 'backup'],
+  ['a state of another product', buildInstanceBlock('state SLAVE'), 'KP107', 'SLAVE'],
   [
     'a keyword that has another name in this release',
-    instance('nopreempt\nthread_timer_expired 200'),
+    buildInstanceBlock('nopreempt\nthread_timer_expired 200'),
     'KP150',
     'thread_timer_expired',
   ],
   [
     'a keyword that has another name in this block',
-    instance('vrrp_garp_master_refresh 60'),
+    buildInstanceBlock('vrrp_garp_master_refresh 60'),
     'KP101',
     'vrrp_garp_master_refresh',
   ],
-  ['nopreempt off', instance('nopreempt off'), 'KP116', 'nopreempt off'],
-  ['a script with arguments and without quotes', script('script /bin/test -e /tmp/x'), 'KP113', '-e'],
+  ['nopreempt off', buildInstanceBlock('nopreempt off'), 'KP116', 'nopreempt off'],
+  [
+    'a script with arguments and without quotes',
+    buildConfigurationWithScript('script /bin/test -e /tmp/x'),
+    'KP113',
+    '-e',
+  ],
   [
     'typographic quotes round a command',
-    script('script “/bin/test -e /tmp/x”'),
+    buildConfigurationWithScript('script “/bin/test -e /tmp/x”'),
     'KP051',
     '“/bin/test -e /tmp/x”',
   ],
-  ['single typographic quotes', script('script ‘/bin/true’'), 'KP051', '‘/bin/true’'],
-  ['a pipe', script('script "/bin/ps ax | grep web"'), 'KP162', '"/bin/ps ax | grep web"'],
-  ['a second command', script('script "/bin/true && /bin/false"'), 'KP162', '"/bin/true && /bin/false"'],
-  ['a redirection', script('script "/bin/true >/dev/null 2>&1"'), 'KP162', '"/bin/true >/dev/null 2>&1"'],
-  ['a device of bash', script('script "</dev/tcp/127.0.0.1/80"'), 'KP162', '"</dev/tcp/127.0.0.1/80"'],
+  ['single typographic quotes', buildConfigurationWithScript('script ‘/bin/true’'), 'KP051', '‘/bin/true’'],
+  [
+    'a pipe',
+    buildConfigurationWithScript('script "/bin/ps ax | grep web"'),
+    'KP162',
+    '"/bin/ps ax | grep web"',
+  ],
+  [
+    'a second command',
+    buildConfigurationWithScript('script "/bin/true && /bin/false"'),
+    'KP162',
+    '"/bin/true && /bin/false"',
+  ],
+  [
+    'a redirection',
+    buildConfigurationWithScript('script "/bin/true >/dev/null 2>&1"'),
+    'KP162',
+    '"/bin/true >/dev/null 2>&1"',
+  ],
+  [
+    'a device of bash',
+    buildConfigurationWithScript('script "</dev/tcp/127.0.0.1/80"'),
+    'KP162',
+    '"</dev/tcp/127.0.0.1/80"',
+  ],
   [
     'two tracked names on a line',
-    `${check}${check.slice(secure.length).replace('chk_web', 'chk_db')}${tracks('chk_web chk_db')}`,
+    `${trackScriptDefinition}${trackScriptDefinition.slice(scriptSecurityGlobals.length).replace('chk_web', 'chk_db')}${buildInstanceWithTrackScript('chk_web chk_db')}`,
     'KP116',
     'chk_db',
   ],
   [
     'tracked names with a comma',
-    `${check}${check.slice(secure.length).replace('chk_web', 'chk_db')}${tracks('chk_web, chk_db')}`,
+    `${trackScriptDefinition}${trackScriptDefinition.slice(scriptSecurityGlobals.length).replace('chk_web', 'chk_db')}${buildInstanceWithTrackScript('chk_web, chk_db')}`,
     'KP053',
     'chk_web, chk_db',
   ],
-  ['a weight without its word', check + tracks('chk_web 5'), 'KP116', '5'],
-  ['a weight with =', check + tracks('chk_web weight=-5'), 'KP116', 'weight=-5'],
-  ['a misspelt tracked name', check + tracks('chk_wed'), 'KP164', 'chk_wed'],
-  ['a definition before a slash', `$IP=192.0.2.10\n${instance('', '    $IP/24')}`, 'KP021', '$IP'],
-  ['an alias as interface', instance('interface eth0:1'), 'KP106', 'eth0:1'],
-  ['an interface with its colon', instance('interface eth0:'), 'KP106', 'eth0:'],
-  ['an interface as ip prints it', instance('interface eth0@if5'), 'KP053', 'eth0@if5'],
-  ['an interface with a letter of another alphabet', instance('interface \u0435th0'), 'KP052', '\u0435th0'],
-  ['an alias as device', instance('', '    192.0.2.10/24 dev eth0:1'), 'KP106', 'eth0:1'],
-  ['a semicolon at a number', instance('priority 100;'), 'KP053', '100;'],
-  ['a semicolon at an identifier', instance('virtual_router_id 51;'), 'KP106', '51;'],
-  ['a semicolon at an interface', instance('interface eth0;'), 'KP106', 'eth0;'],
-  ['a semicolon at an address', instance('', '    192.0.2.10/24;'), 'KP053', '192.0.2.10/24;'],
-  ['a semicolon behind quotes', script('script "/bin/true";'), 'KP053', ';'],
-  ['= between keyword and value', instance('priority = 100'), 'KP053', '= 100'],
-  ['= without spaces', instance('priority=100'), 'KP053', 'priority=100'],
-  ['a colon behind the keyword', instance('priority: 100'), 'KP053', 'priority:'],
+  [
+    'a weight without its word',
+    trackScriptDefinition + buildInstanceWithTrackScript('chk_web 5'),
+    'KP116',
+    '5',
+  ],
+  [
+    'a weight with =',
+    trackScriptDefinition + buildInstanceWithTrackScript('chk_web weight=-5'),
+    'KP116',
+    'weight=-5',
+  ],
+  [
+    'a misspelt tracked name',
+    trackScriptDefinition + buildInstanceWithTrackScript('chk_wed'),
+    'KP164',
+    'chk_wed',
+  ],
+  ['a definition before a slash', `$IP=192.0.2.10\n${buildInstanceBlock('', '    $IP/24')}`, 'KP021', '$IP'],
+  ['an alias as interface', buildInstanceBlock('interface eth0:1'), 'KP106', 'eth0:1'],
+  ['an interface with its colon', buildInstanceBlock('interface eth0:'), 'KP106', 'eth0:'],
+  ['an interface as ip prints it', buildInstanceBlock('interface eth0@if5'), 'KP053', 'eth0@if5'],
+  [
+    'an interface with a letter of another alphabet',
+    buildInstanceBlock('interface \u0435th0'),
+    'KP052',
+    '\u0435th0',
+  ],
+  ['an alias as device', buildInstanceBlock('', '    192.0.2.10/24 dev eth0:1'), 'KP106', 'eth0:1'],
+  ['a semicolon at a number', buildInstanceBlock('priority 100;'), 'KP053', '100;'],
+  ['a semicolon at an identifier', buildInstanceBlock('virtual_router_id 51;'), 'KP106', '51;'],
+  ['a semicolon at an interface', buildInstanceBlock('interface eth0;'), 'KP106', 'eth0;'],
+  ['a semicolon at an address', buildInstanceBlock('', '    192.0.2.10/24;'), 'KP053', '192.0.2.10/24;'],
+  ['a semicolon behind quotes', buildConfigurationWithScript('script "/bin/true";'), 'KP053', ';'],
+  ['= between keyword and value', buildInstanceBlock('priority = 100'), 'KP053', '= 100'],
+  ['= without spaces', buildInstanceBlock('priority=100'), 'KP053', 'priority=100'],
+  ['a colon behind the keyword', buildInstanceBlock('priority: 100'), 'KP053', 'priority:'],
   [
     'addresses with a comma',
-    instance('', '    192.0.2.10/24, 192.0.2.11/24'),
+    buildInstanceBlock('', '    192.0.2.10/24, 192.0.2.11/24'),
     'KP053',
     '192.0.2.10/24, 192.0.2.11/24',
   ],
-  ['a comma at the end', instance('', '    192.0.2.10/24,\n    192.0.2.11/24'), 'KP053', '192.0.2.10/24,'],
+  [
+    'a comma at the end',
+    buildInstanceBlock('', '    192.0.2.10/24,\n    192.0.2.11/24'),
+    'KP053',
+    '192.0.2.10/24,',
+  ],
   [
     'two addresses on a line',
-    instance('', '    192.0.2.10/24 192.0.2.11/24'),
+    buildInstanceBlock('', '    192.0.2.10/24 192.0.2.11/24'),
     'KP116',
     '192.0.2.10/24 192.0.2.11/24',
   ],
-  ['a dash before an entry', instance('', '    - 192.0.2.10/24'), 'KP053', '- 192.0.2.10/24'],
-  ['a comment with //', instance('// the first'), 'KP053', '//'],
+  ['a dash before an entry', buildInstanceBlock('', '    - 192.0.2.10/24'), 'KP053', '- 192.0.2.10/24'],
+  ['a comment with //', buildInstanceBlock('// the first'), 'KP053', '//'],
   [
     'a netmask behind the slash',
-    instance('', '    192.0.2.10/255.255.255.0'),
+    buildInstanceBlock('', '    192.0.2.10/255.255.255.0'),
     'KP167',
     '192.0.2.10/255.255.255.0',
   ],
   [
     'a netmask as a word',
-    instance('', '    192.0.2.10 netmask 255.255.255.0'),
+    buildInstanceBlock('', '    192.0.2.10 netmask 255.255.255.0'),
     'KP167',
     '192.0.2.10 netmask 255.255.255.0',
   ],
   [
     'single quotes at a number',
-    `${secure}vrrp_script chk_web {\n  script "/bin/true"\n  weight '5'\n}\n${tracks('chk_web')}`,
+    `${scriptSecurityGlobals}vrrp_script chk_web {\n  script "/bin/true"\n  weight '5'\n}\n${buildInstanceWithTrackScript('chk_web')}`,
     'KP054',
     "'5'",
   ],
-  ['a no-break space', instance('priority\u00a0100'), 'KP052', 'priority\u00a0100'],
-  ['no-break spaces as indentation', instance('\u00a0\u00a0priority 100'), 'KP052', '\u00a0\u00a0priority'],
-  ['a zero-width space', instance('prio\u200brity 100'), 'KP052', 'prio\u200brity'],
-  ['a full-width colon', instance('priority\uff1a100'), 'KP052', 'priority\uff1a100'],
-  ['a byte order mark', `\ufeff${secure}${instance()}`, 'KP003', '\ufeff'],
+  ['a no-break space', buildInstanceBlock('priority\u00a0100'), 'KP052', 'priority\u00a0100'],
+  [
+    'no-break spaces as indentation',
+    buildInstanceBlock('\u00a0\u00a0priority 100'),
+    'KP052',
+    '\u00a0\u00a0priority',
+  ],
+  ['a zero-width space', buildInstanceBlock('prio\u200brity 100'), 'KP052', 'prio\u200brity'],
+  ['a full-width colon', buildInstanceBlock('priority\uff1a100'), 'KP052', 'priority\uff1a100'],
+  ['a byte order mark', `\ufeff${scriptSecurityGlobals}${buildInstanceBlock()}`, 'KP003', '\ufeff'],
   [
     'a misspelt keyword',
-    `${secure}vrrp_script chk_web {\n  script "/bin/true"\n  fail 2\n}\n${tracks('chk_web')}`,
+    `${scriptSecurityGlobals}vrrp_script chk_web {\n  script "/bin/true"\n  fail 2\n}\n${buildInstanceWithTrackScript('chk_web')}`,
     'KP101',
     'fail',
   ],
   [
     'a space in a keyword',
-    `virtual_server 192.0.2.9 80 {\n  delay _loop 6\n  lb_algo rr\n  lb_kind NAT\n  protocol TCP\n  real_server 192.0.2.20 80 {\n  }\n}\n${instance()}`,
+    `virtual_server 192.0.2.9 80 {\n  delay _loop 6\n  lb_algo rr\n  lb_kind NAT\n  protocol TCP\n  real_server 192.0.2.20 80 {\n  }\n}\n${buildInstanceBlock()}`,
     'KP101',
     'delay _loop',
   ],
-  ['a small auth_type', instance('authentication {\n  auth_type pass\n  auth_pass x\n  }'), 'KP107', 'pass'],
+  [
+    'a small auth_type',
+    buildInstanceBlock('authentication {\n  auth_type pass\n  auth_pass x\n  }'),
+    'KP107',
+    'pass',
+  ],
   [
     'a state taken for a user',
-    `${secure}${instance('notify_master /bin/note.sh master')}`,
+    `${scriptSecurityGlobals}${buildInstanceBlock('notify_master /bin/note.sh master')}`,
     'KP113',
     'master',
   ],
-  ['a name with a space', `${instance()}${other.replace('VI_2', 'VI 2')}`, 'KP105', 'vrrp_instance VI 2'],
-  ['a space for _', `${instance()}${other.replace('_i', ' i')}`, 'KP101', 'vrrp instance'],
+  [
+    'a name with a space',
+    `${buildInstanceBlock()}${secondInstance.replace('VI_2', 'VI 2')}`,
+    'KP105',
+    'vrrp_instance VI 2',
+  ],
+  ['a space for _', `${buildInstanceBlock()}${secondInstance.replace('_i', ' i')}`, 'KP101', 'vrrp instance'],
   [
     'no } at the end of a list',
-    `${instance().replace(/ {2}\}\n\}/, '}')}${other}`,
+    `${buildInstanceBlock().replace(/ {2}\}\n\}/, '}')}${secondInstance}`,
     'KP041',
     'vrrp_instance VI_2',
   ],
   [
     'no } at the end of global_defs',
-    secure.replace('}\n', '') + instance() + other,
+    scriptSecurityGlobals.replace('}\n', '') + buildInstanceBlock() + secondInstance,
     'KP041',
     'vrrp_instance VI_1',
   ],
-  ['a } too many', instance().replace('  virtual_ip', '  }\n  virtual_ip'), 'KP040', '}'],
-  ['a misspelt list', instance().replace('_ipa', '_iap') + other, 'KP102', 'virtual_iapddress'],
-  ['a misspelt interface', instance().replace('interface', 'interfase'), 'KP106', 'interfase'],
-  ['a check that nothing tracks', check + instance(), 'KP169', 'chk_web'],
+  ['a } too many', buildInstanceBlock().replace('  virtual_ip', '  }\n  virtual_ip'), 'KP040', '}'],
+  [
+    'a misspelt list',
+    buildInstanceBlock().replace('_ipa', '_iap') + secondInstance,
+    'KP102',
+    'virtual_iapddress',
+  ],
+  ['a misspelt interface', buildInstanceBlock().replace('interface', 'interfase'), 'KP106', 'interfase'],
+  ['a check that nothing tracks', trackScriptDefinition + buildInstanceBlock(), 'KP169', 'chk_web'],
   [
     'a redirection behind the quotes',
-    `${secure}${instance('notify_master "/bin/note.sh take">  /tmp/note.log')}`,
+    `${scriptSecurityGlobals}${buildInstanceBlock('notify_master "/bin/note.sh take">  /tmp/note.log')}`,
     'KP113',
     '>',
   ],

@@ -5,11 +5,11 @@ import { defaultRelease, type Release } from '../../grammar/source/release.ts';
 import type { NodeConfiguration, VrrpInstance } from '../../src/keepalived/node-configuration.ts';
 import { interpretKeepalivedConf } from '../../src/keepalived/understand.ts';
 import { mergeRedundantMessages } from '../../src/keepalived/words/one-mistake-one-message.ts';
-import { memoryTree } from '../memory-tree.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
+import { createMemoryTree } from '../memory-tree.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
 
 /** Parses and interprets the keepalived.conf of one node, and returns the configuration with its diagnostics. */
-export function understandText(
+export function parseKeepalivedConf(
   text: string,
   release: Release = defaultRelease,
 ): {
@@ -18,7 +18,7 @@ export function understandText(
   codes: string[];
   summaries: string[];
 } {
-  const files = memoryTree({ 'keepalived.conf': text });
+  const files = createMemoryTree({ 'keepalived.conf': text });
   const { value } = preprocessNodeConfiguration({ path: 'keepalived.conf', configId: 'lb1', files, release });
   const outcome = interpretKeepalivedConf(parse(value.logical).value, 'lb1', 'keepalived.conf', release);
   const diagnostics = mergeRedundantMessages(outcome.diagnostics);
@@ -31,12 +31,12 @@ export function understandText(
 }
 
 /** Parses a minimal vrrp_instance with extra lines. Returns the instance, the message codes and the ignored lines. */
-export function instanceWith(
+export function parseInstanceWithLines(
   lines: string,
   before = '',
 ): { instance: VrrpInstance; codes: string[]; ignored: string[] } {
-  const text = vrrpInstance({ before: `${before}\n`, lines, addresses: [] });
-  const { value, codes } = understandText(text);
+  const text = renderVrrpInstance({ before: `${before}\n`, lines, addresses: [] });
+  const { value, codes } = parseKeepalivedConf(text);
   const [instance] = value.instances;
   if (!instance) throw new Error('no instance');
   return { instance, codes, ignored: [...value.ignored.keys()].map(({ path }) => path) };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { instanceWith, understandText } from './understand-text.ts';
+import { parseInstanceWithLines, parseKeepalivedConf } from './understand-text.ts';
 
 const oneAddress = 'virtual_ipaddress {\n10.0.0.5/24\n}';
 
@@ -15,7 +15,7 @@ describe('priority and state', () => {
     ['state MASTER\npriority 90', 90],
     ['state BACKUP', 100],
   ])('%j gives %i', (lines, priority) => {
-    expect(instanceWith(lines).instance.priority.value).toBe(priority);
+    expect(parseInstanceWithLines(lines).instance.priority.value).toBe(priority);
   });
 
   it.each([
@@ -23,7 +23,7 @@ describe('priority and state', () => {
     ['state BACKUP\nstate MASTER', 'MASTER', 'vrrp_instance VI_1/state'],
     ['state master', 'BACKUP', 'vrrp_instance VI_1/state'],
   ])('%j is %s, and one line is ignored', (lines, state, path) => {
-    const { instance, ignored } = instanceWith(lines);
+    const { instance, ignored } = parseInstanceWithLines(lines);
     expect(instance.state.value).toBe(state);
     expect(ignored).toEqual([path]);
   });
@@ -38,12 +38,12 @@ describe('timers', () => {
     ['advert_int 1s', 1000],
     ['advert_int 300', 1000],
   ])('%j is %i ms', (lines, milliseconds) => {
-    expect(instanceWith(lines).instance.advertIntervalMs.value).toBe(milliseconds);
+    expect(parseInstanceWithLines(lines).instance.advertIntervalMs.value).toBe(milliseconds);
   });
 
   it('an IPv6 instance speaks version 3 whatever vrrp_version says', () => {
     const globals = 'global_defs {\nvrrp_version 2\n}';
-    expect(instanceWith('virtual_ipaddress {\nfe80::1\n}', globals).instance.version.value).toBe(3);
+    expect(parseInstanceWithLines('virtual_ipaddress {\nfe80::1\n}', globals).instance.version.value).toBe(3);
   });
 });
 
@@ -55,22 +55,22 @@ describe('preemption', () => {
     ['state MASTER\npriority 90\nnopreempt', true, ['KP109']],
     ['priority 255\nnopreempt', true, ['KP109']],
   ])('%j preempts: %s', (lines, preempts, codes) => {
-    const read = instanceWith(lines);
+    const read = parseInstanceWithLines(lines);
     expect(read.instance.preempts.value).toBe(preempts);
     expect(read.codes).toEqual(codes);
   });
 
   it('preempt_delay does not count next to nopreempt or state MASTER', () => {
-    expect(instanceWith('preempt_delay 5').instance.preemptDelayMs.value).toBe(5000);
-    expect(instanceWith('preempt_delay 5\nnopreempt').instance.preemptDelayMs.value).toBe(0);
-    expect(instanceWith('preempt_delay 5\nstate MASTER').ignored).toEqual([
+    expect(parseInstanceWithLines('preempt_delay 5').instance.preemptDelayMs.value).toBe(5000);
+    expect(parseInstanceWithLines('preempt_delay 5\nnopreempt').instance.preemptDelayMs.value).toBe(0);
+    expect(parseInstanceWithLines('preempt_delay 5\nstate MASTER').ignored).toEqual([
       'vrrp_instance VI_1/preempt_delay',
     ]);
   });
 });
 
 describe('scripts', () => {
-  const scriptOf = (lines: string) => understandText(`vrrp_script chk {\n${lines}\n}`);
+  const parseVrrpScriptBlock = (lines: string) => parseKeepalivedConf(`vrrp_script chk {\n${lines}\n}`);
   it.each([
     ['script "/usr/bin/killall -0 haproxy"', ['/usr/bin/killall', '-0', 'haproxy']],
     ['script /bin/true', ['/bin/true']],
@@ -79,11 +79,11 @@ describe('scripts', () => {
     ['script "</run/up"', ['test', '-r', '/run/up']],
     ['script "/x $HOME | cat"', ['/x', '$HOME', '|', 'cat']],
   ])('%j runs %j', (line, argv) => {
-    expect(scriptOf(line).value.scripts[0]?.argv).toEqual(argv);
+    expect(parseVrrpScriptBlock(line).value.scripts[0]?.argv).toEqual(argv);
   });
 
   it('an unquoted command loses its arguments', () => {
-    const { value, codes } = scriptOf('script /usr/bin/killall -0 haproxy');
+    const { value, codes } = parseVrrpScriptBlock('script /usr/bin/killall -0 haproxy');
     expect(value.scripts[0]?.argv).toEqual(['/usr/bin/killall']);
     expect(codes).toContain('KP113');
   });
@@ -99,11 +99,11 @@ describe('scripts', () => {
     ['user nobody nogroup', { user: { user: 'nobody', group: 'nogroup' } }],
     ['user nobody :nogroup', { user: { user: 'nobody', group: 'nogroup' } }],
   ])('%j', (lines, expected) => {
-    expect(scriptOf(`script /bin/true\n${lines}`).value.scripts[0]).toMatchObject(expected);
+    expect(parseVrrpScriptBlock(`script /bin/true\n${lines}`).value.scripts[0]).toMatchObject(expected);
   });
 
   it('without a command is removed, and whatever tracks it finds nothing', () => {
-    const { value, codes } = understandText(
+    const { value, codes } = parseKeepalivedConf(
       'vrrp_script chk {\ninterval 1\n}\nvrrp_instance VI_1 {\ninterface e\nvirtual_router_id 1\ntrack_script {\nchk\n}\n}',
     );
     expect(value.scripts).toEqual([]);
@@ -115,8 +115,8 @@ describe('scripts', () => {
     const tracking =
       'vrrp_instance VI_1 {\ninterface e\nvirtual_router_id 1\ntrack_script {\nchk weight 5\n}\n}\n';
     const script = 'vrrp_script chk {\nscript /bin/true\nweight -3\n}\n';
-    expect(understandText(tracking + script).codes).toEqual(['KP165', 'KP163']);
-    expect(understandText(script + tracking).value.instances[0]?.trackScripts).toMatchObject([
+    expect(parseKeepalivedConf(tracking + script).codes).toEqual(['KP165', 'KP163']);
+    expect(parseKeepalivedConf(script + tracking).value.instances[0]?.trackScripts).toMatchObject([
       { name: 'chk', weight: 5 },
     ]);
   });
@@ -125,7 +125,8 @@ describe('scripts', () => {
 describe('track entries', () => {
   const script =
     'vrrp_script chk {\nscript /bin/true\nweight -20 reverse\n}\nvrrp_script other {\nscript /bin/true\n}';
-  const trackedBy = (entries: string) => instanceWith(`track_script {\n${entries}\n}`, script);
+  const parseTrackScriptEntries = (entries: string) =>
+    parseInstanceWithLines(`track_script {\n${entries}\n}`, script);
   it.each([
     ['chk', [{ name: 'chk', weight: -20, reverse: true }]],
     ['chk weight 10', [{ name: 'chk', weight: 10, reverse: true }]],
@@ -138,21 +139,21 @@ describe('track entries', () => {
     ['chk weight 1\nchk weight 2', [{ weight: 1 }]],
     ['other\nchk', [{ name: 'other', weight: 0 }, { name: 'chk' }]],
   ])('%j', (entries, expected) => {
-    const { instance } = trackedBy(entries);
+    const { instance } = parseTrackScriptEntries(entries);
     expect(instance.trackScripts).toHaveLength(expected.length);
     expect(instance.trackScripts).toMatchObject(expected);
   });
 
   it('naming the own interface is ignored', () => {
-    expect(instanceWith('track_interface {\neth0\neth1 weight -5\n}').instance.trackInterfaces).toMatchObject(
-      [{ name: 'eth1', weight: -5 }],
-    );
+    expect(
+      parseInstanceWithLines('track_interface {\neth0\neth1 weight -5\n}').instance.trackInterfaces,
+    ).toMatchObject([{ name: 'eth1', weight: -5 }]);
   });
 });
 
 describe('nesting as Keepalived has it', () => {
   it('the block of an unknown keyword closes the instance around it', () => {
-    const { value, codes } = understandText(
+    const { value, codes } = parseKeepalivedConf(
       `vrrp_instance VI_1 {\ninterface e\nvirtual_router_id 1\nvirtual_ip {\npriority 7\n}\n${oneAddress}\n}`,
     );
     expect(value.instances[0]).toMatchObject({ priority: { value: 7 }, addresses: [] });
@@ -160,7 +161,7 @@ describe('nesting as Keepalived has it', () => {
   });
 
   it('a block among entries is not said to be of an unknown keyword', () => {
-    const { diagnostics } = understandText(
+    const { diagnostics } = parseKeepalivedConf(
       'vrrp_instance VI_1 {\ntrack_script {\nvirtual_ipaddress {\n192.0.2.1\n}\n}\n}',
     );
     const found = diagnostics.find(({ code }) => code === 'KP102');
@@ -170,14 +171,14 @@ describe('nesting as Keepalived has it', () => {
   });
 
   it('a keyword of the top level is known at it, not in it', () => {
-    const { diagnostics } = understandText('vrrp_instance VI_1 {\nbfd_instance x\n}');
+    const { diagnostics } = parseKeepalivedConf('vrrp_instance VI_1 {\nbfd_instance x\n}');
     expect(diagnostics.find(({ code }) => code === 'KP101')?.help).toBe(
       "Keepalived knows 'bfd_instance' at the top level",
     );
   });
 
   it('at the top level it costs only its own lines', () => {
-    const { value, codes } = understandText(
+    const { value, codes } = parseKeepalivedConf(
       `nonsense {\na 1\n}\nvrrp_instance VI_1 {\ninterface e\nvirtual_router_id 1\n${oneAddress}\n}`,
     );
     expect(value.instances[0]?.addresses).toHaveLength(1);
@@ -185,7 +186,7 @@ describe('nesting as Keepalived has it', () => {
   });
 
   it('a missing { is reported and the block is read', () => {
-    const { value, codes } = understandText('vrrp_instance VI_1\ninterface e\nvirtual_router_id 1\n}');
+    const { value, codes } = parseKeepalivedConf('vrrp_instance VI_1\ninterface e\nvirtual_router_id 1\n}');
     expect(value.instances[0]?.interface.value).toBe('e');
     expect(codes).toEqual(['KP103']);
   });
@@ -193,7 +194,7 @@ describe('nesting as Keepalived has it', () => {
   it.each(['vrrp_instance {\ninterface e\n}', 'vrrp_instance A B {\ninterface e\n}'])(
     '%j is skipped as a whole',
     (text) => {
-      const { value, codes } = understandText(text);
+      const { value, codes } = parseKeepalivedConf(text);
       expect(value.instances).toEqual([]);
       expect(codes).toEqual(['KP105']);
       expect([...value.ignored.keys()]).toHaveLength(2);
@@ -203,13 +204,13 @@ describe('nesting as Keepalived has it', () => {
   it('a second instance of a name is skipped, whatever stands in it', () => {
     const text =
       'vrrp_instance VI_1 {\ninterface e\nvirtual_router_id 1\nvirtual_ipaddress {\n10.0.0.5\n}\n}\n';
-    const { value, codes } = understandText(text + text);
+    const { value, codes } = parseKeepalivedConf(text + text);
     expect(value.instances).toHaveLength(1);
     expect(codes).toEqual(['KP105']);
   });
 
   it('two keywords on a line are one', () => {
-    expect(instanceWith('state MASTER priority 120').instance.priority.value).toBe(255);
+    expect(parseInstanceWithLines('state MASTER priority 120').instance.priority.value).toBe(255);
   });
 });
 
@@ -227,7 +228,7 @@ describe('what Keepalived refuses', () => {
       'vrrp_instance W has the same virtual_router_id and interface as V',
     ],
   ])('%j', (text, summary) => {
-    expect(understandText(text).summaries).toContain(summary);
+    expect(parseKeepalivedConf(text).summaries).toContain(summary);
   });
 });
 
@@ -236,8 +237,8 @@ describe('unknown keywords', () => {
     ['vrrp_instance V {\ninterface e\nvirtual_router_id 9\nvirtual_ipadress {\n}\n}', 'virtual_ipaddress'],
     ['vrrp_instance V {\ninterface e\nvirtual_router_id 9\npriorty 7\n}', 'priority'],
     ['vrrp_scipt x {\n}', 'vrrp_script'],
-  ])('%j: did you mean %s', (text, meant) => {
-    const { diagnostics } = understandText(text);
-    expect(diagnostics.map(({ suggestion }) => suggestion?.text)).toEqual([meant]);
+  ])('%j: did you mean %s', (text, intendedKeyword) => {
+    const { diagnostics } = parseKeepalivedConf(text);
+    expect(diagnostics.map(({ suggestion }) => suggestion?.text)).toEqual([intendedKeyword]);
   });
 });

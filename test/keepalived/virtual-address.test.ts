@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { instanceWith } from './understand-text.ts';
+import { parseInstanceWithLines } from './understand-text.ts';
 
 describe('the options of an address', () => {
-  const addressOf = (entry: string) => instanceWith(`virtual_ipaddress {\n${entry}\n}`);
+  const parseVipEntry = (entry: string) => parseInstanceWithLines(`virtual_ipaddress {\n${entry}\n}`);
   it.each([
     ['10.0.0.5', { prefixLength: 32 }],
     ['10.0.0.5/24', { prefixLength: 24 }],
@@ -19,7 +19,7 @@ describe('the options of an address', () => {
       { prefixLength: 32, noTrack: true, noPrefixRoute: true, unusual: ['peer 10.0.0.9'] },
     ],
   ])('%j', (entry, expected) => {
-    const { instance } = addressOf(entry);
+    const { instance } = parseVipEntry(entry);
     expect(instance.addresses).toHaveLength(1);
     expect(instance.addresses[0]).toMatchObject(expected);
   });
@@ -30,27 +30,29 @@ describe('the options of an address', () => {
     ['10.0.0.5 label a-label-of-16-chr', 'KP110'],
     ['fe80::1 brd +', 'KP110'],
   ])('%j is dropped', (entry, code) => {
-    const { instance, codes, ignored } = addressOf(entry);
+    const { instance, codes, ignored } = parseVipEntry(entry);
     expect(instance.addresses).toEqual([]);
     expect(codes).toContain(code);
     expect(ignored).toHaveLength(1);
   });
 
   it('a second address on a line is an unknown option', () => {
-    const { instance, codes } = addressOf('10.0.0.5 10.0.0.6');
+    const { instance, codes } = parseVipEntry('10.0.0.5 10.0.0.6');
     expect(instance.addresses.map(({ address }) => address.text)).toEqual(['10.0.0.5']);
     expect(codes).toEqual(['KP116']);
   });
 
   it('the first address decides the family; the excluded list takes both', () => {
     const lines = 'virtual_ipaddress {\n10.0.0.5\nfe80::1\n}\nvirtual_ipaddress_excluded {\nfe80::2\n}';
-    const { instance, codes } = instanceWith(lines);
+    const { instance, codes } = parseInstanceWithLines(lines);
     expect(instance.addresses.map(({ address }) => address.text)).toEqual(['10.0.0.5', 'fe80::2']);
     expect(codes).toEqual(['KP111']);
   });
 
   it('repeated blocks add up', () => {
-    const { instance } = instanceWith('virtual_ipaddress {\n10.0.0.5\n}\nvirtual_ipaddress {\n10.0.0.6\n}');
+    const { instance } = parseInstanceWithLines(
+      'virtual_ipaddress {\n10.0.0.5\n}\nvirtual_ipaddress {\n10.0.0.6\n}',
+    );
     expect(instance.addresses).toHaveLength(2);
   });
 });
@@ -65,11 +67,12 @@ describe('odd values of addresses', () => {
     // The peer address is invalid here, so Keepalived ignores it and keeps the prefix length and broadcast address.
     ['192.0.2.1/24 brd + peer 192.0.2.300', 0],
   ])('say of %s what Keepalived does without next to a peer', (entry, messages) => {
-    const { codes } = instanceWith(`virtual_ipaddress {\n${entry}\n}`);
+    const { codes } = parseInstanceWithLines(`virtual_ipaddress {\n${entry}\n}`);
     expect(codes.filter((code) => code === 'KP137')).toHaveLength(messages);
   });
 
-  const addressOf = (entry: string) => instanceWith(`virtual_ipaddress {\n${entry}\n}`).instance.addresses[0];
+  const parseVipEntry = (entry: string) =>
+    parseInstanceWithLines(`virtual_ipaddress {\n${entry}\n}`).instance.addresses[0];
 
   it.each([
     ['192.0.2.9/24x', { prefixLength: 24 }],
@@ -87,7 +90,7 @@ describe('odd values of addresses', () => {
     ['fe80::9/64 preferred_lft soon', { preferredLft: '0' }],
     ['fe80::9/64 preferred_lft 10x', { preferredLft: '10' }],
   ])('%s has %j', (entry, expected) => {
-    expect(addressOf(entry)).toMatchObject(expected);
+    expect(parseVipEntry(entry)).toMatchObject(expected);
   });
 
   it.each([
@@ -95,8 +98,8 @@ describe('odd values of addresses', () => {
     ['192.0.2.9 scope nothing', 'scope'],
     ['192.0.2.9 scope 300', 'scope'],
   ])('%s has no %s', (entry, field) => {
-    expect(addressOf(entry)).toBeDefined();
-    expect(addressOf(entry)).toHaveProperty(field, undefined);
+    expect(parseVipEntry(entry)).toBeDefined();
+    expect(parseVipEntry(entry)).toHaveProperty(field, undefined);
   });
 
   it.each([
@@ -106,6 +109,6 @@ describe('odd values of addresses', () => {
     ['192.0.2.9 scope'],
     ['192.0.2.023'],
   ])('%s is dropped', (entry) => {
-    expect(addressOf(entry)).toBeUndefined();
+    expect(parseVipEntry(entry)).toBeUndefined();
   });
 });

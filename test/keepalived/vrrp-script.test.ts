@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { splitScriptWords } from '../../src/keepalived/tracking/vrrp-script.ts';
-import { understandText } from './understand-text.ts';
+import { parseKeepalivedConf } from './understand-text.ts';
 
 describe('the words of a script string', () => {
   it.each([
@@ -20,22 +20,24 @@ describe('the words of a script string', () => {
 });
 
 describe('the command of a vrrp_script', () => {
-  const argvOf = (...lines: string[]) =>
-    understandText(`vrrp_script chk {\n${lines.join('\n')}\n}`).value.scripts[0]?.argv;
+  const parseScriptArguments = (...lines: string[]) =>
+    parseKeepalivedConf(`vrrp_script chk {\n${lines.join('\n')}\n}`).value.scripts[0]?.argv;
 
   it('is that of the last script line that can be split', () => {
-    expect(argvOf('script "/bin/first"', 'script "/bin/it\'s"')).toEqual(['/bin/first']);
-    expect(argvOf('script "/bin/it\'s"', 'script "/bin/second"')).toEqual(['/bin/second']);
+    expect(parseScriptArguments('script "/bin/first"', 'script "/bin/it\'s"')).toEqual(['/bin/first']);
+    expect(parseScriptArguments('script "/bin/it\'s"', 'script "/bin/second"')).toEqual(['/bin/second']);
   });
 
   it('opens a file after < only where a path follows in the same word', () => {
-    expect(argvOf('script "</etc/hostname"')).toEqual(['test', '-r', '/etc/hostname']);
-    expect(argvOf('script "\'< /etc/hostname\'"')).toEqual(['test', '-r', '/etc/hostname']);
-    expect(argvOf('script "< /etc/hostname"')).toBeUndefined();
+    expect(parseScriptArguments('script "</etc/hostname"')).toEqual(['test', '-r', '/etc/hostname']);
+    expect(parseScriptArguments('script "\'< /etc/hostname\'"')).toEqual(['test', '-r', '/etc/hostname']);
+    expect(parseScriptArguments('script "< /etc/hostname"')).toBeUndefined();
   });
 
   it('keeps reverse from an earlier weight line', () => {
-    const { value } = understandText('vrrp_script chk {\nscript /bin/a\nweight -5 reverse\nweight -7\n}');
+    const { value } = parseKeepalivedConf(
+      'vrrp_script chk {\nscript /bin/a\nweight -5 reverse\nweight -7\n}',
+    );
     expect(value.scripts[0]).toMatchObject({ weight: -7, reverse: true });
   });
 });

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import { understandText } from './understand-text.ts';
+import { parseKeepalivedConf } from './understand-text.ts';
 
 /**
  * Property names that every JavaScript object inherits. A careless lookup in a plain object finds a value for each of
  * them, and could mistake it for a Keepalived keyword.
  */
-const words = ['__proto__', 'constructor', 'toString', 'valueOf', 'hasOwnProperty'];
+const inheritedPropertyNames = ['__proto__', 'constructor', 'toString', 'valueOf', 'hasOwnProperty'];
 
 /** Configuration snippets for each position where kp2pcm looks up a word from keepalived.conf in a table. */
-const places: Readonly<Record<string, (word: string) => string>> = {
+const snippetBuilders: Readonly<Record<string, (word: string) => string>> = {
   definition: (word) => `interface $${word}`,
   'definition in braces': (word) => `interface \${${word}}`,
   keyword: (word) => `${word} 1`,
@@ -23,19 +23,21 @@ const places: Readonly<Record<string, (word: string) => string>> = {
   scheduler: (word) => `}\nvirtual_server 192.0.2.1 80 {\nlb_algo ${word}\nmh-port`,
 };
 
-const readings = Object.entries(places).flatMap(([place, text]) =>
-  words.map((word): [string, string, string] => [place, word, text(word)]),
+const testCases = Object.entries(snippetBuilders).flatMap(([place, text]) =>
+  inheritedPropertyNames.map((word): [string, string, string] => [place, word, text(word)]),
 );
 
 describe('a word that objects of the language answer to', () => {
-  it.each(readings)('is as any other word: as %s, %s', (_place, word, text) => {
+  it.each(testCases)('is as any other word: as %s, %s', (_place, word, text) => {
     const other = 'xyz_1';
-    const read = understandText(`vrrp_instance VI_1 {\n${text}\n}\n`);
-    const asAny = understandText(`vrrp_instance VI_1 {\n${text.replaceAll(word, other)}\n}\n`);
-    expect(codesOf(read)).toEqual(codesOf(asAny));
+    const result = parseKeepalivedConf(`vrrp_instance VI_1 {\n${text}\n}\n`);
+    const resultForOrdinaryWord = parseKeepalivedConf(
+      `vrrp_instance VI_1 {\n${text.replaceAll(word, other)}\n}\n`,
+    );
+    expect(listCodesWithLineNumbers(result)).toEqual(listCodesWithLineNumbers(resultForOrdinaryWord));
   });
 });
 
-function codesOf({ diagnostics }: ReturnType<typeof understandText>): string[] {
+function listCodesWithLineNumbers({ diagnostics }: ReturnType<typeof parseKeepalivedConf>): string[] {
   return diagnostics.map(({ code, at }) => `${code} ${at?.line}`);
 }

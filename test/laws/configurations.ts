@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import type { Block, ConfigurationAst, Directive, Statement, Word } from '../../grammar/ast/nodes.ts';
-import { type EntryToken, entryShapes } from '../../grammar/directives/entries.ts';
+import { type EntryOption, entryShapes } from '../../grammar/directives/entries.ts';
 import { rootTable } from '../../grammar/directives/index.ts';
 import type {
   ArgumentType,
@@ -14,21 +14,27 @@ import type { Span } from '../../grammar/source/diagnostic.ts';
 // This file generates random Keepalived configurations from the keyword tables of the grammar. Keywords appear in the
 // correct blocks and get arguments of the correct type. Occasionally, an unexpected word is mixed in.
 
-const nowhere: Span = { file: '', line: 1, column: 1, endLine: 1, endColumn: 1 };
+const dummySpan: Span = { file: '', line: 1, column: 1, endLine: 1, endColumn: 1 };
 
-export function word(value: string, quoted = false): Word {
-  return { value, quoted, span: nowhere };
+export function createWordNode(value: string, quoted = false): Word {
+  return { value, quoted, span: dummySpan };
 }
 
-export function directive(words: readonly [Word, ...Word[]], statements?: readonly Statement[]): Directive {
-  const must = words.map((given) => ({ ...given, quoted: joinWordsIntoLine([given]).startsWith('"') }));
-  const [first = words[0], ...rest] = must;
-  const block: Block | undefined = statements && { open: nowhere, close: nowhere, statements };
+export function createDirectiveNode(
+  words: readonly [Word, ...Word[]],
+  statements?: readonly Statement[],
+): Directive {
+  const quotedWords = words.map((given) => ({
+    ...given,
+    quoted: joinWordsIntoLine([given]).startsWith('"'),
+  }));
+  const [first = words[0], ...rest] = quotedWords;
+  const block: Block | undefined = statements && { open: dummySpan, close: dummySpan, statements };
   const text = joinWordsIntoLine([first, ...rest]);
-  return { kind: 'directive', words: [first, ...rest], text, span: nowhere, ...(block && { block }) };
+  return { kind: 'directive', words: [first, ...rest], text, span: dummySpan, ...(block && { block }) };
 }
 
-export function configurationOf(statements: readonly Statement[]): ConfigurationAst {
+export function createConfigurationAst(statements: readonly Statement[]): ConfigurationAst {
   return { kind: 'configuration', statements };
 }
 
@@ -104,7 +110,7 @@ const commands = fc.constantFrom(
   'true',
 );
 
-function valuesOf(type: ArgumentType): fc.Arbitrary<string> {
+function generateValueOfType(type: ArgumentType): fc.Arbitrary<string> {
   switch (type) {
     case 'bool':
       return fc.constantFrom('on', 'off', 'true', 'false', 'yes', 'no', 'maybe');
@@ -131,62 +137,72 @@ function valuesOf(type: ArgumentType): fc.Arbitrary<string> {
 }
 
 /** Generates mostly words from the given generator, but occasionally a number or a word with special characters. */
-function mostly(usual: fc.Arbitrary<string>): fc.Arbitrary<Word> {
+function generateMostlyValidWord(usual: fc.Arbitrary<string>): fc.Arbitrary<Word> {
   const value = fc.oneof(
     { weight: 30, arbitrary: usual },
     { weight: 1, arbitrary: hostileWords },
     { weight: 1, arbitrary: numbers },
   );
-  return fc.tuple(value, fc.nat(9)).map(([text, die]) => word(text, die === 0));
+  return fc.tuple(value, fc.nat(9)).map(([text, quoteChance]) => createWordNode(text, quoteChance === 0));
 }
 
-function argumentsOf({ keyword, type, args = '', minArgs }: DirectiveSpec): fc.Arbitrary<Word[]> {
+function generateKeywordArguments({
+  keyword,
+  type,
+  args = '',
+  minArgs,
+}: DirectiveSpec): fc.Arbitrary<Word[]> {
   if (type === 'flag') return fc.constant([]);
-  if (/interface$/.test(keyword)) return fc.tuple(mostly(interfaces));
-  const values = /^<NAME>/.test(args) ? names : valuesOf(type);
-  const most = type === 'tokens' || type === 'list' ? 3 : 1;
-  const usual = fc.array(mostly(values), {
+  if (/interface$/.test(keyword)) return fc.tuple(generateMostlyValidWord(interfaces));
+  const values = /^<NAME>/.test(args) ? names : generateValueOfType(type);
+  const maxArguments = type === 'tokens' || type === 'list' ? 3 : 1;
+  const usual = fc.array(generateMostlyValidWord(values), {
     minLength: Math.max(minArgs, args.startsWith('<') ? 1 : 0),
-    maxLength: most,
+    maxLength: maxArguments,
   });
   return fc.oneof(
     { weight: 20, arbitrary: usual },
-    { weight: 1, arbitrary: fc.array(mostly(values), { maxLength: 4 }) },
+    { weight: 1, arbitrary: fc.array(generateMostlyValidWord(values), { maxLength: 4 }) },
   );
 }
 
-function entryTokens({ shape, words: [token = ''] }: EntryToken): fc.Arbitrary<Word[]> {
+function generateListEntryOption({ shape, words: [token = ''] }: EntryOption): fc.Arbitrary<Word[]> {
   const [, argument = ''] = / (.*)/.exec(shape) ?? [];
-  if (argument === '') return fc.constant([word(token)]);
+  if (argument === '') return fc.constant([createWordNode(token)]);
   const values = /ADDR|DST/.test(argument) ? addresses : /IF/.test(argument) ? interfaces : numbers;
-  return mostly(values).map((value) => [word(token), value]);
+  return generateMostlyValidWord(values).map((value) => [createWordNode(token), value]);
 }
 
-function entriesOf(kind: EntryKind): fc.Arbitrary<Statement> {
+function generateListEntry(kind: EntryKind): fc.Arbitrary<Statement> {
   const shape = entryShapes[kind];
   const firsts = { track: names, linkbeat: interfaces, 'interface-delay': interfaces } as const;
-  const first = mostly((firsts as Partial<Record<EntryKind, fc.Arbitrary<string>>>)[kind] ?? addresses);
-  const options = shape.tokens.map(entryTokens);
+  const first = generateMostlyValidWord(
+    (firsts as Partial<Record<EntryKind, fc.Arbitrary<string>>>)[kind] ?? addresses,
+  );
+  const options = shape.tokens.map(generateListEntryOption);
   const rest = options.length === 0 ? fc.constant([]) : fc.array(fc.oneof(...options), { maxLength: 3 });
-  return fc.tuple(first, rest).map(([head, more]) => directive([head, ...more.flat()]));
+  return fc.tuple(first, rest).map(([head, more]) => createDirectiveNode([head, ...more.flat()]));
 }
 
-const statementsOfTable = new Map<DirectiveTable, fc.Arbitrary<Statement>>();
+const generatorCache = new Map<DirectiveTable, fc.Arbitrary<Statement>>();
 
-function statementsIn(table: DirectiveTable): fc.Arbitrary<Statement> {
-  const known = statementsOfTable.get(table);
-  if (known) return known;
-  const rows = table.map((spec) => ({ weight: weights[spec.keyword] ?? 1, arbitrary: statementOf(spec) }));
-  const stranger = fc
-    .tuple(hostileWords, fc.array(mostly(names), { maxLength: 2 }))
-    .map(([keyword, rest]) => directive([word(keyword), ...rest]));
-  const made = fc.oneof(...rows, { weight: 1, arbitrary: stranger });
-  statementsOfTable.set(table, made);
-  return made;
+function generateStatementFromTable(table: DirectiveTable): fc.Arbitrary<Statement> {
+  const cachedGenerator = generatorCache.get(table);
+  if (cachedGenerator) return cachedGenerator;
+  const rows = table.map((spec) => ({
+    weight: keywordFrequencies[spec.keyword] ?? 1,
+    arbitrary: generateStatementForKeyword(spec),
+  }));
+  const unknownKeyword = fc
+    .tuple(hostileWords, fc.array(generateMostlyValidWord(names), { maxLength: 2 }))
+    .map(([keyword, rest]) => createDirectiveNode([createWordNode(keyword), ...rest]));
+  const generator = fc.oneof(...rows, { weight: 1, arbitrary: unknownKeyword });
+  generatorCache.set(table, generator);
+  return generator;
 }
 
 /** How often each keyword is generated, relative to the default of 1. Keywords common in real files are favoured. */
-const weights: Readonly<Record<string, number>> = {
+const keywordFrequencies: Readonly<Record<string, number>> = {
   vrrp_instance: 60,
   vrrp_script: 20,
   vrrp_sync_group: 10,
@@ -201,32 +217,38 @@ const weights: Readonly<Record<string, number>> = {
 };
 
 /** The keywords that are almost always generated inside each kind of block, because the block normally needs them. */
-const usualInside: Readonly<Record<string, readonly string[]>> = {
+const usualKeywordsByBlock: Readonly<Record<string, readonly string[]>> = {
   vrrp_instance: ['interface', 'virtual_router_id', 'priority', 'virtual_ipaddress'],
   vrrp_script: ['script', 'interval'],
   vrrp_sync_group: ['group'],
   authentication: ['auth_type', 'auth_pass'],
 };
 
-function statementOf(spec: DirectiveSpec): fc.Arbitrary<Statement> {
-  const head = argumentsOf(spec);
-  const make = (inside: fc.Arbitrary<Statement[]>) =>
-    fc.tuple(head, inside).map(([rest, statements]) => directive([word(spec.keyword), ...rest], statements));
-  if (spec.body === 'nothing') return head.map((rest) => directive([word(spec.keyword), ...rest]));
+function generateStatementForKeyword(spec: DirectiveSpec): fc.Arbitrary<Statement> {
+  const head = generateKeywordArguments(spec);
+  const generateBlockWithBody = (inside: fc.Arbitrary<Statement[]>) =>
+    fc
+      .tuple(head, inside)
+      .map(([rest, statements]) => createDirectiveNode([createWordNode(spec.keyword), ...rest], statements));
+  if (spec.body === 'nothing')
+    return head.map((rest) => createDirectiveNode([createWordNode(spec.keyword), ...rest]));
   if (spec.body === 'words')
-    return make(
+    return generateBlockWithBody(
       fc.array(
-        mostly(names).map((name) => directive([name])),
+        generateMostlyValidWord(names).map((name) => createDirectiveNode([name])),
         { maxLength: 4 },
       ),
     );
-  if (spec.entry) return make(fc.array(entriesOf(spec.entry), { maxLength: 4 }));
+  if (spec.entry) return generateBlockWithBody(fc.array(generateListEntry(spec.entry), { maxLength: 4 }));
   const table = spec.children ?? [];
-  const usual = (usualInside[spec.keyword] ?? []).flatMap((keyword) =>
-    table.filter((row) => row.keyword === keyword).map((row) => fc.option(statementOf(row), { freq: 30 })),
+  const usual = (usualKeywordsByBlock[spec.keyword] ?? []).flatMap((keyword) =>
+    table
+      .filter((row) => row.keyword === keyword)
+      .map((row) => fc.option(generateStatementForKeyword(row), { freq: 30 })),
   );
-  const more = table.length === 0 ? fc.constant([]) : fc.array(statementsIn(table), { maxLength: 5 });
-  return make(
+  const more =
+    table.length === 0 ? fc.constant([]) : fc.array(generateStatementFromTable(table), { maxLength: 5 });
+  return generateBlockWithBody(
     fc
       .tuple(fc.tuple(...usual), more)
       .map(([first, rest]) => [...first.flatMap((given) => (given ? [given] : [])), ...rest]),
@@ -235,15 +257,17 @@ function statementOf(spec: DirectiveSpec): fc.Arbitrary<Statement> {
 
 /** Generates random syntax trees of keepalived.conf. Trees that cannot be printed as text are left out. */
 export const configurations: fc.Arbitrary<ConfigurationAst> = fc
-  .array(statementsIn(rootTable), { maxLength: 6 })
-  .map(configurationOf)
-  .filter((ast) => printed(ast) !== undefined);
+  .array(generateStatementFromTable(rootTable), { maxLength: 6 })
+  .map(createConfigurationAst)
+  .filter((ast) => tryPrintConfiguration(ast) !== undefined);
 
 /**
  * Prints a syntax tree as keepalived.conf. Returns undefined if Keepalived could not read the text back unchanged, for
  * example because a backslash would escape a closing quote.
  */
-export function printed(...parameters: Parameters<typeof printConfiguration>): string | undefined {
+export function tryPrintConfiguration(
+  ...parameters: Parameters<typeof printConfiguration>
+): string | undefined {
   try {
     return printConfiguration(...parameters);
   } catch (error) {

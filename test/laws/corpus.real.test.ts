@@ -3,15 +3,15 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { translate } from '../../src/translate.ts';
 import { type CorpusCase, corpusCases, corpusFolder } from '../corpus.ts';
-import { cover } from '../cover.ts';
-import { expectLawful } from './laws.ts';
-import { named, withSecrets } from './subjects.ts';
+import { selectInputsCoveringAllFeatures } from '../cover.ts';
+import { expectAllInvariantsHold } from './laws.ts';
+import { markPasswords, toNamedTestCases } from './subjects.ts';
 
 /**
  * The exit codes of `keepalived -t` for files that Keepalived can run with: no problems (0), configuration warnings
  * (5), and script security warnings (6).
  */
-const accepted = [0, 5, 6];
+const acceptedExitCodes = [0, 5, 6];
 
 /**
  * The errors with which kp2pcm may reject a file although `keepalived -t` accepts it:
@@ -21,37 +21,37 @@ const accepted = [0, 5, 6];
  * - KP106: Keepalived would refuse to run an instance. `keepalived -t` misses this, because it accepts any interface
  * name and does not check the instances against each other.
  */
-const goodReasons = ['KP201', 'KP301', 'KP040', 'KP104', 'KP106'];
+const allowedErrorCodes = ['KP201', 'KP301', 'KP040', 'KP104', 'KP106'];
 
-interface Entry {
+interface ManifestEntry {
   readonly file: string;
   readonly keepalived_t?: { readonly exit?: number };
 }
 
-function daemonExits(): ReadonlyMap<string, number | undefined> {
+function readConfigTestExitCodes(): ReadonlyMap<string, number | undefined> {
   const file = join(corpusFolder ?? '', 'manifest.json');
   if (corpusFolder === undefined || !existsSync(file)) return new Map();
-  const { entries } = JSON.parse(readFileSync(file, 'utf8')) as { entries: readonly Entry[] };
+  const { entries } = JSON.parse(readFileSync(file, 'utf8')) as { entries: readonly ManifestEntry[] };
   return new Map(entries.map(({ file: name, keepalived_t: test }) => [name, test?.exit]));
 }
 
-const exits = daemonExits();
-const runsWithIt = ({ files }: CorpusCase) =>
-  files.every((file) => accepted.includes(exits.get(file) ?? Number.NaN));
+const exitCodesByFile = readConfigTestExitCodes();
+const isAcceptedByKeepalived = ({ files }: CorpusCase) =>
+  files.every((file) => acceptedExitCodes.includes(exitCodesByFile.get(file) ?? Number.NaN));
 
 /**
  * True if the corpus has a second test case for the same file, with the node names from the file's `@id` lines. The
  * test case without node names can then be skipped.
  */
-const isReadForNodes = ({ name }: CorpusCase) =>
+const hasVariantWithNodeNames = ({ name }: CorpusCase) =>
   corpusCases.some((other) => other.name.startsWith(`${name} @`));
 
 /**
  * Selects a few short configurations from the corpus that together use every keyword that occurs in it. With
  * KP2PCM_ALL=yes, all configurations are selected.
  */
-function chosenCases(): readonly CorpusCase[] {
-  const cases = corpusCases.filter((found) => !isReadForNodes(found));
+function selectCorpusCases(): readonly CorpusCase[] {
+  const cases = corpusCases.filter((found) => !hasVariantWithNodeNames(found));
   if (process.env['KP2PCM_ALL'] === 'yes') return cases;
   const candidates = cases.map((found) => {
     const text = found.files.map((file) => readFileSync(join(corpusFolder ?? '', file), 'latin1')).join('\n');
@@ -61,18 +61,21 @@ function chosenCases(): readonly CorpusCase[] {
       length: text.length,
     };
   });
-  return cover(candidates).map(({ found }) => found);
+  return selectInputsCoveringAllFeatures(candidates).map(({ found }) => found);
 }
 
 it.skipIf(corpusFolder === undefined)('KP2PCM_CORPUS names a directory of configurations', () =>
   expect(corpusCases).not.toEqual([]),
 );
 
-it.each(named(chosenCases()))('keeps all laws, and is refused only for a reason: %s', (_name, found) => {
-  const subject = { ...found, input: withSecrets(found.input) };
-  const translation = translate(subject.input);
-  expectLawful(subject, translation);
-  if (translation.plan || !runsWithIt(found)) return;
-  const errors = translation.diagnostics.filter(({ severity }) => severity === 'error');
-  for (const { code } of errors) expect(goodReasons).toContain(code);
-});
+it.each(toNamedTestCases(selectCorpusCases()))(
+  'keeps all laws, and is refused only for a reason: %s',
+  (_name, found) => {
+    const subject = { ...found, input: markPasswords(found.input) };
+    const translation = translate(subject.input);
+    expectAllInvariantsHold(subject, translation);
+    if (translation.plan || !isAcceptedByKeepalived(found)) return;
+    const errors = translation.diagnostics.filter(({ severity }) => severity === 'error');
+    for (const { code } of errors) expect(allowedErrorCodes).toContain(code);
+  },
+);

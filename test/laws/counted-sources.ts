@@ -9,7 +9,7 @@ import { createEsbuildTemplatePlugin } from '../../build/esbuild-plugin.mjs';
 interface CountedSources {
   /** The number of function calls and loop iterations that the instrumented code has executed so far. */
   readonly countedSteps: number;
-  readonly translateAlone: typeof import('../memory-tree.ts').translateAlone;
+  readonly translateAlone: typeof import('../memory-tree.ts').translateSingleFile;
   readonly emitArtefacts: typeof import('../../src/emit/artefacts.ts').emitArtefacts;
 }
 
@@ -17,7 +17,7 @@ interface CountedSources {
  * Bundles kp2pcm with a counter in every function and loop, and imports the bundle. The count measures the work done,
  * and is the same in every run. A clock would vary, and so would V8's own counters, which depend on JIT compilation.
  */
-export async function countedSources(): Promise<CountedSources> {
+export async function importKp2pcmWithStepCounter(): Promise<CountedSources> {
   const { outputFiles } = await build({
     stdin: {
       contents: `export { translateAlone } from './test/memory-tree.ts';
@@ -33,34 +33,37 @@ export async function countedSources(): Promise<CountedSources> {
   const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-counted-'));
   try {
     const file = join(folder, 'sources.mjs');
-    writeFileSync(file, counting(outputFiles[0]?.text ?? ''));
+    writeFileSync(file, insertStepCounters(outputFiles[0]?.text ?? ''));
     return await import(/* @vite-ignore */ file);
   } finally {
     rmSync(folder, { recursive: true });
   }
 }
 
-function counting(code: string): string {
-  const inserted: { readonly at: number; readonly text: string }[] = [];
+function insertStepCounters(code: string): string {
+  const insertions: { readonly at: number; readonly text: string }[] = [];
   const visit = (node: ts.Node): void => {
-    const body = ts.isFunctionLike(node) || ts.isIterationStatement(node, false) ? bodyOf(node) : undefined;
-    if (body && ts.isBlock(body)) inserted.push({ at: body.getStart() + 1, text: 'countedSteps++;' });
+    const body =
+      ts.isFunctionLike(node) || ts.isIterationStatement(node, false)
+        ? getFunctionOrLoopBody(node)
+        : undefined;
+    if (body && ts.isBlock(body)) insertions.push({ at: body.getStart() + 1, text: 'countedSteps++;' });
     else if (body) {
       const [open, close] = ts.isStatement(body) ? ['{countedSteps++;', '}'] : ['(countedSteps++,', ')'];
-      inserted.push({ at: body.getStart(), text: open }, { at: body.end, text: close });
+      insertions.push({ at: body.getStart(), text: open }, { at: body.end, text: close });
     }
     ts.forEachChild(node, visit);
   };
   visit(ts.createSourceFile('sources.js', code, ts.ScriptTarget.Latest, true));
-  let [counted, from] = ['export let countedSteps = 0;', 0];
-  for (const { at, text } of inserted.sort((a, b) => a.at - b.at)) {
-    counted += code.slice(from, at) + text;
+  let [instrumentedCode, from] = ['export let countedSteps = 0;', 0];
+  for (const { at, text } of insertions.sort((a, b) => a.at - b.at)) {
+    instrumentedCode += code.slice(from, at) + text;
     from = at;
   }
-  return counted + code.slice(from);
+  return instrumentedCode + code.slice(from);
 }
 
-function bodyOf(node: ts.Node): ts.ConciseBody | ts.Statement | undefined {
+function getFunctionOrLoopBody(node: ts.Node): ts.ConciseBody | ts.Statement | undefined {
   if (ts.isIterationStatement(node, false)) return node.statement;
   return 'body' in node ? (node.body as ts.ConciseBody | undefined) : undefined;
 }

@@ -87,19 +87,19 @@ const edit: fc.Arbitrary<Edit> = fc.record({
 /** Generates a list of one to five random changes to a text, which are applied in order. */
 export const edits: fc.Arbitrary<readonly Edit[]> = fc.array(edit, { minLength: 1, maxLength: 5 });
 
-export function edited(text: string, list: readonly Edit[]): string {
-  return list.reduce(editedOnce, text);
+export function applyEdits(text: string, list: readonly Edit[]): string {
+  return list.reduce(applyEdit, text);
 }
 
-function editedOnce(text: string, { kind, at, length, inserted }: Edit): string {
-  const place = Math.floor(at * text.length);
-  const end = place + length;
-  if (kind === 'lose') return text.slice(0, place) + text.slice(end);
-  if (kind === 'double') return text.slice(0, end) + text.slice(place);
-  if (kind === 'insert') return text.slice(0, place) + inserted + text.slice(place);
+function applyEdit(text: string, { kind, at, length, inserted }: Edit): string {
+  const position = Math.floor(at * text.length);
+  const end = position + length;
+  if (kind === 'lose') return text.slice(0, position) + text.slice(end);
+  if (kind === 'double') return text.slice(0, end) + text.slice(position);
+  if (kind === 'insert') return text.slice(0, position) + inserted + text.slice(position);
   if (kind === 'flip') {
-    const flipped = String.fromCharCode((text.charCodeAt(place) || 0) ^ (1 << (length % 8)));
-    return text.slice(0, place) + flipped + text.slice(place + 1);
+    const flipped = String.fromCharCode((text.charCodeAt(position) || 0) ^ (1 << (length % 8)));
+    return text.slice(0, position) + flipped + text.slice(position + 1);
   }
   const lines = text.split('\n');
   const index = Math.floor(at * lines.length);

@@ -5,7 +5,7 @@ import { emitTarget } from '../../src/emit/target.ts';
 import { type Translation, targetNames } from '../../src/translation.ts';
 
 /** Returns all user-visible output of a translation as one text: source lines, diagnostics and generated files. */
-export function everythingSaid({ plan, diagnostics, sources }: Translation): string {
+export function renderAllUserVisibleOutput({ plan, diagnostics, sources }: Translation): string {
   return [
     // Include all source lines, because a diagnostic may quote any of them.
     ...sources.flatMap(({ lines }) => lines),

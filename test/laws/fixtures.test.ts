@@ -1,30 +1,37 @@
 import { describe, expect, it } from 'vitest';
 import { translate } from '../../src/translate.ts';
 import type { TranslateInput } from '../../src/translation.ts';
-import { expectLawful } from './laws.ts';
-import { fixtureSubjects, named, type Subject, translationOf, withTexts } from './subjects.ts';
-import { withoutPlaces } from './without-places.ts';
+import { expectAllInvariantsHold } from './laws.ts';
+import {
+  fixtureSubjects,
+  getCachedTranslation,
+  type Subject,
+  toNamedTestCases,
+  transformFileTexts,
+} from './subjects.ts';
+import { omitLocationsFromPlan } from './without-places.ts';
 
-it.each(named(fixtureSubjects))('keeps all laws: %s', (_name, subject) =>
-  expectLawful(subject, translationOf(subject)),
+it.each(toNamedTestCases(fixtureSubjects))('keeps all laws: %s', (_name, subject) =>
+  expectAllInvariantsHold(subject, getCachedTranslation(subject)),
 );
 
 /**
  * True if a line ends in a backslash, ignoring a comment. The line may continue on the next line, so nothing may be
  * inserted between the two.
  */
-const goesOn = (line: string) => /\\\s*(?:[#!].*)?$/.test(line);
+const endsWithLineContinuation = (line: string) => /\\\s*(?:[#!].*)?$/.test(line);
 
 /**
  * Changes the layout of a configuration without changing its meaning. It adds indentation, trailing whitespace,
  * carriage returns, comments and empty lines.
  */
-function relaid(text: string): string {
+function addCommentsAndWhitespace(text: string): string {
   const lines = text.split('\n');
   return lines
     .map((line, index) => {
       if (line.length > 900) return line;
-      if (goesOn(line) || goesOn(lines[index - 1] ?? '')) return `\t  ${line.replace(/\r$/, '')}\r`;
+      if (endsWithLineContinuation(line) || endsWithLineContinuation(lines[index - 1] ?? ''))
+        return `\t  ${line.replace(/\r$/, '')}\r`;
       return `# { "comment } auth_pass\n! another\n\n \t\n\t  ${line} \t\r`;
     })
     .join('\n');
@@ -34,8 +41,8 @@ function relaid(text: string): string {
  * Moves the content of each node's keepalived.conf into a second file, and leaves only an `include` of that file. The
  * included file is marked as Latin-1 instead of UTF-8.
  */
-function includedWhole({ nodes, files, options }: TranslateInput): TranslateInput {
-  const whole = new Map(nodes.map(({ path }) => [`${path}.whole`, path]));
+function moveContentToIncludedFile({ nodes, files, options }: TranslateInput): TranslateInput {
+  const originalPaths = new Map(nodes.map(({ path }) => [`${path}.whole`, path]));
   return {
     nodes,
     options,
@@ -43,8 +50,8 @@ function includedWhole({ nodes, files, options }: TranslateInput): TranslateInpu
       match: (pattern) => files.match(pattern),
       read(path) {
         const text = `include ${path.split('/').at(-1)}.whole\n`;
-        if (whole.has(`${path}.whole`)) return { kind: 'text', text, encoding: 'utf-8' };
-        const content = files.read(whole.get(path) ?? path);
+        if (originalPaths.has(`${path}.whole`)) return { kind: 'text', text, encoding: 'utf-8' };
+        const content = files.read(originalPaths.get(path) ?? path);
         return content.kind === 'text' ? { ...content, encoding: 'latin1' } : content;
       },
     },
@@ -55,19 +62,21 @@ function includedWhole({ nodes, files, options }: TranslateInput): TranslateInpu
  * True if a node's file starts with a byte order mark. Keepalived reads the mark as part of the first word, so
  * inserting text before that word would change the meaning of the file.
  */
-const hasMark = ({ input }: Subject) =>
+const hasByteOrderMark = ({ input }: Subject) =>
   input.nodes.some(({ path }) => {
     const content = input.files.read(path);
     return content.kind === 'text' && content.text.startsWith('\uFEFF');
   });
 
 describe('other layout, another encoding, and an include of the whole text', () => {
-  it.each(named(fixtureSubjects.filter((subject) => !hasMark(subject))))(
+  it.each(toNamedTestCases(fixtureSubjects.filter((subject) => !hasByteOrderMark(subject))))(
     'change nothing but places: %s',
     (_name, subject) => {
-      const { plan } = translationOf(subject);
-      const other = translate(includedWhole(withTexts(subject.input, relaid))).plan;
-      expect(other && withoutPlaces(other)).toEqual(plan && withoutPlaces(plan));
+      const { plan } = getCachedTranslation(subject);
+      const other = translate(
+        moveContentToIncludedFile(transformFileTexts(subject.input, addCommentsAndWhitespace)),
+      ).plan;
+      expect(other && omitLocationsFromPlan(other)).toEqual(plan && omitLocationsFromPlan(plan));
     },
   );
 });

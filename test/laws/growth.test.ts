@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { preprocessNodeConfiguration } from '../../grammar/reader/read-node.ts';
-import { codesOf, memoryTree } from '../memory-tree.ts';
-import { countedSources } from './counted-sources.ts';
+import { createMemoryTree, listDiagnosticCodes } from '../memory-tree.ts';
+import { importKp2pcmWithStepCounter } from './counted-sources.ts';
 
-const times = (count: number, line: (index: number) => string) =>
+const generateRepeatedText = (count: number, line: (index: number) => string) =>
   Array.from({ length: count }, (_, index) => line(index)).join('');
 
-const instance = (inside: string, index = 0, addresses = `10.${index >> 8}.${index & 255}.1/8\n`) =>
+const buildInstanceBlock = (inside: string, index = 0, addresses = `10.${index >> 8}.${index & 255}.1/8\n`) =>
   `vrrp_instance V${index} {
 interface eth${index >> 7}
 virtual_router_id ${(index & 127) + 1}
@@ -16,46 +16,51 @@ ${inside}}
 `;
 
 /** Builders for large configurations. Each builder repeats one kind of element `count` times. */
-const texts: Readonly<Record<string, (count: number) => string>> = {
+const configurationBuilders: Readonly<Record<string, (count: number) => string>> = {
   'closing braces': (count) => '}\n'.repeat(count),
   'empty blocks': (count) => '{\n}\n'.repeat(count),
   'braces in one line': (count) => `${'{}'.repeat(count)}\n`,
   'unknown keywords and blocks': (count) =>
-    times(count + 300, (index) => `unknown${index} ${index % 2 === 0 ? 'x' : '{\na\n}'}\n`),
+    generateRepeatedText(count + 300, (index) => `unknown${index} ${index % 2 === 0 ? 'x' : '{\na\n}'}\n`),
   comments: (count) => '# comment\n'.repeat(count),
   definitions: (count) =>
-    times(count, (index) => `$D${index}=${index}\n`) +
-    instance(times(count, (index) => `priority $D${index}\n`)),
+    generateRepeatedText(count, (index) => `$D${index}=${index}\n`) +
+    buildInstanceBlock(generateRepeatedText(count, (index) => `priority $D${index}\n`)),
   'rounds of ~SEQ': (count) => `~SEQ(i, 1, ${count}) router_id $i\n`,
-  'missing includes': (count) => times(count, (index) => `include x${index}\n`),
+  'missing includes': (count) => generateRepeatedText(count, (index) => `include x${index}\n`),
   'a long line': (count) => `x ${'a '.repeat(20 * count)}\n`,
   'one long word': (count) => `x ${'a'.repeat(40 * count)}\n`,
   'addresses of one instance': (count) =>
-    instance(
+    buildInstanceBlock(
       '',
       0,
-      times(count, (index) => `10.${index >> 8}.${index & 255}.1/8\n`),
+      generateRepeatedText(count, (index) => `10.${index >> 8}.${index & 255}.1/8\n`),
     ),
   'tracked scripts of one instance': (count) =>
-    times(count, (index) => `vrrp_script c${index} {\nscript "/bin/true"\n}\n`) +
-    instance(`track_script {\n${times(count, (index) => `c${index}\n`)}}\n`),
+    generateRepeatedText(count, (index) => `vrrp_script c${index} {\nscript "/bin/true"\n}\n`) +
+    buildInstanceBlock(`track_script {\n${generateRepeatedText(count, (index) => `c${index}\n`)}}\n`),
   'tracked interfaces of one instance': (count) =>
-    instance(`track_interface {\n${times(count, (index) => `e${index}\n`)}}\n`),
-  'scripts of one name': (count) => times(count, () => 'vrrp_script c {\nscript "/bin/true"\n}\n'),
+    buildInstanceBlock(`track_interface {\n${generateRepeatedText(count, (index) => `e${index}\n`)}}\n`),
+  'scripts of one name': (count) =>
+    generateRepeatedText(count, () => 'vrrp_script c {\nscript "/bin/true"\n}\n'),
   'instances with scripts of their own': (count) =>
-    times(count, (index) => `vrrp_script c${index} {\nscript "/bin/true"\n}\n`) +
-    times(count, (index) => instance(`track_script {\nc${index}\n}\n`, index)),
+    generateRepeatedText(count, (index) => `vrrp_script c${index} {\nscript "/bin/true"\n}\n`) +
+    generateRepeatedText(count, (index) => buildInstanceBlock(`track_script {\nc${index}\n}\n`, index)),
   'instances of one sync group': (count) =>
-    times(count, (index) => instance('', index)) +
-    `vrrp_sync_group G {\ngroup {\n${times(count, (index) => `V${index}\n`)}}\n}\n`,
+    generateRepeatedText(count, (index) => buildInstanceBlock('', index)) +
+    `vrrp_sync_group G {\ngroup {\n${generateRepeatedText(count, (index) => `V${index}\n`)}}\n}\n`,
   'sync groups': (count) =>
-    times(count, (index) => instance('', index)) +
-    times(count, (index) => `vrrp_sync_group G${index} {\ngroup {\nV${index}\n}\n}\n`),
+    generateRepeatedText(count, (index) => buildInstanceBlock('', index)) +
+    generateRepeatedText(count, (index) => `vrrp_sync_group G${index} {\ngroup {\nV${index}\n}\n}\n`),
   passwords: (count) =>
-    times(count, (index) => instance(`authentication {\nauth_type PASS\nauth_pass pw${index}xx\n}\n`, index)),
+    generateRepeatedText(count, (index) =>
+      buildInstanceBlock(`authentication {\nauth_type PASS\nauth_pass pw${index}xx\n}\n`, index),
+    ),
   'virtual servers': (count) =>
-    times(count, (index) => `virtual_server 10.3.${index >> 8}.${index & 255} 80 {\nlb_algo rr\n}\n`) +
-    instance(''),
+    generateRepeatedText(
+      count,
+      (index) => `virtual_server 10.3.${index >> 8}.${index & 255} 80 {\nlb_algo rr\n}\n`,
+    ) + buildInstanceBlock(''),
 };
 
 describe('an expansion without end', () => {
@@ -66,39 +71,46 @@ describe('an expansion without end', () => {
     ['a sequence of nothing within a sequence', '~SEQ(i, 1, 9000) ~SEQ(j, 1, 9000) # a\n', 'KP032'],
     [
       'definitions of several lines that double the one before',
-      `$A0=\\\na\n${times(40, (index) => `$A${index + 1}=\\\n$A${index}\\\n$A${index}\n`)}$A40\n`,
+      `$A0=\\\na\n${generateRepeatedText(40, (index) => `$A${index + 1}=\\\n$A${index}\\\n$A${index}\n`)}$A40\n`,
       'KP032',
     ],
     [
       'definitions that double the one before',
-      `$A0=xxxxxxxx\n${times(40, (index) => `$A${index + 1}=\${A${index}}\${A${index}}\n`)}$A40\n`,
+      `$A0=xxxxxxxx\n${generateRepeatedText(40, (index) => `$A${index + 1}=\${A${index}}\${A${index}}\n`)}$A40\n`,
       'KP032',
     ],
   ])('ends in an error: %s', (_what, text, code) => {
-    const files = memoryTree({ 'lb1.conf': text });
-    expect(codesOf(preprocessNodeConfiguration({ path: 'lb1.conf', configId: 'lb1', files }))).toContain(
-      code,
-    );
+    const files = createMemoryTree({ 'lb1.conf': text });
+    expect(
+      listDiagnosticCodes(preprocessNodeConfiguration({ path: 'lb1.conf', configId: 'lb1', files })),
+    ).toContain(code);
   });
 });
 
 describe('the work of a translation', async () => {
-  const sources = await countedSources();
+  const sources = await importKp2pcmWithStepCounter();
 
-  function stepsFor(text: string): number {
+  function countTranslationSteps(text: string): number {
     const before = sources.countedSteps;
     const { plan } = sources.translateAlone(text);
     if (plan) sources.emitArtefacts(plan);
     return sources.countedSteps - before;
   }
 
-  it.each(Object.entries(texts))('grows no faster than the text: %s', (_what, make) => {
-    // Translate once as a warm-up, so that one-time initialisation is not counted in the measurements.
-    stepsFor(make(4));
-    const [small, middle, large] = [stepsFor(make(16)), stepsFor(make(32)), stepsFor(make(64))];
-    expect(middle).toBeGreaterThan(small);
-    // Compare the extra steps from size 32 to 64 with those from 16 to 32, which cancels out the fixed cost. The ratio
-    // is 2 for linear growth, and would be 4 for quadratic growth.
-    expect((large - middle) / (middle - small)).toBeLessThan(2.1);
-  });
+  it.each(Object.entries(configurationBuilders))(
+    'grows no faster than the text: %s',
+    (_what, buildConfiguration) => {
+      // Translate once as a warm-up, so that one-time initialisation is not counted in the measurements.
+      countTranslationSteps(buildConfiguration(4));
+      const [small, middle, large] = [
+        countTranslationSteps(buildConfiguration(16)),
+        countTranslationSteps(buildConfiguration(32)),
+        countTranslationSteps(buildConfiguration(64)),
+      ];
+      expect(middle).toBeGreaterThan(small);
+      // Compare the extra steps from size 32 to 64 with those from 16 to 32, which cancels out the fixed cost. The ratio
+      // is 2 for linear growth, and would be 4 for quadratic growth.
+      expect((large - middle) / (middle - small)).toBeLessThan(2.1);
+    },
+  );
 });

@@ -1,40 +1,40 @@
 import { readFileSync } from 'node:fs';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { expect } from 'vitest';
-import { keywordsOf } from '../../docs/generate/keywords-of.ts';
+import { extractKeywordsFromPath } from '../../docs/generate/keywords-of.ts';
 import { type Diagnostic, hasErrors } from '../../grammar/source/diagnostic.ts';
-import { companionName } from '../../src/cli/inputs.ts';
+import { kp2pcmYamlName } from '../../src/cli/inputs.ts';
 import { emitConfig } from '../../src/emit/config-document.ts';
-import { listPossibleOutcomes } from '../../src/mapping/default-outcomes/index.ts';
+import { listPossibleTranslationOutcomes } from '../../src/mapping/default-outcomes/index.ts';
 import type { Place, Plan } from '../../src/plan/plan.ts';
 import { describeNodes } from '../../src/translate.ts';
 import type { Translation } from '../../src/translation.ts';
-import { everythingSaid } from './everything-said.ts';
+import { renderAllUserVisibleOutput } from './everything-said.ts';
 import { expectSoundPlan } from './plan-invariants.ts';
 import { type Subject, secret } from './subjects.ts';
-import { fateFaults, noFateFaults } from './written-directives.ts';
+import { findOutcomeMismatches, noOutcomeMismatches } from './written-directives.ts';
 
 /** A translation, together with its input and the per-node description that `describeNodes` returns for it. */
-interface Made extends Translation {
+interface TranslationUnderTest extends Translation {
   readonly input: Subject['input'];
   readonly understood: ReturnType<typeof describeNodes>;
 }
 
 /** The invariants ("laws") that every translation must satisfy. Each key describes the check in its value. */
-const laws: Readonly<Record<string, (made: Made) => void>> = {
+const laws: Readonly<Record<string, (translation: TranslationUnderTest) => void>> = {
   'there is a plan, or an error that says why not': ({ plan, diagnostics }) =>
     expect(plan === undefined).toBe(hasErrors(diagnostics)),
   'the plan is sound': ({ plan }) => plan && expectSoundPlan(plan),
   'the plan names only places that exist': ({ plan, sources }) =>
-    expect(plan ? missingPlaces(plan, sources) : []).toEqual([]),
+    expect(plan ? findInvalidSourceLocations(plan, sources) : []).toEqual([]),
   'the plan is the same after a way through JSON': ({ plan }) =>
     plan && expect(JSON.parse(JSON.stringify(plan))).toEqual(plan),
   'each directive has one outcome': ({ input, plan }) =>
-    plan && expect(fateFaults(input, plan)).toEqual(noFateFaults),
+    plan && expect(findOutcomeMismatches(input, plan)).toEqual(noOutcomeMismatches),
   'explain names each outcome of a keyword': ({ plan }) =>
-    expect(plan?.fates.filter(isUnnamed) ?? []).toEqual([]),
+    expect(plan?.fates.filter(isOutcomeMissingFromExplain) ?? []).toEqual([]),
   'each outcome has a rule, a reason, and a workaround where something is lost or left to do': ({ plan }) =>
-    expect(plan?.fates.filter((fate) => !isExplained(fate)) ?? []).toEqual([]),
+    expect(plan?.fates.filter((fate) => !isOutcomeFullyExplained(fate)) ?? []).toEqual([]),
   'what is understood of the nodes has the documented shape': ({ input, understood }) => {
     expect(understood.document === undefined).toBe(hasErrors(understood.diagnostics));
     if (!understood.document) return;
@@ -47,27 +47,31 @@ const laws: Readonly<Record<string, (made: Made) => void>> = {
     // Always allow KP109 ("nopreempt has no effect here"). The translation compares all nodes, and may find that this
     // warning about a single node does not matter.
     const codes = new Set(['KP109', ...diagnostics.map(({ code }) => code)]);
-    const lineOf = ({ at }: Diagnostic) => `${at?.file}:${at?.line}`;
+    const formatFileAndLine = ({ at }: Diagnostic) => `${at?.file}:${at?.line}`;
     // Allow a node's diagnostic to be missing if the translation reports an error on the same line instead.
-    const causes = new Set(diagnostics.filter(({ severity }) => severity === 'error').map(lineOf));
-    const own = understood.document?.nodes.flatMap((node) => node.diagnostics) ?? [];
+    const causes = new Set(diagnostics.filter(({ severity }) => severity === 'error').map(formatFileAndLine));
+    const nodeDiagnostics = understood.document?.nodes.flatMap((node) => node.diagnostics) ?? [];
     expect(
-      own.filter((diagnostic) => !codes.has(diagnostic.code) && !causes.has(lineOf(diagnostic))),
+      nodeDiagnostics.filter(
+        (diagnostic) => !codes.has(diagnostic.code) && !causes.has(formatFileAndLine(diagnostic)),
+      ),
     ).toEqual([]);
   },
-  'no password stands in any output': (made) => {
-    const { document } = made.understood;
-    const lines = [everythingSaid(made), document ? emitConfig(document) : ''].join('\n').split('\n');
+  'no password stands in any output': (translation) => {
+    const { document } = translation.understood;
+    const lines = [renderAllUserVisibleOutput(translation), document ? emitConfig(document) : '']
+      .join('\n')
+      .split('\n');
     expect(lines.filter((line) => line.includes(secret))).toEqual([]);
   },
 };
 
 /** Checks a translation against every invariant in `laws`. The error message names the invariant that failed. */
-export function expectLawful({ input }: Subject, translation: Translation): void {
-  const made = { ...translation, input, understood: describeNodes(input) };
-  for (const [law, hold] of Object.entries(laws)) {
+export function expectAllInvariantsHold({ input }: Subject, translation: Translation): void {
+  const translationUnderTest = { ...translation, input, understood: describeNodes(input) };
+  for (const [law, checkInvariant] of Object.entries(laws)) {
     try {
-      hold(made);
+      checkInvariant(translationUnderTest);
     } catch (error) {
       if (error instanceof Error) error.message = `${law}: ${error.message}`;
       throw error;
@@ -79,20 +83,20 @@ const schema = JSON.parse(readFileSync(new URL('../../docs/config.schema.json', 
 const validateConfig = new Ajv2020({ allErrors: true, strict: true }).compile(schema);
 
 /** Searches a value recursively and returns every source location (file, line and column) in it. */
-function placesIn(value: unknown): Place[] {
-  if (Array.isArray(value)) return value.flatMap(placesIn);
+function findSourceLocations(value: unknown): Place[] {
+  if (Array.isArray(value)) return value.flatMap(findSourceLocations);
   if (typeof value !== 'object' || value === null) return [];
-  const inside = Object.values(value).flatMap(placesIn);
+  const nestedLocations = Object.values(value).flatMap(findSourceLocations);
   const isPlace = 'file' in value && 'line' in value && 'column' in value;
-  return isPlace ? [value as Place, ...inside] : inside;
+  return isPlace ? [value as Place, ...nestedLocations] : nestedLocations;
 }
 
-function missingPlaces(plan: Plan, sources: Translation['sources']): Place[] {
+function findInvalidSourceLocations(plan: Plan, sources: Translation['sources']): Place[] {
   const lines = new Map(sources.map((source) => [source.name, source.lines]));
-  return placesIn(plan).filter(({ file, line, column }) => {
+  return findSourceLocations(plan).filter(({ file, line, column }) => {
     // For kp2pcm.yaml, check only that line and column are positive. The translation receives the parsed settings of
     // that file, so its text is not available here.
-    if (file === companionName) return line < 1 || column < 1;
+    if (file === kp2pcmYamlName) return line < 1 || column < 1;
     const text = lines.get(file)?.[line - 1];
     // Accept any column in a line with a masked password, because the original line may be longer than the masked one.
     return text === undefined || column < 1 || (column > text.length + 1 && !text.includes('********'));
@@ -104,13 +108,16 @@ function missingPlaces(plan: Plan, sources: Translation['sources']): Place[] {
  * any keyword and are therefore always accepted, for example when Keepalived ignores the line, or when the line cannot
  * be copied to the configuration of the LVS health checkers.
  */
-function isUnnamed({ path, fate, rule, reason }: Plan['fates'][number]): boolean {
-  const keywords = keywordsOf(path);
+function isOutcomeMissingFromExplain({ path, fate, rule, reason }: Plan['fates'][number]): boolean {
+  const keywords = extractKeywordsFromPath(path);
   if (!keywords || rule === 'reader' || fate === 'ignored' || fate === 'unknown') return false;
-  return !listPossibleOutcomes(keywords).includes(fate) && !reason.startsWith('This line cannot be written');
+  return (
+    !listPossibleTranslationOutcomes(keywords).includes(fate) &&
+    !reason.startsWith('This line cannot be written')
+  );
 }
 
-function isExplained({ fate, reason, rule, wayOut }: Plan['fates'][number]): boolean {
+function isOutcomeFullyExplained({ fate, reason, rule, wayOut }: Plan['fates'][number]): boolean {
   if (rule === '' || !/^\S.*[.]$/s.test(reason)) return false;
   if (fate !== 'approximate' && fate !== 'manual') return wayOut === undefined;
   // Require the workaround to be a full sentence, and to repeat no sentence of the reason.

@@ -1,61 +1,65 @@
 import { describe, expect, it } from 'vitest';
 import type { Plan } from '../../src/plan/plan.ts';
 import { translate } from '../../src/translate.ts';
-import { fixtureSubjects, named, translationOf } from './subjects.ts';
+import { fixtureSubjects, getCachedTranslation, toNamedTestCases } from './subjects.ts';
 
 /**
  * Fixtures whose nodes contradict each other, each with a description of the conflict. The first node wins such a
  * conflict, so the order of the nodes changes the plan. A diagnostic must report the conflict.
  */
-const contradictory: Readonly<Record<string, string>> = {
+const contradictoryFixtures: Readonly<Record<string, string>> = {
   'pairs/differing-addresses': 'one address has two prefix lengths: the first node’s is used',
   'pairs/differing-names': 'the instance has two names: the group gets the first node’s',
 };
 
-const severalNodes = named(
-  fixtureSubjects.filter(({ name, input }) => input.nodes.length > 1 && contradictory[name] === undefined),
+const multiNodeCases = toNamedTestCases(
+  fixtureSubjects.filter(
+    ({ name, input }) => input.nodes.length > 1 && contradictoryFixtures[name] === undefined,
+  ),
 );
 
 /**
  * Returns the cluster configuration of a plan with its lists sorted, so that two plans can be compared. Without
  * sorting, the lists would follow the order in which the nodes were given.
  */
-function contentOf({ resources, constraints, properties, cluster, instances, fates }: Plan) {
-  const sorted = (list: readonly unknown[]) =>
-    list.map((entry) => JSON.stringify(withoutOrigin(entry))).sort();
+function normalizePlanOrder({ resources, constraints, properties, cluster, instances, fates }: Plan) {
+  const toSortedJson = (list: readonly unknown[]) =>
+    list.map((entry) => JSON.stringify(omitOriginAndSortKeys(entry))).sort();
   return {
-    resources: sorted(
+    resources: toSortedJson(
       resources.map((r) => {
         if (r.kind === 'group') return { ...r, members: [...r.members].sort() };
         if (r.kind !== 'primitive' || !r.attributesOnNodes) return r;
-        return { ...r, attributesOnNodes: sorted(r.attributesOnNodes) };
+        return { ...r, attributesOnNodes: toSortedJson(r.attributesOnNodes) };
       }),
     ),
-    constraints: sorted(constraints),
-    properties: sorted(properties),
+    constraints: toSortedJson(constraints),
+    properties: toSortedJson(properties),
     token: [cluster.tokenMs, cluster.failoverMs, cluster.quorumPolicy],
-    instances: sorted(instances.map(({ group, preempts, failoverMs }) => ({ group, preempts, failoverMs }))),
-    fates: sorted(fates.map(({ file, line, path, fate }) => ({ file, line, path, fate }))),
+    instances: toSortedJson(
+      instances.map(({ group, preempts, failoverMs }) => ({ group, preempts, failoverMs })),
+    ),
+    fates: toSortedJson(fates.map(({ file, line, path, fate }) => ({ file, line, path, fate }))),
   };
 }
 
-function withoutOrigin(entry: unknown): unknown {
+function omitOriginAndSortKeys(entry: unknown): unknown {
   if (typeof entry !== 'object' || entry === null) return entry;
   const { origin: _origin, ...rest } = entry as Record<string, unknown>;
   return Object.fromEntries(Object.entries(rest).sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
 describe('the order in which the nodes are given', () => {
-  it.each(severalNodes)('decides nothing but the order of listings: %s', (_name, subject) => {
-    const { plan } = translationOf(subject);
+  it.each(multiNodeCases)('decides nothing but the order of listings: %s', (_name, subject) => {
+    const { plan } = getCachedTranslation(subject);
     const nodes = subject.input.nodes.toReversed();
     const reversed = translate({ ...subject.input, nodes }).plan;
-    expect(reversed && contentOf(reversed)).toEqual(plan && contentOf(plan));
+    expect(reversed && normalizePlanOrder(reversed)).toEqual(plan && normalizePlanOrder(plan));
   });
 
-  it.each(Object.keys(contradictory))('is spoken of where it decides: %s', (name) => {
+  it.each(Object.keys(contradictoryFixtures))('is spoken of where it decides: %s', (name) => {
     const subject = fixtureSubjects.find((candidate) => candidate.name === name);
-    const codes = subject ? translationOf(subject).diagnostics.map(({ code }) => code) : [];
+    const codes = subject ? getCachedTranslation(subject).diagnostics.map(({ code }) => code) : [];
     expect(codes.some((code) => ['KP212', 'KP217'].includes(code))).toBe(true);
   });
 });

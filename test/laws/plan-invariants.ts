@@ -4,12 +4,12 @@ import type { Constraint, LocationRule, LocationScore, Plan } from '../../src/pl
 
 /** Checks the invariants that every plan must satisfy, whatever configuration it was translated from. */
 export function expectSoundPlan(plan: Plan): void {
-  expectNames(plan);
-  expectReferences(plan);
-  expectPlacement(plan);
-  expectStickiness(plan);
-  expectAddresses(plan);
-  expectMigration(plan);
+  expectUniqueValidIds(plan);
+  expectValidReferences(plan);
+  expectValidLocationScores(plan);
+  expectValidStickiness(plan);
+  expectUnambiguousVips(plan);
+  expectValidLiveMigration(plan);
 }
 
 /**
@@ -17,15 +17,16 @@ export function expectSoundPlan(plan: Plan): void {
  * live-migrates a member only if all earlier members migrate too. They must also use a kp2pcm agent that implements the
  * migration actions, because the distribution's agents do not.
  */
-function expectMigration({ resources, files }: Plan): void {
+function expectValidLiveMigration({ resources, files }: Plan): void {
   const primitives = new Map(
     resources.flatMap((resource) => (resource.kind === 'primitive' ? [[resource.id, resource]] : [])),
   );
   const inGroups = resources.flatMap((resource) => (resource.kind === 'group' ? [resource.members] : []));
   const isMigrating = (id: string) => primitives.get(id)?.meta['allow-migrate'] === 'true';
   for (const members of inGroups) {
-    const staying = members.findIndex((id) => !isMigrating(id));
-    if (staying >= 0) expect(members.slice(staying).filter(isMigrating)).toEqual([]);
+    const firstNonMigratingIndex = members.findIndex((id) => !isMigrating(id));
+    if (firstNonMigratingIndex >= 0)
+      expect(members.slice(firstNonMigratingIndex).filter(isMigrating)).toEqual([]);
   }
   for (const { id, agent } of primitives.values()) {
     if (!isMigrating(id)) continue;
@@ -39,22 +40,22 @@ function expectMigration({ resources, files }: Plan): void {
  * Checks that no VIP appears twice on the same interface of a node. If the same VIP is on several interfaces, each copy
  * must be marked `byInterface`, so that the scripts and the agent can tell the copies apart.
  */
-function expectAddresses({ instances, nodes, resources }: Plan): void {
-  const held = instances.flatMap(({ addresses }) => addresses);
-  const keyOf = (text: string) => {
+function expectUnambiguousVips({ instances, nodes, resources }: Plan): void {
+  const vips = instances.flatMap(({ addresses }) => addresses);
+  const normalizeAddress = (text: string) => {
     const address = parseIpAddress(text);
     return address ? toIpAddressKey(address) : text;
   };
   for (const { name } of nodes) {
-    const places = held.flatMap(({ address, interfaces }) =>
-      interfaces[name] === undefined ? [] : [`${keyOf(address)} ${interfaces[name]}`],
+    const places = vips.flatMap(({ address, interfaces }) =>
+      interfaces[name] === undefined ? [] : [`${normalizeAddress(address)} ${interfaces[name]}`],
     );
     expect(new Set(places).size, places.join(', ')).toBe(places.length);
   }
-  const seen = new Map<string, (typeof held)[number]>();
-  for (const heldAddress of held) {
-    const other = seen.get(keyOf(heldAddress.address));
-    seen.set(keyOf(heldAddress.address), heldAddress);
+  const seen = new Map<string, (typeof vips)[number]>();
+  for (const heldAddress of vips) {
+    const other = seen.get(normalizeAddress(heldAddress.address));
+    seen.set(normalizeAddress(heldAddress.address), heldAddress);
     for (const { address, resource, byInterface } of other ? [heldAddress, other] : []) {
       expect(byInterface, address).toBe(true);
       expect(resources.find(({ id }) => id === resource)).toMatchObject({
@@ -65,7 +66,7 @@ function expectAddresses({ instances, nodes, resources }: Plan): void {
 }
 
 /** Checks that all IDs in the plan are valid XML names, and that they are unique even if case is ignored. */
-function expectNames(plan: Plan): void {
+function expectUniqueValidIds(plan: Plan): void {
   const { resources, constraints, colocations, orders, fencingLevels, alerts } = plan;
   const recipients = alerts.flatMap((alert) => alert.recipients);
   const elements = [resources, constraints, colocations, orders, fencingLevels, alerts, recipients].flat();
@@ -78,9 +79,9 @@ function expectNames(plan: Plan): void {
   for (const id of all) expect(id).toMatch(/^[A-Za-z_][A-Za-z0-9_.-]*$/);
 }
 
-function expectReferences(plan: Plan): void {
+function expectValidReferences(plan: Plan): void {
   const { resources, constraints, colocations, orders, instances, nodes } = plan;
-  const known = new Map(resources.map((resource) => [resource.id, resource.kind]));
+  const kindById = new Map(resources.map((resource) => [resource.id, resource.kind]));
   const nodeNames = nodes.map(({ name }) => name);
   expect(new Set(nodeNames).size).toBe(nodeNames.length);
   const members = resources.flatMap((resource) => {
@@ -96,62 +97,62 @@ function expectReferences(plan: Plan): void {
   for (const resource of resources) if (resource.kind === 'group') expect(resource.members).not.toEqual([]);
   // Check that constraints refer only to groups and clones, with one exception for live migration. An order constraint
   // may name the first member of a group, and may make that member wait until another member has stopped.
-  const leading = resources.flatMap((resource) =>
+  const firstMembers = resources.flatMap((resource) =>
     resource.kind === 'group' ? resource.members.slice(0, 1) : [],
   );
-  const related = [
+  const referencedIds = [
     ...colocations.flatMap((colocation) => [colocation.resource, colocation.with]),
     ...orders.flatMap(({ first, second, action }) => {
-      if (!leading.includes(second)) return [first, second];
+      if (!firstMembers.includes(second)) return [first, second];
       return action === 'stop' && members.includes(first) ? [] : [first];
     }),
   ];
-  for (const id of related) expect(known.get(id), id).toMatch(/^(?:group|clone)$/);
-  for (const { resource } of constraints) expect(known.get(resource)).toMatch(/^(?:group|clone)$/);
+  for (const id of referencedIds) expect(kindById.get(id), id).toMatch(/^(?:group|clone)$/);
+  for (const { resource } of constraints) expect(kindById.get(resource)).toMatch(/^(?:group|clone)$/);
   for (const node of constraints.flatMap((constraint) => constraint.node ?? []))
     expect(nodeNames).toContain(node);
   const groups = resources.filter(({ kind }) => kind === 'group').map(({ id }) => id);
   expect(instances.map(({ group }) => group)).toEqual(groups);
   for (const instance of instances) {
     const group = resources.find(({ id }) => id === instance.group);
-    const inside = group?.kind === 'group' ? group.members : [];
+    const groupMembers = group?.kind === 'group' ? group.members : [];
     const addresses = new Set(instance.addresses.map(({ resource }) => resource));
-    expect(inside.filter((id) => addresses.has(id))).toEqual([...addresses]);
+    expect(groupMembers.filter((id) => addresses.has(id))).toEqual([...addresses]);
   }
 }
 
-const of = (constraints: readonly Constraint[], resource: string) =>
+const filterConstraintsByResource = (constraints: readonly Constraint[], resource: string) =>
   constraints.filter((constraint) => constraint.resource === resource);
 
 /**
  * Checks that each resource group has exactly one priority-based location constraint per node: a preference or a ban.
  * Also checks that the weights of failed checks cannot push the score of a preferred node below zero.
  */
-function expectPlacement(plan: Plan): void {
+function expectValidLocationScores(plan: Plan): void {
   const { instances, constraints, nodes } = plan;
   for (const { group } of instances) {
-    const own = of(constraints, group);
+    const groupConstraints = filterConstraintsByResource(constraints, group);
     for (const { name } of nodes) {
-      const decided = own.filter(
+      const preferencesAndBans = groupConstraints.filter(
         ({ kind, node }) => (kind === 'prefers' || kind === 'avoids') && node === name,
       );
       // Do not count bans that come from track_bfd. If a BFD session can never come up, the node gets such a ban in
       // addition to its preference.
-      const byPriority = decided.filter(({ origin }) => origin.rule !== 'track-bfd');
+      const byPriority = preferencesAndBans.filter(({ origin }) => origin.rule !== 'track-bfd');
       expect(byPriority, `${group} on ${name}`).toHaveLength(1);
-      expect(decided.length - byPriority.length).toBeLessThanOrEqual(1);
+      expect(preferencesAndBans.length - byPriority.length).toBeLessThanOrEqual(1);
       const [decision] = byPriority;
       if (decision?.kind !== 'prefers') continue;
-      const rules = own.filter(
+      const rules = groupConstraints.filter(
         (constraint): constraint is LocationRule | LocationScore =>
           (constraint.kind === 'rule' || constraint.kind === 'score-attribute') &&
           (constraint.node ?? name) === name,
       );
-      const silent = own.flatMap((constraint) =>
+      const unreportedScores = groupConstraints.flatMap((constraint) =>
         constraint.kind === 'unreported' && (constraint.node ?? name) === name ? [constraint.score] : [],
       );
       expect(
-        decision.score + worstCase(rules, plan) + (silent[0] ?? 0),
+        decision.score + sumWorstCaseScores(rules, plan) + (unreportedScores[0] ?? 0),
         `${group} on ${name} when all goes wrong`,
       ).toBeGreaterThanOrEqual(0);
       expect(decision.score).toBeLessThan(1_000_000);
@@ -163,7 +164,7 @@ function expectPlacement(plan: Plan): void {
  * Returns the largest amount by which the value in a track_file can raise or lower a node's score. That is 253, because
  * -254 means FAULT. With weight 0 the file can only cause FAULT, so the result is 0.
  */
-function reachOf({ attribute }: LocationScore, { resources }: Plan): number {
+function getMaxTrackFileEffect({ attribute }: LocationScore, { resources }: Plan): number {
   const isHard = resources.some(
     (resource) =>
       resource.kind === 'primitive' &&
@@ -177,11 +178,11 @@ function reachOf({ attribute }: LocationScore, { resources }: Plan): number {
  * Returns the lowest total that these location rules can add to a node's score, ignoring -INFINITY. A node attribute
  * has one value at a time, so only the lowest rule of each attribute counts.
  */
-function worstCase(rules: readonly (LocationRule | LocationScore)[], plan: Plan): number {
+function sumWorstCaseScores(rules: readonly (LocationRule | LocationScore)[], plan: Plan): number {
   const lowest = new Map<string, number>();
   for (const rule of rules) {
     const { attribute } = rule;
-    const score = rule.kind === 'rule' ? rule.score : -reachOf(rule, plan);
+    const score = rule.kind === 'rule' ? rule.score : -getMaxTrackFileEffect(rule, plan);
     if (typeof score === 'number') lowest.set(attribute, Math.min(lowest.get(attribute) ?? 0, score));
   }
   return [...lowest.values()].reduce((sum, score) => sum + score, 0);
@@ -191,7 +192,7 @@ function worstCase(rules: readonly (LocationRule | LocationScore)[], plan: Plan)
  * Checks the resource-stickiness of each group. With preemption it must be 0. Without preemption, its sum over the
  * members must exceed any score difference between nodes, but stay below Pacemaker's INFINITY.
  */
-function expectStickiness(plan: Plan): void {
+function expectValidStickiness(plan: Plan): void {
   const { resources, constraints, instances } = plan;
   for (const resource of resources) {
     if (resource.kind !== 'group') continue;
@@ -199,19 +200,20 @@ function expectStickiness(plan: Plan): void {
     const instance = instances.find(({ group }) => group === resource.id);
     expect(stickiness > 0).toBe(instance?.preempts === false);
     if (stickiness === 0) continue;
-    const own = of(constraints, resource.id);
-    const preferences = own.flatMap((constraint) =>
+    const groupConstraints = filterConstraintsByResource(constraints, resource.id);
+    const preferences = groupConstraints.flatMap((constraint) =>
       constraint.kind === 'prefers' ? [constraint.score] : [],
     );
-    const weights = own.flatMap((constraint) => {
-      if (constraint.kind === 'score-attribute') return [reachOf(constraint, plan)];
+    const weights = groupConstraints.flatMap((constraint) => {
+      if (constraint.kind === 'score-attribute') return [getMaxTrackFileEffect(constraint, plan)];
       if (constraint.kind === 'unreported') return [Math.abs(constraint.score)];
       return constraint.kind === 'rule' && constraint.score !== '-INFINITY'
         ? [Math.abs(constraint.score)]
         : [];
     });
-    const reach = Math.max(...preferences) - Math.min(...preferences) + weights.reduce((a, b) => a + b, 0);
-    expect(stickiness * resource.members.length).toBeGreaterThan(reach);
+    const maxScoreDifference =
+      Math.max(...preferences) - Math.min(...preferences) + weights.reduce((a, b) => a + b, 0);
+    expect(stickiness * resource.members.length).toBeGreaterThan(maxScoreDifference);
     expect(stickiness * resource.members.length + Math.max(...preferences)).toBeLessThan(1_000_000);
   }
 }

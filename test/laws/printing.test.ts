@@ -1,9 +1,15 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { printConfiguration } from '../../grammar/print.ts';
-import { configurationOf, configurations, directive, printed, word } from './configurations.ts';
-import { edited, edits } from './edits.ts';
-import { astOf, meaningOf, readMeaning } from './reading-of.ts';
+import {
+  configurations,
+  createConfigurationAst,
+  createDirectiveNode,
+  createWordNode,
+  tryPrintConfiguration,
+} from './configurations.ts';
+import { applyEdits, edits } from './edits.ts';
+import { parseConfigText, parseToComparableAst, toComparableAst } from './reading-of.ts';
 import { fixtureSubjects } from './subjects.ts';
 
 const styles = fc.record({ indent: fc.constantFrom('', ' ', '    ', '\t', ' \t ') });
@@ -20,7 +26,7 @@ describe('what the printer prints', () => {
   it('is read back as the same configuration, with any indentation', () => {
     fc.assert(
       fc.property(configurations, styles, (ast, style) => {
-        expect(readMeaning(printConfiguration(ast, style))).toEqual(meaningOf(ast));
+        expect(parseToComparableAst(printConfiguration(ast, style))).toEqual(toComparableAst(ast));
       }),
       { numRuns: 200 },
     );
@@ -29,20 +35,21 @@ describe('what the printer prints', () => {
   it('is read back as what was read of a text with whatever mistakes', () => {
     fc.assert(
       fc.property(fc.constantFrom(...texts), edits, styles, (text, list, style) => {
-        const ast = astOf(edited(text, list));
-        const again = printed(ast, style);
-        if (again !== undefined) expect(readMeaning(again)).toEqual(meaningOf(ast));
+        const ast = parseConfigText(applyEdits(text, list));
+        const printedText = tryPrintConfiguration(ast, style);
+        if (printedText !== undefined)
+          expect(parseToComparableAst(printedText)).toEqual(toComparableAst(ast));
       }),
       { numRuns: 200 },
     );
   });
 
   it('has quotes only where a word had them or needs them', () => {
-    const ast = configurationOf([
-      directive([word('auth_pass'), word('a#b!')]),
-      directive([word('router_id'), word('lb1', true), word('lb2')]),
-      directive([word('include'), word('')]),
-      directive([word('notify'), word('/bin/x y')]),
+    const ast = createConfigurationAst([
+      createDirectiveNode([createWordNode('auth_pass'), createWordNode('a#b!')]),
+      createDirectiveNode([createWordNode('router_id'), createWordNode('lb1', true), createWordNode('lb2')]),
+      createDirectiveNode([createWordNode('include'), createWordNode('')]),
+      createDirectiveNode([createWordNode('notify'), createWordNode('/bin/x y')]),
     ]);
     expect(printConfiguration(ast)).toBe(
       'auth_pass "a#b!"\nrouter_id "lb1" lb2\n"include" ""\nnotify "/bin/x y"\n',
@@ -50,9 +57,11 @@ describe('what the printer prints', () => {
   });
 
   it('has the { on the line of its keyword, and the content indented', () => {
-    const entry = directive([word('10.0.0.1')]);
-    const list = directive([word('virtual_ipaddress')], [entry]);
-    const ast = configurationOf([directive([word('vrrp_instance'), word('V')], [list, entry])]);
+    const entry = createDirectiveNode([createWordNode('10.0.0.1')]);
+    const list = createDirectiveNode([createWordNode('virtual_ipaddress')], [entry]);
+    const ast = createConfigurationAst([
+      createDirectiveNode([createWordNode('vrrp_instance'), createWordNode('V')], [list, entry]),
+    ]);
     expect(printConfiguration(ast, { indent: ' ' })).toBe(
       'vrrp_instance V {\n virtual_ipaddress {\n  10.0.0.1\n }\n 10.0.0.1\n}\n',
     );

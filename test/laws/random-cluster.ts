@@ -48,14 +48,14 @@ interface Ranges {
   readonly weight: Range;
 }
 
-const weightIn = ({ weight }: Ranges) =>
+const generateWeight = ({ weight }: Ranges) =>
   fc.oneof({ arbitrary: fc.constant(0), weight: 1 }, { arbitrary: fc.integer(weight), weight: 4 });
 
 /**
  * Generates the settings of one instance on one node. Most results set no weight in their track_script entries, as in
  * most real configurations.
  */
-const member = (ranges: Ranges) =>
+const generateNodeSettings = (ranges: Ranges) =>
   fc.record({
     priority: fc.integer(ranges.priority),
     nopreempt: fc.boolean(),
@@ -65,7 +65,7 @@ const member = (ranges: Ranges) =>
       {
         arbitrary: fc.dictionary(
           fc.constantFrom(...checkNames),
-          fc.record({ weight: weightIn(ranges), reverse: fc.boolean() }),
+          fc.record({ weight: generateWeight(ranges), reverse: fc.boolean() }),
           { maxKeys: 2 },
         ),
         weight: 1,
@@ -73,11 +73,11 @@ const member = (ranges: Ranges) =>
     ),
   });
 
-const cluster = (size: number, ranges: Ranges): fc.Arbitrary<SmallCluster> =>
+const generateClusterOfSize = (size: number, ranges: Ranges): fc.Arbitrary<SmallCluster> =>
   fc
     .record({
-      checks: fc.tuple(...checkNames.map((name) => check(name, ranges))),
-      instances: fc.array(instance(size, ranges), { minLength: 1, maxLength: 4 }),
+      checks: fc.tuple(...checkNames.map((name) => generateCheck(name, ranges))),
+      instances: fc.array(generateInstance(size, ranges), { minLength: 1, maxLength: 4 }),
       tied: fc.boolean(),
       countsWeights: fc.boolean(),
     })
@@ -92,33 +92,35 @@ const cluster = (size: number, ranges: Ranges): fc.Arbitrary<SmallCluster> =>
       };
     });
 
-const check = (name: string, ranges: Ranges): fc.Arbitrary<SmallCheck> =>
+const generateCheck = (name: string, ranges: Ranges): fc.Arbitrary<SmallCheck> =>
   fc.record({
     kind: fc.oneof(
       { arbitrary: fc.constant('script' as const), weight: 3 },
       { arbitrary: fc.constantFrom('process' as const, 'file' as const, 'bfd' as const), weight: 2 },
     ),
     name: fc.constant(name),
-    weight: weightIn(ranges),
+    weight: generateWeight(ranges),
     reverse: fc.boolean(),
   });
 
 /** Generates a VRRP instance. The first node always has the instance, and each other node may lack it. */
-const instance = (size: number, ranges: Ranges) =>
+const generateInstance = (size: number, ranges: Ranges) =>
   fc.record({
     name: fc.constant(''),
     addresses: fc.integer({ min: 1, max: 3 }),
     members: fc.tuple(
-      member(ranges),
-      ...Array.from({ length: size - 1 }, () => fc.option(member(ranges), { nil: undefined, freq: 4 })),
+      generateNodeSettings(ranges),
+      ...Array.from({ length: size - 1 }, () =>
+        fc.option(generateNodeSettings(ranges), { nil: undefined, freq: 4 }),
+      ),
     ),
   });
 
-const clustersWith = (ranges: Ranges) =>
-  fc.integer({ min: 2, max: 5 }).chain((size) => cluster(size, ranges));
+const generateClusters = (ranges: Ranges) =>
+  fc.integer({ min: 2, max: 5 }).chain((size) => generateClusterOfSize(size, ranges));
 
 /** Generates clusters of two to five nodes, with priorities from 1 to 254 and weights from -253 to 253. */
-export const smallClusters = clustersWith({
+export const smallClusters = generateClusters({
   priority: { min: 1, max: 254 },
   weight: { min: -253, max: 253 },
 });
@@ -127,18 +129,18 @@ export const smallClusters = clustersWith({
  * Generates clusters with small weights, so that effective priorities stay between 1 and 254. Outside that range
  * Keepalived clamps the priority, but Pacemaker does not clamp the score.
  */
-export const moderateClusters = clustersWith({
+export const moderateClusters = generateClusters({
   priority: { min: 90, max: 160 },
   weight: { min: -29, max: 29 },
 });
 
 /** Returns the text of keepalived.conf for each node of the cluster, by node name. */
-export function textsOf(small: SmallCluster): Record<string, string> {
-  return Object.fromEntries(small.nodes.map((node, index) => [node, textOf(small, index)]));
+export function renderClusterConfigs(small: SmallCluster): Record<string, string> {
+  return Object.fromEntries(small.nodes.map((node, index) => [node, renderNodeConfig(small, index)]));
 }
 
 /** For each kind of check: the keyword that defines the check, and the keyword with which an instance tracks it. */
-const blocks: Readonly<Record<SmallCheck['kind'], readonly [definition: string, list: string]>> = {
+const checkKeywords: Readonly<Record<SmallCheck['kind'], readonly [definition: string, list: string]>> = {
   script: ['vrrp_script', 'track_script'],
   process: ['vrrp_track_process', 'track_process'],
   file: ['track_file', 'track_file'],
@@ -146,34 +148,34 @@ const blocks: Readonly<Record<SmallCheck['kind'], readonly [definition: string, 
 };
 
 /** For each kind of check: a function that returns the line that says what to monitor, such as `process chk_a`. */
-const objects: Readonly<Record<SmallCheck['kind'], (name: string, place: number) => string>> = {
+const checkTargetLines: Readonly<Record<SmallCheck['kind'], (name: string, place: number) => string>> = {
   script: (name) => `script "/usr/local/bin/${name}"`,
   process: (name) => `process ${name}`,
   file: (name) => `file /var/lib/${name}`,
   bfd: (_, place) => `neighbor_ip 192.0.2.${place + 1}`,
 };
 
-function textOf(small: SmallCluster, node: number): string {
+function renderNodeConfig(small: SmallCluster, node: number): string {
   const { checks, instances, syncGroup, countsWeights } = small;
-  const defined = checks.map(({ kind, name, weight, reverse }, place) => {
-    const object = objects[kind](name, place);
-    return `${blocks[kind][0]} ${name} {\n  ${object}\n  weight ${weight}${reverse ? ' reverse' : ''}\n}\n`;
+  const checkBlocks = checks.map(({ kind, name, weight, reverse }, place) => {
+    const object = checkTargetLines[kind](name, place);
+    return `${checkKeywords[kind][0]} ${name} {\n  ${object}\n  weight ${weight}${reverse ? ' reverse' : ''}\n}\n`;
   });
-  const configured = instances.flatMap(({ name, addresses, members }, index) => {
-    const own = members[node];
-    return own ? [instanceText(name, index, addresses, own, checks)] : [];
+  const instanceBlocks = instances.flatMap(({ name, addresses, members }, index) => {
+    const nodeSettings = members[node];
+    return nodeSettings ? [renderInstanceBlock(name, index, addresses, nodeSettings, checks)] : [];
   });
   const weights = countsWeights ? '  sync_group_tracking_weight\n' : '';
   const members = `  group {\n    ${syncGroup.join('\n    ')}\n  }\n`;
   const group = syncGroup.length > 0 ? `vrrp_sync_group G {\n${members}${weights}}\n` : '';
-  return [...defined, group, ...configured].join('');
+  return [...checkBlocks, group, ...instanceBlocks].join('');
 }
 
-function weightOf(own: SmallMember['entryWeights'][string]): string {
-  return own ? ` weight ${own.weight}${own.reverse ? ' reverse' : ''}` : '';
+function formatWeightOption(entryWeight: SmallMember['entryWeights'][string]): string {
+  return entryWeight ? ` weight ${entryWeight.weight}${entryWeight.reverse ? ' reverse' : ''}` : '';
 }
 
-function instanceText(
+function renderInstanceBlock(
   name: string,
   index: number,
   addresses: number,
@@ -183,11 +185,13 @@ function instanceText(
   const list = Array.from({ length: addresses }, (_, number) => `    10.0.${index}.${number + 1}/24\n`).join(
     '',
   );
-  const tracked = Object.entries(blocks).map(([kind, [, block]]) => {
-    const own = checks.filter((check) => check.kind === kind && tracks.includes(check.name));
-    const entries = own.map(({ name: of }) => `${of}${kind === 'script' ? weightOf(entryWeights[of]) : ''}`);
-    return own.length > 0 ? `  ${block} {\n    ${entries.join('\n    ')}\n  }\n` : '';
+  const trackBlocks = Object.entries(checkKeywords).map(([kind, [, block]]) => {
+    const trackedChecks = checks.filter((check) => check.kind === kind && tracks.includes(check.name));
+    const entries = trackedChecks.map(
+      ({ name: of }) => `${of}${kind === 'script' ? formatWeightOption(entryWeights[of]) : ''}`,
+    );
+    return trackedChecks.length > 0 ? `  ${block} {\n    ${entries.join('\n    ')}\n  }\n` : '';
   });
-  const stays = nopreempt ? '  nopreempt\n' : '';
-  return `vrrp_instance ${name} {\n  interface eth0\n  virtual_router_id ${index + 1}\n  priority ${priority}\n${stays}  virtual_ipaddress {\n${list}  }\n${tracked.join('')}}\n`;
+  const nopreemptLine = nopreempt ? '  nopreempt\n' : '';
+  return `vrrp_instance ${name} {\n  interface eth0\n  virtual_router_id ${index + 1}\n  priority ${priority}\n${nopreemptLine}  virtual_ipaddress {\n${list}  }\n${trackBlocks.join('')}}\n`;
 }

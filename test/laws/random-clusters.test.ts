@@ -3,13 +3,13 @@ import { expect, it } from 'vitest';
 import type { Plan } from '../../src/plan/plan.ts';
 import { planNodes } from '../memory-tree.ts';
 import { expectSoundPlan } from './plan-invariants.ts';
-import { type SmallCluster, smallClusters, textsOf } from './random-cluster.ts';
+import { renderClusterConfigs, type SmallCluster, smallClusters } from './random-cluster.ts';
 
-function planOf(small: SmallCluster): Plan {
-  return planNodes(textsOf(small)).plan;
+function planRandomCluster(small: SmallCluster): Plan {
+  return planNodes(renderClusterConfigs(small)).plan;
 }
 
-const scoreOn = ({ constraints }: Plan, group: string, node: string) => {
+const getPreferenceScore = ({ constraints }: Plan, group: string, node: string) => {
   const found = constraints.find(
     ({ kind, resource, node: where }) =>
       (kind === 'prefers' || kind === 'avoids') && resource === group && where === node,
@@ -21,13 +21,13 @@ const scoreOn = ({ constraints }: Plan, group: string, node: string) => {
  * Checks that each node's location score equals its VRRP priority plus an offset. The offset must be a multiple of
  * 1000, possibly 0, and the same for all nodes of a resource group.
  */
-function expectScores({ nodes, instances }: SmallCluster, plan: Plan): void {
+function expectScoresMatchPriorities({ nodes, instances }: SmallCluster, plan: Plan): void {
   for (const { name, members } of instances) {
     const offsets = nodes.flatMap((node, index) => {
-      const score = scoreOn(plan, name, node);
-      const own = members[index];
-      expect(score === undefined).toBe(own === undefined);
-      return own && score !== undefined ? [score - own.priority] : [];
+      const score = getPreferenceScore(plan, name, node);
+      const nodeSettings = members[index];
+      expect(score === undefined).toBe(nodeSettings === undefined);
+      return nodeSettings && score !== undefined ? [score - nodeSettings.priority] : [];
     });
     expect(new Set(offsets).size).toBe(1);
     expect((offsets[0] ?? 0) % 1000).toBe(0);
@@ -38,7 +38,7 @@ function expectScores({ nodes, instances }: SmallCluster, plan: Plan): void {
  * Checks that a resource group does not fail back if all nodes with the highest priority have `nopreempt`, and that it
  * does fail back if no node has `nopreempt`.
  */
-function expectPreemption(small: SmallCluster, plan: Plan): void {
+function expectFailbackMatchesNopreempt(small: SmallCluster, plan: Plan): void {
   for (const { group, preempts } of plan.instances) {
     const members = small.instances.find(({ name }) => name === group)?.members.filter((m) => m) ?? [];
     const highest = Math.max(...members.map((m) => m?.priority ?? 0));
@@ -49,7 +49,7 @@ function expectPreemption(small: SmallCluster, plan: Plan): void {
 }
 
 /** Checks that the instances of a sync group become a single resource group that contains all their VIPs. */
-function expectOneGroup(small: SmallCluster, { instances }: Plan): void {
+function expectSingleResourceGroup(small: SmallCluster, { instances }: Plan): void {
   expect(instances.map(({ group }) => group)).toEqual(['G']);
   const addresses = small.instances.reduce((sum, instance) => sum + instance.addresses, 0);
   expect(instances[0]?.addresses).toHaveLength(addresses);
@@ -58,12 +58,12 @@ function expectOneGroup(small: SmallCluster, { instances }: Plan): void {
 it('the plan of any small cluster is sound, with its priorities, preemption and sync group', () => {
   fc.assert(
     fc.property(smallClusters, (small) => {
-      const plan = planOf(small);
+      const plan = planRandomCluster(small);
       expectSoundPlan(plan);
-      if (small.syncGroup.length > 0) expectOneGroup(small, plan);
+      if (small.syncGroup.length > 0) expectSingleResourceGroup(small, plan);
       else {
-        expectScores(small, plan);
-        expectPreemption(small, plan);
+        expectScoresMatchPriorities(small, plan);
+        expectFailbackMatchesNopreempt(small, plan);
       }
     }),
   );

@@ -2,18 +2,18 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { printConfiguration } from '../../grammar/print.ts';
 import { configurations } from './configurations.ts';
-import { meaningOf, readMeaning } from './reading-of.ts';
+import { parseToComparableAst, toComparableAst } from './reading-of.ts';
 
 // These tests write the same configuration in different ways, and check that the parser's result stays the same.
 
 /** Generates a random configuration, both as printed lines and as the syntax tree that parsing them must give. */
-const written = configurations.map((ast) => ({
-  meaning: meaningOf(ast),
+const printedConfigurations = configurations.map((ast) => ({
+  meaning: toComparableAst(ast),
   lines: printConfiguration(ast).split('\n').slice(0, -1),
 }));
 
-const joined = (lines: readonly string[]) => lines.map((line) => `${line}\n`).join('');
-const isOpen = (line: string) => (line.match(/"/g) ?? []).length % 2 === 1;
+const joinLines = (lines: readonly string[]) => lines.map((line) => `${line}\n`).join('');
+const hasUnclosedQuote = (line: string) => (line.match(/"/g) ?? []).length % 2 === 1;
 /**
  * True if the line contains a backslash. The tests do not reformat such lines, because a backslash can escape a quote
  * or continue the line.
@@ -37,13 +37,13 @@ describe('layout', () => {
 
   it('comments, blank lines, indentation, trailing spaces and carriage returns change nothing', () => {
     fc.assert(
-      fc.property(written, changes, ({ meaning, lines }, stream) => {
-        const relaid = lines.flatMap((line) => {
+      fc.property(printedConfigurations, changes, ({ meaning, lines }, stream) => {
+        const reformatted = lines.flatMap((line) => {
           const { before, indent, trailing } = stream.next().value;
-          const fits = !hasBackslash(line) && !isOpen(line);
+          const fits = !hasBackslash(line) && !hasUnclosedQuote(line);
           return [...before, `${indent}${line}${fits ? trailing : ''}`];
         });
-        expect(readMeaning(joined(relaid))).toEqual(meaning);
+        expect(parseToComparableAst(joinLines(reformatted))).toEqual(meaning);
       }),
       { numRuns: 200 },
     );
@@ -52,11 +52,14 @@ describe('layout', () => {
   it('spaces and line ends before and after a brace change nothing', () => {
     const gaps = fc.infiniteStream(fc.constantFrom('', ' ', '\n'));
     fc.assert(
-      fc.property(written, gaps, ({ meaning, lines }, stream) => {
-        fc.pre(!lines.some((line) => isOpen(line) || hasBackslash(line) || line.endsWith('$')));
-        const gap = () => stream.next().value;
-        const relaid = joined(lines).replace(/ \{\n|(?<=\n) *\}\n/g, (brace) => gap() + brace.trim() + gap());
-        expect(readMeaning(relaid)).toEqual(meaning);
+      fc.property(printedConfigurations, gaps, ({ meaning, lines }, stream) => {
+        fc.pre(!lines.some((line) => hasUnclosedQuote(line) || hasBackslash(line) || line.endsWith('$')));
+        const nextWhitespace = () => stream.next().value;
+        const reformatted = joinLines(lines).replace(
+          / \{\n|(?<=\n) *\}\n/g,
+          (brace) => nextWhitespace() + brace.trim() + nextWhitespace(),
+        );
+        expect(parseToComparableAst(reformatted)).toEqual(meaning);
       }),
       { numRuns: 200 },
     );
@@ -64,7 +67,7 @@ describe('layout', () => {
 
   it('pieces in other files, cut out at any lines, also within blocks, change nothing', () => {
     fc.assert(
-      fc.property(written, fc.array(fc.nat(), { maxLength: 6 }), ({ meaning, lines }, cuts) => {
+      fc.property(printedConfigurations, fc.array(fc.nat(), { maxLength: 6 }), ({ meaning, lines }, cuts) => {
         const places = cuts.map((cut) => cut % (lines.length + 1)).sort((a, b) => a - b);
         const others: Record<string, string> = {};
         const main: string[] = [];
@@ -75,13 +78,13 @@ describe('layout', () => {
           // included indirectly, through one more file, to test nested includes.
           if (index % 2 === 0) main.push(...piece);
           else {
-            others[`piece${index}.conf`] = joined(piece);
+            others[`piece${index}.conf`] = joinLines(piece);
             others[`way${index}.conf`] = `include piece${index}.conf\n`;
             main.push(`include ${index % 4 === 1 ? 'way' : 'piece'}${index}.conf`);
           }
           from = place;
         }
-        expect(readMeaning(joined(main), others)).toEqual(meaning);
+        expect(parseToComparableAst(joinLines(main), others)).toEqual(meaning);
       }),
       { numRuns: 200 },
     );
@@ -92,7 +95,7 @@ describe('a definition', () => {
   it('that is used for a word, as $NAME or ${NAME}, is the same as the word', () => {
     fc.assert(
       fc.property(
-        written,
+        printedConfigurations,
         fc.array(fc.nat(), { minLength: 1, maxLength: 5 }),
         ({ meaning, lines }, picks) => {
           const definitions: string[] = [];
@@ -110,7 +113,7 @@ describe('a definition', () => {
             definitions.push(`$D${index}=${word[0]}`);
             changed[at] = line.slice(0, word.index) + use + line.slice(word.index + word[0].length);
           }
-          expect(readMeaning(joined([...definitions, ...changed]))).toEqual(meaning);
+          expect(parseToComparableAst(joinLines([...definitions, ...changed]))).toEqual(meaning);
         },
       ),
       { numRuns: 200 },
@@ -119,20 +122,25 @@ describe('a definition', () => {
 
   it('of several lines is the same as these lines, braces included', () => {
     fc.assert(
-      fc.property(written, fc.nat(), fc.integer({ min: 2, max: 8 }), ({ meaning, lines }, from, count) => {
-        const start = from % Math.max(1, lines.length);
-        const body = lines.slice(start, start + count);
-        if (body.length < 2 || body.some((line) => isOpen(line) || hasBackslash(line))) return;
-        const defined = body.map((line, index) => (index < body.length - 1 ? `${line} \\` : line));
-        const text = [
-          '$LINES= \\',
-          ...defined,
-          ...lines.slice(0, start),
-          '$LINES',
-          ...lines.slice(start + count),
-        ];
-        expect(readMeaning(joined(text))).toEqual(meaning);
-      }),
+      fc.property(
+        printedConfigurations,
+        fc.nat(),
+        fc.integer({ min: 2, max: 8 }),
+        ({ meaning, lines }, from, count) => {
+          const start = from % Math.max(1, lines.length);
+          const body = lines.slice(start, start + count);
+          if (body.length < 2 || body.some((line) => hasUnclosedQuote(line) || hasBackslash(line))) return;
+          const defined = body.map((line, index) => (index < body.length - 1 ? `${line} \\` : line));
+          const text = [
+            '$LINES= \\',
+            ...defined,
+            ...lines.slice(0, start),
+            '$LINES',
+            ...lines.slice(start + count),
+          ];
+          expect(parseToComparableAst(joinLines(text))).toEqual(meaning);
+        },
+      ),
       { numRuns: 200 },
     );
   });
@@ -154,7 +162,9 @@ describe('a sequence', () => {
         const values = Array.from({ length: rounds + 1 }, (_, round) => start + by * round);
         const last = start + by * rounds;
         const out = values.map((value) => text.replaceAll(/\$i\b|\$\{i\}/g, String(value)));
-        expect(readMeaning(`~SEQ(i, ${start}, ${by}, ${last}) ${text}\n`)).toEqual(readMeaning(joined(out)));
+        expect(parseToComparableAst(`~SEQ(i, ${start}, ${by}, ${last}) ${text}\n`)).toEqual(
+          parseToComparableAst(joinLines(out)),
+        );
       }),
     );
   });
@@ -171,7 +181,9 @@ describe('a sequence', () => {
       fc.property(values, (pairs) => {
         const list = pairs.map(([a, b]) => `{${a}, ${b}}`).join(', ');
         const out = pairs.map(([a, b]) => `virtual_server ${a} ${b}`);
-        expect(readMeaning(`~LST({a, b}, ${list}) virtual_server $a $b\n`)).toEqual(readMeaning(joined(out)));
+        expect(parseToComparableAst(`~LST({a, b}, ${list}) virtual_server $a $b\n`)).toEqual(
+          parseToComparableAst(joinLines(out)),
+        );
       }),
     );
   });

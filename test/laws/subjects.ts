@@ -2,7 +2,7 @@ import type { FileContent, FileTree } from '../../grammar/source/file-tree.ts';
 import { translate } from '../../src/translate.ts';
 import type { TranslateInput, Translation } from '../../src/translation.ts';
 import { corpusCases } from '../corpus.ts';
-import { translatedCases, translationInput } from '../fixtures.ts';
+import { buildTranslateInputForFixture, translatedCases } from '../fixtures.ts';
 
 /** A named translation input, from a fixture or the corpus, on which the tests check invariants. */
 export interface Subject {
@@ -16,7 +16,7 @@ export const secret = 'Tq8wZr';
 /** One test input for each fixture that is translated. The VRRP passwords in these inputs start with `secret`. */
 export const fixtureSubjects: readonly Subject[] = translatedCases.map((fixture) => ({
   name: fixture.name,
-  input: withSecrets(translationInput(fixture)),
+  input: markPasswords(buildTranslateInputForFixture(fixture)),
 }));
 
 /** The test inputs of all fixtures, plus those of the configuration corpus if a corpus is available. */
@@ -26,8 +26,8 @@ export const subjects: readonly Subject[] = [...fixtureSubjects, ...corpusCases]
  * Replaces up to six characters at the start of each `auth_pass` value with the marker `secret`, so that tests can
  * search the output for leaked passwords. This includes passwords that are defined with `$NAME=value`.
  */
-export function withSecrets(input: TranslateInput): TranslateInput {
-  return withTexts(input, (text) => {
+export function markPasswords(input: TranslateInput): TranslateInput {
+  return transformFileTexts(input, (text) => {
     const used = new Set([...text.matchAll(/\bauth_pass[ \t]+"?\$\{?(\w+)/g)].map(([, name]) => name));
     return text
       .replace(/(\bauth_pass[ \t]+"?)[^\s"{}#!$]{1,6}/g, (_all, before: string) => before + secret)
@@ -38,28 +38,28 @@ export function withSecrets(input: TranslateInput): TranslateInput {
 }
 
 /** Returns a copy of the input in which `change` is applied to the text of every file. */
-export function withTexts(input: TranslateInput, change: (text: string) => string): TranslateInput {
-  const changed = (content: FileContent): FileContent =>
+export function transformFileTexts(input: TranslateInput, change: (text: string) => string): TranslateInput {
+  const transformContent = (content: FileContent): FileContent =>
     content.kind === 'text' ? { ...content, text: change(content.text) } : content;
   const files: FileTree = {
     match: (pattern) => input.files.match(pattern),
-    read: (path) => changed(input.files.read(path)),
+    read: (path) => transformContent(input.files.read(path)),
   };
   return { ...input, files };
 }
 
 /** Converts a list to `[name, item]` pairs, so that `it.each` can show each name in the test title. */
-export function named<T extends { readonly name: string }>(list: readonly T[]): [string, T][] {
+export function toNamedTestCases<T extends { readonly name: string }>(list: readonly T[]): [string, T][] {
   return list.map((subject) => [subject.name, subject]);
 }
 
 const translations = new Map<Subject, Translation>();
 
 /** Translates a test input. The result is cached, so each input is translated only once. */
-export function translationOf(subject: Subject): Translation {
-  const known = translations.get(subject);
-  if (known) return known;
-  const made = translate(subject.input);
-  translations.set(subject, made);
-  return made;
+export function getCachedTranslation(subject: Subject): Translation {
+  const cachedTranslation = translations.get(subject);
+  if (cachedTranslation) return cachedTranslation;
+  const translation = translate(subject.input);
+  translations.set(subject, translation);
+  return translation;
 }

@@ -8,11 +8,11 @@ import { translate } from '../../src/translate.ts';
  * Translates arbitrary bytes as if they came from standard input. Checks that the result is either a plan that can be
  * rendered to the output files, or an error diagnostic.
  */
-async function translateBytes(bytes: Uint8Array): Promise<void> {
-  async function* chunks() {
+async function expectPlanOrErrorForBytes(bytes: Uint8Array): Promise<void> {
+  async function* streamInputBytes() {
     yield bytes;
   }
-  const content = await readStandardInput(chunks());
+  const content = await readStandardInput(streamInputBytes());
   const files = createDiskFileTree({ root: '/nowhere', given: new Map([['-', { content }]]) });
   const { plan, diagnostics } = translate({
     nodes: [{ name: 'lb1', path: '-', named: true }],
@@ -28,13 +28,13 @@ const languageBytes = fc.constantFrom(...Buffer.from('{}"#!\\$@~\n\n\n  \tai1.')
 describe('any bytes', () => {
   it('give a plan or an error, and no exception', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.uint8Array({ maxLength: 400 }), (bytes) => translateBytes(bytes)),
+      fc.asyncProperty(fc.uint8Array({ maxLength: 400 }), (bytes) => expectPlanOrErrorForBytes(bytes)),
       { numRuns: 100 },
     );
   });
 
   it('of those that mean something to the reader do as well', async () => {
     const bytes = fc.array(languageBytes, { maxLength: 300 }).map((list) => Uint8Array.from(list));
-    await fc.assert(fc.asyncProperty(bytes, translateBytes), { numRuns: 400 });
+    await fc.assert(fc.asyncProperty(bytes, expectPlanOrErrorForBytes), { numRuns: 400 });
   });
 });

@@ -5,27 +5,27 @@ import type { Plan } from '../../src/plan/plan.ts';
  * and the plan ID. The outcomes become a sorted list of strings. Outcomes of `include` lines are dropped, so that a
  * configuration gives the same result after it is split into several files.
  */
-export function withoutPlaces(plan: Plan): unknown {
+export function omitLocationsFromPlan(plan: Plan): unknown {
   const { planId: _id, sources: _sources, fates, nodes, ...rest } = plan;
-  const counted = fates
+  const sortedOutcomes = fates
     .filter(({ path }) => !path.startsWith('include'))
-    .map(({ path, fate, reason, rule }) => strip(`${path} ${fate} ${reason} ${rule}`))
+    .map(({ path, fate, reason, rule }) => stripSourceLocations(`${path} ${fate} ${reason} ${rule}`))
     .sort();
-  const unplaced = nodes.map(({ file: _file, ...node }) => node);
-  return { ...(strip(rest) as object), nodes: unplaced, fates: counted };
+  const nodesWithoutFile = nodes.map(({ file: _file, ...node }) => node);
+  return { ...(stripSourceLocations(rest) as object), nodes: nodesWithoutFile, fates: sortedOutcomes };
 }
 
 /**
  * Recursively removes the `from` fields, which contain source locations. Also replaces line numbers in texts: "line 12"
  * becomes "line N".
  */
-function strip(value: unknown): unknown {
+function stripSourceLocations(value: unknown): unknown {
   if (typeof value === 'string') return value.replaceAll(/\bline \d+/g, 'line N');
-  if (Array.isArray(value)) return value.map(strip);
+  if (Array.isArray(value)) return value.map(stripSourceLocations);
   if (typeof value !== 'object' || value === null) return value;
   return Object.fromEntries(
     Object.entries(value)
       .filter(([key]) => key !== 'from')
-      .map(([key, field]) => [key, strip(field)]),
+      .map(([key, field]) => [key, stripSourceLocations(field)]),
   );
 }

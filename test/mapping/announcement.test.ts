@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
 import { translateNodes } from '../memory-tree.ts';
-import { vrrpPair } from '../vrrp-instance.ts';
+import { renderVrrpPair } from '../vrrp-instance.ts';
 
 it.each([
   ['', 'only in the first second', undefined],
   ['garp_master_refresh 60', 'repeat the announcement', '1'],
 ])('of the second announcement the report says what the agents do: %j', (more, words, refresh) => {
-  const { plan } = translateNodes(vrrpPair({ lines: ['garp_master_delay 5', more] }));
+  const { plan } = translateNodes(renderVrrpPair({ lines: ['garp_master_delay 5', more] }));
   const fate = plan?.fates.find(({ path }) => path.endsWith('garp_master_delay'));
   expect(fate?.reason).toContain(words);
   const address = plan?.resources.find(({ id }) => id === 'ip-VI_1');

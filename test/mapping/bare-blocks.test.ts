@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest';
-import { codesOf, translateNodes } from '../memory-tree.ts';
-import { vrrpPair } from '../vrrp-instance.ts';
+import { listDiagnosticCodes, translateNodes } from '../memory-tree.ts';
+import { renderVrrpPair } from '../vrrp-instance.ts';
 
 const blocks = ['static_ipaddress', 'static_routes', 'static_rules', 'interface_up_down_delays'];
 
 it.each([...blocks, 'linkbeat_interfaces'])('%s { } is not needed, and nothing is said of it', (keyword) => {
   const empty = `${keyword} {\n}\n`;
-  const translation = translateNodes(vrrpPair({ before: empty }));
-  const without = translateNodes(vrrpPair());
-  expect(codesOf(translation)).toEqual(codesOf(without));
+  const translation = translateNodes(renderVrrpPair({ before: empty }));
+  const without = translateNodes(renderVrrpPair());
+  expect(listDiagnosticCodes(translation)).toEqual(listDiagnosticCodes(without));
   expect(translation.plan?.manualSteps).toEqual(without.plan?.manualSteps);
   const fates = translation.plan?.fates.filter(({ path }) => path === keyword) ?? [];
   expect(fates.map(({ fate }) => fate)).toEqual(['not-needed', 'not-needed']);
@@ -16,7 +16,7 @@ it.each([...blocks, 'linkbeat_interfaces'])('%s { } is not needed, and nothing i
 
 it('an empty block next to a full one adds nothing to the manual step', () => {
   const full = 'static_routes {\n198.51.100.0/24 via 10.0.0.1 dev eth0\n}\n';
-  const { lb1, lb2 } = vrrpPair();
+  const { lb1, lb2 } = renderVrrpPair();
   const { plan } = translateNodes({ lb1: `static_rules {\n}\n${full}${lb1}`, lb2 });
   const lines = plan?.manualSteps.filter(({ title }) => title.includes('static')).flatMap(({ from }) => from);
   expect(lines?.map(({ line }) => line)).toEqual([3, 4]);

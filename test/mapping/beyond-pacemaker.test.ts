@@ -1,21 +1,24 @@
 import { expect, it } from 'vitest';
-import { codesOf, planNodes, translateNodes } from '../memory-tree.ts';
-import { vrrpInstance, vrrpPair } from '../vrrp-instance.ts';
+import { listDiagnosticCodes, planNodes, translateNodes } from '../memory-tree.ts';
+import { renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
 
 it.each([
   ['weight 160', true],
   ['weight -160', true],
   ['weight 150', false],
   ['weight -90', false],
-])('a %s that takes both nodes beyond an end of the priorities is said to differ: %s', (weight, said) => {
-  const before = `vrrp_script chk {\nscript /bin/chk\n${weight}\n}\n`;
-  const { diagnostics } = translateNodes(vrrpPair({ lines: 'track_script {\nchk\n}', before }));
-  expect(codesOf({ diagnostics }).includes('KP313')).toBe(said);
-});
+])(
+  'a %s that takes both nodes beyond an end of the priorities is said to differ: %s',
+  (weight, expectsWarning) => {
+    const before = `vrrp_script chk {\nscript /bin/chk\n${weight}\n}\n`;
+    const { diagnostics } = translateNodes(renderVrrpPair({ lines: 'track_script {\nchk\n}', before }));
+    expect(listDiagnosticCodes({ diagnostics }).includes('KP313')).toBe(expectsWarning);
+  },
+);
 
 it('no weight raises another node above the owner of the address', () => {
   const before = 'vrrp_script chk {\nscript /bin/chk\nweight 60\n}\n';
-  const lb2 = vrrpInstance({ before, priority: 250, lines: 'track_script {\nchk\n}' });
-  const { plan } = planNodes({ lb1: vrrpInstance({ priority: 255 }), lb2 });
+  const lb2 = renderVrrpInstance({ before, priority: 250, lines: 'track_script {\nchk\n}' });
+  const { plan } = planNodes({ lb1: renderVrrpInstance({ priority: 255 }), lb2 });
   expect(plan.instances[0]?.nodes.map(({ score }) => score)).toEqual([311, 250]);
 });

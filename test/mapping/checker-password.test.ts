@@ -1,14 +1,16 @@
 import { expect, it } from 'vitest';
-import { getDefaultOutcomeForKeyword } from '../../src/mapping/default-outcomes/index.ts';
+import { getDefaultTranslationOfKeyword } from '../../src/mapping/default-outcomes/index.ts';
 import { translateNodes } from '../memory-tree.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
 
 const tls = 'SSL {\npassword geheim\ncertificate /etc/cert\nkey /etc/key\n}\n';
 const server = 'virtual_server 192.0.2.1 443 {\nreal_server 192.0.2.6 443 {\nSSL_GET {\n}\n}\n}\n';
 
 it('the password of the checkers is manual steps where a virtual_server needs it, as explain says', () => {
-  const fateIn = (text: string) =>
+  const getSslPasswordOutcome = (text: string) =>
     translateNodes({ lb1: text }).plan?.fates.find(({ path }) => path === 'SSL/password')?.fate;
-  expect(fateIn(tls + vrrpInstance() + server)).toBe(getDefaultOutcomeForKeyword(['SSL', 'password']).fate);
-  expect(fateIn(tls + vrrpInstance())).toBe('not-needed');
+  expect(getSslPasswordOutcome(tls + renderVrrpInstance() + server)).toBe(
+    getDefaultTranslationOfKeyword(['SSL', 'password']).fate,
+  );
+  expect(getSslPasswordOutcome(tls + renderVrrpInstance())).toBe('not-needed');
 });

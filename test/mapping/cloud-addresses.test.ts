@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { translateNodes } from '../memory-tree.ts';
-import { vrrpPair } from '../vrrp-instance.ts';
+import { renderVrrpPair } from '../vrrp-instance.ts';
 
-const translated = (script: string) =>
-  translateNodes(vrrpPair({ lines: `notify_master "${script}"`, addresses: ['10.0.0.5/24'] }));
+const translateWithNotifyMaster = (script: string) =>
+  translateNodes(renderVrrpPair({ lines: `notify_master "${script}"`, addresses: ['10.0.0.5/24'] }));
 
 it.each([
   ['/usr/bin/aws ec2 associate-address --allocation-id eipalloc-1', 'awseip', 'allocation_id: eipalloc-1'],
@@ -34,13 +34,13 @@ it.each([
   ],
   ['hcloud floating-ip assign vip lb1', undefined, 'resource-agents has no agent'],
 ])('%s is warned of, with one step that names the agent', (script, agent, words) => {
-  const { plan, diagnostics } = translated(script);
+  const { plan, diagnostics } = translateWithNotifyMaster(script);
   expect(diagnostics.filter(({ code }) => code === 'KP391')).toHaveLength(1);
   const steps = plan?.manualSteps.filter(({ title }) => title.includes('cloud')) ?? [];
   expect(steps.map(({ from }) => from.length)).toEqual([2]);
   expect(steps[0]?.instruction).toContain(words);
-  const named = /agent: ocf:heartbeat:([\w-]+),/.exec(steps[0]?.instruction ?? '')?.[1];
-  expect(named).toBe(agent);
+  const suggestedAgent = /agent: ocf:heartbeat:([\w-]+),/.exec(steps[0]?.instruction ?? '')?.[1];
+  expect(suggestedAgent).toBe(agent);
 });
 
 it.each([
@@ -48,6 +48,6 @@ it.each([
   'az network nic ip-config show --name vip',
   'curl https://api.hetzner.cloud/v1/floating_ips/42/actions',
 ])('a script that only asks the cloud is none: %s', (script) => {
-  const { diagnostics } = translated(script);
+  const { diagnostics } = translateWithNotifyMaster(script);
   expect(diagnostics.map(({ code }) => code)).not.toContain('KP391');
 });

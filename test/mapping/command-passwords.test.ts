@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { translateNodes } from '../memory-tree.ts';
-import { vrrpPair } from '../vrrp-instance.ts';
+import { renderVrrpPair } from '../vrrp-instance.ts';
 
-const translated = (command: string) =>
+const translateWithTrackScript = (command: string) =>
   translateNodes(
-    vrrpPair({ lines: 'track_script {\nc\n}', before: `vrrp_script c {\nscript "${command}"\n}\n` }),
+    renderVrrpPair({ lines: 'track_script {\nc\n}', before: `vrrp_script c {\nscript "${command}"\n}\n` }),
   );
 
 it.each([
@@ -21,7 +21,7 @@ it.each([
   // The pipe causes a second diagnostic, which suggests a corrected line. That line must hide the password too.
   '/usr/bin/redis-cli -a Geheim-1 ping | grep PONG',
 ])('a command with a password is said once, and no line that is shown has it: %s', (command) => {
-  const { diagnostics, sources } = translated(command);
+  const { diagnostics, sources } = translateWithTrackScript(command);
   const found = diagnostics.filter(({ code }) => code === 'KP385');
   expect(found).toMatchObject([{ at: { file: 'lb1.conf', line: 2 }, notes: [{ at: { file: 'lb2.conf' } }] }]);
   expect(JSON.stringify([diagnostics, sources])).not.toContain('Geheim');
@@ -36,5 +36,5 @@ it.each([
   '/usr/bin/clustercheck',
   'nc -z -w 2 127.0.0.1 80',
 ])('and one without is not: %s', (command) => {
-  expect(translated(command).diagnostics.filter(({ code }) => code === 'KP385')).toEqual([]);
+  expect(translateWithTrackScript(command).diagnostics.filter(({ code }) => code === 'KP385')).toEqual([]);
 });

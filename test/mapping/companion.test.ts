@@ -10,30 +10,34 @@ import { emitTarget } from '../../src/emit/target.ts';
 import { isStoredUnchangedInCib } from '../../src/mapping/carried-values.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../src/translation.ts';
-import { companionOf } from '../companion/companion-of.ts';
+import { parseKp2pcmYaml } from '../companion/companion-of.ts';
 import { translateNodes } from '../memory-tree.ts';
-import { vrrpPair } from '../vrrp-instance.ts';
+import { renderVrrpPair } from '../vrrp-instance.ts';
 
-const translated = (companion: object, options: TranslateOptions = {}) =>
-  translateNodes(vrrpPair(), { ...options, companion: companionOf(stringify(companion)) });
+const translateWithYaml = (companion: object, options: TranslateOptions = {}) =>
+  translateNodes(renderVrrpPair(), { ...options, companion: parseKp2pcmYaml(stringify(companion)) });
 
-const codes = (companion: object, options?: TranslateOptions) =>
-  translated(companion, options)
+const listWarningAndErrorCodes = (companion: object, options?: TranslateOptions) =>
+  translateWithYaml(companion, options)
     .diagnostics.filter(({ severity }) => severity !== 'note')
     .map(({ code }) => code);
 
-const ipmi = (nodes: unknown, more: object = {}, parameters: object = {}) => ({
+const buildIpmiDevice = (nodes: unknown, more: object = {}, parameters: object = {}) => ({
   ...{ kind: 'ipmi', nodes, parameters: { ip: '10.0.0.9', ...parameters } },
   ...more,
 });
-const both = { fencing: { devices: { f1: ipmi('lb1'), f2: ipmi('lb2') } } };
+const fencingForBothNodes = {
+  fencing: { devices: { f1: buildIpmiDevice('lb1'), f2: buildIpmiDevice('lb2') } },
+};
 const disk = {
   services: { data: { follows: 'VI_1', filesystem: { device: '/dev/x', directory: '/d', type: 'ext4' } } },
 };
 
-const cloud = (kind: string) => ({ fencing: { devices: { all: { kind, nodes: ['lb1', 'lb2'] } } } });
+const buildSharedFencingSettings = (kind: string) => ({
+  fencing: { devices: { all: { kind, nodes: ['lb1', 'lb2'] } } },
+});
 
-const resource = (plan: ReturnType<typeof translated>['plan'], id: string) => {
+const getPrimitiveById = (plan: ReturnType<typeof translateWithYaml>['plan'], id: string) => {
   const found = plan?.resources.find((candidate) => candidate.id === id);
   if (found?.kind !== 'primitive') throw new Error(`no ${id}`);
   return found;
@@ -41,43 +45,53 @@ const resource = (plan: ReturnType<typeof translated>['plan'], id: string) => {
 
 describe('fencing', () => {
   it('with a device for each of two nodes lets the better one wait, and keeps quorum', () => {
-    const { plan } = translated(both);
+    const { plan } = translateWithYaml(fencingForBothNodes);
     expect(plan?.cluster).toMatchObject({ fencing: 'devices', quorumPolicy: 'stop' });
-    expect(resource(plan, 'f1').attributes).toEqual({
+    expect(getPrimitiveById(plan, 'f1').attributes).toEqual({
       ...{ lanplus: '1', ip: '10.0.0.9', pcmk_host_list: 'lb1', pcmk_delay_base: '5s' },
     });
-    expect(resource(plan, 'f2').attributes).not.toHaveProperty('pcmk_delay_base');
+    expect(getPrimitiveById(plan, 'f2').attributes).not.toHaveProperty('pcmk_delay_base');
   });
 
   it('leaves the delay to the author who says one', () => {
-    const { plan } = translated({
-      fencing: { devices: { f1: ipmi('lb1'), f2: ipmi('lb2', { delay: '9s' }) } },
+    const { plan } = translateWithYaml({
+      fencing: { devices: { f1: buildIpmiDevice('lb1'), f2: buildIpmiDevice('lb2', { delay: '9s' }) } },
     });
-    expect(resource(plan, 'f1').attributes).not.toHaveProperty('pcmk_delay_base');
-    expect(resource(plan, 'f2').attributes['pcmk_delay_base']).toBe('9s');
+    expect(getPrimitiveById(plan, 'f1').attributes).not.toHaveProperty('pcmk_delay_base');
+    expect(getPrimitiveById(plan, 'f2').attributes['pcmk_delay_base']).toBe('9s');
   });
 
   it('with one device for both nodes waits for a random time', () => {
-    const { plan } = translated({ fencing: { devices: { all: ipmi({ lb1: 3, lb2: 'x' }) } } });
-    expect(resource(plan, 'all').attributes).toMatchObject({
+    const { plan } = translateWithYaml({
+      fencing: { devices: { all: buildIpmiDevice({ lb1: 3, lb2: 'x' }) } },
+    });
+    expect(getPrimitiveById(plan, 'all').attributes).toMatchObject({
       pcmk_host_map: 'lb1:3;lb2:x',
       pcmk_delay_max: '5s',
     });
-    expect(resource(plan, 'all').origin.why).toContain('waits for a random time up to 5s');
+    expect(getPrimitiveById(plan, 'all').origin.why).toContain('waits for a random time up to 5s');
   });
 
   it.each([
-    ['a node without a device', { fencing: { devices: { f1: ipmi('lb1') } } }, ['KP361']],
+    ['a node without a device', { fencing: { devices: { f1: buildIpmiDevice('lb1') } } }, ['KP361']],
     [
       'a device without what it needs',
       { fencing: { devices: { f: { kind: 'ipmi', nodes: ['lb1', 'lb2'] } } } },
       ['KP362'],
     ],
-    ['a node that is not there', { fencing: { devices: { f: ipmi(['lb1', 'lb2', 'lb3']) } } }, ['KP439']],
-    ['a level of no device', { fencing: { ...both.fencing, levels: { lb1: ['f3'] } } }, ['KP439']],
+    [
+      'a node that is not there',
+      { fencing: { devices: { f: buildIpmiDevice(['lb1', 'lb2', 'lb3']) } } },
+      ['KP439'],
+    ],
+    [
+      'a level of no device',
+      { fencing: { ...fencingForBothNodes.fencing, levels: { lb1: ['f3'] } } },
+      ['KP439'],
+    ],
     [
       'a device that is called like the instance',
-      { fencing: { devices: { VI_1: ipmi(['lb1', 'lb2']) } } },
+      { fencing: { devices: { VI_1: buildIpmiDevice(['lb1', 'lb2']) } } },
       ['KP440'],
     ],
     [
@@ -86,18 +100,26 @@ describe('fencing', () => {
       ['KP440'],
     ],
     ['data without fencing', disk, ['KP360']],
-    ['a token that a short pause uses up', { ...both, cluster: { token: '300ms' } }, ['KP370']],
+    [
+      'a token that a short pause uses up',
+      { ...fencingForBothNodes, cluster: { token: '300ms' } },
+      ['KP370'],
+    ],
     ['data where going without is a decision', { ...disk, fencing: 'none' }, []],
-    ['data with devices', { ...disk, ...both }, []],
-    ['a cloud, whose agent asks the instance itself', cloud('azure'), []],
-    ['a policy that lets both parts fence each other', { ...both, cluster: { quorum: 'ignore' } }, ['KP363']],
+    ['data with devices', { ...disk, ...fencingForBothNodes }, []],
+    ['a cloud, whose agent asks the instance itself', buildSharedFencingSettings('azure'), []],
+    [
+      'a policy that lets both parts fence each other',
+      { ...fencingForBothNodes, cluster: { quorum: 'ignore' } },
+      ['KP363'],
+    ],
     ['a service of no instance', { services: { s: { agent: 'systemd:x', follows: 'VI_2' } } }, ['KP439']],
   ])('says of %s: %j', (_what, companion, expected) => {
-    expect(codes(companion).sort()).toEqual(expected);
+    expect(listWarningAndErrorCodes(companion).sort()).toEqual(expected);
   });
 
   it('is off with --fencing none, whatever the file has', () => {
-    const { plan } = translated({ ...both, ...disk }, { fencing: 'none' });
+    const { plan } = translateWithYaml({ ...fencingForBothNodes, ...disk }, { fencing: 'none' });
     expect(plan?.cluster).toMatchObject({ fencing: 'none', quorumPolicy: 'ignore' });
     expect(plan?.resources.some(({ id }) => id === 'f1')).toBe(false);
   });
@@ -109,35 +131,35 @@ describe('the cluster', () => {
       cluster: { name: 'web', token: '2s', quorum: 'freeze' },
       nodes: { lb1: { addresses: ['10.0.0.1', '10.1.0.1'] }, lb2: { addresses: ['10.0.0.2', '10.1.0.2'] } },
     };
-    expect(translated(file).plan?.cluster).toMatchObject({
+    expect(translateWithYaml(file).plan?.cluster).toMatchObject({
       name: 'web',
       tokenMs: 2000,
       quorumPolicy: 'freeze',
     });
-    expect(translated(file).plan?.commands[1]?.argv.join(' ')).toContain(
+    expect(translateWithYaml(file).plan?.commands[1]?.argv.join(' ')).toContain(
       'lb1 addr=10.0.0.1 addr=10.1.0.1 lb2 addr=10.0.0.2',
     );
-    const over = translated(file, { clusterName: 'other', quorum: 'stop' });
-    expect(over.plan?.cluster).toMatchObject({ name: 'other', quorumPolicy: 'stop' });
-    expect(over.diagnostics.filter(({ code }) => code === 'KP441')).toHaveLength(2);
+    const overriddenTranslation = translateWithYaml(file, { clusterName: 'other', quorum: 'stop' });
+    expect(overriddenTranslation.plan?.cluster).toMatchObject({ name: 'other', quorumPolicy: 'stop' });
+    expect(overriddenTranslation.diagnostics.filter(({ code }) => code === 'KP441')).toHaveLength(2);
   });
 });
 
 it('the Ansible role is told to install the agents of a cloud', () => {
-  const variables = (kind: string) =>
-    emitTarget(translated(cloud(kind)).plan as Plan, 'ha_cluster.yml').value;
-  expect(variables('aws')).toContain('ha_cluster_install_cloud_agents: "true"');
-  expect(variables('sbd')).not.toContain('install_cloud_agents');
+  const renderAnsibleVariables = (kind: string) =>
+    emitTarget(translateWithYaml(buildSharedFencingSettings(kind)).plan as Plan, 'ha_cluster.yml').value;
+  expect(renderAnsibleVariables('aws')).toContain('ha_cluster_install_cloud_agents: "true"');
+  expect(renderAnsibleVariables('sbd')).not.toContain('install_cloud_agents');
 });
 
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-secrets-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const scriptOf = (plan: NonNullable<ReturnType<typeof translated>['plan']>, name: 'migrate.sh') =>
+const renderScript = (plan: NonNullable<ReturnType<typeof translateWithYaml>['plan']>, name: 'migrate.sh') =>
   emitArtefacts(plan, [name])[0]?.text ?? '';
 
 /** Runs `insert_secrets` from migrate.sh on the given CIB, and returns the CIB with the secrets filled in. */
-function putIn(script: string, cib: string, env: Readonly<Record<string, string>>): string {
+function insertSecretsIntoCib(script: string, cib: string, env: Readonly<Record<string, string>>): string {
   writeFileSync(join(folder, 'cib.xml'), cib);
   const functions = script.replace(/\nmain "\$@"\n$/, '\n');
   // Write the script to a file, because it is too long to pass to `bash -c` as an argument.
@@ -151,11 +173,11 @@ function putIn(script: string, cib: string, env: Readonly<Record<string, string>
 }
 
 describe('a secret', () => {
-  const { plan } = translated({
+  const { plan } = translateWithYaml({
     fencing: {
       devices: {
-        f1: ipmi('lb1', {}, { password: { file: join(folder, 'pass word') } }),
-        f2: ipmi('lb2', {}, { passwd: { environment: 'SECOND' } }),
+        f1: buildIpmiDevice('lb1', {}, { password: { file: join(folder, 'pass word') } }),
+        f2: buildIpmiDevice('lb2', {}, { passwd: { environment: 'SECOND' } }),
       },
     },
   });
@@ -166,22 +188,22 @@ describe('a secret', () => {
     const texts = fc
       .string({ minLength: 1, unit: fc.constantFrom(...'ab"\'&<>$`\\!*?[]{}%;|#~ \té@:=') })
       .filter((text) => text.trim() !== '');
-    const script = scriptOf(plan, 'migrate.sh');
-    const escaped = (text: string) =>
+    const script = renderScript(plan, 'migrate.sh');
+    const escapeXmlAttribute = (text: string) =>
       text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('"', '&quot;');
     fc.assert(
       fc.property(texts, texts, (first, second) => {
         writeFileSync(join(folder, 'pass word'), `${first}\nsecond line\n`);
         const env = { SECOND: second, LC_ALL: 'C', PATH: process.env['PATH'] ?? '' };
         if (![first, second].every(isStoredUnchangedInCib)) {
-          expect(() => putIn(script, cib, env)).toThrow(/cannot store the secret/);
+          expect(() => insertSecretsIntoCib(script, cib, env)).toThrow(/cannot store the secret/);
           return;
         }
-        const out = putIn(script, cib, env);
-        const wanted = cib
-          .replace('"@secret:f1:password@"', () => `"${escaped(first)}"`)
-          .replace('"@secret:f2:passwd@"', () => `"${escaped(second)}"`);
-        expect(out).toBe(wanted);
+        const out = insertSecretsIntoCib(script, cib, env);
+        const expectedCib = cib
+          .replace('"@secret:f1:password@"', () => `"${escapeXmlAttribute(first)}"`)
+          .replace('"@secret:f2:passwd@"', () => `"${escapeXmlAttribute(second)}"`);
+        expect(out).toBe(expectedCib);
       }),
       { numRuns: 12 },
     );
@@ -189,12 +211,14 @@ describe('a secret', () => {
 
   it('is a placeholder in every generated file', () => {
     for (const { text } of emitArtefacts(plan)) expect(text).not.toContain('hunter2');
-    expect(resource(plan, 'f1').attributes['password']).toBe('@secret:f1:password@');
+    expect(getPrimitiveById(plan, 'f1').attributes['password']).toBe('@secret:f1:password@');
   });
 
   it('is missed before anything is changed', () => {
-    const script = scriptOf(plan, 'migrate.sh');
+    const script = renderScript(plan, 'migrate.sh');
     expect(script).toMatch(/^hooks\[preflight\]\+=' check_secrets'$/m);
-    expect(() => putIn(script, '', { PATH: process.env['PATH'] ?? '' })).toThrow(/ is missing or empty/);
+    expect(() => insertSecretsIntoCib(script, '', { PATH: process.env['PATH'] ?? '' })).toThrow(
+      / is missing or empty/,
+    );
   });
 });

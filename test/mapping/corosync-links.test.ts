@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
-import { companionOf } from '../companion/companion-of.ts';
+import { parseKp2pcmYaml } from '../companion/companion-of.ts';
 import { planNodes } from '../memory-tree.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
 
 /**
  * Describes a VRRP instance for a test. The Nth instance uses the subnet 10.0.N.0/24. With `unicast`, its configuration
@@ -11,8 +11,8 @@ import { vrrpInstance } from '../vrrp-instance.ts';
  */
 type Instance = readonly [nic: string, transport?: 'unicast'];
 
-function translate(instances: readonly Instance[], subnetsInYaml: readonly number[] = []) {
-  const text = (host: number) =>
+function translateInstances(instances: readonly Instance[], subnetsInYaml: readonly number[] = []) {
+  const buildNodeConfig = (host: number) =>
     instances
       .map(([nic, transport], index) => {
         const subnet = `10.0.${index + 1}`;
@@ -20,18 +20,18 @@ function translate(instances: readonly Instance[], subnetsInYaml: readonly numbe
           ? `unicast_src_ip ${subnet}.${host}\nunicast_peer {\n${subnet}.${3 - host}\n}`
           : '';
         const addresses = [`${subnet}.100/24`];
-        return vrrpInstance({ id: index + 1, interface: nic, priority: 150 - host, lines, addresses });
+        return renderVrrpInstance({ id: index + 1, interface: nic, priority: 150 - host, lines, addresses });
       })
       .join('');
-  const addressesOf = (host: number) => subnetsInYaml.map((subnet) => `10.0.${subnet}.${host}`);
-  const nodes = { lb1: { addresses: addressesOf(1) }, lb2: { addresses: addressesOf(2) } };
-  const options = subnetsInYaml.length > 0 ? { companion: companionOf(stringify({ nodes })) } : {};
-  const { plan, diagnostics } = planNodes({ lb1: text(1), lb2: text(2) }, options);
+  const listNodeAddresses = (host: number) => subnetsInYaml.map((subnet) => `10.0.${subnet}.${host}`);
+  const nodes = { lb1: { addresses: listNodeAddresses(1) }, lb2: { addresses: listNodeAddresses(2) } };
+  const options = subnetsInYaml.length > 0 ? { companion: parseKp2pcmYaml(stringify({ nodes })) } : {};
+  const { plan, diagnostics } = planNodes({ lb1: buildNodeConfig(1), lb2: buildNodeConfig(2) }, options);
   return { plan, warnings: diagnostics.filter(({ code }) => code === 'KP224').map(({ summary }) => summary) };
 }
 
 it('each interface with known addresses gets a link, and there is no warning', () => {
-  const { plan, warnings } = translate([
+  const { plan, warnings } = translateInstances([
     ['eth0', 'unicast'],
     ['eth1', 'unicast'],
   ]);
@@ -40,7 +40,7 @@ it('each interface with known addresses gets a link, and there is no warning', (
 
 it('an interface gets a link before another one gets its eighth', () => {
   const onEth0 = Array.from({ length: 8 }, (): Instance => ['eth0', 'unicast']);
-  const { plan, warnings } = translate([...onEth0, ['eth1', 'unicast']]);
+  const { plan, warnings } = translateInstances([...onEth0, ['eth1', 'unicast']]);
   expect(plan.nodes[0]?.addresses).toContain('10.0.9.1');
   expect(warnings).toEqual([]);
 });
@@ -50,7 +50,7 @@ it.each<[string, readonly Instance[], readonly number[], string]>([
   ['only one interface has addresses', [['eth0', 'unicast'], ['eth1']], [], 'has no link on eth1'],
   ['kp2pcm.yaml covers only one interface', [['eth0'], ['eth1']], [2], 'has no link on eth0'],
 ])('a warning and a manual step ask for the missing link if %s', (_, instances, subnets, lack) => {
-  const { plan, warnings } = translate(instances, subnets);
+  const { plan, warnings } = translateInstances(instances, subnets);
   expect(warnings).toEqual([`VRRP runs on eth0, eth1, but Corosync ${lack}`]);
   expect(plan.manualSteps).toContainEqual(
     expect.objectContaining({
@@ -65,16 +65,18 @@ it.each<[string, readonly Instance[], readonly number[]]>([
   ['kp2pcm.yaml has an address in each subnet', [['eth0'], ['eth1']], [1, 2]],
   ['kp2pcm.yaml has two links outside the subnets of the VIPs', [['eth0'], ['eth1']], [8, 9]],
 ])('there is no warning if %s', (_, instances, subnets) => {
-  expect(translate(instances, subnets).warnings).toEqual([]);
+  expect(translateInstances(instances, subnets).warnings).toEqual([]);
 });
 
 it('the report compares a partition with Keepalived only if each interface has a link', () => {
-  const partitionOf = (instances: readonly Instance[]) => {
-    const report = emitArtefacts(translate(instances).plan).find(({ name }) => name === 'MIGRATION.md');
+  const getReportLineOnPartition = (instances: readonly Instance[]) => {
+    const report = emitArtefacts(translateInstances(instances).plan).find(
+      ({ name }) => name === 'MIGRATION.md',
+    );
     return /Network partition.*/.exec(report?.text ?? '')?.[0];
   };
-  expect(partitionOf([['eth0']])).toContain('as with Keepalived');
-  const unlinked = partitionOf([['eth0'], ['eth1']]);
+  expect(getReportLineOnPartition([['eth0']])).toContain('as with Keepalived');
+  const unlinked = getReportLineOnPartition([['eth0'], ['eth1']]);
   expect(unlinked).not.toContain('as with Keepalived');
   expect(unlinked).toContain('Unlike with Keepalived');
 });

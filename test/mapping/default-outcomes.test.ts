@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import {
   defaultOutcomePaths,
-  getDefaultOutcomeForKeyword,
-  listPossibleOutcomes,
+  getDefaultTranslationOfKeyword,
+  listPossibleTranslationOutcomes,
 } from '../../src/mapping/default-outcomes/index.ts';
 import { needsWorkaround } from '../../src/plan/plan.ts';
 import { knownPaths, placedKeywords } from '../grammar/keyword-paths.ts';
@@ -10,12 +10,12 @@ import { knownPaths, placedKeywords } from '../grammar/keyword-paths.ts';
 const defaultOutcomes = placedKeywords.map(({ path, spec }) => ({
   path,
   spec,
-  ...getDefaultOutcomeForKeyword(path),
+  ...getDefaultTranslationOfKeyword(path),
 }));
-const unknown = getDefaultOutcomeForKeyword(['no_such_keyword']);
+const unknown = getDefaultTranslationOfKeyword(['no_such_keyword']);
 
 /** Blocks in which the keywords may share the default outcome and reason of the block itself. */
-const asOneBlock = [
+const blocksWithSharedOutcome = [
   'SSL',
   'bfd_instance',
   'garp_group',
@@ -37,8 +37,12 @@ describe('defaultOutcomeOf', () => {
   it('speaks of each keyword by itself, outside the blocks that go one way as a whole', () => {
     for (const { path, reason } of defaultOutcomes) {
       const parent = path.slice(0, -1);
-      if (parent.length === 0 || asOneBlock.some((block) => path.join('/').startsWith(`${block}/`))) continue;
-      expect(reason, path.join('/')).not.toBe(getDefaultOutcomeForKeyword(parent).reason);
+      if (
+        parent.length === 0 ||
+        blocksWithSharedOutcome.some((block) => path.join('/').startsWith(`${block}/`))
+      )
+        continue;
+      expect(reason, path.join('/')).not.toBe(getDefaultTranslationOfKeyword(parent).reason);
     }
   });
 
@@ -70,34 +74,36 @@ describe('defaultOutcomeOf', () => {
     for (const { path, spec, fate } of defaultOutcomes) {
       if (spec.aliasOf === undefined) continue;
       const other = [...path.slice(0, -1), spec.aliasOf];
-      expect(getDefaultOutcomeForKeyword(other).fate, path.join('/')).toBe(fate);
-      expect(listPossibleOutcomes(other), path.join('/')).toEqual(listPossibleOutcomes(path));
+      expect(getDefaultTranslationOfKeyword(other).fate, path.join('/')).toBe(fate);
+      expect(listPossibleTranslationOutcomes(other), path.join('/')).toEqual(
+        listPossibleTranslationOutcomes(path),
+      );
     }
   });
 
   it('lets an entry of a list go the way of the list', () => {
-    expect(getDefaultOutcomeForKeyword(['static_ipaddress', '10.0.0.5/24'])).toEqual(
-      getDefaultOutcomeForKeyword(['static_ipaddress']),
+    expect(getDefaultTranslationOfKeyword(['static_ipaddress', '10.0.0.5/24'])).toEqual(
+      getDefaultTranslationOfKeyword(['static_ipaddress']),
     );
-    expect(getDefaultOutcomeForKeyword(['vrrp_instance', 'virtual_routes', 'default', 'via'])).toEqual(
-      getDefaultOutcomeForKeyword(['vrrp_instance', 'virtual_routes']),
+    expect(getDefaultTranslationOfKeyword(['vrrp_instance', 'virtual_routes', 'default', 'via'])).toEqual(
+      getDefaultTranslationOfKeyword(['vrrp_instance', 'virtual_routes']),
     );
   });
 
   it('lets a checker go the way of its virtual server', () => {
     const url = ['virtual_server', 'real_server', 'HTTP_GET', 'url', 'path'];
-    expect(getDefaultOutcomeForKeyword(url)).toEqual(getDefaultOutcomeForKeyword(['virtual_server']));
-    expect(getDefaultOutcomeForKeyword(['virtual_server', 'ha_suspend'])).not.toEqual(
-      getDefaultOutcomeForKeyword(['virtual_server']),
+    expect(getDefaultTranslationOfKeyword(url)).toEqual(getDefaultTranslationOfKeyword(['virtual_server']));
+    expect(getDefaultTranslationOfKeyword(['virtual_server', 'ha_suspend'])).not.toEqual(
+      getDefaultTranslationOfKeyword(['virtual_server']),
     );
   });
 
   it('has an answer for words that no object should know', () => {
     for (const word of ['constructor', '__proto__', '', 'toString']) {
-      expect(getDefaultOutcomeForKeyword([word])).toEqual(unknown);
-      expect(getDefaultOutcomeForKeyword(['SSL', word])).toEqual(getDefaultOutcomeForKeyword(['SSL']));
+      expect(getDefaultTranslationOfKeyword([word])).toEqual(unknown);
+      expect(getDefaultTranslationOfKeyword(['SSL', word])).toEqual(getDefaultTranslationOfKeyword(['SSL']));
     }
-    expect(getDefaultOutcomeForKeyword([])).toEqual(unknown);
+    expect(getDefaultTranslationOfKeyword([])).toEqual(unknown);
   });
 
   it.each([
@@ -115,7 +121,7 @@ describe('defaultOutcomeOf', () => {
     [['global_defs', 'vrrp_priority'], 'not-needed', 'Corosync'],
     [['global_defs', 'vrrp_garp_master_repeat'], 'equivalent', 'arp_count'],
   ] as const)('calls %j %s and says why', (path, fate, word) => {
-    expect(getDefaultOutcomeForKeyword(path).fate).toBe(fate);
-    expect(getDefaultOutcomeForKeyword(path).reason).toContain(word);
+    expect(getDefaultTranslationOfKeyword(path).fate).toBe(fate);
+    expect(getDefaultTranslationOfKeyword(path).reason).toContain(word);
   });
 });

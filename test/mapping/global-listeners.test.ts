@@ -1,24 +1,24 @@
 import { describe, expect, it } from 'vitest';
-import { getPlanResourceIndex } from '../../src/plan/contents.ts';
+import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import { planNodes } from '../memory-tree.ts';
-import { type InstanceText, vrrpInstance } from '../vrrp-instance.ts';
+import { type InstanceOptions, renderVrrpInstance } from '../vrrp-instance.ts';
 
-function translate(globals: string, ...instances: InstanceText[]) {
-  const node = (priority: number) =>
-    `global_defs {\n${globals}\n}\n${instances.map((one) => vrrpInstance({ ...one, priority })).join('')}`;
-  return planNodes({ lb1: node(150), lb2: node(100) }, { agents: 'standard' });
+function translateWithGlobalDefs(globals: string, ...instances: InstanceOptions[]) {
+  const buildNodeConfig = (priority: number) =>
+    `global_defs {\n${globals}\n}\n${instances.map((one) => renderVrrpInstance({ ...one, priority })).join('')}`;
+  return planNodes({ lb1: buildNodeConfig(150), lb2: buildNodeConfig(100) }, { agents: 'standard' });
 }
-const bare = { id: 2, addresses: [] };
+const instanceWithoutVips = { id: 2, addresses: [] };
 
 describe.each(['notify_fifo', 'vrrp_notify_fifo'])(
   '%s hears of an instance without an address',
   (keyword) => {
     it.each([
-      ['alone', [bare]],
-      ['beside another instance', [{ id: 1 }, bare]],
+      ['alone', [instanceWithoutVips]],
+      ['beside another instance', [{ id: 1 }, instanceWithoutVips]],
     ])('%s', (_, instances) => {
-      const { plan, diagnostics } = translate(`${keyword} /run/states`, ...instances);
-      const writer = getPlanResourceIndex(plan).notifiers.find(({ group }) => group === 'VI_2');
+      const { plan, diagnostics } = translateWithGlobalDefs(`${keyword} /run/states`, ...instances);
+      const writer = getResourceLookupTables(plan).notifiers.find(({ group }) => group === 'VI_2');
       expect(writer?.agent.attributes['fifo']).toBe('/run/states');
       expect(diagnostics.map(({ code }) => code)).not.toContain('KP115');
     });
@@ -32,7 +32,7 @@ it.each([
 ])(
   'with %s nobody is told that nothing happens when an instance without an address changes',
   (line, lost) => {
-    const { diagnostics } = translate(line, { id: 1 }, bare);
+    const { diagnostics } = translateWithGlobalDefs(line, { id: 1 }, instanceWithoutVips);
     expect(diagnostics.find(({ code }) => code === 'KP115')?.detail).toContain(
       `state changes of the instance by ${lost}.`,
     );
@@ -40,7 +40,7 @@ it.each([
 );
 
 it('an instance whose addresses are in another group is reported as missing from the FIFO', () => {
-  const { diagnostics } = translate(
+  const { diagnostics } = translateWithGlobalDefs(
     'notify_fifo /run/states',
     { id: 1 },
     { id: 2, addresses: ['192.0.2.1/24'] },
@@ -51,11 +51,11 @@ it('an instance whose addresses are in another group is reported as missing from
 });
 
 it('the plan claims to start a reader only for the FIFO that names one', () => {
-  const { plan } = translate(
+  const { plan } = translateWithGlobalDefs(
     'notify_fifo /run/all\nnotify_fifo_script /opt/reader\nvrrp_notify_fifo /run/vrrp',
     { id: 1 },
   );
-  const fifos = getPlanResourceIndex(plan).primitives.filter(({ agent }) => agent === 'ocf:kp2pcm:fifo');
+  const fifos = getResourceLookupTables(plan).primitives.filter(({ agent }) => agent === 'ocf:kp2pcm:fifo');
   expect(fifos.map(({ origin }) => origin.why)).toEqual([
     'creates the FIFO /run/all and starts its reader',
     'creates the FIFO /run/vrrp',
@@ -68,6 +68,8 @@ it('the plan claims to start a reader only for the FIFO that names one', () => {
 });
 
 it('a script for a FIFO that is not configured is not said to run', () => {
-  const { plan } = translate('notify_fifo /run/all\nvrrp_notify_fifo_script /opt/reader', { id: 1 });
+  const { plan } = translateWithGlobalDefs('notify_fifo /run/all\nvrrp_notify_fifo_script /opt/reader', {
+    id: 1,
+  });
   expect(plan.fates.find(({ path }) => path.endsWith('_script'))?.fate).toBe('not-needed');
 });

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { TranslateOptions } from '../../src/translation.ts';
-import { codesOf, planNodes, translateNodes } from '../memory-tree.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
+import { listDiagnosticCodes, planNodes, translateNodes } from '../memory-tree.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
 
-const instance = (lines: string, id = 51, priority = 150) =>
-  vrrpInstance({ id, priority, lines, addresses: [`192.0.2.${id}/24`, `192.0.2.${id + 100}/24`] });
+const buildInstanceWithTwoVips = (lines: string, id = 51, priority = 150) =>
+  renderVrrpInstance({ id, priority, lines, addresses: [`192.0.2.${id}/24`, `192.0.2.${id + 100}/24`] });
 
-function planOf(text: string, options: TranslateOptions = {}) {
+function planTwoNodes(text: string, options: TranslateOptions = {}) {
   const translation = planNodes({ lb1: text, lb2: text.replace('priority 150', 'priority 100') }, options);
   const { plan } = translation;
   const attributes = (id: string) => {
@@ -16,42 +16,44 @@ function planOf(text: string, options: TranslateOptions = {}) {
   const fates = (word: string) => [
     ...new Set(plan.fates.filter(({ path }) => path.endsWith(`/${word}`)).map(({ fate }) => fate)),
   ];
-  return { plan, attributes, fates, codes: codesOf(translation) };
+  return { plan, attributes, fates, codes: listDiagnosticCodes(translation) };
 }
 
 describe('strict mode', () => {
   const strict = 'global_defs {\nvrrp_strict\n}\n';
 
   it.each([
-    ['vrrp_strict', strict + instance(''), 'vrrp_strict'],
-    ['strict_mode', instance('strict_mode on'), 'strict_mode'],
-    ['accept in VRRP version 2', strict + instance('version 2\naccept'), 'vrrp_strict'],
-    ['no_accept next to it', strict + instance('no_accept'), 'vrrp_strict'],
+    ['vrrp_strict', strict + buildInstanceWithTwoVips(''), 'vrrp_strict'],
+    ['strict_mode', buildInstanceWithTwoVips('strict_mode on'), 'strict_mode'],
+    ['accept in VRRP version 2', strict + buildInstanceWithTwoVips('version 2\naccept'), 'vrrp_strict'],
+    ['no_accept next to it', strict + buildInstanceWithTwoVips('no_accept'), 'vrrp_strict'],
     [
       'another instance that is out of it',
-      strict + instance('') + instance('strict_mode off', 52),
+      strict + buildInstanceWithTwoVips('') + buildInstanceWithTwoVips('strict_mode off', 52),
       'vrrp_strict',
     ],
   ])('keeps the host from answering: %s', (_, text, word) => {
-    const { attributes, fates } = planOf(text);
+    const { attributes, fates } = planTwoNodes(text);
     expect(attributes('no-accept')).toEqual({ addresses: '192.0.2.51 192.0.2.151' });
     expect(fates(word)).toEqual(['equivalent']);
   });
 
   it.each([
-    ['the owner', strict + instance('', 51, 255), 'vrrp_strict'],
-    ['accept in VRRP version 3', strict + instance('version 3\naccept'), 'vrrp_strict'],
-    ['strict_mode off', strict + instance('strict_mode off'), 'strict_mode'],
-    ['no instance that it counts for', strict + instance('strict_mode off'), 'vrrp_strict'],
-    ['strict_mode of the owner', instance('strict_mode on', 51, 255), 'strict_mode'],
+    ['the owner', strict + buildInstanceWithTwoVips('', 51, 255), 'vrrp_strict'],
+    ['accept in VRRP version 3', strict + buildInstanceWithTwoVips('version 3\naccept'), 'vrrp_strict'],
+    ['strict_mode off', strict + buildInstanceWithTwoVips('strict_mode off'), 'strict_mode'],
+    ['no instance that it counts for', strict + buildInstanceWithTwoVips('strict_mode off'), 'vrrp_strict'],
+    ['strict_mode of the owner', buildInstanceWithTwoVips('strict_mode on', 51, 255), 'strict_mode'],
   ])('leaves nothing to be carried over: %s', (_, text, word) => {
-    const { attributes, fates } = planOf(text);
+    const { attributes, fates } = planTwoNodes(text);
     expect(attributes('no-accept')).toBeUndefined();
     expect(fates(word)).toEqual(['not-needed']);
   });
 
   it('off does not take back no_accept', () => {
-    const { attributes, fates } = planOf(strict + instance('strict_mode off\nno_accept'));
+    const { attributes, fates } = planTwoNodes(
+      strict + buildInstanceWithTwoVips('strict_mode off\nno_accept'),
+    );
     expect(attributes('no-accept')).toEqual({ addresses: '192.0.2.51 192.0.2.151' });
     expect([fates('strict_mode'), fates('no_accept')]).toEqual([['not-needed'], ['equivalent']]);
   });
@@ -59,21 +61,25 @@ describe('strict mode', () => {
 
 describe('promote_secondaries of a virtual interface', () => {
   it.each(['use_vmac', 'use_ipvlan 192.0.2.9/24'])('counts on the one below: %s', (line) => {
-    const { attributes, fates, codes } = planOf(instance(`${line}\npromote_secondaries`));
+    const { attributes, fates, codes } = planTwoNodes(
+      buildInstanceWithTwoVips(`${line}\npromote_secondaries`),
+    );
     expect(attributes('promote-secondaries')).toEqual({ interfaces: 'eth0' });
     expect(fates('promote_secondaries')).toEqual(['equivalent']);
     expect(codes).toContain('KP147');
   });
 
   it('is there anyway where the interface is kept', () => {
-    const { attributes, fates } = planOf(instance('use_vmac\npromote_secondaries'), { vmac: 'macvlan' });
+    const { attributes, fates } = planTwoNodes(buildInstanceWithTwoVips('use_vmac\npromote_secondaries'), {
+      vmac: 'macvlan',
+    });
     expect(attributes('promote-secondaries')).toBeUndefined();
     expect(fates('promote_secondaries')).toEqual(['ignored']);
   });
 });
 
 it('says of a label without a text that it has none', () => {
-  const text = instance('').replace('192.0.2.51/24', '192.0.2.51/24 label ""');
+  const text = buildInstanceWithTwoVips('').replace('192.0.2.51/24', '192.0.2.51/24 label ""');
   const { diagnostics } = translateNodes({ lb1: text });
   const found = diagnostics.filter(({ code }) => code === 'KP308').map(({ summary }) => summary);
   expect(found).toEqual(['an empty label is left out: IPaddr2 ignores an empty one']);

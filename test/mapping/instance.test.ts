@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Release } from '../../grammar/source/release.ts';
 import { translateNodes } from '../memory-tree.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
 
 const check = 'vrrp_script chk {\nscript "/usr/bin/chk"\nweight -60\n}\n';
 
@@ -11,7 +11,7 @@ it.each<[Release, string]>([
 ])(
   'how the weight of a script comes to count in a sync group is said in words that %s knows',
   (release, help) => {
-    const [one, two] = [1, 2].map((id) => vrrpInstance({ id, lines: 'track_script {\nchk\n}' }));
+    const [one, two] = [1, 2].map((id) => renderVrrpInstance({ id, lines: 'track_script {\nchk\n}' }));
     const text = `${check}vrrp_sync_group G {\ngroup {\nVI_1\nVI_2\n}\n}\n${one}${two}`;
     const { diagnostics } = translateNodes({ lb1: text, lb2: text }, { keepalived: release });
     const found = diagnostics.filter(({ code }) => code === 'KP117').map((diagnostic) => diagnostic.help);
@@ -26,14 +26,16 @@ it.each([
   'that members of a sync group track a %s in vain is said once, until the group tracks it',
   (definition, list, lines) => {
     const tracked = `${list} {\nchk\n}\n`;
-    const members = [1, 2].map((id) => vrrpInstance({ id, lines: tracked })).join('');
-    const node = (ofGroup: string) =>
+    const members = [1, 2].map((id) => renderVrrpInstance({ id, lines: tracked })).join('');
+    const buildNodeConfig = (ofGroup: string) =>
       `${definition} chk {\n${lines}\n}\nvrrp_sync_group G {\ngroup {\nVI_1\nVI_2\n}\n${ofGroup}}\n${members}`;
-    const placesOf = (text: string) =>
+    const listFilesInWeightWarnings = (text: string) =>
       translateNodes({ lb1: text, lb2: text })
         .diagnostics.filter(({ code }) => code === 'KP117')
         .map(({ at, notes }) => [at, ...notes.map((note) => note.at)].map((place) => place?.file));
-    expect(placesOf(node(''))).toEqual([['lb1.conf', 'lb1.conf', 'lb2.conf', 'lb2.conf']]);
-    expect(placesOf(node(tracked))).toEqual([]);
+    expect(listFilesInWeightWarnings(buildNodeConfig(''))).toEqual([
+      ['lb1.conf', 'lb1.conf', 'lb2.conf', 'lb2.conf'],
+    ]);
+    expect(listFilesInWeightWarnings(buildNodeConfig(tracked))).toEqual([]);
   },
 );

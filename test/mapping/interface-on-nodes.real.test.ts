@@ -6,14 +6,14 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { renderCibXml } from '../../src/emit/cib.ts';
 import { planNodes, translateNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
-import { elementsOf, parseXml } from '../xml.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
+import { findElementsByName, parseXml } from '../xml.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-nic-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-const node = (nic: string, priority: number, label: string) =>
-  vrrpInstance({
+const buildConfigWithLabeledVip = (nic: string, priority: number, label: string) =>
+  renderVrrpInstance({
     ...{ interface: nic, priority, lines: 'dont_track_primary' },
     addresses: [`192.0.2.50/24 label ${nic}:${label}`],
   });
@@ -22,16 +22,16 @@ const node = (nic: string, priority: number, label: string) =>
  * Simulates a cluster in which only the node `online` is up. Returns the parameters with which Pacemaker would start
  * the IPaddr2 resource on that node.
  */
-function startedOn(cib: string, online: string): Record<string, string | undefined> {
+function simulateStartParameters(cib: string, online: string): Record<string, string | undefined> {
   const [file, graph] = [join(folder, 'cib.xml'), join(folder, 'graph.xml')];
   writeFileSync(file, cib);
   execFileSync('crm_simulate', ['-x', file, '-S', '-u', online, '-G', graph]);
   // Search only the `action_set` elements. The other parts of the transition graph mention operations only as
   // dependencies, without their parameters.
-  const [start] = elementsOf(parseXml(readFileSync(graph, 'utf8')), 'action_set')
-    .flatMap((set) => elementsOf(set, 'rsc_op'))
+  const [start] = findElementsByName(parseXml(readFileSync(graph, 'utf8')), 'action_set')
+    .flatMap((set) => findElementsByName(set, 'rsc_op'))
     .filter((operation) => operation.attributes['operation'] === 'start')
-    .flatMap((operation) => elementsOf(operation, 'attributes'));
+    .flatMap((operation) => findElementsByName(operation, 'attributes'));
   expect(start?.attributes['CRM_meta_on_node']).toBe(online);
   return start?.attributes ?? {};
 }
@@ -39,12 +39,20 @@ function startedOn(cib: string, online: string): Record<string, string | undefin
 describe.skipIf(!requireTool('crm_simulate'))('an interface that the nodes call by different names', () => {
   it('is given to IPaddr2 on each node by its own name, and nothing is lost', () => {
     const { plan } = planNodes({
-      lb1: node('eth0', 150, '7'),
-      lb2: node('enp1s0f0', 100, '7'),
+      lb1: buildConfigWithLabeledVip('eth0', 150, '7'),
+      lb2: buildConfigWithLabeledVip('enp1s0f0', 100, '7'),
     });
     const cib = renderCibXml(plan);
-    expect(startedOn(cib, 'lb1')).toMatchObject({ ip: '192.0.2.50', nic: 'eth0', iflabel: '7' });
-    expect(startedOn(cib, 'lb2')).toMatchObject({ ip: '192.0.2.50', nic: 'enp1s0f0', iflabel: '7' });
+    expect(simulateStartParameters(cib, 'lb1')).toMatchObject({
+      ip: '192.0.2.50',
+      nic: 'eth0',
+      iflabel: '7',
+    });
+    expect(simulateStartParameters(cib, 'lb2')).toMatchObject({
+      ip: '192.0.2.50',
+      nic: 'enp1s0f0',
+      iflabel: '7',
+    });
     expect(plan.fates.filter(({ path }) => path.includes('192.0.2.50')).map(({ fate }) => fate)).toEqual([
       'exact',
       'exact',
@@ -53,8 +61,8 @@ describe.skipIf(!requireTool('crm_simulate'))('an interface that the nodes call 
 
   it('decides with its longest name whether the label fits', () => {
     const { plan } = translateNodes({
-      lb1: node('eth0', 150, 'service'),
-      lb2: node('enp1s0f0', 100, 'service'),
+      lb1: buildConfigWithLabeledVip('eth0', 150, 'service'),
+      lb2: buildConfigWithLabeledVip('enp1s0f0', 100, 'service'),
     });
     const [address] = plan?.resources ?? [];
     expect(address?.kind === 'primitive' && address.attributes['iflabel']).toBeUndefined();

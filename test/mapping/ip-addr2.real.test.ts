@@ -1,12 +1,17 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { getPlanResourceIndex } from '../../src/plan/contents.ts';
-import { addresses, closeHosts, isPossible, openHost } from '../agents/address-hosts.ts';
+import { getResourceLookupTables } from '../../src/plan/contents.ts';
+import {
+  canUseNetworkNamespaces,
+  createTestHost,
+  destroyTestHosts,
+  listHostAddresses,
+} from '../agents/address-hosts.ts';
 import type { RoutingHost } from '../agents/routing-host.ts';
 import { planNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
 
-afterEach(closeHosts);
+afterEach(destroyTestHosts);
 
 const ocfRoot = process.env['OCF_ROOT'] ?? '/usr/lib/ocf';
 const [success, notRunning] = [0, 7];
@@ -23,17 +28,19 @@ const entries = [
   '2001:DB8:99::11',
   '2001:db8::60 dev lo',
 ];
-const configuration = (priority: number) =>
-  vrrpInstance({
+const buildNodeConfig = (priority: number) =>
+  renderVrrpInstance({
     priority,
     addresses: entries.slice(0, 1),
     lines: ['state MASTER', 'virtual_ipaddress_excluded {', ...entries.slice(1), '}'],
   });
-const { plan } = planNodes({ lb1: configuration(255), lb2: configuration(100) }, { agents: 'standard' });
-const vips = getPlanResourceIndex(plan).primitives.filter(({ agent }) => agent === 'ocf:heartbeat:IPaddr2');
+const { plan } = planNodes({ lb1: buildNodeConfig(255), lb2: buildNodeConfig(100) }, { agents: 'standard' });
+const vips = getResourceLookupTables(plan).primitives.filter(
+  ({ agent }) => agent === 'ocf:heartbeat:IPaddr2',
+);
 
 /** Runs an IPaddr2 action for every VIP. Returns one message for each VIP whose exit status is not `status`. */
-function unexpected(host: RoutingHost, action: string, status: number): string[] {
+function runAgentAndListFailures(host: RoutingHost, action: string, status: number): string[] {
   host.run(['mkdir', '-p', `${host.folder}/state`]);
   return vips.flatMap(({ id, attributes }) => {
     const parameters = Object.entries({ ...attributes, arp_count: '1', CRM_meta_interval: '0' });
@@ -50,28 +57,28 @@ function unexpected(host: RoutingHost, action: string, status: number): string[]
  * Returns the sorted addresses of a host without their `brd` and `metric` options. These options would break the
  * comparison with Keepalived, because only IPaddr2 sets them (`metric` in resource-agents 4.16).
  */
-const comparable = (host: RoutingHost) =>
-  addresses(host)
+const listComparableAddresses = (host: RoutingHost) =>
+  listHostAddresses(host)
     .map((line) => line.replace(/ (?:brd|metric) \S+/g, ''))
     .sort();
 
-describe.skipIf(!isPossible || !['keepalived', 'ocf-tester'].every(requireTool))(
+describe.skipIf(!canUseNetworkNamespaces || !['keepalived', 'ocf-tester'].every(requireTool))(
   'ocf:heartbeat:IPaddr2 with the parameters of a standard plan',
   () => {
     it('adds the VIPs that Keepalived adds, takes over those of Keepalived, and removes them', async () => {
       expect(vips).toHaveLength(entries.length);
-      const [keepalived, pacemaker] = [await openHost(), await openHost()];
-      const before = comparable(pacemaker);
-      await keepalived.startDaemon(configuration(255));
-      const expected = comparable(keepalived);
-      expect(unexpected(pacemaker, 'monitor', notRunning)).toEqual([]);
-      expect(unexpected(pacemaker, 'start', success)).toEqual([]);
-      expect(comparable(pacemaker)).toEqual(expected);
-      expect(unexpected(pacemaker, 'stop', success)).toEqual([]);
-      expect(comparable(pacemaker)).toEqual(before);
-      expect(unexpected(keepalived, 'monitor', success)).toEqual([]);
-      expect(unexpected(keepalived, 'start', success)).toEqual([]);
-      expect(comparable(keepalived)).toEqual(expected);
+      const [keepalived, pacemaker] = [await createTestHost(), await createTestHost()];
+      const before = listComparableAddresses(pacemaker);
+      await keepalived.startKeepalived(buildNodeConfig(255));
+      const expected = listComparableAddresses(keepalived);
+      expect(runAgentAndListFailures(pacemaker, 'monitor', notRunning)).toEqual([]);
+      expect(runAgentAndListFailures(pacemaker, 'start', success)).toEqual([]);
+      expect(listComparableAddresses(pacemaker)).toEqual(expected);
+      expect(runAgentAndListFailures(pacemaker, 'stop', success)).toEqual([]);
+      expect(listComparableAddresses(pacemaker)).toEqual(before);
+      expect(runAgentAndListFailures(keepalived, 'monitor', success)).toEqual([]);
+      expect(runAgentAndListFailures(keepalived, 'start', success)).toEqual([]);
+      expect(listComparableAddresses(keepalived)).toEqual(expected);
     });
   },
 );

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { translate } from '../../src/translate.ts';
 import { simulate } from '../../src/verify/simulate.ts';
-import { codesOf, memoryTree, translateNodes } from '../memory-tree.ts';
-import { subjectOf } from '../verify/play.ts';
-import { vrrpInstance, vrrpPair } from '../vrrp-instance.ts';
+import { createMemoryTree, listDiagnosticCodes, translateNodes } from '../memory-tree.ts';
+import { toVerificationSubject } from '../verify/play.ts';
+import { renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
 
-interface Parts {
+interface ScenarioOptions {
   readonly script?: string;
   readonly weight?: number;
   readonly more?: string;
@@ -13,14 +13,19 @@ interface Parts {
 }
 
 /** Translates two nodes that both have a track script, chk.sh. `script` is the content of that file. */
-function pair({ script = 'true', weight = 0, more = '', after = () => '' }: Parts) {
-  const configuration = (node: number) =>
+function translateWithTrackScript({
+  script = 'true',
+  weight = 0,
+  more = '',
+  after = () => '',
+}: ScenarioOptions) {
+  const buildNodeConfig = (node: number) =>
     `vrrp_script chk {\nscript /etc/keepalived/chk.sh\nweight ${weight}\n}\n` +
-    vrrpInstance({ priority: 200 - 50 * node, lines: [more, 'track_script {\nchk\n}'] }) +
+    renderVrrpInstance({ priority: 200 - 50 * node, lines: [more, 'track_script {\nchk\n}'] }) +
     after(node);
-  const files = memoryTree({
-    ...{ 'n1/etc/keepalived/keepalived.conf': configuration(1), 'n1/etc/keepalived/chk.sh': script },
-    ...{ 'n2/etc/keepalived/keepalived.conf': configuration(2), 'n2/etc/keepalived/chk.sh': script },
+  const files = createMemoryTree({
+    ...{ 'n1/etc/keepalived/keepalived.conf': buildNodeConfig(1), 'n1/etc/keepalived/chk.sh': script },
+    ...{ 'n2/etc/keepalived/keepalived.conf': buildNodeConfig(2), 'n2/etc/keepalived/chk.sh': script },
   });
   const nodes = ['n1', 'n2'].map((name) => ({
     ...{ name, named: true, path: `${name}/etc/keepalived/keepalived.conf` },
@@ -29,16 +34,16 @@ function pair({ script = 'true', weight = 0, more = '', after = () => '' }: Part
   return translate({ nodes, files, options: {} });
 }
 
-const about = (translation: ReturnType<typeof pair>) =>
+const filterScriptDiagnostics = (translation: ReturnType<typeof translateWithTrackScript>) =>
   translation.diagnostics.filter(({ code }) => /^KP38[2346]|KP390/.test(code));
 
-const stops = 'pidof nginx || systemctl stop keepalived';
+const stopKeepalivedCommand = 'pidof nginx || systemctl stop keepalived';
 
 it.each([0, -2])(
   'a check with weight %i that stops Keepalived keeps the addresses in Pacemaker',
   (weight) => {
-    const translation = pair({ script: stops, weight });
-    const [found, ...others] = about(translation);
+    const translation = translateWithTrackScript({ script: stopKeepalivedCommand, weight });
+    const [found, ...others] = filterScriptDiagnostics(translation);
     expect(others).toEqual([]);
     expect(found).toMatchObject({ code: 'KP382', help: expect.stringMatching(/exit 1.*nopreempt/) });
     expect(found?.notes[0]?.at).toMatchObject({ file: 'n1/etc/keepalived/chk.sh', line: 1 });
@@ -46,7 +51,7 @@ it.each([0, -2])(
       'this failover of VI_1 would no longer happen',
     );
 
-    const subject = subjectOf(translation);
+    const subject = toVerificationSubject(translation);
     if (!subject) throw new Error('no plan');
     const event = { kind: 'fails', node: 'n1', object: { kind: 'script', name: 'chk' } } as const;
     const [group] = simulate(subject, [event])[1]?.groups ?? [];
@@ -56,10 +61,14 @@ it.each([0, -2])(
 );
 
 it('one that fails as well moves them: only their return is another, and not with nopreempt', () => {
-  const script = `${stops}; exit 1`;
-  expect(about(pair({ script }))[0]?.detail).toContain('back when it succeeds again');
-  expect(about(pair({ script, weight: -2 }))[0]?.detail).toContain('with weight -2');
-  expect(about(pair({ script, more: 'nopreempt' }))).toEqual([]);
+  const script = `${stopKeepalivedCommand}; exit 1`;
+  expect(filterScriptDiagnostics(translateWithTrackScript({ script }))[0]?.detail).toContain(
+    'back when it succeeds again',
+  );
+  expect(filterScriptDiagnostics(translateWithTrackScript({ script, weight: -2 }))[0]?.detail).toContain(
+    'with weight -2',
+  );
+  expect(filterScriptDiagnostics(translateWithTrackScript({ script, more: 'nopreempt' }))).toEqual([]);
 });
 
 it('a check of Keepalived itself fails everywhere, and is no service for the cluster', () => {
@@ -67,31 +76,46 @@ it('a check of Keepalived itself fails everywhere, and is no service for the clu
     'vrrp_script ka {\nscript "/usr/bin/killall -0 keepalived"\n}\nvrrp_track_process kp {\nprocess keepalived\n}\n';
   const tracks = 'track_script {\nka\n}\ntrack_process {\nkp\n}';
   const scripts = 'notify_master "systemctl start keepalived"\nnotify_stop "systemctl stop keepalived"';
-  const translation = translateNodes(vrrpPair({ lines: [tracks, scripts], before: check }), {
+  const translation = translateNodes(renderVrrpPair({ lines: [tracks, scripts], before: check }), {
     manageServices: true,
   });
-  expect(codesOf({ diagnostics: about(translation) }).sort()).toEqual(['KP382', 'KP383', 'KP386', 'KP386']);
+  expect(listDiagnosticCodes({ diagnostics: filterScriptDiagnostics(translation) }).sort()).toEqual([
+    'KP382',
+    'KP383',
+    'KP386',
+    'KP386',
+  ]);
   expect(JSON.stringify(translation.plan?.resources)).not.toContain('systemd:');
 });
 
 it('a script that starts Keepalived, or only names it, is told apart', () => {
-  expect(codesOf({ diagnostics: about(pair({ script: 'service keepalived restart' })) })).toEqual(['KP383']);
-  expect(about(pair({ script: 'echo systemctl stop keepalived' }))).toEqual([]);
+  expect(
+    listDiagnosticCodes({
+      diagnostics: filterScriptDiagnostics(
+        translateWithTrackScript({ script: 'service keepalived restart' }),
+      ),
+    }),
+  ).toEqual(['KP383']);
+  expect(
+    filterScriptDiagnostics(translateWithTrackScript({ script: 'echo systemctl stop keepalived' })),
+  ).toEqual([]);
 });
 
-const server = (real: string) => `virtual_server 10.0.0.5 3306 {
+const buildVirtualServer = (real: string) => `virtual_server 10.0.0.5 3306 {
 lb_algo rr
 lb_kind DR
 protocol TCP
 ${real}
 }
 `;
-const real = (address: string) =>
+const buildRealServer = (address: string) =>
   `real_server ${address} 3306 {\nnotify_down /usr/local/bin/leave.sh\nTCP_CHECK {\nconnect_timeout 3\n}\n}`;
 
 it('notify_down of the node’s only server may stop Keepalived, and the preflight looks into its script', () => {
-  const translation = pair({ after: (node) => server(real(`10.0.0.1${node}`)) });
-  const [found] = about(translation);
+  const translation = translateWithTrackScript({
+    after: (node) => buildVirtualServer(buildRealServer(`10.0.0.1${node}`)),
+  });
+  const [found] = filterScriptDiagnostics(translation);
   expect(found?.code).toBe('KP384');
   expect(translation.plan?.scripts).toContainEqual(
     expect.objectContaining({ node: 'n2', path: '/usr/local/bin/leave.sh', access: 'look' }),
@@ -99,10 +123,16 @@ it('notify_down of the node’s only server may stop Keepalived, and the preflig
   const line = /script ".*?"/.exec(found?.help ?? '')?.[0];
   // Add the `script` line that the warning suggests to a configuration, and check that it causes no new diagnostics
   // other than KP169.
-  const advised = pair({ after: () => `vrrp_script own {\n${line}\n}\n` });
-  const said = codesOf(advised).filter((code) => code !== 'KP169');
-  expect(said).toEqual(codesOf(pair({})));
+  const translationWithAdvice = translateWithTrackScript({ after: () => `vrrp_script own {\n${line}\n}\n` });
+  const diagnosticCodes = listDiagnosticCodes(translationWithAdvice).filter((code) => code !== 'KP169');
+  expect(diagnosticCodes).toEqual(listDiagnosticCodes(translateWithTrackScript({})));
   // Expect no warning with several real servers. There, notify_down is assumed only to report a failure, not to stop
   // Keepalived.
-  expect(about(pair({ after: () => server(`${real('10.0.0.11')}\n${real('10.0.0.12')}`) }))).toEqual([]);
+  expect(
+    filterScriptDiagnostics(
+      translateWithTrackScript({
+        after: () => buildVirtualServer(`${buildRealServer('10.0.0.11')}\n${buildRealServer('10.0.0.12')}`),
+      }),
+    ),
+  ).toEqual([]);
 });

@@ -1,22 +1,22 @@
 import { expect, it } from 'vitest';
 import type { AddressForm } from '../../src/plan/contents.ts';
 import { translateNodes } from '../memory-tree.ts';
-import { vrrpPair } from '../vrrp-instance.ts';
+import { renderVrrpPair } from '../vrrp-instance.ts';
 
-const said = (count: number, form: AddressForm = 'single') => {
+const getLateVipWarnings = (count: number, form: AddressForm = 'single') => {
   const addresses = Array.from({ length: count }, (_, index) => `192.0.2.${index + 10}/24`);
-  const { diagnostics } = translateNodes(vrrpPair({ addresses }), { addresses: form });
+  const { diagnostics } = translateNodes(renderVrrpPair({ addresses }), { addresses: form });
   return diagnostics.filter(({ code }) => code === 'KP366');
 };
 
 it('says that the last of many addresses is up late, and where the list begins', () => {
-  expect(said(5)).toEqual([]);
-  const [found, ...others] = said(20);
+  expect(getLateVipWarnings(5)).toEqual([]);
+  const [found, ...others] = getLateVipWarnings(20);
   expect(others).toEqual([]);
   expect(found?.summary).toBe(
     'after a node failure the last of the 20 VIPs of VI_1 is up about 3.8 s after the first',
   );
   expect(found?.at).toMatchObject({ file: 'lb1.conf', line: 6 });
   expect(found?.help).toMatch(/--addresses migrating/);
-  for (const form of ['migrating', 'list'] as const) expect(said(20, form)).toEqual([]);
+  for (const form of ['migrating', 'list'] as const) expect(getLateVipWarnings(20, form)).toEqual([]);
 });

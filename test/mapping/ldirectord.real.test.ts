@@ -4,17 +4,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { buildLdirectordFiles } from '../../src/mapping/lvs/ldirectord-files.ts';
-import { understandText } from '../keepalived/understand-text.ts';
+import { parseKeepalivedConf } from '../keepalived/understand-text.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
 
-function filesOf(text: string) {
-  const { virtualServers, directives } = understandText(text).value;
+function generateLdirectordFiles(text: string) {
+  const { virtualServers, directives } = parseKeepalivedConf(text).value;
   return buildLdirectordFiles(virtualServers, directives);
 }
 
-const service = (lines: string, head = 'virtual_server 198.51.100.1 80') =>
+const buildVirtualServer = (lines: string, head = 'virtual_server 198.51.100.1 80') =>
   `${head} {\nprotocol TCP\nlb_algo rr\nlb_kind NAT\n${lines}\n}\n`;
-const server = (check: string, address = '198.51.100.2 80') => `real_server ${address} {\n${check}\n}`;
+const buildRealServer = (check: string, address = '198.51.100.2 80') =>
+  `real_server ${address} {\n${check}\n}`;
 
 const ready = requireTool('ldirectord') && requireRoot('ldirectord writes below /run');
 
@@ -28,14 +29,14 @@ describe.skipIf(!ready)('the real ldirectord', () => {
 
   const fixture = readFileSync(new URL('../../fixtures/lvs/ldirectord/dir1.conf', import.meta.url), 'utf8');
 
-  const twice = `virtual_server_group G {\n198.51.100.1 80\n198.51.100.1 81\n}\n${service(server(''))}${service(server(''), 'virtual_server group G')}`;
+  const duplicateServiceConfig = `virtual_server_group G {\n198.51.100.1 80\n198.51.100.1 81\n}\n${buildVirtualServer(buildRealServer(''))}${buildVirtualServer(buildRealServer(''), 'virtual_server group G')}`;
 
   it.each([
     ['of a fixture', fixture],
-    ['of a service that is in a group too', twice],
+    ['of a service that is in a group too', duplicateServiceConfig],
   ])('reads the file %s without a complaint', (_, text) => {
     const path = join(folder, 'fixture.cf');
-    writeFileSync(path, filesOf(text).text);
+    writeFileSync(path, generateLdirectordFiles(text).text);
     const { status, stdout, stderr } = spawnSync('ldirectord', [path, 'status'], { encoding: 'utf8' });
     // Expect exit status 3: the file is valid, and ldirectord is not running. An invalid file would give 2.
     expect(`${stdout}${stderr}`).toMatch(/is stopped/);
@@ -46,11 +47,11 @@ describe.skipIf(!ready)('the real ldirectord', () => {
     const check = join(folder, 'check');
     writeFileSync(check, `#!/bin/bash\n[[ $1 == yes ]]\n`);
     chmodSync(check, 0o755);
-    const misc = (word: string) => `MISC_CHECK {\nmisc_path "${check} ${word}"\n}`;
-    const text = `${service(
-      `persistence_timeout 50\nsorry_server 198.51.100.9 80\nlvs_sched wrr\n${server(`weight 4\n${misc('yes')}`)}\n${server(misc('no'), '198.51.100.3 80')}`,
-    )}${service(server('', 'fd00::2 81'), 'virtual_server fd00::1 81')}`;
-    const files = filesOf(text);
+    const buildMiscCheck = (word: string) => `MISC_CHECK {\nmisc_path "${check} ${word}"\n}`;
+    const text = `${buildVirtualServer(
+      `persistence_timeout 50\nsorry_server 198.51.100.9 80\nlvs_sched wrr\n${buildRealServer(`weight 4\n${buildMiscCheck('yes')}`)}\n${buildRealServer(buildMiscCheck('no'), '198.51.100.3 80')}`,
+    )}${buildVirtualServer(buildRealServer('', 'fd00::2 81'), 'virtual_server fd00::1 81')}`;
+    const files = generateLdirectordFiles(text);
     const script = join(folder, 'commands');
     writeFileSync(script, files.checkScript ?? '');
     chmodSync(script, 0o755);
@@ -65,11 +66,11 @@ describe.skipIf(!ready)('the real ldirectord', () => {
       });
     // Poll for each ipvsadm call separately. ldirectord runs one process per virtual server, so the calls can come in
     // any order.
-    const calls = () => readFileSync(join(folder, 'calls'), 'utf8');
-    await expect.poll(calls).toContain('-A -t 198.51.100.1:80 -s wrr -p 50\n');
-    await expect.poll(calls).toContain('-A -t [fd00::1]:81 -s rr\n');
-    await expect.poll(calls).toMatch(/^-[ae] .* -r 198\.51\.100\.2:80 -m -w 4/m);
-    await expect.poll(calls).toMatch(/^-a .* -r \[fd00::2\]:81 -m -w 1/m);
+    const readIpvsadmCalls = () => readFileSync(join(folder, 'calls'), 'utf8');
+    await expect.poll(readIpvsadmCalls).toContain('-A -t 198.51.100.1:80 -s wrr -p 50\n');
+    await expect.poll(readIpvsadmCalls).toContain('-A -t [fd00::1]:81 -s rr\n');
+    await expect.poll(readIpvsadmCalls).toMatch(/^-[ae] .* -r 198\.51\.100\.2:80 -m -w 4/m);
+    await expect.poll(readIpvsadmCalls).toMatch(/^-a .* -r \[fd00::2\]:81 -m -w 1/m);
     await expect.poll(() => output).toMatch(/Activated service 198\.51\.100\.2:80/);
     await expect.poll(() => output).toMatch(/Deactivated service 198\.51\.100\.3:80/);
   });

@@ -5,58 +5,75 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { buildLdirectordFiles } from '../../src/mapping/lvs/ldirectord-files.ts';
-import { understandText } from '../keepalived/understand-text.ts';
+import { parseKeepalivedConf } from '../keepalived/understand-text.ts';
 import { translateNodes } from '../memory-tree.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
 
-function filesOf(text: string) {
-  const { virtualServers, directives } = understandText(text).value;
+function generateLdirectordFiles(text: string) {
+  const { virtualServers, directives } = parseKeepalivedConf(text).value;
   return buildLdirectordFiles(virtualServers, directives);
 }
 
-const service = (lines: string, head = 'virtual_server 198.51.100.1 80') =>
+const buildVirtualServer = (lines: string, head = 'virtual_server 198.51.100.1 80') =>
   `${head} {\nprotocol TCP\nlb_algo rr\nlb_kind NAT\n${lines}\n}\n`;
-const server = (check: string, address = '198.51.100.2 80') => `real_server ${address} {\n${check}\n}`;
-const page = (lines: string) => `HTTP_GET {\nurl {\n${lines}\n}\n}`;
+const buildRealServer = (check: string, address = '198.51.100.2 80') =>
+  `real_server ${address} {\n${check}\n}`;
+const buildHttpGetCheck = (lines: string) => `HTTP_GET {\nurl {\n${lines}\n}\n}`;
 
 /**
  * Generates ldirectord.cf for a configuration with one virtual server. Returns the options of its `virtual=` section.
  */
-function section(text: string): string[] {
-  return filesOf(text)
+function getVirtualSectionLines(text: string): string[] {
+  return generateLdirectordFiles(text)
     .text.split('\n')
     .filter((line) => line.startsWith('    '))
     .map((line) => line.trim());
 }
 
-const lost = (text: string) =>
-  filesOf(text).losses.map(({ directive }) => directive.directive.words[0].value);
+const listUnsupportedKeywords = (text: string) =>
+  generateLdirectordFiles(text).losses.map(({ directive }) => directive.directive.words[0].value);
 
 describe('the sections of ldirectord.cf', () => {
   it.each([
-    ['a connection', server('TCP_CHECK {\n}'), ['checktype=connect']],
-    ['another port', server('TCP_CHECK {\nconnect_port 8080\n}'), ['checktype=connect', 'checkport=8080']],
-    ['a page', server(page('path /a')), ['checktype=negotiate', 'service=http', 'request="/a"']],
-    ['a ping', server('PING_CHECK {\n}'), ['checktype=ping', 'checkcount=1']],
-    ['a greeting', server('SMTP_CHECK {\n}'), ['checktype=negotiate', 'service=smtp']],
-    ['nothing', server(''), ['checktype=on']],
-    ['a body', server(page('path /\nregex ^ok\nregex_options caseless')), ['receive="(?i)^ok"']],
+    ['a connection', buildRealServer('TCP_CHECK {\n}'), ['checktype=connect']],
+    [
+      'another port',
+      buildRealServer('TCP_CHECK {\nconnect_port 8080\n}'),
+      ['checktype=connect', 'checkport=8080'],
+    ],
+    [
+      'a page',
+      buildRealServer(buildHttpGetCheck('path /a')),
+      ['checktype=negotiate', 'service=http', 'request="/a"'],
+    ],
+    ['a ping', buildRealServer('PING_CHECK {\n}'), ['checktype=ping', 'checkcount=1']],
+    ['a greeting', buildRealServer('SMTP_CHECK {\n}'), ['checktype=negotiate', 'service=smtp']],
+    ['nothing', buildRealServer(''), ['checktype=on']],
+    [
+      'a body',
+      buildRealServer(buildHttpGetCheck('path /\nregex ^ok\nregex_options caseless')),
+      ['receive="(?i)^ok"'],
+    ],
     [
       'no such body',
-      server(page('path /\nregex bad\nregex_no_match')),
+      buildRealServer(buildHttpGetCheck('path /\nregex bad\nregex_no_match')),
       ['receive="\\A(?![\\s\\S]*(?:bad))"'],
     ],
-    ['thresholds', `${server('uthreshold 9\nlthreshold 2')}`, ['real=198.51.100.2:80 masq 1 l:2 u:9']],
-    ['a sorry server', `sorry_server 127.0.0.1 81\n${server('')}`, ['fallback=127.0.0.1:81 masq']],
-    ['quiet servers', `inhibit_on_failure\n${server('')}`, ['quiescent=yes']],
+    [
+      'thresholds',
+      `${buildRealServer('uthreshold 9\nlthreshold 2')}`,
+      ['real=198.51.100.2:80 masq 1 l:2 u:9'],
+    ],
+    ['a sorry server', `sorry_server 127.0.0.1 81\n${buildRealServer('')}`, ['fallback=127.0.0.1:81 masq']],
+    ['quiet servers', `inhibit_on_failure\n${buildRealServer('')}`, ['quiescent=yes']],
   ])('have %s', (_, lines, expected) => {
-    expect(section(service(lines))).toEqual(expect.arrayContaining(expected));
-    expect(lost(service(lines))).toEqual([]);
+    expect(getVirtualSectionLines(buildVirtualServer(lines))).toEqual(expect.arrayContaining(expected));
+    expect(listUnsupportedKeywords(buildVirtualServer(lines))).toEqual([]);
   });
 
   it('count in whole seconds, and the tries of Keepalived as failures in a row', () => {
     const check = 'TCP_CHECK {\nconnect_timeout 2.5\nretry 3\ndelay_loop 1.2\n}';
-    expect(section(service(server(check)))).toEqual(
+    expect(getVirtualSectionLines(buildVirtualServer(buildRealServer(check)))).toEqual(
       expect.arrayContaining(['checkinterval=2', 'checktimeout=3', 'failurecount=4']),
     );
   });
@@ -74,21 +91,28 @@ describe('the sections of ldirectord.cf', () => {
     ],
   ])('send the Host header %s, as Keepalived does', (_, ofServer, ofCheck, ofPage, host) => {
     const check = `HTTP_GET {\n${ofCheck}\nurl {\npath /\n${ofPage}\n}\n}`;
-    const text = service(`virtualhost v.example\n${server(`${ofServer}\n${check}`)}`);
-    expect(section(text)).toContain(`virtualhost="${host}"`);
-    expect(lost(text)).toEqual([]);
+    const text = buildVirtualServer(`virtualhost v.example\n${buildRealServer(`${ofServer}\n${check}`)}`);
+    expect(getVirtualSectionLines(text)).toContain(`virtualhost="${host}"`);
+    expect(listUnsupportedKeywords(text)).toEqual([]);
   });
 
   it('say where a server has a Host header of its own', () => {
-    const [plain, own] = [server(page('path /')), `virtualhost r.example\n${page('path /')}`];
-    const text = service(`virtualhost v.example\n${plain}\n${server(own, '198.51.100.3 80')}`);
-    expect(section(text)).toContain('virtualhost="v.example"');
-    expect(lost(text)).toEqual(['HTTP_GET', 'virtualhost']);
+    const [plain, own] = [
+      buildRealServer(buildHttpGetCheck('path /')),
+      `virtualhost r.example\n${buildHttpGetCheck('path /')}`,
+    ];
+    const text = buildVirtualServer(
+      `virtualhost v.example\n${plain}\n${buildRealServer(own, '198.51.100.3 80')}`,
+    );
+    expect(getVirtualSectionLines(text)).toContain('virtualhost="v.example"');
+    expect(listUnsupportedKeywords(text)).toEqual(['HTTP_GET', 'virtualhost']);
   });
 
   it('are one for each service of a group, and serve a firewall mark as such', () => {
     const group = 'virtual_server_group G {\n198.51.100.8-10 80\nfwmark 7 inet\n}\n';
-    const { text } = filesOf(group + service(server(''), 'virtual_server group G'));
+    const { text } = generateLdirectordFiles(
+      group + buildVirtualServer(buildRealServer(''), 'virtual_server group G'),
+    );
     expect(text.match(/^virtual=.*$/gm)).toEqual([
       ...['virtual=198.51.100.8:80', 'virtual=198.51.100.9:80', 'virtual=198.51.100.10:80', 'virtual=7'],
     ]);
@@ -106,11 +130,14 @@ describe('the sections of ldirectord.cf', () => {
     ['a group with no other', '198.51.100.1 80', ['198.51.100.1:80']],
   ])('name a service once, also if it is in %s', (_, ranges, services) => {
     const group = `virtual_server_group G {\n${ranges}\n}\n`;
-    const text = service(server('')) + group + service(server(''), 'virtual_server group G');
-    expect(filesOf(text).text.match(/(?<=^virtual=).*$/gm)).toEqual(services);
-    expect(lost(text)).toEqual(['virtual_server']);
+    const text =
+      buildVirtualServer(buildRealServer('')) +
+      group +
+      buildVirtualServer(buildRealServer(''), 'virtual_server group G');
+    expect(generateLdirectordFiles(text).text.match(/(?<=^virtual=).*$/gm)).toEqual(services);
+    expect(listUnsupportedKeywords(text)).toEqual(['virtual_server']);
     // Change the first virtual server to UDP. It is then no longer a duplicate of the TCP one, so nothing is lost.
-    expect(lost(text.replace('TCP', 'UDP'))).toEqual([]);
+    expect(listUnsupportedKeywords(text.replace('TCP', 'UDP'))).toEqual([]);
   });
 
   it.each([
@@ -123,7 +150,7 @@ describe('the sections of ldirectord.cf', () => {
       'virtual_server 198.51.100.1 80 {\nprotocol TCP\nlb_algo rr\nlb_kind TUN\nreal_server fd00::2 80 {\n}\n}',
     ],
   ])('are refused with %s', (_, text) => {
-    expect(filesOf(text).refused).toHaveLength(1);
+    expect(generateLdirectordFiles(text).refused).toHaveLength(1);
   });
 
   it.each([
@@ -133,27 +160,31 @@ describe('the sections of ldirectord.cf', () => {
     ['quorum 2\nweight 2', 'quorum'],
     ['lb_kind TUN type gre', 'lb_kind'],
   ])('name what they cannot follow: %s', (lines, keyword) => {
-    expect(lost(service(`${lines}\n${server('')}\n${server('', '198.51.100.3 80')}`))).toContain(keyword);
+    expect(
+      listUnsupportedKeywords(
+        buildVirtualServer(`${lines}\n${buildRealServer('')}\n${buildRealServer('', '198.51.100.3 80')}`),
+      ),
+    ).toContain(keyword);
   });
 
   it.each([
-    [page('path /\ndigest 0123456789abcdef0123456789abcdef'), 'digest'],
-    [page('path /\nstatus_code 301'), 'status_code'],
-    [`${page('path /')}\nTCP_CHECK {\n}`, 'TCP_CHECK'],
+    [buildHttpGetCheck('path /\ndigest 0123456789abcdef0123456789abcdef'), 'digest'],
+    [buildHttpGetCheck('path /\nstatus_code 301'), 'status_code'],
+    [`${buildHttpGetCheck('path /')}\nTCP_CHECK {\n}`, 'TCP_CHECK'],
     ['TCP_CHECK {\nbindto 198.51.100.9\n}', 'bindto'],
     ['TCP_CHECK {\ndelay_before_retry 3\n}', 'delay_before_retry'],
     ['MISC_CHECK {\nmisc_path /bin/true\nmisc_dynamic\n}', 'misc_dynamic'],
     ['DNS_CHECK {\ntype SOA\nname example.com\n}', 'DNS_CHECK'],
     ['notify_up /bin/true', 'notify_up'],
-    [page('path "/a#b"'), 'path'],
+    [buildHttpGetCheck('path "/a#b"'), 'path'],
   ])('name what they cannot follow of a server: %j', (check, keyword) => {
-    expect(lost(service(server(check)))).toContain(keyword);
+    expect(listUnsupportedKeywords(buildVirtualServer(buildRealServer(check)))).toContain(keyword);
   });
 });
 
 describe('the outcomes of lines', () => {
-  const translated = (text: string) => {
-    const vip = vrrpInstance({ addresses: ['198.51.100.1/24'] });
+  const translateForLdirectord = (text: string) => {
+    const vip = renderVrrpInstance({ addresses: ['198.51.100.1/24'] });
     const { plan, diagnostics } = translateNodes({ n1: vip + text, n2: vip + text }, { lvs: 'ldirectord' });
     if (!plan) throw new Error(`no plan: ${JSON.stringify(diagnostics)}`);
     const fatesBelow = (block: string) =>
@@ -164,39 +195,47 @@ describe('the outcomes of lines', () => {
   const quorumFile = 'ldirectord-quorum';
 
   it.each([
-    ['a mark', service(`${commands}\n${server('')}`, 'virtual_server fwmark 8'), 0],
+    ['a mark', buildVirtualServer(`${commands}\n${buildRealServer('')}`, 'virtual_server fwmark 8'), 0],
     [
       'a group of marks',
-      `virtual_server_group G {\nfwmark 7\n}\n${service(`${commands}\n${server('')}`, 'virtual_server group G')}`,
+      `virtual_server_group G {\nfwmark 7\n}\n${buildVirtualServer(`${commands}\n${buildRealServer('')}`, 'virtual_server group G')}`,
       0,
     ],
     [
       'a group of both',
-      `virtual_server_group G {\n198.51.100.1 80\nfwmark 7\n}\n${service(`${commands}\n${server('')}`, 'virtual_server group G')}`,
+      `virtual_server_group G {\n198.51.100.1 80\nfwmark 7\n}\n${buildVirtualServer(`${commands}\n${buildRealServer('')}`, 'virtual_server group G')}`,
       1,
     ],
-  ])('do not promise commands for %s', (_, text, told) => {
-    const { plan, fatesBelow } = translated(text);
+  ])('do not promise commands for %s', (_, text, expectedCount) => {
+    const { plan, fatesBelow } = translateForLdirectord(text);
     expect(fatesBelow('quorum_up')).toEqual(['approximate']);
     expect(fatesBelow('quorum_down')).toEqual(['approximate']);
     const own = plan.files.filter(({ node }) => node === 'n1');
     const cf = own.find(({ path }) => path.endsWith('.cf'))?.content ?? '';
-    expect(cf.match(/fallbackcommand/g) ?? []).toHaveLength(told);
-    expect(own.filter(({ path }) => path.endsWith(quorumFile))).toHaveLength(told);
+    expect(cf.match(/fallbackcommand/g) ?? []).toHaveLength(expectedCount);
+    expect(own.filter(({ path }) => path.endsWith(quorumFile))).toHaveLength(expectedCount);
   });
 
   it('are those of the check that is dropped', () => {
     const tls = `SSL_GET {\nurl {\npath /a\ndigest 0123456789abcdef0123456789abcdef\nstatus_code 200\nregex ok\n}\nvirtualhost w.x\nconnect_ip 198.51.100.7\nenable_sni\n}`;
     const misc = 'MISC_CHECK {\nmisc_path /bin/true\nuser nobody\n}';
-    const { fatesBelow } = translated(service(`${server(tls)}\n${server(misc, '198.51.100.3 80')}`));
+    const { fatesBelow } = translateForLdirectord(
+      buildVirtualServer(`${buildRealServer(tls)}\n${buildRealServer(misc, '198.51.100.3 80')}`),
+    );
     expect(fatesBelow('SSL_GET')).toEqual(['approximate']);
     expect(fatesBelow('MISC_CHECK')).toEqual(['approximate']);
   });
 
   it('are of the server that had no check next to others that have one, and of no connection that is tried anyway', () => {
-    const misc = server('MISC_CHECK {\nmisc_path /bin/true\n}');
-    const { fatesBelow } = translated(
-      service([misc, server('', '198.51.100.3 80'), server('TCP_CHECK {\n}', '198.51.100.4 80')].join('\n')),
+    const misc = buildRealServer('MISC_CHECK {\nmisc_path /bin/true\n}');
+    const { fatesBelow } = translateForLdirectord(
+      buildVirtualServer(
+        [
+          misc,
+          buildRealServer('', '198.51.100.3 80'),
+          buildRealServer('TCP_CHECK {\n}', '198.51.100.4 80'),
+        ].join('\n'),
+      ),
     );
     expect(fatesBelow('198.51.100.3 80')).toEqual(['approximate']);
     expect(fatesBelow('TCP_CHECK')).toEqual(['equivalent']);
@@ -205,12 +244,14 @@ describe('the outcomes of lines', () => {
 
   it('are manual for the certificate of checks, and not needed where no check has it', () => {
     const certificate = 'SSL {\npassword geheim\nca /etc/ca\ncertificate /etc/cert\nkey /etc/key\n}\n';
-    const tls = translated(certificate + service(server('SSL_GET {\nurl {\npath /\n}\n}')));
+    const tls = translateForLdirectord(
+      certificate + buildVirtualServer(buildRealServer('SSL_GET {\nurl {\npath /\n}\n}')),
+    );
     const ofTls = tls.plan.fates.filter(({ path }) => /^SSL\b/.test(path));
     expect(new Set(ofTls.map(({ fate }) => fate))).toEqual(new Set(['manual']));
     expect(ofTls).toHaveLength(10);
     expect(tls.diagnostics.some(({ summary }) => /sends no client certificate/.test(summary))).toBe(true);
-    const none = translated(certificate + service(server('')));
+    const none = translateForLdirectord(certificate + buildVirtualServer(buildRealServer('')));
     expect(none.fatesBelow('SSL')).toEqual(['not-needed']);
   });
 });
@@ -218,14 +259,16 @@ describe('the outcomes of lines', () => {
 describe('the scripts for commands', () => {
   const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-ldirectord-'));
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
-  const [base] = understandText(service(server('MISC_CHECK {\nmisc_path /bin/true\n}'))).value.virtualServers;
+  const [base] = parseKeepalivedConf(
+    buildVirtualServer(buildRealServer('MISC_CHECK {\nmisc_path /bin/true\n}')),
+  ).value.virtualServers;
   const recorder = join(folder, 'record');
   writeFileSync(
     recorder,
     `#!/bin/bash\n: >'${folder}/received'\n(($# == 0)) || printf '%s\\0' "$@" >'${folder}/received'\n`,
   );
   chmodSync(recorder, 0o755);
-  const run = (script: string, words: readonly string[]) => {
+  const runBashScript = (script: string, words: readonly string[]) => {
     writeFileSync(join(folder, 'script'), script);
     return spawnSync('bash', [join(folder, 'script'), ...words]).status;
   };
@@ -258,8 +301,8 @@ describe('the scripts for commands', () => {
   it('hand a command its words unchanged, whatever they are', () => {
     if (!base) throw new Error('no virtual server');
     fc.assert(
-      fc.property(words, (given) => {
-        const argv = [recorder, ...given];
+      fc.property(words, (commandArguments) => {
+        const argv = [recorder, ...commandArguments];
         const from = base.directive;
         const servers = base.realServers.map((real) => ({
           ...real,
@@ -271,9 +314,9 @@ describe('the scripts for commands', () => {
           [files.checkScript, ['198.51.100.1', '80', '198.51.100.2', '80']],
           [files.quorumScript, ['start', '198.51.100.1:80', 'tcp']],
         ] as const) {
-          expect(run(script ?? '', call)).toBe(0);
+          expect(runBashScript(script ?? '', call)).toBe(0);
           const received = readFileSync(join(folder, 'received'), 'utf8').split('\0').slice(0, -1);
-          expect(received).toEqual(given);
+          expect(received).toEqual(commandArguments);
         }
       }),
       { numRuns: 10 },
@@ -284,7 +327,7 @@ describe('the scripts for commands', () => {
     if (!base) throw new Error('no virtual server');
     const quorumUp = { argv: ['/bin/false'], from: base.directive };
     const files = buildLdirectordFiles([{ ...base, quorumUp }], []);
-    expect(run(files.checkScript ?? '', ['198.51.100.1', '80', '198.51.100.9', '80'])).toBe(1);
-    expect(run(files.quorumScript ?? '', ['start', '198.51.100.1:80', 'tcp'])).toBe(0);
+    expect(runBashScript(files.checkScript ?? '', ['198.51.100.1', '80', '198.51.100.9', '80'])).toBe(1);
+    expect(runBashScript(files.quorumScript ?? '', ['start', '198.51.100.1:80', 'tcp'])).toBe(0);
   });
 });

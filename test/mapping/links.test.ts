@@ -1,36 +1,36 @@
 import { describe, expect, it } from 'vitest';
 import { emitTarget } from '../../src/emit/target.ts';
 import type { TranslateOptions } from '../../src/translation.ts';
-import { companionOf } from '../companion/companion-of.ts';
-import { planNodes, translateAlone, translateNodes } from '../memory-tree.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
+import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { planNodes, translateNodes, translateSingleFile } from '../memory-tree.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
 
-interface Told {
+interface UnicastSettings {
   readonly source?: string;
   readonly peers?: readonly string[];
 }
 
 /** Builds a vrrp_instance on the interface `eth<id>`. Its VIP is IPv6 if the source or a peer address is IPv6. */
-function instance(id: number, { source, peers = [] }: Told): string {
+function buildUnicastInstance(id: number, { source, peers = [] }: UnicastSettings): string {
   const from = source === undefined ? [] : [`unicast_src_ip ${source}`];
   const to = peers.length === 0 ? [] : ['unicast_peer {', ...peers, '}'];
   const address = [source, ...peers].some((text) => text?.includes(':'))
     ? `2001:db8:${id}::99/64`
     : `203.0.113.${id}/24`;
   const lines = ['priority 100', ...from, ...to];
-  return vrrpInstance({ id, interface: `eth${id}`, lines, addresses: [address] });
+  return renderVrrpInstance({ id, interface: `eth${id}`, lines, addresses: [address] });
 }
 
 const first = { source: '10.0.0.1', peers: ['10.0.0.2'] };
 const second = { source: '192.168.0.1', peers: ['192.168.0.2'] };
 const firstOfOther = { source: '10.0.0.2', peers: ['10.0.0.1'] };
 const secondOfOther = { source: '192.168.0.2', peers: ['192.168.0.1'] };
-const many = Array.from({ length: 10 }, (_, index) => index + 1);
+const oneToTen = Array.from({ length: 10 }, (_, index) => index + 1);
 
 const pairs: Readonly<Record<string, readonly [string, string, readonly (readonly string[])[], number]>> = {
   'in another order on the other node': [
-    instance(1, first) + instance(2, second),
-    instance(2, secondOfOther) + instance(1, firstOfOther),
+    buildUnicastInstance(1, first) + buildUnicastInstance(2, second),
+    buildUnicastInstance(2, secondOfOther) + buildUnicastInstance(1, firstOfOther),
     [
       ['10.0.0.1', '192.168.0.1'],
       ['10.0.0.2', '192.168.0.2'],
@@ -38,8 +38,8 @@ const pairs: Readonly<Record<string, readonly [string, string, readonly (readonl
     0,
   ],
   'where one does not say its own, but the other knows it': [
-    instance(1, first) + instance(2, second),
-    instance(2, secondOfOther) + instance(1, { peers: ['10.0.0.1'] }),
+    buildUnicastInstance(1, first) + buildUnicastInstance(2, second),
+    buildUnicastInstance(2, secondOfOther) + buildUnicastInstance(1, { peers: ['10.0.0.1'] }),
     [
       ['10.0.0.1', '192.168.0.1'],
       ['10.0.0.2', '192.168.0.2'],
@@ -47,8 +47,9 @@ const pairs: Readonly<Record<string, readonly [string, string, readonly (readonl
     0,
   ],
   'of both families': [
-    instance(1, first) + instance(2, { source: 'fd00::1', peers: ['fd00::2'] }),
-    instance(2, { source: 'fd00::2', peers: ['fd00::1'] }) + instance(1, firstOfOther),
+    buildUnicastInstance(1, first) + buildUnicastInstance(2, { source: 'fd00::1', peers: ['fd00::2'] }),
+    buildUnicastInstance(2, { source: 'fd00::2', peers: ['fd00::1'] }) +
+      buildUnicastInstance(1, firstOfOther),
     [
       ['10.0.0.1', 'fd00::1'],
       ['10.0.0.2', 'fd00::2'],
@@ -56,79 +57,92 @@ const pairs: Readonly<Record<string, readonly [string, string, readonly (readonl
     0,
   ],
   'of which only one is known of both nodes': [
-    instance(1, first) + instance(2, { source: '192.168.0.1' }),
-    instance(1, firstOfOther) + instance(2, {}),
+    buildUnicastInstance(1, first) + buildUnicastInstance(2, { source: '192.168.0.1' }),
+    buildUnicastInstance(1, firstOfOther) + buildUnicastInstance(2, {}),
     [['10.0.0.1'], ['10.0.0.2']],
     1,
   ],
   'that neither node says of itself, but each of the other': [
-    instance(1, { peers: ['10.0.0.2'] }),
-    instance(1, { peers: ['10.0.0.1'] }),
+    buildUnicastInstance(1, { peers: ['10.0.0.2'] }),
+    buildUnicastInstance(1, { peers: ['10.0.0.1'] }),
     [['10.0.0.1'], ['10.0.0.2']],
     0,
   ],
   'that are the same on both nodes': [
-    instance(1, { source: '10.0.0.1' }),
-    instance(1, { source: '10.0.0.1' }).replace('100', '90'),
+    buildUnicastInstance(1, { source: '10.0.0.1' }),
+    buildUnicastInstance(1, { source: '10.0.0.1' }).replace('100', '90'),
     [[], []],
     // Expect no KP365 warning, because a different diagnostic reports that both nodes have the same address.
     0,
   ],
   'of which one moves': [
-    instance(1, { source: '10.0.0.1' }),
-    instance(1, { source: '203.0.113.1' }),
+    buildUnicastInstance(1, { source: '10.0.0.1' }),
+    buildUnicastInstance(1, { source: '203.0.113.1' }),
     [[], []],
     1,
   ],
   'of ten networks': [
-    many.map((id) => instance(id, { source: `10.0.${id}.1` })).join(''),
-    many.map((id) => instance(id, { source: `10.0.${id}.2` })).join(''),
-    [1, 2].map((node) => many.slice(0, 8).map((id) => `10.0.${id}.${node}`)),
+    oneToTen.map((id) => buildUnicastInstance(id, { source: `10.0.${id}.1` })).join(''),
+    oneToTen.map((id) => buildUnicastInstance(id, { source: `10.0.${id}.2` })).join(''),
+    [1, 2].map((node) => oneToTen.slice(0, 8).map((id) => `10.0.${id}.${node}`)),
     2,
   ],
 };
 
-function linksOf(lb1: string, lb2: string, options: TranslateOptions = {}) {
+function translateCorosyncLinks(lb1: string, lb2: string, options: TranslateOptions = {}) {
   const { plan, diagnostics } = translateNodes({ lb1, lb2 }, options);
   return { nodes: plan?.nodes.map(({ addresses }) => addresses), diagnostics };
 }
 
-function addressesOf(texts: Readonly<Record<string, string>>) {
+function getCorosyncAddresses(texts: Readonly<Record<string, string>>) {
   return translateNodes(texts).plan?.nodes.map(({ addresses }) => addresses);
 }
 
 describe('the addresses of Corosync’s links', () => {
-  it.each(Object.entries(pairs))('are of one network each: %s', (_, [lb1, lb2, wanted, unused]) => {
-    const { nodes, diagnostics } = linksOf(lb1, lb2);
-    expect(nodes).toEqual(wanted);
-    expect(diagnostics.filter(({ code }) => code === 'KP365')).toHaveLength(unused);
-  });
+  it.each(Object.entries(pairs))(
+    'are of one network each: %s',
+    (_, [lb1, lb2, expectedAddresses, warningCount]) => {
+      const { nodes, diagnostics } = translateCorosyncLinks(lb1, lb2);
+      expect(nodes).toEqual(expectedAddresses);
+      expect(diagnostics.filter(({ code }) => code === 'KP365')).toHaveLength(warningCount);
+    },
+  );
 
   it('are never of a node that is gone: a node without an instance gets none of its peers', () => {
-    const member = (id: number, node: number, others: readonly number[]) =>
-      instance(id, { source: `10.${id}.0.${node}`, peers: others.map((other) => `10.${id}.0.${other}`) });
-    const n1 = member(1, 1, [2, 3]);
-    const n2 = member(1, 2, [1, 3]) + member(2, 2, [3, 9]);
-    const n3 = member(1, 3, [1, 2]) + member(2, 3, [2, 9]);
-    expect(addressesOf({ n1, n2, n3 })).toEqual([['10.1.0.1'], ['10.1.0.2'], ['10.1.0.3']]);
-    expect(addressesOf({ n1, n3 })).toEqual([['10.1.0.1'], ['10.1.0.3']]);
+    const buildInstanceForNode = (id: number, node: number, others: readonly number[]) =>
+      buildUnicastInstance(id, {
+        source: `10.${id}.0.${node}`,
+        peers: others.map((other) => `10.${id}.0.${other}`),
+      });
+    const n1 = buildInstanceForNode(1, 1, [2, 3]);
+    const n2 = buildInstanceForNode(1, 2, [1, 3]) + buildInstanceForNode(2, 2, [3, 9]);
+    const n3 = buildInstanceForNode(1, 3, [1, 2]) + buildInstanceForNode(2, 3, [2, 9]);
+    expect(getCorosyncAddresses({ n1, n2, n3 })).toEqual([['10.1.0.1'], ['10.1.0.2'], ['10.1.0.3']]);
+    expect(getCorosyncAddresses({ n1, n3 })).toEqual([['10.1.0.1'], ['10.1.0.3']]);
   });
 
   it('are of all nodes or of none: a name next to them may be of the other family', () => {
-    const six = (own: number, other: number) =>
-      instance(1, { source: `fd00::${own}`, peers: [`fd00::${other}`] });
-    const four = (own: number, other: number) =>
-      instance(2, { source: `10.0.0.${own}`, peers: [`10.0.0.${other}`] });
-    const texts = { n1: six(1, 3), n2: four(2, 3), n3: six(3, 1) + four(3, 2) };
-    expect(addressesOf(texts)).toEqual([[], [], []]);
+    const buildIpv6Instance = (own: number, other: number) =>
+      buildUnicastInstance(1, { source: `fd00::${own}`, peers: [`fd00::${other}`] });
+    const buildIpv4Instance = (own: number, other: number) =>
+      buildUnicastInstance(2, { source: `10.0.0.${own}`, peers: [`10.0.0.${other}`] });
+    const texts = {
+      n1: buildIpv6Instance(1, 3),
+      n2: buildIpv4Instance(2, 3),
+      n3: buildIpv6Instance(3, 1) + buildIpv4Instance(3, 2),
+    };
+    expect(getCorosyncAddresses(texts)).toEqual([[], [], []]);
     const { plan, diagnostics } = translateNodes(texts);
     expect(diagnostics.filter(({ code }) => code === 'KP365')).toHaveLength(2);
     expect(plan?.commands.flatMap(({ argv }) => argv).filter((word) => word.startsWith('addr='))).toEqual([]);
   });
 
   it('go by names where kp2pcm.yaml has those of some nodes only, in each form', () => {
-    const companion = companionOf('nodes:\n  lb1:\n    addresses: [10.0.0.1]\n');
-    const { plan, diagnostics } = planNodes({ lb1: instance(1, {}), lb2: instance(1, {}) }, { companion });
+    const companion = parseKp2pcmYaml('nodes:\n  lb1:\n    addresses: [10.0.0.1]\n');
+    const { plan, diagnostics } = planNodes(
+      { lb1: buildUnicastInstance(1, {}), lb2: buildUnicastInstance(1, {}) },
+      { companion },
+    );
     expect(plan.commands.flatMap(({ argv }) => argv)).not.toContain('addr=10.0.0.1');
     expect(emitTarget(plan, 'ha_cluster.yml').value).not.toContain('10.0.0.1');
     expect(diagnostics.map(({ summary }) => summary)).toContain(
@@ -137,7 +151,7 @@ describe('the addresses of Corosync’s links', () => {
   });
 
   it('of one file are one for each of its networks', () => {
-    const { plan } = translateAlone(instance(1, first) + instance(2, second));
+    const { plan } = translateSingleFile(buildUnicastInstance(1, first) + buildUnicastInstance(2, second));
     expect(plan?.nodes.map(({ addresses }) => addresses)).toEqual([
       ['10.0.0.1', '192.168.0.1'],
       ['10.0.0.2', '192.168.0.2'],
@@ -150,8 +164,8 @@ describe('the addresses of Corosync’s links', () => {
     ['KP446', '10.0.0.1', 'fd00::2', 'are not both IPv4 or both IPv6'],
     [
       'KP446',
-      many.map((id) => `10.0.${id}.1`).join(', '),
-      many.map((id) => `10.0.${id}.2`).join(', '),
+      oneToTen.map((id) => `10.0.${id}.1`).join(', '),
+      oneToTen.map((id) => `10.0.${id}.2`).join(', '),
       'more than 8',
     ],
     [
@@ -170,12 +184,16 @@ describe('the addresses of Corosync’s links', () => {
     ['KP463', '203.0.113.1', '10.0.0.2', '203.0.113.1 is a VIP'],
     ['KP464', '10.7.0.2', '10.0.0.2', '10.7.0.2 is given for lb1, but lb2 sends its adverts from it'],
   ])('are checked in kp2pcm.yaml: %s, %s and %s', (code, lb1, lb2, summary) => {
-    const companion = companionOf(
+    const companion = parseKp2pcmYaml(
       `nodes:\n  lb1:\n    addresses: [${lb1}]\n  lb2:\n    addresses: [${lb2}]\n`,
     );
-    const { diagnostics } = linksOf(instance(1, {}), instance(1, { source: '10.7.0.2' }), {
-      companion,
-    });
+    const { diagnostics } = translateCorosyncLinks(
+      buildUnicastInstance(1, {}),
+      buildUnicastInstance(1, { source: '10.7.0.2' }),
+      {
+        companion,
+      },
+    );
     const found = diagnostics.filter((diagnostic) => diagnostic.code === code);
     expect(found[0]?.summary).toContain(summary);
     expect(found[0]?.at).toBeDefined();

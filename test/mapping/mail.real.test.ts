@@ -4,25 +4,34 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { requireTool } from '../require-tool.ts';
-import { elementsOf, parseXml } from '../xml.ts';
+import { findElementsByName, parseXml } from '../xml.ts';
 
 it.skipIf(!['pcs', 'cibadmin'].every(requireTool))(
   'recipients of mail are kept by the tools or not as the reasons say',
   () => {
     const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-recipients-'));
     const file = join(folder, 'cib.xml');
-    const run = (...words: readonly string[]) =>
+    const runCommand = (...words: readonly string[]) =>
       spawnSync(words[0] ?? '', words.slice(1), { encoding: 'utf8' });
-    writeFileSync(file, run('cibadmin', '--empty').stdout);
-    run('pcs', '-f', file, 'alert', 'create', 'path=/bin/true', 'id=mail');
-    const kept = (address: string) => {
-      const { status } = run('pcs', '-f', file, 'alert', 'recipient', 'add', 'mail', `value=${address}`);
-      const recipients = elementsOf(parseXml(readFileSync(file, 'utf8')), 'recipient');
+    writeFileSync(file, runCommand('cibadmin', '--empty').stdout);
+    runCommand('pcs', '-f', file, 'alert', 'create', 'path=/bin/true', 'id=mail');
+    const canPcsStoreRecipient = (address: string) => {
+      const { status } = runCommand(
+        'pcs',
+        '-f',
+        file,
+        'alert',
+        'recipient',
+        'add',
+        'mail',
+        `value=${address}`,
+      );
+      const recipients = findElementsByName(parseXml(readFileSync(file, 'utf8')), 'recipient');
       return status === 0 && recipients.some(({ attributes }) => attributes['value'] === address);
     };
     const addresses = ['ops@x.com', 'Ops Team <ops@x.com>', 'a@x.com,b@x.com', 'käse@x.com'];
-    expect(addresses.filter((address) => !kept(address))).toEqual([]);
-    expect(["o'brien@x.com", 'kä&se@x.com'].filter(kept)).toEqual([]);
+    expect(addresses.filter((address) => !canPcsStoreRecipient(address))).toEqual([]);
+    expect(["o'brien@x.com", 'kä&se@x.com'].filter(canPcsStoreRecipient)).toEqual([]);
     rmSync(folder, { recursive: true, force: true });
   },
   60_000,

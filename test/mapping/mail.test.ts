@@ -1,32 +1,35 @@
 import { describe, expect, it } from 'vitest';
 import type { Plan } from '../../src/plan/plan.ts';
-import { codesOf, planNodes, translateAlone, translateNodes } from '../memory-tree.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
+import { listDiagnosticCodes, planNodes, translateNodes, translateSingleFile } from '../memory-tree.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
 
-interface Parts {
+interface MailSettings {
   readonly to?: readonly string[];
   readonly globals?: string;
   readonly alert?: string;
   readonly priority?: number;
 }
 
-function node({
+function buildConfigWithMail({
   to = ['ops@x.com'],
   globals = '',
   alert = 'smtp_alert',
   priority = 100,
-}: Parts = {}): string {
+}: MailSettings = {}): string {
   const mail = `notification_email {\n${to.join('\n')}\n}\nsmtp_server 192.0.2.25\n${globals}`;
-  return `global_defs {\n${mail}\n}\n${vrrpInstance({ priority, lines: alert })}`;
+  return `global_defs {\n${mail}\n}\n${renderVrrpInstance({ priority, lines: alert })}`;
 }
 
-function translated(first: Parts, second: Parts) {
-  const translation = planNodes({ n1: node({ priority: 150, ...first }), n2: node(second) });
-  return { plan: translation.plan, codes: codesOf(translation) };
+function translateMailSettings(first: MailSettings, second: MailSettings) {
+  const translation = planNodes({
+    n1: buildConfigWithMail({ priority: 150, ...first }),
+    n2: buildConfigWithMail(second),
+  });
+  return { plan: translation.plan, codes: listDiagnosticCodes(translation) };
 }
 
 /** Lists the outcomes of all mail-related directives, each in the form `n1 smtp_server: manual`. */
-function mailFates({ fates }: Plan): string[] {
+function listMailOutcomes({ fates }: Plan): string[] {
   return fates
     .filter(({ path }) => /smtp|notification_email|no_email_faults|router_id$/.test(path))
     .filter(({ path }) => !/virtual_router_id/.test(path))
@@ -37,10 +40,10 @@ describe('recipients of mail', () => {
   it.each(["o'brien@x.com", 'müller@x.com', 'a@x.com;b@y', '"Ops <ops@x.com>"'])(
     'are not said to be kept where the only one, %s, cannot be',
     (address) => {
-      const { plan, codes } = translated({ to: [address] }, { to: [address] });
+      const { plan, codes } = translateMailSettings({ to: [address] }, { to: [address] });
       expect(plan.alerts).toEqual([]);
       expect(codes).toContain('KP326');
-      expect(new Set(mailFates(plan).map((fate) => fate.split(': ')[1]))).toEqual(new Set(['manual']));
+      expect(new Set(listMailOutcomes(plan).map((fate) => fate.split(': ')[1]))).toEqual(new Set(['manual']));
     },
   );
 
@@ -51,18 +54,21 @@ describe('recipients of mail', () => {
     ['a@x.com,b@x.com', 'not a single plain address'],
     ['käse@x.com', 'not a single plain address'],
   ])('are left out for what is so: %s', (address, why) => {
-    const { plan } = translated({ to: [address] }, { to: [address] });
-    const { diagnostics } = translateNodes({ n1: node({ to: [address] }), n2: node() });
+    const { plan } = translateMailSettings({ to: [address] }, { to: [address] });
+    const { diagnostics } = translateNodes({
+      n1: buildConfigWithMail({ to: [address] }),
+      n2: buildConfigWithMail(),
+    });
     expect(diagnostics.find(({ code }) => code === 'KP326')?.detail).toContain(why);
     expect(plan.alerts).toEqual([]);
-    const both = translated({ to: [address, 'ops@x.com'] }, { to: [address, 'ops@x.com'] });
+    const both = translateMailSettings({ to: [address, 'ops@x.com'] }, { to: [address, 'ops@x.com'] });
     const reasons = both.plan.fates.filter(({ fate }) => fate === 'manual').map(({ reason }) => reason);
     expect(reasons.join()).toContain(why);
   });
 
   it('have each an outcome of its own', () => {
     const to = ['ops@x.com', "o'brien@x.com"];
-    const { plan, codes } = translated({ to }, { to });
+    const { plan, codes } = translateMailSettings({ to }, { to });
     expect(plan.alerts[0]?.recipients.map(({ value }) => value)).toEqual(['ops@x.com']);
     expect(codes.filter((code) => code === 'KP326')).toHaveLength(1);
     const fates = plan.fates.filter(({ path }) => path.includes('notification_email'));
@@ -71,14 +77,14 @@ describe('recipients of mail', () => {
   });
 
   it('are those of each node', () => {
-    const { plan } = translated({ to: ['a@x.com', 'b@x.com'] }, { to: ['b@x.com', 'c@x.com'] });
+    const { plan } = translateMailSettings({ to: ['a@x.com', 'b@x.com'] }, { to: ['b@x.com', 'c@x.com'] });
     expect(plan.alerts[0]?.options['spared']).toBe('n1 c@x.com n2 a@x.com');
   });
 });
 
 describe('what differs between nodes', () => {
   it('is in the alert under the names of the nodes', () => {
-    const { plan, codes } = translated(
+    const { plan, codes } = translateMailSettings(
       { globals: 'notification_email_from ka@lb1.x\nsmtp_helo_name lb1.x\nno_email_faults' },
       { globals: 'notification_email_from ka@lb2.x\nsmtp_server 192.0.2.26 2525' },
     );
@@ -97,21 +103,24 @@ describe('what differs between nodes', () => {
   });
 
   it('is silence, where a node asks for no mail', () => {
-    const { plan } = translated({}, { alert: '' });
+    const { plan } = translateMailSettings({}, { alert: '' });
     expect(plan.alerts[0]?.options['silent']).toBe('n2 INSTANCE VI_1');
   });
 
   it('is lost on a node without a sure name, and said to be', () => {
-    const translation = translateAlone(node({ globals: 'router_id other' }));
-    expect(codesOf(translation)).toContain('KP333');
+    const translation = translateSingleFile(buildConfigWithMail({ globals: 'router_id other' }));
+    expect(listDiagnosticCodes(translation)).toContain('KP333');
     const fates = translation.plan?.fates.filter(({ path }) => path.endsWith('router_id'));
     expect(fates?.map(({ fate }) => fate)).toContain('approximate');
   });
 });
 
 it('sends none about an instance without addresses, and says so', () => {
-  const bare = vrrpInstance({ id: 2, lines: 'smtp_alert', addresses: [] });
-  const { plan, codes } = translated({ alert: '', globals: `}\n${bare}global_defs {` }, { alert: '' });
+  const bare = renderVrrpInstance({ id: 2, lines: 'smtp_alert', addresses: [] });
+  const { plan, codes } = translateMailSettings(
+    { alert: '', globals: `}\n${bare}global_defs {` },
+    { alert: '' },
+  );
   expect(plan.alerts).toEqual([]);
   expect(codes).toContain('KP334');
   const fates = plan.fates.filter(
@@ -125,7 +134,7 @@ it.each([
   ['smtp_alert false', '', ['ops@x.com'], 'No instance has smtp_alert'],
   ['smtp_alert', '', [], 'has no recipient'],
 ])('is not sent with %s in the instance and "%s" before: %j', (alert, globals, to, reason) => {
-  const { plan } = translated({ alert, globals, to }, { alert, globals, to });
+  const { plan } = translateMailSettings({ alert, globals, to }, { alert, globals, to });
   expect(plan.alerts).toEqual([]);
   const words = plan.fates.filter(({ path }) => path.includes('notification_email'));
   expect(words.length).toBeGreaterThan(0);

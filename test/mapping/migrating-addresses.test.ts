@@ -1,24 +1,24 @@
 import { describe, expect, it } from 'vitest';
 import type { Plan } from '../../src/plan/plan.ts';
-import { companionOf } from '../companion/companion-of.ts';
+import { parseKp2pcmYaml } from '../companion/companion-of.ts';
 import { planNodes } from '../memory-tree.ts';
-import { vrrpInstance, vrrpPair } from '../vrrp-instance.ts';
+import { renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
 
-const addressesOf = (plan: Plan) =>
+const listVipResources = (plan: Plan) =>
   plan.resources.flatMap((resource) =>
     resource.kind === 'primitive' && resource.attributes['ip'] !== undefined
       ? [{ ...resource, ip: resource.attributes['ip'] }]
       : [],
   );
-const migrating = ({ resources }: Plan) =>
+const listLiveMigratingIds = ({ resources }: Plan) =>
   resources.filter(({ meta }) => meta['allow-migrate'] === 'true').map(({ id }) => id);
-const membersIn = ({ resources }: Plan) =>
+const listGroupMembers = ({ resources }: Plan) =>
   resources.flatMap((resource) => (resource.kind === 'group' ? [resource.members] : []));
 
 describe('the addresses of an instance', () => {
   it('are in a group of its name, monitored, and migrate', () => {
-    const { plan } = planNodes(vrrpPair({ addresses: ['10.0.0.5/24', '10.0.0.6'] }));
-    expect(addressesOf(plan)).toMatchObject([
+    const { plan } = planNodes(renderVrrpPair({ addresses: ['10.0.0.5/24', '10.0.0.6'] }));
+    expect(listVipResources(plan)).toMatchObject([
       {
         attributes: { ip: '10.0.0.5/24 10.0.0.6/32', nic: 'eth0' },
         operations: [{ name: 'monitor', options: { interval: '30s', timeout: '20s' } }],
@@ -33,15 +33,15 @@ describe('the addresses of an instance', () => {
   it('share one resource, however many they are, on whatever interface and with a label', () => {
     const many = Array.from({ length: 30 }, (_, index) => `10.0.0.${index + 10}/24`);
     const addresses = ['10.0.0.5/24 label eth0:web', ...many, '10.9.0.1/16 dev eth1'];
-    const { plan } = planNodes(vrrpPair({ addresses }));
-    expect(addressesOf(plan)).toMatchObject([
+    const { plan } = planNodes(renderVrrpPair({ addresses }));
+    expect(listVipResources(plan)).toMatchObject([
       {
         id: 'ip-VI_1',
         agent: 'ocf:kp2pcm:vip',
         ip: ['10.0.0.5/24%eth0:web', ...many.map((each) => `${each}%eth0`), '10.9.0.1/16%eth1'].join(' '),
       },
     ]);
-    expect(membersIn(plan)).toEqual([['ip-VI_1']]);
+    expect(listGroupMembers(plan)).toEqual([['ip-VI_1']]);
     expect(plan.instances[0]?.addresses.map(({ resource }) => resource)).toEqual(
       addresses.map(() => 'ip-VI_1'),
     );
@@ -62,28 +62,31 @@ describe('the addresses of an instance', () => {
       'fd00::6 peer FD00:0::7': ['exact', { peer: 'fd00::7', preferred_lft: '0', nodad: 'true' }],
     };
     const lines = ['virtual_ipaddress_excluded {', ...Object.keys(entries), '}'];
-    const { plan } = planNodes(vrrpPair({ lines }));
-    const [shared, ...others] = addressesOf(plan);
+    const { plan } = planNodes(renderVrrpPair({ lines }));
+    const [shared, ...others] = listVipResources(plan);
     expect(shared).toMatchObject({ id: 'ip-VI_1', ip: '192.0.2.1/24' });
     expect(others.map(({ ip }) => ip)).toEqual(
       Object.keys(entries).map((entry) => entry.replace(/[ /].*/, '')),
     );
-    for (const [index, [entry, [fate, own, left]]] of Object.entries(entries).entries()) {
+    for (const [index, [entry, [fate, expectedAttributes, absentAttribute]]] of Object.entries(
+      entries,
+    ).entries()) {
       const fates = plan.fates.filter(({ path }) => path.includes(`/${entry.split(' ')[0]}`));
       expect([entry, ...fates.map((found) => found.fate)]).toEqual([entry, fate, fate]);
-      expect(others[index]).toMatchObject({ agent: 'ocf:kp2pcm:vip', attributes: own });
-      if (left !== undefined) expect(others[index]?.attributes).not.toHaveProperty(left);
+      expect(others[index]).toMatchObject({ agent: 'ocf:kp2pcm:vip', attributes: expectedAttributes });
+      if (absentAttribute !== undefined)
+        expect(others[index]?.attributes).not.toHaveProperty(absentAttribute);
     }
     expect(plan.files.map(({ path }) => path.split('/').at(-1))).toEqual(['vip', 'track', 'watcher.py']);
   });
 
   it('share one for each way of announcing them', () => {
     const instances = [1, 2, 3].map((id) =>
-      vrrpInstance({ id, ...(id === 2 && { lines: 'garp_master_repeat 9' }) }),
+      renderVrrpInstance({ id, ...(id === 2 && { lines: 'garp_master_repeat 9' }) }),
     );
     const text = `${instances.join('')}vrrp_sync_group G {\ngroup {\nVI_1\nVI_2\nVI_3\n}\n}\n`;
     const { plan } = planNodes({ lb1: text, lb2: text });
-    expect(addressesOf(plan).map(({ id, attributes }) => [id, attributes])).toEqual([
+    expect(listVipResources(plan).map(({ id, attributes }) => [id, attributes])).toEqual([
       ['ip-G', { ip: '192.0.2.1/24 192.0.2.3/24', nic: 'eth0' }],
       ['ip-G-2', { ip: '192.0.2.2/24', nic: 'eth0', arp_count: '9' }],
     ]);
@@ -92,35 +95,41 @@ describe('the addresses of an instance', () => {
 
 describe('what migrates', () => {
   const routes = ['virtual_routes {', '10.1.0.0/16 via 192.0.2.9 dev eth0', '}'];
-  const excluded = (...entries: readonly string[]) => ['virtual_ipaddress_excluded {', ...entries, '}'];
+  const buildExcludedVipsBlock = (...entries: readonly string[]) => [
+    'virtual_ipaddress_excluded {',
+    ...entries,
+    '}',
+  ];
 
   it('is each address, with the routes behind them', () => {
     const { plan } = planNodes(
-      vrrpPair({ lines: [...excluded('fd00::1/64', '10.0.0.3/24 scope link'), ...routes] }),
+      renderVrrpPair({
+        lines: [...buildExcludedVipsBlock('fd00::1/64', '10.0.0.3/24 scope link'), ...routes],
+      }),
     );
     expect(plan.resources.find(({ id }) => id === 'route-10.1.0.0-16')).toMatchObject({
       agent: 'ocf:kp2pcm:ip-route',
     });
-    expect(membersIn(plan)).toEqual([['ip-VI_1', 'vip-10.0.0.3', 'route-10.1.0.0-16']]);
-    expect(migrating(plan)).toEqual(membersIn(plan).flat());
+    expect(listGroupMembers(plan)).toEqual([['ip-VI_1', 'vip-10.0.0.3', 'route-10.1.0.0-16']]);
+    expect(listLiveMigratingIds(plan)).toEqual(listGroupMembers(plan).flat());
   });
 
   it('is no address for which the kernel would look on the old node, and nothing behind it', () => {
     const lines = [
-      ...excluded('10.0.0.3/24 scope link', 'fd00::1/64 -nodad', '10.0.0.4/24 scope link'),
+      ...buildExcludedVipsBlock('10.0.0.3/24 scope link', 'fd00::1/64 -nodad', '10.0.0.4/24 scope link'),
       ...routes,
     ];
-    const { plan } = planNodes(vrrpPair({ lines }));
-    expect(membersIn(plan)).toEqual([
+    const { plan } = planNodes(renderVrrpPair({ lines }));
+    expect(listGroupMembers(plan)).toEqual([
       ['ip-VI_1', 'vip-10.0.0.3', 'vip-fd00-1', 'vip-10.0.0.4', 'route-10.1.0.0-16'],
     ]);
-    expect(migrating(plan)).toEqual(['ip-VI_1', 'vip-10.0.0.3']);
+    expect(listLiveMigratingIds(plan)).toEqual(['ip-VI_1', 'vip-10.0.0.3']);
   });
 
   it('is an interface with a virtual MAC address, with the addresses on it', () => {
-    const { plan } = planNodes(vrrpPair({ lines: 'use_vmac' }), { vmac: 'macvlan' });
-    expect(membersIn(plan)).toEqual([['vmac-vrrp.1', 'ip-VI_1']]);
-    expect(migrating(plan)).toEqual(['vmac-vrrp.1', 'ip-VI_1']);
+    const { plan } = planNodes(renderVrrpPair({ lines: 'use_vmac' }), { vmac: 'macvlan' });
+    expect(listGroupMembers(plan)).toEqual([['vmac-vrrp.1', 'ip-VI_1']]);
+    expect(listLiveMigratingIds(plan)).toEqual(['vmac-vrrp.1', 'ip-VI_1']);
   });
 
   it('is no service, nor what runs behind it', () => {
@@ -129,25 +138,25 @@ describe('what migrates', () => {
       'notify_backup "systemctl stop squid"',
       ...routes,
     ];
-    const { plan } = planNodes(vrrpPair({ lines }), { manageServices: true });
-    const [members = []] = membersIn(plan);
+    const { plan } = planNodes(renderVrrpPair({ lines }), { manageServices: true });
+    const [members = []] = listGroupMembers(plan);
     expect(members).toContain('squid');
-    expect(migrating(plan)).toEqual(members.slice(0, members.indexOf('squid')));
-    expect(migrating(plan)).toContain('ip-VI_1');
+    expect(listLiveMigratingIds(plan)).toEqual(members.slice(0, members.indexOf('squid')));
+    expect(listLiveMigratingIds(plan)).toContain('ip-VI_1');
   });
 
   it('is nothing where the addresses follow a resource of the cluster', () => {
-    const companion = companionOf('instances:\n  VI_1:\n    follows: db-clone\n');
-    const { plan } = planNodes(vrrpPair({ lines: routes }), { companion });
-    expect(membersIn(plan).flat()).toContain('ip-VI_1');
-    expect(migrating(plan)).toEqual([]);
+    const companion = parseKp2pcmYaml('instances:\n  VI_1:\n    follows: db-clone\n');
+    const { plan } = planNodes(renderVrrpPair({ lines: routes }), { companion });
+    expect(listGroupMembers(plan).flat()).toContain('ip-VI_1');
+    expect(listLiveMigratingIds(plan)).toEqual([]);
   });
 
   it.each(['single', 'list'] as const)('is nothing with --addresses %s', (addresses) => {
-    const { plan } = planNodes(vrrpPair({ lines: routes }), { addresses });
+    const { plan } = planNodes(renderVrrpPair({ lines: routes }), { addresses });
     expect(plan.resources.find(({ id }) => id === 'route-10.1.0.0-16')).toMatchObject({
       agent: 'ocf:heartbeat:Route',
     });
-    expect(migrating(plan)).toEqual([]);
+    expect(listLiveMigratingIds(plan)).toEqual([]);
   });
 });

@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, inject, it } from 'vitest';
 import { renderCibXml } from '../../src/emit/cib.ts';
-import { getPlanResourceIndex } from '../../src/plan/contents.ts';
+import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import type { Plan, Primitive } from '../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../src/translation.ts';
 import { planNodes } from '../memory-tree.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
-import { type InstanceText, vrrpInstance } from '../vrrp-instance.ts';
-import { elementsOf, parseXml } from '../xml.ts';
+import { type InstanceOptions, renderVrrpInstance } from '../vrrp-instance.ts';
+import { findElementsByName, parseXml } from '../xml.ts';
 
 const ready =
   ['crm_simulate', 'unshare', 'ip'].every(requireTool) && requireRoot('only root makes network namespaces');
@@ -20,17 +20,20 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 /**
  * Returns the parameters that Pacemaker passes to each resource's probe (initial monitor) on a node, by resource ID.
  */
-function probesOn(plan: Plan, node: string): Map<string | undefined, Record<string, string | undefined>> {
+function simulateProbeParameters(
+  plan: Plan,
+  node: string,
+): Map<string | undefined, Record<string, string | undefined>> {
   const [file, graph] = [join(folder, 'cib.xml'), join(folder, 'graph.xml')];
   writeFileSync(file, renderCibXml(plan));
   execFileSync('crm_simulate', ['-x', file, '-S', '-u', node, '-G', graph]);
-  const probes = elementsOf(parseXml(readFileSync(graph, 'utf8')), 'action_set')
-    .flatMap((set) => elementsOf(set, 'rsc_op'))
+  const probes = findElementsByName(parseXml(readFileSync(graph, 'utf8')), 'action_set')
+    .flatMap((set) => findElementsByName(set, 'rsc_op'))
     .filter(({ attributes }) => attributes['operation_key']?.endsWith('_monitor_0'));
   return new Map(
     probes.map((probe) => [
-      elementsOf(probe, 'primitive')[0]?.attributes['id'],
-      elementsOf(probe, 'attributes')[0]?.attributes ?? {},
+      findElementsByName(probe, 'primitive')[0]?.attributes['id'],
+      findElementsByName(probe, 'attributes')[0]?.attributes ?? {},
     ]),
   );
 }
@@ -55,20 +58,22 @@ function runProbe({ id, agent }: Primitive, parameters: Record<string, string | 
 const notRunning = 7;
 
 describe.skipIf(!ready)('where nodes have different interface names, a node without a rule', () => {
-  it.each<[string, InstanceText, TranslateOptions]>([
+  it.each<[string, InstanceOptions, TranslateOptions]>([
     ['IPaddr2', { addresses: ['192.0.2.1/24'] }, { agents: 'standard' }],
     ['IPaddr2 with a link-local address', { addresses: ['fe80::1/64'] }, { agents: 'standard' }],
     ['a list of VIPs', { addresses: ['192.0.2.1/24', '192.0.2.2/24'] }, { agents: 'fast' }],
     ['a VIP with a peer', { addresses: ['192.0.2.1 peer 192.0.2.9'] }, { agents: 'standard' }],
     ['a virtual MAC address', { lines: 'use_vmac' }, { agents: 'standard', vmac: 'macvlan' }],
   ])('finds the resource stopped: %s', (_, instance, options) => {
-    const lb1 = vrrpInstance({ ...instance, interface: 'bond0', priority: 150 });
-    const lb2 = vrrpInstance({ ...instance, interface: 'enp2s0' });
+    const lb1 = renderVrrpInstance({ ...instance, interface: 'bond0', priority: 150 });
+    const lb2 = renderVrrpInstance({ ...instance, interface: 'enp2s0' });
     const { plan } = planNodes({ lb1, lb2, spare: 'global_defs {\nrouter_id spare\n}\n' }, options);
-    const byRule = getPlanResourceIndex(plan).primitives.filter(({ attributesOnNodes }) => attributesOnNodes);
-    expect(byRule).toHaveLength(1);
-    const [onSpare, onLb2] = [probesOn(plan, 'spare'), probesOn(plan, 'lb2')];
-    for (const resource of byRule) {
+    const perNodeResources = getResourceLookupTables(plan).primitives.filter(
+      ({ attributesOnNodes }) => attributesOnNodes,
+    );
+    expect(perNodeResources).toHaveLength(1);
+    const [onSpare, onLb2] = [simulateProbeParameters(plan, 'spare'), simulateProbeParameters(plan, 'lb2')];
+    for (const resource of perNodeResources) {
       const parameters = onSpare.get(resource.id) ?? {};
       expect(runProbe(resource, parameters)).toBe(notRunning);
       // Check that lb2 gets its own interface name from its rule, not the default value.

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
 import { translate } from '../../src/translate.ts';
-import { translatedCases, translationInput } from '../fixtures.ts';
+import { buildTranslateInputForFixture, translatedCases } from '../fixtures.ts';
 
 // This test guards against a cycle of order constraints. If the VIP and the clone wait for each other, Pacemaker 2.1.5
 // reports "An invalid transition was produced" when the VIP moves.
 it('a VIP of the fast profile does not wait for a clone that starts after its group', () => {
   const [fixture] = translatedCases.filter(({ name }) => name === 'companion/web-clones');
   if (!fixture) throw new Error('The fixture is missing.');
-  const input = translationInput(fixture);
+  const input = buildTranslateInputForFixture(fixture);
   const { plan } = translate({ ...input, options: { ...input.options, agents: 'fast' } });
   const starts = plan?.orders.filter(({ secondAction }) => secondAction !== 'stop');
   expect(starts?.map(({ first, second }) => `${first}, then ${second}`)).toEqual([

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { translateNodes } from '../memory-tree.ts';
-import { vrrpPair } from '../vrrp-instance.ts';
+import { renderVrrpPair } from '../vrrp-instance.ts';
 
-function dropIn(globals: string): { readonly lines: string[]; readonly fates: string[] } {
-  const { lb1, lb2 } = vrrpPair();
+function generatePacemakerDropIn(globals: string): { readonly lines: string[]; readonly fates: string[] } {
+  const { lb1, lb2 } = renderVrrpPair();
   const texts = { lb1: `global_defs {\n${globals}\n}\n${lb1}`, lb2 };
   const { plan } = translateNodes(texts, { keepalived: '2.4.3' });
   const file = plan?.files.find(({ path }) => path.startsWith('/etc/systemd/system/pacemaker.service.d/'));
@@ -19,7 +19,7 @@ function dropIn(globals: string): { readonly lines: string[]; readonly fates: st
 describe("what pacemaker's unit does at its start", () => {
   it('waits as long as Keepalived kept out of elections, after the script', () => {
     expect(
-      dropIn(
+      generatePacemakerDropIn(
         ' startup_script "/usr/local/bin/before a"\n startup_script_timeout 5\n vrrp_startup_delay 40.5',
       ),
     ).toEqual({
@@ -35,28 +35,32 @@ describe("what pacemaker's unit does at its start", () => {
   });
 
   it('is one file where all nodes say the same', () => {
-    const { plan } = translateNodes(vrrpPair({ before: 'global_defs {\nvrrp_startup_delay 5\n}\n' }));
+    const { plan } = translateNodes(renderVrrpPair({ before: 'global_defs {\nvrrp_startup_delay 5\n}\n' }));
     const files = plan?.files.filter(({ path }) => path.includes('pacemaker.service.d')) ?? [];
     expect(files.map(({ node }) => node)).toEqual([undefined]);
   });
 
   it('needs nothing where nothing is waited for', () => {
-    expect(dropIn(' vrrp_startup_delay 0')).toMatchObject({ lines: [] });
+    expect(generatePacemakerDropIn(' vrrp_startup_delay 0')).toMatchObject({ lines: [] });
   });
 
   it('counts from the boot where that is meant', () => {
     const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-unit-'));
     const uptime = join(folder, 'uptime');
     writeFileSync(uptime, '100.25 300.10\n');
-    const wait = (afterBootSeconds: number) => {
-      const { lines } = dropIn(` vrrp_delay_after_boot ${afterBootSeconds}`);
+    const simulateWaitAfterBoot = (afterBootSeconds: number) => {
+      const { lines } = generatePacemakerDropIn(` vrrp_delay_after_boot ${afterBootSeconds}`);
       const [, quoted = ''] = /^ExecStartPre=\/bin\/sh -c "(.*)"$/m.exec(lines.join('\n')) ?? [];
       // Undo the escapes of the unit file, as systemd does before it runs the command.
       const script = quoted.replaceAll('%%', '%').replaceAll('$$', '$').replaceAll(/\\(.)/g, '$1');
-      const played = script.replace('/proc/uptime', uptime).replace('/usr/bin/sleep', 'echo');
-      return execFileSync('sh', ['-c', played], { encoding: 'utf8' });
+      const stubbedScript = script.replace('/proc/uptime', uptime).replace('/usr/bin/sleep', 'echo');
+      return execFileSync('sh', ['-c', stubbedScript], { encoding: 'utf8' });
     };
-    expect([wait(100), wait(101), wait(130)]).toEqual(['', '1\n', '30\n']);
+    expect([simulateWaitAfterBoot(100), simulateWaitAfterBoot(101), simulateWaitAfterBoot(130)]).toEqual([
+      '',
+      '1\n',
+      '30\n',
+    ]);
     rmSync(folder, { recursive: true });
   });
 });

@@ -3,34 +3,34 @@ import { translateNodes } from '../memory-tree.ts';
 
 const globals =
   'global_defs {\nvrrp_garp_interval 0.1\nvrrp_garp_master_delay 10\n}\nlinkbeat_use_polling\ninterface_up_down_delays {\nens3 2\n}\n';
-const instance = (name: string, id: number, priority: number) =>
+const buildInstanceBlock = (name: string, id: number, priority: number) =>
   `vrrp_instance ${name} {\ninterface ens3\nvirtual_router_id ${id}\npriority ${priority}\ngarp_master_delay 10\nvirtual_ipaddress {\n198.51.100.${id}/24\n}\n}\n`;
 
 it('commands of the report name resources and interfaces of the plan', () => {
-  const virtual = (priority: number) =>
-    instance('B', 12, priority).replace('{', '{\nuse_vmac\ngarp_extra_if 10');
+  const buildVmacInstance = (priority: number) =>
+    buildInstanceBlock('B', 12, priority).replace('{', '{\nuse_vmac\ngarp_extra_if 10');
   const nodes = {
-    n1: globals + instance('A', 11, 150) + virtual(150),
-    n2: globals + instance('A', 11, 100) + virtual(100),
+    n1: globals + buildInstanceBlock('A', 11, 150) + buildVmacInstance(150),
+    n2: globals + buildInstanceBlock('A', 11, 100) + buildVmacInstance(100),
   };
   const { plan } = translateNodes(nodes, { vmac: 'macvlan' });
-  const known = new Set(plan?.resources.map(({ id }) => id));
+  const resourceIds = new Set(plan?.resources.map(({ id }) => id));
   const texts = plan?.fates.map(({ reason, wayOut = '' }) => `${reason} ${wayOut}`).join('\n') ?? '';
-  const updated = [...texts.matchAll(/`pcs resource update (\S+)/g)].map(([, id = '']) => id);
-  expect(new Set(updated).size).toBeGreaterThan(1);
-  expect(updated.filter((id) => !known.has(id))).toEqual([]);
+  const updatedIds = [...texts.matchAll(/`pcs resource update (\S+)/g)].map(([, id = '']) => id);
+  expect(new Set(updatedIds).size).toBeGreaterThan(1);
+  expect(updatedIds.filter((id) => !resourceIds.has(id))).toEqual([]);
   expect(texts).toContain('ip link show dev ens3`');
   expect(texts).not.toMatch(/eth0|192\.0\.2|VI_1/);
 });
 
 it('a service is to be installed only where its group can run', () => {
   const at = { file: 'kp2pcm.yaml', line: 1, column: 1, endLine: 1, endColumn: 2 };
-  const located = (value: string) => ({ value, at });
+  const addSourceLocation = (value: string) => ({ value, at });
   const { plan } = translateNodes(
     {
-      n1: instance('A', 11, 150),
-      n2: instance('B', 12, 150),
-      n3: instance('A', 11, 100) + instance('B', 12, 100),
+      n1: buildInstanceBlock('A', 11, 150),
+      n2: buildInstanceBlock('B', 12, 150),
+      n3: buildInstanceBlock('A', 11, 100) + buildInstanceBlock('B', 12, 100),
     },
     {
       companion: {
@@ -39,9 +39,9 @@ it('a service is to be installed only where its group can run', () => {
         nodes: [],
         services: [
           {
-            name: located('app'),
-            what: { kind: 'agent', agent: located('systemd:app') },
-            place: { kind: 'follows', instance: located('A'), start: 'after' },
+            name: addSourceLocation('app'),
+            what: { kind: 'agent', agent: addSourceLocation('systemd:app') },
+            place: { kind: 'follows', instance: addSourceLocation('A'), start: 'after' },
             parameters: [],
             operations: [],
             meta: [],

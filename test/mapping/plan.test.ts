@@ -2,15 +2,15 @@ import { describe, expect, it } from 'vitest';
 import type { AddressForm } from '../../src/plan/contents.ts';
 import type { Constraint, Fate, Plan, Primitive } from '../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../src/translation.ts';
-import { codesOf, planNodes, translateAlone, translateNodes } from '../memory-tree.ts';
-import { type InstanceText, vrrpInstance, vrrpPair } from '../vrrp-instance.ts';
+import { listDiagnosticCodes, planNodes, translateNodes, translateSingleFile } from '../memory-tree.ts';
+import { type InstanceOptions, renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
 
-const planOf = (...given: Parameters<typeof planNodes>): Plan => planNodes(...given).plan;
-const pair = (instance: InstanceText = {}, options: TranslateOptions = {}): Plan =>
-  planOf(vrrpPair(instance), options);
+const buildPlan = (...planArguments: Parameters<typeof planNodes>): Plan => planNodes(...planArguments).plan;
+const planTwoNodes = (instance: InstanceOptions = {}, options: TranslateOptions = {}): Plan =>
+  buildPlan(renderVrrpPair(instance), options);
 
 /** Formats each location constraint as one line without its ID, for example `VI_1 prefers lb1=150`. */
-function lines(constraints: readonly Constraint[]): string[] {
+function formatConstraints(constraints: readonly Constraint[]): string[] {
   return constraints.map((constraint) => {
     const { resource } = constraint;
     if (constraint.kind === 'prefers') return `${resource} prefers ${constraint.node}=${constraint.score}`;
@@ -22,17 +22,17 @@ function lines(constraints: readonly Constraint[]): string[] {
   });
 }
 
-function primitive(plan: Plan, id: string): Primitive {
+function getPrimitiveById(plan: Plan, id: string): Primitive {
   const found = plan.resources.find((resource) => resource.id === id);
   if (found?.kind !== 'primitive') throw new Error(`no primitive ${id}`);
   return found;
 }
 
-function groupMeta(plan: Plan): Readonly<Record<string, string>> {
+function getFirstGroupMeta(plan: Plan): Readonly<Record<string, string>> {
   return plan.resources.find(({ kind }) => kind === 'group')?.meta ?? {};
 }
 
-function fateOf(plan: Plan, path: string): Fate {
+function getOutcomeByPath(plan: Plan, path: string): Fate {
   const found = plan.fates.filter((fate) => fate.path === path);
   if (!found[0]) throw new Error(`no outcome for ${path}`);
   return found[0];
@@ -40,13 +40,13 @@ function fateOf(plan: Plan, path: string): Fate {
 
 describe('addresses', () => {
   it('become IPaddr2 with prefix and interface where each is to have a resource', () => {
-    const plan = pair({ addresses: ['10.0.0.5/24', '10.0.0.6'] }, { addresses: 'single' });
-    expect(primitive(plan, 'vip-10.0.0.5')).toMatchObject({
+    const plan = planTwoNodes({ addresses: ['10.0.0.5/24', '10.0.0.6'] }, { addresses: 'single' });
+    expect(getPrimitiveById(plan, 'vip-10.0.0.5')).toMatchObject({
       agent: 'ocf:heartbeat:IPaddr2',
       attributes: { ip: '10.0.0.5', cidr_netmask: '24', nic: 'eth0' },
       operations: [{ name: 'monitor', options: { interval: '10s', timeout: '20s' } }],
     });
-    expect(primitive(plan, 'vip-10.0.0.6').attributes['cidr_netmask']).toBe('32');
+    expect(getPrimitiveById(plan, 'vip-10.0.0.6').attributes['cidr_netmask']).toBe('32');
     expect(plan.resources.find(({ kind }) => kind === 'group')).toMatchObject({
       id: 'VI_1',
       members: ['vip-10.0.0.5', 'vip-10.0.0.6'],
@@ -58,16 +58,16 @@ describe('addresses', () => {
     ['single', 'vip-192.0.2.1', { ip: '192.0.2.1', cidr_netmask: '24' }],
     ['list', 'vips-VI_1', { addresses: '192.0.2.1/24', nic: 'eth0' }],
   ])('without a common interface name have it by node, and both are watched: %s', (addresses, id, all) => {
-    const other = vrrpInstance({ priority: 100, interface: 'ens3' });
-    const plan = planOf({ lb1: vrrpInstance({ priority: 150 }), lb2: other }, { addresses });
-    expect(primitive(plan, id)).toMatchObject({
+    const other = renderVrrpInstance({ priority: 100, interface: 'ens3' });
+    const plan = buildPlan({ lb1: renderVrrpInstance({ priority: 150 }), lb2: other }, { addresses });
+    expect(getPrimitiveById(plan, id)).toMatchObject({
       attributesOnNodes: [
         { node: 'lb1', attributes: { nic: 'eth0' } },
         { node: 'lb2', attributes: { nic: 'ens3' } },
       ],
     });
-    expect(primitive(plan, id).attributes).toEqual(all);
-    expect(lines(plan.constraints)).toEqual(
+    expect(getPrimitiveById(plan, id).attributes).toEqual(all);
+    expect(formatConstraints(plan.constraints)).toEqual(
       expect.arrayContaining([
         'interface-eth0-clone avoids lb2',
         'interface-ens3-clone avoids lb1',
@@ -77,13 +77,13 @@ describe('addresses', () => {
   });
 
   it('held by two instances go with the first', () => {
-    const [one, two] = [1, 2].map((id) => vrrpInstance({ id, addresses: ['10.0.0.5/24'] }));
-    const { plan, diagnostics } = planNodes({ lb1: `${one}${two}${vrrpInstance({ id: 3 })}` });
-    expect(codesOf({ diagnostics })).toContain('KP302');
-    const held = plan.resources.flatMap((resource) =>
+    const [one, two] = [1, 2].map((id) => renderVrrpInstance({ id, addresses: ['10.0.0.5/24'] }));
+    const { plan, diagnostics } = planNodes({ lb1: `${one}${two}${renderVrrpInstance({ id: 3 })}` });
+    expect(listDiagnosticCodes({ diagnostics })).toContain('KP302');
+    const ipByResource = plan.resources.flatMap((resource) =>
       resource.kind === 'primitive' ? [[resource.id, resource.attributes['ip']]] : [],
     );
-    expect(held.filter(([, ip]) => ip !== undefined)).toEqual([
+    expect(ipByResource.filter(([, ip]) => ip !== undefined)).toEqual([
       ['ip-VI_1', '10.0.0.5/24'],
       ['ip-VI_3', '192.0.2.3/24'],
     ]);
@@ -92,13 +92,13 @@ describe('addresses', () => {
 
 describe('priorities', () => {
   it('are the scores, and nodes outside the instance are forbidden', () => {
-    const other = vrrpInstance({ id: 2, priority: 90 });
-    const plan = planOf({
-      lb1: vrrpInstance({ priority: 150 }),
-      lb2: vrrpInstance({ priority: 100 }),
+    const other = renderVrrpInstance({ id: 2, priority: 90 });
+    const plan = buildPlan({
+      lb1: renderVrrpInstance({ priority: 150 }),
+      lb2: renderVrrpInstance({ priority: 100 }),
       lb3: other,
     });
-    expect(lines(plan.constraints).filter((line) => /prefers|avoids/.test(line))).toEqual([
+    expect(formatConstraints(plan.constraints).filter((line) => /prefers|avoids/.test(line))).toEqual([
       'VI_1 prefers lb1=150',
       'VI_1 prefers lb2=100',
       'VI_1 avoids lb3',
@@ -111,17 +111,17 @@ describe('priorities', () => {
   it('are raised together when negative weights could take a node below zero', () => {
     const before =
       'vrrp_script a {\nscript /bin/a\nweight -60\n}\nvrrp_script b {\nscript /bin/b\nweight -60\n}\n';
-    const plan = pair({ before, lines: 'track_script {\na\nb\n}' });
-    expect(lines(plan.constraints)).toEqual(
+    const plan = planTwoNodes({ before, lines: 'track_script {\na\nb\n}' });
+    expect(formatConstraints(plan.constraints)).toEqual(
       expect.arrayContaining(['VI_1 prefers lb1=1150', 'VI_1 prefers lb2=1100']),
     );
-    expect(fateOf(plan, 'vrrp_instance VI_1/priority').fate).toBe('equivalent');
+    expect(getOutcomeByPath(plan, 'vrrp_instance VI_1/priority').fate).toBe('equivalent');
   });
 
   it('stay as they are when the weights leave every node at zero or more', () => {
     const before = 'vrrp_script a {\nscript /bin/a\nweight -20\n}\n';
-    const plan = pair({ before, lines: 'track_script {\na\n}' });
-    expect(lines(plan.constraints)).toEqual(
+    const plan = planTwoNodes({ before, lines: 'track_script {\na\n}' });
+    expect(formatConstraints(plan.constraints)).toEqual(
       expect.arrayContaining(['VI_1 prefers lb1=150', 'VI_1 prefers lb2=100']),
     );
   });
@@ -137,9 +137,9 @@ describe('weights', () => {
     ['weight 0 reverse', 'VI_1 -INFINITY if kp_check_chk eq 0'],
   ])('%s of a script', (weight, expected) => {
     const before = `vrrp_script chk {\nscript "/bin/chk -x 'a b'"\ninterval 2\ntimeout 3\nrise 2\nfall 3\nuser nobody\n${weight}\n}\n`;
-    const plan = pair({ before, lines: 'track_script {\nchk\n}' });
-    expect(lines(plan.constraints)).toContain(expected);
-    expect(primitive(plan, 'check-chk')).toMatchObject({
+    const plan = planTwoNodes({ before, lines: 'track_script {\nchk\n}' });
+    expect(formatConstraints(plan.constraints)).toContain(expected);
+    expect(getPrimitiveById(plan, 'check-chk')).toMatchObject({
       agent: 'ocf:kp2pcm:track',
       attributes: {
         command: "/bin/chk -x 'a b'",
@@ -160,39 +160,39 @@ describe('weights', () => {
     ['eth1 weight -10', 'VI_1 -10 if kp_interface_eth1 eq 1'],
     ['eth1 weight 10', 'VI_1 10 if kp_interface_eth1 eq 0'],
   ])('of an interface: %s', (entry, expected) => {
-    const plan = pair({ lines: `track_interface {\n${entry}\n}` });
-    expect(lines(plan.constraints)).toEqual(
+    const plan = planTwoNodes({ lines: `track_interface {\n${entry}\n}` });
+    expect(formatConstraints(plan.constraints)).toEqual(
       expect.arrayContaining([expected, 'VI_1 -INFINITY if kp_interface_eth0 eq 1']),
     );
   });
 
   it('on one node only count there only', () => {
     const before = 'vrrp_script chk {\nscript /bin/chk\nweight -5\n}\n';
-    const plan = planOf({
-      lb1: vrrpInstance({ priority: 150, before, lines: 'track_script {\nchk\n}' }),
-      lb2: vrrpInstance({ priority: 100 }),
+    const plan = buildPlan({
+      lb1: renderVrrpInstance({ priority: 150, before, lines: 'track_script {\nchk\n}' }),
+      lb2: renderVrrpInstance({ priority: 100 }),
     });
-    expect(lines(plan.constraints)).toEqual(
+    expect(formatConstraints(plan.constraints)).toEqual(
       expect.arrayContaining(['VI_1 -5 if kp_check_chk eq 1 on lb1', 'check-chk-clone avoids lb2']),
     );
   });
 
   it('of a script that differs between nodes share one attribute', () => {
-    const script = (path: string) => `vrrp_script chk {\nscript ${path}\nweight -5\n}\n`;
+    const buildScriptBlock = (path: string) => `vrrp_script chk {\nscript ${path}\nweight -5\n}\n`;
     const tracked = 'track_script {\nchk\n}';
-    const plan = planOf({
-      lb1: vrrpInstance({ priority: 150, before: script('/bin/a'), lines: tracked }),
-      lb2: vrrpInstance({ priority: 100, before: script('/bin/b'), lines: tracked }),
+    const plan = buildPlan({
+      lb1: renderVrrpInstance({ priority: 150, before: buildScriptBlock('/bin/a'), lines: tracked }),
+      lb2: renderVrrpInstance({ priority: 100, before: buildScriptBlock('/bin/b'), lines: tracked }),
     });
-    expect(primitive(plan, 'check-chk').attributes).toMatchObject({
+    expect(getPrimitiveById(plan, 'check-chk').attributes).toMatchObject({
       command: '/bin/a',
       name: 'kp_check_chk',
     });
-    expect(primitive(plan, 'check-chk-lb2').attributes).toMatchObject({
+    expect(getPrimitiveById(plan, 'check-chk-lb2').attributes).toMatchObject({
       command: '/bin/b',
       name: 'kp_check_chk',
     });
-    expect(lines(plan.constraints)).toEqual(
+    expect(formatConstraints(plan.constraints)).toEqual(
       expect.arrayContaining([
         'check-chk-clone avoids lb2',
         'check-chk-lb2-clone avoids lb1',
@@ -203,16 +203,18 @@ describe('weights', () => {
 
   it('of an address owner do not count', () => {
     const before = 'vrrp_script chk {\nscript /bin/chk\nweight -5\n}\n';
-    const plan = planOf({
-      lb1: vrrpInstance({ priority: 255, before, lines: 'track_script {\nchk\n}' }),
-      lb2: vrrpInstance({ priority: 100 }),
+    const plan = buildPlan({
+      lb1: renderVrrpInstance({ priority: 255, before, lines: 'track_script {\nchk\n}' }),
+      lb2: renderVrrpInstance({ priority: 100 }),
     });
-    expect(lines(plan.constraints).join()).not.toContain('kp_check_chk');
-    expect(fateOf(plan, 'vrrp_instance VI_1/track_script/chk').fate).toBe('ignored');
+    expect(formatConstraints(plan.constraints).join()).not.toContain('kp_check_chk');
+    expect(getOutcomeByPath(plan, 'vrrp_instance VI_1/track_script/chk').fate).toBe('ignored');
   });
 
   it('dont_track_primary leaves the own interface alone', () => {
-    expect(lines(pair({ lines: 'dont_track_primary' }).constraints).join()).not.toContain('kp_interface');
+    expect(formatConstraints(planTwoNodes({ lines: 'dont_track_primary' }).constraints).join()).not.toContain(
+      'kp_interface',
+    );
   });
 });
 
@@ -223,46 +225,48 @@ describe('preemption', () => {
     ['nopreempt', '', '10000', 0],
     ['', 'nopreempt', '0', 0],
   ])('%j on the better node and %j on the other', (first, second, stickiness) => {
-    const plan = planOf({
-      lb1: vrrpInstance({ priority: 150, lines: first }),
-      lb2: vrrpInstance({ priority: 100, lines: second }),
+    const plan = buildPlan({
+      lb1: renderVrrpInstance({ priority: 150, lines: first }),
+      lb2: renderVrrpInstance({ priority: 100, lines: second }),
     });
-    expect(groupMeta(plan)['resource-stickiness']).toBe(stickiness);
+    expect(getFirstGroupMeta(plan)['resource-stickiness']).toBe(stickiness);
   });
 
   it('of three nodes with nopreempt on the best only is reported', () => {
     const texts = {
-      lb1: vrrpInstance({ priority: 150, lines: 'nopreempt' }),
-      lb2: vrrpInstance({ priority: 100 }),
-      lb3: vrrpInstance({ priority: 50 }),
+      lb1: renderVrrpInstance({ priority: 150, lines: 'nopreempt' }),
+      lb2: renderVrrpInstance({ priority: 100 }),
+      lb3: renderVrrpInstance({ priority: 50 }),
     };
     const { plan, diagnostics } = translateNodes(texts);
-    expect(codesOf({ diagnostics })).toContain('KP304');
-    expect(plan && fateOf(plan, 'vrrp_instance VI_1/nopreempt').fate).toBe('approximate');
+    expect(listDiagnosticCodes({ diagnostics })).toContain('KP304');
+    expect(plan && getOutcomeByPath(plan, 'vrrp_instance VI_1/nopreempt').fate).toBe('approximate');
   });
 
   it('stickiness outweighs the weights and stays below INFINITY in large groups', () => {
     const addresses = Array.from({ length: 150 }, (_, index) => `10.0.1.${index} scope link`);
-    const stickiness = Number(groupMeta(pair({ addresses, lines: 'nopreempt' }))['resource-stickiness']);
+    const stickiness = Number(
+      getFirstGroupMeta(planTwoNodes({ addresses, lines: 'nopreempt' }))['resource-stickiness'],
+    );
     expect(stickiness * 150).toBeLessThan(1_000_000);
     expect(stickiness * 150).toBeGreaterThan(254);
   });
 });
 
 describe('sync groups', () => {
-  const second = vrrpInstance({ id: 2, priority: 100, interface: 'eth1' });
-  const group = (rest = '') => `vrrp_sync_group G {\ngroup {\nVI_1\nVI_2\n}\n${rest}\n}\n`;
+  const second = renderVrrpInstance({ id: 2, priority: 100, interface: 'eth1' });
+  const buildSyncGroup = (rest = '') => `vrrp_sync_group G {\ngroup {\nVI_1\nVI_2\n}\n${rest}\n}\n`;
   const script = 'vrrp_script chk {\nscript /bin/chk\nweight -5\n}\n';
   it('are one group with every hard condition on it', () => {
-    const plan = planOf({
-      lb1: vrrpInstance({ priority: 150 }) + second + group(),
-      lb2: vrrpInstance({ priority: 100 }) + second + group(),
+    const plan = buildPlan({
+      lb1: renderVrrpInstance({ priority: 150 }) + second + buildSyncGroup(),
+      lb2: renderVrrpInstance({ priority: 100 }) + second + buildSyncGroup(),
     });
     expect(plan.resources.filter(({ kind }) => kind === 'group')).toMatchObject([
       { id: 'G', members: ['ip-G'] },
     ]);
-    expect(primitive(plan, 'ip-G').attributes).toEqual({ ip: '192.0.2.1/24%eth0 192.0.2.2/24%eth1' });
-    expect(lines(plan.constraints)).toEqual(
+    expect(getPrimitiveById(plan, 'ip-G').attributes).toEqual({ ip: '192.0.2.1/24%eth0 192.0.2.2/24%eth1' });
+    expect(formatConstraints(plan.constraints)).toEqual(
       expect.arrayContaining([
         'G -INFINITY if kp_interface_eth0 eq 1',
         'G -INFINITY if kp_interface_eth1 eq 1',
@@ -280,10 +284,10 @@ describe('sync groups', () => {
     ],
     ['of the group counts', '', 'track_script {\nchk\n}', true],
   ])('a weight %s', (_, inMember, inGroup, counts) => {
-    const text = (priority: number) =>
-      script + group(inGroup) + vrrpInstance({ priority, lines: inMember }) + second;
-    const plan = planOf({ lb1: text(150), lb2: text(100) });
-    expect(lines(plan.constraints).includes('G -5 if kp_check_chk eq 1')).toBe(counts);
+    const buildNodeConfig = (priority: number) =>
+      script + buildSyncGroup(inGroup) + renderVrrpInstance({ priority, lines: inMember }) + second;
+    const plan = buildPlan({ lb1: buildNodeConfig(150), lb2: buildNodeConfig(100) });
+    expect(formatConstraints(plan.constraints).includes('G -5 if kp_check_chk eq 1')).toBe(counts);
   });
 });
 
@@ -298,10 +302,10 @@ describe('the cluster', () => {
     const texts = Object.fromEntries(
       Array.from({ length: count }, (_, index) => [
         `lb${index + 1}`,
-        vrrpInstance({ priority: 150 - index }),
+        renderVrrpInstance({ priority: 150 - index }),
       ]),
     );
-    const plan = planOf(texts, options);
+    const plan = buildPlan(texts, options);
     expect(plan.cluster.quorumPolicy).toBe(policy);
     expect(plan.properties).toContainEqual(
       expect.objectContaining({ name: 'no-quorum-policy', value: policy }),
@@ -310,14 +314,14 @@ describe('the cluster', () => {
 
   it('has no fencing, and says so', () => {
     const { plan, diagnostics } = translateNodes({
-      lb1: vrrpInstance({}),
-      lb2: vrrpInstance({ priority: 90 }),
+      lb1: renderVrrpInstance({}),
+      lb2: renderVrrpInstance({ priority: 90 }),
     });
     expect(plan?.properties).toContainEqual(
       expect.objectContaining({ name: 'stonith-enabled', value: 'false' }),
     );
     expect(plan?.properties).toContainEqual(expect.objectContaining({ name: 'dc-deadtime', value: '3s' }));
-    expect(codesOf({ diagnostics })).toContain('KP303');
+    expect(listDiagnosticCodes({ diagnostics })).toContain('KP303');
   });
 
   it.each([
@@ -328,8 +332,11 @@ describe('the cluster', () => {
   ])(
     'with %j (%i ms) and a backup of priority %i has the token %i: a pause of 2.5 adverts moves nothing, a death takes no longer',
     (line, advertIntervalMs, priority, tokenMs) => {
-      const node = (own: number) => vrrpInstance({ lines: line, priority: own });
-      const { plan } = planNodes({ lb1: node(priority + 1), lb2: node(priority) });
+      const buildInstanceWithPriority = (own: number) => renderVrrpInstance({ lines: line, priority: own });
+      const { plan } = planNodes({
+        lb1: buildInstanceWithPriority(priority + 1),
+        lb2: buildInstanceWithPriority(priority),
+      });
       expect(plan.cluster.tokenMs).toBe(tokenMs);
       expect(2 * tokenMs).toBeGreaterThanOrEqual(2.5 * advertIntervalMs);
       expect(plan.cluster.failoverMs).toBeLessThanOrEqual(plan.instances[0]?.failoverMs ?? 0);
@@ -345,16 +352,18 @@ describe('a single file', () => {
     ['state MASTER\npriority 150', ['VI_1 prefers node1=150', 'VI_1 prefers node2=149']],
     ['state BACKUP\npriority 100', ['VI_1 prefers node1=100', 'VI_1 prefers node2=100']],
   ])('with %j places the unknown peer by the state', (state, expected) => {
-    const { plan, diagnostics } = translateAlone(vrrpInstance({ lines: state }));
-    expect(lines(plan?.constraints ?? []).filter((line) => line.includes('prefers'))).toEqual(expected);
+    const { plan, diagnostics } = translateSingleFile(renderVrrpInstance({ lines: state }));
+    expect(formatConstraints(plan?.constraints ?? []).filter((line) => line.includes('prefers'))).toEqual(
+      expected,
+    );
     expect(plan?.nodes.map(({ variable }) => variable)).toEqual(['NODE1', 'NODE2']);
-    expect(codesOf({ diagnostics })).toContain('KP202');
+    expect(listDiagnosticCodes({ diagnostics })).toContain('KP202');
   });
 });
 
 describe('fates', () => {
   it('of overridden, unknown and unmapped lines tell what Keepalived and the migration do', () => {
-    const plan = pair({
+    const plan = planTwoNodes({
       lines: 'priority 1\nnonsense 3\ngarp_master_delay 7\nuse_vmac',
     });
     const all = plan.fates.filter(({ file }) => file === 'lb1.conf');
@@ -369,7 +378,9 @@ describe('fates', () => {
   });
 
   it('of a file that two nodes read are counted once', () => {
-    const text = vrrpInstance({ lines: ['@lb1 priority 150', '@lb2 priority 100', '@lb3 priority 50'] });
+    const text = renderVrrpInstance({
+      lines: ['@lb1 priority 150', '@lb2 priority 100', '@lb3 priority 50'],
+    });
     const shared = { read: () => ({ kind: 'text', text, encoding: 'utf-8' }) as const, match: () => [] };
     return import('../../src/translate.ts').then(({ translate }) => {
       const nodes = ['lb1', 'lb2'].map((name) => ({ name, path: 'k.conf', named: true }));
@@ -390,9 +401,9 @@ describe('fates', () => {
 it('two instances whose names differ only in signs get different ids', () => {
   const { plan } = translateNodes({
     lb1:
-      vrrpInstance({ id: 1, name: '"a b"' }) +
-      vrrpInstance({ id: 2, name: 'a/b' }) +
-      vrrpInstance({ id: 3, name: '-a-b' }),
+      renderVrrpInstance({ id: 1, name: '"a b"' }) +
+      renderVrrpInstance({ id: 2, name: 'a/b' }) +
+      renderVrrpInstance({ id: 3, name: '-a-b' }),
   });
   expect(plan?.instances.map(({ group }) => group)).toEqual(['a-b', 'a-b-2', 'a-b-3']);
 });

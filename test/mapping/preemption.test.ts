@@ -1,25 +1,31 @@
 import { describe, expect, it } from 'vitest';
 import { renderMigrationReport } from '../../src/emit/report.ts';
-import { codesOf, translateNodes } from '../memory-tree.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
+import { listDiagnosticCodes, translateNodes } from '../memory-tree.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
 
 describe('nopreempt', () => {
   it.each([
     [150, 100, /Pacemaker moves the group back/],
     [100, 150, /Pacemaker does not move them back either/],
-  ])('of one instance of a sync group names the instances, not nodes (%i and %i)', (other, its, example) => {
-    const text = (less: number) =>
-      'vrrp_sync_group G1 {\ngroup {\nVI_1\nVI_2\n}\n}\n' +
-      vrrpInstance({ id: 1, priority: its - less, lines: 'nopreempt' }) +
-      vrrpInstance({ id: 2, priority: other - less });
-    const { diagnostics, plan } = translateNodes({ n1: text(0), n2: text(20) });
-    const found = diagnostics.find(({ code }) => code === 'KP304');
-    expect(found?.summary).toBe('in G1, VI_1 has nopreempt and VI_2 does not');
-    expect(found?.detail).toMatch(example);
-    const reason = plan?.fates.find(({ path }) => path === 'vrrp_instance VI_1/nopreempt')?.reason;
-    expect(reason).toMatch(example);
-    expect(`${found?.detail}${reason}`).not.toContain('node without nopreempt');
-  });
+  ])(
+    'of one instance of a sync group names the instances, not nodes (%i and %i)',
+    (other, nopreemptPriority, example) => {
+      const buildSyncGroupConfig = (priorityReduction: number) =>
+        'vrrp_sync_group G1 {\ngroup {\nVI_1\nVI_2\n}\n}\n' +
+        renderVrrpInstance({ id: 1, priority: nopreemptPriority - priorityReduction, lines: 'nopreempt' }) +
+        renderVrrpInstance({ id: 2, priority: other - priorityReduction });
+      const { diagnostics, plan } = translateNodes({
+        n1: buildSyncGroupConfig(0),
+        n2: buildSyncGroupConfig(20),
+      });
+      const found = diagnostics.find(({ code }) => code === 'KP304');
+      expect(found?.summary).toBe('in G1, VI_1 has nopreempt and VI_2 does not');
+      expect(found?.detail).toMatch(example);
+      const reason = plan?.fates.find(({ path }) => path === 'vrrp_instance VI_1/nopreempt')?.reason;
+      expect(reason).toMatch(example);
+      expect(`${found?.detail}${reason}`).not.toContain('node without nopreempt');
+    },
+  );
 
   // The cases with equal priorities follow an experiment with two Keepalived 2.2.7 daemons at priority 100. The node
   // that came back stayed BACKUP, whether its IP address was the lower or the higher one.
@@ -31,14 +37,16 @@ describe('nopreempt', () => {
     ['nopreempt', 150, 100, false, 'does not fail back after a failover'],
   ])(
     '%j with priority %i next to %i is warned of only where it decides',
-    (lines, own, other, warned, returns) => {
+    (lines, firstPriority, other, expectsWarning, failbackText) => {
       const translation = translateNodes({
-        n1: vrrpInstance({ priority: own, lines }),
-        n2: vrrpInstance({ priority: other }),
+        n1: renderVrrpInstance({ priority: firstPriority, lines }),
+        n2: renderVrrpInstance({ priority: other }),
       });
-      const codes = codesOf(translation).filter((code) => code === 'KP109' || code === 'KP304');
-      expect(codes.length > 0).toBe(warned);
-      expect(translation.plan && renderMigrationReport(translation.plan).text).toContain(`. It ${returns}.`);
+      const codes = listDiagnosticCodes(translation).filter((code) => code === 'KP109' || code === 'KP304');
+      expect(codes.length > 0).toBe(expectsWarning);
+      expect(translation.plan && renderMigrationReport(translation.plan).text).toContain(
+        `. It ${failbackText}.`,
+      );
     },
   );
 });

@@ -3,22 +3,22 @@ import { readCompanion } from '../../src/companion/companion.ts';
 import { renderMigrationReport } from '../../src/emit/report.ts';
 import { chooseAgentProfile } from '../../src/mapping/profile.ts';
 import { buildDefaultClusterName } from '../../src/plan/cluster-name.ts';
-import { getPlanResourceIndex } from '../../src/plan/contents.ts';
+import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../src/translation.ts';
 import { fixturePlans } from '../docs/fixture-plans.ts';
 import { planNodes } from '../memory-tree.ts';
-import { type InstanceText, vrrpPair } from '../vrrp-instance.ts';
+import { type InstanceOptions, renderVrrpPair } from '../vrrp-instance.ts';
 
-const standard = (instance: InstanceText = {}, options: TranslateOptions = {}) =>
-  planNodes(vrrpPair(instance), { agents: 'standard', ...options });
-const agentsOf = (plan: Plan) => [
-  ...new Set(getPlanResourceIndex(plan).primitives.map(({ agent }) => agent)),
+const planWithStandardProfile = (instance: InstanceOptions = {}, options: TranslateOptions = {}) =>
+  planNodes(renderVrrpPair(instance), { agents: 'standard', ...options });
+const listPlanAgents = (plan: Plan) => [
+  ...new Set(getResourceLookupTables(plan).primitives.map(({ agent }) => agent)),
 ];
-const manyAddresses = (count: number) =>
+const generateVips = (count: number) =>
   Array.from({ length: count }, (_, index) => `192.0.2.${index + 10}/24`);
 
-function withYaml(text: string): TranslateOptions {
+function parseYamlIntoOptions(text: string): TranslateOptions {
   const { value: companion, diagnostics } = readCompanion(text, 'kp2pcm.yaml');
   if (!companion) throw new Error(JSON.stringify(diagnostics));
   return { companion };
@@ -28,14 +28,14 @@ const fencing = 'fencing:\n  devices:\n    power:\n      agent: fence_dummy\n   
 
 describe('the standard profile', () => {
   it('installs nothing for ordinary VIPs, routes and tracked links', () => {
-    const { plan } = standard({
+    const { plan } = planWithStandardProfile({
       lines: [
         'virtual_ipaddress_excluded {\n2001:db8::1/64\nfe80::1/64\n}',
         'track_interface {\neth1 weight -20\n}',
         'virtual_routes {\n198.51.100.0/24 via 192.0.2.254\n}',
       ],
     });
-    expect(agentsOf(plan)).toEqual([
+    expect(listPlanAgents(plan)).toEqual([
       'ocf:heartbeat:IPaddr2',
       'ocf:heartbeat:Route',
       'ocf:heartbeat:ethmonitor',
@@ -53,8 +53,8 @@ describe('the standard profile', () => {
   });
 
   it('uses our agent only for the VIP that needs it, and the report names the line and the way out', () => {
-    const { plan } = standard({ addresses: ['192.0.2.1/24', '192.0.2.2/32 scope link'] });
-    const vips = getPlanResourceIndex(plan).primitives.filter(({ id }) => id.startsWith('vip-'));
+    const { plan } = planWithStandardProfile({ addresses: ['192.0.2.1/24', '192.0.2.2/32 scope link'] });
+    const vips = getResourceLookupTables(plan).primitives.filter(({ id }) => id.startsWith('vip-'));
     expect(vips.map(({ agent }) => agent)).toEqual(['ocf:heartbeat:IPaddr2', 'ocf:kp2pcm:vip']);
     expect(renderMigrationReport(plan).text).toMatch(
       /^\| ocf:kp2pcm:vip .*192\.0\.2\.2\/32.* \(lb1\.conf:7\).* Remove .*`scope`/m,
@@ -65,36 +65,43 @@ describe('the standard profile', () => {
     for (const [name, plan] of fixturePlans) {
       const { text } = renderMigrationReport(plan);
       expect(text, name).not.toContain('| Remove the directive. |');
-      for (const agent of agentsOf(plan).filter((one) => one.startsWith('ocf:kp2pcm:')))
+      for (const agent of listPlanAgents(plan).filter((one) => one.startsWith('ocf:kp2pcm:')))
         expect(text, name).toMatch(new RegExp(`^\\| ${agent} .*:\\d+\\b.* \\| .+\\. \\|$`, 'm'));
     }
   });
 });
 
 describe('the choice of the profile', () => {
-  const fastPlan = planNodes(vrrpPair(), { agents: 'fast' }).plan;
+  const fastPlan = planNodes(renderVrrpPair(), { agents: 'fast' }).plan;
   const { agents: _, ...planOfEarlierRelease } = fastPlan;
 
   it.each<[string, TranslateOptions, string]>([
     ['no option', {}, 'standard'],
     ['--addresses single', { addresses: 'single' }, 'standard'],
     ['--addresses list', { addresses: 'list' }, 'fast'],
-    ['--addresses migrating', { addresses: 'migrating', earlierPlan: standard().plan }, 'fast'],
+    [
+      '--addresses migrating',
+      { addresses: 'migrating', earlierPlan: planWithStandardProfile().plan },
+      'fast',
+    ],
     ['a plan of an earlier release', { earlierPlan: planOfEarlierRelease }, 'fast'],
-    ['an earlier standard plan', { earlierPlan: standard().plan }, 'standard'],
+    ['an earlier standard plan', { earlierPlan: planWithStandardProfile().plan }, 'standard'],
     ['an option against the earlier plan', { agents: 'standard', earlierPlan: fastPlan }, 'standard'],
     ['the forms of an earlier plan', { former: new Map([['VI_1', 'migrating']]) }, 'fast'],
   ])('follows from %s', (_name, options, profile) => expect(chooseAgentProfile(options)).toBe(profile));
 
   it('gives a standard plan that becomes fast the VIPs that move without downtime', () => {
-    const { plan } = planNodes(vrrpPair(), { agents: 'fast', earlierPlan: standard().plan });
-    expect([...getPlanResourceIndex(plan).migrating]).toEqual(['ip-VI_1']);
+    const { plan } = planNodes(renderVrrpPair(), {
+      agents: 'fast',
+      earlierPlan: planWithStandardProfile().plan,
+    });
+    expect([...getResourceLookupTables(plan).migrating]).toEqual(['ip-VI_1']);
   });
 });
 
 describe('the table of downtime', () => {
   it.each([1, 10])('is the same in both profiles, and agrees with each plan: %d VIPs', (count) => {
-    const pair = vrrpPair({ addresses: manyAddresses(count) });
+    const pair = renderVrrpPair({ addresses: generateVips(count) });
     const [one, other] = (['standard', 'fast'] as const).map(
       (agents) => planNodes(pair, { agents }).plan.cluster,
     );
@@ -104,49 +111,54 @@ describe('the table of downtime', () => {
     expect(one?.downtime?.keepalived).toEqual({ plannedMoveMs: 609, nodeFailureMs: 3609 });
   });
 
-  it.each<[string, string, InstanceText]>([
-    ['many VIPs', 'KP393', { addresses: manyAddresses(10) }],
+  it.each<[string, string, InstanceOptions]>([
+    ['many VIPs', 'KP393', { addresses: generateVips(10) }],
     ['IPv6', 'KP394', { addresses: ['2001:db8::1/64'] }],
     ['many links', 'KP395', { lines: 'track_interface {\neth1\neth2\neth3\n}' }],
   ])(
     'comes with a warning for %s that has the figure and names the fast profile',
     (_name, code, instance) => {
-      const warnings = (agents: 'standard' | 'fast', text: InstanceText) =>
-        planNodes(vrrpPair(text), { agents }).diagnostics.filter((message) => message.code === code);
-      expect(warnings('standard', instance)).toMatchObject([
+      const getMatchingWarnings = (agents: 'standard' | 'fast', text: InstanceOptions) =>
+        planNodes(renderVrrpPair(text), { agents }).diagnostics.filter((message) => message.code === code);
+      expect(getMatchingWarnings('standard', instance)).toMatchObject([
         {
           severity: 'warning',
           summary: expect.stringMatching(/\d s\b/),
           help: expect.stringContaining('--agents fast'),
         },
       ]);
-      expect([...warnings('fast', instance), ...warnings('standard', {})]).toEqual([]);
+      expect([...getMatchingWarnings('fast', instance), ...getMatchingWarnings('standard', {})]).toEqual([]);
     },
   );
 });
 
 describe('the token', () => {
-  const tokenOf = (instance: InstanceText, options: TranslateOptions) =>
-    standard(instance, options).plan.cluster.tokenMs;
-  const withToken = (plan: Plan, tokenMs: number): Plan => ({
+  const getTokenTimeoutMs = (instance: InstanceOptions, options: TranslateOptions) =>
+    planWithStandardProfile(instance, options).plan.cluster.tokenMs;
+  const overrideTokenTimeout = (plan: Plan, tokenMs: number): Plan => ({
     ...plan,
     cluster: { ...plan.cluster, tokenMs },
   });
 
   it('is at least Corosync’s default with fencing, unless kp2pcm.yaml sets it', () => {
-    expect(tokenOf({}, {})).toBe(1300);
-    expect(tokenOf({}, withYaml(fencing))).toBe(3000);
-    expect(tokenOf({ lines: 'advert_int 5' }, withYaml(fencing))).toBeGreaterThan(6000);
-    expect(tokenOf({}, withYaml(`${fencing}cluster:\n  token: 1500ms\n`))).toBe(1500);
+    expect(getTokenTimeoutMs({}, {})).toBe(1300);
+    expect(getTokenTimeoutMs({}, parseYamlIntoOptions(fencing))).toBe(3000);
+    expect(getTokenTimeoutMs({ lines: 'advert_int 5' }, parseYamlIntoOptions(fencing))).toBeGreaterThan(6000);
+    expect(getTokenTimeoutMs({}, parseYamlIntoOptions(`${fencing}cluster:\n  token: 1500ms\n`))).toBe(1500);
   });
 
   it('stays that of the earlier plan until the user changes what it depends on', () => {
-    const fenced = withYaml(fencing);
-    const earlierPlan = withToken(standard({}, fenced).plan, 1000);
-    expect(tokenOf({}, { ...fenced, earlierPlan })).toBe(1000);
-    expect(tokenOf({ lines: 'advert_int 2' }, { ...fenced, earlierPlan })).toBe(3000);
-    expect(tokenOf({}, { ...fenced, earlierPlan: standard().plan })).toBe(3000);
-    expect(tokenOf({}, { earlierPlan: standard({}, withYaml('cluster:\n  token: 5s\n')).plan })).toBe(1300);
+    const fenced = parseYamlIntoOptions(fencing);
+    const earlierPlan = overrideTokenTimeout(planWithStandardProfile({}, fenced).plan, 1000);
+    expect(getTokenTimeoutMs({}, { ...fenced, earlierPlan })).toBe(1000);
+    expect(getTokenTimeoutMs({ lines: 'advert_int 2' }, { ...fenced, earlierPlan })).toBe(3000);
+    expect(getTokenTimeoutMs({}, { ...fenced, earlierPlan: planWithStandardProfile().plan })).toBe(3000);
+    expect(
+      getTokenTimeoutMs(
+        {},
+        { earlierPlan: planWithStandardProfile({}, parseYamlIntoOptions('cluster:\n  token: 5s\n')).plan },
+      ),
+    ).toBe(1300);
   });
 });
 
@@ -163,10 +175,10 @@ describe('the name of the cluster', () => {
   });
 
   it('stays that of the earlier plan, unless an option changes it or pcs would refuse it', () => {
-    const earlierPlan = standard({}, { clusterName: 'keepalived' }).plan;
+    const earlierPlan = planWithStandardProfile({}, { clusterName: 'keepalived' }).plan;
     const edited = { ...earlierPlan, cluster: { ...earlierPlan.cluster, name: '--force' } };
-    expect(standard({}, { earlierPlan }).plan.cluster.name).toBe('keepalived');
-    expect(standard({}, { earlierPlan, clusterName: 'web' }).plan.cluster.name).toBe('web');
-    expect(standard({}, { earlierPlan: edited }).plan.cluster.name).toBe('lb1-lb2');
+    expect(planWithStandardProfile({}, { earlierPlan }).plan.cluster.name).toBe('keepalived');
+    expect(planWithStandardProfile({}, { earlierPlan, clusterName: 'web' }).plan.cluster.name).toBe('web');
+    expect(planWithStandardProfile({}, { earlierPlan: edited }).plan.cluster.name).toBe('lb1-lb2');
   });
 });

@@ -1,26 +1,29 @@
 import { describe, expect, it } from 'vitest';
-import { getPlanResourceIndex } from '../../src/plan/contents.ts';
+import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import type { TranslateOptions } from '../../src/translation.ts';
 import { planNodes } from '../memory-tree.ts';
-import { vrrpInstance, vrrpPair } from '../vrrp-instance.ts';
+import { renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
 
 /** Builds a keepalived.conf with a track script, a notify script and a notify FIFO with a reader script. */
-function nodeWith(globalLine: string, priority: number): string {
+function buildConfigWithScripts(globalLine: string, priority: number): string {
   const before = `global_defs {\n${globalLine}\nnotify_fifo /run/a.fifo\nnotify_fifo_script /bin/reader\n}
 vrrp_script chk {\nscript /bin/chk\n}\n`;
-  return vrrpInstance({ before, priority, lines: ['track_script {\nchk\n}', 'notify /bin/tell'] });
+  return renderVrrpInstance({ before, priority, lines: ['track_script {\nchk\n}', 'notify /bin/tell'] });
 }
 
 /**
  * Translates two nodes and returns the `umask` parameter of each resource that runs scripts. `lb1` and `lb2` are the
  * lines to add to global_defs on each node.
  */
-function umasksOf(lb1: string, lb2 = lb1, options: TranslateOptions = {}) {
-  const { plan } = planNodes({ lb1: nodeWith(lb1, 150), lb2: nodeWith(lb2, 100) }, options);
-  const running = getPlanResourceIndex(plan).primitives.filter(({ id }) =>
+function listScriptUmasks(lb1: string, lb2 = lb1, options: TranslateOptions = {}) {
+  const { plan } = planNodes(
+    { lb1: buildConfigWithScripts(lb1, 150), lb2: buildConfigWithScripts(lb2, 100) },
+    options,
+  );
+  const scriptResources = getResourceLookupTables(plan).primitives.filter(({ id }) =>
     /^(?:check|notify|fifo)-/.test(id),
   );
-  return running.map(({ attributes }) => attributes['umask']);
+  return scriptResources.map(({ attributes }) => attributes['umask']);
 }
 
 describe('the umask of scripts', () => {
@@ -37,7 +40,7 @@ describe('the umask of scripts', () => {
     ['umask 01000', undefined],
     ['umask IWGRP IWOTH', undefined],
   ])('is for %j: %s', (line, umask) => {
-    expect(umasksOf(line)).toEqual([umask, umask, umask]);
+    expect(listScriptUmasks(line)).toEqual([umask, umask, umask]);
   });
 
   it.each([
@@ -45,11 +48,17 @@ describe('the umask of scripts', () => {
     ['2.0.10', '0022'],
     ['2.0.19', undefined],
   ] as const)('is by default that of Keepalived %s', (release, umask) => {
-    expect(umasksOf('', '', { keepalived: release })[0]).toBe(umask);
+    expect(listScriptUmasks('', '', { keepalived: release })[0]).toBe(umask);
   });
 
   it('may differ between the nodes', () => {
-    expect(umasksOf('umask 022', 'umask 027')).toEqual(['0022', '0027', '0022 @lb2 0027', '0022', '0027']);
+    expect(listScriptUmasks('umask 022', 'umask 027')).toEqual([
+      '0022',
+      '0027',
+      '0022 @lb2 0027',
+      '0022',
+      '0027',
+    ]);
   });
 });
 
@@ -58,7 +67,11 @@ it.each([
   ['fast', ['vip', 'track', 'watcher.py']],
 ] as const)('a %s plan with a check and a VIP with a scope installs %j', (agents, names) => {
   const before = 'vrrp_script chk {\nscript /bin/chk\n}\n';
-  const pair = vrrpPair({ before, lines: 'track_script {\nchk\n}', addresses: ['192.0.2.1/24 scope link'] });
+  const pair = renderVrrpPair({
+    before,
+    lines: 'track_script {\nchk\n}',
+    addresses: ['192.0.2.1/24 scope link'],
+  });
   const { files } = planNodes(pair, { agents }).plan;
   expect(files.map(({ path }) => path.split('/').at(-1))).toEqual(names);
 });

@@ -1,19 +1,24 @@
 import { expect, it } from 'vitest';
 import { initCompanion } from '../../src/translate.ts';
 import type { TranslateOptions } from '../../src/translation.ts';
-import { companionOf } from '../companion/companion-of.ts';
-import { memoryTree, translateNodes } from '../memory-tree.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
+import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { createMemoryTree, translateNodes } from '../memory-tree.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
 
 /** Builds a keepalived.conf whose instance tracks the command `check` and has the extra `lines`. */
-function textWith(check: string, lines: readonly string[]): string {
+function buildConfigWithTrackScript(check: string, lines: readonly string[]): string {
   const before = `vrrp_script chk {\nscript "${check}"\ninterval 3\nweight -60\n}\n`;
-  return vrrpInstance({ before, lines: ['track_script {\nchk\n}', ...lines] });
+  return renderVrrpInstance({ before, lines: ['track_script {\nchk\n}', ...lines] });
 }
 
-function translated(check: string, lines: readonly string[], services = '', options: TranslateOptions = {}) {
-  const text = textWith(check, lines);
-  const companion = companionOf(`fencing: none\n${services}`);
+function translateWithServices(
+  check: string,
+  lines: readonly string[],
+  services = '',
+  options: TranslateOptions = {},
+) {
+  const text = buildConfigWithTrackScript(check, lines);
+  const companion = parseKp2pcmYaml(`fencing: none\n${services}`);
   return translateNodes({ lb1: text, lb2: text }, { ...options, companion });
 }
 
@@ -26,13 +31,13 @@ it.each([
   [disk, "sh -c 'mount /dev/vg/data /mnt'", '/dev/vg/data'],
   [worker, "sh -c 'systemctl start app-worker.service; logger x'", 'app-worker'],
 ])('names a notify script that has a word of a service of kp2pcm.yaml: %s %s', (services, script, word) => {
-  const { diagnostics } = translated('/bin/true', [`notify_master "${script}"`], services);
+  const { diagnostics } = translateWithServices('/bin/true', [`notify_master "${script}"`], services);
   const found = diagnostics.filter(({ code }) => code === 'KP381');
   expect(found.map(({ summary }) => summary)).toEqual([expect.stringContaining(` names ${word}, `)]);
 });
 
 it('leaves scripts in files to a manual look, and commands that have nothing to do with a service alone', () => {
-  const { plan, diagnostics } = translated(
+  const { plan, diagnostics } = translateWithServices(
     '/bin/true',
     ['notify_master "/bin/sh /etc/keepalived/up.sh"', 'notify_backup "/usr/bin/logger /srv/data2"'],
     disk,
@@ -47,12 +52,12 @@ it('leaves scripts in files to a manual look, and commands that have nothing to 
 it('asks whether notify scripts in files run the service of a check, and says what follows from either', () => {
   const lines = ['notify_master /a/start.sh', 'notify_backup /a/stop.sh'];
   const both = /\/a\/start\.sh and \/a\/stop\.sh .*follows: "?VI_1.*clone/;
-  const { diagnostics } = translated('pidof haproxy', lines, '', { manageServices: true });
+  const { diagnostics } = translateWithServices('pidof haproxy', lines, '', { manageServices: true });
   const [managed] = diagnostics.filter(({ code }) => code === 'KP352');
   expect(managed?.detail).toMatch(both);
   const { text = '' } = initCompanion({
     nodes: [{ name: 'lb1', path: 'lb1.conf', named: true }],
-    files: memoryTree({ 'lb1.conf': textWith('pidof haproxy', lines) }),
+    files: createMemoryTree({ 'lb1.conf': buildConfigWithTrackScript('pidof haproxy', lines) }),
     options: {},
   });
   expect(text.replaceAll('\n## ', ' ')).toMatch(
@@ -61,12 +66,12 @@ it('asks whether notify scripts in files run the service of a check, and says wh
 });
 
 it.each(['postgresql', 'postfix', 'openvpn'])('warns of %s, which may be a unit that never fails', (unit) => {
-  const codes = (name: string) =>
-    translated(`systemctl is-active ${name}`, [], '', { manageServices: true }).diagnostics.map(
+  const getDiagnosticCodesForUnit = (name: string) =>
+    translateWithServices(`systemctl is-active ${name}`, [], '', { manageServices: true }).diagnostics.map(
       ({ code }) => code,
     );
-  expect(codes(unit)).toContain('KP380');
-  expect(codes(`${unit}@one`)).not.toContain('KP380');
+  expect(getDiagnosticCodesForUnit(unit)).toContain('KP380');
+  expect(getDiagnosticCodesForUnit(`${unit}@one`)).not.toContain('KP380');
 });
 
 it.each([
@@ -78,7 +83,7 @@ it.each([
     '30s',
   ],
 ])('watches a service as often as its check asked: %s', (_, services, interval) => {
-  const { plan } = translated('pidof nginx', [], services, { manageServices: true });
+  const { plan } = translateWithServices('pidof nginx', [], services, { manageServices: true });
   const monitors = (plan?.resources ?? []).flatMap((resource) =>
     resource.kind === 'primitive' && resource.agent === 'systemd:nginx'
       ? resource.operations.filter(({ name }) => name === 'monitor').map(({ options }) => options['interval'])
@@ -88,10 +93,15 @@ it.each([
 });
 
 it('names the files that the nodes need, with their users and lines', () => {
-  const { plan } = translated('/usr/bin/python3 /a/check.py -v', ['notify "/a/tell.sh x" keeper staff']);
-  const own = (plan?.scripts ?? []).filter(({ node }) => node === 'lb2');
+  const { plan } = translateWithServices('/usr/bin/python3 /a/check.py -v', [
+    'notify "/a/tell.sh x" keeper staff',
+  ]);
+  const scriptsOnLb2 = (plan?.scripts ?? []).filter(({ node }) => node === 'lb2');
   expect(
-    own.map(({ from: { file, line }, node: _, ...script }) => ({ ...script, at: `${file}:${line}` })),
+    scriptsOnLb2.map(({ from: { file, line }, node: _, ...script }) => ({
+      ...script,
+      at: `${file}:${line}`,
+    })),
   ).toEqual([
     { path: '/usr/bin/python3', access: 'run', at: 'lb2.conf:2' },
     { path: '/a/check.py', access: 'read', at: 'lb2.conf:2' },

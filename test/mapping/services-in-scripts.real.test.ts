@@ -8,19 +8,19 @@ import type { Plan } from '../../src/plan/plan.ts';
 import { setNodeAttributes, setOnlineNodes } from '../../src/verify/simulated-cib.ts';
 import { planNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';
-import { vrrpPair } from '../vrrp-instance.ts';
+import { renderVrrpPair } from '../vrrp-instance.ts';
 
 /** Returns a plan with a VIP and a squid resource. The resource replaces notify scripts that start and stop squid. */
-function managedService(more = ''): Plan {
+function planWithManagedSquid(more = ''): Plan {
   const lines = `notify_master "systemctl start squid"\nnotify_backup "systemctl stop squid"\n${more}`;
-  return planNodes(vrrpPair({ lines }), { manageServices: true }).plan;
+  return planNodes(renderVrrpPair({ lines }), { manageServices: true }).plan;
 }
 
 /** Returns a plan in which a haproxy resource replaces the track script for haproxy. lb1 has the higher priority. */
-function checkedService(addresses?: readonly string[]): Plan {
+function planWithManagedHaproxy(addresses?: readonly string[]): Plan {
   const check = 'vrrp_script chk {\nscript "/usr/bin/killall -0 haproxy"\n}\n';
   const lines = 'dont_track_primary\ntrack_script {\nchk\n}';
-  const text = vrrpPair({ lines, before: check, ...(addresses && { addresses }) });
+  const text = renderVrrpPair({ lines, before: check, ...(addresses && { addresses }) });
   return planNodes(text, { manageServices: true }).plan;
 }
 
@@ -33,116 +33,133 @@ class Simulation {
 
   constructor(plan: Plan) {
     const empty = execFileSync('cibadmin', ['--empty'], { encoding: 'utf8' });
-    const made = empty.replace(/<configuration>[\s\S]*<\/configuration>/, () =>
+    const cibXml = empty.replace(/<configuration>[\s\S]*<\/configuration>/, () =>
       renderConfigurationXml(plan).join('\n'),
     );
     const up = { kp_interface_eth0: '0' };
-    writeFileSync(this.file, setOnlineNodes(made, new Map(plan.nodes.map(({ name }) => [name, up]))));
+    writeFileSync(this.file, setOnlineNodes(cibXml, new Map(plan.nodes.map(({ name }) => [name, up]))));
   }
 
   /**
    * Runs one transition with these crm_simulate options. Returns the resource actions in order, such as `squid stop on
    * lb1`. A live migration appears as migrate_to, migrate_from, and then a stop on the old node.
    */
-  play(...options: readonly string[]): string[] {
+  runTransition(...options: readonly string[]): string[] {
     const words = ['--xml-file', this.file, '--save-output', this.file, '--simulate', ...options];
-    const said = execFileSync('crm_simulate', words, { encoding: 'utf8' });
-    return [...said.matchAll(/\* Resource action: (\S+) +((?:start|stop|migrate_\w+) on \w+)/g)]
-      .map(([, id, what]) => `${id} ${what}`)
+    const output = execFileSync('crm_simulate', words, { encoding: 'utf8' });
+    return [...output.matchAll(/\* Resource action: (\S+) +((?:start|stop|migrate_\w+) on \w+)/g)]
+      .map(([, id, action]) => `${id} ${action}`)
       .filter((line) => !line.startsWith('interface-'));
   }
 
-  where(id: string): string | undefined {
+  findActiveNode(id: string): string | undefined {
     const shown = execFileSync('crm_simulate', ['--xml-file', this.file], { encoding: 'utf8' });
     return new RegExp(`\\* ${id}\\t.*:\\t+ *Started (\\w+)`).exec(shown)?.[1];
   }
 
   /** Marks eth0 of a node as down, so that the resource group must leave that node. */
-  cut(node: string): void {
+  markLinkDown(node: string): void {
     const text = readFileSync(this.file, 'utf8');
     writeFileSync(this.file, setNodeAttributes(text, node, { kp_interface_eth0: '1' }));
   }
 }
 
 describe.skipIf(!['cibadmin', 'crm_simulate'].every(requireTool))('Pacemaker’s scheduler', () => {
-  const running = () => {
-    const simulation = new Simulation(managedService());
-    simulation.play();
+  const startSimulatedCluster = () => {
+    const simulation = new Simulation(planWithManagedSquid());
+    simulation.runTransition();
     return simulation;
   };
-  const failed = (times: number) =>
+  const buildSquidFailureOptions = (times: number) =>
     Array.from({ length: times }, () => ['--op-inject', 'squid_monitor_10000@lb1=7']).flat();
 
-  const migration = (from: string, to: string) =>
-    [`migrate_to on ${from}`, `migrate_from on ${to}`, `stop on ${from}`].map((what) => `ip-VI_1 ${what}`);
+  const listVipMigrationActions = (from: string, to: string) =>
+    [`migrate_to on ${from}`, `migrate_from on ${to}`, `stop on ${from}`].map(
+      (action) => `ip-VI_1 ${action}`,
+    );
 
   it('starts the service after the address, and stops it before', () => {
-    const simulation = new Simulation(managedService());
-    expect(simulation.play()).toEqual(['ip-VI_1 start on lb1', 'squid start on lb1']);
-    simulation.cut('lb1');
-    expect(simulation.play()).toEqual([
+    const simulation = new Simulation(planWithManagedSquid());
+    expect(simulation.runTransition()).toEqual(['ip-VI_1 start on lb1', 'squid start on lb1']);
+    simulation.markLinkDown('lb1');
+    expect(simulation.runTransition()).toEqual([
       'squid stop on lb1',
-      ...migration('lb1', 'lb2'),
+      ...listVipMigrationActions('lb1', 'lb2'),
       'squid start on lb2',
     ]);
   });
 
   it('begins no migration before the service has stopped, with a route between them too', () => {
-    const simulation = new Simulation(managedService('virtual_routes {\n10.9.0.0/16 dev eth0\n}'));
-    simulation.play();
-    expect(simulation.play(...failed(1))).toEqual(['squid stop on lb1', 'squid start on lb1']);
-    simulation.cut('lb1');
-    expect(simulation.play().slice(0, 2)).toEqual(['squid stop on lb1', 'ip-VI_1 migrate_to on lb1']);
+    const simulation = new Simulation(planWithManagedSquid('virtual_routes {\n10.9.0.0/16 dev eth0\n}'));
+    simulation.runTransition();
+    expect(simulation.runTransition(...buildSquidFailureOptions(1))).toEqual([
+      'squid stop on lb1',
+      'squid start on lb1',
+    ]);
+    simulation.markLinkDown('lb1');
+    expect(simulation.runTransition().slice(0, 2)).toEqual([
+      'squid stop on lb1',
+      'ip-VI_1 migrate_to on lb1',
+    ]);
   });
 
   it('starts it again in its place when it fails, and leaves the address alone', () => {
-    expect(running().play(...failed(1))).toEqual(['squid stop on lb1', 'squid start on lb1']);
+    expect(startSimulatedCluster().runTransition(...buildSquidFailureOptions(1))).toEqual([
+      'squid stop on lb1',
+      'squid start on lb1',
+    ]);
   });
 
   it('moves the group after three failures', () => {
-    expect(running().play(...failed(3))).toEqual([
+    expect(startSimulatedCluster().runTransition(...buildSquidFailureOptions(3))).toEqual([
       'squid stop on lb1',
-      ...migration('lb1', 'lb2'),
+      ...listVipMigrationActions('lb1', 'lb2'),
       'squid start on lb2',
     ]);
   });
 
   it('moves the address although the service cannot be stopped', () => {
-    const simulation = running();
-    simulation.cut('lb1');
-    simulation.play('--op-fail', 'squid_stop_0@lb1=1');
-    expect(simulation.play()).toEqual([...migration('lb1', 'lb2'), 'squid start on lb2']);
-    expect(simulation.where('ip-VI_1')).toBe('lb2');
+    const simulation = startSimulatedCluster();
+    simulation.markLinkDown('lb1');
+    simulation.runTransition('--op-fail', 'squid_stop_0@lb1=1');
+    expect(simulation.runTransition()).toEqual([
+      ...listVipMigrationActions('lb1', 'lb2'),
+      'squid start on lb2',
+    ]);
+    expect(simulation.findActiveNode('ip-VI_1')).toBe('lb2');
   });
 
   it('holds the address where the service cannot be started on any node', () => {
-    const simulation = new Simulation(managedService());
-    const never = ['lb1', 'lb2'].flatMap((node) => ['--op-fail', `squid_start_0@${node}=1`]);
-    for (let round = 0; round < 3; round++) simulation.play(...never);
-    expect(simulation.where('ip-VI_1')).toBeDefined();
-    expect(simulation.where('squid')).toBeUndefined();
+    const simulation = new Simulation(planWithManagedSquid());
+    const startFailureOptions = ['lb1', 'lb2'].flatMap((node) => ['--op-fail', `squid_start_0@${node}=1`]);
+    for (let round = 0; round < 3; round++) simulation.runTransition(...startFailureOptions);
+    expect(simulation.findActiveNode('ip-VI_1')).toBeDefined();
+    expect(simulation.findActiveNode('squid')).toBeUndefined();
   });
 
   it('leaves the address where it is until the service runs on the node that returns', () => {
-    const simulation = new Simulation(checkedService());
-    simulation.play();
-    simulation.play('--node-down', 'lb1');
-    expect(simulation.play('--node-up', 'lb1', '--op-fail', 'haproxy_start_0@lb1=1')).toEqual([
+    const simulation = new Simulation(planWithManagedHaproxy());
+    simulation.runTransition();
+    simulation.runTransition('--node-down', 'lb1');
+    expect(simulation.runTransition('--node-up', 'lb1', '--op-fail', 'haproxy_start_0@lb1=1')).toEqual([
       'haproxy start on lb1',
     ]);
-    simulation.play('--node-down', 'lb1');
-    expect(simulation.play('--node-up', 'lb1')).toEqual(['haproxy start on lb1', ...migration('lb2', 'lb1')]);
+    simulation.runTransition('--node-down', 'lb1');
+    expect(simulation.runTransition('--node-up', 'lb1')).toEqual([
+      'haproxy start on lb1',
+      ...listVipMigrationActions('lb2', 'lb1'),
+    ]);
   });
 
   it('does the same with an address that cannot migrate', () => {
-    const simulation = new Simulation(checkedService(['fd00::1/64 -nodad']));
-    simulation.play();
-    simulation.play('--node-down', 'lb1');
-    expect(simulation.play('--node-up', 'lb1', '--op-fail', 'haproxy_start_0@lb1=1')).toEqual([
+    const simulation = new Simulation(planWithManagedHaproxy(['fd00::1/64 -nodad']));
+    simulation.runTransition();
+    simulation.runTransition('--node-down', 'lb1');
+    expect(simulation.runTransition('--node-up', 'lb1', '--op-fail', 'haproxy_start_0@lb1=1')).toEqual([
       'haproxy start on lb1',
     ]);
-    simulation.play('--node-down', 'lb1');
-    expect(simulation.play('--node-up', 'lb1')).toEqual([
+    simulation.runTransition('--node-down', 'lb1');
+    expect(simulation.runTransition('--node-up', 'lb1')).toEqual([
       'haproxy start on lb1',
       'vip-fd00-1 stop on lb2',
       'vip-fd00-1 start on lb1',

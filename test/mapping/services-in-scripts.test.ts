@@ -4,8 +4,8 @@ import { parseSingleServiceAction } from '../../src/keepalived/services/service-
 import type { Plan } from '../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../src/translation.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
-import { codesOf, planNodes } from '../memory-tree.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
+import { listDiagnosticCodes, planNodes } from '../memory-tree.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
 
 const start = 'notify_master "/usr/bin/systemctl start squid"';
 const stop = 'notify_backup "systemctl stop squid.service"';
@@ -18,28 +18,29 @@ type Scripts = readonly string[];
  * Translates two nodes, by default with --manage-services. `first` and `second` are the notify lines of VI_1 on lb1 and
  * lb2. If `others` is given, both nodes get a second instance with those lines.
  */
-function translated(
+function translateNotifyScripts(
   first: Scripts,
   second: Scripts = first,
   others?: Scripts,
   options: TranslateOptions = {},
 ) {
-  const more = others === undefined ? '' : vrrpInstance({ id: 2, lines: others });
+  const more = others === undefined ? '' : renderVrrpInstance({ id: 2, lines: others });
   return planNodes(
-    { lb1: vrrpInstance({ lines: first }) + more, lb2: vrrpInstance({ lines: second }) + more },
+    { lb1: renderVrrpInstance({ lines: first }) + more, lb2: renderVrrpInstance({ lines: second }) + more },
     { manageServices: true, ...options },
   );
 }
 
-const planOf = (...given: Parameters<typeof translated>): Plan => translated(...given).plan;
+const planNotifyScripts = (...translateArguments: Parameters<typeof translateNotifyScripts>): Plan =>
+  translateNotifyScripts(...translateArguments).plan;
 
-const services = ({ resources }: Plan) =>
+const listSystemdAgents = ({ resources }: Plan) =>
   resources.flatMap((resource) =>
     resource.kind === 'primitive' && resource.agent.startsWith('systemd:') ? [resource.agent] : [],
   );
-const membersOf = ({ resources }: Plan) =>
+const listGroupMembers = ({ resources }: Plan) =>
   resources.flatMap((resource) => (resource.kind === 'group' ? [resource.members] : []));
-const fatesOf = ({ fates }: Plan) =>
+const listNotifyOutcomes = ({ fates }: Plan) =>
   fates
     .filter(({ path }) => path.includes('notify'))
     .map(({ path, fate }) => `${path.replace(/.*\//, '')} ${fate}`);
@@ -84,34 +85,36 @@ describe('with --manage-services', () => {
     ['backup', [start, stop]],
     ['backup, fault and the end', [start, stop, fault, end]],
   ])('twins become a member of the group after the addresses: %s', (_, scripts) => {
-    const plan = planOf(scripts);
-    expect(membersOf(plan)).toEqual([['ip-VI_1', 'squid']]);
-    expect(services(plan)).toEqual(['systemd:squid']);
+    const plan = planNotifyScripts(scripts);
+    expect(listGroupMembers(plan)).toEqual([['ip-VI_1', 'squid']]);
+    expect(listSystemdAgents(plan)).toEqual(['systemd:squid']);
     expect(plan.files.map(({ path }) => path.split('/').at(-1))).toEqual(['vip', 'track', 'watcher.py']);
-    expect(new Set(fatesOf(plan).map((fate) => fate.split(' ')[1]))).toEqual(new Set(['equivalent']));
+    expect(new Set(listNotifyOutcomes(plan).map((fate) => fate.split(' ')[1]))).toEqual(
+      new Set(['equivalent']),
+    );
     expect(plan.manualSteps.map(({ instruction }) => instruction).join()).toContain(
       'systemctl disable squid',
     );
-    expect(codesOf(translated(scripts))).toContain('KP327');
+    expect(listDiagnosticCodes(translateNotifyScripts(scripts))).toContain('KP327');
   });
 
   it.each([
     ['the end', [start, end]],
     ['FAULT', [start, fault]],
   ])('what BACKUP does not stop is said to differ: %s', (_, scripts) => {
-    const plan = planOf(scripts);
-    expect(services(plan)).toEqual(['systemd:squid']);
-    expect(fatesOf(plan)).toContain('notify_master approximate');
+    const plan = planNotifyScripts(scripts);
+    expect(listSystemdAgents(plan)).toEqual(['systemd:squid']);
+    expect(listNotifyOutcomes(plan)).toContain('notify_master approximate');
   });
 
   it('scripts that do something else continue next to it, as members behind it', () => {
-    const plan = planOf([
+    const plan = planNotifyScripts([
       start,
       stop,
       'notify_fault "/etc/keepalived/fault.sh"',
       'notify "/etc/keepalived/tell.sh"',
     ]);
-    expect(membersOf(plan)).toEqual([['ip-VI_1', 'squid', 'master-VI_1']]);
+    expect(listGroupMembers(plan)).toEqual([['ip-VI_1', 'squid', 'master-VI_1']]);
     const agent = plan.resources.find(({ id }) => id === 'notify-VI_1');
     expect(agent?.kind === 'primitive' && agent.attributes).toMatchObject({
       notify: '/etc/keepalived/tell.sh',
@@ -120,7 +123,7 @@ describe('with --manage-services', () => {
     expect(JSON.stringify(agent)).not.toContain('squid');
   });
 
-  const alone: [string, Scripts[]][] = [
+  const unconvertibleCases: [string, Scripts[]][] = [
     ['a start without a stop', [[start]]],
     ['a stop without a start', [[stop, fault]]],
     ['another unit', [[start, 'notify_backup "systemctl stop named"']]],
@@ -138,41 +141,49 @@ describe('with --manage-services', () => {
     ],
     ['another instance that starts it too', [[start, stop], [start, stop], [start]]],
   ];
-  it.each(alone)('scripts continue with %s', (_, [first = [], second, others]) => {
-    const plan = planOf(first, second, others);
-    expect(services(plan)).toEqual([]);
+  it.each(unconvertibleCases)('scripts continue with %s', (_, [first = [], second, others]) => {
+    const plan = planNotifyScripts(first, second, others);
+    expect(listSystemdAgents(plan)).toEqual([]);
     expect(plan.resources.some(({ id }) => id === 'notify-VI_1')).toBe(true);
-    expect(codesOf(translated(first, second, others))).not.toContain('KP327');
+    expect(listDiagnosticCodes(translateNotifyScripts(first, second, others))).not.toContain('KP327');
   });
 
   it('a start that continues is named once', () => {
-    const codes = codesOf(translated([start]));
+    const codes = listDiagnosticCodes(translateNotifyScripts([start]));
     expect(codes.filter((code) => code === 'KP328')).toEqual(['KP328']);
   });
 
   it('a check of the same service goes, since a failure of the member moves the group', () => {
     const check = 'vrrp_script chk {\nscript "pidof squid"\nweight 2\n}\n';
-    const text = check + vrrpInstance({ lines: [start, stop, 'track_script {\nchk\n}'] });
+    const text = check + renderVrrpInstance({ lines: [start, stop, 'track_script {\nchk\n}'] });
     const { plan, diagnostics } = planNodes({ lb1: text, lb2: text }, { manageServices: true });
-    expect(services(plan)).toEqual(['systemd:squid']);
+    expect(listSystemdAgents(plan)).toEqual(['systemd:squid']);
     expect(plan.resources.some(({ id }) => id === 'check-chk')).toBe(false);
-    expect(codesOf({ diagnostics })).toContain('KP354');
+    expect(listDiagnosticCodes({ diagnostics })).toContain('KP354');
   });
 });
 
 describe('without --manage-services', () => {
-  const reportOf = (...[first, second, others]: Parameters<typeof translated>) =>
-    renderMigrationReport(planOf(first, second, others, { manageServices: false })).text;
+  const renderReportWithoutOption = (...[first, second, others]: Parameters<typeof translateNotifyScripts>) =>
+    renderMigrationReport(planNotifyScripts(first, second, others, { manageServices: false })).text;
 
   it('the scripts run as before, and the report offers the service', () => {
-    expect(services(planOf([start, stop], [start, stop], undefined, { manageServices: false }))).toEqual([]);
-    expect(reportOf([start, stop])).toContain('systemd:squid in VI_1 would replace notify-VI_1');
-    expect(reportOf([start, stop], [fault, start])).toContain('systemd:squid');
+    expect(
+      listSystemdAgents(
+        planNotifyScripts([start, stop], [start, stop], undefined, { manageServices: false }),
+      ),
+    ).toEqual([]);
+    expect(renderReportWithoutOption([start, stop])).toContain(
+      'systemd:squid in VI_1 would replace notify-VI_1',
+    );
+    expect(renderReportWithoutOption([start, stop], [fault, start])).toContain('systemd:squid');
   });
 
   it('what would not be done is not offered', () => {
-    expect(reportOf([start])).not.toContain('--manage-services');
-    expect(reportOf([start, stop], [start])).not.toContain('--manage-services');
-    expect(reportOf([start, stop], [start, stop], [start, stop])).not.toContain('--manage-services');
+    expect(renderReportWithoutOption([start])).not.toContain('--manage-services');
+    expect(renderReportWithoutOption([start, stop], [start])).not.toContain('--manage-services');
+    expect(renderReportWithoutOption([start, stop], [start, stop], [start, stop])).not.toContain(
+      '--manage-services',
+    );
   });
 });

@@ -2,10 +2,10 @@ import { expect, it } from 'vitest';
 import { renderMigrationReport } from '../../src/emit/report.ts';
 import { translate } from '../../src/translate.ts';
 import type { TranslateOptions } from '../../src/translation.ts';
-import { codesOf, memoryTree } from '../memory-tree.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
+import { createMemoryTree, listDiagnosticCodes } from '../memory-tree.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
 
-interface Parts {
+interface ScenarioOptions {
   /** The body of the vrrp_script `chk`, or a complete block such as `vrrp_track_process chk { ... }`. */
   readonly check?: string;
   readonly track?: string;
@@ -18,7 +18,7 @@ interface Parts {
 /**
  * Translates two nodes whose instance tracks the check `chk`. Each node has the files of `scripts` in /etc/keepalived.
  */
-function translated(
+function translateScenario(
   {
     check = 'script "pidof haproxy"',
     track = 'track_script',
@@ -26,7 +26,7 @@ function translated(
     scripts = {},
     priorities = [150, 100],
     more = '',
-  }: Parts,
+  }: ScenarioOptions,
   options: TranslateOptions = {},
 ) {
   const block = check.includes('{') ? check : `vrrp_script chk {\n${check}\n}`;
@@ -37,18 +37,18 @@ function translated(
   const texts = nodes.flatMap(({ name, path }, index) => [
     [
       path,
-      `${block}\n${more}${vrrpInstance({ priority: priorities[index] ?? 0, lines: [`${track} {\nchk\n}`, notify] })}`,
+      `${block}\n${more}${renderVrrpInstance({ priority: priorities[index] ?? 0, lines: [`${track} {\nchk\n}`, notify] })}`,
     ],
     ...Object.entries(scripts).map(([file, text]) => [`${name}/etc/keepalived/${file}`, text]),
   ]);
-  return translate({ nodes, files: memoryTree(Object.fromEntries(texts)), options });
+  return translate({ nodes, files: createMemoryTree(Object.fromEntries(texts)), options });
 }
 
-const warningsOf = (translation: ReturnType<typeof translated>) =>
+const getStandbyCheckWarnings = (translation: ReturnType<typeof translateScenario>) =>
   translation.diagnostics.filter(({ code }) => code === 'KP358');
 
 const stop = 'notify_backup "systemctl stop haproxy"';
-const byState = `#!/bin/bash
+const stateDrivenScript = `#!/bin/bash
 TYPE=$1 NAME=$2
 STATE=$3
 case $STATE in
@@ -56,9 +56,10 @@ case $STATE in
   "BACKUP"|"FAULT") systemctl stop haproxy ;;
 esac
 `;
-const byArgument = 'if [ "$1" = up ]; then\n  service haproxy start\nelse\n  service haproxy stop\nfi\n';
+const argumentDrivenScript =
+  'if [ "$1" = up ]; then\n  service haproxy start\nelse\n  service haproxy stop\nfi\n';
 
-it.each<[string, Parts, line: string]>([
+it.each<[string, ScenarioOptions, line: string]>([
   ['plain commands', { notify: stop }, 'notify_backup'],
   [
     'a unit, and a signal',
@@ -77,12 +78,12 @@ it.each<[string, Parts, line: string]>([
   ],
   [
     'a script that is told the state',
-    { notify: 'notify /etc/keepalived/n.sh', scripts: { 'n.sh': byState } },
+    { notify: 'notify /etc/keepalived/n.sh', scripts: { 'n.sh': stateDrivenScript } },
     'notify',
   ],
   [
     'a script with an argument',
-    { notify: 'notify_backup "/etc/keepalived/n.sh down"', scripts: { 'n.sh': byArgument } },
+    { notify: 'notify_backup "/etc/keepalived/n.sh down"', scripts: { 'n.sh': argumentDrivenScript } },
     'notify_backup',
   ],
   [
@@ -93,7 +94,7 @@ it.each<[string, Parts, line: string]>([
       scripts: {
         'c.sh': 'killall -0 haproxy || exit 1\n',
         'b.sh': '/etc/keepalived/n.sh down',
-        'n.sh': byArgument,
+        'n.sh': argumentDrivenScript,
       },
     },
     'notify_backup',
@@ -107,8 +108,8 @@ it.each<[string, Parts, line: string]>([
   ['the end of Keepalived', { notify: 'notify_stop "systemctl stop haproxy"' }, 'notify_stop'],
   ['a check that has only its name', { check: 'script "/opt/check-haproxy"', notify: stop }, 'notify_backup'],
 ])('a node that stops the service of its check can never take over: %s', (_, parts, line) => {
-  const translation = translated(parts);
-  const [warning, ...others] = warningsOf(translation);
+  const translation = translateScenario(parts);
+  const [warning, ...others] = getStandbyCheckWarnings(translation);
   expect(others).toEqual([]);
   expect(warning?.summary).toContain('can never take');
   expect(warning?.detail).toMatch(/Today .* stops haproxy .*FAULT.*After the migration/);
@@ -118,13 +119,13 @@ it.each<[string, Parts, line: string]>([
 });
 
 it('names the command in the file that stops the service', () => {
-  const [warning] = warningsOf(
-    translated({ notify: 'notify /etc/keepalived/n.sh', scripts: { 'n.sh': byState } }),
+  const [warning] = getStandbyCheckWarnings(
+    translateScenario({ notify: 'notify /etc/keepalived/n.sh', scripts: { 'n.sh': stateDrivenScript } }),
   );
   expect(warning?.notes[0]?.at).toMatchObject({ file: 'n1/etc/keepalived/n.sh', line: 6 });
 });
 
-it.each<[string, Parts]>([
+it.each<[string, ScenarioOptions]>([
   ['where another service is stopped', { notify: 'notify_backup "systemctl stop nginx"' }],
   [
     'where it is restarted',
@@ -145,48 +146,49 @@ it.each<[string, Parts]>([
   ['where it is told to reload', { notify: 'notify_backup "systemctl kill -s HUP haproxy"' }],
   ['where the script is not among the files', { notify: 'notify_backup /etc/keepalived/n.sh' }],
 ])('nothing is said %s', (_, parts) => {
-  expect(warningsOf(translated(parts))).toEqual([]);
+  expect(getStandbyCheckWarnings(translateScenario(parts))).toEqual([]);
 });
 
 it('with a weight it says by the numbers that a failure moves nothing', () => {
-  const weighted = (weight: number, priorities: readonly [number, number]) =>
-    translated({ check: `script "pidof haproxy"\nweight ${weight}`, notify: stop, priorities });
-  const [warning] = warningsOf(weighted(-10, [101, 100]));
+  const translateWithWeight = (weight: number, priorities: readonly [number, number]) =>
+    translateScenario({ check: `script "pidof haproxy"\nweight ${weight}`, notify: stop, priorities });
+  const [warning] = getStandbyCheckWarnings(translateWithWeight(-10, [101, 100]));
   expect(warning?.summary).toBe('a failure of haproxy never moves VI_1 away from n1');
   expect(warning?.detail).toContain('n1 has 91, n2 has 90');
   // With priorities 150 and 100, the weight -10 is too small to cause a failover, even if haproxy runs on the standby
   // node. Expect KP390 for that instead of KP358.
-  expect(codesOf(weighted(-10, [150, 100]))).toContain('KP390');
-  expect(warningsOf(weighted(-10, [150, 100]))).toEqual([]);
+  expect(listDiagnosticCodes(translateWithWeight(-10, [150, 100]))).toContain('KP390');
+  expect(getStandbyCheckWarnings(translateWithWeight(-10, [150, 100]))).toEqual([]);
 });
 
-const twins = `notify_master "systemctl start haproxy"\n${stop}`;
+const startAndStopScripts = `notify_master "systemctl start haproxy"\n${stop}`;
 const manageServices = true;
 
-it.each<[string, Parts]>([
-  ['pidof', { notify: twins }],
-  ['with a weight', { check: 'script "pidof haproxy"\nweight -60', notify: twins }],
+it.each<[string, ScenarioOptions]>([
+  ['pidof', { notify: startAndStopScripts }],
+  ['with a weight', { check: 'script "pidof haproxy"\nweight -60', notify: startAndStopScripts }],
   [
     'in a file',
     {
       check: 'script /etc/keepalived/c.sh',
-      notify: twins,
+      notify: startAndStopScripts,
       scripts: { 'c.sh': 'pidof haproxy || exit 1\nexit 0\n' },
     },
   ],
 ])('--manage-services replaces the check with the scripts: %s', (_, parts) => {
-  const { plan, diagnostics } = translated(parts, { manageServices });
+  const { plan, diagnostics } = translateScenario(parts, { manageServices });
   expect(
     plan?.resources.flatMap((resource) => (resource.kind === 'group' ? resource.members : [])),
   ).toContain('haproxy');
   expect(JSON.stringify([plan?.resources, plan?.constraints])).not.toContain('check_chk');
-  expect(codesOf({ diagnostics })).toContain('KP354');
+  expect(listDiagnosticCodes({ diagnostics })).toContain('KP354');
 });
 
-const agentsOf = ({ plan }: ReturnType<typeof translated>) =>
+const listResourceAgents = ({ plan }: ReturnType<typeof translateScenario>) =>
   plan?.resources.flatMap((resource) => (resource.kind === 'primitive' ? resource.agent : []));
-const twinsOf = (unit: string) => twins.replaceAll('haproxy', unit);
-const reportOf = ({ plan }: ReturnType<typeof translated>) => (plan ? renderMigrationReport(plan).text : '');
+const buildStartAndStopScripts = (unit: string) => startAndStopScripts.replaceAll('haproxy', unit);
+const renderReportText = ({ plan }: ReturnType<typeof translateScenario>) =>
+  plan ? renderMigrationReport(plan).text : '';
 
 it.each([
   'script "curl -sf http://127.0.0.1/"',
@@ -198,10 +200,12 @@ it.each([
 ])(
   '--manage-services leaves the scripts, and is not offered, where a check may wait for their service: %s',
   (check) => {
-    const translation = translated({ check, notify: twins }, { manageServices });
-    expect(agentsOf(translation)?.filter((agent) => agent.startsWith('systemd:'))).toEqual([]);
+    const translation = translateScenario({ check, notify: startAndStopScripts }, { manageServices });
+    expect(listResourceAgents(translation)?.filter((agent) => agent.startsWith('systemd:'))).toEqual([]);
     expect(translation.diagnostics.find(({ code }) => code === 'KP328')?.detail).toMatch(/^chk can ban/);
-    expect(reportOf(translated({ check, notify: twins }))).not.toContain('systemd:haproxy in');
+    expect(renderReportText(translateScenario({ check, notify: startAndStopScripts }))).not.toContain(
+      'systemd:haproxy in',
+    );
   },
 );
 
@@ -213,8 +217,12 @@ it.each([
 ])(
   '--manage-services replaces the scripts beside a check that cannot wait for their service: %s',
   (check) => {
-    expect(agentsOf(translated({ check, notify: twins }, { manageServices }))).toContain('systemd:haproxy');
-    expect(reportOf(translated({ check, notify: twins }))).toContain('systemd:haproxy in');
+    expect(
+      listResourceAgents(translateScenario({ check, notify: startAndStopScripts }, { manageServices })),
+    ).toContain('systemd:haproxy');
+    expect(renderReportText(translateScenario({ check, notify: startAndStopScripts }))).toContain(
+      'systemd:haproxy in',
+    );
   },
 );
 
@@ -222,9 +230,9 @@ it.each([
   ['named', 'bind9'],
   ['dhcpd', 'isc-dhcp-server'],
 ])('the process %s is the unit %s, and one resource', (process, unit) => {
-  const parts = { check: `script "pidof ${process}"`, notify: twinsOf(unit) };
-  expect(warningsOf(translated(parts))[0]?.summary).toMatch(/take them over$/);
-  const agents = agentsOf(translated(parts, { manageServices }));
+  const parts = { check: `script "pidof ${process}"`, notify: buildStartAndStopScripts(unit) };
+  expect(getStandbyCheckWarnings(translateScenario(parts))[0]?.summary).toMatch(/take them over$/);
+  const agents = listResourceAgents(translateScenario(parts, { manageServices }));
   expect(agents?.filter((agent) => agent.startsWith('systemd:'))).toEqual([`systemd:${unit}`]);
 });
 
@@ -235,11 +243,15 @@ it.each([
   ['script /usr/bin/pg_isready', 'postgresql'],
   ['script /opt/check_haproxy.sh\nweight -60', 'haproxy'],
 ])('a guess reads as a guess in MIGRATION.md: %s', (check, unit) => {
-  expect(reportOf(translated({ check, notify: twinsOf(unit) }))).toContain(
+  expect(renderReportText(translateScenario({ check, notify: buildStartAndStopScripts(unit) }))).toContain(
     `, if chk needs ${unit}.** kp2pcm guesses this dependency`,
   );
 });
 
 it('a request to this node that names another server is no guess', () => {
-  expect(warningsOf(translated({ check: 'script "curl localhost/nginx_status"', notify: stop }))).toEqual([]);
+  expect(
+    getStandbyCheckWarnings(
+      translateScenario({ check: 'script "curl localhost/nginx_status"', notify: stop }),
+    ),
+  ).toEqual([]);
 });

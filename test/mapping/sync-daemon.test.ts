@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import type { TranslateOptions } from '../../src/translation.ts';
-import { codesOf, planNodes } from '../memory-tree.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
+import { listDiagnosticCodes, planNodes } from '../memory-tree.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
 
 const balancer =
   'virtual_server 198.51.100.1 80 {\nprotocol TCP\nlb_algo rr\nlb_kind NAT\nreal_server 198.51.100.2 80 {\n}\n}\n';
-const ofInstance = 'lvs_sync_daemon_interface eth1';
+const instanceSyncDaemonLine = 'lvs_sync_daemon_interface eth1';
 
-function translated(instance: string, rest: string, options: TranslateOptions = {}) {
-  const text = vrrpInstance({ name: 'V', id: 5, lines: instance }) + rest;
+function translateSyncDaemonConfig(instance: string, rest: string, options: TranslateOptions = {}) {
+  const text = renderVrrpInstance({ name: 'V', id: 5, lines: instance }) + rest;
   const translation = planNodes({ n1: text, n2: text }, options);
   const { plan } = translation;
   const fates = plan.fates.filter(({ path, file }) => file === 'n1.conf' && path.includes('lvs_sync_daemon'));
@@ -18,14 +18,14 @@ function translated(instance: string, rest: string, options: TranslateOptions = 
     fates: fates.map(({ fate }) => fate),
     steps,
     checker,
-    codes: codesOf(translation),
+    codes: listDiagnosticCodes(translation),
     said: translation.diagnostics,
   };
 }
 
 describe('the sync daemon of IPVS', () => {
   it('of an instance continues with the checkers', () => {
-    const { fates, steps, checker } = translated(ofInstance, balancer);
+    const { fates, steps, checker } = translateSyncDaemonConfig(instanceSyncDaemonLine, balancer);
     expect(fates).toEqual(['equivalent']);
     expect(steps).toEqual([]);
     expect(checker?.content).toContain('lvs_sync_daemon eth1 id 5\n');
@@ -33,15 +33,18 @@ describe('the sync daemon of IPVS', () => {
 
   it('without an instance stands there as it was', () => {
     const global = 'global_defs {\nlvs_sync_daemon eth2 id 7\n}\n';
-    expect(translated('', global + balancer).fates).toEqual(['exact']);
-    expect(translated(ofInstance, global + balancer).fates).toEqual(['not-needed', 'exact']);
+    expect(translateSyncDaemonConfig('', global + balancer).fates).toEqual(['exact']);
+    expect(translateSyncDaemonConfig(instanceSyncDaemonLine, global + balancer).fates).toEqual([
+      'not-needed',
+      'exact',
+    ]);
   });
 
   it.each<[string, string, TranslateOptions]>([
     ['for ldirectord', balancer, { lvs: 'ldirectord' }],
     ['before Keepalived 2.1.5', balancer, { keepalived: '1.4.5' }],
   ])('is a manual step %s, with the words of the file', (_, rest, options) => {
-    const { fates, steps, codes } = translated(ofInstance, rest, options);
+    const { fates, steps, codes } = translateSyncDaemonConfig(instanceSyncDaemonLine, rest, options);
     expect(fates).toEqual(['manual']);
     expect(codes).toContain('KP312');
     expect(steps).toHaveLength(2);
@@ -51,7 +54,7 @@ describe('the sync daemon of IPVS', () => {
   });
 
   it('is not needed without virtual servers: one note for all nodes, no step', () => {
-    const { fates, steps, said } = translated(ofInstance, '');
+    const { fates, steps, said } = translateSyncDaemonConfig(instanceSyncDaemonLine, '');
     expect(fates).toEqual(['not-needed']);
     expect(steps).toEqual([]);
     const notes = said.filter(({ code }) => code === 'KP392' || code === 'KP312');
@@ -64,7 +67,7 @@ describe('the sync daemon of IPVS', () => {
   it('is a manual step with all its options', () => {
     const global =
       'global_defs {\nlvs_sync_daemon eth1 inst V id 9 maxlen 1000 port 8849 ttl 3 group 224.0.0.99\n}\n';
-    const { steps } = translated('', global + balancer, { lvs: 'ldirectord' });
+    const { steps } = translateSyncDaemonConfig('', global + balancer, { lvs: 'ldirectord' });
     expect(steps[0]?.instruction).toContain(
       '`ipvsadm --start-daemon backup --mcast-interface eth1 --syncid 9 --sync-maxlen 1000 --mcast-port 8849 --mcast-ttl 3 --mcast-group 224.0.0.99`',
     );

@@ -1,19 +1,19 @@
 import { describe, expect, it } from 'vitest';
 import { planNodes } from '../memory-tree.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
 
 const checks =
   'vrrp_script chk {\nscript "pidof nginx"\n}\nvrrp_script gate {\nscript "ping -c1 192.0.2.1"\nweight -30\n}\nvrrp_track_process dns {\nprocess named\nweight 20\n}\n';
 const tracks = 'track_script {\nchk\ngate\n}\ntrack_process {\ndns\n}';
 
-function planOf(inInstance: string, globals = '', manageServices = true) {
-  const text = `global_defs {\n${globals}\n}\n${checks}${vrrpInstance({ lines: [tracks, inInstance] })}`;
+function planWithTrackedChecks(inInstance: string, globals = '', manageServices = true) {
+  const text = `global_defs {\n${globals}\n}\n${checks}${renderVrrpInstance({ lines: [tracks, inInstance] })}`;
   const { plan, diagnostics } = planNodes({ lb1: text, lb2: text }, { manageServices });
   const agents = plan.resources.flatMap((resource) => (resource.kind === 'primitive' ? [resource] : []));
   return { plan, diagnostics, agents };
 }
 
-const systemd = ({ agents }: ReturnType<typeof planOf>) =>
+const listSystemdAgents = ({ agents }: ReturnType<typeof planWithTrackedChecks>) =>
   agents.flatMap(({ agent }) => (agent.startsWith('systemd:') ? [agent] : []));
 
 describe('with --manage-services a check of which somebody is told', () => {
@@ -21,14 +21,14 @@ describe('with --manage-services a check of which somebody is told', () => {
     ['a notify script', 'notify_fault /etc/keepalived/fault.sh', ''],
     ['a FIFO', '', 'vrrp_notify_fifo /run/kp'],
   ])('becomes the service, and the notify agent watches that: %s', (_, inInstance, globals) => {
-    const made = planOf(inInstance, globals);
-    expect(systemd(made)).toEqual(['systemd:nginx', 'systemd:named']);
-    const rules = made.agents.find(({ id }) => id === 'notify-VI_1')?.attributes['rules'];
+    const result = planWithTrackedChecks(inInstance, globals);
+    expect(listSystemdAgents(result)).toEqual(['systemd:nginx', 'systemd:named']);
+    const rules = result.agents.find(({ id }) => id === 'notify-VI_1')?.attributes['rules'];
     expect(rules).toMatch(
       / kp_check_gate lt 1 -30 nginx service stopped -INFINITY named service started 20$/,
     );
-    expect(made.diagnostics.filter(({ code }) => code === 'KP353')).toEqual([]);
-    const orders = made.plan.orders.filter(({ second }) => second === 'notify-VI_1-clone');
+    expect(result.diagnostics.filter(({ code }) => code === 'KP353')).toEqual([]);
+    const orders = result.plan.orders.filter(({ second }) => second === 'notify-VI_1-clone');
     expect(orders.map(({ first, strength }) => `${first} ${strength}`)).toEqual([
       'nginx-clone Optional',
       'named-clone Optional',
@@ -36,18 +36,22 @@ describe('with --manage-services a check of which somebody is told', () => {
   });
 
   it('becomes the service where nobody is', () => {
-    expect(systemd(planOf(''))).toEqual(['systemd:nginx', 'systemd:named']);
+    expect(listSystemdAgents(planWithTrackedChecks(''))).toEqual(['systemd:nginx', 'systemd:named']);
   });
 
   it('becomes the service where the only scripts have become one themselves', () => {
     const squid = 'notify_master "systemctl start squid"\nnotify_backup "systemctl stop squid"';
-    expect(systemd(planOf(squid)).sort()).toEqual(['systemd:named', 'systemd:nginx', 'systemd:squid']);
+    expect(listSystemdAgents(planWithTrackedChecks(squid)).sort()).toEqual([
+      'systemd:named',
+      'systemd:nginx',
+      'systemd:squid',
+    ]);
   });
 });
 
 describe('without --manage-services', () => {
   it('the plan offers the services beside a notify script', () => {
-    const { plan } = planOf('notify_fault /etc/keepalived/fault.sh', '', false);
+    const { plan } = planWithTrackedChecks('notify_fault /etc/keepalived/fault.sh', '', false);
     expect(plan.offers?.map(({ agent }) => agent)).toEqual([
       'systemd:nginx',
       'ocf:pacemaker:ping',

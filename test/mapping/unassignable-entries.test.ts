@@ -1,18 +1,20 @@
 import { describe, expect, it } from 'vitest';
-import { codesOf, planNodes, translateNodes } from '../memory-tree.ts';
-import { vrrpInstance, vrrpPair } from '../vrrp-instance.ts';
+import { listDiagnosticCodes, planNodes, translateNodes } from '../memory-tree.ts';
+import { renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
 
-const excluded = (entry: string) => `virtual_ipaddress_excluded {\n${entry}\n}`;
-const vipsOf = ({ plan }: ReturnType<typeof planNodes>) =>
+const buildExcludedVipsBlock = (entry: string) => `virtual_ipaddress_excluded {\n${entry}\n}`;
+const listPlannedVips = ({ plan }: ReturnType<typeof planNodes>) =>
   plan.instances.flatMap(({ addresses }) => addresses.map(({ address }) => address));
 
 describe.each(['standard', 'fast'] as const)('in the %s profile', (agents) => {
   it.each(['0.0.0.0', '0.0.0.0/24', '::', '::1', 'ff02::fb'])(
     '%s is no VIP, but its link is monitored',
     (entry) => {
-      const translation = planNodes(vrrpPair({ lines: excluded(`${entry} dev wan0`) }), { agents });
+      const translation = planNodes(renderVrrpPair({ lines: buildExcludedVipsBlock(`${entry} dev wan0`) }), {
+        agents,
+      });
       const { plan, diagnostics } = translation;
-      expect(vipsOf(translation)).toEqual(['192.0.2.1']);
+      expect(listPlannedVips(translation)).toEqual(['192.0.2.1']);
       expect(plan.resources).toContainEqual(
         expect.objectContaining({ attributes: expect.objectContaining({ interface: 'wan0' }) }),
       );
@@ -30,28 +32,32 @@ describe.each(['standard', 'fast'] as const)('in the %s profile', (agents) => {
 it.each(['::1 dev lo', 'ff02::fb autojoin', '224.0.0.251'])(
   '%s, which the kernel adds, stays a VIP',
   (entry) => {
-    expect(vipsOf(planNodes(vrrpPair({ lines: excluded(entry) })))).toHaveLength(2);
+    expect(listPlannedVips(planNodes(renderVrrpPair({ lines: buildExcludedVipsBlock(entry) })))).toHaveLength(
+      2,
+    );
   },
 );
 
 it('an instance with nothing but 0.0.0.0 becomes a group for its notify script', () => {
-  const translation = planNodes(vrrpPair({ addresses: ['0.0.0.0'], lines: 'notify_master /opt/promote' }));
-  expect(vipsOf(translation)).toEqual([]);
-  expect(codesOf(translation)).toEqual(expect.arrayContaining(['KP171', 'KP347']));
+  const translation = planNodes(
+    renderVrrpPair({ addresses: ['0.0.0.0'], lines: 'notify_master /opt/promote' }),
+  );
+  expect(listPlannedVips(translation)).toEqual([]);
+  expect(listDiagnosticCodes(translation)).toEqual(expect.arrayContaining(['KP171', 'KP347']));
 });
 
 it('0.0.0.0 on one node only still makes the adverts of the nodes differ', () => {
-  const lb1 = vrrpInstance({ priority: 150, addresses: ['192.0.2.1/24', '0.0.0.0'] });
-  expect(codesOf(translateNodes({ lb1, lb2: vrrpInstance() }))).toContain('KP204');
+  const lb1 = renderVrrpInstance({ priority: 150, addresses: ['192.0.2.1/24', '0.0.0.0'] });
+  expect(listDiagnosticCodes(translateNodes({ lb1, lb2: renderVrrpInstance() }))).toContain('KP204');
 });
 
 it('a static 0.0.0.0 is left out of the script for static addresses', () => {
   const before = 'static_ipaddress {\n0.0.0.0 dev eth1\n198.51.100.7/24 dev eth1\n}\n';
-  const translation = planNodes(vrrpPair({ before }));
+  const translation = planNodes(renderVrrpPair({ before }));
   const installed = translation.plan.files
     .filter(({ path }) => path.includes('static'))
     .map(({ content }) => content);
   expect(installed.join('')).toContain('198.51.100.7/24');
   expect(installed.join('')).not.toContain('0.0.0.0');
-  expect(codesOf(translation)).toContain('KP171');
+  expect(listDiagnosticCodes(translation)).toContain('KP171');
 });

@@ -2,12 +2,12 @@ import { describe, expect, it } from 'vitest';
 import type { AddressForm } from '../../src/plan/contents.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { planNodes, translateNodes } from '../memory-tree.ts';
-import { vrrpInstance, vrrpPair } from '../vrrp-instance.ts';
+import { renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
 
 describe('the options of an address', () => {
   /** Translates an instance with this one VIP, and returns the parameters of the first primitive resource. */
-  const attributesFor = (address: string, addresses: AddressForm) =>
-    planNodes(vrrpPair({ addresses: [address] }), { addresses }).plan.resources.flatMap((resource) =>
+  const getVipResourceParameters = (address: string, addresses: AddressForm) =>
+    planNodes(renderVrrpPair({ addresses: [address] }), { addresses }).plan.resources.flatMap((resource) =>
       resource.kind === 'primitive' ? [resource.attributes] : [],
     )[0] ?? {};
 
@@ -20,9 +20,9 @@ describe('the options of an address', () => {
     ['2001:db8::5/64', { cidr_netmask: '64' }],
     ['2001:db8::5/128 preferred_lft forever', { cidr_netmask: '128' }],
   ])('are those of a resource of its own: %j', (address, attributes) => {
-    const given = attributesFor(address, 'single');
-    expect(given).toMatchObject(attributes);
-    expect('preferred_lft' in given).toBe('preferred_lft' in attributes);
+    const actualAttributes = getVipResourceParameters(address, 'single');
+    expect(actualAttributes).toMatchObject(attributes);
+    expect('preferred_lft' in actualAttributes).toBe('preferred_lft' in attributes);
   });
 
   it.each([
@@ -37,11 +37,11 @@ describe('the options of an address', () => {
       { ip: '2001:db8::5', cidr_netmask: '128', nic: 'eth0', nodad: 'true', preferred_lft: 'forever' },
     ],
   ])('stand in the list of the resource that migrates, or are parameters of one more: %j', (address, all) => {
-    expect(attributesFor(address, 'migrating')).toEqual(all);
+    expect(getVipResourceParameters(address, 'migrating')).toEqual(all);
   });
 
   it.each(['10.0.0.5/24 label other', '10.0.0.5/24 label twelve-chars'])('%j is approximate', (address) => {
-    const { fates } = planNodes(vrrpPair({ addresses: [address] })).plan;
+    const { fates } = planNodes(renderVrrpPair({ addresses: [address] })).plan;
     expect(fates.find(({ path }) => path === `vrrp_instance VI_1/virtual_ipaddress/${address}`)?.fate).toBe(
       'approximate',
     );
@@ -51,7 +51,7 @@ describe('the options of an address', () => {
 describe('addresses', () => {
   it('that stand twice on a node are not said to differ between nodes', () => {
     const addresses = ['10.0.0.5/24', '10.0.0.5/32 label eth0:x'];
-    const { plan, diagnostics } = translateNodes(vrrpPair({ addresses }));
+    const { plan, diagnostics } = translateNodes(renderVrrpPair({ addresses }));
     const found = diagnostics.find(({ code }) => code === 'KP212');
     expect(found?.summary).toBe('10.0.0.5 has prefix /24 here and /32 in another line of lb1');
     expect(found?.help).toBe('list it once');
@@ -65,10 +65,10 @@ describe('addresses', () => {
     }
   });
 
-  const block = (id: number, link: string, ...addresses: readonly string[]) =>
-    vrrpInstance({ id, interface: link, addresses });
+  const buildInstanceBlock = (id: number, link: string, ...addresses: readonly string[]) =>
+    renderVrrpInstance({ id, interface: link, addresses });
 
-  const held = (plan: Plan | undefined) =>
+  const summarizePlannedVips = (plan: Plan | undefined) =>
     plan?.instances.flatMap(({ group, addresses }) =>
       addresses.map((address) => [
         group,
@@ -92,7 +92,7 @@ describe('addresses', () => {
   ])(
     'on two interfaces, or of two networks, are resources of their own, told apart by the interface: %s',
     (form, shared, expectedAgents, fate) => {
-      const v10 = block(
+      const v10 = buildInstanceBlock(
         10,
         'eth0',
         '10.0.0.9/24',
@@ -101,13 +101,13 @@ describe('addresses', () => {
         '10.0.0.8/24',
         '10.0.0.7/32 dev lo',
       );
-      const v20 = block(20, 'eth2', 'fe80::1/64', 'fd00::1/64');
-      const v30 = block(30, 'eth3', 'fe80:0:0::1/64');
+      const v20 = buildInstanceBlock(20, 'eth2', 'fe80::1/64', 'fd00::1/64');
+      const v30 = buildInstanceBlock(30, 'eth3', 'fe80:0:0::1/64');
       const { plan, diagnostics } = translateNodes(
-        { lb1: v10 + v20 + v30 + block(40, 'eth1', '10.0.0.9/24') },
+        { lb1: v10 + v20 + v30 + buildInstanceBlock(40, 'eth1', '10.0.0.9/24') },
         { addresses: form },
       );
-      expect(held(plan)).toEqual([
+      expect(summarizePlannedVips(plan)).toEqual([
         ['VI_10', 'vip-10.0.0.9', 'eth0', true],
         ['VI_10', 'vip-10.0.0.9-eth1', 'eth1', true],
         ['VI_10', shared[0], 'eth0', false],
@@ -130,7 +130,8 @@ describe('addresses', () => {
   );
 
   it('that two instances of a sync group hold move as before: they move together', () => {
-    const twice = block(10, 'eth0', '10.0.0.7/24') + block(20, 'eth0', '10.0.0.7/24');
+    const twice =
+      buildInstanceBlock(10, 'eth0', '10.0.0.7/24') + buildInstanceBlock(20, 'eth0', '10.0.0.7/24');
     const { plan, diagnostics } = translateNodes({
       lb1: `vrrp_sync_group G {\ngroup {\nVI_10\nVI_20\n}\n}\n${twice}`,
     });
@@ -143,8 +144,8 @@ describe('addresses', () => {
   });
 
   it('on lo alone make a group like any other', () => {
-    const { plan } = translateNodes({ lb1: block(10, 'eth0', '10.0.0.7/32 dev lo scope host') });
-    expect(held(plan)).toEqual([['VI_10', 'vip-10.0.0.7', 'lo', true]]);
+    const { plan } = translateNodes({ lb1: buildInstanceBlock(10, 'eth0', '10.0.0.7/32 dev lo scope host') });
+    expect(summarizePlannedVips(plan)).toEqual([['VI_10', 'vip-10.0.0.7', 'lo', true]]);
     expect(plan?.resources.find(({ id }) => id === 'VI_10')).toMatchObject({ members: ['vip-10.0.0.7'] });
     expect(plan?.resources.find(({ id }) => id === 'vip-10.0.0.7')).toMatchObject({
       agent: 'ocf:kp2pcm:vip',
@@ -160,11 +161,11 @@ describe('addresses', () => {
   ] as const)(
     'of which one is on an interface of Keepalived: --vmac %s, %s',
     (vmac, form, agent, fate, second) => {
-      const v20 = block(20, 'eth2', '10.0.0.9/24').replace('{', '{\nuse_vmac');
-      const text = block(10, 'eth0', '10.0.0.9/24') + v20;
+      const v20 = buildInstanceBlock(20, 'eth2', '10.0.0.9/24').replace('{', '{\nuse_vmac');
+      const text = buildInstanceBlock(10, 'eth0', '10.0.0.9/24') + v20;
       const { plan } = translateNodes({ lb1: text }, { vmac, addresses: form });
-      expect(held(plan)?.[0]).toEqual(['VI_10', 'vip-10.0.0.9', 'eth0', true]);
-      expect(held(plan)?.[1]?.[2]).toBe(second);
+      expect(summarizePlannedVips(plan)?.[0]).toEqual(['VI_10', 'vip-10.0.0.9', 'eth0', true]);
+      expect(summarizePlannedVips(plan)?.[1]?.[2]).toBe(second);
       expect(plan?.fates.find(({ line, path }) => line > 8 && path.includes('10.0.0.9'))?.fate).toBe(fate);
       const steps = plan?.manualSteps.map(({ instruction }) => instruction).join('\n');
       const step = `pcs resource create vip-10.0.0.9-eth2 ocf:kp2pcm:${agent} ip=10.0.0.9 cidr_netmask=24 nic=eth2`;
@@ -196,12 +197,12 @@ describe('addresses', () => {
       'ff05::8/64 autojoin': ['address', 'equivalent', { autojoin: 'true', nodad: 'true' }],
     };
     const list = Object.keys(entries).join('\n');
-    const text = vrrpInstance({ lines: `virtual_ipaddress_excluded {\n${list}\n}` });
+    const text = renderVrrpInstance({ lines: `virtual_ipaddress_excluded {\n${list}\n}` });
     const { plan, diagnostics } = translateNodes(
       { n1: text, n2: text.replace('10.0.1.4', '10.0.1.5') },
       { addresses: 'single' },
     );
-    for (const [entry, [agent, fate, own = {}]] of Object.entries(entries)) {
+    for (const [entry, [agent, fate, expectedAttributes = {}]] of Object.entries(entries)) {
       const line = text.split('\n').indexOf(entry) + 1;
       expect([
         entry,
@@ -214,9 +215,9 @@ describe('addresses', () => {
       if (found?.kind !== 'primitive') throw new Error(entry);
       expect([entry, found.agent.split(':').at(-1)]).toEqual([entry, agent]);
       expect(found.attributes).toMatchObject(
-        Object.fromEntries(Object.entries(own).filter(([, value]) => value !== undefined)),
+        Object.fromEntries(Object.entries(expectedAttributes).filter(([, value]) => value !== undefined)),
       );
-      for (const [name, value] of Object.entries(own))
+      for (const [name, value] of Object.entries(expectedAttributes))
         if (value === undefined) expect(found.attributes).not.toHaveProperty(name);
     }
     expect(plan?.files.map(({ path }) => path.split('/').at(-1))).toEqual([
@@ -240,10 +241,10 @@ describe.each<AddressForm>(['migrating', 'single'])('the label of an address: %s
    * Translates one node for each pair of interface name and virtual_ipaddress entry. Returns the VIP's `iflabel`, the
    * outcomes of the entries, and the warnings about dropped labels.
    */
-  function withLabels(...entries: readonly (readonly [nic: string, entry: string])[]) {
+  function translateLabeledVips(...entries: readonly (readonly [nic: string, entry: string])[]) {
     const texts = entries.map(([nic, entry], index) => [
       `lb${index + 1}`,
-      vrrpInstance({ interface: nic, addresses: [entry] }),
+      renderVrrpInstance({ interface: nic, addresses: [entry] }),
     ]);
     const { plan, diagnostics } = planNodes(Object.fromEntries(texts), { addresses: form });
     const address = plan.resources.find(({ id }) => id === 'vip-192.0.2.1');
@@ -256,9 +257,12 @@ describe.each<AddressForm>(['migrating', 'single'])('the label of an address: %s
   }
 
   it('is kept where each node has the one that IPaddr2 makes', () => {
-    const same = withLabels(['eth0', '192.0.2.1/24 label eth0:web'], ['ens3', '192.0.2.1/24 label ens3:web']);
+    const same = translateLabeledVips(
+      ['eth0', '192.0.2.1/24 label eth0:web'],
+      ['ens3', '192.0.2.1/24 label ens3:web'],
+    );
     expect(same).toMatchObject({ iflabel: 'web', fates: ['exact', 'exact'], left: [] });
-    const none = withLabels(['eth0', '192.0.2.1/24 label eth0'], ['ens3', '192.0.2.1/24']);
+    const none = translateLabeledVips(['eth0', '192.0.2.1/24 label eth0'], ['ens3', '192.0.2.1/24']);
     expect(none).toMatchObject({ iflabel: undefined, fates: ['exact', 'exact'], left: [] });
   });
 
@@ -295,6 +299,6 @@ describe.each<AddressForm>(['migrating', 'single'])('the label of an address: %s
       return [nic, `192.0.2.1/24${label === undefined ? '' : ` label ${label}`}`] as const;
     });
     if (!one || !other) throw new Error('two nodes');
-    expect(withLabels(one, other)).toMatchObject({ iflabel: undefined, fates, left: [left] });
+    expect(translateLabeledVips(one, other)).toMatchObject({ iflabel: undefined, fates, left: [left] });
   });
 });

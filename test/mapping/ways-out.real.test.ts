@@ -13,13 +13,13 @@ const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-ways-out-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 /** Matches the pcs commands that are not tested here, because they cannot be tried on a CIB file. */
-const elsewhere = /^pcs (?:status|resource (?:cleanup|describe|move|clear))/;
+const untestableCommandPattern = /^pcs (?:status|resource (?:cleanup|describe|move|clear))/;
 
 /**
  * The pcs commands to test, one list for each kind of workaround in the fixtures' plans. Workarounds of default
  * outcomes are left out, because they use example names. commands.real.test.ts tests those.
  */
-const lists = new Map<
+const workaroundCommands = new Map<
   string,
   { readonly name: string; readonly plan: Plan; readonly lines: readonly string[] }
 >();
@@ -28,7 +28,7 @@ for (const [name, plan] of fixturePlans) {
   for (const { wayOut = '', rule } of plan.fates) {
     const lines = [...wayOut.matchAll(/`(pcs [^`]+)`/g)]
       .map(([, line = '']) => line)
-      .filter((line) => !elsewhere.test(line));
+      .filter((line) => !untestableCommandPattern.test(line));
     if (lines.length === 0 || rule === 'disposition') continue;
     // Replace resource IDs with a placeholder to build the map key. Workarounds that differ only in an ID are then
     // tested only once.
@@ -36,16 +36,16 @@ for (const [name, plan] of fixturePlans) {
       .join(' ')
       .split(' ')
       .map((word) => (elements.includes(word) ? 'ID' : word));
-    lists.set(shape.slice(0, 6).join(' '), { name, plan, lines });
+    workaroundCommands.set(shape.slice(0, 6).join(' '), { name, plan, lines });
   }
 }
 
 describe.skipIf(!ready)('the commands that workarounds give', () => {
   it('are of several kinds', () => {
-    expect(lists.size).toBeGreaterThan(4);
+    expect(workaroundCommands.size).toBeGreaterThan(4);
   });
 
-  it.each([...lists.values()])('change the cluster of $name: $lines.0', ({ plan, lines }) => {
+  it.each([...workaroundCommands.values()])('change the cluster of $name: $lines.0', ({ plan, lines }) => {
     const file = join(folder, 'cib.xml');
     writeFileSync(file, renderCibXml(plan));
     for (const line of lines) {

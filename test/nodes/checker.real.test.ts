@@ -3,12 +3,12 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { functionOf } from '../agents/script-function.ts';
+import { extractShellFunction } from '../agents/script-function.ts';
 import { planNodes } from '../memory-tree.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
-import { vrrpPair } from '../vrrp-instance.ts';
-import { block } from './harness/keepalived-nodes.ts';
-import { harnessFile } from './harness/keeper-process.ts';
+import { renderVrrpPair } from '../vrrp-instance.ts';
+import { buildConfigBlock } from './harness/keepalived-nodes.ts';
+import { getHarnessFilePath } from './harness/keeper-process.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-checker-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -17,23 +17,27 @@ afterAll(() => rmSync(folder, { recursive: true }));
 // and removes the server if that one check fails. For the server that never answers, the check fails only after the
 // 30-second timeout.
 const servers = ['127.0.0.11', '198.51.100.12', '127.0.0.13'].flatMap((address) =>
-  block(`real_server ${address} 80`, 'weight 3', ...block('TCP_CHECK', 'connect_timeout 30')),
+  buildConfigBlock(
+    `real_server ${address} 80`,
+    'weight 3',
+    ...buildConfigBlock('TCP_CHECK', 'connect_timeout 30'),
+  ),
 );
-const before = block(
+const before = buildConfigBlock(
   'virtual_server 192.0.2.1 80',
   'delay_loop 10',
   'lvs_method NAT',
   'protocol TCP',
   ...servers,
 );
-const { plan } = planNodes(vrrpPair({ before: `${before.join('\n')}\n` }));
+const { plan } = planNodes(renderVrrpPair({ before: `${before.join('\n')}\n` }));
 
 /**
  * A shell script that kills and restarts Keepalived, and prints the IPVS weights at each stage. Of the three real
  * servers, one is always up, one never answers, and one recovers while Keepalived is not running.
  */
 const script = `cd ${folder}
-${['node_exclude_failed_servers', 'node_restore_real_server_weights'].map((name) => functionOf(plan, name, 'migrate.sh')).join('\n')}
+${['node_start_lvs_without_failed_servers', 'node_restore_real_server_weights'].map((name) => extractShellFunction(plan, name, 'migrate.sh')).join('\n')}
 systemd-run() { timer=("\${@:3}"); }
 serve() { python3 -IS -c 'import socket, sys, time; s = socket.create_server((sys.argv[1], 80), backlog=999); time.sleep(999)' "$1" & }
 start() { keepalived --check --use-file="$PWD/checker.conf" --pid=/run/$1.pid --checkers_pid=/run/$1-checker.pid; }
@@ -43,7 +47,7 @@ ip link add silent up type dummy; ip address add 198.51.100.1/24 dev silent
 serve 127.0.0.11; start first; sleep 60; weights before
 pkill -STOP -x keepalived; pkill -KILL -x keepalived
 serve 127.0.0.13; sleep 5
-node_exclude_failed_servers start second; weights started
+node_start_lvs_without_failed_servers start second; weights started
 sleep 60; weights checked
 "\${timer[@]}"; weights 'after the timer'`;
 
@@ -57,11 +61,15 @@ describe.skipIf(
       plan.files.find(({ path }) => path.endsWith('checker.conf'))?.content ?? '',
     );
     writeFileSync(join(folder, 'script'), script);
-    const { stdout, stderr } = spawnSync(harnessFile('in-kernel.sh'), ['bash', join(folder, 'script')], {
-      encoding: 'utf8',
-      timeout: 240_000,
-      env: { ...process.env, KP2PCM_SLOWER: '20' },
-    });
+    const { stdout, stderr } = spawnSync(
+      getHarnessFilePath('in-kernel.sh'),
+      ['bash', join(folder, 'script')],
+      {
+        encoding: 'utf8',
+        timeout: 240_000,
+        env: { ...process.env, KP2PCM_SLOWER: '20' },
+      },
+    );
     expect(stdout.split('\n').slice(1, -1), stderr).toEqual([
       'before: 127.0.0.11:80=3',
       'started: 127.0.0.11:80=3 127.0.0.13:80=0 198.51.100.12:80=0',

@@ -4,141 +4,152 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { ownJudge } from '../daemon/judge.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
+import { findInstalledKeepalived } from '../daemon/judge.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
 
 const script = fileURLToPath(new URL('two-daemons.sh', import.meta.url));
 /**
  * How long the two daemons run before the test looks at the VIP. The slowest election needs three advert intervals of 2
  * seconds plus the VRRP skew time.
  */
-const seconds = '8';
+const waitSeconds = '8';
 
-const instance = (priority: number, lines = '', id = 51) =>
-  vrrpInstance({ id, name: 'VI_1', priority, lines, addresses: ['192.0.2.10/24'] });
-const auth = (password: string) => `authentication {\nauth_type PASS\nauth_pass ${password}\n}`;
-const unicast = (own: string, peer: string) => `unicast_src_ip ${own}\nunicast_peer {\n${peer}\n}`;
-const second = (keyword = '') => instance(90, keyword).replace('{\n192', '{\n192.0.2.11/24\n192');
+const renderInstance = (priority: number, lines = '', id = 51) =>
+  renderVrrpInstance({ id, name: 'VI_1', priority, lines, addresses: ['192.0.2.10/24'] });
+const renderAuthenticationBlock = (password: string) =>
+  `authentication {\nauth_type PASS\nauth_pass ${password}\n}`;
+const renderUnicastSettings = (sourceAddress: string, peer: string) =>
+  `unicast_src_ip ${sourceAddress}\nunicast_peer {\n${peer}\n}`;
+const renderBackupWithExtraVip = (keyword = '') =>
+  renderInstance(90, keyword).replace('{\n192', '{\n192.0.2.11/24\n192');
 
-const holders = { 'one holds': 1, 'both hold': 2 } as const;
+const activeNodeCounts = { 'one holds': 1, 'both hold': 2 } as const;
 const anything = /./;
 /**
  * Test cases that confirm what kp2pcm's warnings say about nodes with mismatched configurations. Each case has a title,
  * two configurations, the number of nodes that should hold the VIP, and a pattern for Keepalived's log.
  */
-const rows: readonly (readonly [string, string, string, 'one holds' | 'both hold', RegExp])[] = [
-  ['agree', instance(100), instance(90), 'one holds', anything],
-  ['list other addresses', instance(100), second(), 'both hold', /unexpected ip number count 2, expected 1/],
+const testCases: readonly (readonly [string, string, string, 'one holds' | 'both hold', RegExp])[] = [
+  ['agree', renderInstance(100), renderInstance(90), 'one holds', anything],
+  [
+    'list other addresses',
+    renderInstance(100),
+    renderBackupWithExtraVip(),
+    'both hold',
+    /unexpected ip number count 2, expected 1/,
+  ],
   [
     'list other addresses, with skip_check_adv_addr',
-    instance(100, 'skip_check_adv_addr'),
-    second('skip_check_adv_addr'),
+    renderInstance(100, 'skip_check_adv_addr'),
+    renderBackupWithExtraVip('skip_check_adv_addr'),
     'both hold',
     anything,
   ],
   [
     'have other intervals in version 2',
-    instance(100),
-    instance(90, 'advert_int 2'),
+    renderInstance(100),
+    renderInstance(90, 'advert_int 2'),
     'both hold',
     /advertisement interval mismatch/,
   ],
   [
     'have other intervals in version 3',
-    instance(100, 'version 3'),
-    instance(90, 'version 3\nadvert_int 2'),
+    renderInstance(100, 'version 3'),
+    renderInstance(90, 'version 3\nadvert_int 2'),
     'one holds',
     /updated from 2000ms to 1000ms/,
   ],
-  ['have other versions', instance(100), instance(90, 'version 3'), 'both hold', /wrong version/],
+  ['have other versions', renderInstance(100), renderInstance(90, 'version 3'), 'both hold', /wrong version/],
   [
     'have other passwords',
-    instance(100, auth('one')),
-    instance(90, auth('two')),
+    renderInstance(100, renderAuthenticationBlock('one')),
+    renderInstance(90, renderAuthenticationBlock('two')),
     'both hold',
     /invalid passwd/,
   ],
   [
     'have long passwords that begin alike',
-    instance(100, auth('12345678a')),
-    instance(90, auth('12345678b')),
+    renderInstance(100, renderAuthenticationBlock('12345678a')),
+    renderInstance(90, renderAuthenticationBlock('12345678b')),
     'one holds',
     anything,
   ],
   [
     'authenticate on one side',
-    instance(100),
-    instance(90, auth('two')),
+    renderInstance(100),
+    renderInstance(90, renderAuthenticationBlock('two')),
     'both hold',
     /received a 1 auth, expecting 0/,
   ],
   [
     'use unicast on one side',
-    instance(100),
-    instance(90, unicast('192.0.2.2', '192.0.2.1')),
+    renderInstance(100),
+    renderInstance(90, renderUnicastSettings('192.0.2.2', '192.0.2.1')),
     'both hold',
     anything,
   ],
   [
     'do not name each other',
-    instance(100, unicast('192.0.2.1', '192.0.2.9')),
-    instance(90, unicast('192.0.2.2', '192.0.2.1')),
+    renderInstance(100, renderUnicastSettings('192.0.2.1', '192.0.2.9')),
+    renderInstance(90, renderUnicastSettings('192.0.2.2', '192.0.2.1')),
     'both hold',
     anything,
   ],
   [
     'send from the address of one of them, by multicast',
-    instance(90, 'mcast_src_ip 192.0.2.1'),
-    instance(100, 'mcast_src_ip 192.0.2.1'),
+    renderInstance(90, 'mcast_src_ip 192.0.2.1'),
+    renderInstance(100, 'mcast_src_ip 192.0.2.1'),
     'both hold',
     anything,
   ],
   [
     'list themselves too',
-    instance(100, unicast('192.0.2.1', '192.0.2.1\n192.0.2.2')),
-    instance(90, unicast('192.0.2.2', '192.0.2.1\n192.0.2.2')),
+    renderInstance(100, renderUnicastSettings('192.0.2.1', '192.0.2.1\n192.0.2.2')),
+    renderInstance(90, renderUnicastSettings('192.0.2.2', '192.0.2.1\n192.0.2.2')),
     'one holds',
     anything,
   ],
-  ['have other identifiers', instance(100), instance(90, '', 52), 'both hold', anything],
+  ['have other identifiers', renderInstance(100), renderInstance(90, '', 52), 'both hold', anything],
   [
     'exclude another address',
-    instance(100),
-    instance(90, 'virtual_ipaddress_excluded {\n192.0.2.11/24\n}'),
+    renderInstance(100),
+    renderInstance(90, 'virtual_ipaddress_excluded {\n192.0.2.11/24\n}'),
     'one holds',
     anything,
   ],
 ];
 
-describe.skipIf(!ownJudge())('two real daemons that', () => {
+describe.skipIf(!findInstalledKeepalived())('two real daemons that', () => {
   const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-daemons-'));
   const outputs = new Map<string, string>();
   afterAll(() => rmSync(folder, { recursive: true }));
 
   beforeAll(async () => {
-    const runs = rows.map(async ([name, one, two, expected], index) => {
+    const runs = testCases.map(async ([name, one, two, expected], index) => {
       const files = [one, two].map((text, node) => {
         const file = join(folder, `${index}-${node}.conf`);
         writeFileSync(file, text);
         return file;
       });
-      outputs.set(name, await run(files, holders[expected]));
+      outputs.set(name, await runTwoDaemons(files, activeNodeCounts[expected]));
     });
     await Promise.all(runs);
   }, 120_000);
 
-  it.each(rows)('%s', (name, _one, _two, expected, line) => {
+  it.each(testCases)('%s', (name, _one, _two, expected, line) => {
     const output = outputs.get(name) ?? '';
-    expect(output.match(/^(?:one|two) holds it$/gm)).toHaveLength(holders[expected]);
+    expect(output.match(/^(?:one|two) holds it$/gm)).toHaveLength(activeNodeCounts[expected]);
     expect(output).toMatch(line);
   });
 });
 
-function run(files: readonly string[], count: number): Promise<string> {
-  const own = ['--net', '--mount', '--pid', '--fork', '--mount-proc', '--kill-child'];
+function runTwoDaemons(files: readonly string[], count: number): Promise<string> {
+  const namespaceOptions = ['--net', '--mount', '--pid', '--fork', '--mount-proc', '--kill-child'];
   return new Promise((resolve) => {
-    execFile('unshare', [...own, 'sh', script, ...files, seconds, String(count)], (_error, stdout, stderr) =>
-      resolve(stdout + stderr),
+    execFile(
+      'unshare',
+      [...namespaceOptions, 'sh', script, ...files, waitSeconds, String(count)],
+      (_error, stdout, stderr) => resolve(stdout + stderr),
     );
   });
 }

@@ -4,15 +4,15 @@ import { describe, expect, it } from 'vitest';
 import { decodeText, simulate } from '../../src/index.ts';
 import { addFiles, type PageFile } from '../../src/page/file-set.ts';
 import { formatCommandLine, translateFiles } from '../../src/page/translated.ts';
-import { runCase, translatedCases } from '../fixtures.ts';
+import { runCliOnFixture, translatedCases } from '../fixtures.ts';
 
 /** The fixtures whose command line has no options and only names .conf files inside the fixture's directory. */
-const plain = translatedCases.filter(({ arguments: words }) =>
+const fixturesWithoutOptions = translatedCases.filter(({ arguments: words }) =>
   words.every((word) => /^[^-=]+\.conf$/.test(word) && !word.includes('..')),
 );
 
 /** Reads the input files of a fixture in the form that the web page gets when a user drags them onto it. */
-function droppedFrom(folder: string): PageFile[] {
+function readAsDroppedFiles(folder: string): PageFile[] {
   return readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .filter(
       (path) => !/^(?:case\.md|options\.json|expected)/.test(path) && statSync(join(folder, path)).isFile(),
@@ -22,12 +22,15 @@ function droppedFrom(folder: string): PageFile[] {
 }
 
 describe('the page makes of the files what the command makes of them', () => {
-  it.each(plain.map((fixture) => [fixture.name, fixture] as const))('%s', async (_, fixture) => {
-    const files = addFiles([], droppedFrom(fixture.folder));
-    const { translation } = translateFiles(files, {});
-    const { stdout } = await runCase(fixture, '--emit', 'plan');
-    expect(translation.plan).toEqual(JSON.parse(stdout));
-  });
+  it.each(fixturesWithoutOptions.map((fixture) => [fixture.name, fixture] as const))(
+    '%s',
+    async (_, fixture) => {
+      const files = addFiles([], readAsDroppedFiles(fixture.folder));
+      const { translation } = translateFiles(files, {});
+      const { stdout } = await runCliOnFixture(fixture, '--emit', 'plan');
+      expect(translation.plan).toEqual(JSON.parse(stdout));
+    },
+  );
 });
 
 const instance = `vrrp_instance A {
@@ -36,15 +39,15 @@ const instance = `vrrp_instance A {
   include /etc/keepalived/conf.d/*.conf
 }
 `;
-const fileOf = (path: string, text: string): PageFile => ({
+const createPageFile = (path: string, text: string): PageFile => ({
   path,
   content: { kind: 'text', text, encoding: 'utf-8' },
 });
 
 it('takes copies of the nodes’ directories, with their names and includes', () => {
   const files = ['lb1', 'lb2'].flatMap((node, index) => [
-    fileOf(`copies/${node}/etc/keepalived/keepalived.conf`, instance),
-    fileOf(
+    createPageFile(`copies/${node}/etc/keepalived/keepalived.conf`, instance),
+    createPageFile(
       `copies/${node}/etc/keepalived/conf.d/a.conf`,
       `priority ${index + 10}\nvirtual_ipaddress {\n 192.0.2.1\n}\n`,
     ),
@@ -63,8 +66,8 @@ it('takes copies of the nodes’ directories, with their names and includes', ()
 
 it('keeps apart the files of two nodes that have one name', () => {
   const text = instance.replace(/.*include.*/, '  virtual_ipaddress {\n    192.0.2.1\n  }');
-  const first = addFiles([], [fileOf('keepalived.conf', text)]);
-  const both = addFiles(first, [fileOf('keepalived.conf', text)]);
+  const first = addFiles([], [createPageFile('keepalived.conf', text)]);
+  const both = addFiles(first, [createPageFile('keepalived.conf', text)]);
   expect(translateFiles(both, {}).translation.plan?.nodes.map(({ name }) => name)).toEqual([
     'node1',
     'node2',
@@ -73,7 +76,7 @@ it('keeps apart the files of two nodes that have one name', () => {
 
 it('lets the unknown peer of the only file take over as Pacemaker does', () => {
   const text = instance.replace(/.*include.*/, '  priority 150\n  virtual_ipaddress {\n    192.0.2.1\n  }');
-  const { subject, missing } = translateFiles([fileOf('lb1.conf', text)], {});
+  const { subject, missing } = translateFiles([createPageFile('lb1.conf', text)], {});
   expect(missing).toEqual(['node2']);
   const steps = subject && simulate(subject, [{ kind: 'dies', node: 'lb1' }]);
   expect(

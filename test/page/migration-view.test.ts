@@ -7,11 +7,11 @@ import { translateFiles } from '../../src/page/translated.ts';
 /**
  * Returns one row per phase of a migration timeline: the name of the phase, then the labels of the bars shown in it.
  */
-function upAt({ moments, lanes }: Timeline) {
+function listBarLabelsByPhase({ phases: moments, rows: lanes }: Timeline) {
   return moments.map((moment, index) => [
     moment,
     ...lanes
-      .map((lane) => lane.flatMap((bar) => Array(bar.moments).fill(bar.text))[index])
+      .map((lane) => lane.flatMap((bar) => Array(bar.phaseCount).fill(bar.text))[index])
       .filter((text) => text !== ''),
   ]);
 }
@@ -21,7 +21,7 @@ it('shows what is up at each moment of the migration and of the way back', () =>
   const [start] = subject ? simulate(subject, []) : [];
   if (!subject || !start) throw new Error('the example has no cluster');
   const addresses = 'lb1: 192.0.2.10 and 10.20.0.10';
-  expect(buildTimelines(subject.plan, start).map(upAt)).toEqual([
+  expect(buildTimelines(subject.plan, start).map(listBarLabelsByPhase)).toEqual([
     [
       ['Before', addresses, 'Keepalived on lb1 and lb2'],
       ['Prepared', addresses, 'Keepalived on lb1 and lb2', 'Pacemaker in maintenance mode'],

@@ -5,24 +5,25 @@ import { strFromU8, unzipSync } from 'fflate';
 import type { ElementHandle } from 'puppeteer-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runCli } from '../../src/cli/run.ts';
-import { pairConfiguration } from '../example-clusters.ts';
+import { buildExampleKeepalivedConf } from '../example-clusters.ts';
 import { requireTool } from '../require-tool.ts';
 import { type OpenPage, type PageBrowser, startBrowser } from './browser.ts';
 
 const ready = requireTool('chromium');
 const sample = new URL('../../fixtures/start/haproxy-pair/', import.meta.url);
-const textOf = (name: string) => readFileSync(new URL(name, sample), 'utf8');
+const readSampleFile = (name: string) => readFileSync(new URL(name, sample), 'utf8');
 
 describe.skipIf(!ready)('the page in a browser', () => {
   let browser: PageBrowser;
   beforeAll(async () => {
     browser = await startBrowser();
-    for (const name of ['lb1.conf', 'lb2.conf']) writeFileSync(join(browser.folder, name), textOf(name));
+    for (const name of ['lb1.conf', 'lb2.conf'])
+      writeFileSync(join(browser.folder, name), readSampleFile(name));
   });
   afterAll(() => browser?.close());
 
   /** Runs the kp2pcm command in the directory with the test configurations, and returns its standard output. */
-  async function kp2pcm(...words: readonly string[]): Promise<string> {
+  async function runKp2pcm(...words: readonly string[]): Promise<string> {
     const output: string[] = [];
     const sink = { write: (text: string) => void output.push(text), isTTY: false };
     const silent = { write: () => {}, isTTY: false };
@@ -38,7 +39,7 @@ describe.skipIf(!ready)('the page in a browser', () => {
     return open;
   }
 
-  function expectQuiet({ requests, errors }: OpenPage): void {
+  function expectNoRequestsOrErrors({ requests, errors }: OpenPage): void {
     expect({ requests, errors }).toEqual({ requests: [], errors: [] });
   }
 
@@ -54,19 +55,19 @@ describe.skipIf(!ready)('the page in a browser', () => {
       dropped.items.add(new File([text], 'lb2.conf'));
       const place = document.querySelector('.configurations');
       place?.dispatchEvent(new DragEvent('drop', { dataTransfer: dropped, bubbles: true, cancelable: true }));
-    }, textOf('lb2.conf'));
+    }, readSampleFile('lb2.conf'));
     await open.click('radio', 'lb1.conf');
     await open.waitForText('192.0.2.10/24');
-    await open.type('Text of lb1.conf', textOf('lb1.conf').replace('192.0.2.10', '192.0.2.77'));
+    await open.type('Text of lb1.conf', readSampleFile('lb1.conf').replace('192.0.2.10', '192.0.2.77'));
     await open.waitForText('192.0.2.77/24');
-    await open.type('Text of lb1.conf', textOf('lb1.conf').replace('priority 150', 'priorty 150'));
+    await open.type('Text of lb1.conf', readSampleFile('lb1.conf').replace('priority 150', 'priorty 150'));
     await open.click('button', 'lb1.conf:27');
-    const selected = () => {
+    const getSelectedText = () => {
       const { value, selectionStart, selectionEnd } = document.activeElement as HTMLTextAreaElement;
       return value?.slice(selectionStart, selectionEnd);
     };
-    await expect.poll(() => open.page.evaluate(selected)).toBe('priorty');
-    expectQuiet(open);
+    await expect.poll(() => open.page.evaluate(getSelectedText)).toBe('priorty');
+    expectNoRequestsOrErrors(open);
   });
 
   it('moves the addresses when a node, a check or a link fails, also by the keyboard', async () => {
@@ -85,7 +86,7 @@ describe.skipIf(!ready)('the page in a browser', () => {
     await open.waitForText('Pacemaker stops the VIPs');
     await open.click('button', 'Repair everything');
     await open.find('button', 'Cut eth0 on lb1');
-    expectQuiet(open);
+    expectNoRequestsOrErrors(open);
   });
 
   it('lets nothing move an address that follows a database', async () => {
@@ -99,18 +100,21 @@ describe.skipIf(!ready)('the page in a browser', () => {
     await open.waitForText('db1 fails');
     const event = await open.page.$eval('.event', (element) => element.textContent);
     expect(event).not.toContain('Pacemaker moves');
-    expectQuiet(open);
+    expectNoRequestsOrErrors(open);
   });
 
   it('keeps the rows of ten instances aligned, and the failure buttons in sight', async () => {
     // Remove the first instance from the second node. Its other instances must still line up with the first node's.
-    const partner = pairConfiguration({ priority: 100, instances: 10 }).replace(
+    const partner = buildExampleKeepalivedConf({ priority: 100, instances: 10 }).replace(
       /vrrp_instance VI_0 .*?\n\}\n/s,
       '',
     );
-    writeFileSync(join(browser.folder, 'a.conf'), pairConfiguration({ priority: 150, instances: 10 }));
+    writeFileSync(
+      join(browser.folder, 'a.conf'),
+      buildExampleKeepalivedConf({ priority: 150, instances: 10 }),
+    );
     writeFileSync(join(browser.folder, 'b.conf'), partner);
-    writeFileSync(join(browser.folder, 'ten.html'), await kp2pcm('page', 'a.conf', 'b.conf'));
+    writeFileSync(join(browser.folder, 'ten.html'), await runKp2pcm('page', 'a.conf', 'b.conf'));
     const open = await browser.open(join(browser.folder, 'ten.html'));
     await open.page.setViewport({ width: 1280, height: 720 });
     await open.click('button', 'Fail chk_4 on a');
@@ -130,7 +134,7 @@ describe.skipIf(!ready)('the page in a browser', () => {
     expect(await countVisibleButtons()).toBe(23);
     await open.page.$eval('.slot:nth-last-child(2)', (slot) => slot.scrollIntoView({ block: 'end' }));
     expect(await countVisibleButtons()).toBe(23);
-    expectQuiet(open);
+    expectNoRequestsOrErrors(open);
   });
 
   it('gives the files that the command beside them writes', async () => {
@@ -143,7 +147,7 @@ describe.skipIf(!ready)('the page in a browser', () => {
     const archive = join(browser.folder, 'migration.zip');
     await expect.poll(() => existsSync(archive)).toBe(true);
     const command = await open.page.$eval('.command', (element) => element.textContent ?? '');
-    await kp2pcm(...command.split(' ').slice(1));
+    await runKp2pcm(...command.split(' ').slice(1));
     const folder = join(browser.folder, 'migration');
     const written = readdirSync(folder).map((name) => [
       `migration/${name}`,
@@ -151,14 +155,14 @@ describe.skipIf(!ready)('the page in a browser', () => {
     ]);
     const files = Object.entries(unzipSync(readFileSync(archive)));
     expect(new Map(files.map(([name, bytes]) => [name, strFromU8(bytes)]))).toEqual(new Map(written as []));
-    expectQuiet(open);
+    expectNoRequestsOrErrors(open);
   });
 
   it('says what a change means as kp2pcm diff does, and leaves the configuration above as it is', async () => {
     const open = await openExample();
     await open.click('button', 'Compare with another configuration');
     await open.waitForText('No difference.');
-    const changed = textOf('lb2.conf').replace('priority 100', 'priority 200');
+    const changed = readSampleFile('lb2.conf').replace('priority 100', 'priority 200');
     writeFileSync(join(browser.folder, 'new-lb2.conf'), changed);
     await open.click('radio', 'lb2.conf');
     await open.click('radio', 'lb2.conf', 'New');
@@ -167,45 +171,47 @@ describe.skipIf(!ready)('the page in a browser', () => {
     const lines = await open.page.$$eval('#changes + [role=status] p, .commands', (elements) =>
       elements.flatMap((element) => (element.textContent ?? '').split('\n')),
     );
-    const diff = await kp2pcm('diff', 'lb1=lb1.conf,lb2=lb2.conf', 'lb1=lb1.conf,lb2=new-lb2.conf');
-    const withoutEmpty = (all: readonly string[]) => all.filter((line) => line !== '');
-    expect(withoutEmpty(lines)).toEqual(withoutEmpty(diff.split('\n')));
+    const diff = await runKp2pcm('diff', 'lb1=lb1.conf,lb2=lb2.conf', 'lb1=lb1.conf,lb2=new-lb2.conf');
+    const removeEmptyLines = (all: readonly string[]) => all.filter((line) => line !== '');
+    expect(removeEmptyLines(lines)).toEqual(removeEmptyLines(diff.split('\n')));
     const above = await open.find('textbox', 'Text of lb2.conf', 'Configurations');
-    expect(await above.evaluate((field) => (field as HTMLTextAreaElement).value)).toBe(textOf('lb2.conf'));
-    expectQuiet(open);
+    expect(await above.evaluate((field) => (field as HTMLTextAreaElement).value)).toBe(
+      readSampleFile('lb2.conf'),
+    );
+    expectNoRequestsOrErrors(open);
   });
 
   it('leaves as text what somebody types', async () => {
     const open = await browser.open();
     const name = '<img/src=x/onerror=alert(1)>';
-    await open.type('Text of keepalived.conf', textOf('lb1.conf').replaceAll('VI_WEB', name));
+    await open.type('Text of keepalived.conf', readSampleFile('lb1.conf').replaceAll('VI_WEB', name));
     await open.waitForText(name);
     expect(await open.page.$('img')).toBeNull();
-    expectQuiet(open);
+    expectNoRequestsOrErrors(open);
   });
 
   it('comes from the command with configurations, but without their passwords', async () => {
-    expect(await kp2pcm('page')).toBe(browser.html);
-    const html = await kp2pcm('page', 'lb1.conf', 'lb2.conf');
+    expect(await runKp2pcm('page')).toBe(browser.html);
+    const html = await runKp2pcm('page', 'lb1.conf', 'lb2.conf');
     expect(html).toContain('192.0.2.10');
-    const password = /auth_pass (\S+)/.exec(textOf('lb1.conf'))?.[1] ?? '';
+    const password = /auth_pass (\S+)/.exec(readSampleFile('lb1.conf'))?.[1] ?? '';
     expect(html.replace(/<script>[\s\S]*/, '')).not.toContain(password);
     const file = join(browser.folder, 'given.html');
     writeFileSync(file, html);
     const open = await browser.open(file);
-    const plan = JSON.parse(await kp2pcm('--emit', 'plan', 'lb1.conf', 'lb2.conf'));
+    const plan = JSON.parse(await runKp2pcm('--emit', 'plan', 'lb1.conf', 'lb2.conf'));
     await open.waitForText(`The plan ID is ${plan.planId}`);
-    expectQuiet(open);
+    expectNoRequestsOrErrors(open);
   });
 
   it('shows the commands in the syntax of pcs that it was written with', async () => {
     const words = ['--pcs', '0.12', 'lb1.conf', 'lb2.conf'];
     const file = join(browser.folder, 'pcs.html');
-    writeFileSync(file, await kp2pcm('page', ...words));
+    writeFileSync(file, await runKp2pcm('page', ...words));
     const open = await browser.open(file);
     await open.click('radio', 'pcs commands');
-    const shown = () => open.page.$eval('.text', (element) => element.textContent);
-    await expect.poll(shown).toBe(await kp2pcm('--emit', 'pcs', ...words));
+    const readDisplayedText = () => open.page.$eval('.text', (element) => element.textContent);
+    await expect.poll(readDisplayedText).toBe(await runKp2pcm('--emit', 'pcs', ...words));
   });
 
   it('shows the cluster first on a phone, and folds the files', async () => {
@@ -213,14 +219,14 @@ describe.skipIf(!ready)('the page in a browser', () => {
     await open.page.setViewport({ width: 390, height: 844 });
     await open.click('button', 'Show an example');
     await open.waitForText('192.0.2.10/24');
-    const seen = await open.page.$$eval('h2', (titles) =>
+    const headings = await open.page.$$eval('h2', (titles) =>
       titles.slice(0, 3).map((title) => title.textContent),
     );
-    expect(seen).toEqual(['The cluster', 'The migration', 'Configurations']);
-    const isSeen = () => open.page.$eval('textarea', (field) => field.checkVisibility());
-    expect(await isSeen()).toBe(false);
+    expect(headings).toEqual(['The cluster', 'The migration', 'Configurations']);
+    const isEditorVisible = () => open.page.$eval('textarea', (field) => field.checkVisibility());
+    expect(await isEditorVisible()).toBe(false);
     await open.page.click('.configurations summary');
-    await expect.poll(isSeen).toBe(true);
+    await expect.poll(isEditorVisible).toBe(true);
   });
 
   it.each([

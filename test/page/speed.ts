@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { startBrowser } from './browser.ts';
 
 const sample = readFileSync('fixtures/start/haproxy-pair/lb1.conf', 'utf8');
-const further = Array.from({ length: 198 }, (_, index) => `        10.1.0.${index + 1}/16 dev eth1\n`).join(
+const extraVips = Array.from({ length: 198 }, (_, index) => `        10.1.0.${index + 1}/16 dev eth1\n`).join(
   '',
 );
 const runs = 11;
@@ -14,7 +14,7 @@ const runs = 11;
 const browser = await startBrowser();
 for (const [name, text] of [
   ['sample', sample],
-  ['200 addresses', sample.replace(/ +10\.20\.0\.10\/16.*\n/, (line) => line + further)],
+  ['200 addresses', sample.replace(/ +10\.20\.0\.10\/16.*\n/, (line) => line + extraVips)],
 ] as const) {
   const { page } = await browser.open();
   const times: number[] = [];
@@ -25,12 +25,12 @@ for (const [name, text] of [
         (typed, wanted) =>
           new Promise<number>((resolve) => {
             const began = performance.now();
-            const shown = new MutationObserver(() => {
+            const observer = new MutationObserver(() => {
               if (!document.querySelector('.nodes')?.textContent?.includes(wanted)) return;
-              shown.disconnect();
+              observer.disconnect();
               requestAnimationFrame(() => resolve(performance.now() - began));
             });
-            shown.observe(document.body, { subtree: true, childList: true, characterData: true });
+            observer.observe(document.body, { subtree: true, childList: true, characterData: true });
             const field = document.querySelector('textarea') as HTMLTextAreaElement;
             field.value = typed;
             field.dispatchEvent(new InputEvent('input', { bubbles: true }));

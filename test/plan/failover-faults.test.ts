@@ -6,9 +6,9 @@ import {
   mergeDuplicateKeepalivedProblems,
 } from '../../src/plan/failover-faults.ts';
 import type { Plan } from '../../src/plan/plan.ts';
-import { companionOf } from '../companion/companion-of.ts';
+import { parseKp2pcmYaml } from '../companion/companion-of.ts';
 import { translateNodes } from '../memory-tree.ts';
-import { vrrpInstance, vrrpPair } from '../vrrp-instance.ts';
+import { renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
 
 const sample = defineMessageTypes({
   marked: `KP998 warning today: a check is dead
@@ -18,13 +18,13 @@ const sample = defineMessageTypes({
 });
 
 it('one word in a finding makes its messages faults of today, each once, with what comes after', () => {
-  const place = (file: string) => ({ file, line: 3, column: 1, endLine: 3, endColumn: 2 });
-  const said = { summary: 'chk is dead', detail: 'It moves nothing.', help: 'revive it' };
+  const createSourceLocation = (file: string) => ({ file, line: 3, column: 1, endLine: 3, endColumn: 2 });
+  const messageText = { summary: 'chk is dead', detail: 'It moves nothing.', help: 'revive it' };
   const messages = [
-    report(sample.marked, { ...said, at: place('lb1.conf') }),
-    report(sample.marked, { ...said, at: place('lb2.conf') }),
-    report(sample.marked, { ...said, after: 'After the migration it is alive.' }),
-    report(sample.other, said),
+    report(sample.marked, { ...messageText, at: createSourceLocation('lb1.conf') }),
+    report(sample.marked, { ...messageText, at: createSourceLocation('lb2.conf') }),
+    report(sample.marked, { ...messageText, after: 'After the migration it is alive.' }),
+    report(sample.other, messageText),
   ];
   const faults = listExistingKeepalivedProblems(mergeDuplicateKeepalivedProblems(messages));
   expect(faults.map(({ detail, from }) => [detail, from.map(({ file }) => file)])).toEqual([
@@ -50,29 +50,30 @@ it('a node that can never take over comes before a check that moves nothing', ()
 
 it('what is wrong with today’s failover is the first thing that MIGRATION.md says, until somebody accepts it', () => {
   const check = 'vrrp_script chk {\nscript /bin/chk\nweight -5\n}\n';
-  const pair = vrrpPair({ before: check, lines: 'track_script {\nchk\n}' });
-  const firstPoint = (plan?: Plan) => /^- .*$/m.exec(plan ? renderMigrationReport(plan).text : '')?.[0];
-  expect(firstPoint(translateNodes(pair).plan)).toMatch(
+  const pair = renderVrrpPair({ before: check, lines: 'track_script {\nchk\n}' });
+  const getFirstReportBullet = (plan?: Plan) =>
+    /^- .*$/m.exec(plan ? renderMigrationReport(plan).text : '')?.[0];
+  expect(getFirstReportBullet(translateNodes(pair).plan)).toMatch(
     /^- \[ \] \*\*Existing problem: vrrp_script chk never moves VI_1 away from lb1\.\*\* .* The migration does not change this\. Fix: .*lb1\.conf/,
   );
-  const companion = companionOf('accepted:\n  - message: KP390\n    reason: a test\n');
-  expect(firstPoint(translateNodes(pair, { companion }).plan)).not.toContain('Existing problem');
+  const companion = parseKp2pcmYaml('accepted:\n  - message: KP390\n    reason: a test\n');
+  expect(getFirstReportBullet(translateNodes(pair, { companion }).plan)).not.toContain('Existing problem');
 });
 
-const password = (text: string) => `authentication {\nauth_type PASS\nauth_pass ${text}\n}`;
+const renderAuthenticationBlock = (text: string) => `authentication {\nauth_type PASS\nauth_pass ${text}\n}`;
 
 it.each([
   ['identifiers', '', 'virtual_router_id 9'],
   ['addresses', '', 'virtual_ipaddress {\n192.0.2.99/24\n}'],
   ['intervals', '', 'advert_int 2'],
-  ['passwords', password('one'), password('other')],
+  ['passwords', renderAuthenticationBlock('one'), renderAuthenticationBlock('other')],
   ['versions', '', 'version 3'],
   ['transports', '', 'unicast_peer {\n192.0.2.11\n}'],
 ])('two masters by different %s come first, before a check that never runs', (_, one, other) => {
   const before = 'vrrp_script chk {\nscript /bin/chk\n}\n';
   const { plan } = translateNodes({
-    lb1: vrrpInstance({ before, priority: 150, lines: one }),
-    lb2: vrrpInstance({ before, priority: 100, lines: other }),
+    lb1: renderVrrpInstance({ before, priority: 150, lines: one }),
+    lb2: renderVrrpInstance({ before, priority: 100, lines: other }),
   });
   const [masters, check, ...more] = plan?.faults ?? [];
   expect(masters?.detail).toMatch(/(?:The migration fixes this:|After the migration,) .*one node/);
@@ -85,7 +86,7 @@ it.each([
   ['vrrp_scrip chk {\nscript /bin/chk\n}\n', 1],
   ['colour blue\n', 0],
 ])('an unknown keyword is a fault of today only if it costs a check: %j', (before, count) => {
-  expect(translateNodes(vrrpPair({ before }), { keepalived: '2.0.19' }).plan?.faults ?? []).toHaveLength(
-    count,
-  );
+  expect(
+    translateNodes(renderVrrpPair({ before }), { keepalived: '2.0.19' }).plan?.faults ?? [],
+  ).toHaveLength(count);
 });

@@ -1,17 +1,18 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import type { Plan } from '../../src/plan/plan.ts';
-import { configuration, useWorkplace } from '../cli/cli-run.ts';
+import { buildSampleKeepalivedConf, useTemporaryDirectory } from '../cli/cli-run.ts';
 
-const { write, path, kp2pcm } = useWorkplace();
+const { write, path, kp2pcm } = useTemporaryDirectory();
 
-const withVip = (vip: string, priority: number): string => configuration(priority).replace('192.0.2.50', vip);
+const renderConfigWithVip = (vip: string, priority: number): string =>
+  buildSampleKeepalivedConf(priority).replace('192.0.2.50', vip);
 // Two separate pairs of hosts, db and web. Both pairs use the same instance name and virtual_router_id.
 const hosts = {
-  'hosts/db1.conf': withVip('192.0.2.60', 150),
-  'hosts/db2.conf': withVip('192.0.2.60', 100),
-  'hosts/web1.conf': withVip('192.0.2.50', 160),
-  'hosts/web2.conf': withVip('192.0.2.50', 110),
+  'hosts/db1.conf': renderConfigWithVip('192.0.2.60', 150),
+  'hosts/db2.conf': renderConfigWithVip('192.0.2.60', 100),
+  'hosts/web1.conf': renderConfigWithVip('192.0.2.50', 160),
+  'hosts/web2.conf': renderConfigWithVip('192.0.2.50', 110),
 };
 const firstMessage = /^warning\[KP470\]: these 4 hosts look like 2 separate clusters/;
 
@@ -60,6 +61,6 @@ test.each([
   ['one host of each of two clusters', '198.51.100.1', true],
   ['a pair with a typing error in one VIP', '192.0.2.5', false],
 ])('%s gets the message: %s', async (_what, vip, isWarned) => {
-  write({ 'a.conf': withVip('192.0.2.50', 150), 'b.conf': withVip(vip, 100) });
+  write({ 'a.conf': renderConfigWithVip('192.0.2.50', 150), 'b.conf': renderConfigWithVip(vip, 100) });
   expect((await kp2pcm(['a.conf', 'b.conf'])).stderr.startsWith('warning[KP470]')).toBe(isWarned);
 });

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { Survey } from '../../src/survey/survey.ts';
-import { configuration, useWorkplace } from '../cli/cli-run.ts';
+import { buildSampleKeepalivedConf, useTemporaryDirectory } from '../cli/cli-run.ts';
 
-const { write, kp2pcm } = useWorkplace();
+const { write, kp2pcm } = useTemporaryDirectory();
 
 interface Host {
   readonly vip: string;
@@ -11,24 +11,24 @@ interface Host {
   readonly more?: string;
 }
 
-function configure({ vip, priority = 100, routerId = 51, more }: Host): string {
-  return configuration(priority, more)
+function renderHostConfig({ vip, priority = 100, routerId = 51, more }: Host): string {
+  return buildSampleKeepalivedConf(priority, more)
     .replace('192.0.2.50', vip)
     .replace('router_id 51', `router_id ${routerId}`);
 }
 
 /** Writes a keepalived.conf for each host, in the directory layout that `ansible -m fetch` creates. */
-function fetchHosts(hosts: Readonly<Record<string, Host>>): void {
+function writeHostConfigs(hosts: Readonly<Record<string, Host>>): void {
   for (const [name, host] of Object.entries(hosts))
-    write({ [`fetched/${name}/etc/keepalived/keepalived.conf`]: configure(host) });
+    write({ [`fetched/${name}/etc/keepalived/keepalived.conf`]: renderHostConfig(host) });
 }
 
-const pair = (name: string, host: Host): Record<string, Host> => ({
+const createHostPair = (name: string, host: Host): Record<string, Host> => ({
   [`${name}1`]: { priority: 150, ...host },
   [`${name}2`]: host,
 });
 
-async function survey(...words: string[]): Promise<Survey> {
+async function runSurvey(...words: string[]): Promise<Survey> {
   return JSON.parse((await kp2pcm(['survey', '--format', 'json', ...words, 'fetched'])).stdout);
 }
 
@@ -37,12 +37,12 @@ const listClusters = ({ clusters }: Survey): string[] =>
 
 describe('kp2pcm survey', () => {
   test('finds the clusters, says what each one needs, and prints commands that work', async () => {
-    fetchHosts({
-      ...pair('db', { vip: '192.0.2.60', more: 'notify_master /usr/local/bin/promote\n' }),
-      ...pair('web', { vip: '192.0.2.50' }),
+    writeHostConfigs({
+      ...createHostPair('db', { vip: '192.0.2.60', more: 'notify_master /usr/local/bin/promote\n' }),
+      ...createHostPair('web', { vip: '192.0.2.50' }),
     });
-    fetchHosts({ web2: { vip: '192.0.2.50', routerId: 52 } });
-    const { clusters } = await survey('--keepalived', '2.3');
+    writeHostConfigs({ web2: { vip: '192.0.2.50', routerId: 52 } });
+    const { clusters } = await runSurvey('--keepalived', '2.3');
     expect(clusters).toMatchObject([
       { name: 'db1-db2', status: 'found', vips: ['192.0.2.60'], wrongToday: [], agents: ['notify'] },
       {
@@ -56,7 +56,7 @@ describe('kp2pcm survey', () => {
     );
     for (const { command = '' } of clusters)
       expect((await kp2pcm(command.split(' ').slice(1))).exitCode).toBe(0);
-    expect((await survey('--agents', 'fast')).clusters[1]?.agents).toContain('vip');
+    expect((await runSurvey('--agents', 'fast')).clusters[1]?.agents).toContain('vip');
   });
 
   test.each<[string, Record<string, Host>, string[]]>([
@@ -68,22 +68,29 @@ describe('kp2pcm survey', () => {
     ],
     [
       'a host that fits two clusters',
-      { ...pair('a', { vip: '192.0.2.1' }), ...pair('b', { vip: '192.0.2.2' }), c: { vip: '192.0.2.3' } },
+      {
+        ...createHostPair('a', { vip: '192.0.2.1' }),
+        ...createHostPair('b', { vip: '192.0.2.2' }),
+        c: { vip: '192.0.2.3' },
+      },
       ['found: a1 a2', 'found: b1 b2', 'no-partner: c'],
     ],
     [
       'four nodes with one preferred node',
-      { ...pair('a', { vip: '192.0.2.1' }), b: { vip: '192.0.2.1' }, c: { vip: '192.0.2.1' } },
+      { ...createHostPair('a', { vip: '192.0.2.1' }), b: { vip: '192.0.2.1' }, c: { vip: '192.0.2.1' } },
       ['found: a1 a2 b c'],
     ],
     [
       'one VIP with two router ids',
-      { ...pair('a', { vip: '192.0.2.1' }), ...pair('b', { vip: '192.0.2.1', routerId: 7 }) },
+      {
+        ...createHostPair('a', { vip: '192.0.2.1' }),
+        ...createHostPair('b', { vip: '192.0.2.1', routerId: 7 }),
+      },
       ['probable: a1 a2', 'probable: b1 b2'],
     ],
     [
       'two copies of one pair',
-      { ...pair('a', { vip: '192.0.2.1' }), ...pair('b', { vip: '192.0.2.1' }) },
+      { ...createHostPair('a', { vip: '192.0.2.1' }), ...createHostPair('b', { vip: '192.0.2.1' }) },
       ['ambiguous: a1 a2 b1 b2'],
     ],
     [
@@ -97,12 +104,15 @@ describe('kp2pcm survey', () => {
       ['ambiguous: a1 a2 b1 b2'],
     ],
   ])('groups %s', async (_what, hosts, expected) => {
-    fetchHosts(hosts);
-    expect(listClusters(await survey())).toEqual(expected);
+    writeHostConfigs(hosts);
+    expect(listClusters(await runSurvey())).toEqual(expected);
   });
 
   test('says why it cannot tell hosts apart, and gives no command for them', async () => {
-    fetchHosts({ ...pair('a', { vip: '192.0.2.1' }), ...pair('b', { vip: '192.0.2.1' }) });
+    writeHostConfigs({
+      ...createHostPair('a', { vip: '192.0.2.1' }),
+      ...createHostPair('b', { vip: '192.0.2.1' }),
+    });
     const { stdout } = await kp2pcm(['survey', 'fetched']);
     expect(stdout).toContain('4 hosts have the VIP 192.0.2.1, but 2 of them have the highest priority.');
     expect(stdout).not.toContain('kp2pcm -o');
@@ -110,21 +120,21 @@ describe('kp2pcm survey', () => {
 
   test('reads flat files and includes, and accounts for every other host', async () => {
     write({
-      'fetched/a.example.com': configure({ vip: '192.0.2.1', priority: 150 }),
+      'fetched/a.example.com': renderHostConfig({ vip: '192.0.2.1', priority: 150 }),
       'fetched/b/etc/keepalived/keepalived.conf': 'include /etc/keepalived/conf.d/*.conf\n',
-      'fetched/b/etc/keepalived/conf.d/vip.conf': configure({ vip: '192.0.2.1' }),
+      'fetched/b/etc/keepalived/conf.d/vip.conf': renderHostConfig({ vip: '192.0.2.1' }),
       'fetched/empty.conf': '',
-      'fetched/empty.conf.bak': configure({ vip: '192.0.2.1' }),
-      'fetched/half/etc/keepalived/conf.d/vip.conf': configure({ vip: '192.0.2.1' }),
-      'fetched/README.md': configure({ vip: '192.0.2.1' }),
+      'fetched/empty.conf.bak': renderHostConfig({ vip: '192.0.2.1' }),
+      'fetched/half/etc/keepalived/conf.d/vip.conf': renderHostConfig({ vip: '192.0.2.1' }),
+      'fetched/README.md': renderHostConfig({ vip: '192.0.2.1' }),
     });
-    const found = await survey();
+    const found = await runSurvey();
     expect(listClusters(found)).toEqual(['found: a.example.com b']);
     expect(found.skipped.map(({ name }) => name)).toEqual(['empty', 'half']);
   });
 
   test.each(['text', 'markdown', 'json'])('prints no password as %s', async (format) => {
-    fetchHosts(pair('web', { vip: '192.0.2.50' }));
+    writeHostConfigs(createHostPair('web', { vip: '192.0.2.50' }));
     const { stdout } = await kp2pcm(['survey', '--format', format, 'fetched']);
     expect(stdout).toContain('192.0.2.50');
     expect(stdout).not.toContain('s3cr3t77');
@@ -132,8 +142,8 @@ describe('kp2pcm survey', () => {
 
   test('keeps a hostile path inside its cell of the Markdown table, and quotes it for the shell', async () => {
     write({
-      'x|`y $(z)/a.conf': configure({ vip: '192.0.2.1' }),
-      'x|`y $(z)/b.conf': configure({ vip: '192.0.2.1' }),
+      'x|`y $(z)/a.conf': renderHostConfig({ vip: '192.0.2.1' }),
+      'x|`y $(z)/b.conf': renderHostConfig({ vip: '192.0.2.1' }),
     });
     const { stdout } = await kp2pcm(['survey', '--format', 'markdown', '.']);
     const rows = stdout.split('\n').filter((line) => line.startsWith('|'));

@@ -18,13 +18,14 @@ const root = join(import.meta.dirname, '../..');
  * 3. `-` followed by the original text.
  * 4. `+` followed by the replacement.
  */
-const form = /^(?<what>[^#].*)\n(?<file>\S+) (?<test>\S+)(?: (?<name>.*))?\n- (?<from>.*)\n\+ ?(?<to>.*)$/gm;
+const entryPattern =
+  /^(?<what>[^#].*)\n(?<file>\S+) (?<test>\S+)(?: (?<name>.*))?\n- (?<from>.*)\n\+ ?(?<to>.*)$/gm;
 
 /**
  * Runs a test file in a copy of the project and returns the names of the failed tests, or undefined if vitest did not
  * run.
  */
-function failuresIn(folder: string, test: string, name?: string): string[] | undefined {
+function runTestsAndListFailures(folder: string, test: string, name?: string): string[] | undefined {
   const results = join(folder, 'results.json');
   rmSync(results, { force: true });
   const words = ['vitest', 'run', '--project', test.includes('.real.') ? 'real' : 'logic', test];
@@ -41,21 +42,24 @@ function failuresIn(folder: string, test: string, name?: string): string[] | und
   );
 }
 
-const wanted = process.argv.slice(2);
+const filterWords = process.argv.slice(2);
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-mistake-'));
 try {
   cpSync(root, folder, { recursive: true, filter: (path) => !/\/(?:node_modules|\.git)$/.test(path) });
   symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'));
-  for (const { groups } of readFileSync(join(import.meta.dirname, 'mistakes.txt'), 'utf8').matchAll(form)) {
+  for (const { groups } of readFileSync(join(import.meta.dirname, 'mistakes.txt'), 'utf8').matchAll(
+    entryPattern,
+  )) {
     const { what = '', file = '', test = '', name, from = '', to = '' } = groups ?? {};
-    if (wanted.length > 0 && !wanted.some((word) => `${what} ${file} ${test}`.includes(word))) continue;
+    if (filterWords.length > 0 && !filterWords.some((word) => `${what} ${file} ${test}`.includes(word)))
+      continue;
     const text = readFileSync(join(folder, file), 'utf8');
     const [before = '', after, ...more] = text.split(from);
     let said = 'NOT NOTICED';
     if (after === undefined || more.length > 0) said = `NOT ONCE IN ${file}: ${from}`;
     else {
       writeFileSync(join(folder, file), before + to + after);
-      const failures = failuresIn(folder, test, name) ?? ['NOTHING HAS RUN'];
+      const failures = runTestsAndListFailures(folder, test, name) ?? ['NOTHING HAS RUN'];
       if (failures.length > 0) said = failures.map((failure) => `\n  ${failure}`).join('');
       writeFileSync(join(folder, file), text);
     }

@@ -5,7 +5,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { corpusCases } from '../corpus.ts';
-import { translatedCases, translationInput } from '../fixtures.ts';
+import { buildTranslateInputForFixture, translatedCases } from '../fixtures.ts';
 
 type Library = typeof import('../../src/index.ts');
 
@@ -14,7 +14,10 @@ if (folder === undefined) throw new Error('usage: npm run outputs -- DIRECTORY [
 const library: Library =
   build === undefined ? await import('../../src/index.ts') : await import(pathToFileURL(resolve(build)).href);
 
-const fixtures = translatedCases.map((fixture) => ({ name: fixture.name, input: translationInput(fixture) }));
+const fixtures = translatedCases.map((fixture) => ({
+  name: fixture.name,
+  input: buildTranslateInputForFixture(fixture),
+}));
 for (const { name, input } of [...fixtures, ...corpusCases]) {
   const { plan, diagnostics } = library.translate(input);
   const { document } = library.describeNodes(input);

@@ -12,7 +12,7 @@ interface Manifest {
   readonly entries: readonly { readonly file: string; readonly source_class: string }[];
 }
 
-function printShares(folder: string): void {
+function printPlainModeCoverage(folder: string): void {
   const { entries } = JSON.parse(readFileSync(join(folder, 'manifest.json'), 'utf8')) as Manifest;
   const classes = new Map(entries.map((entry) => [entry.file, entry.source_class]));
   // Skip the cases with `@` in their name, so that each file counts once. They repeat a file with different node names.
@@ -24,9 +24,9 @@ function printShares(folder: string): void {
     const isWritten = plan !== undefined && emitArtefacts(plan).length > 0;
     return [{ name, kind, isWritten, reasons: diagnostics.map(({ summary }) => summary).join('; ') }];
   });
-  for (const [kind, own] of groupByKey(results, ({ kind }) => kind)) {
-    const refused = own.filter(({ isWritten }) => !isWritten);
-    console.log(`${kind}: ${own.length - refused.length} of ${own.length}`);
+  for (const [kind, groupResults] of groupByKey(results, ({ kind }) => kind)) {
+    const refused = groupResults.filter(({ isWritten }) => !isWritten);
+    console.log(`${kind}: ${groupResults.length - refused.length} of ${groupResults.length}`);
     for (const { name, reasons } of refused) console.log(`  ${name}: ${reasons}`);
   }
 }
@@ -34,4 +34,4 @@ function printShares(folder: string): void {
 if (corpusFolder === undefined) {
   console.error('KP2PCM_CORPUS=DIRECTORY names the configurations; test/corpus.ts tells how it is laid out.');
   process.exitCode = 2;
-} else printShares(corpusFolder);
+} else printPlainModeCoverage(corpusFolder);

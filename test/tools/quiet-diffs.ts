@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { structuredPatch } from 'diff';
-import { markdownTable } from '../../docs/generate/marked-blocks.ts';
+import { renderMarkdownTable } from '../../docs/generate/marked-blocks.ts';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
 import { planNodes } from '../memory-tree.ts';
 
@@ -13,22 +13,25 @@ const folder = new URL('../../fixtures/start/haproxy-pair/', import.meta.url);
 const [lb1 = '', lb2 = ''] = ['lb1', 'lb2'].map((name) =>
   readFileSync(new URL(`${name}.conf`, folder), 'utf8'),
 );
-const onBoth = (edit: (text: string) => string): Configurations => ({ lb1: edit(lb1), lb2: edit(lb2) });
+const editBothNodes = (edit: (text: string) => string): Configurations => ({
+  lb1: edit(lb1),
+  lb2: edit(lb2),
+});
 const sshCheck = 'vrrp_script chk_ssh {\n    script "/usr/bin/killall -0 sshd"\n    weight -10\n}\n\n';
 
 const changes: Readonly<Record<string, Configurations>> = {
   'a comment': { lb1: lb1.replace('vrrp_instance', '# for the web shop\n$&'), lb2 },
   'another priority': { lb1: lb1.replace('priority 150', 'priority 160'), lb2 },
-  'a further address, on both nodes': onBoth((text) =>
+  'a further address, on both nodes': editBothNodes((text) =>
     text.replace(/^.*10\.20\.0\.10.*\n/m, '$&        192.0.2.11/24 dev eth0\n'),
   ),
-  'a further check, on both nodes': onBoth((text) =>
+  'a further check, on both nodes': editBothNodes((text) =>
     text.replace('vrrp_instance', `${sshCheck}$&`).replace(/^ +chk_haproxy\n/m, '$&        chk_ssh\n'),
   ),
   'a third node': { lb1, lb2, lb3: lb2.replaceAll('lb2', 'lb3').replace('priority 100', 'priority 50') },
 };
 
-const textsOf = (configurations: Configurations) => {
+const generateOutputFiles = (configurations: Configurations) => {
   const artefacts = emitArtefacts(planNodes(configurations).plan).filter(({ name }) => name !== 'plan.json');
   return new Map(artefacts.map(({ name, text }) => [name, text]));
 };
@@ -37,20 +40,20 @@ const textsOf = (configurations: Configurations) => {
  * Counts the lines that differ between two texts. A replaced line counts as one change, not as a removal plus an
  * addition.
  */
-function changedLines(before: string, after: string): number {
+function countChangedLines(before: string, after: string): number {
   const { hunks } = structuredPatch('', '', before, after, '', '', { context: 0 });
   return hunks.reduce((sum, { oldLines, newLines }) => sum + Math.max(oldLines, newLines), 0);
 }
 
 /** Returns, for each sample edit of keepalived.conf, the number of lines that change in each generated file. */
-export function quietDiffs(): Map<string, Map<string, number>> {
-  const sample = textsOf({ lb1, lb2 });
+export function measureOutputDiffSizes(): Map<string, Map<string, number>> {
+  const sample = generateOutputFiles({ lb1, lb2 });
   return new Map(
     Object.entries(changes).map(([change, configurations]) => {
-      const texts = textsOf(configurations);
+      const texts = generateOutputFiles(configurations);
       return [
         change,
-        new Map([...sample].map(([name, text]) => [name, changedLines(text, texts.get(name) ?? '')])),
+        new Map([...sample].map(([name, text]) => [name, countChangedLines(text, texts.get(name) ?? '')])),
       ];
     }),
   );
@@ -60,14 +63,14 @@ export function quietDiffs(): Map<string, Map<string, number>> {
  * Renders a Markdown table of changed lines. It has a row per edit of keepalived.conf, a column per generated file, and
  * a column with the total.
  */
-export function quietDiffsTable(): string {
-  const diffs = quietDiffs();
+export function renderDiffSizeTable(): string {
+  const diffs = measureOutputDiffSizes();
   const names = new Set([...diffs.values()].flatMap((lines) => [...lines.keys()]));
   const rows = [...diffs].map(([change, lines]) => {
     const counts = [...lines.values()];
     return [change, ...counts, counts.reduce((sum, count) => sum + count, 0)].map(String);
   });
-  return markdownTable(['Change', ...names, 'All'], rows);
+  return renderMarkdownTable(['Change', ...names, 'All'], rows);
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) process.stdout.write(`${quietDiffsTable()}\n`);
+if (process.argv[1] === fileURLToPath(import.meta.url)) process.stdout.write(`${renderDiffSizeTable()}\n`);

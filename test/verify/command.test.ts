@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import { configuration, useWorkplace } from '../cli/cli-run.ts';
+import { buildSampleKeepalivedConf, useTemporaryDirectory } from '../cli/cli-run.ts';
 
-const place = useWorkplace();
-const few = ['verify', '--scenarios', '5'];
+const place = useTemporaryDirectory();
+const shortVerifyCommand = ['verify', '--scenarios', '5'];
 
-function writePair(first: string, second: string): void {
+function writeTwoNodeConfigs(first: string, second: string): void {
   place.write({ 'lb1.conf': first, 'lb2.conf': second });
 }
 
 describe('kp2pcm verify without its tools', () => {
   it('says which packages bring them and ends with 4', async () => {
-    writePair(configuration(150), configuration(100));
-    const { exitCode, stdout, stderr } = await place.kp2pcm([...few, 'lb1.conf', 'lb2.conf'], {
+    writeTwoNodeConfigs(buildSampleKeepalivedConf(150), buildSampleKeepalivedConf(100));
+    const { exitCode, stdout, stderr } = await place.kp2pcm([...shortVerifyCommand, 'lb1.conf', 'lb2.conf'], {
       env: { PATH: '/nowhere' },
     });
     expect(stderr).toMatch(/KP422/);
@@ -21,15 +21,15 @@ describe('kp2pcm verify without its tools', () => {
   });
 
   it('ends with 3 where nothing can be translated', async () => {
-    writePair('vrrp_script x {\n', 'vrrp_script x {\n');
-    const { exitCode, stdout } = await place.kp2pcm([...few, 'lb1.conf', 'lb2.conf']);
+    writeTwoNodeConfigs('vrrp_script x {\n', 'vrrp_script x {\n');
+    const { exitCode, stdout } = await place.kp2pcm([...shortVerifyCommand, 'lb1.conf', 'lb2.conf']);
     expect(stdout).toBe('');
     expect(exitCode).toBe(3);
   });
 
   it('does not begin where the peers are not known', async () => {
-    place.write({ 'keepalived.conf': configuration(150) });
-    const { exitCode, stderr } = await place.kp2pcm([...few, 'keepalived.conf']);
+    place.write({ 'keepalived.conf': buildSampleKeepalivedConf(150) });
+    const { exitCode, stderr } = await place.kp2pcm([...shortVerifyCommand, 'keepalived.conf']);
     expect(stderr).toMatch(/KP424/);
     expect(exitCode).toBe(2);
   });

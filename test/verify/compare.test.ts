@@ -4,11 +4,11 @@ import type { Constraint, Plan, Resource } from '../../src/plan/plan.ts';
 import type { VerificationSubject } from '../../src/verify/compare.ts';
 import { chooseScenarios } from '../../src/verify/scenarios.ts';
 import { moderateClusters, smallClusters } from '../laws/random-cluster.ts';
-import { fixtureSubjects, translationOf } from '../laws/subjects.ts';
+import { fixtureSubjects, getCachedTranslation } from '../laws/subjects.ts';
 import {
   describeUnannouncedDifferences,
   sampleScenarios,
-  subjectOf,
+  toVerificationSubject,
   translateRandomCluster,
   verifyWithModel,
 } from './play.ts';
@@ -25,7 +25,7 @@ const hasServices = ({ plan }: VerificationSubject) =>
   );
 
 const fixtures = fixtureSubjects.flatMap((fixture) => {
-  const subject = subjectOf(translationOf(fixture));
+  const subject = toVerificationSubject(getCachedTranslation(fixture));
   return subject && !hasServices(subject) ? [[fixture.name, subject] as const] : [];
 });
 
@@ -55,12 +55,12 @@ interface Mutation {
   readonly mutate: (plan: Plan) => Plan;
 }
 
-const withoutConstraints = (plan: Plan, unwanted: (constraint: Constraint) => boolean): Plan => ({
+const removeConstraints = (plan: Plan, unwanted: (constraint: Constraint) => boolean): Plan => ({
   ...plan,
   constraints: plan.constraints.filter((constraint) => !unwanted(constraint)),
 });
 
-const withScores = (plan: Plan, change: (score: number, node: string) => number): Plan => ({
+const changeLocationScores = (plan: Plan, change: (score: number, node: string) => number): Plan => ({
   ...plan,
   constraints: plan.constraints.map((constraint) =>
     constraint.kind === 'prefers'
@@ -69,7 +69,7 @@ const withScores = (plan: Plan, change: (score: number, node: string) => number)
   ),
 });
 
-const withStickiness = (plan: Plan, value: string): Plan => ({
+const setGroupStickiness = (plan: Plan, value: string): Plan => ({
   ...plan,
   resources: plan.resources.map(
     (resource): Resource =>
@@ -79,47 +79,48 @@ const withStickiness = (plan: Plan, value: string): Plan => ({
   ),
 });
 
-const isHard = (constraint: Constraint) => constraint.kind === 'rule' && constraint.score === '-INFINITY';
-const isWeight = (constraint: Constraint) => constraint.kind === 'rule' && constraint.score !== '-INFINITY';
+const isBanRule = (constraint: Constraint) => constraint.kind === 'rule' && constraint.score === '-INFINITY';
+const isWeightRule = (constraint: Constraint) =>
+  constraint.kind === 'rule' && constraint.score !== '-INFINITY';
 
 const mutations: readonly Mutation[] = [
   {
     mistake: 'a weight is dropped',
     fixture: 'start/haproxy-pair',
-    mutate: (plan) => withoutConstraints(plan, isWeight),
+    mutate: (plan) => removeConstraints(plan, isWeightRule),
   },
   {
     mistake: 'two priorities are swapped',
     fixture: 'pairs/active-passive',
     mutate: (plan) => {
       const [first, second] = plan.constraints.flatMap((c) => (c.kind === 'prefers' ? [c.score] : []));
-      return withScores(plan, (score) => (score === first ? (second ?? 0) : (first ?? 0)));
+      return changeLocationScores(plan, (score) => (score === first ? (second ?? 0) : (first ?? 0)));
     },
   },
   {
     mistake: 'stickiness is forgotten',
     fixture: 'pairs/nopreempt',
-    mutate: (plan) => withStickiness(plan, '0'),
+    mutate: (plan) => setGroupStickiness(plan, '0'),
   },
   {
     mistake: 'stickiness is there and should not be',
     fixture: 'pairs/active-passive',
-    mutate: (plan) => withStickiness(plan, '10000'),
+    mutate: (plan) => setGroupStickiness(plan, '10000'),
   },
   {
     mistake: 'a resource has no -INFINITY rule',
     fixture: 'pairs/active-passive',
-    mutate: (plan) => withoutConstraints(plan, isHard),
+    mutate: (plan) => removeConstraints(plan, isBanRule),
   },
   {
     mistake: 'negative totals get no offset',
     fixture: 'tracking/below-zero',
-    mutate: (plan) => withScores(plan, (score) => score % 1000),
+    mutate: (plan) => changeLocationScores(plan, (score) => score % 1000),
   },
   {
     mistake: 'a node that does not configure the instance may take it',
     fixture: 'nodes/node-outside',
-    mutate: (plan) => withoutConstraints(plan, ({ kind }) => kind === 'avoids'),
+    mutate: (plan) => removeConstraints(plan, ({ kind }) => kind === 'avoids'),
   },
   {
     mistake: 'a weight counts in the wrong state',
@@ -127,7 +128,7 @@ const mutations: readonly Mutation[] = [
     mutate: (plan) => ({
       ...plan,
       constraints: plan.constraints.map((constraint) =>
-        constraint.kind === 'rule' && isWeight(constraint) ? { ...constraint, value: '0' } : constraint,
+        constraint.kind === 'rule' && isWeightRule(constraint) ? { ...constraint, value: '0' } : constraint,
       ),
     }),
   },

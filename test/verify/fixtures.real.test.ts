@@ -1,7 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { subjects, translationOf } from '../laws/subjects.ts';
+import { getCachedTranslation, subjects } from '../laws/subjects.ts';
 import { requireTool } from '../require-tool.ts';
-import { describeUnannouncedDifferences, sampleScenarios, subjectOf, verifyWithCrmSimulate } from './play.ts';
+import {
+  describeUnannouncedDifferences,
+  sampleScenarios,
+  toVerificationSubject,
+  verifyWithCrmSimulate,
+} from './play.ts';
 import { type NamedSubject, selectCoveringSubjects } from './telling-subjects.ts';
 
 const ready = ['crm_simulate', 'cibadmin'].every(requireTool);
@@ -15,7 +20,7 @@ const scenariosEach = 16;
 const clusters = subjects
   .filter(({ name }) => !/^(?:single|multi)\//.test(name))
   .flatMap((subject): NamedSubject[] => {
-    const found = subjectOf(translationOf(subject));
+    const found = toVerificationSubject(getCachedTranslation(subject));
     return found ? [[subject.name, found]] : [];
   });
 

@@ -1,22 +1,26 @@
 import { expect, it } from 'vitest';
-import { CrmSimulation, createProgramRunner, type RunProgram } from '../../src/cli/verify/crm-simulation.ts';
+import {
+  CrmSimulation,
+  createExternalProgramRunner,
+  type RunProgram,
+} from '../../src/cli/verify/crm-simulation.ts';
 import { renderCibXml } from '../../src/emit/cib.ts';
 import { Comparison } from '../../src/verify/compare.ts';
 import { chooseScenarios } from '../../src/verify/scenarios.ts';
-import { useWorkplace } from '../cli/cli-run.ts';
-import { pairConfiguration } from '../example-clusters.ts';
+import { useTemporaryDirectory } from '../cli/cli-run.ts';
+import { buildExampleKeepalivedConf } from '../example-clusters.ts';
 import { translateNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';
-import { subjectOf } from './play.ts';
+import { toVerificationSubject } from './play.ts';
 
-const { path } = useWorkplace();
+const { path } = useTemporaryDirectory();
 
 it.skipIf(!requireTool('crm_simulate'))(
   'every pair of failed checks needs only a few runs of crm_simulate per instance',
   async () => {
     const instances = 6;
-    const [a, b] = [150, 100].map((priority) => pairConfiguration({ priority, instances }));
-    const subject = subjectOf(translateNodes({ a: a ?? '', b: b ?? '' }));
+    const [a, b] = [150, 100].map((priority) => buildExampleKeepalivedConf({ priority, instances }));
+    const subject = toVerificationSubject(translateNodes({ a: a ?? '', b: b ?? '' }));
     if (!subject) throw new Error('the example cannot be translated');
     const scenarios = chooseScenarios(subject.elections, { count: 0, seed: 1 }).scenarios.filter((events) =>
       events.every((event) => 'object' in event && event.object.kind === 'script'),
@@ -24,12 +28,12 @@ it.skipIf(!requireTool('crm_simulate'))(
     let runs = 0;
     const run: RunProgram = (...call) => {
       runs++;
-      return createProgramRunner(process.env)(...call);
+      return createExternalProgramRunner(process.env)(...call);
     };
     const simulation = new CrmSimulation(renderCibXml(subject.plan), subject, { run, directory: path() });
     const comparison = new Comparison(subject, simulation);
     await comparison.runScenarios(scenarios, 2);
-    expect(comparison.result()).toMatchObject({ scenarios: 276, differences: [] });
+    expect(comparison.getVerificationResult()).toMatchObject({ scenarios: 276, differences: [] });
     // Allow 8 runs per resource group: 4 combinations of track script results, times 2 nodes that the group may start
     // on.
     expect(runs).toBeLessThanOrEqual(2 + instances * 8);

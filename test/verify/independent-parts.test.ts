@@ -1,21 +1,21 @@
 import { expect, it } from 'vitest';
-import { getPlanResourceIndex } from '../../src/plan/contents.ts';
+import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { splitIntoIndependentParts } from '../../src/verify/independent-parts.ts';
-import { pairConfiguration } from '../example-clusters.ts';
+import { buildExampleKeepalivedConf } from '../example-clusters.ts';
 import { planNodes } from '../memory-tree.ts';
 
 function planWithPriorities(...priorities: number[]): Plan {
   const texts = priorities.map((priority, index) => [
     `n${index}`,
-    pairConfiguration({ priority, instances: 3 }),
+    buildExampleKeepalivedConf({ priority, instances: 3 }),
   ]);
   return planNodes(Object.fromEntries(texts)).plan;
 }
 
-const listGroups = (plan: Plan): string[] =>
+const listIndependentGroupSets = (plan: Plan): string[] =>
   splitIntoIndependentParts(plan).map((part) =>
-    getPlanResourceIndex(part)
+    getResourceLookupTables(part)
       .groups.map(({ id }) => id)
       .join(' '),
   );
@@ -27,7 +27,7 @@ it.each([
   ['three nodes with equal priorities', [150, 100, 100], ['VI_0 VI_1 VI_2']],
   ['three nodes that tie when a check fails', [200, 160, 100], ['VI_0 VI_1 VI_2']],
 ])('groups are simulated separately unless a tie could connect them: %s', (_what, priorities, parts) => {
-  expect(listGroups(planWithPriorities(...priorities))).toEqual(parts);
+  expect(listIndependentGroupSets(planWithPriorities(...priorities))).toEqual(parts);
 });
 
 it.each([
@@ -50,6 +50,6 @@ it.each([
       with: other,
       score: 'INFINITY' as const,
     }));
-    expect(listGroups({ ...plan, colocations })).toEqual(parts);
+    expect(listIndependentGroupSets({ ...plan, colocations })).toEqual(parts);
   },
 );

@@ -4,18 +4,18 @@ import type { TranslateOptions } from '../../src/translation.ts';
 import type { VerificationSubject } from '../../src/verify/compare.ts';
 import { chooseScenarios } from '../../src/verify/scenarios.ts';
 import { simulate } from '../../src/verify/simulate.ts';
-import { companionOf } from '../companion/companion-of.ts';
-import { fixtureSubjects, translationOf } from '../laws/subjects.ts';
+import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { fixtureSubjects, getCachedTranslation } from '../laws/subjects.ts';
 import { planNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';
-import { vrrpInstance, vrrpPair } from '../vrrp-instance.ts';
-import { describeUnannouncedDifferences, subjectOf, verifyWithCrmSimulate } from './play.ts';
+import { renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
+import { describeUnannouncedDifferences, toVerificationSubject, verifyWithCrmSimulate } from './play.ts';
 
 const fixture = fixtureSubjects.find(({ name }) => name === 'pairs/managed-services');
-const subject = fixture && subjectOf(translationOf(fixture));
+const subject = fixture && toVerificationSubject(getCachedTranslation(fixture));
 if (!subject) throw new Error('no fixture with managed services');
 
-const dies = (node: string, name: string): ClusterEvent => ({
+const createScriptFailureEvent = (node: string, name: string): ClusterEvent => ({
   kind: 'fails',
   node,
   object: { kind: 'script', name },
@@ -25,11 +25,11 @@ const dies = (node: string, name: string): ClusterEvent => ({
  * Translates a pair of nodes whose notify scripts start haproxy on the MASTER and stop it on the BACKUP. A track script
  * checks that haproxy is running.
  */
-function followingSubject(options: TranslateOptions, weight = 0): VerificationSubject {
+function translatePairWithHaproxy(options: TranslateOptions, weight = 0): VerificationSubject {
   const before = `vrrp_script chk {\nscript "pidof haproxy"\nweight ${weight}\n}\n`;
   const lines =
     'notify_master "systemctl start haproxy"\nnotify_backup "systemctl stop haproxy"\ntrack_script {\nchk\n}';
-  const found = subjectOf(planNodes(vrrpPair({ lines, before }), options));
+  const found = toVerificationSubject(planNodes(renderVrrpPair({ lines, before }), options));
   if (!found) throw new Error('no subject');
   return found;
 }
@@ -37,10 +37,13 @@ function followingSubject(options: TranslateOptions, weight = 0): VerificationSu
 describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))(
   'a service that runs with the addresses',
   () => {
-    const scenarios = [[{ kind: 'dies', node: 'lb1' }], [dies('lb1', 'chk')]] as const;
+    const scenarios = [[{ kind: 'dies', node: 'lb1' }], [createScriptFailureEvent('lb1', 'chk')]] as const;
 
     it('starts on a cluster where it runs nowhere, and moves with them; in Keepalived no node could take over', async () => {
-      const report = await verifyWithCrmSimulate(followingSubject({ manageServices: true }), scenarios);
+      const report = await verifyWithCrmSimulate(
+        translatePairWithHaproxy({ manageServices: true }),
+        scenarios,
+      );
       expect(report.neverStarted).toBeUndefined();
       expect(report.agrees).toBe(true);
       expect(report.differences.map(({ codes, sentence }) => `${codes} ${sentence}`)).toEqual([
@@ -49,14 +52,18 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))(
     });
 
     it('is missed by its check on every other node, as long as scripts start and stop it', async () => {
-      const hard = await verifyWithCrmSimulate(followingSubject({}), scenarios);
+      const hard = await verifyWithCrmSimulate(translatePairWithHaproxy({}), scenarios);
       expect([hard.neverStarted, hard.differences]).toEqual([['VI_1'], []]);
-      const [, failed] = simulate(followingSubject({}, -60), [dies('lb1', 'chk')]);
+      const [, failed] = simulate(translatePairWithHaproxy({}, -60), [
+        createScriptFailureEvent('lb1', 'chk'),
+      ]);
       expect(failed?.groups[0]?.keepalived.sentence).toContain(
         'lb1 has 150 − 60 = 90, lb2 has 100 − 60 = 40',
       );
       expect(failed?.groups[0]?.pacemaker.nodes).toEqual(['lb1']);
-      expect((await verifyWithCrmSimulate(followingSubject({}, -60), scenarios)).differences).toEqual([]);
+      expect((await verifyWithCrmSimulate(translatePairWithHaproxy({}, -60), scenarios)).differences).toEqual(
+        [],
+      );
     });
   },
 );
@@ -65,16 +72,16 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))(
   'an instance whose check asks for the service of another one',
   () => {
     const check = 'vrrp_script chk {\nscript "pidof haproxy"\n}\n';
-    const twins = 'notify_master "systemctl start haproxy"\nnotify_backup "systemctl stop haproxy"';
-    const textsWith = (lines: string) => {
-      const node = (first: number, second: number) =>
+    const notifyLines = 'notify_master "systemctl start haproxy"\nnotify_backup "systemctl stop haproxy"';
+    const renderTwoInstanceConfigs = (lines: string) => {
+      const renderNodeConfig = (first: number, second: number) =>
         check +
-        vrrpInstance({ priority: first, lines }) +
-        vrrpInstance({ id: 2, priority: second, lines: 'track_script {\nchk\n}' });
-      return { lb1: node(150, 100), lb2: node(100, 150) };
+        renderVrrpInstance({ priority: first, lines }) +
+        renderVrrpInstance({ id: 2, priority: second, lines: 'track_script {\nchk\n}' });
+      return { lb1: renderNodeConfig(150, 100), lb2: renderNodeConfig(100, 150) };
     };
-    const playedWith = (lines: string, options: TranslateOptions) => {
-      const found = subjectOf(planNodes(textsWith(lines), options));
+    const verifyTwoInstanceCluster = (lines: string, options: TranslateOptions) => {
+      const found = toVerificationSubject(planNodes(renderTwoInstanceConfigs(lines), options));
       if (!found) throw new Error('no subject');
       return verifyWithCrmSimulate(
         found,
@@ -85,13 +92,15 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))(
     it.each([{}, { manageServices: true }])(
       'is where that one is, in Keepalived too: %j',
       async (options) => {
-        expect((await playedWith(twins, options)).differences.map(({ sentence }) => sentence)).toEqual([]);
+        expect(
+          (await verifyTwoInstanceCluster(notifyLines, options)).differences.map(({ sentence }) => sentence),
+        ).toEqual([]);
       },
     );
 
     it('goes there only in Pacemaker if kp2pcm.yaml takes the service from the other nodes', async () => {
-      const companion = companionOf('services:\n  web: { agent: systemd:haproxy, follows: VI_1 }\n');
-      const report = await playedWith('', { companion });
+      const companion = parseKp2pcmYaml('services:\n  web: { agent: systemd:haproxy, follows: VI_1 }\n');
+      const report = await verifyTwoInstanceCluster('', { companion });
       expect(describeUnannouncedDifferences(report)).toBe('');
       expect(report.differences.map(({ codes, sentence }) => `${codes} ${sentence}`)).toContain(
         'KP356 At the start: Keepalived starts the VIPs on lb2, Pacemaker starts the VIPs on lb1 (VI_2)',
@@ -103,9 +112,9 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))(
 describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('services of the cluster', () => {
   it.each(['chk_haproxy', 'chk_nginx'])('take the addresses along when they die: %s', async (name) => {
     const report = await verifyWithCrmSimulate(subject, [
-      [dies('lb1', name)],
-      [dies('lb1', name), dies('lb2', name)],
-      [dies('lb2', name), { kind: 'dies', node: 'lb1' }],
+      [createScriptFailureEvent('lb1', name)],
+      [createScriptFailureEvent('lb1', name), createScriptFailureEvent('lb2', name)],
+      [createScriptFailureEvent('lb2', name), { kind: 'dies', node: 'lb1' }],
     ]);
     expect(report.differences.map(({ sentence }) => sentence)).toEqual([]);
   });

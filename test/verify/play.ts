@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import {
   adaptCibToPacemakerVersion,
   CrmSimulation,
-  createProgramRunner,
+  createExternalProgramRunner,
 } from '../../src/cli/verify/crm-simulation.ts';
 import { renderCibXml } from '../../src/emit/cib.ts';
 import type { Plan } from '../../src/plan/plan.ts';
@@ -24,19 +24,23 @@ import {
   type VerificationReport,
 } from '../../src/verify/report.ts';
 import { chooseScenarios, type Scenario } from '../../src/verify/scenarios.ts';
-import { type SmallCluster, textsOf } from '../laws/random-cluster.ts';
+import { renderClusterConfigs, type SmallCluster } from '../laws/random-cluster.ts';
 import { translateNodes } from '../memory-tree.ts';
 
 /** Returns the parts of a translation that a verification needs, or undefined if the file of a node is missing. */
-export function subjectOf({ plan, elections, diagnostics }: Translation): VerificationSubject | undefined {
+export function toVerificationSubject({
+  plan,
+  elections,
+  diagnostics,
+}: Translation): VerificationSubject | undefined {
   if (!plan || !elections || plan.nodes.some(({ file }) => file === undefined)) return undefined;
   return { plan, elections, diagnostics };
 }
 
 /** Translates a randomly generated cluster for verification. */
 export function translateRandomCluster(small: SmallCluster): VerificationSubject {
-  const translation = translateNodes(textsOf(small));
-  const subject = subjectOf(translation);
+  const translation = translateNodes(renderClusterConfigs(small));
+  const subject = toVerificationSubject(translation);
   if (!subject) throw new Error(translation.diagnostics.map(({ summary }) => summary).join('; '));
   return subject;
 }
@@ -76,13 +80,14 @@ class ComparedScheduler implements Scheduler {
     );
   }
 
-  private compareStates(what: string, real: PacemakerState, modelled: PacemakerState): PacemakerState {
-    const [told, expected] = [modelled, real].map(({ placements, early = new Map() }) =>
+  private compareStates(stepLabel: string, real: PacemakerState, modelled: PacemakerState): PacemakerState {
+    const [predicted, expected] = [modelled, real].map(({ placements, early = new Map() }) =>
       [...placements, ...early]
         .map(([id, placement]) => `${id}: ${formatPlacementKey(placement)}`)
         .join(', '),
     );
-    if (told !== expected) this.differences.push(`${what}\n  crm_simulate: ${expected}\n  model: ${told}`);
+    if (predicted !== expected)
+      this.differences.push(`${stepLabel}\n  crm_simulate: ${expected}\n  model: ${predicted}`);
     return real;
   }
 }
@@ -102,7 +107,7 @@ export async function verifyWithCrmSimulate(
     const [version = ''] = /\d[\d.]+/.exec(spawnSync('crm_simulate', ['--version']).output.join('')) ?? [];
     const cib = adaptCibToPacemakerVersion(version, renderCibXml(tested));
     const real = new CrmSimulation(cib, subject, {
-      run: createProgramRunner(process.env),
+      run: createExternalProgramRunner(process.env),
       directory: folder,
     });
     const scheduler = new ComparedScheduler(real, new PlacementModel(subject, tested));
@@ -131,7 +136,11 @@ async function runWithScheduler(
   const comparison = new Comparison(subject, scheduler);
   await comparison.runQuorumLossScenario();
   await comparison.runScenarios(scenarios, availableParallelism());
-  return buildVerificationReport(comparison.result(), { seed: 1, tools: { Pacemaker: '' }, pairsLeftOut: 0 });
+  return buildVerificationReport(comparison.getVerificationResult(), {
+    seed: 1,
+    tools: { Pacemaker: '' },
+    pairsLeftOut: 0,
+  });
 }
 
 /**

@@ -12,20 +12,20 @@ import {
   setOnlineNodes,
 } from '../../src/verify/simulated-cib.ts';
 import { requireTool } from '../require-tool.ts';
-import { onlyBest, pair } from './delayed-pair.ts';
+import { delayOnBothNodes, delayOnPreferredNode } from './delayed-pair.ts';
 
-const waits = { kp_interface_eth0: '0', kp_wait_VI_1: '1' };
-const ready = { kp_interface_eth0: '0', kp_wait_VI_1: '0' };
+const waitingAttributes = { kp_interface_eth0: '0', kp_wait_VI_1: '1' };
+const readyAttributes = { kp_interface_eth0: '0', kp_wait_VI_1: '0' };
 /** The node attributes of a node that has just joined the cluster. No resource agent has set an attribute yet. */
-const unheard = {};
+const noAttributes = {};
 
 /** A cluster simulated with crm_simulate. The test sets the node attributes that the resource agents would set. */
 class Cluster {
   private readonly folder = mkdtempSync(join(tmpdir(), 'kp2pcm-wait-'));
   private readonly file = join(this.folder, 'cib.xml');
-  private readonly plan: NonNullable<(typeof pair)['plan']>;
+  private readonly plan: NonNullable<(typeof delayOnBothNodes)['plan']>;
 
-  constructor({ plan }: typeof pair, attributes: Readonly<Record<string, Attributes>>) {
+  constructor({ plan }: typeof delayOnBothNodes, attributes: Readonly<Record<string, Attributes>>) {
     if (!plan) throw new Error('no plan');
     this.plan = plan;
     const empty = execFileSync('cibadmin', ['--empty'], { encoding: 'utf8' });
@@ -38,7 +38,7 @@ class Cluster {
   /**
    * Lets crm_simulate carry out all pending actions, and returns the node on which the resource group VI_1 then runs.
    */
-  holder(...words: readonly string[]): string | undefined {
+  simulateAndGetActiveNode(...words: readonly string[]): string | undefined {
     const output = execFileSync('crm_simulate', ['-x', this.file, ...words, '-S', '-O', this.file], {
       encoding: 'utf8',
     });
@@ -46,78 +46,83 @@ class Cluster {
     return placement && formatPlacementKey(placement);
   }
 
-  dies(name: string) {
-    return this.holder('--node-fail', name);
+  simulateNodeFailure(name: string) {
+    return this.simulateAndGetActiveNode('--node-fail', name);
   }
 
-  returns(name: string, attributes: Attributes) {
-    writeFileSync(this.file, bringNodeBackOnline(this.text(), name, attributes));
-    return this.holder();
+  simulateNodeReturn(name: string, attributes: Attributes) {
+    writeFileSync(this.file, bringNodeBackOnline(this.readCib(), name, attributes));
+    return this.simulateAndGetActiveNode();
   }
 
-  says(name: string, attributes: Attributes) {
-    writeFileSync(this.file, setNodeAttributes(this.text(), name, attributes));
-    return this.holder();
+  simulateAttributeChange(name: string, attributes: Attributes) {
+    writeFileSync(this.file, setNodeAttributes(this.readCib(), name, attributes));
+    return this.simulateAndGetActiveNode();
   }
 
   close() {
     rmSync(this.folder, { recursive: true });
   }
 
-  private text() {
+  private readCib() {
     return readFileSync(this.file, 'utf8');
   }
 }
 
 describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool)).each([
-  ['on both nodes', pair],
-  ['on the better node only', onlyBest],
+  ['on both nodes', delayOnBothNodes],
+  ['on the better node only', delayOnPreferredNode],
 ])('preempt_delay %s', (_, translation) => {
   let cluster: Cluster;
   beforeEach(() => {
-    cluster = new Cluster(translation, { lb1: ready, lb2: ready });
-    expect(cluster.holder()).toBe('lb1');
-    expect(cluster.dies('lb1')).toBe('lb2');
+    cluster = new Cluster(translation, { lb1: readyAttributes, lb2: readyAttributes });
+    expect(cluster.simulateAndGetActiveNode()).toBe('lb1');
+    expect(cluster.simulateNodeFailure('lb1')).toBe('lb2');
   });
   afterEach(() => cluster.close());
 
   it('leaves the group where it is until the better node has waited, then sends it home', () => {
-    expect(cluster.returns('lb1', unheard)).toBe('lb2');
-    expect(cluster.says('lb1', waits)).toBe('lb2');
-    expect(cluster.says('lb1', ready)).toBe('lb1');
+    expect(cluster.simulateNodeReturn('lb1', noAttributes)).toBe('lb2');
+    expect(cluster.simulateAttributeChange('lb1', waitingAttributes)).toBe('lb2');
+    expect(cluster.simulateAttributeChange('lb1', readyAttributes)).toBe('lb1');
   });
 
   it('lets a node that waits take over at once where no other can', () => {
-    expect(cluster.returns('lb1', waits)).toBe('lb2');
-    expect(cluster.dies('lb2')).toBe('lb1');
-    expect(cluster.returns('lb2', unheard)).toBe('lb1');
+    expect(cluster.simulateNodeReturn('lb1', waitingAttributes)).toBe('lb2');
+    expect(cluster.simulateNodeFailure('lb2')).toBe('lb1');
+    expect(cluster.simulateNodeReturn('lb2', noAttributes)).toBe('lb1');
   });
 
   it('lets a node that waits take over where the link of the other is lost', () => {
-    expect(cluster.returns('lb1', waits)).toBe('lb2');
-    expect(cluster.says('lb2', { ...ready, kp_interface_eth0: '1' })).toBe('lb1');
+    expect(cluster.simulateNodeReturn('lb1', waitingAttributes)).toBe('lb2');
+    expect(cluster.simulateAttributeChange('lb2', { ...readyAttributes, kp_interface_eth0: '1' })).toBe(
+      'lb1',
+    );
   });
 });
 
 describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('where every node waits', () => {
   it.each([
-    ['nobody has said anything', unheard, unheard],
-    ['all have just started', waits, waits],
-    ['the active node has found its address', ready, waits],
-    ['the active node has, and nobody else has said anything', ready, unheard],
+    ['nobody has said anything', noAttributes, noAttributes],
+    ['all have just started', waitingAttributes, waitingAttributes],
+    ['the active node has found its address', readyAttributes, waitingAttributes],
+    ['the active node has, and nobody else has said anything', readyAttributes, noAttributes],
   ])('the better one keeps the group: %s', (_, lb1, lb2) => {
-    const cluster = new Cluster(pair, { lb1: unheard, lb2: unheard });
-    expect(cluster.holder()).toBe('lb1');
-    cluster.says('lb1', lb1);
-    expect(cluster.says('lb2', lb2)).toBe('lb1');
+    const cluster = new Cluster(delayOnBothNodes, { lb1: noAttributes, lb2: noAttributes });
+    expect(cluster.simulateAndGetActiveNode()).toBe('lb1');
+    cluster.simulateAttributeChange('lb1', lb1);
+    expect(cluster.simulateAttributeChange('lb2', lb2)).toBe('lb1');
     cluster.close();
   });
 
   it('and the lesser one, which holds it and says so, keeps it for the time of the delay', () => {
-    const cluster = new Cluster(pair, { lb1: { ...unheard, kp_interface_eth0: '1' }, lb2: ready });
-    expect(cluster.holder()).toBe('lb2');
-    expect(cluster.says('lb1', waits)).toBe('lb2');
-    expect(cluster.says('lb1', ready)).toBe('lb1');
+    const cluster = new Cluster(delayOnBothNodes, {
+      lb1: { ...noAttributes, kp_interface_eth0: '1' },
+      lb2: readyAttributes,
+    });
+    expect(cluster.simulateAndGetActiveNode()).toBe('lb2');
+    expect(cluster.simulateAttributeChange('lb1', waitingAttributes)).toBe('lb2');
+    expect(cluster.simulateAttributeChange('lb1', readyAttributes)).toBe('lb1');
     cluster.close();
   });
 });

@@ -1,59 +1,86 @@
 import { describe, expect, it } from 'vitest';
 import { chooseScenarios } from '../../src/verify/scenarios.ts';
-import { companionOf } from '../companion/companion-of.ts';
-import { codesOf, translateNodes } from '../memory-tree.ts';
-import { node, onlyBest, pair } from './delayed-pair.ts';
-import { subjectOf, verifyWithModel } from './play.ts';
+import { parseKp2pcmYaml } from '../companion/companion-of.ts';
+import { listDiagnosticCodes, translateNodes } from '../memory-tree.ts';
+import { delayOnBothNodes, delayOnPreferredNode, renderPreemptDelayConfig } from './delayed-pair.ts';
+import { toVerificationSubject, verifyWithModel } from './play.ts';
 
 describe('the outcome of preempt_delay', () => {
-  const fatesIn = ({ plan }: typeof pair) =>
+  const listPreemptDelayOutcomes = ({ plan }: typeof delayOnBothNodes) =>
     plan?.fates.filter(({ path }) => path.endsWith('preempt_delay')).map(({ fate }) => fate);
   const script = 'vrrp_script up {\n    script /bin/true\n    weight -60\n}';
   const tracking = 'preempt_delay 60\n    track_script {\n        up\n    }';
 
   it('is equivalent for a pair without weights', () => {
-    expect(fatesIn(pair)).toEqual(['equivalent', 'equivalent']);
-    expect(fatesIn(onlyBest)).toEqual(['equivalent']);
-    expect(codesOf(pair)).not.toContain('KP305');
+    expect(listPreemptDelayOutcomes(delayOnBothNodes)).toEqual(['equivalent', 'equivalent']);
+    expect(listPreemptDelayOutcomes(delayOnPreferredNode)).toEqual(['equivalent']);
+    expect(listDiagnosticCodes(delayOnBothNodes)).not.toContain('KP305');
   });
 
   it.each([
     [
       'a weight can make the preferred node worse',
-      { lb1: node(200, tracking, script), lb2: node(150, tracking, script) },
+      {
+        lb1: renderPreemptDelayConfig(200, tracking, script),
+        lb2: renderPreemptDelayConfig(150, tracking, script),
+      },
       /only a weight/,
     ],
-    ['there is a third node', { lb1: node(200), lb2: node(150), lb3: node(100) }, /a third node takes over/],
+    [
+      'there is a third node',
+      {
+        lb1: renderPreemptDelayConfig(200),
+        lb2: renderPreemptDelayConfig(150),
+        lb3: renderPreemptDelayConfig(100),
+      },
+      /a third node takes over/,
+    ],
     [
       'the best node has nopreempt',
-      { lb1: node(200, 'nopreempt'), lb2: node(150, 'preempt_delay 60'), lb3: node(100, '') },
+      {
+        lb1: renderPreemptDelayConfig(200, 'nopreempt'),
+        lb2: renderPreemptDelayConfig(150, 'preempt_delay 60'),
+        lb3: renderPreemptDelayConfig(100, ''),
+      },
       /nopreempt/,
     ],
   ])('is approximate, and is said, where %s', (_, nodes, reason) => {
     const translation = translateNodes(nodes);
-    expect(new Set(fatesIn(translation))).toEqual(new Set(['approximate']));
-    const said = translation.diagnostics.find(({ code }) => code === 'KP305');
-    expect(said?.detail).toMatch(reason);
+    expect(new Set(listPreemptDelayOutcomes(translation))).toEqual(new Set(['approximate']));
+    const warning = translation.diagnostics.find(({ code }) => code === 'KP305');
+    expect(warning?.detail).toMatch(reason);
   });
 
   it.each([
     ['needs', '\n    needed-by: VI_1', 'approximate'],
     ['does not need', '', 'equivalent'],
   ])('with a service of the cluster that the group %s', (_, needed, fate) => {
-    const companion = companionOf(`services:\n  web:\n    agent: systemd:nginx\n    clone: true${needed}\n`);
-    expect(fatesIn(translateNodes({ lb1: node(200), lb2: node(150) }, { companion }))).toEqual([fate, fate]);
+    const companion = parseKp2pcmYaml(
+      `services:\n  web:\n    agent: systemd:nginx\n    clone: true${needed}\n`,
+    );
+    expect(
+      listPreemptDelayOutcomes(
+        translateNodes(
+          { lb1: renderPreemptDelayConfig(200), lb2: renderPreemptDelayConfig(150) },
+          { companion },
+        ),
+      ),
+    ).toEqual([fate, fate]);
   });
 
   it('with nopreempt everywhere has nothing to say, since Keepalived clears it', () => {
-    const nodes = { lb1: node(200, 'nopreempt\n    preempt_delay 60'), lb2: node(150, 'nopreempt') };
+    const nodes = {
+      lb1: renderPreemptDelayConfig(200, 'nopreempt\n    preempt_delay 60'),
+      lb2: renderPreemptDelayConfig(150, 'nopreempt'),
+    };
     const { plan } = translateNodes(nodes);
-    expect(fatesIn(translateNodes(nodes))).toEqual(['ignored']);
+    expect(listPreemptDelayOutcomes(translateNodes(nodes))).toEqual(['ignored']);
     expect(plan?.files.map(({ path }) => path.split('/').at(-1))).toEqual(['vip', 'track', 'watcher.py']);
   });
 });
 
 it('preempt_delay ends where Keepalived ends, whatever happens', async () => {
-  const subject = subjectOf(pair);
+  const subject = toVerificationSubject(delayOnBothNodes);
   if (!subject) throw new Error('no elections');
   const { scenarios } = chooseScenarios(subject.elections, { count: 40, most: 60, seed: 3 });
   const report = await verifyWithModel(subject, scenarios);

@@ -2,24 +2,24 @@ import { expect, it } from 'vitest';
 import { createProgressReporter } from '../../src/cli/verify/verify-command.ts';
 
 it('estimates the time left on a terminal once it has seen a tenth, and writes nothing elsewhere', () => {
-  const shown = (isTTY: boolean) => {
+  const captureProgressLines = (isTTY: boolean) => {
     const lines: string[] = [];
     let seconds = 0;
-    const played = createProgressReporter(
+    const reportProgress = createProgressReporter(
       { isTTY, write: (line) => lines.push(line) },
       400,
       () => seconds * 1000,
     );
     for (const count of [10, 100, 390]) {
       seconds = count / 20;
-      played(count);
+      reportProgress(count);
     }
     return lines.map((line) => line.replace('\r\u001b[K', ''));
   };
-  expect(shown(true)).toEqual([
+  expect(captureProgressLines(true)).toEqual([
     'crm_simulate: scenario 10 of 400',
     'crm_simulate: scenario 100 of 400, at most 15 s left',
     'crm_simulate: scenario 390 of 400',
   ]);
-  expect(shown(false)).toEqual([]);
+  expect(captureProgressLines(false)).toEqual([]);
 });

@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import { quorumPolicies } from '../../src/companion/choices.ts';
-import { companionOf } from '../companion/companion-of.ts';
+import { parseKp2pcmYaml } from '../companion/companion-of.ts';
 import { translateNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
-import { subjectOf, verifyWithCrmSimulate } from './play.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
+import { toVerificationSubject, verifyWithCrmSimulate } from './play.ts';
 
 const ready = ['crm_simulate', 'cibadmin'].every(requireTool);
 
 const texts = Object.fromEntries(
   [150, 100, 50].map((priority, index) => [
     `n${index + 1}`,
-    vrrpInstance({ priority }) + vrrpInstance({ id: 2, priority: 201 - priority }),
+    renderVrrpInstance({ priority }) + renderVrrpInstance({ id: 2, priority: 201 - priority }),
   ]),
 );
 const devices = `fencing:
@@ -32,8 +32,8 @@ describe.skipIf(!ready)('without a majority the model has the groups where crm_s
         ] as const,
     ),
   )('%s, %s', async (quorum, _, yaml) => {
-    const companion = companionOf(yaml);
-    const subject = subjectOf(translateNodes(texts, { quorum, companion }));
+    const companion = parseKp2pcmYaml(yaml);
+    const subject = toVerificationSubject(translateNodes(texts, { quorum, companion }));
     if (!subject) throw new Error('not translated');
     expect((await verifyWithCrmSimulate(subject, [])).compared).toBeGreaterThan(0);
   });

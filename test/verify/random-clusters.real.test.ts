@@ -1,7 +1,7 @@
 import { describe, it } from 'vitest';
 import { moderateClusters, smallClusters } from '../laws/random-cluster.ts';
 import { requireTool } from '../require-tool.ts';
-import { expectAnnounced } from './random-clusters.ts';
+import { expectNoUnannouncedDifferences } from './random-clusters.ts';
 
 const ready = ['crm_simulate', 'cibadmin'].every(requireTool);
 
@@ -10,5 +10,5 @@ describe.skipIf(!ready)('in any cluster Pacemaker differs from Keepalived only a
   it.each([
     ['with moderate weights', moderateClusters],
     ['with any weights', smallClusters],
-  ])('%s', (_name, clusters) => expectAnnounced(clusters, { numRuns: 6, seed: 5 }));
+  ])('%s', (_name, clusters) => expectNoUnannouncedDifferences(clusters, { numRuns: 6, seed: 5 }));
 });

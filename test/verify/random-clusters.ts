@@ -1,22 +1,24 @@
 import fc from 'fast-check';
 import { chooseScenarios } from '../../src/verify/scenarios.ts';
-import { type SmallCluster, textsOf } from '../laws/random-cluster.ts';
+import { renderClusterConfigs, type SmallCluster } from '../laws/random-cluster.ts';
 import { describeUnannouncedDifferences, translateRandomCluster, verifyWithCrmSimulate } from './play.ts';
 
 /**
  * Verifies random clusters with crm_simulate. Throws if Pacemaker behaves differently from Keepalived and kp2pcm did
  * not warn about it. The error includes the configurations of the cluster.
  */
-export async function expectAnnounced(
+export async function expectNoUnannouncedDifferences(
   clusters: fc.Arbitrary<SmallCluster>,
   options: { readonly numRuns: number; readonly seed: number },
 ): Promise<void> {
   const property = fc.asyncProperty(clusters, fc.nat(1000), async (small, seed) => {
     const subject = translateRandomCluster(small);
     const { scenarios } = chooseScenarios(subject.elections, { count: 30, seed, changes: 4 });
-    const told = describeUnannouncedDifferences(await verifyWithCrmSimulate(subject, scenarios));
-    const texts = Object.entries(textsOf(small)).map(([node, text]) => `# ${node}.conf\n${text}`);
-    if (told !== '') throw new Error([told, ...texts].join('\n'));
+    const differences = describeUnannouncedDifferences(await verifyWithCrmSimulate(subject, scenarios));
+    const texts = Object.entries(renderClusterConfigs(small)).map(
+      ([node, text]) => `# ${node}.conf\n${text}`,
+    );
+    if (differences !== '') throw new Error([differences, ...texts].join('\n'));
   });
   // fast-check reports the smallest failing cluster that it finds within the time limit.
   await fc.assert(property, { ...options, interruptAfterTimeLimit: 240_000, markInterruptAsFailure: true });

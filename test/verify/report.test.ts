@@ -2,34 +2,34 @@ import { readFileSync } from 'node:fs';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { describe, expect, it } from 'vitest';
 import { buildVerificationReport, renderVerification } from '../../src/verify/report.ts';
-import { configuration } from '../cli/cli-run.ts';
-import { companionOf } from '../companion/companion-of.ts';
+import { buildSampleKeepalivedConf } from '../cli/cli-run.ts';
+import { parseKp2pcmYaml } from '../companion/companion-of.ts';
 import { translateNodes } from '../memory-tree.ts';
 import { parseXml } from '../xml.ts';
-import { sampleScenarios, subjectOf, verifyWithModel } from './play.ts';
+import { sampleScenarios, toVerificationSubject, verifyWithModel } from './play.ts';
 
 const schema = JSON.parse(readFileSync(new URL('../../docs/verify.schema.json', import.meta.url), 'utf8'));
 const validate = new Ajv2020({ allErrors: true, strict: true }).compile(schema);
 
-const reported = async (lb1: string, lb2: string, tested = lb1) => {
-  const subject = subjectOf(translateNodes({ lb1, lb2 }));
+const buildReportForTwoNodes = async (lb1: string, lb2: string, tested = lb1) => {
+  const subject = toVerificationSubject(translateNodes({ lb1, lb2 }));
   const other = translateNodes({ lb1: tested, lb2 }).plan;
   if (!subject || !other) throw new Error('no plan');
   const report = await verifyWithModel(subject, sampleScenarios(subject, 10), other);
   return { ...report, tools: { Pacemaker: '2.1.5' } };
 };
 
-const [better, lesser] = [configuration(150), configuration(100)];
+const [better, lesser] = [buildSampleKeepalivedConf(150), buildSampleKeepalivedConf(100)];
 
 describe('the report of a verification', () => {
   it.each([
     ['agreement', [better, lesser], 0, 0],
     ['an announced difference', [better.replaceAll('192.0.2.50', '192.0.2.51'), lesser], 1, 0],
-    ['an unannounced difference', [better, lesser, configuration(50)], 1, 1],
+    ['an unannounced difference', [better, lesser, buildSampleKeepalivedConf(50)], 1, 1],
   ] as const)(
     'has the documented fields as JSON, and counts right as JUnit: %s',
     async (_what, [lb1, lb2, tested], differing, failing) => {
-      const report = await reported(lb1, lb2, tested);
+      const report = await buildReportForTwoNodes(lb1, lb2, tested);
       validate(JSON.parse(renderVerification(report, 'json')));
       expect(validate.errors ?? []).toEqual([]);
       expect(report.agrees).toBe(failing === 0);
@@ -50,8 +50,8 @@ describe('the report of a verification', () => {
   it('does not call a pair equal whose notify script gives up the addresses by stopping Keepalived', () => {
     const fault = 'notify_fault "systemctl stop keepalived"\n';
     const { diagnostics } = translateNodes({
-      lb1: configuration(150, fault),
-      lb2: configuration(100, fault),
+      lb1: buildSampleKeepalivedConf(150, fault),
+      lb2: buildSampleKeepalivedConf(100, fault),
     });
     const equal = { scenarios: 1, compared: 1, differences: [], leftOut: [], neverStarted: [] };
     const tools = { Pacemaker: '2.1.5' };
@@ -64,8 +64,8 @@ describe('the report of a verification', () => {
   });
 
   it('names what Keepalived does otherwise today than it was simulated', () => {
-    const lb2 = configuration(100).replace(/auth_pass .*/, 'auth_pass other');
-    const { diagnostics } = translateNodes({ lb1: configuration(150), lb2 });
+    const lb2 = buildSampleKeepalivedConf(100).replace(/auth_pass .*/, 'auth_pass other');
+    const { diagnostics } = translateNodes({ lb1: buildSampleKeepalivedConf(150), lb2 });
     const equal = { scenarios: 1, compared: 1, differences: [], leftOut: [], neverStarted: [] };
     const report = buildVerificationReport(equal, {
       seed: 1,
@@ -78,15 +78,15 @@ describe('the report of a verification', () => {
   });
 
   it('does not say that a node without power keeps the addresses, though Pacemaker counts them there until it is fenced', async () => {
-    const companion = companionOf(
+    const companion = parseKp2pcmYaml(
       'fencing:\n  devices:\n    pdu: { agent: fence_apc_snmp, nodes: { n1: 1, n2: 2, n3: 3 }, parameters: { ip: 192.0.2.9 } }\n',
     );
-    const [n1, n2, n3] = [150, 100, 50].map((priority) => configuration(priority)) as [
+    const [n1, n2, n3] = [150, 100, 50].map((priority) => buildSampleKeepalivedConf(priority)) as [
       string,
       string,
       string,
     ];
-    const subject = subjectOf(translateNodes({ n1, n2, n3 }, { companion }));
+    const subject = toVerificationSubject(translateNodes({ n1, n2, n3 }, { companion }));
     if (!subject) throw new Error('no plan');
     const { differences } = await verifyWithModel(subject, []);
     expect(differences.map(({ sentence, pacemaker }) => [sentence, pacemaker])).toEqual([
@@ -98,7 +98,10 @@ describe('the report of a verification', () => {
   });
 
   it('names the announcement of a difference, the shortest scenario that shows it, and its lines', async () => {
-    const { differences } = await reported(better.replaceAll('192.0.2.50', '192.0.2.51'), lesser);
+    const { differences } = await buildReportForTwoNodes(
+      better.replaceAll('192.0.2.50', '192.0.2.51'),
+      lesser,
+    );
     expect(differences[0]).toMatchObject({ announced: true, codes: ['KP204'], events: [] });
     expect(differences[0]?.sentence).toMatch(
       /At the start: Keepalived runs the VIPs on lb1 and lb2 at the same time/,

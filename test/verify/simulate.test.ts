@@ -1,18 +1,18 @@
 import { expect, test } from 'vitest';
 import type { ClusterEvent } from '../../src/keepalived/election.ts';
 import { simulate } from '../../src/verify/simulate.ts';
-import { subjects, translationOf } from '../laws/subjects.ts';
+import { getCachedTranslation, subjects } from '../laws/subjects.ts';
 import { translateNodes } from '../memory-tree.ts';
-import { vrrpPair } from '../vrrp-instance.ts';
-import { subjectOf } from './play.ts';
+import { renderVrrpPair } from '../vrrp-instance.ts';
+import { toVerificationSubject } from './play.ts';
 
 /**
  * Simulates events on a fixture. Returns, for each event, the sentences that describe what Keepalived and Pacemaker do
  * with the first resource group.
  */
-function said(fixture: string, events: readonly ClusterEvent[]): (string | undefined)[][] {
+function describeSimulatedEvents(fixture: string, events: readonly ClusterEvent[]): (string | undefined)[][] {
   const found = subjects.find(({ name }) => name === fixture);
-  const subject = found && subjectOf(translationOf(found));
+  const subject = found && toVerificationSubject(getCachedTranslation(found));
   if (!subject) throw new Error(`no plan of ${fixture}`);
   return simulate(subject, events)
     .slice(1)
@@ -34,7 +34,7 @@ test('each event has what both do, in which time, and why', () => {
     { kind: 'fails', node: 'lb1', object: eth0 },
     { kind: 'returns', node: 'lb2' },
   ];
-  expect(said('start/haproxy-pair', events)).toMatchInlineSnapshot(`
+  expect(describeSimulatedEvents('start/haproxy-pair', events)).toMatchInlineSnapshot(`
     [
       [
         "chk_haproxy fails on lb1",
@@ -62,11 +62,13 @@ test('each event has what both do, in which time, and why', () => {
 
 test('a check that moves nothing says why where it fails, and only there', () => {
   const check = 'vrrp_script chk {\nscript /bin/chk\nweight -5\n}\n';
-  const subject = subjectOf(translateNodes(vrrpPair({ before: check, lines: 'track_script {\nchk\n}' })));
+  const subject = toVerificationSubject(
+    translateNodes(renderVrrpPair({ before: check, lines: 'track_script {\nchk\n}' })),
+  );
   const object = { kind: 'script', name: 'chk' } as const;
-  const faultsOn = (node: string) =>
+  const countProblemsWhenCheckFails = (node: string) =>
     subject && simulate(subject, [{ kind: 'fails', node, object }]).map(({ faults }) => faults.length);
-  expect([faultsOn('lb1'), faultsOn('lb2')]).toEqual([
+  expect([countProblemsWhenCheckFails('lb1'), countProblemsWhenCheckFails('lb2')]).toEqual([
     [0, 1],
     [0, 0],
   ]);

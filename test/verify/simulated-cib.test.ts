@@ -2,16 +2,16 @@ import { expect, it } from 'vitest';
 import { renderConfigurationXml } from '../../src/emit/cib.ts';
 import { reduceVipCount } from '../../src/verify/simulated-cib.ts';
 import { planNodes } from '../memory-tree.ts';
-import { vrrpPair } from '../vrrp-instance.ts';
+import { renderVrrpPair } from '../vrrp-instance.ts';
 
 it('two addresses of a group stand for all, and want to stay as much', () => {
   const addresses = Array.from({ length: 10 }, (_, index) => `192.0.2.${index + 10}/24`);
-  const { plan } = planNodes(vrrpPair({ lines: 'nopreempt', addresses }), { addresses: 'single' });
+  const { plan } = planNodes(renderVrrpPair({ lines: 'nopreempt', addresses }), { addresses: 'single' });
   const whole = renderConfigurationXml(plan).join('\n');
   const smaller = reduceVipCount(whole, plan);
-  const count = (text: string, word: string) => text.split(word).length - 1;
-  expect([whole, smaller.cib].map((text) => count(text, 'type="IPaddr2"'))).toEqual([10, 2]);
-  expect(count(smaller.cib, '<primitive ')).toBe(count(whole, '<primitive ') - 8);
+  const countOccurrences = (text: string, word: string) => text.split(word).length - 1;
+  expect([whole, smaller.cib].map((text) => countOccurrences(text, 'type="IPaddr2"'))).toEqual([10, 2]);
+  expect(countOccurrences(smaller.cib, '<primitive ')).toBe(countOccurrences(whole, '<primitive ') - 8);
   const members = smaller.plan.resources.flatMap((resource) =>
     resource.kind === 'group' ? resource.members : [],
   );

@@ -9,28 +9,35 @@ export type NamedSubject = readonly [name: string, subject: VerificationSubject]
  */
 export function selectCoveringSubjects(subjects: readonly NamedSubject[]): readonly NamedSubject[] {
   if (process.env['KP2PCM_ALL'] === 'yes') return subjects;
-  const left = subjects.map((subject) => ({ subject, traits: traitsOf(subject[1]) }));
-  const shown = new Set<string>();
+  const candidates = subjects.map((subject) => ({ subject, traits: listClusterTraits(subject[1]) }));
+  const coveredTraits = new Set<string>();
   const chosen: NamedSubject[] = [];
   for (;;) {
-    const countNewTraits = ({ traits }: (typeof left)[number]) =>
-      traits.filter((trait) => !shown.has(trait)).length;
-    const best = left.reduce((one, other) => (countNewTraits(other) > countNewTraits(one) ? other : one));
+    const countNewTraits = ({ traits }: (typeof candidates)[number]) =>
+      traits.filter((trait) => !coveredTraits.has(trait)).length;
+    const best = candidates.reduce((one, other) =>
+      countNewTraits(other) > countNewTraits(one) ? other : one,
+    );
     if (countNewTraits(best) === 0) return chosen;
     chosen.push(best.subject);
-    for (const trait of best.traits) shown.add(trait);
+    for (const trait of best.traits) coveredTraits.add(trait);
   }
 }
 
-function traitsOf({ plan, elections }: VerificationSubject): string[] {
+function listClusterTraits({ plan, elections }: VerificationSubject): string[] {
   const constraints = plan.constraints.map((constraint) => {
     if (constraint.kind !== 'rule') return constraint.kind;
     const { score, operation, value } = constraint;
-    return `${operation} ${value}: ${signOf(score)}`;
+    return `${operation} ${value}: ${formatScoreSign(score)}`;
   });
-  const colocations = plan.colocations.map(({ score }) => `next to: ${signOf(score)}`);
-  const sticks = plan.instances.map(({ preempts }) => `preempts: ${preempts}`);
-  const traits = [...constraints, ...colocations, ...sticks, ...elections.flatMap(listTrackingTraits)];
+  const colocations = plan.colocations.map(({ score }) => `next to: ${formatScoreSign(score)}`);
+  const preemptionTraits = plan.instances.map(({ preempts }) => `preempts: ${preempts}`);
+  const traits = [
+    ...constraints,
+    ...colocations,
+    ...preemptionTraits,
+    ...elections.flatMap(listTrackingTraits),
+  ];
   return [...new Set([...traits, plan.nodes.length > 2 ? 'a quorum' : 'a pair'])];
 }
 
@@ -43,6 +50,6 @@ function listTrackingTraits({ contenders }: ElectionGroup): string[] {
   ]);
 }
 
-function signOf(score: number | string): string {
+function formatScoreSign(score: number | string): string {
   return typeof score === 'number' ? `${Math.sign(score)}` : score;
 }

@@ -12,8 +12,8 @@ import type { VerificationSubject } from '../../src/verify/compare.ts';
 import { describeScenario } from '../../src/verify/report.ts';
 import { chooseScenarios } from '../../src/verify/scenarios.ts';
 import { translateNodes } from '../memory-tree.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
-import { subjectOf, verifyWithModel } from './play.ts';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
+import { toVerificationSubject, verifyWithModel } from './play.ts';
 
 const definitions = `
 track_file drain {
@@ -40,19 +40,23 @@ const entries = {
  * Translates a two-node cluster. `lines`, such as a track_file block, are added only to the node with the higher
  * priority.
  */
-const pairThat = (lines: string, group = '') => {
+const translatePairWithTracking = (lines: string, group = '') => {
   const before = `${definitions}\n`;
-  const n1 = vrrpInstance({ before, priority: 150, lines });
-  return translateNodes({ n1: n1 + group, n2: vrrpInstance({ before, priority: 100 }) + group });
+  const n1 = renderVrrpInstance({ before, priority: 150, lines });
+  return translateNodes({ n1: n1 + group, n2: renderVrrpInstance({ before, priority: 100 }) + group });
 };
 
-const object = (kind: TrackedKind, name: string) => ({ node: 'n1', object: { kind, name } });
-const drains = (value: number): ClusterEvent => ({ kind: 'writes', ...object('file', 'drain'), value });
-const webEnds: ClusterEvent = { kind: 'fails', ...object('process', 'web') };
-const pathBreaks: ClusterEvent = { kind: 'fails', ...object('bfd', 'path') };
+const createEventTarget = (kind: TrackedKind, name: string) => ({ node: 'n1', object: { kind, name } });
+const createTrackFileWriteEvent = (value: number): ClusterEvent => ({
+  kind: 'writes',
+  ...createEventTarget('file', 'drain'),
+  value,
+});
+const webEnds: ClusterEvent = { kind: 'fails', ...createEventTarget('process', 'web') };
+const pathBreaks: ClusterEvent = { kind: 'fails', ...createEventTarget('bfd', 'path') };
 
-function holderAfter(lines: string, ...events: readonly ClusterEvent[]): string {
-  const [election] = pairThat(lines).elections ?? [];
+function getActiveNodeAfterEvents(lines: string, ...events: readonly ClusterEvent[]): string {
+  const [election] = translatePairWithTracking(lines).elections ?? [];
   if (!election) throw new Error('no election');
   return settle(election, events.reduce(after, usualConditions), [])
     .map(({ masters }) => listMasterNodes(election, masters).join('+'))
@@ -61,28 +65,32 @@ function holderAfter(lines: string, ...events: readonly ClusterEvent[]): string 
 
 describe('an election joined from configurations knows', () => {
   it('tracked files, with value times weight and FAULT at -254', () => {
-    expect(holderAfter(entries.file)).toBe('n1');
-    expect(holderAfter(entries.file, drains(-49))).toBe('n1');
-    expect(holderAfter(entries.file, drains(-51))).toBe('n2');
-    expect(holderAfter(entries.file.replace('drain', 'drain weight 0'), drains(1))).toBe('n2');
-    expect(holderAfter(entries.file, drains(-254), { kind: 'dies', node: 'n2' })).toBe('');
+    expect(getActiveNodeAfterEvents(entries.file)).toBe('n1');
+    expect(getActiveNodeAfterEvents(entries.file, createTrackFileWriteEvent(-49))).toBe('n1');
+    expect(getActiveNodeAfterEvents(entries.file, createTrackFileWriteEvent(-51))).toBe('n2');
+    expect(
+      getActiveNodeAfterEvents(entries.file.replace('drain', 'drain weight 0'), createTrackFileWriteEvent(1)),
+    ).toBe('n2');
+    expect(
+      getActiveNodeAfterEvents(entries.file, createTrackFileWriteEvent(-254), { kind: 'dies', node: 'n2' }),
+    ).toBe('');
   });
 
   it('processes, with the weight of their definition', () => {
-    expect(holderAfter(entries.process)).toBe('n1');
-    expect(holderAfter(entries.process, webEnds)).toBe('n2');
-    expect(holderAfter(entries.process, webEnds, { kind: 'dies', node: 'n2' })).toBe('n1');
+    expect(getActiveNodeAfterEvents(entries.process)).toBe('n1');
+    expect(getActiveNodeAfterEvents(entries.process, webEnds)).toBe('n2');
+    expect(getActiveNodeAfterEvents(entries.process, webEnds, { kind: 'dies', node: 'n2' })).toBe('n1');
   });
 
   it('BFD sessions, also one that Keepalived never opens', () => {
-    expect(holderAfter(entries.bfd)).toBe('n1');
-    expect(holderAfter(entries.bfd, pathBreaks)).toBe('n2');
-    expect(holderAfter(entries.broken)).toBe('n2');
+    expect(getActiveNodeAfterEvents(entries.bfd)).toBe('n1');
+    expect(getActiveNodeAfterEvents(entries.bfd, pathBreaks)).toBe('n2');
+    expect(getActiveNodeAfterEvents(entries.broken)).toBe('n2');
   });
 
   it('what a sync group tracks', () => {
     const group = `vrrp_sync_group G {\n    group {\n        VI_1\n    }\n    ${entries.process}\n}`;
-    const [election] = pairThat('', group).elections ?? [];
+    const [election] = translatePairWithTracking('', group).elections ?? [];
     expect(election?.contenders[0]?.syncGroup?.tracked).toMatchObject([
       { kind: 'process', name: 'web', weight: -60 },
     ]);
@@ -90,7 +98,7 @@ describe('an election joined from configurations knows', () => {
 });
 
 describe('the scenarios', () => {
-  const { elections = [] } = pairThat(Object.values(entries).slice(0, 3).join('\n    '));
+  const { elections = [] } = translatePairWithTracking(Object.values(entries).slice(0, 3).join('\n    '));
 
   it('hold events of files, processes and BFD sessions, in words', () => {
     const told = chooseScenarios(elections, { count: 0, seed: 1 }).scenarios.map(describeScenario);
@@ -133,7 +141,7 @@ describe('the scores of the plan agree with the election', () => {
     ],
     ['all of them', Object.values(entries).slice(0, 3).join('\n    ')],
   ])('%s', async (_kind, lines) => {
-    const subject = subjectOf(pairThat(lines));
+    const subject = toVerificationSubject(translatePairWithTracking(lines));
     if (!subject) throw new Error('no plan');
     const { scenarios } = chooseScenarios(subject.elections, { count: 40, most: 60, seed: 1 });
     const report = await verifyWithModel(subject, scenarios);
@@ -142,11 +150,11 @@ describe('the scores of the plan agree with the election', () => {
   });
 
   it('also in sync groups, where processes keep their weights and files become hard', async () => {
-    const group = (weights: string) =>
+    const renderSyncGroup = (weights: string) =>
       `vrrp_sync_group G {\n    group {\n        VI_1\n    }\n${weights}    ${entries.bfd}\n}`;
     for (const weights of ['', '    sync_group_tracking_weight\n']) {
       const lines = `${entries.process}\n    ${entries.file}`;
-      const subject = subjectOf(pairThat(lines, group(weights)));
+      const subject = toVerificationSubject(translatePairWithTracking(lines, renderSyncGroup(weights)));
       if (!subject) throw new Error('no plan');
       const { scenarios } = chooseScenarios(subject.elections, { count: 40, most: 60, seed: 1 });
       expect((await verifyWithModel(subject, scenarios)).differences.map(({ sentence }) => sentence)).toEqual(
@@ -168,13 +176,13 @@ describe('the scores of the plan agree with the election', () => {
       'track_script {\n chk weight 0\n }',
     ],
   ])('also where a member of a sync group weighs %s', async (_what, first, second) => {
-    const node = (priority: number) =>
+    const renderNodeConfig = (priority: number) =>
       `vrrp_script chk {\n script /bin/true\n}\nvrrp_sync_group G {\n group {\n VI_1\n VI_2\n }\n sync_group_tracking_weight\n}\n` +
-      vrrpInstance({ id: 1, interface: 'eth0', priority, lines: first }) +
-      vrrpInstance({ id: 2, interface: 'eth1', priority, lines: second });
-    const translation = translateNodes({ n1: node(110), n2: node(100) });
+      renderVrrpInstance({ id: 1, interface: 'eth0', priority, lines: first }) +
+      renderVrrpInstance({ id: 2, interface: 'eth1', priority, lines: second });
+    const translation = translateNodes({ n1: renderNodeConfig(110), n2: renderNodeConfig(100) });
     expect(translation.diagnostics.filter(({ code }) => code === 'KP421')).toEqual([]);
-    const subject = subjectOf(translation);
+    const subject = toVerificationSubject(translation);
     if (!subject) throw new Error('no plan');
     const { scenarios } = chooseScenarios(subject.elections, { count: 40, most: 60, seed: 1 });
     const report = await verifyWithModel(subject, scenarios);
@@ -183,17 +191,19 @@ describe('the scores of the plan agree with the election', () => {
 });
 
 it('objects that one expansion defines on one line are told apart', async () => {
-  const text = (priority: number, tracking: string) =>
+  const renderConfigAsOneMacro = (priority: number, tracking: string) =>
     `$ALL= \\\n${[
       'track_file level_1 {\n file /run/1\n weight 10\n}',
       'track_file level_2 {\n file /run/2\n weight -10\n}',
       'vrrp_script chk {\n script /bin/true\n weight -60\n}',
-      vrrpInstance({ priority, lines: tracking }).trimEnd(),
+      renderVrrpInstance({ priority, lines: tracking }).trimEnd(),
     ]
       .join('\n')
       .replaceAll('\n', ' \\\n')}\n$ALL\n`;
   const all = 'track_file {\n level_1\n level_2\n }\n track_script {\n chk\n }';
-  const subject = subjectOf(translateNodes({ n1: text(150, all), n2: text(100, '') }));
+  const subject = toVerificationSubject(
+    translateNodes({ n1: renderConfigAsOneMacro(150, all), n2: renderConfigAsOneMacro(100, '') }),
+  );
   if (!subject) throw new Error('no plan');
   const { scenarios } = chooseScenarios(subject.elections, { count: 40, most: 60, seed: 1 });
   const report = await verifyWithModel(subject, scenarios);
@@ -202,20 +212,23 @@ it('objects that one expansion defines on one line are told apart', async () => 
 });
 
 describe('a node that has just started', () => {
-  const pair = (best: string, other: string) => {
+  const translateTwoNodes = (best: string, other: string) => {
     const before = 'vrrp_script chk {\n script /bin/true\n}\n';
-    const n1 = vrrpInstance({ before, priority: 150, lines: best });
-    const n2 = vrrpInstance({ before, priority: 100, lines: other });
-    const subject = subjectOf(translateNodes({ n1, n2 }));
+    const n1 = renderVrrpInstance({ before, priority: 150, lines: best });
+    const n2 = renderVrrpInstance({ before, priority: 100, lines: other });
+    const subject = toVerificationSubject(translateNodes({ n1, n2 }));
     if (!subject) throw new Error('no plan');
     return subject;
   };
   const tracking = 'track_script {\n chk\n }';
-  const waiting = (subject: VerificationSubject) =>
+  const listUnreportedNodePenalties = (subject: VerificationSubject) =>
     subject.plan.constraints.flatMap((constraint) =>
       constraint.kind === 'unreported' ? [[constraint.node, constraint.score, constraint.attributes]] : [],
     );
-  const told = async (subject: VerificationSubject, change: (constraint: Constraint) => Constraint[]) => {
+  const verifyWithChangedConstraints = async (
+    subject: VerificationSubject,
+    change: (constraint: Constraint) => Constraint[],
+  ) => {
     const plan = { ...subject.plan, constraints: subject.plan.constraints.flatMap(change) };
     const { scenarios } = chooseScenarios(subject.elections, { count: 0, seed: 1 });
     return (await verifyWithModel(subject, scenarios, plan)).differences.map(({ sentence }) => sentence);
@@ -223,28 +236,34 @@ describe('a node that has just started', () => {
 
   it('waits for what is tracked there, and for nothing that only another node tracks', () => {
     const [check, link] = ['kp_check_chk', 'kp_interface_eth0'];
-    expect(waiting(pair(tracking, tracking))).toEqual([[undefined, -51, [check, link]]]);
-    expect(waiting(pair(tracking, ''))).toEqual([
+    expect(listUnreportedNodePenalties(translateTwoNodes(tracking, tracking))).toEqual([
+      [undefined, -51, [check, link]],
+    ]);
+    expect(listUnreportedNodePenalties(translateTwoNodes(tracking, ''))).toEqual([
       ['n1', -51, [check, link]],
       ['n2', -51, [link]],
     ]);
-    expect(waiting(pair('dont_track_primary', 'dont_track_primary'))).toEqual([]);
+    expect(
+      listUnreportedNodePenalties(translateTwoNodes('dont_track_primary', 'dont_track_primary')),
+    ).toEqual([]);
   });
 
   it('takes the addresses from no other node before its checks have reported; verify sees if it does', async () => {
-    const subject = pair(tracking, tracking);
-    expect(await told(subject, (constraint) => [constraint])).toEqual([]);
+    const subject = translateTwoNodes(tracking, tracking);
+    expect(await verifyWithChangedConstraints(subject, (constraint) => [constraint])).toEqual([]);
     expect(
-      await told(subject, (constraint) => (constraint.kind === 'unreported' ? [] : [constraint])),
+      await verifyWithChangedConstraints(subject, (constraint) =>
+        constraint.kind === 'unreported' ? [] : [constraint],
+      ),
     ).toEqual([
       expect.stringMatching(/n1 returns, until its checks have reported: .* keeps .* n2, .* moves .* to n1/),
     ]);
   });
 
   it('takes addresses that nobody has without a report, which may never come; verify sees if it does not', async () => {
-    const subject = pair(tracking, tracking);
+    const subject = translateTwoNodes(tracking, tracking);
     expect(
-      await told(subject, (constraint) => [
+      await verifyWithChangedConstraints(subject, (constraint) => [
         constraint.kind === 'unreported' ? { ...constraint, score: -1000 } : constraint,
       ]),
     ).toContain(

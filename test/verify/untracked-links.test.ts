@@ -5,10 +5,10 @@ import { PlacementModel } from '../../src/verify/placement-model.ts';
 import { chooseScenarios } from '../../src/verify/scenarios.ts';
 import { planNodes } from '../memory-tree.ts';
 import { untrackedLinkCases } from '../untracked-links.ts';
-import { vrrpPair } from '../vrrp-instance.ts';
+import { renderVrrpPair } from '../vrrp-instance.ts';
 
 /** Whether the plan monitors eth0, and whether the model of Keepalived tracks it. */
-function tracksLink({ plan, elections }: Translation): {
+function getEth0TrackingStatus({ plan, elections }: Translation): {
   plan: boolean | undefined;
   model: boolean | undefined;
 } {
@@ -23,7 +23,7 @@ function tracksLink({ plan, elections }: Translation): {
 // test/daemon/election/untracked-links.real.test.ts confirms these cases with two real Keepalived daemons.
 describe.each(untrackedLinkCases)('$name', ({ nodes, isTracked }) => {
   it('is monitored by the plan and tracked by the model only if Keepalived tracks the link', () => {
-    expect(tracksLink(planNodes(nodes))).toEqual({ plan: isTracked, model: isTracked });
+    expect(getEth0TrackingStatus(planNodes(nodes))).toEqual({ plan: isTracked, model: isTracked });
   });
 
   it('has a dont_track_primary that is exact only if it has an effect', () => {
@@ -41,21 +41,23 @@ it.each([
   ['2.0.19', true],
   ['2.0.20', false],
 ] as const)('with Keepalived %s an address overrides dont_track_primary: %s', (keepalived, isTracked) => {
-  const translation = planNodes(vrrpPair({ lines: 'dont_track_primary' }), { keepalived });
-  expect(tracksLink(translation)).toEqual({ plan: isTracked, model: isTracked });
+  const translation = planNodes(renderVrrpPair({ lines: 'dont_track_primary' }), { keepalived });
+  expect(getEth0TrackingStatus(translation)).toEqual({ plan: isTracked, model: isTracked });
 });
 
 it('verify notices a plan that monitors a link which Keepalived does not track', async () => {
-  const right = planNodes(vrrpPair({ lines: 'dont_track_primary', addresses: ['192.0.2.1/24 dev eth0'] }));
+  const right = planNodes(
+    renderVrrpPair({ lines: 'dont_track_primary', addresses: ['192.0.2.1/24 dev eth0'] }),
+  );
   const elections = right.elections ?? [];
   const findDifferences = async ({ plan }: typeof right) => {
     const subject = { plan, elections, diagnostics: [] };
     const comparison = new Comparison(subject, new PlacementModel(subject));
     await comparison.runScenarios(chooseScenarios(elections, { count: 0, seed: 1 }).scenarios, 1);
-    return comparison.result().differences.map(({ scenario }) => scenario);
+    return comparison.getVerificationResult().differences.map(({ scenario }) => scenario);
   };
   expect(await findDifferences(right)).toEqual([]);
-  expect(await findDifferences(planNodes(vrrpPair()))).toContainEqual([
+  expect(await findDifferences(planNodes(renderVrrpPair()))).toContainEqual([
     { kind: 'fails', node: 'lb1', object: { kind: 'interface', name: 'eth0' } },
   ]);
 });

@@ -8,7 +8,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { runCli } from '../../src/cli/run.ts';
 import { agentProfiles } from '../../src/plan/plan.ts';
-import { cases, translationInput } from '../fixtures.ts';
+import { buildTranslateInputForFixture, cases } from '../fixtures.ts';
 
 interface Subject {
   readonly name: string;
@@ -18,7 +18,7 @@ interface Subject {
 
 function listFixtureSubjects(): Subject[] {
   return cases
-    .filter((fixture) => fixture.exitCode === 0 && translationInput(fixture).nodes.length > 1)
+    .filter((fixture) => fixture.exitCode === 0 && buildTranslateInputForFixture(fixture).nodes.length > 1)
     .map(({ name, folder, arguments: words }) => ({ name, cwd: folder, words }));
 }
 
@@ -27,13 +27,13 @@ function readFolderSubject(path: string): Subject {
   return { name: path, cwd: join(process.cwd(), path), words: words.sort() };
 }
 
-const wanted = process.argv.slice(2);
-const known = listFixtureSubjects();
-const subjects = wanted.flatMap((word) => {
-  const found = known.filter(({ name }) => name.startsWith(word));
+const requestedNames = process.argv.slice(2);
+const fixtureSubjects = listFixtureSubjects();
+const subjects = requestedNames.flatMap((word) => {
+  const found = fixtureSubjects.filter(({ name }) => name.startsWith(word));
   return found.length > 0 ? found : [readFolderSubject(word)];
 });
-if (wanted.length === 0) subjects.push(...known);
+if (requestedNames.length === 0) subjects.push(...fixtureSubjects);
 const { SCENARIOS: scenarios, AGENTS: onlyProfile } = process.env;
 const runs = subjects.flatMap((subject) =>
   agentProfiles
@@ -49,6 +49,8 @@ for (const [index, { name, cwd, words, agents }] of runs.entries()) {
   const exitCode = await runCli(['verify', '--agents', agents, ...options, ...words], io);
   counts.set(exitCode, (counts.get(exitCode) ?? 0) + 1);
 }
-const told = [...counts].map(([exitCode, count]) => `${count} ended with ${exitCode}`);
-process.stdout.write(`\n${runs.length} runs on ${subjects.length} clusters: ${told.join(', ')}\n`);
+const exitCodeSummaries = [...counts].map(([exitCode, count]) => `${count} ended with ${exitCode}`);
+process.stdout.write(
+  `\n${runs.length} runs on ${subjects.length} clusters: ${exitCodeSummaries.join(', ')}\n`,
+);
 process.exitCode = counts.has(1) || counts.has(4) || counts.has(70) ? 1 : 0;

@@ -38,14 +38,14 @@ export type RunProgram = (program: string, words: readonly string[]) => Promise<
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Returns the environment for the programs that `verify` runs. */
-function buildProgramEnvironment(env: Environment): Environment {
+function buildEnvForPacemakerTools(env: Environment): Environment {
   // crm_simulate is installed in sbin, which not every user has in PATH. So for each …/bin in PATH, add …/sbin.
   const path = (env['PATH'] ?? '/usr/bin:/bin').split(':');
-  const beside = path.flatMap((directory) =>
+  const sbinDirectories = path.flatMap((directory) =>
     directory.endsWith('/bin') ? directory.replace(/bin$/, 'sbin') : [],
   );
   // LC_ALL=C keeps the output of the programs in English, so that it can be parsed.
-  return { ...env, LC_ALL: 'C', PATH: [...path, ...beside].join(':') };
+  return { ...env, LC_ALL: 'C', PATH: [...path, ...sbinDirectories].join(':') };
 }
 
 /**
@@ -53,13 +53,13 @@ function buildProgramEnvironment(env: Environment): Environment {
  * replace the module.
  */
 // biome-ignore lint/style/useNodejsImportProtocol: the build replaces node:child_process with an empty module
-const importChildProcess = () => import('child_process');
+const importChildProcessModule = () => import('child_process');
 
 /** Returns a function that runs external programs with the given environment. */
-export function createProgramRunner(env: Environment): RunProgram {
-  const environment = buildProgramEnvironment(env);
+export function createExternalProgramRunner(env: Environment): RunProgram {
+  const environment = buildEnvForPacemakerTools(env);
   return async (program, words) => {
-    const { execFile } = await importChildProcess();
+    const { execFile } = await importChildProcessModule();
     return new Promise((resolve, reject) => {
       const handleExit = (error: ExecFileException | null, stdout: string, stderr: string) => {
         if (!error) return resolve(stdout);
@@ -111,9 +111,11 @@ interface Change {
  * XML comments are removed too. They quote keepalived.conf, and later text searches in the CIB could match them.
  */
 export function adaptCibToPacemakerVersion(version: string, cib: string): string {
-  const bare = cib.replace(/\s*<!--[\s\S]*?-->/g, '');
+  const cibWithoutComments = cib.replace(/\s*<!--[\s\S]*?-->/g, '');
   const isRenamed = version.localeCompare('3.0.2', 'en', { numeric: true }) >= 0;
-  return isRenamed ? bare.replace(' name="stonith-enabled"', ' name="fencing-enabled"') : bare;
+  return isRenamed
+    ? cibWithoutComments.replace(' name="stonith-enabled"', ' name="fencing-enabled"')
+    : cibWithoutComments;
 }
 
 /**
@@ -122,10 +124,10 @@ export function adaptCibToPacemakerVersion(version: string, cib: string): string
  * To save time, results are cached. Resource groups that do not affect each other are simulated separately.
  */
 export class CrmSimulation implements Scheduler {
-  private readonly place: { readonly run: RunProgram; readonly directory: string };
-  private readonly small: ReturnType<typeof reduceVipCount>;
+  private readonly workspace: { readonly run: RunProgram; readonly directory: string };
+  private readonly reducedCluster: ReturnType<typeof reduceVipCount>;
   private readonly watched: readonly WatchedAttribute[];
-  private readonly running: RunningServices;
+  private readonly runningServices: RunningServices;
   private started: Promise<SimulatedState> | undefined;
   private fileCount = 0;
 
@@ -134,11 +136,11 @@ export class CrmSimulation implements Scheduler {
    * @param cib The cluster configuration as XML. The simulation replaces its `nodes` and `status` sections.
    * @param workspace A function that runs crm_simulate, and a directory for temporary files.
    */
-  constructor(cib: string, { plan, elections }: VerificationSubject, place: CrmSimulation['place']) {
-    this.place = place;
-    this.small = reduceVipCount(cib, plan);
+  constructor(cib: string, { plan, elections }: VerificationSubject, workspace: CrmSimulation['workspace']) {
+    this.workspace = workspace;
+    this.reducedCluster = reduceVipCount(cib, plan);
     this.watched = listNodeAttributesSetByChecks(plan, elections);
-    this.running = new RunningServices({ plan, elections });
+    this.runningServices = new RunningServices({ plan, elections });
   }
 
   async start(): Promise<PacemakerState> {
@@ -148,8 +150,12 @@ export class CrmSimulation implements Scheduler {
   }
 
   private async simulateInitialClusterStart(): Promise<SimulatedState> {
-    const conditions = this.running.addCheckFailuresOfStoppedServices(usualConditions, new Map(), 'at once');
-    const { plan } = this.small;
+    const conditions = this.runningServices.addCheckFailuresOfStoppedServices(
+      usualConditions,
+      new Map(),
+      'at once',
+    );
+    const { plan } = this.reducedCluster;
     const nodes = plan.nodes.map(({ name }) => name);
     const startCluster = async (cib: string) => {
       const silent = new Map(nodes.map((name) => [name, {}]));
@@ -160,10 +166,13 @@ export class CrmSimulation implements Scheduler {
       return { ...(await this.runCrmSimulate(setOnlineNodes(cib, reported), plan)), early };
     };
     // Turning schema validation off halves the run time. crm_verify has already validated the file.
-    const unchecked = this.small.cib.replace(/ validate-with="[^"]*"/, ' validate-with="none"');
-    const { file, placements, early } = await startCluster(unchecked).catch((error: unknown) => {
+    const cibWithoutValidation = this.reducedCluster.cib.replace(
+      / validate-with="[^"]*"/,
+      ' validate-with="none"',
+    );
+    const { file, placements, early } = await startCluster(cibWithoutValidation).catch((error: unknown) => {
       if (!(error instanceof ProgramFailed)) throw error;
-      return startCluster(this.small.cib);
+      return startCluster(this.reducedCluster.cib);
     });
     const whole = readFileSync(file, 'utf8');
     const parts = splitIntoIndependentParts(plan).map((part) =>
@@ -200,7 +209,7 @@ export class CrmSimulation implements Scheduler {
     event: ClusterEvent,
     { quorate }: { quorate: boolean },
   ): Promise<PacemakerState> {
-    const conditions = this.running.applyEvent(before, event);
+    const conditions = this.runningServices.applyEvent(before, event);
     // A check that fails or recovers on a node that is down has no effect until the node is back online.
     if ('object' in event && conditions.away.has(event.node) && quorate) {
       const { early: _, ...same } = before;
@@ -233,15 +242,17 @@ export class CrmSimulation implements Scheduler {
   private async simulateUntilNoResourceMoves(
     state: SimulatedState,
     quorate = true,
-    left = maxSettleRounds,
+    roundsLeft = maxSettleRounds,
   ): Promise<SimulatedState> {
-    const changed = left > 0 && this.running.updateChecksAfterServicesMove(state);
-    if (!changed) return state;
-    const updated = this.small.plan.nodes.map(({ name }) => name).filter((name) => !changed.away.has(name));
+    const changedConditions = roundsLeft > 0 && this.runningServices.updateChecksAfterServicesMove(state);
+    if (!changedConditions) return state;
+    const updated = this.reducedCluster.plan.nodes
+      .map(({ name }) => name)
+      .filter((name) => !changedConditions.away.has(name));
     return this.simulateUntilNoResourceMoves(
-      await this.simulateChangeForWholeCluster(state, changed, { quorate, updated }),
+      await this.simulateChangeForWholeCluster(state, changedConditions, { quorate, updated }),
       quorate,
-      left - 1,
+      roundsLeft - 1,
     );
   }
 
@@ -268,8 +279,9 @@ export class CrmSimulation implements Scheduler {
     { quorate, injected = [], silent, updated = [] }: Change,
   ): Promise<PartState> {
     const getNodeAttributes = (node: string) => {
-      const known = node === silent ? part.watched.filter(({ isCounted }) => isCounted) : part.watched;
-      return computeNodeAttributes(known, node, conditions);
+      const availableAttributes =
+        node === silent ? part.watched.filter(({ isCounted }) => isCounted) : part.watched;
+      return computeNodeAttributes(availableAttributes, node, conditions);
     };
     const nodes = part.plan.nodes.map(({ name }) =>
       conditions.away.has(name) ? 'away' : JSON.stringify(getNodeAttributes(name)),
@@ -288,7 +300,7 @@ export class CrmSimulation implements Scheduler {
   }
 
   private writeTemporaryCibFile(cib: string): string {
-    const file = join(this.place.directory, `state-${this.fileCount++}.xml`);
+    const file = join(this.workspace.directory, `state-${this.fileCount++}.xml`);
     writeFileSync(file, cib);
     return file;
   }
@@ -301,7 +313,7 @@ export class CrmSimulation implements Scheduler {
       quorate ? cib : cib.replace(/ have-quorum="[^"]*"/, ' have-quorum="0"'),
     );
     const words = ['-x', file, ...injected, `--quorum=${quorate ? 1 : 0}`, '-S', '-O', file];
-    const output = await this.place.run('crm_simulate', words);
+    const output = await this.workspace.run('crm_simulate', words);
     return { placements: parsePlacements(output, plan), file };
   }
 }

@@ -1,5 +1,5 @@
 import { buildDefaultClusterName } from '../../plan/cluster-name.ts';
-import { getPlanResourceIndex } from '../../plan/contents.ts';
+import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Place, Plan } from '../../plan/plan.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import type { PcsDialect } from '../../translation.ts';
@@ -12,7 +12,7 @@ import {
 import { buildOrderedPcsCommands } from '../commands.ts';
 import { wrapText } from '../escaped-text.ts';
 import { formatSourceLines } from '../report-outcomes.ts';
-import { insertSecretVariables } from '../secret-variables.ts';
+import { replaceSecretsWithVariables } from '../secret-variables.ts';
 
 const lineWidth = 120;
 
@@ -31,13 +31,13 @@ export function formatCommandsForPlainScript(plan: Plan, pcs: PcsDialect) {
       .filter((command) => command.step === step)
       .map((command, index, all) => ({
         comments: wrapText(
-          formatCommandComment(command, findSourceLines(plan, command, all[index + 1])),
+          formatCommandComment(command, findConfigLinesOfCommand(plan, command, all[index + 1])),
           lineWidth - '# '.length,
         ),
-        lines: wrapShellArguments(adapt(insertSecretVariables(plan, command.words))),
+        lines: wrapShellArguments(adapt(replaceSecretsWithVariables(plan, command.words))),
       }));
   return {
-    clusterCommands: layOutStep('cluster', (words) => adaptSetupCommandForPlainScript(words, namesCluster)),
+    clusterCommands: layOutStep('cluster', (words) => inlineVariablesAndAddStartOption(words, namesCluster)),
     namesCluster,
     planCommands: layOutStep('configure', addCibFileOptionToCommand),
   };
@@ -48,7 +48,7 @@ export function formatCommandsForPlainScript(plan: Plan, pcs: PcsDialect) {
  * - A command that creates a link monitor uses the lines of the next command, which is the monitor's location rule.
  * - A command that creates a location rule uses the lines of the resource group to which the rule applies.
  */
-function findSourceLines(
+function findConfigLinesOfCommand(
   plan: Plan,
   { words, from }: ScriptCommand,
   next: ScriptCommand | undefined,
@@ -56,7 +56,7 @@ function findSourceLines(
   if (from.length > 0) return from;
   const [, noun, verb, resource = ''] = expandVariablesToDefaults(words);
   if (noun === 'resource' && verb === 'create') return next?.from ?? [];
-  return verb === 'location' ? (getPlanResourceIndex(plan).byId.get(resource)?.origin.from ?? []) : [];
+  return verb === 'location' ? (getResourceLookupTables(plan).byId.get(resource)?.origin.from ?? []) : [];
 }
 
 function formatCommandComment({ words, why }: ScriptCommand, from: readonly Place[]): string {
@@ -72,12 +72,12 @@ function formatCommandComment({ words, why }: ScriptCommand, from: readonly Plac
  * defines fewer shell variables, so variables such as TOKEN are replaced by their values. `pcs cluster setup` also gets
  * the option --start.
  */
-function adaptSetupCommandForPlainScript(words: CommandWord[], namesCluster: boolean): CommandWord[] {
+function inlineVariablesAndAddStartOption(words: CommandWord[], namesCluster: boolean): CommandWord[] {
   const isKept = (word: CommandWord) =>
     typeof word !== 'string' &&
     (word.variable === 'CLUSTER_NAME' ? namesCluster : word.variable.startsWith('NODE'));
-  const written = words.flatMap((word) => (isKept(word) ? [word] : expandVariablesToDefaults([word])));
-  return words[2] === 'setup' ? [...written, '--start', '--wait=120'] : written;
+  const inlinedWords = words.flatMap((word) => (isKept(word) ? [word] : expandVariablesToDefaults([word])));
+  return words[2] === 'setup' ? [...inlinedWords, '--start', '--wait=120'] : inlinedWords;
 }
 
 function addCibFileOptionToCommand([program = '', ...rest]: CommandWord[]): CommandWord[] {
@@ -93,21 +93,21 @@ export function wrapShellArguments(words: readonly CommandWord[], taken = 0): Co
   const lines: CommandWord[][] = [[]];
   let room = width - taken;
   for (const [index, word] of words.entries()) {
-    const needed = quoteWord(word).length + 1;
+    const wordWidth = quoteWord(word).length + 1;
     // An operation such as `op monitor interval=10s` is kept on one line, because that is easier to read.
-    const together =
+    const unbreakableWidth =
       word === 'op'
         ? words
             .slice(index, index + 4)
             .map(quoteWord)
             .join(' ').length + 1
-        : needed;
-    if (index > 0 && together > room) {
+        : wordWidth;
+    if (index > 0 && unbreakableWidth > room) {
       lines.push([]);
       room = width;
     }
     lines.at(-1)?.push(word);
-    room -= needed;
+    room -= wordWidth;
   }
   return lines;
 }

@@ -1,8 +1,8 @@
-import { agentPath } from '../../../templates/agents/index.ts';
-import { getPlanResourceIndex, listMemberPrimitives } from '../../plan/contents.ts';
+import { getAgentInstallPath } from '../../../templates/agents/index.ts';
+import { getResourceLookupTables, listMemberPrimitives } from '../../plan/contents.ts';
 import type { Plan, Primitive } from '../../plan/plan.ts';
 import { escapeToSingleLine, quoteText } from '../../shell/quote-text.ts';
-import { createNodeNameArgumentBuilder } from '../command-words.ts';
+import { createNodeNameFormatter } from '../command-words.ts';
 import { isAgentFile } from '../script-page.ts';
 
 /**
@@ -25,7 +25,7 @@ const harmlessAgents =
  * must not manage these resources before the cutover.
  */
 export function listResourcesToStartAtCutover(plan: Plan): string[] {
-  return getPlanResourceIndex(plan)
+  return getResourceLookupTables(plan)
     .outermost.filter(
       ({ id }) => !listMemberPrimitives(plan, id).every(({ agent }) => harmlessAgents.test(agent)),
     )
@@ -34,13 +34,18 @@ export function listResourcesToStartAtCutover(plan: Plan): string[] {
 
 /** Lists the systemd units that Pacemaker takes over, each with the commands that check, disable and enable it. */
 export function listManagedSystemdUnits(plan: Plan) {
-  const { outermost, locations } = getPlanResourceIndex(plan);
-  const word = createNodeNameArgumentBuilder(plan.nodes);
+  const { outermost, locations } = getResourceLookupTables(plan);
+  const formatNodeName = createNodeNameFormatter(plan.nodes);
   return outermost.flatMap(({ id }) => {
-    const banned = (locations.get(id) ?? []).flatMap((rule) => (rule.kind === 'avoids' ? [rule.node] : []));
-    const allowed = plan.nodes.filter(({ name }) => !banned.includes(name));
+    const bannedNodes = (locations.get(id) ?? []).flatMap((rule) =>
+      rule.kind === 'avoids' ? [rule.node] : [],
+    );
+    const allowedNodes = plan.nodes.filter(({ name }) => !bannedNodes.includes(name));
     /** The nodes on which the systemd unit may run. `[{ node: null }]` means all nodes. */
-    const places = banned.length === 0 ? [{ node: null }] : allowed.map(({ name }) => ({ node: word(name) }));
+    const places =
+      bannedNodes.length === 0
+        ? [{ node: null }]
+        : allowedNodes.map(({ name }) => ({ node: formatNodeName(name) }));
     return listMemberPrimitives(plan, id)
       .filter(({ agent }) => agent.startsWith('systemd:'))
       .map((primitive) => ({ places, ...buildSystemctlCommands(primitive) }));
@@ -73,11 +78,13 @@ function buildSystemctlCommands({ agent, origin }: Primitive) {
  * looking for that VIP.
  */
 export function listCommandsToSetInitialVrrpState(plan: Plan) {
-  const { notifiers } = getPlanResourceIndex(plan);
+  const { notifiers } = getResourceLookupTables(plan);
   return plan.instances.flatMap(({ group, addresses: [first] }) => {
     const adoptions = notifiers
       .filter((notifier) => notifier.group === group)
-      .map(({ agent }) => formatShellCommand(`OCF_RESKEY_tell=${agent.id}`, agentPath('notify'), 'adopt'));
+      .map(({ agent }) =>
+        formatShellCommand(`OCF_RESKEY_tell=${agent.id}`, getAgentInstallPath('notify'), 'adopt'),
+      );
     return first && adoptions.length > 0 ? [{ vip: first.address, adoptions }] : [];
   });
 }
@@ -87,7 +94,7 @@ export function listCommandsToSetInitialVrrpState(plan: Plan) {
  * because Pacemaker manages their service directly.
  */
 export function hasNotifyScripts(plan: Plan): boolean {
-  const { notifiers, primitives } = getPlanResourceIndex(plan);
+  const { notifiers, primitives } = getResourceLookupTables(plan);
   return notifiers.length > 0 || primitives.some(({ origin }) => origin.rule === 'notified-service');
 }
 
@@ -97,7 +104,7 @@ export function hasNotifyScripts(plan: Plan): boolean {
  */
 export function listCommandsToTagRoutesForKeepalived(plan: Plan): string[] {
   const keywords = { device: 'dev', gateway: 'via', source: 'src', table: 'table' };
-  return getPlanResourceIndex(plan)
+  return getResourceLookupTables(plan)
     .primitives.filter(({ agent }) => agent === 'ocf:heartbeat:Route')
     .map(({ attributes }) => {
       const ip = attributes['family'] === 'ip6' ? 'ip -6' : 'ip';
@@ -124,8 +131,8 @@ export function getCorosyncDropInPath({ cluster }: Plan): string {
  * nothing.
  */
 export function listCleanupCommands(plan: Plan): string[] {
-  const filter = agentPath('no-accept');
-  const filters = getPlanResourceIndex(plan)
+  const filter = getAgentInstallPath('no-accept');
+  const filters = getResourceLookupTables(plan)
     .primitives.filter(({ agent }) => agent === 'ocf:kp2pcm:no-accept')
     .map(
       ({ id }) =>
@@ -146,7 +153,7 @@ export function listCleanupCommands(plan: Plan): string[] {
  * hand these services back to systemd, so nothing manages them afterwards. Returns '' if there are no such services.
  */
 export function describeServicesUnmanagedAfterRollback(plan: Plan): string {
-  const ids = getPlanResourceIndex(plan).services.flatMap(({ id, agent }) =>
+  const ids = getResourceLookupTables(plan).services.flatMap(({ id, agent }) =>
     agent.startsWith('ocf:') ? [id] : [],
   );
   if (ids.length === 0) return '';

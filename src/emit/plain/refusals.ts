@@ -2,10 +2,10 @@ import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { groupByKey } from '../../../grammar/source/grouped.ts';
 import { convertPositionToSpan } from '../../mapping/contribution.ts';
 import { pacemakerFindings } from '../../mapping/findings.ts';
-import { getPlanResourceIndex, profileOf } from '../../plan/contents.ts';
+import { getResourceLookupTables, profileOf } from '../../plan/contents.ts';
 import type { Origin, Plan } from '../../plan/plan.ts';
 
-interface Obstacle {
+interface UnsupportedFeature {
   readonly what: string;
   readonly reason: string;
   readonly origin: Pick<Origin, 'from'> | undefined;
@@ -41,7 +41,7 @@ export function reportUnsupportedByPlainScripts(
   );
 }
 
-function reportUnsupportedFeature({ what, reason, origin }: Obstacle): Diagnostic {
+function reportUnsupportedFeature({ what, reason, origin }: UnsupportedFeature): Diagnostic {
   return report(pacemakerFindings.notPlain, {
     summary: `--plain cannot migrate ${what}`,
     detail: reason,
@@ -50,9 +50,9 @@ function reportUnsupportedFeature({ what, reason, origin }: Obstacle): Diagnosti
   });
 }
 
-function findUnsupportedVips(plan: Plan): Obstacle[] {
-  const { addresses, byId, primitives } = getPlanResourceIndex(plan);
-  const obstacles: Obstacle[] = [];
+function findUnsupportedVips(plan: Plan): UnsupportedFeature[] {
+  const { addresses, byId, primitives } = getResourceLookupTables(plan);
+  const obstacles: UnsupportedFeature[] = [];
   const addObstacle = (id: string, what: string, reason: string) =>
     obstacles.push({ what, reason, origin: byId.get(id)?.origin });
   const virtualMac =
@@ -71,13 +71,13 @@ function findUnsupportedVips(plan: Plan): Obstacle[] {
   }
   for (const { id, agent } of primitives)
     if (agent === 'ocf:kp2pcm:vmac') addObstacle(id, `the virtual MAC address of ${id}`, virtualMac);
-  for (const { group, addresses: own } of plan.instances)
-    if (own.length === 0)
+  for (const { group, addresses: groupVips } of plan.instances)
+    if (groupVips.length === 0)
       addObstacle(group, `${group}, which has no VIP`, 'The plain scripts find the MASTER by its VIP.');
   return obstacles;
 }
 
-function findUnsupportedServices(plan: Plan): Obstacle[] {
+function findUnsupportedServices(plan: Plan): UnsupportedFeature[] {
   const { balancers = [], followed = [] } = plan;
   return [
     ...balancers.map(({ origin }) => ({
@@ -90,14 +90,14 @@ function findUnsupportedServices(plan: Plan): Obstacle[] {
       reason: 'That resource is in an existing cluster, and the plain script only creates a new one.',
       origin,
     })),
-    ...getPlanResourceIndex(plan)
+    ...getResourceLookupTables(plan)
       .primitives.filter(({ agent }) => agent === 'ocf:heartbeat:nfsserver')
       .map(({ origin }) => ({
         what: 'an NFS server',
         reason: 'Only the full script checks the shared disk and stops the servers on the other nodes.',
         origin,
       })),
-    ...getPlanResourceIndex(plan)
+    ...getResourceLookupTables(plan)
       .primitives.filter(({ agent }) => agent === 'ocf:kp2pcm:fifo')
       .map(({ origin }) => ({
         what: 'a notify FIFO',
@@ -108,7 +108,7 @@ function findUnsupportedServices(plan: Plan): Obstacle[] {
 }
 
 /** The global_defs directives that kp2pcm rejects when it is run with `--plain`, each with the reason. */
-const refusedSettings: readonly (readonly [path: RegExp, reason: string])[] = [
+const unsupportedGlobalDefs: readonly (readonly [path: RegExp, reason: string])[] = [
   [
     /^global_defs\/(\w*process_names?)\b/,
     'The plain migrate.sh finds the processes of Keepalived by their usual name.',
@@ -119,14 +119,16 @@ const refusedSettings: readonly (readonly [path: RegExp, reason: string])[] = [
   ],
 ];
 
-function findUnsupportedSettings(plan: Plan): Obstacle[] {
-  const settings = plan.fates.flatMap((fate) =>
-    refusedSettings.flatMap(([path, reason]) => {
-      const [, keyword] = path.exec(fate.path) ?? [];
-      return keyword && fate.fate !== 'ignored' ? [{ what: keyword, reason, origin: { from: [fate] } }] : [];
+function findUnsupportedSettings(plan: Plan): UnsupportedFeature[] {
+  const settings = plan.fates.flatMap((directive) =>
+    unsupportedGlobalDefs.flatMap(([path, reason]) => {
+      const [, keyword] = path.exec(directive.path) ?? [];
+      return keyword && directive.fate !== 'ignored'
+        ? [{ what: keyword, reason, origin: { from: [directive] } }]
+        : [];
     }),
   );
-  const overwrittenFiles = getPlanResourceIndex(plan)
+  const overwrittenFiles = getResourceLookupTables(plan)
     .primitives.filter(
       ({ agent, attributes }) => agent === 'ocf:kp2pcm:track-file' && attributes['overwrite'],
     )
@@ -139,7 +141,7 @@ function findUnsupportedSettings(plan: Plan): Obstacle[] {
   return [...settings, ...overwrittenFiles];
 }
 
-function findChecksThatTestKeepalived(diagnostics: readonly Diagnostic[]): Obstacle[] {
+function findChecksThatTestKeepalived(diagnostics: readonly Diagnostic[]): UnsupportedFeature[] {
   return diagnostics
     .filter(({ code }) => code === pacemakerFindings.scriptAsksForKeepalived.code)
     .map(({ at }) => ({
@@ -150,11 +152,11 @@ function findChecksThatTestKeepalived(diagnostics: readonly Diagnostic[]): Obsta
     }));
 }
 
-function findPythonAgents(plan: Plan): Obstacle[] {
+function findPythonAgents(plan: Plan): UnsupportedFeature[] {
   const withPython = plan.files.filter(({ content }) => /^import \w/m.test(content));
   return withPython.map(({ path }) => {
     const agent = `ocf:kp2pcm:${path.split('/').at(-1)}`;
-    const user = getPlanResourceIndex(plan).primitives.find((primitive) => primitive.agent === agent);
+    const user = getResourceLookupTables(plan).primitives.find((primitive) => primitive.agent === agent);
     return {
       what: user?.id ?? path,
       reason: `It needs the agent ${agent}, which contains Python. The plain scripts contain only shell commands.`,

@@ -1,18 +1,18 @@
-import { getPlanResourceIndex } from '../../plan/contents.ts';
+import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { hasNotifyScripts } from './handover.ts';
-import { estimateElectionSeconds, getPlainScriptsStateDirectory, listHostNameArguments } from './scripts.ts';
+import { estimateElectionSeconds, getStateDirectoryPath, listHostNameArguments } from './scripts.ts';
 
 /**
  * Returns the values for the sections of MIGRATION.md that describe the simplified scripts of the `--plain` option.
  * Returns null if that option was not used.
  */
-export function buildPlainScriptsReportData(plan: Plan) {
+export function buildReportDataForPlainOption(plan: Plan) {
   if (!plan.plain) return null;
   const nameArguments = listHostNameArguments(plan);
-  const linkLocal = getPlanResourceIndex(plan).addresses.filter(({ byInterface }) => byInterface);
+  const linkLocal = getResourceLookupTables(plan).addresses.filter(({ byInterface }) => byInterface);
   return {
-    state: getPlainScriptsStateDirectory(plan),
+    state: getStateDirectoryPath(plan),
     nameArguments,
     migrateCommand: ['bash migrate.sh', ...nameArguments.map(({ name }) => name)].join(' '),
     electionS: estimateElectionSeconds(plan),

@@ -1,9 +1,9 @@
-import { getPlanResourceIndex } from '../../plan/contents.ts';
+import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import type { Artefact, ArtefactName, PcsDialect } from '../../translation.ts';
 import { describeBuild, thisBuild } from '../build-identity.ts';
-import { createNodeNameArgumentBuilder, hasLiteralShellCharacters } from '../command-words.ts';
+import { createNodeNameFormatter, hasLiteralShellCharacters } from '../command-words.ts';
 import { countCorosyncLinks } from '../commands.ts';
 import { renderTemplate } from '../render.ts';
 import { listAgentRequirements } from '../script-needs.ts';
@@ -28,7 +28,7 @@ type ScriptName = Extract<ArtefactName, `${string}.sh`>;
  * directory has the same name and layout as in kp2pcm 0.2.0. A migrate.sh generated without `--plain` can therefore
  * update such a cluster with the code that it already has for 0.2.0 (templates/scripts/earlier-releases.sh).
  */
-export function getPlainScriptsStateDirectory({ planId }: Plan): string {
+export function getStateDirectoryPath({ planId }: Plan): string {
   return `/var/lib/kp2pcm/${planId}`;
 }
 
@@ -36,12 +36,12 @@ export function getPlainScriptsStateDirectory({ planId }: Plan): string {
  * Renders the simplified scripts (migrate.sh, rollback.sh and so on) that kp2pcm generates with the `--plain` option.
  * If only migrate.sh is requested, it contains the text of rollback.sh and writes that file when it runs.
  */
-export function emitPlainScripts(
+export function renderScriptsForPlainOption(
   plan: Plan,
   names: readonly ScriptName[],
   pcs: PcsDialect = 'portable',
 ): Artefact[] {
-  const view = buildPlainScriptTemplateData(plan, pcs);
+  const view = buildDataForScriptTemplates(plan, pcs);
   const isAlone = names.length === 1 && names[0] === 'migrate.sh';
   const rollback = isAlone ? renderTemplate('plain/rollback.sh', view) : '';
   return names.map((name) => ({
@@ -51,30 +51,30 @@ export function emitPlainScripts(
   }));
 }
 
-function buildPlainScriptTemplateData(plan: Plan, pcs: PcsDialect) {
+function buildDataForScriptTemplates(plan: Plan, pcs: PcsDialect) {
   const { nodes } = plan;
-  const word = createNodeNameArgumentBuilder(nodes);
+  const formatNodeName = createNodeNameFormatter(nodes);
   const commands = formatCommandsForPlainScript(plan, pcs);
   const variables = listHostNameArguments(plan);
   const units = listManagedSystemdUnits(plan);
-  const scriptSearch = buildGrepCommandForUserScripts(plan, controlsKeepalived);
-  const vips = new Set(getPlanResourceIndex(plan).addresses.map(({ address }) => address));
+  const scriptSearch = buildGrepCommandForUserScripts(plan, keepalivedControlPattern);
+  const vips = new Set(getResourceLookupTables(plan).addresses.map(({ address }) => address));
   return {
     sources: escapeToSingleLine(plan.sources.join(', ')),
     version: describeBuild(thisBuild),
-    state: getPlainScriptsStateDirectory(plan),
+    state: getStateDirectoryPath(plan),
     // Use the same lock file and keepalived.service drop-in as the scripts that kp2pcm generates without `--plain`.
     lockFile: '/run/kp2pcm.lock',
     dropIn: '/run/systemd/system/keepalived.service.d/zzzz-kp2pcm.conf',
     corosyncDropIn: getCorosyncDropInPath(plan),
     variables,
     hasAssumedNames: variables.length > 0,
-    nodes: nodes.map(({ name }) => word(name)),
+    nodes: nodes.map(({ name }) => formatNodeName(name)),
     usesNames: countCorosyncLinks(nodes) === 0,
     vipLines: wrapShellArguments([...vips], 'vips=('.length),
     electionS: `${estimateElectionSeconds(plan)}`,
     programLines: wrapShellArguments(listRequiredPrograms(plan), 'on_all type '.length),
-    needsNodad: getPlanResourceIndex(plan).primitives.some(({ attributes }) => 'nodad' in attributes),
+    needsNodad: getResourceLookupTables(plan).primitives.some(({ attributes }) => 'nodad' in attributes),
     ...commands,
     hasLiteralSigns:
       units.length > 0 ||
@@ -90,7 +90,7 @@ function buildPlainScriptTemplateData(plan: Plan, pcs: PcsDialect) {
       ),
     })),
     scriptSearch,
-    questionSearch: buildGrepCommandForUserScripts(plan, asksForKeepalived),
+    questionSearch: buildGrepCommandForUserScripts(plan, keepalivedStatusPattern),
     hasNotifyScripts: hasNotifyScripts(plan),
     waiting: listResourcesToStartAtCutover(plan),
     units,
@@ -124,32 +124,32 @@ export function listHostNameArguments({ nodes }: Plan) {
   return nodes
     .flatMap(({ variable, ...node }) => (variable === undefined ? [] : [{ variable, ...node }]))
     .map(({ variable, name, file, addresses }, index) => {
-      const which = file === undefined ? 'a peer' : `the node of ${file}`;
-      const known = addresses.length > 0 ? ` (${addresses.join(', ')})` : '';
+      const nodeDescription = file === undefined ? 'a peer' : `the node of ${file}`;
+      const addressSuffix = addresses.length > 0 ? ` (${addresses.join(', ')})` : '';
       const position = index < 9 ? `$${index + 1}` : `\${${index + 1}}`;
       return {
         name: variable,
         assumed: name,
         position,
-        comment: escapeToSingleLine(`the host name of ${which}${known}`),
+        comment: escapeToSingleLine(`the host name of ${nodeDescription}${addressSuffix}`),
       };
     });
 }
 
 /** Lists the programs and resource agents that must be installed on every node. */
 function listRequiredPrograms(plan: Plan): string[] {
-  const needs = listAgentRequirements(getPlanResourceIndex(plan).primitives.map(({ agent }) => agent));
-  const ofAgents = needs.find(([call]) => call === 'needs_programs')?.slice(1) ?? [];
+  const needs = listAgentRequirements(getResourceLookupTables(plan).primitives.map(({ agent }) => agent));
+  const agentPrograms = needs.find(([call]) => call === 'needs_programs')?.slice(1) ?? [];
   const pathOf = (name: string) => name.replace(/^ocf:(.*):/, '/usr/lib/ocf/resource.d/$1/');
-  return ['pcs', 'corosync', 'crm_simulate', 'pkill', ...ofAgents.map(pathOf)];
+  return ['pcs', 'corosync', 'crm_simulate', 'pkill', ...agentPrograms.map(pathOf)];
 }
 
 /**
  * These extended regular expressions match script lines that start or stop Keepalived, or that test whether it is
  * running.
  */
-const controlsKeepalived = '(stop|start|kill).*keepalived|keepalived (stop|start|restart)';
-const asksForKeepalived =
+const keepalivedControlPattern = '(stop|start|kill).*keepalived|keepalived (stop|start|restart)';
+const keepalivedStatusPattern =
   '^[^#]*((pidof|pgrep|is-active|status|killall -0|ps )[^#/]*keepalived|keepalived.pid)';
 
 /** Returns a grep command that searches the user's scripts for a pattern. Returns '' if the plan has no scripts. */

@@ -16,11 +16,11 @@ import {
 } from '../words/ip-address.ts';
 import {
   getValueUsedByKeepalived,
-  type Reading,
   type ReadingLog,
   readIntegerArgumentIgnoringSuffix,
   readStrictInteger,
   type Setting,
+  type ValueParseResult,
 } from '../words/reading-log.ts';
 import { readVirtualAddress, type VirtualAddress } from './virtual-address.ts';
 
@@ -44,19 +44,22 @@ export function readInstanceAddressSettings(
     readAddressList('virtual_ipaddress_excluded'),
   ];
   const families = new Map(addresses.map(({ from, address }) => [from, address.family]));
-  const decides = block.children.find((line) => findImpliedAddressFamily(line, families) !== undefined);
-  const family = (decides && findImpliedAddressFamily(decides, families)) ?? 'ipv4';
+  const familyLine = block.children.find((line) => findImpliedAddressFamily(line, families) !== undefined);
+  const family = (familyLine && findImpliedAddressFamily(familyLine, families)) ?? 'ipv4';
   reportUnmonitoredInterfaces(block, [...addresses, ...excluded], log);
-  const own = readVrrpVersion(block, decides, family, log);
+  const configuredVersion = readVrrpVersion(block, familyLine, family, log);
   // Use VRRP version 3 for an IPv6 instance, unless it sets `version 2` and is not in strict mode.
-  const isRaised = family === 'ipv6' && (!own || (strict && own.value === 2));
-  const version: Setting<2 | 3> = isRaised ? { ...own, value: 3 } : (own ?? globals.vrrpVersion);
+  const mustUseVersion3 =
+    family === 'ipv6' && (!configuredVersion || (strict && configuredVersion.value === 2));
+  const version: Setting<2 | 3> = mustUseVersion3
+    ? { ...configuredVersion, value: 3 }
+    : (configuredVersion ?? globals.vrrpVersion);
   return {
     family,
     version,
     sourceAddress: readSourceAddress(block, family, log),
     unicastPeers: readUnicastPeers(block, family, log),
-    addresses: dropDuplicateVipsAndVipsOverLimit(
+    addresses: dropDuplicateAndExcessVips(
       [...addresses.filter((address) => checkVipMatchesInstanceFamily(address, family, log)), ...excluded],
       log,
     ),
@@ -73,11 +76,13 @@ function reportUnmonitoredInterfaces(
   log: ReadingLog,
 ): void {
   if (isReleaseAtLeast(log.release, '2.0.0')) return;
-  const watching = [
+  const interfaceLines = [
     ...findLinesByKeyword(block, 'interface'),
     ...findListBlockEntries(block, 'track_interface'),
   ];
-  const watched = new Set(watching.flatMap(({ directive }) => directive.words.map(({ value }) => value)));
+  const watched = new Set(
+    interfaceLines.flatMap(({ directive }) => directive.words.map(({ value }) => value)),
+  );
   for (const { device, from } of addresses) {
     if (device === undefined || watched.has(device)) continue;
     watched.add(device);
@@ -123,27 +128,29 @@ function findImpliedAddressFamily(
  */
 function readVrrpVersion(
   block: BoundDirective,
-  decides: BoundDirective | undefined,
+  familyLine: BoundDirective | undefined,
   family: Family,
   log: ReadingLog,
 ): Setting<2 | 3> | undefined {
-  let own: Setting<2 | 3> | undefined;
+  let setting: Setting<2 | 3> | undefined;
   for (const line of findLinesByKeyword(block, 'version', 'native_ipv6')) {
-    const isDecided = decides !== undefined && block.children.indexOf(decides) < block.children.indexOf(line);
+    const isDecided =
+      familyLine !== undefined && block.children.indexOf(familyLine) < block.children.indexOf(line);
     if (line.directive.words[0].value === 'native_ipv6') {
       if (isDecided && family === 'ipv4') log.markDirectiveIgnored(line, 'The instance is IPv4 already.');
-      else own = { value: 3, from: line };
+      else setting = { value: 3, from: line };
       continue;
     }
-    const given = getValueUsedByKeepalived(readIntegerArgumentIgnoringSuffix(line));
-    const earlier = own?.value ?? (given === 2 && isDecided && family === 'ipv6' ? 3 : undefined);
-    if (given === undefined || (earlier !== undefined && earlier !== given)) {
-      const reason = given === undefined ? 'neither 2 nor 3' : `the instance has version ${earlier} already`;
+    const lineVersion = getValueUsedByKeepalived(readIntegerArgumentIgnoringSuffix(line));
+    const earlier = setting?.value ?? (lineVersion === 2 && isDecided && family === 'ipv6' ? 3 : undefined);
+    if (lineVersion === undefined || (earlier !== undefined && earlier !== lineVersion)) {
+      const reason =
+        lineVersion === undefined ? 'neither 2 nor 3' : `the instance has version ${earlier} already`;
       log.reportInvalidValue(line, reason, undefined, { help: 'delete the line' });
-    } else if (own) log.markDirectiveIgnored(line, 'The version is already set.');
-    else own = { value: given === 2 ? 2 : 3, from: line };
+    } else if (setting) log.markDirectiveIgnored(line, 'The version is already set.');
+    else setting = { value: lineVersion === 2 ? 2 : 3, from: line };
   }
-  return own;
+  return setting;
 }
 
 /**
@@ -155,19 +162,19 @@ function readSourceAddress(
   family: Family,
   log: ReadingLog,
 ): Setting<IpAddress | undefined> {
-  const ofIpvlan = findLinesByKeyword(block, 'use_ipvlan')
+  const ipvlanAddress = findLinesByKeyword(block, 'use_ipvlan')
     .flatMap((line) => getKeywordArguments(line).flatMap((word) => parseAddressIgnoringSuffix(word) ?? []))
     .find((address) => address.family === family);
-  const readSourceLine = (line: BoundDirective): Reading<IpAddress | undefined> => {
+  const readSourceLine = (line: BoundDirective): ValueParseResult<IpAddress | undefined> => {
     const value = parseAddressIgnoringSuffix(getKeywordArgument(line));
     if (value?.family === family) return { value };
     return { problem: value ? otherFamily : 'not an address', instead: undefined, shown: 'none' };
   };
-  return log.readLastSetting(block, ['unicast_src_ip', 'mcast_src_ip'], ofIpvlan, readSourceLine);
+  return log.readLastSetting(block, ['unicast_src_ip', 'mcast_src_ip'], ipvlanAddress, readSourceLine);
 }
 
 function readUnicastPeers(block: BoundDirective, family: Family, log: ReadingLog) {
-  const held = new Set<string>();
+  const seenPeers = new Set<string>();
   return findListBlockEntries(block, 'unicast_peer').flatMap((from) => {
     const text = from.directive.words[0].value;
     const address = parseAddressIgnoringSuffix(text);
@@ -184,11 +191,11 @@ function readUnicastPeers(block: BoundDirective, family: Family, log: ReadingLog
     checkPeerTtl(from, log);
     const key = toIpAddressKey(address);
     // Since 2.3.3, Keepalived drops a duplicate address in unicast_peer (tested with 2.3.3).
-    if (held.has(key) && isReleaseAtLeast(log.release, '2.3.3')) {
+    if (seenPeers.has(key) && isReleaseAtLeast(log.release, '2.3.3')) {
       log.markDirectiveIgnored(from, `The peer ${address.text} is listed already.`);
       return [];
     }
-    held.add(key);
+    seenPeers.add(key);
     return [{ address, from }];
   });
 }
@@ -216,12 +223,9 @@ const maxAddressesInOldReleases = 20;
  * Returns the VIPs that Keepalived really uses for an instance. Depending on the release, Keepalived drops duplicate
  * VIPs, or all VIPs after the first 20. The result lists virtual_ipaddress before virtual_ipaddress_excluded.
  */
-function dropDuplicateVipsAndVipsOverLimit(
-  addresses: readonly VirtualAddress[],
-  log: ReadingLog,
-): VirtualAddress[] {
-  const held = removeDuplicateAddresses(addresses, log);
-  const announced = held.filter(({ excluded }) => !excluded);
+function dropDuplicateAndExcessVips(addresses: readonly VirtualAddress[], log: ReadingLog): VirtualAddress[] {
+  const uniqueVips = removeDuplicateAddresses(addresses, log);
+  const announced = uniqueVips.filter(({ excluded }) => !excluded);
   const surplus = isReleaseAtLeast(log.release, '1.2.20') ? [] : announced.splice(maxAddressesInOldReleases);
   for (const { from } of surplus)
     log.markDirectiveIgnored(
@@ -236,7 +240,7 @@ function dropDuplicateVipsAndVipsOverLimit(
       help: 'put the others into virtual_ipaddress_excluded, or into an instance of their own',
     });
   }
-  return [...announced, ...held.filter(({ excluded }) => excluded)];
+  return [...announced, ...uniqueVips.filter(({ excluded }) => excluded)];
 }
 
 /**
@@ -249,13 +253,13 @@ function removeDuplicateAddresses(
   log: ReadingLog,
 ): readonly VirtualAddress[] {
   if (!isReleaseAtLeast(log.release, '2.3.3')) return addresses;
-  const held = new Map<string, VirtualAddress[]>();
+  const vipsByAddress = new Map<string, VirtualAddress[]>();
   return addresses.filter((candidate) => {
     const { address, device, excluded, from } = candidate;
     const key = toIpAddressKey(address);
-    const same = held.get(key) ?? [];
+    const same = vipsByAddress.get(key) ?? [];
     const earlier = same.find((other) => other.device === device || !(other.excluded || excluded));
-    if (!earlier) return held.set(key, [...same, candidate]);
+    if (!earlier) return vipsByAddress.set(key, [...same, candidate]);
     log.reportProblemOnLine(from, keepalivedFindings.repeatedAddress, {
       ignoredBecause: `The instance has ${address.text} already; Keepalived drops the entry.`,
       summary: `${address.text} is dropped: the instance has it already`,

@@ -7,12 +7,12 @@ import {
 } from '../words/bound-directive.ts';
 import {
   getValueUsedByKeepalived,
-  type Reading,
   type ReadingLog,
   readBoolean,
   readIntegerArgumentIgnoringSuffix,
   readLeadingInteger,
   type Setting,
+  type ValueParseResult,
 } from '../words/reading-log.ts';
 import { overrideSettingInStrictMode } from './strict-mode.ts';
 
@@ -66,16 +66,20 @@ export function readGarpSettings(
   strict = false,
 ): Announcement {
   const prefix = inherited ? 'garp' : 'vrrp_garp';
-  const minimum = inherited ? undefined : findVrrpMinGarpLine(block, log);
+  const minGarpLine = inherited ? undefined : findVrrpMinGarpLine(block, log);
   const readGarpSetting = (field: keyof typeof basicGarpSettings): Setting<number> => {
     const [keyword, standard, least, reader] = basicGarpSettings[field];
     const fallback = inherited?.[field].value ?? standard;
-    const given = log.readLastSetting<number>(block, `${prefix}_${keyword}`, fallback, reader);
+    const setting = log.readLastSetting<number>(block, `${prefix}_${keyword}`, fallback, reader);
     // If vrrp_min_garp is on, use the minimum value for this setting. As in Keepalived, the configured value wins if it
     // differs from the default, or if its line comes after vrrp_min_garp.
     const isLater =
-      given.from && minimum && block.children.indexOf(given.from) > block.children.indexOf(minimum);
-    return minimum && !isLater && given.value === standard ? { value: least, from: minimum } : given;
+      setting.from &&
+      minGarpLine &&
+      block.children.indexOf(setting.from) > block.children.indexOf(minGarpLine);
+    return minGarpLine && !isLater && setting.value === standard
+      ? { value: least, from: minGarpLine }
+      : setting;
   };
   const readLowerPrioritySetting = (keyword: string, fallback: Setting<number>) => {
     const standard = strict ? 0 : fallback.value;
@@ -101,7 +105,7 @@ export function readGarpSettings(
 /**
  * Reads how many gratuitous ARPs a burst has. Keepalived replaces 0 with 1, although releases before 2.0.7 accepted 0.
  */
-function readGarpRepeatCount(line: BoundDirective): Reading<number> {
+function readGarpRepeatCount(line: BoundDirective): ValueParseResult<number> {
   const reading = readLeadingInteger(getKeywordArgument(line), 0, 4_294_967_295);
   return getValueUsedByKeepalived(reading) === 0 ? { problem: 'not at least 1', instead: 1 } : reading;
 }
@@ -129,7 +133,7 @@ function readGarpExtraIfSetting(
   let setting: Setting<number> | undefined;
   let all = false;
   for (const line of findLinesByKeyword(block, ...keywords)) {
-    let reading: Reading<number> = { problem: 'no time is given' };
+    let reading: ValueParseResult<number> = { problem: 'no time is given' };
     for (const word of getKeywordArguments(line)) {
       if (word === 'all') all = true;
       else {

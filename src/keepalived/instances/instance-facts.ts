@@ -28,7 +28,7 @@ export interface InstanceFacts extends InstanceContext {
    * True if the instance has any unicast keyword. If the instance lists no unicast peer, Keepalived uses multicast
    * despite such a keyword.
    */
-  readonly saysUnicast: boolean;
+  readonly hasUnicastKeyword: boolean;
   readonly hasSource: boolean;
   readonly hasInterface: boolean;
 }

@@ -109,8 +109,8 @@ function checkGarpGroups(blocks: readonly BoundDirective[], log: ReadingLog): vo
 /** Checks an entry of linkbeat_interfaces, which names an interface whose link state Keepalived polls. */
 function checkLinkbeatInterfaceLine(from: BoundDirective, log: ReadingLog): void {
   const [, word, surplus] = from.directive.words;
-  const odd = word && !['MII', 'ETHTOOL', 'IOCTL'].includes(word.value) ? word : surplus;
-  if (odd) reportIgnoredOption(log, from, odd.value, 'neither MII, ETHTOOL nor IOCTL');
+  const invalidWord = word && !['MII', 'ETHTOOL', 'IOCTL'].includes(word.value) ? word : surplus;
+  if (invalidWord) reportIgnoredOption(log, from, invalidWord.value, 'neither MII, ETHTOOL nor IOCTL');
 }
 
 /**
@@ -124,38 +124,40 @@ export function reportLookalikeInterfaceNames(directives: readonly BoundDirectiv
     .flatMap(reportLookalikeInterfaceName);
 }
 
-const keywords = new Set([
+const interfaceKeywords = new Set([
   'interface',
   'lvs_sync_daemon_interface',
   'lvs_sync_daemon',
   'default_interface',
   'bind_if',
 ]);
-const options = new Set(['dev', 'oif', 'iif']);
+const interfaceOptions = new Set(['dev', 'oif', 'iif']);
 
 /** Returns the words of a line that name an interface. */
 function findInterfaceNamesInLine({ kind, spec, directive }: BoundDirective): Word[] {
   const { words } = directive;
   const [head, first] = words;
-  if (kind === 'keyword') return first && keywords.has(head.value) ? [first] : [];
+  if (kind === 'keyword') return first && interfaceKeywords.has(head.value) ? [first] : [];
   if (spec?.keyword === 'track_interface') return [head];
-  return words.filter((_, index) => options.has(words[index - 1]?.value ?? ''));
+  return words.filter((_, index) => interfaceOptions.has(words[index - 1]?.value ?? ''));
 }
 
 function reportLookalikeInterfaceName(word: Word): Diagnostic | [] {
   const { value, span: at } = word;
   const [, name] = /^([^@]+)@[^@]+$/.exec(value) ?? [];
   const latin = name === undefined ? replaceLookalikeLetters(value) : undefined;
-  const meant = name ?? latin?.text;
-  if (meant === undefined) return [];
+  const intendedName = name ?? latin?.text;
+  if (intendedName === undefined) return [];
   return report(latin ? mistakeFindings.hiddenCharacter : mistakeFindings.foreignPunctuation, {
-    summary: latin ? `'${value}' contains ${latin.letter}` : `the name of the interface ${value} is ${meant}`,
+    summary: latin
+      ? `'${value}' contains ${latin.letter}`
+      : `the name of the interface ${value} is ${intendedName}`,
     detail: latin
       ? 'Keepalived finds no interface of this name: the letter only looks like a Latin one.'
       : 'Keepalived finds no interface of this name. The part after @ is the parent interface, which `ip` adds to its output.',
     at,
-    help: `write ${meant}`,
-    suggestion: { at, text: getWordSourceText(word) && meant },
+    help: `write ${intendedName}`,
+    suggestion: { at, text: getWordSourceText(word) && intendedName },
   });
 }
 
@@ -183,7 +185,7 @@ function replaceLookalikeLetters(
 }
 
 /** The interface that Keepalived creates for an instance with use_vmac or use_ipvlan. */
-export interface MadeInterface {
+export interface VirtualInterface {
   readonly kind: 'vmac' | 'ipvlan';
   readonly name: string;
   /** The MAC address in lower case with colons. An ipvlan interface has no MAC address of its own. */
@@ -201,21 +203,26 @@ export interface MadeInterface {
 export function mapInstancesToVirtualInterfaces({
   instances,
   globals,
-}: NodeConfiguration): ReadonlyMap<VrrpInstance, MadeInterface> {
+}: NodeConfiguration): ReadonlyMap<VrrpInstance, VirtualInterface> {
   const taken = new Set(instances.flatMap(({ virtualInterface }) => virtualInterface?.name ?? []));
-  const made = new Map<VrrpInstance, MadeInterface>();
+  const interfacesByInstance = new Map<VrrpInstance, VirtualInterface>();
   for (const instance of instances) {
-    const { virtualInterface, interface: own, virtualRouterId } = instance;
-    if (!virtualInterface || own.value === undefined) continue;
+    const { virtualInterface, interface: parentInterface, virtualRouterId } = instance;
+    if (!virtualInterface || parentInterface.value === undefined) continue;
     const { kind } = virtualInterface;
     const name =
       virtualInterface.name ?? chooseUnusedInterfaceName(globals.vmacPrefix.value, instance, taken);
     taken.add(name);
     const octets = virtualInterface.mac ?? [0, 0, 0x5e, 0, instance.family === 'ipv4' ? 1 : 2];
     const mac = formatMacAddress(octets, virtualRouterId.value);
-    made.set(instance, { kind, name, base: own.value, ...(kind === 'vmac' && { mac }) });
+    interfacesByInstance.set(instance, {
+      kind,
+      name,
+      base: parentInterface.value,
+      ...(kind === 'vmac' && { mac }),
+    });
   }
-  return made;
+  return interfacesByInstance;
 }
 
 /** Formats a MAC address. If only five octets are given, the virtual router ID is the sixth. */
@@ -244,8 +251,11 @@ function chooseUnusedInterfaceName(
  * True if Keepalived puts a VIP on the VMAC or ipvlan interface of its instance. Keepalived also does so if the VIP's
  * `dev` option names the parent interface (seen with 2.2.7).
  */
-export function isOnVirtualInterface({ device }: VirtualAddress, { interface: own }: VrrpInstance): boolean {
-  return device === undefined || device === own.value;
+export function isOnVirtualInterface(
+  { device }: VirtualAddress,
+  { interface: parentInterface }: VrrpInstance,
+): boolean {
+  return device === undefined || device === parentInterface.value;
 }
 
 /**
@@ -277,16 +287,16 @@ export function listImplicitlyTrackedInterfaces(instance: VrrpInstance) {
  */
 function findInterfaceTrackedForVip({ device }: VirtualAddress, instance: VrrpInstance): string | undefined {
   if (instance.tracksOwnInterface.value) return device;
-  const own = instance.interface.value;
-  if (instance.addressesTrackOwnInterface) return device ?? own;
-  return device === own || device === instance.virtualInterface?.name ? undefined : device;
+  const instanceInterface = instance.interface.value;
+  if (instance.addressesTrackOwnInterface) return device ?? instanceInterface;
+  return device === instanceInterface || device === instance.virtualInterface?.name ? undefined : device;
 }
 
 /**
  * Reports a dont_track_primary that has no effect. That happens if a VIP, route or rule uses the instance's interface,
  * because Keepalived then tracks the interface anyway.
  */
-export function checkDontTrackPrimary(instance: VrrpInstance, log: ReadingLog): void {
+export function reportIneffectiveDontTrackPrimary(instance: VrrpInstance, log: ReadingLog): void {
   const { from: line } = instance.tracksOwnInterface;
   const cause =
     line && listImplicitlyTrackedInterfaces(instance).find(({ name }) => name === instance.interface.value);

@@ -1,9 +1,9 @@
 import { isReleaseAtLeast } from '../../../grammar/source/release.ts';
 import {
-  isProgramNameShellSyntax,
   parseScriptLine,
   reportUnquotedCommand,
   type ScriptUser,
+  startsWithUnsupportedShellSyntax,
 } from '../tracking/vrrp-script.ts';
 import { type BoundDirective, findLinesByKeyword } from '../words/bound-directive.ts';
 import type { ReadingLog } from '../words/reading-log.ts';
@@ -23,7 +23,7 @@ export function readNotifyScripts(block: BoundDirective, inherited: ScriptUser |
     if (!first) return [];
     for (const repeat of repeats) log.reportRepeatedLine(repeat, first, keyword);
     const script = readNotifyLine(first, inherited, log);
-    const isDisabled = isProgramNameShellSyntax(script?.argv[0] ?? '', log.release);
+    const isDisabled = startsWithUnsupportedShellSyntax(script?.argv[0] ?? '', log.release);
     if (isDisabled)
       log.markDirectiveIgnored(first, 'Keepalived finds no program of this name, and disables the script.');
     else if (!script && keyword !== 'notify_deleted') log.markDirectiveIgnored(first, invalidCommandReason);

@@ -6,13 +6,14 @@ import type { ReadingLog, Setting } from '../words/reading-log.ts';
  * override only if Keepalived also logs it.
  */
 export function overrideSettingInStrictMode<T>(
-  given: Setting<T>,
+  setting: Setting<T>,
   value: T,
   { strict, log }: { readonly strict: boolean; readonly log: ReadingLog },
-  isSaid = false,
+  isLoggedByKeepalived = false,
 ): Setting<T> {
-  if (!strict || given.value === value) return given;
-  if (given.from && isSaid) reportSettingWithoutEffect(given.from, 'strict mode overrides it', log);
-  else if (given.from) log.markDirectiveIgnored(given.from, `In strict mode Keepalived uses ${value}.`);
+  if (!strict || setting.value === value) return setting;
+  if (setting.from && isLoggedByKeepalived)
+    reportSettingWithoutEffect(setting.from, 'strict mode overrides it', log);
+  else if (setting.from) log.markDirectiveIgnored(setting.from, `In strict mode Keepalived uses ${value}.`);
   return { value };
 }

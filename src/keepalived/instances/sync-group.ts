@@ -34,9 +34,9 @@ function reportChecksDroppedByReleaseBug(
 ): void {
   for (const list of ['trackScripts', 'trackFiles', 'trackBfds'] as const) {
     if (!hasBugThatDropsUnweightedChecks(list, log.release)) continue;
-    const counted = new Set(group?.[list].map(({ name }) => name));
+    const namesTrackedByGroup = new Set(group?.[list].map(({ name }) => name));
     for (const { name, weight, from } of instance[list]) {
-      if (weight !== 0 || counted.has(name)) continue;
+      if (weight !== 0 || namesTrackedByGroup.has(name)) continue;
       log.reportProblemOnLine(from, keepalivedFindings.notRunToday, {
         summary: `keepalived ${log.release} does not track ${name} in vrrp_instance ${instance.name}`,
         detail: `This release loses the checks of ${group ? 'the members of a sync group' : 'an instance with priority 255'}, without logging it. The VIPs stay on the node even if ${name} fails.`,
@@ -57,14 +57,16 @@ export function readSyncGroup(
   log: ReadingLog,
 ) {
   const memberLines = findListBlockEntries(block, 'group');
-  const own = log.readFlagSetting(block, 'sync_group_tracking_weight');
+  const trackingWeightSetting = log.readFlagSetting(block, 'sync_group_tracking_weight');
   return {
     name: getKeywordArgument(block),
     directive: block,
     members: [...new Set(memberLines.flatMap((line) => line.directive.words.map((word) => word.value)))],
     memberLines,
     /** True if the weights in the track_* blocks of the member instances apply (sync_group_tracking_weight). */
-    countsMemberWeights: own.value ? own : log.readFlagSetting(block, 'global_tracking'),
+    countsMemberWeights: trackingWeightSetting.value
+      ? trackingWeightSetting
+      : log.readFlagSetting(block, 'global_tracking'),
     smtpAlert: log.readLastSetting(block, 'smtp_alert', globals.smtpAlert.value, readBoolean),
     /** The default of notify_priority_changes for the members of the group. */
     notifiesPriorityChanges: readNotifyPriorityChanges(block, log),
@@ -175,18 +177,21 @@ export function applySyncGroupSettings(
   return instances.map((instance) => {
     const { notifiesPriorityChanges, trackFiles, trackBfds, trackInterfaces, priority, name } = instance;
     const group = groupOf.get(name);
-    const told = [notifiesPriorityChanges, group?.notifiesPriorityChanges].find(
+    const explicitSetting = [notifiesPriorityChanges, group?.notifiesPriorityChanges].find(
       (setting) => setting?.value !== undefined,
     );
-    const settled = { ...instance, notifiesPriorityChanges: told ?? globals.notifiesPriorityChanges };
+    const updatedInstance = {
+      ...instance,
+      notifiesPriorityChanges: explicitSetting ?? globals.notifiesPriorityChanges,
+    };
     const isOwner = priority.value === ownerPriority;
     let reason: string | undefined;
     if (group && !group.countsMemberWeights.value)
       reason = `sync group ${group.name} ignores the weights of its members`;
     else if (isOwner) reason = 'an instance with priority 255 ignores weights';
-    if (reason === undefined) return settled;
-    const removeWeights = (entries: readonly TrackEntry[], hard?: typeof linkWeightResetMessage) =>
-      entries.flatMap((entry) => resetOrDropWeightedTrackEntry(entry, hard, { reason, group, log }));
+    if (reason === undefined) return updatedInstance;
+    const removeWeights = (entries: readonly TrackEntry[], resetMessage?: typeof linkWeightResetMessage) =>
+      entries.flatMap((entry) => resetOrDropWeightedTrackEntry(entry, resetMessage, { reason, group, log }));
     const removeFileWeight = (entry: TrackEntry) => {
       if (entry.weight !== 1) return removeWeights([entry]);
       // Give weight 0 to a tracked file with the default weight 1, and warn about that. Skip the warning for releases
@@ -199,7 +204,7 @@ export function applySyncGroupSettings(
     // unchanged. Interfaces keep their weights since 2.0 (measured with 2.2.7), and get weight 0 up to 1.4 (measured
     // with 1.3.9).
     const member = {
-      ...settled,
+      ...updatedInstance,
       trackFiles: trackFiles.flatMap(removeFileWeight),
       trackBfds: removeWeights(trackBfds),
       trackInterfaces:
@@ -229,12 +234,12 @@ const linkWeightResetMessage = {
  */
 function resetOrDropWeightedTrackEntry(
   entry: TrackEntry,
-  hard: typeof fileWeightResetMessage | undefined,
+  resetMessage: typeof fileWeightResetMessage | undefined,
   { reason, group, log }: { reason: string; group: SyncGroup | undefined; log: ReadingLog },
 ): TrackEntry[] {
   if (entry.weight === 0) return [entry];
   const shared = [...(group?.trackFiles ?? []), ...(group?.trackBfds ?? [])];
-  if (!hard && shared.some(({ name }) => name === entry.name)) {
+  if (!resetMessage && shared.some(({ name }) => name === entry.name)) {
     log.markDirectiveIgnored(
       entry.from,
       'Keepalived drops the entry, and uses the entry of the sync group instead.',
@@ -242,10 +247,10 @@ function resetOrDropWeightedTrackEntry(
     return [];
   }
   log.reportProblemOnLine(entry.from, keepalivedFindings.syncWeightDropped, {
-    ...(!hard && { ignoredBecause: `Keepalived drops the entry: ${reason}.` }),
+    ...(!resetMessage && { ignoredBecause: `Keepalived drops the entry: ${reason}.` }),
     summary: `the weight of ${entry.name} is ignored: ${reason}`,
-    detail: hard?.detail ?? 'Keepalived drops the entry: the instance runs without this check.',
-    help: hard?.help ?? fileWeightResetMessage.help,
+    detail: resetMessage?.detail ?? 'Keepalived drops the entry: the instance runs without this check.',
+    help: resetMessage?.help ?? fileWeightResetMessage.help,
   });
-  return hard ? [{ ...entry, weight: 0 }] : [];
+  return resetMessage ? [{ ...entry, weight: 0 }] : [];
 }

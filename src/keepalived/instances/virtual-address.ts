@@ -1,5 +1,5 @@
 import type { Word } from '../../../grammar/ast/nodes.ts';
-import { entryShapes, findListEntryOption } from '../../../grammar/directives/entries.ts';
+import { entryShapes, findOptionBySpelling } from '../../../grammar/directives/entries.ts';
 import { isSupportedByRelease } from '../../../grammar/directives/index.ts';
 import { splitAtFirstSeparator } from '../../../grammar/directives/spec.ts';
 import { isReleaseAtLeast } from '../../../grammar/source/release.ts';
@@ -45,13 +45,13 @@ export function readVirtualAddress(
   const { values, flags } = options;
   const getOptionValue = (name: string) => values.get(name)?.value;
   const bits = getAddressBitLength(address.family);
-  const written =
+  const configuredPrefixLength =
     length === undefined ? bits : readPrefixLength(length, address.family, head.span, log, true);
   const peer = parseIpAddress(getOptionValue('peer') ?? '');
   const broadcast = values.get('sign') ?? values.get('brd');
-  if (peer && broadcast) reportIgnoredOnPointToPointVip(broadcast, 'broadcast address', log);
-  if (peer && written !== bits) reportIgnoredOnPointToPointVip(head, 'prefix length', log);
-  const prefixLength = peer ? bits : written;
+  if (peer && broadcast) reportSettingIgnoredWithPeerOption(broadcast, 'broadcast address', log);
+  if (peer && configuredPrefixLength !== bits) reportSettingIgnoredWithPeerOption(head, 'prefix length', log);
+  const prefixLength = peer ? bits : configuredPrefixLength;
   return {
     address,
     prefixLength,
@@ -133,9 +133,9 @@ function readAddressOptions(
   const words = directive.words.slice(1).values();
   for (const word of words) {
     const { value: name } = word;
-    const option = findListEntryOption(entryShapes.address, name);
-    const isOfOthers = name === (trackGroups ? 'use_vmac' : 'track_group');
-    if (!option || isOfOthers || !isSupportedByRelease(log.release, option))
+    const option = findOptionBySpelling(entryShapes.address, name);
+    const belongsToOtherBlock = name === (trackGroups ? 'use_vmac' : 'track_group');
+    if (!option || belongsToOtherBlock || !isSupportedByRelease(log.release, option))
       reportUnknownAddressOption(word, log);
     else if (option.shape === name) flags.add(name);
     else {
@@ -205,10 +205,10 @@ function storeAddressOptionValue(
  * the number is returned.
  */
 function resolveScopeName(text: string): string | undefined {
-  const names = Object.entries(routingNames.scope.known);
+  const names = Object.entries(routingNames.scope.builtInNames);
   const number = /^\+?(0[xX][0-9a-fA-F]+|\d+)$/.test(text) ? Number(text) : Number.NaN;
-  const known = names.find(([name, value]) => name === text || value === number);
-  return known?.[0] ?? (number <= 255 ? String(number) : undefined);
+  const namedScope = names.find(([name, value]) => name === text || value === number);
+  return namedScope?.[0] ?? (number <= 255 ? String(number) : undefined);
 }
 
 function reportInvalidOptionValue(option: string, word: Word, log: ReadingLog, instead?: number): void {
@@ -224,30 +224,30 @@ function reportInvalidOptionValue(option: string, word: Word, log: ReadingLog, i
  * Warns that Keepalived ignores the prefix length or broadcast address of a VIP that has the `peer` option. Such a VIP
  * is one end of a point-to-point link. The order of the options does not matter (seen with 2.2.7).
  */
-function reportIgnoredOnPointToPointVip(
+function reportSettingIgnoredWithPeerOption(
   word: Word,
-  what: 'broadcast address' | 'prefix length',
+  settingName: 'broadcast address' | 'prefix length',
   log: ReadingLog,
 ): void {
-  const isLength = what === 'prefix length';
+  const isLength = settingName === 'prefix length';
   log.reportFinding(keepalivedFindings.besidePeer, {
-    summary: `the ${what} ${isLength ? 'of ' : ''}${word.value} is not used next to a peer`,
+    summary: `the ${settingName} ${isLength ? 'of ' : ''}${word.value} is not used next to a peer`,
     detail: isLength
       ? 'Keepalived logs a message and uses /32 (IPv6: /128), with the peer.'
       : 'Keepalived logs a message and ignores it. It still uses the address and its peer.',
     at: word.span,
-    help: `remove the ${what}, or the peer if the address belongs to a network`,
+    help: `remove the ${settingName}, or the peer if the address belongs to a network`,
   });
 }
 
 function reportUnknownAddressOption(word: Word, log: ReadingLog): void {
-  const second = parseIpAddress(splitAtFirstSeparator(word.value, '/')[0]) !== undefined;
-  log.reportFinding(second ? keepalivedFindings.surplusWords : keepalivedFindings.entryDropped, {
+  const isSecondAddress = parseIpAddress(splitAtFirstSeparator(word.value, '/')[0]) !== undefined;
+  log.reportFinding(isSecondAddress ? keepalivedFindings.surplusWords : keepalivedFindings.entryDropped, {
     summary: `'${word.value}' is not an option of an address`,
-    detail: second
+    detail: isSecondAddress
       ? 'Keepalived reads one address per line and ignores this one as an unknown option.'
       : 'Keepalived logs the word and ignores it. It still uses the address.',
     at: word.span,
-    help: second ? 'put each address on a line of its own' : 'remove the word',
+    help: isSecondAddress ? 'put each address on a line of its own' : 'remove the word',
   });
 }

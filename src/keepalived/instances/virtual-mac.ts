@@ -11,7 +11,7 @@ import type { InstanceFacts } from './instance-facts.ts';
  * keywords, Keepalived 2.2.7 creates two interfaces, and this function returns only the ipvlan interface.
  */
 export function readVirtualInterface(facts: InstanceFacts) {
-  const { block, log, saysUnicast, hasInterface } = facts;
+  const { block, log, hasUnicastKeyword: saysUnicast, hasInterface } = facts;
   const vmacs = findLinesByKeyword(block, 'use_vmac');
   const [ipvlan, ...repeats] = findLinesByKeyword(block, 'use_ipvlan');
   const from = ipvlan ?? vmacs[0];
@@ -25,16 +25,16 @@ export function readVirtualInterface(facts: InstanceFacts) {
       log,
     );
   /** True if adverts are sent from the parent interface instead of the VMAC interface (vmac_xmit_base). */
-  const sendsFromBase = vmacs.length > 0 && resolveVmacXmitBase(base, from, facts);
+  const sendsFromBase = vmacs.length > 0 && sendsAdvertsFromBaseInterface(base, from, facts);
   for (const repeat of repeats) log.reportRepeatedLine(repeat, from, 'use_ipvlan');
-  const read = ipvlan ? readIpvlan(ipvlan, facts) : readVmac(vmacs, facts);
-  return { ...read, sendsFromBase, from };
+  const options = ipvlan ? readUseIpvlanOptions(ipvlan, facts) : readUseVmacOptions(vmacs, facts);
+  return { ...options, sendsFromBase, from };
 }
 
-function resolveVmacXmitBase(
+function sendsAdvertsFromBaseInterface(
   base: BoundDirective | undefined,
   from: BoundDirective,
-  { saysUnicast, strict, log }: InstanceFacts,
+  { hasUnicastKeyword: saysUnicast, strict, log }: InstanceFacts,
 ): boolean {
   if (strict && (base || saysUnicast)) {
     if (base) reportSettingWithoutEffect(base, 'strict mode excludes vmac_xmit_base', log);
@@ -84,27 +84,27 @@ function getVmacOrIpvlanArguments(line: BoundDirective, { log }: InstanceFacts):
  * Reads the interface name and the MAC address from the use_vmac lines. If either is given twice, the first wins.
  * Keepalived up to 2.2 reads only two arguments per line.
  */
-function readVmac(lines: readonly BoundDirective[], facts: InstanceFacts): VirtualInterfaceOptions {
+function readUseVmacOptions(lines: readonly BoundDirective[], facts: InstanceFacts): VirtualInterfaceOptions {
   const { log, strict } = facts;
-  const read: VirtualInterfaceOptions = { kind: 'vmac' };
+  const options: VirtualInterfaceOptions = { kind: 'vmac' };
   for (const line of lines) {
     const words = getVmacOrIpvlanArguments(line, facts);
-    const counted = isReleaseAtLeast(log.release, '2.3.0') ? words.length : 2;
-    for (const word of words.slice(0, counted)) {
+    const maxArguments = isReleaseAtLeast(log.release, '2.3.0') ? words.length : 2;
+    for (const word of words.slice(0, maxArguments)) {
       if (word.includes(':')) {
-        const octets = read.mac === undefined ? parseMacAddress(word) : 'there is one already';
+        const octets = options.mac === undefined ? parseMacAddress(word) : 'there is one already';
         if (typeof octets === 'string') reportIgnoredOption(log, line, `MAC address ${word}`, octets);
-        else read.mac = octets;
-      } else storeVirtualInterfaceName(read, word, line, isValidInterfaceName(word), facts);
+        else options.mac = octets;
+      } else storeVirtualInterfaceName(options, word, line, isValidInterfaceName(word), facts);
     }
-    const surplus = words.slice(counted);
+    const surplus = words.slice(maxArguments);
     if (surplus.length > 0)
       reportIgnoredOption(log, line, surplus.join(' '), 'use_vmac takes at most two words');
   }
   const [first] = lines;
-  if (!read.mac || !strict || !first) return read;
+  if (!options.mac || !strict || !first) return options;
   reportSettingWithoutEffect(first, 'strict mode does not allow a custom MAC address', log);
-  return { ...read, mac: undefined };
+  return { ...options, mac: undefined };
 }
 
 /** Parses the MAC address of use_vmac into octets. If it is invalid, returns the reason as a string. */
@@ -118,27 +118,27 @@ function parseMacAddress(text: string): readonly number[] | string {
 }
 
 /** Reads the IP address, mode and interface name from use_ipvlan. If one of them is given twice, the first wins. */
-function readIpvlan(line: BoundDirective, facts: InstanceFacts): VirtualInterfaceOptions {
+function readUseIpvlanOptions(line: BoundDirective, facts: InstanceFacts): VirtualInterfaceOptions {
   const { log, family } = facts;
-  const read: VirtualInterfaceOptions = { kind: 'ipvlan' };
+  const options: VirtualInterfaceOptions = { kind: 'ipvlan' };
   for (const word of getVmacOrIpvlanArguments(line, facts)) {
     // An argument of use_ipvlan that is neither a mode nor a valid ADDRESS[/PREFIX] is the name of the interface.
     const [, text = '', length] = /^([^/]*)(?:\/(\d+))?$/.exec(word) ?? [];
     const address = parseIpAddress(text);
     if (word === 'bridge' || word === 'private' || word === 'vepa') {
-      if (read.mode) reportIgnoredOption(log, line, word, `the mode is ${read.mode} already`);
-      else read.mode = word;
+      if (options.mode) reportIgnoredOption(log, line, word, `the mode is ${options.mode} already`);
+      else options.mode = word;
     } else if (!address || Number(length ?? 0) > getAddressBitLength(address.family))
-      storeVirtualInterfaceName(read, word, line, word.length <= 15, facts);
-    else if (read.address) reportIgnoredOption(log, line, word, 'there is an address already');
+      storeVirtualInterfaceName(options, word, line, word.length <= 15, facts);
+    else if (options.address) reportIgnoredOption(log, line, word, 'there is an address already');
     else if (address.family !== family)
       reportIgnoredOption(log, line, word, 'of another family than the instance');
     else {
-      read.address = address;
-      read.prefixLength = length === undefined ? undefined : Number(length);
+      options.address = address;
+      options.prefixLength = length === undefined ? undefined : Number(length);
     }
   }
-  if (family === 'ipv4' && !read.address) {
+  if (family === 'ipv4' && !options.address) {
     log.reportProblemOnLine(line, keepalivedFindings.alwaysInFault, {
       summary: 'an IPv4 instance with use_ipvlan needs an address for the interface',
       detail: 'Keepalived keeps the instance in FAULT, so this node never holds its VIPs.',
@@ -146,20 +146,20 @@ function readIpvlan(line: BoundDirective, facts: InstanceFacts): VirtualInterfac
       help: 'write use_ipvlan ADDRESS',
     });
   }
-  return read;
+  return options;
 }
 
 function storeVirtualInterfaceName(
-  read: VirtualInterfaceOptions,
+  options: VirtualInterfaceOptions,
   word: string,
   line: BoundDirective,
   canBeName: boolean,
   { interfacesTaken, log }: InstanceFacts,
 ): void {
   let problem: string | undefined;
-  if (read.name !== undefined) problem = `the interface is named ${read.name} already`;
+  if (options.name !== undefined) problem = `the interface is named ${options.name} already`;
   else if (!canBeName) problem = 'not the name of an interface';
   else if (interfacesTaken.has(word)) problem = 'another instance has an interface of this name';
-  if (problem === undefined) read.name = word;
+  if (problem === undefined) options.name = word;
   else reportIgnoredOption(log, line, word, problem);
 }

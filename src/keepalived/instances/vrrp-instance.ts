@@ -16,7 +16,6 @@ import { reportSettingWithoutEffect } from '../words/entry-words.ts';
 import { type IpAddress, isMulticast, parseAddressIgnoringSuffix } from '../words/ip-address.ts';
 import {
   isValidInterfaceName,
-  type Reading,
   type ReadingLog,
   readBoolean,
   readIntegerArgument,
@@ -24,6 +23,7 @@ import {
   readSecondsAsMs,
   reportInvalidInterfaceName,
   type Setting,
+  type ValueParseResult,
 } from '../words/reading-log.ts';
 import { readInstanceAddressSettings } from './addressing.ts';
 import { readGarpSettings } from './announcement.ts';
@@ -86,16 +86,22 @@ export function readNotifyPriorityChanges(
  * strict mode enforces no_accept for those priorities even if the instance has an `accept` line.
  */
 function readAcceptMode({ block, strict, isOwner, version, log }: InstanceFacts): Setting<boolean> {
-  const given = log.readLastSetting<boolean>(block, ['accept', 'no_accept'], isOwner || !strict, (line) => ({
-    value: line.directive.words[0].value === 'accept',
-  }));
-  if (!given.value || isOwner || !strict || version !== 2) return given;
-  if (given.from) reportSettingWithoutEffect(given.from, 'strict mode excludes it in VRRP version 2', log);
+  const setting = log.readLastSetting<boolean>(
+    block,
+    ['accept', 'no_accept'],
+    isOwner || !strict,
+    (line) => ({
+      value: line.directive.words[0].value === 'accept',
+    }),
+  );
+  if (!setting.value || isOwner || !strict || version !== 2) return setting;
+  if (setting.from)
+    reportSettingWithoutEffect(setting.from, 'strict mode excludes it in VRRP version 2', log);
   return { value: false };
 }
 
 /** Reads skip_check_adv_addr. Any boolean value turns it on, even `off` (measured with 2.2.7 and 2.4.3). */
-function readSkipCheckAdvAddr(line: BoundDirective): Reading<boolean> {
+function readSkipCheckAdvAddr(line: BoundDirective): ValueParseResult<boolean> {
   const reading = readBoolean(line);
   if ('problem' in reading || reading.value) return reading;
   return { problem: `Keepalived treats ${getKeywordArgument(line)} as on`, instead: true, shown: 'on' };
@@ -123,25 +129,28 @@ type State = 'MASTER' | 'BACKUP';
 function readStatePriorityAndPreemption(
   block: BoundDirective,
   strict: boolean,
-  startsByAdvert: boolean,
+  mustWaitForAdvert: boolean,
   log: ReadingLog,
 ) {
-  const written = readInitialVrrpState(block, log);
-  const priority = readPriority(block, written?.value, log);
+  const configuredState = readInitialVrrpState(block, log);
+  const priority = readPriority(block, configuredState?.value, log);
   // Derive the initial state from the priority: MASTER for 255, and BACKUP otherwise. Keepalived uses this state if
   // there is no `state` line, and always in strict mode. With AH authentication, it also uses this state in place of
   // `state MASTER`.
-  const derived: State = priority.value === ownerPriority ? 'MASTER' : 'BACKUP';
-  const isOverruled = strict || (startsByAdvert && written?.value === 'MASTER');
-  const isKept = written && (!isOverruled || written.value === derived);
-  if (written?.from && !isKept) {
+  const stateFromPriority: State = priority.value === ownerPriority ? 'MASTER' : 'BACKUP';
+  const isOverruled = strict || (mustWaitForAdvert && configuredState?.value === 'MASTER');
+  const isKept = configuredState && (!isOverruled || configuredState.value === stateFromPriority);
+  if (configuredState?.from && !isKept) {
     const reason = strict
       ? 'in strict mode, the initial state is MASTER with priority 255 and BACKUP otherwise'
       : 'AH authentication requires it';
-    log.markDirectiveIgnored(written.from, `Keepalived uses the state ${derived}: ${reason}.`);
+    log.markDirectiveIgnored(
+      configuredState.from,
+      `Keepalived uses the state ${stateFromPriority}: ${reason}.`,
+    );
   }
-  const state: Setting<State> = isKept ? written : { value: derived };
-  return { state, priority, ...readPreemption(block, state.value, priority.value, strict, log) };
+  const state: Setting<State> = isKept ? configuredState : { value: stateFromPriority };
+  return { state, priority, ...readPreemptionSettings(block, state.value, priority.value, strict, log) };
 }
 
 /**
@@ -189,9 +198,9 @@ function suggestVrrpStateSpelling(word: string, at: Span): { at: Span; text: Sta
 
 /** Reads the priority. The default is 100, or 255 with state MASTER since 1.2.20. An invalid value gives 100. */
 function readPriority(block: BoundDirective, state: State | undefined, log: ReadingLog): Setting<number> {
-  const given = findLinesByKeyword(block, 'priority').length > 0;
+  const hasPriorityLine = findLinesByKeyword(block, 'priority').length > 0;
   const fallback =
-    !given && state === 'MASTER' && isReleaseAtLeast(log.release, '1.2.20') ? ownerPriority : 100;
+    !hasPriorityLine && state === 'MASTER' && isReleaseAtLeast(log.release, '1.2.20') ? ownerPriority : 100;
   if (fallback === ownerPriority) {
     log.reportFinding(keepalivedFindings.masterWithoutPriority, {
       summary: `vrrp_instance ${getKeywordArgument(block)} has state MASTER and no priority: Keepalived uses 255`,
@@ -209,7 +218,7 @@ function readPriority(block: BoundDirective, state: State | undefined, log: Read
  * Since 2.0.0, Keepalived ignores both keywords in an instance with `state MASTER`. Older releases ignore them only at
  * startup, when such an instance takes the VIPs at once (tested with 1.3.9 and 1.4.5).
  */
-function readPreemption(
+function readPreemptionSettings(
   block: BoundDirective,
   state: State,
   priority: number,
@@ -221,10 +230,10 @@ function readPreemption(
   for (const earlier of lines.slice(0, -1)) {
     log.markDirectiveIgnored(earlier, 'A later line of nopreempt or preempt wins.');
   }
-  const says = last?.directive.words[0].value;
+  const lastKeyword = last?.directive.words[0].value;
   const master = state === 'MASTER' && isReleaseAtLeast(log.release, '2.0.0') ? 'state MASTER' : undefined;
-  const cleared = master ?? (priority === ownerPriority ? 'priority 255' : undefined);
-  if (last && says === 'nopreempt' && cleared !== undefined) {
+  const nopreemptOverriddenBy = master ?? (priority === ownerPriority ? 'priority 255' : undefined);
+  if (last && lastKeyword === 'nopreempt' && nopreemptOverriddenBy !== undefined) {
     const stateLine = findLinesByKeyword(block, 'state').find(
       (line) => getKeywordArgument(line) === 'MASTER',
     );
@@ -233,8 +242,8 @@ function readPreemption(
         ? { at: getArgumentPosition(stateLine), text: 'BACKUP' }
         : undefined;
     log.reportProblemOnLine(last, keepalivedFindings.nopreemptCleared, {
-      ignoredBecause: `Keepalived disables nopreempt because of ${cleared}.`,
-      summary: `nopreempt has no effect with ${cleared}`,
+      ignoredBecause: `Keepalived disables nopreempt because of ${nopreemptOverriddenBy}.`,
+      summary: `nopreempt has no effect with ${nopreemptOverriddenBy}`,
       detail:
         'Keepalived logs a message and disables nopreempt. When this node comes back, it takes the VIPs from a node with a lower priority.',
       help:
@@ -245,20 +254,20 @@ function readPreemption(
       suggestion,
     });
   }
-  const forbids = says === 'nopreempt' && cleared === undefined;
+  const isNopreemptActive = lastKeyword === 'nopreempt' && nopreemptOverriddenBy === undefined;
   /** False if nopreempt is in effect. */
   const preempts: Setting<boolean> = {
-    value: !forbids,
-    from: forbids || says === 'preempt' ? last : undefined,
+    value: !isNopreemptActive,
+    from: isNopreemptActive || lastKeyword === 'preempt' ? last : undefined,
   };
   const delay = log.readLastSetting(block, 'preempt_delay', 0, (bound) => ({
     instead: 0,
     ...readSecondsAsMs(bound, log.release),
   }));
-  const ends = master ?? (strict ? 'strict mode' : forbids ? 'nopreempt' : undefined);
-  if (ends !== undefined && delay.from)
-    log.markDirectiveIgnored(delay.from, `Keepalived disables preempt_delay because of ${ends}.`);
-  return { preempts, preemptDelayMs: ends === undefined ? delay : { value: 0 } };
+  const delayDisabledBy = master ?? (strict ? 'strict mode' : isNopreemptActive ? 'nopreempt' : undefined);
+  if (delayDisabledBy !== undefined && delay.from)
+    log.markDirectiveIgnored(delay.from, `Keepalived disables preempt_delay because of ${delayDisabledBy}.`);
+  return { preempts, preemptDelayMs: delayDisabledBy === undefined ? delay : { value: 0 } };
 }
 
 /** Reads the settings that control how adverts are sent, except for the interface, source address and peers. */
@@ -301,11 +310,11 @@ function readMulticastGroup({
   globals,
   log,
 }: InstanceFacts): Setting<IpAddress | undefined> {
-  const given = log.readLastSetting(
+  const setting = log.readLastSetting(
     block,
     'mcast_dst_ip',
     undefined,
-    (line): Reading<IpAddress | undefined> => {
+    (line): ValueParseResult<IpAddress | undefined> => {
       const value = parseAddressIgnoringSuffix(getKeywordArgument(line));
       let problem = 'not a multicast address that Keepalived accepts';
       if (!value) problem = 'not an address';
@@ -314,17 +323,17 @@ function readMulticastGroup({
       return { problem, instead: undefined, shown: 'the default' };
     },
   );
-  if (!isUnicast) return given.value ? given : globals.multicastGroups[family];
-  if (given.from) reportSettingWithoutEffect(given.from, 'adverts go to the peers', log);
+  if (!isUnicast) return setting.value ? setting : globals.multicastGroups[family];
+  if (setting.from) reportSettingWithoutEffect(setting.from, 'adverts go to the peers', log);
   return { value: undefined };
 }
 
-function readOldUnicastChecksumKeyword(line: BoundDirective): Reading<undefined> {
+function readOldUnicastChecksumKeyword(line: BoundDirective): ValueParseResult<undefined> {
   const [word = 'never'] = getKeywordArguments(line);
   return word === 'never' ? { value: undefined } : { problem: 'the only valid value is never' };
 }
 
-function readReceiveBufferSize(line: BoundDirective): Reading<number> {
+function readReceiveBufferSize(line: BoundDirective): ValueParseResult<number> {
   return line.directive.words.length === 2
     ? readIntegerArgument(line)
     : { problem: 'needs exactly one number' };
@@ -354,7 +363,7 @@ export function readVrrpInstance(block: BoundDirective, context: InstanceContext
     authenticatesHeaders && isReleaseAtLeast(log.release, '2.0.0'),
     log,
   );
-  const own = log.readLastSetting(block, 'interface', undefined, readInstanceInterfaceName);
+  const interfaceSetting = log.readLastSetting(block, 'interface', undefined, readInstanceInterfaceName);
   const facts: InstanceFacts = {
     ...context,
     block,
@@ -363,9 +372,9 @@ export function readVrrpInstance(block: BoundDirective, context: InstanceContext
     version: version.value,
     isOwner: role.priority.value === ownerPriority,
     isUnicast: unicastPeers.length > 0,
-    saysUnicast: findLinesByKeyword(block, ...unicastKeywords, 'unicast_fault_no_peer').length > 0,
+    hasUnicastKeyword: findLinesByKeyword(block, ...unicastKeywords, 'unicast_fault_no_peer').length > 0,
     hasSource: sourceAddress.value !== undefined,
-    hasInterface: own.value !== undefined,
+    hasInterface: interfaceSetting.value !== undefined,
   };
   const virtualInterface = readVirtualInterface(facts);
   const downTimer = log.readLastSetting(
@@ -374,11 +383,11 @@ export function readVrrpInstance(block: BoundDirective, context: InstanceContext
     globals.downTimerAdverts.value,
     readIntegerArgumentIgnoringSuffix,
   );
-  const untracked = log.findFlagLine(block, 'dont_track_primary');
+  const dontTrackPrimaryLine = log.findFlagLine(block, 'dont_track_primary');
   return {
     name: getKeywordArgument(block),
     directive: block,
-    interface: own,
+    interface: interfaceSetting,
     virtualRouterId: log.readLastSetting(block, 'virtual_router_id', 0, readIntegerArgument),
     ...role,
     ...addressing,
@@ -391,7 +400,7 @@ export function readVrrpInstance(block: BoundDirective, context: InstanceContext
     strict: strictMode.from ? strictMode : { ...globals.strict, value: strict },
     advertIntervalMs: readAdvertInterval(facts),
     downTimerAdverts: overrideSettingInStrictMode(downTimer, 3, facts),
-    tracksOwnInterface: { value: !untracked, from: untracked },
+    tracksOwnInterface: { value: !dontTrackPrimaryLine, from: dontTrackPrimaryLine },
     /**
      * True for releases before 2.0.20, in which dont_track_primary has no effect if a VIP is on the instance's
      * interface (a bug in Keepalived's vrrp.c).
@@ -410,7 +419,7 @@ export function readVrrpInstance(block: BoundDirective, context: InstanceContext
 }
 
 /** Reads the interface of an instance. Keepalived refuses the loopback interface and aliases such as eth0:1. */
-function readInstanceInterfaceName(bound: BoundDirective): Reading<string | undefined> {
+function readInstanceInterfaceName(bound: BoundDirective): ValueParseResult<string | undefined> {
   const name = getKeywordArgument(bound);
   if (name.length > 15) return { problem: 'longer than 15 characters' };
   if (name !== 'lo' && isValidInterfaceName(name)) return { value: name };
@@ -429,13 +438,13 @@ function usesAhAuthentication(block: BoundDirective): boolean {
 
 /** Reads advert_int. VRRP 2 rounds it to whole seconds, at least 1. VRRP 3 rounds it to 0.01 s, at most 40.95 s. */
 function readAdvertInterval({ block, version, log }: InstanceFacts): Setting<number> {
-  const given = log.readLastSetting(block, 'advert_int', 1000, (bound) =>
+  const setting = log.readLastSetting(block, 'advert_int', 1000, (bound) =>
     readSecondsAsMs(bound, log.release),
   );
   const step = version === 2 ? 1000 : 10;
-  const capped = version === 3 && given.value >= 40_960 ? 40_950 : given.value;
+  const capped = version === 3 && setting.value >= 40_960 ? 40_950 : setting.value;
   const value = Math.max(step, Math.round(capped / step) * step);
-  return { ...given, value };
+  return { ...setting, value };
 }
 
 /**
@@ -444,16 +453,20 @@ function readAdvertInterval({ block, version, log }: InstanceFacts): Setting<num
  * an entry since 2.0.0. Earlier releases accept it (tested with 1.3.9 and 1.4.5).
  */
 function createTrackInterfaceValidator(block: BoundDirective, log: ReadingLog): DefaultWeight {
-  const own = findLinesByKeyword(block, 'interface').at(-1);
+  const interfaceLine = findLinesByKeyword(block, 'interface').at(-1);
   return (name, entry) => {
     if (!isValidInterfaceName(name))
       reportInvalidInterfaceName('track_interface', name, entry.directive.span, log);
-    if (!own || getKeywordArgument(own) !== name || !isReleaseAtLeast(log.release, '2.0.0'))
+    if (
+      !interfaceLine ||
+      getKeywordArgument(interfaceLine) !== name ||
+      !isReleaseAtLeast(log.release, '2.0.0')
+    )
       return { weight: 0, reverse: false };
-    const off = findLinesByKeyword(block, 'dont_track_primary').length > 0;
+    const hasDontTrackPrimary = findLinesByKeyword(block, 'dont_track_primary').length > 0;
     log.markDirectiveIgnored(
       entry,
-      `${name} is the instance's own interface: Keepalived ignores the entry${off ? '' : ' and tracks it anyway'}.`,
+      `${name} is the instance's own interface: Keepalived ignores the entry${hasDontTrackPrimary ? '' : ' and tracks it anyway'}.`,
     );
     return undefined;
   };

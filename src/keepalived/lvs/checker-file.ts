@@ -30,15 +30,22 @@ export function readSyncDaemon({ directives, instances }: NodeConfiguration): Sy
   const globals = findLinesByKeyword({ children: directives }, 'global_defs').flatMap(
     ({ children }) => children,
   );
-  const ofInstances = instances.flatMap(({ name, directive }) =>
+  const instanceDaemons = instances.flatMap(({ name, directive }) =>
     findLinesByKeyword(directive, 'lvs_sync_daemon_interface').map((line) => ({ line, instance: name })),
   );
   const [line] = findLinesByKeyword({ children: globals }, 'lvs_sync_daemon');
   const [device, ...words] = line ? getKeywordArguments(line) : [];
   if (!line || device === undefined) {
-    const own = ofInstances.find((daemon) => getKeywordArguments(daemon.line).length > 0);
-    const [name = ''] = own ? getKeywordArguments(own.line) : [];
-    return own && { directive: own.line, interface: name, instance: own.instance, options: [] };
+    const instanceDaemon = instanceDaemons.find((daemon) => getKeywordArguments(daemon.line).length > 0);
+    const [name = ''] = instanceDaemon ? getKeywordArguments(instanceDaemon.line) : [];
+    return (
+      instanceDaemon && {
+        directive: instanceDaemon.line,
+        interface: name,
+        instance: instanceDaemon.instance,
+        options: [],
+      }
+    );
   }
   let instance: string | undefined;
   const options: (readonly [string, string])[] = [];
@@ -80,9 +87,11 @@ export function listSyncDaemonOptions(
   { instance, options }: SyncDaemon,
   instances: NodeConfiguration['instances'],
 ): SyncDaemon['options'] {
-  const its = instances.find(({ name }) => name === instance);
+  const namedInstance = instances.find(({ name }) => name === instance);
   const hasId = options.some(([name]) => name === 'id');
-  return hasId || !its ? options : [...options, ['id', String(its.virtualRouterId.value)]];
+  return hasId || !namedInstance
+    ? options
+    : [...options, ['id', String(namedInstance.virtualRouterId.value)]];
 }
 
 /**
@@ -127,8 +136,8 @@ export function buildLvsOnlyKeepalivedConf(configuration: NodeConfiguration) {
     if (keyword !== 'global_defs') {
       // Copy the load balancer's blocks, and the top-level keywords that affect all of Keepalived, such as
       // net_namespace.
-      const isOfParent = readByParentOnly.has(keyword) || keyword === 'child_wait_time';
-      return roots.has(root) || isOfParent
+      const isProcessWide = readByParentOnly.has(keyword) || keyword === 'child_wait_time';
+      return roots.has(root) || isProcessWide
         ? copyDirectiveToLvsOnlyConf(root, root, configuration, copied)
         : [];
     }
@@ -144,9 +153,9 @@ export function buildLvsOnlyKeepalivedConf(configuration: NodeConfiguration) {
   });
   // If the sync daemon was set by lvs_sync_daemon_interface in a vrrp_instance, put an equivalent lvs_sync_daemon line
   // into a new global_defs block. The generated file has no vrrp_instance to hold the setting.
-  const moved = daemon?.directive.keywords[0] === 'global_defs' ? [] : sync;
+  const movedSyncLines = daemon?.directive.keywords[0] === 'global_defs' ? [] : sync;
   const statements = [
-    ...moved.map((line) => attachBlockToDirective(buildDirective(line, ['global_defs']), [line])),
+    ...movedSyncLines.map((line) => attachBlockToDirective(buildDirective(line, ['global_defs']), [line])),
     ...lines,
   ];
   const text = printConfiguration(
@@ -158,7 +167,7 @@ export function buildLvsOnlyKeepalivedConf(configuration: NodeConfiguration) {
   return {
     // `printConfiguration` cannot write include lines. The include of the SSL password file is therefore printed as a
     // placeholder word, which is replaced here.
-    text: text.replace(new RegExp(`^( *)${secretPlace}$`, 'm'), `$1include ${checkerSecretFile}`),
+    text: text.replace(new RegExp(`^( *)${secretPlaceholder}$`, 'm'), `$1include ${checkerSecretFile}`),
     /**
      * The user's original line that configures the IPVS sync daemon. This field is set only if kp2pcm had to rewrite
      * that line, because it depends on a VRRP instance and the generated keepalived.conf has no VRRP.
@@ -188,7 +197,7 @@ function copyDirectiveToLvsOnlyConf(
   const isSecret = line.words.some(({ value }) => value === maskedSecret);
   if (isSecret && bound.keywords.join('/') === 'SSL/password') {
     copied.password = bound;
-    return [buildDirective(line, [secretPlace])];
+    return [buildDirective(line, [secretPlaceholder])];
   }
   if (isSecret || !canWriteDirectiveAsValidSyntax(line, root.directive)) {
     copied.unwritable.push(bound);
@@ -203,7 +212,7 @@ function copyDirectiveToLvsOnlyConf(
  * A temporary word that marks where the generated keepalived.conf will include the file with the SSL password. It is
  * not a Keepalived keyword, so no line copied from the user's configuration can be mistaken for it.
  */
-const secretPlace = 'kp2pcm_secret';
+const secretPlaceholder = 'kp2pcm_secret';
 
 /** Returns the top-level blocks that the load balancer and its health checks need. */
 function listLoadBalancerBlocks(configuration: NodeConfiguration): BoundDirective[] {

@@ -1,9 +1,9 @@
 import { keepalivedFindings } from '../findings.ts';
 import type { TrackedFile } from '../tracking/tracked-objects.ts';
 import {
+  detectAndReportDisabledCheck,
   readCheckCommand,
   readScriptUserAndGroup,
-  reportDisabledCheck,
   splitScriptWords,
 } from '../tracking/vrrp-script.ts';
 import {
@@ -22,12 +22,12 @@ import {
 import {
   getValueUsedByKeepalived,
   parseSecondsAsMs,
-  type Reading,
   ReadingLog,
   readBoolean,
   readIntegerArgument,
   readIntegerArgumentIgnoringSuffix,
   readLeadingInteger,
+  type ValueParseResult,
 } from '../words/reading-log.ts';
 import type { CheckDefaults, ServerContext } from './virtual-service.ts';
 
@@ -81,7 +81,9 @@ export function readCheckDefaults(
  * The default number of retries and the default delay between them, by type of health check.
  * A type that is not listed retries once, after 1 second. An entry without `delayMs` uses delay_loop as the delay.
  */
-const retryOfKind: Readonly<Record<string, { readonly retry: number; readonly delayMs?: number }>> = {
+const retryDefaultsByCheckType: Readonly<
+  Record<string, { readonly retry: number; readonly delayMs?: number }>
+> = {
   HTTP_GET: { retry: 1, delayMs: 3000 },
   SSL_GET: { retry: 1, delayMs: 3000 },
   DNS_CHECK: { retry: 3 },
@@ -93,7 +95,7 @@ const retryOfKind: Readonly<Record<string, { readonly retry: number; readonly de
  * gets the default for this type of health check.
  */
 function readCheckTiming(block: BoundDirective, server: CheckDefaults, log: ReadingLog) {
-  const kind = retryOfKind[block.directive.words[0].value] ?? { retry: 1, delayMs: 1000 };
+  const kind = retryDefaultsByCheckType[block.directive.words[0].value] ?? { retry: 1, delayMs: 1000 };
   const delayLoopMs = log.readLastSetting(block, 'delay_loop', server.delayLoopMs, readCheckInterval).value;
   const delayBeforeRetryMs = server.delayBeforeRetryMs ?? kind.delayMs ?? delayLoopMs;
   return {
@@ -151,23 +153,23 @@ function readCheckerConnectionSettings(
 function readConnectAndBindAddresses(
   block: BoundDirective,
   server: IpAddress | undefined,
-): Map<BoundDirective, Reading<IpAddress | undefined>> {
-  const readings = new Map<BoundDirective, Reading<IpAddress | undefined>>();
+): Map<BoundDirective, ValueParseResult<IpAddress | undefined>> {
+  const readings = new Map<BoundDirective, ValueParseResult<IpAddress | undefined>>();
   const ends: Record<string, IpAddress | undefined> = { connect_ip: server };
   for (const line of findLinesByKeyword(block, 'connect_ip', 'bindto')) {
     const keyword = line.directive.words[0].value;
-    const [end, itsName] =
+    const [end, otherEndName] =
       keyword === 'bindto' ? ['connect_ip', 'the address to connect to'] : ['bindto', 'bindto'];
-    const [given, other] = [parseAddressIgnoringSuffix(getKeywordArgument(line)), ends[end]];
-    const fits = given && (!other || other.family === given.family);
-    const problem = given ? `not of the family of ${itsName}` : 'not an address';
-    readings.set(line, fits ? { value: given } : { problem, instead: undefined, shown: 'none' });
-    ends[keyword] = fits ? given : undefined;
+    const [address, other] = [parseAddressIgnoringSuffix(getKeywordArgument(line)), ends[end]];
+    const fits = address && (!other || other.family === address.family);
+    const problem = address ? `not of the family of ${otherEndName}` : 'not an address';
+    readings.set(line, fits ? { value: address } : { problem, instead: undefined, shown: 'none' });
+    ends[keyword] = fits ? address : undefined;
   }
   return readings;
 }
 
-function readInterfaceName(bound: BoundDirective): Reading<string | undefined> {
+function readInterfaceName(bound: BoundDirective): ValueParseResult<string | undefined> {
   const name = getKeywordArgument(bound);
   return name.length > 15 ? { problem: 'longer than 15 characters' } : { value: name };
 }
@@ -176,7 +178,7 @@ function readInterfaceName(bound: BoundDirective): Reading<string | undefined> {
  * Returns false and warns if Keepalived drops a health check because it connects to a link-local address without
  * bind_if.
  */
-function checkLinkLocalAddressHasBindIf(
+function requireBindIfForLinkLocalAddress(
   connection: Connection,
   checker: BoundDirective,
   log: ReadingLog,
@@ -233,7 +235,7 @@ export function readNameAfterKeyword(
   }).value;
 }
 
-function readHttpProtocol(bound: BoundDirective): Reading<'1.0' | '1.1' | '1.0C'> {
+function readHttpProtocol(bound: BoundDirective): ValueParseResult<'1.0' | '1.1' | '1.0C'> {
   const version = getKeywordArgument(bound);
   if (version === '1.0' || version === '1.1') return { value: version };
   if (version === '1.0C' || version === '1.0c') return { value: '1.0C' };
@@ -264,7 +266,7 @@ function readHttpCheckUrlBlock(block: BoundDirective, log: ReadingLog) {
     statusCodes: readStatusCodes(block, log),
     /** The Host header for this url. If it is undefined, the header of the health check is used. */
     virtualHost: readNameAfterKeyword(block, 'virtualhost', log),
-    regex: readBodyRegex(block, log),
+    regex: readResponseBodyRegex(block, log),
   };
 }
 
@@ -296,23 +298,29 @@ function readStatusCodes(block: BoundDirective, log: ReadingLog): { first: numbe
 }
 
 /** The PCRE2 options that Keepalived accepts in regex_options. */
-const knownOptions = new Set([
+const validRegexOptions = new Set([
   ...['allow_empty_class', 'alt_bsux', 'auto_callout', 'caseless', 'dollar_endonly', 'dotall', 'dupnames'],
   ...['extended', 'firstline', 'match_unset_backref', 'multiline', 'never_ucp', 'never_utf'],
   ...['no_auto_capture', 'no_auto_possess', 'no_dotstar_anchor', 'no_start_optimize', 'ucp', 'ungreedy'],
   ...['utf', 'never_backslash_c', 'alt_circumflex', 'alt_verbnames', 'use_offset_limit'],
 ]);
 
-const parameters = ['regex_no_match', 'regex_options', 'regex_min_offset', 'regex_max_offset', 'regex_stack'];
+const regexKeywords = [
+  'regex_no_match',
+  'regex_options',
+  'regex_min_offset',
+  'regex_max_offset',
+  'regex_stack',
+];
 
 /**
  * Reads the regex that an HTTP check matches against the response body, and the regex_* options. If the url block has
  * options but no regex, warns that the options have no effect.
  */
-function readBodyRegex(block: BoundDirective, log: ReadingLog) {
+function readResponseBodyRegex(block: BoundDirective, log: ReadingLog) {
   const pattern = log.readLastSetting<string | undefined>(block, 'regex', undefined, readRegexPattern).value;
   if (pattern === undefined) {
-    for (const line of findLinesByKeyword(block, ...parameters)) {
+    for (const line of findLinesByKeyword(block, ...regexKeywords)) {
       log.reportProblemOnLine(line, keepalivedFindings.valueNotUsed, {
         ignoredBecause: 'The url has no regex.',
         summary: `${line.directive.words[0].value} has no effect without a regex`,
@@ -348,14 +356,14 @@ function readBodyRegex(block: BoundDirective, log: ReadingLog) {
 }
 
 /** Reads the pattern of a regex line. Keepalived splits this line like a script command, with quotes and escapes. */
-function readRegexPattern(bound: BoundDirective): Reading<string | undefined> {
+function readRegexPattern(bound: BoundDirective): ValueParseResult<string | undefined> {
   const words = splitScriptWords(bound.directive.text);
   if (words?.length === 2) return { value: words[1] };
   return { problem: 'not one word: quote it, and escape backslashes and quotes in it' };
 }
 
 /** Reads regex_min_offset or regex_max_offset. Keepalived logs an invalid number and uses 0. */
-function readRegexOffset(bound: BoundDirective): Reading<number> {
+function readRegexOffset(bound: BoundDirective): ValueParseResult<number> {
   const words = getKeywordArguments(bound);
   const [text = ''] = words;
   if (words.length === 1 && /^\s*\+?\d+$/.test(text)) return { value: Number(text) };
@@ -366,12 +374,12 @@ function readRegexOptions(block: BoundDirective, log: ReadingLog): readonly stri
   const options = new Set<string>();
   for (const line of findLinesByKeyword(block, 'regex_options')) {
     for (const word of getKeywordArguments(line)) {
-      if (knownOptions.has(word)) options.add(word);
+      if (validRegexOptions.has(word)) options.add(word);
       else
         log.reportProblemOnLine(line, keepalivedFindings.valueNotUsed, {
           summary: `regex_options ${word}: not an option that Keepalived knows`,
           detail: 'Keepalived ignores it without logging it.',
-          help: `the options are ${[...knownOptions].join(', ')}`,
+          help: `the options are ${[...validRegexOptions].join(', ')}`,
         });
     }
   }
@@ -399,18 +407,19 @@ export type CheckedUrl = HttpCheck['urls'][number];
 
 /** Reads the health checks of a real server in file order, and leaves out those that Keepalived drops. */
 export function readHealthChecksOfRealServer(block: BoundDirective, context: CheckerContext): Checker[] {
-  const silent = new ReadingLog();
-  const followed = new Set<string>();
+  const discardedLog = new ReadingLog();
+  const usedBfdNames = new Set<string>();
   let { connectTimeoutMs } = context;
   return block.children.flatMap((child): Checker[] => {
     if (child.kind !== 'keyword' || child.verdict) return [];
-    connectTimeoutMs = readConnectTimeout({ children: [child] }, connectTimeoutMs, silent);
+    connectTimeoutMs = readConnectTimeout({ children: [child] }, connectTimeoutMs, discardedLog);
     if (child.directive.words[0].value === 'SMTP_CHECK')
       return readSmtpChecks(child, { ...context, connectTimeoutMs });
-    const checker = readHealthCheckBlock(child, followed, context);
+    const checker = readHealthCheckBlock(child, usedBfdNames, context);
     const isKept =
       checker &&
-      (!('connection' in checker) || checkLinkLocalAddressHasBindIf(checker.connection, child, context.log));
+      (!('connection' in checker) ||
+        requireBindIfForLinkLocalAddress(checker.connection, child, context.log));
     return isKept ? [checker] : [];
   });
 }
@@ -419,7 +428,7 @@ export function readHealthChecksOfRealServer(block: BoundDirective, context: Che
  * Reads one health check block of a real server, such as TCP_CHECK.
  * @param usedBfdNames The BFD sessions that earlier BFD_CHECK blocks of this real server already track.
  */
-function readHealthCheckBlock(directive: BoundDirective, followed: Set<string>, context: CheckerContext) {
+function readHealthCheckBlock(directive: BoundDirective, usedBfdNames: Set<string>, context: CheckerContext) {
   const { defaults, destination, log } = context;
   const readNetworkCheck = <Kind extends string>(kind: Kind) => ({
     kind,
@@ -446,7 +455,7 @@ function readHealthCheckBlock(directive: BoundDirective, followed: Set<string>, 
     case 'FILE_CHECK':
       return readFileCheckBlock(directive, context);
     case 'BFD_CHECK':
-      return readBfdCheck(directive, followed, context);
+      return readBfdCheck(directive, usedBfdNames, context);
     default:
       return undefined;
   }
@@ -461,9 +470,9 @@ function readSmtpChecks(block: BoundDirective, context: CheckerContext) {
   const { defaults, destination, connectTimeoutMs, log } = context;
   const hosts = findLinesByKeyword(block, 'host');
   // Timing and retry keywords inside a host block apply to the whole SMTP_CHECK.
-  const repetition = ['retry', 'delay_before_retry', 'warmup', 'delay_loop', 'alpha', 'log_all_failures'];
+  const timingKeywords = ['retry', 'delay_before_retry', 'warmup', 'delay_loop', 'alpha', 'log_all_failures'];
   const children = block.children.flatMap((line) =>
-    hosts.includes(line) ? findLinesByKeyword(line, ...repetition) : [line],
+    hosts.includes(line) ? findLinesByKeyword(line, ...timingKeywords) : [line],
   );
   const check = {
     kind: 'SMTP_CHECK' as const,
@@ -471,29 +480,37 @@ function readSmtpChecks(block: BoundDirective, context: CheckerContext) {
     ...readCheckTiming({ ...block, children }, defaults, log),
     heloName: readNameAfterKeyword(block, 'helo_name', log) ?? 'smtpchecker.keepalived.org',
   };
-  const notSaid = -1;
-  const given = readCheckerConnectionSettings(block, { address: undefined, port: 0 }, notSaid, log);
-  const saysWhere = Object.values(given).some(
-    (value) => value !== undefined && value !== 0 && value !== notSaid,
+  const unsetTimeout = -1;
+  const configuredConnection = readCheckerConnectionSettings(
+    block,
+    { address: undefined, port: 0 },
+    unsetTimeout,
+    log,
+  );
+  const hasConnectionSettings = Object.values(configuredConnection).some(
+    (value) => value !== undefined && value !== 0 && value !== unsetTimeout,
   );
   const connections: Connection[] = [];
-  if (hosts.length === 0 || saysWhere) {
+  if (hosts.length === 0 || hasConnectionSettings) {
     // Apply the real server's address and port as defaults only now, after bindto has been read. Without connect_ip,
     // Keepalived accepts both IPv4 and IPv6 for bindto, whatever address the real server has.
-    const own = {
-      ...given,
-      address: given.address ?? destination.address,
-      port: given.port || destination.port,
-      connectTimeoutMs: given.connectTimeoutMs === notSaid ? connectTimeoutMs : given.connectTimeoutMs,
+    const mainConnection = {
+      ...configuredConnection,
+      address: configuredConnection.address ?? destination.address,
+      port: configuredConnection.port || destination.port,
+      connectTimeoutMs:
+        configuredConnection.connectTimeoutMs === unsetTimeout
+          ? connectTimeoutMs
+          : configuredConnection.connectTimeoutMs,
     };
     // If the connection settings outside the `host` blocks are invalid, Keepalived drops the whole SMTP_CHECK.
-    if (!checkLinkLocalAddressHasBindIf(own, block, log)) return [];
-    connections.push(own);
+    if (!requireBindIfForLinkLocalAddress(mainConnection, block, log)) return [];
+    connections.push(mainConnection);
   }
   for (const host of hosts) {
     // In 2.2.7, a `host` block of an SMTP_CHECK does not inherit connect_timeout, so its default is 0.
     const connection = readCheckerConnectionSettings(host, destination, 0, log);
-    if (checkLinkLocalAddressHasBindIf(connection, host, log)) connections.push(connection);
+    if (requireBindIfForLinkLocalAddress(connection, host, log)) connections.push(connection);
   }
   return connections.map((connection) => ({ ...check, connection }));
 }
@@ -501,7 +518,7 @@ function readSmtpChecks(block: BoundDirective, context: CheckerContext) {
 const recordTypes = ['A', 'NS', 'CNAME', 'SOA', 'MX', 'TXT', 'AAAA', 'RRSIG', 'DNSKEY'];
 
 function readDnsQuery(block: BoundDirective, log: ReadingLog) {
-  const recordType = log.readLastSetting(block, 'type', 'SOA', (bound): Reading<string> => {
+  const recordType = log.readLastSetting(block, 'type', 'SOA', (bound): ValueParseResult<string> => {
     const type = getKeywordArgument(bound).toUpperCase();
     return recordTypes.includes(type) ? { value: type } : { problem: 'an unknown record type' };
   }).value;
@@ -527,8 +544,8 @@ function readMiscCheckBlock(
     },
   );
   if (argv.length === 0) return reportDroppedHealthCheck(block, 'it has no misc_path with a command', log);
-  const lost = `the real server ${destination.address?.text} is not checked by this MISC_CHECK`;
-  if (reportDisabledCheck(line, argv[0] ?? '', lost, log)) {
+  const consequence = `the real server ${destination.address?.text} is not checked by this MISC_CHECK`;
+  if (detectAndReportDisabledCheck(line, argv[0] ?? '', consequence, log)) {
     log.markDirectiveIgnored(block, 'Keepalived finds no program of this name, and removes the checker.');
     return undefined;
   }
@@ -550,7 +567,7 @@ function readFileCheckBlock(block: BoundDirective, { files, log }: CheckerContex
     block,
     'track_file',
     undefined,
-    (bound): Reading<TrackedFile | undefined> => {
+    (bound): ValueParseResult<TrackedFile | undefined> => {
       const found = files.get(getKeywordArgument(bound));
       return found ? { value: found } : { problem: 'no track_file of this name is defined before' };
     },
@@ -575,7 +592,7 @@ type FileWeight = Pick<TrackedFile, 'weight' | 'reverse'>;
 
 const largestWeight = 2_147_483_647;
 
-function readFileCheckWeight(bound: BoundDirective): Reading<FileWeight> {
+function readFileCheckWeight(bound: BoundDirective): ValueParseResult<FileWeight> {
   const [text, option] = getKeywordArguments(bound);
   if (text === undefined) return { problem: 'it has no value' };
   const weight = getValueUsedByKeepalived(readLeadingInteger(text, -largestWeight, largestWeight));
@@ -585,7 +602,7 @@ function readFileCheckWeight(bound: BoundDirective): Reading<FileWeight> {
   return { value: { weight, reverse: option === 'reverse' } };
 }
 
-function readBfdCheck(block: BoundDirective, followed: Set<string>, context: CheckerContext) {
+function readBfdCheck(block: BoundDirective, usedBfdNames: Set<string>, context: CheckerContext) {
   const { defaults, bfdInstances, log } = context;
   const [line, ...others] = findLinesByKeyword(block, 'name');
   const [name = '', surplus] = line ? getKeywordArguments(line) : [];
@@ -595,9 +612,9 @@ function readBfdCheck(block: BoundDirective, followed: Set<string>, context: Che
   else if (name === '' || surplus !== undefined) problem = 'name needs exactly one name';
   else if (!bfdInstances.has(name)) problem = `no bfd_instance ${name} is defined before`;
   else if (name.length > 31) problem = `the name ${name} is longer than 31 characters`;
-  else if (followed.has(name)) problem = `the server already tracks ${name}`;
+  else if (usedBfdNames.has(name)) problem = `the server already tracks ${name}`;
   if (problem !== undefined) return reportDroppedHealthCheck(block, problem, log);
-  followed.add(name);
+  usedBfdNames.add(name);
   const alpha = log.readLastSetting(block, 'alpha', defaults.alpha, readBoolean).value;
   return { kind: 'BFD_CHECK' as const, directive: block, bfdInstance: name, alpha };
 }
@@ -634,7 +651,7 @@ function readUdpPayloadAndReply(block: BoundDirective, log: ReadingLog) {
  * Parses the hexadecimal bytes after `payload` or `require_reply` in a UDP_CHECK. For example, `1 a2b3` means the bytes
  * 01, a2 and b3. In require_reply, the letter x is a wildcard for one digit.
  */
-function readHexBytes(bound: BoundDirective, isPattern: boolean): Reading<string | undefined> {
+function readHexBytes(bound: BoundDirective, isPattern: boolean): ValueParseResult<string | undefined> {
   const text = getKeywordArguments(bound).join(' ').toLowerCase();
   const bytes = (text.match(/[^ \t][^ ]?/g) ?? []).map((digits) => digits.padStart(2, '0')).join('');
   if ((isPattern ? /[^0-9a-fx]/ : /[^0-9a-f]/).test(bytes))

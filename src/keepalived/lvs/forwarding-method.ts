@@ -1,9 +1,9 @@
 import { type BlockContent, type BoundDirective, getKeywordArguments } from '../words/bound-directive.ts';
 import {
   getValueUsedByKeepalived,
-  type Reading,
   type ReadingLog,
   readLeadingInteger,
+  type ValueParseResult,
 } from '../words/reading-log.ts';
 import type { Forwarding, Tunnel } from './virtual-service.ts';
 
@@ -17,7 +17,10 @@ export const forwardingDefault: Forwarding = { method: 'NAT', tunnel: plainTunne
  * Reads a forwarding method (`NAT`, `DR` or `TUN`) and its tunnel options. If an option is invalid, Keepalived still
  * uses the method, and keeps the previous tunnel settings.
  */
-export function readForwardingMethodLine(bound: BoundDirective, before?: Forwarding): Reading<Forwarding> {
+export function readForwardingMethodLine(
+  bound: BoundDirective,
+  before?: Forwarding,
+): ValueParseResult<Forwarding> {
   const [method = '', ...words] = getKeywordArguments(bound);
   if (method !== 'NAT' && method !== 'DR' && method !== 'TUN') {
     return { problem: `'${method}' is not NAT, DR or TUN` };

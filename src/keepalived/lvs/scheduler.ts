@@ -1,6 +1,6 @@
 import { keepalivedFindings } from '../findings.ts';
 import { type BoundDirective, findLinesByKeyword, getKeywordArgument } from '../words/bound-directive.ts';
-import { getValueUsedByKeepalived, type Reading, type ReadingLog } from '../words/reading-log.ts';
+import { getValueUsedByKeepalived, type ReadingLog, type ValueParseResult } from '../words/reading-log.ts';
 
 /**
  * One of the three generic flags of an IPVS scheduler. Their meaning depends on the scheduler. For example, with the
@@ -29,30 +29,31 @@ const flags: Readonly<Record<string, SchedulerFlag>> = {
 /** Reads the scheduler of a virtual server and its flags. */
 export function readScheduler(block: BoundDirective, log: ReadingLog) {
   const scheduler = log.readLastSetting(block, schedulerKeywords, 'wlc', readSchedulerName);
-  const set = new Set<SchedulerFlag>();
+  const enabledFlags = new Set<SchedulerFlag>();
   let current = '';
   for (const line of findLinesByKeyword(block, ...schedulerKeywords, ...Object.keys(flags), 'hashed')) {
     const keyword = line.directive.words[0].value;
     const flag = flags[keyword];
     if (schedulerKeywords.includes(keyword))
       current = getValueUsedByKeepalived(readSchedulerName(line)) ?? current;
-    else if (flag && (keyword.startsWith('flag') || keyword.startsWith(`${current}-`))) set.add(flag);
+    else if (flag && (keyword.startsWith('flag') || keyword.startsWith(`${current}-`)))
+      enabledFlags.add(flag);
     else if (keyword === 'hashed')
       log.markDirectiveIgnored(line, 'Keepalived knows this flag but ignores it.');
     else {
-      const named = keyword.slice(0, 2);
+      const requiredScheduler = keyword.slice(0, 2);
       log.reportProblemOnLine(line, keepalivedFindings.orderDependent, {
-        ignoredBecause: `${keyword} has an effect only after lb_algo ${named}.`,
-        summary: `${keyword} is ignored: there is no lb_algo ${named} before it`,
+        ignoredBecause: `${keyword} has an effect only after lb_algo ${requiredScheduler}.`,
+        summary: `${keyword} is ignored: there is no lb_algo ${requiredScheduler} before it`,
         detail: 'The flag belongs to one scheduler, which must be named first. Keepalived ignores the line.',
-        help: `put it after lb_algo ${named}, or delete it`,
+        help: `put it after lb_algo ${requiredScheduler}, or delete it`,
       });
     }
   }
-  return { scheduler, schedulerFlags: [...set].sort() };
+  return { scheduler, schedulerFlags: [...enabledFlags].sort() };
 }
 
-function readSchedulerName(bound: BoundDirective): Reading<string> {
+function readSchedulerName(bound: BoundDirective): ValueParseResult<string> {
   const name = getKeywordArgument(bound);
   return schedulers.has(name) ? { value: name } : { problem: 'not a scheduler that Keepalived knows' };
 }

@@ -11,11 +11,11 @@ import {
 } from '../words/ip-address.ts';
 import {
   getValueUsedByKeepalived,
-  type Reading,
   ReadingLog,
   readBoolean,
   readIntegerArgument,
   readIntegerArgumentIgnoringSuffix,
+  type ValueParseResult,
 } from '../words/reading-log.ts';
 import {
   readCheckDefaults,
@@ -81,7 +81,7 @@ function readSnmpName(block: BoundDirective, log: ReadingLog): string | undefine
 }
 
 /** A sorry_server as it is configured, before it inherits a missing forwarding method from the virtual server. */
-interface GivenSorryServer extends ServerAddress {
+interface ConfiguredSorryServer extends ServerAddress {
   readonly forwarding: Forwarding | undefined;
   readonly inhibitOnFailure: boolean;
   readonly from: BoundDirective;
@@ -101,30 +101,30 @@ function readRealServersAndAddressFamily(
   context: Omit<RealServerContext, 'methodBefore'>,
 ) {
   const { log } = context;
-  const silent = new ReadingLog();
+  const discardedLog = new ReadingLog();
   let family = service.kind === 'address' ? service.address.family : undefined;
   let methodBefore: Forwarding | undefined;
   let { connectTimeoutMs } = context;
-  let sorryServer: GivenSorryServer | undefined;
+  let sorryServer: ConfiguredSorryServer | undefined;
   const realServers: RealServer[] = [];
   const withoutMethod = new Set<RealServer>();
-  const granularities = new Map<BoundDirective, Reading<Granularity>>();
+  const granularities = new Map<BoundDirective, ValueParseResult<Granularity>>();
   for (const line of block.children) {
     if (line.kind !== 'keyword' || line.verdict) continue;
     const keyword = line.directive.words[0].value;
-    methodBefore = resolveForwardingMethod({ children: [line] }, methodBefore, silent);
-    connectTimeoutMs = readConnectTimeout({ children: [line] }, connectTimeoutMs, silent);
+    methodBefore = resolveForwardingMethod({ children: [line] }, methodBefore, discardedLog);
+    connectTimeoutMs = readConnectTimeout({ children: [line] }, connectTimeoutMs, discardedLog);
     if (keyword === 'ip_family') family = readIpFamily(line, family, log);
     else if (keyword === 'persistence_granularity') {
-      const { family: its, reading } = readPersistenceGranularity(line, family);
+      const { family: impliedFamily, reading } = readPersistenceGranularity(line, family);
       granularities.set(line, reading);
-      if ('value' in reading) family ??= its;
+      if ('value' in reading) family ??= impliedFamily;
     } else if (keyword.startsWith('sorry_server'))
       sorryServer = applySorryServerLine(line, sorryServer, methodBefore, log);
     else if (keyword === 'real_server') {
       const address = readServerAddress(getKeywordArgument(line), line.directive.words[2]?.value);
       if (!address) continue;
-      const method = resolveForwardingMethod(line, methodBefore, silent);
+      const method = resolveForwardingMethod(line, methodBefore, discardedLog);
       if (method?.method !== 'TUN') family ??= address.address.family;
       if (method?.method === 'TUN' || family === address.address.family) {
         const server = readRealServer(line, address, { ...context, methodBefore, connectTimeoutMs });
@@ -149,12 +149,17 @@ function readRealServersAndAddressFamily(
   return { family, realServers, withoutMethod, sorryServer, granularities };
 }
 
-function readIpFamily(line: BoundDirective, known: Family | undefined, log: ReadingLog): Family | undefined {
+function readIpFamily(
+  line: BoundDirective,
+  currentFamily: Family | undefined,
+  log: ReadingLog,
+): Family | undefined {
   const word = getKeywordArgument(line);
   const family = word === 'inet' ? 'ipv4' : word === 'inet6' ? 'ipv6' : undefined;
   if (!family) log.reportInvalidValue(line, 'neither inet nor inet6');
-  else if (known && known !== family) log.reportInvalidValue(line, 'not the family of the servers');
-  return known ?? family;
+  else if (currentFamily && currentFamily !== family)
+    log.reportInvalidValue(line, 'not the family of the servers');
+  return currentFamily ?? family;
 }
 
 /**
@@ -163,19 +168,19 @@ function readIpFamily(line: BoundDirective, known: Family | undefined, log: Read
  */
 function applySorryServerLine(
   line: BoundDirective,
-  server: GivenSorryServer | undefined,
+  server: ConfiguredSorryServer | undefined,
   methodBefore: Forwarding | undefined,
   log: ReadingLog,
-): GivenSorryServer | undefined {
+): ConfiguredSorryServer | undefined {
   const keyword = line.directive.words[0].value;
   if (keyword === 'sorry_server') {
-    const given = readServerAddress(getKeywordArgument(line), line.directive.words[2]?.value);
-    if (given && server)
+    const address = readServerAddress(getKeywordArgument(line), line.directive.words[2]?.value);
+    if (address && server)
       log.markDirectiveIgnored(
         server.from,
         `The later sorry_server on line ${line.directive.span.line} wins.`,
       );
-    if (given) return { ...given, forwarding: methodBefore, inhibitOnFailure: false, from: line };
+    if (address) return { ...address, forwarding: methodBefore, inhibitOnFailure: false, from: line };
     log.reportInvalidValue(line, 'not an address with a port');
   } else if (!server) {
     log.reportProblemOnLine(line, keepalivedFindings.orderDependent, {
@@ -209,9 +214,9 @@ function reportWrongAddressFamily(line: BoundDirective, log: ReadingLog): void {
  * address family is not known yet, a value with a dot is treated as IPv4.
  * A prefix length does not work for IPv4. Keepalived parses `24` with getaddrinfo, which gives the netmask 0.0.0.24.
  */
-function readPersistenceGranularity(bound: BoundDirective, known: Family | undefined) {
+function readPersistenceGranularity(bound: BoundDirective, currentFamily: Family | undefined) {
   const text = getKeywordArgument(bound);
-  const family = known ?? (text.includes('.') ? 'ipv4' : 'ipv6');
+  const family = currentFamily ?? (text.includes('.') ? 'ipv4' : 'ipv6');
   if (family === 'ipv6') return { family, reading: readIntegerArgument(bound, undefined, [1, 128]) };
   const mask = parseIpv4LikeInetAton(text);
   const reading = mask === undefined ? { problem: 'not a netmask' } : { value: formatIpv4(BigInt(mask)) };
@@ -240,7 +245,7 @@ const persistenceDefaultS = 360;
 
 const daemonDefaults: CheckDefaults = { delayLoopMs: 60_000, connectTimeoutMs: 5000, alpha: false };
 
-type GivenVirtualServer = NonNullable<ReturnType<typeof readVirtualServerLines>>;
+type ConfiguredVirtualServer = NonNullable<ReturnType<typeof readVirtualServerLines>>;
 
 /**
  * Reads the lines of a virtual_server block without resolving conflicts between its settings. Returns undefined if the
@@ -308,19 +313,19 @@ function readVirtualServerLines(block: BoundDirective, context: ServerContext) {
   };
 }
 
-function readProtocol(bound: BoundDirective): Reading<Protocol> {
+function readProtocol(bound: BoundDirective): ValueParseResult<Protocol> {
   const name = getKeywordArgument(bound).toUpperCase();
   if (name === 'TCP' || name === 'UDP' || name === 'SCTP') return { value: name };
   return { problem: 'not TCP, UDP or SCTP' };
 }
 
-function readPersistenceTimeout(bound: BoundDirective): Reading<number> {
+function readPersistenceTimeout(bound: BoundDirective): ValueParseResult<number> {
   return getKeywordArguments(bound).length === 0
     ? { value: persistenceDefaultS }
     : readIntegerArgument(bound);
 }
 
-function readPersistenceEngine(bound: BoundDirective): Reading<string> {
+function readPersistenceEngine(bound: BoundDirective): ValueParseResult<string> {
   const name = getKeywordArgument(bound);
   if (name.length <= 15) return { value: name };
   return { problem: 'longer than 15 characters', instead: name.slice(0, 15) };
@@ -332,8 +337,8 @@ function readVirtualServerAddressOrFwmark(
 ): Service | undefined {
   const [first = '', second] = getKeywordArguments(block);
   if (first !== 'group' && first !== 'fwmark') {
-    const given = readServerAddress(first, second);
-    return given && { kind: 'address', ...given };
+    const address = readServerAddress(first, second);
+    return address && { kind: 'address', ...address };
   }
   const isGroup = first === 'group';
   if (second === undefined) {
@@ -377,45 +382,50 @@ export type VirtualServer = NonNullable<ReturnType<typeof readVirtualServer>>;
 /** Reads a virtual server and resolves conflicts between its settings. Returns undefined if Keepalived drops it. */
 export function readVirtualServer(block: BoundDirective, context: ServerContext) {
   const { log } = context;
-  const given = readVirtualServerLines(block, context);
-  if (!given) return undefined;
-  const { withoutMethod: _, family, ...same } = given;
-  const { service } = given;
-  const ofGroup = service.kind === 'group' ? service.group.families : [];
-  if (service.kind === 'group' && family && (ofGroup.length > 1 || (ofGroup[0] ?? family) !== family))
+  const configuredServer = readVirtualServerLines(block, context);
+  if (!configuredServer) return undefined;
+  const { withoutMethod: _, family, ...unchangedSettings } = configuredServer;
+  const { service } = configuredServer;
+  const groupFamilies = service.kind === 'group' ? service.group.families : [];
+  if (
+    service.kind === 'group' &&
+    family &&
+    (groupFamilies.length > 1 || (groupFamilies[0] ?? family) !== family)
+  )
     return reportDroppedVirtualServer(
       block,
       `its group ${service.group.name} has addresses of another family`,
       log,
     );
-  if (given.realServers.length === 0) return reportDroppedVirtualServer(block, 'it has no real server', log);
+  if (configuredServer.realServers.length === 0)
+    return reportDroppedVirtualServer(block, 'it has no real server', log);
   /**
    * The address families of the virtual server. A virtual_server_group can give it both IPv4 and IPv6. The list is
    * empty if the family is unknown.
    */
-  const families: readonly Family[] = family ? [family] : ofGroup;
-  const settling = new VirtualServerResolver(given, log);
-  const realServers = settling.removeDuplicateRealServers();
-  const forwarding = given.forwarding ?? settling.resolveDefaultForwardingMethod(realServers);
-  const protocol = settling.resolveProtocol();
-  const quorum = settling.resolveQuorum(realServers);
+  const families: readonly Family[] = family ? [family] : groupFamilies;
+  const resolver = new VirtualServerResolver(configuredServer, log);
+  const realServers = resolver.removeDuplicateRealServers();
+  const forwarding = configuredServer.forwarding ?? resolver.resolveDefaultForwardingMethod(realServers);
+  const protocol = resolver.resolveProtocol();
+  const quorum = resolver.resolveQuorum(realServers);
   return {
-    ...same,
+    ...unchangedSettings,
     families,
     /** The protocol of the service. It is undefined for a firewall mark, which matches every protocol. */
     protocol,
-    scheduler: settling.resolveScheduler(),
-    onePacket: settling.resolveOnePacketScheduling(protocol),
+    scheduler: resolver.resolveScheduler(),
+    onePacket: resolver.resolveOnePacketScheduling(protocol),
     /** The forwarding method for real and sorry servers that set none. It may be undefined if every server sets one. */
     forwarding,
-    persistenceTimeoutS: settling.resolvePersistenceTimeout(),
-    haSuspend: settling.resolveHaSuspend(),
+    persistenceTimeoutS: resolver.resolvePersistenceTimeout(),
+    haSuspend: resolver.resolveHaSuspend(),
     quorum,
-    hysteresis: settling.resolveHysteresis(quorum),
-    sorryServer: settling.resolveSorryServer(forwarding ?? forwardingDefault, realServers),
+    hysteresis: resolver.resolveHysteresis(quorum),
+    sorryServer: resolver.resolveSorryServer(forwarding ?? forwardingDefault, realServers),
     realServers: realServers.map((server) => ({
       ...server,
-      port: settling.resolveRealOrSorryServerPort(server, server.directive),
+      port: resolver.resolveRealOrSorryServerPort(server, server.directive),
     })),
   };
 }
@@ -430,17 +440,17 @@ const buildAddressAndPortKey = ({ address, port }: ServerAddress) => `${toIpAddr
 
 /** Applies Keepalived's defaults and corrections to the settings of a virtual server, and reports each change. */
 class VirtualServerResolver {
-  private readonly given: GivenVirtualServer;
+  private readonly configured: ConfiguredVirtualServer;
   private readonly log: ReadingLog;
 
-  constructor(given: GivenVirtualServer, log: ReadingLog) {
-    this.given = given;
+  constructor(configured: ConfiguredVirtualServer, log: ReadingLog) {
+    this.configured = configured;
     this.log = log;
   }
 
   resolveProtocol(): Protocol | undefined {
-    const { value, from } = this.given.protocol;
-    if (listVirtualServerPorts(this.given.service).length > 0)
+    const { value, from } = this.configured.protocol;
+    if (listVirtualServerPorts(this.configured.service).length > 0)
       return value ?? this.warnAboutMissingSettingAndUseDefault('protocol', 'UDP', 'add: protocol TCP');
     const ignoredBecause = 'A firewall mark matches every protocol.';
     if (from)
@@ -454,7 +464,7 @@ class VirtualServerResolver {
   }
 
   resolveScheduler(): string {
-    const { value, from } = this.given.scheduler;
+    const { value, from } = this.configured.scheduler;
     return from
       ? value
       : this.warnAboutMissingSettingAndUseDefault(
@@ -465,7 +475,7 @@ class VirtualServerResolver {
   }
 
   resolveOnePacketScheduling(protocol: Protocol | undefined): boolean {
-    const { onePacket } = this.given;
+    const { onePacket } = this.configured;
     if (!onePacket || protocol === undefined || protocol === 'UDP') return onePacket !== undefined;
     const ignoredBecause = 'One-packet scheduling is for UDP.';
     this.reportSettingChangedByKeepalived(
@@ -478,7 +488,7 @@ class VirtualServerResolver {
   }
 
   resolvePersistenceTimeout(): number {
-    const { service, persistenceTimeoutS } = this.given;
+    const { service, persistenceTimeoutS } = this.configured;
     if (persistenceTimeoutS > 0 || !listVirtualServerPorts(service).includes(0)) return persistenceTimeoutS;
     const why = ', since it has no port';
     return this.warnAboutMissingSettingAndUseDefault(
@@ -490,7 +500,7 @@ class VirtualServerResolver {
   }
 
   resolveHaSuspend(): boolean {
-    const { service, haSuspend } = this.given;
+    const { service, haSuspend } = this.configured;
     const hasMark =
       (service.kind === 'fwmark' && service.mark > 0) ||
       (service.kind === 'group' && service.group.marks.length > 0);
@@ -509,7 +519,7 @@ class VirtualServerResolver {
   /** Returns the real servers without duplicates. Keepalived keeps the first server with a given address and port. */
   removeDuplicateRealServers(): RealServer[] {
     const seen = new Map<string, RealServer>();
-    for (const server of this.given.realServers) {
+    for (const server of this.configured.realServers) {
       const key = buildAddressAndPortKey(server);
       const twin = seen.get(key);
       if (!twin) seen.set(key, server);
@@ -530,7 +540,7 @@ class VirtualServerResolver {
    * warning if every real and sorry server has its own forwarding method.
    */
   resolveDefaultForwardingMethod(realServers: readonly RealServer[]): Forwarding | undefined {
-    const { withoutMethod, sorryServer } = this.given;
+    const { withoutMethod, sorryServer } = this.configured;
     const isNeeded = realServers.some((server) => withoutMethod.has(server));
     if (!isNeeded && (!sorryServer || sorryServer.forwarding)) return undefined;
     this.warnAboutMissingSettingAndUseDefault(
@@ -546,10 +556,10 @@ class VirtualServerResolver {
    * the sorry server gets the inhibit_on_failure setting of that real server.
    */
   resolveSorryServer(forwarding: Forwarding, realServers: readonly RealServer[]) {
-    const { sorryServer: given } = this.given;
-    if (!given) return undefined;
-    const { from } = given;
-    const sorry = { ...given, forwarding: given.forwarding ?? forwarding };
+    const { sorryServer: configured } = this.configured;
+    if (!configured) return undefined;
+    const { from } = configured;
+    const sorry = { ...configured, forwarding: configured.forwarding ?? forwarding };
     const { inhibitOnFailure } =
       realServers.find((real) => buildAddressAndPortKey(real) === buildAddressAndPortKey(sorry)) ?? sorry;
     if (inhibitOnFailure !== sorry.inhibitOnFailure)
@@ -562,7 +572,7 @@ class VirtualServerResolver {
   }
 
   resolveQuorum(realServers: readonly RealServer[]): number {
-    const { value, from = this.given.directive } = this.given.quorum;
+    const { value, from = this.configured.directive } = this.configured.quorum;
     const sum = realServers.reduce((total, { weight }) => total + weight, 0) % 2 ** 32;
     if (value <= sum) return value;
     const summary = `quorum ${value} is higher than the sum of the weights: Keepalived uses ${sum}`;
@@ -575,10 +585,10 @@ class VirtualServerResolver {
    * limit is 4294967295, because the unsigned subtraction wraps around.
    */
   resolveHysteresis(quorum: number): number {
-    const { value: given, from } = this.given.hysteresis;
-    if (given < quorum) return given;
+    const { value: configured, from } = this.configured.hysteresis;
+    if (configured < quorum) return configured;
     const value = (quorum - 1) >>> 0;
-    const summary = `hysteresis ${given} is not below the quorum of ${quorum}: Keepalived uses ${value}`;
+    const summary = `hysteresis ${configured} is not below the quorum of ${quorum}: Keepalived uses ${value}`;
     if (from) this.reportSettingChangedByKeepalived(from, summary, 'give a hysteresis below the quorum');
     return value;
   }
@@ -593,19 +603,19 @@ class VirtualServerResolver {
     { address, port, forwarding }: Pick<RealServer, 'address' | 'port' | 'forwarding'>,
     line: BoundDirective,
   ): number {
-    const { service } = this.given;
+    const { service } = this.configured;
     if (service.kind === 'group') return port;
-    const common = service.kind === 'address' ? service.port : 0;
+    const virtualServerPort = service.kind === 'address' ? service.port : 0;
     const isReal = line.directive.words[0].value === 'real_server';
-    if (forwarding.method === 'NAT') return isReal && port === 0 ? common : port;
-    if (port !== common && port !== 0) {
+    if (forwarding.method === 'NAT') return isReal && port === 0 ? virtualServerPort : port;
+    if (port !== virtualServerPort && port !== 0) {
       this.log.reportProblemOnLine(line, keepalivedFindings.serverChanged, {
-        summary: `port ${port} of ${address.text} is ${common === 0 ? 'cleared' : `reset to ${common}`}`,
+        summary: `port ${port} of ${address.text} is ${virtualServerPort === 0 ? 'cleared' : `reset to ${virtualServerPort}`}`,
         detail: `With ${forwarding.method} forwarding, packets keep their port. Keepalived logs a message and uses the port of the virtual server.`,
         help: 'give it the port of the virtual server, or use NAT',
       });
     }
-    return common;
+    return virtualServerPort;
   }
 
   private reportSettingChangedByKeepalived(
@@ -630,7 +640,7 @@ class VirtualServerResolver {
     help: string,
     why = '',
   ): T {
-    const { service, directive } = this.given;
+    const { service, directive } = this.configured;
     const name =
       service.kind === 'group'
         ? `group ${service.group.name}`

@@ -76,16 +76,16 @@ export function readVirtualServerGroup(block: BoundDirective, log: ReadingLog) {
       log.addDiagnostic(reportMissingValue(entry.directive, 'fwmark', log.release));
       continue;
     }
-    const read = isMark ? readFwmarkOfVirtualServerGroup(entry) : readAddressRange(entry);
-    if (typeof read === 'string') {
+    const parsedEntry = isMark ? readFwmarkOfVirtualServerGroup(entry) : readAddressRange(entry);
+    if (typeof parsedEntry === 'string') {
       log.reportProblemOnLine(entry, keepalivedFindings.groupEntryDropped, {
-        ignoredBecause: `Keepalived ignores the entry: ${read}.`,
-        summary: `an entry of virtual_server_group ${name} is ignored: ${read}`,
+        ignoredBecause: `Keepalived ignores the entry: ${parsedEntry}.`,
+        summary: `an entry of virtual_server_group ${name} is ignored: ${parsedEntry}`,
         detail: 'Keepalived logs a message and continues with the others.',
         help: 'write ADDRESS [PORT], FIRST-LAST [PORT], NETWORK/LENGTH [PORT] or fwmark NUMBER [inet|inet6]',
       });
-    } else if ('mark' in read) marks.push(read);
-    else ranges.push(read);
+    } else if ('mark' in parsedEntry) marks.push(parsedEntry);
+    else ranges.push(parsedEntry);
   }
   const all = [...ranges.map(({ first }) => first.family), ...marks.map(({ family }) => family)];
   /** The address families (IPv4, IPv6) used in the virtual_server_group. A fwmark entry counts only if it names one. */

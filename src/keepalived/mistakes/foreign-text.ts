@@ -4,7 +4,7 @@ import { type Diagnostic, joinSpans, report, type Span } from '../../../grammar/
 import { quoteText } from '../../shell/quote-text.ts';
 import {
   type BoundDirective,
-  createSpacesUpToColumn,
+  createIndentForPosition,
   getPositionAndTextOfWords,
   getWordSourceText,
   walkDirectiveTree,
@@ -15,28 +15,28 @@ import { mistakeFindings } from './findings.ts';
  * Maps each marker of a Git merge conflict to the text that explains it in a warning. Git writes the marker `|||||||`
  * only if merge.conflictStyle is diff3.
  */
-const marks = new Map([
+const conflictMarkers = new Map([
   ['<<<<<<<', 'the conflict starts here'],
   ['|||||||', 'the common ancestor starts here'],
   ['=======', 'the other version starts here'],
   ['>>>>>>>', 'the conflict ends here'],
 ]);
 
-interface Mark {
+interface ConflictMarker {
   readonly sign: string;
   readonly text: string;
   readonly at: Span;
 }
 
-function parseConflictMarker({ directive }: BoundDirective): Mark | undefined {
+function parseConflictMarker({ directive }: BoundDirective): ConflictMarker | undefined {
   const [{ value, quoted }] = directive.words;
-  const text = quoted ? undefined : marks.get(value);
+  const text = quoted ? undefined : conflictMarkers.get(value);
   return text === undefined ? undefined : { sign: value, text, at: directive.span };
 }
 
 /** Reports each unresolved Git merge conflict once. A line `=======` without other markers is not reported. */
 export function findMergeConflicts(directives: readonly BoundDirective[]): Diagnostic[] {
-  const conflicts: [Mark, ...Mark[]][] = [];
+  const conflicts: [ConflictMarker, ...ConflictMarker[]][] = [];
   for (const mark of [...walkDirectiveTree(directives)].flatMap(
     (bound) => parseConflictMarker(bound) ?? [],
   )) {
@@ -48,7 +48,7 @@ export function findMergeConflicts(directives: readonly BoundDirective[]): Diagn
     .map(reportMergeConflict);
 }
 
-function reportMergeConflict([first, ...others]: readonly [Mark, ...Mark[]]): Diagnostic {
+function reportMergeConflict([first, ...others]: readonly [ConflictMarker, ...ConflictMarker[]]): Diagnostic {
   const last = others.at(-1) ?? first;
   return report(mistakeFindings.mergeConflict, {
     summary: `an unfinished merge: both versions of lines ${first.at.line} to ${last.at.line} are read`,
@@ -67,8 +67,8 @@ export function findInvalidCharacters(directives: readonly BoundDirective[]): Di
       ? []
       : (checkTypographicQuotes(bound) ??
         checkForInvisibleOrFullWidthChars(bound) ??
-        checkSingleQuotes(bound) ??
-        checkCStyleComment(bound) ??
+        reportSingleQuotedValue(bound) ??
+        reportCStyleComment(bound) ??
         checkForEqualsSignAfterKeyword(bound) ??
         checkForStrayCommas(bound) ??
         checkTrailingSemicolon(bound) ??
@@ -129,11 +129,11 @@ function checkForInvisibleOrFullWidthChars(bound: BoundDirective): Diagnostic | 
  */
 function findWordsWithHiddenCharacters(directive: Directive, first: number) {
   const isPlain = ({ value, quoted }: Word) => quoted || detectHiddenCharacters(value) === undefined;
-  const behind = directive.words.findIndex((word, index) => index > first && isPlain(word));
-  return getPositionAndTextOfWords(directive, first, (behind < 0 ? directive.words.length : behind) - 1);
+  const endIndex = directive.words.findIndex((word, index) => index > first && isPlain(word));
+  return getPositionAndTextOfWords(directive, first, (endIndex < 0 ? directive.words.length : endIndex) - 1);
 }
 
-function checkSingleQuotes({ kind, spec, directive }: BoundDirective): Diagnostic | undefined {
+function reportSingleQuotedValue({ kind, spec, directive }: BoundDirective): Diagnostic | undefined {
   const { words } = directive;
   if (kind === 'keyword' && (!spec || spec.type === 'script')) return undefined;
   const first = words.findIndex(({ value, quoted }) => !quoted && value.startsWith("'"));
@@ -155,7 +155,7 @@ function checkSingleQuotes({ kind, spec, directive }: BoundDirective): Diagnosti
   });
 }
 
-function checkCStyleComment({ kind, verdict, directive }: BoundDirective): Diagnostic | undefined {
+function reportCStyleComment({ kind, verdict, directive }: BoundDirective): Diagnostic | undefined {
   const index = directive.words.findIndex(({ value, quoted }) => !quoted && /^\/[/*]/.test(value));
   const word = directive.words[index];
   // Do not report `//` after the value of a keyword. It does no harm there, because Keepalived ignores extra words.
@@ -176,15 +176,15 @@ function checkForEqualsSignAfterKeyword({
   const [head, second, third] = directive.words;
   if (kind === 'entry') return undefined;
   const help = 'write the keyword, a space and the value';
-  const glued = /^([A-Za-z_][\w-]*)[=:](.*)$/.exec(head.value);
-  if (verdict?.kind === 'unknown' && glued) {
-    const rest = glued[2] ?? '';
+  const keywordWithSign = /^([A-Za-z_][\w-]*)[=:](.*)$/.exec(head.value);
+  if (verdict?.kind === 'unknown' && keywordWithSign) {
+    const rest = keywordWithSign[2] ?? '';
     // Suggest a space in place of the `=` or `:`. If a space already follows, as in `priority= 100`, only remove the
     // sign.
-    const isTouched = second?.span.column === head.span.endColumn;
-    const text = rest === '' && !isTouched ? glued[1] : `${glued[1]} ${rest}`;
-    const sign = head.value[glued[1]?.length ?? 0] ?? '=';
-    const isSecret = /pass/i.test(glued[1] ?? '') && rest !== '';
+    const isValueAdjacent = second?.span.column === head.span.endColumn;
+    const text = rest === '' && !isValueAdjacent ? keywordWithSign[1] : `${keywordWithSign[1]} ${rest}`;
+    const sign = head.value[keywordWithSign[1]?.length ?? 0] ?? '=';
+    const isSecret = /pass/i.test(keywordWithSign[1] ?? '') && rest !== '';
     return reportInvalidPunctuation(
       head.span,
       `'${sign}' is part of the word here`,
@@ -220,7 +220,7 @@ function checkForStrayCommas({ kind, directive }: BoundDirective): Diagnostic | 
     at,
     parts.length > 1 ? 'commas do not separate entries' : `the comma is part of '${words[last]?.value}'`,
     parts.length > 1 ? 'write each entry on a line of its own' : 'remove the comma',
-    found ? parts.join(`\n${createSpacesUpToColumn(at)}`) : undefined,
+    found ? parts.join(`\n${createIndentForPosition(at)}`) : undefined,
   );
 }
 
@@ -282,11 +282,11 @@ const names: Readonly<Record<string, string>> = {
  * such character and the corrected word, or undefined if the word has none.
  */
 function detectHiddenCharacters(word: string): { name: string; meant: string } | undefined {
-  const seen = word.replace(blanks, ' ').replace(invisible, '');
-  const narrow = seen.replace(/[\uff01-\uff5e]/g, (character) => character.normalize('NFKC'));
+  const visibleText = word.replace(blanks, ' ').replace(invisible, '');
+  const narrow = visibleText.replace(/[\uff01-\uff5e]/g, (character) => character.normalize('NFKC'));
   // Replace full-width characters with ASCII only if the whole word then becomes ASCII. Otherwise the word may be a
   // Chinese or Japanese name, in which such characters are normal.
-  const meant = /^[ -~]*$/.test(narrow) ? narrow : seen;
+  const meant = /^[ -~]*$/.test(narrow) ? narrow : visibleText;
   if (meant === word) return undefined;
   const [character = ''] = /[\u00a0\u1680\u2000-\u200f\u202f\u205f\u3000\u00ad\u2060\ufeff]/.exec(word) ??
     fullWidth.exec(word) ?? [''];
@@ -299,7 +299,7 @@ function detectHiddenCharacters(word: string): { name: string; meant: string } |
   return { name: `${names[character] ?? kind} (U+${code})`, meant };
 }
 
-interface Found {
+interface TextMatch {
   readonly text: string;
   readonly at: Span;
 }
@@ -311,14 +311,14 @@ interface Found {
 export function detectTemplateOrPastedText(
   { sources }: NodeText,
   node: string,
-  isWhole: boolean,
+  hasAllIncludedFiles: boolean,
 ): Diagnostic | undefined {
   const lines = [...sources].flatMap(([file, text]) =>
     mayBeTemplateOrCopy.test(text)
       ? text.split('\n').map((content, index) => ({ file, line: index + 1, content }))
       : [],
   );
-  const findFirstMatch = (sign: RegExp): Found | undefined => {
+  const findFirstMatch = (sign: RegExp): TextMatch | undefined => {
     for (const { file, line, content } of lines) {
       // Search only the first 1000 characters of the line, because Keepalived's maximum line length is about the same.
       const [, before = '', text] = sign.exec(content.slice(0, 1000)) ?? [];
@@ -332,13 +332,14 @@ export function detectTemplateOrPastedText(
     const found = findFirstMatch(sign);
     if (found) return reportUnrenderedTemplate(found, language, node);
   }
-  const hasOwn = !isWhole || [...sources.values()].some((text) => ownDefinition.test(text));
-  const ofEnvironment = hasOwn ? undefined : findFirstMatch(variable);
-  if (ofEnvironment) return reportUnrenderedTemplate(ofEnvironment, shellTemplateLanguage, node);
-  const copied = lines.some(({ content }) => /^\s*vrrp_instance\b/.test(content))
+  const mayDefineVariables =
+    !hasAllIncludedFiles || [...sources.values()].some((text) => keepalivedVariableSyntax.test(text));
+  const shellVariableMatch = mayDefineVariables ? undefined : findFirstMatch(variable);
+  if (shellVariableMatch) return reportUnrenderedTemplate(shellVariableMatch, shellTemplateLanguage, node);
+  const prefixMatch = lines.some(({ content }) => /^\s*vrrp_instance\b/.test(content))
     ? undefined
-    : findFirstMatch(copiedSign);
-  return copied && reportPastedTextWithLinePrefixes(copied, node);
+    : findFirstMatch(pastedLinePrefix);
+  return prefixMatch && reportPastedTextWithLinePrefixes(prefixMatch, node);
 }
 
 const shellTemplateLanguage = 'envsubst or a shell';
@@ -351,39 +352,40 @@ const mayBeTemplateOrCopy = /\{[{%]|<%|\$|^[ \t]*[^\s#!@].*vrrp_instance/m;
  * It prevents a match inside a comment or inside quotes. It also excludes lines with a command, a password or a
  * router_id, because those values may contain braces even in a rendered file.
  */
-const before =
+const textBeforeTemplateSyntax =
   '^(?!\\s*(?:script|notify\\w*|misc_path|quorum_(?:up|down)|auth_pass|password|router_id)\\b)((?:"[^"]*"|[^"#!])*?)';
 
 const languages: readonly (readonly [string, RegExp])[] = [
-  ['ERB', new RegExp(`${before}(<%.*)`)],
-  ['Jinja', new RegExp(`${before}(\\{%.*%\\})`)],
+  ['ERB', new RegExp(`${textBeforeTemplateSyntax}(<%.*)`)],
+  ['Jinja', new RegExp(`${textBeforeTemplateSyntax}(\\{%.*%\\})`)],
   [
     'Go',
     new RegExp(
-      `${before}(\\{\\{-?\\s*(?:[.$]|(?:if|range|end|with|else|define|template)\\b|\\w+\\s+").*\\}\\})`,
+      `${textBeforeTemplateSyntax}(\\{\\{-?\\s*(?:[.$]|(?:if|range|end|with|else|define|template)\\b|\\w+\\s+").*\\}\\})`,
     ),
   ],
-  ['Jinja', new RegExp(`${before}(\\{\\{.*\\}\\})`)],
+  ['Jinja', new RegExp(`${textBeforeTemplateSyntax}(\\{\\{.*\\}\\})`)],
 ];
 
 /** Matches a shell variable: `${NAME}` anywhere, or `$NAME` as a whole value. */
 const variable = new RegExp(
-  `${before}(\\$\\{[A-Za-z]\\w*(?::?[-=?+][^}]*)?\\}|(?<=^\\s*(?:\\w+\\s+)?)\\$[A-Za-z]\\w*(?=(?:/\\d+)?\\s*$))`,
+  `${textBeforeTemplateSyntax}(\\$\\{[A-Za-z]\\w*(?::?[-=?+][^}]*)?\\}|(?<=^\\s*(?:\\w+\\s+)?)\\$[A-Za-z]\\w*(?=(?:/\\d+)?\\s*$))`,
 );
 
 /**
  * Matches Keepalived's `$NAME=value` definitions and its ~SEQ and ~LST loops. A file that uses them is not treated as
  * an envsubst template.
  */
-const ownDefinition = /^\s*(?:@\S+\s+)?\$\w+=|~(?:SEQ|LST)/m;
+const keepalivedVariableSyntax = /^\s*(?:@\S+\s+)?\$\w+=|~(?:SEQ|LST)/m;
 
 /**
  * Matches a prefix before `vrrp_instance` that shows that the text was pasted from a listing, a diff or a mail. The
  * prefix is a line number, +, >, a vertical bar or a file name.
  */
-const copiedSign = /^(\s*)(\d+[:.)|]?[ \t]+|[+>|][ \t]*|[^\s:#!@"]+:(?:\d+:)?[ \t]*)(?=vrrp_instance\s)/;
+const pastedLinePrefix =
+  /^(\s*)(\d+[:.)|]?[ \t]+|[+>|][ \t]*|[^\s:#!@"]+:(?:\d+:)?[ \t]*)(?=vrrp_instance\s)/;
 
-function reportUnrenderedTemplate({ at }: Found, language: string, node: string): Diagnostic {
+function reportUnrenderedTemplate({ at }: TextMatch, language: string, node: string): Diagnostic {
   const { file } = at;
   const rendered = `/tmp/${node}.conf`;
   const commands: Readonly<Record<string, string>> = {
@@ -399,7 +401,7 @@ function reportUnrenderedTemplate({ at }: Found, language: string, node: string)
   });
 }
 
-function reportPastedTextWithLinePrefixes({ text, at }: Found, node: string): Diagnostic {
+function reportPastedTextWithLinePrefixes({ text, at }: TextMatch, node: string): Diagnostic {
   const sign = text.trim();
   return report(mistakeFindings.copiedText, {
     summary: `${at.file} is a copy with ${/^\d+\W?$/.test(sign) ? 'line numbers' : `'${sign}' before its lines`}`,

@@ -14,7 +14,7 @@ import {
   findScriptMistakes,
   findTrackingMistakes,
   findUntrackedScripts,
-  warnAboutKeepalivedScriptAccount,
+  warnIfScriptsNeedDefaultAccount,
 } from './scripts.ts';
 
 /**
@@ -24,35 +24,38 @@ import {
  * password.
  */
 export function findCommonMistakes(
-  written: ConfigurationAst,
+  unmaskedAst: ConfigurationAst,
   configuration: NodeConfiguration,
 ): Diagnostic[] {
   const { directives, instances, syncGroups, release } = configuration;
-  const idle = new Set(findUntrackedScripts(configuration).map(({ directive }) => directive));
-  const inUse = directives.filter((block) => !idle.has(block));
+  const untrackedScripts = new Set(findUntrackedScripts(configuration).map(({ directive }) => directive));
+  const usedDirectives = directives.filter((block) => !untrackedScripts.has(block));
   const names = new Set(instances.map(({ name }) => name));
-  const found = [
+  const diagnostics = [
     findMergeConflicts(directives),
     findInvalidCharacters(directives),
     detectTwoNodeConfigsInOneFile(directives),
-    findPasswordMistakes(written),
-    findScriptMistakes(inUse, release),
-    warnAboutKeepalivedScriptAccount(configuration, idle),
+    findPasswordMistakes(unmaskedAst),
+    findScriptMistakes(usedDirectives, release),
+    warnIfScriptsNeedDefaultAccount(configuration, untrackedScripts),
     findTrackingMistakes(directives),
     findIgnoredHealthChecks(directives),
     findAddressMistakes(directives),
     ...instances.map(findInstanceMistakes),
-    ...syncGroups.map((group) => checkSyncGroupWithOneInstance(group, names)),
+    ...syncGroups.map((group) => warnIfSyncGroupHasOneInstance(group, names)),
   ];
-  return found.flat().slice(0, findingsPerStage);
+  return diagnostics.flat().slice(0, findingsPerStage);
 }
 
-function checkSyncGroupWithOneInstance(group: SyncGroup, names: ReadonlySet<string>): Diagnostic | [] {
-  const members = group.members.filter((name) => names.has(name));
-  const [only] = members;
-  if (only === undefined || members.length > 1) return [];
+function warnIfSyncGroupHasOneInstance(
+  group: SyncGroup,
+  instanceNames: ReadonlySet<string>,
+): Diagnostic | [] {
+  const members = group.members.filter((name) => instanceNames.has(name));
+  const [onlyMember] = members;
+  if (onlyMember === undefined || members.length > 1) return [];
   return report(mistakeFindings.withoutEffect, {
-    summary: `vrrp_sync_group ${group.name} has only one instance: ${only}`,
+    summary: `vrrp_sync_group ${group.name} has only one instance: ${onlyMember}`,
     detail: "Keepalived logs `this probably isn't what you want` and runs the group.",
     isMinor: true,
     at: group.directive.directive.span,

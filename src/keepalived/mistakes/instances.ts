@@ -5,7 +5,7 @@ import { unicastKeywords } from '../instances/vrrp-instance.ts';
 import type { VrrpInstance } from '../node-configuration.ts';
 import {
   type BoundDirective,
-  createSpacesUpToColumn,
+  createIndentForPosition,
   findLinesByKeyword,
   getArgumentPosition,
   getKeywordArgument,
@@ -24,7 +24,7 @@ export function findInstanceMistakes(instance: VrrpInstance): Diagnostic[] {
     checkAdvertIntervalRounding(instance),
     checkAuthentication(instance),
     checkUnicastWithoutPeers(instance),
-    reportTrackingOfInstanceInterface(instance),
+    warnIfInstanceTracksItsInterface(instance),
   ].flat();
 }
 
@@ -35,8 +35,8 @@ function checkInterfaceName(instance: VrrpInstance): Diagnostic | [] {
   const alias = /^([^:/\s]+):\d+$/.exec(name)?.[1];
   const isAddress = parseIpAddress(name.split('/', 1)[0] ?? '') !== undefined;
   // The kernel accepts interface names like `eth0;`, `=eth0` or `'eth0'`, but in practice they are typing mistakes.
-  const hasSign = /[;,]$|^=|^['“‘].*['”’]$/.test(name);
-  if (!line || (alias === undefined && !isAddress && !hasSign)) return [];
+  const hasStrayPunctuation = /[;,]$|^=|^['“‘].*['”’]$/.test(name);
+  if (!line || (alias === undefined && !isAddress && !hasStrayPunctuation)) return [];
   const help = isAddress
     ? `name the interface instead: \`ip -br addr\` shows which one has ${name}`
     : 'name the real interface; to keep the alias, write `label` and the alias after the address';
@@ -44,7 +44,7 @@ function checkInterfaceName(instance: VrrpInstance): Diagnostic | [] {
     summary: `${name} is ${isAddress ? 'an address, not the name of an interface' : alias === undefined ? 'not the name of an interface' : 'an alias, not an interface'}`,
     detail: 'Keepalived exits: `Non-existent interface specified in configuration`.',
     at: getArgumentPosition(line),
-    help: hasSign ? 'give the name of a network interface' : help,
+    help: hasStrayPunctuation ? 'give the name of a network interface' : help,
     suggestion: { at: getArgumentPosition(line), text: alias },
   });
 }
@@ -55,13 +55,13 @@ function checkPreemptArguments({ directive }: VrrpInstance): Diagnostic[] {
     const [keyword, word] = line.directive.words;
     if (!word || !/^(?:off|no|false|0|on|yes|true|1)$/i.test(word.value)) return [];
     const isNo = /^(?:off|no|false|0)$/i.test(word.value);
-    const meant = isNo ? (keyword.value === 'preempt' ? 'nopreempt' : 'preempt') : keyword.value;
+    const intendedKeyword = isNo ? (keyword.value === 'preempt' ? 'nopreempt' : 'preempt') : keyword.value;
     return report(keepalivedFindings.surplusWords, {
       summary: `'${word.value}' after ${keyword.value} is ignored`,
       detail: `${keyword.value} takes no value: Keepalived ignores the word without logging it, and ${isNo ? 'does what the keyword says' : 'reads the keyword alone'}.`,
       at: line.directive.span,
-      help: isNo ? `if it was meant to be off, write ${meant}` : 'remove the word',
-      suggestion: { at: line.directive.span, text: getWordSourceText(word) && meant },
+      help: isNo ? `if it was meant to be off, write ${intendedKeyword}` : 'remove the word',
+      suggestion: { at: line.directive.span, text: getWordSourceText(word) && intendedKeyword },
     });
   });
 }
@@ -69,8 +69,8 @@ function checkPreemptArguments({ directive }: VrrpInstance): Diagnostic[] {
 function checkAdvertIntervalRounding({ advertIntervalMs, version }: VrrpInstance): Diagnostic | [] {
   const { from, value } = advertIntervalMs;
   if (!from || version.value !== 2) return [];
-  const given = Number(getKeywordArgument(from));
-  if (!(given > 0) || given * 1000 === value) return [];
+  const configuredSeconds = Number(getKeywordArgument(from));
+  if (!(configuredSeconds > 0) || configuredSeconds * 1000 === value) return [];
   const seconds = value / 1000;
   return report(keepalivedFindings.valueNotUsed, {
     summary: `advert_int ${getKeywordArgument(from)} is rounded to ${seconds} in VRRP version 2`,
@@ -85,10 +85,10 @@ function checkAuthentication(instance: VrrpInstance): Diagnostic[] {
   return findLinesByKeyword(directive, 'authentication').flatMap((block) => {
     const type = findLinesByKeyword(block, 'auth_type').at(-1);
     const password = findLinesByKeyword(block, 'auth_pass').at(-1);
-    const isSpoilt = block.children.some(
+    const hasIgnoredAuthLine = block.children.some(
       ({ directive: line, verdict }) => verdict && /pass|auth/.test(line.words[0].value),
     );
-    if ((!type && !password) || isSpoilt) return [];
+    if ((!type && !password) || hasIgnoredAuthLine) return [];
     const kind = type && getKeywordArgument(type);
     if (type && kind !== 'PASS' && kind !== 'AH') return reportInvalidAuthType(type);
     const reason = strict.value
@@ -100,7 +100,7 @@ function checkAuthentication(instance: VrrpInstance): Diagnostic[] {
           : !password
             ? 'auth_pass is missing'
             : undefined;
-    if (reason === undefined) return kind === 'AH' ? checkMasterStateWithAhAuth(instance) : [];
+    if (reason === undefined) return kind === 'AH' ? warnIfAhAuthOverridesMasterState(instance) : [];
     return report(mistakeFindings.withoutEffect, {
       summary: `the authentication of ${name} is not used: ${reason}`,
       detail: type
@@ -142,29 +142,32 @@ function checkUnicastWithoutPeers({ directive, unicastPeers, name }: VrrpInstanc
   });
 }
 
-function reportTrackingOfInstanceInterface({
+function warnIfInstanceTracksItsInterface({
   directive,
-  interface: own,
+  interface: instanceInterface,
   trackInterfaces,
 }: VrrpInstance): Diagnostic | [] {
   const entries = findLinesByKeyword(directive, 'track_interface').flatMap(({ children }) => children);
-  const entry = entries.find(({ directive: line }) => line.words[0].value === own.value);
+  const entry = entries.find(({ directive: line }) => line.words[0].value === instanceInterface.value);
   if (!entry || trackInterfaces.some(({ from }) => from === entry)) return [];
-  const isOff = findLinesByKeyword(directive, 'dont_track_primary').length > 0;
+  const hasDontTrackPrimary = findLinesByKeyword(directive, 'dont_track_primary').length > 0;
   const hasWeight = entry.directive.words.length > 1;
   return report(mistakeFindings.withoutEffect, {
-    summary: `track_interface ${own.value} has no effect: it is the instance's own interface`,
-    detail: isOff
+    summary: `track_interface ${instanceInterface.value} has no effect: it is the instance's own interface`,
+    detail: hasDontTrackPrimary
       ? 'Keepalived logs the entry and ignores it. With dont_track_primary the interface is not tracked at all.'
       : `Keepalived logs the entry and ignores it. It tracks the interface anyway${hasWeight ? ', but without a weight, so a lost link puts the instance into FAULT' : ''}.`,
-    isMinor: !isOff && !hasWeight,
+    isMinor: !hasDontTrackPrimary && !hasWeight,
     at: entry.directive.span,
-    help: isOff ? 'if it should be tracked, delete dont_track_primary' : 'delete the entry',
+    help: hasDontTrackPrimary ? 'if it should be tracked, delete dont_track_primary' : 'delete the entry',
   });
 }
 
-function checkMasterStateWithAhAuth({ directive, state: settled }: VrrpInstance): Diagnostic | [] {
-  if (settled.value === 'MASTER') return [];
+function warnIfAhAuthOverridesMasterState({
+  directive,
+  state: effectiveState,
+}: VrrpInstance): Diagnostic | [] {
+  if (effectiveState.value === 'MASTER') return [];
   const line = findLinesByKeyword(directive, 'state').find((state) => getKeywordArgument(state) === 'MASTER');
   if (!line) return [];
   return report(mistakeFindings.withoutEffect, {
@@ -188,7 +191,7 @@ export function findAddressMistakes(blocks: readonly BoundDirective[]): Diagnost
       );
       return [
         entries.flatMap(checkNetmaskNotation),
-        entries.flatMap(checkSeveralAddressesOnLine),
+        entries.flatMap(warnIfLineHasSeveralAddresses),
         checkMissingPrefixLength(entries),
       ].flat();
     });
@@ -209,15 +212,16 @@ function checkNetmaskNotation({ directive }: BoundDirective): Diagnostic | [] {
   const index = words.findIndex(
     ({ value }, position) => position > 0 && convertNetmaskToPrefixLength(value) !== undefined,
   );
-  const follows = index > 0 ? words[index] : undefined;
-  const bits = convertNetmaskToPrefixLength(mask) ?? (follows && convertNetmaskToPrefixLength(follows.value));
+  const netmaskWord = index > 0 ? words[index] : undefined;
+  const bits =
+    convertNetmaskToPrefixLength(mask) ?? (netmaskWord && convertNetmaskToPrefixLength(netmaskWord.value));
   if (bits === undefined || !parseIpAddress(address)) return [];
   const last = convertNetmaskToPrefixLength(mask) === undefined ? index : 0;
   // Only the word `netmask` or `mask` may stand between the address and its netmask.
   if (last > 2 || (last === 2 && !/^(?:net)?mask$/i.test(words[1]?.value ?? ''))) return [];
   const found = getPositionAndTextOfWords(directive, 0, last);
   return report(mistakeFindings.prefixNotMeant, {
-    summary: `${convertNetmaskToPrefixLength(mask) === undefined ? follows?.value : mask} is a netmask, which Keepalived does not accept`,
+    summary: `${convertNetmaskToPrefixLength(mask) === undefined ? netmaskWord?.value : mask} is a netmask, which Keepalived does not accept`,
     detail: 'Keepalived logs a message and uses /32.',
     at: found?.at ?? head.span,
     help: `write the number of bits: /${bits}`,
@@ -234,23 +238,25 @@ function checkMissingPrefixLength(entries: readonly BoundDirective[]): Diagnosti
     .filter(([{ value }]) => !/^0\.0\.0\.0(?:\/|$)/.test(value))
     // Keepalived ignores the prefix length of an address that has a peer.
     .filter((words) => words.every(({ value }) => value !== 'peer'));
-  const without = ipv4.flatMap(([head, next]) =>
+  const addressesWithoutPrefix = ipv4.flatMap(([head, next]) =>
     !head.value.includes('/') && convertNetmaskToPrefixLength(next?.value ?? '') === undefined ? [head] : [],
   );
-  const other = ipv4.map(([head]) => head).find(({ value }) => /\/(?:[1-9]|[12]\d|3[01])$/.test(value));
-  const [first, ...more] = without;
-  if (!first || !other) return [];
+  const addressWithPrefix = ipv4
+    .map(([head]) => head)
+    .find(({ value }) => /\/(?:[1-9]|[12]\d|3[01])$/.test(value));
+  const [first, ...more] = addressesWithoutPrefix;
+  if (!first || !addressWithPrefix) return [];
   return report(mistakeFindings.prefixNotMeant, {
-    summary: `no prefix length is given for ${first.value}${more.length > 0 ? ` and ${more.length} more` : ''}, although ${other.value} has one`,
+    summary: `no prefix length is given for ${first.value}${more.length > 0 ? ` and ${more.length} more` : ''}, although ${addressWithPrefix.value} has one`,
     detail: 'Keepalived uses /32 for an address without one, and does not log it.',
     at: first.span,
-    notes: [{ text: 'this one has a prefix length', at: other.span }],
+    notes: [{ text: 'this one has a prefix length', at: addressWithPrefix.span }],
     help: 'if the addresses are in the same network, give all of them the same prefix length',
   });
 }
 
 /** Reports a line that consists of several addresses. Keepalived uses only the first. */
-function checkSeveralAddressesOnLine({ directive }: BoundDirective): Diagnostic | [] {
+function warnIfLineHasSeveralAddresses({ directive }: BoundDirective): Diagnostic | [] {
   const { words } = directive;
   const isAddress = ({ value }: { value: string }) =>
     parseIpAddress(value.split('/', 1)[0] ?? '') !== undefined;
@@ -269,7 +275,7 @@ function checkSeveralAddressesOnLine({ directive }: BoundDirective): Diagnostic 
     help: 'put each address on a line of its own',
     suggestion: found && {
       at: found.at,
-      text: words.map(({ value }) => value).join(`\n${createSpacesUpToColumn(found.at)}`),
+      text: words.map(({ value }) => value).join(`\n${createIndentForPosition(found.at)}`),
     },
   });
 }
@@ -343,7 +349,8 @@ function reportTwoNodeConfigsInOneFile(
   // The user seems to have pasted the configurations of two nodes into one file. Guess where the second one begins: at
   // a global_defs block between the two instances, or else at the repeated vrrp_instance.
   const between = blocks.slice(blocks.indexOf(first) + 1, blocks.indexOf(second));
-  const part = between.find(({ directive }) => directive.words[0].value === 'global_defs') ?? second;
+  const secondConfigStart =
+    between.find(({ directive }) => directive.words[0].value === 'global_defs') ?? second;
   const describeStateAndPriority = (block: BoundDirective) =>
     [
       findLastValueOfKeyword(block, 'state'),
@@ -351,7 +358,7 @@ function reportTwoNodeConfigsInOneFile(
     ]
       .filter((text) => text !== undefined)
       .join(', ');
-  const at = part.directive.span;
+  const at = secondConfigStart.directive.span;
   return report(mistakeFindings.secondNode, {
     summary: `${second.directive.words[0].value} ${getKeywordArgument(second)} is defined twice, as if for two nodes`,
     detail: 'Keepalived uses the first block with this name and ignores the second.',
@@ -361,7 +368,7 @@ function reportTwoNodeConfigsInOneFile(
         text: `the first one: ${describeStateAndPriority(first)}; this one: ${describeStateAndPriority(second)}`,
         at: first.directive.span,
       },
-      ...(part === second ? [] : [{ text: 'the second node’s part seems to begin here', at }]),
+      ...(secondConfigStart === second ? [] : [{ text: 'the second node’s part seems to begin here', at }]),
     ],
     help: `make two files, one for each node: split this one before line ${at.line}, and give both: kp2pcm lb1=lb1.conf lb2=lb2.conf`,
   });

@@ -6,13 +6,13 @@ import type { NodeConfiguration, ScriptUser, VrrpScript } from '../node-configur
 import { listVirtualServerScripts } from '../tracking/keepalived-calls.ts';
 import {
   findShellSyntax,
-  isProgramNameShellSyntax,
   parseInputRedirection,
   parseScriptLine,
+  startsWithUnsupportedShellSyntax,
 } from '../tracking/vrrp-script.ts';
 import {
   type BoundDirective,
-  createSpacesUpToColumn,
+  createIndentForPosition,
   findLinesByKeyword,
   getArgumentPosition,
   getKeywordArgument,
@@ -38,14 +38,15 @@ export function findScriptMistakes(directives: readonly BoundDirective[], releas
 function checkCommandForShellSyntax({ directive }: BoundDirective, release: Release): Diagnostic | [] {
   const { argv, rest } = parseScriptLine(directive.text, release);
   const [command = ''] = argv;
-  const part =
-    findShellSyntax([...argv, ...rest]) ?? (isProgramNameShellSyntax(command, release) ? command : undefined);
+  const shellSyntax =
+    findShellSyntax([...argv, ...rest]) ??
+    (startsWithUnsupportedShellSyntax(command, release) ? command : undefined);
   const isDevice = /^\/dev\/(?:tcp|udp)\//.test(parseInputRedirection(command) ?? '');
   const word = directive.words[1];
-  if ((part === undefined && !isDevice) || !word) return [];
+  if ((shellSyntax === undefined && !isDevice) || !word) return [];
   // Report nothing if the shell syntax comes after the closing quote of the command. That mistake already gets a
   // warning about unquoted arguments. An escaped quote (\") is not the closing quote.
-  if (part !== undefined && !word.value.includes(part) && !word.value.endsWith('\\')) return [];
+  if (shellSyntax !== undefined && !word.value.includes(shellSyntax) && !word.value.endsWith('\\')) return [];
   const isPlain = word.quoted && getWordSourceText(word) !== undefined && !/['\\]/.test(word.value);
   const line = isDevice ? `: ${word.value}` : word.value;
   const shell = isDevice ? '/bin/bash' : '/bin/sh';
@@ -53,12 +54,12 @@ function checkCommandForShellSyntax({ directive }: BoundDirective, release: Rele
   return report(mistakeFindings.shellSyntax, {
     summary: isDevice
       ? `${word.value} works only in bash`
-      : `'${part}' needs a shell, but Keepalived runs this command without one`,
+      : `'${shellSyntax}' needs a shell, but Keepalived runs this command without one`,
     detail: isDevice
       ? 'Keepalived opens it with /bin/sh. If that is dash, as on Debian, there is no such file, and the check always fails.'
-      : isProgramNameShellSyntax(command, release)
+      : startsWithUnsupportedShellSyntax(command, release)
         ? `Keepalived finds no program called ${command}, and disables the script. A disabled check has no effect, and a disabled notify script never runs.`
-        : `Keepalived runs ${command} and gives it '${part}' as an argument.`,
+        : `Keepalived runs ${command} and gives it '${shellSyntax}' as an argument.`,
     after: /^(?:script|misc_path)$/.test(directive.words[0].value) ? sameAfterMigration : undefined,
     at: word.span,
     help: 'put the line into a script file, or let a shell run it',
@@ -82,7 +83,7 @@ function checkScriptSecurity(
     return (
       command !== '' &&
       parseInputRedirection(command) === undefined &&
-      !isProgramNameShellSyntax(command, release)
+      !startsWithUnsupportedShellSyntax(command, release)
     );
   });
   const isSecure = findLinesByKeyword({ children: directives }, 'global_defs').some(({ children }) =>
@@ -107,21 +108,21 @@ interface ScriptWithUser {
  * Warns once if scripts must run as the user keepalived_script, because no package creates that account. Scripts run as
  * that user if enable_script_security is set without script_user.
  */
-export function warnAboutKeepalivedScriptAccount(
+export function warnIfScriptsNeedDefaultAccount(
   configuration: NodeConfiguration,
-  idle: ReadonlySet<BoundDirective>,
+  untrackedScripts: ReadonlySet<BoundDirective>,
 ): Diagnostic | [] {
   const { scriptUser } = configuration.globals;
   if (scriptUser?.from?.directive.words[0].value !== 'enable_script_security') return [];
   const { user: account } = scriptUser.value;
   const filterByAccount = (scripts: readonly ScriptWithUser[]) =>
-    scripts.filter(({ user, from }) => user?.user === account && !idle.has(from));
-  const moving = filterByAccount(listVrrpAndGlobalDefsScripts(configuration));
-  const scripts = [...moving, ...filterByAccount(listLvsScripts(configuration))];
+    scripts.filter(({ user, from }) => user?.user === account && !untrackedScripts.has(from));
+  const nonLvsScripts = filterByAccount(listNonLvsScripts(configuration));
+  const scripts = [...nonLvsScripts, ...filterByAccount(listLvsScripts(configuration))];
   const [first] = scripts;
   if (!first) return [];
   const after =
-    moving.length > 0
+    nonLvsScripts.length > 0
       ? 'After the migration, every script that the cluster still runs uses this account too. If there is such a script, migrate.sh changes nothing until the account exists on every node.'
       : 'After the migration, the same applies to the scripts of the load balancer.';
   return report(keepalivedFindings.notRunToday, {
@@ -133,18 +134,13 @@ export function warnAboutKeepalivedScriptAccount(
   });
 }
 
-function listVrrpAndGlobalDefsScripts({
-  scripts,
-  globals,
-  instances,
-  syncGroups,
-}: NodeConfiguration): ScriptWithUser[] {
+function listNonLvsScripts({ scripts, globals, instances, syncGroups }: NodeConfiguration): ScriptWithUser[] {
   const { startupScript, shutdownScript, notifyFifo, vrrpNotifyFifo } = globals;
-  const ofAll = [startupScript, shutdownScript, notifyFifo.script, vrrpNotifyFifo.script];
+  const globalScripts = [startupScript, shutdownScript, notifyFifo.script, vrrpNotifyFifo.script];
   return [
     ...scripts.map(({ user, directive }) => ({ user, from: directive })),
     ...[...instances, ...syncGroups].flatMap(({ notifyScripts }) => notifyScripts),
-    ...ofAll.flatMap((script) => script ?? []),
+    ...globalScripts.flatMap((script) => script ?? []),
   ];
 }
 
@@ -159,7 +155,7 @@ function listLvsScripts({ virtualServers }: NodeConfiguration): ScriptWithUser[]
 }
 
 /** Maps each track_* keyword to the top-level blocks that its lines refer to, such as track_script to vrrp_script. */
-const definers: Readonly<Record<string, readonly [string, ...string[]]>> = {
+const definitionKeywordsByTrackKeyword: Readonly<Record<string, readonly [string, ...string[]]>> = {
   track_script: ['vrrp_script'],
   track_file: ['vrrp_track_file', 'track_file'],
   track_process: ['vrrp_track_process'],
@@ -174,32 +170,35 @@ const maxNamesWithSuggestions = 200;
 
 /** Reports names in track_* blocks that are defined only later in the file, or are probably misspelt. */
 export function findTrackingMistakes(blocks: readonly BoundDirective[]): Diagnostic[] {
-  const spoilt = blocks.filter(({ verdict }) => verdict?.kind === 'unknown');
-  const known = new Map(
-    Object.entries(definers).map(([list, keywords]) => [list, indexTrackableBlocksByName(keywords, blocks)]),
+  const unknownBlocks = blocks.filter(({ verdict }) => verdict?.kind === 'unknown');
+  const indexByTrackKeyword = new Map(
+    Object.entries(definitionKeywordsByTrackKeyword).map(([list, keywords]) => [
+      list,
+      indexTrackableBlocksByName(keywords, blocks),
+    ]),
   );
-  const above = new Set<BoundDirective | undefined>();
+  const earlierBlocks = new Set<BoundDirective | undefined>();
   let undefinedNames = 0;
   return blocks.flatMap((block) => {
-    above.add(block);
+    earlierBlocks.add(block);
     if (block.verdict || !/^vrrp_(?:instance|sync_group)$/.test(block.keywords[0] ?? '')) return [];
     return block.children.flatMap((list) => {
-      const defined = known.get(list.directive.words[0].value);
-      if (!defined || list.verdict) return [];
+      const definitionIndex = indexByTrackKeyword.get(list.directive.words[0].value);
+      if (!definitionIndex || list.verdict) return [];
       return list.children.flatMap((entry) => {
         const name = entry.directive.words[0].value;
-        const definition = defined.definitions.get(name);
+        const definition = definitionIndex.definitions.get(name);
         // A tracked name that contains a comma or semicolon is skipped here, because `findInvalidCharacters` reports
         // it.
-        if (/[,;]/.test(name) || above.has(definition)) return [];
-        const suggests = definition !== undefined || ++undefinedNames <= maxNamesWithSuggestions;
-        return suggests ? reportUndefinedNameInTrackBlock(entry, defined, spoilt) : [];
+        if (/[,;]/.test(name) || earlierBlocks.has(definition)) return [];
+        const shouldExplain = definition !== undefined || ++undefinedNames <= maxNamesWithSuggestions;
+        return shouldExplain ? reportUndefinedNameInTrackBlock(entry, definitionIndex, unknownBlocks) : [];
       });
     });
   });
 }
 
-interface Defined {
+interface DefinitionIndex {
   readonly keyword: string;
   /** Maps each name to the first top-level block, such as a vrrp_script, that defines it. */
   readonly definitions: ReadonlyMap<string, BoundDirective>;
@@ -208,7 +207,7 @@ interface Defined {
 function indexTrackableBlocksByName(
   keywords: readonly [string, ...string[]],
   blocks: readonly BoundDirective[],
-): Defined {
+): DefinitionIndex {
   const lastFirst = findLinesByKeyword({ children: blocks }, ...keywords).reverse();
   return {
     keyword: keywords[0],
@@ -223,47 +222,57 @@ function indexTrackableBlocksByName(
  */
 function reportUndefinedNameInTrackBlock(
   entry: BoundDirective,
-  { keyword, definitions }: Defined,
-  spoilt: readonly BoundDirective[],
+  { keyword, definitions }: DefinitionIndex,
+  unknownBlocks: readonly BoundDirective[],
 ): Diagnostic | [] {
   const [word] = entry.directive.words;
   const name = word.value;
-  const later = definitions.get(name);
-  if (later) {
-    const { value: definer } = later.directive.words[0];
+  const laterDefinition = definitions.get(name);
+  if (laterDefinition) {
+    const { value: definitionKeyword } = laterDefinition.directive.words[0];
     return report(mistakeFindings.trackedTooEarly, {
       summary: `${name} is tracked before it is defined`,
       detail:
         'Keepalived finds only definitions above the entry. It ignores the entry, so the instance runs without this check.',
       at: word.span,
-      notes: [{ text: `${definer} ${name} is defined here, further down`, at: later.directive.span }],
-      help: `move ${definer} ${name} above the instance`,
+      notes: [
+        {
+          text: `${definitionKeyword} ${name} is defined here, further down`,
+          at: laterDefinition.directive.span,
+        },
+      ],
+      help: `move ${definitionKeyword} ${name} above the instance`,
     });
   }
-  const meantBlock = spoilt.find(
+  const misspeltBlock = unknownBlocks.find(
     (block) =>
       getKeywordArgument(block) === name && findSimilarName(block.keywords[0] ?? '', [keyword]) !== undefined,
   );
-  if (meantBlock) {
+  if (misspeltBlock) {
     return report(mistakeFindings.trackedNameMisspelt, {
       summary: `${name} is not defined: the keyword of its block is misspelt`,
       detail: 'Keepalived ignores the entry: the instance runs without this check.',
       at: word.span,
-      notes: [{ text: `this was meant to be ${keyword}`, at: meantBlock.directive.words[0].span }],
+      notes: [{ text: `this was meant to be ${keyword}`, at: misspeltBlock.directive.words[0].span }],
       help: 'correct the keyword there',
     });
   }
-  const near = findSimilarName(name, [...definitions.keys()]);
-  const meant = near === undefined ? undefined : definitions.get(near);
-  if (near === undefined || !meant) return [];
-  const { value: definer } = meant.directive.words[0];
+  const similarName = findSimilarName(name, [...definitions.keys()]);
+  const similarDefinition = similarName === undefined ? undefined : definitions.get(similarName);
+  if (similarName === undefined || !similarDefinition) return [];
+  const { value: definitionKeyword } = similarDefinition.directive.words[0];
   return report(mistakeFindings.trackedNameMisspelt, {
-    summary: `${name} is not defined; did you mean '${near}'?`,
+    summary: `${name} is not defined; did you mean '${similarName}'?`,
     detail: 'Keepalived ignores the entry: the instance runs without this check.',
     at: word.span,
-    notes: [{ text: `${definer} ${near} is defined here`, at: getArgumentPosition(meant) }],
-    help: `correct the name, or define ${definer} ${name} above the instance`,
-    suggestion: { at: word.span, text: getWordSourceText(word) && near },
+    notes: [
+      {
+        text: `${definitionKeyword} ${similarName} is defined here`,
+        at: getArgumentPosition(similarDefinition),
+      },
+    ],
+    help: `correct the name, or define ${definitionKeyword} ${name} above the instance`,
+    suggestion: { at: word.span, text: getWordSourceText(word) && similarName },
   });
 }
 
@@ -282,10 +291,10 @@ export function findUntrackedScripts(configuration: NodeConfiguration): VrrpScri
     lists.flatMap(({ directive }) => directive.words.map(({ value }) => value.replace(/[,;]$/, ''))),
   );
   const names = scripts.map(({ name }) => name);
-  const meant = new Set(
+  const trackedNames = new Set(
     [...entries].flatMap((entry) => (names.includes(entry) ? entry : (findSimilarName(entry, names) ?? []))),
   );
-  return scripts.filter(({ name }) => !meant.has(name));
+  return scripts.filter(({ name }) => !trackedNames.has(name));
 }
 
 /**
@@ -310,11 +319,12 @@ function reportUntrackedScript(
   { instances, directives }: NodeConfiguration,
 ): Diagnostic {
   const [instance, ...others] = instances;
-  const owner = instance?.directive;
-  const [close, child] = [owner?.directive.block?.close, owner?.children[0]?.directive.span];
-  const isDefinedBefore = owner !== undefined && directives.indexOf(directive) < directives.indexOf(owner);
+  const instanceBlock = instance?.directive;
+  const [close, child] = [instanceBlock?.directive.block?.close, instanceBlock?.children[0]?.directive.span];
+  const isDefinedBefore =
+    instanceBlock !== undefined && directives.indexOf(directive) < directives.indexOf(instanceBlock);
   const isCertain = others.length === 0 && isDefinedBefore && close && child && child.line < close.line;
-  const indent = child ? createSpacesUpToColumn(child) : '';
+  const indent = child ? createIndentForPosition(child) : '';
   const lines = [`${indent}track_script {`, `${indent}${indent}${name}`, `${indent}}`, ''].join('\n');
   return report(mistakeFindings.neverTracked, {
     summary: `vrrp_script ${name} never runs: no instance tracks it`,
@@ -324,7 +334,7 @@ function reportUntrackedScript(
     suggestion: isCertain
       ? {
           at: { ...close, endLine: close.line, endColumn: close.column },
-          text: `${lines.slice(close.column - 1)}${createSpacesUpToColumn(close)}`,
+          text: `${lines.slice(close.column - 1)}${createIndentForPosition(close)}`,
         }
       : undefined,
   });

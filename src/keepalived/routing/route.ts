@@ -1,4 +1,4 @@
-import { entryShapes, findListEntryOption, routeTypes } from '../../../grammar/directives/entries.ts';
+import { entryShapes, findOptionBySpelling, routeTypes } from '../../../grammar/directives/entries.ts';
 import { getOwnProperty } from '../../../grammar/source/grouped.ts';
 import { isReleaseAtLeast } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
@@ -42,11 +42,11 @@ export function findRouteOrRuleOptionParser<Reader>(
   kind: 'route' | 'rule',
   word: string,
 ): Reader | undefined {
-  return getOwnProperty(options, findListEntryOption(entryShapes[kind], word)?.words[0] ?? word);
+  return getOwnProperty(options, findOptionBySpelling(entryShapes[kind], word)?.words[0] ?? word);
 }
 
 /** The routing protocol number with which Keepalived marks its own routes and rules. */
-export const ownProtocol = 18;
+export const keepalivedRouteProtocol = 18;
 
 export interface EntryContext {
   readonly log: ReadingLog;
@@ -65,11 +65,11 @@ export interface EntryContext {
 export function readAddressFamilyOption(words: EntryWords, family: Family): undefined {
   const { last } = words;
   words.setOrCheckAddressFamily(family);
-  const lost = words.peekWord();
+  const skippedWord = words.peekWord();
   words.skipWord();
-  if (lost === undefined) return;
+  if (skippedWord === undefined) return;
   words.log.reportFinding(keepalivedFindings.lostWord, {
-    summary: `'${lost}' after ${last.value} is lost`,
+    summary: `'${skippedWord}' after ${last.value} is lost`,
     detail: 'Keepalived skips the word after an address family, and continues with the next one.',
     at: last.span,
     help: `remove ${last.value}: Keepalived derives the family from the addresses`,
@@ -91,19 +91,19 @@ export function readRealmsOption(words: EntryWords): readonly NamedNumber[] | un
 export function readNetworkPrefixOfRouteOrRule(
   words: EntryWords,
   option: string,
-  shown = '',
+  messagePrefix = '',
 ): Network | 'default' | undefined {
   const network = words.readNetwork(option);
   if (network !== 'default') words.setOrCheckAddressFamily(network?.family);
   else if (words.family !== undefined)
     words.markListEntryInvalid(
-      `${shown}${words.last.value} is after an address or a family: it must come first`,
+      `${messagePrefix}${words.last.value} is after an address or a family: it must come first`,
     );
   return network;
 }
 
-function readIpAddressOfRouteOption(words: EntryWords, what: string): IpAddress | undefined {
-  const address = words.readAddress(what);
+function readIpAddressOfRouteOption(words: EntryWords, option: string): IpAddress | undefined {
+  const address = words.readAddress(option);
   words.setOrCheckAddressFamily(address?.family);
   return address;
 }
@@ -136,12 +136,15 @@ export function resolveProtocolAndTrackGroup(
   { tracked, protocol, trackGroup }: Pick<Route, 'tracked' | 'protocol' | 'trackGroup'>,
   device: string | undefined,
 ) {
-  if (tracked && protocol !== undefined && protocol !== ownProtocol)
-    words.ignoreOption(`protocol ${protocol}`, `a tracked ${kind} has ${ownProtocol}, keepalived's own`);
+  if (tracked && protocol !== undefined && protocol !== keepalivedRouteProtocol)
+    words.warnThatOptionIsIgnored(
+      `protocol ${protocol}`,
+      `a tracked ${kind} has ${keepalivedRouteProtocol}, keepalived's own`,
+    );
   if (trackGroup !== undefined && device === undefined)
-    words.ignoreOption(`track_group ${trackGroup}`, `a ${kind} needs dev for it`);
+    words.warnThatOptionIsIgnored(`track_group ${trackGroup}`, `a ${kind} needs dev for it`);
   return {
-    ...(tracked && { protocol: ownProtocol }),
+    ...(tracked && { protocol: keepalivedRouteProtocol }),
     trackGroup: device === undefined ? undefined : trackGroup,
   };
 }
@@ -159,16 +162,16 @@ function readNexthops(words: EntryWords): Nexthop[] {
       const option = getOwnProperty(nexthopOptions, words.peekWord() ?? '');
       if (!option) break;
       words.skipWord();
-      const read = option(words, nexthop);
-      if (typeof read === 'string') problem = read;
-      else Object.assign(nexthop, read);
+      const parseResult = option(words, nexthop);
+      if (typeof parseResult === 'string') problem = parseResult;
+      else Object.assign(nexthop, parseResult);
     }
     if (problem === undefined) nexthops.push(nexthop);
-  } while (problem === undefined && words.consumeWordIf('nexthop'));
+  } while (problem === undefined && words.consumeWordIfEquals('nexthop'));
   if (problem === undefined && !words.isDone) problem = `'${words.peekWord()}' is not an option of a nexthop`;
   if (problem !== undefined && !words.hasFailed) {
     const kept = nexthops.length === 0 ? 'no nexthop' : `the first ${nexthops.length}`;
-    words.ignoreOption('the rest of the line', `${problem}; the route has ${kept}`);
+    words.warnThatOptionIsIgnored('the rest of the line', `${problem}; the route has ${kept}`);
   }
   return nexthops;
 }
@@ -179,19 +182,19 @@ function readNexthops(words: EntryWords): Nexthop[] {
  */
 type NexthopOptionReader = (words: EntryWords, nexthop: Nexthop) => Partial<Nexthop> | string;
 
-const mixed = 'it mixes IPv4 and IPv6';
+const mixedFamiliesProblem = 'it mixes IPv4 and IPv6';
 
 /** Maps the keyword of each nexthop option, such as `via` or `weight`, to the function that parses its value. */
 const nexthopOptions: Readonly<Record<string, NexthopOptionReader>> = {
   via(words) {
-    const isIpv4 = words.consumeWordIf('inet');
-    const named = isIpv4 ? 'ipv4' : words.consumeWordIf('inet6') ? 'ipv6' : words.family;
-    if (words.family !== undefined && words.family !== named) return mixed;
-    words.family = named;
+    const isIpv4 = words.consumeWordIfEquals('inet');
+    const requestedFamily = isIpv4 ? 'ipv4' : words.consumeWordIfEquals('inet6') ? 'ipv6' : words.family;
+    if (words.family !== undefined && words.family !== requestedFamily) return mixedFamiliesProblem;
+    words.family = requestedFamily;
     const text = words.readWord();
     const gateway = parseIpAddress(text);
     if (!gateway) return `${text} is not an address`;
-    if (named !== undefined && named !== gateway.family) return mixed;
+    if (requestedFamily !== undefined && requestedFamily !== gateway.family) return mixedFamiliesProblem;
     words.family = gateway.family;
     return { gateway };
   },
@@ -223,8 +226,8 @@ function readEncapsulation(words: EntryWords): Encapsulation | undefined {
   if (type === 'mpls') return { type, labels: readMplsLabels(words) };
   if (type === 'ila') return { type, locator: readIlaLocator(words) };
   // If the encapsulation type is missing or unknown, Keepalived ignores the option and keeps the route.
-  if (type === undefined) words.ignoreOption('encap', 'no type follows');
-  else words.ignoreOption(`encap ${type}`, 'not a type that Keepalived knows');
+  if (type === undefined) words.warnThatOptionIsIgnored('encap', 'no type follows');
+  else words.warnThatOptionIsIgnored(`encap ${type}`, 'not a type that Keepalived knows');
   // If the type after `encap` is unknown, Keepalived skips both the type and the word after it (measured with 2.2.7).
   words.skipWord();
   return undefined;
@@ -250,7 +253,7 @@ function readTunnelAttributes(type: Tunnel['type'], words: EntryWords): Tunnel {
   }
   if (!tunnel.destination && tunnel.id === undefined) problem ??= 'neither dst nor id is given';
   if (problem === undefined) return tunnel;
-  words.ignoreOption(`the addresses of encap ${type}`, problem);
+  words.warnThatOptionIsIgnored(`the addresses of encap ${type}`, problem);
   return { ...tunnel, destination: undefined, source: undefined };
 }
 
@@ -303,7 +306,7 @@ function readMplsLabels(words: EntryWords): number[] {
     return number !== undefined && number <= 0xfffff ? number : [];
   });
   if (text !== undefined && labels.length <= 2 && labels.length === text.split('/').length) return labels;
-  words.ignoreOption('the labels of encap mpls', `${text ?? 'nothing'} is not a list of labels`);
+  words.warnThatOptionIsIgnored('the labels of encap mpls', `${text ?? 'nothing'} is not a list of labels`);
   return [];
 }
 
@@ -315,11 +318,11 @@ function readIlaLocator(words: EntryWords): string | undefined {
   const text = words.peekWord();
   words.skipWord();
   if (text !== undefined && /^\s*(?:[0-9a-fA-F]{1,4}:){3}[0-9a-fA-F]{1,4}$/.test(text)) return text;
-  return words.ignoreOption('the locator of encap ila', `${text ?? 'nothing'} is not valid`);
+  return words.warnThatOptionIsIgnored('the locator of encap ila', `${text ?? 'nothing'} is not valid`);
 }
 
 /** Maps each route metric that is a plain number to its field in `RouteMetrics` and its maximum value. */
-const numbers: Readonly<Record<string, readonly [keyof RouteMetrics, number]>> = {
+const numericMetrics: Readonly<Record<string, readonly [keyof RouteMetrics, number]>> = {
   hoplimit: ['hoplimit', 255],
   window: ['window', 4_294_967_295],
   initcwnd: ['initcwnd', 4_294_967_295],
@@ -332,25 +335,33 @@ const numbers: Readonly<Record<string, readonly [keyof RouteMetrics, number]>> =
  * The route metrics whose value is a time. Each has its field name in `RouteMetrics` and its scale. For example, the
  * scale of rtt is 8, because the kernel counts rtt in eighths of a millisecond.
  */
-const times: Readonly<Record<string, readonly [keyof RouteMetrics, number]>> = {
+const timeMetrics: Readonly<Record<string, readonly [keyof RouteMetrics, number]>> = {
   rtt: ['rtt', 8],
   rttvar: ['rttvar', 4],
   rto_min: ['rtoMin', 1],
 };
 
-const lockable = ['mtu', 'advmss', 'reordering', 'cwnd', 'ssthresh', 'congctl', ...Object.keys(times)];
+const lockableMetrics = [
+  'mtu',
+  'advmss',
+  'reordering',
+  'cwnd',
+  'ssthresh',
+  'congctl',
+  ...Object.keys(timeMetrics),
+];
 
 /** Reads the value of a route metric into `metrics`. Returns false if `name` is not a metric. */
 function readRouteMetric(words: EntryWords, name: string, metrics: RouteMetrics): boolean {
-  const [number, time] = [getOwnProperty(numbers, name), getOwnProperty(times, name)];
+  const [number, time] = [getOwnProperty(numericMetrics, name), getOwnProperty(timeMetrics, name)];
   const setMetric = (field: string, value: unknown) => Object.assign(metrics, { [field]: value });
   if (number) setMetric(number[0], words.readInteger(name, number[1]));
   else if (name === 'features') {
     const text = words.readWord();
     if (text === 'ecn') setMetric('ecn', true);
-    else words.ignoreOption(`features ${text}`, 'only ecn is supported');
-  } else if (lockable.includes(name)) {
-    const locked = words.consumeWordIf('lock');
+    else words.warnThatOptionIsIgnored(`features ${text}`, 'only ecn is supported');
+  } else if (lockableMetrics.includes(name)) {
+    const locked = words.consumeWordIfEquals('lock');
     if (time) {
       const text = words.readWord();
       const value = parseRouteTimeMetricAsMs(text, time[1]);
@@ -362,8 +373,8 @@ function readRouteMetric(words: EntryWords, name: string, metrics: RouteMetrics)
   return true;
 }
 
-const lowMs = 200;
-const highMs = 120_000;
+const minTimeMetricMs = 200;
+const maxTimeMetricMs = 120_000;
 
 /**
  * Converts the value of the route option rtt, rttvar or rto_min to milliseconds. The value may be `300ms`, `1.5s`, or a
@@ -379,22 +390,29 @@ export function parseRouteTimeMetricAsMs(text: string, unitsPerMs: number): numb
   const digits = isRaw ? text : text.slice(0, isMs ? unit - 1 : unit);
   if ((digits === '' && !isRaw) || /[eE]/.test(digits)) return undefined;
   const isSeconds = !isRaw && !isMs;
-  const high = highMs * unitsPerMs;
+  const high = maxTimeMetricMs * unitsPerMs;
   const value = readStrictDecimal(digits, isSeconds ? 3 : 0, 0, isSeconds ? high / 1000 : high);
   if (value === undefined) return undefined;
-  return Math.min(highMs, Math.max(lowMs, isRaw ? value / unitsPerMs : isSeconds ? value * 1000 : value));
+  return Math.min(
+    maxTimeMetricMs,
+    Math.max(minTimeMetricMs, isRaw ? value / unitsPerMs : isSeconds ? value * 1000 : value),
+  );
 }
 
 /** A route whose options are still being read. */
-interface Draft extends Omit<Route, 'family' | 'destination' | 'from'> {
+interface PartialRoute extends Omit<Route, 'family' | 'destination' | 'from'> {
   readonly destination?: Network | 'default' | undefined;
   readonly hasType?: boolean;
 }
 
 /** Reads the argument of a route option, and returns the fields of the route that the option sets. */
-type RouteOptionReader = (words: EntryWords, route: Draft, name: string) => Partial<Draft> | undefined;
+type RouteOptionReader = (
+  words: EntryWords,
+  route: PartialRoute,
+  name: string,
+) => Partial<PartialRoute> | undefined;
 
-const preferences: Readonly<Record<string, number>> = { low: 3, medium: 0, high: 1 };
+const routerPreferenceByName: Readonly<Record<string, number>> = { low: 3, medium: 0, high: 1 };
 
 /**
  * Maps the keyword of each route option, such as `via`, to the function that parses its value. Metrics, track_group,
@@ -405,8 +423,8 @@ const routeOptions: Readonly<Record<string, RouteOptionReader>> = {
   inet6: (words) => readAddressFamilyOption(words, 'ipv6'),
   src: (words) => ({ preferredSource: readIpAddressOfRouteOption(words, 'src') }),
   via(words) {
-    if (words.consumeWordIf('inet')) words.setOrCheckAddressFamily('ipv4');
-    else if (words.consumeWordIf('inet6')) words.setOrCheckAddressFamily('ipv6');
+    if (words.consumeWordIfEquals('inet')) words.setOrCheckAddressFamily('ipv4');
+    else if (words.consumeWordIfEquals('inet6')) words.setOrCheckAddressFamily('ipv6');
     return { gateway: readIpAddressOfRouteOption(words, 'via') };
   },
   from(words) {
@@ -417,8 +435,8 @@ const routeOptions: Readonly<Record<string, RouteOptionReader>> = {
     return { sourceSelector: network };
   },
   as(words) {
-    words.consumeWordIf('to') ? words.skipWord() : words.readWord();
-    return words.ignoreOption('as', 'address translation is not supported');
+    words.consumeWordIfEquals('to') ? words.skipWord() : words.readWord();
+    return words.warnThatOptionIsIgnored('as', 'address translation is not supported');
   },
   table: (words) => ({ table: readIproute2NameOrNumber(words, routingNames.table) }),
   protocol: (words) => ({ protocol: readIproute2NameOrNumber(words, routingNames.protocol) }),
@@ -436,14 +454,17 @@ const routeOptions: Readonly<Record<string, RouteOptionReader>> = {
   pref(words) {
     words.setOrCheckAddressFamily('ipv6');
     const text = words.readWord();
-    const preference = getOwnProperty(preferences, text) ?? readStrictInteger(text, 0, 255);
+    const preference = getOwnProperty(routerPreferenceByName, text) ?? readStrictInteger(text, 0, 255);
     if (preference !== undefined) return { preference };
     return words.markListEntryInvalid(`pref ${text} is neither low, medium, high nor a number`);
   },
   'ttl-propagate'(words) {
     const text = words.readWord();
     if (text !== 'enabled' && text !== 'disabled')
-      words.ignoreOption(`ttl-propagate ${text}`, 'neither enabled nor disabled, and treated as disabled');
+      words.warnThatOptionIsIgnored(
+        `ttl-propagate ${text}`,
+        'neither enabled nor disabled, and treated as disabled',
+      );
     return { ttlPropagate: text === 'enabled' };
   },
   encap: (words, { encapsulation }) => ({ encapsulation: readEncapsulation(words) ?? encapsulation }),
@@ -461,7 +482,7 @@ const routeOptions: Readonly<Record<string, RouteOptionReader>> = {
       };
     }
     words.skipWord();
-    return words.ignoreOption('the second or', 'the first one is used');
+    return words.warnThatOptionIsIgnored('the second or', 'the first one is used');
   },
 };
 
@@ -472,8 +493,8 @@ const routeOptions: Readonly<Record<string, RouteOptionReader>> = {
 export function readRoute(entry: BoundDirective, { log, trackGroups }: EntryContext): Route | undefined {
   const words = new EntryWords(entry, log);
   const tracked = isReleaseAtLeast(log.release, '2.0.1');
-  const nothing = { onLink: false, metrics: {}, nexthops: [] };
-  const route: Draft = { type: 'unicast', placement: 'prepend', table: 254, tracked, ...nothing };
+  const emptyOptions = { onLink: false, metrics: {}, nexthops: [] };
+  const route: PartialRoute = { type: 'unicast', placement: 'prepend', table: 254, tracked, ...emptyOptions };
   while (!words.isDone) {
     const word = words.readWord();
     const option = findRouteOrRuleOptionParser(routeOptions, 'route', word);
@@ -506,7 +527,7 @@ export function parseRouteType(word: string): string | undefined {
  * Reads the destination network of a route. The word `to` or a route type such as `blackhole` may come before the
  * network, but not both (measured with 2.2.7).
  */
-function readRouteDestination(words: EntryWords, word: string): Partial<Draft> {
+function readRouteDestination(words: EntryWords, word: string): Partial<PartialRoute> {
   const type = word === 'to' ? undefined : parseRouteType(word);
   if (type === undefined && word !== 'to') words.unreadWord();
   const destination = readNetworkPrefixOfRouteOrRule(words, 'destination');
@@ -517,7 +538,7 @@ function readRouteDestination(words: EntryWords, word: string): Partial<Draft> {
 
 function buildRouteFromParsedOptions(
   words: EntryWords,
-  { destination = 'default', hasType, ...route }: Draft,
+  { destination = 'default', hasType, ...route }: PartialRoute,
 ): Route {
   const { entry, family, log } = words;
   // Keepalived 2.3.2 changed two things (its commits a205e87e and 9309a4be). A route without `dev` is now tracked too.
@@ -525,9 +546,11 @@ function buildRouteFromParsedOptions(
   const isNewer = isReleaseAtLeast(log.release, '2.3.2');
   const tracked = route.tracked && (isNewer || route.device !== undefined);
   if (route.tracked && !tracked) {
-    const shown = entry.directive.words.find(({ value }) => /[.:]|^default|^any$|^all$/.test(value));
+    const destinationWord = entry.directive.words.find(({ value }) =>
+      /[.:]|^default|^any$|^all$/.test(value),
+    );
     log.reportProblemOnLine(entry, keepalivedFindings.routeNotTracked, {
-      summary: `the route to ${shown?.value ?? ''} is not tracked: it has no dev`,
+      summary: `the route to ${destinationWord?.value ?? ''} is not tracked: it has no dev`,
       detail: 'Keepalived does not notice when the route is deleted or when its interface goes down.',
       help: 'add dev INTERFACE, or no_track if this is intended',
     });

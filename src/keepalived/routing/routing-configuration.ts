@@ -32,15 +32,15 @@ export interface RouteMetric<T> {
   readonly locked: boolean;
 }
 
-type Times = 'rtt' | 'rttvar' | 'rtoMin';
-type Lockable = 'mtu' | 'advmss' | 'reordering' | 'cwnd' | 'ssthresh' | Times;
-type Plain = 'hoplimit' | 'window' | 'initcwnd' | 'initrwnd' | 'quickack' | 'fastopenNoCookie';
+type TimeMetricName = 'rtt' | 'rttvar' | 'rtoMin';
+type LockableMetricName = 'mtu' | 'advmss' | 'reordering' | 'cwnd' | 'ssthresh' | TimeMetricName;
+type NumericMetricName = 'hoplimit' | 'window' | 'initcwnd' | 'initrwnd' | 'quickack' | 'fastopenNoCookie';
 
 /** The metrics of a route, such as its MTU and TCP settings. Times are in milliseconds, from 200 to 120000. */
 export type RouteMetrics = Readonly<
   Partial<
-    Record<Lockable, RouteMetric<number>> &
-      Record<Plain, number> & { congctl: RouteMetric<string>; ecn: boolean }
+    Record<LockableMetricName, RouteMetric<number>> &
+      Record<NumericMetricName, number> & { congctl: RouteMetric<string>; ecn: boolean }
   >
 >;
 
@@ -130,13 +130,13 @@ export type RulePreferences = Record<Family, number>;
 export type NamedNumber = number | string;
 
 interface NameSpace {
-  readonly what: string;
+  readonly label: string;
   readonly file: string;
   readonly high: number;
   /**
    * The built-in names, such as the table `main`, which Keepalived accepts even if /etc/iproute2 does not define them.
    */
-  readonly known: Readonly<Record<string, number>>;
+  readonly builtInNames: Readonly<Record<string, number>>;
 }
 
 /**
@@ -145,16 +145,16 @@ interface NameSpace {
  */
 export const routingNames = {
   table: {
-    what: 'table',
+    label: 'table',
     file: '/etc/iproute2/rt_tables',
     high: 4_294_967_295,
-    known: { default: 253, main: 254, local: 255 },
+    builtInNames: { default: 253, main: 254, local: 255 },
   },
   protocol: {
-    what: 'protocol',
+    label: 'protocol',
     file: '/etc/iproute2/rt_protos',
     high: 255,
-    known: {
+    builtInNames: {
       none: 0,
       redirect: 1,
       kernel: 2,
@@ -173,15 +173,15 @@ export const routingNames = {
     },
   },
   scope: {
-    what: 'scope',
+    label: 'scope',
     file: '/etc/iproute2/rt_scopes',
     high: 255,
-    known: { global: 0, site: 200, link: 253, host: 254, nowhere: 255 },
+    builtInNames: { global: 0, site: 200, link: 253, host: 254, nowhere: 255 },
   },
-  tos: { what: 'tos', file: '/etc/iproute2/rt_dsfield', high: 255, known: {} },
-  realm: { what: 'realm', file: '/etc/iproute2/rt_realms', high: 255, known: {} },
-  transport: { what: 'ipproto', file: '/etc/protocols', high: 127, known: {} },
-  group: { what: 'interface group', file: '/etc/iproute2/group', high: 2_147_483_647, known: {} },
+  tos: { label: 'tos', file: '/etc/iproute2/rt_dsfield', high: 255, builtInNames: {} },
+  realm: { label: 'realm', file: '/etc/iproute2/rt_realms', high: 255, builtInNames: {} },
+  transport: { label: 'ipproto', file: '/etc/protocols', high: 127, builtInNames: {} },
+  group: { label: 'interface group', file: '/etc/iproute2/group', high: 2_147_483_647, builtInNames: {} },
 } as const satisfies Record<string, NameSpace>;
 
 /** Parses a decimal, hexadecimal or octal number as an unsigned 32-bit C integer. Negative numbers wrap around. */
@@ -202,11 +202,11 @@ export function parseCStyleUnsignedInteger(text: string): number | undefined {
 export function readIproute2NameOrNumber(words: EntryWords, space: NameSpace): NamedNumber {
   const value = resolveIproute2NameOrNumber(words.readWord(), space);
   if (value === undefined)
-    words.markListEntryInvalid(`${space.what} ${words.last.value} is above ${space.high}`);
+    words.markListEntryInvalid(`${space.label} ${words.last.value} is above ${space.high}`);
   // A name in an iproute2 file cannot contain whitespace or #.
   else if (typeof value === 'string' && /[\s#]/.test(value))
-    words.markListEntryInvalid(`${space.what} ${value} is not a valid name for ${space.file}`);
-  else reportNamesNeedingEtcIproute2([value], words, space);
+    words.markListEntryInvalid(`${space.label} ${value} is not a valid name for ${space.file}`);
+  else reportNamesThatHostMustDefine([value], words, space);
   return value ?? 0;
 }
 
@@ -217,17 +217,17 @@ export function readRealms(words: EntryWords): readonly NamedNumber[] | undefine
   );
   const usable = values.filter((value) => value !== undefined);
   if (usable.length < values.length) return undefined;
-  reportNamesNeedingEtcIproute2(usable, words, routingNames.realm);
+  reportNamesThatHostMustDefine(usable, words, routingNames.realm);
   return usable;
 }
 
 function resolveIproute2NameOrNumber(text: string, space: NameSpace): NamedNumber | undefined {
   const number = parseCStyleUnsignedInteger(text);
   if (number !== undefined) return number <= space.high ? number : undefined;
-  return getOwnProperty(space.known, text) ?? text;
+  return getOwnProperty(space.builtInNames, text) ?? text;
 }
 
-function reportNamesNeedingEtcIproute2(
+function reportNamesThatHostMustDefine(
   values: readonly NamedNumber[],
   words: EntryWords,
   space: NameSpace,
@@ -235,7 +235,7 @@ function reportNamesNeedingEtcIproute2(
   for (const value of values) {
     if (typeof value === 'number' || words.hasFailed) continue;
     words.log.reportFinding(keepalivedFindings.hostName, {
-      summary: `${space.what} ${value} must be a name that the host knows`,
+      summary: `${space.label} ${value} must be a name that the host knows`,
       detail: `Keepalived looks it up in ${space.file}. If it is not there, Keepalived ${space === routingNames.transport ? 'ignores the option' : 'drops the entry'}.`,
       at: words.last.span,
       help: `write the number, or make sure that ${space.file} has the name on every node`,

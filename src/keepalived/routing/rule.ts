@@ -26,7 +26,7 @@ import {
 } from './routing-configuration.ts';
 
 /** A routing rule whose options are still being read. */
-type Draft = Partial<Omit<RoutingRule, 'family' | 'source' | 'destination' | 'preference' | 'from'>> &
+type PartialRule = Partial<Omit<RoutingRule, 'family' | 'source' | 'destination' | 'preference' | 'from'>> &
   Pick<RoutingRule, 'inverted' | 'tracked'> & {
     readonly preference?: number | undefined;
     readonly source?: Network | 'default' | undefined;
@@ -39,7 +39,7 @@ type Draft = Partial<Omit<RoutingRule, 'family' | 'source' | 'destination' | 'pr
   };
 
 /** Reads the argument of a rule option, and returns the fields of the rule that the option sets. */
-type OptionReader = (words: EntryWords, rule: Draft) => Partial<Draft> | undefined;
+type OptionReader = (words: EntryWords, rule: PartialRule) => Partial<PartialRule> | undefined;
 
 /**
  * Maps the keyword of each rule option, such as `fwmark`, to the function that parses its value. track_group and
@@ -105,7 +105,7 @@ const options: Readonly<Record<string, OptionReader>> = {
     const text = words.readWord();
     const protocol = readStrictInteger(text, 0, 255);
     if (protocol !== undefined) return { protocol };
-    return words.ignoreOption(`protocol ${text}`, 'not a number from 0 to 255');
+    return words.warnThatOptionIsIgnored(`protocol ${text}`, 'not a number from 0 to 255');
   },
   /** Reads an IP protocol as a number up to 127 (measured with 2.2.7), or as a name from /etc/protocols. */
   ipproto(words) {
@@ -114,7 +114,7 @@ const options: Readonly<Record<string, OptionReader>> = {
     if (isNumber ? readStrictInteger(text, 0, 127) !== undefined : !/^\s*(?:-.*)?$/.test(text))
       return { transport: readIproute2NameOrNumber(words, routingNames.transport) };
     words.readWord();
-    return words.ignoreOption(`ipproto ${text}`, 'neither a number from 0 to 127 nor a name');
+    return words.warnThatOptionIsIgnored(`ipproto ${text}`, 'neither a number from 0 to 127 nor a name');
   },
   sport: (words) => readPortRange(words, 'sourcePorts', 'sport'),
   dport: (words) => readPortRange(words, 'destinationPorts', 'dport'),
@@ -125,7 +125,7 @@ const options: Readonly<Record<string, OptionReader>> = {
 export function readRoutingRule(entry: BoundDirective, context: EntryContext): RoutingRule | undefined {
   const { log, trackGroups } = context;
   const words = new EntryWords(entry, log);
-  const rule: Draft = { inverted: false, tracked: isReleaseAtLeast(log.release, '2.0.1') };
+  const rule: PartialRule = { inverted: false, tracked: isReleaseAtLeast(log.release, '2.0.1') };
   while (!words.isDone) {
     const word = words.readWord();
     const option = findRouteOrRuleOptionParser(options, 'rule', word);
@@ -151,11 +151,19 @@ export function readRoutingRule(entry: BoundDirective, context: EntryContext): R
 }
 
 /** Sets the action of a rule. Keepalived drops a rule that has two actions. */
-function setRuleAction(words: EntryWords, rule: Draft, action: RuleAction): Partial<Draft> | undefined {
+function setRuleAction(
+  words: EntryWords,
+  rule: PartialRule,
+  action: RuleAction,
+): Partial<PartialRule> | undefined {
   return rule.action ? words.markListEntryInvalid('it has two actions') : { action };
 }
 
-function readRuleAction(words: EntryWords, rule: Draft, word: string): Partial<Draft> | undefined {
+function readRuleAction(
+  words: EntryWords,
+  rule: PartialRule,
+  word: string,
+): Partial<PartialRule> | undefined {
   if (word === 'goto')
     return setRuleAction(words, rule, { kind: 'goto', preference: words.readInteger('goto') });
   const kind = word === 'nop' ? word : parseRouteType(word);
@@ -166,7 +174,7 @@ function readRuleAction(words: EntryWords, rule: Draft, word: string): Partial<D
 
 function buildRuleFromParsedOptions(
   words: EntryWords,
-  { needsTable: _, source, destination, ...rule }: Draft & Pick<RoutingRule, 'action'>,
+  { needsTable: _, source, destination, ...rule }: PartialRule & Pick<RoutingRule, 'action'>,
   { log, preferences }: EntryContext,
 ): RoutingRule {
   const { entry, family = 'ipv4' } = words;
@@ -209,8 +217,8 @@ function readPortRange(
   words: EntryWords,
   field: 'sourcePorts' | 'destinationPorts',
   name: string,
-): Partial<Draft> | undefined {
+): Partial<PartialRule> | undefined {
   const text = words.readWord();
   const range = parseNumberRange(text, 16);
-  return range ? { [field]: range } : words.ignoreOption(`${name} ${text}`, 'not LOW-HIGH');
+  return range ? { [field]: range } : words.warnThatOptionIsIgnored(`${name} ${text}`, 'not LOW-HIGH');
 }

@@ -17,7 +17,7 @@ interface Block {
   /** True if the shell would run the current branch of this `if`, `case` or brace group. */
   runs: Truth;
   /** True if an earlier branch of this `if` or `case` statement has matched, so that the shell skips the later ones. */
-  earlier: Truth;
+  hasEarlierMatch: Truth;
   /** True if a `case` statement expects its next pattern label. */
   isBetween?: boolean;
 }
@@ -29,8 +29,8 @@ const operator = /;;&?|;&|;|&&|\|\|?|&(?![>&\d])|$/;
  * with their values. If a condition compares an argument with a fixed text, only the matching branch is included. For
  * any other condition, all branches are included.
  */
-export function listCommandsRunByShellScript(script: string, given: readonly string[]): readonly Line[] {
-  return new ScriptEvaluation(given).evaluateScript(script);
+export function listCommandsRunByShellScript(script: string, args: readonly string[]): readonly Line[] {
+  return new ScriptEvaluation(args).evaluateScript(script);
 }
 
 interface Line {
@@ -39,7 +39,7 @@ interface Line {
 }
 
 /** Matches a shell function definition, up to a closing brace at the end of a line. */
-const definition =
+const functionDefinitionPattern =
   /^[ \t]*(?:function[ \t]+)?([\w-]+)[ \t]*(?:\(\))?[ \t]*\n?[ \t]*\{(.*\}|[\s\S]*?\n[ \t]*\})[ \t]*$/gm;
 
 class ScriptEvaluation {
@@ -55,10 +55,10 @@ class ScriptEvaluation {
    * Prepares to evaluate a shell script or a shell function. `args` become $1, $2 and so on.
    * @param caller - For a shell function, the code that calls it. Its variables and functions are copied.
    */
-  constructor(given: readonly string[], caller?: ScriptEvaluation) {
+  constructor(args: readonly string[], caller?: ScriptEvaluation) {
     this.variables = new Map(caller?.variables);
     this.functions = new Map(caller?.functions);
-    for (const [index, word] of given.entries()) this.variables.set(`${index + 1}`, word);
+    for (const [index, word] of args.entries()) this.variables.set(`${index + 1}`, word);
   }
 
   /**
@@ -66,32 +66,35 @@ class ScriptEvaluation {
    * @param lineOffset - The number of lines above a function's body in the script file. It is added to all line
    * numbers.
    */
-  evaluateScript(script: string, before = 0): readonly Line[] {
+  evaluateScript(script: string, lineOffset = 0): readonly Line[] {
     // Shell lines that end in a backslash are joined with the next line. A blank line is added for each removed line
     // break, so that the following lines keep their numbers.
     const joined = script.replace(/(?:.*\\\n)+.*/g, (lines) => {
       const parts = lines.split('\\\n');
       return parts.join(' ') + '\n'.repeat(parts.length - 1);
     });
-    const body = joined.replace(definition, (whole, name: string, text: string, at: number) => {
-      const line = joined.slice(0, at + whole.indexOf('{')).split('\n').length - 1;
-      this.functions.set(name, { text: text.slice(0, -1), line: before + line });
-      return whole.replace(/[^\n]/g, '');
-    });
+    const body = joined.replace(
+      functionDefinitionPattern,
+      (whole, name: string, text: string, at: number) => {
+        const line = joined.slice(0, at + whole.indexOf('{')).split('\n').length - 1;
+        this.functions.set(name, { text: text.slice(0, -1), line: lineOffset + line });
+        return whole.replace(/[^\n]/g, '');
+      },
+    );
     for (const [index, line] of body.split('\n').entries()) {
       if (this.hasEnded) break;
       let rest = line.replace(/(?:^|\s)#.*/, '').trim();
-      let joint = ';';
+      let precedingOperator = ';';
       while (rest !== '') {
-        rest = this.consumeCaseLabel(rest);
+        rest = this.evaluateAndStripCasePattern(rest);
         const { index: end, 0: next } = operator.exec(rest) ?? { index: rest.length, 0: '' };
         this.evaluateShellCommandOrKeyword(
           this.expandVariables(rest.slice(0, end)),
-          joint,
-          before + index + 1,
+          precedingOperator,
+          lineOffset + index + 1,
         );
         if (next.startsWith(';') && next !== ';') this.endCaseBranch();
-        joint = next;
+        precedingOperator = next;
         rest = rest.slice(end + next.length).trim();
       }
     }
@@ -102,7 +105,7 @@ class ScriptEvaluation {
    * If the text starts with a `case` pattern such as `BACKUP|FAULT)`, decides whether that branch runs. Returns the
    * text without the pattern.
    */
-  private consumeCaseLabel(text: string): string {
+  private evaluateAndStripCasePattern(text: string): string {
     const block = this.blocks.at(-1);
     const [whole, label] = (block?.isBetween && /^\(?([^()]*)\)\s*/.exec(text)) || [];
     if (!block || whole === undefined || label === undefined) return text;
@@ -115,8 +118,8 @@ class ScriptEvaluation {
   }
 
   private enterIfOrCaseBranch(block: Block, condition: Truth): void {
-    block.runs = logicalAnd(logicalNot(block.earlier), condition);
-    block.earlier = logicalOr(block.earlier, condition);
+    block.runs = logicalAnd(logicalNot(block.hasEarlierMatch), condition);
+    block.hasEarlierMatch = logicalOr(block.hasEarlierMatch, condition);
   }
 
   private endCaseBranch(): void {
@@ -124,40 +127,44 @@ class ScriptEvaluation {
     if (block?.subject !== undefined) Object.assign(block, { runs: false, isBetween: true });
   }
 
-  private evaluateShellCommandOrKeyword(text: string, joint: string, line: number): void {
+  private evaluateShellCommandOrKeyword(text: string, precedingOperator: string, line: number): void {
     const [, first = '', more = ''] = /^(\S*)\s*(.*)$/.exec(text) ?? [];
     const top = this.blocks.at(-1);
     if (/^(?:fi|esac|\})$/.test(first)) this.blocks.pop();
     else if (first === 'case') {
       const [, subject = '', rest = ''] = /^(.*?) in\b\s*(.*)$/.exec(more) ?? [];
-      this.blocks.push({ subject, runs: false, earlier: false, isBetween: true });
-      this.evaluateShellCommandOrKeyword(this.consumeCaseLabel(rest), ';', line);
+      this.blocks.push({ subject, runs: false, hasEarlierMatch: false, isBetween: true });
+      this.evaluateShellCommandOrKeyword(this.evaluateAndStripCasePattern(rest), ';', line);
     } else if (first === '{') {
-      this.blocks.push({ runs: this.wouldNextShellCommandRun(joint), earlier: false });
+      this.blocks.push({ runs: this.wouldNextShellCommandRun(precedingOperator), hasEarlierMatch: false });
       this.evaluateShellCommandOrKeyword(more, ';', line);
     } else if (first === 'if') {
-      this.blocks.push({ runs: true, earlier: false });
+      this.blocks.push({ runs: true, hasEarlierMatch: false });
       this.evaluateShellCommandOrKeyword(more, ';', line);
     } else if (first === 'elif' && top) {
-      top.runs = logicalNot(top.earlier);
+      top.runs = logicalNot(top.hasEarlierMatch);
       this.evaluateShellCommandOrKeyword(more, ';', line);
     } else if (/^(?:then|else)$/.test(first) && top) {
       this.enterIfOrCaseBranch(top, first === 'then' ? this.status : true);
       this.evaluateShellCommandOrKeyword(more, ';', line);
     } else if (/^(?:do|!)$/.test(first)) {
-      this.evaluateShellCommandOrKeyword(more, joint, line);
+      this.evaluateShellCommandOrKeyword(more, precedingOperator, line);
       if (first === '!') this.status = logicalNot(this.status);
-    } else if (text !== '') this.evaluateSimpleCommand(text, joint, line);
+    } else if (text !== '') this.evaluateSimpleCommand(text, precedingOperator, line);
   }
 
   /** True if the next command runs, given the operator before it and the result of the previous command. */
-  private wouldNextShellCommandRun(joint: string): Truth {
-    return joint === '&&' ? this.status : joint === '||' ? logicalNot(this.status) : true;
+  private wouldNextShellCommandRun(precedingOperator: string): Truth {
+    return precedingOperator === '&&'
+      ? this.status
+      : precedingOperator === '||'
+        ? logicalNot(this.status)
+        : true;
   }
 
-  private evaluateSimpleCommand(text: string, joint: string, line: number): void {
-    const needs = this.wouldNextShellCommandRun(joint);
-    const runs = this.blocks.reduce((all, block) => logicalAnd(all, block.runs), needs);
+  private evaluateSimpleCommand(text: string, precedingOperator: string, line: number): void {
+    const isAllowedByOperator = this.wouldNextShellCommandRun(precedingOperator);
+    const runs = this.blocks.reduce((all, block) => logicalAnd(all, block.runs), isAllowedByOperator);
     const [, name, value = ''] = /^(?:(?:export|local|readonly) )?(\w+)=(\S*)$/.exec(text) ?? [];
     const [, each, values = ''] = /^for (\w+) in (.*)$/.exec(text) ?? [];
     if (runs !== false) {
@@ -168,28 +175,33 @@ class ScriptEvaluation {
       else if (!/^(?:echo|printf|logger|ssh) /.test(text)) this.found.push({ text, line });
       if (runs && /^(?:exit|return)\b/.test(text)) this.hasEnded = true;
     }
-    if (needs === false) return;
+    if (isAllowedByOperator === false) return;
     const truth = evaluateComparison(text);
-    if (joint === '&&') this.status = logicalAnd(this.status, truth);
-    else if (joint === '||') this.status = logicalOr(this.status, truth);
+    if (precedingOperator === '&&') this.status = logicalAnd(this.status, truth);
+    else if (precedingOperator === '||') this.status = logicalOr(this.status, truth);
     else this.status = truth;
   }
 
-  private callShellFunction([name = '', ...given]: readonly string[]): void {
-    const called = this.functions.get(name);
-    const inside = new ScriptEvaluation(given, this);
+  private callShellFunction([name = '', ...args]: readonly string[]): void {
+    const shellFunction = this.functions.get(name);
+    const functionEvaluation = new ScriptEvaluation(args, this);
     // A shell function is treated as undefined inside its own body, so that a recursive function cannot make the
     // evaluation loop forever.
-    inside.functions.delete(name);
-    if (called) this.found.push(...inside.evaluateScript(called.text, called.line));
+    functionEvaluation.functions.delete(name);
+    if (shellFunction)
+      this.found.push(...functionEvaluation.evaluateScript(shellFunction.text, shellFunction.line));
   }
 
   /** Replaces arguments and known variables with their values, and removes quotes. */
   private expandVariables(text: string): string {
     return text
-      .replace(/\$\{?(\w+)(,,|\^\^)?\}?/g, (whole, name: string, letters?: string) => {
+      .replace(/\$\{?(\w+)(,,|\^\^)?\}?/g, (whole, name: string, caseModifier?: string) => {
         const value = this.variables.get(name) ?? whole;
-        return letters === ',,' ? value.toLowerCase() : letters === '^^' ? value.toUpperCase() : value;
+        return caseModifier === ',,'
+          ? value.toLowerCase()
+          : caseModifier === '^^'
+            ? value.toUpperCase()
+            : value;
       })
       .replace(/["']/g, '')
       .replace(/\s+/g, ' ')
@@ -228,21 +240,28 @@ const maxScriptDepth = 4;
  * Returns the commands that a command line would run. If the line calls a shell script and kp2pcm has a copy of that
  * script, the call is replaced with the commands inside the script.
  */
-export function listExecutedCommands(words: readonly string[], read: ReadScript, depth = 0): CommandRun[] {
+export function listExecutedCommands(
+  words: readonly string[],
+  readScript: ReadScript,
+  depth = 0,
+): CommandRun[] {
   const shell = words.findIndex((word) => /^(?:\/(?:usr\/)?bin\/)?(?:ba|da|k|z)?sh$/.test(word));
   const inline = shell >= 0 && /^-\w*c$/.test(words[shell + 1] ?? '') ? words[shell + 2] : undefined;
   if (depth === maxScriptDepth) return [];
   if (inline !== undefined)
     // In `sh -c TEXT`, the word after TEXT is $0, so the arguments start one word later.
     return listCommandsRunByShellScript(inline, words.slice(shell + 4)).flatMap(({ text }) =>
-      listExecutedCommands(text.split(' '), read, depth + 1),
+      listExecutedCommands(text.split(' '), readScript, depth + 1),
     );
   for (const [index, word] of words.entries()) {
-    const file = word.startsWith('/') ? read(word) : undefined;
+    const file = word.startsWith('/') ? readScript(word) : undefined;
     if (!file) continue;
     return listCommandsRunByShellScript(file.text, words.slice(index + 1)).flatMap(({ text, line }) => {
       const at = { file: file.name, line, column: 1, endLine: line, endColumn: 1 };
-      return listExecutedCommands(text.split(' '), read, depth + 1).map((command) => ({ at, ...command }));
+      return listExecutedCommands(text.split(' '), readScript, depth + 1).map((command) => ({
+        at,
+        ...command,
+      }));
     });
   }
   return [{ words }];

@@ -15,13 +15,14 @@ import {
  */
 export function guessServicesCheckedByScripts(
   { scripts }: NodeConfiguration,
-  read: ReadScript,
+  readScript: ReadScript,
 ): ScriptService[] {
   return scripts.flatMap((script) => {
     const file = findCustomScriptPath(script.argv);
     if (file === undefined || recogniseServiceOrPingCheck(script)) return [];
-    const asked = findSystemdUnitsCheckedByScript(script, read);
-    const [unit, ...others] = asked.size > 0 ? asked : guessSystemdUnitsFromScriptName(script, file);
+    const checkedUnits = findSystemdUnitsCheckedByScript(script, readScript);
+    const [unit, ...others] =
+      checkedUnits.size > 0 ? checkedUnits : guessSystemdUnitsFromScriptName(script, file);
     // Suggest a systemd unit only if the script seems to check exactly one. A script that checks several units cannot
     // be replaced by a single Pacemaker resource.
     return unit === undefined || others.length > 0 ? [] : [{ script: script.name, file, unit }];
@@ -36,8 +37,8 @@ export function findSystemdUnitCheckedByCommand(
   return idiom?.kind === 'service' ? idiom.unit : undefined;
 }
 
-function findSystemdUnitsCheckedByScript({ argv }: VrrpScript, read: ReadScript): Set<string> {
-  const commands = listExecutedCommands(argv, read).map(({ words }) => words.join(' '));
+function findSystemdUnitsCheckedByScript({ argv }: VrrpScript, readScript: ReadScript): Set<string> {
+  const commands = listExecutedCommands(argv, readScript).map(({ words }) => words.join(' '));
   return new Set(
     commands.flatMap(
       (text) =>
@@ -70,6 +71,6 @@ function guessSystemdUnitsFromScriptName({ name }: VrrpScript, file: string): Se
     .filter((found) => found.length > 0);
   // Keep only the longer of two overlapping server names. For example, check_nfs-ganesha.sh matches both `nfs` and
   // `nfs-ganesha`, but checks only nfs-ganesha.
-  const whole = servers.filter((server) => !servers.some((other) => other.startsWith(`${server}-`)));
-  return new Set(whole.map((server) => usualUnits.get(server) ?? guessSystemdUnitOfProcess(server)));
+  const longestMatches = servers.filter((server) => !servers.some((other) => other.startsWith(`${server}-`)));
+  return new Set(longestMatches.map((server) => usualUnits.get(server) ?? guessSystemdUnitOfProcess(server)));
 }

@@ -71,7 +71,7 @@ export function normaliseForWholeWordSearch(text: string): string {
 }
 
 /** The meaning of a simple check command that kp2pcm recognises, such as `pidof nginx` or `ping -c1 HOST`. */
-export type Idiom =
+export type SimpleCheck =
   /**
    * The command tests that a systemd unit is running. `isGuess` is true if the command names only a process, as `pidof
    * nginx` does, so that kp2pcm had to guess the unit.
@@ -80,7 +80,7 @@ export type Idiom =
   /** The command tests that a host answers a ping. */
   | { readonly kind: 'ping'; readonly host: string; readonly source?: string };
 
-interface CheckForm {
+interface CheckCommandSyntax {
   /** An option that the command must have to count as a check, such as -0 for killall. */
   readonly needs?: RegExp;
   /**
@@ -89,17 +89,20 @@ interface CheckForm {
    */
   readonly allows: RegExp;
   readonly valued?: RegExp;
-  identifyCheckedServiceOrHost(operands: readonly string[], options: readonly string[]): Idiom | undefined;
+  identifyCheckedServiceOrHost(
+    operands: readonly string[],
+    options: readonly string[],
+  ): SimpleCheck | undefined;
 }
 
-const signalZero: CheckForm = {
+const signalZero: CheckCommandSyntax = {
   needs: /^(?:-0|-s 0|--signal 0)$/,
   allows: /^(?:-0|-s 0|--signal 0|-q|--quiet|-e|-x|--exact)$/,
   valued: /^(?:-s|--signal)$/,
   identifyCheckedServiceOrHost: recogniseProcessCheck,
 };
 
-const ping: CheckForm = {
+const ping: CheckCommandSyntax = {
   needs: /^-c ?\d+$/,
   allows: /^-[cWwiIst] ?\S+$|^-n$|^-[46q][46qn]*$/,
   valued: /^-[cWwiIst]$/,
@@ -111,7 +114,7 @@ const ping: CheckForm = {
 };
 
 /** The programs that are commonly used to check a service or a host, each with its accepted options. */
-const checkForms: Readonly<Record<string, CheckForm>> = {
+const checkSyntaxByProgram: Readonly<Record<string, CheckCommandSyntax>> = {
   killall: signalZero,
   pkill: signalZero,
   pidof: { allows: /^-[sxq]+$/, identifyCheckedServiceOrHost: recogniseProcessCheck },
@@ -135,7 +138,7 @@ const checkForms: Readonly<Record<string, CheckForm>> = {
  */
 export function recogniseServiceOrPingCheck(
   check: Pick<VrrpScript, 'argv'> | TrackedProcess,
-): Idiom | undefined {
+): SimpleCheck | undefined {
   // A vrrp_track_process is a simple service check only if it means "at least one such process is running". That is the
   // case with quorum 1 and no quorum_max.
   if ('quorum' in check)
@@ -143,7 +146,7 @@ export function recogniseServiceOrPingCheck(
       ? recogniseProcessCheck(check.argv.slice(0, 1))
       : undefined;
   const [program = '', ...rest] = normaliseCommand(check.argv);
-  const form = getOwnProperty(checkForms, program);
+  const form = getOwnProperty(checkSyntaxByProgram, program);
   if (!form) return undefined;
   const { needs, allows, valued, identifyCheckedServiceOrHost: recognise } = form;
   const { options, operands } = splitOptionsAndOperands(rest, valued);
@@ -157,10 +160,13 @@ export function recogniseServiceOrPingCheck(
  * True if kp2pcm is sure that a check does not test the given systemd unit. kp2pcm is not sure about a check such as
  * `pidof myapp`, because an unfamiliar process could belong to any unit.
  */
-export function isCheckUnrelatedToService(idiom: Idiom | undefined, unit: string): boolean {
-  if (idiom?.kind !== 'service') return idiom !== undefined;
-  const isSure = !idiom.isGuess || [idiom.unit, unit].every((name) => knownServers.includes(name));
-  return isSure && !listServiceAliases(idiom.unit).some((name) => listServiceAliases(unit).includes(name));
+export function isCheckUnrelatedToService(simpleCheck: SimpleCheck | undefined, unit: string): boolean {
+  if (simpleCheck?.kind !== 'service') return simpleCheck !== undefined;
+  const isSure =
+    !simpleCheck.isGuess || [simpleCheck.unit, unit].every((name) => knownServers.includes(name));
+  return (
+    isSure && !listServiceAliases(simpleCheck.unit).some((name) => listServiceAliases(unit).includes(name))
+  );
 }
 
 /** A command that starts or stops one service. */
@@ -224,8 +230,8 @@ export function findCommandInShellCode<T>(
   for (const piece of text.split(/[;|(){}`'"\n]|&&|\s&\s/)) {
     const words = piece.trim().split(/\s+/);
     for (const index of words.keys()) {
-      const mentioned = find(['sh', '-c', words.slice(index).join(' ')]);
-      if (mentioned !== undefined) return mentioned;
+      const result = find(['sh', '-c', words.slice(index).join(' ')]);
+      if (result !== undefined) return result;
     }
   }
   return undefined;
@@ -236,7 +242,7 @@ export function findCommandInShellCode<T>(
  * `/etc/init.d/X start` as `systemctl start X`. Returns an empty list for a command that cannot be normalised.
  */
 function normaliseCommand(argv: readonly string[]): readonly string[] {
-  const [program = '', ...rest] = unwrapShellCommand(argv);
+  const [program = '', ...rest] = stripShellWrapperFromCommand(argv);
   const name = /^(?:\/(?:usr\/)?s?bin\/)?([a-z]+[0-9]?)$/.exec(program)?.[1];
   const script = /^\/etc\/(?:rc\.d\/)?init\.d\/([\w.@-]+)$/.exec(program)?.[1];
   if (script === undefined && name !== 'service') return name === undefined ? [] : [name, ...rest];
@@ -244,7 +250,7 @@ function normaliseCommand(argv: readonly string[]): readonly string[] {
   return more.length === 0 && /^(?:start|restart|stop|status)$/.test(verb) ? ['systemctl', verb, unit] : [];
 }
 
-function unwrapShellCommand(argv: readonly string[]): readonly string[] {
+function stripShellWrapperFromCommand(argv: readonly string[]): readonly string[] {
   const [shell = '', option, text, ...more] = argv;
   if (!/^(?:\/(?:usr\/)?bin\/)?(?:ba|da)?sh$/.test(shell)) return argv;
   if (option !== '-c' || text === undefined || more.length > 0) return [];
@@ -255,13 +261,13 @@ function unwrapShellCommand(argv: readonly string[]): readonly string[] {
   return /^[\w\s./@:+,=-]+$/.test(bare) ? bare.split(/\s+/) : [];
 }
 
-function splitOptionsAndOperands(words: readonly string[], valued?: RegExp) {
+function splitOptionsAndOperands(words: readonly string[], optionsWithValue?: RegExp) {
   const options: string[] = [];
   const operands: string[] = [];
-  const waiting = [...words];
-  for (let word = waiting.shift(); word !== undefined; word = waiting.shift()) {
+  const remainingWords = [...words];
+  for (let word = remainingWords.shift(); word !== undefined; word = remainingWords.shift()) {
     if (!word.startsWith('-')) operands.push(word);
-    else options.push(valued?.test(word) ? `${word} ${waiting.shift() ?? ''}` : word);
+    else options.push(optionsWithValue?.test(word) ? `${word} ${remainingWords.shift() ?? ''}` : word);
   }
   return { options, operands };
 }
@@ -279,7 +285,7 @@ function parseServiceUnitName(text: string): string | undefined {
  * Interprets the operands of pidof, pgrep, pkill or killall as a check of one service. Returns undefined for several
  * process names, because they would mean several services.
  */
-function recogniseProcessCheck([path = '', ...more]: readonly string[]): Idiom | undefined {
+function recogniseProcessCheck([path = '', ...more]: readonly string[]): SimpleCheck | undefined {
   const name = path.replace(/^\/(?:\S*\/)?/, '');
   if (more.length > 0 || !/^(?!keepalived$)[A-Za-z][\w.+@-]*$/.test(name)) return undefined;
   return { kind: 'service', unit: guessSystemdUnitOfProcess(name), isGuess: true };

@@ -1,8 +1,8 @@
 import { groupByKey } from '../../../grammar/source/grouped.ts';
 import type {
-  Answer,
   NodeConfiguration,
   NotifyScript,
+  ServiceCheckCoverage,
   ServiceStop,
   StoppedCheck,
   SyncGroup,
@@ -31,38 +31,40 @@ const statesWithoutVips = ['backup', 'fault', 'stop'] as const;
  */
 export function findChecksOfServicesStoppedByNotify(
   configuration: NodeConfiguration,
-  read: ReadScript,
+  readScript: ReadScript,
 ): StoppedCheck[] {
-  const owners = [...configuration.instances, ...configuration.syncGroups];
-  const stops = owners.flatMap((owner) =>
-    findServicesStoppedByNotify(owner, read).map((stop) => ({ owner: owner.directive, stop })),
+  const instancesAndGroups = [...configuration.instances, ...configuration.syncGroups];
+  const stops = instancesAndGroups.flatMap((owner) =>
+    findServicesStoppedByNotify(owner, readScript).map((stop) => ({ owner: owner.directive, stop })),
   );
   if (stops.length === 0) return [];
-  const all = listChecksWithServiceMatchers(configuration, read);
+  const allChecks = listScriptAndProcessChecks(configuration, readScript);
   // Thousands of instances may stop the same service, so the checks are examined only once per service.
-  return [...groupByKey(stops, ({ stop }) => stop.unit)].flatMap(([unit, stopping]) => {
-    const asking = all.flatMap(({ asksFor, ...check }) => {
+  return [...groupByKey(stops, ({ stop }) => stop.unit)].flatMap(([unit, stopsOfUnit]) => {
+    const checksOfUnit = allChecks.flatMap(({ asksFor, ...check }) => {
       const asks = asksFor(unit);
       return asks ? [{ ...check, asks }] : [];
     });
-    return stopping.flatMap((own) => asking.map((check) => ({ ...check, ...own })));
+    return stopsOfUnit.flatMap((unitStop) => checksOfUnit.map((check) => ({ ...check, ...unitStop })));
   });
 }
 
 /** Returns the services that the notify scripts of an instance or sync group stop, without duplicates. */
 function findServicesStoppedByNotify(
   { notifyScripts, name }: VrrpInstance | SyncGroup,
-  read: ReadScript,
+  readScript: ReadScript,
 ): ServiceStop[] {
   const listActionsInState = (state: (typeof statesWithoutVips)[number]) =>
     notifyScripts
       .filter(({ event }) => event === state || event === 'any')
       .flatMap((script) =>
-        findLastStartOrStopPerService(buildNotifyCommandLine(state, name, script), read).map((call) => ({
-          ...call,
-          state,
-          from: script.from,
-        })),
+        findLastStartOrStopPerService(buildNotifyCommandLine(state, name, script), readScript).map(
+          (call) => ({
+            ...call,
+            state,
+            from: script.from,
+          }),
+        ),
       );
   const started = new Set(
     listActionsInState('fault').flatMap(({ verb, unit }) => (verb === 'start' ? [unit] : [])),
@@ -88,8 +90,8 @@ function buildNotifyCommandLine(
 }
 
 /** Returns the last start or stop action that a command performs on each service. */
-function findLastStartOrStopPerService(words: readonly string[], read: ReadScript) {
-  const calls = listExecutedCommands(words, read).flatMap(({ words: command, ...place }) =>
+function findLastStartOrStopPerService(words: readonly string[], readScript: ReadScript) {
+  const calls = listExecutedCommands(words, readScript).flatMap(({ words: command, ...place }) =>
     (findCommandInShellCode(command.join(' '), findServiceStartsAndStops) ?? []).map((call) => ({
       ...call,
       ...place,
@@ -113,36 +115,39 @@ const localRequest = /\b(?:curl|wget|nc|ncat|dev\/tcp)\b.*(?:\blocalhost\b|\b127
  * Lists every vrrp_script and vrrp_track_process of a node. Each item includes a function that takes a systemd unit and
  * answers whether this check tests that unit.
  */
-function listChecksWithServiceMatchers({ scripts, trackProcesses }: NodeConfiguration, read: ReadScript) {
+function listScriptAndProcessChecks({ scripts, trackProcesses }: NodeConfiguration, readScript: ReadScript) {
   return [
     ...scripts.map((script) => ({
       kind: 'script' as const,
       name: script.name,
-      asksFor: createServiceMatcherForVrrpScript(script, read),
+      asksFor: analyseWhichServicesScriptTests(script, readScript),
       failsAfterMs: script.intervalMs * script.fall,
     })),
     ...trackProcesses.map((tracked) => ({
       kind: 'process' as const,
       name: tracked.name,
       asksFor: (unit: string) =>
-        doesCheckTestOneOfServices(tracked, listServiceAliases(unit)) ? 'only' : undefined,
+        isCheckForAnyOfServices(tracked, listServiceAliases(unit)) ? 'only' : undefined,
       failsAfterMs: tracked.terminateDelayMs,
     })),
   ];
 }
 
-function createServiceMatcherForVrrpScript(
+function analyseWhichServicesScriptTests(
   { name, argv }: VrrpScript,
-  read: ReadScript,
-): (unit: string) => Answer | undefined {
-  const commands = listExecutedCommands(argv, read).map(({ words }) => words.join(' '));
+  readScript: ReadScript,
+): (unit: string) => ServiceCheckCoverage | undefined {
+  const commands = listExecutedCommands(argv, readScript).map(({ words }) => words.join(' '));
   const calls = commands.flatMap(
     (command) => findCommandInShellCode(command, findServiceStartsAndStops) ?? [],
   );
-  const served = commands.map((command) => guessSystemdUnitOfProcess(command.replace(/^\S*\/| .*/g, '')));
-  const said = normaliseForWholeWordSearch([name, ...argv, ...commands, ...served].join(' '));
-  const isNamed = (known: string) => said.includes(normaliseForWholeWordSearch(known));
-  const asksAny = commands.some((command) => localRequest.test(command)) && !knownServers.some(isNamed);
+  const guessedUnits = commands.map((command) =>
+    guessSystemdUnitOfProcess(command.replace(/^\S*\/| .*/g, '')),
+  );
+  const scriptWords = normaliseForWholeWordSearch([name, ...argv, ...commands, ...guessedUnits].join(' '));
+  const isNamed = (serverName: string) => scriptWords.includes(normaliseForWholeWordSearch(serverName));
+  const queriesUnknownLocalServer =
+    commands.some((command) => localRequest.test(command)) && !knownServers.some(isNamed);
   return (unit) => {
     const names = listServiceAliases(unit);
     // Ignore a check script that starts the service itself. Such a script undoes the stop by the notify script, so the
@@ -151,7 +156,7 @@ function createServiceMatcherForVrrpScript(
     const checksUnit = (command: string) =>
       findCommandInShellCode(
         command,
-        (words) => doesCheckTestOneOfServices({ argv: words }, names) || undefined,
+        (words) => isCheckForAnyOfServices({ argv: words }, names) || undefined,
       ) ?? false;
     if (commands.some(checksUnit))
       return commands.every((command) => checksUnit(command) || controlFlowCommand.test(command))
@@ -159,17 +164,19 @@ function createServiceMatcherForVrrpScript(
         : 'also';
     // kp2pcm found no command that tests the service. Answer "perhaps" if the script mentions the service's name or
     // connects to the local host, unless it is a simple check of something else.
-    return !recogniseServiceOrPingCheck({ argv }) && (asksAny || names.some(isNamed)) ? 'perhaps' : undefined;
+    return !recogniseServiceOrPingCheck({ argv }) && (queriesUnknownLocalServer || names.some(isNamed))
+      ? 'perhaps'
+      : undefined;
   };
 }
 
-function doesCheckTestOneOfServices(
+function isCheckForAnyOfServices(
   check: Parameters<typeof recogniseServiceOrPingCheck>[0],
   names: readonly string[],
 ): boolean {
-  const idiom = recogniseServiceOrPingCheck(check);
+  const simpleCheck = recogniseServiceOrPingCheck(check);
   return (
-    idiom?.kind === 'service' &&
-    listServiceNamesOfResourceAgent(idiom.unit).some((name) => names.includes(name))
+    simpleCheck?.kind === 'service' &&
+    listServiceNamesOfResourceAgent(simpleCheck.unit).some((name) => names.includes(name))
   );
 }

@@ -9,15 +9,15 @@ export const nfsServerUnits: readonly string[] = listServiceNamesOfResourceAgent
 /** Reads the storage and NFS commands in a node's notify scripts, and the node's /etc/fstab and /etc/exports. */
 export function readMountsAndNfsExports(
   { instances, syncGroups }: NodeConfiguration,
-  read: ReadScript,
+  readScript: ReadScript,
 ): NodeStorage {
   const scripts = [...instances, ...syncGroups].flatMap(({ name, notifyScripts }) =>
-    notifyScripts.map((script) => [script, findStorageCommands(script, name, read)] as const),
+    notifyScripts.map((script) => [script, findStorageCommands(script, name, readScript)] as const),
   );
   return {
     commands: new Map(scripts),
-    fstab: parseFstab(read('/etc/fstab')?.text ?? ''),
-    exports: parseExports(read('/etc/exports')?.text ?? ''),
+    fstab: parseFstab(readScript('/etc/fstab')?.text ?? ''),
+    exports: parseExports(readScript('/etc/exports')?.text ?? ''),
   };
 }
 
@@ -25,7 +25,7 @@ export function readMountsAndNfsExports(
  * Matches an ssh command, or an echo or printf that writes into a file or pipe. Such commands can change the system.
  * `listExecutedCommands` omits them, so this pattern is applied to the text of the script instead.
  */
-const hiddenEffects =
+const sshOrRedirectedOutput =
   /\bssh\b|\b(?:echo|printf)\b[^\n;&]*(?:\|(?!\|)|>\s*(?!&|\/dev\/null|\/var\/log\/)[^\s>])/;
 
 /**
@@ -34,34 +34,41 @@ const hiddenEffects =
  */
 function findStorageCommands(
   { event, argv }: NotifyScript,
-  owner: string,
-  read: ReadScript,
+  instanceOrGroupName: string,
+  readScript: ReadScript,
 ): StorageCommand[] {
   const texts = [argv.join(' ')];
   const readAndRememberScript: ReadScript = (path) => {
-    const file = read(path);
+    const file = readScript(path);
     if (file) texts.push(file.text);
     return file;
   };
   const calls =
     event === 'any'
-      ? ['MASTER', 'BACKUP', 'FAULT', 'STOP'].map((state) => [...argv, 'INSTANCE', owner, state, '100'])
+      ? ['MASTER', 'BACKUP', 'FAULT', 'STOP'].map((state) => [
+          ...argv,
+          'INSTANCE',
+          instanceOrGroupName,
+          state,
+          '100',
+        ])
       : [argv];
   const commands = calls
     .flatMap((call) => listExecutedCommands(call, readAndRememberScript))
     .flatMap(({ words }) => classifyStorageCommand(words));
-  return texts.some((text) => hiddenEffects.test(text)) ? [...commands, { kind: 'other' }] : commands;
+  return texts.some((text) => sshOrRedirectedOutput.test(text)) ? [...commands, { kind: 'other' }] : commands;
 }
 
 /** Matches commands that do not change the system. */
-const passive = /^(?:exit|return|sleep|set|true|false|test|done|sync|mountpoint|findmnt|grep|\[\[?|:)$/;
+const readOnlyCommand =
+  /^(?:exit|return|sleep|set|true|false|test|done|sync|mountpoint|findmnt|grep|\[\[?|:)$/;
 
 function classifyStorageCommand(command: readonly string[]): StorageCommand[] {
   const text = command.join(' ');
   const [path = '', ...words] = text.replace(/\s*(?:&>|[12]?>>?)\s*\S+/g, '').split(' ');
   const program = path.replace(/^\/(?:usr\/)?s?bin\//, '');
   if (/\$\(|`/.test(text)) return [{ kind: 'other' }];
-  if (passive.test(program)) return [];
+  if (readOnlyCommand.test(program)) return [];
   if (program === 'mount') return [parseMountCommand(words)];
   const operands = words.filter((word) => !word.startsWith('-'));
   if (program === 'umount' && operands.length > 0)
@@ -80,12 +87,12 @@ function classifyStorageCommand(command: readonly string[]): StorageCommand[] {
 }
 
 /** Splits arguments into operands and options that have a value. Options without a value are dropped. */
-function splitOptionValuesAndOperands(words: readonly string[], valued: RegExp) {
+function splitOptionValuesAndOperands(words: readonly string[], optionsWithValue: RegExp) {
   const values = new Map<string, string>();
   const operands: string[] = [];
   for (let index = 0; index < words.length; index++) {
     const word = words[index] ?? '';
-    if (valued.test(word)) values.set(word, words[++index] ?? '');
+    if (optionsWithValue.test(word)) values.set(word, words[++index] ?? '');
     else if (!word.startsWith('-')) operands.push(word);
   }
   return { values, operands };

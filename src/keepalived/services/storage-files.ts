@@ -33,8 +33,12 @@ export function parseExports(text: string): ExportEntry[] {
     // In /etc/exports, `-OPTIONS` after the directory sets the default options for all clients on the line.
     const defaults = words[0]?.startsWith('-') ? (words.shift() ?? '').slice(1) : '';
     return (words.length > 0 ? words : ['*']).map((word) => {
-      const [clients, own] = word.split(/[()]/);
-      return { directory, clients: clients || '*', options: [defaults, own].filter(Boolean).join(',') };
+      const [clients, clientOptions] = word.split(/[()]/);
+      return {
+        directory,
+        clients: clients || '*',
+        options: [defaults, clientOptions].filter(Boolean).join(','),
+      };
     });
   });
 }

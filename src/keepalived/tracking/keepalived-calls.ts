@@ -1,5 +1,10 @@
 import type { VirtualServer } from '../lvs/virtual-server.ts';
-import type { ActingScript, KeepalivedCall, NodeConfiguration, NotifyScript } from '../node-configuration.ts';
+import type {
+  KeepalivedCall,
+  NodeConfiguration,
+  NotifyScript,
+  ScriptTouchingKeepalived,
+} from '../node-configuration.ts';
 import type { BoundDirective } from '../words/bound-directive.ts';
 
 // The regular expressions below have a copy in the shell function node_scan_for_keepalived_calls
@@ -9,7 +14,7 @@ import type { BoundDirective } from '../words/bound-directive.ts';
  * The regex replacements that remove comments and printed text from a line of shell code, so that only its commands
  * remain. \x27 is a single quote.
  */
-const rewritings = [
+const shellLineReplacements = [
   [/\s+/g, ' '],
   [/(^| )#.*/g, ''],
   // Remove the double quotes around single words, and the quotes around a command that `sh -c` or ssh runs. Otherwise a
@@ -25,7 +30,7 @@ const rewritings = [
   [/\bp?kill(all)? ([^;&|]* )?-(-signal |s ?)?(0|1|10|12|(SIG)?(HUP|USR1|USR2))( [^;&|]*|$)/g, ''],
 ] as const;
 
-const calls = {
+const startStopPatterns = {
   start:
     /systemctl ([^;&|]* )?((reload-or-)?(re)?start|enable --now) ([^;&|]*[ /])?keepalived(\.service)?($|[ ;&|)`])/,
   stop: /(systemctl ([^;&|]* )?(stop|kill|disable --now)|p?kill(all)?) ([^;&|]*[ /])?keepalived(\.service)?($|[ ;&|)`])|\bkill [^;&|]*(\$\(|`)[^)`]*keepalived|keepalived.*xargs ([^;&]* )?kill/,
@@ -34,7 +39,7 @@ const calls = {
 /**
  * Matches shell code that reaches a failing exit, such as `exit 1`, before any `fi`, `else` or other end of a branch.
  */
-const thenFails = /^(?:(?!\b(?:fi|else|elif|esac|done|exit 0)\b|;;).)*?\bexit [1-9]/s;
+const failingExitPattern = /^(?:(?!\b(?:fi|else|elif|esac|done|exit 0)\b|;;).)*?\bexit [1-9]/s;
 
 /**
  * Finds the commands in a shell script that start or stop Keepalived. The search uses text patterns and does not
@@ -45,12 +50,12 @@ export function findKeepalivedStartStopCommands(script: string): KeepalivedCall[
   if (!script.includes('keepalived')) return [];
   const lines = script
     .split('\n')
-    .map((line) => rewritings.reduce((text, [from, to]) => text.replace(from, to), line));
+    .map((line) => shellLineReplacements.reduce((text, [from, to]) => text.replace(from, to), line));
   return lines.flatMap((line, index) => {
-    const verb = (['start', 'stop'] as const).find((called) => calls[called].test(line));
+    const verb = (['start', 'stop'] as const).find((candidate) => startStopPatterns[candidate].test(line));
     if (!verb) return [];
-    const after = [line.replace(calls[verb], ''), ...lines.slice(index + 1)].join('\n');
-    return [{ verb, line: index + 1, fails: thenFails.test(after) }];
+    const after = [line.replace(startStopPatterns[verb], ''), ...lines.slice(index + 1)].join('\n');
+    return [{ verb, line: index + 1, fails: failingExitPattern.test(after) }];
   });
 }
 
@@ -58,7 +63,7 @@ export function findKeepalivedStartStopCommands(script: string): KeepalivedCall[
  * A file that a command needs, and the permission that it needs. In `python3 /opt/check.py`, python3 must be
  * executable, but check.py only has to be readable.
  */
-interface StartedFile {
+interface RequiredFile {
   readonly path: string;
   readonly access: 'run' | 'read';
 }
@@ -67,7 +72,7 @@ interface StartedFile {
  * Returns the programs and script files that a command runs. For `timeout 5 /opt/check`, the result is /opt/check and
  * then timeout. Program names are not looked up in PATH.
  */
-export function listExecutedFiles(argv: readonly string[]): StartedFile[] {
+export function listExecutedFiles(argv: readonly string[]): RequiredFile[] {
   const [program = ''] = argv;
   const inner = findCommandStartedByWrapper(argv);
   const script = findCustomScriptPath(argv);
@@ -115,9 +120,10 @@ export type ReadScript = (path: string) => { readonly name: string; readonly tex
  * Matches a check command that tests whether Keepalived is running. Such a check always succeeds, because Keepalived
  * itself runs the command.
  */
-const asks = /^(?:\S*\/)?(?:killall|pkill|pidof|pgrep|systemctl)\s(?:[^;&|]*[\s/])?keepalived(?:\.service)?$/;
+const keepalivedStatusCheck =
+  /^(?:\S*\/)?(?:killall|pkill|pidof|pgrep|systemctl)\s(?:[^;&|]*[\s/])?keepalived(?:\.service)?$/;
 
-type Command = Omit<ActingScript, 'call' | 'at'> & Pick<NotifyScript, 'argv'>;
+type Command = Omit<ScriptTouchingKeepalived, 'call' | 'at'> & Pick<NotifyScript, 'argv'>;
 
 /**
  * Finds the scripts of a node that start, stop or test Keepalived. The result also includes each notify_down script of
@@ -125,24 +131,26 @@ type Command = Omit<ActingScript, 'call' | 'at'> & Pick<NotifyScript, 'argv'>;
  */
 export function findScriptsThatStartStopOrTestKeepalived(
   configuration: NodeConfiguration,
-  read: ReadScript,
-): ActingScript[] {
-  return listCheckAndNotifyCommands(configuration).flatMap(({ argv, ...command }): ActingScript[] => {
-    const files = listExecutedFiles(argv).flatMap(({ path }) =>
-      path.startsWith('/') ? (read(path) ?? []) : [],
-    );
-    const texts = [{ name: undefined, text: joinWordsBeforeShellOperator(argv) }, ...files];
-    const found = texts.flatMap(({ name, text }) =>
-      findKeepalivedStartStopCommands(text).map((call) => ({ name, call })),
-    );
-    const first = found.find(({ call }) => call.verb === 'start') ?? found[0];
-    if (!first && command.check !== undefined && asks.test(argv.join(' ')))
-      return [{ ...command, call: { verb: 'ask', fails: false } }];
-    if (!first) return command.server && files.length === 0 ? [command] : [];
-    const { name, call } = first;
-    const at = { file: name ?? '', line: call.line, column: 1, endLine: call.line, endColumn: 1 };
-    return [{ ...command, call, ...(name !== undefined && { at }) }];
-  });
+  readScript: ReadScript,
+): ScriptTouchingKeepalived[] {
+  return listCheckAndNotifyCommands(configuration).flatMap(
+    ({ argv, ...command }): ScriptTouchingKeepalived[] => {
+      const files = listExecutedFiles(argv).flatMap(({ path }) =>
+        path.startsWith('/') ? (readScript(path) ?? []) : [],
+      );
+      const texts = [{ name: undefined, text: joinWordsBeforeShellOperator(argv) }, ...files];
+      const found = texts.flatMap(({ name, text }) =>
+        findKeepalivedStartStopCommands(text).map((call) => ({ name, call })),
+      );
+      const first = found.find(({ call }) => call.verb === 'start') ?? found[0];
+      if (!first && command.check !== undefined && keepalivedStatusCheck.test(argv.join(' ')))
+        return [{ ...command, call: { verb: 'ask', fails: false } }];
+      if (!first) return command.server && files.length === 0 ? [command] : [];
+      const { name, call } = first;
+      const at = { file: name ?? '', line: call.line, column: 1, endLine: call.line, endColumn: 1 };
+      return [{ ...command, call, ...(name !== undefined && { at }) }];
+    },
+  );
 }
 
 /**
@@ -156,21 +164,25 @@ function joinWordsBeforeShellOperator(argv: readonly string[]): string {
 
 function listCheckAndNotifyCommands(configuration: NodeConfiguration): Command[] {
   const { scripts, trackProcesses, instances, syncGroups, virtualServers } = configuration;
-  const owners = [...instances, ...syncGroups];
-  const watched = new Set(owners.flatMap((owner) => owner.trackProcesses.map(({ name }) => name)));
-  const tracked = new Set(owners.flatMap(({ trackScripts }) => trackScripts.map(({ name }) => name)));
+  const instancesAndGroups = [...instances, ...syncGroups];
+  const trackedProcessNames = new Set(
+    instancesAndGroups.flatMap((owner) => owner.trackProcesses.map(({ name }) => name)),
+  );
+  const trackedScriptNames = new Set(
+    instancesAndGroups.flatMap(({ trackScripts }) => trackScripts.map(({ name }) => name)),
+  );
   return [
     ...scripts
-      .filter(({ name }) => tracked.has(name))
+      .filter(({ name }) => trackedScriptNames.has(name))
       .map(({ name, argv, directive: from }) => ({ what: `vrrp_script ${name}`, check: name, argv, from })),
     ...trackProcesses
-      .filter(({ name, quorum }) => watched.has(name) && quorum > 0)
+      .filter(({ name, quorum }) => trackedProcessNames.has(name) && quorum > 0)
       .map(({ name, argv: [program = ''], directive: from }) => {
         // Treat a vrrp_track_process as the command `pidof PROCESS`. The search for checks that test Keepalived itself
         // then also finds `process keepalived`.
         return { what: `vrrp_track_process ${name}`, check: name, argv: ['pidof', program], from };
       }),
-    ...owners.flatMap(({ name, notifyScripts }) =>
+    ...instancesAndGroups.flatMap(({ name, notifyScripts }) =>
       notifyScripts.map(({ argv, from }) => ({
         what: `${getDirectiveKeyword(from)} of ${name}`,
         argv,

@@ -6,7 +6,7 @@ import { keepalivedFindings } from '../findings.ts';
 import {
   type BlockContent,
   type BoundDirective,
-  createSpacesUpToColumn,
+  createIndentForPosition,
   findListBlockEntries,
   getPositionAndTextOfWords,
 } from '../words/bound-directive.ts';
@@ -56,13 +56,13 @@ export function readTrackLists(
   const { scripts, trackFiles, trackProcesses, vrrpBfds, misnamed } = definitions;
   const readListOfDefinedObjects = (
     keyword: TrackKeyword,
-    known: Parameters<typeof createTrackDefinitionLookup>[0],
+    definitionsByName: Parameters<typeof createLookupForTrackedNames>[0],
     definition: string,
   ) =>
     readTrackEntries(
       block,
       keyword,
-      createTrackDefinitionLookup(known, keyword, definition, misnamed, log),
+      createLookupForTrackedNames(definitionsByName, keyword, definition, misnamed, log),
       log,
     );
   const fileDefinition = isReleaseAtLeast(log.release, '2.1.0') ? 'track_file' : 'vrrp_track_file';
@@ -88,20 +88,20 @@ function readTrackEntries(
   log: ReadingLog,
 ): TrackEntry[] {
   const entries: TrackEntry[] = [];
-  const firsts = new Map<string, BoundDirective>();
+  const firstEntryByName = new Map<string, BoundDirective>();
   for (const entry of findListBlockEntries(block, keyword)) {
     const name = entry.directive.words[0].value;
-    const known = defaults(name, entry);
-    if (!known) continue;
-    const earlier = firsts.get(name);
+    const defaultWeight = defaults(name, entry);
+    if (!defaultWeight) continue;
+    const earlier = firstEntryByName.get(name);
     if (earlier && isReleaseAtLeast(log.release, '2.0.0')) {
       log.reportRepeatedLine(entry, earlier, `entry ${name}`);
       continue;
     }
-    const read = readTrackEntryWeight(entry, known, keyword, log);
-    if (!read) continue;
-    firsts.set(name, entry);
-    entries.push({ name, ...read, from: entry });
+    const entryWeight = readTrackEntryWeight(entry, defaultWeight, keyword, log);
+    if (!entryWeight) continue;
+    firstEntryByName.set(name, entry);
+    entries.push({ name, ...entryWeight, from: entry });
   }
   return entries;
 }
@@ -120,14 +120,14 @@ function suggestTrackEntryFix({ directive }: BoundDirective): { at: Span; text: 
   const areNames = names.every(
     (name) => /^[A-Za-z_][\w.-]*$/.test(name) && !/^(?:weight|(?:no)?reverse)$/.test(name),
   );
-  return areNames ? { at, text: names.join(`\n${createSpacesUpToColumn(at)}`) } : undefined;
+  return areNames ? { at, text: names.join(`\n${createIndentForPosition(at)}`) } : undefined;
 }
 
 /**
  * Returns a function that finds the definition, such as a vrrp_script, for a name in a track_* block. As in Keepalived,
  * only definitions earlier in the file are found.
  */
-function createTrackDefinitionLookup(
+function createLookupForTrackedNames(
   definitions: ReadonlyMap<string, Weight & { readonly isDisabled?: boolean }>,
   keyword: TrackKeyword,
   definition: string,
@@ -161,20 +161,28 @@ function createTrackDefinitionLookup(
 
 function readTrackEntryWeight(
   entry: BoundDirective,
-  known: Weight,
+  defaultWeight: Weight,
   keyword: TrackKeyword,
   log: ReadingLog,
 ): Weight | undefined {
   const [, second, third, fourth] = entry.directive.words;
-  if (!second) return known;
+  if (!second) return defaultWeight;
   const hasWeight = second.value === 'weight' && third !== undefined;
-  const isOdd = fourth !== undefined && fourth.value !== 'reverse' && fourth.value !== 'noreverse';
-  const wrong = hasWeight ? (isOdd && strictKeywords.includes(keyword) ? fourth : undefined) : second;
-  if (wrong || !third)
-    return reportUnexpectedWordInTrackEntry(entry, wrong ?? second, keyword, log) ? known : undefined;
-  const says = isReleaseAtLeast(log.release, '2.0.18') ? fourth?.value : undefined;
-  const reverse = says === 'reverse' ? true : says === 'noreverse' ? false : known.reverse;
-  return { weight: parseAndClampTrackWeight(third, known.weight, keyword, log), reverse };
+  const hasUnknownFourthWord =
+    fourth !== undefined && fourth.value !== 'reverse' && fourth.value !== 'noreverse';
+  const unexpectedWord = hasWeight
+    ? hasUnknownFourthWord && strictKeywords.includes(keyword)
+      ? fourth
+      : undefined
+    : second;
+  if (unexpectedWord || !third)
+    return reportUnexpectedWordInTrackEntry(entry, unexpectedWord ?? second, keyword, log)
+      ? defaultWeight
+      : undefined;
+  const reverseOption = isReleaseAtLeast(log.release, '2.0.18') ? fourth?.value : undefined;
+  const reverse =
+    reverseOption === 'reverse' ? true : reverseOption === 'noreverse' ? false : defaultWeight.reverse;
+  return { weight: parseAndClampTrackWeight(third, defaultWeight.weight, keyword, log), reverse };
 }
 
 function parseAndClampTrackWeight(
@@ -183,9 +191,9 @@ function parseAndClampTrackWeight(
   keyword: TrackKeyword,
   log: ReadingLog,
 ): number {
-  const { min, max, taken } = trackWeights[keyword];
-  const reading = readLeadingInteger(text, -taken, taken);
-  const given = getValueUsedByKeepalived(reading);
+  const { min, max, taken: parseLimit } = trackWeights[keyword];
+  const parseResult = readLeadingInteger(text, -parseLimit, parseLimit);
+  const parsedWeight = getValueUsedByKeepalived(parseResult);
   const reportInvalidWeight = (problem: string, detail: string) =>
     log.reportFinding(keepalivedFindings.valueNotUsed, {
       summary: `weight ${text} is ${problem} ${min} to ${max}`,
@@ -193,21 +201,22 @@ function parseAndClampTrackWeight(
       at: span,
       help: `give a weight from ${min} to ${max}`,
     });
-  if (given === undefined) {
+  if (parsedWeight === undefined) {
     reportInvalidWeight(
       'not a number from',
       `Keepalived keeps the entry with the weight of its definition, ${fallback}.`,
     );
     return fallback;
   }
-  if ('problem' in reading)
-    reportInvalidWeight('not a number from', `Keepalived logs a message and uses ${given}.`);
+  if ('problem' in parseResult)
+    reportInvalidWeight('not a number from', `Keepalived logs a message and uses ${parsedWeight}.`);
   // Limit the weight to the valid range, as Keepalived does since 2.0. Earlier releases use a weight that is slightly
   // too large or too small unchanged.
-  const [least, most] = isReleaseAtLeast(log.release, '2.0.0') ? [min, max] : [-taken, taken];
-  const used = Math.max(least, Math.min(most, given));
-  if (used !== given) reportInvalidWeight('outside', `Keepalived logs a message and uses ${used}.`);
-  return used;
+  const [least, most] = isReleaseAtLeast(log.release, '2.0.0') ? [min, max] : [-parseLimit, parseLimit];
+  const clampedWeight = Math.max(least, Math.min(most, parsedWeight));
+  if (clampedWeight !== parsedWeight)
+    reportInvalidWeight('outside', `Keepalived logs a message and uses ${clampedWeight}.`);
+  return clampedWeight;
 }
 
 /**
@@ -222,15 +231,15 @@ function reportUnexpectedWordInTrackEntry(
   log: ReadingLog,
 ): boolean {
   const isLenient = keyword === 'track_script' || keyword === 'track_interface';
-  const keeps = isLenient && !isReleaseAtLeast(log.release, '2.0.18');
-  const reason = `'${word.value}' after ${entry.directive.words[0].value} ${keeps ? 'is ignored' : 'drops the entry'}`;
+  const keepsEntry = isLenient && !isReleaseAtLeast(log.release, '2.0.18');
+  const reason = `'${word.value}' after ${entry.directive.words[0].value} ${keepsEntry ? 'is ignored' : 'drops the entry'}`;
   log.reportProblemOnLine(entry, keepalivedFindings.surplusWords, {
-    ...(!keeps && { ignoredBecause: `Keepalived drops the entry: ${reason}.` }),
+    ...(!keepsEntry && { ignoredBecause: `Keepalived drops the entry: ${reason}.` }),
     summary: reason,
     detail: `Keepalived reads one name per line in ${keyword}; only a weight may follow.`,
     at: word.span,
     help: 'put each name on a line of its own, or write NAME weight NUMBER',
     suggestion: suggestTrackEntryFix(entry),
   });
-  return keeps;
+  return keepsEntry;
 }

@@ -13,13 +13,13 @@ import { type IpAddress, parseAddressIgnoringSuffix, toIpAddressKey } from '../w
 import {
   getAllowedRange,
   getValueUsedByKeepalived,
-  type Reading,
   type ReadingLog,
   readIntegerArgumentIgnoringSuffix,
   readLeadingInteger,
   readSecondsAsMs,
   readStrictDecimal,
   readStrictInteger,
+  type ValueParseResult,
 } from '../words/reading-log.ts';
 import { readVrrpScript, type VrrpScript } from './vrrp-script.ts';
 
@@ -43,7 +43,7 @@ function readTrackFile(block: BoundDirective, log: ReadingLog) {
     path,
     // The weight of a track_file multiplies the number in the tracked file. With weight 0, any number other than 0
     // means FAULT.
-    ...readWeightOfFileProcessOrBfdBlock(block, 'track_file', log),
+    ...readWeightOfTrackableBlock(block, 'track_file', log),
     initial: readInitFileSetting(block, log),
   };
 }
@@ -82,14 +82,14 @@ function readTrackProcess(block: BoundDirective, log: ReadingLog) {
   const argv = log.readFirstSetting(block, 'process', (line) => ({ value: getKeywordArguments(line) }));
   if (!argv)
     return reportRemovedTrackFileOrProcess(block, `vrrp_track_process ${name}`, 'it names no process', log);
-  const standard = argv.length > 1 ? 'exact' : undefined;
+  const defaultMatch = argv.length > 1 ? 'exact' : undefined;
   /**
    * How Keepalived compares the arguments of the tracked process (param_match). Undefined means that it ignores them.
    */
-  const argumentMatch = log.readLastSetting<Match | undefined>(
+  const argumentMatch = log.readLastSetting<ParamMatchMode | undefined>(
     block,
     'param_match',
-    standard,
+    defaultMatch,
     readParamMatch,
   ).value;
   // The keyword `delay` sets both terminate_delay and fork_delay.
@@ -105,15 +105,15 @@ function readTrackProcess(block: BoundDirective, log: ReadingLog) {
     fullCommand:
       argv.length > 1 || argumentMatch !== undefined || log.findFlagLine(block, 'full_command') !== undefined,
     ...readTrackProcessQuorum(block, log),
-    ...readWeightOfFileProcessOrBfdBlock(block, 'vrrp_track_process', log),
+    ...readWeightOfTrackableBlock(block, 'vrrp_track_process', log),
     terminateDelayMs: readDelayMs('terminate_delay'),
     forkDelayMs: readDelayMs('fork_delay'),
   };
 }
 
-type Match = 'exact' | 'initial' | 'partial';
+type ParamMatchMode = 'exact' | 'initial' | 'partial';
 
-function readParamMatch(line: BoundDirective): Reading<Match> {
+function readParamMatch(line: BoundDirective): ValueParseResult<ParamMatchMode> {
   const [word] = getKeywordArguments(line);
   if (word === undefined) return { value: 'exact' };
   return word === 'initial' || word === 'partial'
@@ -129,12 +129,12 @@ function readTrackProcessQuorum(block: BoundDirective, log: ReadingLog) {
   let quorum = 1;
   let quorumMax: number | undefined;
   for (const line of findLinesByKeyword(block, 'quorum', 'quorum_max')) {
-    const isLeast = line.directive.words[0].value === 'quorum';
-    const reading = readIntegerArgumentIgnoringSuffix(line);
-    const value = getValueUsedByKeepalived(reading);
-    let problem = value === undefined && 'problem' in reading ? reading.problem : undefined;
-    if (value !== undefined && isLeast && value > (quorumMax ?? Infinity)) problem = 'above quorum_max';
-    if (value !== undefined && !isLeast && (value > 0 || quorum > 1) && value < quorum)
+    const isMinimum = line.directive.words[0].value === 'quorum';
+    const parseResult = readIntegerArgumentIgnoringSuffix(line);
+    const value = getValueUsedByKeepalived(parseResult);
+    let problem = value === undefined && 'problem' in parseResult ? parseResult.problem : undefined;
+    if (value !== undefined && isMinimum && value > (quorumMax ?? Infinity)) problem = 'above quorum_max';
+    if (value !== undefined && !isMinimum && (value > 0 || quorum > 1) && value < quorum)
       problem = 'below quorum';
     if (problem !== undefined || value === undefined) {
       log.reportInvalidValue(line, problem ?? '', undefined, {
@@ -142,7 +142,7 @@ function readTrackProcessQuorum(block: BoundDirective, log: ReadingLog) {
         at: line.directive.span,
         help: 'give a quorum that is not above quorum_max',
       });
-    } else if (isLeast) quorum = value;
+    } else if (isMinimum) quorum = value;
     else {
       quorumMax = value;
       quorum = value === 0 ? 0 : Math.max(1, quorum);
@@ -153,13 +153,13 @@ function readTrackProcessQuorum(block: BoundDirective, log: ReadingLog) {
 
 function reportRemovedTrackFileOrProcess(
   block: BoundDirective,
-  what: string,
+  blockLabel: string,
   reason: string,
   log: ReadingLog,
 ): undefined {
   log.reportProblemOnLine(block, keepalivedFindings.definitionRemoved, {
     ignoredBecause: `Keepalived removes it: ${reason}.`,
-    summary: `${what} is removed: ${reason}`,
+    summary: `${blockLabel} is removed: ${reason}`,
     detail: 'Keepalived ignores entries that name it: the instance runs without this check.',
     help: 'complete it, or delete it together with the entries that name it',
   });
@@ -179,32 +179,28 @@ const weightRules = {
 } as const;
 
 /** Reads the `weight N [reverse]` lines of a track_file, vrrp_track_process or bfd_instance block. */
-function readWeightOfFileProcessOrBfdBlock(
-  block: BoundDirective,
-  kind: keyof typeof weightRules,
-  log: ReadingLog,
-) {
+function readWeightOfTrackableBlock(block: BoundDirective, kind: keyof typeof weightRules, log: ReadingLog) {
   const [limit, fallback, firstWins, keepsReverse] = weightRules[kind];
   let weight: number = fallback;
   let reverse = false;
-  let used: BoundDirective | undefined;
+  let usedLine: BoundDirective | undefined;
   for (const line of findLinesByKeyword(block, 'weight')) {
     if (line.directive.words.length === 1) {
       log.markDirectiveIgnored(line, 'No number follows: Keepalived logs the line and ignores it.');
       continue;
     }
     if (firstWins && weight !== fallback) {
-      if (used) log.reportRepeatedLine(line, used, 'weight');
+      if (usedLine) log.reportRepeatedLine(line, usedLine, 'weight');
       continue;
     }
-    const reading = readLeadingInteger(getKeywordArgument(line), -limit, limit);
-    const value = getValueUsedByKeepalived(reading);
-    if ('problem' in reading) {
+    const parseResult = readLeadingInteger(getKeywordArgument(line), -limit, limit);
+    const value = getValueUsedByKeepalived(parseResult);
+    if ('problem' in parseResult) {
       log.reportProblemOnLine(line, keepalivedFindings.valueNotUsed, {
         ...(value === undefined && {
-          ignoredBecause: `The weight is invalid (${reading.problem}). Keepalived ignores it.`,
+          ignoredBecause: `The weight is invalid (${parseResult.problem}). Keepalived ignores it.`,
         }),
-        summary: `weight ${getKeywordArgument(line)}: ${reading.problem}`,
+        summary: `weight ${getKeywordArgument(line)}: ${parseResult.problem}`,
         detail: `Keepalived logs a message and uses ${value ?? fallback}.`,
         help: `give a weight from -${limit} to ${limit}`,
       });
@@ -212,7 +208,7 @@ function readWeightOfFileProcessOrBfdBlock(
     if (value === undefined && !keepsReverse) continue;
     weight = value ?? weight;
     reverse ||= getKeywordArgument(line, 1) === 'reverse';
-    used = line;
+    usedLine = line;
   }
   return { weight, reverse };
 }
@@ -244,7 +240,7 @@ function readBfdInstance(
     name,
     directive: block,
     // The weight of a bfd_instance is the default for the track_bfd lines that have no weight.
-    ...readWeightOfFileProcessOrBfdBlock(block, 'bfd_instance', log),
+    ...readWeightOfTrackableBlock(block, 'bfd_instance', log),
     /** Whether Keepalived notifies its VRRP process and its checker process when the BFD session goes up or down. */
     informs: { vrrp: vrrp !== undefined || !checker, checker: checker !== undefined || !vrrp },
     /**
@@ -316,7 +312,7 @@ function readBfdSession(block: BoundDirective, earlier: readonly BfdEndpoints[],
   };
 }
 
-function readBfdNumber(line: BoundDirective): Reading<number> {
+function readBfdNumber(line: BoundDirective): ValueParseResult<number> {
   const [low, high] = getAllowedRange(line);
   const text = getKeywordArgument(line);
   const value = /^\s*-1$/.test(text) && low < 0 ? -1 : readStrictInteger(text, Math.max(0, low), high);
@@ -324,7 +320,7 @@ function readBfdNumber(line: BoundDirective): Reading<number> {
 }
 
 /** Reads a number of milliseconds with up to three decimal places. */
-function readMilliseconds(line: BoundDirective): Reading<number> {
+function readMilliseconds(line: BoundDirective): ValueParseResult<number> {
   const [low, high] = getAllowedRange(line);
   const value = readStrictDecimal(getKeywordArgument(line), 3, low, high);
   return value === undefined ? { problem: `not a number from ${low} to ${high}` } : { value };
@@ -362,20 +358,20 @@ export class Definitions {
   }
 
   /** Reads a vrrp_script, track_file, vrrp_track_process or bfd_instance block, and skips any other block. */
-  readScriptFileProcessOrBfdBlock(block: BoundDirective): void {
+  readBlockIfTrackable(block: BoundDirective): void {
     const { log } = this;
     const keyword = block.directive.words[0].value;
     if (keyword === 'vrrp_script') {
-      registerScriptFileOrProcessByName(
+      addDefinitionUnlessDuplicate(
         this.scripts,
         readVrrpScript(block, this.globals.scriptUser?.value, log),
         keyword,
         log,
       );
     } else if (keyword === 'track_file' || keyword === 'vrrp_track_file') {
-      registerScriptFileOrProcessByName(this.trackFiles, readTrackFile(block, log), keyword, log);
+      addDefinitionUnlessDuplicate(this.trackFiles, readTrackFile(block, log), keyword, log);
     } else if (keyword === 'vrrp_track_process') {
-      registerScriptFileOrProcessByName(this.trackProcesses, readTrackProcess(block, log), keyword, log);
+      addDefinitionUnlessDuplicate(this.trackProcesses, readTrackProcess(block, log), keyword, log);
     } else if (keyword === 'bfd_instance') {
       const bfd = readBfdInstance(block, this.bfdInstances, log);
       if (bfd) this.bfdInstances.push(bfd);
@@ -388,16 +384,16 @@ export class Definitions {
  * Stores a vrrp_script, track_file or vrrp_track_process under its name. A second block with the same name is reported
  * and not stored, because Keepalived uses the first.
  */
-function registerScriptFileOrProcessByName<
+function addDefinitionUnlessDuplicate<
   T extends { readonly name: string; readonly directive: BoundDirective },
->(known: Map<string, T>, found: T | undefined, keyword: string, log: ReadingLog): void {
-  if (!found) return;
-  const earlier = known.get(found.name);
+>(definitionsByName: Map<string, T>, definition: T | undefined, keyword: string, log: ReadingLog): void {
+  if (!definition) return;
+  const earlier = definitionsByName.get(definition.name);
   if (!earlier) {
-    known.set(found.name, found);
+    definitionsByName.set(definition.name, definition);
     return;
   }
-  const { name, directive } = found;
+  const { name, directive } = definition;
   log.reportProblemOnLine(directive, keepalivedFindings.skippedBlock, {
     ignoredBecause: `A ${keyword} ${name} was defined before; Keepalived uses the first.`,
     summary: `a second ${keyword} ${name} is not used`,

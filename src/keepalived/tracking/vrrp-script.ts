@@ -14,10 +14,10 @@ import {
   getAllowedRange,
   getValueUsedByKeepalived,
   parseSecondsAsMs,
-  type Reading,
   type ReadingLog,
   readIntegerArgumentIgnoringSuffix,
   readLeadingInteger,
+  type ValueParseResult,
 } from '../words/reading-log.ts';
 
 const operators = /^(?:\|\|?|&&?|;|(?:\d|&)?>>?(?:&\d|.*)|<[^<>]*|2>&1)$/;
@@ -123,8 +123,9 @@ interface ScriptCall {
 /** Parses the command of a script directive. `line` is the whole line, including the keyword. */
 export function parseScriptLine(line: string, release: Release): ScriptCall {
   if (!isReleaseAtLeast(release, '2.0.6')) return parseScriptLineOfOldRelease(line, release);
-  const isCured = isReleaseAtLeast(release, '2.3.2');
-  const [, command = '', ...rest] = (isCured ? splitLineKeepingEscapes(line) : splitScriptWords(line)) ?? [];
+  const resolvesEscapesOnce = isReleaseAtLeast(release, '2.3.2');
+  const [, command = '', ...rest] =
+    (resolvesEscapesOnce ? splitLineKeepingEscapes(line) : splitScriptWords(line)) ?? [];
   return { argv: splitScriptWords(command) ?? [], rest };
 }
 
@@ -168,21 +169,23 @@ function parseScriptLineOfOldRelease(line: string, release: Release): ScriptCall
 const shellWords = new Set(['[[', 'if', 'while', 'for', 'case', 'source', 'exit', 'export', 'set']);
 
 /** Matches a first word of a command that only a shell understands, such as `~/check`, `A=1`, `$CMD` or `check;`. */
-const shellSigns = /^~|^[A-Za-z_]\w*=|\$[\w{(]|`|.[;&|]$/;
+const shellSyntaxInFirstWord = /^~|^[A-Za-z_]\w*=|\$[\w{(]|`|.[;&|]$/;
 
 /**
  * True if a command starts with shell syntax, such as `if` or `$CMD`, and this Keepalived release uses no shell.
  * Since 2.0, Keepalived looks for a program with that name. It logs `cannot be accessed` or `Cannot find script`, and
  * disables the script (tested with 2.2.7).
  */
-export function isProgramNameShellSyntax(command: string, release: Release): boolean {
-  return isReleaseAtLeast(release, '2.0.0') && (shellWords.has(command) || shellSigns.test(command));
+export function startsWithUnsupportedShellSyntax(command: string, release: Release): boolean {
+  return (
+    isReleaseAtLeast(release, '2.0.0') && (shellWords.has(command) || shellSyntaxInFirstWord.test(command))
+  );
 }
 
 /**
  * Matches characters that come from copying a web page: a leading typographic quote, or an unusual or invisible space.
  */
-const copiedSigns = /^[“”„‟«‘’‚‛]|[\u00a0\u00ad\u2000-\u200f\u202f\u2060\u3000\ufeff]/;
+const pastedCharacters = /^[“”„‟«‘’‚‛]|[\u00a0\u00ad\u2000-\u200f\u202f\u2060\u3000\ufeff]/;
 
 /**
  * Returns true if Keepalived disables a check because the first word of its command is clearly not a program.
@@ -190,14 +193,14 @@ const copiedSigns = /^[“”„‟«‘’‚‛]|[\u00a0\u00ad\u2000-\u200f\u2
  * is shell syntax, the warning comes from `findScriptMistakes`.
  * @param summary - The first line of the warning, such as "vrrp_script chk never runs".
  */
-export function reportDisabledCheck(
+export function detectAndReportDisabledCheck(
   line: BoundDirective,
   command: string,
   summary: string,
   log: ReadingLog,
 ): boolean {
-  if (isProgramNameShellSyntax(command, log.release)) return true;
-  if (!isReleaseAtLeast(log.release, '2.0.0') || !copiedSigns.test(command)) return false;
+  if (startsWithUnsupportedShellSyntax(command, log.release)) return true;
+  if (!isReleaseAtLeast(log.release, '2.0.0') || !pastedCharacters.test(command)) return false;
   log.reportProblemOnLine(line, keepalivedFindings.checkDisabled, {
     summary,
     detail: `Keepalived finds no program called ${command.split(/\s/, 1)[0]}${/\s/.test(command) ? '…' : ''} and disables the check.`,
@@ -225,7 +228,7 @@ export type VrrpScript = NonNullable<ReturnType<typeof readVrrpScript>>;
 /**
  * Reads a vrrp_script block. Returns undefined if the block has no usable command, because Keepalived then discards it.
  */
-export function readVrrpScript(block: BoundDirective, inherited: ScriptUser | undefined, log: ReadingLog) {
+export function readVrrpScript(block: BoundDirective, defaultUser: ScriptUser | undefined, log: ReadingLog) {
   const name = getKeywordArgument(block);
   const argv = readLastScriptCommand(block, name, log);
   const scriptLine = findLinesByKeyword(block, 'script').at(-1) ?? block;
@@ -241,12 +244,12 @@ export function readVrrpScript(block: BoundDirective, inherited: ScriptUser | un
   }
   const readInterval = (line: BoundDirective) =>
     isReleaseAtLeast(log.release, '2.3.2')
-      ? readDecimalInterval(line, log.release)
-      : readIntegerInterval(line);
+      ? readIntervalWithDecimals(line, log.release)
+      : readIntervalInWholeSeconds(line);
   const intervalMs = log.readLastSetting(block, 'interval', 1000, readInterval).value;
   const timeoutMs = log.readLastSetting(block, 'timeout', 0, readInterval).value;
   const [command = ''] = argv;
-  const isDisabled = reportDisabledCheck(scriptLine, command, `vrrp_script ${name} never runs`, log);
+  const isDisabled = detectAndReportDisabledCheck(scriptLine, command, `vrrp_script ${name} never runs`, log);
   if (isDisabled)
     log.markDirectiveIgnored(
       block,
@@ -294,7 +297,7 @@ export function readVrrpScript(block: BoundDirective, inherited: ScriptUser | un
      * The user that runs the vrrp_script, from its `user` line or from script_user. Without either, Keepalived uses
      * keepalived_script if that account exists, and root otherwise.
      */
-    user: log.readLastSetting(block, 'user', inherited, readScriptUserAndGroup).value,
+    user: log.readLastSetting(block, 'user', defaultUser, readScriptUserAndGroup).value,
   };
 }
 
@@ -304,7 +307,7 @@ const readRiseOrFallCount = (bound: BoundDirective) => readIntegerArgumentIgnori
 const linkedDirectory = /^\/(?:bin|sbin|lib|lib64)\//;
 
 /** Reads `USER [GROUP]`. Releases after 2.4.3 also accept `USER :GROUP`. */
-export function readScriptUserAndGroup(bound: BoundDirective): Reading<ScriptUser> {
+export function readScriptUserAndGroup(bound: BoundDirective): ValueParseResult<ScriptUser> {
   const [user, word] = getKeywordArguments(bound);
   if (user === undefined) return { problem: 'it names no user' };
   const group = word?.replace(/^:/, '');
@@ -355,7 +358,11 @@ export function reportUnquotedCommand(
 }
 
 /** Reads the command of a check. It warns if Keepalived drops the arguments because the command is not quoted. */
-export function readCheckCommand(line: BoundDirective, owner: string, log: ReadingLog): readonly string[] {
+export function readCheckCommand(
+  line: BoundDirective,
+  checkLabel: string,
+  log: ReadingLog,
+): readonly string[] {
   const call = parseScriptLine(line.directive.text, log.release);
   const { argv, rest } = call;
   // The warning about unquoted arguments appears in the migration report, so it must not repeat arguments that contain
@@ -365,14 +372,14 @@ export function readCheckCommand(line: BoundDirective, owner: string, log: Readi
   // Add the sentence that the check behaves the same after the migration, unless a typographic quote or an invisible
   // character disables the check. A disabled check gets a separate warning.
   const after =
-    copiedSigns.test(argv[0] ?? '') && isReleaseAtLeast(log.release, '2.0.0')
+    pastedCharacters.test(argv[0] ?? '') && isReleaseAtLeast(log.release, '2.0.0')
       ? undefined
       : sameAfterMigration;
   if (rest.length > 0)
     reportUnquotedCommand(
       line,
       call,
-      { summary: `${owner} runs only ${argv.join(' ')}`, detail, after },
+      { summary: `${checkLabel} runs only ${argv.join(' ')}`, detail, after },
       log,
     );
   return argv;
@@ -385,41 +392,47 @@ function readVrrpScriptCommand(
 ): readonly string[] | undefined {
   const argv = readCheckCommand(line, `vrrp_script ${name}`, log);
   const [command = ''] = argv;
-  const opened = parseInputRedirection(command);
+  const openedPath = parseInputRedirection(command);
   // A check such as `</dev/tcp/HOST/PORT` works only if /bin/sh is bash. Keepalived runs it with /bin/sh, so the
   // translated check does the same.
-  if (/^\/dev\/(?:tcp|udp)\/[\w.:-]+\/\w+$/.test(opened ?? '')) return ['/bin/sh', '-c', `<${opened}`];
-  if (opened !== undefined) return ['test', '-r', opened];
+  if (/^\/dev\/(?:tcp|udp)\/[\w.:-]+\/\w+$/.test(openedPath ?? ''))
+    return ['/bin/sh', '-c', `<${openedPath}`];
+  if (openedPath !== undefined) return ['test', '-r', openedPath];
   // Return no command if the text is empty, or starts with `<` without an absolute path. Keepalived would look for a
   // program named `<…`, and would not find one.
   return command === '' || command.startsWith('<') ? undefined : argv;
 }
 
-const noInterval: Reading<number> = { problem: 'not greater than 0', instead: 1000, shown: '1 s' };
+const zeroIntervalResult: ValueParseResult<number> = {
+  problem: 'not greater than 0',
+  instead: 1000,
+  shown: '1 s',
+};
 
 /** Reads an interval in whole seconds, as releases up to 2.3.1 do. They ignore decimals, and replace 0 with 1. */
-function readIntegerInterval(bound: BoundDirective): Reading<number> {
-  const reading = readIntegerArgumentIgnoringSuffix(bound);
+function readIntervalInWholeSeconds(bound: BoundDirective): ValueParseResult<number> {
+  const parseResult = readIntegerArgumentIgnoringSuffix(bound);
   const toMilliseconds = (seconds: number) => Math.max(1, seconds) * 1000;
-  if ('value' in reading) return reading.value === 0 ? noInterval : { value: toMilliseconds(reading.value) };
-  if (reading.instead === undefined) return reading;
-  const instead = toMilliseconds(reading.instead);
+  if ('value' in parseResult)
+    return parseResult.value === 0 ? zeroIntervalResult : { value: toMilliseconds(parseResult.value) };
+  if (parseResult.instead === undefined) return parseResult;
+  const instead = toMilliseconds(parseResult.instead);
   return { problem: 'not a whole number of seconds', instead, shown: `${instead / 1000} s` };
 }
 
 /** Reads an interval in seconds with up to three decimals, as releases since 2.3.2 do. */
-function readDecimalInterval(bound: BoundDirective, release: Release): Reading<number> {
-  const reading = parseSecondsAsMs(getKeywordArgument(bound), 0, 4_294_000, release, 3);
+function readIntervalWithDecimals(bound: BoundDirective, release: Release): ValueParseResult<number> {
+  const parseResult = parseSecondsAsMs(getKeywordArgument(bound), 0, 4_294_000, release, 3);
   // Keepalived replaces a script interval or timeout of 0 with 1 second.
-  if ('value' in reading) return reading.value === 0 ? noInterval : reading;
-  return reading.instead === 0 ? { ...reading, instead: 1000, shown: '1 s' } : reading;
+  if ('value' in parseResult) return parseResult.value === 0 ? zeroIntervalResult : parseResult;
+  return parseResult.instead === 0 ? { ...parseResult, instead: 1000, shown: '1 s' } : parseResult;
 }
 
 /** Reads the weight of a vrrp_script. Keepalived logs a weight that is out of range, but still uses it. */
-function readScriptWeight(bound: BoundDirective, log: ReadingLog): Reading<number> {
+function readScriptWeight(bound: BoundDirective, log: ReadingLog): ValueParseResult<number> {
   const text = getKeywordArgument(bound);
-  const reading = readLeadingInteger(text, -2_147_483_648, 2_147_483_647);
-  const weight = getValueUsedByKeepalived(reading);
+  const parseResult = readLeadingInteger(text, -2_147_483_648, 2_147_483_647);
+  const weight = getValueUsedByKeepalived(parseResult);
   const [low, high] = getAllowedRange(bound);
   if (weight !== undefined && (weight < low || weight > high)) {
     log.reportFinding(keepalivedFindings.valueNotUsed, {
@@ -429,5 +442,5 @@ function readScriptWeight(bound: BoundDirective, log: ReadingLog): Reading<numbe
       help: `give a weight from ${low} to ${high}`,
     });
   }
-  return reading;
+  return parseResult;
 }

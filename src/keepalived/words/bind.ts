@@ -16,10 +16,14 @@ import {
   type Reported,
   report,
 } from '../../../grammar/source/diagnostic.ts';
-import { isReleaseAtLeast, type Release, toKeepalivedOptionValue } from '../../../grammar/source/release.ts';
+import {
+  isReleaseAtLeast,
+  type Release,
+  shortenReleaseForCommandLine,
+} from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { BoundDirective } from './bound-directive.ts';
-import { findServerHeaderProblem } from './ip-address.ts';
+import { findReasonToSkipLvsServer } from './ip-address.ts';
 
 /** A block that Keepalived has entered and not yet left. */
 interface OpenBlock {
@@ -47,14 +51,14 @@ interface OpenBlock {
    * The first line in this block that has a { where Keepalived expects none, such as `unknown_keyword {`. Keepalived
    * opens no nested block for that line, so the matching } ends this block too early.
    */
-  spilled?: Directive;
+  firstLineWithUnexpectedBrace?: Directive;
 }
 
 function isVirtualOrRealServerKeyword(spec: DirectiveSpec | undefined): boolean {
   return spec?.keyword === 'virtual_server' || spec?.keyword === 'real_server';
 }
 
-function belongsToNonVrrpProcess({ keywords }: OpenBlock): boolean {
+function isBlockSkippedByVrrpProcess({ keywords }: OpenBlock): boolean {
   return !isReadByVrrpProcess(keywords[0] ?? '');
 }
 
@@ -123,7 +127,7 @@ function reportDuplicateBlockName(directive: Directive, earlier: Directive, key:
   });
 }
 
-function reportSecondGroupMemberList(directive: Directive, earlier: Directive, path: string): Diagnostic {
+function reportDuplicateGroupBlock(directive: Directive, earlier: Directive, path: string): Diagnostic {
   return report(keepalivedFindings.skippedBlock, {
     summary: `a second group in ${path} is skipped`,
     detail: `Keepalived uses the first list. It treats the end of the second list as the end of ${path}, so the rest of that block is lost.`,
@@ -140,14 +144,14 @@ function reportSecondGroupMemberList(directive: Directive, earlier: Directive, p
 function reportMissingOpeningBrace(
   directive: Directive,
   { keywords, path }: OpenBlock,
-  taker: string | undefined,
+  previousBlockPath: string | undefined,
 ): Diagnostic {
   return report(keepalivedFindings.missingBrace, {
     summary: `${keywords.at(-1)} has no {`,
     detail:
-      taker === undefined
+      previousBlockPath === undefined
         ? 'Keepalived logs a message and reads what follows as the content of the block.'
-        : `Keepalived cannot skip a block without a {. It reads the following lines as the content of ${taker}, the previous block of this kind.`,
+        : `Keepalived cannot skip a block without a {. It reads the following lines as the content of ${previousBlockPath}, the previous block of this kind.`,
     at: directive.span,
     help: `put a { after ${path}`,
   });
@@ -220,8 +224,8 @@ function reportSecondKeywordOnLine(
   release: Release,
 ): Diagnostic | undefined {
   if (spec.type === 'script') return undefined;
-  const behind = directive.words.slice(1 + spec.minArgs);
-  const found = behind.find(
+  const surplusWords = directive.words.slice(1 + spec.minArgs);
+  const found = surplusWords.find(
     ({ value, quoted }) => !quoted && lookUpKeyword(table, value, release) !== undefined,
   );
   if (!found) return undefined;
@@ -264,17 +268,17 @@ interface UnknownWord {
 function reportUnknownKeyword(unknown: UnknownWord): Diagnostic {
   const { directive, table, keywords, release, suggests } = unknown;
   const [word] = directive.words;
-  const ofOthers = lookUpKeyword(table, word.value);
-  if (ofOthers) return reportKeywordOfOtherRelease(unknown, ofOthers);
+  const specInOtherRelease = lookUpKeyword(table, word.value);
+  if (specInOtherRelease) return reportKeywordOfOtherRelease(unknown, specInOtherRelease);
   const where = describeBlockPath(keywords.join('/'));
-  const meant = suggests ? suggestKeywordCorrection(unknown) : {};
-  const after = describeCheckMissingAfterMigration(meant.suggestion?.text ?? word.value);
+  const correction = suggests ? suggestKeywordCorrection(unknown) : {};
+  const after = explainThatCheckStaysIgnored(correction.suggestion?.text ?? word.value);
   return report(keepalivedFindings.unknownKeyword, {
     summary: `${after ? 'a check has no effect: ' : ''}unknown keyword '${word.value}' ${where}`,
     detail: describeUnknownKeywordEffect(release),
     after,
     at: word.span,
-    ...meant,
+    ...correction,
   });
 }
 
@@ -286,7 +290,7 @@ function describeBlockPath(block: string): string {
  * Returns an extra sentence for the warning about a keyword that Keepalived ignores: "After the migration the check is
  * missing too." Only vrrp_script and the track_* keywords get this sentence, because only they affect failover.
  */
-function describeCheckMissingAfterMigration(keyword: string): string | undefined {
+function explainThatCheckStaysIgnored(keyword: string): string | undefined {
   const isCheck = /^(?:(?:vrrp_)?track_(?:script|file|process|interface|bfd)|vrrp_script)$/.test(keyword);
   return isCheck ? 'After the migration the check is missing too.' : undefined;
 }
@@ -305,8 +309,9 @@ function suggestKeywordCorrection({
     const detail = describeEffectOfWrongKeywordName(keywords, release);
     return { detail, help: `write '${name}' here`, suggestion: { at: span, text: name } };
   }
-  const near = suggestKeyword(value, table, release);
-  if (near !== undefined) return { help: `did you mean '${near}'?`, suggestion: { at: span, text: near } };
+  const similarKeyword = suggestKeyword(value, table, release);
+  if (similarKeyword !== undefined)
+    return { help: `did you mean '${similarKeyword}'?`, suggestion: { at: span, text: similarKeyword } };
   const blocks = findBlocksWithKeyword(value, release)
     .slice(0, 3)
     .map(({ keyword, block }) => `'${keyword}' ${describeBlockPath(block)}`);
@@ -359,15 +364,17 @@ function reportKeywordOfOtherRelease(
   const [word] = directive.words;
   const where = keywords.length === 0 ? '' : ` in ${keywords.join('/')}`;
   const { until } = spec;
-  const isGone = until !== undefined && isReleaseAtLeast(release, until);
+  const wasRemoved = until !== undefined && isReleaseAtLeast(release, until);
   const first = parseFirstSupportedRelease(spec.since);
-  const when = isGone
+  const when = wasRemoved
     ? `was known up to ${until}`
     : `is known since ${first ?? `after ${spec.since.slice(1)}`}`;
-  const option = isGone ? toKeepalivedOptionValue(until) : first && toKeepalivedOptionValue(first);
-  const other = option && `use --keepalived ${option} if the host runs such a release`;
+  const option = wasRemoved
+    ? shortenReleaseForCommandLine(until)
+    : first && shortenReleaseForCommandLine(first);
+  const releaseHint = option && `use --keepalived ${option} if the host runs such a release`;
   const name = findEquivalentValidKeyword(directive, table, release);
-  const isOnlyNew = other !== undefined && !isGone;
+  const isOnlyNew = releaseHint !== undefined && !wasRemoved;
   const remedy = name !== undefined ? [`write '${name}'`] : isOnlyNew ? [] : ['delete the line'];
   return report(keepalivedFindings.keywordOfOtherRelease, {
     summary: `keepalived ${release} does not know '${word.value}'${where}: it ${name === undefined ? when : `is called '${name}' there`}`,
@@ -375,10 +382,10 @@ function reportKeywordOfOtherRelease(
       name === undefined
         ? describeUnknownKeywordEffect(release)
         : describeEffectOfWrongKeywordName(keywords, release),
-    after: describeCheckMissingAfterMigration(word.value),
-    isMinor: isGone && name === undefined && !directive.block,
+    after: explainThatCheckStaysIgnored(word.value),
+    isMinor: wasRemoved && name === undefined && !directive.block,
     at: word.span,
-    help: [...remedy, ...(other ? [other] : [])].join(', or '),
+    help: [...remedy, ...(releaseHint ? [releaseHint] : [])].join(', or '),
     suggestion: { at: word.span, text: name },
   });
 }
@@ -469,7 +476,7 @@ class Binder {
     }
     if (keyword === '}' && (frame.body === 'block' || directive.words.length === 1)) {
       this.appendDirectiveToBlock(frame, directive, keyword, {
-        verdict: { kind: 'ignored', reason: quotedEnd },
+        verdict: { kind: 'ignored', reason: quotedClosingBraceReason },
       });
       this.closeBlock(undefined);
       return false;
@@ -500,11 +507,11 @@ class Binder {
   private handleMissingOpeningBrace(directive: Directive): void {
     const { frame } = this;
     frame.awaitsBrace = false;
-    if (this.stack.length === 2 && belongsToNonVrrpProcess(frame)) frame.leftByVrrp = true;
+    if (this.stack.length === 2 && isBlockSkippedByVrrpProcess(frame)) frame.leftByVrrp = true;
     const isSkipped = frame.skipped !== undefined && frame.spec?.keyword !== 'group';
-    const before = isSkipped ? this.findPreviousBlockOfSameKind(frame) : undefined;
-    this.diagnostics.push(reportMissingOpeningBrace(directive, frame, before?.path));
-    if (isSkipped) this.redirectLinesToPreviousBlock(directive, frame, before);
+    const previousBlock = isSkipped ? this.findPreviousBlockOfSameKind(frame) : undefined;
+    this.diagnostics.push(reportMissingOpeningBrace(directive, frame, previousBlock?.path));
+    if (isSkipped) this.mergeBracelessBlockIntoPrevious(directive, frame, previousBlock);
   }
 
   private findPreviousBlockOfSameKind({ spec }: OpenBlock): BoundDirective | undefined {
@@ -518,17 +525,17 @@ class Binder {
    * skip an invalid block but finds no opening brace. If there is no previous block, Keepalived writes to invalid
    * memory (measured with 2.2.7).
    */
-  private redirectLinesToPreviousBlock(
+  private mergeBracelessBlockIntoPrevious(
     directive: Directive,
     skipped: OpenBlock,
-    before: BoundDirective | undefined,
+    previousBlock: BoundDirective | undefined,
   ): void {
     const { skipped: _, ...frame } = skipped;
-    if (before)
+    if (previousBlock)
       this.stack.splice(-1, 1, {
         ...frame,
-        path: before.path,
-        children: before.children as BoundDirective[],
+        path: previousBlock.path,
+        children: previousBlock.children as BoundDirective[],
       });
     else if (isVirtualOrRealServerKeyword(frame.spec))
       this.diagnostics.push(reportCrashOnMalformedServer(directive, frame.spec?.keyword ?? ''));
@@ -537,16 +544,17 @@ class Binder {
 
   private addLineWithValidKeyword(frame: OpenBlock, directive: Directive, spec: DirectiveSpec): void {
     const skipped = this.findReasonToSkipBlock(directive, spec);
-    const given = spec.body === 'nothing' ? directive.words.length - 1 : getBlockArguments(directive).length;
-    const heads = spec.body === 'nothing' ? [spec.keyword] : directive.words.map((word) => word.value);
+    const argumentCount =
+      spec.body === 'nothing' ? directive.words.length - 1 : getBlockArguments(directive).length;
+    const labelWords = spec.body === 'nothing' ? [spec.keyword] : directive.words.map((word) => word.value);
     const children: BoundDirective[] = [];
     // Do not report a missing value for a script line with an unclosed quote. Keepalived does not exit in that case,
     // and only drops the script.
-    const isUnsplit = spec.type === 'script' && directive.unterminatedQuote !== undefined;
-    const lacksWord = given < spec.minArgs && !isUnsplit;
+    const hasUnclosedQuote = spec.type === 'script' && directive.unterminatedQuote !== undefined;
+    const lacksWord = argumentCount < spec.minArgs && !hasUnclosedQuote;
     const reason = skipped ?? (lacksWord ? describeMissingValueEffect(this.release) : undefined);
     const verdict = reason === undefined ? {} : { verdict: { kind: 'ignored', reason } as const };
-    const bound = this.appendDirectiveToBlock(frame, directive, heads.join(' '), {
+    const bound = this.appendDirectiveToBlock(frame, directive, labelWords.join(' '), {
       spec,
       children,
       ...verdict,
@@ -594,7 +602,7 @@ class Binder {
       // Inside a skipped block Keepalived only counts braces.
       this.stack.push({ ...frame, block, endsParent: false });
     } else if (head) {
-      frame.spilled ??= head;
+      frame.firstLineWithUnexpectedBrace ??= head;
       if (frame.spec?.keyword === 'track_interface')
         this.diagnostics.push(reportBraceReadAsInterface(block, frame.path));
     }
@@ -603,24 +611,27 @@ class Binder {
   private closeBlock(block: Block | undefined): void {
     const { frame } = this;
     if (this.stack.length === 1) return;
-    if (frame.block !== block && frame.spilled)
-      this.diagnostics.push(reportBraceEndingOuterBlockEarly(frame, frame.spilled, block));
+    if (frame.block !== block && frame.firstLineWithUnexpectedBrace)
+      this.diagnostics.push(
+        reportBraceEndingOuterBlockEarly(frame, frame.firstLineWithUnexpectedBrace, block),
+      );
     this.stack.pop();
     if (frame.endsParent) this.stack.pop();
-    if (!belongsToNonVrrpProcess(this.stack[1] ?? frame)) return;
+    if (!isBlockSkippedByVrrpProcess(this.stack[1] ?? frame)) return;
     // Record where a block such as virtual_server ends for Keepalived's VRRP process. That process only counts braces
     // there, so the block ends at its matching } even if it contains unknown keywords.
     const outermost = this.stack[1];
     if (outermost && block !== undefined && outermost.block === block) outermost.leftByVrrp = true;
     const continues = !outermost && frame.block !== block && !frame.leftByVrrp;
-    if (continues && frame.skipped === undefined) this.stack.push({ ...frame, skipped: afterEarlyClose });
+    if (continues && frame.skipped === undefined)
+      this.stack.push({ ...frame, skipped: blockAlreadyClosedReason });
   }
 
   /** Returns the reason why Keepalived skips a whole block, or undefined if it reads the block. */
   private findReasonToSkipBlock(directive: Directive, spec: DirectiveSpec): string | undefined {
-    if (spec.keyword === 'group') return this.checkForSecondGroupMemberList(directive);
+    if (spec.keyword === 'group') return this.rejectDuplicateGroupBlock(directive);
     if (isVirtualOrRealServerKeyword(spec)) {
-      const problem = findServerHeaderProblem(directive);
+      const problem = findReasonToSkipLvsServer(directive);
       if (problem !== undefined)
         this.diagnostics.push(reportSkippedVirtualOrRealServer(directive, spec.keyword, problem));
       return problem;
@@ -646,13 +657,13 @@ class Binder {
    * Reports a second `group { }` list of instances in a block such as vrrp_sync_group. Keepalived skips that list and
    * the rest of the surrounding block.
    */
-  private checkForSecondGroupMemberList(directive: Directive): string | undefined {
+  private rejectDuplicateGroupBlock(directive: Directive): string | undefined {
     const { children, path } = this.frame;
     const earlier = children.find(
       (child) => child.directive.words[0].value === 'group' && child.children.length > 0,
     );
     if (!earlier) return undefined;
-    this.diagnostics.push(reportSecondGroupMemberList(directive, earlier.directive, path));
+    this.diagnostics.push(reportDuplicateGroupBlock(directive, earlier.directive, path));
     return 'A second group block is skipped as a whole.';
   }
 }
@@ -669,7 +680,7 @@ function getBlockArguments({ words }: Directive): readonly Word[] {
  * The reason that the user is shown for an ignored line that starts with "}" in quotes. In a list such as
  * virtual_ipaddress, a quoted "}" ends the list only if it is alone on its line (measured with 2.2.7).
  */
-const quotedEnd =
+const quotedClosingBraceReason =
   'Keepalived treats a } as the end of the block even in quotes, and ignores the rest of that line.';
 
-const afterEarlyClose = 'The block of an unknown keyword has already closed this block.';
+const blockAlreadyClosedReason = 'The block of an unknown keyword has already closed this block.';

@@ -65,7 +65,7 @@ export function findLinesByKeyword(
   { children }: BlockContent,
   ...keywords: readonly string[]
 ): BoundDirective[] {
-  const byKeyword = indexes.get(children) ?? indexChildrenByKeyword(children);
+  const byKeyword = linesByKeywordCache.get(children) ?? indexChildrenByKeyword(children);
   const [only] = keywords;
   if (only !== undefined && keywords.length === 1) return [...(byKeyword.get(only) ?? [])];
   if (!keywords.some((keyword) => byKeyword.has(keyword))) return [];
@@ -78,7 +78,10 @@ export function findLinesByKeyword(
  * Caches the lines of each configuration block by keyword, because about sixty keywords are looked up in every
  * vrrp_instance. The lines of a block never change, so the cache stays valid.
  */
-const indexes = new WeakMap<readonly BoundDirective[], ReadonlyMap<string, readonly BoundDirective[]>>();
+const linesByKeywordCache = new WeakMap<
+  readonly BoundDirective[],
+  ReadonlyMap<string, readonly BoundDirective[]>
+>();
 
 function indexChildrenByKeyword(
   children: readonly BoundDirective[],
@@ -87,7 +90,7 @@ function indexChildrenByKeyword(
     children.filter(isKeywordLineReadByKeepalived),
     ({ directive }) => directive.words[0].value,
   );
-  indexes.set(children, byKeyword);
+  linesByKeywordCache.set(children, byKeyword);
   return byKeyword;
 }
 
@@ -140,6 +143,6 @@ function findWordOffset(words: readonly Word[], index: number, text: string): nu
 }
 
 /** Returns as many spaces as are needed to indent a new line to the column of the given source position. */
-export function createSpacesUpToColumn(at: Span): string {
+export function createIndentForPosition(at: Span): string {
   return ' '.repeat(at.column - 1);
 }

@@ -27,11 +27,11 @@ export function reportIgnoredListEntry(
 export function reportIgnoredOption(
   log: ReadingLog,
   entry: BoundDirective,
-  what: string,
+  optionText: string,
   reason: string,
 ): void {
   log.reportFinding(keepalivedFindings.optionDropped, {
-    summary: `${what} is not used: ${reason}`,
+    summary: `${optionText} is not used: ${reason}`,
     detail: 'Keepalived logs a message and uses the rest of the entry.',
     at: entry.directive.span,
     help: 'correct the option, or remove it',
@@ -103,7 +103,7 @@ export class EntryWords {
   }
 
   /** Consumes the next word if it equals `text`, and returns true in that case. */
-  consumeWordIf(text: string): boolean {
+  consumeWordIfEquals(text: string): boolean {
     const isNext = this.peekWord() === text;
     if (isNext) this.index++;
     return isNext;
@@ -130,10 +130,11 @@ export class EntryWords {
    * Reads the next word as a decimal number from 0 to `high`. If the word is not such a number, the whole list entry is
    * invalid.
    */
-  readInteger(what: string, high = 4_294_967_295): number {
+  readInteger(optionText: string, high = 4_294_967_295): number {
     const text = this.readWord();
     const value = readStrictInteger(text, 0, high);
-    if (value === undefined) this.markListEntryInvalid(`${what} ${text} is not a number from 0 to ${high}`);
+    if (value === undefined)
+      this.markListEntryInvalid(`${optionText} ${text} is not a number from 0 to ${high}`);
     return value ?? 0;
   }
 
@@ -141,17 +142,17 @@ export class EntryWords {
    * Reads the next word as an IP address without a prefix length. If the word is not such an address, the whole list
    * entry is invalid.
    */
-  readAddress(what: string): IpAddress | undefined {
+  readAddress(optionText: string): IpAddress | undefined {
     const text = this.readWord();
     const address = parseIpAddress(text);
-    if (!address) this.markListEntryInvalid(`${what} ${text} is not an address`);
+    if (!address) this.markListEntryInvalid(`${optionText} ${text} is not an address`);
     return address;
   }
 
-  readNetwork(what: string): Network | 'default' | undefined {
+  readNetwork(optionText: string): Network | 'default' | undefined {
     const text = this.readWord();
     const network = readNetwork(text, this.last, this.log);
-    if (!network) this.markListEntryInvalid(`${what} ${text} is not an address`);
+    if (!network) this.markListEntryInvalid(`${optionText} ${text} is not an address`);
     return network;
   }
 
@@ -163,8 +164,8 @@ export class EntryWords {
   }
 
   /** Reports that Keepalived ignores one option but still uses the VIP, route or rule. */
-  ignoreOption(what: string, reason: string): undefined {
-    reportIgnoredOption(this.log, this.entry, what, reason);
+  warnThatOptionIsIgnored(optionText: string, reason: string): undefined {
+    reportIgnoredOption(this.log, this.entry, optionText, reason);
   }
 
   /**

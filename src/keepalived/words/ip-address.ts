@@ -143,22 +143,22 @@ export function readPrefixLength(
   family: Family,
   at: Span,
   log: ReadingLog,
-  isHeld = false,
+  isOnInterface = false,
 ): number {
-  const reading = readLeadingInteger(text, 0, getAddressBitLength(family));
-  const used = getValueUsedByKeepalived(reading) ?? getAddressBitLength(family);
-  const isFatal = isHeld && used === 0 && !/^\+?0+$/.test(text);
-  if (isFatal || 'problem' in reading) {
+  const parseResult = readLeadingInteger(text, 0, getAddressBitLength(family));
+  const prefixLength = getValueUsedByKeepalived(parseResult) ?? getAddressBitLength(family);
+  const isFatal = isOnInterface && prefixLength === 0 && !/^\+?0+$/.test(text);
+  if (isFatal || 'problem' in parseResult) {
     log.reportFinding(isFatal ? keepalivedFindings.fatalValue : keepalivedFindings.valueNotUsed, {
       summary: `/${text} is not a prefix length`,
       detail: isFatal
         ? 'Keepalived would use /0, which makes every address local.'
-        : `Keepalived logs a message and uses /${used}.`,
+        : `Keepalived logs a message and uses /${prefixLength}.`,
       at,
       help: 'write the number of bits, such as /24',
     });
   }
-  return used;
+  return prefixLength;
 }
 
 /** Turns the network `default` into a /0 network of the given address family, or of IPv4 if no family is given. */
@@ -186,7 +186,7 @@ export function readFirewallMark(text: string): number | undefined {
 }
 
 /** Returns the reason why Keepalived skips a whole virtual_server or real_server block, or undefined if it does not. */
-export function findServerHeaderProblem({ words }: Directive): string | undefined {
+export function findReasonToSkipLvsServer({ words }: Directive): string | undefined {
   const [keyword, first, second] = words.map(({ value }) => value);
   if (first === undefined) return undefined;
   if (keyword === 'virtual_server' && first === 'group') return undefined;
@@ -195,6 +195,6 @@ export function findServerHeaderProblem({ words }: Directive): string | undefine
     return `'${second}' is not a firewall mark: the whole block is skipped.`;
   }
   if (readServerAddress(first, second)) return undefined;
-  const given = second === undefined ? first : `${first} ${second}`;
-  return `'${given}' is not an address with a port: the whole block is skipped.`;
+  const addressText = second === undefined ? first : `${first} ${second}`;
+  return `'${addressText}' is not an address with a port: the whole block is skipped.`;
 }

@@ -19,7 +19,7 @@ import { keepalivedFindings } from '../findings.ts';
 import { mistakeFindings } from '../mistakes/findings.ts';
 
 /** A mistake that makes Keepalived read some lines in a different block than the author intended. */
-interface Displacement {
+interface BraceMistake {
   readonly at: Span;
   /** The first and last line number of the lines that Keepalived reads in the wrong block. */
   readonly lines: readonly [first: number, last: number];
@@ -42,21 +42,21 @@ export function removeFollowUpMessages(
   diagnostics: readonly Diagnostic[],
   { statements }: ConfigurationAst,
 ): readonly Diagnostic[] {
-  const spilled = new Set(
+  const unknownBlockPositions = new Set(
     diagnostics.flatMap(({ code, at }) =>
       code === keepalivedFindings.blockClosesParent.code && at ? [formatPositionKey(at)] : [],
     ),
   );
-  const found = [
+  const braceMistakes = [
     ...findLinesAfterMissingBrace(statements),
     ...findLinesAfterPrematureClosingBrace(statements),
-    ...findLinesAfterUnknownBlock(statements, spilled),
+    ...findLinesAfterUnknownBlock(statements, unknownBlockPositions),
   ].filter(
     // Skip a brace mistake that has the same source position as its block. This happens when both come from one
     // multi-line `$NAME` variable. Line numbers then cannot show which messages the mistake has caused.
     ({ at, owner }) => !owner || formatPositionKey(owner.span) !== formatPositionKey(at),
   );
-  if (found.length === 0) return diagnostics;
+  if (braceMistakes.length === 0) return diagnostics;
   return diagnostics.flatMap((diagnostic) => {
     const { at, severity, notes } = diagnostic;
     if (!at) return diagnostic;
@@ -64,33 +64,33 @@ export function removeFollowUpMessages(
     // mistake has moved that line into this block, the message is only a follow-up and is hidden.
     const isOverridden = diagnostic.code === keepalivedFindings.overridden.code;
     const places = [at, ...(isOverridden ? notes.flatMap((note) => note.at ?? []) : [])];
-    const isInMisplacedLines = ({ lines: [first, last], at: { file } }: Displacement) =>
+    const isInMisplacedLines = ({ lines: [first, last], at: { file } }: BraceMistake) =>
       places.some((place) => place.file === file && place.line >= first && place.line <= last);
-    const isAboutOwnerBlock = ({ owner }: Displacement) =>
+    const isAboutAffectedBlock = ({ owner }: BraceMistake) =>
       owner !== undefined && formatPositionKey(owner.span) === formatPositionKey(at);
-    const cause = found.find(
-      (displacement) => isInMisplacedLines(displacement) || isAboutOwnerBlock(displacement),
+    const cause = braceMistakes.find(
+      (braceMistake) => isInMisplacedLines(braceMistake) || isAboutAffectedBlock(braceMistake),
     );
     if (!cause) return diagnostic;
     if (severity !== 'error' || cause.isError) return [];
-    return isAboutOwnerBlock(cause) ? { ...diagnostic, at: cause.at } : diagnostic;
+    return isAboutAffectedBlock(cause) ? { ...diagnostic, at: cause.at } : diagnostic;
   });
 }
 
-function findLinesAfterMissingBrace(statements: readonly Statement[]): Displacement[] {
+function findLinesAfterMissingBrace(statements: readonly Statement[]): BraceMistake[] {
   const found = findMissingClosingBraces(statements);
   if (found.length === 0) return [];
   const blocks = listAllDirectives(statements).flatMap(({ block }) => block ?? []);
   return found.map(({ before, owner }) => {
     // Find the last line that Keepalived reads in the wrong block. The inner block lacks its }, so it continues up to
     // the } that was meant for the outer block.
-    const around = blocks.find((block) => block.statements.includes(before));
-    const last = around?.close?.line ?? before.block?.close?.line ?? before.span.endLine;
+    const enclosingBlock = blocks.find((block) => block.statements.includes(before));
+    const last = enclosingBlock?.close?.line ?? before.block?.close?.line ?? before.span.endLine;
     return { at: before.span, lines: [before.span.line, last], owner };
   });
 }
 
-function findLinesAfterPrematureClosingBrace(statements: readonly Statement[]): Displacement[] {
+function findLinesAfterPrematureClosingBrace(statements: readonly Statement[]): BraceMistake[] {
   return statements.flatMap((statement, place) => {
     if (statement.kind !== 'stray-close') return [];
     const owner = findBlockClosedTooEarly(statements, place);
@@ -105,9 +105,9 @@ function findLinesAfterPrematureClosingBrace(statements: readonly Statement[]): 
  */
 function findLinesAfterUnknownBlock(
   statements: readonly Statement[],
-  spilled: ReadonlySet<string>,
-): Displacement[] {
-  if (spilled.size === 0) return [];
+  unknownBlockPositions: ReadonlySet<string>,
+): BraceMistake[] {
+  if (unknownBlockPositions.size === 0) return [];
   return listAllDirectives(statements).flatMap((owner) => {
     if (!owner.block?.close) return [];
     const { close } = owner.block;
@@ -115,7 +115,7 @@ function findLinesAfterUnknownBlock(
       if (
         statement.kind !== 'directive' ||
         !statement.block ||
-        !spilled.has(formatPositionKey(statement.span))
+        !unknownBlockPositions.has(formatPositionKey(statement.span))
       )
         return [];
       return { at: statement.words[0].span, lines: [statement.span.line + 1, close.line], owner };
@@ -171,21 +171,21 @@ const fatalCodes = new Set([
  * The codes of the messages about a mistake that can lead to an error, such as an unclosed block. If the two are merged
  * into one message, its first line describes the mistake and not the error.
  */
-export const causes = collectMessageCodes(
+export const rootCauseCodes = collectMessageCodes(
   parserFindings.unclosedBlock,
   keepalivedFindings.blockClosesParent,
   keepalivedFindings.keywordOfOtherRelease,
 );
-const { code: unknownKeyword } = keepalivedFindings.unknownKeyword;
-const { code: ofOtherRelease } = keepalivedFindings.keywordOfOtherRelease;
+const { code: unknownKeywordCode } = keepalivedFindings.unknownKeyword;
+const { code: otherReleaseCode } = keepalivedFindings.keywordOfOtherRelease;
 /** The note about script security is shown only once for all nodes. */
-const { code: onceForAll } = mistakeFindings.scriptSecurity;
-const { code: template } = mistakeFindings.template;
-const { code: conflict } = mistakeFindings.mergeConflict;
+const { code: scriptSecurityCode } = mistakeFindings.scriptSecurity;
+const { code: templateCode } = mistakeFindings.template;
+const { code: mergeConflictCode } = mistakeFindings.mergeConflict;
 /**
  * The message "this line is overridden" is not shown inside a Git merge conflict, where duplicate lines are expected.
  */
-const { code: overridden } = keepalivedFindings.overridden;
+const { code: overriddenLineCode } = keepalivedFindings.overridden;
 
 /**
  * Merges several messages about the same mistake into one.
@@ -195,31 +195,38 @@ const { code: overridden } = keepalivedFindings.overridden;
  */
 export function mergeRedundantMessages(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   const lines = new Map<string, Diagnostic[]>();
-  const sharp = diagnostics.filter(
+  const preferredMessages = diagnostics.filter(
     ({ code, suggestion }) =>
-      explanatoryCodes.has(code) || fatalCodes.has(code) || causes.has(code) || suggestion,
+      explanatoryCodes.has(code) || fatalCodes.has(code) || rootCauseCodes.has(code) || suggestion,
   );
-  for (const diagnostic of sharp) {
-    for (const line of listFileLineKeysOfSpan(diagnostic.at))
+  for (const diagnostic of preferredMessages) {
+    for (const line of listSourceLinesCoveredBy(diagnostic.at))
       lines.set(line, [...(lines.get(line) ?? []), diagnostic]);
   }
-  const [, ...templates] = diagnostics.filter(({ code }) => code === template);
+  const [, ...templates] = diagnostics.filter(({ code }) => code === templateCode);
   const notes = templates.map(({ summary, at }) => ({ text: summary, ...(at && { at }) }));
-  const dropped = new Set([...diagnostics.filter(({ code }) => code === onceForAll).slice(1), ...templates]);
-  const gained = new Map<Diagnostic, Diagnostic[]>();
+  const dropped = new Set([
+    ...diagnostics.filter(({ code }) => code === scriptSecurityCode).slice(1),
+    ...templates,
+  ]);
+  const absorbedMessages = new Map<Diagnostic, Diagnostic[]>();
   for (const diagnostic of diagnostics) {
-    const over = findSupersedingMessage(diagnostic, lines);
-    if (!over) continue;
+    const supersedingMessage = findSupersedingMessage(diagnostic, lines);
+    if (!supersedingMessage) continue;
     dropped.add(diagnostic);
-    gained.set(over, [...(gained.get(over) ?? []), diagnostic, ...(gained.get(diagnostic) ?? [])]);
+    absorbedMessages.set(supersedingMessage, [
+      ...(absorbedMessages.get(supersedingMessage) ?? []),
+      diagnostic,
+      ...(absorbedMessages.get(diagnostic) ?? []),
+    ]);
   }
   return diagnostics
     .filter((diagnostic) => !dropped.has(diagnostic))
-    .map((diagnostic) => (gained.get(diagnostic) ?? []).reduce(mergeTwoDiagnostics, diagnostic))
-    .map((diagnostic) => (diagnostic.code === template ? { ...diagnostic, notes } : diagnostic));
+    .map((diagnostic) => (absorbedMessages.get(diagnostic) ?? []).reduce(mergeTwoDiagnostics, diagnostic))
+    .map((diagnostic) => (diagnostic.code === templateCode ? { ...diagnostic, notes } : diagnostic));
 }
 
-function listFileLineKeysOfSpan(at: Span | undefined): string[] {
+function listSourceLinesCoveredBy(at: Span | undefined): string[] {
   if (!at) return [];
   // Return one key for each line of the span. There are several lines only for a Git merge conflict.
   return Array.from({ length: at.endLine - at.line + 1 }, (_, index) => `${at.file}:${at.line + index}`);
@@ -232,28 +239,34 @@ function findSupersedingMessage(
 ): Diagnostic | undefined {
   const { at, code, suggestion } = diagnostic;
   if (!at) return undefined;
-  const here = (lines.get(`${at.file}:${at.line}`) ?? []).filter(
+  const overlappingMessages = (lines.get(`${at.file}:${at.line}`) ?? []).filter(
     (other) => other.at && spansOverlap(at, other.at),
   );
-  const errors = here.filter((other) => fatalCodes.has(other.code));
+  const errors = overlappingMessages.filter((other) => fatalCodes.has(other.code));
   // If two errors point to the same word, the more specific one is kept, not the one about the whole vrrp_instance.
   const error = errors.find(({ summary }) => !summary.startsWith('vrrp_instance ')) ?? errors[0];
   if (fatalCodes.has(code)) return error === diagnostic ? undefined : error;
   // Look for messages that explain why Keepalived rejects this word. If there are several, prefer the message that the
   // keyword belongs to another Keepalived release.
-  const reasons = here.filter((other) => causes.has(other.code) && mentionsSameWord(other, diagnostic));
-  const cause = reasons.find((other) => other.code === ofOtherRelease) ?? reasons[0];
-  if (cause && cause !== diagnostic && (causes.has(code) || code === unknownKeyword)) return cause;
+  const reasons = overlappingMessages.filter(
+    (other) => rootCauseCodes.has(other.code) && mentionsSameWord(other, diagnostic),
+  );
+  const cause = reasons.find((other) => other.code === otherReleaseCode) ?? reasons[0];
+  if (cause && cause !== diagnostic && (rootCauseCodes.has(code) || code === unknownKeywordCode))
+    return cause;
   if (error && (rejectionCodes.has(code) || characterMistakeCodes.has(code))) return error;
   // Find the error that this mistake has caused. removeFollowUpMessages gave that error the very same position object
   // as the mistake, so `===` finds it and skips unrelated errors on the same line.
-  if (causes.has(code)) return errors.find((other) => other.at === at);
-  const meaning = here.find((other) => other !== diagnostic && explanatoryCodes.has(other.code));
-  if (meaning?.code === conflict)
-    return isAboutGitConflictMarker(diagnostic) || code === overridden ? meaning : undefined;
+  if (rootCauseCodes.has(code)) return errors.find((other) => other.at === at);
+  const explanation = overlappingMessages.find(
+    (other) => other !== diagnostic && explanatoryCodes.has(other.code),
+  );
+  if (explanation?.code === mergeConflictCode)
+    return isAboutGitConflictMarker(diagnostic) || code === overriddenLineCode ? explanation : undefined;
   if (!rejectionCodes.has(code)) return undefined;
   return (
-    meaning ?? here.find((other) => other.code === code && !suggestion && other.suggestion !== undefined)
+    explanation ??
+    overlappingMessages.find((other) => other.code === code && !suggestion && other.suggestion !== undefined)
   );
 }
 
@@ -276,7 +289,7 @@ function spansOverlap(one: Span, other: Span): boolean {
 }
 
 function mergeTwoDiagnostics(one: Diagnostic, other: Diagnostic): Diagnostic {
-  if (causes.has(one.code)) return copySuggestionIfMissing(one, other);
+  if (rootCauseCodes.has(one.code)) return copySuggestionIfMissing(one, other);
   if (fatalCodes.has(one.code)) return mergeCauseIntoError(one, other);
   // Keep the flag `isOfToday` of the dropped message. The flag means that the problem already affects failover under
   // Keepalived, and MIGRATION.md must list such problems.
@@ -289,17 +302,17 @@ function copySuggestionIfMissing(diagnostic: Diagnostic, { help, suggestion }: D
 }
 
 function appendDetailToDiagnostic(diagnostic: Diagnostic, { detail }: Diagnostic): Diagnostic {
-  const known = diagnostic.detail ?? '';
-  if (detail === undefined || !characterMistakeCodes.has(diagnostic.code) || known.includes(detail))
+  const existingDetail = diagnostic.detail ?? '';
+  if (detail === undefined || !characterMistakeCodes.has(diagnostic.code) || existingDetail.includes(detail))
     return diagnostic;
-  return { ...diagnostic, detail: [known, detail].filter((text) => text !== '').join(' ') };
+  return { ...diagnostic, detail: [existingDetail, detail].filter((text) => text !== '').join(' ') };
 }
 
 function mergeCauseIntoError(diagnostic: Diagnostic, reason: Diagnostic): Diagnostic {
   const { summary, help, code } = reason;
   if (fatalCodes.has(code) || mentionsSameWord(diagnostic, reason))
     return copySuggestionIfMissing(diagnostic, reason);
-  if (causes.has(code)) {
+  if (rootCauseCodes.has(code)) {
     const detail = [`${diagnostic.summary}.`, diagnostic.detail ?? ''].join(' ').trimEnd();
     return copySuggestionIfMissing(
       { ...diagnostic, summary, detail, notes: reason.notes, ...(help && { help }) },

@@ -26,13 +26,13 @@ export interface Setting<T> {
 }
 
 /** The result of parsing a line: either a value, or a problem and possibly the value that Keepalived uses instead. */
-export type Reading<T> =
+export type ValueParseResult<T> =
   | { readonly value: T }
   | { readonly problem: string; readonly instead?: T; readonly shown?: string };
 
 /** Returns the value that Keepalived takes from a line, or undefined if it ignores the line. */
-export function getValueUsedByKeepalived<T>(reading: Reading<T>): T | undefined {
-  return 'value' in reading ? reading.value : reading.instead;
+export function getValueUsedByKeepalived<T>(parseResult: ValueParseResult<T>): T | undefined {
+  return 'value' in parseResult ? parseResult.value : parseResult.instead;
 }
 
 /**
@@ -78,26 +78,28 @@ export class ReadingLog {
     block: BlockContent,
     keywords: string | readonly string[],
     fallback: T,
-    read: (bound: BoundDirective) => Reading<T>,
+    read: (bound: BoundDirective) => ValueParseResult<T>,
   ): Setting<T> {
     let setting: Setting<T> = { value: fallback };
     for (const bound of findLinesByKeyword(block, ...[keywords].flat())) {
       const keyword = bound.directive.words[0].value;
-      const reading = read(bound);
-      if ('problem' in reading) {
+      const parseResult = read(bound);
+      if ('problem' in parseResult) {
         // Do not warn if a line sets 0, Keepalived rejects the 0, and the fallback value is 0 anyway. The author gets
         // the intended value, and many sample files contain such lines.
-        if (isInvalidZeroReplacedByZero(bound, reading.instead ?? setting.value))
+        if (areArgumentAndFallbackBothZero(bound, parseResult.instead ?? setting.value))
           this.markDirectiveIgnored(
             bound,
-            `The value is invalid (${reading.problem}), but Keepalived falls back to 0 anyway.`,
+            `The value is invalid (${parseResult.problem}), but Keepalived falls back to 0 anyway.`,
           );
-        else this.reportInvalidValue(bound, reading.problem, reading.shown ?? reading.instead);
-        if (!('instead' in reading)) continue;
+        else this.reportInvalidValue(bound, parseResult.problem, parseResult.shown ?? parseResult.instead);
+        if (!('instead' in parseResult)) continue;
       }
       if (setting.from) this.reportOverriddenLine(setting.from, bound, keyword);
       setting =
-        'problem' in reading ? { value: reading.instead as T } : { value: reading.value, from: bound };
+        'problem' in parseResult
+          ? { value: parseResult.instead as T }
+          : { value: parseResult.value, from: bound };
     }
     return setting;
   }
@@ -106,14 +108,14 @@ export class ReadingLog {
   readFirstSetting<T>(
     block: BlockContent,
     keyword: string,
-    read: (bound: BoundDirective) => Reading<T>,
+    read: (bound: BoundDirective) => ValueParseResult<T>,
   ): T | undefined {
     let found: { readonly value: T; readonly from: BoundDirective } | undefined;
     for (const bound of findLinesByKeyword(block, keyword)) {
-      const reading = found ?? read(bound);
+      const parseResult = found ?? read(bound);
       if (found) this.reportRepeatedLine(bound, found.from, keyword);
-      else if ('problem' in reading) this.reportInvalidValue(bound, reading.problem);
-      else found = { value: reading.value, from: bound };
+      else if ('problem' in parseResult) this.reportInvalidValue(bound, parseResult.problem);
+      else found = { value: parseResult.value, from: bound };
     }
     return found?.value;
   }
@@ -132,11 +134,11 @@ export class ReadingLog {
   }
 
   /** Reports a repeated line that Keepalived ignores, because only the first line with that keyword or name counts. */
-  reportRepeatedLine(bound: BoundDirective, earlier: BoundDirective, what: string): void {
+  reportRepeatedLine(bound: BoundDirective, earlier: BoundDirective, lineLabel: string): void {
     const { line } = earlier.directive.span;
     this.reportProblemOnLine(bound, keepalivedFindings.overridden, {
-      ignoredBecause: `Keepalived uses the first ${what}, on line ${line}, and logs this one.`,
-      summary: `this ${what} is ignored: the first one is used`,
+      ignoredBecause: `Keepalived uses the first ${lineLabel}, on line ${line}, and logs this one.`,
+      summary: `this ${lineLabel} is ignored: the first one is used`,
       detail: 'Keepalived logs a message and ignores it.',
       notes: [{ text: 'this one is used', at: earlier.directive.span }],
     });
@@ -157,7 +159,7 @@ export class ReadingLog {
     bound: BoundDirective,
     problem: string,
     instead?: unknown,
-    otherwise?: Partial<ReportDetails>,
+    messageOverrides?: Partial<ReportDetails>,
   ): void {
     const keyword = bound.directive.words[0].value;
     const use = instead === undefined ? 'ignores the line' : `uses ${instead}`;
@@ -167,7 +169,7 @@ export class ReadingLog {
       detail: `Keepalived logs a message and ${use}.`,
       at: getArgumentPosition(bound),
       help: `give ${keyword} a value that Keepalived accepts, or delete the line`,
-      ...otherwise,
+      ...messageOverrides,
     });
   }
 }
@@ -176,9 +178,9 @@ export class ReadingLog {
  * True if a line sets the value 0 and Keepalived's fallback value is also 0. It then does no harm that Keepalived
  * rejects the line. Other values are not compared, because the line may be in seconds and the fallback in milliseconds.
  */
-function isInvalidZeroReplacedByZero(bound: BoundDirective, used: unknown): boolean {
+function areArgumentAndFallbackBothZero(bound: BoundDirective, fallbackValue: unknown): boolean {
   const [text = '', ...more] = getKeywordArguments(bound);
-  return used === 0 && more.length === 0 && /^0+(?:\.0*)?$/.test(text);
+  return fallbackValue === 0 && more.length === 0 && /^0+(?:\.0*)?$/.test(text);
 }
 
 /** Parses a decimal integer as Keepalived does. Leading spaces and a sign are allowed, but hexadecimal is not. */
@@ -198,7 +200,7 @@ export function getAllowedRange({ spec }: BoundDirective): readonly [low: number
  * Parses an integer from `low` to `high` as Keepalived up to 2.4 does. For text such as `5x`, Keepalived logs an error
  * but still uses 5. Text without leading digits counts as 0.
  */
-export function readLeadingInteger(text: string, low: number, high: number): Reading<number> {
+export function readLeadingInteger(text: string, low: number, high: number): ValueParseResult<number> {
   const value = Number(/^[ \t\n\v\f\r]*([+-]?\d+)/.exec(text)?.[1] ?? 0);
   const problem = parseInteger(text) === undefined ? 'not a whole number' : `outside ${low} to ${high}`;
   if (value < low || value > high) return { problem };
@@ -210,9 +212,12 @@ export function readLeadingInteger(text: string, low: number, high: number): Rea
  * Parses the first argument of a line as an integer, and ignores trailing characters such as the x in `5x`. If the
  * number is outside the range that the keyword allows, `instead` is used.
  */
-export function readIntegerArgumentIgnoringSuffix(bound: BoundDirective, instead?: number): Reading<number> {
-  const reading = readLeadingInteger(getKeywordArgument(bound), ...getAllowedRange(bound));
-  return 'problem' in reading && instead !== undefined ? { instead, ...reading } : reading;
+export function readIntegerArgumentIgnoringSuffix(
+  bound: BoundDirective,
+  instead?: number,
+): ValueParseResult<number> {
+  const parseResult = readLeadingInteger(getKeywordArgument(bound), ...getAllowedRange(bound));
+  return 'problem' in parseResult && instead !== undefined ? { instead, ...parseResult } : parseResult;
 }
 
 /** Parses the first argument of a line as an integer, and refuses any trailing characters. */
@@ -220,7 +225,7 @@ export function readIntegerArgument(
   bound: BoundDirective,
   instead?: number,
   [low, high] = getAllowedRange(bound),
-): Reading<number> {
+): ValueParseResult<number> {
   const value = parseInteger(getKeywordArgument(bound));
   const fallback = instead === undefined ? {} : { instead };
   if (value === undefined) return { problem: 'not a whole number', ...fallback };
@@ -229,7 +234,10 @@ export function readIntegerArgument(
 }
 
 /** Parses the first argument of a line as seconds, and returns milliseconds. */
-export function readSecondsAsMs(bound: BoundDirective, release: Release = defaultRelease): Reading<number> {
+export function readSecondsAsMs(
+  bound: BoundDirective,
+  release: Release = defaultRelease,
+): ValueParseResult<number> {
   const [low, high] = getAllowedRange(bound);
   return parseSecondsAsMs(getKeywordArgument(bound), low * 1000, high * 1000, release);
 }
@@ -245,17 +253,17 @@ export function parseSecondsAsMs(
   lowMs: number,
   highMs: number,
   release: Release = defaultRelease,
-  kept = 6,
-): Reading<number> {
+  decimalPlaces = 6,
+): ValueParseResult<number> {
   const range = `outside ${lowMs / 1000} to ${highMs / 1000} seconds`;
   if (text.startsWith('-')) return { problem: range };
   const [whole, places = ''] = splitAtFirstSeparator(text, '.');
   const shifted = isReleaseAtLeast(release, '2.2.0')
-    ? `${whole}${places.slice(0, kept).padEnd(kept, '0')}`
+    ? `${whole}${places.slice(0, decimalPlaces).padEnd(decimalPlaces, '0')}`
     : toMicrosecondsLikeOldKeepalived(text);
   const digits = /^[ \t\n\v\f\r]*\+?(\d*)(.*)$/s.exec(shifted);
-  const steps = Number(digits?.[1] ?? 0) + ((places[kept] ?? '0') >= '5' ? 1 : 0);
-  const value = steps * 10 ** (3 - kept);
+  const steps = Number(digits?.[1] ?? 0) + ((places[decimalPlaces] ?? '0') >= '5' ? 1 : 0);
+  const value = steps * 10 ** (3 - decimalPlaces);
   const isNumber = digits?.[2] === '';
   if (value < lowMs || value > highMs) return { problem: isNumber ? range : 'not a number of seconds' };
   return isNumber
@@ -268,14 +276,14 @@ export function parseSecondsAsMs(
  * value `5m` means five seconds (measured with 2.1.5).
  */
 function toMicrosecondsLikeOldKeepalived(text: string): string {
-  const [, number = '', rubbish = ''] = /^\s*(\+?\d*\.?\d*)(.*)$/s.exec(text) ?? [];
-  return `${Math.round(Number(number) * 1e6)}${rubbish}`;
+  const [, number = '', trailingText = ''] = /^\s*(\+?\d*\.?\d*)(.*)$/s.exec(text) ?? [];
+  return `${Math.round(Number(number) * 1e6)}${trailingText}`;
 }
 
 /**
  * Parses a boolean argument. `true`, `on`, `yes` and a missing argument mean true. `false`, `off` and `no` mean false.
  */
-export function readBoolean(bound: BoundDirective): Reading<boolean> {
+export function readBoolean(bound: BoundDirective): ValueParseResult<boolean> {
   const [word] = getKeywordArguments(bound);
   if (word === undefined || ['true', 'on', 'yes'].includes(word)) return { value: true };
   if (['false', 'off', 'no'].includes(word)) return { value: false };
@@ -296,9 +304,9 @@ export function readStrictDecimal(
   high: number,
 ): number | undefined {
   const [whole, fraction = ''] = splitAtFirstSeparator(text, '.');
-  const kept = fraction.slice(0, places);
+  const keptDigits = fraction.slice(0, places);
   const scale = 10 ** places;
-  const shifted = `${whole}${kept}${'0'.repeat(places - kept.length)}`;
+  const shifted = `${whole}${keptDigits}${'0'.repeat(places - keptDigits.length)}`;
   const roundedUp = (fraction[places] ?? '0') >= '5' ? 1 : 0;
   const value = readStrictInteger(shifted, 0, high * scale);
   const result = value === undefined ? undefined : (value + roundedUp) / scale;

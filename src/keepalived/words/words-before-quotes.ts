@@ -12,7 +12,7 @@ import { keepalivedFindings } from '../findings.ts';
  * Matches the keywords whose value may be in double quotes even in Keepalived 1.2.19 and older. The list comes from
  * Keepalived's source code.
  */
-const joinsWords =
+const keywordsAcceptingQuotes =
   /^(?:script|notify\w*|quorum_(?:up|down)|misc_path|path|digest|virtualhost|router_id|notification_email_from|smtp_server|lvs_id|plugin_dir|password|ca|certificate|key)$/;
 
 /**
@@ -37,7 +37,7 @@ function splitQuotedWords(directive: Directive, diagnostics: Diagnostic[]): Dire
   // Look for a word that the user has put in quotes. A quoted "}" does not count, because kp2pcm adds those quotes
   // itself: old releases read a } at the end of a line as an ordinary word, and the quotes imitate that.
   const quoted = directive.words.find((word) => word.quoted && word.value !== '}');
-  if (!quoted || joinsWords.test(first.value)) return directive;
+  if (!quoted || keywordsAcceptingQuotes.test(first.value)) return directive;
   diagnostics.push(
     report(keepalivedFindings.quotesAreWords, {
       summary: `the quotes around "${quoted.value}" are read as separate words`,
@@ -46,10 +46,10 @@ function splitQuotedWords(directive: Directive, diagnostics: Diagnostic[]): Dire
       help: 'remove the quotes',
     }),
   );
-  return { ...directive, words: [first, ...rest.flatMap(splitQuotesIntoWords)] };
+  return { ...directive, words: [first, ...rest.flatMap(turnQuoteMarksIntoWords)] };
 }
 
-function splitQuotesIntoWords(word: Word): Word[] {
+function turnQuoteMarksIntoWords(word: Word): Word[] {
   if (!word.quoted || word.value === '}') return [word];
   const values = ['"', ...word.value.split(/[ \t]+/).filter((value) => value !== ''), '"'];
   return values.map((value) => ({ ...word, value, quoted: false }));

@@ -3,7 +3,7 @@ import { formatIpAddress, isMulticast } from '../../keepalived/words/ip-address.
 import { migratingAgent } from '../../plan/contents.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 
-export const distributionAgent = 'ocf:heartbeat:IPaddr2';
+export const ipAddr2Agent = 'ocf:heartbeat:IPaddr2';
 
 interface AddressAgent {
   readonly agent: string;
@@ -21,47 +21,52 @@ interface AddressAgent {
  *
  * @param isOnSeveralInterfaces This is true if the same address is also on another interface.
  */
-export function chooseAddressAgent(
+export function chooseResourceAgentForVip(
   address: VirtualAddress,
-  byInterface: boolean,
+  isOnSeveralInterfaces: boolean,
   { profile, form }: Pick<MovingGroup, 'profile' | 'form'>,
 ): AddressAgent {
   const isIpv6 = address.address.family === 'ipv6';
-  const { words, parameters } = listOptionsIpAddr2Lacks(address);
+  const { words, parameters } = listOptionsUnsupportedByIpAddr2(address);
   // IPv6 duplicate address detection is turned off, as in Keepalived. The detection takes seconds, and it would reject
   // the VIP while an isolated node still holds that address.
   const detection = isIpv6 && !address.unusual.includes('-nodad') && { nodad: 'true' };
   if (profile === 'standard' && words.length === 0)
     // Without arp_bg, IPaddr2 would delay the next member of the resource group by a second while it sends neighbour
     // advertisements.
-    return { agent: distributionAgent, attributes: { ...detection, ...(isIpv6 && { arp_bg: 'true' }) } };
+    return { agent: ipAddr2Agent, attributes: { ...detection, ...(isIpv6 && { arp_bg: 'true' }) } };
   const attributes = { ...parameters, ...detection };
   // Pass `preferred_lft forever` on to the agent if keepalived.conf has it. Without it, ocf:kp2pcm:vip would mark a
   // /128 VIP as deprecated, and the kernel would not use the VIP as a source address.
   const lifetime = isIpv6 && address.preferredLft === 'forever' && { preferred_lft: 'forever' };
-  const own = { agent: migratingAgent, attributes: { ...attributes, ...lifetime } };
-  if (form === 'migrating') return own;
-  const lacking = `adds it with ${words.join(', ')}, which IPaddr2 does not support.`;
-  if (profile === 'standard') return { ...own, reason: `${migratingAgent} ${lacking}` };
+  const kp2pcmAgentChoice = { agent: migratingAgent, attributes: { ...attributes, ...lifetime } };
+  if (form === 'migrating') return kp2pcmAgentChoice;
+  const unsupportedOptionsReason = `adds it with ${words.join(', ')}, which IPaddr2 does not support.`;
+  if (profile === 'standard')
+    return { ...kp2pcmAgentChoice, reason: `${migratingAgent} ${unsupportedOptionsReason}` };
   // The remaining case is `--agents fast` with `--addresses single` or `list`. Use IPaddr2 for a plain IPv4 VIP, and
   // ocf:kp2pcm:address for any other VIP, as kp2pcm 0.2.0 did.
-  if (words.length === 0 && !isIpv6 && !byInterface) return { agent: distributionAgent, attributes: {} };
-  const otherwise = isIpv6
+  if (words.length === 0 && !isIpv6 && !isOnSeveralInterfaces) return { agent: ipAddr2Agent, attributes: {} };
+  const fallbackReason = isIpv6
     ? 'manages it, like all IPv6 VIPs.'
     : 'manages it, because this agent looks for the VIP only on that interface.';
   const agent = 'ocf:kp2pcm:address';
-  return { agent, attributes, reason: `${agent} ${words.length > 0 ? lacking : otherwise}` };
+  return {
+    agent,
+    attributes,
+    reason: `${agent} ${words.length > 0 ? unsupportedOptionsReason : fallbackReason}`,
+  };
 }
 
 /**
  * Lists the options of a VIP that IPaddr2 does not support, such as `peer`. Returns them twice: as keepalived.conf text
  * for messages, and as parameters for kp2pcm's resource agent.
  */
-function listOptionsIpAddr2Lacks(address: VirtualAddress) {
+function listOptionsUnsupportedByIpAddr2(address: VirtualAddress) {
   const { peer, scope } = address;
-  const refused = findVipOptionRejectedByKernel(address);
+  const rejectedOption = findVipOptionRejectedByKernel(address);
   const flags = ['home', 'mngtmpaddr', 'autojoin']
-    .filter((flag) => address.unusual.includes(flag) && flag !== refused)
+    .filter((flag) => address.unusual.includes(flag) && flag !== rejectedOption)
     .filter((flag) => flag === 'autojoin' || address.address.family === 'ipv6');
   return {
     words: [

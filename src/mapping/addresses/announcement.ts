@@ -10,29 +10,29 @@ import type { Rule } from '../rule.ts';
  * The default number of gratuitous ARP packets in Keepalived, IPaddr2 (resource-agents 4.7 to 4.16) and the
  * kp2pcm agent.
  */
-const usualCount = 5;
+const defaultArpCount = 5;
 
 export const announcement: Rule = {
   name: 'announcement',
   sentence:
     'the settings for gratuitous ARP become the parameters arp_count and arp_count_refresh of the VIP’s agent',
-  apply({ cluster, groups }) {
+  contributeToPlan({ cluster, groups }) {
     const addresses = groups.flatMap((group) => group.addresses);
     const example = addresses.find(({ address }) => address.first.address.family === 'ipv4') ?? addresses[0];
-    const wayOut = getDefaultWorkaroundForKeyword(['vrrp_instance', 'garp_master_refresh'], {
+    const workaround = getDefaultWorkaroundForKeyword(['vrrp_instance', 'garp_master_refresh'], {
       ...genericNames,
       vipResource: example?.id ?? '',
     });
-    const own = groups.flatMap(({ source }) => listInstanceConfigsOfAllNodes(source));
+    const instanceConfigs = groups.flatMap(({ source }) => listInstanceConfigsOfAllNodes(source));
     const defaults = cluster.configurations.map(({ globals }) => globals);
-    const first = [...own, ...defaults].flatMap((settings) =>
-      assignGratuitousArpOutcomes(settings.announcement, wayOut),
+    const repeatOutcomes = [...instanceConfigs, ...defaults].flatMap((settings) =>
+      explainTranslationOfGarpSettings(settings.announcement, workaround),
     );
-    const second = cluster.configurations.flatMap(({ globals, instances: users }) => [
-      ...assignGarpDelayOutcome(globals.announcement, users, wayOut),
-      ...users.flatMap((user) => assignGarpDelayOutcome(user.announcement, [user], wayOut)),
+    const delayOutcomes = cluster.configurations.flatMap(({ globals, instances: users }) => [
+      ...explainTranslationOfGarpDelay(globals.announcement, users, workaround),
+      ...users.flatMap((user) => explainTranslationOfGarpDelay(user.announcement, [user], workaround)),
     ]);
-    return { outcomes: [...first, ...second] };
+    return { outcomes: [...repeatOutcomes, ...delayOutcomes] };
   },
 };
 
@@ -40,19 +40,16 @@ export const announcement: Rule = {
  * Returns the gratuitous ARP parameters for a VIP, leaving out values that equal the agent's defaults. If the nodes
  * configure different packet counts, the largest is used, because an extra packet does no harm.
  */
-export function buildGratuitousArpParameters(
-  group: MovingGroup,
-  moving: MovingAddress,
-): Record<string, string> {
-  const instance = group.source.instances.find(({ addresses }) => addresses.includes(moving.address));
+export function buildGratuitousArpParameters(group: MovingGroup, vip: MovingAddress): Record<string, string> {
+  const instance = group.source.instances.find(({ addresses }) => addresses.includes(vip.address));
   const settings = instance?.members.map(({ configured }) => configured.announcement) ?? [];
   if (settings.length === 0) return {};
   const count = Math.max(...settings.map(({ repeat }) => repeat.value));
-  const refreshing = settings.filter(({ refreshSeconds }) => refreshSeconds.value > 0);
-  const again = Math.max(0, ...refreshing.map(({ refreshRepeat }) => refreshRepeat.value));
+  const withRefresh = settings.filter(({ refreshSeconds }) => refreshSeconds.value > 0);
+  const refreshCount = Math.max(0, ...withRefresh.map(({ refreshRepeat }) => refreshRepeat.value));
   return {
-    ...(count !== usualCount && { arp_count: String(count) }),
-    ...(refreshing.length > 0 && { arp_count_refresh: String(again) }),
+    ...(count !== defaultArpCount && { arp_count: String(count) }),
+    ...(withRefresh.length > 0 && { arp_count_refresh: String(refreshCount) }),
   };
 }
 
@@ -61,36 +58,37 @@ export function buildGratuitousArpParameters(
  * that delay, whereas the resource agents can only repeat it periodically.
  * Returns nothing unless every instance that uses the delay also sets garp_master_refresh.
  */
-function assignGarpDelayOutcome(
+function explainTranslationOfGarpDelay(
   { delaySeconds: { from } }: Announcement,
-  users: readonly Pick<VrrpInstance, 'announcement'>[],
-  wayOut: string,
+  instances: readonly Pick<VrrpInstance, 'announcement'>[],
+  workaround: string,
 ): RuleOutcome[] {
-  const isRepeated = users.every(({ announcement: { refreshSeconds } }) => refreshSeconds.value > 0);
+  const isRepeated = instances.every(({ announcement: { refreshSeconds } }) => refreshSeconds.value > 0);
   // Handle only garp_master_delay lines here. A vrrp_min_garp line also sets the delay, but the report already explains
   // that line together with the number of gratuitous ARP packets.
-  if (!from?.keywords.at(-1)?.endsWith('garp_master_delay') || users.length === 0 || !isRepeated) return [];
+  if (!from?.keywords.at(-1)?.endsWith('garp_master_delay') || instances.length === 0 || !isRepeated)
+    return [];
   return assignOutcome(
     [from],
     'approximate',
     'Keepalived announced its VIPs a second time, this many seconds after it became MASTER. The resource agents repeat the announcement at each monitor operation, every 10 s (arp_count_refresh).',
-    wayOut,
+    workaround,
   );
 }
 
-function assignGratuitousArpOutcomes(
+function explainTranslationOfGarpSettings(
   { repeat, refreshSeconds, refreshRepeat }: Announcement,
-  wayOut: string,
+  workaround: string,
 ): RuleOutcome[] {
   const formatTimes = (count: number) => (count === 1 ? 'once' : `${count} times`);
-  const burst = `The resource agent announces a VIP ${formatTimes(repeat.value)} when it starts (arp_count). IPaddr2 sends both ARP requests and ARP replies.`;
+  const repeatReason = `The resource agent announces a VIP ${formatTimes(repeat.value)} when it starts (arp_count). IPaddr2 sends both ARP requests and ARP replies.`;
   // Skip the refresh settings if they come from the same line as the repeat count, as with vrrp_min_garp. The report
   // must explain each keepalived.conf line only once.
   const lines = [refreshSeconds.from, refreshRepeat.from].filter((line) => line !== repeat.from);
-  const again = `Keepalived announced each VIP again every ${refreshSeconds.value} s. The resource agents announce it ${formatTimes(refreshRepeat.value)} at each monitor operation, every 10 s (arp_count_refresh).`;
-  const refreshing =
+  const refreshReason = `Keepalived announced each VIP again every ${refreshSeconds.value} s. The resource agents announce it ${formatTimes(refreshRepeat.value)} at each monitor operation, every 10 s (arp_count_refresh).`;
+  const refreshOutcomes =
     refreshSeconds.value === 0
       ? assignOutcome(lines, 'equivalent', 'As with Keepalived, announcements are not repeated.')
-      : assignOutcome(lines, 'approximate', again, wayOut);
-  return [...assignOutcome([repeat.from], 'equivalent', burst), ...refreshing];
+      : assignOutcome(lines, 'approximate', refreshReason, workaround);
+  return [...assignOutcome([repeat.from], 'equivalent', repeatReason), ...refreshOutcomes];
 }

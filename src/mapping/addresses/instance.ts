@@ -20,7 +20,7 @@ import {
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
-import { getEffectiveTracking, partialExample } from '../model/tracking.ts';
+import { getEffectiveTrackEntries, partialExample } from '../model/tracking.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 
 const name = 'instance';
@@ -29,20 +29,22 @@ const name = 'instance';
  * A resource group moves to another node after three failed monitor operations. Failures expire after a minute, because
  * Keepalived does not remember failures either.
  */
-const recovery = { 'migration-threshold': '3', 'failure-timeout': '60s' };
+const failureMetaAttributes = { 'migration-threshold': '3', 'failure-timeout': '60s' };
 
 export const instance: Rule = {
   name,
   sentence:
     'a vrrp_instance becomes a resource group of its VIPs; the instances of a sync group share one resource group',
-  apply({ cluster, groups, emptied }) {
-    const known = new Set([...groups, ...emptied].map(({ source }) => source));
-    const empty = cluster.groups.filter((group) => !known.has(group)).flatMap(listInstanceConfigsOfAllNodes);
-    const listeners = listEnabledSnmpAndDbusChannels(cluster);
+  contributeToPlan({ cluster, groups, emptied }) {
+    const translatedGroups = new Set([...groups, ...emptied].map(({ source }) => source));
+    const instancesWithoutVips = cluster.groups
+      .filter((group) => !translatedGroups.has(group))
+      .flatMap(listInstanceConfigsOfAllNodes);
+    const listeners = listEnabledSnmpAndDbusNotifications(cluster);
     return [
       ...groups.map(buildPacemakerResourceGroup),
-      { outcomes: emptied.flatMap(assignOutcomesIfAllVipsAreDuplicates) },
-      ...empty.map((configured) => reportInstanceWithoutVips(configured, listeners)),
+      { outcomes: emptied.flatMap(explainInstanceWithOnlyDuplicateVips) },
+      ...instancesWithoutVips.map((configured) => reportInstanceWithoutVips(configured, listeners)),
     ];
   },
 };
@@ -64,11 +66,11 @@ function buildPacemakerResourceGroup(group: MovingGroup): Contribution {
         kind: 'group',
         id,
         members: [...new Set(addresses.map((address) => address.id))],
-        meta: recovery,
+        meta: failureMetaAttributes,
         origin,
       },
     ],
-    outcomes: instances.flatMap((configured) => assignInstanceOutcomes(configured, group)),
+    outcomes: instances.flatMap((configured) => explainTranslationOfInstance(configured, group)),
     ...(!hasAddresses && warnThatMasterCannotBeDetected(group, lines)),
   };
 }
@@ -104,17 +106,20 @@ function warnThatMasterCannotBeDetected(
   };
 }
 
-function assignInstanceOutcomes(configured: VrrpInstance, { id, addresses }: MovingGroup): RuleOutcome[] {
+function explainTranslationOfInstance(
+  configured: VrrpInstance,
+  { id, addresses }: MovingGroup,
+): RuleOutcome[] {
   const start =
     configured.state.value === 'MASTER' ? 'The state only sets how a node' : 'BACKUP is how every node';
-  const becomes =
+  const groupReason =
     addresses.length > 0
       ? `Becomes the group ${id}, which runs all VIPs of the instance on one node.`
       : `Becomes the group ${id}, which has no VIP and runs on one node.`;
   const routerIdReason =
     'This ID distinguished VRRP elections. Pacemaker uses the name of the group instead.';
   return [
-    ...assignOutcome([configured.directive], 'equivalent', becomes),
+    ...assignOutcome([configured.directive], 'equivalent', groupReason),
     ...assignOutcome([configured.virtualRouterId.from], 'not-needed', routerIdReason),
     ...assignOutcome(
       [configured.state.from],
@@ -124,9 +129,9 @@ function assignInstanceOutcomes(configured: VrrpInstance, { id, addresses }: Mov
   ];
 }
 
-function assignOutcomesIfAllVipsAreDuplicates({ source, heldElsewhere }: MovingGroup): RuleOutcome[] {
-  const isLeft = heldElsewhere.some(({ otherInterface }) => otherInterface !== undefined);
-  if (isLeft) return listInstanceConfigsOfAllNodes(source).flatMap(assignOutcomesForManualResourceGroup);
+function explainInstanceWithOnlyDuplicateVips({ source, heldElsewhere }: MovingGroup): RuleOutcome[] {
+  const needsManualWork = heldElsewhere.some(({ otherInterface }) => otherInterface !== undefined);
+  if (needsManualWork) return listInstanceConfigsOfAllNodes(source).flatMap(markInstanceForManualTranslation);
   return listInstanceConfigsOfAllNodes(source).flatMap(({ directive }) => [
     ...assignOutcome(
       [directive],
@@ -147,23 +152,27 @@ function assignOutcomesIfAllVipsAreDuplicates({ source, heldElsewhere }: MovingG
  * report gives the administrator pcs commands for the VIPs, the resource group and its location scores. All other
  * lines, such as track_script, are marked as manual work.
  */
-function assignOutcomesForManualResourceGroup({ directive, priority }: VrrpInstance): RuleOutcome[] {
-  const carried = findLinesByKeyword(directive, ...carriedKeywords);
-  const wayOut =
+function markInstanceForManualTranslation({ directive, priority }: VrrpInstance): RuleOutcome[] {
+  const coveredLines = findLinesByKeyword(directive, ...basicInstanceKeywords);
+  const workaround =
     'After you have created the VIP resources, add what the group needs: a location rule for a check or a link, `resource-stickiness` for nopreempt (`pcs resource meta`), or a resource for a route.';
   const lines = findLinesRequiringResourceGroup(directive).filter(
-    (line) => line !== priority.from && !carried.includes(line),
+    (line) => line !== priority.from && !coveredLines.includes(line),
   );
-  const hand = 'You must create the group manually, with the commands listed for its VIPs';
+  const reasonStart = 'You must create the group manually, with the commands listed for its VIPs';
   return [
-    ...assignOutcome([directive], 'manual', `${hand}.`, wayOut),
-    ...assignOutcome(lines, 'manual', `${hand}. Those commands do not cover this line.`, wayOut),
+    ...assignOutcome([directive], 'manual', `${reasonStart}.`, workaround),
+    ...assignOutcome(lines, 'manual', `${reasonStart}. Those commands do not cover this line.`, workaround),
     ...assignOutcome(
-      carried,
+      coveredLines,
       'not-needed',
-      `${hand}. Those commands cover everything that the cluster needs from this line.`,
+      `${reasonStart}. Those commands cover everything that the cluster needs from this line.`,
     ),
-    ...assignOutcome([priority.from], 'equivalent', `${hand}. Those commands set a score for each priority.`),
+    ...assignOutcome(
+      [priority.from],
+      'equivalent',
+      `${reasonStart}. Those commands set a score for each priority.`,
+    ),
   ];
 }
 
@@ -171,7 +180,7 @@ function assignOutcomesForManualResourceGroup({ directive, priority }: VrrpInsta
  * Lists the notification channels (SNMP traps and D-Bus signals) that are enabled for the state changes of all
  * instances.
  */
-function listEnabledSnmpAndDbusChannels({ configurations }: FailoverCluster): string[] {
+function listEnabledSnmpAndDbusNotifications({ configurations }: FailoverCluster): string[] {
   const listeners = { enable_traps: 'SNMP traps', enable_dbus: 'D-Bus signals' };
   return Object.entries(listeners).flatMap(([keyword, messages]) =>
     configurations.some((configuration) => findGlobalDefsLines(configuration, keyword).length > 0)
@@ -181,16 +190,16 @@ function listEnabledSnmpAndDbusChannels({ configurations }: FailoverCluster): st
 }
 
 function reportInstanceWithoutVips(
-  { name: own, directive, smtpAlert }: VrrpInstance,
+  { name: instanceName, directive, smtpAlert }: VrrpInstance,
   listeners: readonly string[],
 ): Contribution {
-  const lost = [...(smtpAlert.value ? ['mail'] : []), ...listeners];
+  const lostNotifications = [...(smtpAlert.value ? ['mail'] : []), ...listeners];
   const detail =
-    lost.length > 0
-      ? `There is nothing for Pacemaker to run. Keepalived reported the state changes of the instance by ${lost.join(' and ')}. The cluster does not.`
+    lostNotifications.length > 0
+      ? `There is nothing for Pacemaker to run. Keepalived reported the state changes of the instance by ${lostNotifications.join(' and ')}. The cluster does not.`
       : 'There is nothing for Pacemaker to run, and nothing happens when the state of the instance changes.';
-  const nothing = 'The instance has no VIP, so there is nothing for Pacemaker to run.';
-  const idle = 'The instance has no VIP, so this line has no effect.';
+  const instanceReason = 'The instance has no VIP, so there is nothing for Pacemaker to run.';
+  const lineReason = 'The instance has no VIP, so this line has no effect.';
   // Omit the warning about missing VIPs if the vrrp_instance contains an unknown block. The closing brace of that block
   // can end the instance before Keepalived reads the VIPs, and a separate message reports that mistake.
   const isCutShort = directive.children.some(
@@ -198,14 +207,14 @@ function reportInstanceWithoutVips(
   );
   return {
     outcomes: [
-      ...assignOutcome([directive], 'not-needed', nothing),
-      ...assignOutcome(findLinesRequiringResourceGroup(directive), 'not-needed', idle),
+      ...assignOutcome([directive], 'not-needed', instanceReason),
+      ...assignOutcome(findLinesRequiringResourceGroup(directive), 'not-needed', lineReason),
     ],
     diagnostics: isCutShort
       ? []
       : [
           report(keepalivedFindings.noAddresses, {
-            summary: `vrrp_instance ${own} has no VIP`,
+            summary: `vrrp_instance ${instanceName} has no VIP`,
             detail,
             at: directive.directive.span,
             help: 'if the instance should have a VIP, add it to virtual_ipaddress',
@@ -214,11 +223,11 @@ function reportInstanceWithoutVips(
   };
 }
 
-const carriedKeywords =
+const basicInstanceKeywords =
   'state interface virtual_router_id virtual_ipaddress virtual_ipaddress_excluded'.split(' ');
 /** The keywords that have an effect only if the instance becomes a resource group. */
 const groupKeywords = [
-  ...carriedKeywords,
+  ...basicInstanceKeywords,
   ...['priority', 'preempt', 'nopreempt', 'preempt_delay', 'dont_track_primary'],
 ];
 
@@ -234,9 +243,9 @@ export const syncGroup: Rule = {
   name: 'sync-group',
   sentence:
     'a vrrp_sync_group becomes one resource group, so its members either all run on the same node or do not run at all',
-  apply(context) {
+  contributeToPlan(context) {
     return {
-      outcomes: assignSyncGroupOutcomes(context),
+      outcomes: explainTranslationOfSyncGroups(context),
       diagnostics: [
         ...reportWeightsIgnoredInSyncGroups(context),
         ...warnOfUnequalWeightsInSyncGroup(context),
@@ -245,7 +254,7 @@ export const syncGroup: Rule = {
   },
 };
 
-function assignSyncGroupOutcomes({ cluster, groups }: RuleContext): RuleOutcome[] {
+function explainTranslationOfSyncGroups({ cluster, groups }: RuleContext): RuleOutcome[] {
   const ids = new Map(
     groups.flatMap(({ id, source }) => source.syncGroups.map(({ configured }) => [configured, id] as const)),
   );
@@ -278,7 +287,7 @@ function assignSyncGroupOutcomes({ cluster, groups }: RuleContext): RuleOutcome[
 
 function reportWeightsIgnoredInSyncGroups({ groups, options }: RuleContext): Diagnostic[] {
   return groups.flatMap(({ source }) =>
-    getEffectiveTracking(source)
+    getEffectiveTrackEntries(source)
       .dropped.filter(({ isSyncWeight, isCounted }) => isSyncWeight && !isCounted)
       .map(({ from }) =>
         report(keepalivedFindings.syncWeightDropped, {
@@ -305,7 +314,7 @@ function supportsTrackingInSyncGroups({ keepalived = defaultRelease }: Translate
  */
 function warnOfUnequalWeightsInSyncGroup({ groups, options }: RuleContext): Diagnostic[] {
   return groups.flatMap(({ id, source }) =>
-    [...getEffectiveTracking(source).partial].map((from) =>
+    [...getEffectiveTrackEntries(source).partial].map((from) =>
       report(pacemakerFindings.partialWeight, {
         summary: `the weight of ${from.directive.words[0].value} applies to some members of ${source.name} only`,
         detail: `Keepalived moves the group only if all of its members would move. In Pacemaker, the weight applies to the whole group ${id} and may move it. ${partialExample}`,

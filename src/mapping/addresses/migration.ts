@@ -12,7 +12,7 @@ export function enableLiveMigration(
   groups: readonly MovingGroup[],
 ): { readonly resources: Resource[]; readonly orders: Order[] } {
   const byId = new Map(resources.map((resource) => [resource.id, resource]));
-  const marked = new Map<Resource, Resource>();
+  const updatedMembers = new Map<Resource, Resource>();
   const orders: Order[] = [];
   for (const { id, form, following } of groups) {
     const group = byId.get(id);
@@ -20,45 +20,49 @@ export function enableLiveMigration(
     const members = group.members
       .map((member) => byId.get(member))
       .filter((one) => one?.kind === 'primitive');
-    const behind = members.find((member) => !supportsLiveMigration(member));
-    const migrating = behind ? members.slice(0, members.indexOf(behind)) : members;
+    const firstNonMigrating = members.find((member) => !supportsLiveMigration(member));
+    const migrating = firstNonMigrating ? members.slice(0, members.indexOf(firstNonMigrating)) : members;
     // The new node sends gratuitous ARP for the VIPs only after the group's last route or policy rule has been added.
     // Otherwise clients would reach the node before it has the routes to answer them.
-    const last = migrating.findLast(({ agent }) => /:(?:ip-route|rule)$/.test(agent));
+    const lastRoute = migrating.findLast(({ agent }) => /:(?:ip-route|rule)$/.test(agent));
     for (const member of migrating) {
-      const waits = last && member.agent === migratingAgent;
-      const attributes = { ...member.attributes, ...(waits && { arp_after: last.id }) };
-      marked.set(member, { ...member, attributes, meta: { ...member.meta, 'allow-migrate': 'true' } });
+      const waitsForRoute = lastRoute && member.agent === migratingAgent;
+      const attributes = { ...member.attributes, ...(waitsForRoute && { arp_after: lastRoute.id }) };
+      updatedMembers.set(member, {
+        ...member,
+        attributes,
+        meta: { ...member.meta, 'allow-migrate': 'true' },
+      });
     }
     const [first, second] = migrating;
-    if (first && second && behind && behind.agent !== 'ocf:kp2pcm:notify')
-      orders.push(delayVipMigrationUntilServiceStops(first, behind));
+    if (first && second && firstNonMigrating && firstNonMigrating.agent !== 'ocf:kp2pcm:notify')
+      orders.push(delayVipMigrationUntilServiceStops(first, firstNonMigrating));
   }
-  return { resources: resources.map((resource) => marked.get(resource) ?? resource), orders };
+  return { resources: resources.map((resource) => updatedMembers.get(resource) ?? resource), orders };
 }
 
 function supportsLiveMigration({ agent, attributes }: Primitive): boolean {
   // An IPv6 VIP with duplicate address detection cannot migrate live. The new node would see that the old node still
   // has the address, and would refuse to use it.
-  const detects = /(?:^| )[^ /]*:/.test(attributes['ip'] ?? '') && attributes['nodad'] === undefined;
-  return ableToMigrate.test(agent) && !detects;
+  const usesDad = /(?:^| )[^ /]*:/.test(attributes['ip'] ?? '') && attributes['nodad'] === undefined;
+  return ableToMigrate.test(agent) && !usesDad;
 }
 
 /**
  * Creates an order constraint that keeps the VIPs on the old node until the service in their resource group has
  * stopped. Otherwise some VIPs would be active on both nodes while the service is stopping.
  */
-function delayVipMigrationUntilServiceStops(first: Primitive, behind: Primitive): Order {
+function delayVipMigrationUntilServiceStops(first: Primitive, firstNonMigrating: Primitive): Order {
   return {
-    id: `${first.id}-leaves-after-${behind.id}`,
+    id: `${first.id}-leaves-after-${firstNonMigrating.id}`,
     // Without this constraint, Pacemaker would make only the last migrating member of the group wait for the service.
     // If the service failed to stop, the other VIPs would stay active on both nodes forever.
-    first: behind.id,
+    first: firstNonMigrating.id,
     second: first.id,
     action: 'stop',
     // The constraint is optional, because a mandatory one would stop the VIPs whenever the service restarts.
     strength: 'Optional',
     symmetrical: false,
-    origin: { ...first.origin, why: `${first.id} migrates only after ${behind.id} has stopped` },
+    origin: { ...first.origin, why: `${first.id} migrates only after ${firstNonMigrating.id} has stopped` },
   };
 }

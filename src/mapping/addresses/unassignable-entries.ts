@@ -9,11 +9,13 @@ export const unassignableEntry: Rule = {
   name: 'unassignable-entry',
   sentence:
     'an entry such as 0.0.0.0, which never appears on an interface, does not become a resource, but its link is still monitored',
-  apply({ cluster, groups }) {
-    const moving = new Set(groups.map(({ source }) => source));
+  contributeToPlan({ cluster, groups }) {
+    const translatedGroups = new Set(groups.map(({ source }) => source));
     return cluster.groups.flatMap((group) =>
       group.instances.flatMap((instance) =>
-        instance.unassignable.map((entry) => reportUnassignableVip(entry, instance, moving.has(group))),
+        instance.unassignable.map((entry) =>
+          reportUnassignableVip(entry, instance, translatedGroups.has(group)),
+        ),
       ),
     );
   },
@@ -25,12 +27,12 @@ function reportUnassignableVip(
   hasGroup: boolean,
 ): Contribution {
   const { text, family } = first.address;
-  const owner = instance.members.find(({ node }) => node === entries[0]?.node)?.configured;
-  const link = first.device ?? owner?.interface.value ?? 'its interface';
+  const instanceConfig = instance.members.find(({ node }) => node === entries[0]?.node)?.configured;
+  const link = first.device ?? instanceConfig?.interface.value ?? 'its interface';
   const isMonitored =
     hasGroup &&
-    owner !== undefined &&
-    listImplicitlyTrackedInterfaces(owner).some(({ from }) => from === first.from);
+    instanceConfig !== undefined &&
+    listImplicitlyTrackedInterfaces(instanceConfig).some(({ from }) => from === first.from);
   const announcements = family === 'ipv4' ? 'gratuitous ARP' : 'neighbour advertisements';
   const reason = [
     `The kernel never puts ${text} on an interface, so the entry does not become a resource.`,

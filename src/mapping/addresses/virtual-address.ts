@@ -23,7 +23,7 @@ import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
 import { computeNodeScores } from '../model/scores.ts';
 import { addDefaultParameters } from '../node-parameters.ts';
 import type { Rule } from '../rule.ts';
-import { chooseAddressAgent, findVipOptionRejectedByKernel } from './address-agent.ts';
+import { chooseResourceAgentForVip, findVipOptionRejectedByKernel } from './address-agent.ts';
 import { buildGratuitousArpParameters } from './announcement.ts';
 
 /**
@@ -49,7 +49,7 @@ function describeFullyTranslatedVipOptions({ address, unusual, preferredLft }: V
 /** A feature of a VIP entry that is lost in the translation, with its workaround. */
 interface AddressLoss {
   readonly reason: string;
-  readonly wayOut: string;
+  readonly workaround: string;
   readonly diagnostic?: Diagnostic;
 }
 
@@ -64,24 +64,24 @@ function listLostVipFeatures({
 }: MovingAddress): AddressLoss[] {
   const at = address.from.directive.span;
   const losses: AddressLoss[] = [];
-  const refused = findVipOptionRejectedByKernel(address);
-  if (refused !== undefined) {
+  const rejectedOption = findVipOptionRejectedByKernel(address);
+  if (rejectedOption !== undefined) {
     const { text } = address.address;
-    const detail = `${refusals[refused]} Keepalived logs the error and continues without the VIP. Pacemaker adds the VIP without the option.`;
+    const detail = `${kernelRejectionReasons[rejectedOption]} Keepalived logs the error and continues without the VIP. Pacemaker adds the VIP without the option.`;
     const diagnostic = report(pacemakerFindings.addressRefused, {
-      summary: `no node holds ${text}, because the kernel rejects it with ${refused}`,
+      summary: `no node holds ${text}, because the kernel rejects it with ${rejectedOption}`,
       detail,
       at,
-      help: `remove ${refused}, or remove the whole entry`,
+      help: `remove ${rejectedOption}, or remove the whole entry`,
     });
-    const wayOut = `If you want the VIP, remove ${refused} in all files. Otherwise remove the whole entry. Then translate again.`;
-    losses.push({ reason: detail, wayOut, diagnostic });
+    const workaround = `If you want the VIP, remove ${rejectedOption} in all files. Otherwise remove the whole entry. Then translate again.`;
+    losses.push({ reason: detail, workaround, diagnostic });
   }
   if (address.unusual.includes('use_vmac'))
     losses.push({
       reason:
         'The VIP loses the virtual MAC address that its entry requests, and moves to the base interface.',
-      wayOut:
+      workaround:
         'To keep a virtual MAC address, move the VIP to a separate instance with use_vmac and the interface of the entry, and translate with `--vmac macvlan`. Otherwise, before the cutover, remove static ARP entries and port security for the old MAC address from hosts and switches.',
     });
   // Report the VIP's change of interface. If Keepalived created a macvlan or ipvlan interface for the VIP and the
@@ -90,17 +90,17 @@ function listLostVipFeatures({
   if (leaves === 'vmac')
     losses.push({
       reason: `The VIP loses its virtual MAC address and gets the MAC address of ${bases}.`,
-      wayOut: 'See use_vmac of the instance.',
+      workaround: 'See use_vmac of the instance.',
     });
   if (leaves === 'ipvlan')
     losses.push({
       reason: `The VIP moves from its ipvlan interface to ${bases}, which has the same MAC address.`,
-      wayOut: 'See use_ipvlan of the instance.',
+      workaround: 'See use_ipvlan of the instance.',
     });
   return losses;
 }
 
-const refusals: Readonly<Record<string, string>> = {
+const kernelRejectionReasons: Readonly<Record<string, string>> = {
   autojoin: 'Only a multicast address can have autojoin.',
   mngtmpaddr: 'Only an address with a prefix of 64 bits can have mngtmpaddr.',
 };
@@ -111,29 +111,29 @@ const refusals: Readonly<Record<string, string>> = {
  */
 function translateLabel({ id, address, interfaces }: MovingAddress) {
   const names = Object.values(interfaces);
-  const held = address.entries.map(({ node, configured: { label } }) => {
+  const labels = address.entries.map(({ node, configured: { label } }) => {
     const nic = getOwnProperty(interfaces, node) ?? names[0] ?? '';
     return { label, nic, suffix: label?.startsWith(`${nic}:`) ? label.slice(nic.length + 1) : undefined };
   });
-  const [suffix, ...others] = new Set(held.map((virtualAddress) => virtualAddress.suffix));
+  const [suffix, ...others] = new Set(labels.map((virtualAddress) => virtualAddress.suffix));
   // Keep the label only if every node already has exactly the label that IPaddr2 would create. With a different
   // iflabel, IPaddr2 4.16 cannot take over the VIP from Keepalived. Without iflabel, it accepts any label.
-  if (suffix !== undefined && others.length === 0 && findLabelProblem(suffix, names) === undefined)
+  if (suffix !== undefined && others.length === 0 && findWhyLabelIsUnusable(suffix, names) === undefined)
     return { suffix, lost: [] as AddressLoss[] };
-  const lost = held.map(({ label, nic, suffix: own }, place): AddressLoss | undefined => {
+  const lost = labels.map(({ label, nic, suffix: lineSuffix }, place): AddressLoss | undefined => {
     // A label that equals the interface name is the kernel's default, so leaving it out loses nothing.
     if (label === undefined || label === nic) return undefined;
     const why =
-      findLabelProblem(own ?? label, names) ??
-      (own === undefined
+      findWhyLabelIsUnusable(lineSuffix ?? label, names) ??
+      (lineSuffix === undefined
         ? `IPaddr2 would change it to ${nic}:${label}`
         : 'the label must be the same on all nodes, and another line has a different one or none');
-    const what = label === '' ? 'an empty label' : `label ${label}`;
+    const labelText = label === '' ? 'an empty label' : `label ${label}`;
     return {
-      reason: `${what.replace(/^./, (first) => first.toUpperCase())} is left out: ${why}.`,
-      wayOut: `No action is needed unless a program uses the label. In that case, use the same short label of the form interface:word in all files, reload Keepalived and translate again. Alternatively, set a label after the migration with \`pcs resource update ${id} iflabel=web\`.`,
+      reason: `${labelText.replace(/^./, (first) => first.toUpperCase())} is left out: ${why}.`,
+      workaround: `No action is needed unless a program uses the label. In that case, use the same short label of the form interface:word in all files, reload Keepalived and translate again. Alternatively, set a label after the migration with \`pcs resource update ${id} iflabel=web\`.`,
       diagnostic: report(pacemakerFindings.labelTooLong, {
-        summary: `${what} is left out: ${why}`,
+        summary: `${labelText} is left out: ${why}`,
         at: address.entries[place]?.configured.from.directive.span,
         help: 'choose another label if a program needs one',
       }),
@@ -146,7 +146,7 @@ function translateLabel({ id, address, interfaces }: MovingAddress) {
  * Checks whether IPaddr2 can create a label such as `eth0:web` from the suffix (`web`) on all the given interfaces.
  * Returns the reason if it cannot, and undefined if it can.
  */
-function findLabelProblem(suffix: string, names: readonly string[]): string | undefined {
+function findWhyLabelIsUnusable(suffix: string, names: readonly string[]): string | undefined {
   if (suffix === '') return 'IPaddr2 ignores an empty one';
   // A VIP label must not have special characters, because IPaddr2 inserts it into a shell command without quoting it.
   if (/[\s\\*?[]/.test(suffix)) return 'IPaddr2 would split or expand it';
@@ -167,16 +167,16 @@ const maxAddressesPerResource = 1000;
 export function mergeAddressResources(group: MovingGroup, ids: ElementIds): MovingGroup {
   if (group.form === 'single') return group;
   const isMigrating = group.form === 'migrating';
-  const plain = group.addresses.filter(
-    (moving) => isVipWithoutOptionsOrLabel(moving) || (isMigrating && hasNoVipOptionExceptLabel(moving)),
+  const mergeableVips = group.addresses.filter(
+    (vip) => isVipWithoutOptionsOrLabel(vip) || (isMigrating && canLabelledVipShareResource(vip)),
   );
   // Sort the VIPs into lists that can share one resource. All VIPs in a list need the same gratuitous ARP settings. An
   // interface whose name differs between nodes (eth0 on one, ens3 on another) gets a separate list, because the
   // parameter nic must then be set for each node.
-  const lists = groupByKey(plain, (moving) =>
+  const lists = groupByKey(mergeableVips, (vip) =>
     JSON.stringify([
-      buildGratuitousArpParameters(group, moving),
-      findInterfaceNameSharedByAllNodes(moving) === undefined && moving.interfaces,
+      buildGratuitousArpParameters(group, vip),
+      findInterfaceNameSharedByAllNodes(vip) === undefined && vip.interfaces,
     ]),
   );
   let id = '';
@@ -184,18 +184,18 @@ export function mergeAddressResources(group: MovingGroup, ids: ElementIds): Movi
     [...lists.values()]
       .filter(({ length }) => isMigrating || length > 1 || lists.size === 1)
       .flatMap((list) =>
-        list.map((moving, index) => {
+        list.map((vip, index) => {
           if (index % maxAddressesPerResource === 0)
             id = ids.reserveId(`${isMigrating ? 'ip' : 'vips'}-${group.id}`);
-          return [moving, id] as const;
+          return [vip, id] as const;
         }),
       ),
   );
   return {
     ...group,
-    addresses: group.addresses.map((moving) => {
-      const shared = listIds.get(moving);
-      return shared === undefined ? moving : { ...moving, id: shared, isListed: true };
+    addresses: group.addresses.map((vip) => {
+      const sharedId = listIds.get(vip);
+      return sharedId === undefined ? vip : { ...vip, id: sharedId, isListed: true };
     }),
   };
 }
@@ -209,19 +209,19 @@ function findInterfaceNameSharedByAllNodes({ interfaces }: MovingAddress): strin
  * True if a VIP with a label can still share a resource with other VIPs. The VIP must have no other option, its label
  * must be translatable, and its interface must have the same name on all nodes.
  */
-function hasNoVipOptionExceptLabel(moving: MovingAddress): boolean {
+function canLabelledVipShareResource(vip: MovingAddress): boolean {
   return (
-    translateLabel(moving).suffix !== undefined &&
-    findInterfaceNameSharedByAllNodes(moving) !== undefined &&
-    !needsSeparateVipResource(moving)
+    translateLabel(vip).suffix !== undefined &&
+    findInterfaceNameSharedByAllNodes(vip) !== undefined &&
+    !needsSeparateVipResource(vip)
   );
 }
 
 /** True if no node gives the VIP a label or any option besides its prefix length. */
-export function isVipWithoutOptionsOrLabel(moving: MovingAddress): boolean {
+export function isVipWithoutOptionsOrLabel(vip: MovingAddress): boolean {
   return (
-    !needsSeparateVipResource(moving) &&
-    moving.address.entries.every(({ configured }) => configured.label === undefined)
+    !needsSeparateVipResource(vip) &&
+    vip.address.entries.every(({ configured }) => configured.label === undefined)
   );
 }
 
@@ -247,20 +247,21 @@ function needsSeparateVipResource({
 /** Creates the Pacemaker resource for one VIP or for several VIPs. For several VIPs, pass the first as `vip`. */
 function createAddressResource(
   group: MovingGroup,
-  moving: MovingAddress,
+  vip: MovingAddress,
   { agent, attributes, origin }: Pick<Primitive, 'agent' | 'attributes' | 'origin'>,
 ): Primitive {
-  const announced = buildGratuitousArpParameters(group, moving);
-  const nics = Object.entries(moving.interfaces).map(([node, nic]) => ({ node, attributes: { nic } }));
+  const arpParameters = buildGratuitousArpParameters(group, vip);
+  const nics = Object.entries(vip.interfaces).map(([node, nic]) => ({ node, attributes: { nic } }));
   const resource = createPrimitive({
-    id: moving.id,
+    id: vip.id,
     agent,
-    attributes: { ...attributes, ...announced },
+    attributes: { ...attributes, ...arpParameters },
     // Monitor the VIP only every 30 s if it uses the migrating agent ocf:kp2pcm:vip, whose background process notices a
     // lost VIP at once. Keep 10 s if the monitor operation also has to repeat gratuitous ARP.
-    operations: group.form === 'migrating' && announced['arp_count_refresh'] === undefined ? '30s' : '10s',
+    operations:
+      group.form === 'migrating' && arpParameters['arp_count_refresh'] === undefined ? '30s' : '10s',
     // If the interface name differs between nodes, nic is set per node with a rule.
-    ...(findInterfaceNameSharedByAllNodes(moving) === undefined && { attributesOnNodes: nics }),
+    ...(findInterfaceNameSharedByAllNodes(vip) === undefined && { attributesOnNodes: nics }),
     origin,
   });
   return addDefaultParameters(resource);
@@ -277,15 +278,13 @@ function translateAddressList(
   const nics = new Set(list.map(findInterfaceNameSharedByAllNodes));
   const [nic] = nics;
   const from = list.flatMap(({ address }) => address.entries.map(({ configured }) => configured.from));
-  const addresses = list.map((moving) => {
-    const { address, prefixLength } = moving.address.first;
+  const addresses = list.map((vip) => {
+    const { address, prefixLength } = vip.address.first;
     // Each VIP is written in the form that `ip address show` prints.
     const text = `${formatIpAddress(address.family, address.value)}/${prefixLength}`;
-    const { suffix } = translateLabel(moving);
+    const { suffix } = translateLabel(vip);
     const label = suffix === undefined ? '' : `:${suffix}`;
-    return nics.size > 1 || label !== ''
-      ? `${text}%${findInterfaceNameSharedByAllNodes(moving)}${label}`
-      : text;
+    return nics.size > 1 || label !== '' ? `${text}%${findInterfaceNameSharedByAllNodes(vip)}${label}` : text;
   });
   const isMigrating = group.form === 'migrating';
   const fidelity = isMigrating ? 'exact' : 'equivalent';
@@ -311,60 +310,60 @@ export const virtualAddress: Rule = {
   name,
   sentence:
     'a VIP becomes an ocf:heartbeat:IPaddr2 resource, or an ocf:kp2pcm:vip if it has an option that IPaddr2 lacks; in the fast profile the VIPs of an instance share an ocf:kp2pcm:vip resource, which moves without downtime',
-  apply: ({ groups, emptied }) => [
+  contributeToPlan: ({ groups, emptied }) => [
     ...groups.flatMap((group) =>
-      [...groupByKey(group.addresses, ({ id }) => id).values()].map((own) =>
-        own[0].isListed ? translateAddressList(group, own) : translateAddress(group, own[0]),
+      [...groupByKey(group.addresses, ({ id }) => id).values()].map((vips) =>
+        vips[0].isListed ? translateAddressList(group, vips) : translateSingleVip(group, vips[0]),
       ),
     ),
     ...[...groups, ...emptied].flatMap(reportDuplicateAddresses),
-    { outcomes: groups.flatMap(assignAddressBlockOutcomes) },
+    { outcomes: groups.flatMap(explainTranslationOfVipBlocks) },
   ],
 };
 
-function translateAddress(group: MovingGroup, moving: MovingAddress): Contribution {
-  const { first, entries } = moving.address;
-  const nic = findInterfaceNameSharedByAllNodes(moving);
-  const label = translateLabel(moving);
-  const { agent, attributes, reason: whyAgent } = chooseAddressAgent(first, moving.byInterface, group);
-  const losses = listLostVipFeatures(moving);
+function translateSingleVip(group: MovingGroup, vip: MovingAddress): Contribution {
+  const { first, entries } = vip.address;
+  const nic = findInterfaceNameSharedByAllNodes(vip);
+  const label = translateLabel(vip);
+  const { agent, attributes, reason: whyAgent } = chooseResourceAgentForVip(first, vip.byInterface, group);
+  const losses = listLostVipFeatures(vip);
   const from = entries.map(({ configured }) => configured.from);
   const chooseFidelity = (all: readonly AddressLoss[]) =>
     all.length > 0 ? 'approximate' : whyAgent === undefined ? 'exact' : 'equivalent';
   const labelsLost = label.lost.flatMap((loss) => loss ?? []);
-  const nics = Object.entries(moving.interfaces).map(([node, own]) => `${own} (${node})`);
-  const what = `${first.address.text}/${first.prefixLength} on ${nic ?? nics.join(', ')}`;
+  const nics = Object.entries(vip.interfaces).map(([node, own]) => `${own} (${node})`);
+  const vipText = `${first.address.text}/${first.prefixLength} on ${nic ?? nics.join(', ')}`;
   const reasons = [
-    `Becomes the resource ${moving.id}: ${what}.`,
+    `Becomes the resource ${vip.id}: ${vipText}.`,
     ...(whyAgent === undefined ? [] : [whyAgent]),
     ...describeFullyTranslatedVipOptions(first),
   ];
-  const resource = createAddressResource(group, moving, {
+  const resource = createAddressResource(group, vip, {
     agent,
     attributes: { ...buildAddressAttributes(first, nic, label.suffix), ...attributes },
     origin: describeOriginOfPlanElement(
       name,
       chooseFidelity([...losses, ...labelsLost]),
-      `VIP ${what}`,
+      `VIP ${vipText}`,
       from,
     ),
   });
   return {
     resources: [resource],
     outcomes: entries.flatMap(({ node, configured }, place) => {
-      const isAgain = entries.slice(0, place).some((entry) => entry.node === node);
-      const differs = describeConflictingVipOptions(
+      const isRepeatedOnNode = entries.slice(0, place).some((entry) => entry.node === node);
+      const conflict = describeConflictingVipOptions(
         first,
         configured,
-        isAgain ? 'An earlier line' : 'The first node',
+        isRepeatedOnNode ? 'An earlier line' : 'The first node',
       );
-      const own = [...losses, ...[label.lost[place], differs].flatMap((loss) => loss ?? [])];
-      const waysOut = new Set(own.map((loss) => loss.wayOut));
+      const own = [...losses, ...[label.lost[place], conflict].flatMap((loss) => loss ?? [])];
+      const workarounds = new Set(own.map((loss) => loss.workaround));
       return assignOutcome(
         [configured.from],
         chooseFidelity(own),
         (own.length > 0 ? own.map((loss) => loss.reason) : reasons).join(' '),
-        [...waysOut].join(' '),
+        [...workarounds].join(' '),
       );
     }),
     diagnostics: [...labelsLost.slice(0, 1), ...losses].flatMap(({ diagnostic }) => diagnostic ?? []),
@@ -378,9 +377,9 @@ function translateAddress(group: MovingGroup, moving: MovingAddress): Contributi
 function describeConflictingVipOptions(
   first: VirtualAddress,
   other: VirtualAddress,
-  whose: 'An earlier line' | 'The first node',
+  subject: 'An earlier line' | 'The first node',
 ): AddressLoss | undefined {
-  const differs: [string, unknown, unknown][] = [
+  const comparisons: [string, unknown, unknown][] = [
     ['prefix length', first.prefixLength, other.prefixLength],
     ['broadcast address', first.broadcast, other.broadcast],
     ['scope', first.scope, other.scope],
@@ -388,11 +387,11 @@ function describeConflictingVipOptions(
     ['noprefixroute setting', first.noPrefixRoute, other.noPrefixRoute],
     ['set of options', first.unusual.join(' '), other.unusual.join(' ')],
   ];
-  const names = differs.filter(([, a, b]) => a !== b).map(([name]) => name);
+  const names = comparisons.filter(([, a, b]) => a !== b).map(([name]) => name);
   if (names.length === 0) return undefined;
   return {
-    reason: `${whose} has a different ${names.join(' and ')}, which will apply to all nodes.`,
-    wayOut:
+    reason: `${subject} has a different ${names.join(' and ')}, which will apply to all nodes.`,
+    workaround:
       'No action is needed if that value is right. Otherwise write the same line in all files, and translate again.',
   };
 }
@@ -423,13 +422,13 @@ function buildAddressAttributes(
 
 /** Formats the agent and its parameters for a `pcs resource create` command that the administrator types. */
 function formatAgentArguments(address: VirtualAddress, nic: string, group: MovingGroup): string {
-  const { agent, attributes } = chooseAddressAgent(address, true, group);
+  const { agent, attributes } = chooseResourceAgentForVip(address, true, group);
   const { text } = address.address;
   const all = { ip: text, cidr_netmask: String(address.prefixLength), nic, ...attributes };
   return [agent, ...Object.entries(all).map(([name, value]) => `${name}=${value}`)].join(' ');
 }
 
-const inOneInstance =
+const duplicateVipWorkaround =
   'No action is needed if the VIP may move with that group. Otherwise list the VIP only in the instance with which it should move, and translate again.';
 
 /**
@@ -454,7 +453,7 @@ function reportDuplicateAddresses(group: MovingGroup): Contribution[] {
       const own = group.source.instances.find(({ addresses }) => addresses.includes(address))?.name;
       const reason = `The group ${holder} already has ${text} on the same interface. The VIP moves with that group, independently of this instance.`;
       return {
-        outcomes: assignOutcome(from, 'approximate', reason, inOneInstance),
+        outcomes: assignOutcome(from, 'approximate', reason, duplicateVipWorkaround),
         diagnostics: [
           report(pacemakerFindings.addressTwice, {
             summary: `${text} is in ${own} and in ${instance}`,
@@ -473,13 +472,13 @@ function reportDuplicateAddresses(group: MovingGroup): Contribution[] {
     const placed = group.addresses.length > 0 ? '' : location;
     const instruction = `Create the resource after the migration: \`pcs resource create ${id} ${formatAgentArguments(address.first, otherInterface, group)}\`, then \`pcs resource group add ${group.id} ${id}\`${placed}. Until then, no node holds the VIP on ${otherInterface}.`;
     const because = `The group ${holder} also has this VIP, and the scripts cannot distinguish the two. Either they share an interface on some nodes, or one of them was on an interface that Keepalived created.`;
-    const what = `${text} on ${otherInterface}`;
+    const vipText = `${text} on ${otherInterface}`;
     return {
       outcomes: assignOutcome(from, 'manual', because, instruction),
-      files: listFilesForAgent(chooseAddressAgent(address.first, true, group).agent),
+      files: listFilesForAgent(chooseResourceAgentForVip(address.first, true, group).agent),
       diagnostics: [
         reportManualStep(
-          what,
+          vipText,
           `${because} ${instruction}`,
           at,
           'create the resource right after the migration',
@@ -487,7 +486,7 @@ function reportDuplicateAddresses(group: MovingGroup): Contribution[] {
       ],
       manualSteps: [
         {
-          title: `Create the second resource for ${what}`,
+          title: `Create the second resource for ${vipText}`,
           instruction,
           when: 'after',
           from: listSourcePositions(from),
@@ -500,7 +499,7 @@ function reportDuplicateAddresses(group: MovingGroup): Contribution[] {
 /**
  * Explains for the report how the virtual_ipaddress blocks and the `interface` line of each instance are translated.
  */
-function assignAddressBlockOutcomes({ id, source }: MovingGroup): RuleOutcome[] {
+function explainTranslationOfVipBlocks({ id, source }: MovingGroup): RuleOutcome[] {
   const blocks = ['virtual_ipaddress', 'virtual_ipaddress_excluded'];
   return listInstanceConfigsOfAllNodes(source).flatMap((configured) => [
     ...assignOutcome(

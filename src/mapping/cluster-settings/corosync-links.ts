@@ -16,7 +16,7 @@ export const corosyncLinkPerInterface: Rule = {
   name: 'corosync-links',
   sentence:
     'each interface on which VRRP ran becomes a Corosync link if the addresses of all nodes on it are known; otherwise kp2pcm prints a warning',
-  apply(context) {
+  contributeToPlan(context) {
     const links = listCorosyncLinks(context);
     const byNode = groupByKey(
       context.groups.flatMap(({ source }) => listInstanceConfigsWithNodeNames(source)),
@@ -84,12 +84,14 @@ function findInterfacesWithoutCorosyncLink(members: readonly [Member, ...Member[
     .filter((instance) => instance.interface.value);
   const byInterface = [...groupByKey(instances, (instance) => instance.interface.value ?? '')];
   if (byInterface.length < 2) return undefined;
-  const unlinked = byInterface.filter(([, own]) => !links.some((link) => isLinkOnVrrpNetwork(link, own)));
+  const unlinked = byInterface.filter(
+    ([, nicInstances]) => !links.some((link) => isLinkOnVrrpNetwork(link, nicInstances)),
+  );
   // Count the Corosync links whose network interface is unknown. To avoid a false warning, assume that each of them
   // runs on a VRRP interface that Corosync does not otherwise use.
-  const unplaced =
+  const unknownLinkCount =
     links.length === 0 ? 1 : links.filter((link) => !isLinkOnVrrpNetwork(link, instances)).length;
-  if (unlinked.length <= unplaced) return undefined;
+  if (unlinked.length <= unknownLinkCount) return undefined;
   return {
     node: members[0].node,
     used: byInterface.map(([name]) => name),
@@ -104,14 +106,14 @@ function findInterfacesWithoutCorosyncLink(members: readonly [Member, ...Member[
  */
 function isLinkOnVrrpNetwork(link: Link, instances: readonly VrrpInstance[]): boolean {
   const keys = new Set(link.map(toIpAddressKey));
-  return instances.some(({ interface: own, sourceAddress, unicastPeers, addresses }) => {
+  return instances.some(({ interface: vrrpInterface, sourceAddress, unicastPeers, addresses }) => {
     const endpoints = [sourceAddress.value ?? [], unicastPeers.map(({ address }) => address)].flat();
     if (endpoints.some((address) => keys.has(toIpAddressKey(address)))) return true;
-    return addresses.some(({ address: vip, prefixLength, device = own.value }) => {
+    return addresses.some(({ address: vip, prefixLength, device = vrrpInterface.value }) => {
       const hostBits = BigInt(getAddressBitLength(vip.family) - prefixLength);
       const isInSubnet = ({ family, value }: IpAddress) =>
         family === vip.family && value >> hostBits === vip.value >> hostBits;
-      return device === own.value && link.some(isInSubnet);
+      return device === vrrpInterface.value && link.some(isInSubnet);
     });
   });
 }

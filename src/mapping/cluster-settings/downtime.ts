@@ -2,7 +2,7 @@ import { groupByKey } from '../../../grammar/source/grouped.ts';
 import { ElementIds } from '../../plan/element-ids.ts';
 import { restMs, schedulerPauseMs, tokenFactor } from '../../plan/failover-time.ts';
 import type { AgentProfile, Downtime } from '../../plan/plan.ts';
-import { chooseAddressAgent, distributionAgent } from '../addresses/address-agent.ts';
+import { chooseResourceAgentForVip, ipAddr2Agent } from '../addresses/address-agent.ts';
 import { mergeAddressResources } from '../addresses/virtual-address.ts';
 import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
 import type { RuleContext } from '../rule.ts';
@@ -12,7 +12,7 @@ import type { RuleContext } from '../rule.ts';
  * profiles` measures the real times.
  */
 const ipAddr2 = { startMs: 200, stopMs: 150 };
-const ownAgent = { startMs: 100, stopMs: 100 };
+const kp2pcmAgent = { startMs: 100, stopMs: 100 };
 const duplicateDetectionMs = 2000;
 
 /**
@@ -20,17 +20,17 @@ const duplicateDetectionMs = 2000;
  * `profile`, the value of the option --agents (standard or fast).
  */
 export function estimateDowntime(context: RuleContext, profile: AgentProfile, tokenMs: number): Downtime {
-  const groups = context.groups.map((group) => switchResourceGroupAgentProfile(group, profile));
+  const groups = context.groups.map((group) => rebuildGroupWithOtherAgents(group, profile));
   const services = context.options.companion?.services ?? [];
   const waitsForService = services.some(({ place }) => place.kind === 'follows' && place.start === 'before');
   return {
     plannedMoveMs: Math.max(0, ...groups.map((group) => estimatePlannedMoveMs(group, waitsForService))),
-    nodeFailureMs: estimateNodeFailureMs(tokenMs, groups),
+    nodeFailureMs: estimateFailoverTimeMs(tokenMs, groups),
   };
 }
 
 /** Estimates the time from a node failure until all VIPs of these groups are up on another node. */
-export function estimateNodeFailureMs(tokenMs: number, groups: readonly MovingGroup[]): number {
+export function estimateFailoverTimeMs(tokenMs: number, groups: readonly MovingGroup[]): number {
   const starts = groups.map((group) =>
     sum(estimateVipStartAndStopTimes(group).map(({ startMs }) => startMs)),
   );
@@ -38,7 +38,7 @@ export function estimateNodeFailureMs(tokenMs: number, groups: readonly MovingGr
   // Add up the parts of a failover. The measured constant `restMs` already includes the start of one VIP resource, so
   // subtract that start time to avoid counting it twice.
   return Math.round(
-    tokenMs * tokenFactor + restMs + pauseMs + Math.max(ownAgent.startMs, ...starts) - ownAgent.startMs,
+    tokenMs * tokenFactor + restMs + pauseMs + Math.max(kp2pcmAgent.startMs, ...starts) - kp2pcmAgent.startMs,
   );
 }
 
@@ -61,21 +61,21 @@ export function estimatePlannedMoveMs(group: MovingGroup, waitsForService = fals
  * Returns a copy of the resource group as it would be with `--agents standard` or `--agents fast`. The copy is used to
  * estimate the downtime with both options.
  */
-function switchResourceGroupAgentProfile(group: MovingGroup, profile: AgentProfile): MovingGroup {
+function rebuildGroupWithOtherAgents(group: MovingGroup, profile: AgentProfile): MovingGroup {
   if (group.profile === profile) return group;
   if (profile === 'fast')
     return mergeAddressResources({ ...group, profile, form: 'migrating' }, new ElementIds());
-  const addresses = group.addresses.map((moving, index) => ({ ...moving, id: `${index}`, isListed: false }));
+  const addresses = group.addresses.map((vip, index) => ({ ...vip, id: `${index}`, isListed: false }));
   return { ...group, profile, form: 'single', addresses };
 }
 
 /** Returns the estimated start and stop times of each VIP resource in the group. */
 function estimateVipStartAndStopTimes(group: MovingGroup) {
-  return [...groupByKey(group.addresses, ({ id }) => id).values()].map(([moving]) => {
-    if (moving.isListed) return ownAgent;
-    const { agent } = chooseAddressAgent(moving.address.first, moving.byInterface, group);
-    const cost = agent === distributionAgent ? ipAddr2 : ownAgent;
-    return usesDuplicateAddressDetection(moving) ? { ...cost, startMs: duplicateDetectionMs } : cost;
+  return [...groupByKey(group.addresses, ({ id }) => id).values()].map(([vip]) => {
+    if (vip.isListed) return kp2pcmAgent;
+    const { agent } = chooseResourceAgentForVip(vip.address.first, vip.byInterface, group);
+    const cost = agent === ipAddr2Agent ? ipAddr2 : kp2pcmAgent;
+    return usesDuplicateAddressDetection(vip) ? { ...cost, startMs: duplicateDetectionMs } : cost;
   });
 }
 

@@ -13,8 +13,8 @@ import type { MovingGroup } from '../model/moving-group.ts';
 import { chooseAgentProfile } from '../profile.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 import { isFencingEnabled } from '../rule.ts';
-import { estimateDowntime, estimateNodeFailureMs } from './downtime.ts';
-import { warnOfStandardProfileDrawbacks } from './profile-warnings.ts';
+import { estimateDowntime, estimateFailoverTimeMs } from './downtime.ts';
+import { warnOfDrawbacksOfStandardAgents } from './profile-warnings.ts';
 
 const name = 'failure-detection';
 
@@ -22,19 +22,19 @@ export const failureDetection: Rule = {
   name,
   sentence:
     'advert_int and down_timer_adverts become Corosync’s token timeout, chosen so that failover is not slower than with Keepalived',
-  apply(context) {
+  contributeToPlan(context) {
     const failoverMs = Math.min(...context.groups.map(computeKeepalivedFailoverMs));
     const configuredToken = context.options.companion?.cluster.tokenMs;
     const { tokenMs, reason } = chooseCorosyncTokenTimeout(context, failoverMs);
-    const afterMs = estimateNodeFailureMs(tokenMs, context.groups);
+    const afterMs = estimateFailoverTimeMs(tokenMs, context.groups);
     const lines = context.groups
       .flatMap(({ source }) => listInstanceConfigsOfAllNodes(source))
       .map(({ advertIntervalMs, directive }) => advertIntervalMs.from ?? directive);
     const shortestMs = Math.round((reason ? tokenMs : shortestTokenMs) * tokenFactor + restMs);
-    const slower = failoverMs < shortestMs;
-    const fidelity = slower ? 'approximate' : 'equivalent';
-    const chosen = reason ? `${reason}; ` : '';
-    const why = `${chosen}Keepalived took up to ${formatSeconds(failoverMs)} to take over the VIPs of a failed node; with this token they are up on another node after about ${formatSeconds(afterMs)}`;
+    const isSlower = failoverMs < shortestMs;
+    const fidelity = isSlower ? 'approximate' : 'equivalent';
+    const reasonPrefix = reason ? `${reason}; ` : '';
+    const why = `${reasonPrefix}Keepalived took up to ${formatSeconds(failoverMs)} to take over the VIPs of a failed node; with this token they are up on another node after about ${formatSeconds(afterMs)}`;
     const isFast = chooseAgentProfile(context.options) === 'fast';
     return {
       cluster: {
@@ -48,9 +48,9 @@ export const failureDetection: Rule = {
         origins: { token: describeOriginOfPlanElement(name, fidelity, why, lines) },
       },
       properties: isFast ? [transitionDelay] : [],
-      outcomes: assignTimerOutcomes(context, fidelity, tokenMs),
+      outcomes: explainTranslationOfVrrpTimers(context, fidelity, tokenMs),
       diagnostics: [
-        ...(slower && !reason ? [warnOfSlowerFailover(failoverMs, afterMs, lines[0])] : []),
+        ...(isSlower && !reason ? [warnOfSlowerFailover(failoverMs, afterMs, lines[0])] : []),
         ...(configuredToken && configuredToken.value < shortestTokenMs
           ? [
               report(pacemakerFindings.tokenWithoutRoom, {
@@ -62,7 +62,7 @@ export const failureDetection: Rule = {
           : []),
         ...(isFast
           ? context.groups.flatMap((group) => warnOfSlowSequentialVipStart(group, tokenMs))
-          : warnOfStandardProfileDrawbacks(context, tokenMs, (group) => computeKeepalivedDowntime([group]))),
+          : warnOfDrawbacksOfStandardAgents(context, tokenMs, (group) => computeKeepalivedDowntime([group]))),
       ],
     };
   },
@@ -87,13 +87,13 @@ const transitionDelay: Property = {
  * Corosync's default token timeout, which kp2pcm uses as the minimum if fencing is on. With a shorter timeout, the
  * cluster would fence a node that has only paused briefly.
  */
-const fencedTokenMs = 3000;
+const minTokenWithFencingMs = 3000;
 
 /**
  * The first words of the explanation "as set in kp2pcm.yaml", which plan.json stores for Corosync's token timeout. Do
  * not change them: kp2pcm looks for them in an earlier plan.json to find out whether the user chose the timeout.
  */
-const configuredReason = 'as set in ';
+const configuredReasonPrefix = 'as set in ';
 
 /**
  * Chooses Corosync's token timeout. Normally the timeout is derived from Keepalived's timers. If it has another source,
@@ -105,17 +105,19 @@ function chooseCorosyncTokenTimeout(
 ): { readonly tokenMs: number; readonly reason?: string } {
   const { companion } = context.options;
   const configured = companion?.cluster.tokenMs;
-  if (configured) return { tokenMs: configured.value, reason: `${configuredReason}${companion.file}` };
+  if (configured) return { tokenMs: configured.value, reason: `${configuredReasonPrefix}${companion.file}` };
   const derivedMs = deriveTokenTimeoutFromVrrpTimers(context.groups);
-  const usual =
-    isFencingEnabled(context) && derivedMs < fencedTokenMs
+  const defaultChoice =
+    isFencingEnabled(context) && derivedMs < minTokenWithFencingMs
       ? {
-          tokenMs: fencedTokenMs,
+          tokenMs: minTokenWithFencingMs,
           reason: 'the token timeout is Corosync’s default, so that a node that pauses briefly is not fenced',
         }
       : { tokenMs: derivedMs };
-  const keptMs = findTokenTimeoutOfPreviousPlan(context, failoverMs) ?? usual.tokenMs;
-  return keptMs === usual.tokenMs ? usual : { tokenMs: keptMs, reason: 'kept from the earlier plan' };
+  const keptMs = findTokenTimeoutOfPreviousPlan(context, failoverMs) ?? defaultChoice.tokenMs;
+  return keptMs === defaultChoice.tokenMs
+    ? defaultChoice
+    : { tokenMs: keptMs, reason: 'kept from the earlier plan' };
 }
 
 /**
@@ -131,12 +133,12 @@ function findTokenTimeoutOfPreviousPlan(context: RuleContext, failoverMs: number
   // priority, by less than a second (VRRP's skew time), so ignore small differences.
   const hasSameTimers = Math.abs(earlierMs - failoverMs) < Math.min(1000, earlierMs / 4, failoverMs / 4);
   const hasSameFencing = (fencing === 'devices') === isFencingEnabled(context);
-  const wasConfigured = origins.token.why.startsWith(configuredReason);
+  const wasConfigured = origins.token.why.startsWith(configuredReasonPrefix);
   const isUsable = Number.isSafeInteger(tokenMs) && tokenMs >= shortestTokenMs;
   return isUsable && hasSameTimers && hasSameFencing && !wasConfigured ? tokenMs : undefined;
 }
 
-function assignTimerOutcomes(
+function explainTranslationOfVrrpTimers(
   { cluster }: RuleContext,
   fidelity: 'equivalent' | 'approximate',
   tokenMs: number,
@@ -172,13 +174,13 @@ function assignTimerOutcomes(
  * The longest time that may pass between the start of the first and the last VIP of a resource group in a failover. If
  * the estimate is longer, kp2pcm prints a warning.
  */
-const unnoticedMs = 2000;
+const toleratedVipStartSpreadMs = 2000;
 
 function warnOfSlowSequentialVipStart(group: MovingGroup, tokenMs: number): Diagnostic | [] {
-  const lastMs = estimateNodeFailureMs(tokenMs, [group]);
+  const lastMs = estimateFailoverTimeMs(tokenMs, [group]);
   const first = group.addresses[0];
-  const firstMs = first ? estimateNodeFailureMs(tokenMs, [{ ...group, addresses: [first] }]) : lastMs;
-  if (lastMs - firstMs <= unnoticedMs) return [];
+  const firstMs = first ? estimateFailoverTimeMs(tokenMs, [{ ...group, addresses: [first] }]) : lastMs;
+  if (lastMs - firstMs <= toleratedVipStartSpreadMs) return [];
   return report(pacemakerFindings.lateAddresses, {
     summary: `after a node failure the last of the ${group.addresses.length} VIPs of ${group.id} is up about ${formatSeconds(lastMs - firstMs)} after the first`,
     detail: `With Keepalived, all of them were up after ${formatSeconds(computeKeepalivedFailoverMs(group))}. Pacemaker starts them one after the other, in the order of keepalived.conf.`,
@@ -212,7 +214,7 @@ const shortestTokenMs = 400;
  * Returns the time that this BACKUP node needs to take over in Keepalived after the MASTER has failed
  * unexpectedly.
  */
-function computeMasterDownMs(backup: VrrpInstance): number {
+function computeMasterDownIntervalMs(backup: VrrpInstance): number {
   return Math.round(masterDownOf(getVrrpTimers(backup), backup.priority.value));
 }
 
@@ -232,7 +234,7 @@ function computeKeepalivedDowntime(groups: readonly MovingGroup[]): Downtime {
   const computeSkewMs = (backup: VrrpInstance) =>
     Math.round(computeSkewTimeMs(getVrrpTimers(backup), backup.priority.value));
   return {
-    plannedMoveMs: Math.max(...groups.map((group) => findShortestTakeoverMs(group, computeSkewMs))),
+    plannedMoveMs: Math.max(...groups.map((group) => findShortestTakeoverTimeMs(group, computeSkewMs))),
     nodeFailureMs: Math.max(...groups.map(computeKeepalivedFailoverMs)),
   };
 }
@@ -242,10 +244,13 @@ function computeKeepalivedDowntime(groups: readonly MovingGroup[]): Downtime {
  * timeout takes over first, so its timeout is the result.
  */
 export function computeKeepalivedFailoverMs(group: MovingGroup): number {
-  return findShortestTakeoverMs(group, computeMasterDownMs);
+  return findShortestTakeoverTimeMs(group, computeMasterDownIntervalMs);
 }
 
-function findShortestTakeoverMs(group: MovingGroup, takeoverMs: (backup: VrrpInstance) => number): number {
+function findShortestTakeoverTimeMs(
+  group: MovingGroup,
+  takeoverMs: (backup: VrrpInstance) => number,
+): number {
   const times = group.source.instances.flatMap(({ members }) => {
     const highest = Math.max(...members.map(({ configured }) => configured.priority.value));
     const backups = members.filter(({ configured }) => configured.priority.value < highest);
@@ -260,21 +265,24 @@ function findShortestTakeoverMs(group: MovingGroup, takeoverMs: (backup: VrrpIns
  */
 function deriveTokenTimeoutFromVrrpTimers(groups: readonly MovingGroup[]): number {
   const findShortestMs = (timeMs: (backup: VrrpInstance) => number) =>
-    Math.min(...groups.map((group) => findShortestTakeoverMs(group, timeMs)));
+    Math.min(...groups.map((group) => findShortestTakeoverTimeMs(group, timeMs)));
   const countTokenSteps = (failoverMs: number) => (failoverMs - restMs) / tokenFactor / tokenStepMs;
   const advertMs = findShortestMs(({ advertIntervalMs }) => advertIntervalMs.value);
-  const calm = Math.ceil((2.5 * advertMs) / pauseFactor / tokenStepMs);
+  const pauseSteps = Math.ceil((2.5 * advertMs) / pauseFactor / tokenStepMs);
   // The average failover is half an advert interval shorter than the worst case. The BACKUP's timer starts at the last
   // advert, and on average the MASTER fails halfway to the next one.
-  const usual = Math.round(
+  const averageSteps = Math.round(
     countTokenSteps(
-      findShortestMs((backup) => computeMasterDownMs(backup) - backup.advertIntervalMs.value / 2),
+      findShortestMs((backup) => computeMasterDownIntervalMs(backup) - backup.advertIntervalMs.value / 2),
     ),
   );
-  const longest = Math.floor(countTokenSteps(findShortestMs(computeMasterDownMs)));
+  const worstCaseSteps = Math.floor(countTokenSteps(findShortestMs(computeMasterDownIntervalMs)));
   // Raise the token timeout if needed, so that a node may pause for 2.5 advert intervals without causing a failover.
   // Do not raise it so far that a failover takes longer than Keepalived's worst case.
-  return Math.max(shortestTokenMs, tokenStepMs * Math.max(usual, Math.min(calm, longest)));
+  return Math.max(
+    shortestTokenMs,
+    tokenStepMs * Math.max(averageSteps, Math.min(pauseSteps, worstCaseSteps)),
+  );
 }
 
 const tokenStepMs = 50;

@@ -24,14 +24,14 @@ export const fencing: Rule = {
   name: rule,
   sentence:
     'the fencing devices in kp2pcm.yaml become stonith resources; without a device, fencing is switched off and kp2pcm warns about it',
-  apply(context) {
-    const { fencing: wish, companion } = context.options;
+  contributeToPlan(context) {
+    const { fencing: fencingOption, companion } = context.options;
     const configured = companion?.fencing;
     if (configured?.kind !== 'devices') return disableFencing(context, configured?.at);
-    if (wish !== 'none') {
+    if (fencingOption !== 'none') {
       const why = 'a device from kp2pcm.yaml fences an unresponsive node before its VIPs move';
       return {
-        ...buildFencingModeSetting('devices', why, configured.at),
+        ...buildStonithEnabledProperty('devices', why, configured.at),
         ...buildStonithResources(context, configured),
       };
     }
@@ -41,33 +41,41 @@ export const fencing: Rule = {
   },
 };
 
-function buildFencingModeSetting(to: 'none' | 'devices', why: string, at: Span | undefined): Contribution {
+function buildStonithEnabledProperty(
+  mode: 'none' | 'devices',
+  why: string,
+  at: Span | undefined,
+): Contribution {
   const origin = describeOriginOfPlanElement(rule, 'equivalent', why, [at]);
   return {
-    cluster: { fencing: to, origins: { fencing: origin } },
-    properties: [{ name: 'stonith-enabled', value: String(to === 'devices'), origin }],
+    cluster: { fencing: mode, origins: { fencing: origin } },
+    properties: [{ name: 'stonith-enabled', value: String(mode === 'devices'), origin }],
   };
 }
 
 function disableFencing({ options }: RuleContext, settingAt: Span | undefined): Contribution {
   const why = 'no fencing device is configured';
   const isExplicit = settingAt !== undefined || options.fencing === 'none';
-  const unsafe = (options.companion?.services ?? []).filter(risksDataLossOnSplitBrain);
+  const servicesAtRisk = (options.companion?.services ?? []).filter(risksDataLossOnSplitBrain);
   const warning = report(pacemakerFindings.fencingOff, {
     summary: 'the cluster is set up without fencing',
     detail:
       'Keepalived had no fencing either. An isolated node may still hold the VIPs after another node has taken them over (split brain).',
     help: 'add fencing devices to kp2pcm.yaml, especially if the service behind the VIPs has data on shared disks',
   });
-  const off = buildFencingModeSetting('none', why, settingAt);
-  const soon = 'a starting node waits 3 s for the others, about as long as Keepalived did';
+  const fencingOff = buildStonithEnabledProperty('none', why, settingAt);
+  const deadtimeReason = 'a starting node waits 3 s for the others, about as long as Keepalived did';
   return {
-    ...off,
+    ...fencingOff,
     // dc-deadtime is shortened only without fencing. With fencing, a node that merely boots more slowly might
     // be fenced.
     properties: [
-      ...(off.properties ?? []),
-      { name: 'dc-deadtime', value: '3s', origin: describeOriginOfPlanElement(rule, 'equivalent', soon, []) },
+      ...(fencingOff.properties ?? []),
+      {
+        name: 'dc-deadtime',
+        value: '3s',
+        origin: describeOriginOfPlanElement(rule, 'equivalent', deadtimeReason, []),
+      },
     ],
     manualSteps: [
       {
@@ -79,7 +87,7 @@ function disableFencing({ options }: RuleContext, settingAt: Span | undefined): 
       },
     ],
     // A user who has explicitly turned fencing off gets no warning about it.
-    diagnostics: isExplicit ? [] : [warning, ...unsafe.map(reportSharedStorageWithoutFencing)],
+    diagnostics: isExplicit ? [] : [warning, ...servicesAtRisk.map(reportSharedStorageWithoutFencing)],
   };
 }
 
@@ -97,22 +105,22 @@ function reportSharedStorageWithoutFencing({ name: { value, at } }: Service): Di
  * The default fencing delay in a two-node cluster. It gives one node enough time to fence the other first, but it
  * lengthens the failover.
  */
-const usualDelay = '5s';
+const defaultFencingDelay = '5s';
 
 function buildStonithResources(
   context: RuleContext,
   { devices, levels, at }: Extract<CompanionFencing, { kind: 'devices' }>,
 ): Contribution {
-  const built = devices.map((device) =>
+  const stonithDevices = devices.map((device) =>
     buildStonithResource(device, chooseFencingDelay(device, devices, context)),
   );
-  const covered = new Set(devices.flatMap(({ nodes }) => nodes.map(({ node }) => node.value)));
-  const uncovered = context.cluster.nodes.filter(({ name }) => !covered.has(name));
+  const nodesWithDevice = new Set(devices.flatMap(({ nodes }) => nodes.map(({ node }) => node.value)));
+  const nodesWithoutDevice = context.cluster.nodes.filter(({ name }) => !nodesWithDevice.has(name));
   return {
-    resources: built.map(({ resource }) => resource),
-    secrets: built.flatMap(({ secrets }) => secrets),
-    fencingLevels: levels.flatMap(({ node, levels: tried }) =>
-      tried.map((level, index) => ({
+    resources: stonithDevices.map(({ resource }) => resource),
+    secrets: stonithDevices.flatMap(({ secrets }) => secrets),
+    fencingLevels: levels.flatMap(({ node, levels: nodeLevels }) =>
+      nodeLevels.map((level, index) => ({
         id: `fl-${node.value}-${index + 1}`,
         node: node.value,
         level: index + 1,
@@ -125,7 +133,7 @@ function buildStonithResources(
     manualSteps: devices.flatMap((device) => (device.kind === 'sbd' ? [createSbdSetupStep(device)] : [])),
     diagnostics: [
       ...devices.flatMap(reportMissingFenceDeviceParameters),
-      ...uncovered.map(({ name }) =>
+      ...nodesWithoutDevice.map(({ name }) =>
         report(pacemakerFindings.nodeWithoutDevice, {
           summary: `kp2pcm.yaml has no fencing device for ${name}`,
           detail: `With fencing on, no other node takes over from ${name} if it stops responding.`,
@@ -155,22 +163,29 @@ function chooseFencingDelay(
 
 function buildStonithResource(
   { name, kind, agent, nodes, parameters, delay, monitor = '60s' }: FenceDevice,
-  added: ReturnType<typeof chooseFencingDelay>,
+  delayParameter: ReturnType<typeof chooseFencingDelay>,
 ): { readonly resource: Primitive; readonly secrets: readonly PlanSecret[] } {
   const { attributes, secrets } = replaceSecretsWithPlaceholders(name.value, parameters);
   const presets = kind === undefined ? {} : fenceKinds[kind].presets;
   const program = kind === undefined ? (agent?.value ?? '') : fenceKinds[kind].agent;
-  const waits = delay ? { pcmk_delay_base: delay.value } : added ? { [added]: usualDelay } : {};
-  const whom = nodes.map(({ node }) => node.value).join(', ');
-  const howLong = added === 'pcmk_delay_max' ? `for a random time up to ${usualDelay}` : usualDelay;
-  const reason = added ? `; waits ${howLong}, so that two nodes do not fence each other` : '';
+  const delayAttributes = delay
+    ? { pcmk_delay_base: delay.value }
+    : delayParameter
+      ? { [delayParameter]: defaultFencingDelay }
+      : {};
+  const nodeNames = nodes.map(({ node }) => node.value).join(', ');
+  const delayText =
+    delayParameter === 'pcmk_delay_max'
+      ? `for a random time up to ${defaultFencingDelay}`
+      : defaultFencingDelay;
+  const reason = delayParameter ? `; waits ${delayText}, so that two nodes do not fence each other` : '';
   return {
     resource: createPrimitive({
       id: name.value,
       agent: `stonith:${program.replace(/^stonith:/, '')}`,
-      attributes: { ...presets, ...attributes, ...buildPcmkHostListOrMap(nodes), ...waits },
+      attributes: { ...presets, ...attributes, ...buildPcmkHostListOrMap(nodes), ...delayAttributes },
       operations: [{ name: 'monitor', options: { interval: monitor } }],
-      origin: describeOriginOfPlanElement(rule, 'equivalent', `fences ${whom}${reason}`, [name.at]),
+      origin: describeOriginOfPlanElement(rule, 'equivalent', `fences ${nodeNames}${reason}`, [name.at]),
     }),
     secrets,
   };
@@ -188,8 +203,8 @@ function buildPcmkHostListOrMap(nodes: readonly FencedNode[]): Record<string, st
 
 function reportMissingFenceDeviceParameters({ name, kind, parameters }: FenceDevice): Diagnostic | [] {
   if (kind === undefined) return [];
-  const given = new Set(parameters.map((parameter) => parameter.name));
-  const missing = fenceKinds[kind].needs.filter((needed) => !given.has(needed));
+  const parameterNames = new Set(parameters.map((parameter) => parameter.name));
+  const missing = fenceKinds[kind].needs.filter((needed) => !parameterNames.has(needed));
   if (missing.length === 0) return [];
   return report(pacemakerFindings.deviceLacksParameter, {
     summary: `${name.value} has no ${missing.join(', ')}`,
@@ -216,7 +231,7 @@ export const quorum: Rule = {
   name,
   sentence:
     'the quorum policy depends on the number of nodes and on fencing: two nodes without fencing behave as with Keepalived, and larger clusters need a majority',
-  apply(context) {
+  contributeToPlan(context) {
     const { policy, why, fidelity } = chooseQuorumPolicy(context);
     const configured = context.options.companion?.cluster.quorum;
     const chosen = context.options.quorum;
@@ -227,13 +242,13 @@ export const quorum: Rule = {
       properties: [{ name: 'no-quorum-policy', value: policy, origin }],
       diagnostics: [
         ...reportOverriddenSetting('--quorum', chosen, configured),
-        ...(policy === 'ignore' && isFencingEnabled(context) ? [reportIgnoredQuorumWithFencing(at)] : []),
+        ...(policy === 'ignore' && isFencingEnabled(context) ? [warnOfFencingWithoutQuorum(at)] : []),
       ],
     };
   },
 };
 
-function reportIgnoredQuorumWithFencing(at: Span | undefined): Diagnostic {
+function warnOfFencingWithoutQuorum(at: Span | undefined): Diagnostic {
   return report(pacemakerFindings.ignoredWithFencing, {
     summary: 'no-quorum-policy=ignore, and fencing is on',
     detail: 'When the nodes lose contact, the partitions fence each other.',
@@ -242,9 +257,9 @@ function reportIgnoredQuorumWithFencing(at: Span | undefined): Diagnostic {
   });
 }
 
-type Choice = Pick<Origin, 'why' | 'fidelity'> & { readonly policy: ClusterSettings['quorumPolicy'] };
+type QuorumChoice = Pick<Origin, 'why' | 'fidelity'> & { readonly policy: ClusterSettings['quorumPolicy'] };
 
-function chooseQuorumPolicy(context: RuleContext): Choice {
+function chooseQuorumPolicy(context: RuleContext): QuorumChoice {
   const { cluster, options } = context;
   const configured = options.companion?.cluster.quorum;
   const chosen = options.quorum ?? configured?.value;
@@ -253,12 +268,12 @@ function chooseQuorumPolicy(context: RuleContext): Choice {
     // The no-quorum-policy `fence` is written with its older name `suicide`, which every Pacemaker release accepts.
     return { policy: chosen === 'fence' ? 'suicide' : chosen, why, fidelity: 'approximate' };
   }
-  const areTwo = cluster.nodes.length <= 2;
-  if (areTwo && !isFencingEnabled(context)) {
+  const hasTwoNodes = cluster.nodes.length <= 2;
+  if (hasTwoNodes && !isFencingEnabled(context)) {
     const why = 'one node of the pair can run the VIPs alone, as with Keepalived';
     return { policy: 'ignore', why, fidelity: 'equivalent' };
   }
-  const why = areTwo
+  const why = hasTwoNodes
     ? 'two nodes with fencing: the node that fences the other continues (two_node); after both were down, nothing starts until they are in contact (wait_for_all)'
     : 'a node that is cut off from the majority stops its VIPs, whereas with Keepalived it took them over';
   return { policy: 'stop', why, fidelity: 'approximate' };

@@ -2,9 +2,9 @@ import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { formatSeconds } from '../../plan/failover-time.ts';
 import type { Downtime } from '../../plan/plan.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
-import { getEffectiveTracking } from '../model/tracking.ts';
+import { getEffectiveTrackEntries } from '../model/tracking.ts';
 import type { RuleContext } from '../rule.ts';
-import { estimateNodeFailureMs, estimatePlannedMoveMs } from './downtime.ts';
+import { estimateFailoverTimeMs, estimatePlannedMoveMs } from './downtime.ts';
 import { profileFindings } from './findings.ts';
 
 /** kp2pcm warns if a planned move of the VIPs is slower than with Keepalived by more than this time. */
@@ -23,7 +23,7 @@ const manyLinks = 4;
  * Warns if the default resource agents (`--agents standard`) would perform clearly worse than Keepalived with this
  * configuration. Each warning suggests `--agents fast`.
  */
-export function warnOfStandardProfileDrawbacks(
+export function warnOfDrawbacksOfStandardAgents(
   context: RuleContext,
   tokenMs: number,
   keepalivedDowntime: (group: MovingGroup) => Downtime,
@@ -44,7 +44,7 @@ function warnOfSlowMoveWithManyVips(group: MovingGroup, tokenMs: number, before:
   return [
     report(profileFindings.manyAddresses, {
       summary: `the last of the ${addresses.length} VIPs of ${id} is down for about ${formatSeconds(moveMs)} at each planned move`,
-      detail: `Keepalived took ${formatSeconds(before.plannedMoveMs)}. Pacemaker stops and starts one IPaddr2 resource after the other. After a node failure, the last VIP is down for up to ${formatSeconds(estimateNodeFailureMs(tokenMs, [group]))} instead of ${formatSeconds(before.nodeFailureMs)}.`,
+      detail: `Keepalived took ${formatSeconds(before.plannedMoveMs)}. Pacemaker stops and starts one IPaddr2 resource after the other. After a node failure, the last VIP is down for up to ${formatSeconds(estimateFailoverTimeMs(tokenMs, [group]))} instead of ${formatSeconds(before.nodeFailureMs)}.`,
       at: addresses[0]?.address.first.from.directive.span,
       help: 'use --agents fast, which moves all VIPs at once; or list the most important VIPs first',
     }),
@@ -76,7 +76,7 @@ function warnOfEthmonitorCpuLoad({ checks, groups }: RuleContext): Diagnostic[] 
   const count = Math.max(0, ...perNode.values());
   if (count < manyLinks) return [];
   const link = groups
-    .flatMap(({ source }) => getEffectiveTracking(source).watched)
+    .flatMap(({ source }) => getEffectiveTrackEntries(source).watched)
     .find(({ kind }) => kind === 'interface');
   return [
     report(profileFindings.manyLinks, {

@@ -2,9 +2,9 @@ import { type Diagnostic, type ReportDetails, report } from '../../../grammar/so
 import { findNodesWithDuplicateConfig } from '../../cluster/across-nodes.ts';
 import {
   findUnusableSourceAddresses,
-  indexVips,
+  indexVipsByAddress,
   listUnicastPeersExceptSelf,
-  mostLinks,
+  maxCorosyncLinks,
 } from '../../cluster/cluster-nodes.ts';
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
 import type { Companion } from '../../companion/companion.ts';
@@ -24,7 +24,7 @@ export const transport: Rule = {
   name,
   sentence:
     'the source addresses and peers of VRRP become Corosync’s node addresses, and Corosync’s encryption replaces VRRP authentication',
-  apply({ cluster, options }) {
+  contributeToPlan({ cluster, options }) {
     const lines = cluster.configurations.flatMap(({ instances }) =>
       instances.map(({ sourceAddress }) => sourceAddress.from),
     );
@@ -39,30 +39,33 @@ export const transport: Rule = {
       ],
       outcomes: cluster.configurations.flatMap(({ node, instances }) =>
         instances.flatMap((instance) =>
-          assignTransportOutcomes(instance, isSourceUsedByCorosync(cluster, node, instance)),
+          explainTranslationOfUnicastAndAuth(instance, isAdvertSourceUsedByCorosync(cluster, node, instance)),
         ),
       ),
     };
   },
 };
 
-function assignTransportOutcomes(instance: VrrpInstance, linked: boolean): RuleOutcome[] {
+function explainTranslationOfUnicastAndAuth(
+  instance: VrrpInstance,
+  isUsedByCorosync: boolean,
+): RuleOutcome[] {
   const { directive, sourceAddress, unicastPeers } = instance;
   const { from } = sourceAddress;
-  const ownAddress =
+  const usedReason =
     from?.directive.words[0].value === 'unicast_src_ip'
       ? 'This is the node’s own address. Corosync uses it for a link.'
       : 'This is the source address of multicast adverts. kp2pcm proposes it for a Corosync link.';
-  const unlinked =
+  const unusedReason =
     'Corosync does not use this address. It has other links, or it resolves the names of the nodes.';
   const others = findLinesByKeyword(directive, 'unicast_src_ip', 'mcast_src_ip').filter(
     (line) => line !== from,
   );
   const authentication = [...walkDirectiveTree(findLinesByKeyword(directive, 'authentication', 'auth_hmac'))];
   return [
-    ...(linked
-      ? assignOutcome([from], 'equivalent', ownAddress)
-      : assignOutcome([from], 'not-needed', unlinked)),
+    ...(isUsedByCorosync
+      ? assignOutcome([from], 'equivalent', usedReason)
+      : assignOutcome([from], 'not-needed', unusedReason)),
     ...assignOutcome(others, 'not-needed', 'The instance uses another source address.'),
     ...assignOutcome(
       findLinesByKeyword(directive, 'unicast_peer'),
@@ -91,7 +94,11 @@ function assignTransportOutcomes(instance: VrrpInstance, linked: boolean): RuleO
 }
 
 /** True if Corosync uses the source address of the instance's adverts for one of its links. */
-function isSourceUsedByCorosync({ nodes }: FailoverCluster, node: string, instance: VrrpInstance): boolean {
+function isAdvertSourceUsedByCorosync(
+  { nodes }: FailoverCluster,
+  node: string,
+  instance: VrrpInstance,
+): boolean {
   const text = instance.sourceAddress.value?.text ?? '';
   return nodes.some(({ name, addresses }) => name === node && addresses.includes(text));
 }
@@ -100,14 +107,14 @@ function isSourceUsedByCorosync({ nodes }: FailoverCluster, node: string, instan
 function reportUnusedSourceAddresses(cluster: FailoverCluster): Diagnostic[] {
   // Find the nodes whose keepalived.conf is a copy of another node's, in order to skip them. Their unicast_src_ip is
   // wrong, and a separate message already reports the copy.
-  const copied = findNodesWithDuplicateConfig(cluster.configurations);
+  const nodesWithCopiedConfig = findNodesWithDuplicateConfig(cluster.configurations);
   const instances = cluster.groups.flatMap((group) => group.instances);
-  const moving = indexVips(instances);
+  const vipsByKey = indexVipsByAddress(instances);
   // Skip the instances whose advert source addresses are wrong, because a separate message reports that mistake.
-  const wrong = findUnusableSourceAddresses(instances, cluster.configurations);
+  const misconfiguredInstances = findUnusableSourceAddresses(instances, cluster.configurations);
   const links = Math.min(...cluster.nodes.map(({ addresses }) => addresses.length));
   return instances
-    .filter((instance) => !wrong.has(instance))
+    .filter((instance) => !misconfiguredInstances.has(instance))
     .flatMap(({ name, members }) => {
       const sources = members.flatMap(({ node, configured }) => {
         const { value, from } = configured.sourceAddress;
@@ -118,7 +125,7 @@ function reportUnusedSourceAddresses(cluster: FailoverCluster): Diagnostic[] {
                 value,
                 text: value.text,
                 from,
-                isLink: isSourceUsedByCorosync(cluster, node, configured),
+                isLink: isAdvertSourceUsedByCorosync(cluster, node, configured),
               },
             ]
           : [];
@@ -126,13 +133,17 @@ function reportUnusedSourceAddresses(cluster: FailoverCluster): Diagnostic[] {
       const [first] = sources;
       // Do not warn about an instance that appears in only one keepalived.conf. A separate message already says that
       // the other nodes of that instance are unknown.
-      if (!first || members.length === 1 || sources.some(({ node, isLink }) => isLink || copied.has(node)))
+      if (
+        !first ||
+        members.length === 1 ||
+        sources.some(({ node, isLink }) => isLink || nodesWithCopiedConfig.has(node))
+      )
         return [];
-      const virtual = sources.find(({ value }) => moving.has(toIpAddressKey(value)));
-      const why = virtual
-        ? `${virtual.text} is a VIP, which moves between the nodes.`
-        : links === mostLinks
-          ? `Corosync has at most ${mostLinks} links, and other instances use them.`
+      const vip = sources.find(({ value }) => vipsByKey.has(toIpAddressKey(value)));
+      const why = vip
+        ? `${vip.text} is a VIP, which moves between the nodes.`
+        : links === maxCorosyncLinks
+          ? `Corosync has at most ${maxCorosyncLinks} links, and other instances use them.`
           : 'A link needs an address for every node, all on one network and not used by another link.';
       return report(pacemakerFindings.noLink, {
         summary: `${name}: no Corosync link uses ${sources.map(({ node, text }) => `${text} of ${node}`).join(', ')}`,
@@ -146,17 +157,17 @@ function reportUnusedSourceAddresses(cluster: FailoverCluster): Diagnostic[] {
 /** Reports that a command line option overrides a different value in kp2pcm.yaml. */
 export function reportOverriddenSetting(
   option: string,
-  chosen: string | undefined,
+  optionValue: string | undefined,
   configured: Located<string> | undefined,
 ): Diagnostic[] {
-  if (!configured || chosen === undefined || chosen === configured.value) return [];
+  if (!configured || optionValue === undefined || optionValue === configured.value) return [];
   const summary = `${option} overrides '${configured.value}'`;
   return [report(companionFindings.overruled, { summary, at: configured.at })];
 }
 
 /** Reports node addresses in kp2pcm.yaml that are invalid, are VIPs, or belong to another node. */
 export function checkNodeAddresses({ nodes }: Companion, cluster: FailoverCluster): Diagnostic[] {
-  const moving = indexVips(cluster.groups.flatMap(({ instances }) => instances));
+  const vipsByKey = indexVipsByAddress(cluster.groups.flatMap(({ instances }) => instances));
   const sources = cluster.configurations.flatMap(({ node, instances }) =>
     instances.flatMap(({ sourceAddress: { value, from } }) =>
       value ? [{ node, key: toIpAddressKey(value), at: from?.directive.span }] : [],
@@ -174,17 +185,17 @@ export function checkNodeAddresses({ nodes }: Companion, cluster: FailoverCluste
         });
       if (!address) return [];
       const key = toIpAddressKey(address);
-      const virtual = moving.get(key);
-      if (virtual)
+      const vip = vipsByKey.get(key);
+      if (vip)
         return report(companionFindings.movingAddress, {
           summary: `${text} is a VIP, which moves between the nodes`,
           at,
-          notes: [{ text: 'it is configured here', at: virtual.from.directive.span }],
+          notes: [{ text: 'it is configured here', at: vip.from.directive.span }],
           help: `give ${node} a fixed address`,
         });
-      const owners = sources.filter((source) => source.key === key);
-      const [other] = owners;
-      if (!other || owners.some((owner) => owner.node === node)) return [];
+      const senders = sources.filter((source) => source.key === key);
+      const [other] = senders;
+      if (!other || senders.some((sender) => sender.node === node)) return [];
       return report(companionFindings.addressOfOther, {
         summary: `${text} is given for ${node}, but ${other.node} sends its adverts from it`,
         at,

@@ -1,4 +1,4 @@
-import { adjustToken, type OutcomeEntry } from './entry.ts';
+import { type OutcomeEntry, tokenTimeoutAdvice } from './entry.ts';
 
 /** Describes what happens in the migration to each keyword that tunes the VRRP protocol or the Keepalived process. */
 export const daemonOutcomes: readonly OutcomeEntry[] = [
@@ -35,7 +35,7 @@ export const daemonOutcomes: readonly OutcomeEntry[] = [
     kind: 'approximate',
     reason:
       'This line set how many adverts could be missed before a BACKUP node took over. Corosync’s token timeout now detects a failed node. kp2pcm derives the token from this number and the advert interval.',
-    workaround: adjustToken,
+    workaround: tokenTimeoutAdvice,
     otherKinds: ['equivalent'],
   },
   {
@@ -171,7 +171,7 @@ export const daemonOutcomes: readonly OutcomeEntry[] = [
     kind: 'approximate',
     reason:
       'This line set how quickly the failure of the MASTER was detected. Corosync’s token timeout now detects a failed node. kp2pcm derives the token from advert_int, with a minimum of 400 ms.',
-    workaround: adjustToken,
+    workaround: tokenTimeoutAdvice,
     otherKinds: ['equivalent'],
   },
   {

@@ -1,4 +1,4 @@
-import { adjustToken, type OutcomeEntry } from './entry.ts';
+import { type OutcomeEntry, tokenTimeoutAdvice } from './entry.ts';
 
 /** Describes what happens in the migration to each keyword for the election of the MASTER, such as `priority`. */
 export const electionOutcomes: readonly OutcomeEntry[] = [
@@ -55,6 +55,6 @@ export const electionOutcomes: readonly OutcomeEntry[] = [
     kind: 'approximate',
     reason:
       'A MASTER that had been stalled for too long became BACKUP, because another node might have taken over. In the cluster, a node that does not respond within the token timeout loses its membership, which has the same effect.',
-    workaround: adjustToken,
+    workaround: tokenTimeoutAdvice,
   },
 ];

@@ -58,5 +58,5 @@ export type OutcomeEntry = CommonFields &
  * The report's advice on how to change the failover time after the migration. It is shown for VRRP timers such as
  * advert_int, which Corosync's token timeout replaces.
  */
-export const adjustToken =
+export const tokenTimeoutAdvice =
   'No action is needed unless failover is too slow or starts too early. In that case, set `token` under `cluster` in kp2pcm.yaml and translate again. Use at least 400 ms, or 3000 ms with fencing. Otherwise a node that pauses briefly is considered failed.';

@@ -64,8 +64,8 @@ export const defaultOutcomePaths: readonly string[] = [...entriesByPath.keys()];
  * own description, such as an address in a list, gets the description of the block around it.
  * @param path The enclosing blocks and then the keyword, such as `['vrrp_instance', 'garp_master_delay']`.
  */
-export function getDefaultOutcomeForKeyword(path: readonly string[], names = genericNames): FateInWords {
-  const { kind, reason, workaround = '' } = findDefaultOutcomeDefinition(path);
+export function getDefaultTranslationOfKeyword(path: readonly string[], names = genericNames): FateInWords {
+  const { kind, reason, workaround = '' } = lookUpHowKeywordIsTranslated(path);
   return buildDirectiveOutcome(kind, reason, typeof workaround === 'string' ? workaround : workaround(names));
 }
 
@@ -74,7 +74,7 @@ export function getDefaultOutcomeForKeyword(path: readonly string[], names = gen
  * Returns an empty string if the keyword needs no advice.
  */
 export function getDefaultWorkaroundForKeyword(path: readonly string[], names = genericNames): string {
-  return getDefaultOutcomeForKeyword(path, names).wayOut ?? '';
+  return getDefaultTranslationOfKeyword(path, names).wayOut ?? '';
 }
 
 /**
@@ -83,17 +83,17 @@ export function getDefaultWorkaroundForKeyword(path: readonly string[], names = 
  * - A line is `ignored` if Keepalived ignores it too.
  * - A line is `manual` if it cannot be written to keepalived-checker.conf.
  */
-export function listPossibleOutcomes(path: readonly string[]): readonly FateKind[] {
-  const entry = findDefaultOutcomeDefinition(path);
+export function listPossibleTranslationOutcomes(path: readonly string[]): readonly FateKind[] {
+  const entry = lookUpHowKeywordIsTranslated(path);
   return fateKinds.filter((kind) => kind === entry.kind || entry.otherKinds?.includes(kind));
 }
 
 /** True if the keyword configures Keepalived's LVS health checker and is outside any virtual_server block. */
 export function isLvsHealthCheckerSetting(path: readonly string[]): boolean {
-  return findDefaultOutcomeDefinition(path).keywords === checkerSettings.keywords;
+  return lookUpHowKeywordIsTranslated(path).keywords === checkerSettings.keywords;
 }
 
-function findDefaultOutcomeDefinition(path: readonly string[]): OutcomeEntry {
+function lookUpHowKeywordIsTranslated(path: readonly string[]): OutcomeEntry {
   for (let length = path.length; length > 0; length--) {
     const entry = entriesByPath.get(path.slice(0, length).join('/'));
     if (entry) return entry;

@@ -1,6 +1,6 @@
 import type { OutcomeEntry } from './entry.ts';
 
-const describeNotifyScript = (when: string) =>
+const explainTranslationOfNotifyScript = (when: string) =>
   `Keepalived ran this command ${when}. The agent ocf:kp2pcm:notify now runs it for the resource group of the instance, even if the instance has no VIPs.`;
 
 /** Describes what happens in the migration to each keyword for notify scripts, mail and other notifications. */
@@ -157,37 +157,37 @@ export const notificationOutcomes: readonly OutcomeEntry[] = [
   {
     keywords: { vrrp_sync_group: ['notify_master'], vrrp_instance: ['notify_master'] },
     kind: 'equivalent',
-    reason: describeNotifyScript('when the node became MASTER'),
+    reason: explainTranslationOfNotifyScript('when the node became MASTER'),
     otherKinds: ['approximate', 'manual'],
   },
   {
     keywords: { vrrp_sync_group: ['notify_backup'], vrrp_instance: ['notify_backup'] },
     kind: 'equivalent',
-    reason: describeNotifyScript('when the node became BACKUP'),
+    reason: explainTranslationOfNotifyScript('when the node became BACKUP'),
     otherKinds: ['approximate', 'manual'],
   },
   {
     keywords: { vrrp_sync_group: ['notify_fault'], vrrp_instance: ['notify_fault'] },
     kind: 'equivalent',
-    reason: describeNotifyScript('when the node entered FAULT'),
+    reason: explainTranslationOfNotifyScript('when the node entered FAULT'),
     otherKinds: ['approximate', 'manual'],
   },
   {
     keywords: { vrrp_sync_group: ['notify_stop'], vrrp_instance: ['notify_stop'] },
     kind: 'equivalent',
-    reason: describeNotifyScript('when it stopped'),
+    reason: explainTranslationOfNotifyScript('when it stopped'),
     otherKinds: ['approximate', 'manual'],
   },
   {
     keywords: { vrrp_sync_group: ['notify'], vrrp_instance: ['notify'] },
     kind: 'equivalent',
-    reason: describeNotifyScript('at every state change, with the state as an argument'),
+    reason: explainTranslationOfNotifyScript('at every state change, with the state as an argument'),
     otherKinds: ['approximate', 'manual'],
   },
   {
     keywords: { vrrp_instance: ['notify_deleted'] },
     kind: 'equivalent',
-    reason: describeNotifyScript('when a reload had removed the instance'),
+    reason: explainTranslationOfNotifyScript('when a reload had removed the instance'),
     otherKinds: ['approximate', 'manual', 'not-needed'],
   },
   {

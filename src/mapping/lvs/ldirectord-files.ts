@@ -23,15 +23,15 @@ export interface Loss {
 
 /** Collects the keepalived.conf lines that ldirectord does not support, and keeps one explanation for each line. */
 class Losses {
-  readonly found = new Map<BoundDirective, Loss>();
+  readonly byLine = new Map<BoundDirective, Loss>();
 
-  recordUnsupportedLine(directive: BoundDirective, what: string): void {
-    if (!this.found.has(directive)) this.found.set(directive, { directive, what });
+  recordUnsupportedLine(directive: BoundDirective, reason: string): void {
+    if (!this.byLine.has(directive)) this.byLine.set(directive, { directive, what: reason });
   }
 
   /** Records that ldirectord does not support a whole block, including all its lines. */
-  recordUnsupportedBlock(directive: BoundDirective, what: string): void {
-    this.found.set(directive, { directive, what, whole: true });
+  recordUnsupportedBlock(directive: BoundDirective, reason: string): void {
+    this.byLine.set(directive, { directive, what: reason, whole: true });
   }
 
   /**
@@ -40,15 +40,16 @@ class Losses {
    */
   recordUnsupportedKeywords(
     block: BoundDirective,
-    lost: Readonly<Record<string, string | false | undefined>>,
+    reasonsByKeyword: Readonly<Record<string, string | false | undefined>>,
   ): void {
-    for (const [keyword, what] of Object.entries(lost))
-      if (what) for (const line of findLinesByKeyword(block, keyword)) this.recordUnsupportedLine(line, what);
+    for (const [keyword, reason] of Object.entries(reasonsByKeyword))
+      if (reason)
+        for (const line of findLinesByKeyword(block, keyword)) this.recordUnsupportedLine(line, reason);
   }
 }
 
 /** The largest number of services that one virtual server group may expand to in ldirectord.cf. */
-const mostServices = 256;
+const maxServicesPerGroup = 256;
 
 /** Formats a server as `ADDRESS:PORT`, the form that ldirectord uses in its file and passes to commands. */
 function formatAddressAndPort({ family, value }: IpAddress, port: number): string {
@@ -69,7 +70,7 @@ function listIpvsServices({ service }: VirtualServer): string[] {
   if (service.kind === 'fwmark') return [`${service.mark}`];
   if (service.kind === 'address') return [formatAddressAndPort(service.address, service.port)];
   const addresses = service.group.ranges.flatMap(({ first, last, port }) => {
-    const count = Math.min(Number(last.value - first.value) + 1, mostServices + 1);
+    const count = Math.min(Number(last.value - first.value) + 1, maxServicesPerGroup + 1);
     return Array.from({ length: count }, (_, index) =>
       formatAddressAndPort({ ...first, value: first.value + BigInt(index) }, port),
     );
@@ -82,26 +83,26 @@ function getLdirectordProtocol({ protocol = 'TCP' }: VirtualServer, service: str
   return isFirewallMark(service) ? 'fwm' : protocol.toLowerCase();
 }
 
-type Served = ReturnType<typeof removeDuplicateServices>[number];
+type ServerWithServices = ReturnType<typeof removeDuplicateServices>[number];
 
 /**
  * Pairs each virtual_server with its IPVS services, leaving out services that an earlier virtual_server already has.
  * ldirectord rejects its whole configuration if a service appears twice.
  */
 function removeDuplicateServices(servers: readonly VirtualServer[], losses: Losses) {
-  const taken = new Set<string>();
+  const seenKeys = new Set<string>();
   return servers.map((server) => {
     const keyOf = (service: string) =>
       `${getLdirectordProtocol(server, service)} ${server.families[0]} ${service}`;
     const all = listIpvsServices(server);
-    const services = [...new Set(all)].filter((service) => !taken.has(keyOf(service)));
-    for (const service of services) taken.add(keyOf(service));
-    const [twice, ...more] = all.filter((service) => !services.includes(service));
-    if (twice !== undefined) {
-      const which = more.length === 0 ? twice : `${twice} and ${more.length} more`;
-      const what = `ldirectord accepts a service only once, and uses an earlier virtual_server for ${which}`;
-      if (services.length === 0) losses.recordUnsupportedBlock(server.directive, what);
-      else losses.recordUnsupportedLine(server.directive, what);
+    const services = [...new Set(all)].filter((service) => !seenKeys.has(keyOf(service)));
+    for (const service of services) seenKeys.add(keyOf(service));
+    const [duplicate, ...more] = all.filter((service) => !services.includes(service));
+    if (duplicate !== undefined) {
+      const duplicatesText = more.length === 0 ? duplicate : `${duplicate} and ${more.length} more`;
+      const reason = `ldirectord accepts a service only once, and uses an earlier virtual_server for ${duplicatesText}`;
+      if (services.length === 0) losses.recordUnsupportedBlock(server.directive, reason);
+      else losses.recordUnsupportedLine(server.directive, reason);
     }
     return { server, services };
   });
@@ -114,7 +115,7 @@ export const quorumScriptPath = '/usr/local/lib/kp2pcm/ldirectord-quorum';
  * One branch of the `case` statement in a shell script that kp2pcm generates for ldirectord. If ldirectord calls the
  * script with the arguments in `words`, the script runs `command`.
  */
-type Case = readonly [words: string, command: Pick<NotifyScript, 'argv' | 'user'> | undefined];
+type ShellCaseBranch = readonly [words: string, command: Pick<NotifyScript, 'argv' | 'user'> | undefined];
 
 /**
  * Generates the script that ldirectord calls for MISC_CHECK, or returns undefined if there is no such check. ldirectord
@@ -124,7 +125,7 @@ function buildMiscCheckWrapperScript(servers: readonly VirtualServer[]): string 
   const cases = servers.flatMap((server) =>
     server.realServers.flatMap(({ address, port, checkers }) => {
       const check = checkers.find((checker) => checker.kind === 'MISC_CHECK');
-      return listIpvsServices(server).map((service): Case => {
+      return listIpvsServices(server).map((service): ShellCaseBranch => {
         // For a firewall mark, ldirectord passes 0 as the port.
         const name = isFirewallMark(service) ? `${service}:0` : service;
         return [`${name} ${formatAddressAndPort(address, port)}`, check];
@@ -141,13 +142,13 @@ function buildMiscCheckWrapperScript(servers: readonly VirtualServer[]): string 
  * ldirectord calls the script with `start` when an IPVS service loses its last real server, and with `stop` when a real
  * server returns.
  */
-function buildQuorumUpDownScript(served: readonly Served[]): string | undefined {
+function buildScriptForQuorumUpAndDown(served: readonly ServerWithServices[]): string | undefined {
   const cases = served.flatMap(({ server, services }) =>
     services
       // Skip IPVS services with a firewall mark, because ldirectord does not pass the mark to the script.
       .filter((service) => !isFirewallMark(service))
       .map((service) => `${service} ${getLdirectordProtocol(server, service)}`)
-      .flatMap((words): Case[] => [
+      .flatMap((words): ShellCaseBranch[] => [
         [`start ${words}`, server.quorumDown],
         [`stop ${words}`, server.quorumUp],
       ]),
@@ -160,8 +161,8 @@ function buildQuorumUpDownScript(served: readonly Served[]): string | undefined 
 function buildShellCaseScript(
   head: string,
   subject: string,
-  cases: readonly Case[],
-  otherwise: string,
+  cases: readonly ShellCaseBranch[],
+  defaultCommand: string,
 ): string | undefined {
   const commands = new Map<string, string>();
   for (const [words, command] of cases)
@@ -172,14 +173,14 @@ function buildShellCaseScript(
     `    exec ${command}`,
     '    ;;',
   ]);
-  return ['#!/bin/bash', head, `case ${subject} in`, ...lines, 'esac', otherwise, ''].join('\n');
+  return ['#!/bin/bash', head, `case ${subject} in`, ...lines, 'esac', defaultCommand, ''].join('\n');
 }
 
 /**
  * Formats a shell command, and wraps it in `runuser` if keepalived.conf names a user other than root for it. ldirectord
  * itself runs as root.
  */
-function formatCommandAsUser({ argv, user }: NonNullable<Case[1]>): string {
+function formatCommandAsUser({ argv, user }: NonNullable<ShellCaseBranch[1]>): string {
   const words = argv.map(quoteText).join(' ');
   if (!user || user.user === 'root') return words;
   const group = user.group === undefined ? '' : ` -g ${quoteText(user.group)}`;
@@ -190,7 +191,7 @@ function formatCommandAsUser({ argv, user }: NonNullable<Case[1]>): string {
  * Maps each Keepalived health check that ldirectord supports to its settings in ldirectord.cf. The most specific checks
  * come first, because kp2pcm chooses the first kind that all real servers have.
  */
-const expressible = {
+const settingsByCheckKind = {
   MISC_CHECK: { checktype: 'external', checkcommand: checkScriptPath },
   HTTP_GET: { checktype: 'negotiate', service: 'http' },
   SSL_GET: { checktype: 'negotiate', service: 'https' },
@@ -200,10 +201,10 @@ const expressible = {
   PING_CHECK: { checktype: 'ping', checkcount: 1 },
 } satisfies Partial<Record<Checker['kind'], Settings>>;
 
-type Kind = keyof typeof expressible;
+type SupportedCheckKind = keyof typeof settingsByCheckKind;
 
 /** A real server, together with the one health check that ldirectord will run for that server. */
-interface Pair<Check = Checker> {
+interface ServerWithCheck<Check = Checker> {
   readonly real: RealServer;
   readonly check: Check;
 }
@@ -216,8 +217,8 @@ interface Pair<Check = Checker> {
  */
 function chooseHealthCheck(server: VirtualServer, losses: Losses) {
   const { realServers, protocol } = server;
-  for (const kind of Object.keys(expressible) as Kind[]) {
-    const pairs = realServers.flatMap((real): Pair[] => {
+  for (const kind of Object.keys(settingsByCheckKind) as SupportedCheckKind[]) {
+    const pairs = realServers.flatMap((real): ServerWithCheck[] => {
       const check = real.checkers.find(
         (checker) => checker.kind === kind && isSupportedCheck(checker, protocol),
       );
@@ -238,7 +239,7 @@ function chooseHealthCheck(server: VirtualServer, losses: Losses) {
     );
     return {
       settings: {
-        ...expressible[kind],
+        ...settingsByCheckKind[kind],
         // The pattern "." accepts any address in the DNS answer, as Keepalived does.
         ...(name !== undefined && { request: `"${name}"`, receive: '"."' }),
         ...settings,
@@ -258,12 +259,12 @@ function chooseHealthCheck(server: VirtualServer, losses: Losses) {
 function chooseValueForAllRealServers<Item, Value>(
   items: readonly Item[],
   read: (item: Item) => Value,
-  lose: (item: Item, value: Value) => void,
+  reportDifference: (item: Item, value: Value) => void,
 ): Value | undefined {
   const [first] = items;
   if (!first) return undefined;
   const value = read(first);
-  for (const item of items) if (read(item) !== value) lose(item, value);
+  for (const item of items) if (read(item) !== value) reportDifference(item, value);
   return value;
 }
 
@@ -294,7 +295,7 @@ function chooseFallbackCheck(server: VirtualServer, losses: Losses) {
   const { realServers, protocol } = server;
   if (realServers.every(({ checkers }) => checkers.length === 0))
     return { settings: { checktype: 'on' }, requests: undefined, kept: [] };
-  const [checktype, instead] = protocol === 'UDP' ? ['ping', 'a ping'] : ['connect', 'a connection'];
+  const [checktype, checkDescription] = protocol === 'UDP' ? ['ping', 'a ping'] : ['connect', 'a connection'];
   // Find the Keepalived checks that already do the same ping or TCP connect as ldirectord will. They are not reported
   // as unsupported.
   const kept = realServers.flatMap(({ checkers, port }) =>
@@ -304,16 +305,17 @@ function chooseFallbackCheck(server: VirtualServer, losses: Losses) {
         : checker.kind === 'TCP_CHECK' && checker.connection.port === port,
     ),
   );
-  const why = `the servers share no check that it supports, so it tries ${instead} instead`;
+  const why = `the servers share no check that it supports, so it tries ${checkDescription} instead`;
   recordDiscardedHealthChecks(server, kept, why, losses);
-  const without = `ldirectord tries ${instead}; in Keepalived this server had no check and was always up`;
+  const noCheckReason = `ldirectord tries ${checkDescription}; in Keepalived this server had no check and was always up`;
   for (const { checkers, directive } of realServers)
-    if (checkers.length === 0) losses.recordUnsupportedLine(directive, without);
+    if (checkers.length === 0) losses.recordUnsupportedLine(directive, noCheckReason);
   return { settings: { checktype }, requests: undefined, kept };
 }
 
-function chooseCheckPort(pairs: readonly Pair[], losses: Losses): Settings {
-  const portOf = ({ real, check }: Pair) => ('connection' in check ? check.connection.port : real.port);
+function chooseCheckPort(pairs: readonly ServerWithCheck[], losses: Losses): Settings {
+  const portOf = ({ real, check }: ServerWithCheck) =>
+    'connection' in check ? check.connection.port : real.port;
   if (pairs.every((pair) => portOf(pair) === pair.real.port)) return {};
   const checkport = chooseValueForAllRealServers(pairs, portOf, ({ check }, port) =>
     losses.recordUnsupportedKeywords(check.directive, {
@@ -324,8 +326,8 @@ function chooseCheckPort(pairs: readonly Pair[], losses: Losses): Settings {
 }
 
 function translateHttpChecks(
-  pairs: readonly Pair<HttpCheck>[],
-  { virtualHost: common }: VirtualServer,
+  pairs: readonly ServerWithCheck<HttpCheck>[],
+  { virtualHost: defaultHost }: VirtualServer,
   losses: Losses,
 ) {
   const [first, ...others] = pairs.map(({ check }) => translateHttpRequest(check, losses));
@@ -337,11 +339,11 @@ function translateHttpChecks(
   // virtual_server.
   const host = chooseValueForAllRealServers(
     pairs,
-    ({ real, check }) => check.urls[0]?.virtualHost ?? check.virtualHost ?? real.virtualHost ?? common,
+    ({ real, check }) => check.urls[0]?.virtualHost ?? check.virtualHost ?? real.virtualHost ?? defaultHost,
     ({ real, check }, value) => {
-      const what = `ldirectord sends the same Host header to all servers: ${value ?? 'none'}`;
-      losses.recordUnsupportedLine(check.directive, what);
-      losses.recordUnsupportedKeywords(real.directive, { virtualhost: what });
+      const reason = `ldirectord sends the same Host header to all servers: ${value ?? 'none'}`;
+      losses.recordUnsupportedLine(check.directive, reason);
+      losses.recordUnsupportedKeywords(real.directive, { virtualhost: reason });
     },
   );
   const isPlain = /^[^"#\s]+$/.test(host ?? 'none');
@@ -367,21 +369,21 @@ function translateHttpRequest({ urls: [url, ...others] }: HttpCheck, losses: Los
   if (!url) return { request: '"/"', receive: '""' };
   const { directive, digest, statusCodes, path } = url;
   const isPlain = canQuoteInLdirectordConfig(path);
-  const lost = {
+  const reasonsByKeyword = {
     digest: digest !== undefined && 'ldirectord does not compute the digest of a page',
     status_code:
       statusCodes.some(({ first, last }) => first !== 200 || last !== 299) &&
       'ldirectord accepts the codes 200 to 299, and follows redirections',
     path: !isPlain && 'ldirectord.cf cannot contain this path: ldirectord requests / instead',
   };
-  losses.recordUnsupportedKeywords(directive, lost);
-  return { request: `"${isPlain ? path : '/'}"`, receive: `"${translateBodyRegex(url, losses)}"` };
+  losses.recordUnsupportedKeywords(directive, reasonsByKeyword);
+  return { request: `"${isPlain ? path : '/'}"`, receive: `"${translateRegexOfHttpCheck(url, losses)}"` };
 }
 
 const canQuoteInLdirectordConfig = (text: string) => /^[^"#\t\r\n]*$/.test(text);
 
 /** Maps the PCRE2 options in Keepalived's regex_options to Perl's inline modifiers. */
-const letters: Readonly<Record<string, string>> = {
+const perlRegexModifiers: Readonly<Record<string, string>> = {
   caseless: 'i',
   multiline: 'm',
   dotall: 's',
@@ -389,14 +391,14 @@ const letters: Readonly<Record<string, string>> = {
 };
 
 /** Returns the Perl regular expression that the response body must match. An empty string matches any body. */
-function translateBodyRegex({ regex, directive }: CheckedUrl, losses: Losses): string {
+function translateRegexOfHttpCheck({ regex, directive }: CheckedUrl, losses: Losses): string {
   if (!regex) return '';
   const { pattern, options, minOffset, maxOffset, noMatch } = regex;
   if (!canQuoteInLdirectordConfig(pattern)) {
     losses.recordUnsupportedKeywords(directive, { regex: 'ldirectord.cf cannot contain this expression' });
     return '';
   }
-  const flags = options.flatMap((option) => getOwnProperty(letters, option) ?? []).join('');
+  const flags = options.flatMap((option) => getOwnProperty(perlRegexModifiers, option) ?? []).join('');
   const wholePage = 'ldirectord searches the whole page';
   losses.recordUnsupportedKeywords(directive, {
     regex_options: flags.length < options.length && 'Perl, which ldirectord uses, has no such option',
@@ -413,24 +415,30 @@ function translateBodyRegex({ regex, directive }: CheckedUrl, losses: Losses): s
  */
 type Settings = Readonly<Record<string, string | number | readonly string[] | undefined>>;
 
-const methods = { NAT: 'masq', DR: 'gate', TUN: 'ipip' } as const;
+const forwardingMethods = { NAT: 'masq', DR: 'gate', TUN: 'ipip' } as const;
 
 /**
  * Formats a virtual_server as sections of ldirectord.cf. A virtual server group needs one section for each of its
  * addresses and firewall marks.
  */
-function formatVirtualServerSections({ server, services }: Served, mail: Settings, losses: Losses): string[] {
+function formatVirtualServerSections(
+  { server, services }: ServerWithServices,
+  mail: Settings,
+  losses: Losses,
+): string[] {
   if (services.length === 0) return [];
   const { realServers, sorryServer, quorumUp, quorumDown, snmpName = '' } = server;
   const persistent = server.persistenceTimeoutS || undefined;
   const check = chooseHealthCheck(server, losses);
-  recordUnsupportedLines(server, check.kept, losses);
-  const six = server.families[0] === 'ipv6' ? '6' : '';
+  recordLinesUnsupportedByLdirectord(server, check.kept, losses);
+  const ipv6Suffix = server.families[0] === 'ipv6' ? '6' : '';
   const settings: Settings = {
-    [`real${six}`]: realServers.map((real, index) => formatRealServerLine(real, check.requests?.[index])),
-    [`fallback${six}`]:
+    [`real${ipv6Suffix}`]: realServers.map((real, index) =>
+      formatRealServerLine(real, check.requests?.[index]),
+    ),
+    [`fallback${ipv6Suffix}`]:
       sorryServer &&
-      `${formatAddressAndPort(sorryServer.address, sorryServer.port)} ${methods[sorryServer.forwarding.method]}`,
+      `${formatAddressAndPort(sorryServer.address, sorryServer.port)} ${forwardingMethods[sorryServer.forwarding.method]}`,
     scheduler: server.scheduler,
     schedflags: server.schedulerFlags.join(',') || undefined,
     persistent,
@@ -438,18 +446,18 @@ function formatVirtualServerSections({ server, services }: Served, mail: Setting
     ops: server.onePacket ? 'yes' : undefined,
     quiescent: realServers.every((real) => real.inhibitOnFailure) ? 'yes' : 'no',
     ...check.settings,
-    ...computeCheckTimers(server, check.kept),
+    ...computeCheckIntervalAndTimeouts(server, check.kept),
     ...([server, ...realServers].some(({ smtpAlert }) => smtpAlert) && mail),
     servicename: /^[^#\t\r\n]+$/.test(snmpName) ? snmpName : undefined,
   };
   return services.map((service) => {
-    const isTold = (quorumUp || quorumDown) && !isFirewallMark(service);
-    const fallbackcommand = isTold ? `"${quorumScriptPath}"` : undefined;
+    const runsQuorumScript = (quorumUp || quorumDown) && !isFirewallMark(service);
+    const fallbackcommand = runsQuorumScript ? `"${quorumScriptPath}"` : undefined;
     const all = { ...settings, fallbackcommand, protocol: getLdirectordProtocol(server, service) };
     const lines = Object.entries(all).flatMap(([name, value = []]) =>
       [value].flat().map((line) => `    ${name}=${line}`),
     );
-    return [`virtual${six}=${service}`, ...lines].join('\n');
+    return [`virtual${ipv6Suffix}=${service}`, ...lines].join('\n');
   });
 }
 
@@ -461,8 +469,8 @@ function findWhyVirtualServerIsUnsupported(server: VirtualServer): string | unde
   if (second) return 'ldirectord has one address family for all servers of a service';
   if ([...realServers, sorryServer].some((real) => real && real.address.family !== family))
     return 'ldirectord requires servers of the same address family as the service';
-  if (listIpvsServices(server).length > mostServices)
-    return `the group has more than ${mostServices} services, and ldirectord.cf would have to list each service with all its servers`;
+  if (listIpvsServices(server).length > maxServicesPerGroup)
+    return `the group has more than ${maxServicesPerGroup} services, and ldirectord.cf would have to list each service with all its servers`;
   return undefined;
 }
 
@@ -470,7 +478,7 @@ function formatRealServerLine(real: RealServer, request: string | undefined): st
   const { address, port, weight, forwarding, upperThreshold, lowerThreshold } = real;
   return [
     formatAddressAndPort(address, port),
-    methods[forwarding.method],
+    forwardingMethods[forwarding.method],
     weight,
     ...(request === undefined ? [] : [request]),
     ...(lowerThreshold > 0 ? [`l:${lowerThreshold}`] : []),
@@ -482,10 +490,10 @@ function formatRealServerLine(real: RealServer, request: string | undefined): st
  * Returns ldirectord's check interval and timeouts, rounded up to whole seconds. Also sets failurecount to the number
  * of attempts that Keepalived makes.
  */
-function computeCheckTimers(server: VirtualServer, kept: readonly Checker[]): Settings {
+function computeCheckIntervalAndTimeouts(server: VirtualServer, kept: readonly Checker[]): Settings {
   const repeated = kept.filter((checker) => 'delayLoopMs' in checker);
-  const shortestInSeconds = (values: readonly number[], otherwise: number) =>
-    Math.max(1, Math.ceil((values.length > 0 ? Math.min(...values) : otherwise) / 1000));
+  const shortestInSeconds = (values: readonly number[], defaultMs: number) =>
+    Math.max(1, Math.ceil((values.length > 0 ? Math.min(...values) : defaultMs) / 1000));
   const timeouts = kept.flatMap((checker) => {
     if ('connection' in checker) return checker.connection.connectTimeoutMs;
     return checker.kind === 'MISC_CHECK' ? checker.timeoutMs || server.delayLoopMs : [];
@@ -506,7 +514,7 @@ function computeCheckTimers(server: VirtualServer, kept: readonly Checker[]): Se
  * The keywords of virtual servers, real servers and checks that ldirectord does not support. Each value describes what
  * ldirectord does instead.
  */
-const lostKeywords = {
+const unsupportedKeywords = {
   alpha: 'in ldirectord a new server is always down until its first check succeeds',
   omega: 'ldirectord runs no commands when it stops',
   ha_suspend: 'ldirectord checks on every node all the time',
@@ -529,18 +537,22 @@ const lostKeywords = {
   helo_name: 'ldirectord only waits for the greeting of the mail server',
 };
 
-function recordUnsupportedLines(server: VirtualServer, kept: readonly Checker[], losses: Losses): void {
+function recordLinesUnsupportedByLdirectord(
+  server: VirtualServer,
+  kept: readonly Checker[],
+  losses: Losses,
+): void {
   const { directive, realServers, quorum, sorryServer } = server;
   const isHttpCheck = (checker: Checker) => 'urls' in checker;
   const hasPages = realServers.some(({ checkers }) => checkers.some(isHttpCheck));
-  const ofMark =
+  const fwmarkReason =
     listIpvsServices(server).some(isFirewallMark) &&
     'ldirectord does not pass the firewall mark to a command, so the command runs only for services with an address';
-  const lost = {
-    ...lostKeywords,
+  const reasonsByKeyword = {
+    ...unsupportedKeywords,
     quorum: quorum > 1 && 'ldirectord uses the fallback server only when no server is left',
-    quorum_up: ofMark,
-    quorum_down: ofMark,
+    quorum_up: fwmarkReason,
+    quorum_down: fwmarkReason,
     sorry_server_inhibit:
       sorryServer?.inhibitOnFailure && 'ldirectord adds and removes the fallback server as needed',
     inhibit_on_failure:
@@ -550,7 +562,7 @@ function recordUnsupportedLines(server: VirtualServer, kept: readonly Checker[],
   };
   const servers = [directive, ...realServers.map((real) => real.directive)];
   for (const block of [...servers, ...kept.map((checker) => checker.directive)])
-    losses.recordUnsupportedKeywords(block, lost);
+    losses.recordUnsupportedKeywords(block, reasonsByKeyword);
   for (const line of servers.flatMap(({ children }) => children)) {
     const isMethod = /^(?:lb_kind|lvs_method|sorry_server_lvs_method)$/.test(line.directive.words[0].value);
     const [method, ...tunnel] = getKeywordArguments(line);
@@ -577,14 +589,14 @@ export function buildLdirectordFiles(
   const mail = buildMailSettings(directives);
   const served = refused.length > 0 ? [] : removeDuplicateServices(servers, losses);
   const sections = served.flatMap((virtual) => formatVirtualServerSections(virtual, mail.section, losses));
-  const checked = servers.filter(({ realServers }) =>
+  const serversWithMiscCheck = servers.filter(({ realServers }) =>
     realServers.every(({ checkers }) => checkers.some(({ kind }) => kind === 'MISC_CHECK')),
   );
   return {
     text: `${[[head, ...mail.global].join('\n'), ...sections].join('\n\n')}\n`,
-    checkScript: buildMiscCheckWrapperScript(checked),
-    quorumScript: buildQuorumUpDownScript(served),
-    losses: [...losses.found.values()],
+    checkScript: buildMiscCheckWrapperScript(serversWithMiscCheck),
+    quorumScript: buildScriptForQuorumUpAndDown(served),
+    losses: [...losses.byLine.values()],
     refused,
   };
 }

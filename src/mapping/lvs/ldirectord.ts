@@ -28,9 +28,9 @@ export const ldirectord: Rule = {
   name,
   sentence:
     'with --lvs ldirectord, a virtual_server becomes a section of ldirectord.cf, and ldirectord runs as a clone',
-  apply({ cluster, options, groups, ids }) {
-    const serving = cluster.configurations.filter(({ virtualServers }) => virtualServers.length > 0);
-    if (options.lvs !== 'ldirectord' || serving.length === 0) return {};
+  contributeToPlan({ cluster, options, groups, ids }) {
+    const lvsConfigs = cluster.configurations.filter(({ virtualServers }) => virtualServers.length > 0);
+    if (options.lvs !== 'ldirectord' || lvsConfigs.length === 0) return {};
     const agent = createPrimitive({
       id: ids.reserveId('ldirectord'),
       agent: 'ocf:heartbeat:ldirectord',
@@ -45,12 +45,12 @@ export const ldirectord: Rule = {
         name,
         'approximate',
         `checks and balances the services of ${ldirectordFilePath}`,
-        serving.flatMap(({ virtualServers }) => virtualServers.map(({ directive }) => directive)),
+        lvsConfigs.flatMap(({ virtualServers }) => virtualServers.map(({ directive }) => directive)),
       ),
     });
     // ldirectord runs as a clone, because Keepalived also balanced on every node, whether active or not.
     const clone = createClone(agent);
-    const nodes = serving.map(({ node }) => node);
+    const nodes = lvsConfigs.map(({ node }) => node);
     const constraints = banFromOtherNodes(clone.id, nodes, cluster, (node) =>
       describeOriginOfPlanElement(name, 'exact', `the configuration of ${node} has no virtual_server`, []),
     );
@@ -61,7 +61,7 @@ export const ldirectord: Rule = {
       return colocateWithClone({ id: '', resource: group.id, with: clone.id, score: 0, origin }, group)
         .orders;
     });
-    return [{ resources: [agent, clone], constraints, orders }, ...serving.map(configureLdirectordOnNode)];
+    return [{ resources: [agent, clone], constraints, orders }, ...lvsConfigs.map(configureLdirectordOnNode)];
   },
 };
 
@@ -95,9 +95,9 @@ function configureLdirectordOnNode(configuration: NodeConfiguration): Contributi
       { node, keeper: 'ldirectord', origin: describeOriginOfPlanElement(name, 'approximate', why, servers) },
     ],
     outcomes: [
-      ...assignVirtualServerOutcomes(configuration, losses),
-      ...findLvsHealthCheckerSettings(configuration).flatMap(assignCheckerSettingOutcome),
-      ...assignTlsOutcomes(configuration, usesTls),
+      ...explainTranslationOfVirtualServers(configuration, losses),
+      ...findLvsHealthCheckerSettings(configuration).flatMap(explainUnsupportedLvsSetting),
+      ...explainTranslationOfSslBlock(configuration, usesTls),
     ],
     diagnostics: [
       ...refused.map(({ directive, what }) =>
@@ -131,16 +131,16 @@ function configureLdirectordOnNode(configuration: NodeConfiguration): Contributi
   };
 }
 
-const backToKeepalived =
+const keepKeepalivedAdvice =
   'If that matters for the service, translate without `--lvs ldirectord`. Keepalived then keeps running the health checks.';
 
-function assignVirtualServerOutcomes(
+function explainTranslationOfVirtualServers(
   { directives }: NodeConfiguration,
   losses: readonly Loss[],
 ): RuleOutcome[] {
   // Map each line that ldirectord does not support to its explanation for the report. The lines inside an unsupported
   // block use the explanation of that block, unless they have a more specific one.
-  const lost = new Map([
+  const reasonsByLine = new Map([
     ...losses.flatMap(({ directive, what, whole }) =>
       whole ? [...walkDirectiveTree([directive])].map((line) => [line, what] as const) : [],
     ),
@@ -149,7 +149,7 @@ function assignVirtualServerOutcomes(
   const blocks = findLinesByKeyword({ children: directives }, 'virtual_server', 'virtual_server_group');
   return [
     // Start each explanation with a capital letter, but keep the program name ldirectord in lower case.
-    ...[...lost].flatMap(([line, what]) =>
+    ...[...reasonsByLine].flatMap(([line, what]) =>
       assignOutcome(
         [line],
         'approximate',
@@ -158,7 +158,7 @@ function assignVirtualServerOutcomes(
       ),
     ),
     ...assignOutcome(
-      [...walkDirectiveTree(blocks)].filter((line) => !lost.has(line)),
+      [...walkDirectiveTree(blocks)].filter((line) => !reasonsByLine.has(line)),
       'equivalent',
       `ldirectord does the same, with the settings in ${ldirectordFilePath}.`,
     ),
@@ -170,17 +170,17 @@ function assignVirtualServerOutcomes(
  * Keepalived as the health checker. For the `url` block of an HTTP check, it also suggests a MISC_CHECK with curl.
  */
 function chooseWorkaroundForUnsupportedLine({ keywords }: BoundDirective): string {
-  const isOfPage = keywords.some((keyword) => keyword === 'HTTP_GET' || keyword === 'SSL_GET');
-  return isOfPage && keywords.includes('url')
+  const isInHttpCheck = keywords.some((keyword) => keyword === 'HTTP_GET' || keyword === 'SSL_GET');
+  return isInHttpCheck && keywords.includes('url')
     ? 'If that matters, replace this check on all servers of the service with a MISC_CHECK that runs a command such as `curl --fail`. Or translate without `--lvs ldirectord`, so that Keepalived keeps running the health checks.'
-    : backToKeepalived;
+    : keepKeepalivedAdvice;
 }
 
 /**
  * Explains for the report that ldirectord cannot use the certificates in Keepalived's `SSL` block. The block is marked
  * as manual work if there are SSL_GET checks, and as not needed otherwise.
  */
-function assignTlsOutcomes({ directives }: NodeConfiguration, usesTls: boolean): RuleOutcome[] {
+function explainTranslationOfSslBlock({ directives }: NodeConfiguration, usesTls: boolean): RuleOutcome[] {
   const lines = [...walkDirectiveTree(findLinesByKeyword({ children: directives }, 'SSL'))];
   if (!usesTls)
     return assignOutcome(lines, 'not-needed', 'This setting is only for SSL_GET checks, and there are none.');
@@ -192,13 +192,13 @@ function assignTlsOutcomes({ directives }: NodeConfiguration, usesTls: boolean):
   );
 }
 
-function assignCheckerSettingOutcome(line: BoundDirective): RuleOutcome[] {
+function explainUnsupportedLvsSetting(line: BoundDirective): RuleOutcome[] {
   if (line.directive.words[0].value !== 'lvs_timeouts')
     return assignOutcome(
       [line],
       'approximate',
       "This is a setting of Keepalived's health checker. ldirectord has no such setting, and uses its own default.",
-      backToKeepalived,
+      keepKeepalivedAdvice,
     );
   return assignOutcome(
     [line],

@@ -19,15 +19,15 @@ import type { TranslateOptions } from '../../translation.ts';
 import { checkerFilePath, checkerUnit, checkerUnitPath, checkerUnitText } from '../checker-unit.ts';
 import {
   assignOutcome,
-  attachOutcomeToDirectives,
   type Contribution,
   describeOriginOfPlanElement,
   findGlobalDefsLines,
   listSourcePositions,
   type RuleOutcome,
+  recordHowLinesAreTranslated,
   requireManualStep,
 } from '../contribution.ts';
-import { getDefaultOutcomeForKeyword, isLvsHealthCheckerSetting } from '../default-outcomes/index.ts';
+import { getDefaultTranslationOfKeyword, isLvsHealthCheckerSetting } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 
@@ -37,30 +37,30 @@ export const virtualServer: Rule = {
   name,
   sentence:
     'a virtual_server stays with Keepalived, which keeps running on the same nodes as a health checker without VRRP',
-  apply({ cluster, options }) {
+  contributeToPlan({ cluster, options }) {
     const { configurations } = cluster;
-    const serving = configurations.filter(({ virtualServers }) => virtualServers.length > 0);
-    const idle = configurations
-      .filter((configuration) => !serving.includes(configuration))
+    const lvsConfigs = configurations.filter(({ virtualServers }) => virtualServers.length > 0);
+    const unusedPasswords = configurations
+      .filter((configuration) => !lvsConfigs.includes(configuration))
       .flatMap(({ directives }) => findLinesByKeyword({ children: directives }, 'SSL'))
       .flatMap((block) => findLinesByKeyword(block, 'password'));
-    const ofIdle = assignOutcome(
-      idle,
+    const passwordOutcomes = assignOutcome(
+      unusedPasswords,
       'not-needed',
       'This setting is only for the health checks of a virtual_server, and there is no virtual_server.',
     );
-    if (options.lvs === 'ldirectord' || serving.length === 0) return { outcomes: ofIdle };
+    if (options.lvs === 'ldirectord' || lvsConfigs.length === 0) return { outcomes: passwordOutcomes };
     return [
-      ...serving.map(planKeepalivedAsLvsHealthChecker),
+      ...lvsConfigs.map(planKeepalivedAsLvsHealthChecker),
       {
         // If every node needs keepalived-checker.service, the plan lists that unit file once instead of once per node.
         files:
-          serving.length === cluster.nodes.length
+          lvsConfigs.length === cluster.nodes.length
             ? [unitFile]
-            : serving.map(({ node }) => ({ node, ...unitFile })),
-        outcomes: ofIdle,
+            : lvsConfigs.map(({ node }) => ({ node, ...unitFile })),
+        outcomes: passwordOutcomes,
       },
-      reportNodesWithoutConfiguration(serving, cluster),
+      reportNodesWithoutConfiguration(lvsConfigs, cluster),
     ];
   },
 };
@@ -77,7 +77,7 @@ function planKeepalivedAsLvsHealthChecker(configuration: NodeConfiguration): Con
   const servers = virtualServers.map(({ directive }) => directive);
   const why = `balances ${count === 1 ? 'a service' : `${count} services`}, as before, whether or not the node holds the address`;
   const password = file.password ? [file.password] : [];
-  const { reason, wayOut } = getDefaultOutcomeForKeyword(['SSL', 'password']);
+  const { reason, wayOut } = getDefaultTranslationOfKeyword(['SSL', 'password']);
   const reportOmittedLine = (line: BoundDirective, summary: string, detail: string, help: string) =>
     report(pacemakerFindings.leftOutOfCheckerFile, { summary, detail, at: line.directive.span, help });
   return {
@@ -99,7 +99,7 @@ function planKeepalivedAsLvsHealthChecker(configuration: NodeConfiguration): Con
       when: 'before',
       from: listSourcePositions([line]),
     })),
-    outcomes: assignHealthCheckerOutcomes(configuration, file),
+    outcomes: explainTranslationOfLvsLines(configuration, file),
     diagnostics: [
       ...password.map((line) =>
         reportOmittedLine(
@@ -125,7 +125,7 @@ function planKeepalivedAsLvsHealthChecker(configuration: NodeConfiguration): Con
  * Explains for the report which LVS lines are copied to keepalived-checker.conf and which need manual work. Lines that
  * VRRP also uses are skipped, because the report explains them together with the VRRP settings.
  */
-function assignHealthCheckerOutcomes(configuration: NodeConfiguration, file: CheckerFile): RuleOutcome[] {
+function explainTranslationOfLvsLines(configuration: NodeConfiguration, file: CheckerFile): RuleOutcome[] {
   const { directives, instances, syncGroups, trackFiles, bfdInstances } = configuration;
   const users = [...instances, ...syncGroups];
   const files = new Set(users.flatMap((user) => user.trackFiles.map((entry) => entry.name)));
@@ -139,20 +139,20 @@ function assignHealthCheckerOutcomes(configuration: NodeConfiguration, file: Che
     ...findLvsHealthCheckerSettings(configuration),
     ...trackedByCheckersAlone,
   ];
-  const written = [...walkDirectiveTree(blocks)].filter((bound) => file.kept.has(bound));
+  const copiedLines = [...walkDirectiveTree(blocks)].filter((bound) => file.kept.has(bound));
   const isBlock = (bound: BoundDirective) => bound.keywords.join() === 'virtual_server';
   return [
     ...assignOutcome(
-      written.filter(isBlock),
+      copiedLines.filter(isBlock),
       'equivalent',
       `This line is copied to ${checkerFilePath}, and Keepalived keeps checking and balancing the service. ha_suspend still works, because the kernel notifies the health checker when the VIP is added or removed.`,
     ),
     ...assignOutcome(
-      written.filter((bound) => !isBlock(bound)),
+      copiedLines.filter((bound) => !isBlock(bound)),
       'exact',
       `This line is copied unchanged to ${checkerFilePath}, and Keepalived keeps running the health checks.`,
     ),
-    ...attachOutcomeToDirectives([file.password], getDefaultOutcomeForKeyword(['SSL', 'password'])),
+    ...recordHowLinesAreTranslated([file.password], getDefaultTranslationOfKeyword(['SSL', 'password'])),
     ...assignOutcome(
       file.unwritable,
       'manual',
@@ -223,11 +223,11 @@ export const syncDaemon: Rule = {
   name: 'sync-daemon',
   sentence:
     "lvs_sync_daemon stays with Keepalived's health checker, without the instance name; without that checker it becomes a manual step, and without virtual servers it is not needed",
-  apply({ cluster: { configurations }, options }) {
-    const found = configurations.flatMap((configuration) => findSyncDaemon(configuration) ?? []);
+  contributeToPlan({ cluster: { configurations }, options }) {
+    const syncDaemons = configurations.flatMap((configuration) => findSyncDaemon(configuration) ?? []);
     if (configurations.every(({ virtualServers }) => virtualServers.length === 0))
-      return reportUnusedSyncDaemon(found);
-    return found.flatMap((daemon) => [
+      return reportUnusedSyncDaemon(syncDaemons);
+    return syncDaemons.flatMap((daemon) => [
       {
         outcomes: assignOutcome(
           daemon.others,
@@ -240,7 +240,7 @@ export const syncDaemon: Rule = {
   },
 };
 
-type Found = NonNullable<ReturnType<typeof findSyncDaemon>>;
+type NodeSyncDaemon = NonNullable<ReturnType<typeof findSyncDaemon>>;
 
 /**
  * Finds a node's lvs_sync_daemon setting. If keepalived.conf has several such lines, `daemon` is the one that
@@ -257,19 +257,25 @@ function findSyncDaemon(configuration: NodeConfiguration) {
   return daemon && { configuration, daemon, others };
 }
 
-function translateSyncDaemon({ configuration, daemon }: Found, { lvs }: TranslateOptions): Contribution {
+function translateSyncDaemon(
+  { configuration, daemon }: NodeSyncDaemon,
+  { lvs }: TranslateOptions,
+): Contribution {
   const { directive } = daemon;
   const file = lvs === 'ldirectord' ? undefined : buildLvsOnlyKeepalivedConf(configuration);
   // Skip an lvs_sync_daemon line that cannot be written to keepalived-checker.conf. kp2pcm already reports such lines
   // when it generates that file.
   if (file?.unwritable.includes(directive)) return {};
-  const outcomes = (fate: 'exact' | 'equivalent', how: string) => ({
-    outcomes: assignOutcome([directive], fate, `This line is copied to ${checkerFilePath} ${how}`),
+  const markLineAsCopied = (kind: 'exact' | 'equivalent', how: string) => ({
+    outcomes: assignOutcome([directive], kind, `This line is copied to ${checkerFilePath} ${how}`),
   });
   if (file?.kept.has(directive))
-    return outcomes('exact', 'unchanged. The health checker runs both the sending and the receiving thread.');
+    return markLineAsCopied(
+      'exact',
+      'unchanged. The health checker runs both the sending and the receiving thread.',
+    );
   if (file?.rewritten === directive)
-    return outcomes(
+    return markLineAsCopied(
       'equivalent',
       'without the instance name. Every node then both sends and receives the connection state, so that any node can take over.',
     );
@@ -285,30 +291,32 @@ function translateSyncDaemon({ configuration, daemon }: Found, { lvs }: Translat
  * Reports an `lvs_sync_daemon` line in a cluster without virtual servers. The line is often copied from sample files,
  * and has no effect unless another program configures IPVS.
  */
-function reportUnusedSyncDaemon(found: readonly Found[]): Contribution {
-  const [first, ...others] = found;
+function reportUnusedSyncDaemon(syncDaemons: readonly NodeSyncDaemon[]): Contribution {
+  const [first, ...others] = syncDaemons;
   if (!first) return {};
   const { directive } = first.daemon.directive;
-  const ways = groupByKey(found, ({ configuration, daemon }) => formatIpvsadmCommands(configuration, daemon));
-  const otherwise = [...ways]
-    .map(([commands, own]) =>
+  const daemonsByCommands = groupByKey(syncDaemons, ({ configuration, daemon }) =>
+    formatIpvsadmCommands(configuration, daemon),
+  );
+  const setupText = [...daemonsByCommands]
+    .map(([commands, daemons]) =>
       describeManualIpvsSyncSetup(
-        own.map(({ configuration }) => configuration.node),
+        daemons.map(({ configuration }) => configuration.node),
         commands,
       ),
     )
     .join(' ');
-  const instead = `If another program configures IPVS, ${otherwise}`;
+  const advice = `If another program configures IPVS, ${setupText}`;
   return {
     outcomes: assignOutcome(
-      found.flatMap((onNode) => [onNode.daemon.directive, ...onNode.others]),
+      syncDaemons.flatMap((onNode) => [onNode.daemon.directive, ...onNode.others]),
       'not-needed',
-      `No configuration has a virtual_server, so there is no IPVS service to synchronise. ${instead}`,
+      `No configuration has a virtual_server, so there is no IPVS service to synchronise. ${advice}`,
     ),
     diagnostics: [
       report(pacemakerFindings.nothingBalanced, {
         summary: `${directive.words[0].value}: nothing is balanced here`,
-        detail: `No configuration has a virtual_server. ${instead}`,
+        detail: `No configuration has a virtual_server. ${advice}`,
         at: directive.span,
         help: 'delete the line on every node that has it',
         notes: others.map(({ configuration, daemon }) => ({
@@ -321,7 +329,7 @@ function reportUnusedSyncDaemon(found: readonly Found[]): Contribution {
 }
 
 /** Maps the options of `lvs_sync_daemon` to those of ipvsadm 1.31. Both use the same units. */
-const optionOf: Readonly<Record<string, string>> = {
+const ipvsadmOptions: Readonly<Record<string, string>> = {
   id: '--syncid',
   maxlen: '--sync-maxlen',
   port: '--mcast-port',
@@ -331,7 +339,7 @@ const optionOf: Readonly<Record<string, string>> = {
 
 function formatIpvsadmCommands({ instances }: NodeConfiguration, daemon: SyncDaemon): string {
   const options = listSyncDaemonOptions(daemon, instances).map(
-    ([option, value]) => ` ${optionOf[option] ?? option} ${quoteText(value)}`,
+    ([option, value]) => ` ${ipvsadmOptions[option] ?? option} ${quoteText(value)}`,
   );
   const command = (role: string) =>
     `\`ipvsadm --start-daemon ${role} --mcast-interface ${quoteText(daemon.interface)}${options.join('')}\``;

@@ -5,8 +5,8 @@ import { nfsServerUnits } from '../../keepalived/services/storage-commands.ts';
 import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
 import { isNotifyEventSupported, type MovingGroup } from './moving-group.ts';
 import { listInstancesAndSyncGroup } from './notify-owners.ts';
-import { sharedTypes } from './placed-service.ts';
-import { getEffectiveTracking } from './tracking.ts';
+import { sharedFilesystemTypes } from './placed-service.ts';
+import { getEffectiveTrackEntries } from './tracking.ts';
 
 /**
  * The disks and the NFS server that are mounted, started or checked by the notify scripts and track scripts of one
@@ -25,12 +25,14 @@ export function findStorageManagedByScripts(group: MovingGroup, { configurations
       return {
         script,
         commands: commands.map((command) =>
-          command.kind === 'mount' ? { ...command, ...completeMountFromFstab(command, storages) } : command,
+          command.kind === 'mount'
+            ? { ...command, ...fillInMountDetailsFromFstab(command, storages) }
+            : command,
         ),
       };
     });
-  const commands = scripts.flatMap(({ script: { from }, commands: own }) =>
-    own.map((command) => ({ ...command, from })),
+  const commands = scripts.flatMap(({ script: { from }, commands: scriptCommands }) =>
+    scriptCommands.map((command) => ({ ...command, from })),
   );
   const mounts = commands.filter((command) => command.kind === 'mount');
   const nfsLines = [
@@ -65,10 +67,10 @@ export function findStorageManagedByScripts(group: MovingGroup, { configurations
 
 /** True if only one node may mount this file system. `host:/path` and `//host/share` are network file systems. */
 function isSingleNodeFilesystem({ device = '', type = '' }: Partial<MountEntry>): boolean {
-  return !sharedTypes.test(type) && !/^\/\/|:\//.test(device);
+  return !sharedFilesystemTypes.test(type) && !/^\/\/|:\//.test(device);
 }
 
-function completeMountFromFstab(
+function fillInMountDetailsFromFstab(
   mount: Partial<MountEntry>,
   storages: readonly NodeStorage[],
 ): Partial<MountEntry> {
@@ -95,16 +97,20 @@ function findNfsChecks(
   { source }: MovingGroup,
   configurations: FailoverCluster['configurations'],
 ): BoundDirective[] {
-  const tracked = new Set(getEffectiveTracking(source).effects.map(({ kind, name }) => `${kind} ${name}`));
+  const tracked = new Set(
+    getEffectiveTrackEntries(source).effects.map(({ kind, name }) => `${kind} ${name}`),
+  );
   return configurations.flatMap(({ scripts, trackProcesses, scriptServices = [] }) => {
-    const guessed = new Map(scriptServices.map(({ script, unit }) => [script, unit]));
+    const unitsByScript = new Map(scriptServices.map(({ script, unit }) => [script, unit]));
     const checks = [
       ...scripts.filter(({ name }) => tracked.has(`script ${name}`)),
       ...trackProcesses.filter(({ name }) => tracked.has(`process ${name}`)),
     ];
     return checks
       .filter((check) =>
-        nfsServerUnits.includes(findSystemdUnitCheckedByCommand(check) ?? guessed.get(check.name) ?? ''),
+        nfsServerUnits.includes(
+          findSystemdUnitCheckedByCommand(check) ?? unitsByScript.get(check.name) ?? '',
+        ),
       )
       .map(({ directive }) => directive);
   });

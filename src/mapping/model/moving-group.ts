@@ -10,8 +10,8 @@ import {
 import type { FollowingInstance } from '../../companion/companion.ts';
 import {
   isOnVirtualInterface,
-  type MadeInterface,
   mapInstancesToVirtualInterfaces,
+  type VirtualInterface,
 } from '../../keepalived/instances/interfaces.ts';
 import type {
   NodeConfiguration,
@@ -38,7 +38,7 @@ export interface MovingGroup {
   readonly form: AddressForm;
   readonly addresses: readonly MovingAddress[];
   /** The VIPs that get no resource in this group, because another vrrp_instance has configured the same VIP first. */
-  readonly heldElsewhere: readonly HeldElsewhere[];
+  readonly heldElsewhere: readonly DuplicateVip[];
   /**
    * The nodes that may run the resource group. A node is left out only if kp2pcm has read its keepalived.conf and found
    * none of the group's instances there.
@@ -52,7 +52,7 @@ export interface MovingGroup {
   readonly following?: FollowingInstance;
 }
 
-interface HeldElsewhere {
+interface DuplicateVip {
   readonly address: FailoverAddress;
   /**
    * The resource group that gets this VIP, which appears in two vrrp_instance blocks. The field `instance` names the
@@ -77,7 +77,7 @@ export interface MovingAddress {
    * The kind of virtual interface (VMAC or ipvlan) that the VIP leaves in the migration. Absent if Keepalived created
    * no such interface for the VIP, or if the cluster recreates it.
    */
-  readonly leaves?: MadeInterface['kind'];
+  readonly leaves?: VirtualInterface['kind'];
   /**
    * True if the VIP is identified by its address together with its interface. That applies to link-local
    * VIPs, VIPs on lo, and VIPs that are configured on several interfaces.
@@ -112,44 +112,44 @@ export function mapInstancesToResourceGroups(
   options: TranslateOptions,
 ): MovingGroup[] {
   const nodesWithFifo = new Set(cluster.configurations.filter(hasFifo).map(({ node }) => node));
-  const holding = cluster.groups.filter(
+  const sources = cluster.groups.filter(
     (group) =>
       group.instances.some(({ addresses }) => addresses.length > 0) ||
       hasNotifyActionsOrRouting(group, nodesWithFifo),
   );
-  const named = holding.map((source) => ({ source, id: ids.reserveId(source.name) }));
-  const holders = new Map<string, Holder[]>();
+  const named = sources.map((source) => ({ source, id: ids.reserveId(source.name) }));
+  const holders = new Map<string, VipPlacement[]>();
   const onSeveral = new Set<string>();
   const made = new Map(
     cluster.configurations.flatMap((configuration) => [...mapInstancesToVirtualInterfaces(configuration)]),
   );
   const groups = named.map(({ source, id }) => {
-    const heldElsewhere: HeldElsewhere[] = [];
-    const nodes = listEligibleNodes(cluster, source);
+    const heldElsewhere: DuplicateVip[] = [];
+    const nodes = listNodesThatMayRunGroup(cluster, source);
     const vmacs: MovingVmac[] = [];
     const addresses = source.instances.flatMap((instance) => {
       const kept = options.vmac === 'macvlan' ? findVmacSharedByAllNodes(instance, made, nodes) : undefined;
-      const own = instance.addresses.flatMap((address): Omit<MovingAddress, 'byInterface'>[] => {
-        const interfaces = findInterfacePerNode(instance.members, address, nodes, kept);
-        const leaves = findDroppedVirtualInterfaceKind(instance, address, made, kept);
+      const vips = instance.addresses.flatMap((address): Omit<MovingAddress, 'byInterface'>[] => {
+        const interfaces = findVipInterfaceOnEachNode(instance.members, address, nodes, kept);
+        const leaves = findVmacOrIpvlanLostInMigration(instance, address, made, kept);
         const moving = { interfaces, ...(leaves && { leaves }) };
-        const holder: Holder = { group: id, instance: instance.name, ...moving };
+        const holder: VipPlacement = { group: id, instance: instance.name, ...moving };
         const key = toIpAddressKey(address.first.address);
-        const known = holders.get(key) ?? [];
-        const elsewhere = known.flatMap((other) => findDuplicateVipConflict(other, holder))[0];
-        if (elsewhere ? elsewhere.otherInterface : known.length > 0) onSeveral.add(key);
+        const earlier = holders.get(key) ?? [];
+        const elsewhere = earlier.flatMap((other) => findDuplicateVipConflict(other, holder))[0];
+        if (elsewhere ? elsewhere.otherInterface : earlier.length > 0) onSeveral.add(key);
         if (elsewhere) {
           heldElsewhere.push({ address, ...elsewhere });
           return [];
         }
-        holders.set(key, [...known, holder]);
+        holders.set(key, [...earlier, holder]);
         // If the same VIP already exists on another interface, add the interface name to the id. Take the
         // alphabetically first name if the nodes differ, so that the order of the nodes does not affect the id.
-        const place = known.length > 0 ? `-${Object.values(interfaces).sort()[0]}` : '';
+        const place = earlier.length > 0 ? `-${Object.values(interfaces).sort()[0]}` : '';
         return [{ id: ids.reserveId(`vip-${address.first.address.text}${place}`), address, ...moving }];
       });
-      if (kept) vmacs.push(...planVmacResourceIfItHasVips(own, instance, kept, ids));
-      return own;
+      if (kept) vmacs.push(...planVmacResourceIfItHasVips(vips, instance, kept, ids));
+      return vips;
     });
     return { id, source, addresses, heldElsewhere, nodes, vmacs };
   });
@@ -174,18 +174,18 @@ export function mapInstancesToResourceGroups(
  */
 function findVmacSharedByAllNodes(
   { members }: FailoverInstance,
-  made: ReadonlyMap<VrrpInstance, MadeInterface>,
+  virtualInterfaces: ReadonlyMap<VrrpInstance, VirtualInterface>,
   nodes: readonly string[],
 ): KeptVmac | undefined {
-  const found = members.flatMap(({ node, configured }) => {
-    const vmac = made.get(configured);
+  const vmacs = members.flatMap(({ node, configured }) => {
+    const vmac = virtualInterfaces.get(configured);
     return vmac?.mac === undefined ? [] : [{ ...vmac, node, mac: vmac.mac }];
   });
-  const [first] = found;
-  if (!first || found.length < members.length || found.some(({ mac }) => mac !== first.mac)) return undefined;
+  const [first] = vmacs;
+  if (!first || vmacs.length < members.length || vmacs.some(({ mac }) => mac !== first.mac)) return undefined;
   const collectPerNode = (key: 'name' | 'base') =>
     Object.fromEntries(
-      nodes.map((node) => [node, (found.find((owner) => owner.node === node) ?? first)[key]]),
+      nodes.map((node) => [node, (vmacs.find((owner) => owner.node === node) ?? first)[key]]),
     );
   return { mac: first.mac, interfaces: collectPerNode('name'), bases: collectPerNode('base') };
 }
@@ -200,12 +200,12 @@ function planVmacResourceIfItHasVips(
   kept: KeptVmac,
   ids: ElementIds,
 ): MovingVmac[] {
-  const on = addresses.filter(({ interfaces }) =>
+  const vipsOnVmac = addresses.filter(({ interfaces }) =>
     Object.entries(interfaces).some(([node, name]) => kept.interfaces[node] === name),
   );
-  if (on.length === 0) return [];
+  if (vipsOnVmac.length === 0) return [];
   const [name = 'vmac'] = Object.values(kept.interfaces);
-  const families = [...new Set(on.map(({ address }) => address.first.address.family))].sort();
+  const families = [...new Set(vipsOnVmac.map(({ address }) => address.first.address.family))].sort();
   return [{ id: ids.reserveId(`vmac-${name}`), instance, families, ...kept }];
 }
 
@@ -213,20 +213,20 @@ function planVmacResourceIfItHasVips(
  * Returns `vmac` or `ipvlan` if Keepalived put the VIP on such a virtual interface and the cluster will not recreate
  * that interface. Otherwise returns undefined.
  */
-function findDroppedVirtualInterfaceKind(
+function findVmacOrIpvlanLostInMigration(
   { members }: FailoverInstance,
   { entries }: FailoverAddress,
-  made: ReadonlyMap<VrrpInstance, MadeInterface>,
-  kept: KeptVmac | undefined,
-): MadeInterface['kind'] | undefined {
+  virtualInterfaces: ReadonlyMap<VrrpInstance, VirtualInterface>,
+  keptVmac: KeptVmac | undefined,
+): VirtualInterface['kind'] | undefined {
   for (const { node, configured: entry } of entries) {
     const instance = members.find((member) => member.node === node)?.configured;
     if (!instance) continue;
-    const own = made.get(instance);
+    const instanceInterface = virtualInterfaces.get(instance);
     const isElsewhere = !isOnVirtualInterface(entry, instance);
-    if (own && !isElsewhere && !kept) return own.kind;
-    const hasOneOfItsOwn = entry.usesVmac || instance.usesVmacForAddresses.value;
-    if (hasOneOfItsOwn && (isElsewhere || !own)) return 'vmac';
+    if (instanceInterface && !isElsewhere && !keptVmac) return instanceInterface.kind;
+    const hasSeparateVmac = entry.usesVmac || instance.usesVmacForAddresses.value;
+    if (hasSeparateVmac && (isElsewhere || !instanceInterface)) return 'vmac';
   }
   return undefined;
 }
@@ -244,21 +244,24 @@ function needsInterfaceToIdentifyVip(
   return (isLinkLocal(address.first.address) || isOnSeveral) && leaves === undefined;
 }
 
-type Holder = Pick<MovingAddress, 'interfaces' | 'leaves'> & Pick<HeldElsewhere, 'group' | 'instance'>;
+type VipPlacement = Pick<MovingAddress, 'interfaces' | 'leaves'> & Pick<DuplicateVip, 'group' | 'instance'>;
 
 /**
  * Checks whether a VIP that appears in two instances can become two Pacemaker resources. Returns an empty list if it
  * can. Otherwise the list has one element, which names the instance that keeps the VIP.
  */
-function findDuplicateVipConflict(holder: Holder, wanted: Holder): Omit<HeldElsewhere, 'address'>[] {
-  const all = Object.entries(wanted.interfaces);
-  const others = all.filter(([node, name]) => getOwnProperty(holder.interfaces, node) !== name);
+function findDuplicateVipConflict(
+  first: VipPlacement,
+  second: VipPlacement,
+): Omit<DuplicateVip, 'address'>[] {
+  const all = Object.entries(second.interfaces);
+  const others = all.filter(([node, name]) => getOwnProperty(first.interfaces, node) !== name);
   const [, otherInterface] = others[0] ?? [];
   // Two resources for one VIP are possible only if they use different interfaces on every node. Neither VIP may be on
   // a VMAC or ipvlan interface that disappears in the migration, because the scripts could not tell the two apart.
-  const isApart = others.length === all.length && !holder.leaves && !wanted.leaves;
-  if (isApart) return [];
-  const { group, instance } = holder;
+  const canCoexist = others.length === all.length && !first.leaves && !second.leaves;
+  if (canCoexist) return [];
+  const { group, instance } = first;
   return [{ group, instance, ...(otherInterface !== undefined && { otherInterface }) }];
 }
 
@@ -284,7 +287,7 @@ export function hasFifo({ globals }: NodeConfiguration): boolean {
   return globals.notifyFifo.path !== undefined || globals.vrrpNotifyFifo.path !== undefined;
 }
 
-function listEligibleNodes(cluster: FailoverCluster, group: FailoverGroup): string[] {
+function listNodesThatMayRunGroup(cluster: FailoverCluster, group: FailoverGroup): string[] {
   const configured = new Set(listInstanceConfigsWithNodeNames(group).map(({ node }) => node));
   return cluster.nodes
     .filter(({ name, file }) => file === undefined || configured.has(name))
@@ -295,27 +298,27 @@ function listEligibleNodes(cluster: FailoverCluster, group: FailoverGroup): stri
  * Returns the interface of a VIP on each node. A node whose keepalived.conf was not given is assumed to use the same
  * interface as the first node.
  */
-function findInterfacePerNode(
+function findVipInterfaceOnEachNode(
   members: FailoverInstance['members'],
   address: FailoverAddress,
   nodes: readonly string[],
   kept: KeptVmac | undefined,
 ): Record<string, string> {
   const findInterfaceName = (node: string, configured?: VrrpInstance, entry?: VirtualAddress) => {
-    const own = configured?.interface.value;
-    if (entry?.device !== undefined && entry.device !== own) return entry.device;
-    return kept ? kept.interfaces[node] : own;
+    const vrrpInterface = configured?.interface.value;
+    if (entry?.device !== undefined && entry.device !== vrrpInterface) return entry.device;
+    return kept ? kept.interfaces[node] : vrrpInterface;
   };
-  const [only] = members;
-  const first = only && findInterfaceName(only.node, only.configured, address.first);
-  const found: Record<string, string> = {};
+  const [firstMember] = members;
+  const first = firstMember && findInterfaceName(firstMember.node, firstMember.configured, address.first);
+  const namesByNode: Record<string, string> = {};
   for (const node of nodes) {
     const entry = address.entries.find((candidate) => candidate.node === node)?.configured;
     const instance = members.find((member) => member.node === node)?.configured;
     const name = findInterfaceName(node, instance, entry) ?? first;
-    if (name !== undefined) found[node] = name;
+    if (name !== undefined) namesByNode[node] = name;
   }
-  return found;
+  return namesByNode;
 }
 
 /**

@@ -17,7 +17,10 @@ export function findResourceGroupByVrrpName(
  * Finds the resource groups that need a service of kp2pcm.yaml, such as haproxy. The service's `needed-by` list names
  * VRRP instances. Each resource group is returned with the list items that name its instances.
  */
-export function mapNeededByToResourceGroups(neededBy: readonly NeededBy[], groups: readonly MovingGroup[]) {
+export function findResourceGroupsNeedingService(
+  neededBy: readonly NeededBy[],
+  groups: readonly MovingGroup[],
+) {
   return [
     ...groupByKey(neededBy, ({ instance }) => findResourceGroupByVrrpName(groups, instance.value)),
   ].flatMap(([group, needed]) => (group ? [{ group, needed }] : []));

@@ -54,11 +54,14 @@ export function listInstancesAndSyncGroup(group: MovingGroup): NotifyOwner[] {
 export function findInstancesAndSyncGroupsToNotify(
   cluster: FailoverCluster,
   groups: readonly MovingGroup[],
-  replaced: ReadonlySet<NotifyScript>,
+  replacedScripts: ReadonlySet<NotifyScript>,
 ): NotifyOwner[] {
   const removeReplacedScripts = ({ node, configured }: MemberOf<NotifyMember>) => ({
     node,
-    configured: { ...configured, scripts: configured.scripts.filter((script) => !replaced.has(script)) },
+    configured: {
+      ...configured,
+      scripts: configured.scripts.filter((script) => !replacedScripts.has(script)),
+    },
   });
   return groups
     .flatMap(listInstancesAndSyncGroup)
@@ -106,29 +109,29 @@ export function buildNotifyParameters(
   const users = members.flatMap(({ configured }) =>
     configured.scripts.map(({ user }) => listScriptUserAndGroup(user)),
   );
-  const [only, ...others] = new Set(
+  const [firstUser, ...others] = new Set(
     users.map((user) => joinShellWordsPerNode([{ node: '', configured: user }]) ?? ''),
   );
-  const common = others.length === 0 ? only : undefined;
+  const commonUser = others.length === 0 ? firstUser : undefined;
   const words: Record<string, string | undefined> = {
     ...(type === 'GROUP' && { type }),
     name: joinAsShellWords([name]),
     ...(type === 'INSTANCE' && {
-      priority: buildPerNodeNotifyParameter(members, ({ instance }) => [`${instance?.priority.value}`]),
+      priority: buildNotifyParameterForEachNode(members, ({ instance }) => [`${instance?.priority.value}`]),
     }),
     addresses: joinAsShellWords(group.addresses.map(({ address }) => address.first.address.text)),
-    user: common,
+    user: commonUser,
   };
   for (const event of ['master', 'backup', 'fault', 'stop', 'deleted', 'any']) {
     const parameter = event === 'any' ? 'notify' : `notify_${event}`;
     const find = ({ scripts }: NotifyMember) => scripts.find((script) => script.event === event);
-    words[parameter] = buildPerNodeNotifyParameter(members, (member) => find(member)?.argv ?? []);
-    if (common === undefined)
-      words[`${parameter}_user`] = buildPerNodeNotifyParameter(members, (member) =>
+    words[parameter] = buildNotifyParameterForEachNode(members, (member) => find(member)?.argv ?? []);
+    if (commonUser === undefined)
+      words[`${parameter}_user`] = buildNotifyParameterForEachNode(members, (member) =>
         listScriptUserAndGroup(find(member)?.user),
       );
   }
-  words['deleted'] = buildPerNodeNotifyParameter(members, (member) =>
+  words['deleted'] = buildNotifyParameterForEachNode(members, (member) =>
     member.instance?.notifiesDeleted.value ? ['true'] : [],
   );
   if (members.some(({ configured }) => configured.instance?.notifiesPriorityChanges.value))
@@ -137,7 +140,7 @@ export function buildNotifyParameters(
   words['rules'] = joinShellWordsPerNode(
     group.nodes.map((node) => ({
       node,
-      configured: [...rules.flatMap((rule) => encodeLocationRule(rule, node)), ...serviceRules],
+      configured: [...rules.flatMap((rule) => formatLocationRuleForNotifyAgent(rule, node)), ...serviceRules],
     })),
   );
   words['umask'] = joinShellWordsPerNode(
@@ -154,7 +157,7 @@ export function buildNotifyParameters(
   );
 }
 
-function buildPerNodeNotifyParameter(
+function buildNotifyParameterForEachNode(
   members: readonly MemberOf<NotifyMember>[],
   words: (member: NotifyMember) => readonly string[],
 ): string | undefined {
@@ -176,7 +179,7 @@ export function listScriptUserAndGroup(account: ScriptUser | undefined): string[
  * Converts a location rule to four words for a parameter of the notify agent: attribute, comparison, value and score.
  * Returns an empty list if the constraint is not such a rule or applies to another node.
  */
-function encodeLocationRule(rule: Constraint, node: string): string[] {
+function formatLocationRuleForNotifyAgent(rule: Constraint, node: string): string[] {
   if (rule.kind === 'prefers' || rule.kind === 'avoids' || rule.kind === 'unreported') return [];
   if (rule.node !== undefined && rule.node !== node) return [];
   if (rule.kind === 'score-attribute') return [rule.attribute, 'score', '-', '-'];

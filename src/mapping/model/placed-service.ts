@@ -5,7 +5,7 @@ import type { Origin, PlanBody } from '../../plan/plan.ts';
 import { convertPositionToSpan } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from './moving-group.ts';
-import { findResourceGroupByVrrpName, mapNeededByToResourceGroups } from './named-groups.ts';
+import { findResourceGroupByVrrpName, findResourceGroupsNeedingService } from './named-groups.ts';
 
 function listSystemdUnitsOfService({ what }: Service): string[] {
   if (what.kind === 'filesystem') return [];
@@ -17,7 +17,7 @@ function listSystemdUnitsOfService({ what }: Service): string[] {
  * Returns the systemd unit that a `systemd:` or `service:` agent runs. The instance name of a template unit, as in
  * `openvpn@office`, is kept.
  */
-export function parseSystemdUnit(agent: string): string | undefined {
+export function getSystemdUnitFromAgentName(agent: string): string | undefined {
   return /^(?:systemd|service):(.+?)(?:\.service)?$/.exec(agent)?.[1];
 }
 
@@ -36,7 +36,7 @@ export function describeHowToDisableUnitAtBoot(unit: string, nodes: string): str
  * The systemd units that only run /bin/true on Debian and Ubuntu, and therefore never fail there. Each is mapped to an
  * example of the unit that runs the real daemon. On other distributions, these units run the daemon themselves.
  */
-const wrappers: ReadonlyMap<string, string> = new Map([
+const wrapperUnits: ReadonlyMap<string, string> = new Map([
   ['postgresql', 'postgresql@15-main'],
   ['postfix', 'postfix@-'],
   ['openvpn', 'openvpn@NAME'],
@@ -46,11 +46,11 @@ const wrappers: ReadonlyMap<string, string> = new Map([
  * Warns about resources whose systemd unit only runs /bin/true on Debian and Ubuntu, such as postgresql.service.
  * Pacemaker would not notice a failure of the real daemon.
  */
-export function reportUnitsWithoutProcess({ resources }: PlanBody): Diagnostic[] {
+export function warnOfSystemdUnitsThatNeverFail({ resources }: PlanBody): Diagnostic[] {
   return resources.flatMap((resource) => {
     const agent = resource.kind === 'primitive' ? resource.agent : '';
     const [, unit = ''] = /^systemd:(.+?)(?:\.service)?$/.exec(agent) ?? [];
-    const instance = wrappers.get(unit);
+    const instance = wrapperUnits.get(unit);
     if (instance === undefined) return [];
     return report(pacemakerFindings.unitWithoutProcess, {
       summary: `on Debian and Ubuntu the unit ${unit} never fails`,
@@ -85,7 +85,7 @@ export interface PlacedService extends Service {
  */
 export function linkServiceToResourceGroups(service: Service, groups: readonly MovingGroup[]): PlacedService {
   const { place } = service;
-  const needing = mapNeededByToResourceGroups(place.kind === 'clone' ? place.neededBy : [], groups);
+  const needing = findResourceGroupsNeedingService(place.kind === 'clone' ? place.neededBy : [], groups);
   return {
     ...service,
     units: listSystemdUnitsOfService(service),
@@ -137,7 +137,7 @@ export const dataAgents =
  * Matches the file system types that several nodes may safely mount at once: network, cluster and in-memory file
  * systems.
  */
-export const sharedTypes = /^(?:nfs4?|cifs|smb3|glusterfs|ceph|fuse\..*|lustre|gfs2|ocfs2|tmpfs)$/;
+export const sharedFilesystemTypes = /^(?:nfs4?|cifs|smb3|glusterfs|ceph|fuse\..*|lustre|gfs2|ocfs2|tmpfs)$/;
 
 /** True if running the service on two nodes at once may destroy data. */
 export function risksDataLossOnSplitBrain({ what, parameters, place }: Service): boolean {
@@ -145,15 +145,15 @@ export function risksDataLossOnSplitBrain({ what, parameters, place }: Service):
     case 'nginx':
       return false;
     case 'filesystem':
-      return !sharedTypes.test(what.filesystem.type);
+      return !sharedFilesystemTypes.test(what.filesystem.type);
     case 'nfs':
     case 'ganesha': {
       const { filesystem } = what.kind === 'nfs' ? what.nfs : what.ganesha;
-      return filesystem !== undefined && !sharedTypes.test(filesystem.type);
+      return filesystem !== undefined && !sharedFilesystemTypes.test(filesystem.type);
     }
     case 'agent': {
       const type = parameters.find(({ name }) => name === 'fstype')?.value;
-      const shared = typeof type === 'string' && sharedTypes.test(type);
+      const shared = typeof type === 'string' && sharedFilesystemTypes.test(type);
       return place.kind === 'follows' && dataAgents.test(what.agent.value) && !shared;
     }
   }

@@ -10,7 +10,7 @@ import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import { findLinesByKeyword } from '../../keepalived/words/bound-directive.ts';
 import { formatFileAndLine } from '../../plan/plan.ts';
 import type { MovingGroup } from './moving-group.ts';
-import { computeWeightRange, getEffectiveTracking } from './tracking.ts';
+import { computeWeightRange, getEffectiveTrackEntries } from './tracking.ts';
 
 /**
  * Translates nopreempt for a resource group. `sticky` is true if the group must not fail back to its preferred node.
@@ -22,12 +22,15 @@ export function decideStickiness({ source }: MovingGroup): {
 } {
   const members = listInstanceConfigsWithNodeNames(source);
   const highest = Math.max(...members.map(({ configured }) => configured.priority.value));
-  const able = findInstancesAbleToPreempt(source);
-  const candidates = able.length > 0 ? able : members;
-  const holding = candidates.filter(({ configured }) => !configured.preempts.value);
+  const preemptors = findInstancesAbleToPreempt(source);
+  const candidates = preemptors.length > 0 ? preemptors : members;
+  const nopreemptMembers = candidates.filter(({ configured }) => !configured.preempts.value);
   return {
-    sticky: holding.some(({ configured }) => configured.priority.value === highest),
-    exact: able.length === 0 || holding.length === 0 || holding.length === candidates.length,
+    sticky: nopreemptMembers.some(({ configured }) => configured.priority.value === highest),
+    exact:
+      preemptors.length === 0 ||
+      nopreemptMembers.length === 0 ||
+      nopreemptMembers.length === candidates.length,
   };
 }
 
@@ -38,9 +41,11 @@ export function decideStickiness({ source }: MovingGroup): {
 export function findInstancesPreemptingAtStartup(group: MovingGroup): MemberOf<VrrpInstance>[] {
   // Find the instances that can preempt, and include those with an equal priority by adding 1 to each priority. With
   // equal priorities, Keepalived lets the node with the higher source address win.
-  const able = decideStickiness(group).sticky ? findInstancesAbleToPreempt(group.source, 1) : [];
+  const preemptors = decideStickiness(group).sticky ? findInstancesAbleToPreempt(group.source, 1) : [];
   // Up to Keepalived 1.4, a node with both state MASTER and nopreempt still preempts when it starts.
-  return able.filter(({ configured: { state, preempts } }) => state.value === 'MASTER' && !preempts.value);
+  return preemptors.filter(
+    ({ configured: { state, preempts } }) => state.value === 'MASTER' && !preempts.value,
+  );
 }
 
 /**
@@ -49,17 +54,17 @@ export function findInstancesPreemptingAtStartup(group: MovingGroup): MemberOf<V
  * @param bonus This number is added to each instance's priority before the comparison.
  */
 function findInstancesAbleToPreempt(source: FailoverGroup, bonus = 0): MemberOf<VrrpInstance>[] {
-  const { effects } = getEffectiveTracking(source);
+  const { effects } = getEffectiveTrackEntries(source);
   const members = listInstanceConfigsWithNodeNames(source);
-  const nodes = [...groupByKey(members, ({ node }) => node)].map(([node, own]) => {
+  const nodes = [...groupByKey(members, ({ node }) => node)].map(([node, nodeMembers]) => {
     const { lowest, highest } = computeWeightRange(effects, node);
-    const least = lowest + Math.min(...own.map(({ configured }) => configured.priority.value));
+    const least = lowest + Math.min(...nodeMembers.map(({ configured }) => configured.priority.value));
     return { node, highest, least };
   });
-  const raises = new Map(nodes.map(({ node, highest }) => [node, highest]));
+  const maxWeights = new Map(nodes.map(({ node, highest }) => [node, highest]));
   return members.filter(({ node, configured }) => {
-    const reached = configured.priority.value + (raises.get(node) ?? 0) + bonus;
-    return nodes.some((other) => other.node !== node && reached > other.least);
+    const maxPriority = configured.priority.value + (maxWeights.get(node) ?? 0) + bonus;
+    return nodes.some((other) => other.node !== node && maxPriority > other.least);
   });
 }
 
@@ -89,9 +94,11 @@ export function computePreemptDelays(group: MovingGroup) {
   if (decideStickiness(group).sticky) return [];
   const members = listInstanceConfigsWithNodeNames(group.source);
   const waits = group.nodes.map((node) => {
-    const own = members.filter((member) => member.node === node);
+    const nodeMembers = members.filter((member) => member.node === node);
     // A node whose keepalived.conf was not given is assumed to have the longest preempt_delay of the other nodes.
-    const delays = (own.length > 0 ? own : members).map(({ configured }) => configured.preemptDelayMs.value);
+    const delays = (nodeMembers.length > 0 ? nodeMembers : members).map(
+      ({ configured }) => configured.preemptDelayMs.value,
+    );
     return { node, delayS: Math.ceil(Math.max(0, ...delays) / 1000) };
   });
   return waits.some(({ delayS }) => delayS > 0) ? waits : [];
@@ -102,10 +109,10 @@ export type NodeScore = ReturnType<typeof computeNodeScores>[number];
 /** Converts the VRRP priorities of a resource group to location scores. A score equals the priority if possible. */
 export function computeNodeScores(group: MovingGroup) {
   const { bases, lowest, waiting, unreported } = computeBaseScores(group);
-  const least = lowest + waiting + unreported;
+  const lowestTotal = lowest + waiting + unreported;
   // Raise all scores by a multiple of 1000 if weights and penalties could make a node's total negative (0 is safe).
   // Pacemaker bans a node with a negative total, even the last one, whereas Keepalived keeps a priority of at least 1.
-  const offset = least < 0 ? Math.ceil(-least / 1000) * 1000 : 0;
+  const offset = lowestTotal < 0 ? Math.ceil(-lowestTotal / 1000) * 1000 : 0;
   const highest = Math.max(...bases.map(({ base }) => base));
   return bases.map(({ node, instance, base }) => ({
     node,
@@ -127,32 +134,32 @@ export function computeNodeScores(group: MovingGroup) {
  * while no check changes its priority. `lowest` is the lowest score that tracking weights can cause on any node.
  */
 export function computeBaseScores(group: MovingGroup) {
-  const { effects, watched } = getEffectiveTracking(group.source);
+  const { effects, watched } = getEffectiveTrackEntries(group.source);
   const members = listInstanceConfigsWithNodeNames(group.source);
-  const known = group.nodes.map((node) => members.find((member) => member.node === node)?.configured);
-  const [described] = known.flatMap((instance) => instance ?? []);
-  const read = group.nodes.map((node, place) => {
-    const instance = known[place];
-    const given = instance ? instance.priority.value : described ? guessPeerPriority(described) : 100;
+  const instances = group.nodes.map((node) => members.find((member) => member.node === node)?.configured);
+  const [firstInstance] = instances.flatMap((instance) => instance ?? []);
+  const ranges = group.nodes.map((node, place) => {
+    const instance = instances[place];
+    const given = instance ? instance.priority.value : firstInstance ? guessPeerPriority(firstInstance) : 100;
     // If a node's keepalived.conf was not given, guess its tracking weights: use those of the first node that tracks
     // anything.
     const { constant, lowest } = computeWeightRange(effects, instance ? node : (effects[0]?.node ?? node));
     const most = given === ownerPriority ? 0 : given + computeWeightRange(effects, node).highest;
     return { node, instance, given, base: given + constant, lowest: given + lowest, most };
   });
-  const most = Math.max(...read.map((range) => range.most));
+  const most = Math.max(...ranges.map((range) => range.most));
   // The address owner (priority 255) gets the highest score, even if weights could raise another node above
   // 255.
-  const bases = read.map(({ node, instance, given, base }) => ({
+  const bases = ranges.map(({ node, instance, given, base }) => ({
     node,
     instance,
     base: given === ownerPriority ? Math.max(base, most + 1) : base,
   }));
-  const lowest = Math.min(...read.map((range) => range.lowest));
+  const lowest = Math.min(...ranges.map((range) => range.lowest));
   // Compute a score penalty that is larger than any possible difference between two nodes. A node gets this penalty
   // during preempt_delay or until its checks have results, so that it cannot take the VIPs from another node.
-  const loss = Math.max(most, ...bases.map(({ base }) => base)) - lowest + 1;
-  const inThousands = Math.ceil(loss / 1000) * 1000;
+  const penalty = Math.max(most, ...bases.map(({ base }) => base)) - lowest + 1;
+  const roundedPenalty = Math.ceil(penalty / 1000) * 1000;
   return {
     bases,
     lowest,
@@ -161,11 +168,11 @@ export function computeBaseScores(group: MovingGroup) {
      * The penalty is finite, so that the node can still take over if no other node can. It is a multiple of 1000, so
      * that the VRRP priority stays recognisable in the score.
      */
-    waiting: computePreemptDelays(group).length > 0 ? -inThousands : 0,
+    waiting: computePreemptDelays(group).length > 0 ? -roundedPenalty : 0,
     // The penalty for missing check results would change whenever the user edits a priority. To keep it stable, round
     // it up to a multiple of 1000 when a node's score is at least 0 without the penalty, but negative with it.
     /** The score penalty for a node whose checks have no result yet, or 0 if the resource group has no checks. */
-    unreported: watched.length > 0 ? -(lowest >= 0 && lowest < loss ? inThousands : loss) : 0,
+    unreported: watched.length > 0 ? -(lowest >= 0 && lowest < penalty ? roundedPenalty : penalty) : 0,
   };
 }
 

@@ -3,14 +3,19 @@ import { groupByKey } from '../../../grammar/source/grouped.ts';
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
 import type { Companion } from '../../companion/companion.ts';
 import type { NeededBy } from '../../companion/services.ts';
-import type { Answer, NotifyScript, StoppedCheck, VrrpScript } from '../../keepalived/node-configuration.ts';
+import type {
+  NotifyScript,
+  ServiceCheckCoverage,
+  StoppedCheck,
+  VrrpScript,
+} from '../../keepalived/node-configuration.ts';
 import {
-  type Idiom,
   isCheckUnrelatedToService,
   normaliseForWholeWordSearch,
   parseSingleServiceAction,
   recogniseServiceOrPingCheck,
   type ServiceCall,
+  type SimpleCheck,
 } from '../../keepalived/services/service-idioms.ts';
 import { findCustomScriptPath } from '../../keepalived/tracking/keepalived-calls.ts';
 import type { TrackedProcess } from '../../keepalived/tracking/tracked-objects.ts';
@@ -25,10 +30,10 @@ import {
   linkServiceToResourceGroups,
   type PlacedService,
 } from './placed-service.ts';
-import { findNotifyScriptsReplacedByStorage } from './storage-scripts.ts';
+import { findRedundantMountAndNfsScripts } from './storage-scripts.ts';
 import {
   type Checks,
-  getEffectiveTracking,
+  getEffectiveTrackEntries,
   listConfiguredNodes,
   type ObjectCheck,
   splitLocationRulesByNode,
@@ -38,18 +43,21 @@ import {
 /** A vrrp_script or vrrp_track_process, together with the service or host that it tests. */
 type AnalysedCheck = ReturnType<typeof identifyServicesTestedByChecks>[number];
 
-function identifyServicesTestedByChecks({ scripts, processes }: Checks, { groups, companion }: Surroundings) {
-  const declared = new Map(companion?.checks?.map(({ name, service }) => [name.value, service]));
+function identifyServicesTestedByChecks(
+  { scripts, processes }: Checks,
+  { groups, companion }: ServiceDecisionInput,
+) {
+  const declaredUnits = new Map(companion?.checks?.map(({ name, service }) => [name.value, service]));
   // Index the track_script and track_process entries by name. Searching all entries for each script or process would be
   // too slow, because a configuration may have thousands of them.
   const effects = groups.flatMap((group) =>
-    getEffectiveTracking(group.source).effects.map((effect) => ({ group, effect })),
+    getEffectiveTrackEntries(group.source).effects.map((effect) => ({ group, effect })),
   );
   const tracked = groupByKey(effects, ({ effect }) => buildTrackedObjectKey(effect));
   const analyseCheck = (kind: 'script' | 'process', check: ObjectCheck<VrrpScript | TrackedProcess>) => {
     const { name, variants } = check;
-    const unit = kind === 'script' ? declared.get(name) : undefined;
-    const [idiom, ...others] = variants.map(({ definition }): Idiom | undefined =>
+    const unit = kind === 'script' ? declaredUnits.get(name) : undefined;
+    const [idiom, ...others] = variants.map(({ definition }): SimpleCheck | undefined =>
       unit === undefined
         ? recogniseServiceOrPingCheck(definition)
         : { kind: 'service', unit, isGuess: false },
@@ -80,7 +88,10 @@ function identifyServicesTestedByChecks({ scripts, processes }: Checks, { groups
       definitions: variants.flatMap(({ directives }) => directives),
       nodes: variants.flatMap(({ nodes }) => nodes),
       /** The resource groups that track this script or process, each with the weight that it uses on every node. */
-      tracked: [...byGroup].map(([group, own]) => ({ group, effects: own.map(({ effect }) => effect) })),
+      tracked: [...byGroup].map(([group, groupEntries]) => ({
+        group,
+        effects: groupEntries.map(({ effect }) => effect),
+      })),
     };
   };
   return [
@@ -97,10 +108,10 @@ export function buildTrackedObjectKey({ kind, name }: Pick<TrackEffect, 'kind' |
  * Links three things: a vrrp_script or vrrp_track_process, a resource group that tracks it, and the Pacemaker-managed
  * service (such as haproxy) that it tests.
  */
-export type AskedService = ReturnType<typeof matchChecksToServices>[number];
+export type CheckServiceMatch = ReturnType<typeof matchChecksToServices>[number];
 
 /** A Pacemaker-managed service, such as haproxy, that a vrrp_script or vrrp_track_process tests. */
-interface FoundService {
+interface TestedService {
   readonly service: PlacedService;
   readonly unit: string;
   /** True if kp2pcm only guesses that the Keepalived check tests this service, or if the check tests more than that. */
@@ -114,29 +125,32 @@ interface FoundService {
  * @param notifiedGroupIds The IDs of the resource groups that have notify scripts or FIFOs.
  */
 function matchChecksToServices(
-  asking: readonly AnalysedCheck[],
-  servicesOf: (check: AnalysedCheck) => readonly FoundService[],
-  told: ReadonlySet<string>,
+  checks: readonly AnalysedCheck[],
+  findTestedServices: (check: AnalysedCheck) => readonly TestedService[],
+  notifiedGroupIds: ReadonlySet<string>,
 ) {
-  const found = asking.flatMap((check) =>
-    servicesOf(check).flatMap((asked) =>
+  const matches = checks.flatMap((check) =>
+    findTestedServices(check).flatMap((testedService) =>
       check.tracked.flatMap(({ group, effects }) => {
-        const place = findWhereServiceRuns(asked.service, group);
+        const place = findWhereServiceRuns(testedService.service, group);
         // Skip a Keepalived check that is tracked with `reverse`. Such a check wants the service to be down, so a
         // Pacemaker resource that keeps the service running cannot replace it.
         if (!place || effects.some(({ reverse }) => reverse)) return [];
-        return [{ ...check, ...asked, ...place, group, effects, isTold: told.has(group.id) }];
+        return [
+          { ...check, ...testedService, ...place, group, effects, isTold: notifiedGroupIds.has(group.id) },
+        ];
       }),
     ),
   );
   // One Keepalived check may match several services, so rank the matches. A service inside the VIPs' resource group is
   // best, and a cloned service that the group is colocated with comes second.
-  const rankMatch = ({ runs, score }: (typeof found)[number]) =>
+  const rankMatch = ({ runs, score }: (typeof matches)[number]) =>
     runs === 'in the group' ? 2 : score === undefined ? 0 : 1;
-  const placeKey = (object: (typeof found)[number]) => `${buildTrackedObjectKey(object)} ${object.group.id}`;
-  const there = groupByKey(found, placeKey);
+  const placeKey = (object: (typeof matches)[number]) =>
+    `${buildTrackedObjectKey(object)} ${object.group.id}`;
+  const matchesByCheckAndGroup = groupByKey(matches, placeKey);
   type Reported = 'member' | 'distant' | 'counted' | 'needed-by';
-  const decideCheckRole = ({ runs, isGuess, score }: (typeof found)[number]): Reported => {
+  const decideCheckRole = ({ runs, isGuess, score }: (typeof matches)[number]): Reported => {
     // The tested service is a member of the resource group, so Pacemaker monitors it and the check is not needed.
     if (runs === 'in the group' && !isGuess) return 'member';
     // Keep the Keepalived check, but warn about it. Pacemaker runs the tested service on only one node, so the check
@@ -146,14 +160,18 @@ function matchChecksToServices(
     // on a node where that service runs (`needed-by`), the check is redundant. Otherwise the check is kept.
     return score === undefined ? 'counted' : 'needed-by';
   };
-  return found
-    .filter((object) => there.get(placeKey(object))?.every((other) => rankMatch(other) <= rankMatch(object)))
+  return matches
+    .filter((object) =>
+      matchesByCheckAndGroup.get(placeKey(object))?.every((other) => rankMatch(other) <= rankMatch(object)),
+    )
     .map((object) => {
-      const same = found.filter(({ group, service }) => group === object.group && service === object.service);
+      const matchesOfSameService = matches.filter(
+        ({ group, service }) => group === object.group && service === object.service,
+      );
       /** The colocation score that equals the summed weights of this resource group's checks for the same service. */
       const weight = object.service.found
         ? object.score
-        : sumWeightsToColocationScore(same.flatMap(({ effects }) => effects));
+        : sumWeightsToColocationScore(matchesOfSameService.flatMap(({ effects }) => effects));
       return { ...object, weight, becomes: decideCheckRole(object) };
     });
 }
@@ -179,7 +197,7 @@ export function sumWeightsToColocationScore(
 function findServicesTestedByCheck(
   { kind, name, idiom, check: { variants } }: AnalysedCheck,
   services: readonly PlacedService[],
-): FoundService[] {
+): TestedService[] {
   if (idiom?.kind === 'service')
     return services
       .filter(({ units }) => units.includes(idiom.unit))
@@ -200,13 +218,13 @@ function findServicesTestedByCheck(
  * @param isTaken This function returns true if a check tests a service that the cluster already runs.
  * @param isStopped This function returns true if a notify script may stop the service that a check tests.
  */
-function convertChecksToClones(
-  asking: readonly AnalysedCheck[],
+function replaceChecksWithClonedServices(
+  checks: readonly AnalysedCheck[],
   isTaken: (check: AnalysedCheck) => boolean,
   isStopped: (check: AnalysedCheck, unit: string) => boolean,
   ids: ElementIds | undefined,
 ) {
-  const own = new Set<string>();
+  const clonedUnits = new Set<string>();
   const findReasonToKeepCheck = (unit: string, check: AnalysedCheck) => {
     // Do not create a clone for a service that is already a Pacemaker resource, because a service can be only one
     // resource. The existing resource comes from kp2pcm.yaml or replaces a notify script.
@@ -214,16 +232,16 @@ function convertChecksToClones(
     if (isStopped(check, unit)) return 'stopped';
     // Keep the Keepalived check if its weight differs between nodes or it uses `reverse`, because a colocation
     // constraint cannot express that. Also keep it if an earlier check has already become a clone of this systemd unit.
-    return own.has(unit) || !check.tracked.every(hasSameWeightOnAllNodes) ? 'weights' : undefined;
+    return clonedUnits.has(unit) || !check.tracked.every(hasSameWeightOnAllNodes) ? 'weights' : undefined;
   };
-  const clones = new Map<AnalysedCheck, FoundService>();
-  const staying = asking.flatMap((check) => {
+  const clones = new Map<AnalysedCheck, TestedService>();
+  const staying = checks.flatMap((check) => {
     const at = check.definitions[0]?.directive.span;
     if (!ids || check.idiom?.kind !== 'service' || !at) return [];
     const { unit } = check.idiom;
     const why = findReasonToKeepCheck(unit, check);
     if (why) return [{ ...check, unit, why } as const];
-    own.add(unit);
+    clonedUnits.add(unit);
     clones.set(check, {
       service: defineClonedServiceForCheck(check, unit, ids.reserveId(unit), at),
       unit,
@@ -296,16 +314,19 @@ export function listNotifyScriptFiles(group: MovingGroup): string[] {
 /**
  * A notify script such as `systemctl start nginx`, whose only action is to start or stop a Pacemaker-managed service.
  */
-export type CalledService = ReturnType<typeof findServiceCommands>[number];
+export type NotifyServiceCommand = ReturnType<typeof findServiceCommandsInNotifyScripts>[number];
 
-function findServiceCommands(groups: readonly MovingGroup[], services: readonly PlacedService[]) {
+function findServiceCommandsInNotifyScripts(
+  groups: readonly MovingGroup[],
+  services: readonly PlacedService[],
+) {
   return groups.flatMap((group) => {
     const scripts = listNotifyScripts(group);
     return scripts.flatMap(({ node, script, call }) => {
       const service = call && services.find(({ units }) => units.includes(call.unit));
       if (!service) return [];
       const runs = findWhereServiceRuns(service, group)?.runs;
-      const isLeft = runs === 'in the group' && isServiceCommandDoneByPacemaker({ ...call, ...script });
+      const isLeft = runs === 'in the group' && isStartOrStopCommandRedundant({ ...call, ...script });
       const stopsInBackup = scripts.some(
         ({ node: on, script: { event }, call: other }) =>
           on === node && event === 'backup' && other?.verb === 'stop' && other.unit === call.unit,
@@ -322,7 +343,7 @@ function findServiceCommands(groups: readonly MovingGroup[], services: readonly 
  * True if a notify script's start or stop command is redundant once the service is in the VIPs' resource group.
  * Pacemaker then starts the service on the MASTER and stops it in all other states.
  */
-function isServiceCommandDoneByPacemaker({
+function isStartOrStopCommandRedundant({
   verb,
   event,
 }: Pick<ServiceCall, 'verb'> & { readonly event: string }): boolean {
@@ -341,7 +362,7 @@ export function findServicesControlledByNotifyScripts<
   owners: readonly { readonly group: string; readonly nodes: readonly (readonly Command[])[] }[],
   taken: ReadonlySet<string>,
 ) {
-  const called = owners.flatMap(({ group, nodes }) => {
+  const callsByUnit = owners.flatMap(({ group, nodes }) => {
     const calls = nodes.map((scripts) =>
       scripts.flatMap((script) => {
         const call = parseSingleServiceAction(script.argv);
@@ -352,23 +373,23 @@ export function findServicesControlledByNotifyScripts<
     return [...units].map((unit) => ({
       unit,
       group,
-      nodes: calls.map((own) => own.filter((call) => call.unit === unit)),
+      nodes: calls.map((nodeCalls) => nodeCalls.filter((call) => call.unit === unit)),
     }));
   });
-  return [...groupByKey(called, ({ unit }) => unit)].flatMap(([unit, callers]) => {
+  return [...groupByKey(callsByUnit, ({ unit }) => unit)].flatMap(([unit, callers]) => {
     const [{ group }] = callers;
     const nodes = callers.flatMap((caller) => caller.nodes);
     // Accept a service only if all notify scripts that start or stop it belong to one resource group. The service can
     // be a member of only one group, and Pacemaker would see a failure whenever another group's script stopped it.
-    const areTwins =
+    const canReplaceScripts =
       callers.every((caller) => caller.group === group) &&
       nodes.every(
         (calls) =>
-          calls.every(isServiceCommandDoneByPacemaker) &&
+          calls.every(isStartOrStopCommandRedundant) &&
           calls.some(({ verb }) => verb === 'start') &&
           calls.some(({ verb, event }) => verb === 'stop' && event !== 'deleted'),
       );
-    if (!areTwins || taken.has(unit)) return [];
+    if (!canReplaceScripts || taken.has(unit)) return [];
     return [{ unit, group, scripts: nodes.flat().map(({ script }) => script) }];
   });
 }
@@ -381,7 +402,7 @@ export function findServicesControlledByNotifyScripts<
 function convertNotifyScriptsToServices(
   groups: readonly MovingGroup[],
   taken: ReadonlySet<string>,
-  waitingFor: (unit: string, group: string) => AnalysedCheck | undefined,
+  findBlockingCheck: (unit: string, group: string) => AnalysedCheck | undefined,
   ids: ElementIds,
 ): PlacedService[] {
   const owners = groups.flatMap((group) =>
@@ -398,7 +419,7 @@ function convertNotifyScriptsToServices(
   return findServicesControlledByNotifyScripts(owners, taken).flatMap(({ unit, group, scripts }) => {
     const home = groups.find((candidate) => candidate.id === group);
     const at = scripts[0]?.from.directive.span;
-    if (!home || !at || waitingFor(unit, group)) return [];
+    if (!home || !at || findBlockingCheck(unit, group)) return [];
     const why = `runs ${unit} on the node that holds the VIPs of ${group}, as its notify scripts did`;
     const lines = scripts.map(({ from }) => from);
     const origin = describeOriginOfPlanElement('notified-service', 'equivalent', why, lines);
@@ -419,13 +440,41 @@ function convertNotifyScriptsToServices(
 }
 
 /** The services that Pacemaker will manage, and the Keepalived checks and notify scripts that they replace. */
-export type SettledServices = ReturnType<typeof replaceScriptsWithClusterServices>['services'];
+export type ServiceDecisions = ReturnType<typeof replaceScriptsWithClusterServices>['services'];
 
 /** The input for deciding which Keepalived checks and notify scripts can be replaced by Pacemaker resources. */
-interface Surroundings {
+interface ServiceDecisionInput {
   readonly cluster: FailoverCluster;
   readonly groups: readonly MovingGroup[];
   readonly companion: Companion | undefined;
+}
+
+/**
+ * Removes the track scripts and process checks that a resource replaces. Each remaining check is given the resource
+ * groups for which a resource does its job.
+ */
+function removeReplacedChecks(
+  allChecks: Checks,
+  replacedCheckKeys: ReadonlySet<string>,
+  findGroupsByRole: ReturnType<typeof createResourceGroupLookupByCheck>,
+) {
+  const keepRemaining = <Check extends ObjectCheck<unknown>>(
+    kind: AnalysedCheck['kind'],
+    checks: readonly Check[],
+  ) =>
+    checks.flatMap((check) => {
+      const key = buildTrackedObjectKey({ kind, name: check.name });
+      if (replacedCheckKeys.has(key)) return [];
+      const groupsWithoutCheck = findGroupsByRole(key, 'member', 'needed-by');
+      return [
+        { ...check, groupsWithoutCheck, groupsWithSingleNodeService: findGroupsByRole(key, 'distant') },
+      ];
+    });
+  return {
+    ...allChecks,
+    scripts: keepRemaining('script', allChecks.scripts),
+    processes: keepRemaining('process', allChecks.processes),
+  };
 }
 
 /**
@@ -434,67 +483,59 @@ interface Surroundings {
  * @param ids Provides the IDs for new resources. It is undefined unless --manage-services was given.
  */
 export function replaceScriptsWithClusterServices(
-  found: Checks,
-  surroundings: Surroundings,
+  allChecks: Checks,
+  input: ServiceDecisionInput,
   ids: ElementIds | undefined,
 ) {
-  const { cluster, groups, companion } = surroundings;
-  const own = (companion?.services ?? []).map((service) => linkServiceToResourceGroups(service, groups));
-  const units = own.flatMap((service) => service.units);
-  const asking = identifyServicesTestedByChecks(found, surroundings);
+  const { cluster, groups, companion } = input;
+  const declaredServices = (companion?.services ?? []).map((service) =>
+    linkServiceToResourceGroups(service, groups),
+  );
+  const units = declaredServices.flatMap((service) => service.units);
+  const analysedChecks = identifyServicesTestedByChecks(allChecks, input);
   const stopped = cluster.configurations.flatMap(({ stoppedChecks = [] }) => stoppedChecks);
   const waitingFor = (unit: string, group: string) =>
-    asking.find((check) => canTrackScriptPreventServiceStart(check, unit, group, stopped));
-  const notified = ids ? convertNotifyScriptsToServices(groups, new Set(units), waitingFor, ids) : [];
-  const called = findServiceCommands(groups, [...own, ...notified]);
-  const storageScripts = findNotifyScriptsReplacedByStorage(cluster, groups, own).filter(
+    analysedChecks.find((check) => canTrackScriptPreventServiceStart(check, unit, group, stopped));
+  const notifyServices = ids ? convertNotifyScriptsToServices(groups, new Set(units), waitingFor, ids) : [];
+  const called = findServiceCommandsInNotifyScripts(groups, [...declaredServices, ...notifyServices]);
+  const storageScripts = findRedundantMountAndNfsScripts(cluster, groups, declaredServices).filter(
     ({ script }) => !parseSingleServiceAction(script.argv),
   );
   const replaced = new Set(
     [...called.filter(({ isLeft }) => isLeft), ...storageScripts].map(({ script }) => script),
   );
-  const told = new Set(
+  const notifiedGroupIds = new Set(
     findInstancesAndSyncGroupsToNotify(cluster, groups, replaced).map(({ group }) => group.id),
   );
 
   const servicesOf = (check: AnalysedCheck) => [
-    ...findServicesTestedByCheck(check, own),
-    ...findCheckedServicesStoppedByNotify(check, notified, stopped),
+    ...findServicesTestedByCheck(check, declaredServices),
+    ...findTestedServicesFromNotifyScripts(check, notifyServices, stopped),
   ];
   const isTaken = (check: AnalysedCheck) =>
-    [...servicesOf(check), ...findServicesTestedByCheck(check, notified)].length > 0;
+    [...servicesOf(check), ...findServicesTestedByCheck(check, notifyServices)].length > 0;
   const stoppedUnits = new Set(stopped.map(({ stop }) => stop.unit));
   const isStopped = (check: AnalysedCheck, unit: string) =>
     stoppedUnits.has(unit) || mayBeStoppedByNotifyScript(check, replaced);
-  const { clones, staying } = convertChecksToClones(asking, isTaken, isStopped, ids);
+  const { clones, staying } = replaceChecksWithClonedServices(analysedChecks, isTaken, isStopped, ids);
   const findFinalServices = (check: AnalysedCheck) => [clones.get(check) ?? servicesOf(check)].flat();
-  const asked = matchChecksToServices(asking, findFinalServices, told);
-  const findGroupsByRole = indexResourceGroupsByCheck(asked);
-  const covered = asking.filter((check) => {
-    const notCountedBy = findGroupsByRole(buildTrackedObjectKey(check), 'member', 'needed-by');
-    return notCountedBy.size > 0 && check.tracked.every(({ group }) => notCountedBy.has(group.id));
+  const asked = matchChecksToServices(analysedChecks, findFinalServices, notifiedGroupIds);
+  const findGroupsByRole = createResourceGroupLookupByCheck(asked);
+  const replacedChecks = analysedChecks.filter((check) => {
+    const groupsWithoutCheck = findGroupsByRole(buildTrackedObjectKey(check), 'member', 'needed-by');
+    return (
+      groupsWithoutCheck.size > 0 && check.tracked.every(({ group }) => groupsWithoutCheck.has(group.id))
+    );
   });
-  const pings = ids ? asking.filter((check) => check.idiom?.kind === 'ping' && !covered.includes(check)) : [];
-  const gone = new Set([...covered, ...pings].map(buildTrackedObjectKey));
-  const keepRemaining = <Check extends ObjectCheck<unknown>>(
-    kind: AnalysedCheck['kind'],
-    checks: readonly Check[],
-  ) =>
-    checks.flatMap((check) => {
-      const key = buildTrackedObjectKey({ kind, name: check.name });
-      if (gone.has(key)) return [];
-      const notCountedBy = findGroupsByRole(key, 'member', 'needed-by');
-      return [{ ...check, notCountedBy, spokenForIn: findGroupsByRole(key, 'distant') }];
-    });
+  const pings = ids
+    ? analysedChecks.filter((check) => check.idiom?.kind === 'ping' && !replacedChecks.includes(check))
+    : [];
+  const gone = new Set([...replacedChecks, ...pings].map(buildTrackedObjectKey));
   return {
-    checks: {
-      ...found,
-      scripts: keepRemaining('script', found.scripts),
-      processes: keepRemaining('process', found.processes),
-    },
+    checks: removeReplacedChecks(allChecks, gone, findGroupsByRole),
     services: {
       /** The services in kp2pcm.yaml, and the services that --manage-services has found. */
-      all: [...own, ...notified, ...[...clones.values()].map(({ service }) => service)],
+      all: [...declaredServices, ...notifyServices, ...[...clones.values()].map(({ service }) => service)],
       asked,
       called,
       storageScripts,
@@ -515,11 +556,13 @@ export function replaceScriptsWithClusterServices(
  * the arguments `'script chk_nginx', 'member'` give the IDs of the groups that track chk_nginx and have nginx as a
  * member.
  */
-function indexResourceGroupsByCheck(asked: readonly AskedService[]) {
-  const askedBy = groupByKey(asked, buildTrackedObjectKey);
-  return (check: string, ...becoming: readonly AskedService['becomes'][]) =>
+function createResourceGroupLookupByCheck(matches: readonly CheckServiceMatch[]) {
+  const matchesByCheck = groupByKey(matches, buildTrackedObjectKey);
+  return (check: string, ...roles: readonly CheckServiceMatch['becomes'][]) =>
     new Set(
-      askedBy.get(check)?.flatMap((object) => (becoming.includes(object.becomes) ? [object.group.id] : [])),
+      matchesByCheck
+        .get(check)
+        ?.flatMap((object) => (roles.includes(object.becomes) ? [object.group.id] : [])),
     );
 }
 
@@ -543,12 +586,12 @@ function mayBeStoppedByNotifyScript(
  * With --manage-services, a service that notify scripts start and stop becomes a Pacemaker resource. This function
  * returns those of these services that the given vrrp_script or vrrp_track_process tests.
  */
-function findCheckedServicesStoppedByNotify(
+function findTestedServicesFromNotifyScripts(
   check: AnalysedCheck,
-  notified: readonly PlacedService[],
+  notifyServices: readonly PlacedService[],
   stopped: readonly StoppedCheck[],
-): FoundService[] {
-  return notified.flatMap((service) =>
+): TestedService[] {
+  return notifyServices.flatMap((service) =>
     service.units.flatMap((unit) => {
       const answers = matchCheckAgainstSystemdUnit(check, unit, stopped);
       return answers.size > 0 ? [{ service, unit, isGuess: answers.has('also') }] : [];
@@ -564,11 +607,12 @@ function findCheckedServicesStoppedByNotify(
  * - It is empty if kp2pcm cannot confirm that the check tests this unit.
  */
 function matchCheckAgainstSystemdUnit(check: AnalysedCheck, unit: string, stopped: readonly StoppedCheck[]) {
-  if (check.isDeclared && !isCheckUnrelatedToService(check.idiom, unit)) return new Set<Answer>(['only']);
-  const own = stopped.filter(
+  if (check.isDeclared && !isCheckUnrelatedToService(check.idiom, unit))
+    return new Set<ServiceCheckCoverage>(['only']);
+  const matchingChecks = stopped.filter(
     ({ kind, name, stop }) => kind === check.kind && name === check.name && stop.unit === unit,
   );
-  return new Set(own.map(({ asks }) => asks).filter((asks) => asks !== 'perhaps'));
+  return new Set(matchingChecks.map(({ asks }) => asks).filter((asks) => asks !== 'perhaps'));
 }
 
 /**
@@ -608,15 +652,15 @@ function mergePingCheckAcrossNodes({
  * Lists the checks that --manage-services would replace, each with the resource agent that would replace it. This is a
  * dry run that reserves no resource IDs.
  */
-export function findChecksReplaceableByAgents(found: Checks, surroundings: Surroundings): CheckOffer[] {
-  const { asked, gone } = replaceScriptsWithClusterServices(found, surroundings, new ElementIds()).services;
+export function findChecksReplaceableByAgents(allChecks: Checks, input: ServiceDecisionInput): CheckOffer[] {
+  const { asked, gone } = replaceScriptsWithClusterServices(allChecks, input, new ElementIds()).services;
   const replaced = new Set(asked.filter(({ service }) => service.found).map(buildTrackedObjectKey));
-  const becoming = identifyServicesTestedByChecks(found, surroundings).filter(
+  const replaceableChecks = identifyServicesTestedByChecks(allChecks, input).filter(
     (check) =>
       gone.has(buildTrackedObjectKey(check)) &&
       (replaced.has(buildTrackedObjectKey(check)) || check.idiom?.kind === 'ping'),
   );
-  return becoming.flatMap(({ check, idiom }) =>
+  return replaceableChecks.flatMap(({ check, idiom }) =>
     check.variants.flatMap(({ id }) => {
       if (!idiom) return [];
       if (idiom.kind === 'ping') return [{ check: id, agent: 'ocf:pacemaker:ping', host: idiom.host }];

@@ -23,7 +23,7 @@ export function getFilesystemOfService({ what }: PlacedService): MountedFilesyst
  * Finds the notify scripts that only mount disks or control NFS, where an `nfs` or `filesystem` service in kp2pcm.yaml
  * already does the same. Pacemaker resources replace these scripts. A script with any other command is still run.
  */
-export function findNotifyScriptsReplacedByStorage(
+export function findRedundantMountAndNfsScripts(
   cluster: FailoverCluster,
   groups: readonly MovingGroup[],
   services: readonly PlacedService[],
@@ -37,13 +37,13 @@ export function findNotifyScriptsReplacedByStorage(
     return findStorageManagedByScripts(group, cluster)
       .scripts.filter(({ commands }) => commands.length > 0)
       .filter(({ commands }) =>
-        commands.every((command) => isStorageCommandDoneByPacemaker(command, group, members)),
+        commands.every((command) => isStorageCommandRedundant(command, group, members)),
       )
       .map(({ script }) => ({ script, group, services: names }));
   });
 }
 
-function isStorageCommandDoneByPacemaker(
+function isStorageCommandRedundant(
   command: StorageCommand,
   group: MovingGroup,
   members: readonly PlacedService[],
@@ -61,7 +61,10 @@ function isStorageCommandDoneByPacemaker(
     case 'export': {
       const planned = members.flatMap(({ what }) => (what.kind === 'nfs' ? what.nfs.exports : []));
       const isPlanned = ({ directory, clients }: (typeof command.exports)[number]) =>
-        planned.some((own) => own.clients === clients && isSamePath(own.directory, directory));
+        planned.some(
+          (plannedExport) =>
+            plannedExport.clients === clients && isSamePath(plannedExport.directory, directory),
+        );
       return planned.length > 0 && command.exports.every(isPlanned);
     }
     case 'drbd':

@@ -35,12 +35,12 @@ export interface ObjectCheck<One> {
    */
   readonly variants: readonly Variant<One>[];
   /** The IDs of the resource groups that no longer use this check, because Pacemaker monitors the tested service. */
-  readonly notCountedBy?: ReadonlySet<string>;
+  readonly groupsWithoutCheck?: ReadonlySet<string>;
   /**
    * The IDs of the resource groups for which this check tests a service that Pacemaker runs on only one node. The usual
    * report text is skipped for these groups, because replaced-checks.ts writes a special text with a warning.
    */
-  readonly spokenForIn?: ReadonlySet<string>;
+  readonly groupsWithSingleNodeService?: ReadonlySet<string>;
 }
 
 export interface Variant<One> {
@@ -79,16 +79,16 @@ export type TrackEffect = Omit<ObjectEntry, 'from'> & {
  * weights that Keepalived really uses. The result is cached.
  * For tracked files and BFD sessions, the effective weights were already computed when keepalived.conf was read.
  */
-export function getEffectiveTracking(group: FailoverGroup) {
-  const known = trackings.get(group) ?? computeEffectiveTracking(group);
-  trackings.set(group, known);
-  return known;
+export function getEffectiveTrackEntries(group: FailoverGroup) {
+  const entries = trackings.get(group) ?? computeEffectiveTrackEntries(group);
+  trackings.set(group, entries);
+  return entries;
 }
 
 /** Caches what each instance or sync group tracks, because several translation rules need that. */
-const trackings = new WeakMap<FailoverGroup, ReturnType<typeof computeEffectiveTracking>>();
+const trackings = new WeakMap<FailoverGroup, ReturnType<typeof computeEffectiveTrackEntries>>();
 
-function computeEffectiveTracking(group: FailoverGroup) {
+function computeEffectiveTrackEntries(group: FailoverGroup) {
   const members = listInstanceConfigsWithNodeNames(group);
   const syncGroups = new Map(group.syncGroups.map(({ node, configured }) => [node, configured]));
   const entries = members.flatMap(({ node, configured }) =>
@@ -101,19 +101,23 @@ function computeEffectiveTracking(group: FailoverGroup) {
       why: findReasonTrackEntryIsIgnored(entry, configured, syncGroups.get(node)),
     })),
   );
-  const own = entries.flatMap(({ effect, why }) => (why ? [] : [effect]));
+  const instanceEntries = entries.flatMap(({ effect, why }) => (why ? [] : [effect]));
   // Add the track entries of the vrrp_sync_group, which apply to all its instances. On a node where an instance has
   // priority 255, set their weights to 0 as Keepalived does. A failed check then causes FAULT.
-  const owners = new Set(
+  const addressOwnerNodes = new Set(
     members.flatMap((member) => (member.configured.priority.value === ownerPriority ? [member.node] : [])),
   );
-  const shared = group.syncGroups.flatMap(({ node, configured }) =>
-    listTrackEntries(configured).map((entry) => ({ ...entry, node, ...(owners.has(node) && { weight: 0 }) })),
+  const syncGroupEntries = group.syncGroups.flatMap(({ node, configured }) =>
+    listTrackEntries(configured).map((entry) => ({
+      ...entry,
+      node,
+      ...(addressOwnerNodes.has(node) && { weight: 0 }),
+    })),
   );
-  const links = listImplicitlyTrackedLinks(group);
-  const isLink = new Set(links.map(buildPerNodeTrackingKey));
-  const effects = mergeDuplicateTrackEntries([...own, ...shared]);
-  const counted = new Set(effects.map(buildPerNodeTrackingKey));
+  const links = listInterfacesTrackedByDefault(group);
+  const isLink = new Set(links.map(toKeyOfTrackedObjectOnNode));
+  const effects = mergeDuplicateTrackEntries([...instanceEntries, ...syncGroupEntries]);
+  const counted = new Set(effects.map(toKeyOfTrackedObjectOnNode));
   return {
     /** The entries of track_script and similar blocks that Keepalived uses, each with its node and its weight. */
     effects,
@@ -125,7 +129,7 @@ function computeEffectiveTracking(group: FailoverGroup) {
      */
     watched: [
       ...links,
-      ...effects.filter((effect) => !effect.isNeverUp && !isLink.has(buildPerNodeTrackingKey(effect))),
+      ...effects.filter((effect) => !effect.isNeverUp && !isLink.has(toKeyOfTrackedObjectOnNode(effect))),
     ],
     /**
      * The track entries that Keepalived ignores, each with the reason. `isCounted` is true if the same script or
@@ -136,7 +140,7 @@ function computeEffectiveTracking(group: FailoverGroup) {
         ? effect.from.map((from) => ({
             from,
             ...why,
-            isCounted: counted.has(buildPerNodeTrackingKey(effect)),
+            isCounted: counted.has(toKeyOfTrackedObjectOnNode(effect)),
           }))
         : [],
     ),
@@ -144,7 +148,7 @@ function computeEffectiveTracking(group: FailoverGroup) {
      * The track entries that have a weight but are missing from some instances of the sync group. In Keepalived, such
      * an entry alone cannot cause a failover, because the other instances keep their priority.
      */
-    partial: findUnequalWeightsInSyncGroup(group, own, [...links, ...shared]),
+    partial: findUnequalWeightsInSyncGroup(group, instanceEntries, [...links, ...syncGroupEntries]),
   };
 }
 
@@ -168,15 +172,15 @@ function findReasonTrackEntryIsIgnored(
 }
 
 /** Returns the track_script and track_interface entries of an instance, without those that Keepalived ignores. */
-export function listEffectiveTrackEntries(
+export function listTrackEntriesUsedByKeepalived(
   instance: VrrpInstance,
   sync: SyncGroup | undefined,
 ): Pick<TrackLists, 'trackScripts' | 'trackInterfaces'> {
-  const left = (kind: TrackedKind) =>
+  const listEntriesOfKind = (kind: TrackedKind) =>
     listTrackEntries(instance)
       .filter((entry) => entry.kind === kind && !findReasonTrackEntryIsIgnored(entry, instance, sync))
       .map((entry): TrackEntry => ({ ...entry, from: entry.from[0] }));
-  return { trackScripts: left('script'), trackInterfaces: left('interface') };
+  return { trackScripts: listEntriesOfKind('script'), trackInterfaces: listEntriesOfKind('interface') };
 }
 
 /**
@@ -185,22 +189,25 @@ export function listEffectiveTrackEntries(
  */
 function findTrackedPrimaryInterface({
   tracksOwnInterface,
-  interface: own,
+  interface: primaryInterface,
 }: VrrpInstance): string | undefined {
-  return tracksOwnInterface.value ? own.value : undefined;
+  return tracksOwnInterface.value ? primaryInterface.value : undefined;
 }
 
 /**
  * Returns the interfaces that Keepalived tracks without a track_interface entry: the interface of each instance, and
  * the interfaces of VIPs without no_track.
  */
-function listImplicitlyTrackedLinks(group: FailoverGroup): TrackEffect[] {
+function listInterfacesTrackedByDefault(group: FailoverGroup): TrackEffect[] {
   const links = listInstanceConfigsWithNodeNames(group).flatMap(({ node, configured }) => {
-    const own = {
+    const primaryInterface = {
       name: findTrackedPrimaryInterface(configured),
       from: configured.interface.from ?? configured.directive,
     };
-    const byName = groupByKey([own, ...listImplicitlyTrackedInterfaces(configured)], ({ name }) => name);
+    const byName = groupByKey(
+      [primaryInterface, ...listImplicitlyTrackedInterfaces(configured)],
+      ({ name }) => name,
+    );
     return [...byName.values()].flatMap(([{ name, from }]) =>
       // The loopback interface never loses its link.
       name === undefined || name === 'lo'
@@ -221,19 +228,26 @@ export const partialExample =
  */
 function findUnequalWeightsInSyncGroup(
   group: FailoverGroup,
-  own: readonly TrackEffect[],
-  others: readonly TrackEffect[],
+  instanceEntries: readonly TrackEffect[],
+  sharedEntries: readonly TrackEffect[],
 ): ReadonlySet<BoundDirective> {
   const members = groupByKey(listInstanceConfigsWithNodeNames(group), ({ node }) => node);
   const effectKey = (effect: TrackEffect) =>
-    `${buildPerNodeTrackingKey(effect)} ${effect.weight} ${effect.reverse}`;
-  const counts = groupByKey([...own, ...others], effectKey);
+    `${toKeyOfTrackedObjectOnNode(effect)} ${effect.weight} ${effect.reverse}`;
+  const counts = groupByKey([...instanceEntries, ...sharedEntries], effectKey);
   // Leave out the scripts and interfaces that are also tracked with weight 0. Their failure moves the whole sync group
   // anyway, so unequal weights do not matter.
-  const hard = new Set([...own, ...others].filter(({ weight }) => weight === 0).map(buildPerNodeTrackingKey));
-  const partial = own.filter((effect) => {
+  const keysWithWeightZero = new Set(
+    [...instanceEntries, ...sharedEntries]
+      .filter(({ weight }) => weight === 0)
+      .map(toKeyOfTrackedObjectOnNode),
+  );
+  const partial = instanceEntries.filter((effect) => {
     const alike = counts.get(effectKey(effect))?.length ?? 0;
-    return !hard.has(buildPerNodeTrackingKey(effect)) && alike < (members.get(effect.node)?.length ?? 0);
+    return (
+      !keysWithWeightZero.has(toKeyOfTrackedObjectOnNode(effect)) &&
+      alike < (members.get(effect.node)?.length ?? 0)
+    );
   });
   return new Set(partial.flatMap(({ from }) => from));
 }
@@ -273,14 +287,14 @@ function listTrackEntries(source: TrackLists): ObjectEntry[] {
  * on one node. If one of the duplicates has weight 0, the merged entry has weight 0.
  */
 function mergeDuplicateTrackEntries(effects: readonly TrackEffect[]): TrackEffect[] {
-  return [...groupByKey(effects, buildPerNodeTrackingKey).values()].map((same) => ({
+  return [...groupByKey(effects, toKeyOfTrackedObjectOnNode).values()].map((same) => ({
     ...(same.find(({ weight }) => weight === 0) ?? same[0]),
     from: same.flatMap(({ from }) => from),
   }));
 }
 
 /** Returns a key that identifies a tracked script, interface, file, process or BFD session on one node. */
-function buildPerNodeTrackingKey({ kind, node, name }: TrackEffect): string {
+function toKeyOfTrackedObjectOnNode({ kind, node, name }: TrackEffect): string {
   return `${kind} ${node} ${name}`;
 }
 

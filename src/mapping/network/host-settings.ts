@@ -16,7 +16,7 @@ import {
   type RuleOutcome,
 } from '../contribution.ts';
 import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
-import { createOptionalStartOrder } from '../ordering.ts';
+import { createOptionalOrderConstraint } from '../ordering.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 import { joinShellWordsPerNode } from '../script-arguments.ts';
 
@@ -31,7 +31,7 @@ interface HostSetting {
   readonly name: 'no-accept' | 'promote-secondaries';
   /** The name of the resource parameter that lists the VIPs (for no_accept) or interfaces (for promote_secondaries). */
   readonly parameter: string;
-  readonly does: string;
+  readonly purpose: string;
   /**
    * Returns the keepalived.conf line that enables no_accept or promote_secondaries for this instance, if there is one.
    */
@@ -47,38 +47,38 @@ interface HostSetting {
  * Creates the cloned resource that applies no_accept or promote_secondaries on the nodes that need it. An order
  * constraint stops the clone only after the VIPs. Returns undefined if no instance has the setting.
  */
-function buildHostSettingClone(setting: HostSetting, { cluster, ids, groups }: RuleContext) {
-  const { name, parameter, does } = setting;
-  const having = groups.flatMap((group) =>
+function buildCloneForFirewallOrSysctl(setting: HostSetting, { cluster, ids, groups }: RuleContext) {
+  const { name, parameter, purpose: does } = setting;
+  const usages = groups.flatMap((group) =>
     listInstanceConfigsWithNodeNames(group.source).flatMap(({ node, configured }) => {
       const line = setting.findLine(configured, group);
       return line ? [{ group, node, line, words: setting.listValues(configured, group, node) }] : [];
     }),
   );
   const listValuesOnNode = (node: string) =>
-    having.flatMap((owner) => (owner.node === node ? owner.words : []));
+    usages.flatMap((usage) => (usage.node === node ? usage.words : []));
   const words = joinShellWordsPerNode(
     cluster.configurations.map(({ node }) => ({ node, configured: [...new Set(listValuesOnNode(node))] })),
   );
   if (words === undefined) return undefined;
-  const lines = having.map(({ line }) => line);
+  const lines = usages.map(({ line }) => line);
   const resource = createPrimitive({
     id: ids.reserveId(name),
     agent: `ocf:kp2pcm:${name}`,
     attributes: { [parameter]: words },
     origin: describeOriginOfPlanElement(name, 'equivalent', does, lines),
   });
-  const concerned = [...new Set(having.map(({ group }) => group))];
-  const orders = concerned.map(({ id }) => {
+  const affectedGroups = [...new Set(usages.map(({ group }) => group))];
+  const orders = affectedGroups.map(({ id }) => {
     const origin = describeOriginOfPlanElement(
       name,
       'equivalent',
       `${id} stops before ${resource.id} does`,
       lines,
     );
-    return createOptionalStartOrder(`${resource.id}-clone`, id, origin);
+    return createOptionalOrderConstraint(`${resource.id}-clone`, id, origin);
   });
-  const nodes = concerned.flatMap((group) => group.nodes);
+  const nodes = affectedGroups.flatMap((group) => group.nodes);
   const clone = cloneOnNodes(resource, nodes, cluster, (node) => `${node} runs none of these VIPs`);
   return { id: resource.id, lines, contribution: { ...clone, orders } };
 }
@@ -89,10 +89,10 @@ function buildHostSettingClone(setting: HostSetting, { cluster, ids, groups }: R
  */
 const isAddressOwner = ({ priority }: VrrpInstance) => priority.value === ownerPriority;
 
-const acceptance: HostSetting = {
+const noAcceptSetting: HostSetting = {
   name: 'no-accept',
   parameter: 'addresses',
-  does: 'drops packets to and from the VIPs with nftables, except neighbour discovery',
+  purpose: 'drops packets to and from the VIPs with nftables, except neighbour discovery',
   /**
    * Returns the line that makes Keepalived drop packets to the VIPs: no_accept, or the line that enables strict mode.
    * Keepalived 2.2.7 creates the same firewall rules for both.
@@ -101,26 +101,26 @@ const acceptance: HostSetting = {
     isAddressOwner(instance) || instance.accepts.value
       ? undefined
       : (instance.accepts.from ?? instance.strict.from),
-  listValues: ({ addresses, interface: own }, group, node) =>
+  listValues: ({ addresses, interface: primaryInterface }, group, node) =>
     addresses.map((entry) => {
       const { text } = entry.address;
       // A link-local address is unique only together with its interface, so the interface is appended to it.
       if (!isLinkLocal(entry.address)) return text;
-      const moving = group.addresses.find(({ address: { entries } }) =>
+      const vip = group.addresses.find(({ address: { entries } }) =>
         entries.some(({ configured }) => configured === entry),
       );
-      const link = (moving && getOwnProperty(moving.interfaces, node)) ?? entry.device ?? own.value;
+      const link = (vip && getOwnProperty(vip.interfaces, node)) ?? entry.device ?? primaryInterface.value;
       return link === undefined ? text : `${text}%${link}`;
     }),
 };
 
 export const noAccept: Rule = {
-  name: acceptance.name,
+  name: noAcceptSetting.name,
   sentence:
     'no_accept becomes a clone of ocf:kp2pcm:no-accept, which drops packets to the VIPs with the same nftables rules as Keepalived; so does strict mode, unless the instance has accept or is the address owner',
-  apply(context) {
+  contributeToPlan(context) {
     const { configurations } = context.cluster;
-    const made = buildHostSettingClone(acceptance, context);
+    const clone = buildCloneForFirewallOrSysctl(noAcceptSetting, context);
     const instances = configurations.flatMap((configuration) => configuration.instances);
     const strict = new Set(
       configurations.flatMap((configuration) => [
@@ -129,18 +129,20 @@ export const noAccept: Rule = {
       ]),
     );
     return {
-      ...made?.contribution,
+      ...clone?.contribution,
       outcomes: [
         ...assignOutcome(
           instances.filter(isAddressOwner).map(({ accepts }) => (accepts.value ? undefined : accepts.from)),
           'not-needed',
           'The instance is the address owner (priority 255), so the host answered on the VIPs anyway. It does the same in the cluster.',
         ),
-        ...[...strict].flatMap((line) => assignStrictModeOutcomes(line, instances, context, made?.id)),
+        ...[...strict].flatMap((line) =>
+          recordHowStrictModeWasTranslated(line, instances, context, clone?.id),
+        ),
         ...assignOutcome(
-          made?.lines.filter((line) => !strict.has(line)) ?? [],
+          clone?.lines.filter((line) => !strict.has(line)) ?? [],
           'equivalent',
-          `${made?.id} keeps the same nftables rules on every node that can run the VIPs. On a node without the VIPs, the rules match no packets. Keepalived’s own table stays until the next boot and has the same effect.`,
+          `${clone?.id} keeps the same nftables rules on every node that can run the VIPs. On a node without the VIPs, the rules match no packets. Keepalived’s own table stays until the next boot and has the same effect.`,
         ),
       ],
     };
@@ -148,34 +150,35 @@ export const noAccept: Rule = {
 };
 
 /** Records for the migration report how a vrrp_strict or strict_mode line was translated. */
-function assignStrictModeOutcomes(
+function recordHowStrictModeWasTranslated(
   line: BoundDirective,
   instances: readonly VrrpInstance[],
   { groups }: RuleContext,
   id: string | undefined,
 ): RuleOutcome[] {
-  const concerned = instances.filter(({ strict }) => strict.from === line);
-  const dropping = concerned.filter(
+  const affectedInstances = instances.filter(({ strict }) => strict.from === line);
+  const instancesDroppingPackets = affectedInstances.filter(
     (instance) => !instance.accepts.value && !isAddressOwner(instance) && instance.addresses.length > 0,
   );
   const adverts =
     'This line made Keepalived follow the VRRP standard for adverts, which the cluster does not send';
-  if (concerned.some(({ strict }) => !strict.value))
+  if (affectedInstances.some(({ strict }) => !strict.value))
     return assignOutcome(
       [line],
       'not-needed',
       'This line switched strict mode off for the instance, so there is nothing to carry over.',
     );
-  if (dropping.length === 0)
+  if (instancesDroppingPackets.length === 0)
     return assignOutcome(
       [line],
       'not-needed',
       `${adverts}. No VIP is affected, because each instance in strict mode is the address owner or has accept. The host answered on the VIPs, and it does the same in the cluster.`,
     );
-  const followed = new Set(groups.flatMap(({ source }) => listInstanceConfigsOfAllNodes(source)));
+  const instancesWithGroup = new Set(groups.flatMap(({ source }) => listInstanceConfigsOfAllNodes(source)));
   // Record nothing if an instance in strict mode has no resource group, because no resource drops packets for that
   // instance. The migration report then shows its general text for vrrp_strict or strict_mode.
-  if (id === undefined || !dropping.every((instance) => followed.has(instance))) return [];
+  if (id === undefined || !instancesDroppingPackets.every((instance) => instancesWithGroup.has(instance)))
+    return [];
   return assignOutcome(
     [line],
     'equivalent',
@@ -187,10 +190,10 @@ function assignStrictModeOutcomes(
  * Keepalived sets promote_secondaries only on the instance's own interface, not on other interfaces of its
  * VIPs (observed with 2.2.7).
  */
-const promotion: HostSetting = {
+const promoteSecondariesSetting: HostSetting = {
   name: 'promote-secondaries',
   parameter: 'interfaces',
-  does: 'keeps the sysctl promote_secondaries of the interfaces at 1',
+  purpose: 'keeps the sysctl promote_secondaries of the interfaces at 1',
   findLine: (instance, group) => {
     const { value, from } = instance.promotesSecondaries;
     // This early return saves time, because most instances have no promote_secondaries line and a sync group can have a
@@ -199,8 +202,9 @@ const promotion: HostSetting = {
     return value || findVipsMovedOffMacvlanOrIpvlan(instance, group).length > 0 ? from : undefined;
   },
   listValues: (instance, group, node) => {
-    const { interface: own, promotesSecondaries } = instance;
-    if (promotesSecondaries.value) return own.value === undefined ? [] : [own.value];
+    const { interface: primaryInterface, promotesSecondaries } = instance;
+    if (promotesSecondaries.value)
+      return primaryInterface.value === undefined ? [] : [primaryInterface.value];
     return findVipsMovedOffMacvlanOrIpvlan(instance, group).flatMap(
       ({ interfaces }) => getOwnProperty(interfaces, node) ?? [],
     );
@@ -220,17 +224,17 @@ function findVipsMovedOffMacvlanOrIpvlan({ addresses }: VrrpInstance, group: Mov
 }
 
 export const promoteSecondaries: Rule = {
-  name: promotion.name,
+  name: promoteSecondariesSetting.name,
   sentence:
     'promote_secondaries becomes a clone of a kp2pcm agent, which keeps the sysctl of the interface at 1 while the cluster runs',
-  apply(context) {
-    const made = buildHostSettingClone(promotion, context);
-    const carried = new Set(made?.lines);
+  contributeToPlan(context) {
+    const clone = buildCloneForFirewallOrSysctl(promoteSecondariesSetting, context);
+    const translatedLines = new Set(clone?.lines);
     const instances = context.cluster.configurations.flatMap((configuration) => configuration.instances);
     return {
-      ...made?.contribution,
+      ...clone?.contribution,
       outcomes: instances.flatMap(({ promotesSecondaries: { value, from } }) => {
-        if (from === undefined || !carried.has(from))
+        if (from === undefined || !translatedLines.has(from))
           return value
             ? []
             : assignOutcome(
@@ -239,8 +243,8 @@ export const promoteSecondaries: Rule = {
                 'Keepalived ignores this line, because a virtual interface has this setting anyway.',
               );
         const reason = value
-          ? `${made?.id} sets the sysctl of the interface while the cluster runs on the node, as Keepalived did, and resets it when the cluster stops.`
-          : `Keepalived ignored this line, because a virtual interface has this setting anyway. The VIPs move to the base interface. ${made?.id} sets the sysctl there while the cluster runs on the node, and resets it when the cluster stops.`;
+          ? `${clone?.id} sets the sysctl of the interface while the cluster runs on the node, as Keepalived did, and resets it when the cluster stops.`
+          : `Keepalived ignored this line, because a virtual interface has this setting anyway. The VIPs move to the base interface. ${clone?.id} sets the sysctl there while the cluster runs on the node, and resets it when the cluster stops.`;
         return assignOutcome([from], 'equivalent', reason);
       }),
     };

@@ -4,7 +4,7 @@ import {
   isAddressRejectedByKernel,
 } from '../../keepalived/instances/virtual-address.ts';
 import type { NodeConfiguration, VirtualAddress } from '../../keepalived/node-configuration.ts';
-import { ownProtocol } from '../../keepalived/routing/route.ts';
+import { keepalivedRouteProtocol } from '../../keepalived/routing/route.ts';
 import type {
   NamedNumber,
   NumberRange,
@@ -18,13 +18,13 @@ import { quoteText } from '../../shell/quote-text.ts';
 import { assignOutcome, listSourcePositions } from '../contribution.ts';
 import type { Rule } from '../rule.ts';
 import {
+  buildArgumentsForIpRule,
   buildRouteCommand,
-  buildRuleArguments,
   formatAddress,
   formatFirewallMark,
   formatNetwork,
   preferences,
-  toIpArguments,
+  toIpCommandArguments,
   toIpCommandFamilyFlag,
 } from './virtual-routing.ts';
 
@@ -48,22 +48,25 @@ function buildNetworkdSection(
   unsupported: Readonly<Record<string, unknown>>,
 ) {
   const isGiven = ([, value]: readonly [string, unknown]) => value !== undefined && value !== false;
-  const given = Object.entries(settings)
+  const definedSettings = Object.entries(settings)
     .filter(isGiven)
     .map(([name, value]) => [name, value === true ? 'yes' : String(value)] as const);
-  const named = Object.entries(unsupported)
+  const unsupportedOptions = Object.entries(unsupported)
     .filter(isGiven)
     .map(([word]) => word);
-  const strange = given.filter(([, value]) => !/^[A-Za-z0-9_.:/-]+$/.test(value));
+  const unsafeSettings = definedSettings.filter(([, value]) => !/^[A-Za-z0-9_.:/-]+$/.test(value));
   return {
     interface: device,
     title,
-    lines: given.map((pair) => pair.join('=')),
-    unsupported: named.length > 0 ? named : strange.map(([name, value]) => `${value} for ${name}`),
+    lines: definedSettings.map((pair) => pair.join('=')),
+    unsupported:
+      unsupportedOptions.length > 0
+        ? unsupportedOptions
+        : unsafeSettings.map(([name, value]) => `${value} for ${name}`),
   };
 }
 
-function buildAddressSection(entry: VirtualAddress, device: string): NetworkdSection {
+function buildNetworkdSectionForAddress(entry: VirtualAddress, device: string): NetworkdSection {
   const { address, prefixLength, peer, broadcast, unusual } = entry;
   const isIpv6 = address.family === 'ipv6';
   const lifetime = getIpv6PreferredLifetime(entry);
@@ -86,7 +89,7 @@ function buildAddressSection(entry: VirtualAddress, device: string): NetworkdSec
   });
 }
 
-function buildRouteSection(route: Route): NetworkdSection {
+function buildNetworkdSectionForRoute(route: Route): NetworkdSection {
   const { type, destination, gateway, table, metrics, sourceSelector, preferredSource } = route;
   const { mtu, advmss, reordering, cwnd, ssthresh, congctl, rtt, rttvar, hoplimit, window } = metrics;
   // Routes of these types discard or reject packets, or end the lookup in a table, so they have no next hop and no
@@ -103,7 +106,7 @@ function buildRouteSection(route: Route): NetworkdSection {
     PreferredSource: preferredSource && formatAddress(preferredSource),
     Table: table !== 254 && table,
     Metric: route.metric,
-    Protocol: route.protocol ?? ownProtocol,
+    Protocol: route.protocol ?? keepalivedRouteProtocol,
     Scope: route.family === 'ipv4' && !isRefusal && (route.scope ?? 'global'),
     IPv6Preference: preferences[route.preference ?? -1],
     MTUBytes: mtu?.value,
@@ -137,7 +140,7 @@ function detectUnsupportedRoutingTableName(table: NamedNumber | undefined): Reco
   return { [`table ${table} by its name`]: !isKnown };
 }
 
-function buildRuleSection(rule: RoutingRule): NetworkdSection {
+function buildNetworkdSectionForPolicyRule(rule: RoutingRule): NetworkdSection {
   const { source, destination, action, fwmark, tos, protocol, suppressGroup } = rule;
   const table = action.kind === 'table' ? action.table : undefined;
   const isRefusal = ['blackhole', 'unreachable', 'prohibit'].includes(action.kind);
@@ -150,10 +153,10 @@ function buildRuleSection(rule: RoutingRule): NetworkdSection {
     FirewallMark: fwmark && formatFirewallMark(fwmark, String),
     IncomingInterface: rule.incomingInterface,
     OutgoingInterface: rule.outgoingInterface,
-    User: formatRange(rule.userIds),
+    User: formatPortOrUidRange(rule.userIds),
     IPProtocol: rule.transport,
-    SourcePort: formatRange(rule.sourcePorts),
-    DestinationPort: formatRange(rule.destinationPorts),
+    SourcePort: formatPortOrUidRange(rule.sourcePorts),
+    DestinationPort: formatPortOrUidRange(rule.destinationPorts),
     Priority: rule.preference,
     Table: table,
     Type: isRefusal && action.kind,
@@ -166,14 +169,14 @@ function buildRuleSection(rule: RoutingRule): NetworkdSection {
     tun_id: rule.tunnelId,
     // The `protocol` option of a policy rule records which program created the rule. systemd-networkd always sets its
     // own value.
-    protocol: protocol !== ownProtocol && protocol,
+    protocol: protocol !== keepalivedRouteProtocol && protocol,
     [`tos ${tos} by its name`]: typeof tos === 'string',
     [`suppress_ifgroup ${suppressGroup} by its name`]: typeof suppressGroup === 'string',
     ...detectUnsupportedRoutingTableName(table),
   });
 }
 
-function formatRange(range: NumberRange | undefined): string | undefined {
+function formatPortOrUidRange(range: NumberRange | undefined): string | undefined {
   return range && [...new Set([range.low, range.high])].join('-');
 }
 
@@ -194,8 +197,8 @@ export const staticEntries: Rule = {
   name: 'static-entries',
   sentence:
     'static addresses, routes and rules become a script of `ip` commands with a systemd unit that the administrator enables; kp2pcm also writes the equivalent settings for systemd-networkd',
-  apply({ cluster }) {
-    const having = cluster.configurations.flatMap((configuration) => {
+  contributeToPlan({ cluster }) {
+    const nodeEntries = cluster.configurations.flatMap((configuration) => {
       const { node, directives } = configuration;
       const script = generateStaticNetworkScript(configuration);
       if (script === undefined) return [];
@@ -206,17 +209,17 @@ export const staticEntries: Rule = {
       const lines = [...walkDirectiveTree(blocks)].filter(({ verdict }) => !verdict);
       return [{ node, script, lines, networkd: generateNetworkdFiles(configuration) }];
     });
-    if (having.length === 0) return {};
-    const lines = having.flatMap((onNode) => onNode.lines);
-    const nodes = having.map(({ node }) => node).join(', ');
-    const inPart = having.some(({ networkd }) => networkd.some(({ needsUnit }) => needsUnit));
+    if (nodeEntries.length === 0) return {};
+    const lines = nodeEntries.flatMap((onNode) => onNode.lines);
+    const nodes = nodeEntries.map(({ node }) => node).join(', ');
+    const stillNeedsUnit = nodeEntries.some(({ networkd }) => networkd.some(({ needsUnit }) => needsUnit));
     const reason =
       'Keepalived kept the static addresses, routes and rules while it ran. They stay after the cutover, but are lost when the host restarts. migrate.sh installs a script and a systemd unit that restore them.';
-    const wayOut = `On ${nodes}, before the host restarts, run \`systemctl daemon-reload\` and \`systemctl enable --now kp2pcm-static-network.service\`. Later, add the entries to the host's own network configuration and disable the unit. The settings for systemd-networkd are in ${networkdDirectory}${
-      inPart ? '. Those files also explain which entries must stay in the unit' : ''
+    const instruction = `On ${nodes}, before the host restarts, run \`systemctl daemon-reload\` and \`systemctl enable --now kp2pcm-static-network.service\`. Later, add the entries to the host's own network configuration and disable the unit. The settings for systemd-networkd are in ${networkdDirectory}${
+      stillNeedsUnit ? '. Those files also explain which entries must stay in the unit' : ''
     }.`;
     return {
-      files: having.flatMap(({ node, script, networkd }): PlanFile[] => [
+      files: nodeEntries.flatMap(({ node, script, networkd }): PlanFile[] => [
         {
           path: staticScriptPath,
           mode: '0755',
@@ -242,12 +245,12 @@ export const staticEntries: Rule = {
       manualSteps: [
         {
           title: 'Enable the static addresses, routes and rules',
-          instruction: `${reason} ${wayOut}`,
+          instruction: `${reason} ${instruction}`,
           when: 'after',
           from: listSourcePositions(lines),
         },
       ],
-      outcomes: assignOutcome(lines, 'manual', reason, wayOut),
+      outcomes: assignOutcome(lines, 'manual', reason, instruction),
     };
   },
 };
@@ -266,15 +269,17 @@ function buildStaticNetworkCommands({ staticAddresses, staticRoutes, staticRules
       .filter((entry) => !isAddressRejectedByKernel(entry))
       .map((entry) => {
         const { address, prefixLength, peer, unusual, device = globals.defaultInterface.value } = entry;
-        const own = formatAddress(address);
-        const which = [
+        const localAddress = formatAddress(address);
+        const addressArguments = [
           // The delete command also names the peer address, because the kernel identifies a point-to-point IPv4 address
           // by its peer.
-          ...(peer ? [own, 'peer', `${formatAddress(peer)}/${prefixLength}`] : [`${own}/${prefixLength}`]),
+          ...(peer
+            ? [localAddress, 'peer', `${formatAddress(peer)}/${prefixLength}`]
+            : [`${localAddress}/${prefixLength}`]),
           ...['dev', device],
         ];
         const lifetime = getIpv6PreferredLifetime(entry);
-        const options = toIpArguments({
+        const options = toIpCommandArguments({
           brd: entry.broadcast,
           scope: entry.scope,
           label: entry.label,
@@ -290,27 +295,31 @@ function buildStaticNetworkCommands({ staticAddresses, staticRoutes, staticRules
           toIpCommandFamilyFlag(address.family),
           'address',
           verb,
-          ...which,
+          ...addressArguments,
         ];
         return {
           add: [...buildCommand('add'), ...options],
           del: buildCommand('del'),
-          networkd: buildAddressSection(entry, device),
+          networkd: buildNetworkdSectionForAddress(entry, device),
         };
       }),
     ...staticRoutes.map((route) => ({
       add: buildRouteCommand(route, route.placement),
       del: buildRouteCommand(route, 'del'),
-      networkd: buildRouteSection(route),
+      networkd: buildNetworkdSectionForRoute(route),
     })),
     ...staticRules.map((rule) => {
       const buildCommand = (verb: string) => [
         toIpCommandFamilyFlag(rule.family),
         'rule',
         verb,
-        ...buildRuleArguments(rule),
+        ...buildArgumentsForIpRule(rule),
       ];
-      return { add: buildCommand('add'), del: buildCommand('del'), networkd: buildRuleSection(rule) };
+      return {
+        add: buildCommand('add'),
+        del: buildCommand('del'),
+        networkd: buildNetworkdSectionForPolicyRule(rule),
+      };
     }),
   ];
 }
@@ -365,10 +374,10 @@ export function generateNetworkdFiles(entries: StaticEntries) {
     some.some(({ networkd }) => networkd.unsupported.length > 0);
   const formatHeader = (link: string) =>
     formatNetworkdHeader(link, byLink.size === 1 && !needsUnit(commands));
-  return [...byLink].map(([link, own]) => ({
+  return [...byLink].map(([link, linkCommands]) => ({
     interface: link,
-    content: `${[formatHeader(link), ...own.map(formatNetworkdSection)].join('\n\n')}\n`,
-    needsUnit: needsUnit(own),
+    content: `${[formatHeader(link), ...linkCommands.map(formatNetworkdSection)].join('\n\n')}\n`,
+    needsUnit: needsUnit(linkCommands),
   }));
 }
 
@@ -378,9 +387,9 @@ export function generateNetworkdFiles(entries: StaticEntries) {
  * That service must be stopped first, because networkd 252 fails on an address that already exists. Afterwards the
  * service is needed only for the entries that networkd cannot manage.
  */
-function formatNetworkdHeader(link: string, isAll: boolean): string {
+function formatNetworkdHeader(link: string, hasAllEntries: boolean): string {
   const unit = staticUnitPath.split('/').at(-1);
-  const rest = isAll
+  const rest = hasAllEntries
     ? `#  5. This file has all entries of this host, so leave the unit disabled. Run pcs cluster start.`
     : `#  5. Each section below has its ip command in a comment. Remove these commands from ${staticScriptPath},
 #     both under start and under stop (where they have del instead of add). The unit is still needed for entries that are

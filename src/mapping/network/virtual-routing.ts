@@ -4,7 +4,7 @@ import {
   listInstanceConfigsWithNodeNames,
 } from '../../cluster/failover-cluster.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
-import { ownProtocol } from '../../keepalived/routing/route.ts';
+import { keepalivedRouteProtocol } from '../../keepalived/routing/route.ts';
 import type {
   Encapsulation,
   NamedNumber,
@@ -39,7 +39,7 @@ import { joinAsShellWords } from '../script-arguments.ts';
  */
 type IpOptions = Readonly<Record<string, NamedNumber | boolean | readonly NamedNumber[] | undefined>>;
 
-export function toIpArguments(options: IpOptions): string[] {
+export function toIpCommandArguments(options: IpOptions): string[] {
   return Object.entries(options).flatMap(([name, value]) => {
     if (value === undefined || value === false) return [];
     return value === true ? [name] : [name, ...[value].flat().map(String)];
@@ -57,24 +57,24 @@ function buildRouteOptions(route: Route): IpOptions {
     from: sourceSelector && formatNetwork(sourceSelector),
     tos: formatHexadecimal(route.tos),
     ...buildNexthopOptions(route),
-    proto: route.protocol ?? ownProtocol,
+    proto: route.protocol ?? keepalivedRouteProtocol,
     scope: route.scope ?? 0,
     src: preferredSource && formatAddress(preferredSource),
     metric: route.metric,
     realms: route.realms?.join('/'),
-    mtu: buildMetricArguments(metrics.mtu),
-    advmss: buildMetricArguments(metrics.advmss),
-    reordering: buildMetricArguments(metrics.reordering),
-    cwnd: buildMetricArguments(metrics.cwnd),
-    ssthresh: buildMetricArguments(metrics.ssthresh),
+    mtu: buildArgumentsForRouteMetric(metrics.mtu),
+    advmss: buildArgumentsForRouteMetric(metrics.advmss),
+    reordering: buildArgumentsForRouteMetric(metrics.reordering),
+    cwnd: buildArgumentsForRouteMetric(metrics.cwnd),
+    ssthresh: buildArgumentsForRouteMetric(metrics.ssthresh),
     // Multiply rtt by 8 and rttvar by 4, because `ip` reads a number without a unit in eighths and quarters of a
     // millisecond. Do not use the suffix `ms` instead, because `ip` would round the value up.
-    rtt: buildMetricArguments(metrics.rtt, 8),
-    rttvar: buildMetricArguments(metrics.rttvar, 4),
+    rtt: buildArgumentsForRouteMetric(metrics.rtt, 8),
+    rttvar: buildArgumentsForRouteMetric(metrics.rttvar, 4),
     // Pass rto_min only if keepalived.conf gives it with `lock`. Without `lock` the kernel ignored the value, but `ip`
     // always adds `lock`, which would change how the route behaves.
     rto_min: metrics.rtoMin?.locked && `${metrics.rtoMin.value}ms`,
-    congctl: buildMetricArguments(metrics.congctl),
+    congctl: buildArgumentsForRouteMetric(metrics.congctl),
     hoplimit: metrics.hoplimit,
     window: metrics.window,
     initcwnd: metrics.initcwnd,
@@ -91,14 +91,14 @@ export const preferences: Readonly<Record<number, string>> = { 0: 'medium', 1: '
 
 function buildRouteArguments(route: Route): string[] {
   const hops = route.nexthops.flatMap((hop) =>
-    toIpArguments({
+    toIpCommandArguments({
       nexthop: true,
       ...buildNexthopOptions(hop),
       weight: hop.weight ?? 1,
       realms: hop.realms?.join('/'),
     }),
   );
-  return [...toIpArguments(buildRouteOptions(route)), ...hops];
+  return [...toIpCommandArguments(buildRouteOptions(route)), ...hops];
 }
 
 /** Returns the arguments of the `ip` command that adds or deletes a route. */
@@ -111,7 +111,7 @@ export function buildRouteCommand(route: Route, verb: Route['placement'] | 'del'
     verb,
     type,
     formatNetwork(destination),
-    ...toIpArguments(where),
+    ...toIpCommandArguments(where),
     ...buildRouteArguments(route),
   ];
 }
@@ -119,7 +119,7 @@ export function buildRouteCommand(route: Route, verb: Route['placement'] | 'del'
 export const toIpCommandFamilyFlag = (family: Route['family']): string => (family === 'ipv6' ? '-6' : '-4');
 
 /** Converts a route to the parameters of ocf:kp2pcm:ip-route. */
-export function toRouteParameters(route: Route): Record<string, string> {
+export function convertRouteToParameters(route: Route): Record<string, string> {
   const { family, type, placement, table, vrf } = route;
   return {
     destination: formatNetwork(route.destination),
@@ -140,10 +140,10 @@ export function toRouteParameters(route: Route): Record<string, string> {
  * - Special characters are unsafe, because the agent passes its parameters to the shell unquoted.
  */
 function toHeartbeatRouteParameters(route: Route): Record<string, string> | undefined {
-  const { destination = '', options: _, table = '254', family, ...others } = toRouteParameters(route);
+  const { destination = '', options: _, table = '254', family, ...others } = convertRouteToParameters(route);
   const { via, dev = '', src, ...more } = buildRouteOptions(route);
   const isPlain =
-    toIpArguments(more).join(' ') === `proto ${ownProtocol} scope 0` &&
+    toIpCommandArguments(more).join(' ') === `proto ${keepalivedRouteProtocol} scope 0` &&
     Object.keys({ ...others, ...route.metrics, ...route.nexthops }).length === 0;
   if (destination === 'default' || !via || !isPlain) return undefined;
   if (![dev, table].every((word) => /^[\w.:@-]*$/.test(String(word)))) return undefined;
@@ -163,18 +163,18 @@ function toHeartbeatRouteParameters(route: Route): Record<string, string> | unde
  */
 function listIgnoredRouteOptions({ metrics, ttlPropagate, encapsulation }: Route): string[] {
   const flags = encapsulation && 'flags' in encapsulation ? (encapsulation.flags ?? 0) : 0;
-  const withoutWord = Object.values(tunnelFlags).reduce((left, bit) => left & ~bit, flags);
+  const unknownBits = Object.values(tunnelFlags).reduce((left, bit) => left & ~bit, flags);
   return [
     ...(metrics.rtoMin && !metrics.rtoMin.locked ? ['rto_min without lock'] : []),
     ...(ttlPropagate === undefined ? [] : ['ttl-propagate']),
-    ...(withoutWord === 0 ? [] : [`the bits 0x${withoutWord.toString(16)} of flags`]),
+    ...(unknownBits === 0 ? [] : [`the bits 0x${unknownBits.toString(16)} of flags`]),
   ];
 }
 
 /** Returns the arguments of `ip rule add` that create the same policy rule as Keepalived does. */
-export function buildRuleArguments(rule: RoutingRule): string[] {
+export function buildArgumentsForIpRule(rule: RoutingRule): string[] {
   const { source, destination, fwmark, action } = rule;
-  return toIpArguments({
+  return toIpCommandArguments({
     not: rule.inverted,
     from: source?.address ? formatNetwork(source) : 'all',
     to: destination?.address && formatNetwork(destination),
@@ -197,9 +197,9 @@ export function buildRuleArguments(rule: RoutingRule): string[] {
 }
 
 /** Converts a policy rule to the parameters of ocf:kp2pcm:rule. */
-export function toPolicyRuleAgentParameters(rule: RoutingRule): Record<string, string> {
+export function convertPolicyRuleToParameters(rule: RoutingRule): Record<string, string> {
   const { family } = rule;
-  return { rule: joinAsShellWords(buildRuleArguments(rule)), ...(family === 'ipv6' && { family }) };
+  return { rule: joinAsShellWords(buildArgumentsForIpRule(rule)), ...(family === 'ipv6' && { family }) };
 }
 
 /** Formats an IP address in its shortest form. */
@@ -236,13 +236,13 @@ function buildNexthopOptions({ encapsulation, gateway, device, onLink }: Nexthop
 /**
  * Returns the arguments for a route metric: its value, preceded by `lock` if the kernel must not adjust it.
  */
-function buildMetricArguments(
+function buildArgumentsForRouteMetric(
   metric: RouteMetric<NamedNumber> | undefined,
-  times = 1,
+  multiplier = 1,
 ): NamedNumber[] | undefined {
   if (!metric) return undefined;
   const { value, locked } = metric;
-  return [...(locked ? ['lock'] : []), typeof value === 'number' ? value * times : value];
+  return [...(locked ? ['lock'] : []), typeof value === 'number' ? value * multiplier : value];
 }
 
 /**
@@ -255,9 +255,9 @@ const tunnelFlags = { csum: 0x100, key: 0x400, seq: 0x800 };
 function buildEncapsulationArguments(encapsulation: Encapsulation | undefined): string[] | undefined {
   if (!encapsulation) return undefined;
   if (encapsulation.type === 'mpls') return ['mpls', encapsulation.labels.join('/')];
-  if (encapsulation.type === 'ila') return toIpArguments({ ila: encapsulation.locator || true });
+  if (encapsulation.type === 'ila') return toIpCommandArguments({ ila: encapsulation.locator || true });
   const { type, id, source, destination, ttl, tos, flags = 0 } = encapsulation;
-  return toIpArguments({
+  return toIpCommandArguments({
     [type]: true,
     id,
     src: source && formatAddress(source),
@@ -272,9 +272,9 @@ function buildEncapsulationArguments(encapsulation: Encapsulation | undefined): 
 interface Routing<Entry> {
   /** Selects between virtual_routes and virtual_rules. */
   readonly kind: 'route' | 'rule';
-  readonly ownAgent: string;
+  readonly kp2pcmAgent: string;
   readonly sentence: string;
-  readonly what: string;
+  readonly pluralName: string;
   readonly after: string;
   entriesOf(instance: VrrpInstance): readonly Entry[];
   /**
@@ -293,13 +293,13 @@ interface Routing<Entry> {
 
 export const virtualRoute = createTranslatorForRoutesOrRules<Route>({
   kind: 'route',
-  ownAgent: 'ocf:kp2pcm:ip-route',
+  kp2pcmAgent: 'ocf:kp2pcm:ip-route',
   sentence:
     'a virtual route becomes an ocf:heartbeat:Route resource, or an ocf:kp2pcm:ip-route resource if Route cannot add it; the fast profile always uses ip-route, which moves with the VIPs without downtime',
-  what: 'routes',
+  pluralName: 'routes',
   after: 'the VIPs',
   entriesOf: ({ virtualRoutes }) => virtualRoutes,
-  parametersOf: toRouteParameters,
+  parametersOf: convertRouteToParameters,
   describeEntry: (route) => ({
     id: `route-${formatNetwork(route.destination)}`,
     why: `route to ${formatNetwork(route.destination)}`,
@@ -310,15 +310,15 @@ export const virtualRoute = createTranslatorForRoutesOrRules<Route>({
 
 export const virtualRule = createTranslatorForRoutesOrRules<RoutingRule>({
   kind: 'rule',
-  ownAgent: 'ocf:kp2pcm:rule',
+  kp2pcmAgent: 'ocf:kp2pcm:rule',
   sentence: 'a virtual rule becomes a resource of a kp2pcm agent that adds policy rules',
-  what: 'policy rules',
+  pluralName: 'policy rules',
   after: 'the VIPs and the routes',
   entriesOf: ({ virtualRules }) => virtualRules,
-  parametersOf: toPolicyRuleAgentParameters,
+  parametersOf: convertPolicyRuleToParameters,
   describeEntry: (rule) => ({
     id: `rule-${rule.preference}`,
-    why: `policy rule ${buildRuleArguments(rule).join(' ')}`,
+    why: `policy rule ${buildArgumentsForIpRule(rule).join(' ')}`,
   }),
 });
 
@@ -327,7 +327,7 @@ function createTranslatorForRoutesOrRules<Entry extends Route | RoutingRule>(rou
   return {
     name: `virtual-${kind}`,
     sentence,
-    apply: (context) => [
+    contributeToPlan: (context) => [
       ...context.groups.map((group) => buildRouteOrPolicyRuleResources(routing, group, context)),
       reportRoutingWithoutResourceGroup(routing, context),
     ],
@@ -339,7 +339,7 @@ function createTranslatorForRoutesOrRules<Entry extends Route | RoutingRule>(rou
  * the order of keepalived.conf. Equal entries share one resource.
  */
 function buildRouteOrPolicyRuleResources<Entry extends Route | RoutingRule>(
-  { kind, ownAgent, after, entriesOf, parametersOf, describeEntry }: Routing<Entry>,
+  { kind, kp2pcmAgent: ownAgent, after, entriesOf, parametersOf, describeEntry }: Routing<Entry>,
   { id: group, source, form }: MovingGroup,
   { ids }: RuleContext,
 ): Contribution {
@@ -349,7 +349,7 @@ function buildRouteOrPolicyRuleResources<Entry extends Route | RoutingRule>(
     .flatMap(({ members }) => [...members].sort((one, other) => (one.node < other.node ? -1 : 1)))
     .flatMap(({ node, configured }) => entriesOf(configured).map((entry) => ({ node, entry })));
   const distinct = groupByKey(entries, ({ entry }) => JSON.stringify(parametersOf(entry)));
-  const made = [...distinct.values()].map((same) => {
+  const translations = [...distinct.values()].map((same) => {
     const [{ entry: first }] = same;
     const { id, why, plain, unused = [] } = describeEntry(first);
     const nodes = [...new Set(same.map(({ node }) => node))];
@@ -385,7 +385,7 @@ function buildRouteOrPolicyRuleResources<Entry extends Route | RoutingRule>(
     ];
     return { resource, outcomes: assignOutcome(from, tracked ? 'equivalent' : 'exact', reasons.join(' ')) };
   });
-  const resources = made.map(({ resource }) => resource);
+  const resources = translations.map(({ resource }) => resource);
   return {
     resources,
     groupMembers: [{ group, place: 'routing', members: resources.map(({ id }) => id) }],
@@ -397,7 +397,7 @@ function buildRouteOrPolicyRuleResources<Entry extends Route | RoutingRule>(
         'equivalent',
         `The ${kind}s in this block are members of the group ${group} and start after the VIPs.`,
       ),
-      ...made.flatMap(({ outcomes }) => outcomes),
+      ...translations.flatMap(({ outcomes }) => outcomes),
     ],
   };
 }
@@ -407,7 +407,7 @@ function buildRouteOrPolicyRuleResources<Entry extends Route | RoutingRule>(
  * resource group, so Pacemaker cannot add its routes or rules.
  */
 function reportRoutingWithoutResourceGroup<Entry>(
-  { kind, what }: Routing<Entry>,
+  { kind, pluralName: what }: Routing<Entry>,
   { cluster, groups }: RuleContext,
 ): Contribution {
   const grouped = new Set(groups.map(({ source }) => source));

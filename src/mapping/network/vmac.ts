@@ -5,14 +5,14 @@ import { type BoundDirective, findLinesByKeyword } from '../../keepalived/words/
 import type { ManualStep, Primitive } from '../../plan/plan.ts';
 import {
   assignOutcome,
-  attachOutcomeToDirectives,
   createPrimitive,
   describeOriginOfPlanElement,
   findGlobalDefsLines,
   listSourcePositions,
   type RuleOutcome,
+  recordHowLinesAreTranslated,
 } from '../contribution.ts';
-import { getDefaultOutcomeForKeyword } from '../default-outcomes/index.ts';
+import { getDefaultTranslationOfKeyword } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup, MovingVmac } from '../model/moving-group.ts';
 import { addDefaultParameters } from '../node-parameters.ts';
@@ -24,10 +24,10 @@ export const vmac: Rule = {
   name,
   sentence:
     'with --vmac macvlan, use_vmac becomes an ocf:kp2pcm:vmac resource, the first member of the group; without the option, the VIPs move to the base interface',
-  apply(context) {
+  contributeToPlan(context) {
     const { groups, options } = context;
-    const left = groups.flatMap(findDroppedVmacAndIpvlanLines);
-    const distinct = groupByKey(left, ({ keyword, group }) => `${keyword} ${group.id}`);
+    const droppedLines = groups.flatMap(findDroppedVmacAndIpvlanLines);
+    const distinct = groupByKey(droppedLines, ({ keyword, group }) => `${keyword} ${group.id}`);
     return {
       resources: groups.flatMap(({ vmacs }) => vmacs.map(buildVmacResource)),
       groupMembers: groups.map(({ id, vmacs }) => ({
@@ -36,15 +36,17 @@ export const vmac: Rule = {
         members: vmacs.map((movingVmac) => movingVmac.id),
       })),
       outcomes: [
-        ...assignOutcomesForPreservedVmacs(context),
+        ...recordHowVirtualMacsWereTranslated(context),
         // Record for the migration report that the use_vmac and use_vmac_addr lines of these instances are dropped.
         // Skip use_ipvlan and the use_vmac option of a single VIP, because other code writes their report texts.
-        ...attachOutcomeToDirectives(
-          left.flatMap(({ line, keyword }) => (/^use_vmac(?:_addr)?$/.test(keyword) ? line : [])),
-          getDefaultOutcomeForKeyword(['vrrp_instance', 'use_vmac']),
+        ...recordHowLinesAreTranslated(
+          droppedLines.flatMap(({ line, keyword }) => (/^use_vmac(?:_addr)?$/.test(keyword) ? line : [])),
+          getDefaultTranslationOfKeyword(['vrrp_instance', 'use_vmac']),
         ),
       ],
-      manualSteps: createManualStepsForMacChange(left.filter(({ keyword }) => keyword !== 'use_ipvlan')),
+      manualSteps: createManualStepsForMacChange(
+        droppedLines.filter(({ keyword }) => keyword !== 'use_ipvlan'),
+      ),
       // Report a dropped use_vmac or use_ipvlan only once per resource group, because all nodes usually have that line.
       diagnostics: [...distinct.values()].map(([{ line, keyword, group }]) => {
         const at = line.directive.span;
@@ -106,11 +108,11 @@ function buildVmacResource({ id, instance, mac, interfaces, bases, families }: M
  * Records for the migration report how use_vmac and related settings, such as vmac_prefix, were translated. This covers
  * only the instances that keep their virtual MAC address (--vmac macvlan).
  */
-function assignOutcomesForPreservedVmacs({ cluster, groups }: RuleContext): RuleOutcome[] {
-  const keeping = groups.filter(({ vmacs }) => vmacs.length > 0);
-  if (keeping.length === 0) return [];
-  const assignRefreshOutcome = (lines: readonly BoundDirective[], held: readonly MovingGroup[]) => {
-    const addresses = held.flatMap((group) => group.addresses);
+function recordHowVirtualMacsWereTranslated({ cluster, groups }: RuleContext): RuleOutcome[] {
+  const groupsWithVmac = groups.filter(({ vmacs }) => vmacs.length > 0);
+  if (groupsWithVmac.length === 0) return [];
+  const assignRefreshOutcome = (lines: readonly BoundDirective[], affectedGroups: readonly MovingGroup[]) => {
+    const addresses = affectedGroups.flatMap((group) => group.addresses);
     const example = addresses.find(({ address }) => address.first.address.family === 'ipv4') ?? addresses[0];
     return assignOutcome(
       lines,
@@ -120,7 +122,7 @@ function assignOutcomesForPreservedVmacs({ cluster, groups }: RuleContext): Rule
     );
   };
   return [
-    ...keeping.flatMap((group) =>
+    ...groupsWithVmac.flatMap((group) =>
       group.vmacs.flatMap(({ id, instance, mac }) =>
         instance.members.flatMap(({ configured: { directive } }) => [
           ...assignOutcome(
@@ -140,7 +142,7 @@ function assignOutcomesForPreservedVmacs({ cluster, groups }: RuleContext): Rule
       ),
       ...assignRefreshOutcome(
         findGlobalDefsLines(configuration, 'vrrp_garp_extra_if', 'vrrp_vmac_garp_intvl'),
-        keeping,
+        groupsWithVmac,
       ),
     ]),
   ];
@@ -150,9 +152,9 @@ type DroppedInterfaceLine = ReturnType<typeof findDroppedVmacAndIpvlanLines>[num
 
 /** Finds the use_vmac, use_vmac_addr and use_ipvlan lines whose virtual interface Pacemaker will not create. */
 function findDroppedVmacAndIpvlanLines(group: MovingGroup) {
-  const leaving = new Set(group.addresses.flatMap(({ address, leaves }) => (leaves ? [address] : [])));
+  const movedVips = new Set(group.addresses.flatMap(({ address, leaves }) => (leaves ? [address] : [])));
   return group.source.instances
-    .filter(({ addresses }) => addresses.some((address) => leaving.has(address)))
+    .filter(({ addresses }) => addresses.some((address) => movedVips.has(address)))
     .flatMap((instance) => {
       const isKept = group.vmacs.some((kept) => kept.instance === instance);
       const keywords = isKept ? ['use_vmac_addr'] : ['use_vmac', 'use_vmac_addr', 'use_ipvlan'];
@@ -166,17 +168,17 @@ function findDroppedVmacAndIpvlanLines(group: MovingGroup) {
     .map(({ line, prefix }) => ({ line, keyword: `${prefix}${line.directive.words[0].value}`, group }));
 }
 
-function createManualStepsForMacChange(leaving: readonly DroppedInterfaceLine[]): ManualStep[] {
-  if (leaving.length === 0) return [];
-  const held = [...new Set(leaving.map(({ group }) => group))].flatMap(({ addresses }) =>
+function createManualStepsForMacChange(droppedLines: readonly DroppedInterfaceLine[]): ManualStep[] {
+  if (droppedLines.length === 0) return [];
+  const baseInterfaces = [...new Set(droppedLines.map(({ group }) => group))].flatMap(({ addresses }) =>
     addresses.flatMap(({ interfaces }) => Object.values(interfaces)),
   );
   return [
     {
       title: 'Remove static entries for virtual MAC addresses',
-      instruction: `Remove static ARP entries and port security for the virtual MAC addresses (00:00:5e:00:01 or :02, followed by the virtual router ID) from hosts and switches. From the cutover on, the VIPs have the MAC address of the active node. migrate.sh requires \`--accept-new-mac\`. Keepalived leaves the sysctls arp_ignore and arp_filter of ${[...new Set(held)].join(', ')} at 1, and they keep that value until the next boot.`,
+      instruction: `Remove static ARP entries and port security for the virtual MAC addresses (00:00:5e:00:01 or :02, followed by the virtual router ID) from hosts and switches. From the cutover on, the VIPs have the MAC address of the active node. migrate.sh requires \`--accept-new-mac\`. Keepalived leaves the sysctls arp_ignore and arp_filter of ${[...new Set(baseInterfaces)].join(', ')} at 1, and they keep that value until the next boot.`,
       when: 'before',
-      from: listSourcePositions(leaving.map(({ line }) => line)),
+      from: listSourcePositions(droppedLines.map(({ line }) => line)),
     },
   ];
 }

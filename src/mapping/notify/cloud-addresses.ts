@@ -118,13 +118,13 @@ export function findCloudCliCall(
   return isInCompanion ? undefined : found;
 }
 
-export const cloudReason =
+export const cloudScriptRisk =
   'The script runs once, and nothing checks its result. If it fails, the cloud address stays on the previous node.';
 
-function describeCloudAgentReplacement(
+function suggestAgentInsteadOfCloudCli(
   { agent, parameters = {}, fixed }: CloudCall,
   script: NotifyScript,
-  owner: string,
+  instanceName: string,
 ): string {
   if (agent === undefined)
     return 'The package resource-agents has no agent for this call, so the script stays in use. After each failover, check which node has the address in the cloud, or write an agent that monitors it.';
@@ -132,7 +132,7 @@ function describeCloudAgentReplacement(
     ([name, option]) => `${name}: ${findOptionValue(script, option)}`,
   );
   if (fixed) values.push(fixed);
-  return `Use \`ocf:heartbeat:${agent}\`, which monitors the address in the cloud and retries after a failure. In kp2pcm.yaml, under \`services\`, add \`cloud-address: { follows: ${owner}, agent: ocf:heartbeat:${agent}, parameters: { ${values.join(', ')} } }\` with your values. Then remove these lines from the files that kp2pcm reads, and translate again.`;
+  return `Use \`ocf:heartbeat:${agent}\`, which monitors the address in the cloud and retries after a failure. In kp2pcm.yaml, under \`services\`, add \`cloud-address: { follows: ${instanceName}, agent: ocf:heartbeat:${agent}, parameters: { ${values.join(', ')} } }\` with your values. Then remove these lines from the files that kp2pcm reads, and translate again.`;
 }
 
 /**
@@ -157,15 +157,15 @@ export function reportCloudCliCallsInNotifyScripts(
     .flatMap(({ configured }) => configured.scripts)
     .filter(isNotifyEventSupported);
   const byCall = groupByKey(scripts, (script) => findCloudCliCall(script, companion));
-  return [...byCall].flatMap(([call, own]): Contribution[] => {
+  return [...byCall].flatMap(([call, callingScripts]): Contribution[] => {
     if (!call) return [];
     const { agent, remark } = call;
-    const [first, ...others] = own;
-    const instruction = `${cloudReason} ${describeCloudAgentReplacement(call, first, owner.name)}${remark ? ` ${remark}` : ''}`;
-    const from = listSourcePositions(own.map((script) => script.from));
+    const [first, ...others] = callingScripts;
+    const instruction = `${cloudScriptRisk} ${suggestAgentInsteadOfCloudCli(call, first, owner.name)}${remark ? ` ${remark}` : ''}`;
+    const from = listSourcePositions(callingScripts.map((script) => script.from));
     const finding = report(pacemakerFindings.cloudAddressByScript, {
       summary: `a notify script moves the cloud address of ${owner.name}`,
-      detail: cloudReason,
+      detail: cloudScriptRisk,
       at: first.from.directive.span,
       notes: others.map((repeated) => ({ text: 'the same call', at: repeated.from.directive.span })),
       help:

@@ -13,10 +13,10 @@ import type { Alert, FateInWords, PlanFile } from '../../plan/plan.ts';
 import { isStoredUnchangedInCib } from '../carried-values.ts';
 import {
   assignOutcome,
-  attachOutcomeToDirectives,
   describeOriginOfPlanElement,
   findGlobalDefsLines,
   type RuleOutcome,
+  recordHowLinesAreTranslated,
 } from '../contribution.ts';
 import { getDefaultWorkaroundForKeyword } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
@@ -32,9 +32,9 @@ type MailRecipient = ReturnType<typeof listMailRecipients>[number];
  */
 function findGlobalMailSettingLines(
   sender: NodeConfiguration,
-  ...further: readonly string[]
+  ...extraKeywords: readonly string[]
 ): BoundDirective[] {
-  const keywords = ['notification_email', ...settings.map(({ keyword }) => keyword), ...further];
+  const keywords = ['notification_email', ...settings.map(({ keyword }) => keyword), ...extraKeywords];
   return [...walkDirectiveTree(findGlobalDefsLines(sender, ...keywords))].filter(({ verdict }) => !verdict);
 }
 
@@ -47,7 +47,11 @@ function listMailRecipients(sender: NodeConfiguration) {
     children.filter(({ kind, verdict }) => kind === 'entry' && !verdict),
   );
   return entries.flatMap((from) =>
-    from.directive.words.map(({ value }) => ({ address: value, from, problem: findRecipientProblem(value) })),
+    from.directive.words.map(({ value }) => ({
+      address: value,
+      from,
+      problem: findReasonRecipientIsUnusable(value),
+    })),
   );
 }
 
@@ -63,7 +67,7 @@ const settings = [
 ] as const;
 
 /** Returns the arguments of a global mail setting. If the keyword appears several times, the last line wins. */
-function readLastSetting(sender: NodeConfiguration, keyword: string, count: number): readonly string[] {
+function readGlobalMailSetting(sender: NodeConfiguration, keyword: string, count: number): readonly string[] {
   const line = findGlobalDefsLines(sender, keyword).at(-1);
   return line ? (count === 0 ? ['true'] : getKeywordArguments(line).slice(0, count)) : [];
 }
@@ -74,39 +78,56 @@ function readLastSetting(sender: NodeConfiguration, keyword: string, count: numb
  */
 type MailAcrossNodes = ReturnType<typeof mergeMailSettings>;
 
+/**
+ * Lists the instances and sync groups that have smtp_alert off on this node, so that the node sends no mail about them.
+ * Each gets three words in the list: the node, INSTANCE or GROUP, and the name.
+ */
+function listBlocksWithoutSmtpAlert(node: string, owners: readonly NotifyOwner[]): string[] {
+  return owners.flatMap(({ type, name, members }) =>
+    members.some((member) => member.node === node && !member.configured.smtpAlert.value)
+      ? [node, type, name]
+      : [],
+  );
+}
+
 function mergeMailSettings(
   { nodes, configurations }: FailoverCluster,
-  sending: readonly NodeConfiguration[],
+  senders: readonly NodeConfiguration[],
   owners: readonly NotifyOwner[],
 ) {
   // Find the nodes whose real host name is known. Only these can have mail settings of their own.
   const named = new Set(nodes.filter((node) => node.named).map(({ name }) => name));
   const isNamed = ({ node }: NodeConfiguration) => named.has(node);
-  const unnamed = sending.filter((sender) => !isNamed(sender));
+  const unnamed = senders.filter((sender) => !isNamed(sender));
   const seen = new Set<string>();
-  const all = sending
+  const all = senders
     .flatMap(listMailRecipients)
     .filter(({ address }) => !seen.has(address) && seen.add(address));
   const recipients = all.filter(({ problem }) => problem === undefined);
-  const shaped = settings.map(({ keyword, option, count }) => {
-    const wordsOf = (sender: NodeConfiguration) => readLastSetting(sender, keyword, count);
+  const mergedSettings = settings.map(({ keyword, option, count }) => {
+    const wordsOf = (sender: NodeConfiguration) => readGlobalMailSetting(sender, keyword, count);
     // Take the default value from a node whose host name is unknown, if there is one. The alert agent looks up other
     // values by host name, so the default is the only value that such a node can get.
-    const first = unnamed[0] ?? sending[0];
-    const usual = first ? wordsOf(first) : [];
-    const differing = sending.filter((sender) => JSON.stringify(wordsOf(sender)) !== JSON.stringify(usual));
-    const own = differing
+    const first = unnamed[0] ?? senders[0];
+    const defaultValue = first ? wordsOf(first) : [];
+    const differing = senders.filter(
+      (sender) => JSON.stringify(wordsOf(sender)) !== JSON.stringify(defaultValue),
+    );
+    const overrides = differing
       .filter(isNamed)
       .flatMap((sender) => [sender.node, joinAsShellWords(wordsOf(sender))]);
     return {
-      options: { [option]: joinAsShellWords(usual), [`${option}_of_nodes`]: joinAsShellWords(own) },
+      options: {
+        [option]: joinAsShellWords(defaultValue),
+        [`${option}_of_nodes`]: joinAsShellWords(overrides),
+      },
       lost: differing
         .filter((sender) => !isNamed(sender))
         .flatMap((sender) => findGlobalDefsLines(sender, keyword)),
     };
   });
-  const routerIds = sending.flatMap((sender) => {
-    const [id] = readLastSetting(sender, 'router_id', 1);
+  const routerIds = senders.flatMap((sender) => {
+    const [id] = readGlobalMailSetting(sender, 'router_id', 1);
     return id === undefined || id === sender.node || !isNamed(sender) ? [] : [sender.node, id];
   });
   /**
@@ -117,27 +138,19 @@ function mergeMailSettings(
     const written = new Set(listMailRecipients(sender).map(({ address }) => address));
     return recipients.map(({ address }) => address).filter((address) => !written.has(address));
   };
-  // List the instances and sync groups that a node must not send mail about, because smtp_alert is off on that node.
-  // Each list entry has three words: the node, INSTANCE or GROUP, and the name.
   const silent = configurations
     .filter(isNamed)
-    .flatMap(({ node }) =>
-      owners.flatMap(({ type, name, members }) =>
-        members.some((member) => member.node === node && !member.configured.smtpAlert.value)
-          ? [node, type, name]
-          : [],
-      ),
-    );
+    .flatMap(({ node }) => listBlocksWithoutSmtpAlert(node, owners));
   return {
     /** The notification_email addresses of all nodes, without duplicates and without unusable addresses. */
     recipients,
     /** The recipients whose addresses the Pacemaker mail alert cannot use. */
     unwritable: all.filter(({ problem }) => problem !== undefined),
     options: {
-      ...Object.assign({}, ...shaped.map(({ options }) => options)),
+      ...Object.assign({}, ...mergedSettings.map(({ options }) => options)),
       router_ids: joinAsShellWords(routerIds),
       spared: joinAsShellWords(
-        sending
+        senders
           .filter(isNamed)
           .flatMap((sender) =>
             findRecipientsOfOtherNodes(sender).flatMap((address) => [sender.node, address]),
@@ -147,7 +160,7 @@ function mergeMailSettings(
     } as Record<string, string>,
     /** The mail settings that cannot be kept. The alert agent selects them by host name, but that name is unknown. */
     lost: [
-      ...shaped.flatMap(({ lost }) => lost),
+      ...mergedSettings.flatMap(({ lost }) => lost),
       ...unnamed.flatMap((sender) => findGlobalDefsLines(sender, 'router_id')),
       ...unnamed.flatMap((sender) =>
         findRecipientsOfOtherNodes(sender).length > 0
@@ -164,7 +177,7 @@ function mergeMailSettings(
  * - Pacemaker's tools change some other characters when they store the address (see isStoredUnchangedInCib).
  * - A form like `Ops <ops@example.com>` is stored correctly, but the mail server expects a plain address.
  */
-function findRecipientProblem(address: string): string | undefined {
+function findReasonRecipientIsUnusable(address: string): string | undefined {
   if (/^[\w.!#$%&*+/=?^{|}~@-]+$/.test(address)) return undefined;
   if (address.includes("'")) return 'pcs cannot handle an apostrophe';
   if (!isStoredUnchangedInCib(address)) return 'Pacemaker’s tools would change it';
@@ -184,40 +197,41 @@ export const mail: Rule<PlacementContext> = {
   name,
   sentence:
     'smtp_alert becomes an alert that sends the mail; without smtp_alert the mail settings are not needed',
-  apply(context) {
+  contributeToPlan(context) {
     const { cluster, groups } = context;
     // Keepalived sends mail only if smtp_alert is on and notification_email has a recipient.
     const isSendingMail = (configuration: NodeConfiguration) =>
-      listVrrpBlocksWithSmtpAlertOn(configuration).length > 0 && listMailRecipients(configuration).length > 0;
-    const sending = cluster.configurations.filter(isSendingMail);
+      listInstancesAndGroupsThatSendMail(configuration).length > 0 &&
+      listMailRecipients(configuration).length > 0;
+    const senders = cluster.configurations.filter(isSendingMail);
     // The mail alert detects a failover by the start and stop of VIP resources, so resource groups without VIPs are
     // left out.
     const owners = groups
       .filter(({ addresses }) => addresses.length > 0)
       .flatMap(listInstancesAndSyncGroup)
       .filter(({ members }) => members.some(({ configured }) => configured.smtpAlert.value));
-    const mails = mergeMailSettings(cluster, sending, owners);
+    const mails = mergeMailSettings(cluster, senders, owners);
     const isSent = owners.length > 0 && mails.recipients.length > 0;
-    const followed = new Set(
+    const blocksWithMail = new Set(
       owners.flatMap(({ members }) => members.map(({ configured }) => configured.directive)),
     );
     return {
-      ...(isSent && { alerts: [buildAlert(context, owners, sending, mails)], files: [alertFile] }),
+      ...(isSent && { alerts: [buildMailAlert(context, owners, senders, mails)], files: [alertFile] }),
       outcomes: cluster.configurations.flatMap((configuration) =>
         isSendingMail(configuration)
-          ? assignOutcomesForNodeSendingMail(configuration, mails, followed)
+          ? recordHowMailSettingsWereTranslated(configuration, mails, blocksWithMail)
           : markMailSettingsNotNeeded(configuration),
       ),
       diagnostics: [
         ...mails.unwritable.map(reportUnusableRecipient),
-        ...sending.flatMap((configuration) => reportSmtpAlertWithoutVip(configuration, followed)),
+        ...senders.flatMap((configuration) => reportSmtpAlertWithoutVip(configuration, blocksWithMail)),
         ...(isSent ? mails.lost.map(reportLostMailSetting) : []),
       ],
     };
   },
 };
 
-function buildAlert(
+function buildMailAlert(
   { ids, constraints }: PlacementContext,
   owners: readonly NotifyOwner[],
   configurations: readonly NodeConfiguration[],
@@ -277,11 +291,11 @@ function findSmtpAlertLines(configuration: NodeConfiguration): BoundDirective[] 
 }
 
 /** Returns the instances and sync groups that have smtp_alert turned on, by their own line or by global_defs. */
-function listVrrpBlocksWithSmtpAlertOn({ instances, syncGroups }: NodeConfiguration) {
+function listInstancesAndGroupsThatSendMail({ instances, syncGroups }: NodeConfiguration) {
   return [...instances, ...syncGroups].filter(({ smtpAlert }) => smtpAlert.value);
 }
 
-const forwarding =
+const recipientWorkaround =
   'In notification_email, write one address per line and leave out the name. Or use an address of plain ASCII letters that forwards to this one. Then translate again.';
 
 const noGroup = {
@@ -304,26 +318,26 @@ const noRecipient = {
  * which Keepalived sent mail.
  * @param blocksWithMail The vrrp_instance and vrrp_sync_group blocks about which Pacemaker will send mail.
  */
-function assignOutcomesForNodeSendingMail(
+function recordHowMailSettingsWereTranslated(
   configuration: NodeConfiguration,
   { lost }: MailAcrossNodes,
-  followed: ReadonlySet<BoundDirective>,
+  blocksWithMail: ReadonlySet<BoundDirective>,
 ): RuleOutcome[] {
   const { instances, syncGroups } = configuration;
-  const unfollowed = new Set(
+  const linesWithoutMail = new Set(
     [...instances, ...syncGroups]
-      .filter(({ directive }) => !followed.has(directive))
+      .filter(({ directive }) => !blocksWithMail.has(directive))
       .flatMap(({ directive }) => findLinesByKeyword(directive, 'smtp_alert')),
   );
   const recipients = listMailRecipients(configuration);
-  const nothing = !listVrrpBlocksWithSmtpAlertOn(configuration).some(({ directive }) =>
-    followed.has(directive),
+  const noMailOutcome = !listInstancesAndGroupsThatSendMail(configuration).some(({ directive }) =>
+    blocksWithMail.has(directive),
   )
     ? noGroup
     : recipients.some(({ problem }) => problem === undefined)
       ? undefined
       : noRecipient;
-  const atMoves = {
+  const mailOutcome = {
     fate: 'approximate',
     reason:
       'The Pacemaker alert “mail” sends one mail per recipient from the node where the resource group starts (MASTER) or stops (BACKUP, FAULT, Stopping). It sends no mail about BACKUP when a node starts, or about FAULT on a node where the group is not active.',
@@ -332,33 +346,39 @@ function assignOutcomesForNodeSendingMail(
   return [
     ...findSmtpAlertLines(configuration).flatMap((line) =>
       isBooleanSettingOn(line)
-        ? attachOutcomeToDirectives([line], nothing ?? (unfollowed.has(line) ? noGroup : atMoves))
-        : assignSmtpAlertOffOutcome(line),
+        ? recordHowLinesAreTranslated(
+            [line],
+            noMailOutcome ?? (linesWithoutMail.has(line) ? noGroup : mailOutcome),
+          )
+        : markDisabledSmtpAlertAsNotNeeded(line),
     ),
     ...findGlobalMailSettingLines(configuration, 'router_id').flatMap((line) =>
-      attachOutcomeToDirectives([line], nothing ?? chooseMailSettingOutcome(line, recipients, lost)),
+      recordHowLinesAreTranslated(
+        [line],
+        noMailOutcome ?? describeHowMailSettingWasTranslated(line, recipients, lost),
+      ),
     ),
   ];
 }
 
-const assignSmtpAlertOffOutcome = (line: BoundDirective) =>
+const markDisabledSmtpAlertAsNotNeeded = (line: BoundDirective) =>
   assignOutcome([line], 'not-needed', 'This line turns mail off, and the cluster sends none either.');
 
-function chooseMailSettingOutcome(
+function describeHowMailSettingWasTranslated(
   line: BoundDirective,
   recipients: readonly MailRecipient[],
   lost: readonly BoundDirective[],
 ): FateInWords {
-  const own = recipients.filter(({ from }) => from === line || line.children.includes(from));
-  const unwritten = own.filter(({ problem }) => problem !== undefined);
-  const named = unwritten.map(({ address }) => address).join(', ');
-  if (unwritten.length > 0) {
+  const lineRecipients = recipients.filter(({ from }) => from === line || line.children.includes(from));
+  const unusableRecipients = lineRecipients.filter(({ problem }) => problem !== undefined);
+  const named = unusableRecipients.map(({ address }) => address).join(', ');
+  if (unusableRecipients.length > 0) {
     const isAlone = line.children.length === 0;
-    const why = [...new Set(unwritten.map(({ problem }) => problem))].join(', ');
+    const why = [...new Set(unusableRecipients.map(({ problem }) => problem))].join(', ');
     const reason = isAlone
       ? `The alert “mail” sends no mail to ${named}: ${why}.`
       : `The alert “mail” sends mail to the other recipients, but not to ${named}.`;
-    return { fate: isAlone ? 'manual' : 'approximate', reason, wayOut: forwarding };
+    return { fate: isAlone ? 'manual' : 'approximate', reason, wayOut: recipientWorkaround };
   }
   if (lost.includes(line))
     return {
@@ -375,38 +395,38 @@ function chooseMailSettingOutcome(
 
 /** Marks the mail settings of a node as not needed. Used for a node on which no instance sends mail. */
 function markMailSettingsNotNeeded(configuration: NodeConfiguration): RuleOutcome[] {
-  const checks = configuration.directives.some(({ keywords }) => keywords[0] === 'virtual_server');
-  const rest = checks
+  const hasVirtualServers = configuration.directives.some(({ keywords }) => keywords[0] === 'virtual_server');
+  const rest = hasVirtualServers
     ? ' If Keepalived stays as the health checker of the real servers, it still uses these settings for mail about them.'
     : '';
-  const asked = findSmtpAlertLines(configuration);
+  const smtpAlertLines = findSmtpAlertLines(configuration);
   const reason =
-    listVrrpBlocksWithSmtpAlertOn(configuration).length > 0
+    listInstancesAndGroupsThatSendMail(configuration).length > 0
       ? 'Keepalived sent no mail about the VIPs, because notification_email has no recipient.'
-      : asked.some(isBooleanSettingOn)
+      : smtpAlertLines.some(isBooleanSettingOn)
         ? 'Every instance has smtp_alert off, so Keepalived sent no mail about the VIPs.'
         : 'No instance has smtp_alert, so Keepalived sent no mail about the VIPs.';
   return [
     ...assignOutcome(findGlobalMailSettingLines(configuration), 'not-needed', `${reason}${rest}`),
-    ...asked.flatMap((line) =>
+    ...smtpAlertLines.flatMap((line) =>
       isBooleanSettingOn(line)
         ? assignOutcome([line], 'not-needed', reason)
-        : assignSmtpAlertOffOutcome(line),
+        : markDisabledSmtpAlertAsNotNeeded(line),
     ),
   ];
 }
 
 function isBooleanSettingOn(line: BoundDirective): boolean {
-  const reading = readBoolean(line);
-  return 'value' in reading && reading.value;
+  const result = readBoolean(line);
+  return 'value' in result && result.value;
 }
 
 function reportSmtpAlertWithoutVip(
   configuration: NodeConfiguration,
-  followed: ReadonlySet<BoundDirective>,
+  blocksWithMail: ReadonlySet<BoundDirective>,
 ): Diagnostic[] {
-  return listVrrpBlocksWithSmtpAlertOn(configuration)
-    .filter(({ directive }) => !followed.has(directive))
+  return listInstancesAndGroupsThatSendMail(configuration)
+    .filter(({ directive }) => !blocksWithMail.has(directive))
     .map(({ name: owner, directive }) =>
       report(pacemakerFindings.mailWithoutGroup, {
         summary: `no mail is sent about '${owner}'`,

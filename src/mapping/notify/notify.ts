@@ -31,8 +31,8 @@ import {
 import type { PlacementContext, Rule, RuleContext } from '../rule.ts';
 import { joinAsShellWords } from '../script-arguments.ts';
 import { formatUmask } from '../script-umask.ts';
-import { cloudReason, findCloudCliCall, reportCloudCliCallsInNotifyScripts } from './cloud-addresses.ts';
-import { linkNotifyAgentToClonedServices } from './services-for-notify.ts';
+import { cloudScriptRisk, findCloudCliCall, reportCloudCliCallsInNotifyScripts } from './cloud-addresses.ts';
+import { makeNotifyAgentWatchServices } from './services-for-notify.ts';
 
 const name = 'notify';
 
@@ -40,19 +40,19 @@ export const notify: Rule<PlacementContext> = {
   name,
   sentence:
     'a notify script is run by a cloned agent that tracks the state of each node; a member of the resource group notifies that agent when the group moves',
-  apply(context) {
+  contributeToPlan(context) {
     const owners = findInstancesAndSyncGroupsToNotify(
       context.cluster,
       context.groups,
       context.services.replaced,
     );
-    const moving = new Set(context.groups.map(({ source }) => source));
+    const sourcesWithGroup = new Set(context.groups.map(({ source }) => source));
     return [
       ...owners.map((owner) => buildNotifyResources(owner, context)),
       ...owners.flatMap((owner) => reportCloudCliCallsInNotifyScripts(owner, context.options.companion)),
-      { outcomes: assignBareNotifyDeletedOutcomes(owners, context) },
+      { outcomes: markUnusedNotifyDeletedLines(owners, context) },
       ...context.cluster.groups
-        .filter((group) => !moving.has(group))
+        .filter((group) => !sourcesWithGroup.has(group))
         .map(reportNotifyScriptsWithoutResourceGroup),
     ];
   },
@@ -64,7 +64,7 @@ function buildNotifyResources(owner: NotifyOwner, context: PlacementContext): Co
   const member = ids.reserveId(`master-${owner.name}`);
   const { group } = owner;
   const lines = owner.members.flatMap(({ configured }) => configured.scripts.map(({ from }) => from));
-  const watched = linkNotifyAgentToClonedServices(owner.group, id, context.services);
+  const watched = makeNotifyAgentWatchServices(owner.group, id, context.services);
   const kind = owner.type === 'GROUP' ? 'sync group' : 'instance';
   const scripts = createPrimitive({
     id,
@@ -95,11 +95,11 @@ function buildNotifyResources(owner: NotifyOwner, context: PlacementContext): Co
     resources: [scripts, messenger, createClone(scripts)],
     orders: watched.orders,
     groupMembers: [{ group: group.id, place: 'notify', members: [member] }],
-    outcomes: assignNotifyScriptOutcomes(owner, id, options.companion),
+    outcomes: recordHowNotifyScriptsWereTranslated(owner, id, options.companion),
   };
 }
 
-function assignNotifyScriptOutcomes(
+function recordHowNotifyScriptsWereTranslated(
   { members }: NotifyOwner,
   id: string,
   companion: Companion | undefined,
@@ -109,11 +109,11 @@ function assignNotifyScriptOutcomes(
       const { event, from } = script;
       const isCloud = findCloudCliCall(script, companion) !== undefined;
       const kind = isCloud || event === 'fault' ? 'approximate' : 'equivalent';
-      const reason = `${id} runs this script ${eventDescriptions[event]}.${isCloud ? ` ${cloudReason}` : ''}`;
-      return assignOutcome([from], kind, reason, isCloud ? cloudWayOut : failedAddresses);
+      const reason = `${id} runs this script ${eventDescriptions[event]}.${isCloud ? ` ${cloudScriptRisk}` : ''}`;
+      return assignOutcome([from], kind, reason, isCloud ? cloudWorkaround : vipFailureWorkaround);
     }),
     ...assignOutcome(
-      [findNotifyDeletedWithoutCommand(configured)],
+      [findEmptyNotifyDeletedLine(configured)],
       'equivalent',
       `${id} reports DELETED ${eventDescriptions.deleted}.`,
     ),
@@ -124,15 +124,17 @@ function assignNotifyScriptOutcomes(
  * Records for the migration report which `notify_deleted` lines are not needed. Without a command, such a line only
  * changes the state that scripts and FIFOs receive. It has no effect if the instance has no script or FIFO.
  */
-function assignBareNotifyDeletedOutcomes(
-  told: readonly NotifyOwner[],
+function markUnusedNotifyDeletedLines(
+  notifyTargets: readonly NotifyOwner[],
   { groups }: RuleContext,
 ): RuleOutcome[] {
-  const used = new Set(told.flatMap(({ members }) => members.map(({ configured }) => configured.directive)));
+  const used = new Set(
+    notifyTargets.flatMap(({ members }) => members.map(({ configured }) => configured.directive)),
+  );
   const members = groups.flatMap(listInstancesAndSyncGroup).flatMap(({ members }) => members);
   return assignOutcome(
     members.flatMap(({ configured }) =>
-      used.has(configured.directive) ? [] : findNotifyDeletedWithoutCommand(configured),
+      used.has(configured.directive) ? [] : findEmptyNotifyDeletedLine(configured),
     ),
     'not-needed',
     'This line made Keepalived report DELETED instead of FAULT when a reload had removed the instance. There is no script or FIFO to notify.',
@@ -143,13 +145,13 @@ function assignBareNotifyDeletedOutcomes(
  * Returns an instance's `notify_deleted` line if that line names no script. Such a line still has an effect: when a
  * reload removes the instance, Keepalived reports DELETED instead of FAULT.
  */
-function findNotifyDeletedWithoutCommand({ instance }: NotifyMember): BoundDirective | undefined {
+function findEmptyNotifyDeletedLine({ instance }: NotifyMember): BoundDirective | undefined {
   const hasCommand = instance?.notifyScripts.some(({ event }) => event === 'deleted');
   return hasCommand ? undefined : instance?.notifiesDeleted.from;
 }
 
-const cloudWayOut = 'A manual step describes what to do.';
-const failedAddresses =
+const cloudWorkaround = 'A manual step describes what to do.';
+const vipFailureWorkaround =
   'No action is needed unless you want a notification when only a VIP fails. In that case, create an alert, which is notified of every failed monitor: `pcs alert create path=/usr/local/sbin/state-alert id=state`.';
 
 const eventDescriptions: Record<NotifyScript['event'], string> = {
@@ -201,14 +203,14 @@ const fifoRuleName = 'notify-fifo';
 export const notifyFifo: Rule = {
   name: fifoRuleName,
   sentence: 'a FIFO for state changes, and the script that reads it, become a cloned agent',
-  apply(context) {
+  contributeToPlan(context) {
     const { configurations } = context.cluster;
     const fifos = configurations.flatMap(listConfiguredFifos);
     // Nodes that configure a notify FIFO in the same way share one ocf:kp2pcm:fifo resource.
     const variants = groupByKey(fifos, ({ attributes }) => JSON.stringify(attributes));
     return [
       ...[...variants.values()].map((variant) => buildNotifyFifoResource(variant, context)),
-      { outcomes: configurations.flatMap(assignOutcomesOfAuxiliaryFifoLines) },
+      { outcomes: configurations.flatMap(recordHowFifoOptionsWereTranslated) },
       ...context.emptied.map((group) => reportStateChangesMissingFromFifo(group, context)),
     ];
   },
@@ -225,12 +227,12 @@ function listConfiguredFifos(configuration: NodeConfiguration) {
       script_user: joinAsShellWords(listScriptUserAndGroup(script?.user)),
       umask: (script && formatUmask(configuration)) ?? '',
     };
-    const given = Object.entries(attributes).filter(([, value]) => value !== '');
+    const nonEmptyAttributes = Object.entries(attributes).filter(([, value]) => value !== '');
     const isCommon = index === 0 && configuration.globals.notifyFifo.path !== undefined;
     const keyword = isCommon ? 'notify_fifo' : 'vrrp_notify_fifo';
     const lines = findGlobalDefsLines(configuration, keyword, `${keyword}_script`);
     return {
-      attributes: Object.fromEntries(given),
+      attributes: Object.fromEntries(nonEmptyAttributes),
       path,
       hasReader: script !== undefined,
       lines,
@@ -251,13 +253,13 @@ function buildNotifyFifoResource(
   const agent = createPrimitive({ id, agent: 'ocf:kp2pcm:fifo', attributes, origin });
   // A node whose keepalived.conf was not given is assumed to have the same notify FIFO, so the FIFO resource runs there
   // too.
-  const unknown = cluster.nodes.filter(({ file }) => file === undefined).map((node) => node.name);
-  const having = [...unknown, ...variant.map(({ configuration }) => configuration.node)];
+  const nodesWithoutFile = cluster.nodes.filter(({ file }) => file === undefined).map((node) => node.name);
+  const fifoNodes = [...nodesWithoutFile, ...variant.map(({ configuration }) => configuration.node)];
   const reason = hasReader
     ? `The agent ${id} creates the FIFO, keeps it open and starts the script. The notify agents of the instances write to the FIFO.`
     : `The agent ${id} creates the FIFO and keeps it open. The notify agents of the instances write to it. The configuration names no reader, so the cluster starts none.`;
   return {
-    ...cloneOnNodes(agent, having, cluster, (node) => `${node} does not configure ${path} in this way`),
+    ...cloneOnNodes(agent, fifoNodes, cluster, (node) => `${node} does not configure ${path} in this way`),
     outcomes: assignOutcome(lines, 'equivalent', reason),
     manualSteps: hasReader ? [] : [createManualStepForFifoReader(path, lines)],
   };
@@ -283,7 +285,7 @@ function findFifoLines(configuration: NodeConfiguration) {
  * Records for the migration report how `notify_priority_changes` was translated. Also records that a FIFO script is not
  * needed if no FIFO is configured for it.
  */
-function assignOutcomesOfAuxiliaryFifoLines(configuration: NodeConfiguration): RuleOutcome[] {
+function recordHowFifoOptionsWereTranslated(configuration: NodeConfiguration): RuleOutcome[] {
   const keywords = ['vrrp_notify_priority_changes', 'notify_priority_changes'];
   const owners = [...configuration.instances, ...configuration.syncGroups];
   const changes = [
@@ -312,10 +314,10 @@ function reportStateChangesMissingFromFifo(
   { source, nodes }: MovingGroup,
   { cluster }: RuleContext,
 ): Contribution {
-  const isHeard = cluster.configurations.some(
+  const hasAnyFifo = cluster.configurations.some(
     (configuration) => nodes.includes(configuration.node) && hasFifo(configuration),
   );
-  if (!isHeard) return {};
+  if (!hasAnyFifo) return {};
   return {
     diagnostics: [
       report(pacemakerFindings.notifyByHand, {

@@ -19,39 +19,39 @@ import {
   decideStickiness,
   findInstancesPreemptingAtStartup,
 } from '../model/scores.ts';
-import { computeWeightRange, getEffectiveTracking } from '../model/tracking.ts';
-import { createOptionalStartOrder } from '../ordering.ts';
+import { computeWeightRange, getEffectiveTrackEntries } from '../model/tracking.ts';
+import { createOptionalOrderConstraint } from '../ordering.ts';
 import type { PlacementContext, Rule, RuleContext } from '../rule.ts';
 
 export const preemption: Rule = {
   name: 'preemption',
   sentence:
     'nopreempt becomes a high resource-stickiness of the group, and preempt (the default) becomes resource-stickiness 0',
-  apply({ groups }) {
+  contributeToPlan({ groups }) {
     return groups.map((group) => {
       const { sticky, exact } = decideStickiness(group);
       const stickiness = sticky ? computeStickiness(group) : 0;
-      const mixture = exact ? undefined : describeInconsistentNopreempt(group, sticky);
+      const mismatch = exact ? undefined : describeInconsistentNopreempt(group, sticky);
       const atStart = findInstancesPreemptingAtStartup(group);
-      const starting = new Set(atStart.map(({ configured }) => configured));
+      const instancesAtStart = new Set(atStart.map(({ configured }) => configured));
       const effect = sticky
         ? `The group has stickiness ${stickiness}, so it stays where it is when the preferred node returns.`
         : 'The group has stickiness 0, so it fails back to the preferred node.';
-      const reason = mixture ? [effect, mixture.example] : [effect];
+      const reason = mismatch ? [effect, mismatch.example] : [effect];
       return {
         groupMeta: [{ group: group.id, meta: { 'resource-stickiness': String(stickiness) } }],
         outcomes: listInstanceConfigsOfAllNodes(group.source).flatMap((configured) => {
-          const words = starting.has(configured) ? [...reason, afterStart] : reason;
+          const words = instancesAtStart.has(configured) ? [...reason, startupDifference] : reason;
           const kind = words.length === 1 ? 'equivalent' : 'approximate';
           return assignOutcome(
             [configured.preempts.from],
             kind,
             words.join(' '),
-            mixture?.wayOut ?? stayOrReturn,
+            mismatch?.wayOut ?? failbackWorkaround,
           );
         }),
         diagnostics: [
-          ...(mixture ? [mixture.diagnostic] : []),
+          ...(mismatch ? [mismatch.diagnostic] : []),
           ...atStart.map(reportNopreemptIgnoredAtStartup),
         ],
       };
@@ -59,16 +59,16 @@ export const preemption: Rule = {
   },
 };
 
-const afterStart =
+const startupDifference =
   'Up to Keepalived 1.4, a node that starts with state MASTER takes the VIPs immediately, even with nopreempt. In Pacemaker, the VIPs stay where they are.';
 
-const stayOrReturn =
+const failbackWorkaround =
   'No action is needed if the VIPs may stay there. Otherwise remove nopreempt on every node, and translate again.';
 
 function reportNopreemptIgnoredAtStartup({ configured, node }: MemberOf<VrrpInstance>): Diagnostic {
   return report(pacemakerFindings.nopreemptAfterStart, {
     summary: `nopreempt of ${configured.name} does not apply when ${node} starts, because it has state MASTER`,
-    detail: afterStart,
+    detail: startupDifference,
     at: configured.preempts.from?.directive.span,
     help: 'if the VIPs should fail back to the preferred node, remove nopreempt on every node',
   });
@@ -81,7 +81,7 @@ function reportNopreemptIgnoredAtStartup({ configured, node }: MemberOf<VrrpInst
  * INFINITY (1000000) would block `pcs resource move` (measured).
  */
 function computeStickiness(group: MovingGroup): number {
-  const { effects } = getEffectiveTracking(group.source);
+  const { effects } = getEffectiveTrackEntries(group.source);
   const weights = group.nodes.map((node) => computeWeightRange(effects, node));
   const reach = weights.reduce((sum, weight) => sum + weight.reach, 0);
   const needed = 255 + reach + Math.max(0, ...weights.map(({ constant }) => Math.abs(constant)));
@@ -99,14 +99,14 @@ function describeInconsistentNopreempt({ source }: MovingGroup, sticky: boolean)
     source.instances
       .filter(({ members }) => members.every(({ configured }) => configured.preempts.value === preempts))
       .map(({ name }) => name);
-  const [holding, preempting] = [listInstanceNames(false), listInstanceNames(true)];
+  const [nopreemptNames, preemptNames] = [listInstanceNames(false), listInstanceNames(true)];
   const instances = listInstanceConfigsOfAllNodes(source);
   const { example, where, ...details } =
-    holding.length + preempting.length === source.instances.length
+    nopreemptNames.length + preemptNames.length === source.instances.length
       ? describeNopreemptMismatchInSyncGroup(
           source.name,
-          holding.join(' and '),
-          preempting.join(' and '),
+          nopreemptNames.join(' and '),
+          preemptNames.join(' and '),
           sticky,
         )
       : describeNopreemptMismatchBetweenNodes(source.name, instances, sticky);
@@ -124,17 +124,17 @@ function describeInconsistentNopreempt({ source }: MovingGroup, sticky: boolean)
  */
 function describeNopreemptMismatchInSyncGroup(
   group: string,
-  holding: string,
-  preempting: string,
+  nopreemptNames: string,
+  preemptNames: string,
   sticky: boolean,
 ) {
   const example = sticky
-    ? `A sync group moves only if all of its instances do, and ${holding} never takes the VIPs back. Pacemaker does not move them back either.`
-    : `Example: the preferred node returns. In Keepalived, ${holding} keeps the whole sync group where it is, but Pacemaker moves the group back.`;
+    ? `A sync group moves only if all of its instances do, and ${nopreemptNames} never takes the VIPs back. Pacemaker does not move them back either.`
+    : `Example: the preferred node returns. In Keepalived, ${nopreemptNames} keeps the whole sync group where it is, but Pacemaker moves the group back.`;
   return {
     example,
     where: 'in all instances of the sync group',
-    summary: `in ${group}, ${holding} has nopreempt and ${preempting} does not`,
+    summary: `in ${group}, ${nopreemptNames} has nopreempt and ${preemptNames} does not`,
     detail: `In Pacemaker, the whole group has one stickiness. ${example}`,
     help: 'use nopreempt in all instances of a sync group, or in none',
   };
@@ -169,7 +169,7 @@ function describeNopreemptMismatchBetweenNodes(
   };
 }
 
-type Waits = ReturnType<typeof computePreemptDelays>;
+type PreemptDelays = ReturnType<typeof computePreemptDelays>;
 
 const name = 'preempt-delay';
 
@@ -177,7 +177,7 @@ export const preemptDelay: Rule<PlacementContext> = {
   name,
   sentence:
     'preempt_delay becomes a cloned agent that sets a node attribute while a node waits, and a location rule that lowers the score of that node',
-  apply(context) {
+  contributeToPlan(context) {
     return context.groups.flatMap((group) => {
       const waits = computePreemptDelays(group);
       const outcomes = reportPreemptDelays(
@@ -196,7 +196,7 @@ export const preemptDelay: Rule<PlacementContext> = {
  */
 function buildPreemptDelayResources(
   group: MovingGroup,
-  waits: Waits,
+  waits: PreemptDelays,
   context: PlacementContext,
 ): Contribution[] {
   const { id, source } = group;
@@ -205,12 +205,12 @@ function buildPreemptDelayResources(
   const attribute = ids.reserveAttributeName('kp_wait', id);
   const addresses = group.addresses.map(({ address }) => address.first.address.text).join(' ');
   const rules = context.constraints.filter(({ resource }) => resource === id);
-  const watching = waits.map(({ node, delayS }) => {
+  const nodeSettings = waits.map(({ node, delayS }) => {
     const watch = delayS > 0 ? rules.flatMap((rule) => extractBanCondition(rule, node)).join(' ') : '';
     return { node, delayS, watch };
   });
   const variants = groupByKey(
-    watching.sort((one, other) => compareText(one.node, other.node)),
+    nodeSettings.sort((one, other) => compareText(one.node, other.node)),
     ({ delayS, watch }) => `${delayS} ${watch}`,
   );
   const agents = [...variants.values()].map((alike, place): Contribution => {
@@ -240,8 +240,8 @@ function buildPreemptDelayResources(
     );
     // Stop the VIPs before the preempt-delay resource when a node leaves the cluster. Otherwise that resource would
     // still find the VIPs when it stops, and would keep its node attribute set as if the node were active.
-    const leaving = { ...agent.origin, why: `${id} stops before ${agent.id} does` };
-    return { ...onNodes, orders: [createOptionalStartOrder(`${agent.id}-clone`, id, leaving)] };
+    const orderOrigin = { ...agent.origin, why: `${id} stops before ${agent.id} does` };
+    return { ...onNodes, orders: [createOptionalOrderConstraint(`${agent.id}-clone`, id, orderOrigin)] };
   });
   const rule: Constraint = {
     kind: 'rule',
@@ -268,9 +268,9 @@ function buildPreemptDelayResources(
  * if the rule cannot ban that node. The preempt-delay agent restarts its timer after such a ban, as Keepalived 2.2.7
  * does after FAULT (measured).
  */
-function extractBanCondition(rule: Constraint, on: string): string[] {
+function extractBanCondition(rule: Constraint, nodeName: string): string[] {
   if (rule.kind !== 'rule' && rule.kind !== 'score-attribute') return [];
-  if (rule.node !== undefined && rule.node !== on) return [];
+  if (rule.node !== undefined && rule.node !== nodeName) return [];
   if (rule.kind === 'score-attribute') return [rule.attribute, 'eq', '-INFINITY'];
   return rule.score === '-INFINITY' ? [rule.attribute, rule.operation, rule.value] : [];
 }
@@ -278,14 +278,14 @@ function extractBanCondition(rule: Constraint, on: string): string[] {
 /** Lists the cases in which the cluster's failback delay differs from Keepalived's preempt_delay. */
 function listDeviationsFromPreemptDelay(
   group: MovingGroup,
-  waits: Waits,
+  waits: PreemptDelays,
   { services }: RuleContext,
 ): string[] {
   if (waits.length === 0)
     return [
       'the preferred node has nopreempt, which applies to all nodes in the cluster, so there is no automatic failback and no node waits',
     ];
-  const { effects } = getEffectiveTracking(group.source);
+  const { effects } = getEffectiveTrackEntries(group.source);
   const cases: readonly (readonly [boolean, string])[] = [
     [
       effects.some(({ weight, isNeverUp, isOwn }) => weight !== 0 && !isNeverUp && !isOwn),
@@ -306,7 +306,7 @@ function listDeviationsFromPreemptDelay(
       'if the active node fails while the preferred node is waiting, a third node takes over first, and the preferred node takes over after its delay',
     ],
   ];
-  return cases.flatMap(([isSo, words]) => (isSo ? [words] : []));
+  return cases.flatMap(([applies, words]) => (applies ? [words] : []));
 }
 
 /**
@@ -333,22 +333,22 @@ function reportPreemptDelays(
       `A node waits after a start or FAULT. During that time, its score for ${group.id} is lowered by ${-waiting}.`,
     );
   const kind = reasons.length > 0 ? 'approximate' : 'equivalent';
-  const wayOut = isWaiting
+  const workaround = isWaiting
     ? describeManualFailback(group)
     : 'No action is needed if the group should stay where it is. If it should fail back after the delay, remove nopreempt on every node, and translate again.';
   const delays = listInstanceConfigsOfAllNodes(group.source).map(({ preemptDelayMs }) => preemptDelayMs);
   const outcomes = delays.flatMap(({ from, value }) =>
     value === 0
       ? assignOutcome([from], 'exact', 'As in Keepalived, there is no delay.')
-      : assignOutcome([from], kind, text.join(' '), wayOut),
+      : assignOutcome([from], kind, text.join(' '), workaround),
   );
   const delay = delays.find(({ from, value }) => from && value > 0);
   if (!delay || reasons.length === 0) return { outcomes };
-  const inPart = report(pacemakerFindings.preemptDelayInPart, {
+  const diagnostic = report(pacemakerFindings.preemptDelayInPart, {
     summary: `preempt_delay does not apply to every failback of ${group.source.name}`,
     detail: reasons.map(formatClauseAsSentence).join(' '),
     at: delay.from?.directive.span,
     help: 'if that matters, use nopreempt and move the group back manually',
   });
-  return { outcomes, diagnostics: [inPart] };
+  return { outcomes, diagnostics: [diagnostic] };
 }

@@ -15,7 +15,7 @@ import {
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { computeNodeScores, type NodeScore } from '../model/scores.ts';
-import { computeWeightRange, getEffectiveTracking, type TrackEffect } from '../model/tracking.ts';
+import { computeWeightRange, getEffectiveTrackEntries, type TrackEffect } from '../model/tracking.ts';
 import type { Rule } from '../rule.ts';
 
 const name = 'priority';
@@ -24,7 +24,7 @@ export const priority: Rule = {
   name,
   sentence:
     'a priority becomes the location score of the group on that node; nodes without the instance are banned',
-  apply({ cluster, groups }) {
+  contributeToPlan({ cluster, groups }) {
     return groups.map((group) => {
       const scores = computeNodeScores(group);
       const lines = listInstanceConfigsOfAllNodes(group.source).map(({ directive }) => directive);
@@ -64,16 +64,19 @@ export const priority: Rule = {
 
 function describeReasonForLocationScore(
   { id, following }: MovingGroup,
-  { priority: given, score, instance }: NodeScore,
+  { priority: configuredPriority, score, instance }: NodeScore,
 ): string {
   if (following) return `the same score on all nodes, because ${id} follows a resource`;
   if (!instance) return 'this peer has no file, so its score is derived from the state of the known node';
-  if (given === score) return instance.priority.from ? `priority ${given}` : `priority ${given}, the default`;
-  if (given === ownerPriority)
+  if (configuredPriority === score)
+    return instance.priority.from
+      ? `priority ${configuredPriority}`
+      : `priority ${configuredPriority}, the default`;
+  if (configuredPriority === ownerPriority)
     return 'priority 255 (address owner): higher than all other scores, including weights';
-  return score < Number(given)
-    ? `priority ${given}, minus the weights of BFD sessions that are never up`
-    : `priority ${given}, raised so that no score can fall below zero`;
+  return score < Number(configuredPriority)
+    ? `priority ${configuredPriority}, minus the weights of BFD sessions that are never up`
+    : `priority ${configuredPriority}, raised so that no score can fall below zero`;
 }
 
 function recordHowPrioritiesWereTranslated(
@@ -100,8 +103,8 @@ function recordHowPrioritiesWereTranslated(
     const reason = `Location score ${entry?.score} of ${id} on ${node}.${owner}`;
     if (!clamps)
       return assignOutcome([from], entry?.score === entry?.priority ? 'exact' : 'equivalent', reason);
-    const wayOut = `No action is needed if the node with the higher score may win. To get the same behaviour as in Keepalived, ${suggestPriorityRangeFix(getEffectiveTracking(source).effects)}, and translate again.`;
-    return assignOutcome([from], 'approximate', `${reason} ${clampReason}`, wayOut);
+    const workaround = `No action is needed if the node with the higher score may win. To get the same behaviour as in Keepalived, ${suggestPriorityRangeFix(getEffectiveTrackEntries(source).effects)}, and translate again.`;
+    return assignOutcome([from], 'approximate', `${reason} ${clampReason}`, workaround);
   });
 }
 
@@ -124,11 +127,11 @@ function reportDifferingPriorities(group: MovingGroup): Diagnostic[] {
       return first && first.configured.priority.value !== configured.priority.value;
     });
     if (!differing) return [];
-    const { priority: given, directive } = differing.configured;
+    const { priority: configuredPriority, directive } = differing.configured;
     return report(pacemakerFindings.prioritiesDifferInSyncGroup, {
       summary: `on ${differing.node}, ${instance} has a different priority from ${anchor?.name} in the same sync group`,
       detail: `The group ${group.id} moves as a whole and uses the priority of ${anchor?.name}.`,
-      at: (given.from ?? directive).directive.span,
+      at: (configuredPriority.from ?? directive).directive.span,
       help: 'give all members of a sync group the same priority on each node',
     });
   });
@@ -139,7 +142,7 @@ function reportDifferingPriorities(group: MovingGroup): Diagnostic[] {
  * as equal, but their scores in Pacemaker still differ.
  */
 function reportPriorityOutOfRange({ nodes, source }: MovingGroup): Diagnostic[] {
-  const { effects } = getEffectiveTracking(source);
+  const { effects } = getEffectiveTrackEntries(source);
   const adjustments = new Map(nodes.map((node) => [node, computeWeightRange(effects, node)]));
   const ranges = listInstanceConfigsWithNodeNames(source).flatMap(
     ({ node, configured: { priority: base, directive } }) => {
@@ -152,15 +155,15 @@ function reportPriorityOutOfRange({ nodes, source }: MovingGroup): Diagnostic[] 
   );
   // Look for two nodes whose priorities can both reach the same limit (1 or 254), with at least one going past it. For
   // example, Keepalived cuts both 254 and 260 to 254 and sees a tie, whereas Pacemaker prefers the node with 260.
-  const meeting = (['below', 'above'] as const)
+  const nodesAtLimit = (['below', 'above'] as const)
     .map((end) => ranges.flatMap(({ at, [end]: beyond }) => (beyond >= 0 ? [{ at, beyond }] : [])))
-    .find((there) => there.length > 1 && there.some(({ beyond }) => beyond > 0));
-  if (!meeting) return [];
+    .find((candidates) => candidates.length > 1 && candidates.some(({ beyond }) => beyond > 0));
+  if (!nodesAtLimit) return [];
   return [
     report(pacemakerFindings.clampLost, {
       summary: `weights can take the priority of ${source.name} below 1 or above 254 on more than one node`,
       detail: `Keepalived limits the priority to that range, so the nodes become equal and neither takes over. Pacemaker’s scores have no such limit, so the node with the higher score takes over. ${clampExample}`,
-      at: meeting[0]?.at,
+      at: nodesAtLimit[0]?.at,
       help: suggestPriorityRangeFix(effects),
     }),
   ];

@@ -1,5 +1,5 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
-import { mostLinks } from '../../cluster/cluster-nodes.ts';
+import { maxCorosyncLinks } from '../../cluster/cluster-nodes.ts';
 import type { Companion } from '../../companion/companion.ts';
 import { companionFindings } from '../../companion/findings.ts';
 import type { Parameter } from '../../companion/parameters.ts';
@@ -9,74 +9,74 @@ import { parseIpAddress, toIpAddressKey } from '../../keepalived/words/ip-addres
 import type { PlanNode, Primitive } from '../../plan/plan.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { findResourceGroupByVrrpName } from '../model/named-groups.ts';
-import { dataAgents, parseSystemdUnit, sharedTypes } from '../model/placed-service.ts';
+import { dataAgents, getSystemdUnitFromAgentName, sharedFilesystemTypes } from '../model/placed-service.ts';
 import { buildServiceResources, reportDuplicateFsids } from './service-resources.ts';
 
 /**
  * Finds circular dependencies, such as two services that each start after the other, and returns the steps of each
  * cycle. If two cycles overlap, only one of them is returned.
- * @param waits Maps each name to the names that it depends on, with their source locations.
+ * @param dependencies Maps each name to the names that it depends on, with their source locations.
  */
 export function findDependencyCycles(
-  waits: ReadonlyMap<string, readonly Located<string>[]>,
+  dependencies: ReadonlyMap<string, readonly Located<string>[]>,
 ): Located<string>[][] {
-  const circles: Located<string>[][] = [];
-  const told = new Set<string>();
+  const cycles: Located<string>[][] = [];
+  const reportedNames = new Set<string>();
   const done = new Set<string>();
-  const visit = (name: string, names: readonly string[], way: readonly Located<string>[]) => {
+  const visit = (name: string, names: readonly string[], path: readonly Located<string>[]) => {
     if (names.includes(name)) {
-      const circle = way.slice(names.indexOf(name));
-      if (!circle.some(({ value }) => told.has(value))) circles.push(circle);
-      for (const { value } of circle) told.add(value);
+      const cycle = path.slice(names.indexOf(name));
+      if (!cycle.some(({ value }) => reportedNames.has(value))) cycles.push(cycle);
+      for (const { value } of cycle) reportedNames.add(value);
     } else if (!done.has(name)) {
-      for (const step of waits.get(name) ?? []) visit(step.value, [...names, name], [...way, step]);
+      for (const step of dependencies.get(name) ?? []) visit(step.value, [...names, name], [...path, step]);
       done.add(name);
     }
   };
-  for (const name of waits.keys()) visit(name, [], []);
-  return circles;
+  for (const name of dependencies.keys()) visit(name, [], []);
+  return cycles;
 }
 
 /** Reports the node addresses in kp2pcm.yaml that cannot be used, or will not be used, as Corosync links. */
 export function checkCorosyncLinkAddresses(
-  { nodes: told }: Companion,
+  { nodes: declaredNodes }: Companion,
   nodes: readonly PlanNode[],
 ): Diagnostic[] {
   const links = Math.min(...nodes.map(({ addresses }) => addresses.length));
-  const short = nodes.find(({ addresses }) => addresses.length <= links)?.name ?? '';
+  const nodeWithFewestLinks = nodes.find(({ addresses }) => addresses.length <= links)?.name ?? '';
   const seen = new Map<string, string>();
-  return told.flatMap(({ name, addresses }) =>
+  return declaredNodes.flatMap(({ name, addresses }) =>
     addresses.flatMap(({ value, at }, index) => {
       const parsed = parseIpAddress(value);
       // IP addresses are compared by value, and host names are compared as written.
       const key = parsed ? toIpAddressKey(parsed) : value;
       const other = seen.get(key);
       seen.set(key, name.value);
-      const across = nodes
+      const nodeOfOtherFamily = nodes
         .map((node) => ({ name: node.name, address: parseIpAddress(node.addresses[index] ?? '') }))
         .find(({ address }) => address?.family !== parsed?.family);
       const refusal =
         other !== undefined
           ? `${value} is already an address of ${other}`
-          : index >= mostLinks
-            ? `${name.value} has more than ${mostLinks} addresses`
-            : index < links && parsed && across?.address
-              ? `${value} and ${across.address.text} of ${across.name} are not both IPv4 or both IPv6`
+          : index >= maxCorosyncLinks
+            ? `${name.value} has more than ${maxCorosyncLinks} addresses`
+            : index < links && parsed && nodeOfOtherFamily?.address
+              ? `${value} and ${nodeOfOtherFamily.address.text} of ${nodeOfOtherFamily.name} are not both IPv4 or both IPv6`
               : undefined;
       if (refusal !== undefined) return report(companionFindings.noLink, { summary: refusal, at });
       if (index < links) return [];
       const has = ['no known address', 'one address at most'][links] ?? `${links} addresses at most`;
       return report(companionFindings.linkUnused, {
-        summary: `${value} of ${name.value} is not used as a link: ${short} has ${has}`,
+        summary: `${value} of ${name.value} is not used as a link: ${nodeWithFewestLinks} has ${has}`,
         at,
-        help: `give ${short} an address on that network too`,
+        help: `give ${nodeWithFewestLinks} an address on that network too`,
       });
     }),
   );
 }
 
 /** A unit, server, disk or directory that only one resource in the cluster may use. */
-interface Use {
+interface ExclusiveUse {
   /** The words that describe this use in an error message, such as "runs the NFS server" in "nfs1 already runs …". */
   readonly words: string;
   /** Two services conflict if they have the same key, such as `unit nginx`. If it is not set, `words` is the key. */
@@ -86,7 +86,7 @@ interface Use {
   /**
    * True if the conflict arises only on different nodes. Two services in one resource group may then share the disk.
    */
-  readonly onlyApart?: true;
+  readonly isAllowedOnSameNode?: true;
 }
 
 /**
@@ -97,14 +97,14 @@ function reportConflictingServices(
   services: readonly Service[],
   groups: readonly MovingGroup[],
 ): Diagnostic[] {
-  const known = new Map<string, Service>();
+  const firstServiceByKey = new Map<string, Service>();
   return services.flatMap((service) => {
     // Clear the service's name, so that its parameters can be compared with those of other services. kp2pcm replaces
     // each password with a placeholder that contains the service's name, which would make equal parameters differ.
     const nameless = { ...service, name: { ...service.name, value: '' } };
     const uses = buildServiceResources(nameless, [], '').primitives.flatMap(listUnshareableUnitsAndStorage);
-    const found = uses.flatMap(({ words, key = words, detail, help, onlyApart }) => {
-      const first = known.get(key);
+    const found = uses.flatMap(({ words, key = words, detail, help, isAllowedOnSameNode: onlyApart }) => {
+      const first = firstServiceByKey.get(key);
       if (!first || (onlyApart && areInSameResourceGroup(first, service, groups))) return [];
       return report(key.startsWith('unit ') ? companionFindings.unitTwice : companionFindings.usedTwice, {
         summary: `${first.name.value} already ${words}`,
@@ -114,7 +114,8 @@ function reportConflictingServices(
         help,
       });
     });
-    for (const { words, key = words } of uses) if (!known.has(key)) known.set(key, service);
+    for (const { words, key = words } of uses)
+      if (!firstServiceByKey.has(key)) firstServiceByKey.set(key, service);
     return found.slice(0, 1);
   });
 }
@@ -137,8 +138,8 @@ function findServiceSourceLocation({ name, what }: Service) {
 
 const oneClone = 'merge them into one service with clone: true, and list every instance under needed-by';
 
-function listUnshareableUnitsAndStorage({ agent, attributes }: Primitive): Use[] {
-  const unit = parseSystemdUnit(agent);
+function listUnshareableUnitsAndStorage({ agent, attributes }: Primitive): ExclusiveUse[] {
+  const unit = getSystemdUnitFromAgentName(agent);
   return [
     unit === undefined ? [] : { key: `unit ${unit}`, words: `runs ${agent}`, help: oneClone },
     identifyNfsOrWebServerInstance(unit === undefined ? agent : `unit ${unit}`, attributes),
@@ -159,7 +160,7 @@ const usualApache = /^\/etc\/(?:httpd\/conf\/httpd|apache2\/(?:apache2|httpd))\.
 function identifyNfsOrWebServerInstance(
   program: string,
   { configfile = '' }: Primitive['attributes'],
-): Use | [] {
+): ExclusiveUse | [] {
   if (/^(?:ocf:heartbeat:nfsserver|unit nfs-(?:(?:kernel-)?server|ganesha))$/.test(program))
     return {
       words: 'runs the NFS server',
@@ -188,16 +189,16 @@ function identifyMountedDiskAndDirectory({
   directory = '',
   fstype = '',
   options = '',
-}: Primitive['attributes']): Use[] {
-  const isDisk = !sharedTypes.test(fstype) && !/(?:^|,)r?bind(?:,|$)/.test(options);
-  const disk: Use = {
+}: Primitive['attributes']): ExclusiveUse[] {
+  const isDisk = !sharedFilesystemTypes.test(fstype) && !/(?:^|,)r?bind(?:,|$)/.test(options);
+  const disk: ExclusiveUse = {
     words: `mounts ${device}`,
     detail:
       'The services follow different instances, whose VIPs may be on different nodes. A file system is destroyed if two nodes mount it at once.',
     help: 'give each instance its own disk. Or put the instances into one vrrp_sync_group, so that they move together, and mount the disk once',
-    onlyApart: true,
+    isAllowedOnSameNode: true,
   };
-  const mounted: Use = {
+  const mounted: ExclusiveUse = {
     words: `mounts a file system at ${directory.replace(/(?<=.)\/+$/, '')}`,
     detail:
       'If both services run on one node, the second counts as already mounted, and stopping either of them unmounts the directory.',
@@ -210,7 +211,7 @@ function identifyMountedDiskAndDirectory({
  * Returns a key for the data that a database, volume group or virtual machine opens, so that two services with the same
  * data can be reported. The key consists of the resource agent and its parameters.
  */
-function identifyUnshareableDataStore(agent: string, attributes: Primitive['attributes']): Use | [] {
+function identifyUnshareableDataStore(agent: string, attributes: Primitive['attributes']): ExclusiveUse | [] {
   if (!dataAgents.test(agent) || agent === 'ocf:heartbeat:nfsserver') return [];
   return {
     key: JSON.stringify([agent, Object.entries(attributes).sort()]),
@@ -225,12 +226,12 @@ export function validateServiceDefinitions(
   { services }: Companion,
   groups: readonly MovingGroup[],
 ): Diagnostic[] {
-  const used = reportConflictingServices(services, groups);
+  const conflicts = reportConflictingServices(services, groups);
   return [
-    ...used,
+    ...conflicts,
     // Skip the check for duplicate NFS fsids if a conflict between services was already reported. Two NFS servers both
     // number their exports from 1, so that one mistake would cause a second error.
-    ...(used.length === 0 ? reportDuplicateFsids(services) : []),
+    ...(conflicts.length === 0 ? reportDuplicateFsids(services) : []),
     ...reportStartOrderCycles(services),
     ...services.flatMap(reportUnsupportedAgent),
   ];
@@ -264,7 +265,7 @@ function reportStartOrderCycles(services: readonly Service[]): Diagnostic[] {
  * (resource-agents 4.12, Pacemaker 2.1.5). The third-party agents drbd and pgsqlms are included because their
  * documentation requires a promotable clone.
  */
-const promoted =
+const promotableAgents =
   /^ocf:(?:linbit:drbd|pacemaker:Stateful|heartbeat:(?:drbd|galera|mariadb|redis|mpathpersist|sg_persist|rabbitmq-server-ha|conntrackd|Stateful|pgsqlms))$/;
 
 /**
@@ -282,13 +283,16 @@ function reportUnsupportedAgent({ what, parameters }: Service): Diagnostic | [] 
   if (what.kind !== 'agent') return [];
   const { value: agent, at } = what.agent;
   const [first] = parameters;
-  if (parseSystemdUnit(agent) !== undefined && first)
+  if (getSystemdUnitFromAgentName(agent) !== undefined && first)
     return report(companionFindings.unitHasParameters, {
       summary: `${agent} takes no parameters, so ${first.name} cannot be set`,
       at: first.at,
       help: 'put the setting into the unit or a drop-in on every node, or use an OCF agent that has such a parameter',
     });
-  if (!promoted.test(agent) && !parameters.some((parameter) => isReplicationParameter(agent, parameter)))
+  if (
+    !promotableAgents.test(agent) &&
+    !parameters.some((parameter) => isReplicationParameter(agent, parameter))
+  )
     return [];
   const name = agent.replace(/^.*:/, '');
   return report(companionFindings.needsPromotion, {

@@ -7,8 +7,8 @@ import type { NeededBy } from '../../companion/services.ts';
 import type { Located } from '../../companion/shape.ts';
 import type { PlanBody, Resource } from '../../plan/plan.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
-import { mapNeededByToResourceGroups } from '../model/named-groups.ts';
-import { getEffectiveTracking } from '../model/tracking.ts';
+import { findResourceGroupsNeedingService } from '../model/named-groups.ts';
+import { getEffectiveTrackEntries } from '../model/tracking.ts';
 
 /** Reports the names in kp2pcm.yaml that refer to nothing, and the names that are used twice. */
 export function reportUnknownAndDuplicateNames(
@@ -23,7 +23,7 @@ export function reportUnknownAndDuplicateNames(
   const clones = services.filter(({ place }) => place.kind === 'clone').map(({ name }) => name.value);
   const nodes = plan.nodes.map(({ name }) => name);
   const checks = groups.flatMap(({ source }) =>
-    getEffectiveTracking(source).effects.flatMap(({ kind, name }) => (kind === 'script' ? [name] : [])),
+    getEffectiveTrackEntries(source).effects.flatMap(({ kind, name }) => (kind === 'script' ? [name] : [])),
   );
   const deviceNames = devices.map(({ name }) => name.value);
   return [
@@ -55,13 +55,13 @@ export function reportUnknownAndDuplicateNames(
   ];
 }
 
-function createUnknownNameReporter(what: string, known: readonly string[]) {
+function createUnknownNameReporter(kindOfName: string, validNames: readonly string[]) {
   return ({ value, at }: Located<string>) => {
-    if (known.includes(value)) return [];
-    const near = findSimilarName(value, known);
-    const list = known.length === 0 ? undefined : `known names: ${[...new Set(known)].join(', ')}`;
+    if (validNames.includes(value)) return [];
+    const near = findSimilarName(value, validNames);
+    const list = validNames.length === 0 ? undefined : `known names: ${[...new Set(validNames)].join(', ')}`;
     return report(companionFindings.unknownName, {
-      summary: `there is no ${what} '${value}'`,
+      summary: `there is no ${kindOfName} '${value}'`,
       at,
       help: near === undefined ? list : `did you mean '${near}'?`,
       suggestion: { at, text: near },
@@ -73,7 +73,7 @@ function reportConflictingColocationScores(
   neededBy: readonly NeededBy[],
   groups: readonly MovingGroup[],
 ): Diagnostic[] {
-  return mapNeededByToResourceGroups(neededBy, groups).flatMap(({ needed }) =>
+  return findResourceGroupsNeedingService(neededBy, groups).flatMap(({ needed }) =>
     needed.flatMap(({ instance, score }, place) => {
       const other = needed.slice(0, place).find((earlier) => earlier.score !== score);
       if (!other) return [];
@@ -102,14 +102,15 @@ function reportResourceIdCollisions(
     for (const address of addresses) taken.set(address.id.toLowerCase(), 'a VIP');
   }
   const ids = groupByKey(resources, ({ id }) => id.toLowerCase());
-  const twice = [...ids].flatMap(([id, same]) => (same.length > 1 ? [id] : []));
+  const duplicateIds = [...ids].flatMap(([id, same]) => (same.length > 1 ? [id] : []));
   return named.flatMap(({ name: { value, at } }) => {
     const name = value.toLowerCase();
-    const made = twice.find((id) => id === name || id.startsWith(`${name}-`));
-    const holder = taken.get(name) ?? (made === undefined ? undefined : `another resource, ${made}`);
+    const collidingId = duplicateIds.find((id) => id === name || id.startsWith(`${name}-`));
+    const existingUser =
+      taken.get(name) ?? (collidingId === undefined ? undefined : `another resource, ${collidingId}`);
     taken.set(name, 'another entry in this file');
-    if (holder === undefined) return [];
-    const summary = `the name '${value}' is already used by ${holder}`;
+    if (existingUser === undefined) return [];
+    const summary = `the name '${value}' is already used by ${existingUser}`;
     return [report(companionFindings.nameTaken, { summary, at, help: 'choose another name' })];
   });
 }

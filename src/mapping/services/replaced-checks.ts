@@ -8,17 +8,17 @@ import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { formatServiceName } from '../model/placed-service.ts';
 import {
-  type AskedService,
   buildTrackedObjectKey,
+  type CheckServiceMatch,
   listNotifyScriptFiles,
-  type SettledServices,
+  type ServiceDecisions,
 } from '../model/settled-services.ts';
 import type { Rule } from '../rule.ts';
 import { recordHowCheckBlockWasTranslated, recordHowTrackLineWasTranslated } from '../tracking/check-rule.ts';
 import { findDependencyCycles } from './companion-checks.ts';
 import { buildServiceColocations, translateServiceToResources } from './service.ts';
 
-interface ServiceWords {
+interface ReplacedCheckTexts {
   readonly id: string;
   readonly unit: string;
   /** The sentence in the migration report that explains how the check's `weight` line was translated. */
@@ -27,20 +27,29 @@ interface ServiceWords {
   /** The migration report's text for the `interval` line. Set only if Pacemaker monitors at a different interval. */
   readonly interval?: FateInWords | undefined;
   /** The sentence that explains what happens when the service fails. */
-  readonly failing?: string;
+  readonly failureText?: string;
   /** The workaround for users who want systemd to keep managing the service. */
-  readonly left: string;
+  readonly optOutAdvice: string;
   /** The advice in the migration report on how to set the number of service failures that cause a failover. */
-  readonly patient: string;
+  readonly thresholdAdvice: string;
 }
 
 /**
  * Records for the migration report how each line of a vrrp_script or vrrp_track_process block was translated. It is
  * used when Pacemaker monitors the tested service itself, so that the block is no longer needed.
  */
-function recordCheckLinesReplacedByService(
+function explainWhyServiceReplacesCheck(
   definitions: readonly BoundDirective[],
-  { id, unit, weight, interval, where = 'on every node', failing, left, patient }: ServiceWords,
+  {
+    id,
+    unit,
+    weight,
+    interval,
+    where = 'on every node',
+    failureText: failing,
+    optOutAdvice: left,
+    thresholdAdvice: patient,
+  }: ReplacedCheckTexts,
 ): RuleOutcome[] {
   const counts = `A single failed monitor of ${id} counts as a failure. Pacemaker tries the service on that node again after 60 s.`;
   return definitions.flatMap((definition) =>
@@ -65,25 +74,25 @@ export const coveredCheck: Rule = {
   name: 'covered-check',
   sentence:
     'a check that only tests a service that the cluster runs as a clone is replaced by a colocation constraint; the score comes from needed-by or, with --manage-services, from the weight',
-  apply({ cluster, services: { asked, gone } }) {
+  contributeToPlan({ cluster, services: { asked, gone } }) {
     const replaced = asked.filter(({ becomes }) => becomes === 'needed-by');
     return [...groupByKey(replaced, buildTrackedObjectKey).values()].map((groups) => ({
       outcomes: [
-        ...(gone.has(buildTrackedObjectKey(groups[0])) ? recordCheckBlockReplacedByClone(groups[0]) : []),
-        ...groups.flatMap(recordTrackLinesReplacedByColocation),
+        ...(gone.has(buildTrackedObjectKey(groups[0])) ? explainWhyCloneReplacesCheck(groups[0]) : []),
+        ...groups.flatMap(recordHowWeightsBecameColocation),
       ],
       diagnostics: [
         groups[0].service.found
-          ? reportCheckReplacedBySystemdResource(groups[0], formatNodeNames(groups[0].nodes, cluster))
-          : reportCheckReplacedByClone(groups),
+          ? reportThatSystemdUnitReplacesCheck(groups[0], formatNodeNames(groups[0].nodes, cluster))
+          : reportThatCloneReplacesCheck(groups),
       ],
     }));
   },
 };
 
-function recordCheckBlockReplacedByClone({ service, unit, definitions }: AskedService): RuleOutcome[] {
+function explainWhyCloneReplacesCheck({ service, unit, definitions }: CheckServiceMatch): RuleOutcome[] {
   const id = service.name.value;
-  const [leave, patient] = service.found
+  const [optOutStep, thresholdStep] = service.found
     ? [
         'translate without `--manage-services`',
         `run \`pcs resource meta ${id} migration-threshold=3\`. The service is then restarted on the same node, and the third failure moves the VIPs`,
@@ -92,24 +101,24 @@ function recordCheckBlockReplacedByClone({ service, unit, definitions }: AskedSe
         `remove ${id} from kp2pcm.yaml and translate again`,
         `set migration-threshold in \`meta\` of ${id} in kp2pcm.yaml, and translate again`,
       ];
-  return recordCheckLinesReplacedByService(definitions, {
+  return explainWhyServiceReplacesCheck(definitions, {
     id,
     unit,
     weight: service.found
       ? 'This becomes the score of the colocation constraint, unless the tracking entry has its own weight.'
       : 'The score under needed-by in kp2pcm.yaml replaces this weight.',
-    left: `If the cluster should not start and stop the service, ${leave}. The check then only tests the service, as before.`,
-    patient: `No action is needed unless the VIPs should move only after several failures. In that case, ${patient}.`,
+    optOutAdvice: `If the cluster should not start and stop the service, ${optOutStep}. The check then only tests the service, as before.`,
+    thresholdAdvice: `No action is needed unless the VIPs should move only after several failures. In that case, ${thresholdStep}.`,
   });
 }
 
-function recordTrackLinesReplacedByColocation({
+function recordHowWeightsBecameColocation({
   group,
   effects,
   service: { name, found },
   score,
   weight,
-}: AskedService): RuleOutcome[] {
+}: CheckServiceMatch): RuleOutcome[] {
   const words = buildDirectiveOutcome(
     score === weight ? 'equivalent' : 'approximate',
     `${group.id} is colocated with ${name.value}-clone, with the score ${score}${found ? '' : ', as set in kp2pcm.yaml'}.`,
@@ -118,8 +127,8 @@ function recordTrackLinesReplacedByColocation({
   return effects.flatMap((effect) => recordHowTrackLineWasTranslated(effect, group, words));
 }
 
-function reportCheckReplacedBySystemdResource(
-  { name, unit, idiom, definitions, tracked }: AskedService,
+function reportThatSystemdUnitReplacesCheck(
+  { name, unit, idiom, definitions, tracked }: CheckServiceMatch,
   nodes: string,
 ): Diagnostic {
   // If the check names only a process, kp2pcm has guessed the systemd unit from that name, and the message says so.
@@ -144,7 +153,9 @@ function suggestEditingNotifyScripts(group: MovingGroup, unit: string): string {
   return ` Remove any command in ${files.join(' and ')} that stops or restarts ${unit}. If ${unit} should run on the active node only, make it a service in kp2pcm.yaml with follows: ${group.source.name} instead of a clone.`;
 }
 
-function reportCheckReplacedByClone(groups: readonly [AskedService, ...AskedService[]]): Diagnostic {
+function reportThatCloneReplacesCheck(
+  groups: readonly [CheckServiceMatch, ...CheckServiceMatch[]],
+): Diagnostic {
   const [{ name, service, definitions }] = groups;
   const differences = groups.flatMap(({ group, score, weight }) =>
     score === weight
@@ -166,7 +177,11 @@ function reportCheckReplacedByClone(groups: readonly [AskedService, ...AskedServ
  * Warns that notify scripts will not be called when a service fails, because Pacemaker now monitors that service in
  * place of the Keepalived check.
  */
-function warnServiceFailureSkipsNotifyScripts({ service, group, definitions }: AskedService): Diagnostic {
+function warnServiceFailureSkipsNotifyScripts({
+  service,
+  group,
+  definitions,
+}: CheckServiceMatch): Diagnostic {
   const name = service.name.value;
   return report(pacemakerFindings.coveredNotTold, {
     summary: `the notify scripts and FIFOs of ${group.source.name} are not notified when ${name} fails`,
@@ -180,26 +195,26 @@ export const memberCheck: Rule = {
   name: 'member-check',
   sentence:
     'a check that only tests a service in the same resource group is not used for that group, because the cluster monitors the service',
-  apply({ services: { asked, gone } }) {
-    const distant = asked.filter(({ becomes }) => becomes === 'distant');
+  contributeToPlan({ services: { asked, gone } }) {
+    const singleNodeChecks = asked.filter(({ becomes }) => becomes === 'distant');
     const needed = new Set(asked.filter(({ becomes }) => becomes === 'needed-by').map(buildTrackedObjectKey));
     return [
       ...asked
         .filter(({ becomes }) => becomes === 'member')
         .map((object) =>
-          replaceCheckWithServiceInVipGroup(
+          reportThatGroupMemberReplacesCheck(
             object,
             gone.has(buildTrackedObjectKey(object)) && !needed.has(buildTrackedObjectKey(object)),
           ),
         ),
-      ...distant.map(reportCheckOfSingleNodeService),
-      { diagnostics: reportDeadlockBetweenVrrpInstances(distant) },
+      ...singleNodeChecks.map(warnThatTestedServiceRunsOnOneNode),
+      { diagnostics: reportDeadlockBetweenVrrpInstances(singleNodeChecks) },
     ];
   },
 };
 
 /** Returns the instruction for turning a service into a clone in kp2pcm.yaml, so that it runs on every node. */
-function describeHowToCloneService({ service: { name, what, found }, unit }: AskedService): string {
+function describeHowToCloneService({ service: { name, what, found }, unit }: CheckServiceMatch): string {
   if (found)
     return `remove ${unit} from the notify scripts and make it a service in kp2pcm.yaml with \`clone: true\``;
   if (what.kind === 'ganesha')
@@ -217,8 +232,11 @@ function describeDefaultNfsMonitorInterval(id: string): FateInWords {
   );
 }
 
-function replaceCheckWithServiceInVipGroup(found: AskedService, isSpeaking: boolean): Contribution {
-  const { name, service, unit, group, effects, definitions, isTold } = found;
+function reportThatGroupMemberReplacesCheck(
+  match: CheckServiceMatch,
+  reportsDefinition: boolean,
+): Contribution {
+  const { name, service, unit, group, effects, definitions, isTold } = match;
   const { name: instance } = group.source;
   const id = service.name.value;
   const failing = `Pacemaker restarts ${id} when it fails, and moves it to another node if it keeps failing. With Keepalived, the check moved the VIPs at once.`;
@@ -232,15 +250,15 @@ function replaceCheckWithServiceInVipGroup(found: AskedService, isSpeaking: bool
   const entry = buildDirectiveOutcome('approximate', `${id} is a member of ${group.id}. ${failing}`, patient);
   return {
     outcomes: [
-      ...recordCheckLinesReplacedByService(isSpeaking ? definitions : [], {
+      ...explainWhyServiceReplacesCheck(reportsDefinition ? definitions : [], {
         id,
         unit,
         weight: `No weight is needed, because ${id} runs on the node that holds the VIPs.`,
         where: `together with the VIPs of ${instance}`,
         interval: what.kind === 'nfs' ? describeDefaultNfsMonitorInterval(id) : undefined,
-        failing,
-        left: `If ${unit} should run on every node, ${describeHowToCloneService(found)}. Add \`needed-by: ${instance}\`, and translate again.`,
-        patient,
+        failureText: failing,
+        optOutAdvice: `If ${unit} should run on every node, ${describeHowToCloneService(match)}. Add \`needed-by: ${instance}\`, and translate again.`,
+        thresholdAdvice: patient,
       }),
       ...effects.flatMap((effect) => recordHowTrackLineWasTranslated(effect, group, entry)),
     ],
@@ -250,35 +268,39 @@ function replaceCheckWithServiceInVipGroup(found: AskedService, isSpeaking: bool
         detail: `The check is no longer used for ${instance}, because Pacemaker monitors ${id} itself on the node that holds the VIPs. ${failing} If no node can run ${id}, ${withoutService}.`,
         at: definitions[0]?.directive.span,
       }),
-      ...(isTold ? [warnServiceFailureSkipsNotifyScripts(found)] : []),
+      ...(isTold ? [warnServiceFailureSkipsNotifyScripts(match)] : []),
     ],
   };
 }
 
-function reportCheckOfSingleNodeService(found: AskedService): Contribution {
-  const { name, group, effects, service, home, isGuess, definitions } = found;
+function warnThatTestedServiceRunsOnOneNode(match: CheckServiceMatch): Contribution {
+  const { name, group, effects, service, home, isGuess, definitions } = match;
   const { name: instance } = group.source;
   const [id, place] = [service.name.value, home.source.name];
-  const isOwn = home === group;
+  const isSameGroup = home === group;
   const isHard = effects.some(({ weight }) => weight === 0);
-  const drawn = `${instance} ${isHard ? 'can only run' : 'prefers to run'}`;
-  const asks = `${name} ${isGuess ? 'seems to test' : 'tests'}`;
-  const clone = describeHowToCloneService(found).replace(/^./, (first) => first.toUpperCase());
+  const placementText = `${instance} ${isHard ? 'can only run' : 'prefers to run'}`;
+  const checkText = `${name} ${isGuess ? 'seems to test' : 'tests'}`;
+  const clone = describeHowToCloneService(match).replace(/^./, (first) => first.toUpperCase());
   const entry = buildDirectiveOutcome(
     'approximate',
-    `This becomes location rules of ${group.id}, as for any check. But ${asks} ${id}, which runs only where ${place} is active${isOwn ? '' : `, so ${drawn} there too`}. With Keepalived, ${id} ran on every node.`,
-    `${clone}. List the instances that need it under \`needed-by\`${isOwn ? `. Or remove ${name} from ${instance}, because the cluster monitors ${id} itself` : ''}. Then translate again.`,
+    `This becomes location rules of ${group.id}, as for any check. But ${checkText} ${id}, which runs only where ${place} is active${isSameGroup ? '' : `, so ${placementText} there too`}. With Keepalived, ${id} ran on every node.`,
+    `${clone}. List the instances that need it under \`needed-by\`${isSameGroup ? `. Or remove ${name} from ${instance}, because the cluster monitors ${id} itself` : ''}. Then translate again.`,
   );
-  const nowhere = `The VIPs of ${instance} may only run where ${id} runs, and ${id} only starts where the VIPs are. Neither can therefore move to another node.`;
-  const better = 'With this weight, the active node always has an advantage over the others.';
+  const deadlockText = `The VIPs of ${instance} may only run where ${id} runs, and ${id} only starts where the VIPs are. Neither can therefore move to another node.`;
+  const advantageText = 'With this weight, the active node always has an advantage over the others.';
   return {
     outcomes: effects.flatMap((effect) => recordHowTrackLineWasTranslated(effect, group, entry)),
     diagnostics: [
       report(pacemakerFindings.checkOfFollowing, {
-        summary: `${asks} ${id} on every node, but that service runs only where ${place} is active`,
-        detail: isOwn ? (isHard ? nowhere : better) : `${drawn} where ${place} is active.`,
+        summary: `${checkText} ${id} on every node, but that service runs only where ${place} is active`,
+        detail: isSameGroup
+          ? isHard
+            ? deadlockText
+            : advantageText
+          : `${placementText} where ${place} is active.`,
         at: definitions[0]?.directive.span,
-        help: isOwn
+        help: isSameGroup
           ? `remove the check from ${instance}: the cluster monitors ${id} itself`
           : `if ${id} should run on every node, make it a clone that both instances need`,
       }),
@@ -290,8 +312,8 @@ function reportCheckOfSingleNodeService(found: AskedService): Contribution {
  * Reports VRRP instances that would deadlock in Pacemaker. For example, A tracks a service that starts only with the
  * VIPs of B, and B tracks a service that starts only with the VIPs of A.
  */
-function reportDeadlockBetweenVrrpInstances(distant: readonly AskedService[]): Diagnostic[] {
-  const waits = distant.flatMap(({ group, home, effects, isGuess }) => {
+function reportDeadlockBetweenVrrpInstances(singleNodeChecks: readonly CheckServiceMatch[]): Diagnostic[] {
+  const waits = singleNodeChecks.flatMap(({ group, home, effects, isGuess }) => {
     const at = effects.find(({ weight }) => weight === 0)?.from[0]?.directive.span;
     return isGuess || !at ? [] : [{ name: group.source.name, value: home.source.name, at }];
   });
@@ -316,27 +338,27 @@ export const managedService: Rule = {
   name,
   sentence:
     'with --manage-services, a check that only tests whether a service is running becomes a clone of that service; its weight becomes a colocation constraint',
-  apply(context) {
+  contributeToPlan(context) {
     const { all, staying } = context.services;
-    const own = all.filter(({ found }) => found?.origin.rule === name);
+    const clonedServices = all.filter(({ found }) => found?.origin.rule === name);
     const needing = groupByKey(
-      own.flatMap(buildServiceColocations),
+      clonedServices.flatMap(buildServiceColocations),
       ({ colocations }) => colocations[0]?.resource,
     );
     return [
-      ...own.flatMap((placed) => translateServiceToResources(placed, context)),
+      ...clonedServices.flatMap((placed) => translateServiceToResources(placed, context)),
       ...context.groups.flatMap(({ id }) => needing.get(id) ?? []),
-      { diagnostics: staying.map(reportCheckNotReplacedByService) },
+      { diagnostics: staying.map(reportWhyCheckWasNotReplaced) },
     ];
   },
 };
 
-function reportCheckNotReplacedByService({
+function reportWhyCheckWasNotReplaced({
   name: check,
   unit,
   why,
   definitions,
-}: SettledServices['staying'][number]): Diagnostic {
+}: ServiceDecisions['staying'][number]): Diagnostic {
   const { detail, help } = {
     taken: {
       detail: `${unit} is already in the plan, because of a notify script or kp2pcm.yaml, and a service can be only one resource.`,

@@ -1,7 +1,11 @@
 import { type Diagnostic, type Finding, report } from '../../../grammar/source/diagnostic.ts';
 import { groupByKey } from '../../../grammar/source/grouped.ts';
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
-import type { ActingScript, NodeConfiguration, NotifyScript } from '../../keepalived/node-configuration.ts';
+import type {
+  NodeConfiguration,
+  NotifyScript,
+  ScriptTouchingKeepalived,
+} from '../../keepalived/node-configuration.ts';
 import { findCustomScriptPath } from '../../keepalived/tracking/keepalived-calls.ts';
 import { formatFileAndLine, type ManualStep } from '../../plan/plan.ts';
 import {
@@ -14,7 +18,7 @@ import {
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { formatServiceName, type PlacedService } from '../model/placed-service.ts';
-import { type CalledService, listNotifyScripts } from '../model/settled-services.ts';
+import { listNotifyScripts, type NotifyServiceCommand } from '../model/settled-services.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 import { translateServiceToResources } from './service.ts';
 import { buildServiceResources } from './service-resources.ts';
@@ -26,10 +30,10 @@ export const notifiedService: Rule = {
   name,
   sentence:
     'with --manage-services, notify scripts that only start a service in MASTER and stop it in other states are replaced by that service, which joins the resource group after the VIPs',
-  apply(context) {
-    const own = context.services.all.filter(({ found }) => found?.origin.rule === name);
+  contributeToPlan(context) {
+    const services = context.services.all.filter(({ found }) => found?.origin.rule === name);
     return [
-      ...own.flatMap((placed) => translateServiceToResources(placed, context)),
+      ...services.flatMap((placed) => translateServiceToResources(placed, context)),
       { diagnostics: context.options.manageServices ? reportServicesStillStartedByScripts(context) : [] },
     ];
   },
@@ -42,21 +46,21 @@ function describeNotifyScriptReplacedByService({
   service,
   group,
   stopsInBackup,
-}: CalledService): RuleOutcome[] {
+}: NotifyServiceCommand): RuleOutcome[] {
   const { event, from } = script;
   const replacement = `The service ${formatServiceName(service)} replaces this script.`;
   const stopped = `${replacement} The cluster stops the service when the VIPs of ${group.id} leave the node.`;
   const started = `${replacement} The cluster starts the service on the node that holds the VIPs of ${group.id}, and restarts it when it fails.`;
   if (event !== 'master') return assignOutcome([from], 'equivalent', stopped);
   if (stopsInBackup) return assignOutcome([from], 'equivalent', started);
-  const wayOut = service.found
+  const workaround = service.found
     ? `remove ${call.unit} from the notify script and make it a service with \`clone: true\` in kp2pcm.yaml. Or translate without \`--manage-services\`, so that the script runs as before.`
     : `replace \`follows\` with \`clone: true\` for ${service.name.value} in kp2pcm.yaml, remove ${call.unit} from the notify scripts, and translate again.`;
   return assignOutcome(
     [from],
     'approximate',
     `${started} With Keepalived the service kept running in BACKUP, but the cluster stops it there.`,
-    `No action is needed unless the service should keep running in BACKUP. In that case, ${wayOut}`,
+    `No action is needed unless the service should keep running in BACKUP. In that case, ${workaround}`,
   );
 }
 
@@ -65,7 +69,7 @@ function describeNotifyScriptReplacedByService({
  * replaced, or if it already gets a warning about a conflict with Pacemaker.
  */
 function reportServicesStillStartedByScripts({ groups, services }: RuleContext): Diagnostic[] {
-  const own = new Set(services.all.flatMap(({ units, found }) => (found ? [] : units)));
+  const declaredUnits = new Set(services.all.flatMap(({ units, found }) => (found ? [] : units)));
   const starting = groups.flatMap((group) =>
     listNotifyScripts(group).flatMap(({ script, call }) =>
       script.event === 'master' && call?.verb === 'start' ? [{ script, unit: call.unit, group }] : [],
@@ -74,7 +78,7 @@ function reportServicesStillStartedByScripts({ groups, services }: RuleContext):
   return [...groupByKey(starting, ({ unit }) => unit)].flatMap(([unit, [{ script, group }]]) => {
     if (services.called.some((call) => call.script === script && (call.isLeft || call.isAgainst))) return [];
     const check = services.waitingFor(unit, group.id)?.name;
-    const [detail, help] = own.has(unit)
+    const [detail, help] = declaredUnits.has(unit)
       ? [
           `kp2pcm.yaml already defines ${unit}, and a service can be only one resource.`,
           `the cluster runs this service, so remove this script and the scripts that stop ${unit}`,
@@ -102,15 +106,17 @@ export const coveredScript: Rule = {
   name: 'covered-script',
   sentence:
     'a notify script that only starts or stops a service, or mounts a disk, is replaced if the cluster runs that service or disk together with the same VIPs',
-  apply(context) {
+  contributeToPlan(context) {
     const {
       services: { called },
       cluster,
     } = context;
     const replaced = called.filter(({ isLeft }) => isLeft);
-    const against = called.filter(({ isAgainst }) => isAgainst);
+    const conflictingScripts = called.filter(({ isAgainst }) => isAgainst);
     // Nodes may share one keepalived.conf. Group the notify scripts by source line, so that each line is reported once.
-    const lines = groupByKey(against, ({ script }) => formatFileAndLine(script.from.directive.span));
+    const lines = groupByKey(conflictingScripts, ({ script }) =>
+      formatFileAndLine(script.from.directive.span),
+    );
     const starts = {
       outcomes: replaced.flatMap(describeNotifyScriptReplacedByService),
       diagnostics: [
@@ -125,7 +131,7 @@ export const coveredScript: Rule = {
 };
 
 function reportNotifyScriptsReplacedByService(
-  { script, call, service: { name }, group }: CalledService,
+  { script, call, service: { name }, group }: NotifyServiceCommand,
   nodes: string,
 ): Diagnostic {
   return report(pacemakerFindings.serviceFollows, {
@@ -141,7 +147,7 @@ function reportScriptConflictingWithService({
   call,
   service: { name, place },
   group,
-}: CalledService): Diagnostic {
+}: NotifyServiceCommand): Diagnostic {
   const where =
     place.kind === 'clone'
       ? 'on every node'
@@ -158,7 +164,7 @@ export const serviceInScript: Rule = {
   name: 'service-in-script',
   sentence:
     'a notify script that may manage the same service or disk as a service in kp2pcm.yaml runs unchanged, with a warning',
-  apply({ groups, services: { all, replaced } }) {
+  contributeToPlan({ groups, services: { all, replaced } }) {
     const services = all.flatMap((service) =>
       service.found ? [] : [{ service, words: listServiceUnitsAndPaths(service) }],
     );
@@ -169,11 +175,11 @@ export const serviceInScript: Rule = {
       const scripts = listNotifyScripts(group).flatMap(({ script, call }) =>
         call || replaced.has(script) ? [] : [script],
       );
-      const named = scripts.flatMap((script) => {
+      const mentions = scripts.flatMap((script) => {
         const written = script.argv.flatMap((word) => word.split(/[\s'"`;&|()<>=]+/));
-        const own = new Set(written.map(normaliseUnitOrPath));
+        const scriptWords = new Set(written.map(normaliseUnitOrPath));
         return services.flatMap(({ service, words }) => {
-          const word = words.find((candidate) => own.has(candidate));
+          const word = words.find((candidate) => scriptWords.has(candidate));
           return word === undefined ? [] : [{ script, word, service }];
         });
       });
@@ -186,7 +192,7 @@ export const serviceInScript: Rule = {
       };
       return {
         manualSteps: inFiles.length > 0 ? [step] : [],
-        diagnostics: [...groupByKey(named, ({ service }) => service).values()].map((found) =>
+        diagnostics: [...groupByKey(mentions, ({ service }) => service).values()].map((found) =>
           reportServiceNamedInScript(group, found),
         ),
       };
@@ -194,7 +200,7 @@ export const serviceInScript: Rule = {
   },
 };
 
-interface Named {
+interface ServiceMention {
   readonly script: NotifyScript;
   readonly word: string;
   readonly service: PlacedService;
@@ -202,7 +208,7 @@ interface Named {
 
 function reportServiceNamedInScript(
   { source }: MovingGroup,
-  [first, ...others]: readonly [Named, ...Named[]],
+  [first, ...others]: readonly [ServiceMention, ...ServiceMention[]],
 ): Diagnostic {
   const { name } = first.service;
   const { directive } = first.script.from;
@@ -245,7 +251,7 @@ function normaliseUnitOrPath(word: string): string {
 export const keepalivedInScript: Rule = {
   name: 'keepalived-in-script',
   sentence: 'a script that stops or starts Keepalived itself runs unchanged, with a warning',
-  apply({ cluster, services: { gone } }) {
+  contributeToPlan({ cluster, services: { gone } }) {
     const found = cluster.configurations.flatMap((configuration) =>
       (configuration.actingScripts ?? []).flatMap((script) => {
         const isReplaced = script.check !== undefined && gone.has(`script ${script.check}`);
@@ -264,7 +270,7 @@ export const keepalivedInScript: Rule = {
   },
 };
 
-interface Meaning {
+interface ScriptWarning {
   readonly finding: Finding;
   /** The words after the script's name in the warning, such as "starts Keepalived". */
   readonly does: string;
@@ -273,7 +279,10 @@ interface Meaning {
 }
 
 function reportScriptsThatControlKeepalived(
-  scripts: readonly [ActingScript & { said: Meaning }, ...(ActingScript & { said: Meaning })[]],
+  scripts: readonly [
+    ScriptTouchingKeepalived & { said: ScriptWarning },
+    ...(ScriptTouchingKeepalived & { said: ScriptWarning })[],
+  ],
 ): Contribution {
   const [{ what, from, said }] = scripts;
   const { finding, does, effect, help } = said;
@@ -319,14 +328,14 @@ function suggestCheckInsteadOfStoppingKeepalived(
 const nopreemptAdvice =
   'If the service cannot tolerate a failback, as is the case for a database, set nopreempt and state BACKUP on all nodes';
 
-const startMeaning: Meaning = {
+const startWarning: ScriptWarning = {
   finding: pacemakerFindings.scriptStartsKeepalived,
   does: 'starts Keepalived',
   effect: 'After the migration Keepalived would run beside Pacemaker, and both would manage the VIPs.',
   help: 'remove the command from the script before the cutover. The preflight of migrate.sh fails while it is there',
 };
 
-const statusQueryMeaning: Meaning = {
+const statusQueryWarning: ScriptWarning = {
   finding: pacemakerFindings.scriptAsksForKeepalived,
   does: 'fails on every node as soon as Keepalived is stopped',
   effect:
@@ -335,13 +344,13 @@ const statusQueryMeaning: Meaning = {
 };
 
 function describeScriptThatControlsKeepalived(
-  script: ActingScript,
+  script: ScriptTouchingKeepalived,
   configuration: NodeConfiguration,
   cluster: FailoverCluster,
-): Meaning | undefined {
+): ScriptWarning | undefined {
   const { check, server, call } = script;
-  if (call?.verb === 'start') return startMeaning;
-  if (call?.verb === 'ask') return statusQueryMeaning;
+  if (call?.verb === 'start') return startWarning;
+  if (call?.verb === 'ask') return statusQueryWarning;
   // Name all instances of the node in the warning, because stopping Keepalived made all of them fail over.
   const names = configuration.instances.map(({ name }) => name);
   if (names.length === 0) return undefined;
@@ -371,25 +380,25 @@ function describeScriptThatControlsKeepalived(
  * Keepalived moves no VIPs. They move only if the script also exits with an error and its weight allows a failover.
  */
 function describeCheckThatStopsKeepalived(
-  { check, call }: ActingScript,
+  { check, call }: ScriptTouchingKeepalived,
   { instances, syncGroups }: NodeConfiguration,
-  lost: Meaning,
-): Meaning | undefined {
-  if (!call?.fails) return lost;
+  defaultWarning: ScriptWarning,
+): ScriptWarning | undefined {
+  if (!call?.fails) return defaultWarning;
   const weights = [...instances, ...syncGroups].flatMap(({ trackScripts }) =>
     trackScripts.flatMap(({ name, weight }) => (name === check ? weight : [])),
   );
   const weight = weights.find((candidate) => candidate !== 0);
   if (weight !== undefined)
     return {
-      ...lost,
+      ...defaultWarning,
       effect: `With Pacemaker, only the failure of the check counts, with weight ${weight}.`,
     };
   // The script's exit code still causes a failover. The only change is that the VIPs may now fail back, which a stopped
   // Keepalived prevented. If all instances have nopreempt, they do not fail back, so do not warn.
   if (instances.every(({ preempts }) => !preempts.value)) return undefined;
   return {
-    ...lost,
+    ...defaultWarning,
     effect: 'Pacemaker moves the VIPs because the check fails, and moves them back when it succeeds again.',
     help: `${nopreemptAdvice[0]?.toLowerCase()}${nopreemptAdvice.slice(1)}`,
   };
@@ -399,7 +408,9 @@ function describeCheckThatStopsKeepalived(
  * Suggests a vrrp_script command that replaces the TCP_CHECK of a real server. For other checks it returns general
  * advice.
  */
-function suggestTrackScriptForRealServer({ checkers }: NonNullable<ActingScript['server']>): string {
+function suggestTrackScriptForRealServer({
+  checkers,
+}: NonNullable<ScriptTouchingKeepalived['server']>): string {
   const [check] = checkers;
   if (check?.kind !== 'TCP_CHECK' || !check.connection.address) return ' with the same check';
   const { address, port } = check.connection;
@@ -412,7 +423,7 @@ function suggestTrackScriptForRealServer({ checkers }: NonNullable<ActingScript[
  * often stops Keepalived to force a failover.
  */
 function doesNodeForwardOnlyToItself(
-  { server }: ActingScript,
+  { server }: ScriptTouchingKeepalived,
   configuration: NodeConfiguration,
   { configurations }: FailoverCluster,
 ): boolean {

@@ -2,10 +2,10 @@ import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { groupByKey } from '../../../grammar/source/grouped.ts';
 import {
   after,
-  assumeAllServicesRunning,
   type Conditions,
   type Contender,
   computeEffectivePriority,
+  copyGroupWithAllServicesRunning,
   type ElectionGroup,
   listEffectiveTrackedObjects,
   type StoppedService,
@@ -34,7 +34,7 @@ export function reportChecksThatFailOnStandby(
   return elections.flatMap((group) => {
     const found = group.contenders.flatMap(findChecksOfStoppedServices);
     if (found.length === 0) return [];
-    const left = new Set(
+    const remainingChecks = new Set(
       inPacemaker(group).contenders.flatMap(findChecksOfStoppedServices).map(formatTrackedObjectKey),
     );
     return [...groupByKey(found, formatTrackedObjectKey).values()].flatMap((checks) => {
@@ -43,7 +43,12 @@ export function reportChecksThatFailOnStandby(
           ? describeBlockedTakeover(group, checks)
           : describeIneffectiveWeight(group, checks[0]);
       return effect
-        ? warnAboutCheckFailingOnStandby(group, checks, effect, left.has(formatTrackedObjectKey(checks[0])))
+        ? warnAboutCheckFailingOnStandby(
+            group,
+            checks,
+            effect,
+            remainingChecks.has(formatTrackedObjectKey(checks[0])),
+          )
         : [];
     });
   });
@@ -61,7 +66,7 @@ function findChecksOfStoppedServices(contender: Contender): StandbyCheck[] {
 /**
  * The text of a warning about a check that always fails on standby nodes. It describes the problem before migration.
  */
-interface Effect {
+interface StandbyWarning {
   readonly summary: string;
   readonly detail: string;
 }
@@ -69,7 +74,7 @@ interface Effect {
 function describeBlockedTakeover(
   group: ElectionGroup,
   checks: readonly [StandbyCheck, ...StandbyCheck[]],
-): Effect {
+): StandbyWarning {
   const [{ object, stopped }] = checks;
   const { unit, state } = stopped;
   const failing = `${object.name} fails, and the node stays in FAULT, where nothing starts ${unit}`;
@@ -103,26 +108,26 @@ function describeBlockedTakeover(
  * failover.
  */
 function describeIneffectiveWeight(
-  given: ElectionGroup,
+  originalGroup: ElectionGroup,
   { object, stopped }: StandbyCheck,
-): Effect | undefined {
+): StandbyWarning | undefined {
   if (stopped.state !== 'backup') return undefined;
   // Simulate the VRRP election as if it were certain which service the vrrp_script tests, even if kp2pcm only guessed
   // that. The warning still tells the user about the guess.
-  const group = transformTrackLists(given, (tracked) =>
+  const group = transformTrackLists(originalGroup, (tracked) =>
     tracked.map((one) =>
       one.stopped && one.name === object.name ? { ...one, stopped: { ...one.stopped, isGuess: false } } : one,
     ),
   );
-  const [usual, ...others] = settle(group, usualConditions, []);
-  const [index = -1, ...more] = usual?.masters ?? [];
-  const holder = group.contenders[index];
-  if (!usual || !holder || others.length + more.length > 0) return undefined;
-  const running = after(usualConditions, { kind: 'fails', node: holder.node, object });
-  const failed: Conditions = { ...running, ...(usual.stopped && { stopped: usual.stopped }) };
+  const [initialState, ...others] = settle(group, usualConditions, []);
+  const [index = -1, ...more] = initialState?.masters ?? [];
+  const activeNode = group.contenders[index];
+  if (!initialState || !activeNode || others.length + more.length > 0) return undefined;
+  const running = after(usualConditions, { kind: 'fails', node: activeNode.node, object });
+  const failed: Conditions = { ...running, ...(initialState.stopped && { stopped: initialState.stopped }) };
   const leaves = (election: ElectionGroup, conditions: Conditions) =>
-    settle(election, conditions, usual.masters).some(({ masters }) => !masters.includes(index));
-  if (leaves(group, failed) || !leaves(assumeAllServicesRunning(group), running)) return undefined;
+    settle(election, conditions, initialState.masters).some(({ masters }) => !masters.includes(index));
+  if (leaves(group, failed) || !leaves(copyGroupWithAllServicesRunning(group), running)) return undefined;
   const priorities = group.contenders.flatMap((contender) => {
     const [member] = contender.members;
     return member
@@ -130,15 +135,15 @@ function describeIneffectiveWeight(
       : [];
   });
   return {
-    summary: `a failure of ${stopped.unit} never moves ${group.name} away from ${holder.node}`,
-    detail: `Today a notify script stops ${stopped.unit} in BACKUP, so ${object.name} fails on all other nodes too. While the check fails on ${holder.node}, the priorities are: ${priorities.join(', ')}.`,
+    summary: `a failure of ${stopped.unit} never moves ${group.name} away from ${activeNode.node}`,
+    detail: `Today a notify script stops ${stopped.unit} in BACKUP, so ${object.name} fails on all other nodes too. While the check fails on ${activeNode.node}, the priorities are: ${priorities.join(', ')}.`,
   };
 }
 
 function warnAboutCheckFailingOnStandby(
   { name }: ElectionGroup,
   checks: readonly [StandbyCheck, ...StandbyCheck[]],
-  { summary, detail }: Effect,
+  { summary, detail }: StandbyWarning,
   remains: boolean,
 ): Diagnostic {
   const [{ object, stopped }, ...others] = checks;

@@ -8,17 +8,19 @@ export const processScripts: Rule = {
   name: 'process-scripts',
   sentence:
     'startup_script, shutdown_script and the startup delays become commands in a systemd drop-in for pacemaker.service',
-  apply({ cluster }) {
+  contributeToPlan({ cluster }) {
     const { configurations, nodes } = cluster;
-    const own = configurations.flatMap((configuration) =>
+    const nodeFiles = configurations.flatMap((configuration) =>
       buildPacemakerDropIn(configuration).map((file) => ({ node: configuration.node, ...file })),
     );
-    const isShared = own.length === nodes.length && own.every(({ content }) => content === own[0]?.content);
+    const isShared =
+      nodeFiles.length === nodes.length &&
+      nodeFiles.every(({ content }) => content === nodeFiles[0]?.content);
     return {
       // If every node gets the same systemd drop-in, the plan lists the drop-in only once.
-      files: isShared ? configurations.slice(0, 1).flatMap(buildPacemakerDropIn) : own,
+      files: isShared ? configurations.slice(0, 1).flatMap(buildPacemakerDropIn) : nodeFiles,
       outcomes: cluster.configurations.flatMap((node) => [
-        ...recordStartupAndShutdownScriptOutcomes(node),
+        ...describeStartupAndShutdownScripts(node),
         ...recordHowStartupDelayWasTranslated(node),
       ]),
     };
@@ -46,20 +48,20 @@ function buildPacemakerDropIn({ globals }: NodeConfiguration): PlanFile[] {
     vrrp_delay_after_boot: afterBoot > 0 && `ExecStartPre=/bin/sh -c ${quoteForSystemd(remaining)}`,
     shutdown_script: shutdownScript && `ExecStopPost=-${formatScriptCommand(shutdownScript)}`,
   };
-  const given = Object.entries(commands).filter(([, command]) => command);
-  if (given.length === 0) return [];
+  const usedCommands = Object.entries(commands).filter(([, command]) => command);
+  if (usedCommands.length === 0) return [];
   const neededSeconds = (startupScript?.timeoutSeconds ?? 0) + delay + afterBoot;
   const isLong = neededSeconds > unitTimeoutSeconds / 2;
   const lines = [
     ...(isLong ? [`TimeoutStartSec=${neededSeconds + unitTimeoutSeconds}`] : []),
-    ...given.map(([, command]) => command),
+    ...usedCommands.map(([, command]) => command),
   ];
-  const what = given
+  const keywordList = usedCommands
     .map(([keyword]) => keyword)
     .join(', ')
     .replace(/, (?=\w+$)/, ' and ');
-  const content = [`# Keepalived's ${what}.`, '[Service]', ...lines, ''].join('\n');
-  const why = `replaces Keepalived's ${what} when Pacemaker starts and stops`;
+  const content = [`# Keepalived's ${keywordList}.`, '[Service]', ...lines, ''].join('\n');
+  const why = `replaces Keepalived's ${keywordList} when Pacemaker starts and stops`;
   return [{ path: dropInPath, mode: '0644', content, why }];
 }
 
@@ -87,7 +89,7 @@ function formatScriptCommand(script: NonNullable<NodeConfiguration['globals']['s
   return words.map((word) => (/^[\w./-]+$/.test(word) ? word : quoteForSystemd(word))).join(' ');
 }
 
-function recordStartupAndShutdownScriptOutcomes(configuration: NodeConfiguration): RuleOutcome[] {
+function describeStartupAndShutdownScripts(configuration: NodeConfiguration): RuleOutcome[] {
   const { globals } = configuration;
   return (['startup', 'shutdown'] as const).flatMap((when) => {
     const script = when === 'startup' ? globals.startupScript : globals.shutdownScript;

@@ -27,7 +27,7 @@ import {
   convertWeightToScore,
   type Definition,
   getCheckKeyForTrackEntry,
-  getEffectiveTracking,
+  getEffectiveTrackEntries,
   type ObjectCheck,
   type TrackEffect,
   type Variant,
@@ -37,14 +37,14 @@ import { joinAsShellWords } from '../script-arguments.ts';
 import { formatUmask } from '../script-umask.ts';
 import {
   type CheckKind,
-  createTrackedObjectMappingRule,
+  createTranslationStepForChecks,
+  type MonitoringAgent,
   recordHowTrackLineWasTranslated,
-  type WatchingAgent,
 } from './check-rule.ts';
 import { linkChecks, trackInterface } from './link-checks.ts';
 
-const createExactTranslationOutcome = (reason: string) => ({ fate: 'exact', reason }) as const;
-const createNotNeededOutcome = (reason: string) => ({ fate: 'not-needed', reason }) as const;
+const markAsExactlyTranslated = (reason: string) => ({ fate: 'exact', reason }) as const;
+const markAsUnnecessaryInPacemaker = (reason: string) => ({ fate: 'not-needed', reason }) as const;
 
 const describeDefaultWeight = (block: string) =>
   `This becomes the score of the location rule, unless the ${block} entry has its own weight.`;
@@ -75,7 +75,7 @@ const scripts: CheckKind<VrrpScript & { readonly umask?: string | undefined }> =
     },
     operations: formatInterval(intervalMs),
     meta: retriedAfterFailure,
-    does: `runs vrrp_script ${name} and sets ${attribute} to 0 on success and 1 on failure`,
+    description: `runs vrrp_script ${name} and sets ${attribute} to 0 on success and 1 on failure`,
   }),
   fidelity: 'exact',
   states: { up: ['eq', '0', 'succeeds'], down: ['eq', '1', 'fails'] },
@@ -85,16 +85,16 @@ const scripts: CheckKind<VrrpScript & { readonly umask?: string | undefined }> =
     fate: 'equivalent',
     reason: `The agent ${id} runs the script on each node and sets the attribute ${attribute}.`,
     lines: {
-      script: createExactTranslationOutcome(`${id} runs this command exactly as written, without a shell.`),
-      interval: createExactTranslationOutcome(
+      script: markAsExactlyTranslated(`${id} runs this command exactly as written, without a shell.`),
+      interval: markAsExactlyTranslated(
         `This becomes the monitor interval of ${id}. Each monitor runs the script.`,
       ),
-      timeout: createExactTranslationOutcome(`${id} kills the script after this time and counts a failure.`),
-      rise: createExactTranslationOutcome(`This becomes a parameter of ${id}.`),
-      fall: createExactTranslationOutcome(`This becomes a parameter of ${id}.`),
-      weight: createExactTranslationOutcome(describeDefaultWeight('track_script')),
-      user: createExactTranslationOutcome(`${id} runs the command as this user.`),
-      init_fail: createNotNeededOutcome(
+      timeout: markAsExactlyTranslated(`${id} kills the script after this time and counts a failure.`),
+      rise: markAsExactlyTranslated(`This becomes a parameter of ${id}.`),
+      fall: markAsExactlyTranslated(`This becomes a parameter of ${id}.`),
+      weight: markAsExactlyTranslated(describeDefaultWeight('track_script')),
+      user: markAsExactlyTranslated(`${id} runs the command as this user.`),
+      init_fail: markAsUnnecessaryInPacemaker(
         'This setting has no effect in Keepalived 2. The first result decides, as in the cluster.',
       ),
     },
@@ -121,7 +121,7 @@ const files: CheckKind<TrackedFile> = {
     },
     operations: pollInterval,
     meta: retriedAfterFailure,
-    does: `reads track_file ${name} and sets ${attribute} to the resulting change of the priority`,
+    description: `reads track_file ${name} and sets ${attribute} to the resulting change of the priority`,
   }),
   noun: 'tracked file',
   keyword: 'track_file',
@@ -156,14 +156,14 @@ const processes: CheckKind<TrackedProcess> = {
     },
     operations: pollInterval,
     meta: retriedAfterFailure,
-    does: `counts the processes of vrrp_track_process ${name} and sets ${attribute} to 0 if their number is right and 1 if not`,
+    description: `counts the processes of vrrp_track_process ${name} and sets ${attribute} to 0 if their number is right and 1 if not`,
   }),
   states: { up: ['eq', '0', 'runs'], down: ['eq', '1', 'does not run'] },
   noun: 'process',
   keyword: 'vrrp_track_process',
   outcome: ({ id }) => {
-    const counts = `This sets the number of processes that ${id} expects.`;
-    const waits = `This sets how long ${id} waits before a change takes effect, in whole seconds.`;
+    const quorumReason = `This sets the number of processes that ${id} expects.`;
+    const delayReason = `This sets how long ${id} waits before a change takes effect, in whole seconds.`;
     return {
       fate: 'equivalent',
       reason: `The agent ${id} counts the matching processes every second.`,
@@ -172,11 +172,11 @@ const processes: CheckKind<TrackedProcess> = {
         param_match: `This sets how ${id} compares the arguments.`,
         full_command: `${id} compares the command line instead of the kernel's name for the process.`,
         weight: describeDefaultWeight('track_process'),
-        quorum: counts,
-        quorum_max: counts,
-        delay: waits,
-        terminate_delay: waits,
-        fork_delay: waits,
+        quorum: quorumReason,
+        quorum_max: quorumReason,
+        delay: delayReason,
+        terminate_delay: delayReason,
+        fork_delay: delayReason,
       },
     };
   },
@@ -192,8 +192,8 @@ function createPingResourceDefinition(
   host: string,
   source: string | undefined,
   attribute: string,
-  what: string,
-): WatchingAgent {
+  targetDescription: string,
+): MonitoringAgent {
   return {
     agent: 'ocf:pacemaker:ping',
     attributes: {
@@ -210,11 +210,11 @@ function createPingResourceDefinition(
     },
     operations: '1s',
     fidelity: 'approximate',
-    does: `pings ${what} and sets ${attribute} to 1 if it answers and 0 if not`,
+    description: `pings ${targetDescription} and sets ${attribute} to 1 if it answers and 0 if not`,
   };
 }
 
-const isDown = createExactTranslationOutcome(
+const unopenedSessionOutcome = markAsExactlyTranslated(
   'Keepalived never opens this session, so it is always down. The scores take that into account.',
 );
 
@@ -225,7 +225,7 @@ const sessions: CheckKind<BfdInstance> = {
   kind: 'bfd',
   checksIn: ({ checks }) => checks.sessions,
   definedIn: ({ bfdInstances }) => bfdInstances,
-  hasOwnAttributes: true,
+  needsSeparateAttributes: true,
   agent: ({ name, session }, attribute) =>
     session &&
     createPingResourceDefinition(
@@ -236,27 +236,27 @@ const sessions: CheckKind<BfdInstance> = {
     ),
   states: { up: ['eq', '1', 'answers'], down: ['lt', '1', 'does not answer'] },
   noun: 'BFD session',
-  unwatched: { ...isDown, lines: {}, rest: isDown },
+  unmonitoredOutcome: { ...unopenedSessionOutcome, lines: {}, rest: unopenedSessionOutcome },
   outcome: ({ id, definition: { session } }) => {
-    const differs = {
+    const approximateOutcome = {
       fate: 'approximate' as const,
       reason: `Pacemaker has no BFD. ${id} pings the neighbour every second, and its settings make it notice a failure within about 2 to 4 seconds. The BFD session noticed a failure after ${session && computeBfdDetectionTimeMs(session)} ms. The ping does not test whether the neighbour forwards packets.`,
       wayOut: getDefaultWorkaroundForKeyword(['bfd_instance']),
     };
-    const pinged = `${id} pings this address. The neighbour no longer needs a BFD daemon.`;
+    const neighbourReason = `${id} pings this address. The neighbour no longer needs a BFD daemon.`;
     return {
-      ...differs,
+      ...approximateOutcome,
       lines: {
-        neighbor_ip: pinged,
-        neighbour_ip: pinged,
+        neighbor_ip: neighbourReason,
+        neighbour_ip: neighbourReason,
         source_ip: `${id} pings from this address.`,
         weight: describeDefaultWeight('track_bfd'),
-        min_rx: differs,
-        min_tx: differs,
-        idle_tx: differs,
-        multiplier: differs,
+        min_rx: approximateOutcome,
+        min_tx: approximateOutcome,
+        idle_tx: approximateOutcome,
+        multiplier: approximateOutcome,
       },
-      rest: createNotNeededOutcome(`${id} uses ping, which has no session.`),
+      rest: markAsUnnecessaryInPacemaker(`${id} uses ping, which has no session.`),
     };
   },
 };
@@ -276,7 +276,7 @@ const pings: CheckKind<VrrpScript | TrackedProcess> = {
   kind: 'script',
   checksIn: ({ services }) => services.pings,
   definedIn: ({ scripts }) => scripts,
-  isPart: true,
+  isSubsetOfScripts: true,
   agent: ({ name, argv }, attribute) => {
     const idiom = recogniseServiceOrPingCheck({ argv });
     if (idiom?.kind !== 'ping') return undefined;
@@ -290,22 +290,22 @@ const pings: CheckKind<VrrpScript | TrackedProcess> = {
   states: { up: ['eq', '1', 'gets an answer'], down: ['lt', '1', 'gets no answer'] },
   noun: 'script',
   outcome: ({ id }) => {
-    const differs = {
+    const approximateOutcome = {
       fate: 'approximate' as const,
       reason: `${id} pings the host every second with three packets, and one answer is enough. Its settings make it notice a failure within about 2 to 4 seconds. interval, timeout, rise and fall are not used.`,
       wayOut: `No action is needed unless that is too fast. In that case, \`pcs resource update ${id} attempts=5 dampen=5s\` sends more packets and waits longer before a change takes effect. Without \`--manage-services\`, the script itself runs with its own timing.`,
     };
     return {
-      ...differs,
+      ...approximateOutcome,
       lines: {
         script: `${id} pings the same host.`,
         weight: describeDefaultWeight('track_script'),
-        user: createNotNeededOutcome('The agent runs as root, as all resource agents do.'),
-        init_fail: createNotNeededOutcome(
+        user: markAsUnnecessaryInPacemaker('The agent runs as root, as all resource agents do.'),
+        init_fail: markAsUnnecessaryInPacemaker(
           'Until the first ping has a result, the node does not take the resource group from another node.',
         ),
       },
-      rest: differs,
+      rest: approximateOutcome,
     };
   },
 };
@@ -320,11 +320,14 @@ export function collectChecksForTrackedObjects(
   ids: ElementIds,
   profile: AgentProfile,
 ): Checks {
-  const trackings = groups.map(({ source }) => getEffectiveTracking(source));
-  const needed = [...trackings.flatMap(({ links }) => links), ...trackings.flatMap(({ watched }) => watched)];
-  const byKind = groupByKey(needed, ({ kind }) => kind);
+  const trackings = groups.map(({ source }) => getEffectiveTrackEntries(source));
+  const trackEffects = [
+    ...trackings.flatMap(({ links }) => links),
+    ...trackings.flatMap(({ watched }) => watched),
+  ];
+  const byKind = groupByKey(trackEffects, ({ kind }) => kind);
   const checksOf = <One extends Definition>(kind: CheckKind<One>) =>
-    buildChecksForTrackedObjectKind(kind, byKind.get(kind.kind) ?? [], cluster, ids);
+    planMonitorsForOneKindOfCheck(kind, byKind.get(kind.kind) ?? [], cluster, ids);
   return {
     scripts: checksOf(scripts),
     links: checksOf(linkChecks[profile]),
@@ -334,7 +337,7 @@ export function collectChecksForTrackedObjects(
   };
 }
 
-function buildChecksForTrackedObjectKind<One extends Definition>(
+function planMonitorsForOneKindOfCheck<One extends Definition>(
   kind: CheckKind<One>,
   effects: readonly TrackEffect[],
   { configurations, nodes }: FailoverCluster,
@@ -343,35 +346,39 @@ function buildChecksForTrackedObjectKind<One extends Definition>(
   const prefix = attributePrefixes[kind.kind];
   const names = [...new Set(effects.map(({ name }) => name))];
   // Each node's definitions of tracked objects are indexed by name, because there may be thousands of them.
-  const defined = configurations.map((configuration) => ({
+  const definitionsByNode = configurations.map((configuration) => ({
     node: configuration.node,
     byName: new Map(kind.definedIn(configuration, names).map((definition) => [definition.name, definition])),
   }));
-  const undescribed = nodes.flatMap(({ name, file }) => (file === undefined ? [name] : []));
+  const nodesWithoutFile = nodes.flatMap(({ name, file }) => (file === undefined ? [name] : []));
   // The track_file entries are sorted by node, so that the resource IDs do not depend on the order of the configuration
   // files on the command line.
-  const inOrder = kind.kind === 'file' ? [...effects].sort((a, b) => compareText(a.node, b.node)) : effects;
-  return [...groupByKey(inOrder, getCheckKeyForTrackEntry)].map(([key, own]) => {
-    const [{ name, weight, reverse }] = own;
-    const needing = new Set(own.map(({ node }) => node));
-    const found = defined.flatMap(({ node, byName }) => {
+  const sortedEffects =
+    kind.kind === 'file' ? [...effects].sort((a, b) => compareText(a.node, b.node)) : effects;
+  return [...groupByKey(sortedEffects, getCheckKeyForTrackEntry)].map(([key, checkEffects]) => {
+    const [{ name, weight, reverse }] = checkEffects;
+    const trackingNodes = new Set(checkEffects.map(({ node }) => node));
+    const nodeDefinitions = definitionsByNode.flatMap(({ node, byName }) => {
       const definition = byName.get(name);
-      return definition && (!kind.runsWhereTracked || needing.has(node))
+      return definition && (!kind.runsWhereTracked || trackingNodes.has(node))
         ? [{ node, definition: { ...definition, weight, reverse } }]
         : [];
     });
     const attribute = ids.reserveAttributeName(kind.attributePrefix ?? prefix, name);
-    const variants = groupNodesByCheckParameters(kind, found).map((variant, index): Variant<One> => {
-      const id = `${prefix.replace('kp_', '')}-${name}`;
-      return {
-        ...variant,
-        id: ids.reserveId(index === 0 ? id : `${id}-${variant.nodes[0]}`),
-        attribute: index > 0 && kind.hasOwnAttributes ? ids.reserveAttributeName(prefix, name) : attribute,
-        // Add the peers whose keepalived.conf was not given. Their definition of the check is unknown, so they share
-        // the first definition.
-        nodes: index === 0 ? [...variant.nodes, ...undescribed] : variant.nodes,
-      };
-    });
+    const variants = groupNodesByCheckParameters(kind, nodeDefinitions).map(
+      (variant, index): Variant<One> => {
+        const id = `${prefix.replace('kp_', '')}-${name}`;
+        return {
+          ...variant,
+          id: ids.reserveId(index === 0 ? id : `${id}-${variant.nodes[0]}`),
+          attribute:
+            index > 0 && kind.needsSeparateAttributes ? ids.reserveAttributeName(prefix, name) : attribute,
+          // Add the peers whose keepalived.conf was not given. Their definition of the check is unknown, so they share
+          // the first definition.
+          nodes: index === 0 ? [...variant.nodes, ...nodesWithoutFile] : variant.nodes,
+        };
+      },
+    );
     return { name, key, variants };
   });
 }
@@ -383,17 +390,17 @@ function buildChecksForTrackedObjectKind<One extends Definition>(
  */
 function groupNodesByCheckParameters<One extends Definition>(
   { agent }: CheckKind<One>,
-  found: readonly { readonly node: string; readonly definition: One }[],
+  nodeDefinitions: readonly { readonly node: string; readonly definition: One }[],
 ): Omit<Variant<One>, 'id' | 'attribute'>[] {
-  const watched = found.flatMap((definition) => {
+  const monitoredDefinitions = nodeDefinitions.flatMap((definition) => {
     const same = agent(definition.definition, '');
     return same ? [{ ...definition, same: JSON.stringify(same) }] : [];
   });
-  return [...groupByKey(watched, ({ same }) => same).values()]
-    .map((alike) => ({
-      definition: alike[0].definition,
-      directives: alike.flatMap(({ definition: { directive } }) => directive ?? []),
-      nodes: alike.map(({ node }) => node).sort(compareText),
+  return [...groupByKey(monitoredDefinitions, ({ same }) => same).values()]
+    .map((equalDefinitions) => ({
+      definition: equalDefinitions[0].definition,
+      directives: equalDefinitions.flatMap(({ definition: { directive } }) => directive ?? []),
+      nodes: equalDefinitions.map(({ node }) => node).sort(compareText),
     }))
     .sort(({ nodes: [one = ''] }, { nodes: [other = ''] }) => compareText(one, other));
 }
@@ -403,17 +410,17 @@ function groupNodesByCheckParameters<One extends Definition>(
  * node attributes and location rules.
  */
 export const trackRules: readonly Rule[] = [
-  createTrackedObjectMappingRule(scripts, ({ groups }) => ({
+  createTranslationStepForChecks(scripts, ({ groups }) => ({
     outcomes: groups
-      .flatMap(({ source }) => getEffectiveTracking(source).dropped)
+      .flatMap(({ source }) => getEffectiveTrackEntries(source).dropped)
       .flatMap(({ from, reason }) => assignOutcome([from], 'ignored', reason)),
   })),
   trackInterface,
-  createTrackedObjectMappingRule(files),
-  createTrackedObjectMappingRule(processes),
-  createTrackedObjectMappingRule(sessions, ({ groups, checks }) => [
+  createTranslationStepForChecks(files),
+  createTranslationStepForChecks(processes),
+  createTranslationStepForChecks(sessions, ({ groups, checks }) => [
     ...groups.flatMap((group) => {
-      const neverUp = getEffectiveTracking(group.source).effects.filter(({ isNeverUp }) => isNeverUp);
+      const neverUp = getEffectiveTrackEntries(group.source).effects.filter(({ isNeverUp }) => isNeverUp);
       return neverUp.map((effect) => translateUnopenedBfdSession(group, effect));
     }),
     {
@@ -422,7 +429,7 @@ export const trackRules: readonly Rule[] = [
       ),
     },
   ]),
-  createTrackedObjectMappingRule(pings),
+  createTranslationStepForChecks(pings),
 ];
 
 /**
@@ -434,12 +441,12 @@ function translateUnopenedBfdSession(group: MovingGroup, effect: TrackEffect): C
   const { name, node, from } = effect;
   const { score, when } = convertWeightToScore(effect);
   const isBanned = score === '-INFINITY' && when === 'down';
-  const counts = isBanned
+  const consequence = isBanned
     ? `which bans ${id} from ${node}`
     : when === 'up'
       ? 'so it has no effect'
       : `and the score of ${id} on ${node} takes that into account`;
-  const reason = `Keepalived never opens this session. It is always down, ${counts}.`;
+  const reason = `Keepalived never opens this session. It is always down, ${consequence}.`;
   const origin = describeOriginOfPlanElement(
     'track-bfd',
     'exact',
@@ -464,7 +471,7 @@ function reportPingSlowerThanBfd({ name, session, directive }: Partial<BfdInstan
   });
 }
 
-const name = 'first-report';
+const firstReportRuleName = 'first-report';
 
 /**
  * The mapping rule that keeps a newly started node from taking over the VIPs until all its checks have a result.
@@ -472,40 +479,40 @@ const name = 'first-report';
  * three advert intervals before it takes over, which is usually enough for the other checks.
  */
 export const firstReport: Rule<PlacementContext> = {
-  name,
+  name: firstReportRuleName,
   sentence:
     'until all its checks have reported, a node that has just started does not take a resource group from another node',
-  apply({ checks, services, constraints, groups }) {
+  contributeToPlan({ checks, services, constraints, groups }) {
     const agents = [...Object.values(checks), services.pings].flat().flatMap(({ variants }) => variants);
-    const kept = new Set(
+    const attributesOnNodes = new Set(
       agents.flatMap(({ attribute, nodes }) => nodes.map((node) => `${node} ${attribute}`)),
     );
-    const looking = constraints.filter(
+    const attributeRules = constraints.filter(
       (constraint) => constraint.kind === 'rule' || constraint.kind === 'score-attribute',
     );
-    const rules = groupByKey(looking, ({ resource }) => resource);
+    const rules = groupByKey(attributeRules, ({ resource }) => resource);
     return groups.map((group) => {
       const perNode = group.nodes.map((node) => {
-        const counted = (rules.get(group.id) ?? []).filter((rule) => (rule.node ?? node) === node);
-        const reported = counted
+        const nodeRules = (rules.get(group.id) ?? []).filter((rule) => (rule.node ?? node) === node);
+        const checkAttributes = nodeRules
           .map(({ attribute }) => attribute)
-          .filter((one) => kept.has(`${node} ${one}`));
-        return { node, attributes: [...new Set(reported)].sort() };
+          .filter((one) => attributesOnNodes.has(`${node} ${one}`));
+        return { node, attributes: [...new Set(checkAttributes)].sort() };
       });
-      const isAlike = new Set(perNode.map(({ attributes }) => attributes.join())).size === 1;
-      const reporting = perNode
-        .slice(0, isAlike ? 1 : undefined)
+      const isSameOnAllNodes = new Set(perNode.map(({ attributes }) => attributes.join())).size === 1;
+      const nodesWithChecks = perNode
+        .slice(0, isSameOnAllNodes ? 1 : undefined)
         .filter((onNode) => onNode.attributes.length > 0);
-      const constraints = reporting.map(({ node, attributes }): Constraint => {
-        const why = `${isAlike ? 'a node' : node} loses points until its link monitors and checks have reported, so it cannot take the group too early`;
+      const constraints = nodesWithChecks.map(({ node, attributes }): Constraint => {
+        const why = `${isSameOnAllNodes ? 'a node' : node} loses points until its link monitors and checks have reported, so it cannot take the group too early`;
         return {
           kind: 'unreported',
-          id: `${group.id}-unreported${isAlike ? '' : `-${node}`}`,
+          id: `${group.id}-unreported${isSameOnAllNodes ? '' : `-${node}`}`,
           resource: group.id,
           score: computeBaseScores(group).unreported,
           attributes,
-          ...(!isAlike && { node }),
-          origin: describeOriginOfPlanElement(name, 'equivalent', why, []),
+          ...(!isSameOnAllNodes && { node }),
+          origin: describeOriginOfPlanElement(firstReportRuleName, 'equivalent', why, []),
         };
       });
       return { constraints };

@@ -7,12 +7,12 @@ import { type BoundDirective, findLinesByKeyword } from '../../keepalived/words/
 import type { Constraint, FateInWords, LocationRule, Origin } from '../../plan/plan.ts';
 import {
   assignOutcome,
-  attachOutcomeToDirectives,
   cloneOnNodes,
   createPrimitive,
   describeOriginOfPlanElement,
   type PrimitiveParts,
   type RuleOutcome,
+  recordHowLinesAreTranslated,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
@@ -20,7 +20,7 @@ import {
   convertWeightToScore,
   type Definition,
   getCheckKeyForTrackEntry,
-  getEffectiveTracking,
+  getEffectiveTrackEntries,
   listConfiguredNodes,
   type ObjectCheck,
   partialExample,
@@ -46,16 +46,16 @@ type DefinitionOutcome = FateInWords & {
 
 export function recordHowCheckBlockWasTranslated(
   directive: BoundDirective,
-  { lines, rest, ...own }: DefinitionOutcome,
+  { lines, rest, ...blockOutcome }: DefinitionOutcome,
 ): RuleOutcome[] {
   return [
-    ...attachOutcomeToDirectives([directive], own),
+    ...recordHowLinesAreTranslated([directive], blockOutcome),
     ...directive.children.flatMap((child) => {
       const line = getOwnProperty(lines, child.directive.words[0].value) ?? rest;
       if (line === undefined) return [];
       return typeof line === 'string'
         ? assignOutcome([child], 'equivalent', line)
-        : attachOutcomeToDirectives([child], line);
+        : recordHowLinesAreTranslated([child], line);
     }),
   ];
 }
@@ -67,14 +67,17 @@ export function recordHowCheckBlockWasTranslated(
 export function recordHowTrackLineWasTranslated(
   { from }: TrackEffect,
   { source }: MovingGroup,
-  words: FateInWords,
+  outcome: FateInWords,
 ): RuleOutcome[] {
-  const { partial } = getEffectiveTracking(source);
-  const reason = `${words.reason} This applies to the whole resource group, whereas Keepalived moves a sync group only to a node that wins for every member. ${partialExample}`;
-  const own = words.wayOut === undefined ? '' : `${words.wayOut} `;
-  const wayOut = `${own}Add the entry to every instance of the sync group, so that Keepalived would move the VIPs too. Or remove the entry if the VIPs should stay. Then translate again.`;
+  const { partial } = getEffectiveTrackEntries(source);
+  const reason = `${outcome.reason} This applies to the whole resource group, whereas Keepalived moves a sync group only to a node that wins for every member. ${partialExample}`;
+  const givenWorkaround = outcome.wayOut === undefined ? '' : `${outcome.wayOut} `;
+  const workaround = `${givenWorkaround}Add the entry to every instance of the sync group, so that Keepalived would move the VIPs too. Or remove the entry if the VIPs should stay. Then translate again.`;
   return from.flatMap((line) =>
-    attachOutcomeToDirectives([line], partial.has(line) ? { fate: 'approximate', reason, wayOut } : words),
+    recordHowLinesAreTranslated(
+      [line],
+      partial.has(line) ? { fate: 'approximate', reason, wayOut: workaround } : outcome,
+    ),
   );
 }
 
@@ -83,25 +86,30 @@ export function recordHowTrackLineWasTranslated(
  * group were translated.
  */
 function recordHowTrackBlocksWereTranslated(
-  { kind, states, fidelity = 'equivalent', isPart, entryReason }: CheckKind,
+  { kind, states, fidelity = 'equivalent', isSubsetOfScripts: isPart, entryReason }: CheckKind,
   group: MovingGroup,
-  checks: PlacedChecks,
+  checks: ChecksByKey,
 ): RuleOutcome[] {
   const { id, source } = group;
-  const holders = [
+  const parentBlocks = [
     ...listInstanceConfigsOfAllNodes(source),
     ...source.syncGroups.map(({ configured }) => configured),
   ];
   const blocks = isPart
     ? []
-    : holders.flatMap((holder) => findLinesByKeyword(holder.directive, `track_${kind}`));
-  const what = kind === 'interface' ? ` on the link's state` : '';
+    : parentBlocks.flatMap((parentBlock) => findLinesByKeyword(parentBlock.directive, `track_${kind}`));
+  const linkSuffix = kind === 'interface' ? ` on the link's state` : '';
   return [
-    ...assignOutcome(blocks, fidelity, `The entries of this block become location rules of ${id}${what}.`),
-    ...getEffectiveTracking(source).effects.flatMap((effect) => {
+    ...assignOutcome(
+      blocks,
+      fidelity,
+      `The entries of this block become location rules of ${id}${linkSuffix}.`,
+    ),
+    ...getEffectiveTrackEntries(source).effects.flatMap((effect) => {
       const check =
         effect.kind === kind && !effect.isNeverUp && checks.get(getCheckKeyForTrackEntry(effect))?.check;
-      if (!check || check.notCountedBy?.has(id) || check.spokenForIn?.has(id)) return [];
+      if (!check || check.groupsWithoutCheck?.has(id) || check.groupsWithSingleNodeService?.has(id))
+        return [];
       const rule = `This becomes a ${states ? 'location rule' : 'score'} of ${id}: ${describeWeightAsLocationRule(effect, states)}.`;
       return recordHowTrackLineWasTranslated(effect, group, {
         fate: fidelity,
@@ -116,16 +124,16 @@ function recordHowTrackBlocksWereTranslated(
  * VRRP instance tracks is marked "not needed".
  * A block that an LVS health check uses is skipped, because the code that translates virtual servers records it.
  */
-function recordCheckBlockOutcomesForAllNodes(
+function recordHowChecksWereTranslated(
   kind: CheckKind,
   checks: readonly ObjectCheck<Definition>[],
   { cluster, groups, services }: RuleContext,
 ): RuleOutcome[] {
   const byName = groupByKey(checks, ({ name }) => name);
-  const effects = groups.flatMap(({ source }) => getEffectiveTracking(source).effects);
+  const effects = groups.flatMap(({ source }) => getEffectiveTrackEntries(source).effects);
   const neverUp = new Set(effects.flatMap(({ isNeverUp, name }) => (isNeverUp ? [name] : [])));
   return cluster.configurations.flatMap((configuration) => {
-    const checked = listFilesAndBfdUsedByRealServers(configuration);
+    const usedByRealServers = listFilesAndBfdUsedByRealServers(configuration);
     return kind.definedIn(configuration, []).flatMap((definition) => {
       const { name, directive } = definition;
       if (!directive) return [];
@@ -133,10 +141,10 @@ function recordCheckBlockOutcomesForAllNodes(
       const variant = variants.find(({ nodes }) => nodes.includes(configuration.node));
       if (variant && kind.outcome)
         return recordHowCheckBlockWasTranslated(directive, kind.outcome({ ...variant, definition }));
-      if (kind.unwatched && neverUp.has(name) && !kind.agent(definition, ''))
-        return recordHowCheckBlockWasTranslated(directive, kind.unwatched);
+      if (kind.unmonitoredOutcome && neverUp.has(name) && !kind.agent(definition, ''))
+        return recordHowCheckBlockWasTranslated(directive, kind.unmonitoredOutcome);
       const object = `${kind.kind} ${name}`;
-      if (kind.isPart || services.gone.has(object) || checked.has(object)) return [];
+      if (kind.isSubsetOfScripts || services.gone.has(object) || usedByRealServers.has(object)) return [];
       const reason = 'No instance with VIPs tracks this check, so it has no effect.';
       return assignOutcome([directive, ...directive.children], 'not-needed', reason);
     });
@@ -230,7 +238,7 @@ export interface CheckKind<One extends Definition = Definition> {
    * scripts already adds the track_script blocks and any unused scripts to the migration report. This flag prevents
    * adding them twice.
    */
-  readonly isPart?: true;
+  readonly isSubsetOfScripts?: true;
   /**
    * True if the check's resource agent runs only on nodes where a VRRP instance tracks the check. If absent, the agent
    * runs on every node that defines the check.
@@ -240,12 +248,12 @@ export interface CheckKind<One extends Definition = Definition> {
    * True if each different definition of a check needs a separate node attribute. BFD sessions need this, because they
    * become ocf:pacemaker:ping resources. pcs refuses two such resources that set the same attribute.
    */
-  readonly hasOwnAttributes?: true;
+  readonly needsSeparateAttributes?: true;
   /**
    * Returns the resource agent and its parameters for a check, such as a vrrp_script. Returns undefined if no agent can
    * run the check. Nodes that need the same agent and parameters share one Pacemaker clone.
    */
-  agent(definition: One, attribute: string): WatchingAgent | undefined;
+  agent(definition: One, attribute: string): MonitoringAgent | undefined;
   /** How closely the location rules match Keepalived's weights. The default is "equivalent". */
   readonly fidelity?: 'exact' | 'equivalent';
   /**
@@ -255,12 +263,12 @@ export interface CheckKind<One extends Definition = Definition> {
    */
   readonly states?: Readonly<Record<'up' | 'down', AttributeState>>;
   /** Describes for the migration report how the block that defines a check, such as vrrp_script, was translated. */
-  outcome?(watched: Variant<One>): DefinitionOutcome;
+  outcome?(variant: Variant<One>): DefinitionOutcome;
   /**
    * The text for the migration report about a check that gets no resource agent. An example is a bfd_instance whose
    * session Keepalived never opens.
    */
-  readonly unwatched?: DefinitionOutcome;
+  readonly unmonitoredOutcome?: DefinitionOutcome;
   /**
    * Returns a sentence for the migration report that explains how one tracking line was translated, such as `eth1` in a
    * track_interface block. If this method is absent, the report shows how the line changes the location score.
@@ -268,12 +276,12 @@ export interface CheckKind<One extends Definition = Definition> {
   entryReason?(effect: TrackEffect, group: string): string;
 }
 
-export type WatchingAgent = Omit<PrimitiveParts, 'id' | 'origin'> & {
+export type MonitoringAgent = Omit<PrimitiveParts, 'id' | 'origin'> & {
   /**
    * Says what the resource agent does, such as "pings 192.0.2.1". The migration plan shows this text to explain the
    * resource.
    */
-  readonly does: string;
+  readonly description: string;
   /** How closely the resource agent reproduces the behaviour of Keepalived's check. The default is "equivalent". */
   readonly fidelity?: Origin['fidelity'];
 };
@@ -291,26 +299,29 @@ type AttributeState = readonly [LocationRule['operation'], value: string, words:
  * check into a cloned resource, and each weight into a location rule.
  * @param translateExtras Returns additional resources, constraints or messages for the migration plan.
  */
-export function createTrackedObjectMappingRule(kind: CheckKind, besides: Rule['apply'] = () => []): Rule {
+export function createTranslationStepForChecks(
+  kind: CheckKind,
+  translateExtras: Rule['contributeToPlan'] = () => [],
+): Rule {
   return {
     name: kind.rule,
     sentence: kind.sentence,
-    apply(context) {
+    contributeToPlan(context) {
       const checks = kind.checksIn(context);
-      const places = new Map(checks.map((check, place) => [check.key, { check, place }]));
+      const checksByKey = new Map(checks.map((check, position) => [check.key, { check, position }]));
       return [
         ...checks.flatMap(({ variants }) =>
-          variants.map((variant) => buildCheckClone(kind, variant, context.cluster)),
+          variants.map((variant) => buildCloneThatRunsCheck(kind, variant, context.cluster)),
         ),
         ...context.groups.map((group) => ({
-          constraints: buildLocationRulesFromWeights(kind, group, places),
-          outcomes: recordHowTrackBlocksWereTranslated(kind, group, places),
+          constraints: buildLocationRulesFromWeights(kind, group, checksByKey),
+          outcomes: recordHowTrackBlocksWereTranslated(kind, group, checksByKey),
         })),
         {
-          outcomes: recordCheckBlockOutcomesForAllNodes(kind, checks, context),
+          outcomes: recordHowChecksWereTranslated(kind, checks, context),
           diagnostics: reportChecksThatDifferBetweenNodes(kind, checks),
         },
-        ...[besides(context)].flat(),
+        ...[translateExtras(context)].flat(),
       ];
     },
   };
@@ -320,15 +331,15 @@ export function createTrackedObjectMappingRule(kind: CheckKind, besides: Rule['a
  * Builds the Pacemaker clone that runs a check, such as a vrrp_script. The clone is banned from nodes that do not need
  * the check. It is also banned from nodes that define the check differently, because those nodes get another clone.
  */
-function buildCheckClone(
+function buildCloneThatRunsCheck(
   { rule, noun, agent }: CheckKind,
   variant: Variant<Definition>,
   cluster: FailoverCluster,
 ) {
   const { name } = variant.definition;
-  const made = agent(variant.definition, variant.attribute);
-  if (!made) return {};
-  const { does, fidelity = 'equivalent', ...parts } = made;
+  const agentDefinition = agent(variant.definition, variant.attribute);
+  if (!agentDefinition) return {};
+  const { description: does, fidelity = 'equivalent', ...parts } = agentDefinition;
   const origin = describeOriginOfPlanElement(rule, fidelity, does, variant.directives);
   return cloneOnNodes(
     createPrimitive({ ...parts, id: variant.id, origin }),
@@ -345,28 +356,37 @@ function buildCheckClone(
  * A lookup table of checks, such as track scripts, which is fast even with thousands of checks. Each entry also has the
  * check's position in the list of all checks, for sorting location rules.
  */
-type PlacedChecks = ReadonlyMap<string, { readonly check: ObjectCheck<Definition>; readonly place: number }>;
+type ChecksByKey = ReadonlyMap<
+  string,
+  { readonly check: ObjectCheck<Definition>; readonly position: number }
+>;
 
 function buildLocationRulesFromWeights(
   kind: CheckKind,
   group: MovingGroup,
-  checks: PlacedChecks,
+  checks: ChecksByKey,
 ): Constraint[] {
-  const watched = getEffectiveTracking(group.source).watched.filter((effect) => effect.kind === kind.kind);
+  const watched = getEffectiveTrackEntries(group.source).watched.filter(
+    (effect) => effect.kind === kind.kind,
+  );
   const nodes = listConfiguredNodes(group);
   const rules = [...groupByKey(watched, ({ name }) => name).values()]
-    .flatMap((same) => splitLocationRulesByNode(nodes, same))
+    .flatMap((checkEffects) => splitLocationRulesByNode(nodes, checkEffects))
     .flatMap((rule) => {
-      const known = checks.get(getCheckKeyForTrackEntry(rule.effect));
-      return known && !known.check.notCountedBy?.has(group.id) ? [{ ...known, ...rule }] : [];
+      const indexedCheck = checks.get(getCheckKeyForTrackEntry(rule.effect));
+      return indexedCheck && !indexedCheck.check.groupsWithoutCheck?.has(group.id)
+        ? [{ ...indexedCheck, ...rule }]
+        : [];
     });
   // Sort the location rules by check, so that all resource groups list their track scripts, processes and BFD sessions
   // in the same order. Rules for tracked files and interfaces keep their order from keepalived.conf.
-  if (!kind.runsWhereTracked) rules.sort((one, other) => one.place - other.place);
+  if (!kind.runsWhereTracked) rules.sort((one, other) => one.position - other.position);
   return rules.flatMap(({ check: { variants }, ...rule }) =>
     variants
-      .filter(({ nodes: own }, index) =>
-        kind.hasOwnAttributes ? rule.node === undefined || own.includes(rule.node) : index === 0,
+      .filter(({ nodes: variantNodes }, index) =>
+        kind.needsSeparateAttributes
+          ? rule.node === undefined || variantNodes.includes(rule.node)
+          : index === 0,
       )
       .map((variant) => buildLocationRule(kind, group.id, variant, rule)),
   );

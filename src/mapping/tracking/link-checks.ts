@@ -5,7 +5,7 @@ import { assignOutcome, retriedAfterFailure } from '../contribution.ts';
 import type { Definition } from '../model/tracking.ts';
 import { chooseAgentProfile } from '../profile.ts';
 import type { Rule } from '../rule.ts';
-import { type CheckKind, createTrackedObjectMappingRule } from './check-rule.ts';
+import { type CheckKind, createTranslationStepForChecks } from './check-rule.ts';
 
 /**
  * The monitor interval of ethmonitor, in seconds. Each run costs about 0.1 s of CPU time. At this interval, a VIP still
@@ -13,7 +13,7 @@ import { type CheckKind, createTrackedObjectMappingRule } from './check-rule.ts'
  */
 const linkIntervalS = 3;
 
-const common: Omit<CheckKind<Definition>, 'agent'> = {
+const commonLinkSettings: Omit<CheckKind<Definition>, 'agent'> = {
   rule: 'track-interface',
   sentence:
     'a tracked interface, including the instance’s own, becomes a clone of ocf:heartbeat:ethmonitor and a location rule; in the fast profile, the kernel reports link changes to an agent of kp2pcm instead',
@@ -33,7 +33,7 @@ const common: Omit<CheckKind<Definition>, 'agent'> = {
  */
 export const linkChecks: Readonly<Record<AgentProfile, CheckKind<Definition>>> = {
   standard: {
-    ...common,
+    ...commonLinkSettings,
     attributePrefix: 'ethmonitor',
     agent: ({ name }, attribute) => ({
       agent: 'ocf:heartbeat:ethmonitor',
@@ -41,12 +41,12 @@ export const linkChecks: Readonly<Record<AgentProfile, CheckKind<Definition>>> =
       // down.
       attributes: { interface: name, name: attribute, link_status_only: 'true', repeat_count: '1' },
       operations: `${linkIntervalS}s`,
-      does: `monitors the link of ${name} and sets ${attribute} to 1 if it is up and 0 if it is down`,
+      description: `monitors the link of ${name} and sets ${attribute} to 1 if it is up and 0 if it is down`,
     }),
     states: { up: ['eq', '1', 'has a link'], down: ['eq', '0', 'has no link'] },
   },
   fast: {
-    ...common,
+    ...commonLinkSettings,
     agent: ({ name }, attribute) => ({
       agent: 'ocf:kp2pcm:track',
       attributes: { interface: name, name: attribute },
@@ -54,13 +54,13 @@ export const linkChecks: Readonly<Record<AgentProfile, CheckKind<Definition>>> =
       // only has to restart that service if it hangs.
       operations: '30s',
       meta: retriedAfterFailure,
-      does: `monitors the link of ${name} and sets ${attribute} to 0 if it is up and 1 if it is down`,
+      description: `monitors the link of ${name} and sets ${attribute} to 0 if it is up and 1 if it is down`,
     }),
     states: { up: ['eq', '0', 'has a link'], down: ['eq', '1', 'has no link'] },
   },
 };
 
-const recordHowDontTrackPrimaryWasTranslated: Rule['apply'] = ({ groups }) => ({
+const recordHowDontTrackPrimaryWasTranslated: Rule['contributeToPlan'] = ({ groups }) => ({
   outcomes: assignOutcome(
     groups
       .flatMap(({ source }) => listInstanceConfigsOfAllNodes(source))
@@ -80,14 +80,14 @@ const watcherFile: PlanFile = {
 };
 
 export const trackInterface: Rule = {
-  name: common.rule,
-  sentence: common.sentence,
-  apply(context) {
+  name: commonLinkSettings.rule,
+  sentence: commonLinkSettings.sentence,
+  contributeToPlan(context) {
     const profile = chooseAgentProfile(context.options);
-    const links = createTrackedObjectMappingRule(
+    const links = createTranslationStepForChecks(
       linkChecks[profile],
       recordHowDontTrackPrimaryWasTranslated,
-    ).apply(context);
+    ).contributeToPlan(context);
     return [...[links].flat(), { files: profile === 'fast' ? [watcherFile] : [] }];
   },
 };

@@ -22,17 +22,17 @@ start_repeating_check() {
 }
 
 # Repeats the check in a loop. The loop ends when the resource's stop or start action deletes the loop's lock file.
-repeat_check() {
+run_check_in_loop() {
   exec 7<"$state_file.repeat"
-  while sleep "$repeat_interval" && is_descriptor_of_file 7 "$state_file.repeat" && read_state; do run_check 0; done
+  while sleep "$repeat_interval" && is_descriptor_of_file 7 "$state_file.repeat" && load_track_state_file; do run_check 0; done
 }
 
 # Runs a non-OCF action and exits: `repeat` runs the check in a loop, and `watch` starts kp2pcm's watcher daemon. For
 # any other action, the function returns. Only the VIP agent of earlier kp2pcm releases calls `watch`.
-handle_repeat_or_watch_action() { # ACTION
+run_non_ocf_action_if_requested() { # ACTION
   case $1 in
-    repeat) repeat_check ;;
-    watch) ensure_watcher ;;
+    repeat) run_check_in_loop ;;
+    watch) ensure_watcher_is_running ;;
     *) return 0 ;;
   esac
   exit

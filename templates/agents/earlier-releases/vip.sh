@@ -6,7 +6,7 @@ case $agent in
   addresses) ip=${OCF_RESKEY_addresses:-} length4='' length6='' nodad=' nodad' ;;
 esac
 
-is_agent_named_addresses() {
+is_legacy_multi_vip_agent() {
   [ "$agent" = addresses ]
 }
 

@@ -33,7 +33,7 @@ resolve_user_and_group_ids() { # USER GROUP
 
 # Prints the option `--default-signal` if `env` supports it (coreutils 8.31 and later). The option restores SIGINT and
 # SIGQUIT for the user's scripts, because a shell makes its background processes ignore these signals.
-print_env_default_signal_option() {
+print_option_to_reset_signals() {
   if env --default-signal true 2>/dev/null; then echo --default-signal; fi
 }
 
@@ -88,12 +88,12 @@ exec_script() { # check|background WRAPPER COMMAND ARGUMENT ...
 
 # Replaces this process with a notify script or a FIFO reader script, whose exit status is ignored.
 exec_background_script() { # COMMAND ARGUMENT ...
-  signal_option=$(print_env_default_signal_option)
+  signal_option=$(print_option_to_reset_signals)
   exec_script background setsid "$@" 3>/dev/null
 }
 
 # Waits until the command fails. The command is run at most `tries` times, every `pause_s` seconds (default 0.1).
-wait_while() { # COMMAND ARGUMENT ...
+wait_while_command_succeeds() { # COMMAND ARGUMENT ...
   while [ "$tries" -gt 0 ] && "$@"; do
     sleep "${pause_s:-0.1}"
     tries=$((tries - 1))

@@ -3,12 +3,12 @@
 
 name=${OCF_RESKEY_name:-}
 
-is_attribute_name() {
+is_valid_attribute_name() {
   case $1 in '' | *[!A-Za-z0-9_.-]*) return 1 ;; esac
 }
 
-require_attribute_name() {
-  is_attribute_name "$name" || reject_configuration "name must be made of letters, digits, '_', '.' and '-': $name"
+require_valid_attribute_name() {
+  is_valid_attribute_name "$name" || reject_configuration "name must be made of letters, digits, '_', '.' and '-': $name"
 }
 
 set_attribute() { # VALUE

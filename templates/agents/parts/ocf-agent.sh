@@ -169,7 +169,7 @@ get_node_name() {
   fi
 }
 
-write_state() { # WORD ...
+save_resource_state() { # WORD ...
   mkdir -p "$state_folder"
   printf '%s\n' "$*" >"$state_file.new" && mv -f "$state_file.new" "$state_file"
 }

@@ -31,7 +31,7 @@ has_line() { # LINES LINE
 }
 
 # Prints the lines of the first argument that are not in the second argument.
-print_line_difference() {
+print_lines_only_in_first_text() {
   printf '%s\n' "$1" | while IFS= read -r line; do
     if ! has_line "$2" "$line"; then printf '%s\n' "$line"; fi
   done
@@ -39,7 +39,7 @@ print_line_difference() {
 
 # True if the kernel still has the route or rule that the agent has added.
 is_route_or_rule_in_kernel() {
-  lines=$(list_entries)
+  lines=$(list_routes_or_rules)
   while IFS= read -r line; do has_line "$lines" "$line" || return 1; done <"$state_file"
 }
 
@@ -62,31 +62,31 @@ is_route_or_rule_started() { # WORD ...
 
 add_route_or_rule() { # WORD ...
   if ! is_this_node_in_nodes_parameter; then
-    write_state absent
+    save_resource_state absent
     return
   fi
   if is_route_or_rule_started "$@" && ! is_route_or_rule_skipped; then return 0; fi
-  before=$(list_entries)
+  before=$(list_routes_or_rules)
   if ! problem=$(add_or_delete_route_or_rule add "$@" 2>&1); then
     # The route or rule may already exist, because Keepalived left it behind or the agent has lost its state file.
     if can_adopt_existing_route_or_rule "$@"; then
-      write_state "$added"
+      save_resource_state "$added"
       return
     fi
     add_or_delete_route_or_rule del "$@" 2>/dev/null || exit_with_route_or_rule_error
-    before=$(list_entries)
+    before=$(list_routes_or_rules)
     problem=$(add_or_delete_route_or_rule add "$@" 2>&1) || exit_with_route_or_rule_error
   fi
-  added=$(print_line_difference "$(list_entries)" "$before")
+  added=$(print_lines_only_in_first_text "$(list_routes_or_rules)" "$before")
   problem='ip does not list it after it was added'
-  if [ -n "$added" ]; then write_state "$added"; else exit_with_route_or_rule_error; fi
+  if [ -n "$added" ]; then save_resource_state "$added"; else exit_with_route_or_rule_error; fi
 }
 
 # True if exactly one existing route or rule matches the configured one. The agent can then take it over without
 # interrupting traffic. Sets `added` to the line that ip prints for it.
 can_adopt_existing_route_or_rule() { # WORD ...
   case $problem in *'File exists'*) ;; *) return 1 ;; esac
-  added=$(list_entries "$@")
+  added=$(list_routes_or_rules "$@")
   case $added in '' | *"$NEWLINE"*) return 1 ;; esac
   # "File exists" does not always prove that the existing route is identical: for IPv6 and for `ip route add`, a similar
   # route causes it too. So take over an IPv6 route only if its protocol shows that Keepalived added it.
@@ -98,7 +98,7 @@ can_adopt_existing_route_or_rule() { # WORD ...
 }
 
 exit_with_route_or_rule_error() {
-  write_state absent
+  save_resource_state absent
   fail "could not add $entry_name: $problem"
 }
 
@@ -134,6 +134,6 @@ is_started() {
   if (start); then
     log_to_pacemaker "$entry_name had disappeared and was added again"
   else
-    write_state "$previous_state" && return 1
+    save_resource_state "$previous_state" && return 1
   fi
 }

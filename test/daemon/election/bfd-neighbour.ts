@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync, openSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { inNamespace } from './namespace.ts';
+import { runIpInNamespace } from './namespace.ts';
 
 /**
  * The BFD peer of all test nodes. It is an extra Keepalived daemon in the network namespace that contains the bridge.
@@ -9,7 +9,7 @@ import { inNamespace } from './namespace.ts';
 export class BfdNeighbour {
   private readonly hub: ChildProcess;
   private readonly folder: string;
-  private readonly silent = new Set<number>();
+  private readonly blockedNodes = new Set<number>();
   private daemon?: ChildProcess;
 
   constructor(hub: ChildProcess, folder: string) {
@@ -18,12 +18,12 @@ export class BfdNeighbour {
   }
 
   /** Starts the BFD peer with one session for each node. `nodeNumbers` has the N of each node's address 192.0.2.N. */
-  async start(numbers: readonly number[]): Promise<void> {
+  async start(nodeNumbers: readonly number[]): Promise<void> {
     if (this.daemon) return;
-    await inNamespace(this.hub, ['link set lo up', 'address add 192.0.2.254/24 dev br0']);
+    await runIpInNamespace(this.hub, ['link set lo up', 'address add 192.0.2.254/24 dev br0']);
     mkdirSync(this.folder, { recursive: true });
     const timers = 'min_rx 100\n  min_tx 100';
-    const sessions = numbers.map(
+    const sessions = nodeNumbers.map(
       (number) => `bfd_instance n${number} {\n  neighbor_ip 192.0.2.${number}\n  ${timers}\n}\n`,
     );
     const file = join(this.folder, 'keepalived.conf');
@@ -42,11 +42,11 @@ export class BfdNeighbour {
   }
 
   /** Allows or blocks the BFD packets to one node. Blocking them makes that node's BFD session go down. */
-  async answer(number: number, answers: boolean): Promise<void> {
-    if (answers !== this.silent.has(number)) return;
-    if (answers) this.silent.delete(number);
-    else this.silent.add(number);
-    await inNamespace(this.hub, [`route ${answers ? 'del' : 'add'} blackhole 192.0.2.${number}/32`]);
+  async setNodeReachable(number: number, isReachable: boolean): Promise<void> {
+    if (isReachable !== this.blockedNodes.has(number)) return;
+    if (isReachable) this.blockedNodes.delete(number);
+    else this.blockedNodes.add(number);
+    await runIpInNamespace(this.hub, [`route ${isReachable ? 'del' : 'add'} blackhole 192.0.2.${number}/32`]);
   }
 
   stop(): void {

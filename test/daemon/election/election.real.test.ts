@@ -4,28 +4,31 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { requireRoot, requireTool } from '../../require-tool.ts';
 import { NamespaceCluster } from './namespace-cluster.ts';
-import { playSequence, type Story } from './play-story.ts';
-import { stories } from './stories.ts';
+import { compareDaemonsWithModel, type ElectionScenario } from './play-story.ts';
+import { electionScenarios } from './stories.ts';
 
-const ready =
+const canRunDaemons =
   ['keepalived', 'ip', 'nsenter', 'unshare'].every(requireTool) &&
   requireRoot('only root makes network namespaces');
 
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-election-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-const played = new Map<Story, Promise<readonly string[]>>();
+const scenarioResults = new Map<ElectionScenario, Promise<readonly string[]>>();
 
 /**
  * Runs every event sequence of a scenario on real Keepalived daemons. Returns a message for each sequence in which the
  * daemons behave differently from kp2pcm's model of the VRRP election.
  */
-async function play(story: Story): Promise<string[]> {
-  const cluster = await NamespaceCluster.open(join(folder, `cluster-${stories.indexOf(story)}`), story.nodes);
+async function runElectionScenario(story: ElectionScenario): Promise<string[]> {
+  const cluster = await NamespaceCluster.open(
+    join(folder, `cluster-${electionScenarios.indexOf(story)}`),
+    story.nodes,
+  );
   try {
     const differences: string[] = [];
     for (const sequence of story.sequences) {
-      const difference = await playSequence(story, cluster, sequence);
+      const difference = await compareDaemonsWithModel(story, cluster, sequence);
       if (difference !== undefined) differences.push(difference);
     }
     return differences;
@@ -34,13 +37,13 @@ async function play(story: Story): Promise<string[]> {
   }
 }
 
-describe.skipIf(!ready)('Keepalived holds the address where the model says', () => {
+describe.skipIf(!canRunDaemons)('Keepalived holds the address where the model says', () => {
   // Start all scenarios in parallel. They mostly wait for timers, so together they take as long as the slowest one.
   beforeAll(() => {
-    for (const story of stories) played.set(story, play(story));
+    for (const story of electionScenarios) scenarioResults.set(story, runElectionScenario(story));
   });
 
-  it.each(stories.map((story) => [story.name, story] as const))('%s', async (_name, story) => {
-    expect(await played.get(story)).toEqual([]);
+  it.each(electionScenarios.map((story) => [story.name, story] as const))('%s', async (_name, story) => {
+    expect(await scenarioResults.get(story)).toEqual([]);
   });
 });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterEvent, ObjectName } from '../../../src/keepalived/election.ts';
 import { BfdNeighbour } from './bfd-neighbour.ts';
-import { closeNamespace, inNamespace, namespace } from './namespace.ts';
+import { closeNamespace, createNetworkNamespace, runIpInNamespace } from './namespace.ts';
 
 /**
  * A simulated node. It consists of a network namespace, a sleeping process that keeps the namespace alive, and
@@ -41,28 +41,28 @@ export class NamespaceCluster {
    * keepalived.conf, in which `@DIR@` is replaced with the node's directory.
    */
   static async open(folder: string, texts: Readonly<Record<string, string>>): Promise<NamespaceCluster> {
-    const hub = await namespace();
+    const hub = await createNetworkNamespace();
     const nodes: NamespaceNode[] = [];
     for (const [name, text] of Object.entries(texts)) {
-      const own = join(folder, name);
-      mkdirSync(own, { recursive: true });
-      writeFileSync(join(own, 'keepalived.conf'), text.replaceAll('@DIR@', own));
+      const nodeDirectory = join(folder, name);
+      mkdirSync(nodeDirectory, { recursive: true });
+      writeFileSync(join(nodeDirectory, 'keepalived.conf'), text.replaceAll('@DIR@', nodeDirectory));
       nodes.push({
         name,
         number: nodes.length + 1,
-        holder: await namespace(),
-        folder: own,
+        holder: await createNetworkNamespace(),
+        folder: nodeDirectory,
       });
     }
     const ports = nodes.flatMap(({ number, holder }) => [
       `link add p${number} type veth peer name eth0 netns ${holder.pid}`,
       `link set p${number} master br0 up`,
     ]);
-    await inNamespace(hub, ['link add br0 type bridge mcast_snooping 0', 'link set br0 up', ...ports]);
+    await runIpInNamespace(hub, ['link add br0 type bridge mcast_snooping 0', 'link set br0 up', ...ports]);
     for (const { number, holder } of nodes) {
       const second = ['link add eth1 type veth peer name far1', 'link set eth1 up', 'link set far1 up'];
       const address = `address add 192.0.2.${number}/24 dev eth0`;
-      await inNamespace(holder, ['link set lo up', address, 'link set eth0 up', ...second]);
+      await runIpInNamespace(holder, ['link set lo up', address, 'link set eth0 up', ...second]);
     }
     return new NamespaceCluster(hub, nodes, folder);
   }
@@ -71,15 +71,15 @@ export class NamespaceCluster {
    * Resets all nodes: kills Keepalived, removes leftover VIPs, brings the links up and makes the given checks succeed.
    */
   async reset(checks: readonly ObjectName[]): Promise<void> {
-    await this.connect(true);
+    await this.setNodesConnected(true);
     if (checks.some(({ kind }) => kind === 'bfd'))
       await this.neighbour.start(this.nodes.map(({ number }) => number));
     for (const node of this.nodes) {
       killDaemon(node);
       const address = `address add 192.0.2.${node.number}/24 dev eth0`;
-      await inNamespace(node.holder, ['address flush dev eth0', address, 'link set far1 up']);
-      await inNamespace(this.hub, [`link set p${node.number} up`]);
-      for (const check of checks) await this.setObject(node, check, true);
+      await runIpInNamespace(node.holder, ['address flush dev eth0', address, 'link set far1 up']);
+      await runIpInNamespace(this.hub, [`link set p${node.number} up`]);
+      for (const check of checks) await this.setTrackedObjectHealth(node, check, true);
     }
   }
 
@@ -87,39 +87,40 @@ export class NamespaceCluster {
    * Applies an event, such as a crash or a failing track script, to a node. If the event starts Keepalived, waits until
    * Keepalived has entered a VRRP state.
    */
-  async happen(event: ClusterEvent): Promise<void> {
+  async applyEvent(event: ClusterEvent): Promise<void> {
     const node = this.nodes.find(({ name }) => name === event.node);
     if (!node) throw new Error(`no node ${event.node}`);
-    if (!('object' in event)) await happenToDaemon(node, event.kind);
+    if (!('object' in event)) await startOrStopDaemon(node, event.kind);
     else if (event.kind === 'writes') writeFileSync(join(node.folder, event.object.name), `${event.value}\n`);
-    else await this.setObject(node, event.object, event.kind === 'recovers');
+    else await this.setTrackedObjectHealth(node, event.object, event.kind === 'recovers');
   }
 
   /**
    * Connects the nodes to the bridge, or disconnects them to cause a split brain. Their links stay up, so no VRRP
    * instance enters the FAULT state.
    */
-  connect(together: boolean): Promise<void> {
-    const port = (number: number) => `link set p${number} ${together ? 'master br0' : 'nomaster'}`;
-    return inNamespace(
+  setNodesConnected(isConnected: boolean): Promise<void> {
+    const formatBridgePortCommand = (number: number) =>
+      `link set p${number} ${isConnected ? 'master br0' : 'nomaster'}`;
+    return runIpInNamespace(
       this.hub,
-      this.nodes.map(({ number }) => port(number)),
+      this.nodes.map(({ number }) => formatBridgePortCommand(number)),
     );
   }
 
   /** Returns the names of the nodes on which this IP address is currently configured. */
-  holdersOf(address: string): string[] {
-    return this.nodes.filter(({ holder }) => localAddresses(holder).has(address)).map(({ name }) => name);
+  listNodesWithAddress(address: string): string[] {
+    return this.nodes.filter(({ holder }) => readLocalAddresses(holder).has(address)).map(({ name }) => name);
   }
 
   /** Returns the last 40 lines of each node's Keepalived log, for use in the message of a failed test. */
-  logs(): string {
-    const lines = (folder: string) =>
+  readRecentLogs(): string {
+    const readLogTail = (folder: string) =>
       readFileSync(join(folder, 'log'), 'utf8').split('\n').slice(-40).join('\n');
     return this.nodes
       .map(
         ({ name, folder }) =>
-          `--- ${name}\n${existsSync(join(folder, 'log')) ? lines(folder) : 'never started'}`,
+          `--- ${name}\n${existsSync(join(folder, 'log')) ? readLogTail(folder) : 'never started'}`,
       )
       .join('\n');
   }
@@ -130,26 +131,30 @@ export class NamespaceCluster {
     for (const holder of [this.hub, ...this.nodes.map((node) => node.holder)]) closeNamespace(holder);
   }
 
-  private async setObject(node: NamespaceNode, { kind, name }: ObjectName, good: boolean): Promise<void> {
-    if (kind === 'interface') await this.setLink(node, name, good);
-    else if (kind === 'bfd') await this.neighbour.answer(node.number, good);
+  private async setTrackedObjectHealth(
+    node: NamespaceNode,
+    { kind, name }: ObjectName,
+    isHealthy: boolean,
+  ): Promise<void> {
+    if (kind === 'interface') await this.setLinkCarrier(node, name, isHealthy);
+    else if (kind === 'bfd') await this.neighbour.setNodeReachable(node.number, isHealthy);
     // Do nothing for a tracked process. Keepalived cannot see processes start or stop here, because the kernel sends
     // process events only to the initial network namespace.
     else if (kind === 'process') return;
-    else if (good) writeFileSync(join(node.folder, name), '0\n');
+    else if (isHealthy) writeFileSync(join(node.folder, name), '0\n');
     else rmSync(join(node.folder, name), { force: true });
   }
 
   /** Simulates plugging in or unplugging a node's cable, by setting the other end of the veth pair up or down. */
-  private setLink({ number, holder }: NamespaceNode, name: string, up: boolean): Promise<void> {
+  private setLinkCarrier({ number, holder }: NamespaceNode, name: string, up: boolean): Promise<void> {
     const state = up ? 'up' : 'down';
     return name === 'eth0'
-      ? inNamespace(this.hub, [`link set p${number} ${state}`])
-      : inNamespace(holder, [`link set far1 ${state}`]);
+      ? runIpInNamespace(this.hub, [`link set p${number} ${state}`])
+      : runIpInNamespace(holder, [`link set far1 ${state}`]);
   }
 }
 
-async function happenToDaemon(node: NamespaceNode, kind: 'dies' | 'leaves' | 'returns'): Promise<void> {
+async function startOrStopDaemon(node: NamespaceNode, kind: 'dies' | 'leaves' | 'returns'): Promise<void> {
   if (kind === 'dies') killDaemon(node);
   else if (kind === 'leaves') node.daemon?.kill('SIGTERM');
   else await startDaemon(node);
@@ -166,7 +171,7 @@ async function startDaemon(node: NamespaceNode): Promise<void> {
   node.daemon = spawn('nsenter', ['-t', `${holder.pid}`, '-n', 'keepalived', ...words, ...files], {
     stdio: ['ignore', log, log],
   });
-  const end = performance.now() + startMs;
+  const end = performance.now() + startTimeoutMs;
   while (performance.now() < end && !/Entering \w+ STATE/.test(readFileSync(join(folder, 'log'), 'utf8')))
     await sleep(50);
 }
@@ -175,7 +180,7 @@ async function startDaemon(node: NamespaceNode): Promise<void> {
  * How long to wait for a new Keepalived to enter its first VRRP state. After this time the test simply continues, and
  * fails later if the VIP is on the wrong node.
  */
-const startMs = 20_000;
+const startTimeoutMs = 20_000;
 
 /**
  * Simulates a crash by killing Keepalived and its child processes. The parent is frozen first and killed last, because
@@ -185,15 +190,15 @@ function killDaemon(node: NamespaceNode): void {
   const { pid } = node.daemon ?? {};
   delete node.daemon;
   if (pid === undefined) return;
-  signal(pid, 'SIGSTOP');
-  const doomed = [pid, ...childrenOf(pid)];
-  for (const one of doomed.toReversed()) signal(one, 'SIGKILL');
+  sendSignalIfRunning(pid, 'SIGSTOP');
+  const pids = [pid, ...listChildPids(pid)];
+  for (const one of pids.toReversed()) sendSignalIfRunning(one, 'SIGKILL');
   // Remove the PID files, because they could prevent the next Keepalived from starting.
   for (const name of ['pid', 'vrrp.pid', 'bfd.pid']) rmSync(join(node.folder, name), { force: true });
 }
 
 /** Sends a signal to a process. It is not an error if the process has already exited. */
-function signal(pid: number, name: NodeJS.Signals): void {
+function sendSignalIfRunning(pid: number, name: NodeJS.Signals): void {
   try {
     process.kill(pid, name);
   } catch (error) {
@@ -201,7 +206,7 @@ function signal(pid: number, name: NodeJS.Signals): void {
   }
 }
 
-function childrenOf(pid: number): number[] {
+function listChildPids(pid: number): number[] {
   try {
     const text = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim();
     return text === '' ? [] : text.split(' ').map(Number);
@@ -211,7 +216,7 @@ function childrenOf(pid: number): number[] {
 }
 
 /** Returns the IPv4 addresses in a process's network namespace. Reads /proc, which is cheaper than running `ip`. */
-function localAddresses({ pid }: ChildProcess): Set<string> {
+function readLocalAddresses({ pid }: ChildProcess): Set<string> {
   const text = readFileSync(`/proc/${pid}/net/fib_trie`, 'utf8');
   return new Set([...text.matchAll(/\|-- (\S+)\n\s+\/32 host LOCAL/g)].map(([, address]) => address ?? ''));
 }

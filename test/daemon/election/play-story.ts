@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
+  addStoppedServicesToConditions,
   after,
-  applyStoppedServicesToChecks,
   type ClusterEvent,
   type Conditions,
   type ElectionGroup,
@@ -15,19 +15,19 @@ import { translateNodes } from '../../memory-tree.ts';
 import type { NamespaceCluster } from './namespace-cluster.ts';
 
 /** A test scenario for the VRRP election: a keepalived.conf for each node, and sequences of events such as failures. */
-export interface Story {
+export interface ElectionScenario {
   /** The test title, which states the behavior of Keepalived that the scenario demonstrates. */
   readonly name: string;
   readonly nodes: Readonly<Record<string, string>>;
   /** The event sequences to run. Before each sequence, Keepalived is stopped on all nodes. */
-  readonly sequences: readonly Sequence[];
+  readonly sequences: readonly EventSequence[];
 }
 
 /**
  * The steps of a test, in order. A step is one event, a list of simultaneous events, or a change of the network:
  * `parts` isolates all nodes from each other, and `heals` reconnects them.
  */
-export type Sequence = readonly (ClusterEvent | readonly ClusterEvent[] | 'parts' | 'heals')[];
+export type EventSequence = readonly (ClusterEvent | readonly ClusterEvent[] | 'parts' | 'heals')[];
 
 /**
  * How long the VIPs must stay on the same nodes before the election counts as finished. The test waits this long in
@@ -38,60 +38,71 @@ const quietMs = 1500;
  * The time that Keepalived may need to notice a new result of a track script: the script's interval plus its run time.
  */
 const detectionMs = 1600;
-const patienceMs = 40_000;
+const electionTimeoutMs = 40_000;
 
 /** Returns the VIP that the test configurations give to a VRRP instance. Index 0 (VI_1) has 203.0.113.1. */
-const addressOf = (instance: number) => `203.0.113.${instance + 1}`;
+const getInstanceVip = (instance: number) => `203.0.113.${instance + 1}`;
 
 /**
  * Applies a sequence of events to real Keepalived daemons and to kp2pcm's model of the VRRP election. Returns a
  * description of the first step at which they disagree, or undefined if they always agree.
  */
-export async function playSequence(
-  story: Story,
+export async function compareDaemonsWithModel(
+  story: ElectionScenario,
   cluster: NamespaceCluster,
-  sequence: Sequence,
+  sequence: EventSequence,
 ): Promise<string | undefined> {
-  const groups = electionsOf(story);
-  await cluster.reset(checksOf(groups));
+  const groups = buildElectionGroups(story);
+  await cluster.reset(listTrackedChecks(groups));
   let conditions: Conditions = { away: new Set(Object.keys(story.nodes)), unusual: new Map() };
-  let beliefs: readonly (readonly Settled[])[] = groups.map(() => [{ masters: [], withinMs: 0 }]);
+  let possibleStates: readonly (readonly Settled[])[] = groups.map(() => [{ masters: [], withinMs: 0 }]);
   let before = groups.map(() => '');
-  const told: string[] = [];
+  const stepDescriptions: string[] = [];
   for (const step of sequence) {
     const events = typeof step === 'string' ? [] : [step].flat();
-    told.push(typeof step === 'string' ? `the network ${step}` : events.map(describeEvent).join(' with '));
-    if (typeof step === 'string') await cluster.connect(step === 'heals');
+    stepDescriptions.push(
+      typeof step === 'string' ? `the network ${step}` : events.map(describeEvent).join(' with '),
+    );
+    if (typeof step === 'string') await cluster.setNodesConnected(step === 'heals');
     const last = conditions;
     conditions = events.reduce(after, conditions);
-    await Promise.all(events.map((event) => cluster.happen(event)));
+    await Promise.all(events.map((event) => cluster.applyEvent(event)));
     const now = conditions;
-    const next = step === 'parts' ? settleApart : settle;
+    const next = step === 'parts' ? predictSplitBrainElection : settle;
     const settled = groups.map((group, place) =>
-      (beliefs[place] ?? []).flatMap(({ masters, stopped }) =>
-        next(group, applyStoppedServicesToChecks(group, stopped, now, last), masters),
+      (possibleStates[place] ?? []).flatMap(({ masters, stopped }) =>
+        next(group, addStoppedServicesToConditions(group, stopped, now, last), masters),
       ),
     );
     const timersMs = Math.max(...settled.flat().map((outcome) => outcome.withinMs));
-    const wanted = settled.map((outcomes, place) =>
-      outcomes.map(({ masters }) => holders(groups[place], masters)),
+    const expectedPlacements = settled.map((outcomes, place) =>
+      outcomes.map(({ masters }) => formatMasterNodes(groups[place], masters)),
     );
-    const look = () => observe(groups, story, cluster, now);
-    const seen = await settledHolders(look, wanted, timersMs + Math.max(0, ...events.map(noticeMs)));
-    if (!seen.agrees) {
-      return `${told.join(', ')}: the model says ${JSON.stringify(wanted)}, the daemons ${JSON.stringify(seen.found)}\n${cluster.logs()}`;
+    const readVipPlacement = () => findNodesHoldingVips(groups, story, cluster, now);
+    const observation = await waitForStableVipPlacement(
+      readVipPlacement,
+      expectedPlacements,
+      timersMs + Math.max(0, ...events.map(getDetectionDelayMs)),
+    );
+    if (!observation.agrees) {
+      return `${stepDescriptions.join(', ')}: the model says ${JSON.stringify(expectedPlacements)}, the daemons ${JSON.stringify(observation.found)}\n${cluster.readRecentLogs()}`;
     }
-    const hasty = events.some(({ kind }) => kind === 'returns') ? hastyHolder(before, seen) : undefined;
-    if (hasty) return `${told.join(', ')}: ${hasty} had the address for a moment\n${cluster.logs()}`;
-    before = [...seen.found];
-    beliefs = settled.map((outcomes, place) =>
-      outcomes.filter(({ masters }) => holders(groups[place], masters) === seen.found[place]),
+    const briefMaster = events.some(({ kind }) => kind === 'returns')
+      ? findNodeThatBrieflyHeldVip(before, observation)
+      : undefined;
+    if (briefMaster)
+      return `${stepDescriptions.join(', ')}: ${briefMaster} had the address for a moment\n${cluster.readRecentLogs()}`;
+    before = [...observation.found];
+    possibleStates = settled.map((outcomes, place) =>
+      outcomes.filter(
+        ({ masters }) => formatMasterNodes(groups[place], masters) === observation.found[place],
+      ),
     );
   }
   return undefined;
 }
 
-function electionsOf({ nodes }: Story): readonly ElectionGroup[] {
+function buildElectionGroups({ nodes }: ElectionScenario): readonly ElectionGroup[] {
   const { elections = [], diagnostics } = translateNodes(nodes);
   if (elections.length === 0) throw new Error(diagnostics.map(({ summary }) => summary).join('; '));
   return elections;
@@ -101,7 +112,10 @@ function electionsOf({ nodes }: Story): readonly ElectionGroup[] {
  * Returns a node that held a VIP only briefly during a test step, if there is one. A node that has just started must
  * not take the VIP and then give it back. `kp2pcm verify` requires the same of Pacemaker.
  */
-function hastyHolder(before: readonly string[], { found, passed }: Observation): string | undefined {
+function findNodeThatBrieflyHeldVip(
+  before: readonly string[],
+  { found, seenPlacements: passed }: Observation,
+): string | undefined {
   return [...passed]
     .flatMap((holders) => holders.split('|').map((on, place) => ({ on: on.split(/\+| and /), place })))
     .filter(({ place }) => before[place] !== '')
@@ -111,7 +125,11 @@ function hastyHolder(before: readonly string[], { found, passed }: Observation):
 /**
  * Computes the possible results of a VRRP election during a split brain, when no node receives adverts from another.
  */
-function settleApart(group: ElectionGroup, conditions: Conditions, masters: Masters): readonly Settled[] {
+function predictSplitBrainElection(
+  group: ElectionGroup,
+  conditions: Conditions,
+  masters: Masters,
+): readonly Settled[] {
   const nodes = [...new Set(group.contenders.map(({ node }) => node))];
   return nodes.reduce<readonly Settled[]>(
     (ends, node) => {
@@ -132,7 +150,7 @@ function settleApart(group: ElectionGroup, conditions: Conditions, masters: Mast
  * Returns how long Keepalived may need to notice an event. Changes of track scripts and BFD sessions take some time.
  * All other events need no extra time.
  */
-function noticeMs(event: ClusterEvent): number {
+function getDetectionDelayMs(event: ClusterEvent): number {
   return 'object' in event && /script|bfd/.test(event.object.kind) ? detectionMs : 0;
 }
 
@@ -142,13 +160,13 @@ function describeEvent(event: ClusterEvent): string {
     : `${event.node} ${event.kind}`;
 }
 
-function holders(group: ElectionGroup | undefined, masters: Masters): string {
+function formatMasterNodes(group: ElectionGroup | undefined, masters: Masters): string {
   return group ? listMasterNodes(group, masters).join('+') : '';
 }
 
-function observe(
+function findNodesHoldingVips(
   groups: readonly ElectionGroup[],
-  story: Story,
+  story: ElectionScenario,
   cluster: NamespaceCluster,
   { away }: Conditions,
 ): string[] {
@@ -158,7 +176,7 @@ function observe(
     // Ignore nodes on which Keepalived is not running, because a killed daemon leaves its VIPs configured.
     const found = places.map((place) =>
       cluster
-        .holdersOf(addressOf(place))
+        .listNodesWithAddress(getInstanceVip(place))
         .filter((node) => node in story.nodes && !away.has(node))
         .sort()
         .join('+'),
@@ -174,40 +192,40 @@ interface Observation {
    * Every placement of the VIPs that was seen while waiting. `n1|n2` means that the first group of VIPs was on n1 and
    * the second on n2.
    */
-  readonly passed: ReadonlySet<string>;
+  readonly seenPlacements: ReadonlySet<string>;
 }
 
 /**
  * Waits until the VIPs are on the expected nodes and stay there, and until Keepalived's timers have expired. After a
  * timeout, returns the actual placement with `agrees: false`.
  */
-async function settledHolders(
-  look: () => string[],
-  wanted: readonly (readonly string[])[],
+async function waitForStableVipPlacement(
+  readPlacement: () => string[],
+  expectedPlacements: readonly (readonly string[])[],
   timersMs: number,
 ): Promise<Observation> {
   const began = performance.now();
   let since = began;
-  let found = look();
+  let found = readPlacement();
   const passed = new Set([found.join('|')]);
   for (;;) {
     await sleep(50);
-    const now = look();
+    const now = readPlacement();
     passed.add(now.join('|'));
     if (now.join() !== found.join()) since = performance.now();
     found = now;
     const time = performance.now();
-    const agrees = found.every((holder, place) => wanted[place]?.includes(holder));
+    const agrees = found.every((holder, place) => expectedPlacements[place]?.includes(holder));
     if (agrees && time - since >= quietMs && time - began >= timersMs + quietMs)
-      return { agrees, found, passed };
-    if (!agrees && time - began > patienceMs) return { agrees: false, found, passed };
+      return { agrees, found, seenPlacements: passed };
+    if (!agrees && time - began > electionTimeoutMs) return { agrees: false, found, seenPlacements: passed };
   }
 }
 
 /**
  * Returns the scripts, files, processes and BFD sessions that the instances and sync groups track, without duplicates.
  */
-function checksOf(groups: readonly ElectionGroup[]): TrackedObject[] {
+function listTrackedChecks(groups: readonly ElectionGroup[]): TrackedObject[] {
   const objects: TrackedObject[] = groups.flatMap(({ contenders }) =>
     contenders.flatMap(({ members, syncGroup }) => [
       ...members.flatMap(({ tracked }) => tracked),

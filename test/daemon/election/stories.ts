@@ -1,157 +1,260 @@
-import type { Story } from './play-story.ts';
+import type { ElectionScenario } from './play-story.ts';
 import {
-  both,
-  bothLate,
-  dies,
-  down,
-  fails,
-  head,
-  instance,
-  leaves,
-  nodes,
-  recovers,
-  returns,
-  script,
-  three,
-  up,
+  buildConfigsWithPriorities,
+  buildVrrpInstanceBlock,
+  buildVrrpScriptBlock,
+  createCheckFailureEvent,
+  createCheckRecoveryEvent,
+  createLinkDownEvent,
+  createLinkUpEvent,
+  createNodeCrashEvent,
+  createNodeShutdownEvent,
+  createNodeStartEvent,
+  globalDefsBlock,
+  startBothNodes,
+  startSecondNodeFirst,
+  startThreeNodes,
 } from './story-words.ts';
-import { tieStories } from './tie-stories.ts';
-import { trackingStories } from './tracking-stories.ts';
+import { tieScenarios } from './tie-stories.ts';
+import { trackingScenarios } from './tracking-stories.ts';
 
-const plainPair: Story = {
+const plainPair: ElectionScenario = {
   name: 'the highest priority holds, and takes back what it lost',
-  nodes: nodes([150, 100], '', ''),
+  nodes: buildConfigsWithPriorities([150, 100], '', ''),
   sequences: [
-    [...both, dies('n1'), returns('n1')],
-    [...both, down('n1'), down('n2'), up('n2'), up('n1')],
+    [...startBothNodes, createNodeCrashEvent('n1'), createNodeStartEvent('n1')],
+    [
+      ...startBothNodes,
+      createLinkDownEvent('n1'),
+      createLinkDownEvent('n2'),
+      createLinkUpEvent('n2'),
+      createLinkUpEvent('n1'),
+    ],
   ],
 };
 
-const threeNodes: Story = {
+const threeNodes: ElectionScenario = {
   name: 'of three nodes the best that is able holds',
-  nodes: nodes([150, 120, 90], '', ''),
-  sequences: [[returns('n3'), returns('n2'), returns('n1'), leaves('n1'), leaves('n2')]],
+  nodes: buildConfigsWithPriorities([150, 120, 90], '', ''),
+  sequences: [
+    [
+      createNodeStartEvent('n3'),
+      createNodeStartEvent('n2'),
+      createNodeStartEvent('n1'),
+      createNodeShutdownEvent('n1'),
+      createNodeShutdownEvent('n2'),
+    ],
+  ],
 };
 
-const nopreempt: Story = {
+const nopreempt: ElectionScenario = {
   name: 'nopreempt stays where it is, on the node that has it',
-  nodes: nodes([150, 100], '', 'nopreempt'),
-  sequences: [[...both, dies('n1'), returns('n1'), dies('n2')]],
+  nodes: buildConfigsWithPriorities([150, 100], '', 'nopreempt'),
+  sequences: [
+    [...startBothNodes, createNodeCrashEvent('n1'), createNodeStartEvent('n1'), createNodeCrashEvent('n2')],
+  ],
 };
 
-const nopreemptOnOne: Story = {
+const nopreemptOnOne: ElectionScenario = {
   name: 'nopreempt of one node does not bind the other',
   nodes: {
-    n1: `${head}${instance(1, 'priority 150')}`,
-    n2: `${head}${instance(1, 'priority 120\n  nopreempt')}`,
-    n3: `${head}${instance(1, 'priority 90')}`,
+    n1: `${globalDefsBlock}${buildVrrpInstanceBlock(1, 'priority 150')}`,
+    n2: `${globalDefsBlock}${buildVrrpInstanceBlock(1, 'priority 120\n  nopreempt')}`,
+    n3: `${globalDefsBlock}${buildVrrpInstanceBlock(1, 'priority 90')}`,
   },
-  sequences: [[returns('n3'), returns('n2'), dies('n3'), returns('n3'), returns('n1')]],
+  sequences: [
+    [
+      createNodeStartEvent('n3'),
+      createNodeStartEvent('n2'),
+      createNodeCrashEvent('n3'),
+      createNodeStartEvent('n3'),
+      createNodeStartEvent('n1'),
+    ],
+  ],
 };
 
-const stateMaster: Story = {
+const stateMaster: ElectionScenario = {
   name: 'state MASTER gives no preference, and clears nopreempt',
   nodes: {
-    n1: `${head}${instance(1, 'state MASTER\n  priority 90')}`,
-    n2: `${head}${instance(1, 'state BACKUP\n  priority 100')}`,
-    n3: `${head}${instance(1, 'state MASTER\n  priority 150\n  nopreempt')}`,
+    n1: `${globalDefsBlock}${buildVrrpInstanceBlock(1, 'state MASTER\n  priority 90')}`,
+    n2: `${globalDefsBlock}${buildVrrpInstanceBlock(1, 'state BACKUP\n  priority 100')}`,
+    n3: `${globalDefsBlock}${buildVrrpInstanceBlock(1, 'state MASTER\n  priority 150\n  nopreempt')}`,
   },
-  sequences: [[...both, returns('n3'), leaves('n3')]],
+  sequences: [[...startBothNodes, createNodeStartEvent('n3'), createNodeShutdownEvent('n3')]],
 };
 
-const owner: Story = {
+const owner: ElectionScenario = {
   name: 'an address owner is above all, and no weight moves it',
   nodes: {
-    n1: `${head}${script('chk', 'weight -200')}${instance(1, 'priority 255\n  track_script {\n    chk\n  }')}`,
-    n2: `${head}${instance(1, 'priority 200')}`,
+    n1: `${globalDefsBlock}${buildVrrpScriptBlock('chk', 'weight -200')}${buildVrrpInstanceBlock(1, 'priority 255\n  track_script {\n    chk\n  }')}`,
+    n2: `${globalDefsBlock}${buildVrrpInstanceBlock(1, 'priority 200')}`,
   },
-  sequences: [[...both, fails('n1', 'chk'), dies('n1'), returns('n1')]],
-};
-
-const defaultedOwner: Story = {
-  name: 'state MASTER without a priority owns the address',
-  nodes: { n1: `${head}${instance(1, 'state MASTER')}`, n2: `${head}${instance(1, 'priority 254')}` },
-  sequences: [[...bothLate, dies('n1')]],
-};
-
-const hardScript: Story = {
-  name: 'weight 0 is a hard condition: bad everywhere means nowhere',
-  nodes: nodes([150, 100], script('chk'), 'track_script {\n    chk\n  }'),
   sequences: [
-    [...both, fails('n1', 'chk'), fails('n2', 'chk'), recovers('n2', 'chk'), recovers('n1', 'chk')],
+    [
+      ...startBothNodes,
+      createCheckFailureEvent('n1', 'chk'),
+      createNodeCrashEvent('n1'),
+      createNodeStartEvent('n1'),
+    ],
   ],
 };
 
-const reversed: Story = {
+const defaultedOwner: ElectionScenario = {
+  name: 'state MASTER without a priority owns the address',
+  nodes: {
+    n1: `${globalDefsBlock}${buildVrrpInstanceBlock(1, 'state MASTER')}`,
+    n2: `${globalDefsBlock}${buildVrrpInstanceBlock(1, 'priority 254')}`,
+  },
+  sequences: [[...startSecondNodeFirst, createNodeCrashEvent('n1')]],
+};
+
+const hardScript: ElectionScenario = {
+  name: 'weight 0 is a hard condition: bad everywhere means nowhere',
+  nodes: buildConfigsWithPriorities([150, 100], buildVrrpScriptBlock('chk'), 'track_script {\n    chk\n  }'),
+  sequences: [
+    [
+      ...startBothNodes,
+      createCheckFailureEvent('n1', 'chk'),
+      createCheckFailureEvent('n2', 'chk'),
+      createCheckRecoveryEvent('n2', 'chk'),
+      createCheckRecoveryEvent('n1', 'chk'),
+    ],
+  ],
+};
+
+const reversed: ElectionScenario = {
   name: 'reverse turns a weight around, and a hard condition too',
   nodes: {
-    n1: `${head}${script('chk', 'weight -60 reverse')}${instance(1, 'priority 150\n  track_script {\n    chk\n  }')}`,
-    n2: `${head}${script('chk', 'weight 20 reverse')}${instance(1, 'priority 85\n  track_script {\n    chk\n  }')}`,
-    n3: `${head}${script('chk', 'weight 0 reverse')}${instance(1, 'priority 200\n  track_script {\n    chk\n  }')}`,
+    n1: `${globalDefsBlock}${buildVrrpScriptBlock('chk', 'weight -60 reverse')}${buildVrrpInstanceBlock(1, 'priority 150\n  track_script {\n    chk\n  }')}`,
+    n2: `${globalDefsBlock}${buildVrrpScriptBlock('chk', 'weight 20 reverse')}${buildVrrpInstanceBlock(1, 'priority 85\n  track_script {\n    chk\n  }')}`,
+    n3: `${globalDefsBlock}${buildVrrpScriptBlock('chk', 'weight 0 reverse')}${buildVrrpInstanceBlock(1, 'priority 200\n  track_script {\n    chk\n  }')}`,
   },
-  sequences: [[...three, fails('n2', 'chk'), fails('n1', 'chk'), fails('n3', 'chk')]],
-};
-
-const entryWeights: Story = {
-  name: 'the weight of an entry goes before that of the definition',
-  nodes: nodes([150, 100], script('chk', 'weight 0'), 'track_script {\n    chk weight -60\n  }'),
-  sequences: [[...both, fails('n1', 'chk'), fails('n2', 'chk'), recovers('n1', 'chk')]],
-};
-
-const severalWeights: Story = {
-  name: 'weights add up: a negative one while its script fails, a positive one while it succeeds',
-  nodes: nodes(
-    [150, 100],
-    script('one', 'weight -30') + script('two', 'weight -30') + script('plus', 'weight 20'),
-    'track_script {\n    one\n    two\n    plus\n  }',
-  ),
-  sequences: [[...both, fails('n1', 'one'), fails('n1', 'two'), fails('n2', 'plus')]],
-};
-
-const clamped: Story = {
-  name: 'no priority falls below 1: two that meet there do not displace each other',
-  nodes: nodes([60, 50], script('chk', 'weight -100'), 'track_script {\n    chk\n  }'),
-  sequences: [[...both, fails('n1', 'chk'), fails('n2', 'chk'), recovers('n1', 'chk')]],
-};
-
-const clampedAbove: Story = {
-  name: 'no priority rises above 254',
-  nodes: nodes([240, 230], script('chk', 'weight 100'), 'track_script {\n    chk\n  }'),
   sequences: [
-    [returns('n2'), returns('n1'), fails('n2', 'chk'), dies('n1'), recovers('n2', 'chk'), returns('n1')],
+    [
+      ...startThreeNodes,
+      createCheckFailureEvent('n2', 'chk'),
+      createCheckFailureEvent('n1', 'chk'),
+      createCheckFailureEvent('n3', 'chk'),
+    ],
   ],
 };
 
-const nopreemptWithWeight: Story = {
-  name: 'with nopreempt a lower priority of the active node moves nothing, a fault does',
-  nodes: nodes(
+const entryWeights: ElectionScenario = {
+  name: 'the weight of an entry goes before that of the definition',
+  nodes: buildConfigsWithPriorities(
     [150, 100],
-    script('soft', 'weight -60') + script('hard'),
+    buildVrrpScriptBlock('chk', 'weight 0'),
+    'track_script {\n    chk weight -60\n  }',
+  ),
+  sequences: [
+    [
+      ...startBothNodes,
+      createCheckFailureEvent('n1', 'chk'),
+      createCheckFailureEvent('n2', 'chk'),
+      createCheckRecoveryEvent('n1', 'chk'),
+    ],
+  ],
+};
+
+const severalWeights: ElectionScenario = {
+  name: 'weights add up: a negative one while its script fails, a positive one while it succeeds',
+  nodes: buildConfigsWithPriorities(
+    [150, 100],
+    buildVrrpScriptBlock('one', 'weight -30') +
+      buildVrrpScriptBlock('two', 'weight -30') +
+      buildVrrpScriptBlock('plus', 'weight 20'),
+    'track_script {\n    one\n    two\n    plus\n  }',
+  ),
+  sequences: [
+    [
+      ...startBothNodes,
+      createCheckFailureEvent('n1', 'one'),
+      createCheckFailureEvent('n1', 'two'),
+      createCheckFailureEvent('n2', 'plus'),
+    ],
+  ],
+};
+
+const clamped: ElectionScenario = {
+  name: 'no priority falls below 1: two that meet there do not displace each other',
+  nodes: buildConfigsWithPriorities(
+    [60, 50],
+    buildVrrpScriptBlock('chk', 'weight -100'),
+    'track_script {\n    chk\n  }',
+  ),
+  sequences: [
+    [
+      ...startBothNodes,
+      createCheckFailureEvent('n1', 'chk'),
+      createCheckFailureEvent('n2', 'chk'),
+      createCheckRecoveryEvent('n1', 'chk'),
+    ],
+  ],
+};
+
+const clampedAbove: ElectionScenario = {
+  name: 'no priority rises above 254',
+  nodes: buildConfigsWithPriorities(
+    [240, 230],
+    buildVrrpScriptBlock('chk', 'weight 100'),
+    'track_script {\n    chk\n  }',
+  ),
+  sequences: [
+    [
+      createNodeStartEvent('n2'),
+      createNodeStartEvent('n1'),
+      createCheckFailureEvent('n2', 'chk'),
+      createNodeCrashEvent('n1'),
+      createCheckRecoveryEvent('n2', 'chk'),
+      createNodeStartEvent('n1'),
+    ],
+  ],
+};
+
+const nopreemptWithWeight: ElectionScenario = {
+  name: 'with nopreempt a lower priority of the active node moves nothing, a fault does',
+  nodes: buildConfigsWithPriorities(
+    [150, 100],
+    buildVrrpScriptBlock('soft', 'weight -60') + buildVrrpScriptBlock('hard'),
     'nopreempt\n  track_script {\n    soft\n    hard\n  }',
   ),
   sequences: [
-    [...both, fails('n1', 'soft'), fails('n1', 'hard'), recovers('n1', 'hard'), recovers('n1', 'soft')],
+    [
+      ...startBothNodes,
+      createCheckFailureEvent('n1', 'soft'),
+      createCheckFailureEvent('n1', 'hard'),
+      createCheckRecoveryEvent('n1', 'hard'),
+      createCheckRecoveryEvent('n1', 'soft'),
+    ],
   ],
 };
 
-const interfaces: Story = {
+const interfaces: ElectionScenario = {
   name: 'a tracked interface counts like a script, hard or with a weight',
   nodes: {
-    n1: `${head}${instance(1, 'priority 150\n  track_interface {\n    eth1 weight -60\n  }')}`,
-    n2: `${head}${instance(1, 'priority 120\n  track_interface {\n    eth1\n  }')}`,
-    n3: `${head}${instance(1, 'priority 100\n  dont_track_primary')}`,
+    n1: `${globalDefsBlock}${buildVrrpInstanceBlock(1, 'priority 150\n  track_interface {\n    eth1 weight -60\n  }')}`,
+    n2: `${globalDefsBlock}${buildVrrpInstanceBlock(1, 'priority 120\n  track_interface {\n    eth1\n  }')}`,
+    n3: `${globalDefsBlock}${buildVrrpInstanceBlock(1, 'priority 100\n  dont_track_primary')}`,
   },
-  sequences: [[three, down('n1', 'eth1'), down('n2', 'eth1'), up('n1', 'eth1'), up('n2', 'eth1')]],
+  sequences: [
+    [
+      startThreeNodes,
+      createLinkDownEvent('n1', 'eth1'),
+      createLinkDownEvent('n2', 'eth1'),
+      createLinkUpEvent('n1', 'eth1'),
+      createLinkUpEvent('n2', 'eth1'),
+    ],
+  ],
 };
 
-const syncGroup = (lines = '', members = ['VI_1', 'VI_2']) =>
+const formatSyncGroup = (lines = '', members = ['VI_1', 'VI_2']) =>
   `vrrp_sync_group G {\n  group {\n    ${members.join('\n    ')}\n  }\n  ${lines}\n}\n`;
 
 /**
  * Returns a keepalived.conf for each node, with two VRRP instances in one sync group. The two lists give the priorities
  * of the first and the second instance on each node.
  */
-function tied(
+function buildSyncGroupConfigurations(
   first: readonly number[],
   second: readonly number[],
   options: { before?: string; group?: string; one?: string } = {},
@@ -160,117 +263,145 @@ function tied(
   return Object.fromEntries(
     first.map((priority, index) => [
       `n${index + 1}`,
-      `${head}${before}${syncGroup(group)}${instance(1, `priority ${priority}\n  ${one}`)}${instance(2, `priority ${second[index]}`)}`,
+      `${globalDefsBlock}${before}${formatSyncGroup(group)}${buildVrrpInstanceBlock(1, `priority ${priority}\n  ${one}`)}${buildVrrpInstanceBlock(2, `priority ${second[index]}`)}`,
     ]),
   );
 }
 
-const tiedPair: Story = {
+const syncGroupFailover: ElectionScenario = {
   name: 'the members of a sync group go together',
-  nodes: tied([150, 100], [150, 100], { before: script('hard'), one: 'track_script {\n    hard\n  }' }),
-  sequences: [[...both, fails('n1', 'hard'), fails('n2', 'hard'), recovers('n1', 'hard')]],
+  nodes: buildSyncGroupConfigurations([150, 100], [150, 100], {
+    before: buildVrrpScriptBlock('hard'),
+    one: 'track_script {\n    hard\n  }',
+  }),
+  sequences: [
+    [
+      ...startBothNodes,
+      createCheckFailureEvent('n1', 'hard'),
+      createCheckFailureEvent('n2', 'hard'),
+      createCheckRecoveryEvent('n1', 'hard'),
+    ],
+  ],
 };
 
-const tiedWeights: Story = {
+const syncGroupMemberWeight: ElectionScenario = {
   name: 'the weight of a member of a sync group does not count',
-  nodes: tied([150, 100], [150, 100], {
-    before: script('soft', 'weight -60'),
+  nodes: buildSyncGroupConfigurations([150, 100], [150, 100], {
+    before: buildVrrpScriptBlock('soft', 'weight -60'),
     one: 'track_script {\n    soft\n  }',
   }),
-  sequences: [[...both, fails('n1', 'soft')]],
+  sequences: [[...startBothNodes, createCheckFailureEvent('n1', 'soft')]],
 };
 
-const tiedInterface: Story = {
+const syncGroupMemberInterface: ElectionScenario = {
   name: 'a weighted interface of a member of a sync group counts, whatever Keepalived says of it',
-  nodes: tied([150, 100], [150, 100], { one: 'track_interface {\n    eth1 weight -60\n  }' }),
-  sequences: [[...both, down('n1', 'eth1'), down('n2', 'eth1'), up('n1', 'eth1')]],
+  nodes: buildSyncGroupConfigurations([150, 100], [150, 100], {
+    one: 'track_interface {\n    eth1 weight -60\n  }',
+  }),
+  sequences: [
+    [
+      ...startBothNodes,
+      createLinkDownEvent('n1', 'eth1'),
+      createLinkDownEvent('n2', 'eth1'),
+      createLinkUpEvent('n1', 'eth1'),
+    ],
+  ],
 };
 
-const groupWeights: Story = {
+const groupWeights: ElectionScenario = {
   name: 'a weight of the sync group itself counts for every member',
-  nodes: tied([150, 100], [150, 100], {
-    before: script('soft', 'weight -60'),
+  nodes: buildSyncGroupConfigurations([150, 100], [150, 100], {
+    before: buildVrrpScriptBlock('soft', 'weight -60'),
     group: 'track_script {\n    soft\n  }',
   }),
-  sequences: [[...both, fails('n1', 'soft'), fails('n2', 'soft'), recovers('n1', 'soft')]],
+  sequences: [
+    [
+      ...startBothNodes,
+      createCheckFailureEvent('n1', 'soft'),
+      createCheckFailureEvent('n2', 'soft'),
+      createCheckRecoveryEvent('n1', 'soft'),
+    ],
+  ],
 };
 
-const groupTrackingWeight: Story = {
+const groupTrackingWeight: ElectionScenario = {
   name: 'with sync_group_tracking_weight a weight of one member alone moves nothing',
-  nodes: tied([150, 100], [150, 100], {
-    before: script('soft', 'weight -60'),
+  nodes: buildSyncGroupConfigurations([150, 100], [150, 100], {
+    before: buildVrrpScriptBlock('soft', 'weight -60'),
     group: 'sync_group_tracking_weight',
     one: 'track_script {\n    soft\n  }',
   }),
-  sequences: [[...both, fails('n1', 'soft'), recovers('n1', 'soft')]],
+  sequences: [
+    [...startBothNodes, createCheckFailureEvent('n1', 'soft'), createCheckRecoveryEvent('n1', 'soft')],
+  ],
 };
 
-const groupOfDiffering: Story = {
+const syncGroupWithConflictingPriorities: ElectionScenario = {
   name: 'a sync group takes over only where all of its members want to',
-  nodes: tied([150, 100], [110, 120]),
-  sequences: [[...both, dies('n1'), returns('n1')]],
+  nodes: buildSyncGroupConfigurations([150, 100], [110, 120]),
+  sequences: [[...startBothNodes, createNodeCrashEvent('n1'), createNodeStartEvent('n1')]],
 };
 
-const crossed: Story = {
+const activeActivePair: ElectionScenario = {
   name: 'instances of their own go their own ways',
   nodes: {
-    n1: `${head}${instance(1, 'priority 150')}${instance(2, 'priority 100')}`,
-    n2: `${head}${instance(1, 'priority 100')}${instance(2, 'priority 150')}`,
+    n1: `${globalDefsBlock}${buildVrrpInstanceBlock(1, 'priority 150')}${buildVrrpInstanceBlock(2, 'priority 100')}`,
+    n2: `${globalDefsBlock}${buildVrrpInstanceBlock(1, 'priority 100')}${buildVrrpInstanceBlock(2, 'priority 150')}`,
   },
-  sequences: [[...both, dies('n1'), returns('n1')]],
+  sequences: [[...startBothNodes, createNodeCrashEvent('n1'), createNodeStartEvent('n1')]],
 };
 
-const delayed: Story = {
+const preemptDelay: ElectionScenario = {
   name: 'preempt_delay puts off taking back, not taking over',
-  nodes: nodes([150, 100], '', 'preempt_delay 3'),
-  sequences: [[...both, dies('n1'), returns('n1')]],
+  nodes: buildConfigsWithPriorities([150, 100], '', 'preempt_delay 3'),
+  sequences: [[...startBothNodes, createNodeCrashEvent('n1'), createNodeStartEvent('n1')]],
 };
 
-const slow: Story = {
+const vrrpVersion2: ElectionScenario = {
   name: 'version 2 has seconds',
   nodes: {
-    n1: instance(1, 'priority 150', '1'),
-    n2: instance(1, 'priority 100', '1'),
+    n1: buildVrrpInstanceBlock(1, 'priority 150', '1'),
+    n2: buildVrrpInstanceBlock(1, 'priority 100', '1'),
   },
-  sequences: [[...both, dies('n1'), returns('n1')]],
+  sequences: [[...startBothNodes, createNodeCrashEvent('n1'), createNodeStartEvent('n1')]],
 };
 
-const deaf: Story = {
+const mismatchedAdvertIntervals: ElectionScenario = {
   name: 'nodes that do not hear each other both hold',
   nodes: {
-    n1: instance(1, 'priority 150', '1'),
-    n2: instance(1, 'priority 100', '2'),
+    n1: buildVrrpInstanceBlock(1, 'priority 150', '1'),
+    n2: buildVrrpInstanceBlock(1, 'priority 100', '2'),
   },
-  sequences: [[...both, dies('n1')]],
+  sequences: [[...startBothNodes, createNodeCrashEvent('n1')]],
 };
 
-const otherAddresses: Story = {
+const otherAddresses: ElectionScenario = {
   name: 'a node ignores adverts with other addresses than its own',
   nodes: {
-    n1: `${head}${instance(1, 'priority 150')}`,
-    n2: `${head}${instance(1, 'priority 100').replace('dev eth0', 'dev eth0\n    203.0.113.99/32 dev eth0')}`,
+    n1: `${globalDefsBlock}${buildVrrpInstanceBlock(1, 'priority 150')}`,
+    n2: `${globalDefsBlock}${buildVrrpInstanceBlock(1, 'priority 100').replace('dev eth0', 'dev eth0\n    203.0.113.99/32 dev eth0')}`,
   },
-  sequences: [[...both, dies('n1'), returns('n1')]],
+  sequences: [[...startBothNodes, createNodeCrashEvent('n1'), createNodeStartEvent('n1')]],
 };
 
-const excludedAddresses: Story = {
+const excludedAddresses: ElectionScenario = {
   name: 'excluded addresses are not compared',
   nodes: {
-    n1: `${head}${instance(1, 'priority 150')}`,
-    n2: `${head}${instance(1, 'priority 100\n  virtual_ipaddress_excluded {\n    203.0.113.98/32 dev eth0\n  }')}`,
+    n1: `${globalDefsBlock}${buildVrrpInstanceBlock(1, 'priority 150')}`,
+    n2: `${globalDefsBlock}${buildVrrpInstanceBlock(1, 'priority 100\n  virtual_ipaddress_excluded {\n    203.0.113.98/32 dev eth0\n  }')}`,
   },
-  sequences: [[...both, dies('n1'), returns('n1')]],
+  sequences: [[...startBothNodes, createNodeCrashEvent('n1'), createNodeStartEvent('n1')]],
 };
 
-const unknownScript: Story = {
+const unknownScript: ElectionScenario = {
   name: 'an entry for a script that is not defined counts for nothing',
-  nodes: nodes([150, 100], '', 'track_script {\n    nowhere\n  }'),
-  sequences: [[...both, leaves('n1')]],
+  nodes: buildConfigsWithPriorities([150, 100], '', 'track_script {\n    nowhere\n  }'),
+  sequences: [[...startBothNodes, createNodeShutdownEvent('n1')]],
 };
 
-export const stories: readonly Story[] = [
-  ...trackingStories,
-  ...tieStories,
+export const electionScenarios: readonly ElectionScenario[] = [
+  ...trackingScenarios,
+  ...tieScenarios,
   plainPair,
   threeNodes,
   nopreempt,
@@ -286,16 +417,16 @@ export const stories: readonly Story[] = [
   clampedAbove,
   nopreemptWithWeight,
   interfaces,
-  tiedPair,
-  tiedWeights,
-  tiedInterface,
+  syncGroupFailover,
+  syncGroupMemberWeight,
+  syncGroupMemberInterface,
   groupWeights,
   groupTrackingWeight,
-  groupOfDiffering,
-  crossed,
-  delayed,
-  slow,
-  deaf,
+  syncGroupWithConflictingPriorities,
+  activeActivePair,
+  preemptDelay,
+  vrrpVersion2,
+  mismatchedAdvertIntervals,
   otherAddresses,
   excludedAddresses,
   unknownScript,

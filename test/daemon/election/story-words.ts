@@ -1,22 +1,32 @@
 import type { ClusterEvent, TrackedKind } from '../../../src/keepalived/election.ts';
-import { vrrpInstance } from '../../vrrp-instance.ts';
+import { renderVrrpInstance } from '../../vrrp-instance.ts';
 
-export const dies = (node: string): ClusterEvent => ({ kind: 'dies', node });
-export const leaves = (node: string): ClusterEvent => ({ kind: 'leaves', node });
-export const returns = (node: string): ClusterEvent => ({ kind: 'returns', node });
-export const fails = (node: string, name: string, kind: TrackedKind = 'script'): ClusterEvent => ({
+export const createNodeCrashEvent = (node: string): ClusterEvent => ({ kind: 'dies', node });
+export const createNodeShutdownEvent = (node: string): ClusterEvent => ({ kind: 'leaves', node });
+export const createNodeStartEvent = (node: string): ClusterEvent => ({ kind: 'returns', node });
+export const createCheckFailureEvent = (
+  node: string,
+  name: string,
+  kind: TrackedKind = 'script',
+): ClusterEvent => ({
   kind: 'fails',
   node,
   object: { kind, name },
 });
-export const recovers = (node: string, name: string, kind: TrackedKind = 'script'): ClusterEvent => ({
+export const createCheckRecoveryEvent = (
+  node: string,
+  name: string,
+  kind: TrackedKind = 'script',
+): ClusterEvent => ({
   kind: 'recovers',
   node,
   object: { kind, name },
 });
-export const down = (node: string, name = 'eth0') => fails(node, name, 'interface');
-export const up = (node: string, name = 'eth0') => recovers(node, name, 'interface');
-export const writes = (node: string, value: number, name = 'amount'): ClusterEvent => ({
+export const createLinkDownEvent = (node: string, name = 'eth0') =>
+  createCheckFailureEvent(node, name, 'interface');
+export const createLinkUpEvent = (node: string, name = 'eth0') =>
+  createCheckRecoveryEvent(node, name, 'interface');
+export const createTrackFileWriteEvent = (node: string, value: number, name = 'amount'): ClusterEvent => ({
   kind: 'writes',
   node,
   object: { kind: 'file', name },
@@ -27,30 +37,39 @@ export const writes = (node: string, value: number, name = 'amount'): ClusterEve
  * The global_defs block of the election scenarios. VRRP version 3 allows short advert intervals, which keep the tests
  * fast. `vrrp_priority -20` raises Keepalived's CPU priority, so that a busy machine hardly delays it.
  */
-export const head = 'global_defs {\n  vrrp_version 3\n  script_user root\n  vrrp_priority -20\n}\n';
+export const globalDefsBlock =
+  'global_defs {\n  vrrp_version 3\n  script_user root\n  vrrp_priority -20\n}\n';
 
-export const script = (name: string, lines = '') =>
+export const buildVrrpScriptBlock = (name: string, lines = '') =>
   `vrrp_script ${name} {\n  script "/usr/bin/test -e @DIR@/${name}"\n  interval 1\n  ${lines}\n}\n`;
-export const file = (name: string, lines = '') =>
+export const buildTrackFileBlock = (name: string, lines = '') =>
   `track_file ${name} {\n  file "@DIR@/${name}"\n  ${lines}\n}\n`;
 
-export const instance = (id: number, lines: string, interval = '0.25') =>
-  vrrpInstance({
+export const buildVrrpInstanceBlock = (id: number, lines: string, interval = '0.25') =>
+  renderVrrpInstance({
     id,
     lines: [`advert_int ${interval}`, lines],
     addresses: [`203.0.113.${id}/32 dev eth0`],
   });
 
 /** Returns a keepalived.conf for each of the nodes n1, n2 and so on. The files differ only in the priority. */
-export function nodes(priorities: readonly number[], before: string, lines: string): Record<string, string> {
+export function buildConfigsWithPriorities(
+  priorities: readonly number[],
+  before: string,
+  lines: string,
+): Record<string, string> {
   return Object.fromEntries(
     priorities.map((priority, index) => [
       `n${index + 1}`,
-      `${head}${before}${instance(1, `priority ${priority}\n  ${lines}`)}`,
+      `${globalDefsBlock}${before}${buildVrrpInstanceBlock(1, `priority ${priority}\n  ${lines}`)}`,
     ]),
   );
 }
 
-export const both = [returns('n1'), returns('n2')];
-export const bothLate = [returns('n2'), returns('n1')];
-export const three = [returns('n1'), returns('n2'), returns('n3')];
+export const startBothNodes = [createNodeStartEvent('n1'), createNodeStartEvent('n2')];
+export const startSecondNodeFirst = [createNodeStartEvent('n2'), createNodeStartEvent('n1')];
+export const startThreeNodes = [
+  createNodeStartEvent('n1'),
+  createNodeStartEvent('n2'),
+  createNodeStartEvent('n3'),
+];

@@ -1,10 +1,10 @@
 import type { Plan } from '../../../src/plan/plan.ts';
 import { translate } from '../../../src/translate.ts';
-import { translatedCases, translationInput } from '../../fixtures.ts';
+import { buildTranslateInputForFixture, translatedCases } from '../../fixtures.ts';
 
 /** The result of translating every fixture with --plain. */
 export const plainTranslations = translatedCases.map((fixture) => {
-  const input = translationInput(fixture);
+  const input = buildTranslateInputForFixture(fixture);
   return { name: fixture.name, ...translate({ ...input, options: { ...input.options, plain: true } }) };
 });
 

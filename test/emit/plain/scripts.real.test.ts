@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { emitArtefacts } from '../../../src/emit/artefacts.ts';
-import { cover } from '../../cover.ts';
+import { selectInputsCoveringAllFeatures } from '../../cover.ts';
 import { requireTool } from '../../require-tool.ts';
 import { plainPlans } from './plain-plans.ts';
 
@@ -38,7 +38,9 @@ const scripts = plainPlans.flatMap(({ name: fixture, plan }) => {
 describe('the plain scripts', () => {
   it.skipIf(!requireTool('shellcheck'))('pass ShellCheck', () => {
     const hostile = scripts.filter(({ name }) => /^hostile-.*(?:migrate|rollback)/.test(name));
-    const chosen = process.env['KP2PCM_ALL'] ? scripts : [...new Set([...cover(scripts), ...hostile])];
+    const chosen = process.env['KP2PCM_ALL']
+      ? scripts
+      : [...new Set([...selectInputsCoveringAllFeatures(scripts), ...hostile])];
     for (const { name, text } of chosen) writeFileSync(join(folder, name), text);
     const words = ['--format=gcc', ...chosen.map(({ name }) => name)];
     const { stdout, stderr } = spawnSync('shellcheck', words, { cwd: folder, encoding: 'utf8' });

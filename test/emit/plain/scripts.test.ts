@@ -1,47 +1,51 @@
 import { describe, expect, it } from 'vitest';
 import { emitArtefacts } from '../../../src/emit/artefacts.ts';
-import { getPlanResourceIndex } from '../../../src/plan/contents.ts';
+import { getResourceLookupTables } from '../../../src/plan/contents.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import type { ArtefactName, TranslateOptions } from '../../../src/translation.ts';
-import { planNodes, translateAlone, translateNodes } from '../../memory-tree.ts';
-import { vrrpPair } from '../../vrrp-instance.ts';
+import { planNodes, translateNodes, translateSingleFile } from '../../memory-tree.ts';
+import { renderVrrpPair } from '../../vrrp-instance.ts';
 import { plainPlans, plainTranslations } from './plain-plans.ts';
 
 const plain: TranslateOptions = { agents: 'standard', plain: true };
-const pair = planNodes(vrrpPair(), plain).plan;
-const fromOneFile = translateAlone(vrrpPair().lb1, plain).plan as Plan;
+const pair = planNodes(renderVrrpPair(), plain).plan;
+const fromOneFile = translateSingleFile(renderVrrpPair().lb1, plain).plan as Plan;
 
-const textOf = (plan: Plan, name: ArtefactName) =>
+const getGeneratedFileText = (plan: Plan, name: ArtefactName) =>
   emitArtefacts(plan).find((artefact) => artefact.name === name)?.text ?? '';
-const oneFileOf = (plan: Plan) => emitArtefacts(plan, ['migrate.sh'])[0]?.text ?? '';
-const linesOf = (text: string) => text.trimEnd().split('\n');
+const emitStandaloneMigrateScript = (plan: Plan) => emitArtefacts(plan, ['migrate.sh'])[0]?.text ?? '';
+const splitIntoLines = (text: string) => text.trimEnd().split('\n');
 
 describe.each([
   ['two files', pair],
   ['one file', fromOneFile],
 ])('the plain scripts of a pair with one VIP, from %s,', (_, plan) => {
   it('have at most 120 lines in migrate.sh, 80 in rollback.sh and 220 on standard output', () => {
-    expect(linesOf(textOf(plan, 'migrate.sh')).length).toBeLessThanOrEqual(120);
-    expect(linesOf(textOf(plan, 'rollback.sh')).length).toBeLessThanOrEqual(80);
-    expect(linesOf(oneFileOf(plan)).length).toBeLessThanOrEqual(220);
+    expect(splitIntoLines(getGeneratedFileText(plan, 'migrate.sh')).length).toBeLessThanOrEqual(120);
+    expect(splitIntoLines(getGeneratedFileText(plan, 'rollback.sh')).length).toBeLessThanOrEqual(80);
+    expect(splitIntoLines(emitStandaloneMigrateScript(plan)).length).toBeLessThanOrEqual(220);
   });
 
   it('have at most 500 lines together with MIGRATION.md', () => {
     const read = emitArtefacts(plan).filter(({ name }) => name !== 'plan.json');
-    expect(read.flatMap(({ text }) => linesOf(text)).length).toBeLessThanOrEqual(500);
+    expect(read.flatMap(({ text }) => splitIntoLines(text)).length).toBeLessThanOrEqual(500);
   });
 
   it('have no line of more than 120 characters', () => {
     const scripts = emitArtefacts(plan).filter(({ executable }) => executable);
-    const lines = [oneFileOf(plan), ...scripts.map(({ text }) => text)].flatMap(linesOf);
+    const lines = [emitStandaloneMigrateScript(plan), ...scripts.map(({ text }) => text)].flatMap(
+      splitIntoLines,
+    );
     expect(lines.filter((line) => line.length > 120)).toEqual([]);
   });
 
   it('write the same rollback.sh from standard output, before the first step', () => {
-    const [before = ''] = oneFileOf(plan).split(
+    const [before = ''] = emitStandaloneMigrateScript(plan).split(
       'echo "1. Check the nodes"\nexec 9>>/run/kp2pcm.lock && flock 9 # Only',
     );
-    expect(before).toContain(`<<'END_OF_ROLLBACK'\n${textOf(plan, 'rollback.sh')}END_OF_ROLLBACK\n`);
+    expect(before).toContain(
+      `<<'END_OF_ROLLBACK'\n${getGeneratedFileText(plan, 'rollback.sh')}END_OF_ROLLBACK\n`,
+    );
   });
 });
 
@@ -54,7 +58,7 @@ describe('the plain scripts of every fixture', () => {
 
   it('have a comment for each pcs command', () => {
     const uncommented = plainPlans.flatMap(({ plan }) => {
-      const lines = linesOf(textOf(plan, 'migrate.sh').split('\nexit # ')[0] ?? '');
+      const lines = splitIntoLines(getGeneratedFileText(plan, 'migrate.sh').split('\nexit # ')[0] ?? '');
       const isCommented = (index: number) =>
         lines[index]?.includes(' # ') || lines[index - 1]?.startsWith('# ');
       return lines.filter((line, index) => line.startsWith('pcs ') && !isCommented(index));
@@ -64,13 +68,13 @@ describe('the plain scripts of every fixture', () => {
 
   it('contain no Python and redefine no command', () => {
     const pattern = /^import |python3? -|^(?:pcs|ssh|systemctl|ip|cibadmin)\(\)/m;
-    const offending = plainPlans.filter(({ plan }) => pattern.test(oneFileOf(plan)));
+    const offending = plainPlans.filter(({ plan }) => pattern.test(emitStandaloneMigrateScript(plan)));
     expect(offending.map(({ name }) => name)).toEqual([]);
   });
 
   it('have only VIPs whose start step 5 recognises by the id', () => {
     const ids = plainPlans.flatMap(({ plan }) =>
-      getPlanResourceIndex(plan).addresses.map(({ resource }) => resource),
+      getResourceLookupTables(plan).addresses.map(({ resource }) => resource),
     );
     expect(ids.filter((id) => !id.startsWith('vip-'))).toEqual([]);
   });
@@ -78,13 +82,16 @@ describe('the plain scripts of every fixture', () => {
   it('have a report that names no option and no step of the full scripts', () => {
     const pattern =
       /.*(?:--(?:step|dry-run|drill|brief|without|install|accept-\w+|yes|\w+-cluster)\b|preflight|kp2pcm\/cluster).*/g;
-    const named = plainPlans.flatMap(({ plan }) => textOf(plan, 'MIGRATION.md').match(pattern) ?? []);
+    const named = plainPlans.flatMap(
+      ({ plan }) => getGeneratedFileText(plan, 'MIGRATION.md').match(pattern) ?? [],
+    );
     expect([...new Set(named)]).toEqual([]);
   });
 });
 
 describe('step 5 of the plain migrate.sh', () => {
-  const [, pattern = ''] = /^! grep -E '(.*)' trial\.txt /m.exec(textOf(pair, 'migrate.sh')) ?? [];
+  const [, pattern = ''] =
+    /^! grep -E '(.*)' trial\.txt /m.exec(getGeneratedFileText(pair, 'migrate.sh')) ?? [];
 
   it.each([
     ['  * Move       vip-192.0.2.1     ( lb2 -> lb1 )', true],
@@ -101,33 +108,34 @@ describe('step 5 of the plain migrate.sh', () => {
 describe('--plain', () => {
   it('changes nothing in the plan but the key plain', () => {
     const { plain: isPlain, ...rest } = pair;
-    expect([isPlain, rest]).toEqual([true, planNodes(vrrpPair(), { agents: 'standard' }).plan]);
+    expect([isPlain, rest]).toEqual([true, planNodes(renderVrrpPair(), { agents: 'standard' }).plan]);
   });
 
   it('names the line of the VIP above the monitor of a second interface', () => {
     const addresses = ['192.0.2.1/24', '198.51.100.1/24 dev eth1'];
-    const script = textOf(planNodes(vrrpPair({ addresses }), plain).plan, 'migrate.sh');
+    const script = getGeneratedFileText(planNodes(renderVrrpPair({ addresses }), plain).plan, 'migrate.sh');
     expect(script).toMatch(/lb2\.conf:2\)\npcs -f new\.xml resource create interface-eth0 /);
     expect(script).toMatch(/lb2\.conf:7\)\npcs -f new\.xml resource create interface-eth1 /);
   });
 
   it('names the line of keepalived.conf above the command that comes from it', () => {
-    expect(textOf(pair, 'migrate.sh')).toMatch(
+    expect(getGeneratedFileText(pair, 'migrate.sh')).toMatch(
       /\(lb1\.conf:6, lb2\.conf:6\)\npcs -f new\.xml resource create vip-/,
     );
   });
 
   it('names the cluster after the arguments if the node names are assumed', () => {
-    expect(textOf(fromOneFile, 'migrate.sh')).toContain('pcs cluster setup "$CLUSTER_NAME" "$NODE1"');
-    expect(textOf(pair, 'migrate.sh')).toContain('pcs cluster setup lb1-lb2 lb1');
+    expect(getGeneratedFileText(fromOneFile, 'migrate.sh')).toContain(
+      'pcs cluster setup "$CLUSTER_NAME" "$NODE1"',
+    );
+    expect(getGeneratedFileText(pair, 'migrate.sh')).toContain('pcs cluster setup lb1-lb2 lb1');
   });
 
   it('checks in step 1 that IPaddr2 has the parameter nodad, if an IPv6 VIP needs it', () => {
-    const { plan } = planNodes(vrrpPair({ addresses: ['2001:db8::1/64'] }), plain);
-    expect([plan, pair].map((one) => textOf(one, 'migrate.sh').includes('OCF_RESKEY_nodad'))).toEqual([
-      true,
-      false,
-    ]);
+    const { plan } = planNodes(renderVrrpPair({ addresses: ['2001:db8::1/64'] }), plain);
+    expect(
+      [plan, pair].map((one) => getGeneratedFileText(one, 'migrate.sh').includes('OCF_RESKEY_nodad')),
+    ).toEqual([true, false]);
   });
 
   it.each([
@@ -136,7 +144,7 @@ describe('--plain', () => {
     ['  * Resource Group: VI_1 (unmanaged):', true],
     ['Failed Resource Actions:', true],
   ])('has a check.sh that takes "%s" for a problem: %s', (line, isProblem) => {
-    const patterns = [...textOf(pair, 'check.sh').matchAll(/^bad_\w+='(.*)'$/gm)].map(
+    const patterns = [...getGeneratedFileText(pair, 'check.sh').matchAll(/^bad_\w+='(.*)'$/gm)].map(
       ([, pattern]) => pattern,
     );
     expect(new RegExp(patterns.join('|')).test(line)).toBe(isProblem);
@@ -148,13 +156,14 @@ describe('--plain', () => {
     ['  * power\t(stonith:fence_ipmilan):\t Stopped', false],
     ['    * Stopped: [ lb1 ]', false],
   ])('has a check.sh that takes "%s" after a simulated failure for a problem: %s', (line, isProblem) => {
-    const [, pattern = ''] = /grep -E '(.*)' <<<"\$result"/.exec(textOf(pair, 'check.sh')) ?? [];
+    const [, pattern = ''] =
+      /grep -E '(.*)' <<<"\$result"/.exec(getGeneratedFileText(pair, 'check.sh')) ?? [];
     expect(new RegExp(pattern).test(line)).toBe(isProblem);
   });
 
   it('takes assumed node names as arguments', () => {
-    expect(textOf(fromOneFile, 'migrate.sh')).toMatch(/^NODE1=\$1 #.*\nNODE2=\$2 #/m);
-    expect(textOf(fromOneFile, 'MIGRATION.md')).toContain('bash migrate.sh NODE1 NODE2');
+    expect(getGeneratedFileText(fromOneFile, 'migrate.sh')).toMatch(/^NODE1=\$1 #.*\nNODE2=\$2 #/m);
+    expect(getGeneratedFileText(fromOneFile, 'MIGRATION.md')).toContain('bash migrate.sh NODE1 NODE2');
   });
 
   const virtualServer =
@@ -177,7 +186,7 @@ describe('--plain', () => {
     ['a notify FIFO', { before: 'global_defs {\nvrrp_notify_fifo /run/fifo\n}\n' }],
     ['vip-192.0.2.1', { addresses: ['192.0.2.1/24 scope link'] }],
   ])('refuses %s, with the place and the way to the full scripts', (what, instance) => {
-    const { plan, diagnostics } = translateNodes(vrrpPair(instance), plain);
+    const { plan, diagnostics } = translateNodes(renderVrrpPair(instance), plain);
     expect(plan).toBeUndefined();
     expect(diagnostics).toMatchObject([
       {

@@ -7,7 +7,7 @@ function appendGroupMember(cib: string, resource: string): string {
   return cib.replace(group, () => group.slice(0, end) + resource + group.slice(end));
 }
 
-function appendVip(cib: string, id: string, address: string): string {
+function appendVipToFirstGroup(cib: string, id: string, address: string): string {
   const pairs = Object.entries({ ip: address, cidr_netmask: '24', nic: 'eth0' }).map(
     ([name, value]) => `<nvpair id="${id}-${name}" name="${name}" value="${value}"/>`,
   );
@@ -19,13 +19,13 @@ function appendVip(cib: string, id: string, address: string): string {
 function toggleStandby(cib: string, node: string): string {
   const standby = `<instance_attributes id="own-${node}"><nvpair id="own-${node}-standby" name="standby" value="on"/></instance_attributes>`;
   const pattern = new RegExp(`(<node id="${node}" uname="${node}") ?(?:/>|>[\\s\\S]*?</node>)`);
-  return cib.replace(pattern, (own, start) =>
-    own.includes('standby') ? `${start}/>` : `${start}>${standby}</node>`,
+  return cib.replace(pattern, (nodeXml, start) =>
+    nodeXml.includes('standby') ? `${start}/>` : `${start}>${standby}</node>`,
   );
 }
 
 /** Returns the CIB as it would be after an administrator's action, such as adding a VIP or refreshing a resource. */
-export function changedByHand(cib: string, event: Event, id: string): string {
+export function applyManualChangeToCib(cib: string, event: Event, id: string): string {
   switch (event.kind) {
     case 'resource':
       return appendGroupMember(
@@ -33,7 +33,7 @@ export function changedByHand(cib: string, event: Event, id: string): string {
         `<primitive id="${id}" class="ocf" provider="pacemaker" type="Dummy"></primitive>`,
       );
     case 'address':
-      return appendVip(cib, id, event.address);
+      return appendVipToFirstGroup(cib, id, event.address);
     case 'score': {
       const [, group] = /<group id="([^"]*)"/.exec(cib) ?? [];
       const constraint = `<rsc_location id="${id}" rsc="${group}" node="lb1" score="1"/>`;

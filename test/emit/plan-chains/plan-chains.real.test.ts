@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { requireRoot, requireTool } from '../../require-tool.ts';
-import { playChain } from './played-chain.ts';
-import { randomChain } from './random-chain.ts';
+import { applyAndVerifyPlanSequence } from './played-chain.ts';
+import { generateRandomConfigChanges } from './random-chain.ts';
 
 const ready =
   ['pcs', 'cibadmin', 'crm_diff', 'crm_simulate'].every(requireTool) &&
@@ -19,7 +19,7 @@ const allUsePcs = process.env['KP2PCM_CHAINS_PCS'] === 'yes';
  * Parses KP2PCM_CHAINS, which selects the random sequences of plans to test. `7` means seed 7, and `7-90` means seeds 7
  * to 90. `7:3` means only the third plan change of seed 7.
  */
-function chosenChains(text: string): { readonly seed: number; readonly change?: number }[] {
+function parseSeedSelection(text: string): { readonly seed: number; readonly change?: number }[] {
   const [, from = '1', to = from, change] = /^(\d+)(?:-(\d+))?(?::(\d+))?$/.exec(text) ?? [];
   const seeds = Array.from({ length: Number(to) - Number(from) + 1 }, (_, index) => Number(from) + index);
   return seeds.map((seed) => (change === undefined ? { seed } : { seed, change: Number(change) }));
@@ -29,28 +29,37 @@ function chosenChains(text: string): { readonly seed: number; readonly change?: 
  * Applies a random sequence of plans to a simulated cluster. Returns an empty string on success. Otherwise returns the
  * problems and a command that reproduces them.
  */
-async function play(seed: number, change?: number, usesPcs = allUsePcs): Promise<string> {
-  const steps = randomChain(seed, length);
-  const part = (at: number) => steps.slice(at - 1, at + 1);
-  const { at, wrong } = await playChain(change === undefined ? steps : part(change), usesPcs);
+async function testRandomPlanSequence(seed: number, change?: number, usesPcs = allUsePcs): Promise<string> {
+  const steps = generateRandomConfigChanges(seed, length);
+  const sliceStepsForOneChange = (at: number) => steps.slice(at - 1, at + 1);
+  const { at, wrong } = await applyAndVerifyPlanSequence(
+    change === undefined ? steps : sliceStepsForOneChange(change),
+    usesPcs,
+  );
   if (wrong.length === 0) return '';
-  const isAlone = change !== undefined || (at > 1 && (await playChain(part(at), usesPcs)).wrong.length > 0);
+  const failsInIsolation =
+    change !== undefined ||
+    (at > 1 && (await applyAndVerifyPlanSequence(sliceStepsForOneChange(at), usesPcs)).wrong.length > 0);
   const { setup: _, ...step } = steps[change ?? at] ?? { setup: undefined };
-  const again = `KP2PCM_CHAINS=${seed}${isAlone ? `:${change ?? at}` : ''} npx vitest run --project real plan-chains`;
-  return [`Change ${change ?? at} of chain ${seed}: ${JSON.stringify(step)}`, ...wrong, again].join('\n');
+  const reproduceCommand = `KP2PCM_CHAINS=${seed}${failsInIsolation ? `:${change ?? at}` : ''} npx vitest run --project real plan-chains`;
+  return [
+    `Change ${change ?? at} of chain ${seed}: ${JSON.stringify(step)}`,
+    ...wrong,
+    reproduceCommand,
+  ].join('\n');
 }
 
 describe.skipIf(!ready)('a cluster that is brought to one random plan after the other', () => {
-  const chains = chosenChains(process.env['KP2PCM_CHAINS'] ?? '1');
+  const chains = parseSeedSelection(process.env['KP2PCM_CHAINS'] ?? '1');
 
   it.concurrent.each(chains)(
     'has what migrate.sh has announced, and the last plan: $seed',
     async ({ seed, change }) => {
-      expect(await play(seed, change)).toBe('');
+      expect(await testRandomPlanSequence(seed, change)).toBe('');
     },
   );
 
   it('has it with pcs itself', async () => {
-    expect(await play(3, 1, true)).toBe('');
+    expect(await testRandomPlanSequence(3, 1, true)).toBe('');
   });
 });

@@ -7,7 +7,7 @@ interface Setup {
   readonly nodes: readonly string[];
   instances: Instance[];
   checks: { readonly name: string; weight: number; readonly isService: boolean }[];
-  areTied: boolean;
+  hasSyncGroup: boolean;
   options: TranslateOptions;
 }
 
@@ -48,7 +48,7 @@ class Random {
     this.state = seed * 2_654_435_761;
   }
 
-  below(limit: number): number {
+  nextIntegerBelow(limit: number): number {
     this.state = (this.state + 0x6d2b79f5) | 0;
     let mixed = Math.imul(this.state ^ (this.state >>> 15), 1 | this.state);
     mixed = (mixed + Math.imul(mixed ^ (mixed >>> 7), 61 | mixed)) ^ mixed;
@@ -56,16 +56,16 @@ class Random {
   }
 
   isOneIn(count: number): boolean {
-    return this.below(count) === 0;
+    return this.nextIntegerBelow(count) === 0;
   }
 
-  pick<T>(list: readonly T[]): T {
-    return list[this.below(list.length)] as T;
+  pickItem<T>(list: readonly T[]): T {
+    return list[this.nextIntegerBelow(list.length)] as T;
   }
 
   /** Removes a random item from the list and returns it. */
-  take<T>(list: T[]): T {
-    return list.splice(this.below(list.length), 1)[0] as T;
+  takeItem<T>(list: T[]): T {
+    return list.splice(this.nextIntegerBelow(list.length), 1)[0] as T;
   }
 }
 
@@ -73,41 +73,41 @@ class Random {
  * The last octets that the generated VIPs can have. The list is short on purpose, so that a VIP that was added by hand
  * sometimes appears in a later plan too.
  */
-const lastNumbers = Array.from({ length: 14 }, (_, index) => index + 10);
-const names = ['VI_1', 'VI_2', 'VI_3', 'VI_WEB', 'VI_WEB-2'];
+const vipLastOctets = Array.from({ length: 14 }, (_, index) => index + 10);
+const instanceNames = ['VI_1', 'VI_2', 'VI_3', 'VI_WEB', 'VI_WEB-2'];
 
-const unusedNumbers = ({ instances }: Setup) =>
-  lastNumbers.filter(
+const listUnusedLastOctets = ({ instances }: Setup) =>
+  vipLastOctets.filter(
     (last) => !instances.some(({ addresses }) => addresses.some((address) => address.last === last)),
   );
 
-const unusedNames = ({ instances }: Setup) =>
-  names.filter((name) => !instances.some((instance) => instance.name === name));
+const listUnusedInstanceNames = ({ instances }: Setup) =>
+  instanceNames.filter((name) => !instances.some((instance) => instance.name === name));
 
-function newAddress(setup: Setup, random: Random): Instance['addresses'][number] {
-  return { last: random.pick(unusedNumbers(setup)), length: 24, interface: 'eth0' };
+function createRandomVip(setup: Setup, random: Random): Instance['addresses'][number] {
+  return { last: random.pickItem(listUnusedLastOctets(setup)), length: 24, interface: 'eth0' };
 }
 
-function newInstance(setup: Setup, random: Random): Instance {
+function createRandomInstance(setup: Setup, random: Random): Instance {
   const instance: Instance = {
     router: Math.max(50, ...setup.instances.map(({ router }) => router)) + 1,
-    name: random.pick(unusedNames(setup)),
+    name: random.pickItem(listUnusedInstanceNames(setup)),
     addresses: [],
     priorities: setup.nodes.map((_, index) => 150 - 20 * ((index + setup.instances.length) % 3)),
     tracks: [],
     hasScripts: random.isOneIn(3),
     nopreempt: random.isOneIn(4),
   };
-  const taken = { ...setup, instances: [...setup.instances, instance] };
-  for (let count = 1 + random.below(3); count > 0; count--)
-    instance.addresses.push(newAddress(taken, random));
+  const setupWithInstance = { ...setup, instances: [...setup.instances, instance] };
+  for (let count = 1 + random.nextIntegerBelow(3); count > 0; count--)
+    instance.addresses.push(createRandomVip(setupWithInstance, random));
   return instance;
 }
 
 /** The possible edits of a configuration, by name. An edit that does not apply changes nothing. */
 const edits: Readonly<Record<string, (setup: Setup, random: Random) => void>> = {
   rename: (setup, random) => {
-    random.pick(setup.instances).name = random.pick(unusedNames(setup));
+    random.pickItem(setup.instances).name = random.pickItem(listUnusedInstanceNames(setup));
   },
   'swap names': ({ instances: [instance, other] }) => {
     if (instance && other) [instance.name, other.name] = [other.name, instance.name];
@@ -116,56 +116,57 @@ const edits: Readonly<Record<string, (setup: Setup, random: Random) => void>> = 
     setup.instances.reverse();
   },
   'reorder addresses': (setup, random) => {
-    random.pick(setup.instances).addresses.reverse();
+    random.pickItem(setup.instances).addresses.reverse();
   },
   'add an address': (setup, random) => {
-    const { addresses } = random.pick(setup.instances);
-    if (addresses.length < 5) addresses.splice(random.below(2), 0, newAddress(setup, random));
+    const { addresses } = random.pickItem(setup.instances);
+    if (addresses.length < 5) addresses.splice(random.nextIntegerBelow(2), 0, createRandomVip(setup, random));
   },
   'remove an address': (setup, random) => {
-    const { addresses } = random.pick(setup.instances);
-    if (addresses.length > 1) random.take(addresses);
+    const { addresses } = random.pickItem(setup.instances);
+    if (addresses.length > 1) random.takeItem(addresses);
   },
   'move an address': (setup, random) => {
-    const [from, to] = [random.pick(setup.instances), random.pick(setup.instances)];
-    if (from !== to && from.addresses.length > 1) to.addresses.unshift(random.take(from.addresses));
+    const [from, to] = [random.pickItem(setup.instances), random.pickItem(setup.instances)];
+    if (from !== to && from.addresses.length > 1) to.addresses.unshift(random.takeItem(from.addresses));
   },
   'another length': (setup, random) => {
-    const address = random.pick(random.pick(setup.instances).addresses);
+    const address = random.pickItem(random.pickItem(setup.instances).addresses);
     address.length = 49 - address.length;
   },
   'another interface': (setup, random) => {
-    const address = random.pick(random.pick(setup.instances).addresses);
+    const address = random.pickItem(random.pickItem(setup.instances).addresses);
     address.interface = address.interface === 'eth0' ? 'eth1' : 'eth0';
   },
   'other priorities': (setup, random) => {
-    random.pick(setup.instances).priorities.reverse();
+    random.pickItem(setup.instances).priorities.reverse();
   },
   'another check': (setup, random) => {
-    const instance = random.pick(setup.instances);
-    const { name } = random.pick(setup.checks);
+    const instance = random.pickItem(setup.instances);
+    const { name } = random.pickItem(setup.checks);
     const others = instance.tracks.filter((track) => track !== name);
     instance.tracks = others.length < instance.tracks.length ? others : [...others, name];
   },
   'another weight': (setup, random) => {
-    random.pick(setup.checks).weight = random.pick([0, -30, 20]);
+    random.pickItem(setup.checks).weight = random.pickItem([0, -30, 20]);
   },
   'notify scripts': (setup, random) => {
-    const instance = random.pick(setup.instances);
+    const instance = random.pickItem(setup.instances);
     instance.hasScripts = !instance.hasScripts;
   },
   'sync group': (setup) => {
-    setup.areTied = !setup.areTied;
+    setup.hasSyncGroup = !setup.hasSyncGroup;
   },
   'add an instance': (setup, random) => {
-    if (setup.instances.length < 4) setup.instances.splice(random.below(2), 0, newInstance(setup, random));
+    if (setup.instances.length < 4)
+      setup.instances.splice(random.nextIntegerBelow(2), 0, createRandomInstance(setup, random));
   },
   'remove an instance': (setup, random) => {
-    if (setup.instances.length > 1) random.take(setup.instances);
+    if (setup.instances.length > 1) random.takeItem(setup.instances);
   },
   '--addresses': (setup, random) => {
     const { addresses: _, ...options } = setup.options;
-    setup.options = random.isOneIn(3) ? options : { ...options, addresses: random.pick(addressForms) };
+    setup.options = random.isOneIn(3) ? options : { ...options, addresses: random.pickItem(addressForms) };
   },
   '--manage-services': (setup) => {
     setup.options = { ...setup.options, manageServices: !setup.options.manageServices };
@@ -174,21 +175,32 @@ const edits: Readonly<Record<string, (setup: Setup, random: Random) => void>> = 
 
 function applyRandomEdits(setup: Setup, random: Random): Pick<Step, 'setup' | 'edits'> {
   const next = structuredClone(setup);
-  const chosen = Array.from({ length: 1 + random.below(3) }, () => random.pick(Object.keys(edits)));
+  const chosen = Array.from({ length: 1 + random.nextIntegerBelow(3) }, () =>
+    random.pickItem(Object.keys(edits)),
+  );
   for (const name of chosen) edits[name]?.(next, random);
   return { setup: next, edits: chosen };
 }
 
-function randomEvent(setup: Setup, random: Random): Event {
-  const kind = random.pick(['resource', 'score', 'value', 'refresh', 'address', 'standby', 'check'] as const);
-  if (kind === 'address') return { kind, address: `192.0.2.${random.pick(unusedNumbers(setup))}` };
+function createRandomEvent(setup: Setup, random: Random): Event {
+  const kind = random.pickItem([
+    'resource',
+    'score',
+    'value',
+    'refresh',
+    'address',
+    'standby',
+    'check',
+  ] as const);
+  if (kind === 'address') return { kind, address: `192.0.2.${random.pickItem(listUnusedLastOctets(setup))}` };
   // Never choose the last node for standby or a failed check, so that one node can always run all resources.
-  if (kind === 'standby' || kind === 'check') return { kind, node: random.pick(setup.nodes.slice(0, -1)) };
+  if (kind === 'standby' || kind === 'check')
+    return { kind, node: random.pickItem(setup.nodes.slice(0, -1)) };
   return { kind };
 }
 
 /** Generates a random sequence of configuration changes. The first step is the initial migration. */
-export function randomChain(seed: number, length: number): Step[] {
+export function generateRandomConfigChanges(seed: number, length: number): Step[] {
   const random = new Random(seed);
   const nodes = random.isOneIn(3) ? ['lb1', 'lb2', 'lb3'] : ['lb1', 'lb2'];
   const first: Setup = {
@@ -198,10 +210,11 @@ export function randomChain(seed: number, length: number): Step[] {
       { name: 'web', weight: 0, isService: true },
       { name: 'low', weight: -30, isService: false },
     ],
-    areTied: false,
-    options: random.isOneIn(2) ? {} : { addresses: random.pick(addressForms) },
+    hasSyncGroup: false,
+    options: random.isOneIn(2) ? {} : { addresses: random.pickItem(addressForms) },
   };
-  for (let count = 1 + random.below(3); count > 0; count--) first.instances.push(newInstance(first, random));
+  for (let count = 1 + random.nextIntegerBelow(3); count > 0; count--)
+    first.instances.push(createRandomInstance(first, random));
   const steps: Step[] = [{ setup: first, edits: [] }];
   while (steps.length <= length) {
     const [before, last] = [steps.at(-2), steps.at(-1) as Step];
@@ -212,8 +225,10 @@ export function randomChain(seed: number, length: number): Step[] {
       next = { setup: before.setup, edits: ['back'] };
     steps.push({
       ...next,
-      ...(random.isOneIn(3) ? { event: randomEvent(next.setup, random) } : {}),
-      ...(random.isOneIn(4) ? { killBefore: random.pick(['--patch 2', `. ${1 + random.below(12)}`]) } : {}),
+      ...(random.isOneIn(3) ? { event: createRandomEvent(next.setup, random) } : {}),
+      ...(random.isOneIn(4)
+        ? { killBefore: random.pickItem(['--patch 2', `. ${1 + random.nextIntegerBelow(12)}`]) }
+        : {}),
     });
   }
   return steps;
@@ -222,20 +237,20 @@ export function randomChain(seed: number, length: number): Step[] {
 export function translateSetup({ nodes, options, ...setup }: Setup): Translation {
   return translateNodes(
     Object.fromEntries(
-      nodes.map((node, index) => [node, renderConfiguration({ nodes, options, ...setup }, index)]),
+      nodes.map((node, index) => [node, renderKeepalivedConf({ nodes, options, ...setup }, index)]),
     ),
     options,
   );
 }
 
-function renderConfiguration({ instances, checks, areTied }: Setup, node: number): string {
+function renderKeepalivedConf({ instances, checks, hasSyncGroup: areTied }: Setup, node: number): string {
   const scripts = checks.flatMap(({ name, weight, isService }) => [
     `vrrp_script ${name} {`,
     `script "${isService ? '/usr/bin/systemctl is-active nginx' : '/bin/true'}"`,
     ...(weight === 0 ? [] : [`weight ${weight}`]),
     '}',
   ]);
-  const tied = areTied
+  const syncGroupLines = areTied
     ? ['vrrp_sync_group ALL {', 'group {', ...instances.map(({ name }) => name), '}', '}']
     : [];
   const blocks = instances.flatMap((instance) => [
@@ -252,5 +267,5 @@ function renderConfiguration({ instances, checks, areTied }: Setup, node: number
     ...(instance.hasScripts ? ['notify /usr/local/bin/notify'] : []),
     '}',
   ]);
-  return [...scripts, ...tied, ...blocks, ''].join('\n');
+  return [...scripts, ...syncGroupLines, ...blocks, ''].join('\n');
 }

@@ -3,19 +3,19 @@ import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import type { Plan, Primitive } from '../../../src/plan/plan.ts';
 import type { AgentName } from '../../../templates/agents/index.ts';
-import { agentFile } from '../../agents/agent-stage.ts';
-import { companionOf } from '../../companion/companion-of.ts';
-import { fixtureSubjects, translationOf } from '../../laws/subjects.ts';
+import { getAgentPath } from '../../agents/agent-stage.ts';
+import { parseKp2pcmYaml } from '../../companion/companion-of.ts';
+import { fixtureSubjects, getCachedTranslation } from '../../laws/subjects.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { requireTool } from '../../require-tool.ts';
-import { vrrpPair } from '../../vrrp-instance.ts';
-import { elementsOf, parseXml, type XmlElement } from '../../xml.ts';
+import { renderVrrpPair } from '../../vrrp-instance.ts';
+import { findElementsByName, parseXml, type XmlElement } from '../../xml.ts';
 
 /**
  * The content of a kp2pcm.yaml that uses each kind of fence device, and the filesystem, nfs and nginx services with all
  * their keys.
  */
-const everyKind = {
+const settingsWithAllKinds = {
   fencing: {
     devices: Object.fromEntries(
       Object.entries({
@@ -49,11 +49,14 @@ const everyKind = {
   },
 };
 
-const planOf = (companion: object): Plan =>
-  planNodes(vrrpPair(), { companion: companionOf(stringify(companion)) }).plan;
+const buildPlanWithSettings = (settings: object): Plan =>
+  planNodes(renderVrrpPair(), { companion: parseKp2pcmYaml(stringify(settings)) }).plan;
 
-const ofCompanion = planOf(everyKind);
-const plans = [ofCompanion, ...fixtureSubjects.flatMap((subject) => translationOf(subject).plan ?? [])];
+const planWithAllKinds = buildPlanWithSettings(settingsWithAllKinds);
+const plans = [
+  planWithAllKinds,
+  ...fixtureSubjects.flatMap((subject) => getCachedTranslation(subject).plan ?? []),
+];
 
 /** The primitive resources of all test plans, grouped by resource agent. systemd resources are left out. */
 const primitives = new Map<string, Primitive[]>();
@@ -62,62 +65,64 @@ for (const resource of plans.flatMap(({ resources }) => resources)) {
   primitives.set(resource.agent, [...(primitives.get(resource.agent) ?? []), resource]);
 }
 
-const known = new Map<string, XmlElement | undefined>();
+const metadataCache = new Map<string, XmlElement | undefined>();
 
 /** Returns the XML metadata of a resource agent from a cache, or undefined if the agent is not installed. */
-function metadataOf(agent: string): XmlElement | undefined {
-  if (!known.has(agent)) known.set(agent, askMetadata(agent));
-  return known.get(agent);
+function getAgentMetadata(agent: string): XmlElement | undefined {
+  if (!metadataCache.has(agent)) metadataCache.set(agent, readAgentMetadata(agent));
+  return metadataCache.get(agent);
 }
 
-function askMetadata(agent: string): XmlElement | undefined {
+function readAgentMetadata(agent: string): XmlElement | undefined {
   const shipped = /^ocf:kp2pcm:([\w-]+)$/.exec(agent)?.[1];
   if (shipped !== undefined) {
-    return parseXml(execFileSync(agentFile(shipped as AgentName), ['meta-data'], { encoding: 'utf8' }));
+    return parseXml(execFileSync(getAgentPath(shipped as AgentName), ['meta-data'], { encoding: 'utf8' }));
   }
   const { status, stdout } = spawnSync('crm_resource', ['--show-metadata', agent], { encoding: 'utf8' });
   return status === 0 && stdout.includes('<resource-agent') ? parseXml(stdout) : undefined;
 }
 
-function parametersOf(metadata: XmlElement): Set<string | undefined> {
-  return new Set(elementsOf(metadata, 'parameter').map(({ attributes }) => attributes['name']));
+function listParameterNames(metadata: XmlElement): Set<string | undefined> {
+  return new Set(findElementsByName(metadata, 'parameter').map(({ attributes }) => attributes['name']));
 }
 
-const ofOtherPackages = ['ocf:heartbeat:ldirectord', 'ocf:pacemaker:ping', 'stonith:fence_xvm'];
+const agentsFromOtherPackages = ['ocf:heartbeat:ldirectord', 'ocf:pacemaker:ping', 'stonith:fence_xvm'];
 
 /** Matches the fence device parameters that Pacemaker reads itself. Fence agents do not list them in their metadata. */
-const ofPacemaker =
+const pacemakerFencingParameters =
   /^(?:pcmk_(?:host_(?:list|map|check|argument)|delay_(?:base|max)|action_limit|\w+_(?:action|timeout|retries))|provides|stonith-timeout|priority)$/;
 
 describe.skipIf(!requireTool('crm_resource'))('the metadata of the agent', () => {
   it.each([...primitives])('has every parameter that plans give it: %s', (agent, all) => {
-    const metadata = metadataOf(agent);
+    const metadata = getAgentMetadata(agent);
     // Skip an agent that is not installed. The next test checks which agents may be missing.
     if (!metadata) return;
-    const parameters = parametersOf(metadata);
-    const given = new Set(
+    const parameters = listParameterNames(metadata);
+    const usedParameters = new Set(
       all.flatMap(({ attributes, attributesOnNodes = [] }) =>
         [attributes, ...attributesOnNodes.map((own) => own.attributes)].flatMap((list) => Object.keys(list)),
       ),
     );
     const isFencing = agent.startsWith('stonith:');
     expect(
-      [...given].filter((name) => !parameters.has(name) && !(isFencing && ofPacemaker.test(name))),
+      [...usedParameters].filter(
+        (name) => !parameters.has(name) && !(isFencing && pacemakerFencingParameters.test(name)),
+      ),
     ).toEqual([]);
   });
 
   it('is there for all agents of Debian’s resource-agents and fence-agents', () => {
-    const missing = [...primitives.keys()].filter((agent) => !metadataOf(agent));
-    expect(missing.filter((agent) => !ofOtherPackages.includes(agent))).toEqual([]);
+    const missing = [...primitives.keys()].filter((agent) => !getAgentMetadata(agent));
+    expect(missing.filter((agent) => !agentsFromOtherPackages.includes(agent))).toEqual([]);
   });
 
   it.each(['Filesystem', 'nfsserver', 'exportfs', 'nginx'])(
     'advertises the times that it gets: %s',
     (name) => {
-      const metadata = metadataOf(`ocf:heartbeat:${name}`);
+      const metadata = getAgentMetadata(`ocf:heartbeat:${name}`);
       if (!metadata) throw new Error(`ocf:heartbeat:${name} is not installed`);
-      const advertised = elementsOf(metadata, 'action').map(({ attributes }) => attributes);
-      const found = ofCompanion.resources.find(
+      const advertised = findElementsByName(metadata, 'action').map(({ attributes }) => attributes);
+      const found = planWithAllKinds.resources.find(
         (resource) => resource.kind === 'primitive' && resource.agent === `ocf:heartbeat:${name}`,
       ) as Primitive;
       for (const { name: action, options } of found.operations) {

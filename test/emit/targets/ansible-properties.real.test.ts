@@ -6,8 +6,8 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { renderAnsibleVariables } from '../../../src/emit/ansible.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { requireTool } from '../../require-tool.ts';
-import { vrrpPair } from '../../vrrp-instance.ts';
-import { readVariables } from './ansible-variables.ts';
+import { renderVrrpPair } from '../../vrrp-instance.ts';
+import { parseAnsibleVariables } from './ansible-variables.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-role-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -21,8 +21,8 @@ describe.skipIf(!requireTool('pcs'))('the role ha_cluster sets properties withou
     ['standard', false],
     ['fast', true],
   ] as const)('and pcs accepts all properties of the %s profile', (agents, hasDelay) => {
-    const text = renderAnsibleVariables(planNodes(vrrpPair(), { agents }).plan);
-    const { ha_cluster_cluster_properties: sets } = readVariables(text) as unknown as Variables;
+    const text = renderAnsibleVariables(planNodes(renderVrrpPair(), { agents }).plan);
+    const { ha_cluster_cluster_properties: sets } = parseAnsibleVariables(text) as unknown as Variables;
     const settings = sets.flatMap(({ attrs }) => attrs.map(({ name, value }) => `${name}=${value}`));
     expect(settings).toContain('stonith-enabled=false');
     const words = ['-f', join(folder, `${agents}.xml`), 'property', 'set', ...settings];

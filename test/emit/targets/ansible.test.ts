@@ -1,69 +1,69 @@
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { describe, expect, it } from 'vitest';
 import type { Plan } from '../../../src/plan/plan.ts';
-import { readVariables } from './ansible-variables.ts';
-import { contentOfPlan } from './cib-content.ts';
-import { roleVariables } from './ha-cluster-role.ts';
+import { parseAnsibleVariables } from './ansible-variables.ts';
+import { normalisePlan } from './cib-content.ts';
+import { roleVariablesSchema } from './ha-cluster-role.ts';
 import { allPlans, renderTarget } from './written-plans.ts';
 
-const validate = new Ajv2020({ allErrors: true, strict: true }).compile(roleVariables);
+const validate = new Ajv2020({ allErrors: true, strict: true }).compile(roleVariablesSchema);
 
 describe('ha_cluster.yml', () => {
   it.each(allPlans)(
     'has the variables that the role documents, and says what the plan says: %s',
     (_, plan) => {
       const text = renderTarget(plan, 'ha_cluster.yml');
-      const variables = readVariables(text);
+      const variables = parseAnsibleVariables(text);
       expect(text.includes('NOT COMPLETE')).toBe(text.includes('LEFT OUT,'));
       validate(variables);
       expect(validate.errors ?? []).toEqual([]);
-      expect(contentOfVariables(variables)).toEqual(asTheRoleHasIt(plan));
+      expect(readClusterFromVariables(variables)).toEqual(buildExpectedRoleConfiguration(plan));
     },
   );
 });
 
-interface Pair {
+interface NameValuePair {
   readonly name: string;
   readonly value: string;
 }
 interface Variables {
   readonly ha_cluster_cluster_name: string;
-  readonly ha_cluster_totem: { readonly options: readonly Pair[] };
-  readonly ha_cluster_cluster_properties: Sets;
+  readonly ha_cluster_totem: { readonly options: readonly NameValuePair[] };
+  readonly ha_cluster_cluster_properties: AttributeSets;
   readonly ha_cluster_resource_primitives?: readonly {
     readonly id: string;
     readonly agent: string;
-    readonly instance_attrs?: Sets;
-    readonly meta_attrs?: Sets;
-    readonly operations?: readonly { readonly action: string; readonly attrs: readonly Pair[] }[];
+    readonly instance_attrs?: AttributeSets;
+    readonly meta_attrs?: AttributeSets;
+    readonly operations?: readonly { readonly action: string; readonly attrs: readonly NameValuePair[] }[];
   }[];
   readonly ha_cluster_resource_groups?: readonly {
     readonly id: string;
     readonly resource_ids: readonly string[];
-    readonly meta_attrs?: Sets;
+    readonly meta_attrs?: AttributeSets;
   }[];
   readonly ha_cluster_resource_clones?: readonly {
     readonly resource_id: string;
-    readonly meta_attrs?: Sets;
+    readonly meta_attrs?: AttributeSets;
   }[];
   readonly ha_cluster_constraints_location?: readonly {
     readonly id: string;
     readonly resource: { readonly id: string };
     readonly node?: string;
     readonly rule?: string;
-    readonly options: readonly Pair[];
+    readonly options: readonly NameValuePair[];
   }[];
   readonly ha_cluster_constraints_colocation?: readonly {
     readonly id: string;
     readonly resource_follower: { readonly id: string };
     readonly resource_leader: { readonly id: string };
-    readonly options: readonly Pair[];
+    readonly options: readonly NameValuePair[];
   }[];
   readonly ha_cluster_constraints_order?: readonly {
     readonly id: string;
     readonly resource_first: { readonly id: string; readonly action: string };
     readonly resource_then: { readonly id: string; readonly action: string };
-    readonly options: readonly Pair[];
+    readonly options: readonly NameValuePair[];
   }[];
   readonly ha_cluster_stonith_levels?: readonly {
     readonly level: string;
@@ -73,71 +73,76 @@ interface Variables {
   readonly ha_cluster_alerts?: readonly {
     readonly id: string;
     readonly path: string;
-    readonly instance_attrs?: Sets;
+    readonly instance_attrs?: AttributeSets;
     readonly recipients?: readonly { readonly id: string; readonly value: string }[];
   }[];
 }
-type Sets = readonly { readonly attrs: readonly Pair[] }[];
+type AttributeSets = readonly { readonly attrs: readonly NameValuePair[] }[];
 
-const safe = (text: string) => text.replace(/^UNSAFE /, '');
-const record = (pairs: readonly Pair[] = []) =>
-  Object.fromEntries(pairs.map(({ name, value }) => [name, safe(value)]));
-const attrs = (sets: Sets = []) => record(sets[0]?.attrs);
+const removeUnsafePrefix = (text: string) => text.replace(/^UNSAFE /, '');
+const convertPairsToRecord = (pairs: readonly NameValuePair[] = []) =>
+  Object.fromEntries(pairs.map(({ name, value }) => [name, removeUnsafePrefix(value)]));
+const readFirstAttributeSet = (sets: AttributeSets = []) => convertPairsToRecord(sets[0]?.attrs);
 
-const scoreOf = ({ score, 'score-attribute': scoreAttribute }: Record<string, string>) =>
+const getConstraintScore = ({ score, 'score-attribute': scoreAttribute }: Record<string, string>) =>
   scoreAttribute === undefined ? { score } : { scoreAttribute };
 
-function contentOfVariables(read: Record<string, never>) {
-  const variables = read as unknown as Variables;
+function readClusterFromVariables(parsedYaml: Record<string, never>) {
+  const variables = parsedYaml as unknown as Variables;
   return {
     name: variables.ha_cluster_cluster_name,
-    totem: record(variables.ha_cluster_totem.options),
-    properties: attrs(variables.ha_cluster_cluster_properties),
+    totem: convertPairsToRecord(variables.ha_cluster_totem.options),
+    properties: readFirstAttributeSet(variables.ha_cluster_cluster_properties),
     primitives: (variables.ha_cluster_resource_primitives ?? []).map((primitive) => ({
       id: primitive.id,
       agent: primitive.agent,
-      attributes: attrs(primitive.instance_attrs),
-      meta: attrs(primitive.meta_attrs),
-      operations: (primitive.operations ?? []).map((op) => ({ name: op.action, options: record(op.attrs) })),
+      attributes: readFirstAttributeSet(primitive.instance_attrs),
+      meta: readFirstAttributeSet(primitive.meta_attrs),
+      operations: (primitive.operations ?? []).map((op) => ({
+        name: op.action,
+        options: convertPairsToRecord(op.attrs),
+      })),
     })),
     groups: (variables.ha_cluster_resource_groups ?? []).map((group) => ({
       id: group.id,
       members: group.resource_ids,
-      meta: attrs(group.meta_attrs),
+      meta: readFirstAttributeSet(group.meta_attrs),
     })),
     clones: (variables.ha_cluster_resource_clones ?? []).map((clone) => ({
       id: `${clone.resource_id}-clone`,
-      meta: attrs(clone.meta_attrs),
+      meta: readFirstAttributeSet(clone.meta_attrs),
     })),
     constraints: (variables.ha_cluster_constraints_location ?? []).map(({ resource, options, ...rest }) => ({
       ...rest,
       resource: resource.id,
-      ...scoreOf(record(options)),
+      ...getConstraintScore(convertPairsToRecord(options)),
     })),
-    ...relationsOfVariables(variables),
+    ...readRelationsFromVariables(variables),
   };
 }
 
 /** Sorts objects by their content, so that two lists can be compared regardless of their order. */
-function inOrder(list: readonly unknown[]): unknown[] {
-  return [...list].sort((a, b) => (JSON.stringify(sorted(a)) < JSON.stringify(sorted(b)) ? -1 : 1));
+function sortByContent(list: readonly unknown[]): unknown[] {
+  return [...list].sort((a, b) =>
+    JSON.stringify(listSortedEntries(a)) < JSON.stringify(listSortedEntries(b)) ? -1 : 1,
+  );
 }
 
-const sorted = (value: unknown) => Object.entries(value as object).sort();
+const listSortedEntries = (value: unknown) => Object.entries(value as object).sort();
 
-function relationsOfVariables(variables: Variables) {
+function readRelationsFromVariables(variables: Variables) {
   return {
-    colocations: inOrder(
+    colocations: sortByContent(
       (variables.ha_cluster_constraints_colocation ?? []).map((entry) => ({
         id: entry.id,
         resource: entry.resource_follower.id,
         with: entry.resource_leader.id,
-        score: record(entry.options)['score'],
+        score: convertPairsToRecord(entry.options)['score'],
       })),
     ),
-    orders: inOrder(
+    orders: sortByContent(
       (variables.ha_cluster_constraints_order ?? []).map((entry) => {
-        const { kind, symmetrical = 'true' } = record(entry.options);
+        const { kind, symmetrical = 'true' } = convertPairsToRecord(entry.options);
         const { id: first, action } = entry.resource_first;
         const { id: second, action: secondAction } = entry.resource_then;
         const order = { id: entry.id, first, second, action, strength: kind };
@@ -145,7 +150,7 @@ function relationsOfVariables(variables: Variables) {
         return { ...order, ...other, symmetrical: symmetrical === 'true' };
       }),
     ),
-    fencingLevels: inOrder(
+    fencingLevels: sortByContent(
       (variables.ha_cluster_stonith_levels ?? []).map((entry) => ({
         node: entry.target,
         level: entry.level,
@@ -155,15 +160,18 @@ function relationsOfVariables(variables: Variables) {
     alerts: (variables.ha_cluster_alerts ?? []).map(({ id, path, instance_attrs, recipients = [] }) => ({
       id,
       path,
-      options: attrs(instance_attrs),
-      recipients: recipients.map((recipient) => ({ id: recipient.id, value: safe(recipient.value) })),
+      options: readFirstAttributeSet(instance_attrs),
+      recipients: recipients.map((recipient) => ({
+        id: recipient.id,
+        value: removeUnsafePrefix(recipient.value),
+      })),
     })),
   };
 }
 
-function asTheRoleHasIt(plan: Plan) {
-  const { properties, colocations, orders, fencingLevels, alerts } = contentOfPlan(plan);
-  const of = <K extends Plan['resources'][number]['kind']>(kind: K) =>
+function buildExpectedRoleConfiguration(plan: Plan) {
+  const { properties, colocations, orders, fencingLevels, alerts } = normalisePlan(plan);
+  const listResourcesOfKind = <K extends Plan['resources'][number]['kind']>(kind: K) =>
     plan.resources.filter((r): r is Extract<Plan['resources'][number], { kind: K }> => r.kind === kind);
   return {
     name: plan.cluster.name,
@@ -172,36 +180,43 @@ function asTheRoleHasIt(plan: Plan) {
     properties: Object.fromEntries(
       Object.entries(properties).filter(([name]) => name !== 'transition-delay'),
     ),
-    primitives: of('primitive').map(({ kind: _, origin: __, attributesOnNodes = [], ...rest }) => {
-      const byNode = attributesOnNodes.flatMap(({ attributes }) => Object.keys(attributes));
-      const shared = Object.entries(rest.attributes).filter(([name]) => !byNode.includes(name));
-      return { ...rest, attributes: Object.fromEntries(shared) };
-    }),
-    groups: of('group').map(({ id, members, meta }) => ({ id, members, meta })),
-    clones: of('clone').map(({ id, meta }) => ({ id, meta })),
+    primitives: listResourcesOfKind('primitive').map(
+      ({ kind: _, origin: __, attributesOnNodes = [], ...rest }) => {
+        const byNode = attributesOnNodes.flatMap(({ attributes }) => Object.keys(attributes));
+        const shared = Object.entries(rest.attributes).filter(([name]) => !byNode.includes(name));
+        return { ...rest, attributes: Object.fromEntries(shared) };
+      },
+    ),
+    groups: listResourcesOfKind('group').map(({ id, members, meta }) => ({ id, members, meta })),
+    clones: listResourcesOfKind('clone').map(({ id, meta }) => ({ id, meta })),
     constraints: plan.constraints.map((constraint) => {
       const { id, resource } = constraint;
       if (constraint.kind === 'avoids') return { id, resource, node: constraint.node, score: '-INFINITY' };
       if (constraint.kind === 'score-attribute') {
         const { attribute, node } = constraint;
-        const there = node === undefined ? [] : ['and', '#uname', 'eq', node];
-        return { id, resource, rule: ['defined', attribute, ...there].join(' '), scoreAttribute: attribute };
+        const nodeCondition = node === undefined ? [] : ['and', '#uname', 'eq', node];
+        return {
+          id,
+          resource,
+          rule: ['defined', attribute, ...nodeCondition].join(' '),
+          scoreAttribute: attribute,
+        };
       }
       const score = `${constraint.score}`;
       if (constraint.kind === 'prefers') return { id, resource, node: constraint.node, score };
       const { node } = constraint;
-      const there = node === undefined ? [] : ['and', '#uname', 'eq', node];
+      const nodeCondition = node === undefined ? [] : ['and', '#uname', 'eq', node];
       if (constraint.kind === 'unreported') {
         const either = constraint.attributes.map((attribute) => `not_defined ${attribute}`).join(' or ');
         const condition = node !== undefined && constraint.attributes.length > 1 ? `( ${either} )` : either;
-        return { id, resource, rule: [condition, ...there].join(' '), score };
+        return { id, resource, rule: [condition, ...nodeCondition].join(' '), score };
       }
       const { attribute, operation, value } = constraint;
-      return { id, resource, rule: [attribute, operation, value, ...there].join(' '), score };
+      return { id, resource, rule: [attribute, operation, value, ...nodeCondition].join(' '), score };
     }),
-    colocations: inOrder(colocations),
-    orders: inOrder(orders),
-    fencingLevels: inOrder(fencingLevels),
+    colocations: sortByContent(colocations),
+    orders: sortByContent(orders),
+    fencingLevels: sortByContent(fencingLevels),
     alerts,
   };
 }

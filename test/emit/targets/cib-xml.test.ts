@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { contentOfCib, contentOfPlan } from './cib-content.ts';
+import { normaliseCib, normalisePlan } from './cib-content.ts';
 import { allPlans, renderTarget } from './written-plans.ts';
 
 describe('cib.xml', () => {
   it.each(allPlans)('says what the plan says: %s', (_, plan) => {
-    expect(contentOfCib(renderTarget(plan, 'cib.xml'))).toEqual(contentOfPlan(plan));
+    expect(normaliseCib(renderTarget(plan, 'cib.xml'))).toEqual(normalisePlan(plan));
   });
 });
 

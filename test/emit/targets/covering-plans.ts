@@ -1,6 +1,6 @@
 import { addIdAndCommandsToPlan } from '../../../src/emit/commands.ts';
 import type { Plan, Resource } from '../../../src/plan/plan.ts';
-import { cover } from '../../cover.ts';
+import { selectInputsCoveringAllFeatures } from '../../cover.ts';
 
 type NamedPlan = readonly [name: string, plan: Plan];
 
@@ -9,19 +9,26 @@ type NamedPlan = readonly [name: string, plan: Plan];
  * slow tests short, and a new kind of command is tested automatically. With KP2PCM_ALL=yes, all plans are returned
  * unchanged.
  */
-export function coveringPlans(plans: readonly NamedPlan[]): readonly NamedPlan[] {
+export function selectRepresentativePlans(plans: readonly NamedPlan[]): readonly NamedPlan[] {
   if (process.env['KP2PCM_ALL'] === 'yes') return plans;
-  const singles = plans.flatMap(([name, plan]) =>
+  const singleResourcePlans = plans.flatMap(([name, plan]) =>
     plan.resources.flatMap((resource): NamedPlan[] =>
-      resource.kind === 'primitive' ? [[name, withResources(plan, [resource])]] : [],
+      resource.kind === 'primitive' ? [[name, replacePlanResources(plan, [resource])]] : [],
     ),
   );
-  const together = mergeSingleResourcePlans(cover(singles.map(candidateOf)).map(({ named }) => named));
-  const known = together.flatMap(([, plan]) => [...listCommandKinds(plan)]);
-  return [...together, ...cover(plans.map(candidateOf), known).map(({ named }) => named)];
+  const mergedPlans = mergeSingleResourcePlans(
+    selectInputsCoveringAllFeatures(singleResourcePlans.map(toSelectionCandidate)).map(({ named }) => named),
+  );
+  const coveredKinds = mergedPlans.flatMap(([, plan]) => [...listCommandKinds(plan)]);
+  return [
+    ...mergedPlans,
+    ...selectInputsCoveringAllFeatures(plans.map(toSelectionCandidate), coveredKinds).map(
+      ({ named }) => named,
+    ),
+  ];
 }
 
-const candidateOf = (named: NamedPlan) => ({
+const toSelectionCandidate = (named: NamedPlan) => ({
   named,
   kinds: listCommandKinds(named[1]),
   length: named[1].commands.length,
@@ -32,27 +39,31 @@ const candidateOf = (named: NamedPlan) => ({
  * because pcs may reject a second resource with the same parameters.
  */
 function mergeSingleResourcePlans(singles: readonly NamedPlan[]): NamedPlan[] {
-  const made: { plan: Plan; from: Set<string>; taken: Set<string> }[] = [];
+  const mergedPlans: { plan: Plan; from: Set<string>; taken: Set<string> }[] = [];
   for (const [name, plan] of singles) {
-    const own = plan.resources.flatMap((resource) =>
+    const idsAndAgents = plan.resources.flatMap((resource) =>
       resource.kind === 'primitive' ? [resource.id, resource.agent] : [],
     );
-    const free = made.find(({ taken }) => !own.some((word) => taken.has(word)));
-    const place = free ?? { plan: withResources(plan, []), from: new Set(), taken: new Set() };
-    if (!free) made.push(place);
-    place.plan = withResources(place.plan, [...place.plan.resources, ...plan.resources]);
-    place.from.add(name);
-    for (const word of own) place.taken.add(word);
+    const compatiblePlan = mergedPlans.find(({ taken }) => !idsAndAgents.some((word) => taken.has(word)));
+    const target = compatiblePlan ?? {
+      plan: replacePlanResources(plan, []),
+      from: new Set(),
+      taken: new Set(),
+    };
+    if (!compatiblePlan) mergedPlans.push(target);
+    target.plan = replacePlanResources(target.plan, [...target.plan.resources, ...plan.resources]);
+    target.from.add(name);
+    for (const word of idsAndAgents) target.taken.add(word);
   }
-  return made.map(({ plan, from }) => [`resources of ${[...from].join(', ')}`, plan]);
+  return mergedPlans.map(({ plan, from }) => [`resources of ${[...from].join(', ')}`, plan]);
 }
 
-function withResources(
+function replacePlanResources(
   { format: _, planId: __, commands: ___, ...body }: Plan,
   resources: readonly Resource[],
 ): Plan {
-  const none = { constraints: [], colocations: [], orders: [], fencingLevels: [], alerts: [] };
-  return addIdAndCommandsToPlan({ ...body, ...none, resources });
+  const emptyLists = { constraints: [], colocations: [], orders: [], fencingLevels: [], alerts: [] };
+  return addIdAndCommandsToPlan({ ...body, ...emptyLists, resources });
 }
 
 /**

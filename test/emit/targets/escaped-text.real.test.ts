@@ -5,33 +5,37 @@ import { escapeSpacesInValues, isXmlText, quoteXml, toXmlComment } from '../../.
 import { requireTool } from '../../require-tool.ts';
 import { hostileTexts } from '../sample-plans.ts';
 
-const nasty = fc
+const specialCharacterText = fc
   .array(fc.constantFrom(...'\'"\\$`<>&;#-!]]>\u0085\u2028 \t\n\r-a'), { maxLength: 12 })
   .map((characters) => characters.join(''));
-const anyText = fc.oneof(fc.string({ unit: 'binary' }), nasty, fc.constantFrom(...hostileTexts));
-const writable = anyText.filter(isXmlText);
+const anyText = fc.oneof(
+  fc.string({ unit: 'binary' }),
+  specialCharacterText,
+  fc.constantFrom(...hostileTexts),
+);
+const validXmlText = anyText.filter(isXmlText);
 
 /** Evaluates each XPath expression on an XML document with xmllint, and returns the results as strings. */
-function valuesIn(document: string, paths: readonly string[]): string[] {
-  const between = '=between=';
-  const all = `concat(${paths.join(`,"${between}",`)},"")`;
+function evaluateXpathsWithXmllint(document: string, paths: readonly string[]): string[] {
+  const separator = '=between=';
+  const expression = `concat(${paths.join(`,"${separator}",`)},"")`;
   const options = { input: document, encoding: 'utf8' as const, stdio: 'pipe' as const };
   // Remove the newline that xmllint adds at the end of its output, because it is not part of the last value.
-  return execFileSync('xmllint', ['--xpath', all, '-'], options).replace(/\n$/, '').split(between);
+  return execFileSync('xmllint', ['--xpath', expression, '-'], options).replace(/\n$/, '').split(separator);
 }
 
 // Test 100 texts per run of xmllint, because starting xmllint takes longer than parsing all of them.
-const many = fc.array(writable, { minLength: 100, maxLength: 100 });
+const textBatch = fc.array(validXmlText, { minLength: 100, maxLength: 100 });
 
 describe.skipIf(!requireTool('xmllint'))('xmllint', () => {
   const quoteXmlWord = (text: string) => escapeSpacesInValues(quoteXml(text));
 
   it.each([quoteXml, quoteXmlWord])('reads every value as it was: %o', (quote) => {
     fc.assert(
-      fc.property(many, (texts) => {
+      fc.property(textBatch, (texts) => {
         const elements = texts.map((text) => `<b c=${quote(text)}/>`).join('');
         const paths = texts.map((_, index) => `/a/b[${index + 1}]/@c`);
-        expect(valuesIn(`<a>${elements}</a>`, paths)).toEqual(texts);
+        expect(evaluateXpathsWithXmllint(`<a>${elements}</a>`, paths)).toEqual(texts);
       }),
       { numRuns: 3 },
     );
@@ -39,9 +43,9 @@ describe.skipIf(!requireTool('xmllint'))('xmllint', () => {
 
   it('takes every comment, and what follows it is no part of it', () => {
     fc.assert(
-      fc.property(many, (texts) => {
+      fc.property(textBatch, (texts) => {
         const elements = texts.map((text) => `${toXmlComment(text)}<b/>`).join('');
-        expect(valuesIn(`<a>${elements}</a>`, ['count(/a/b)'])).toEqual([`${texts.length}`]);
+        expect(evaluateXpathsWithXmllint(`<a>${elements}</a>`, ['count(/a/b)'])).toEqual([`${texts.length}`]);
       }),
       { numRuns: 3 },
     );
@@ -50,7 +54,7 @@ describe.skipIf(!requireTool('xmllint'))('xmllint', () => {
   it('refuses what is refused here', () => {
     for (const text of ['\0', '\u0001', '\u001b', '\ufffe', '\ud800']) {
       expect(() => quoteXml(text)).toThrow(/control/);
-      expect(() => valuesIn(`<a b="&#${text.codePointAt(0)};"/>`, ['/a/@b'])).toThrow();
+      expect(() => evaluateXpathsWithXmllint(`<a b="&#${text.codePointAt(0)};"/>`, ['/a/@b'])).toThrow();
     }
   });
 });

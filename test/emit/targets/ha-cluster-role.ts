@@ -1,6 +1,6 @@
-const text = { type: 'string' };
-const list = (items: object) => ({ type: 'array', items, minItems: 1 });
-const fields = (
+const stringSchema = { type: 'string' };
+const buildArraySchema = (items: object) => ({ type: 'array', items, minItems: 1 });
+const buildObjectSchema = (
   properties: Record<string, object>,
   required: readonly string[] = Object.keys(properties),
 ) => ({
@@ -10,70 +10,110 @@ const fields = (
   additionalProperties: false,
 });
 
-const pairs = list(fields({ name: text, value: text }));
-const sets = { type: 'array', items: fields({ attrs: pairs }), minItems: 1, maxItems: 1 };
+const nameValuePairsSchema = buildArraySchema(buildObjectSchema({ name: stringSchema, value: stringSchema }));
+const attributeSetsSchema = {
+  type: 'array',
+  items: buildObjectSchema({ attrs: nameValuePairsSchema }),
+  minItems: 1,
+  maxItems: 1,
+};
 
 /**
  * A JSON Schema for the variables of the Ansible role ha_cluster. It is based on the role's README and covers only the
  * variables that kp2pcm uses.
  */
-export const roleVariables = fields(
+export const roleVariablesSchema = buildObjectSchema(
   {
-    ha_cluster_cluster_name: text,
-    ha_cluster_install_cloud_agents: text,
-    ha_cluster_node_options: list(
-      fields({ node_name: text, pcs_address: text, corosync_addresses: list(text) }, ['node_name']),
-    ),
-    ha_cluster_transport: fields({ type: text, links: list(pairs) }),
-    ha_cluster_totem: fields({ options: pairs }),
-    ha_cluster_cluster_properties: sets,
-    ha_cluster_resource_primitives: list(
-      fields(
+    ha_cluster_cluster_name: stringSchema,
+    ha_cluster_install_cloud_agents: stringSchema,
+    ha_cluster_node_options: buildArraySchema(
+      buildObjectSchema(
         {
-          id: text,
-          agent: text,
-          instance_attrs: sets,
-          meta_attrs: sets,
-          operations: list(fields({ action: text, attrs: pairs })),
+          node_name: stringSchema,
+          pcs_address: stringSchema,
+          corosync_addresses: buildArraySchema(stringSchema),
+        },
+        ['node_name'],
+      ),
+    ),
+    ha_cluster_transport: buildObjectSchema({
+      type: stringSchema,
+      links: buildArraySchema(nameValuePairsSchema),
+    }),
+    ha_cluster_totem: buildObjectSchema({ options: nameValuePairsSchema }),
+    ha_cluster_cluster_properties: attributeSetsSchema,
+    ha_cluster_resource_primitives: buildArraySchema(
+      buildObjectSchema(
+        {
+          id: stringSchema,
+          agent: stringSchema,
+          instance_attrs: attributeSetsSchema,
+          meta_attrs: attributeSetsSchema,
+          operations: buildArraySchema(
+            buildObjectSchema({ action: stringSchema, attrs: nameValuePairsSchema }),
+          ),
         },
         ['id', 'agent'],
       ),
     ),
-    ha_cluster_resource_groups: list(
-      fields({ id: text, resource_ids: list(text), meta_attrs: sets }, ['id', 'resource_ids']),
+    ha_cluster_resource_groups: buildArraySchema(
+      buildObjectSchema(
+        { id: stringSchema, resource_ids: buildArraySchema(stringSchema), meta_attrs: attributeSetsSchema },
+        ['id', 'resource_ids'],
+      ),
     ),
-    ha_cluster_resource_clones: list(fields({ resource_id: text, meta_attrs: sets }, ['resource_id'])),
-    ha_cluster_constraints_location: list({
+    ha_cluster_resource_clones: buildArraySchema(
+      buildObjectSchema({ resource_id: stringSchema, meta_attrs: attributeSetsSchema }, ['resource_id']),
+    ),
+    ha_cluster_constraints_location: buildArraySchema({
       oneOf: [
-        fields({ resource: fields({ id: text }), node: text, id: text, options: pairs }),
-        fields({ resource: fields({ id: text }), rule: text, id: text, options: pairs }),
+        buildObjectSchema({
+          resource: buildObjectSchema({ id: stringSchema }),
+          node: stringSchema,
+          id: stringSchema,
+          options: nameValuePairsSchema,
+        }),
+        buildObjectSchema({
+          resource: buildObjectSchema({ id: stringSchema }),
+          rule: stringSchema,
+          id: stringSchema,
+          options: nameValuePairsSchema,
+        }),
       ],
     }),
-    ha_cluster_constraints_colocation: list(
-      fields({
-        resource_follower: fields({ id: text }),
-        resource_leader: fields({ id: text }),
-        id: text,
-        options: pairs,
+    ha_cluster_constraints_colocation: buildArraySchema(
+      buildObjectSchema({
+        resource_follower: buildObjectSchema({ id: stringSchema }),
+        resource_leader: buildObjectSchema({ id: stringSchema }),
+        id: stringSchema,
+        options: nameValuePairsSchema,
       }),
     ),
-    ha_cluster_constraints_order: list(
-      fields({
-        resource_first: fields({ id: text, action: text }),
-        resource_then: fields({ id: text, action: text }),
-        id: text,
-        options: pairs,
+    ha_cluster_constraints_order: buildArraySchema(
+      buildObjectSchema({
+        resource_first: buildObjectSchema({ id: stringSchema, action: stringSchema }),
+        resource_then: buildObjectSchema({ id: stringSchema, action: stringSchema }),
+        id: stringSchema,
+        options: nameValuePairsSchema,
       }),
     ),
-    ha_cluster_stonith_levels: list(fields({ level: text, target: text, resource_ids: list(text) })),
-    ha_cluster_alerts: list(
-      fields(
+    ha_cluster_stonith_levels: buildArraySchema(
+      buildObjectSchema({
+        level: stringSchema,
+        target: stringSchema,
+        resource_ids: buildArraySchema(stringSchema),
+      }),
+    ),
+    ha_cluster_alerts: buildArraySchema(
+      buildObjectSchema(
         {
-          id: text,
-          description: text,
-          path: text,
-          instance_attrs: sets,
-          recipients: list(fields({ value: text, id: text, description: text })),
+          id: stringSchema,
+          description: stringSchema,
+          path: stringSchema,
+          instance_attrs: attributeSetsSchema,
+          recipients: buildArraySchema(
+            buildObjectSchema({ value: stringSchema, id: stringSchema, description: stringSchema }),
+          ),
         },
         // Require a description for each alert. The role's README calls it optional, but version 1.32.1 fails without
         // it.

@@ -3,14 +3,14 @@ import { stringify } from 'yaml';
 import { readCompanion } from '../../../src/companion/companion.ts';
 import type { Translation } from '../../../src/translation.ts';
 import { translateNodes } from '../../memory-tree.ts';
-import { vrrpPair } from '../../vrrp-instance.ts';
+import { renderVrrpPair } from '../../vrrp-instance.ts';
 import { hostileTexts } from '../sample-plans.ts';
 
-const nasty = fc
+const specialCharacterText = fc
   .array(fc.constantFrom(...'\'"\\$`<>&;:#-!={}%?*@|[]()~,+ \té日😀ax\u0001\u00a0\n'), { maxLength: 10 })
   .map((characters) => characters.join(''));
 export const anyText = fc.oneof(
-  { weight: 3, arbitrary: nasty },
+  { weight: 3, arbitrary: specialCharacterText },
   { weight: 1, arbitrary: fc.string({ unit: 'grapheme', maxLength: 12 }) },
   {
     weight: 2,
@@ -18,8 +18,8 @@ export const anyText = fc.oneof(
   },
 );
 
-const web = { follows: 'VI_1' };
-export const dummy = { ...web, agent: 'ocf:heartbeat:Dummy' };
+const serviceBase = { follows: 'VI_1' };
+export const dummyService = { ...serviceBase, agent: 'ocf:heartbeat:Dummy' };
 const disk = { device: '/dev/sdx', directory: '/srv', type: 'ext4' };
 const share = { directory: '/srv/a', clients: '*' };
 
@@ -28,65 +28,77 @@ const share = { directory: '/srv/a', clients: '*' };
  * service definition that has a given text as the value. `parameterLocation` names the resource parameter or meta
  * attribute that must then contain the text.
  */
-export const places: Readonly<
+export const yamlValueCases: Readonly<
   Record<
     string,
     {
-      of(text: string): object;
-      at: readonly [id: string, list: 'attributes' | 'meta', name: string];
+      buildService(text: string): object;
+      parameterLocation: readonly [id: string, list: 'attributes' | 'meta', name: string];
       prefix?: string;
     }
   >
 > = {
-  parameter: { of: (text) => ({ ...dummy, parameters: { fake: text } }), at: ['', 'attributes', 'fake'] },
-  meta: { of: (text) => ({ ...dummy, meta: { note: text } }), at: ['', 'meta', 'note'] },
+  parameter: {
+    buildService: (text) => ({ ...dummyService, parameters: { fake: text } }),
+    parameterLocation: ['', 'attributes', 'fake'],
+  },
+  meta: {
+    buildService: (text) => ({ ...dummyService, meta: { note: text } }),
+    parameterLocation: ['', 'meta', 'note'],
+  },
   device: {
-    of: (text) => ({ ...web, filesystem: { ...disk, device: text } }),
-    at: ['', 'attributes', 'device'],
+    buildService: (text) => ({ ...serviceBase, filesystem: { ...disk, device: text } }),
+    parameterLocation: ['', 'attributes', 'device'],
   },
   mountpoint: {
-    of: (text) => ({ ...web, filesystem: { ...disk, directory: `/${text}` } }),
-    at: ['', 'attributes', 'directory'],
+    buildService: (text) => ({ ...serviceBase, filesystem: { ...disk, directory: `/${text}` } }),
+    parameterLocation: ['', 'attributes', 'directory'],
     prefix: '/',
   },
-  type: { of: (text) => ({ ...web, filesystem: { ...disk, type: text } }), at: ['', 'attributes', 'fstype'] },
+  type: {
+    buildService: (text) => ({ ...serviceBase, filesystem: { ...disk, type: text } }),
+    parameterLocation: ['', 'attributes', 'fstype'],
+  },
   mountOptions: {
-    of: (text) => ({ ...web, filesystem: { ...disk, options: text } }),
-    at: ['', 'attributes', 'options'],
+    buildService: (text) => ({ ...serviceBase, filesystem: { ...disk, options: text } }),
+    parameterLocation: ['', 'attributes', 'options'],
   },
   clients: {
-    of: (text) => ({ ...web, nfs: { exports: [{ ...share, clients: text }] } }),
-    at: ['-export-1', 'attributes', 'clientspec'],
+    buildService: (text) => ({ ...serviceBase, nfs: { exports: [{ ...share, clients: text }] } }),
+    parameterLocation: ['-export-1', 'attributes', 'clientspec'],
   },
   exportOptions: {
-    of: (text) => ({ ...web, nfs: { exports: [{ ...share, options: text }] } }),
-    at: ['-export-1', 'attributes', 'options'],
+    buildService: (text) => ({ ...serviceBase, nfs: { exports: [{ ...share, options: text }] } }),
+    parameterLocation: ['-export-1', 'attributes', 'options'],
   },
   state: {
-    of: (text) => ({ ...web, nfs: { state: `/${text}`, exports: [share] } }),
-    at: ['-server', 'attributes', 'nfs_shared_infodir'],
+    buildService: (text) => ({ ...serviceBase, nfs: { state: `/${text}`, exports: [share] } }),
+    parameterLocation: ['-server', 'attributes', 'nfs_shared_infodir'],
     prefix: '/',
   },
   nginx: {
-    of: (text) => ({ ...web, nginx: { configuration: `/${text}` } }),
-    at: ['', 'attributes', 'configfile'],
+    buildService: (text) => ({ ...serviceBase, nginx: { configuration: `/${text}` } }),
+    parameterLocation: ['', 'attributes', 'configfile'],
     prefix: '/',
   },
   program: {
-    of: (text) => ({ ...web, nginx: { program: `/${text}` } }),
-    at: ['', 'attributes', 'httpd'],
+    buildService: (text) => ({ ...serviceBase, nginx: { program: `/${text}` } }),
+    parameterLocation: ['', 'attributes', 'httpd'],
     prefix: '/',
   },
-  status: { of: (text) => ({ ...web, nginx: { status: text } }), at: ['', 'attributes', 'status10url'] },
+  status: {
+    buildService: (text) => ({ ...serviceBase, nginx: { status: text } }),
+    parameterLocation: ['', 'attributes', 'status10url'],
+  },
 };
 
 /** Translates a sample two-node configuration with the given kp2pcm.yaml. Returns undefined if the YAML is invalid. */
-export function translateWithSettings(companion: object): Translation | undefined {
-  const { value } = readCompanion(stringify(companion), 'kp2pcm.yaml');
-  return value && translateNodes(vrrpPair(), { companion: value });
+export function translateWithKp2pcmYaml(settings: object): Translation | undefined {
+  const { value } = readCompanion(stringify(settings), 'kp2pcm.yaml');
+  return value && translateNodes(renderVrrpPair(), { companion: value });
 }
 
-export const device = (parameters: object, plug = 'x') => ({
+export const buildFenceDevice = (parameters: object, plug = 'x') => ({
   agent: 'fence_ipmilan',
   nodes: { lb1: plug, lb2: 'y' },
   parameters: { ip: '192.0.2.9', ...parameters },

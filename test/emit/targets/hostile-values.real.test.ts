@@ -7,14 +7,14 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { emitTarget } from '../../../src/emit/target.ts';
 import { isStoredUnchangedInCib } from '../../../src/mapping/carried-values.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
-import { understandText } from '../../keepalived/understand-text.ts';
+import { parseKeepalivedConf } from '../../keepalived/understand-text.ts';
 import { translateNodes } from '../../memory-tree.ts';
 import { requireRoot, requireTool } from '../../require-tool.ts';
-import { type ClusterContent, contentOfCib, contentOfPlan } from './cib-content.ts';
-import { anyText, device, places, translateWithSettings } from './hostile-companion.ts';
+import { type ClusterContent, normaliseCib, normalisePlan } from './cib-content.ts';
+import { anyText, buildFenceDevice, translateWithKp2pcmYaml, yamlValueCases } from './hostile-companion.ts';
 import { Machine } from './machine.ts';
 
-const ready =
+const hasPrerequisites =
   ['pcs', 'cibadmin', 'crm_verify', 'python3'].every(requireTool) &&
   requireRoot('pcs must find the agent that a plan ships');
 
@@ -29,44 +29,46 @@ afterAll(() => {
  * Checks that every value of the plan reaches the CIB unchanged, both through the pcs commands and through cib.xml.
  * Resource operations are not compared, because they contain no text from the user.
  */
-function expectToArrive(plan: Plan): void {
-  const wanted = valuesIn(contentOfPlan(plan));
-  expect(valuesIn(contentOfCib(machine.buildCibWithPcs(plan).cib))).toEqual(wanted);
+function expectValuesUnchangedInCib(plan: Plan): void {
+  const expectedContent = removeResourceOperations(normalisePlan(plan));
+  expect(removeResourceOperations(normaliseCib(machine.buildCibWithPcs(plan).cib))).toEqual(expectedContent);
   const { value: cib } = emitTarget(plan, 'cib.xml');
-  expect(valuesIn(contentOfCib(machine.accept(cib ?? '')))).toEqual(wanted);
+  expect(removeResourceOperations(normaliseCib(machine.verifyCibText(cib ?? '')))).toEqual(expectedContent);
 }
 
-function valuesIn({ resources, ...rest }: ClusterContent) {
+function removeResourceOperations({ resources, ...rest }: ClusterContent) {
   // Leave the operations out of the comparison, because pcs adds the default operations of each resource agent.
   return { ...rest, resources: resources.map((resource) => ({ ...(resource as object), operations: [] })) };
 }
 
-describe.skipIf(!ready)('a text of kp2pcm.yaml', () => {
+describe.skipIf(!hasPrerequisites)('a text of kp2pcm.yaml', () => {
   it('arrives in the cluster', () => {
     const texts = fc.array(anyText.filter(isStoredUnchangedInCib), {
-      minLength: Object.keys(places).length,
-      maxLength: Object.keys(places).length,
+      minLength: Object.keys(yamlValueCases).length,
+      maxLength: Object.keys(yamlValueCases).length,
     });
     fc.assert(
       fc.property(
         texts,
         fc.array(anyText.filter(isStoredUnchangedInCib), { minLength: 4, maxLength: 4 }),
         (list, more) => {
-          const services = Object.values(places).map((place, index) => place.of(list[index] ?? ''));
+          const services = Object.values(yamlValueCases).map((place, index) =>
+            place.buildService(list[index] ?? ''),
+          );
           const devices = Object.fromEntries(
             more.flatMap((text, index) => {
-              const made = device({ username: text }, text);
-              const isTaken = translateWithSettings({ fencing: { devices: { f: made } } })?.plan;
-              return [[`f${index}`, isTaken ? made : device({ username: text })]];
+              const made = buildFenceDevice({ username: text }, text);
+              const isTaken = translateWithKp2pcmYaml({ fencing: { devices: { f: made } } })?.plan;
+              return [[`f${index}`, isTaken ? made : buildFenceDevice({ username: text })]];
             }),
           );
-          for (const [index, together] of clusters(services).entries()) {
+          for (const [index, clusterServices] of groupServicesIntoClusters(services).entries()) {
             // Add the fence devices to the first cluster only, because pcs is slow to query fence agents.
             const fencing = index === 0 ? { devices } : 'none';
-            const plan = translateWithSettings({ fencing, services: together })?.plan;
+            const plan = translateWithKp2pcmYaml({ fencing, services: clusterServices })?.plan;
             if (!plan) throw new Error('what is taken without devices is not taken with them');
-            expectToArrive(plan);
-            expectSameByAnsible(plan);
+            expectValuesUnchangedInCib(plan);
+            expectValuesUnchangedForAnsible(plan);
           }
         },
       ),
@@ -80,61 +82,61 @@ describe.skipIf(!ready)('a text of kp2pcm.yaml', () => {
  * example). Each service goes into the first cluster that accepts it. A service that kp2pcm rejects even on its own is
  * left out.
  */
-function clusters(services: readonly object[]): Record<string, object>[] {
-  const made: Record<string, object>[] = [];
-  const isTaken = (together: Record<string, object>) =>
-    translateWithSettings({ fencing: 'none', services: together })?.plan !== undefined;
+function groupServicesIntoClusters(services: readonly object[]): Record<string, object>[] {
+  const serviceSets: Record<string, object>[] = [];
+  const isAccepted = (clusterServices: Record<string, object>) =>
+    translateWithKp2pcmYaml({ fencing: 'none', services: clusterServices })?.plan !== undefined;
   for (const [index, service] of services.entries()) {
     const added = { [`s${index}`]: service };
-    if (!isTaken(added)) continue;
-    const place = made.findIndex((record) => isTaken({ ...record, ...added }));
-    if (place < 0) made.push(added);
-    else made[place] = { ...made[place], ...added };
+    if (!isAccepted(added)) continue;
+    const place = serviceSets.findIndex((record) => isAccepted({ ...record, ...added }));
+    if (place < 0) serviceSets.push(added);
+    else serviceSets[place] = { ...serviceSets[place], ...added };
   }
-  return made;
+  return serviceSets;
 }
 
 /** Checks that PyYAML reads the plan's resource parameters unchanged from the Ansible variables in ha_cluster.yml. */
-function expectSameByAnsible(plan: Plan): void {
+function expectValuesUnchangedForAnsible(plan: Plan): void {
   const { value = '' } = emitTarget(plan, 'ha_cluster.yml');
   const program = `import json, sys, yaml
 yaml.SafeLoader.add_constructor('!unsafe', lambda loader, node: loader.construct_scalar(node))
 json.dump(yaml.safe_load(sys.stdin.buffer.read().decode('utf-8')), sys.stdout)`;
-  const said = JSON.parse(
+  const variables = JSON.parse(
     execFileSync('/usr/bin/python3', ['-c', program], { input: value, encoding: 'utf8' }),
   );
   interface Read {
     readonly id: string;
     readonly instance_attrs?: readonly { readonly attrs: readonly { name: string; value: string }[] }[];
   }
-  const read = new Map(
-    (said.ha_cluster_resource_primitives as Read[]).map(({ id, instance_attrs: [set] = [] }) => [
+  const attributesById = new Map(
+    (variables.ha_cluster_resource_primitives as Read[]).map(({ id, instance_attrs: [set] = [] }) => [
       id,
       Object.fromEntries((set?.attrs ?? []).map(({ name, value: text }) => [name, text])),
     ]),
   );
   for (const resource of plan.resources)
-    if (resource.kind === 'primitive') expect(read.get(resource.id)).toEqual(resource.attributes);
+    if (resource.kind === 'primitive') expect(attributesById.get(resource.id)).toEqual(resource.attributes);
 }
 
 /** Splits a resource parameter into words with `eval "set -- $parameter"`, as kp2pcm's resource agents do. */
-function split(parameter: string | undefined): string[] {
+function splitIntoShellWords(parameter: string | undefined): string[] {
   const program = 'NEWLINE="\n"; eval "set -- $1"; printf "%s\\0" "$@"';
-  const said = execFileSync('/bin/sh', ['-c', program, 'sh', parameter ?? ''], { encoding: 'utf8' });
-  return said.split('\0').slice(0, -1);
+  const output = execFileSync('/bin/sh', ['-c', program, 'sh', parameter ?? ''], { encoding: 'utf8' });
+  return output.split('\0').slice(0, -1);
 }
 
 /**
  * Turns a leading `@@` of each word back into `@`. In a parameter of the notify agent, a literal `@` is doubled,
  * because `@NODE` starts the command for one node.
  */
-const sectionless = (words: readonly string[]) => words.map((word) => word.replace(/^@@/, '@'));
+const unescapeLeadingAtSigns = (words: readonly string[]) => words.map((word) => word.replace(/^@@/, '@'));
 
-describe.skipIf(!ready)('a text of keepalived.conf', () => {
+describe.skipIf(!hasPrerequisites)('a text of keepalived.conf', () => {
   // Generate texts that can appear between double quotes in keepalived.conf. Other tests check that kp2pcm parses such
   // texts as Keepalived does.
-  const quoted = anyText.map((text) => text.replace(/["\r\n\0]/g, ''));
-  const configuration = (texts: readonly string[]) => {
+  const quotableText = anyText.map((text) => text.replace(/["\r\n\0]/g, ''));
+  const buildConfigurationWithTexts = (texts: readonly string[]) => {
     const [a = '', b = '', c = '', d = '', e = '', f = ''] = texts;
     return `global_defs {
 router_id "${a}"
@@ -191,32 +193,34 @@ notify "/bin/x ${f} @lb2 ${a}"
 
   it('arrives as Keepalived reads it, with whatever carries it', () => {
     fc.assert(
-      fc.property(fc.array(quoted, { minLength: 6, maxLength: 6 }), (texts) => {
-        const text = configuration(texts);
+      fc.property(fc.array(quotableText, { minLength: 6, maxLength: 6 }), (texts) => {
+        const text = buildConfigurationWithTexts(texts);
         const { plan } = translateNodes({ lb1: text, lb2: text });
         // If kp2pcm rejects this configuration, there is no plan to check, so let fast-check generate other texts.
         fc.pre(plan !== undefined);
-        expectToArrive(plan);
-        const { scripts, trackFiles, trackProcesses, instances, globals } = understandText(text).value;
-        const attributes = (id: string): Readonly<Record<string, string>> | undefined => {
+        expectValuesUnchangedInCib(plan);
+        const { scripts, trackFiles, trackProcesses, instances, globals } = parseKeepalivedConf(text).value;
+        const getResourceAttributes = (id: string): Readonly<Record<string, string>> | undefined => {
           const found = plan.resources.find((resource) => resource.id === id);
           return found?.kind === 'primitive' ? found.attributes : undefined;
         };
-        const check = attributes('check-chk');
-        if (check) expect(split(check['command'])).toEqual(scripts[0]?.argv);
-        const file = attributes('file-tf');
-        if (file) expect(split(file['file'])).toEqual([trackFiles[0]?.path]);
-        const process = attributes('process-tp');
-        if (process) expect(split(process['process'])).toEqual(trackProcesses[0]?.argv);
+        const check = getResourceAttributes('check-chk');
+        if (check) expect(splitIntoShellWords(check['command'])).toEqual(scripts[0]?.argv);
+        const file = getResourceAttributes('file-tf');
+        if (file) expect(splitIntoShellWords(file['file'])).toEqual([trackFiles[0]?.path]);
+        const process = getResourceAttributes('process-tp');
+        if (process) expect(splitIntoShellWords(process['process'])).toEqual(trackProcesses[0]?.argv);
         for (const { event, argv } of instances[0]?.notifyScripts ?? []) {
           const parameter = event === 'any' ? 'notify' : `notify_${event}`;
-          expect(sectionless(split(attributes('notify-VI_1')?.[parameter]))).toEqual(argv);
+          expect(
+            unescapeLeadingAtSigns(splitIntoShellWords(getResourceAttributes('notify-VI_1')?.[parameter])),
+          ).toEqual(argv);
         }
         const fifo = plan.resources.find(
           (resource) => resource.kind === 'primitive' && resource.agent === 'ocf:kp2pcm:fifo',
         );
         if (fifo?.kind === 'primitive')
-          expect(split(fifo.attributes['path'])).toEqual([globals.vrrpNotifyFifo.path]);
+          expect(splitIntoShellWords(fifo.attributes['path'])).toEqual([globals.vrrpNotifyFifo.path]);
       }),
       { numRuns: 1, endOnFailure: true },
     );

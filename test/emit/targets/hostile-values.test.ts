@@ -2,28 +2,34 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isStoredUnchangedInCib } from '../../../src/mapping/carried-values.ts';
 import type { Plan, Primitive } from '../../../src/plan/plan.ts';
-import { anyText, device, dummy, places, translateWithSettings } from './hostile-companion.ts';
+import {
+  anyText,
+  buildFenceDevice,
+  dummyService,
+  translateWithKp2pcmYaml,
+  yamlValueCases,
+} from './hostile-companion.ts';
 
-function primitive(plan: Plan, id: string): Primitive {
+function getPrimitiveById(plan: Plan, id: string): Primitive {
   const found = plan.resources.find((resource) => resource.id === id);
   if (found?.kind !== 'primitive') throw new Error(`no primitive ${id}`);
   return found;
 }
 
 describe('a text of kp2pcm.yaml', () => {
-  const names = fc.constantFrom(...Object.keys(places));
+  const names = fc.constantFrom(...Object.keys(yamlValueCases));
 
   it('is in the plan as it is, or refused with a place', () => {
     fc.assert(
       fc.property(names, anyText, (name, text) => {
-        const place = places[name];
+        const place = yamlValueCases[name];
         if (!place) throw new Error(name);
-        const made = translateWithSettings({ fencing: 'none', services: { s: place.of(text) } });
+        const made = translateWithKp2pcmYaml({ fencing: 'none', services: { s: place.buildService(text) } });
         const value = `${place.prefix ?? ''}${text}`;
         if (!made) return;
-        const [suffix, list, key] = place.at;
+        const [suffix, list, key] = place.parameterLocation;
         if (made.plan) {
-          expect(primitive(made.plan, `s${suffix}`)[list][key]).toBe(value);
+          expect(getPrimitiveById(made.plan, `s${suffix}`)[list][key]).toBe(value);
           expect(isStoredUnchangedInCib(value)).toBe(true);
         } else {
           const errors = made.diagnostics.filter(({ severity }) => severity === 'error');
@@ -37,12 +43,12 @@ describe('a text of kp2pcm.yaml', () => {
 
   it('is refused where it would take another’s secret', () => {
     const secret = { password: { file: '/root/x' } };
-    const made = (fake: string) =>
-      translateWithSettings({
-        fencing: { devices: { f: device(secret) } },
-        services: { s: { ...dummy, parameters: { fake } } },
+    const collectErrorsForParameter = (fake: string) =>
+      translateWithKp2pcmYaml({
+        fencing: { devices: { f: buildFenceDevice(secret) } },
+        services: { s: { ...dummyService, parameters: { fake } } },
       })?.diagnostics.filter(({ severity }) => severity === 'error');
-    expect(made('@secret:f:password@')?.map(({ code }) => code)).toEqual(['KP329']);
-    expect(made('@secret:g:password@')).toEqual([]);
+    expect(collectErrorsForParameter('@secret:f:password@')?.map(({ code }) => code)).toEqual(['KP329']);
+    expect(collectErrorsForParameter('@secret:g:password@')).toEqual([]);
   });
 });

@@ -7,20 +7,20 @@ import { emitTarget } from '../../../src/emit/target.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { requireTool } from '../../require-tool.ts';
-import { vrrpInstance, vrrpPair } from '../../vrrp-instance.ts';
+import { renderVrrpInstance, renderVrrpPair } from '../../vrrp-instance.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-install-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-function runScript(plan: Plan, ...words: string[]) {
-  const own = mkdtempSync(join(folder, 'run-'));
-  const [script, root] = [join(own, 'install-files.sh'), join(own, 'root')];
+function runInstallFilesScript(plan: Plan, ...words: string[]) {
+  const runDirectory = mkdtempSync(join(folder, 'run-'));
+  const [script, root] = [join(runDirectory, 'install-files.sh'), join(runDirectory, 'root')];
   writeFileSync(script, emitTarget(plan, 'install-files.sh').value ?? '');
   const env = { PATH: process.env['PATH'], DESTDIR: root };
   return { ...spawnSync('sh', [script, ...words], { env, encoding: 'utf8' }), script, root };
 }
 
-function filesBelow(root: string) {
+function readFilesRecursively(root: string) {
   return readdirSync(root, { recursive: true, encoding: 'utf8' })
     .filter((path) => statSync(join(root, path)).isFile())
     .map((path) => ({
@@ -30,39 +30,44 @@ function filesBelow(root: string) {
     }));
 }
 
-const byPath = (one: { path: string }, other: { path: string }) => (one.path < other.path ? -1 : 1);
+const compareByPath = (one: { path: string }, other: { path: string }) => (one.path < other.path ? -1 : 1);
 
-const node = (host: number) =>
-  vrrpInstance({
+const buildNodeConfiguration = (host: number) =>
+  renderVrrpInstance({
     before: `static_ipaddress {\n198.51.100.${host}/24 dev eth1\n}\n`,
     priority: 150 - host,
     lines: 'notify_master /opt/promote',
   });
 
 describe.each(['standard', 'fast'] as const)('install-files.sh of the %s profile', (agents) => {
-  const { plan } = planNodes({ lb1: node(1), lb2: node(2) }, { agents });
+  const { plan } = planNodes({ lb1: buildNodeConfiguration(1), lb2: buildNodeConfiguration(2) }, { agents });
 
   it.each(['lb1', 'lb2'])('installs exactly the files of %s', (name) => {
-    const { status, root } = runScript(plan, name);
+    const { status, root } = runInstallFilesScript(plan, name);
     const expected = plan.files
       .filter(({ node = name }) => node === name)
       .map(({ path, mode, content }) => ({ path, mode, content }));
     expect(expected.map(({ path }) => path)).toContain('/usr/lib/ocf/resource.d/kp2pcm/notify');
-    expect([status, filesBelow(root).sort(byPath)]).toEqual([0, expected.sort(byPath)]);
+    expect([status, readFilesRecursively(root).sort(compareByPath)]).toEqual([
+      0,
+      expected.sort(compareByPath),
+    ]);
   });
 
   it('installs nothing on a node that the plan does not know', () => {
-    const { status, stderr, root } = runScript(plan, 'other');
+    const { status, stderr, root } = runInstallFilesScript(plan, 'other');
     expect([status, existsSync(root)]).toEqual([1, false]);
     expect(stderr).toContain('lb1 or lb2');
   });
 
   it.skipIf(!requireTool('shellcheck'))('passes ShellCheck', () => {
-    expect(spawnSync('shellcheck', [runScript(plan, 'lb1').script], { encoding: 'utf8' }).stdout).toBe('');
+    expect(
+      spawnSync('shellcheck', [runInstallFilesScript(plan, 'lb1').script], { encoding: 'utf8' }).stdout,
+    ).toBe('');
   });
 });
 
 it('install-files.sh says so if a plan needs no files', () => {
-  const { status, stdout } = runScript(planNodes(vrrpPair(), { agents: 'standard' }).plan);
+  const { status, stdout } = runInstallFilesScript(planNodes(renderVrrpPair(), { agents: 'standard' }).plan);
   expect([status, stdout]).toEqual([0, expect.stringContaining('needs no files')]);
 });

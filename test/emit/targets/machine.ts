@@ -8,16 +8,16 @@ import { listCommandsForEmptyCluster } from './own-configuration.ts';
 const runCommands = readFileSync(fileURLToPath(new URL('run-commands.py', import.meta.url)), 'utf8');
 
 /** The result of running a sequence of pcs commands: the CIB and the commands' output. */
-export interface Reached {
+export interface PcsResult {
   readonly cib: string;
-  readonly said: string;
+  readonly output: string;
 }
 
 /**
  * Returns --force for a command that creates a systemd resource, because the fixtures' units are not installed on the
  * test machine.
  */
-function forceOptionFor(words: readonly string[]): string[] {
+function getForceOptionIfSystemd(words: readonly string[]): string[] {
   return words.some((word) => word.startsWith('systemd:')) ? ['--force'] : [];
 }
 
@@ -29,13 +29,13 @@ export function installFiles(
   const undo: (() => void)[] = [];
   for (const { path, content, mode } of files) {
     const target = join(root, path);
-    const missing = [dirname(target), target].find((name) => !existsSync(name));
-    if (missing === undefined) {
+    const missingPath = [dirname(target), target].find((name) => !existsSync(name));
+    if (missingPath === undefined) {
       // Save the content of the existing file, so that it can be restored afterwards. The file may be left over from a
       // test run that was killed.
-      const before = readFileSync(target);
-      undo.unshift(() => writeFileSync(target, before));
-    } else undo.unshift(() => rmSync(missing, { recursive: true, force: true }));
+      const previousContent = readFileSync(target);
+      undo.unshift(() => writeFileSync(target, previousContent));
+    } else undo.unshift(() => rmSync(missingPath, { recursive: true, force: true }));
     mkdirSync(dirname(target), { recursive: true });
     writeFileSync(target, content);
     chmodSync(target, Number.parseInt(mode, 8));
@@ -51,7 +51,7 @@ export class Machine {
   /** The directory for CIB files. If the programs run in a chroot, this is the path inside the chroot. */
   private readonly folder: string;
   /** Caches the CIB that each sequence of pcs commands produces, because several plans have the same commands. */
-  private readonly reached = new Map<string, Reached>();
+  private readonly resultCache = new Map<string, PcsResult>();
 
   /** @param folder the directory for CIB files; if `root` is a chroot, the path inside the chroot */
   constructor(folder: string, root = '/') {
@@ -62,42 +62,46 @@ export class Machine {
   }
 
   /** Runs a program and returns its standard output and standard error. Throws if the program fails. */
-  run(argv: readonly string[], input = '', env: Readonly<Record<string, string>> = {}): string {
+  runProgram(argv: readonly string[], input = '', env: Readonly<Record<string, string>> = {}): string {
     const words = this.root === '/' ? argv : ['chroot', this.root, ...argv];
     const [program = '', ...rest] = words;
-    const all = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin', LC_ALL: 'C.UTF-8', ...env };
-    const { status, stdout, stderr, error } = spawnSync(program, rest, { input, env: all, encoding: 'utf8' });
+    const environment = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin', LC_ALL: 'C.UTF-8', ...env };
+    const { status, stdout, stderr, error } = spawnSync(program, rest, {
+      input,
+      env: environment,
+      encoding: 'utf8',
+    });
     if (error) throw error;
     if (status !== 0) throw new Error(`${argv.join(' ').slice(0, 200)}: ${status}\n${stdout}${stderr}`);
     return stdout + stderr;
   }
 
   /** Installs the files of a plan, and returns a function that removes them again. */
-  install(files: readonly PlanFile[]): () => void {
+  installPlanFiles(files: readonly PlanFile[]): () => void {
     return installFiles(files, this.root);
   }
 
   /** Runs the plan's `configure` commands on an empty CIB, and returns the resulting CIB and the output of pcs. */
-  buildCibWithPcs(plan: Plan): Reached {
+  buildCibWithPcs(plan: Plan): PcsResult {
     const commands = listCommandsForEmptyCluster(plan);
     const key = JSON.stringify([plan.nodes.map(({ name }) => name), commands]);
-    const known = this.reached.get(key) ?? this.runCommands(plan, commands);
-    this.reached.set(key, known);
+    const known = this.resultCache.get(key) ?? this.runCommands(plan, commands);
+    this.resultCache.set(key, known);
     return known;
   }
 
-  private runCommands(plan: Plan, commands: readonly (readonly string[])[]): Reached {
-    const file = this.emptyCib(plan.nodes);
-    const input = JSON.stringify(commands.map((argv) => [...argv, ...forceOptionFor(argv)]));
-    const said = this.run(['/usr/bin/python3', this.pathInsideRoot('run-commands.py'), file], input);
-    return { cib: this.verifyCibFile(file), said };
+  private runCommands(plan: Plan, commands: readonly (readonly string[])[]): PcsResult {
+    const file = this.writeEmptyCib(plan.nodes);
+    const input = JSON.stringify(commands.map((argv) => [...argv, ...getForceOptionIfSystemd(argv)]));
+    const output = this.runProgram(['/usr/bin/python3', this.pathInsideRoot('run-commands.py'), file], input);
+    return { cib: this.verifyCibFile(file), output };
   }
 
   /** Loads a crmsh configuration into an empty CIB and returns the result. */
   buildCibWithCrmsh(configuration: string): string {
-    const file = this.emptyCib();
+    const file = this.writeEmptyCib();
     writeFileSync(this.pathOnHost('configure.crm'), configuration);
-    this.run(['crm', '-F', 'configure', 'load', 'update', this.pathInsideRoot('configure.crm')], '', {
+    this.runProgram(['crm', '-F', 'configure', 'load', 'update', this.pathInsideRoot('configure.crm')], '', {
       CIB_file: file,
       HOME: this.folder,
     });
@@ -105,16 +109,16 @@ export class Machine {
   }
 
   /** Checks a CIB with crm_verify and returns it unchanged. Throws if Pacemaker rejects it. */
-  accept(cib: string): string {
+  verifyCibText(cib: string): string {
     writeFileSync(this.pathOnHost('cib.xml'), cib);
-    this.run(['crm_verify', '--xml-file', this.pathInsideRoot('cib.xml')]);
+    this.runProgram(['crm_verify', '--xml-file', this.pathInsideRoot('cib.xml')]);
     return cib;
   }
 
   /** Writes an empty CIB that lists the nodes, because pcs needs them to create fencing levels. */
-  private emptyCib(nodes: Plan['nodes'] = []): string {
+  private writeEmptyCib(nodes: Plan['nodes'] = []): string {
     const known = nodes.map(({ name }, index) => `<node id="${index + 1}" uname="${name}"/>`).join('');
-    const empty = this.run(['cibadmin', '--empty']).replace('<nodes/>', `<nodes>${known}</nodes>`);
+    const empty = this.runProgram(['cibadmin', '--empty']).replace('<nodes/>', `<nodes>${known}</nodes>`);
     writeFileSync(this.pathOnHost('cib.xml'), empty);
     return this.pathInsideRoot('cib.xml');
   }
@@ -125,13 +129,13 @@ export class Machine {
    */
   private verifyCibFile(file: string): string {
     const text = readFileSync(join(this.root, file), 'utf8');
-    const unseen = '<nvpair id="verify-startup-fencing" name="startup-fencing" value="false"/>';
-    const told = text.replace(
+    const startupFencingOff = '<nvpair id="verify-startup-fencing" name="startup-fencing" value="false"/>';
+    const cibToVerify = text.replace(
       /<nvpair [^>]*name="stonith-enabled"[^>]*value="true"[^>]*>/,
-      (own) => unseen + own,
+      (stonithProperty) => startupFencingOff + stonithProperty,
     );
-    writeFileSync(this.pathOnHost('verify.xml'), told);
-    this.run(['crm_verify', '--xml-file', this.pathInsideRoot('verify.xml')]);
+    writeFileSync(this.pathOnHost('verify.xml'), cibToVerify);
+    this.runProgram(['crm_verify', '--xml-file', this.pathInsideRoot('verify.xml')]);
     return text;
   }
 

@@ -5,10 +5,10 @@ import type { Plan } from '../../../src/plan/plan.ts';
  * administrator must create manually are left out, because those resources do not exist there.
  */
 export function listCommandsForEmptyCluster({ commands, followed = [] }: Plan): (readonly string[])[] {
-  const following = new Set(
+  const skippedConstraintIds = new Set(
     followed.flatMap(({ id }) => [`id=${id}`, `id=${id}-order`, `id=${id}-order-back`]),
   );
   return commands
-    .filter(({ step, argv }) => step === 'configure' && !following.has(argv.at(-1) ?? ''))
+    .filter(({ step, argv }) => step === 'configure' && !skippedConstraintIds.has(argv.at(-1) ?? ''))
     .map(({ argv }) => argv);
 }

@@ -3,7 +3,7 @@ import type { Plan, Primitive } from '../../../src/plan/plan.ts';
 import { samplePlans } from '../sample-plans.ts';
 
 /** Builds a plan that uses each of the given texts as a parameter value and as a comment. */
-export function planWith(texts: readonly string[]): Plan {
+export function buildPlanContainingTexts(texts: readonly string[]): Plan {
   const { format: _, planId: __, commands: ___, ...body } = samplePlans['pair'] as Plan;
   const origin = body.cluster.origins.name;
   const resources = texts.map(

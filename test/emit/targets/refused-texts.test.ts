@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { emitTarget } from '../../../src/emit/target.ts';
-import { planWith } from './plan-with-texts.ts';
+import { buildPlanContainingTexts } from './plan-with-texts.ts';
 
 describe('what a target cannot hold', () => {
   it.each([
@@ -11,7 +11,7 @@ describe('what a target cannot hold', () => {
     ['cib.xml', 'bell \u0007'],
     ['ha_cluster.yml', 'bell \u0007'],
   ] as const)('is refused with its place, and nothing is written: %s, %j', (target, text) => {
-    const { value, diagnostics } = emitTarget(planWith(['harmless', text]), target);
+    const { value, diagnostics } = emitTarget(buildPlanContainingTexts(['harmless', text]), target);
     expect(value).toBeUndefined();
     expect(diagnostics.map(({ code, severity, summary }) => ({ code, severity, summary }))).toEqual([
       { code: 'KP320', severity: 'error', summary: `${target} cannot represent the parameter iflabel of p1` },

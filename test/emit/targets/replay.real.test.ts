@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { requireRoot, requireTool } from '../../require-tool.ts';
-import { contentOfCib, contentOfPlan } from './cib-content.ts';
-import { coveringPlans } from './covering-plans.ts';
+import { normaliseCib, normalisePlan } from './cib-content.ts';
+import { selectRepresentativePlans } from './covering-plans.ts';
 import { Machine } from './machine.ts';
 import { allPlans, renderTarget } from './written-plans.ts';
 
-const ready =
+const hasPrerequisites =
   ['pcs', 'crm', 'cibadmin', 'crm_verify'].every(requireTool) &&
   requireRoot('pcs must find the agent that a plan ships');
 
@@ -16,21 +16,21 @@ const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-replay-'));
 const machine = new Machine(folder);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-describe.skipIf(!ready)('the configuration of the plan is reached', () => {
-  const plans = coveringPlans(allPlans);
+describe.skipIf(!hasPrerequisites)('the configuration of the plan is reached', () => {
+  const plans = selectRepresentativePlans(allPlans);
 
   it.each(plans)('by the commands, run by pcs on an empty CIB: %s', (_, plan) => {
-    expect(contentOfCib(machine.buildCibWithPcs(plan).cib)).toEqual(contentOfPlan(plan));
+    expect(normaliseCib(machine.buildCibWithPcs(plan).cib)).toEqual(normalisePlan(plan));
   });
 
   // Only run crm_verify here. cib-xml.test.ts compares the content of cib.xml with every plan, without Pacemaker.
   it.each(plans)('by cib.xml, which crm_verify accepts: %s', (_, plan) => {
-    machine.accept(renderTarget(plan, 'cib.xml'));
+    machine.verifyCibText(renderTarget(plan, 'cib.xml'));
   });
 
   it.each(plans)('by configure.crm, loaded by crmsh: %s', (_, plan) => {
-    expect(contentOfCib(machine.buildCibWithCrmsh(renderTarget(plan, 'configure.crm')))).toEqual(
-      contentOfPlan(plan),
+    expect(normaliseCib(machine.buildCibWithCrmsh(renderTarget(plan, 'configure.crm')))).toEqual(
+      normalisePlan(plan),
     );
   });
 });

@@ -1,4 +1,9 @@
-import { type AgentName, agentPath, agentText, mailAlertPath } from '../../../templates/agents/index.ts';
+import {
+  type AgentName,
+  agentText,
+  getAgentInstallPath,
+  mailAlertPath,
+} from '../../../templates/agents/index.ts';
 import { installFiles } from './machine.ts';
 
 /**
@@ -11,7 +16,7 @@ export default function installShippedAgents(): () => void {
   const { mail, ...agents } = agentText;
   return installFiles([
     ...Object.entries(agents).map(([name, content]) => ({
-      path: agentPath(name as AgentName),
+      path: getAgentInstallPath(name as AgentName),
       content,
       mode: '0755',
     })),

@@ -2,23 +2,24 @@ import { expect, it } from 'vitest';
 import { emitTarget } from '../../../src/emit/target.ts';
 import type { TargetName } from '../../../src/translation.ts';
 import { planNodes } from '../../memory-tree.ts';
-import { vrrpPair } from '../../vrrp-instance.ts';
+import { renderVrrpPair } from '../../vrrp-instance.ts';
 
-const { plan } = planNodes(vrrpPair({ lines: ['advert_int 2', 'notify_master /opt/promote'] }));
+const { plan } = planNodes(renderVrrpPair({ lines: ['advert_int 2', 'notify_master /opt/promote'] }));
 
 /** Renders the plan in a target format and joins all lines, so that a phrase is found even in a wrapped comment. */
-const unwrapped = (name: TargetName) => (emitTarget(plan, name).value ?? '').replace(/\n[#\s]*/g, ' ');
+const renderTargetAsOneLine = (name: TargetName) =>
+  (emitTarget(plan, name).value ?? '').replace(/\n[#\s]*/g, ' ');
 
 it.each(['configure.sh', 'cib.xml', 'configure.crm'] as const)(
   '%s names the token that it cannot set',
   (name) => {
-    expect(unwrapped(name)).toContain(`totem token=${plan.cluster.tokenMs} token_coefficient=0`);
+    expect(renderTargetAsOneLine(name)).toContain(`totem token=${plan.cluster.tokenMs} token_coefficient=0`);
   },
 );
 
 it.each(['configure.sh', 'cib.xml', 'configure.crm', 'ha_cluster.yml'] as const)(
   '%s names a way to get the agents that does not need pcsd',
   (name) => {
-    expect(unwrapped(name)).toContain('install-files.sh');
+    expect(renderTargetAsOneLine(name)).toContain('install-files.sh');
   },
 );

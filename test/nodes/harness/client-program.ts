@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { harnessFile } from './keeper-process.ts';
+import { getHarnessFilePath } from './keeper-process.ts';
 import type { LiveCluster } from './live-cluster.ts';
 
 /**
@@ -8,12 +8,17 @@ import type { LiveCluster } from './live-cluster.ts';
  * program's result. The program must print one line when it is ready. When its standard input is closed, it must print
  * its result as one line of JSON.
  */
-export async function runWithClient<Result>(
+export async function runWithClientProgram<Result>(
   cluster: LiveCluster,
   [file, ...parameters]: readonly [string, ...string[]],
   run: () => Promise<unknown>,
 ): Promise<Result> {
-  const [program = '', ...words] = cluster.enter('client', 'python3', harnessFile(file), ...parameters);
+  const [program = '', ...words] = cluster.buildMachineCommand(
+    'client',
+    'python3',
+    getHarnessFilePath(file),
+    ...parameters,
+  );
   const child = spawn(program, words, { stdio: ['pipe', 'pipe', 'inherit'] });
   let output = '';
   child.stdout.setEncoding('utf8').on('data', (text: string) => {

@@ -1,10 +1,10 @@
 import { spawn } from 'node:child_process';
-import { runWithClient } from './client-program.ts';
-import { harnessFile } from './keeper-process.ts';
+import { runWithClientProgram } from './client-program.ts';
+import { getHarnessFilePath } from './keeper-process.ts';
 import type { LiveCluster } from './live-cluster.ts';
 
 /** Statistics about the client's TCP connections to one load-balanced address, as reported by connections.py. */
-export interface Connections {
+export interface ConnectionStatistics {
   readonly address: string;
   /** The number of short connections that the client tried to open. `failed` counts those that got no answer. */
   readonly sent: number;
@@ -18,10 +18,14 @@ export interface Connections {
 /**
  * Starts a test server on port 80 of these addresses, to act as an LVS real server. Returns a function that stops it.
  */
-export function serve(cluster: LiveCluster, machine: string, ...addresses: readonly string[]): () => void {
+export function startRealServer(
+  cluster: LiveCluster,
+  machine: string,
+  ...addresses: readonly string[]
+): () => void {
   const script = 'exec 3<&0; python3 "$@" & read -r _ <&3; kill "$!"';
-  const [program = '', ...words] = cluster.enter(machine, 'bash', '-c', script, 'bash');
-  const child = spawn(program, [...words, harnessFile('connections.py'), 'serve', ...addresses], {
+  const [program = '', ...words] = cluster.buildMachineCommand(machine, 'bash', '-c', script, 'bash');
+  const child = spawn(program, [...words, getHarnessFilePath('connections.py'), 'serve', ...addresses], {
     stdio: ['pipe', 'inherit', 'inherit'],
   });
   return () => child.stdin.end();
@@ -31,10 +35,10 @@ export function serve(cluster: LiveCluster, machine: string, ...addresses: reado
  * Runs the callback `run` while the client keeps some connections to these addresses open and keeps opening new ones.
  * Returns the connection statistics for each address.
  */
-export function withConnections(
+export function measureConnectionsDuring(
   cluster: LiveCluster,
   addresses: readonly string[],
   run: () => Promise<unknown>,
-): Promise<readonly Connections[]> {
-  return runWithClient(cluster, ['connections.py', 'ask', ...addresses], run);
+): Promise<readonly ConnectionStatistics[]> {
+  return runWithClientProgram(cluster, ['connections.py', 'ask', ...addresses], run);
 }

@@ -1,5 +1,5 @@
-import { vrrpInstance } from '../../vrrp-instance.ts';
-import { type LiveCluster, until } from './live-cluster.ts';
+import { renderVrrpInstance } from '../../vrrp-instance.ts';
+import { type LiveCluster, waitUntil } from './live-cluster.ts';
 
 /** Describes a vrrp_instance on all nodes of a live test cluster. */
 export interface Instance {
@@ -23,29 +23,40 @@ export interface Setup {
 
 /** Either one Keepalived setup for all nodes, or a function that returns the setup of a given node. */
 export type Setups = Setup | ((node: string) => Setup);
-const setupOn = (setup: Setups, node: string) => (typeof setup === 'function' ? setup(node) : setup);
+const getSetupForNode = (setup: Setups, node: string) => (typeof setup === 'function' ? setup(node) : setup);
 
-export const block = (head: string, ...lines: readonly string[]): string[] => [`${head} {`, ...lines, '}'];
+export const buildConfigBlock = (head: string, ...lines: readonly string[]): string[] => [
+  `${head} {`,
+  ...lines,
+  '}',
+];
 
-const addressOf = (text: string) => text.replace(/\/.*/, '');
-export const addressesOf = ({ instances }: Setup) =>
-  instances.flatMap(({ addresses }) => addresses.map(addressOf));
+const stripPrefixLength = (text: string) => text.replace(/\/.*/, '');
+export const listSetupVips = ({ instances }: Setup) =>
+  instances.flatMap(({ addresses }) => addresses.map(stripPrefixLength));
 
 /** Returns the node with the highest priority for an instance. That node is normally MASTER when all nodes are up. */
-export function bestNode({ priorities }: Instance): string {
+export function getHighestPriorityNode({ priorities }: Instance): string {
   const [best] = Object.entries(priorities).sort(([, one], [, other]) => other - one);
   return best?.[0] ?? '';
 }
 
 /** Generates the text of keepalived.conf for one node of the test cluster. */
-export function keepalivedConf(setup: Setups, node: string): string {
-  const { instances, lines = [] } = setupOn(setup, node);
+export function renderKeepalivedConf(setup: Setups, node: string): string {
+  const { instances, lines = [] } = getSetupForNode(setup, node);
   const blocks = instances.map(({ routerId: id, interface: device = 'eth0', priorities, ...instance }) => {
     const priority = priorities[node];
     if (priority === undefined) return '';
-    const own = ['state BACKUP', ...(instance.lines ?? [])];
+    const instanceLines = ['state BACKUP', ...(instance.lines ?? [])];
     const addresses = instance.addresses.map((address) => `${address} dev ${device}`);
-    return vrrpInstance({ id, name: instance.name, interface: device, priority, lines: own, addresses });
+    return renderVrrpInstance({
+      id,
+      name: instance.name,
+      interface: device,
+      priority,
+      lines: instanceLines,
+      addresses,
+    });
   });
   return ['global_defs {', `    router_id ${node}`, '}', ...lines, ...blocks].join('\n');
 }
@@ -60,33 +71,35 @@ export async function startKeepalived(
   nodes: readonly string[] = cluster.nodes,
 ): Promise<void> {
   for (const node of nodes)
-    await cluster.write(node, '/etc/keepalived/keepalived.conf', keepalivedConf(setup, node));
+    await cluster.writeFile(node, '/etc/keepalived/keepalived.conf', renderKeepalivedConf(setup, node));
   await Promise.all(
     nodes.map((node) => cluster.run(node, 'systemctl enable --now keepalived.service 2>/dev/null')),
   );
-  await waitForBestNodes(cluster, setupOn(setup, nodes[0] ?? ''));
+  await waitForVipsOnPreferredNodes(cluster, getSetupForNode(setup, nodes[0] ?? ''));
 }
 
 /** Waits until each VIP is active on the node with the highest priority, and on no other node. */
-export async function waitForBestNodes(cluster: LiveCluster, { instances }: Setup): Promise<void> {
-  const wanted = instances.flatMap((instance) =>
-    instance.addresses.map((address) => [addressOf(address), bestNode(instance)] as const),
+export async function waitForVipsOnPreferredNodes(cluster: LiveCluster, { instances }: Setup): Promise<void> {
+  const expectedNodes = instances.flatMap((instance) =>
+    instance.addresses.map(
+      (address) => [stripPrefixLength(address), getHighestPriorityNode(instance)] as const,
+    ),
   );
-  await waitForHolders(cluster, new Map(wanted));
+  await waitForVipsOnNodes(cluster, new Map(expectedNodes));
 }
 
-export function waitForHolder(cluster: LiveCluster, address: string, node: string): Promise<void> {
-  return waitForHolders(cluster, new Map([[address, node]]));
+export function waitForVipOnNode(cluster: LiveCluster, address: string, node: string): Promise<void> {
+  return waitForVipsOnNodes(cluster, new Map([[address, node]]));
 }
 
 /** Waits until each VIP is active on its expected node only. The map has the VIPs as keys and node names as values. */
-export async function waitForHolders(
+export async function waitForVipsOnNodes(
   cluster: LiveCluster,
-  wanted: ReadonlyMap<string, string>,
+  expectedNodes: ReadonlyMap<string, string>,
 ): Promise<void> {
-  const text = [...wanted].map(([address, node]) => `${address} on ${node}`).join(', ');
-  await until(`each address is on one node: ${text}`, 60, async () => {
-    const found = await cluster.allHolders();
-    return [...wanted].every(([address, node]) => found.get(address)?.join() === node);
+  const text = [...expectedNodes].map(([address, node]) => `${address} on ${node}`).join(', ');
+  await waitUntil(`each address is on one node: ${text}`, 60, async () => {
+    const found = await cluster.mapAddressesToNodes();
+    return [...expectedNodes].every(([address, node]) => found.get(address)?.join() === node);
   });
 }

@@ -1,13 +1,13 @@
 import {
-  findKeeper,
-  harnessFile,
-  imageFolder,
-  type Keeper,
-  startKeeper,
-  stopKeeper,
+  type ClusterProcess,
+  ensureNodeImage,
+  findClusterProcess,
+  getHarnessFilePath,
+  startClusterProcess,
+  stopClusterProcess,
 } from './keeper-process.ts';
 import { Probe } from './probe.ts';
-import { type Ended, outputOf, runCommand } from './run-command.ts';
+import { type CommandResult, runCommand, runCommandOrThrow } from './run-command.ts';
 
 /**
  * A test cluster of containers on one network, with two or three nodes, a client and a monitor machine. Each node runs
@@ -16,9 +16,9 @@ import { type Ended, outputOf, runCommand } from './run-command.ts';
  */
 export class LiveCluster {
   readonly nodes: readonly string[];
-  readonly #keeper: Keeper;
+  readonly #keeper: ClusterProcess;
 
-  private constructor(keeper: Keeper) {
+  private constructor(keeper: ClusterProcess) {
     this.#keeper = keeper;
     this.nodes = keeper.nodes;
   }
@@ -28,27 +28,27 @@ export class LiveCluster {
    * without stopping the cluster, the next boot of any test cluster removes it.
    */
   static async boot(name: string, nodes: readonly string[], owned = true): Promise<LiveCluster> {
-    const cluster = new LiveCluster(await startKeeper(name, nodes, owned));
+    const cluster = new LiveCluster(await startClusterProcess(name, nodes, owned));
     try {
       await Promise.all(nodes.map((node) => cluster.powerOn(node)));
     } catch (error) {
-      await cluster.down();
+      await cluster.destroy();
       throw error;
     }
     return cluster;
   }
 
   static find(name: string): LiveCluster | undefined {
-    const keeper = findKeeper(name);
+    const keeper = findClusterProcess(name);
     return keeper && new LiveCluster(keeper);
   }
 
-  async down(): Promise<void> {
-    await stopKeeper(this.#keeper);
+  async destroy(): Promise<void> {
+    await stopClusterProcess(this.#keeper);
   }
 
   /** Returns a command line that runs the given command in the cluster's outer namespaces, outside of any node. */
-  inside(...words: readonly string[]): string[] {
+  buildNamespaceCommand(...words: readonly string[]): string[] {
     // Raise the CPU priority with nice, so that other work on the host does not distort the tests' timings.
     return [
       'nice',
@@ -69,18 +69,21 @@ export class LiveCluster {
    * Returns a command line that runs the given command on a node, or in the network namespace of another machine such
    * as `client` or `monitor`.
    */
-  enter(machine: string, ...words: readonly string[]): string[] {
-    return this.inside(harnessFile('inside.sh'), 'enter', machine, ...words);
+  buildMachineCommand(machine: string, ...words: readonly string[]): string[] {
+    return this.buildNamespaceCommand(getHarnessFilePath('inside.sh'), 'enter', machine, ...words);
   }
 
   /** Runs a shell script on a node, and returns its exit status and output. Does not throw if the script fails. */
-  attempt(node: string, script: string, input = ''): Promise<Ended> {
-    return runCommand(this.enter(node, 'bash', '-c', script), input);
+  tryRun(node: string, script: string, input = ''): Promise<CommandResult> {
+    return runCommand(this.buildMachineCommand(node, 'bash', '-c', script), input);
   }
 
   /** Runs a shell script on a node, and returns its standard output. Throws if a command in the script fails. */
   run(node: string, script: string, input = ''): Promise<string> {
-    return outputOf(this.enter(node, 'bash', '-c', `set -euo pipefail\n${script}`), input);
+    return runCommandOrThrow(
+      this.buildMachineCommand(node, 'bash', '-c', `set -euo pipefail\n${script}`),
+      input,
+    );
   }
 
   /** Runs a shell script on all nodes in parallel. Throws if it fails on any node. */
@@ -88,7 +91,7 @@ export class LiveCluster {
     await Promise.all(this.nodes.map((node) => this.run(node, script)));
   }
 
-  async write(node: string, path: string, content: string, mode = '644'): Promise<void> {
+  async writeFile(node: string, path: string, content: string, mode = '644'): Promise<void> {
     await this.run(
       node,
       `mkdir -p '${path.replace(/\/[^/]*$/, '')}'; cat >'${path}'; chmod ${mode} '${path}'`,
@@ -98,32 +101,41 @@ export class LiveCluster {
 
   /** Powers a node on, and waits until systemd has finished booting. */
   async powerOn(node: string): Promise<void> {
-    await outputOf(this.inside(harnessFile('inside.sh'), 'boot', node));
-    await until(`${node} is up`, 90, async () => {
-      const { stdout } = await this.attempt(node, 'systemctl is-system-running --wait');
+    await runCommandOrThrow(this.buildNamespaceCommand(getHarnessFilePath('inside.sh'), 'boot', node));
+    await waitUntil(`${node} is up`, 90, async () => {
+      const { stdout } = await this.tryRun(node, 'systemctl is-system-running --wait');
       return /^(?:running|degraded)$/m.test(stdout);
     });
   }
 
   /** Simulates a power failure of a node. Its link goes down first, so that no process can send a last message. */
   async powerOff(node: string): Promise<void> {
-    await outputOf(this.inside(harnessFile('inside.sh'), 'power-off', node));
-    await leaveAlone();
+    await runCommandOrThrow(this.buildNamespaceCommand(getHarnessFilePath('inside.sh'), 'power-off', node));
+    await waitForFailureDetection();
   }
 
   /** Switches a powered-off node to another Debian release. Changed files on its disk are kept, as in an upgrade. */
-  async install(node: string, suite: string): Promise<void> {
-    await outputOf(this.inside(harnessFile('inside.sh'), 'install', node, await imageFolder(suite)));
+  async installDebianRelease(node: string, suite: string): Promise<void> {
+    await runCommandOrThrow(
+      this.buildNamespaceCommand(
+        getHarnessFilePath('inside.sh'),
+        'install',
+        node,
+        await ensureNodeImage(suite),
+      ),
+    );
   }
 
   /** Erases the disk of a powered-off node, to simulate a replacement machine with the same name. */
-  async renew(node: string): Promise<void> {
-    await outputOf(this.inside(harnessFile('inside.sh'), 'renew', node));
+  async eraseNodeDisk(node: string): Promise<void> {
+    await runCommandOrThrow(this.buildNamespaceCommand(getHarnessFilePath('inside.sh'), 'renew', node));
   }
 
-  async cable(node: string, state: 'up' | 'down'): Promise<void> {
-    await outputOf(this.inside(harnessFile('inside.sh'), 'cable', node, state));
-    await leaveAlone();
+  async setLinkState(node: string, state: 'up' | 'down'): Promise<void> {
+    await runCommandOrThrow(
+      this.buildNamespaceCommand(getHarnessFilePath('inside.sh'), 'cable', node, state),
+    );
+    await waitForFailureDetection();
   }
 
   /**
@@ -133,17 +145,19 @@ export class LiveCluster {
   async addDisk(folder: string): Promise<string> {
     const script = `cd /run/cluster; truncate -s 2G disk.ext4; mkfs.ext4 -q disk.ext4; mkdir disk
       mount -o loop disk.ext4 disk; mkdir disk/${folder}; findmnt -n -o MAJ:MIN disk`;
-    return (await outputOf(this.inside('bash', '-ec', script))).trim();
+    return (await runCommandOrThrow(this.buildNamespaceCommand('bash', '-ec', script))).trim();
   }
 
   /** Starts probing these addresses from the client machine every 10 ms. The caller must stop the returned probe. */
-  probe(...addresses: readonly string[]): Promise<Probe> {
-    return this.probeFrom('client', ...addresses);
+  startProbe(...addresses: readonly string[]): Promise<Probe> {
+    return this.startProbeFrom('client', ...addresses);
   }
 
   /** Starts probing these addresses from the given machine, for example one that `runNetworkScript` has created. */
-  probeFrom(machine: string, ...addresses: readonly string[]): Promise<Probe> {
-    return Probe.start(this.inside('python3', harnessFile('probe.py'), machine, ...addresses));
+  startProbeFrom(machine: string, ...addresses: readonly string[]): Promise<Probe> {
+    return Probe.start(
+      this.buildNamespaceCommand('python3', getHarnessFilePath('probe.py'), machine, ...addresses),
+    );
   }
 
   /**
@@ -152,26 +166,26 @@ export class LiveCluster {
    * The script can call `plug BRIDGE MACHINE INTERFACE ADDRESS…` to connect a machine to a bridge with a veth pair. The
    * end at the bridge is named MACHINE-INTERFACE.
    */
-  async network(script: string): Promise<void> {
+  async runNetworkScript(script: string): Promise<void> {
     const plug = `plug() {
       ip link add "$2-$3" up master "$1" type veth peer name "$3" netns "$2"; ip -n "$2" link set "$3" up
       for address in "\${@:4}"; do ip -n "$2" address add "$address" dev "$3"; done
     }`;
-    await outputOf(this.inside('bash', '-ec', `${plug}\n${script}`));
+    await runCommandOrThrow(this.buildNamespaceCommand('bash', '-ec', `${plug}\n${script}`));
   }
 
   /** Returns the nodes that have this IP address on an interface other than lo, in the order of `nodes`. */
-  async holders(address: string): Promise<string[]> {
-    return (await this.allHolders()).get(address) ?? [];
+  async findNodesWithAddress(address: string): Promise<string[]> {
+    return (await this.mapAddressesToNodes()).get(address) ?? [];
   }
 
   /** Maps every IP address, except those on lo, to the nodes that have it. Runs only one command on each node. */
-  async allHolders(): Promise<ReadonlyMap<string, string[]>> {
+  async mapAddressesToNodes(): Promise<ReadonlyMap<string, string[]>> {
     const list = `ip -o addr | awk '$2 != "lo" { sub("/.*", "", $4); print $4 }'`;
-    const held = await Promise.all(this.nodes.map((node) => this.attempt(node, list)));
+    const addressListings = await Promise.all(this.nodes.map((node) => this.tryRun(node, list)));
     const found = new Map<string, string[]>();
     for (const [index, node] of this.nodes.entries())
-      for (const address of new Set(held[index]?.stdout.split('\n')))
+      for (const address of new Set(addressListings[index]?.stdout.split('\n')))
         found.set(address, [...(found.get(address) ?? []), node]);
     return found;
   }
@@ -181,15 +195,19 @@ export class LiveCluster {
  * Waits two seconds after a power cut or link change, so that the other nodes can notice it. Polling the nodes during
  * that time would slow them down, because they share the host's CPUs with the test.
  */
-const leaveAlone = () => pause(2000);
+const waitForFailureDetection = () => pause(2000);
 
 export const pause = (timeMs: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, timeMs));
 
 /** Polls a condition every 200 ms until it is true. Throws an error if it is still false after `seconds`. */
-export async function until(what: string, seconds: number, ask: () => Promise<boolean>): Promise<void> {
+export async function waitUntil(
+  description: string,
+  seconds: number,
+  condition: () => Promise<boolean>,
+): Promise<void> {
   const end = Date.now() + seconds * 1000;
-  while (!(await ask())) {
-    if (Date.now() > end) throw new Error(`Not within ${seconds} s: ${what}`);
+  while (!(await condition())) {
+    if (Date.now() > end) throw new Error(`Not within ${seconds} s: ${description}`);
     await pause(200);
   }
 }

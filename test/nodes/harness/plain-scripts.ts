@@ -1,23 +1,27 @@
 import { emitArtefacts } from '../../../src/emit/artefacts.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
-import { bundleFolder, deliverBundle } from './bundle.ts';
+import { copyOutputToNode, nodeOutputDirectory } from './bundle.ts';
 import type { LiveCluster } from './live-cluster.ts';
-import type { Ended } from './run-command.ts';
+import type { CommandResult } from './run-command.ts';
 
 /**
  * Copies the output of `kp2pcm --plain` to the node lb1. The form 'directory' copies all output files, and 'one file'
  * copies only migrate.sh.
  */
-export async function deliverPlain(cluster: LiveCluster, plan: Plan, form: 'directory' | 'one file') {
-  await cluster.run('lb1', `rm -rf ${bundleFolder}`);
-  await deliverBundle(cluster, 'lb1', emitArtefacts(plan, form === 'one file' ? ['migrate.sh'] : undefined));
+export async function uploadPlainScripts(cluster: LiveCluster, plan: Plan, form: 'directory' | 'one file') {
+  await cluster.run('lb1', `rm -rf ${nodeOutputDirectory}`);
+  await copyOutputToNode(
+    cluster,
+    'lb1',
+    emitArtefacts(plan, form === 'one file' ? ['migrate.sh'] : undefined),
+  );
 }
 
 /**
  * Shell code that migrate.sh loads through BASH_ENV. It kills migrate.sh just before the first command that begins with
  * the text in KILL_BEFORE.
  */
-const killer = `unset BASH_ENV
+const killHook = `unset BASH_ENV
 trap 'if [[ $BASH_COMMAND == "$KILL_BEFORE"* ]]; then kill -KILL $$; fi' DEBUG
 `;
 
@@ -25,13 +29,13 @@ trap 'if [[ $BASH_COMMAND == "$KILL_BEFORE"* ]]; then kill -KILL $$; fi' DEBUG
 export async function runPlainMigration(
   cluster: LiveCluster,
   { names = [], killBefore }: { readonly names?: readonly string[]; readonly killBefore?: string } = {},
-): Promise<Ended> {
-  await cluster.write('lb1', '/root/killer', killer);
-  await cluster.write('lb1', '/root/kill-before', killBefore ?? '');
+): Promise<CommandResult> {
+  await cluster.writeFile('lb1', '/root/killer', killHook);
+  await cluster.writeFile('lb1', '/root/kill-before', killBefore ?? '');
   const environment =
     killBefore === undefined ? '' : 'BASH_ENV=/root/killer KILL_BEFORE=$(</root/kill-before)';
   // Send "yes" only after migrate.sh has asked for it. Otherwise pcs would read it together with the password.
-  const script = `cd ${bundleFolder}; rm -f /root/ended; : >/root/output
+  const script = `cd ${nodeOutputDirectory}; rm -f /root/ended; : >/root/output
     type_answers() {
       echo password
       until grep -q 'Type yes' /root/output || [[ -e /root/ended ]]; do sleep 0.5; done
@@ -39,16 +43,16 @@ export async function runPlainMigration(
     }
     ${environment} bash migrate.sh ${names.join(' ')} < <(type_answers 2>/dev/null) >/root/output 2>&1
     status=$?; touch /root/ended; cat /root/output; exit $status`;
-  return cluster.attempt('lb1', script);
+  return cluster.tryRun('lb1', script);
 }
 
 /** Runs a script of `kp2pcm --plain`, such as rollback.sh, on a node. Answers "yes" if the script asks. */
-export function runPlainScript(cluster: LiveCluster, node: string, path: string): Promise<Ended> {
-  return cluster.attempt(node, `bash ${path} 2>&1`, 'yes\n');
+export function runPlainScript(cluster: LiveCluster, node: string, path: string): Promise<CommandResult> {
+  return cluster.tryRun(node, `bash ${path} 2>&1`, 'yes\n');
 }
 
 /** Returns the output of a finished script. Throws if its exit status is not the expected one. */
-export function requireStatus(expected: number, { status, stdout }: Ended): string {
+export function requireExitStatus(expected: number, { status, stdout }: CommandResult): string {
   if (status !== expected) throw new Error(`The script ended with ${status}, not ${expected}:\n${stdout}`);
   return stdout;
 }

@@ -1,7 +1,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 
 /** The result of pinging one IP address every 10 ms with probe.py. Points in time are in ms since the first ping. */
-export interface Probed {
+export interface ProbeResult {
   readonly address: string;
   readonly sent: number;
   readonly lost: number;
@@ -20,10 +20,10 @@ export interface Probed {
   readonly sendErrors: number;
 }
 
-interface Report {
+interface ProbeOutput {
   readonly latestSendMs: number;
   readonly unread: number;
-  readonly addresses: readonly Probed[];
+  readonly addresses: readonly ProbeResult[];
 }
 
 /** A running probe.py process, which pings IP addresses of the test cluster to measure their downtime. */
@@ -59,11 +59,11 @@ export class Probe {
   }
 
   /** Stops probe.py. Returns one result for each IP address, in the order of its command line. */
-  async stop(): Promise<readonly Probed[]> {
+  async stop(): Promise<readonly ProbeResult[]> {
     const ended = new Promise((resolve) => this.#child.once('close', resolve));
     this.#child.stdin.end();
     await ended;
-    const report = JSON.parse(this.#output.split('\n')[1] ?? '') as Report;
+    const report = JSON.parse(this.#output.split('\n')[1] ?? '') as ProbeOutput;
     // Reject the measurement if probe.py was too slow to read all replies, because those would count as lost pings.
     if (report.unread > 0) throw new Error(`The probe was too slow: ${report.unread} packets were not read`);
     return report.addresses;
@@ -71,9 +71,9 @@ export class Probe {
 }
 
 /** Formats the ping result of one IP address as a line for the test log. */
-export function describeProbed(probed: Probed): string {
-  const { address, sent, lost, longestGapMs, gapAtMs, changes, twoOwnersMs } = probed;
+export function formatProbeResult(result: ProbeResult): string {
+  const { address, sent, lost, longestGapMs, gapAtMs, changes, twoOwnersMs } = result;
   const order = changes.map(([at, node]) => `${node}@${at}`).join(' > ') || 'nobody';
-  const runs = probed.lostRuns.map(([at, count]) => `${count}@${at}`).join(' ');
+  const runs = result.lostRuns.map(([at, count]) => `${count}@${at}`).join(' ');
   return `${address}: sent ${sent}, lost ${lost}${runs && ` (${runs})`}, longest gap ${longestGapMs} ms at ${gapAtMs}, two owners ${twoOwnersMs} ms, answered by ${order}`;
 }

@@ -1,13 +1,13 @@
-import { whyNoCluster } from './requirements.ts';
+import { findMissingClusterRequirement } from './requirements.ts';
 
 /**
  * True if this machine can run test clusters. Use it as `describe.skipIf(!canRunClusterTests())`. If the machine
  * cannot, the function throws in CI. Outside CI it prints a warning and returns false.
  */
-export function requireCluster(): boolean {
-  const why = whyNoCluster();
-  if (why === undefined) return true;
-  if (process.env['CI']) throw new Error(`CI must run the tests on real machines: ${why}`);
-  process.stderr.write(`\n*** no test cluster, since ${why}: its tests are SKIPPED ***\n\n`);
+export function canRunClusterTests(): boolean {
+  const reason = findMissingClusterRequirement();
+  if (reason === undefined) return true;
+  if (process.env['CI']) throw new Error(`CI must run the tests on real machines: ${reason}`);
+  process.stderr.write(`\n*** no test cluster, since ${reason}: its tests are SKIPPED ***\n\n`);
   return false;
 }

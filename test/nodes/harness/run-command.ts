@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 
 /** The exit status and output of a finished command. `status` is 137 if any signal killed the command. */
-export interface Ended {
+export interface CommandResult {
   readonly status: number;
   readonly stdout: string;
   readonly stderr: string;
@@ -11,10 +11,10 @@ export interface Ended {
  * Runs a command with the given standard input, and waits until it exits. A non-zero exit status does not reject the
  * promise.
  */
-export function runCommand(argv: readonly string[], input = ''): Promise<Ended> {
-  const [program = '', ...words] = argv;
+export function runCommand(argv: readonly string[], input = ''): Promise<CommandResult> {
+  const [program = '', ...args] = argv;
   return new Promise((resolve, reject) => {
-    const child = spawn(program, words, { stdio: 'pipe' });
+    const child = spawn(program, args, { stdio: 'pipe' });
     let stdout = '';
     let stderr = '';
     child.stdout.setEncoding('utf8').on('data', (text: string) => {
@@ -32,9 +32,9 @@ export function runCommand(argv: readonly string[], input = ''): Promise<Ended> 
 }
 
 /** Runs a command and returns its standard output. Throws if the exit status is not 0. */
-export async function outputOf(argv: readonly string[], input = ''): Promise<string> {
-  const ended = await runCommand(argv, input);
-  if (ended.status !== 0)
-    throw new Error(`${argv.join(' ')}\nended with ${ended.status}\n${ended.stderr}${ended.stdout}`);
-  return ended.stdout;
+export async function runCommandOrThrow(argv: readonly string[], input = ''): Promise<string> {
+  const result = await runCommand(argv, input);
+  if (result.status !== 0)
+    throw new Error(`${argv.join(' ')}\nended with ${result.status}\n${result.stderr}${result.stdout}`);
+  return result.stdout;
 }

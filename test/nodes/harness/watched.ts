@@ -1,39 +1,39 @@
 import type { LiveCluster } from './live-cluster.ts';
-import { describeProbed, type Probed } from './probe.ts';
+import { formatProbeResult, type ProbeResult } from './probe.ts';
 
 /**
  * Runs an action while a client pings the given IP addresses every 10 ms. Prints and returns the result for each
  * address.
  */
-export async function watched(
+export async function pingDuring(
   cluster: LiveCluster,
-  what: string,
+  label: string,
   addresses: readonly string[],
   run: () => Promise<unknown>,
-): Promise<readonly Probed[]> {
-  const probe = await cluster.probe(...addresses);
+): Promise<readonly ProbeResult[]> {
+  const probe = await cluster.startProbe(...addresses);
   // If the action throws, the ping process keeps running. It needs no cleanup here, because it stops with the cluster.
   await run();
-  const seen = await probe.stop();
-  for (const probed of seen) process.stdout.write(`${what}: ${describeProbed(probed)}\n`);
-  return seen;
+  const results = await probe.stop();
+  for (const result of results) process.stdout.write(`${label}: ${formatProbeResult(result)}\n`);
+  return results;
 }
 
 /**
  * Reduces the ping result of one VIP to the values that tests compare: the lost pings, the time on two nodes, and the
  * nodes that replied.
  */
-export function summaryOf(probed: Probed) {
+export function summarizePings(result: ProbeResult) {
   return {
-    address: probed.address,
-    lost: probed.lost,
-    twoOwnersMs: probed.twoOwnersMs,
-    holders: Object.keys(probed.answers),
+    address: result.address,
+    lost: result.lost,
+    twoOwnersMs: result.twoOwnersMs,
+    holders: Object.keys(result.answers),
   };
 }
 
 /** Returns the expected ping summary of a VIP that stays on one node and loses no ping. */
-export const untouched = (address: string, holder: string) => ({
+export const buildNoLossSummary = (address: string, holder: string) => ({
   address,
   lost: 0,
   twoOwnersMs: 0,

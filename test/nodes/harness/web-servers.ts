@@ -1,8 +1,8 @@
-import { runWithClient } from './client-program.ts';
+import { runWithClientProgram } from './client-program.ts';
 import type { LiveCluster } from './live-cluster.ts';
 
 /** The result of the HTTP requests that http-client.py sent to one port. */
-export interface Requests {
+export interface RequestCounts {
   readonly port: number;
   readonly sent: number;
   readonly failed: number;
@@ -20,7 +20,7 @@ export async function installWebServer(
   const file = `/etc/nginx/port-${port}.conf`;
   const server = `server { listen ${port}; return 200; }`;
   const text = `pid /run/port-${port}.pid;\nevents {}\nhttp { access_log off; ${server} }\n`;
-  await Promise.all(cluster.nodes.map((node) => cluster.write(node, file, text)));
+  await Promise.all(cluster.nodes.map((node) => cluster.writeFile(node, file, text)));
   return { start: `/usr/sbin/nginx -c ${file}`, stop: `/usr/sbin/nginx -c ${file} -s quit` };
 }
 
@@ -28,11 +28,11 @@ export async function installWebServer(
  * Runs an action while the client sends HTTP requests to the given ports, each on a new connection. Returns the numbers
  * of sent and failed requests for each port.
  */
-export function countRequests(
+export function countHttpRequestsDuring(
   cluster: LiveCluster,
   address: string,
   ports: readonly number[],
   run: () => Promise<unknown>,
-): Promise<readonly Requests[]> {
-  return runWithClient(cluster, ['http-client.py', address, ...ports.map(String)], run);
+): Promise<readonly RequestCounts[]> {
+  return runWithClientProgram(cluster, ['http-client.py', address, ...ports.map(String)], run);
 }

@@ -1,17 +1,17 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { AgentProfile } from '../../../src/plan/plan.ts';
-import { bundleOf, deliverBundle, runIn } from '../harness/bundle.ts';
+import { copyOutputToNode, generateOutputFiles, runScriptInDirectory } from '../harness/bundle.ts';
 import {
-  addressesOf,
-  block,
+  buildConfigBlock,
+  listSetupVips,
   type Setup,
   startKeepalived,
-  waitForHolder,
+  waitForVipOnNode,
 } from '../harness/keepalived-nodes.ts';
-import { LiveCluster, until } from '../harness/live-cluster.ts';
-import { requireCluster } from '../harness/require-cluster.ts';
-import { summaryOf, untouched, watched } from '../harness/watched.ts';
+import { LiveCluster, waitUntil } from '../harness/live-cluster.ts';
+import { canRunClusterTests } from '../harness/require-cluster.ts';
+import { buildNoLossSummary, pingDuring, summarizePings } from '../harness/watched.ts';
 
 const nodes = ['lb1', 'lb2'];
 const destination = '198.51.100.0/24';
@@ -24,7 +24,7 @@ const setup: Setup = {
       routerId: 51,
       addresses: ['192.0.2.50/24', '192.0.2.51/24'],
       priorities: { lb1: 250, lb2: 100 },
-      lines: block('virtual_routes', `${destination} via 192.0.2.254 dev eth0`),
+      lines: buildConfigBlock('virtual_routes', `${destination} via 192.0.2.254 dev eth0`),
     },
     { name: 'VI_SIX', routerId: 52, addresses: ['2001:db8:77::50/64'], priorities: { lb1: 250, lb2: 100 } },
   ],
@@ -32,7 +32,7 @@ const setup: Setup = {
 
 const agentDirectory = '/usr/lib/ocf/resource.d/kp2pcm';
 
-describe.skipIf(!requireCluster())('a cluster that was made before there were profiles', () => {
+describe.skipIf(!canRunClusterTests())('a cluster that was made before there were profiles', () => {
   let cluster: LiveCluster;
 
   beforeAll(async () => {
@@ -42,93 +42,110 @@ describe.skipIf(!requireCluster())('a cluster that was made before there were pr
     const unpack = 'mkdir -p /root/old; base64 -d | tar -C /root/old -xz; echo password >/root/old/password';
     await cluster.run('lb1', unpack, archive);
     for (const agents of ['standard', 'fast'] as const)
-      await deliverBundle(cluster, 'lb1', bundleOf(setup, nodes, { agents }), `/root/${agents}`);
+      await copyOutputToNode(
+        cluster,
+        'lb1',
+        generateOutputFiles(setup, nodes, { agents }),
+        `/root/${agents}`,
+      );
   });
-  afterAll(() => cluster?.down());
+  afterAll(() => cluster?.destroy());
 
-  async function runWithoutLoss(what: string, command: string): Promise<string> {
+  async function runExpectingNoPingLoss(label: string, command: string): Promise<string> {
     let output = '';
-    const seen = await watched(cluster, what, addressesOf(setup), async () => {
-      const { status, stdout } = await cluster.attempt('lb1', `${command} 2>&1`);
+    const pingResults = await pingDuring(cluster, label, listSetupVips(setup), async () => {
+      const { status, stdout } = await cluster.tryRun('lb1', `${command} 2>&1`);
       expect(status, stdout).toBe(0);
       output = stdout;
     });
-    expect(seen.map(summaryOf), output).toEqual(
-      addressesOf(setup).map((address) => untouched(address, 'lb1')),
+    expect(pingResults.map(summarizePings), output).toEqual(
+      listSetupVips(setup).map((address) => buildNoLossSummary(address, 'lb1')),
     );
     expect(await countRoutes(), output).toEqual([1, 0]);
     return output;
   }
 
-  const migrate = (folder: AgentProfile | 'old') =>
-    runWithoutLoss(`to ${folder}`, `cd /root/${folder} && bash migrate.sh --yes --password-file password`);
+  const migrateFromFolder = (folder: AgentProfile | 'old') =>
+    runExpectingNoPingLoss(
+      `to ${folder}`,
+      `cd /root/${folder} && bash migrate.sh --yes --password-file password`,
+    );
 
-  const askNodes = (command: string) =>
-    Promise.all(nodes.map(async (node) => (await cluster.attempt(node, command)).stdout));
+  const runOnEachNode = (command: string) =>
+    Promise.all(nodes.map(async (node) => (await cluster.tryRun(node, command)).stdout));
 
-  const countRoutes = async () => (await askNodes(`ip route show exact ${destination} | wc -l`)).map(Number);
+  const countRoutes = async () =>
+    (await runOnEachNode(`ip route show exact ${destination} | wc -l`)).map(Number);
 
-  async function expectAgents(...names: readonly string[]): Promise<void> {
-    const listed = names.map((name) => `${name}\n`).join('');
-    expect(await askNodes(`ls ${agentDirectory} | grep -vx watcher.py`)).toEqual([listed, listed]);
+  async function expectInstalledAgents(...names: readonly string[]): Promise<void> {
+    const expectedListing = names.map((name) => `${name}\n`).join('');
+    expect(await runOnEachNode(`ls ${agentDirectory} | grep -vx watcher.py`)).toEqual([
+      expectedListing,
+      expectedListing,
+    ]);
   }
 
   /**
    * Moves the VIPs and the route to lb2 and back to lb1. This checks that no process left over from the replaced
    * resource agents restores a VIP or route that the new agents have removed.
    */
-  async function moveAwayAndBack(): Promise<void> {
+  async function moveVipsToLb2AndBack(): Promise<void> {
     for (const [command, holder, routes] of [
       ['standby', 'lb2', '0,1'],
       ['unstandby', 'lb1', '1,0'],
     ] as const) {
       await cluster.run('lb1', `pcs node ${command} lb1; crm_resource --wait`);
-      await until(`the route is on ${holder} alone`, 60, async () => (await countRoutes()).join() === routes);
-      for (const address of addressesOf(setup)) await waitForHolder(cluster, address, holder);
+      await waitUntil(
+        `the route is on ${holder} alone`,
+        60,
+        async () => (await countRoutes()).join() === routes,
+      );
+      for (const address of listSetupVips(setup)) await waitForVipOnNode(cluster, address, holder);
     }
     await cluster.run('lb1', 'crm_resource --wait');
   }
 
   it('gets the new names of the fast profile, and keeps its name', async () => {
-    await migrate('old');
-    await expectAgents('IPaddr2', 'route', 'track');
-    const output = await migrate('fast');
+    await migrateFromFolder('old');
+    await expectInstalledAgents('IPaddr2', 'route', 'track');
+    const output = await migrateFromFolder('fast');
     expect(output).toContain('The cluster keeps its name, keepalived,');
     expect(output).not.toContain('--agents');
-    await expectAgents('ip-route', 'track', 'vip');
-    await moveAwayAndBack();
-    const { status, stdout } = await cluster.attempt(
+    await expectInstalledAgents('ip-route', 'track', 'vip');
+    await moveVipsToLb2AndBack();
+    const { status, stdout } = await cluster.tryRun(
       'lb1',
       'bash /root/fast/rollback.sh --yes --destroy-cluster 2>&1',
     );
     expect(status, stdout).toBe(0);
-    await expectAgents();
+    await expectInstalledAgents();
   });
 
   it('is converted to standard and back, and its archived rollback.sh names the right script', async () => {
-    await migrate('old');
-    const toStandard = await migrate('standard');
+    await migrateFromFolder('old');
+    const toStandard = await migrateFromFolder('standard');
     expect(toStandard).toContain('kp2pcm --agents fast');
     expect(toStandard).not.toMatch(/^\+ .*pcs.* --force/m);
-    await expectAgents();
-    expect(await askNodes("pgrep -f 'kp2pcm/watc[h]'")).toEqual(['', '']);
-    await moveAwayAndBack();
+    await expectInstalledAgents();
+    expect(await runOnEachNode("pgrep -f 'kp2pcm/watc[h]'")).toEqual(['', '']);
+    await moveVipsToLb2AndBack();
 
-    expect(await migrate('fast')).toContain('kp2pcm --agents standard');
-    await expectAgents('ip-route', 'track', 'vip');
-    await moveAwayAndBack();
+    expect(await migrateFromFolder('fast')).toContain('kp2pcm --agents standard');
+    await expectInstalledAgents('ip-route', 'track', 'vip');
+    await moveVipsToLb2AndBack();
 
-    const refused = await runIn(cluster, 'lb1', '/root/old', 'rollback.sh');
-    expect(refused.status, refused.stdout).toBe(1);
-    expect(await askNodes('systemctl is-active keepalived pacemaker')).toEqual(
+    const refusedRun = await runScriptInDirectory(cluster, 'lb1', '/root/old', 'rollback.sh');
+    expect(refusedRun.status, refusedRun.stdout).toBe(1);
+    expect(await runOnEachNode('systemctl is-active keepalived pacemaker')).toEqual(
       nodes.map(() => 'inactive\nactive\n'),
     );
-    const [named = 'false'] = /KP_WORK_DIR=\S+ bash \S+\/rollback\.sh/.exec(refused.stdout) ?? [];
-    await runWithoutLoss('rollback', `${named} --yes`);
-    expect(await askNodes('systemctl is-active keepalived pacemaker')).toEqual(
+    const [suggestedCommand = 'false'] =
+      /KP_WORK_DIR=\S+ bash \S+\/rollback\.sh/.exec(refusedRun.stdout) ?? [];
+    await runExpectingNoPingLoss('rollback', `${suggestedCommand} --yes`);
+    expect(await runOnEachNode('systemctl is-active keepalived pacemaker')).toEqual(
       nodes.map(() => 'active\ninactive\n'),
     );
     // The stopped cluster still has its resources.
-    await expectAgents('ip-route', 'track', 'vip');
+    await expectInstalledAgents('ip-route', 'track', 'vip');
   }, 1_800_000);
 });

@@ -1,20 +1,25 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { TranslateOptions } from '../../../src/translation.ts';
-import { bundleFolder, bundleOf, deliverBundle, runIn } from '../harness/bundle.ts';
 import {
-  addressesOf,
-  bestNode,
+  copyOutputToNode,
+  generateOutputFiles,
+  nodeOutputDirectory,
+  runScriptInDirectory,
+} from '../harness/bundle.ts';
+import {
+  getHighestPriorityNode,
   type Instance,
+  listSetupVips,
   type Setup,
   startKeepalived,
-  waitForBestNodes,
+  waitForVipsOnPreferredNodes,
 } from '../harness/keepalived-nodes.ts';
-import { harnessFile } from '../harness/keeper-process.ts';
+import { getHarnessFilePath } from '../harness/keeper-process.ts';
 import { LiveCluster } from '../harness/live-cluster.ts';
-import { requireCluster } from '../harness/require-cluster.ts';
-import type { Ended } from '../harness/run-command.ts';
-import { summaryOf, untouched, watched } from '../harness/watched.ts';
+import { canRunClusterTests } from '../harness/require-cluster.ts';
+import type { CommandResult } from '../harness/run-command.ts';
+import { buildNoLossSummary, pingDuring, summarizePings } from '../harness/watched.ts';
 
 const nodes = ['lb1', 'lb2', 'lb3'];
 const [web, api] = ['192.0.2.50', '192.0.2.60'];
@@ -23,10 +28,10 @@ const [web, api] = ['192.0.2.50', '192.0.2.60'];
  * Builds a Keepalived configuration with two instances. `newAddress` becomes the first VIP of VI_WEB. If each VIP has
  * its own resource, migrate.sh needs two CIB patches to add a VIP in that position.
  */
-const setupWith = (
+const buildSetup = (
   newAddress?: string,
-  more: Partial<Instance> = {},
-  ofApi: Partial<Instance> = {},
+  webOverrides: Partial<Instance> = {},
+  apiOverrides: Partial<Instance> = {},
 ): Setup => ({
   instances: [
     {
@@ -34,42 +39,46 @@ const setupWith = (
       routerId: 51,
       addresses: [...(newAddress ? [`${newAddress}/24`] : []), `${web}/24`],
       priorities: { lb1: 150, lb2: 100, lb3: 50 },
-      ...more,
+      ...webOverrides,
     },
     {
       name: 'VI_API',
       routerId: 52,
       addresses: [`${api}/24`],
       priorities: { lb1: 100, lb2: 150, lb3: 50 },
-      ...ofApi,
+      ...apiOverrides,
     },
   ],
 });
 
-describe.skipIf(!requireCluster())('a change of a cluster that runs', () => {
+describe.skipIf(!canRunClusterTests())('a change of a cluster that runs', () => {
   let cluster: LiveCluster;
 
   beforeAll(async () => {
     cluster = await LiveCluster.boot(`test-${process.pid}`, nodes);
-    await cluster.write('lb1', '/root/between.sh', readFileSync(harnessFile('between.sh'), 'utf8'));
-    await startKeepalived(cluster, setupWith());
-    await change(setupWith());
+    await cluster.writeFile(
+      'lb1',
+      '/root/between.sh',
+      readFileSync(getHarnessFilePath('between.sh'), 'utf8'),
+    );
+    await startKeepalived(cluster, buildSetup());
+    await applyConfigurationChange(buildSetup());
   });
-  afterAll(() => cluster?.down());
+  afterAll(() => cluster?.destroy());
 
   /**
    * Applies a Keepalived configuration with migrate.sh, and expects success. Then checks that the nodes have exactly
    * the configured VIPs, and that no temporary constraint or maintenance mode remains.
    */
-  async function change(next: Setup, options: TranslateOptions = {}): Promise<void> {
-    await deliverBundle(cluster, 'lb1', bundleOf(next, nodes, options));
-    const { status, stdout } = await runIn(cluster, 'lb1', bundleFolder, 'migrate.sh');
+  async function applyConfigurationChange(next: Setup, options: TranslateOptions = {}): Promise<void> {
+    await copyOutputToNode(cluster, 'lb1', generateOutputFiles(next, nodes, options));
+    const { status, stdout } = await runScriptInDirectory(cluster, 'lb1', nodeOutputDirectory, 'migrate.sh');
     expect(status, stdout).toBe(0);
-    await waitForBestNodes(cluster, next);
-    const virtual = [...(await cluster.allHolders()).keys()].filter((address) =>
+    await waitForVipsOnPreferredNodes(cluster, next);
+    const vips = [...(await cluster.mapAddressesToNodes()).keys()].filter((address) =>
       /^192\.0\.2\.[5-9]/.test(address),
     );
-    expect(virtual.sort()).toEqual(addressesOf(next).sort());
+    expect(vips.sort()).toEqual(listSetupVips(next).sort());
     const configuration = await cluster.run('lb1', 'cibadmin --query --scope configuration');
     expect(configuration).not.toMatch(/kp-cutover|name="maintenance-mode" value="true"/);
   }
@@ -77,13 +86,17 @@ describe.skipIf(!requireCluster())('a change of a cluster that runs', () => {
   /**
    * Runs migrate.sh for a new configuration, and runs the shell command `between` on lb1 between its two CIB patches.
    */
-  async function disturb(next: Setup, between: string, options: TranslateOptions = {}): Promise<Ended> {
-    await deliverBundle(cluster, 'lb1', bundleOf(next, nodes, options));
+  async function runCommandMidMigration(
+    next: Setup,
+    between: string,
+    options: TranslateOptions = {},
+  ): Promise<CommandResult> {
+    await copyOutputToNode(cluster, 'lb1', generateOutputFiles(next, nodes, options));
     await cluster.run('lb1', 'rm -f /root/between-has-run');
-    const ended = await runIn(
+    const ended = await runScriptInDirectory(
       cluster,
       'lb1',
-      bundleFolder,
+      nodeOutputDirectory,
       'migrate.sh',
       `BASH_ENV=/root/between.sh BETWEEN='${between}'`,
     );
@@ -92,93 +105,102 @@ describe.skipIf(!requireCluster())('a change of a cluster that runs', () => {
   }
 
   /** Runs an action, and checks that the given VIPs lose no ping and stay on their preferred nodes. */
-  async function unfelt(
-    what: string,
+  async function expectVipsUnaffected(
+    label: string,
     addresses: readonly string[],
     run: () => Promise<unknown>,
   ): Promise<void> {
-    const seen = await watched(cluster, what, [web, api], run);
+    const pingResults = await pingDuring(cluster, label, [web, api], run);
     const holders = new Map(
-      setupWith().instances.map((instance) => [instance.addresses[0], bestNode(instance)]),
+      buildSetup().instances.map((instance) => [instance.addresses[0], getHighestPriorityNode(instance)]),
     );
     // Allow up to one second on two nodes, because a VIP that moves is briefly on both the old and the new node.
-    for (const { twoOwnersMs } of seen) expect(twoOwnersMs).toBeLessThan(1000);
-    expect(seen.filter(({ address }) => addresses.includes(address)).map(summaryOf)).toEqual(
-      addresses.map((address) => untouched(address, holders.get(`${address}/24`) ?? '')),
+    for (const { twoOwnersMs } of pingResults) expect(twoOwnersMs).toBeLessThan(1000);
+    expect(pingResults.filter(({ address }) => addresses.includes(address)).map(summarizePings)).toEqual(
+      addresses.map((address) => buildNoLossSummary(address, holders.get(`${address}/24`) ?? '')),
     );
   }
 
-  const killInTheMiddle = async (next: Setup, options: TranslateOptions = {}) => {
-    const { status, stdout } = await disturb(next, 'kill -KILL $$', options);
+  const killMigrationMidway = async (next: Setup, options: TranslateOptions = {}) => {
+    const { status, stdout } = await runCommandMidMigration(next, 'kill -KILL $$', options);
     expect(status, stdout).toBe(137);
   };
 
   it('that is killed in the middle is finished by the same script', async () => {
-    await unfelt('killed, then the same', [web, api], async () => {
-      await killInTheMiddle(setupWith('192.0.2.51'));
-      await change(setupWith('192.0.2.51'));
+    await expectVipsUnaffected('killed, then the same', [web, api], async () => {
+      await killMigrationMidway(buildSetup('192.0.2.51'));
+      await applyConfigurationChange(buildSetup('192.0.2.51'));
     });
   });
 
   it('can be killed, then another one, and an earlier plan puts all of it right', async () => {
-    await unfelt('two killed, then an earlier plan', [web, api], async () => {
-      await killInTheMiddle(setupWith('192.0.2.52'));
-      await killInTheMiddle(setupWith('192.0.2.53'));
-      await change(setupWith('192.0.2.51'));
+    await expectVipsUnaffected('two killed, then an earlier plan', [web, api], async () => {
+      await killMigrationMidway(buildSetup('192.0.2.52'));
+      await killMigrationMidway(buildSetup('192.0.2.53'));
+      await applyConfigurationChange(buildSetup('192.0.2.51'));
     });
   });
 
   it('can be repeated if a node dies in the middle', async () => {
-    await unfelt('a node dies during the change', [web], async () => {
-      const { stdout } = await disturb(setupWith('192.0.2.55'), 'echo off lb2 >/power/request; sleep 1');
+    await expectVipsUnaffected('a node dies during the change', [web], async () => {
+      const { stdout } = await runCommandMidMigration(
+        buildSetup('192.0.2.55'),
+        'echo off lb2 >/power/request; sleep 1',
+      );
       expect(stdout).toMatch(/^!! .*lb2/m);
       await cluster.powerOn('lb2');
-      await change(setupWith('192.0.2.55'));
+      await applyConfigurationChange(buildSetup('192.0.2.55'));
     });
   });
 
   it('leaves a standby that somebody sets in the middle', async () => {
-    const next = setupWith('192.0.2.56');
-    await unfelt('a standby during the change', [api], async () => {
-      const { stdout } = await disturb(next, 'ssh lb3 crm_standby -N lb1 -v on >/dev/null; sleep 1');
+    const next = buildSetup('192.0.2.56');
+    await expectVipsUnaffected('a standby during the change', [api], async () => {
+      const { stdout } = await runCommandMidMigration(
+        next,
+        'ssh lb3 crm_standby -N lb1 -v on >/dev/null; sleep 1',
+      );
       expect(await cluster.run('lb1', 'crm_standby -N lb1 -G -q'), stdout).toBe('on\n');
       await cluster.run('lb1', 'crm_standby -N lb1 -D');
-      await waitForBestNodes(cluster, next);
+      await waitForVipsOnPreferredNodes(cluster, next);
     });
   });
 
   it('is refused where another one has begun at the same moment on another node', async () => {
-    await unfelt('three changes at once', [web, api], async () => {
+    await expectVipsUnaffected('three changes at once', [web, api], async () => {
       for (const [index, node] of nodes.entries())
-        await deliverBundle(cluster, node, bundleOf(setupWith(`192.0.2.7${index}`), nodes));
-      const ended = await Promise.all(nodes.map((node) => runIn(cluster, node, bundleFolder, 'migrate.sh')));
-      const refused = ended.filter(({ status }) => status !== 0);
-      expect(refused.length).toBeGreaterThanOrEqual(2);
-      for (const { stdout } of refused) expect(stdout).toContain('Another kp2pcm script is running');
+        await copyOutputToNode(cluster, node, generateOutputFiles(buildSetup(`192.0.2.7${index}`), nodes));
+      const ended = await Promise.all(
+        nodes.map((node) => runScriptInDirectory(cluster, node, nodeOutputDirectory, 'migrate.sh')),
+      );
+      const refusedRuns = ended.filter(({ status }) => status !== 0);
+      expect(refusedRuns.length).toBeGreaterThanOrEqual(2);
+      for (const { stdout } of refusedRuns) expect(stdout).toContain('Another kp2pcm script is running');
     });
   });
 
   it('gives addresses a shared resource, then each its own, and back', async () => {
-    const next = setupWith(undefined, { addresses: [`${web}/24`, '192.0.2.57/24', '192.0.2.58/24'] });
-    await unfelt('list, single, list', [web, api], async () => {
-      for (const addresses of ['list', 'single', 'list'] as const) await change(next, { addresses });
+    const next = buildSetup(undefined, { addresses: [`${web}/24`, '192.0.2.57/24', '192.0.2.58/24'] });
+    await expectVipsUnaffected('list, single, list', [web, api], async () => {
+      for (const addresses of ['list', 'single', 'list'] as const)
+        await applyConfigurationChange(next, { addresses });
     });
   });
 
   it('that is killed between its halves is finished by the same script', async () => {
     const single = { addresses: 'single' } as const;
-    await change(setupWith(), single);
-    await unfelt('killed between the halves', [web, api], async () => {
-      await killInTheMiddle(setupWith('192.0.2.54'), single);
-      await change(setupWith('192.0.2.54'), single);
+    await applyConfigurationChange(buildSetup(), single);
+    await expectVipsUnaffected('killed between the halves', [web, api], async () => {
+      await killMigrationMidway(buildSetup('192.0.2.54'), single);
+      await applyConfigurationChange(buildSetup('192.0.2.54'), single);
     });
   });
 
   it('moves an address to a VLAN', async () => {
     // Use a VXLAN in place of a VLAN, because the kernels of some test machines do not support VLANs.
     await cluster.runOnAll('ip link add vlan7 type vxlan id 7 dev eth0 dstport 4789; ip link set vlan7 up');
-    await unfelt('a VLAN in place of an interface', [web], async () => {
-      await change(setupWith(undefined, {}, { interface: 'vlan7' }));
+    await expectVipsUnaffected('a VLAN in place of an interface', [web], async () => {
+      await applyConfigurationChange(buildSetup(undefined, {}, { interface: 'vlan7' }));
       expect(await cluster.run('lb2', `ip -o addr show to ${api}`)).toMatch(/^\d+: vlan7 .*\n$/);
     });
   });
@@ -188,11 +210,11 @@ describe.skipIf(!requireCluster())('a change of a cluster that runs', () => {
     const lines = ['track_script {', '    chk_nginx', '}'];
     const next: Setup = {
       lines: ['vrrp_script chk_nginx {', '    script "/usr/bin/killall -0 nginx"', '    user root', '}'],
-      ...setupWith(undefined, { lines }),
+      ...buildSetup(undefined, { lines }),
     };
-    await unfelt('a service is managed, then not', [web], async () => {
+    await expectVipsUnaffected('a service is managed, then not', [web], async () => {
       for (const manageServices of [true, false]) {
-        await change(next, { manageServices });
+        await applyConfigurationChange(next, { manageServices });
         await cluster.runOnAll('systemctl is-active nginx');
       }
     });

@@ -1,39 +1,39 @@
 import { describe, expect, it } from 'vitest';
 import { LiveCluster } from '../harness/live-cluster.ts';
-import { requireCluster } from '../harness/require-cluster.ts';
+import { canRunClusterTests } from '../harness/require-cluster.ts';
 import type { EventRow } from '../prove/event-row.ts';
-import { proveNfs } from '../prove/nfs.ts';
-import { provePartition } from '../prove/partition.ts';
-import { proveShape, shapes } from '../prove/shapes.ts';
-import { proveSoak } from '../prove/soak.ts';
-import { proveUpgrade } from '../prove/upgrade.ts';
+import { measureNfsFailover } from '../prove/nfs.ts';
+import { measureNetworkPartition } from '../prove/partition.ts';
+import { measureTopology, topologies } from '../prove/shapes.ts';
+import { runSoakTest } from '../prove/soak.ts';
+import { measureRollingUpgrade } from '../prove/upgrade.ts';
 
 /** Boots a new test cluster with `count` nodes, passes it to `run`, and shuts it down afterwards. */
-async function on<T>(count: number, run: (cluster: LiveCluster) => Promise<T>): Promise<T> {
+async function withNewCluster<T>(count: number, run: (cluster: LiveCluster) => Promise<T>): Promise<T> {
   const nodes = Array.from({ length: count }, (_, index) => `lb${index + 1}`);
   const cluster = await LiveCluster.boot(`test-${process.pid}`, nodes);
   try {
     return await run(cluster);
   } finally {
-    await cluster.down();
+    await cluster.destroy();
   }
 }
 
-const lostIn = (rows: readonly EventRow[], event: RegExp) =>
+const getLossCountsOfEvents = (rows: readonly EventRow[], event: RegExp) =>
   rows.filter((row) => event.test(row.event)).map(({ lost }) => lost);
 
 /**
  * Returns the rows of events during which two nodes answered for the same VIP. Events that match `moving` move a VIP,
  * so up to one second is allowed for them.
  */
-const onTwoNodes = (rows: readonly EventRow[], moving: RegExp) =>
+const findSplitBrainRows = (rows: readonly EventRow[], moving: RegExp) =>
   rows.filter(({ event, twoOwnersMs }) => twoOwnersMs > (moving.test(event) ? 1000 : 0));
 
-describe.skipIf(!requireCluster())('what happens to a cluster after the migration', () => {
-  it.each(Object.entries(shapes))('%s: the service answers after each event', async (name, { nodes }) => {
-    const rows = await on(nodes.length, (cluster) => proveShape(cluster, name));
-    expect(lostIn(rows, /\.sh$|it returns/)).toEqual([0, 0, 0]);
-    expect(onTwoNodes(rows, /it returns/)).toEqual([]);
+describe.skipIf(!canRunClusterTests())('what happens to a cluster after the migration', () => {
+  it.each(Object.entries(topologies))('%s: the service answers after each event', async (name, { nodes }) => {
+    const rows = await withNewCluster(nodes.length, (cluster) => measureTopology(cluster, name));
+    expect(getLossCountsOfEvents(rows, /\.sh$|it returns/)).toEqual([0, 0, 0]);
+    expect(findSplitBrainRows(rows, /it returns/)).toEqual([]);
   });
 
   it.each([
@@ -43,24 +43,24 @@ describe.skipIf(!requireCluster())('what happens to a cluster after the migratio
   ])(
     '%i nodes that lose contact have the address on one side, unless two have no fencing',
     async (count, holders) => {
-      const rows = await on(count, (cluster) => provePartition(cluster));
-      const apart = rows.filter(({ event }) => event.includes('loses contact'));
-      const found = apart.map(({ event }) => /is on (.*)$/.exec(event)?.[1]);
-      expect(found).toEqual(holders.map((holder) => expect.stringMatching(holder)));
+      const rows = await withNewCluster(count, (cluster) => measureNetworkPartition(cluster));
+      const partitionRows = rows.filter(({ event }) => event.includes('loses contact'));
+      const actualHolders = partitionRows.map(({ event }) => /is on (.*)$/.exec(event)?.[1]);
+      expect(actualHolders).toEqual(holders.map((holder) => expect.stringMatching(holder)));
     },
   );
 
   it('Keepalived’s election says where the addresses are after random events', async () => {
-    expect(await on(3, (cluster) => proveSoak(cluster, (events) => events >= 8))).toEqual([]);
+    expect(await withNewCluster(3, (cluster) => runSoakTest(cluster, (events) => events >= 8))).toEqual([]);
   });
 
   it('a client of nfs-ganesha loses no file and no lock', async () => {
-    const rows = await on(2, (cluster) => proveNfs(cluster, 50));
+    const rows = await withNewCluster(2, (cluster) => measureNfsFailover(cluster, 50));
     expect(rows.map(({ lost }) => lost)).toEqual([0]);
   });
 
   it('nodes are upgraded from Debian 12 to 13 one after the other', async () => {
-    const rows = await on(3, (cluster) => proveUpgrade(cluster));
-    expect(onTwoNodes(rows, /^lb1 gets/)).toEqual([]);
+    const rows = await withNewCluster(3, (cluster) => measureRollingUpgrade(cluster));
+    expect(findSplitBrainRows(rows, /^lb1 gets/)).toEqual([]);
   });
 });

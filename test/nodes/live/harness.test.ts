@@ -2,14 +2,14 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { imageFolder } from '../harness/keeper-process.ts';
+import { ensureNodeImage } from '../harness/keeper-process.ts';
 import { LiveCluster } from '../harness/live-cluster.ts';
-import { requireCluster } from '../harness/require-cluster.ts';
-import { outputOf } from '../harness/run-command.ts';
+import { canRunClusterTests } from '../harness/require-cluster.ts';
+import { runCommandOrThrow } from '../harness/run-command.ts';
 
-const name = `harness-${process.pid}`;
+const clusterName = `harness-${process.pid}`;
 
-function commandOf(process: string): string {
+function readProcessCommandLine(process: string): string {
   try {
     return readFileSync(`/proc/${process}/cmdline`, 'utf8');
   } catch {
@@ -19,34 +19,38 @@ function commandOf(process: string): string {
 }
 
 /** Lists the files, mounts, processes and cgroups on the host that contain the name of the test cluster. */
-function traces() {
-  const named = (lines: readonly string[]) => lines.filter((line) => line.includes(name));
+function listClusterTracesOnHost() {
+  const filterByClusterName = (lines: readonly string[]) =>
+    lines.filter((line) => line.includes(clusterName));
   // Mount cgroup v2 on /mnt in a private namespace, because the host's /sys/fs/cgroup may be a different hierarchy.
   const groups = 'mount -t cgroup2 cgroup2 /mnt && find /mnt -type d';
   return {
-    files: named([...readdirSync('/run'), ...readdirSync('/tmp')]),
-    mounts: named(readFileSync('/proc/self/mounts', 'utf8').split('\n')),
-    processes: named(readdirSync('/proc').map(commandOf)),
-    groups: named(
+    files: filterByClusterName([...readdirSync('/run'), ...readdirSync('/tmp')]),
+    mounts: filterByClusterName(readFileSync('/proc/self/mounts', 'utf8').split('\n')),
+    processes: filterByClusterName(readdirSync('/proc').map(readProcessCommandLine)),
+    groups: filterByClusterName(
       execFileSync('unshare', ['--mount', 'bash', '-c', groups], { encoding: 'utf8' }).split('\n'),
     ),
   };
 }
 
-it.skipIf(!requireCluster())('a test cluster is machines of its own, and leaves nothing behind', async () => {
-  const nothing = { files: [], mounts: [], processes: [], groups: [] };
-  expect(traces()).toEqual(nothing);
-  const cluster = await LiveCluster.boot(name, ['lb1', 'lb2']);
-  const { files, processes, groups } = traces();
-  for (const found of [files, processes, groups]) expect(found).not.toEqual([]);
-  expect(await cluster.run('lb1', 'cat /proc/1/comm; uname -n; ping -c 1 -W 2 lb2 >/dev/null')).toBe(
-    'systemd\nlb1\n',
-  );
-  await cluster.down();
-  expect(traces()).toEqual(nothing);
-});
+it.skipIf(!canRunClusterTests())(
+  'a test cluster is machines of its own, and leaves nothing behind',
+  async () => {
+    const noTraces = { files: [], mounts: [], processes: [], groups: [] };
+    expect(listClusterTracesOnHost()).toEqual(noTraces);
+    const cluster = await LiveCluster.boot(clusterName, ['lb1', 'lb2']);
+    const { files, processes, groups } = listClusterTracesOnHost();
+    for (const found of [files, processes, groups]) expect(found).not.toEqual([]);
+    expect(await cluster.run('lb1', 'cat /proc/1/comm; uname -n; ping -c 1 -W 2 lb2 >/dev/null')).toBe(
+      'systemd\nlb1\n',
+    );
+    await cluster.destroy();
+    expect(listClusterTracesOnHost()).toEqual(noTraces);
+  },
+);
 
-it.skipIf(!requireCluster())(
+it.skipIf(!canRunClusterTests())(
   'a process that has waited for the image takes what another has made',
   async () => {
     const cache = mkdtempSync('/tmp/kp2pcm-cache-');
@@ -54,12 +58,19 @@ it.skipIf(!requireCluster())(
     vi.stubEnv('XDG_CACHE_HOME', cache);
     onTestFinished(() => void vi.unstubAllEnvs());
     // Request an image of the nonexistent release "none". The build fails, but its lock file reveals the image's path.
-    await expect(imageFolder('none')).rejects.toThrow();
+    await expect(ensureNodeImage('none')).rejects.toThrow();
     const lock = readdirSync(join(cache, 'kp2pcm')).find((file) => file.endsWith('.lock')) ?? '';
     const image = join(cache, 'kp2pcm', lock.replace('.lock', ''));
-    const other = outputOf(['flock', `${image}.lock`, 'bash', '-c', 'sleep 2; mkdir "$0"', image]);
+    const otherBuild = runCommandOrThrow([
+      'flock',
+      `${image}.lock`,
+      'bash',
+      '-c',
+      'sleep 2; mkdir "$0"',
+      image,
+    ]);
     await new Promise((resolve) => setTimeout(resolve, 500));
-    expect(await imageFolder('none')).toBe(image);
-    await other;
+    expect(await ensureNodeImage('none')).toBe(image);
+    await otherBuild;
   },
 );

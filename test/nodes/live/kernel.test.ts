@@ -1,20 +1,20 @@
 import { describe, expect, it } from 'vitest';
 import { LiveCluster } from '../harness/live-cluster.ts';
-import { requireCluster } from '../harness/require-cluster.ts';
-import { isUserMode } from '../harness/requirements.ts';
-import { proveBalancer } from '../prove/balancer.ts';
-import { proveNetworks } from '../prove/networks.ts';
+import { canRunClusterTests } from '../harness/require-cluster.ts';
+import { isUserModeLinux } from '../harness/requirements.ts';
+import { measureLoadBalancer } from '../prove/balancer.ts';
+import { measureNetworkTypes } from '../prove/networks.ts';
 
-describe.skipIf(!isUserMode || !requireCluster())('in the kernel of npm run in-kernel', () => {
+describe.skipIf(!isUserModeLinux || !canRunClusterTests())('in the kernel of npm run in-kernel', () => {
   it.each([
-    ['a load balancer loses no connection that Keepalived would keep', proveBalancer],
-    ['addresses on a VLAN, in a VRF, on an ipvlan and behind a router lose no probe', proveNetworks],
+    ['a load balancer loses no connection that Keepalived would keep', measureLoadBalancer],
+    ['addresses on a VLAN, in a VRF, on an ipvlan and behind a router lose no probe', measureNetworkTypes],
   ])('%s', async (_, prove) => {
     const cluster = await LiveCluster.boot(`test-${process.pid}`, ['lb1', 'lb2']);
     try {
       expect(await prove(cluster)).toEqual([]);
     } finally {
-      await cluster.down();
+      await cluster.destroy();
     }
   });
 });

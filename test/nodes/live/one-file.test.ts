@@ -1,9 +1,14 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { useWorkplace } from '../../cli/cli-run.ts';
-import { addressesOf, keepalivedConf, type Setup, startKeepalived } from '../harness/keepalived-nodes.ts';
+import { useTemporaryDirectory } from '../../cli/cli-run.ts';
+import {
+  listSetupVips,
+  renderKeepalivedConf,
+  type Setup,
+  startKeepalived,
+} from '../harness/keepalived-nodes.ts';
 import { LiveCluster } from '../harness/live-cluster.ts';
-import { requireCluster } from '../harness/require-cluster.ts';
-import { summaryOf, untouched, watched } from '../harness/watched.ts';
+import { canRunClusterTests } from '../harness/require-cluster.ts';
+import { buildNoLossSummary, pingDuring, summarizePings } from '../harness/watched.ts';
 
 const setup: Setup = {
   instances: [
@@ -12,62 +17,65 @@ const setup: Setup = {
 };
 const storedScripts = '/var/lib/kp2pcm/cluster/scripts';
 
-describe.skipIf(!requireCluster())('kp2pcm keepalived.conf > migrate.sh', () => {
-  const workplace = useWorkplace();
+describe.skipIf(!canRunClusterTests())('kp2pcm keepalived.conf > migrate.sh', () => {
+  const workplace = useTemporaryDirectory();
   let cluster: LiveCluster;
 
   beforeAll(async () => {
     cluster = await LiveCluster.boot(`test-${process.pid}`, ['lb1', 'lb2']);
     await startKeepalived(cluster, setup);
   });
-  afterAll(() => cluster?.down());
+  afterAll(() => cluster?.destroy());
 
-  async function runScript(node: string, command: string): Promise<string> {
-    const { status, stdout } = await cluster.attempt(node, `${command} 2>&1`);
+  async function runExpectingSuccess(node: string, command: string): Promise<string> {
+    const { status, stdout } = await cluster.tryRun(node, `${command} 2>&1`);
     expect(status, stdout).toBe(0);
     return stdout;
   }
 
-  async function runWithoutLoss(node: string, command: string): Promise<string> {
+  async function runExpectingNoPingLoss(node: string, command: string): Promise<string> {
     let output = '';
-    const seen = await watched(cluster, command, addressesOf(setup), async () => {
-      output = await runScript(node, command);
+    const pingResults = await pingDuring(cluster, command, listSetupVips(setup), async () => {
+      output = await runExpectingSuccess(node, command);
     });
-    expect(seen.map(summaryOf)).toEqual([untouched('192.0.2.50', 'lb1')]);
+    expect(pingResults.map(summarizePings)).toEqual([buildNoLossSummary('192.0.2.50', 'lb1')]);
     return output;
   }
 
   it('migrates from the file of the BACKUP without an edit, and its rollback.sh works alone', async () => {
-    workplace.write({ 'keepalived.conf': keepalivedConf(setup, 'lb2') });
+    workplace.write({ 'keepalived.conf': renderKeepalivedConf(setup, 'lb2') });
     const { stdout: script } = await workplace.kp2pcm(['keepalived.conf']);
-    await cluster.write('lb2', '/root/one/migrate.sh', script);
-    await cluster.write('lb2', '/root/password', 'password\n', '600');
+    await cluster.writeFile('lb2', '/root/one/migrate.sh', script);
+    await cluster.writeFile('lb2', '/root/password', 'password\n', '600');
 
     const migrate = 'bash /root/one/migrate.sh --yes';
-    const output = await runWithoutLoss('lb2', `${migrate} --peer lb1 --password-file /root/password`);
+    const output = await runExpectingNoPingLoss(
+      'lb2',
+      `${migrate} --peer lb1 --password-file /root/password`,
+    );
     expect(output).toMatch(/^Done\.\n$/m);
     expect(output).not.toMatch(/^\+ .*pcs.* --force/m);
     expect(await cluster.run('lb2', 'ls /root/one')).toBe('migrate.sh\nrollback.sh\n');
     expect(await cluster.run('lb1', 'grep cluster_name /etc/corosync/corosync.conf')).toMatch(/ lb1-lb2$/m);
     await cluster.runOnAll('test ! -e /usr/lib/ocf/resource.d/kp2pcm');
 
-    expect(await runScript('lb1', `bash ${storedScripts}/check.sh --brief`)).toMatch(/^OK - /);
+    expect(await runExpectingSuccess('lb1', `bash ${storedScripts}/check.sh --brief`)).toMatch(/^OK - /);
     // Run migrate.sh a second time. It no longer needs --peer, and it must leave the VIP where it is.
-    expect(await runWithoutLoss('lb2', migrate)).toContain(
+    expect(await runExpectingNoPingLoss('lb2', migrate)).toContain(
       'stay where they are, without downtime: 192.0.2.50',
     );
 
     // Copy rollback.sh alone into an empty directory on the other node, to check that it needs no file next to it.
-    await cluster.write(
+    await cluster.writeFile(
       'lb1',
       '/root/alone/rollback.sh',
       await cluster.run('lb2', 'cat /root/one/rollback.sh'),
     );
     await cluster.run('lb2', 'rm -r /root/one');
-    const rolledBack = await runWithoutLoss('lb1', 'bash /root/alone/rollback.sh --yes');
-    expect(rolledBack).toMatch(/\nKeepalived holds the VIPs\.\n$/);
+    const rollbackOutput = await runExpectingNoPingLoss('lb1', 'bash /root/alone/rollback.sh --yes');
+    expect(rollbackOutput).toMatch(/\nKeepalived holds the VIPs\.\n$/);
     for (const node of cluster.nodes) {
-      const { stdout } = await cluster.attempt(node, 'systemctl is-active keepalived pacemaker');
+      const { stdout } = await cluster.tryRun(node, 'systemctl is-active keepalived pacemaker');
       expect(stdout).toBe('active\ninactive\n');
     }
   });

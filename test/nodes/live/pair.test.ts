@@ -1,16 +1,16 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { bundleOf, deliverBundle, mustRun, runScript } from '../harness/bundle.ts';
+import { copyOutputToNode, generateOutputFiles, runScript, runScriptOrThrow } from '../harness/bundle.ts';
 import {
-  bestNode,
+  getHighestPriorityNode,
   type Setup,
   startKeepalived,
-  waitForBestNodes,
-  waitForHolders,
+  waitForVipsOnNodes,
+  waitForVipsOnPreferredNodes,
 } from '../harness/keepalived-nodes.ts';
-import { LiveCluster, until } from '../harness/live-cluster.ts';
-import { requireCluster } from '../harness/require-cluster.ts';
-import { summaryOf, untouched, watched } from '../harness/watched.ts';
-import { countRequests, installWebServer } from '../harness/web-servers.ts';
+import { LiveCluster, waitUntil } from '../harness/live-cluster.ts';
+import { canRunClusterTests } from '../harness/require-cluster.ts';
+import { buildNoLossSummary, pingDuring, summarizePings } from '../harness/watched.ts';
+import { countHttpRequestsDuring, installWebServer } from '../harness/web-servers.ts';
 
 const nodes = ['lb1', 'lb2'];
 const bothRoutes = '198.51.100 203.0.113';
@@ -52,23 +52,25 @@ const setup: Setup = {
   ],
 };
 /** The settings in which Keepalived's systemd unit on RHEL 8 and its derivatives differs from the unit on Debian. */
-const unitOfRhel8 = [
+const rhel8UnitSettings = [
   'Type=forking',
   'PIDFile=/run/keepalived.pid',
   'KillMode=process',
   'ExecStart=',
   'ExecStart=/usr/sbin/keepalived -D',
 ];
-const excluded = ['192.0.2.52', '2001:db8:77::50'];
-const stay = [
+const excludedVips = ['192.0.2.52', '2001:db8:77::50'];
+const expectedSummaries = [
   ...setup.instances.flatMap((instance) =>
-    instance.addresses.map((address) => untouched(address.replace(/\/.*/, ''), bestNode(instance))),
+    instance.addresses.map((address) =>
+      buildNoLossSummary(address.replace(/\/.*/, ''), getHighestPriorityNode(instance)),
+    ),
   ),
-  ...excluded.map((address) => untouched(address, 'lb1')),
+  ...excludedVips.map((address) => buildNoLossSummary(address, 'lb1')),
 ];
-const addresses = stay.map(({ address }) => address);
+const addresses = expectedSummaries.map(({ address }) => address);
 
-describe.skipIf(!requireCluster())('an active/active pair', () => {
+describe.skipIf(!canRunClusterTests())('an active/active pair', () => {
   let cluster: LiveCluster;
 
   beforeAll(async () => {
@@ -80,7 +82,7 @@ case "$2 $3" in 'VI_1 MASTER') ${start} ;; VI_1*) ${stop} ;; esac
 echo "$2 $3" >>/root/told
 `;
     for (const node of nodes) {
-      await cluster.write(node, '/root/tell.sh', script, '755');
+      await cluster.writeFile(node, '/root/tell.sh', script, '755');
       // Add Restart=always to Keepalived's systemd unit, as `systemctl edit` would. When migrate.sh kills Keepalived,
       // it must prevent systemd from restarting it.
       const dropIn = '/etc/systemd/system/keepalived.service.d/override.conf';
@@ -88,38 +90,42 @@ echo "$2 $3" >>/root/told
         '[Service]',
         'Restart=always',
         'RestartSec=100ms',
-        ...(node === 'lb2' ? unitOfRhel8 : []),
+        ...(node === 'lb2' ? rhel8UnitSettings : []),
       ];
-      await cluster.write(node, dropIn, `${lines.join('\n')}\n`);
+      await cluster.writeFile(node, dropIn, `${lines.join('\n')}\n`);
       await cluster.run(node, 'systemctl daemon-reload');
     }
     await cluster.run('client', 'ip route add 100.64.0.0/24 dev eth0');
     await startKeepalived(cluster, setup);
-    await deliverBundle(cluster, 'lb1', bundleOf(setup, nodes));
-    await waitForCompany('lb1', 'lb2');
+    await copyOutputToNode(cluster, 'lb1', generateOutputFiles(setup, nodes));
+    await waitForRoutesAndNotifyCalls('lb1', 'lb2');
   });
-  afterAll(() => cluster?.down());
+  afterAll(() => cluster?.destroy());
 
   /**
    * Waits until the virtual routes are only on the active node of VI_1, and the notify script has logged the right
    * state of VI_1 and VI_2 on both nodes. The arguments are the active nodes of these two instances.
    */
-  async function waitForCompany(first: string, second: string): Promise<void> {
+  async function waitForRoutesAndNotifyCalls(first: string, second: string): Promise<void> {
     const routes = 'ip -4 route show | sed -nE "s/^(198\\.51\\.100|203\\.0\\.113)\\..*/\\1/p" | sort | xargs';
-    await until(`routes and notices have followed to ${first} and ${second}`, 60, async () => {
-      const seen = await Promise.all(
+    await waitUntil(`routes and notices have followed to ${first} and ${second}`, 60, async () => {
+      const results = await Promise.all(
         nodes.map(async (node) => {
-          const { stdout } = await cluster.attempt(node, `${routes}; cat /root/told`);
-          const [found, ...lines] = stdout.trimEnd().split('\n');
-          const told = new Map(lines.map((line) => line.split(' ') as [string, string]));
-          return [found, told.get('VI_1'), told.get('VI_2')].join();
+          const { stdout } = await cluster.tryRun(node, `${routes}; cat /root/told`);
+          const [foundRoutes, ...lines] = stdout.trimEnd().split('\n');
+          const lastStates = new Map(lines.map((line) => line.split(' ') as [string, string]));
+          return [foundRoutes, lastStates.get('VI_1'), lastStates.get('VI_2')].join();
         }),
       );
-      const state = (holder: string, node: string) => (holder === node ? 'MASTER' : 'BACKUP');
-      const wanted = nodes.map((node) =>
-        [node === first ? bothRoutes : '', state(first, node), state(second, node)].join(),
+      const getExpectedVrrpState = (holder: string, node: string) => (holder === node ? 'MASTER' : 'BACKUP');
+      const expectedResults = nodes.map((node) =>
+        [
+          node === first ? bothRoutes : '',
+          getExpectedVrrpState(first, node),
+          getExpectedVrrpState(second, node),
+        ].join(),
       );
-      return seen.join(';') === wanted.join(';');
+      return results.join(';') === expectedResults.join(';');
     });
   }
 
@@ -128,20 +134,20 @@ echo "$2 $3" >>/root/told
    * Expects that no request fails.
    */
   async function runWithoutFailedRequests(script: string): Promise<void> {
-    const [requests] = await countRequests(cluster, '192.0.2.50', [80], () =>
-      mustRun(cluster, 'lb1', script),
+    const [requests] = await countHttpRequestsDuring(cluster, '192.0.2.50', [80], () =>
+      runScriptOrThrow(cluster, 'lb1', script),
     );
     expect(requests?.sent).toBeGreaterThan(100);
     expect(requests).toMatchObject({ failed: 0 });
   }
 
   it('is migrated without a lost probe or request, and never has two owners', async () => {
-    const seen = await watched(cluster, 'migrate.sh', addresses, () =>
+    const results = await pingDuring(cluster, 'migrate.sh', addresses, () =>
       runWithoutFailedRequests('migrate.sh'),
     );
-    expect(seen.map(summaryOf)).toEqual(stay);
-    expect(await mustRun(cluster, 'lb1', 'check.sh')).toContain('All checks passed.');
-    await waitForCompany('lb1', 'lb2');
+    expect(results.map(summarizePings)).toEqual(expectedSummaries);
+    expect(await runScriptOrThrow(cluster, 'lb1', 'check.sh')).toContain('All checks passed.');
+    await waitForRoutesAndNotifyCalls('lb1', 'lb2');
   });
 
   it('takes a further address from the next plan, and touches nothing else', async () => {
@@ -150,46 +156,46 @@ echo "$2 $3" >>/root/told
         ? { ...instance, addresses: [...instance.addresses, '192.0.2.61/24'] }
         : instance,
     );
-    await deliverBundle(cluster, 'lb1', bundleOf({ ...setup, instances }, nodes));
-    let said = '';
-    const seen = await watched(cluster, 'the next migrate.sh', addresses, async () => {
-      said = await mustRun(cluster, 'lb1', 'migrate.sh');
+    await copyOutputToNode(cluster, 'lb1', generateOutputFiles({ ...setup, instances }, nodes));
+    let output = '';
+    const results = await pingDuring(cluster, 'the next migrate.sh', addresses, async () => {
+      output = await runScriptOrThrow(cluster, 'lb1', 'migrate.sh');
     });
-    expect(said).toContain('192.0.2.61 is added on lb2');
-    expect(seen.map(summaryOf)).toEqual(stay);
-    expect(await cluster.holders('192.0.2.61')).toEqual(['lb2']);
+    expect(output).toContain('192.0.2.61 is added on lb2');
+    expect(results.map(summarizePings)).toEqual(expectedSummaries);
+    expect(await cluster.findNodesWithAddress('192.0.2.61')).toEqual(['lb2']);
   });
 
   it('moves its addresses without a lost probe when a node goes on standby and returns', async () => {
-    const seen = await watched(cluster, 'standby', addresses, async () => {
+    const results = await pingDuring(cluster, 'standby', addresses, async () => {
       await cluster.run('lb1', 'crm_standby --node lb1 --update on');
-      await waitForHolders(cluster, new Map(addresses.map((address) => [address, 'lb2'])));
+      await waitForVipsOnNodes(cluster, new Map(addresses.map((address) => [address, 'lb2'])));
       await cluster.run('lb1', 'crm_standby --node lb1 --delete');
-      await waitForBestNodes(cluster, setup);
+      await waitForVipsOnPreferredNodes(cluster, setup);
     });
-    expect(seen.map(({ address, lost }) => [address, lost])).toEqual(
+    expect(results.map(({ address, lost }) => [address, lost])).toEqual(
       addresses.map((address) => [address, 0]),
     );
   });
 
   it('continues with one node when the other dies, and back when it returns', async () => {
-    const seen = await watched(cluster, 'power cut', addresses, async () => {
+    const results = await pingDuring(cluster, 'power cut', addresses, async () => {
       await cluster.powerOff('lb2');
-      await waitForHolders(cluster, new Map(addresses.map((address) => [address, 'lb1'])));
+      await waitForVipsOnNodes(cluster, new Map(addresses.map((address) => [address, 'lb1'])));
     });
-    for (const { twoOwnersMs } of seen) expect(twoOwnersMs).toBe(0);
+    for (const { twoOwnersMs } of results) expect(twoOwnersMs).toBe(0);
     await cluster.powerOn('lb2');
-    await waitForBestNodes(cluster, setup);
-    await waitForCompany('lb1', 'lb2');
+    await waitForVipsOnPreferredNodes(cluster, setup);
+    await waitForRoutesAndNotifyCalls('lb1', 'lb2');
   });
 
   it('is rolled back without a lost probe or request, twice if need be', async () => {
-    const seen = await watched(cluster, 'rollback.sh', addresses, async () => {
+    const results = await pingDuring(cluster, 'rollback.sh', addresses, async () => {
       await runWithoutFailedRequests('rollback.sh');
-      await mustRun(cluster, 'lb1', 'rollback.sh', '--destroy-cluster');
+      await runScriptOrThrow(cluster, 'lb1', 'rollback.sh', '--destroy-cluster');
     });
-    expect(seen.map(summaryOf)).toEqual(stay);
-    await waitForCompany('lb1', 'lb2');
+    expect(results.map(summarizePings)).toEqual(expectedSummaries);
+    await waitForRoutesAndNotifyCalls('lb1', 'lb2');
     for (const node of nodes)
       expect(await cluster.run(node, 'systemctl is-active keepalived; systemctl is-enabled keepalived')).toBe(
         'active\nenabled\n',

@@ -1,15 +1,15 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { bundleOf, deliverBundle, mustRun, runScript } from '../harness/bundle.ts';
+import { copyOutputToNode, generateOutputFiles, runScript, runScriptOrThrow } from '../harness/bundle.ts';
 import {
-  addressesOf,
+  listSetupVips,
   type Setup,
   startKeepalived,
-  waitForBestNodes,
-  waitForHolders,
+  waitForVipsOnNodes,
+  waitForVipsOnPreferredNodes,
 } from '../harness/keepalived-nodes.ts';
-import { LiveCluster, until } from '../harness/live-cluster.ts';
-import { requireCluster } from '../harness/require-cluster.ts';
-import { summaryOf, untouched, watched } from '../harness/watched.ts';
+import { LiveCluster, waitUntil } from '../harness/live-cluster.ts';
+import { canRunClusterTests } from '../harness/require-cluster.ts';
+import { buildNoLossSummary, pingDuring, summarizePings } from '../harness/watched.ts';
 
 const nodes = ['lb1', 'lb2'];
 /** An active/active Keepalived configuration. Each node holds some VIPs, and can take over those of the other node. */
@@ -20,23 +20,28 @@ const setup: Setup = {
     { name: 'VI_6', routerId: 53, addresses: ['2001:db8:77::50/64'], priorities: { lb1: 100, lb2: 150 } },
   ],
 };
-const addresses = addressesOf(setup);
+const addresses = listSetupVips(setup);
 const [first = '', ...others] = addresses;
-const stay = [untouched(first, 'lb1'), ...others.map((address) => untouched(address, 'lb2'))];
+const expectedSummaries = [
+  buildNoLossSummary(first, 'lb1'),
+  ...others.map((address) => buildNoLossSummary(address, 'lb2')),
+];
 
-describe.skipIf(!requireCluster())('on two real machines that hold an address each', () => {
+describe.skipIf(!canRunClusterTests())('on two real machines that hold an address each', () => {
   let cluster: LiveCluster;
 
   beforeAll(async () => {
     cluster = await LiveCluster.boot(`test-${process.pid}`, nodes);
     await startKeepalived(cluster, setup);
-    await deliverBundle(cluster, 'lb1', bundleOf(setup, nodes));
+    await copyOutputToNode(cluster, 'lb1', generateOutputFiles(setup, nodes));
   });
-  afterAll(() => cluster?.down());
+  afterAll(() => cluster?.destroy());
 
   it('each address is adopted where it is', async () => {
-    const seen = await watched(cluster, 'migrate.sh', addresses, () => mustRun(cluster, 'lb1', 'migrate.sh'));
-    expect(seen.map(summaryOf)).toEqual(stay);
+    const pingResults = await pingDuring(cluster, 'migrate.sh', addresses, () =>
+      runScriptOrThrow(cluster, 'lb1', 'migrate.sh'),
+    );
+    expect(pingResults.map(summarizePings)).toEqual(expectedSummaries);
   });
 
   it('a node whose cluster is gone costs the other one nothing', async () => {
@@ -47,59 +52,66 @@ describe.skipIf(!requireCluster())('on two real machines that hold an address ea
       expect(status).toBe(1);
     }
     await cluster.run('lb2', 'mv /root/corosync.conf /etc/corosync');
-    expect(await mustRun(cluster, 'lb1', 'check.sh')).toContain('All checks passed.');
+    expect(await runScriptOrThrow(cluster, 'lb1', 'check.sh')).toContain('All checks passed.');
   });
 
   it('one that boots alone takes both, as with Keepalived', async () => {
     await Promise.all(nodes.map((node) => cluster.powerOff(node)));
     await cluster.powerOn('lb2');
-    await waitForHolders(cluster, new Map(addresses.map((address) => [address, 'lb2'])));
+    await waitForVipsOnNodes(cluster, new Map(addresses.map((address) => [address, 'lb2'])));
   });
 
   it('the other one gets its own back when it returns', async () => {
     await cluster.powerOn('lb1');
-    await waitForBestNodes(cluster, setup);
+    await waitForVipsOnPreferredNodes(cluster, setup);
   });
 
   it('rollback.sh gives each back where it is', async () => {
-    const seen = await watched(cluster, 'rollback.sh', addresses, () =>
-      mustRun(cluster, 'lb1', 'rollback.sh'),
+    const pingResults = await pingDuring(cluster, 'rollback.sh', addresses, () =>
+      runScriptOrThrow(cluster, 'lb1', 'rollback.sh'),
     );
-    expect(seen.map(summaryOf)).toEqual(stay);
+    expect(pingResults.map(summarizePings)).toEqual(expectedSummaries);
   });
 
   it('a node that was left out of the rollback takes nothing when it returns', async () => {
-    await mustRun(cluster, 'lb1', 'migrate.sh');
+    await runScriptOrThrow(cluster, 'lb1', 'migrate.sh');
     await cluster.powerOff('lb2');
-    await waitForHolders(cluster, new Map(addresses.map((address) => [address, 'lb1'])));
-    await mustRun(cluster, 'lb1', 'rollback.sh', '--without lb2');
-    const seen = await watched(cluster, 'the return of a node that was left out', addresses, async () => {
-      await cluster.powerOn('lb2');
-      await until('lb2 has joined', 60, async () => {
-        const { stdout } = await cluster.attempt('lb2', 'crm_node --partition');
-        return nodes.every((node) => stdout.includes(node));
-      });
-      await cluster.run('lb2', 'crm_resource --wait --timeout=60');
-    });
-    expect(seen.map(summaryOf)).toEqual(addresses.map((address) => untouched(address, 'lb1')));
-    await mustRun(cluster, 'lb1', 'rollback.sh');
-    await waitForBestNodes(cluster, setup);
+    await waitForVipsOnNodes(cluster, new Map(addresses.map((address) => [address, 'lb1'])));
+    await runScriptOrThrow(cluster, 'lb1', 'rollback.sh', '--without lb2');
+    const pingResults = await pingDuring(
+      cluster,
+      'the return of a node that was left out',
+      addresses,
+      async () => {
+        await cluster.powerOn('lb2');
+        await waitUntil('lb2 has joined', 60, async () => {
+          const { stdout } = await cluster.tryRun('lb2', 'crm_node --partition');
+          return nodes.every((node) => stdout.includes(node));
+        });
+        await cluster.run('lb2', 'crm_resource --wait --timeout=60');
+      },
+    );
+    expect(pingResults.map(summarizePings)).toEqual(
+      addresses.map((address) => buildNoLossSummary(address, 'lb1')),
+    );
+    await runScriptOrThrow(cluster, 'lb1', 'rollback.sh');
+    await waitForVipsOnPreferredNodes(cluster, setup);
     for (const node of nodes) {
-      const { stdout } = await cluster.attempt(node, 'systemctl is-active keepalived pacemaker');
+      const { stdout } = await cluster.tryRun(node, 'systemctl is-active keepalived pacemaker');
       expect(stdout).toBe('active\ninactive\n');
     }
   });
 
   it('rollback.sh takes the cluster away, and can be run again', async () => {
     for (let times = 0; times < 2; times += 1)
-      await mustRun(cluster, 'lb1', 'rollback.sh', '--destroy-cluster');
+      await runScriptOrThrow(cluster, 'lb1', 'rollback.sh', '--destroy-cluster');
     for (const node of nodes) {
-      const { stdout } = await cluster.attempt(
+      const { stdout } = await cluster.tryRun(
         node,
         'ls /etc/corosync/corosync.conf; systemctl is-active keepalived',
       );
       expect(stdout).toBe('active\n');
     }
-    await waitForBestNodes(cluster, setup);
+    await waitForVipsOnPreferredNodes(cluster, setup);
   });
 });

@@ -1,10 +1,10 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { VmacKeeping } from '../../../src/translation.ts';
-import { bundleOf, deliverBundle, mustRun, runScript } from '../harness/bundle.ts';
-import { type Setup, startKeepalived, waitForHolder } from '../harness/keepalived-nodes.ts';
+import { copyOutputToNode, generateOutputFiles, runScript, runScriptOrThrow } from '../harness/bundle.ts';
+import { type Setup, startKeepalived, waitForVipOnNode } from '../harness/keepalived-nodes.ts';
 import { LiveCluster } from '../harness/live-cluster.ts';
-import { requireCluster } from '../harness/require-cluster.ts';
-import { watched } from '../harness/watched.ts';
+import { canRunClusterTests } from '../harness/require-cluster.ts';
+import { pingDuring } from '../harness/watched.ts';
 
 const nodes = ['lb1', 'lb2'];
 const families = [
@@ -14,7 +14,7 @@ const families = [
   { address: '2001:db8:77::50', length: 64, mac: '00:00:5e:00:02:33', twoAnswerMs: 2500 },
 ];
 
-describe.skipIf(!requireCluster()).each(families)('a virtual MAC address for $address', (family) => {
+describe.skipIf(!canRunClusterTests()).each(families)('a virtual MAC address for $address', (family) => {
   const { address, length, mac, twoAnswerMs } = family;
   const priorities = { lb1: 150, lb2: 100 };
   const setup: Setup = {
@@ -24,66 +24,68 @@ describe.skipIf(!requireCluster()).each(families)('a virtual MAC address for $ad
   };
   const onMacvlan = new RegExp(`vrrp6?\\.51@eth0[\\s\\S]*${mac}[\\s\\S]* vrrp6?\\.51 `);
   let cluster: LiveCluster | undefined;
-  afterEach(() => cluster?.down());
+  afterEach(() => cluster?.destroy());
 
-  async function boot(vmac: VmacKeeping): Promise<LiveCluster> {
+  async function bootClusterWithVmac(vmac: VmacKeeping): Promise<LiveCluster> {
     const booted = await LiveCluster.boot(`vmac-${process.pid}-${vmac}`, nodes);
     cluster = booted;
     await startKeepalived(booted, setup);
     // Ping lb2 now, so that the ARP exchange happens before the measurement. With an IPv6 VIP, the macvlan interface of
     // the BACKUP also answers ARP for lb2. The bridge then briefly sends traffic for the virtual MAC address to lb2.
     await booted.run('lb1', 'ping -c 1 lb2');
-    await deliverBundle(booted, 'lb1', bundleOf(setup, nodes, { vmac }));
+    await copyOutputToNode(booted, 'lb1', generateOutputFiles(setup, nodes, { vmac }));
     return booted;
   }
 
-  const links = (booted: LiveCluster, node: string) =>
+  const showMacvlansAndVip = (booted: LiveCluster, node: string) =>
     booted.run(node, `ip -o -d link show type macvlan; ip -o addr show to ${address}`);
 
   it('is kept by --vmac macvlan, through a migration, a move and a rollback', async () => {
-    const booted = await boot('macvlan');
-    const [migrated] = await watched(booted, 'migrate.sh', [address], () =>
-      mustRun(booted, 'lb1', 'migrate.sh'),
+    const booted = await bootClusterWithVmac('macvlan');
+    const [migrationPings] = await pingDuring(booted, 'migrate.sh', [address], () =>
+      runScriptOrThrow(booted, 'lb1', 'migrate.sh'),
     );
-    expect(migrated).toMatchObject({ lost: 0, twoOwnersMs: 0 });
-    expect(await mustRun(booted, 'lb1', 'check.sh')).toContain('All checks passed.');
-    expect(await links(booted, 'lb1')).toMatch(onMacvlan);
-    expect(await links(booted, 'lb2')).toBe('');
+    expect(migrationPings).toMatchObject({ lost: 0, twoOwnersMs: 0 });
+    expect(await runScriptOrThrow(booted, 'lb1', 'check.sh')).toContain('All checks passed.');
+    expect(await showMacvlansAndVip(booted, 'lb1')).toMatch(onMacvlan);
+    expect(await showMacvlansAndVip(booted, 'lb2')).toBe('');
     await booted.run('lb1', 'pcs node standby lb1');
-    await waitForHolder(booted, address, 'lb2');
-    expect(await links(booted, 'lb2')).toMatch(onMacvlan);
+    await waitForVipOnNode(booted, address, 'lb2');
+    expect(await showMacvlansAndVip(booted, 'lb2')).toMatch(onMacvlan);
     await booted.run('lb1', 'crm_resource --wait --timeout=30');
-    expect(await links(booted, 'lb1')).toBe('');
+    expect(await showMacvlansAndVip(booted, 'lb1')).toBe('');
     await booted.run('lb1', 'pcs node unstandby lb1');
-    await waitForHolder(booted, address, 'lb1');
-    const [back] = await watched(booted, 'rollback.sh', [address], () =>
-      mustRun(booted, 'lb1', 'rollback.sh'),
+    await waitForVipOnNode(booted, address, 'lb1');
+    const [rollbackPings] = await pingDuring(booted, 'rollback.sh', [address], () =>
+      runScriptOrThrow(booted, 'lb1', 'rollback.sh'),
     );
-    expect(back).toMatchObject({ lost: 0, twoOwnersMs: 0 });
-    await waitForHolder(booted, address, 'lb1');
-    expect(await links(booted, 'lb1')).not.toContain('alias');
+    expect(rollbackPings).toMatchObject({ lost: 0, twoOwnersMs: 0 });
+    await waitForVipOnNode(booted, address, 'lb1');
+    expect(await showMacvlansAndVip(booted, 'lb1')).not.toContain('alias');
   });
 
   it('is left behind without a loss when that is accepted, and comes back in a rollback', async () => {
-    const booted = await boot('drop');
+    const booted = await bootClusterWithVmac('drop');
     const { status, stdout } = await runScript(booted, 'lb1', 'migrate.sh', '--step preflight');
     expect(status).toBe(1);
     expect(stdout).toContain('--accept-new-mac');
-    const [migrated] = await watched(booted, 'migrate.sh', [address], () =>
-      mustRun(booted, 'lb1', 'migrate.sh', '--accept-new-mac'),
+    const [migrationPings] = await pingDuring(booted, 'migrate.sh', [address], () =>
+      runScriptOrThrow(booted, 'lb1', 'migrate.sh', '--accept-new-mac'),
     );
-    expect(migrated?.lost).toBe(0);
+    expect(migrationPings?.lost).toBe(0);
     // Allow duplicate replies for a short time. While the VIP is on both the macvlan interface and eth0, the same node
     // answers with two MAC addresses.
-    expect(migrated?.twoOwnersMs).toBeLessThan(twoAnswerMs);
-    expect(await mustRun(booted, 'lb1', 'check.sh')).toContain('All checks passed.');
-    expect(await links(booted, 'lb1')).toMatch(new RegExp(`^\\d+: eth0 +inet6? ${address}/${length}`));
-    const [back] = await watched(booted, 'rollback.sh', [address], () =>
-      mustRun(booted, 'lb1', 'rollback.sh'),
+    expect(migrationPings?.twoOwnersMs).toBeLessThan(twoAnswerMs);
+    expect(await runScriptOrThrow(booted, 'lb1', 'check.sh')).toContain('All checks passed.');
+    expect(await showMacvlansAndVip(booted, 'lb1')).toMatch(
+      new RegExp(`^\\d+: eth0 +inet6? ${address}/${length}`),
     );
-    expect(back?.lost).toBe(0);
-    expect(back?.twoOwnersMs).toBeLessThan(twoAnswerMs);
-    await waitForHolder(booted, address, 'lb1');
-    expect(await links(booted, 'lb1')).toMatch(onMacvlan);
+    const [rollbackPings] = await pingDuring(booted, 'rollback.sh', [address], () =>
+      runScriptOrThrow(booted, 'lb1', 'rollback.sh'),
+    );
+    expect(rollbackPings?.lost).toBe(0);
+    expect(rollbackPings?.twoOwnersMs).toBeLessThan(twoAnswerMs);
+    await waitForVipOnNode(booted, address, 'lb1');
+    expect(await showMacvlansAndVip(booted, 'lb1')).toMatch(onMacvlan);
   });
 });

@@ -2,10 +2,10 @@
 import { existsSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { waitForHolder } from '../harness/keepalived-nodes.ts';
-import { harnessFile, imageFolder } from '../harness/keeper-process.ts';
-import { type LiveCluster, until } from '../harness/live-cluster.ts';
-import { outputOf } from '../harness/run-command.ts';
+import { waitForVipOnNode } from '../harness/keepalived-nodes.ts';
+import { ensureNodeImage, getHarnessFilePath } from '../harness/keeper-process.ts';
+import { type LiveCluster, waitUntil } from '../harness/live-cluster.ts';
+import { runCommandOrThrow } from '../harness/run-command.ts';
 import { startLineProcess } from './line-process.ts';
 
 export const vip = '192.0.2.200';
@@ -24,13 +24,13 @@ export function readExample(path: string): string {
 
 /** The image of the nodes has no NFS server. Returns the directory with its package, which is downloaded once. */
 export async function fetchServerPackage(): Promise<string> {
-  const image = await imageFolder();
+  const image = await ensureNodeImage();
   const directory = `${image}.nfs-server`;
   if (existsSync(directory)) return directory;
   const incomplete = `${directory}.${process.pid}`;
   mkdirSync(incomplete);
   const download = 'cd "$1" && apt-get -q -o "Dir=$2" download nfs-kernel-server';
-  await outputOf(['bash', '-c', download, 'bash', incomplete, image]);
+  await runCommandOrThrow(['bash', '-c', download, 'bash', incomplete, image]);
   renameSync(incomplete, directory);
   return directory;
 }
@@ -46,21 +46,21 @@ export async function installServers(
   disk: string,
 ): Promise<void> {
   const packages = join(await fetchServerPackage(), '*.deb');
-  await cluster.network(`dpkg-deb --fsys-tarfile ${packages} >/run/cluster/exchange/nfs-server.tar`);
+  await cluster.runNetworkScript(`dpkg-deb --fsys-tarfile ${packages} >/run/cluster/exchange/nfs-server.tar`);
   for (const node of servers) {
-    await cluster.write(
+    await cluster.writeFile(
       node,
       '/usr/sbin/fence_switch',
-      readFileSync(harnessFile('fence_switch'), 'utf8'),
+      readFileSync(getHarnessFilePath('fence_switch'), 'utf8'),
       '755',
     );
-    await cluster.write(
+    await cluster.writeFile(
       node,
       '/etc/keepalived/keepalived.conf',
       readExample(`${node}/etc/keepalived/keepalived.conf`),
     );
-    await cluster.write(node, '/etc/exports', readExample('node1/etc/exports'));
-    await cluster.write(node, '/etc/fstab', readExample('node1/etc/fstab'));
+    await cluster.writeFile(node, '/etc/exports', readExample('node1/etc/exports'));
+    await cluster.writeFile(node, '/etc/fstab', readExample('node1/etc/fstab'));
     await cluster.run(
       node,
       `tar -x --keep-directory-symlink -C / -f /exchange/nfs-server.tar
@@ -77,16 +77,18 @@ export async function startServers(cluster: LiveCluster, servers: readonly strin
   const [first = ''] = servers;
   for (const node of servers) {
     await cluster.run(node, 'systemctl start nfs-server.service && systemctl start keepalived.service');
-    await waitForHolder(cluster, vip, first);
+    await waitForVipOnNode(cluster, vip, first);
   }
-  await until(
+  await waitUntil(
     `${first} exports the disk`,
     30,
-    async () => (await cluster.attempt(first, `test -d ${exported} && exportfs -s | grep .`)).status === 0,
+    async () => (await cluster.tryRun(first, `test -d ${exported} && exportfs -s | grep .`)).status === 0,
   );
 }
 
 /** Starts watch_mounts.py. `stop` of the result returns the nodes that had the disk mounted, one entry for each change. */
 export function watchMounts(cluster: LiveCluster, servers: readonly string[], disk: string) {
-  return startLineProcess(cluster.inside('python3', locateProgram('watch_mounts.py'), disk, ...servers));
+  return startLineProcess(
+    cluster.buildNamespaceCommand('python3', locateProgram('watch_mounts.py'), disk, ...servers),
+  );
 }

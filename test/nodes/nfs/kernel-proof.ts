@@ -1,10 +1,10 @@
 // Migrates the kernel's NFS server while clients write files. It runs in the user-mode kernel of in-kernel.sh.
 import { readdirSync, readFileSync } from 'node:fs';
-import { waitForHolder } from '../harness/keepalived-nodes.ts';
-import { harnessFile } from '../harness/keeper-process.ts';
-import { LiveCluster, pause, until } from '../harness/live-cluster.ts';
-import { outputOf } from '../harness/run-command.ts';
-import { say } from '../prove/watch.ts';
+import { waitForVipOnNode } from '../harness/keepalived-nodes.ts';
+import { getHarnessFilePath } from '../harness/keeper-process.ts';
+import { LiveCluster, pause, waitUntil } from '../harness/live-cluster.ts';
+import { runCommandOrThrow } from '../harness/run-command.ts';
+import { printLine } from '../prove/watch.ts';
 import { installServers, startServers, vip, watchMounts } from './example-cluster.ts';
 import { clientNode, type NfsClient, startClient, tableHead } from './nfs-client.ts';
 
@@ -24,12 +24,12 @@ const deathEvent = 'the active node dies, is fenced and returns';
 
 /** Runs the whole proof and returns its failures. The list is empty if the proof succeeds. */
 export async function proveKernelNfs(settings: ProofSettings): Promise<string[]> {
-  await outputOf(['modprobe', '--all', 'loop', 'nfsd', 'nfsv3', 'nfsv4']);
+  await runCommandOrThrow(['modprobe', '--all', 'loop', 'nfsd', 'nfsv3', 'nfsv4']);
   const cluster = await LiveCluster.boot(`nfs-${process.pid}`, [...settings.servers, clientNode]);
   try {
     return await runEvents(cluster, settings);
   } finally {
-    await cluster.down();
+    await cluster.destroy();
   }
 }
 
@@ -51,24 +51,24 @@ async function runEvents(
   );
   const failures: string[] = [];
   for (const [index, [event, run]] of events.entries()) {
-    say(`== ${event}`);
+    printLine(`== ${event}`);
     try {
       await run();
     } catch (error) {
       // Without a cluster the other events make no sense. After any other failure they can still be measured.
       if (index === 0) throw error;
       failures.push(`${event}: ${error}`);
-      say(`${error}`);
+      printLine(`${error}`);
     }
-    const [active = ''] = await cluster.holders(vip);
-    say(tableHead);
+    const [active = ''] = await cluster.findNodesWithAddress(vip);
+    printLine(tableHead);
     for (const client of clients)
       failures.push(...(await client.finishEvent(event, (index + 1) / events.length, active)));
   }
   for (const client of clients) failures.push(...(await client.readBack()));
   if (!(await canReleaseDisk(cluster))) failures.push('The disk stays in use after the rollback.');
   const history = await mounts.stop();
-  say(`The disk was mounted on: ${history.join(', ')}`);
+  printLine(`The disk was mounted on: ${history.join(', ')}`);
   return history.some((nodes) => nodes.includes(' '))
     ? [...failures, 'Two nodes had the disk mounted.']
     : failures;
@@ -76,11 +76,11 @@ async function runEvents(
 
 /** True if nothing uses the disk after the commands of notify_backup. O_EXCL fails on a device that is mounted anywhere. */
 async function canReleaseDisk(cluster: LiveCluster): Promise<boolean> {
-  const [active = ''] = await cluster.holders(vip);
+  const [active = ''] = await cluster.findNodesWithAddress(vip);
   const script = `exportfs -ua
     for _ in {1..10}; do umount /data && break; sleep 1; done
     python3 -c 'import os; os.open("/dev/sdb1", os.O_RDONLY | os.O_EXCL)'`;
-  return (await cluster.attempt(active, script)).status === 0;
+  return (await cluster.tryRun(active, script)).status === 0;
 }
 
 /** Creates the shared disk with a directory for each version of NFS, and returns its device number. */
@@ -90,7 +90,7 @@ async function createDisk(cluster: LiveCluster, versions: readonly string[]): Pr
     truncate -s 4G disk.ext4
     mkfs.ext4 -q -N 500000 -d content disk.ext4
     stat -c %Hr:%Lr "$(losetup --find --show disk.ext4)"`;
-  return (await outputOf(cluster.inside('bash', '-ec', script))).trim();
+  return (await runCommandOrThrow(cluster.buildNamespaceCommand('bash', '-ec', script))).trim();
 }
 
 function listEvents(
@@ -101,13 +101,18 @@ function listEvents(
 ) {
   const [first = '', second = ''] = servers;
   const runScript = async (command: string): Promise<void> => {
-    const words = cluster.enter(first, 'bash', '-c', `cd /exchange/migration && bash ${command} --yes 2>&1`);
+    const words = cluster.buildMachineCommand(
+      first,
+      'bash',
+      '-c',
+      `cd /exchange/migration && bash ${command} --yes 2>&1`,
+    );
     // A script takes many minutes, so its output is shown while it runs.
-    await outputOf(['bash', '-c', '"$@" >>"/proc/$PPID/fd/1"', 'bash', ...words]);
+    await runCommandOrThrow(['bash', '-c', '"$@" >>"/proc/$PPID/fd/1"', 'bash', ...words]);
   };
   const migrate = async (): Promise<void> => {
-    await cluster.network(`cp -r '${scripts}' /run/cluster/exchange/migration`);
-    await cluster.write(first, '/root/password', 'password\n', '600');
+    await cluster.runNetworkScript(`cp -r '${scripts}' /run/cluster/exchange/migration`);
+    await cluster.writeFile(first, '/root/password', 'password\n', '600');
     await runScript('migrate.sh --password-file /root/password');
   };
   // Locks do not survive this restart, as MIGRATION.md states.
@@ -118,16 +123,16 @@ function listEvents(
   };
   const move = async (): Promise<void> => {
     await cluster.run(first, `crm_standby --node ${first} --update on`);
-    await waitForHolder(cluster, vip, second);
+    await waitForVipOnNode(cluster, vip, second);
     await cluster.run(first, `crm_standby --node ${first} --delete && crm_resource --wait`);
   };
   const kill = async (): Promise<void> => {
     const areLocksGone = await cutPower(cluster, second);
-    await waitForHolder(cluster, vip, first);
+    await waitForVipOnNode(cluster, vip, first);
     await cluster.run(first, 'crm_resource --wait');
-    say((await cluster.run(first, `stonith_admin --history ${second} | grep successful`)).trim());
+    printLine((await cluster.run(first, `stonith_admin --history ${second} | grep successful`)).trim());
     await cluster.powerOn(second);
-    await until(`${second} is in the cluster again`, 120, async () => {
+    await waitUntil(`${second} is in the cluster again`, 120, async () => {
       await pause(2000);
       return (await cluster.run(first, 'crm_mon -1')).includes(`Online: [ ${servers.join(' ')} ]`);
     });
@@ -149,12 +154,12 @@ function listEvents(
  * function removes them too. Returns true if no lock on the shared disk is left.
  */
 async function cutPower(cluster: LiveCluster, node: string): Promise<boolean> {
-  const inside = `'${harnessFile('inside.sh')}'`;
-  await cluster.network(`${inside} cable ${node} down
+  const inside = `'${getHarnessFilePath('inside.sh')}'`;
+  await cluster.runNetworkScript(`${inside} cable ${node} down
     ${inside} enter ${node} sh -c 'echo /data >/proc/fs/nfsd/unlock_filesystem'
     ${inside} power-off ${node}
     nsenter --net=/run/netns/${node} unshare --mount sh -ec 'mount -t nfsd nfsd /proc/fs/nfsd; echo 0 >/proc/fs/nfsd/threads'`);
-  say(`File systems that the kernel still has: ${readdirSync('/proc/fs/ext4').join(', ') || 'none'}`);
+  printLine(`File systems that the kernel still has: ${readdirSync('/proc/fs/ext4').join(', ') || 'none'}`);
   // 07 is the major number of loop devices.
   return !/ 07:\w+:/.test(readFileSync('/proc/locks', 'utf8'));
 }

@@ -6,9 +6,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { harnessFile } from '../harness/keeper-process.ts';
-import { whyNoCluster } from '../harness/requirements.ts';
-import { say } from '../prove/watch.ts';
+import { getHarnessFilePath } from '../harness/keeper-process.ts';
+import { findMissingClusterRequirement } from '../harness/requirements.ts';
+import { printLine } from '../prove/watch.ts';
 import { fetchServerPackage } from './example-cluster.ts';
 import { proveKernelNfs } from './kernel-proof.ts';
 
@@ -20,7 +20,7 @@ async function startKernel(servers: readonly string[]): Promise<number> {
   try {
     for (const { name, text } of translateExample(servers)) writeFileSync(join(scripts, name), text);
     const again = [process.execPath, ...process.execArgv, ...process.argv.slice(1), '--scripts', scripts];
-    return spawnSync(harnessFile('in-kernel.sh'), again, { stdio: 'inherit' }).status ?? 1;
+    return spawnSync(getHarnessFilePath('in-kernel.sh'), again, { stdio: 'inherit' }).status ?? 1;
   } finally {
     rmSync(scripts, { recursive: true });
   }
@@ -39,12 +39,14 @@ async function main(): Promise<number> {
   });
   const counts = [['4.2', values.files] as const, ['3', values['files-v3']] as const];
   if (!/^[23]$/.test(values.nodes) || counts.some(([, count]) => !/^\d{1,6}$/.test(count))) {
-    say('usage: npm run prove:nfs -- [--nodes 2|3] [--files N] [--files-v3 N] [--skip-drill] [--skip-death]');
+    printLine(
+      'usage: npm run prove:nfs -- [--nodes 2|3] [--files N] [--files-v3 N] [--skip-drill] [--skip-death]',
+    );
     return 2;
   }
-  const why = whyNoCluster();
+  const why = findMissingClusterRequirement();
   if (why !== undefined) {
-    say(`A test cluster cannot run here: ${why}`);
+    printLine(`A test cluster cannot run here: ${why}`);
     return 1;
   }
   const servers = ['node1', 'node2', 'node3'].slice(0, Number(values.nodes));
@@ -59,7 +61,7 @@ async function main(): Promise<number> {
     skipsDrill: values['skip-drill'],
     skipsDeath: values['skip-death'],
   });
-  say(failures.length === 0 ? 'The proof has succeeded.' : `FAILED:\n${failures.join('\n')}`);
+  printLine(failures.length === 0 ? 'The proof has succeeded.' : `FAILED:\n${failures.join('\n')}`);
   return failures.length === 0 ? 0 : 1;
 }
 

@@ -1,7 +1,7 @@
 // A client of the kernel's NFS server that writes files and holds a lock.
 import { readFileSync } from 'node:fs';
 import type { LiveCluster } from '../harness/live-cluster.ts';
-import { say } from '../prove/watch.ts';
+import { printLine } from '../prove/watch.ts';
 import { exported, locateProgram, vip } from './example-cluster.ts';
 import { startLineProcess } from './line-process.ts';
 
@@ -25,10 +25,10 @@ export async function startClient(cluster: LiveCluster, version: string, files: 
   // The export is the root of NFS 4.
   const source = `${vip}:${version === '3' ? exported : ''}/${version}`;
   const mount = `mount -t nfs -o vers=${version},hard ${source} ${mountPoint}`;
-  await cluster.write(clientNode, program, readFileSync(locateProgram('write_files.py'), 'utf8'));
+  await cluster.writeFile(clientNode, program, readFileSync(locateProgram('write_files.py'), 'utf8'));
   await cluster.run(clientNode, `systemctl start rpc-statd.service; mkdir ${mountPoint}; ${mount}`);
   const writer = startLineProcess(
-    cluster.enter(clientNode, 'python3', program, 'write', mountPoint, `${files}`),
+    cluster.buildMachineCommand(clientNode, 'python3', program, 'write', mountPoint, `${files}`),
   );
   await writer.readLine();
   let total = 0;
@@ -52,7 +52,7 @@ export async function startClient(cluster: LiveCluster, version: string, files: 
       const hasLock = await isLockedOnServer(cluster, activeNode, `${exported}/${version}/journal`);
       const pause = `${written.longestPauseS.toFixed(1)} s`;
       const cells = [version, event, written.files - total, written.errors, pause, hasLock ? 'held' : 'lost'];
-      say(`| ${cells.join(' | ')} |`);
+      printLine(`| ${cells.join(' | ')} |`);
       total = written.files;
       return [
         ...(written.errors > 0 ? [`NFS ${version}, ${event}: ${written.firstError}`] : []),
@@ -64,7 +64,7 @@ export async function startClient(cluster: LiveCluster, version: string, files: 
       await writer.stop();
       const script = `umount ${mountPoint}; ${mount}; python3 ${program} read ${mountPoint} ${total}; umount ${mountPoint}`;
       const damaged = Number(await cluster.run(clientNode, script));
-      say(`NFS ${version}: ${total} files written, ${total - damaged} read back intact.`);
+      printLine(`NFS ${version}: ${total} files written, ${total - damaged} read back intact.`);
       return damaged === 0 ? [] : [`NFS ${version}: ${damaged} files are missing or wrong.`];
     },
   };
@@ -83,5 +83,5 @@ with open(sys.argv[1], "a") as file:
             sys.exit(0)
         time.sleep(1)
 sys.exit(1)`;
-  return (await cluster.attempt(node, `python3 - ${path}`, program)).status === 0;
+  return (await cluster.tryRun(node, `python3 - ${path}`, program)).status === 0;
 }

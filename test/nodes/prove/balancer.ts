@@ -1,29 +1,46 @@
 import type { TranslateOptions } from '../../../src/translation.ts';
-import { bundleOf, deliverBundle, mustRun } from '../harness/bundle.ts';
-import { type Connections, serve, withConnections } from '../harness/connections.ts';
-import { block, type Setup, startKeepalived, waitForHolder } from '../harness/keepalived-nodes.ts';
+import { copyOutputToNode, generateOutputFiles, runScriptOrThrow } from '../harness/bundle.ts';
+import {
+  type ConnectionStatistics,
+  measureConnectionsDuring,
+  startRealServer,
+} from '../harness/connections.ts';
+import {
+  buildConfigBlock,
+  type Setup,
+  startKeepalived,
+  waitForVipOnNode,
+} from '../harness/keepalived-nodes.ts';
 import { type LiveCluster, pause } from '../harness/live-cluster.ts';
-import { EventLog, type Report } from './event-row.ts';
-import { say } from './watch.ts';
+import { EventLog, type RowReporter } from './event-row.ts';
+import { printLine } from './watch.ts';
 
 const [nat, direct, marked] = ['192.0.2.50', '192.0.2.51', '192.0.2.52'];
 const [first, second, sorry] = ['10.9.0.11', '10.9.0.12', '10.9.0.13'];
 
-const virtualServer = (name: string, kind: string, servers: readonly string[], ...more: readonly string[]) =>
-  block(
+const buildVirtualServerBlock = (
+  name: string,
+  kind: string,
+  servers: readonly string[],
+  ...more: readonly string[]
+) =>
+  buildConfigBlock(
     `virtual_server ${name}`,
     ...['delay_loop 2', 'lvs_sched rr', `lvs_method ${kind}`, 'protocol TCP', ...more],
     ...servers.flatMap((server) =>
-      block(`real_server ${server} 80`, ...block('TCP_CHECK', 'connect_timeout 1', 'retry 1')),
+      buildConfigBlock(
+        `real_server ${server} 80`,
+        ...buildConfigBlock('TCP_CHECK', 'connect_timeout 1', 'retry 1'),
+      ),
     ),
   );
 
 const setup: Setup = {
   lines: [
-    ...block('global_defs', 'lvs_sync_daemon eth1 inst VI_1'),
-    ...virtualServer(`${nat} 80`, 'NAT', [first, second], `sorry_server ${sorry} 80`),
-    ...virtualServer(`${direct} 80`, 'DR', ['192.0.2.111', '192.0.2.112']),
-    ...virtualServer('fwmark 7', 'DR', ['192.0.2.111', '192.0.2.112']),
+    ...buildConfigBlock('global_defs', 'lvs_sync_daemon eth1 inst VI_1'),
+    ...buildVirtualServerBlock(`${nat} 80`, 'NAT', [first, second], `sorry_server ${sorry} 80`),
+    ...buildVirtualServerBlock(`${direct} 80`, 'DR', ['192.0.2.111', '192.0.2.112']),
+    ...buildVirtualServerBlock('fwmark 7', 'DR', ['192.0.2.111', '192.0.2.112']),
   ],
   instances: [
     {
@@ -32,7 +49,7 @@ const setup: Setup = {
       addresses: [nat, direct, marked].map((address) => `${address}/24`),
       priorities: { lb1: 150, lb2: 100 },
       // This VIP is the default gateway of the real servers behind NAT.
-      lines: block('virtual_ipaddress_excluded', '10.9.0.254/24 dev eth1'),
+      lines: buildConfigBlock('virtual_ipaddress_excluded', '10.9.0.254/24 dev eth1'),
     },
   ],
 };
@@ -41,7 +58,7 @@ const setup: Setup = {
  * Shell commands that build the network for the real servers. The servers for NAT get a separate segment. The servers
  * for direct routing share the segment of the clients.
  */
-const network = `
+const networkScript = `
 ip link add back up type bridge
 for name in nat direct; do ip netns add $name; ip -n $name link set lo up; done
 plug back nat eth0 ${first}/24 ${second}/24 ${sorry}/24
@@ -69,10 +86,10 @@ const rollback = 'rollback.sh, while a real server is down';
 /**
  * Runs events such as a failover on two LVS load balancers, and records how the connections of a client are affected.
  */
-class Balancing {
-  readonly surprises: string[] = [];
+class LoadBalancerTrial {
+  readonly problems: string[] = [];
   readonly #cluster: LiveCluster;
-  readonly #report: Report | undefined;
+  readonly #report: RowReporter | undefined;
   readonly #running = new Map<string, () => void>();
   /**
    * The number of new connections that may fail, for each event. Migration and rollback may lose one, because a
@@ -81,17 +98,18 @@ class Balancing {
   readonly #allowed = new Map([migration, rollback].map((event) => [event, 1]));
   side = 'Keepalived';
 
-  constructor(cluster: LiveCluster, report?: Report) {
+  constructor(cluster: LiveCluster, report?: RowReporter) {
     this.#cluster = cluster;
     this.#report = report;
   }
 
   /** Starts the given real servers behind NAT and stops all others. Then waits for the health checks to notice. */
-  async leaveRunning(...servers: readonly string[]): Promise<void> {
-    for (const [server, end] of this.#running)
-      if (!servers.includes(server) && this.#running.delete(server)) end();
+  async setRunningRealServers(...servers: readonly string[]): Promise<void> {
+    for (const [server, stopServer] of this.#running)
+      if (!servers.includes(server) && this.#running.delete(server)) stopServer();
     for (const server of servers)
-      if (!this.#running.has(server)) this.#running.set(server, serve(this.#cluster, 'nat', server));
+      if (!this.#running.has(server))
+        this.#running.set(server, startRealServer(this.#cluster, 'nat', server));
     await pause(12_000);
   }
 
@@ -102,27 +120,28 @@ class Balancing {
    * @param movesVips true if the event moves the VIPs. As many new connections may then fail as with Keepalived, plus
    * 15, which is about half a second of traffic.
    */
-  async play(
+  async measureEvent(
     event: string,
     servers: readonly string[],
     run: () => Promise<unknown>,
-    moves = false,
+    movesVips = false,
   ): Promise<void> {
-    const seen = await withConnections(this.#cluster, [nat, direct, marked], async () => {
+    const results = await measureConnectionsDuring(this.#cluster, [nat, direct, marked], async () => {
       await run();
       await pause(5000);
     });
-    const sum = (count: (one: Connections) => number) => seen.reduce((all, one) => all + count(one), 0);
-    const [failed, broken] = [sum((one) => one.failed), sum((one) => one.broken)];
-    const answering = Object.keys(seen[0]?.servers ?? {}).sort();
-    const what = `${this.side}, ${event}: ${JSON.stringify(seen)}`;
-    say(what);
-    if (moves && this.side === 'Keepalived') this.#allowed.set(event, failed + 15);
-    if (broken > 0 || failed > (this.#allowed.get(event) ?? 0) || answering.join() !== servers.join())
-      this.surprises.push(what);
-    await new EventLog(this.#cluster, this.side, this.#report).addConnections(
+    const sumOverVips = (count: (one: ConnectionStatistics) => number) =>
+      results.reduce((all, one) => all + count(one), 0);
+    const [failed, broken] = [sumOverVips((one) => one.failed), sumOverVips((one) => one.broken)];
+    const answeringServers = Object.keys(results[0]?.servers ?? {}).sort();
+    const summary = `${this.side}, ${event}: ${JSON.stringify(results)}`;
+    printLine(summary);
+    if (movesVips && this.side === 'Keepalived') this.#allowed.set(event, failed + 15);
+    if (broken > 0 || failed > (this.#allowed.get(event) ?? 0) || answeringServers.join() !== servers.join())
+      this.problems.push(summary);
+    await new EventLog(this.#cluster, this.side, this.#report).addConnectionCounts(
       event,
-      sum((one) => one.sent),
+      sumOverVips((one) => one.sent),
       failed,
       broken,
     );
@@ -132,28 +151,28 @@ class Balancing {
    * Measures a planned move, a failback, pulled cables and failed real servers. The two arguments are shell commands
    * that make lb1 give up the VIPs and take them back.
    */
-  async playEvents(leave: string, comeBack: string): Promise<void> {
-    const move = (node: string, script: string, holder: string) => async () => {
+  async measureFailureEvents(leave: string, comeBack: string): Promise<void> {
+    const buildMoveAction = (node: string, script: string, holder: string) => async () => {
       await this.#cluster.run(node, script);
-      await waitForHolder(this.#cluster, nat, holder);
+      await waitForVipOnNode(this.#cluster, nat, holder);
     };
     const both = [first, second];
-    await this.play('the active node leaves', both, move('lb1', leave, 'lb2'), true);
-    await this.play('the node returns', both, move('lb1', comeBack, 'lb1'), true);
-    const cables = (state: string) =>
-      this.#cluster.network(`ip link set port-lb1 ${state}; ip link set lb1-eth1 ${state}`);
-    const fail = async () => {
-      await cables('down');
+    await this.measureEvent('the active node leaves', both, buildMoveAction('lb1', leave, 'lb2'), true);
+    await this.measureEvent('the node returns', both, buildMoveAction('lb1', comeBack, 'lb1'), true);
+    const setLb1LinkState = (state: string) =>
+      this.#cluster.runNetworkScript(`ip link set port-lb1 ${state}; ip link set lb1-eth1 ${state}`);
+    const pullCables = async () => {
+      await setLb1LinkState('down');
       await pause(8000);
     };
-    await this.play('its cables are pulled', both, fail, true);
-    await cables('up');
-    await this.leaveRunning(second, sorry);
-    await waitForHolder(this.#cluster, nat, 'lb1');
-    await this.play('a real server has failed', [second], async () => {});
-    await this.leaveRunning(sorry);
-    await this.play('all have failed: the sorry server', [sorry], async () => {});
-    await this.leaveRunning(first, second, sorry);
+    await this.measureEvent('its cables are pulled', both, pullCables, true);
+    await setLb1LinkState('up');
+    await this.setRunningRealServers(second, sorry);
+    await waitForVipOnNode(this.#cluster, nat, 'lb1');
+    await this.measureEvent('a real server has failed', [second], async () => {});
+    await this.setRunningRealServers(sorry);
+    await this.measureEvent('all have failed: the sorry server', [sorry], async () => {});
+    await this.setRunningRealServers(first, second, sorry);
   }
 }
 
@@ -164,28 +183,31 @@ class Balancing {
  *
  * @returns a description of each unexpected result
  */
-export async function proveBalancer(cluster: LiveCluster, report?: Report): Promise<readonly string[]> {
-  await cluster.network(network);
-  const pair = new Balancing(cluster, report);
-  serve(cluster, 'direct', '192.0.2.111', '192.0.2.112', direct, marked);
-  await pair.leaveRunning(first, second, sorry);
+export async function measureLoadBalancer(
+  cluster: LiveCluster,
+  report?: RowReporter,
+): Promise<readonly string[]> {
+  await cluster.runNetworkScript(networkScript);
+  const pair = new LoadBalancerTrial(cluster, report);
+  startRealServer(cluster, 'direct', '192.0.2.111', '192.0.2.112', direct, marked);
+  await pair.setRunningRealServers(first, second, sorry);
   await startKeepalived(cluster, setup);
-  await pair.playEvents('systemctl stop keepalived', 'systemctl start keepalived');
-  const ways: readonly TranslateOptions[] = [{ lvs: 'keepalived' }, { lvs: 'ldirectord' }];
-  for (const options of ways) {
+  await pair.measureFailureEvents('systemctl stop keepalived', 'systemctl start keepalived');
+  const variants: readonly TranslateOptions[] = [{ lvs: 'keepalived' }, { lvs: 'ldirectord' }];
+  for (const options of variants) {
     pair.side = `--lvs ${options.lvs}`;
-    const run =
+    const buildScriptAction =
       (script: string, words = '') =>
       async () =>
-        say(await mustRun(cluster, 'lb1', script, words));
-    await deliverBundle(cluster, 'lb1', bundleOf(setup, cluster.nodes, options));
-    await pair.leaveRunning(second, sorry);
-    await pair.play(migration, [second], run('migrate.sh'));
+        printLine(await runScriptOrThrow(cluster, 'lb1', script, words));
+    await copyOutputToNode(cluster, 'lb1', generateOutputFiles(setup, cluster.nodes, options));
+    await pair.setRunningRealServers(second, sorry);
+    await pair.measureEvent(migration, [second], buildScriptAction('migrate.sh'));
     if (options.lvs === 'ldirectord') await cluster.runOnAll(startSyncDaemons);
-    await pair.leaveRunning(first, second, sorry);
-    await pair.playEvents('crm_standby --node lb1 --update on', 'crm_standby --node lb1 --delete');
-    await pair.leaveRunning(second, sorry);
-    await pair.play(rollback, [second], run('rollback.sh', '--keep-cluster'));
+    await pair.setRunningRealServers(first, second, sorry);
+    await pair.measureFailureEvents('crm_standby --node lb1 --update on', 'crm_standby --node lb1 --delete');
+    await pair.setRunningRealServers(second, sorry);
+    await pair.measureEvent(rollback, [second], buildScriptAction('rollback.sh', '--keep-cluster'));
   }
-  return pair.surprises;
+  return pair.problems;
 }

@@ -1,42 +1,48 @@
-import { bundleOf, deliverBundle, mustRun } from '../harness/bundle.ts';
+import { copyOutputToNode, generateOutputFiles, runScriptOrThrow } from '../harness/bundle.ts';
 import { makeEmptyCluster } from '../harness/empty-cluster.ts';
 import {
-  addressesOf,
-  bestNode,
+  getHighestPriorityNode,
+  listSetupVips,
   type Setup,
   startKeepalived,
-  waitForBestNodes,
+  waitForVipsOnPreferredNodes,
 } from '../harness/keepalived-nodes.ts';
 import type { LiveCluster } from '../harness/live-cluster.ts';
-import { EventLog, type Report } from './event-row.ts';
-import { migrated, threeNodes } from './setups.ts';
-import { type Observation, say, watch } from './watch.ts';
+import { EventLog, type RowReporter } from './event-row.ts';
+import { migrationScenarios, threeNodes } from './setups.ts';
+import { type Observation, printLine, probeVipsDuring } from './watch.ts';
 
 /** Measures the downtime of migrate.sh and rollback.sh for several Keepalived configurations, `rounds` times each. */
-export async function proveCutover(
+export async function measureMigrationAndRollback(
   cluster: LiveCluster,
-  report: Report,
+  report: RowReporter,
   { rounds, every }: { readonly rounds: number; readonly every: number },
 ): Promise<void> {
-  for (const [name, setup] of migrated.filter((_, index) => index % every === 0)) {
-    say(`== ${name}`);
+  for (const [name, setup] of migrationScenarios.filter((_, index) => index % every === 0)) {
+    printLine(`== ${name}`);
     await startKeepalived(cluster, setup);
-    await deliverBundle(cluster, 'lb1', bundleOf(setup, threeNodes));
-    const there: Observation[] = [];
-    const back: Observation[] = [];
-    const addresses = addressesOf(setup);
+    await copyOutputToNode(cluster, 'lb1', generateOutputFiles(setup, threeNodes));
+    const migrationRuns: Observation[] = [];
+    const rollbackRuns: Observation[] = [];
+    const addresses = listSetupVips(setup);
     for (let round = 1; round <= rounds; round += 1) {
-      there.push(await watch(cluster, 'migrate.sh', addresses, () => mustRun(cluster, 'lb1', 'migrate.sh')));
-      await mustRun(cluster, 'lb1', 'check.sh');
-      const fate = round < rounds ? '--keep-cluster' : '--destroy-cluster';
-      back.push(
-        await watch(cluster, 'rollback.sh', addresses, () => mustRun(cluster, 'lb1', 'rollback.sh', fate)),
+      migrationRuns.push(
+        await probeVipsDuring(cluster, 'migrate.sh', addresses, () =>
+          runScriptOrThrow(cluster, 'lb1', 'migrate.sh'),
+        ),
       );
-      await waitForBestNodes(cluster, setup);
+      await runScriptOrThrow(cluster, 'lb1', 'check.sh');
+      const rollbackOption = round < rounds ? '--keep-cluster' : '--destroy-cluster';
+      rollbackRuns.push(
+        await probeVipsDuring(cluster, 'rollback.sh', addresses, () =>
+          runScriptOrThrow(cluster, 'lb1', 'rollback.sh', rollbackOption),
+        ),
+      );
+      await waitForVipsOnPreferredNodes(cluster, setup);
     }
     const log = new EventLog(cluster, name, report);
-    await log.add('migrate.sh', ...there);
-    await log.add('rollback.sh', ...back);
+    await log.addPingResults('migrate.sh', ...migrationRuns);
+    await log.addPingResults('rollback.sh', ...rollbackRuns);
     await cluster.runOnAll('systemctl disable --now keepalived.service 2>/dev/null; rm -rf /var/lib/kp2pcm');
   }
 }
@@ -45,66 +51,93 @@ export async function proveCutover(
  * Measures the downtime of manual migrations and a manual rollback without kp2pcm, for comparison. It uses one IPv4
  * VIP, and creates the Pacemaker cluster before the measurement starts.
  */
-export async function measureOtherWays(
+export async function measureManualMigrations(
   cluster: LiveCluster,
-  report: Report,
+  report: RowReporter,
   { rounds }: { readonly rounds: number },
 ): Promise<void> {
-  const [[name, setup] = ['', { instances: [] }]] = migrated;
-  const addresses = addressesOf(setup);
+  const [[name, setup] = ['', { instances: [] }]] = migrationScenarios;
+  const addresses = listSetupVips(setup);
   const log = new EventLog(cluster, name, report);
-  const stopped: Observation[] = [];
-  const beside: Observation[] = [];
-  const back: Observation[] = [];
+  const stopFirstRuns: Observation[] = [];
+  const createFirstRuns: Observation[] = [];
+  const rollbackRuns: Observation[] = [];
   for (let round = 1; round <= rounds; round += 1) {
     await makeEmptyCluster(cluster);
     await startKeepalived(cluster, setup);
-    stopped.push(await watch(cluster, 'stop', addresses, () => stopThenCreate(cluster, setup), 10_000));
-    await letGo(cluster);
+    stopFirstRuns.push(
+      await probeVipsDuring(
+        cluster,
+        'stop',
+        addresses,
+        () => stopKeepalivedThenCreateVip(cluster, setup),
+        10_000,
+      ),
+    );
+    await deleteVipResource(cluster);
     await startKeepalived(cluster, setup);
-    beside.push(await watch(cluster, 'beside', addresses, () => createBeside(cluster, setup), 20_000));
-    back.push(await watch(cluster, 'back', addresses, () => destroyThenStart(cluster, setup), 5000));
+    createFirstRuns.push(
+      await probeVipsDuring(
+        cluster,
+        'beside',
+        addresses,
+        () => createVipThenStopKeepalived(cluster, setup),
+        20_000,
+      ),
+    );
+    rollbackRuns.push(
+      await probeVipsDuring(cluster, 'back', addresses, () => rollBackManually(cluster, setup), 5000),
+    );
     await cluster.runOnAll('systemctl disable --now keepalived.service 2>/dev/null');
   }
-  const byHand = 'without kp2pcm';
-  await log.add(`${byHand}: Keepalived is stopped everywhere, then the resource created`, ...stopped);
-  await log.add(`${byHand}: the resource is created, then Keepalived stopped`, ...beside);
-  await log.add(`${byHand}: the cluster is destroyed, then Keepalived started`, ...back);
+  const labelPrefix = 'without kp2pcm';
+  await log.addPingResults(
+    `${labelPrefix}: Keepalived is stopped everywhere, then the resource created`,
+    ...stopFirstRuns,
+  );
+  await log.addPingResults(
+    `${labelPrefix}: the resource is created, then Keepalived stopped`,
+    ...createFirstRuns,
+  );
+  await log.addPingResults(
+    `${labelPrefix}: the cluster is destroyed, then Keepalived started`,
+    ...rollbackRuns,
+  );
 }
 
-const create = ([address = '', length = '']: readonly string[]) =>
+const buildCreateVipCommand = ([address = '', length = '']: readonly string[]) =>
   `pcs resource create vip ocf:heartbeat:IPaddr2 ip=${address} cidr_netmask=${length} nic=eth0 op monitor interval=10s`;
-const firstAddress = ({ instances }: Setup) => (instances[0]?.addresses[0] ?? '').split('/');
+const splitFirstVipAndPrefix = ({ instances }: Setup) => (instances[0]?.addresses[0] ?? '').split('/');
 
 /** Migrates without kp2pcm: first stops Keepalived on all nodes, then creates the Pacemaker resource for the VIP. */
-async function stopThenCreate(cluster: LiveCluster, setup: Setup): Promise<void> {
+async function stopKeepalivedThenCreateVip(cluster: LiveCluster, setup: Setup): Promise<void> {
   for (const node of cluster.nodes) await cluster.run(node, 'systemctl disable --now keepalived.service');
-  await cluster.run('lb1', `${create(firstAddress(setup))}; crm_resource --wait`);
+  await cluster.run('lb1', `${buildCreateVipCommand(splitFirstVipAndPrefix(setup))}; crm_resource --wait`);
 }
 
 /**
  * Migrates without kp2pcm, as a published guide describes it. Creates the VIP resource on the active node while
  * Keepalived still runs and the other nodes are in standby. Then stops Keepalived on all nodes.
  */
-async function createBeside(cluster: LiveCluster, setup: Setup): Promise<void> {
+async function createVipThenStopKeepalived(cluster: LiveCluster, setup: Setup): Promise<void> {
   const [instance] = setup.instances;
-  const holder = instance ? bestNode(instance) : '';
+  const holder = instance ? getHighestPriorityNode(instance) : '';
   const others = cluster.nodes.filter((node) => node !== holder);
   await cluster.run(
     holder,
-    `pcs node standby ${others.join(' ')}; ${create(firstAddress(setup))}; crm_resource --wait; pcs node unstandby ${others.join(' ')}`,
+    `pcs node standby ${others.join(' ')}; ${buildCreateVipCommand(splitFirstVipAndPrefix(setup))}; crm_resource --wait; pcs node unstandby ${others.join(' ')}`,
   );
   for (const node of [...others, holder])
     await cluster.run(node, 'systemctl disable --now keepalived.service');
 }
 
 /** Rolls back without kp2pcm: destroys the Pacemaker cluster, then starts Keepalived on all nodes. */
-async function destroyThenStart(cluster: LiveCluster, setup: Setup): Promise<void> {
+async function rollBackManually(cluster: LiveCluster, setup: Setup): Promise<void> {
   await cluster.run('lb1', 'pcs cluster destroy --all');
   await cluster.runOnAll('systemctl enable --now keepalived.service 2>/dev/null');
-  await waitForBestNodes(cluster, setup);
+  await waitForVipsOnPreferredNodes(cluster, setup);
 }
 
-async function letGo(cluster: LiveCluster): Promise<void> {
+async function deleteVipResource(cluster: LiveCluster): Promise<void> {
   await cluster.run('lb1', 'pcs resource delete vip; crm_resource --wait');
 }

@@ -1,5 +1,5 @@
 import type { LiveCluster } from '../harness/live-cluster.ts';
-import { type Observation, watch } from './watch.ts';
+import { type Observation, probeVipsDuring } from './watch.ts';
 
 /**
  * One result row for docs/measured.md. It shows how an event, such as a failover, affected the VIPs in one or more
@@ -28,10 +28,10 @@ export interface EventRow {
   readonly finding?: string;
 }
 
-export type Report = (row: EventRow) => void;
+export type RowReporter = (row: EventRow) => void;
 
 /** The command-line options of `npm run cluster:prove` that control how much is measured. */
-export interface Amount {
+export interface MeasurementOptions {
   readonly rounds: number;
   readonly every: number;
   /** Only events or scenarios whose names match this pattern are measured. */
@@ -43,9 +43,9 @@ export class EventLog {
   readonly rows: EventRow[] = [];
   private readonly cluster: LiveCluster;
   private readonly name: string;
-  private readonly report: Report;
+  private readonly report: RowReporter;
 
-  constructor(cluster: LiveCluster, name: string, report: Report = () => {}) {
+  constructor(cluster: LiveCluster, name: string, report: RowReporter = () => {}) {
     this.cluster = cluster;
     this.name = name;
     this.report = report;
@@ -56,55 +56,58 @@ export class EventLog {
    *
    * @param afterwardsMs how long the pings continue after `run` has finished
    */
-  async during(
+  async measureEvent(
     event: string,
     addresses: readonly string[],
     run: () => Promise<unknown>,
     afterwardsMs?: number,
   ): Promise<void> {
-    await this.add(event, await watch(this.cluster, event, addresses, run, afterwardsMs));
+    await this.addPingResults(
+      event,
+      await probeVipsDuring(this.cluster, event, addresses, run, afterwardsMs),
+    );
   }
 
-  add(event: string, ...runs: readonly Observation[]): Promise<void> {
+  addPingResults(event: string, ...runs: readonly Observation[]): Promise<void> {
     const afterMs = Math.max(0, ...runs.map(({ afterMs = 0 }) => afterMs));
-    return this.note(event, runs, afterMs > 0 ? { afterMs } : {});
+    return this.addRow(event, runs, afterMs > 0 ? { afterMs } : {});
   }
 
-  addIdle(event: string, processorMs: number): Promise<void> {
-    return this.note(event, [], { processorMs });
+  addIdleCpuTime(event: string, processorMs: number): Promise<void> {
+    return this.addRow(event, [], { processorMs });
   }
 
-  addFinding(event: string, finding: string): Promise<void> {
-    return this.note(event, [], { finding });
+  addTextResult(event: string, finding: string): Promise<void> {
+    return this.addRow(event, [], { finding });
   }
 
-  addConnections(event: string, sent: number, lost: number, broken: number): Promise<void> {
-    return this.note(event, [], { sent, lost, broken });
+  addConnectionCounts(event: string, sent: number, lost: number, broken: number): Promise<void> {
+    return this.addRow(event, [], { sent, lost, broken });
   }
 
-  private async note(
+  private async addRow(
     event: string,
     runs: readonly Observation[],
-    more: Partial<EventRow> = {},
+    extraFields: Partial<EventRow> = {},
   ): Promise<void> {
     const row = {
-      system: await this.system(),
+      system: await this.readOperatingSystems(),
       cluster: this.name,
       event,
       sent: runs.reduce((sum, { sent }) => sum + sent, 0),
       lost: runs.reduce((sum, { lost }) => sum + lost, 0),
       gapsMs: runs.map(({ longestGapMs }) => longestGapMs),
       twoOwnersMs: Math.max(0, ...runs.map(({ twoOwnersMs }) => twoOwnersMs)),
-      ...more,
+      ...extraFields,
     };
     this.rows.push(row);
     this.report(row);
   }
 
   /** Returns the operating systems of the running nodes, such as "Debian 12" or "Debian 12, Debian 13". */
-  private async system(): Promise<string> {
-    const ask = '. /etc/os-release; echo "$ID $VERSION_ID"';
-    const answers = await Promise.all(this.cluster.nodes.map((node) => this.cluster.attempt(node, ask)));
+  private async readOperatingSystems(): Promise<string> {
+    const command = '. /etc/os-release; echo "$ID $VERSION_ID"';
+    const answers = await Promise.all(this.cluster.nodes.map((node) => this.cluster.tryRun(node, command)));
     const systems = new Set(answers.flatMap(({ stdout }) => stdout.trim().replace('debian', 'Debian') || []));
     return [...systems].sort().join(', ');
   }

@@ -1,15 +1,15 @@
 import { readFileSync } from 'node:fs';
 import { readCompanion } from '../../../src/companion/companion.ts';
 import type { TranslateOptions } from '../../../src/translation.ts';
-import { harnessFile } from '../harness/keeper-process.ts';
+import { getHarnessFilePath } from '../harness/keeper-process.ts';
 import type { LiveCluster } from '../harness/live-cluster.ts';
 
 /**
  * Installs a fence agent that really powers off test nodes. Returns the translation options that make kp2pcm use it.
  */
-export async function withFencing(cluster: LiveCluster): Promise<TranslateOptions> {
-  const agent = readFileSync(harnessFile('fence_switch'), 'utf8');
-  for (const node of cluster.nodes) await cluster.write(node, '/usr/sbin/fence_switch', agent, '755');
+export async function installFenceAgent(cluster: LiveCluster): Promise<TranslateOptions> {
+  const agent = readFileSync(getHarnessFilePath('fence_switch'), 'utf8');
+  for (const node of cluster.nodes) await cluster.writeFile(node, '/usr/sbin/fence_switch', agent, '755');
   const text = `fencing: { devices: { power: { agent: fence_switch, nodes: [${cluster.nodes}] } } }\n`;
   const { value } = readCompanion(text, 'kp2pcm.yaml');
   if (!value) throw new Error('kp2pcm.yaml is not read.');

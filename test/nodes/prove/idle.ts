@@ -1,26 +1,26 @@
-import { bundleOf, deliverBundle, mustRun } from '../harness/bundle.ts';
-import { block, type Setup, startKeepalived } from '../harness/keepalived-nodes.ts';
+import { copyOutputToNode, generateOutputFiles, runScriptOrThrow } from '../harness/bundle.ts';
+import { buildConfigBlock, type Setup, startKeepalived } from '../harness/keepalived-nodes.ts';
 import { type LiveCluster, pause } from '../harness/live-cluster.ts';
-import { EventLog, type Report } from './event-row.ts';
-import { haproxy } from './shapes.ts';
+import { EventLog, type RowReporter } from './event-row.ts';
+import { haproxySetupScript } from './shapes.ts';
 
 /** Returns the CPU time, in ms, that the given systemd units use on lb1 during one idle minute. */
-export async function idleCost(cluster: LiveCluster, units: string): Promise<number> {
-  const used = async () => {
-    const told = await cluster.run('lb1', `systemctl show --value --property=CPUUsageNSec ${units}`);
-    return told
+export async function measureIdleCpuTime(cluster: LiveCluster, units: string): Promise<number> {
+  const readCpuNanoseconds = async () => {
+    const output = await cluster.run('lb1', `systemctl show --value --property=CPUUsageNSec ${units}`);
+    return output
       .trim()
       .split(/\s+/)
       .reduce((sum, nanoseconds) => sum + Number(nanoseconds), 0);
   };
   await pause(10_000);
-  const before = await used();
+  const before = await readCpuNanoseconds();
   await pause(60_000);
-  return ((await used()) - before) / 1e6;
+  return ((await readCpuNanoseconds()) - before) / 1e6;
 }
 
 const links = Array.from({ length: 20 }, (_, number) => `near${number}`);
-const manyLinks: Setup = {
+const manyLinksSetup: Setup = {
   instances: [
     {
       name: 'VI_1',
@@ -40,14 +40,19 @@ const manyLinks: Setup = {
 };
 
 /** A Keepalived configuration like the sample in the manual: two instances with a track script that checks haproxy. */
-const sample: Setup = {
-  lines: block('vrrp_script chk', 'script "/usr/bin/killall -0 haproxy"', 'interval 2', 'user root'),
+const sampleSetup: Setup = {
+  lines: buildConfigBlock(
+    'vrrp_script chk',
+    'script "/usr/bin/killall -0 haproxy"',
+    'interval 2',
+    'user root',
+  ),
   instances: ['192.0.2.50/24', '192.0.2.60/24'].map((address, index) => ({
     name: `VI_${index + 1}`,
     routerId: 51 + index,
     addresses: [address],
     priorities: { lb1: 150, lb2: 100 },
-    lines: block('track_script', 'chk'),
+    lines: buildConfigBlock('track_script', 'chk'),
   })),
 };
 
@@ -55,26 +60,32 @@ const sample: Setup = {
  * Measures the CPU time of an idle node, with Keepalived and after the migration. It uses two configurations: the
  * haproxy sample, and one with 20 tracked interfaces that have one VIP each.
  */
-export async function proveIdle(cluster: LiveCluster, report: Report): Promise<void> {
-  await cluster.runOnAll(haproxy);
+export async function compareIdleCpuUsage(cluster: LiveCluster, report: RowReporter): Promise<void> {
+  await cluster.runOnAll(haproxySetupScript);
   await cluster.runOnAll(
     links
       .map((link) => `ip link add ${link} up type veth peer name far-${link}; ip link set far-${link} up`)
       .join('\n'),
   );
-  const kinds = [
-    ['idle, 20 tracked links', manyLinks],
-    ['idle, the sample pair', sample],
+  const scenarios = [
+    ['idle, 20 tracked links', manyLinksSetup],
+    ['idle, the sample pair', sampleSetup],
   ] as const;
-  for (const [event, setup] of kinds) {
+  for (const [event, setup] of scenarios) {
     await cluster.runOnAll('systemctl stop keepalived');
     await startKeepalived(cluster, setup);
-    await new EventLog(cluster, 'Keepalived', report).addIdle(event, await idleCost(cluster, 'keepalived'));
+    await new EventLog(cluster, 'Keepalived', report).addIdleCpuTime(
+      event,
+      await measureIdleCpuTime(cluster, 'keepalived'),
+    );
   }
-  for (const [event, setup] of [...kinds].reverse()) {
-    await deliverBundle(cluster, 'lb1', bundleOf(setup, cluster.nodes));
-    await mustRun(cluster, 'lb1', 'migrate.sh');
+  for (const [event, setup] of [...scenarios].reverse()) {
+    await copyOutputToNode(cluster, 'lb1', generateOutputFiles(setup, cluster.nodes));
+    await runScriptOrThrow(cluster, 'lb1', 'migrate.sh');
     const units = 'pacemaker corosync pcsd';
-    await new EventLog(cluster, 'migrated', report).addIdle(event, await idleCost(cluster, units));
+    await new EventLog(cluster, 'migrated', report).addIdleCpuTime(
+      event,
+      await measureIdleCpuTime(cluster, units),
+    );
   }
 }

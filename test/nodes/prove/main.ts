@@ -8,112 +8,116 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { LiveCluster } from '../harness/live-cluster.ts';
-import { isUserMode, whyNoCluster } from '../harness/requirements.ts';
-import { proveBalancer } from './balancer.ts';
-import { measureOtherWays, proveCutover } from './cutover.ts';
-import type { Amount, EventRow, Report } from './event-row.ts';
-import { proveFailover } from './failover.ts';
-import { proveFaults } from './faults.ts';
-import { proveIdle } from './idle.ts';
-import { measuredPage } from './measured-page.ts';
-import { proveMonth } from './month.ts';
-import { proveMoves } from './moves.ts';
-import { proveNetworks } from './networks.ts';
-import { proveNfs } from './nfs.ts';
-import { proveNoFailover } from './no-failover.ts';
-import { provePartition } from './partition.ts';
+import { findMissingClusterRequirement, isUserModeLinux } from '../harness/requirements.ts';
+import { measureLoadBalancer } from './balancer.ts';
+import { measureManualMigrations, measureMigrationAndRollback } from './cutover.ts';
+import type { EventRow, MeasurementOptions, RowReporter } from './event-row.ts';
+import { measureDefaultPacemakerFailover } from './failover.ts';
+import { measureRecoveryFromKills } from './faults.ts';
+import { compareIdleCpuUsage } from './idle.ts';
+import { renderMeasuredPage } from './measured-page.ts';
+import { simulateMonthOfOperation } from './month.ts';
+import { measureVipMoves } from './moves.ts';
+import { measureNetworkTypes } from './networks.ts';
+import { measureNfsFailover } from './nfs.ts';
+import { measureTimeWithoutFailover } from './no-failover.ts';
+import { measureNetworkPartition } from './partition.ts';
 import { plainParts } from './plain.ts';
-import { pairs, proveProfiles } from './profiles.ts';
-import { proveReactions } from './reactions.ts';
-import { proveRequests } from './requests.ts';
-import { keepResults } from './results.ts';
-import { proveServices } from './services.ts';
-import { proveShape, shapes } from './shapes.ts';
-import { proveSoak } from './soak.ts';
-import { proveTimers } from './timers.ts';
-import { proveUpgrade } from './upgrade.ts';
-import { say } from './watch.ts';
+import { compareAgentProfiles, profileScenarios } from './profiles.ts';
+import { measureFailureReactions } from './reactions.ts';
+import { measureHttpLossDuringMoves } from './requests.ts';
+import { saveResults } from './results.ts';
+import { measureWebServerDowntime } from './services.ts';
+import { measureTopology, topologies } from './shapes.ts';
+import { runSoakTest } from './soak.ts';
+import { measureDowntimeByAdvertInterval } from './timers.ts';
+import { measureRollingUpgrade } from './upgrade.ts';
+import { printLine } from './watch.ts';
 
 const page = new URL('../../../docs/measured.md', import.meta.url);
 
 /** One measurement: the number of nodes to boot, and the function to run on that new test cluster. */
 type Trial = readonly [
   nodeCount: number,
-  run: (cluster: LiveCluster, report: Report, amount: Amount) => Promise<unknown>,
+  run: (cluster: LiveCluster, report: RowReporter, amount: MeasurementOptions) => Promise<unknown>,
 ];
 
 const parts: Readonly<Record<string, readonly Trial[]>> = {
-  cutover: [[3, proveCutover]],
-  profiles: Object.keys(pairs).map((name) => [
+  cutover: [[3, measureMigrationAndRollback]],
+  profiles: Object.keys(profileScenarios).map((name) => [
     2,
-    async (cluster, report, amount) => amount.only.test(name) && proveProfiles(cluster, name, report, amount),
+    async (cluster, report, amount) =>
+      amount.only.test(name) && compareAgentProfiles(cluster, name, report, amount),
   ]),
-  'no-failover': [[2, proveNoFailover]],
-  'other-ways': [[3, measureOtherWays]],
-  shapes: Object.entries(shapes).map(([name, { nodes }]) => [
+  'no-failover': [[2, measureTimeWithoutFailover]],
+  'other-ways': [[3, measureManualMigrations]],
+  shapes: Object.entries(topologies).map(([name, { nodes }]) => [
     nodes.length,
-    (cluster, report) => proveShape(cluster, name, report),
+    (cluster, report) => measureTopology(cluster, name, report),
   ]),
   ...plainParts,
-  failover: [[3, proveFailover]],
-  idle: [[2, proveIdle]],
-  moves: [[2, proveMoves]],
-  reactions: [[2, proveReactions]],
-  'timers-of-two': [[2, proveTimers]],
-  'timers-of-three': [[3, proveTimers]],
-  requests: [[2, proveRequests]],
-  services: [[2, proveServices]],
+  failover: [[3, measureDefaultPacemakerFailover]],
+  idle: [[2, compareIdleCpuUsage]],
+  moves: [[2, measureVipMoves]],
+  reactions: [[2, measureFailureReactions]],
+  'timers-of-two': [[2, measureDowntimeByAdvertInterval]],
+  'timers-of-three': [[3, measureDowntimeByAdvertInterval]],
+  requests: [[2, measureHttpLossDuringMoves]],
+  services: [[2, measureWebServerDowntime]],
   partition: [
-    [2, provePartition],
-    [3, provePartition],
+    [2, measureNetworkPartition],
+    [3, measureNetworkPartition],
   ],
-  faults: [[3, proveFaults]],
-  upgrade: [[3, proveUpgrade]],
-  nfs: [[2, (cluster, report) => proveNfs(cluster, 700, report)]],
-  month: [[2, proveMonth]],
+  faults: [[3, measureRecoveryFromKills]],
+  upgrade: [[3, measureRollingUpgrade]],
+  nfs: [[2, (cluster, report) => measureNfsFailover(cluster, 700, report)]],
+  month: [[2, simulateMonthOfOperation]],
   soak: [
     [
       3,
       (cluster, report, { rounds }) => {
         const end = Date.now() + rounds * 60_000;
-        return proveSoak(cluster, () => Date.now() > end, report);
+        return runSoakTest(cluster, () => Date.now() > end, report);
       },
     ],
   ],
-  ...(isUserMode && { balancer: [[2, proveBalancer]], networks: [[2, proveNetworks]] }),
+  ...(isUserModeLinux && { balancer: [[2, measureLoadBalancer]], networks: [[2, measureNetworkTypes]] }),
 };
 
 /**
  * Runs one named group of measurements, such as `cutover`. Saves each result row at once, so that an interrupted run
  * loses no results.
  */
-async function runPart(name: string, amount: Amount): Promise<void> {
+async function runMeasurementGroup(name: string, amount: MeasurementOptions): Promise<void> {
   const rows: EventRow[] = [];
   for (const [nodeCount, run] of parts[name] ?? []) {
     const nodes = Array.from({ length: nodeCount }, (_, index) => `lb${index + 1}`);
     const cluster = await LiveCluster.boot(`prove-${process.pid}`, nodes);
-    const report = (row: EventRow) => {
+    const saveResultRow = (row: EventRow) => {
       rows.push(row);
-      writeFileSync(page, measuredPage(readFileSync(page, 'utf8'), keepResults(name, rows, amount.only)));
+      writeFileSync(
+        page,
+        renderMeasuredPage(readFileSync(page, 'utf8'), saveResults(name, rows, amount.only)),
+      );
     };
     try {
-      const surprises = await run(cluster, report, amount);
-      for (const text of Array.isArray(surprises) ? surprises : [])
-        if (typeof text === 'string') say(`Otherwise than expected: ${text}`);
+      const problems = await run(cluster, saveResultRow, amount);
+      for (const text of Array.isArray(problems) ? problems : [])
+        if (typeof text === 'string') printLine(`Otherwise than expected: ${text}`);
     } finally {
-      await cluster.down();
+      await cluster.destroy();
     }
   }
 }
 
-async function main(words: readonly string[]): Promise<number> {
-  const why = whyNoCluster();
-  if (why !== undefined) {
-    say(`A test cluster cannot run here: ${why}`);
+async function main(argv: readonly string[]): Promise<number> {
+  const reason = findMissingClusterRequirement();
+  if (reason !== undefined) {
+    printLine(`A test cluster cannot run here: ${reason}`);
     return 1;
   }
   const { values, positionals } = parseArgs({
-    args: [...words],
+    args: [...argv],
     allowPositionals: true,
     options: {
       rounds: { type: 'string', default: '5' },
@@ -126,15 +130,17 @@ async function main(words: readonly string[]): Promise<number> {
     every: Number(values.every),
     only: new RegExp(values.only),
   };
-  const chosen = positionals.length > 0 ? positionals : Object.keys(parts);
-  const counted = [amount.rounds, amount.every].every((number) => Number.isInteger(number) && number > 0);
-  if (!counted || chosen.some((name) => !Object.hasOwn(parts, name))) {
-    say(
+  const selectedParts = positionals.length > 0 ? positionals : Object.keys(parts);
+  const areCountsValid = [amount.rounds, amount.every].every(
+    (number) => Number.isInteger(number) && number > 0,
+  );
+  if (!areCountsValid || selectedParts.some((name) => !Object.hasOwn(parts, name))) {
+    printLine(
       `usage: npm run cluster:prove -- [--rounds N] [--every N] [--only PATTERN] [${Object.keys(parts).join('|')}]…`,
     );
     return 2;
   }
-  for (const name of chosen) await runPart(name, amount);
+  for (const name of selectedParts) await runMeasurementGroup(name, amount);
   return 0;
 }
 

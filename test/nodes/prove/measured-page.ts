@@ -1,53 +1,65 @@
-import { fillMarkedBlocks, markdownTable } from '../../../docs/generate/marked-blocks.ts';
+import { fillMarkedBlocks, renderMarkdownTable } from '../../../docs/generate/marked-blocks.ts';
 import { groupByKey } from '../../../grammar/source/grouped.ts';
 import type { EventRow } from './event-row.ts';
 import type { Results } from './results.ts';
 
 /** Returns the text of docs/measured.md with its tables regenerated from the results of `npm run cluster:prove`. */
-export function measuredPage(page: string, all: Results): string {
+export function renderMeasuredPage(page: string, all: Results): string {
   const { profiles = [], idle = [], moves = [], reactions = [], balancer = [], networks = [], ...more } = all;
-  const { 'timers-of-two': ofTwo = [], 'timers-of-three': ofThree = [], services = [], ...results } = more;
-  const rowsOf = (isPlain: boolean) =>
+  const {
+    'timers-of-two': twoNodeRows = [],
+    'timers-of-three': threeNodeRows = [],
+    services = [],
+    ...results
+  } = more;
+  const selectRows = (isPlain: boolean) =>
     Object.entries(results).flatMap(([part, rows]) => (part.startsWith('plain-') === isPlain ? rows : []));
   const lines = [
     '| System | Cluster | Event | Probes | Lost | Longest downtime | VIP on two nodes |',
     '|---|---|---|---|---|---|---|',
-    ...rowsOf(false).map(lineOf),
+    ...selectRows(false).map(renderResultRow),
   ];
   const downtime: Column[] = [
-    ['Keepalived: downtime', 'Keepalived', longestGap],
-    ['Pacemaker: downtime', 'migrated', longestGap],
+    ['Keepalived: downtime', 'Keepalived', formatDowntimeOrCpuTime],
+    ['Pacemaker: downtime', 'migrated', formatDowntimeOrCpuTime],
   ];
-  const both: Column = ['Pacemaker: VIP on two nodes', 'migrated', twoOwners];
-  const after: Column[] = [
-    ['Keepalived: failover time', 'Keepalived', otherAfter],
-    ['Pacemaker: failover time', 'migrated', otherAfter],
+  const splitBrainColumn: Column = ['Pacemaker: VIP on two nodes', 'migrated', formatSplitBrainTime];
+  const failoverColumns: Column[] = [
+    ['Keepalived: failover time', 'Keepalived', formatFailoverTime],
+    ['Pacemaker: failover time', 'migrated', formatFailoverTime],
   ];
-  const timers = [...ofTwo, ...ofThree].map((row) => ({
+  const timers = [...twoNodeRows, ...threeNodeRows].map((row) => ({
     ...row,
     event: `${row.cluster.split('; ')[1]}: ${row.event}`,
   }));
-  const worst = (row: EventRow) =>
-    row.twoOwnersMs === 0 ? longestGap(row) : `${longestGap(row)}, on two nodes for ${twoOwners(row)}`;
+  const formatDowntimeAndSplitBrain = (row: EventRow) =>
+    row.twoOwnersMs === 0
+      ? formatDowntimeOrCpuTime(row)
+      : `${formatDowntimeOrCpuTime(row)}, on two nodes for ${formatSplitBrainTime(row)}`;
   return fillMarkedBlocks(page, {
-    profiles: eventTable(
+    profiles: renderComparisonTable(
       profiles,
-      ['Keepalived', 'standard', 'fast'].map((side) => [side, side, longestGap]),
+      ['Keepalived', 'standard', 'fast'].map((side) => [side, side, formatDowntimeOrCpuTime]),
     ),
-    moves: eventTable(moves, [...downtime, ...after.slice(1), both]),
-    reactions: eventTable([...idle, ...reactions], [...downtime, ...after, both]),
-    timers: eventTable(timers, [
-      ['Keepalived: downtime', 'Keepalived', worst],
-      ['Pacemaker: downtime', 'migrated', worst],
-      ['with a fencing device', 'fencing', worst],
+    moves: renderComparisonTable(moves, [...downtime, ...failoverColumns.slice(1), splitBrainColumn]),
+    reactions: renderComparisonTable(
+      [...idle, ...reactions],
+      [...downtime, ...failoverColumns, splitBrainColumn],
+    ),
+    timers: renderComparisonTable(timers, [
+      ['Keepalived: downtime', 'Keepalived', formatDowntimeAndSplitBrain],
+      ['Pacemaker: downtime', 'migrated', formatDowntimeAndSplitBrain],
+      ['with a fencing device', 'fencing', formatDowntimeAndSplitBrain],
     ]),
-    balancer: crossTable(
+    balancer: renderEventByClusterTable(
       balancer,
       ({ sent, lost, broken }) => `${broken || '**0**'} broken, ${lost || '**0**'} of ${sent} failed`,
     ),
-    networks: crossTable(networks, (row) => (row.lost === 0 ? '**0**' : `${row.lost} of ${row.sent}`)),
-    services: crossTable(services, ({ finding = '' }) => finding),
-    plain: plainTable(rowsOf(true)),
+    networks: renderEventByClusterTable(networks, (row) =>
+      row.lost === 0 ? '**0**' : `${row.lost} of ${row.sent}`,
+    ),
+    services: renderEventByClusterTable(services, ({ finding = '' }) => finding),
+    plain: renderPlainScriptsTable(selectRows(true)),
     cluster: lines.join('\n'),
   });
 }
@@ -56,33 +68,33 @@ export function measuredPage(page: string, all: Results): string {
  * Renders the Markdown table for the `--plain` scripts. Each event has one result for pings and one for HTTP requests,
  * and the table shows both in one row.
  */
-function plainTable(rows: readonly EventRow[]): string {
+function renderPlainScriptsTable(rows: readonly EventRow[]): string {
   const events = groupByKey(
     [...rows].sort((one, other) => one.system.localeCompare(other.system, 'en')),
     ({ system, cluster, event }) => `${system} ${cluster} ${event.replace(/: HTTP requests$/, '')}`,
   );
-  const lostOf = (row?: EventRow) => (row ? `${row.lost || '**0**'} of ${row.sent}` : '–');
-  return markdownTable(
+  const formatLossCount = (row?: EventRow) => (row ? `${row.lost || '**0**'} of ${row.sent}` : '–');
+  return renderMarkdownTable(
     ['System', 'Cluster', 'Event', 'Lost probes', 'Failed requests', 'VIP on two nodes'],
     [...events.values()].map(([probes, requests]) => [
       probes.system,
       probes.cluster.replace('`--plain`: ', ''),
       probes.event,
-      lostOf(probes),
-      lostOf(requests),
-      twoOwners(probes),
+      formatLossCount(probes),
+      formatLossCount(requests),
+      formatSplitBrainTime(probes),
     ]),
   );
 }
 
 /** Renders a Markdown table with one row for each event and one column for each cluster configuration. */
-function crossTable(rows: readonly EventRow[], said: (row: EventRow) => string): string {
+function renderEventByClusterTable(rows: readonly EventRow[], formatCell: (row: EventRow) => string): string {
   const clusters = [...new Set(rows.map(({ cluster }) => cluster))];
-  const lines = [...groupByKey(rows, ({ event }) => event)].map(([event, own]) => [
+  const lines = [...groupByKey(rows, ({ event }) => event)].map(([event, eventRows]) => [
     event,
-    ...clusters.map((name) => own.filter(({ cluster }) => cluster === name).map(said)[0] ?? '–'),
+    ...clusters.map((name) => eventRows.filter(({ cluster }) => cluster === name).map(formatCell)[0] ?? '–'),
   ]);
-  return markdownTable(['Event', ...clusters], lines);
+  return renderMarkdownTable(['Event', ...clusters], lines);
 }
 
 type Column = readonly [head: string, side: string, said: (row: EventRow) => string];
@@ -91,54 +103,59 @@ type Column = readonly [head: string, side: string, said: (row: EventRow) => str
  * Renders a Markdown table that compares Keepalived with the migrated cluster. It has one row for each operating system
  * and event.
  */
-function eventTable(rows: readonly EventRow[], columns: readonly Column[]): string {
+function renderComparisonTable(rows: readonly EventRow[], columns: readonly Column[]): string {
   const bySystem = [...rows].sort((one, other) => one.system.localeCompare(other.system, 'en'));
-  const lines = [...groupByKey(bySystem, ({ system, event }) => `${system} ${event}`).values()].map((own) => [
-    own[0].system,
-    own[0].event,
-    String(Math.min(...own.map(({ gapsMs }) => gapsMs.length)) || ''),
-    ...columns.map(
-      ([, side, said]) =>
-        own
-          .filter(({ cluster }) => cluster.startsWith(side))
-          .map(said)
-          .filter((text) => text !== '')
-          .join(', ') || '–',
-    ),
-  ]);
-  return markdownTable(['System', 'Event', 'Runs', ...columns.map(([head]) => head)], lines);
+  const lines = [...groupByKey(bySystem, ({ system, event }) => `${system} ${event}`).values()].map(
+    (eventRows) => [
+      eventRows[0].system,
+      eventRows[0].event,
+      String(Math.min(...eventRows.map(({ gapsMs }) => gapsMs.length)) || ''),
+      ...columns.map(
+        ([, side, formatCell]) =>
+          eventRows
+            .filter(({ cluster }) => cluster.startsWith(side))
+            .map(formatCell)
+            .filter((text) => text !== '')
+            .join(', ') || '–',
+      ),
+    ],
+  );
+  return renderMarkdownTable(['System', 'Event', 'Runs', ...columns.map(([head]) => head)], lines);
 }
 
-const twoOwners = ({ twoOwnersMs }: EventRow) => (twoOwnersMs === 0 ? '0' : seconds(twoOwnersMs));
-const otherAfter = ({ afterMs }: EventRow) => (afterMs === undefined ? '' : seconds(afterMs));
+const formatSplitBrainTime = ({ twoOwnersMs }: EventRow) =>
+  twoOwnersMs === 0 ? '0' : formatSeconds(twoOwnersMs);
+const formatFailoverTime = ({ afterMs }: EventRow) => (afterMs === undefined ? '' : formatSeconds(afterMs));
 
-const longestGap = ({ gapsMs, lost, processorMs }: EventRow) =>
+const formatDowntimeOrCpuTime = ({ gapsMs, lost, processorMs }: EventRow) =>
   processorMs === undefined
     ? lost === 0
       ? '**0**'
-      : seconds(Math.max(...gapsMs))
-    : `${seconds(processorMs)} of processor time a minute`;
+      : formatSeconds(Math.max(...gapsMs))
+    : `${formatSeconds(processorMs)} of processor time a minute`;
 
-function lineOf({ system, cluster, event, sent, lost, gapsMs, twoOwnersMs }: EventRow): string {
-  const seen =
+function renderResultRow({ system, cluster, event, sent, lost, gapsMs, twoOwnersMs }: EventRow): string {
+  const cells =
     sent === 0
       ? ['–', '–', '–', '–']
       : [
           sent,
           lost === 0 ? '**0**' : lost,
-          gapOf(gapsMs),
-          twoOwnersMs === 0 ? 'never' : seconds(twoOwnersMs),
+          formatDowntimeRange(gapsMs),
+          twoOwnersMs === 0 ? 'never' : formatSeconds(twoOwnersMs),
         ];
-  return `| ${[system, cluster, event, ...seen].join(' | ')} |`;
+  return `| ${[system, cluster, event, ...cells].join(' | ')} |`;
 }
 
 /** Formats the downtimes of several runs as "median (shortest to longest)". A single run gives a single value. */
-function gapOf(gapsMs: readonly number[]): string {
+function formatDowntimeRange(gapsMs: readonly number[]): string {
   const sorted = [...gapsMs].sort((one, other) => one - other);
   const longest = sorted.at(-1) ?? 0;
   if (longest === 0) return '–';
-  const middle = seconds(sorted[Math.floor(sorted.length / 2)] ?? 0);
-  return sorted.length === 1 ? middle : `${middle} (${seconds(sorted[0] ?? 0)} to ${seconds(longest)})`;
+  const median = formatSeconds(sorted[Math.floor(sorted.length / 2)] ?? 0);
+  return sorted.length === 1
+    ? median
+    : `${median} (${formatSeconds(sorted[0] ?? 0)} to ${formatSeconds(longest)})`;
 }
 
-const seconds = (ms: number) => `${(ms / 1000).toFixed(2)} s`;
+const formatSeconds = (ms: number) => `${(ms / 1000).toFixed(2)} s`;

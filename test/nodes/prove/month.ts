@@ -1,33 +1,43 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { bundleFolder, bundleOf, deliverBundle, runIn } from '../harness/bundle.ts';
-import { keepalivedConf, type Setup, startKeepalived, waitForHolders } from '../harness/keepalived-nodes.ts';
+import {
+  copyOutputToNode,
+  generateOutputFiles,
+  nodeOutputDirectory,
+  runScriptInDirectory,
+} from '../harness/bundle.ts';
+import {
+  renderKeepalivedConf,
+  type Setup,
+  startKeepalived,
+  waitForVipsOnNodes,
+} from '../harness/keepalived-nodes.ts';
 import type { LiveCluster } from '../harness/live-cluster.ts';
-import { outputOf } from '../harness/run-command.ts';
-import { EventLog, type Report } from './event-row.ts';
-import { randomNumbers, shuffled } from './random-numbers.ts';
-import { type Observation, observed, say, watchEach } from './watch.ts';
+import { runCommandOrThrow } from '../harness/run-command.ts';
+import { EventLog, type RowReporter } from './event-row.ts';
+import { createSeededRandom, toShuffled } from './random-numbers.ts';
+import { combineProbeResults, type Observation, printLine, probeEachVipDuring } from './watch.ts';
 
 /** An everyday event on one node, such as a reboot or a power cut. The node works normally again afterwards. */
-interface LifeEvent {
+interface EverydayEvent {
   readonly what: string;
   /** The longest allowed downtime of a VIP during this event. If it is absent, no ping may be lost. */
   readonly awayMs?: number;
   readonly happen: (cluster: LiveCluster, node: string, other: string) => Promise<unknown>;
 }
 
-const pause = (seconds: number) => new Promise((resolve) => setTimeout(resolve, seconds * 1000));
-const deathMs = 4500;
+const sleepSeconds = (seconds: number) => new Promise((resolve) => setTimeout(resolve, seconds * 1000));
+const maxFailoverMs = 4500;
 
-async function restart(cluster: LiveCluster, node: string): Promise<void> {
-  await cluster.attempt(node, 'systemctl poweroff');
-  await pause(5);
+async function rebootNode(cluster: LiveCluster, node: string): Promise<void> {
+  await cluster.tryRun(node, 'systemctl poweroff');
+  await sleepSeconds(5);
   await cluster.powerOff(node);
   await cluster.powerOn(node);
 }
 
-const events: readonly LifeEvent[] = [
+const events: readonly EverydayEvent[] = [
   {
     what: 'packages are updated, on standby',
     happen: (cluster, node) =>
@@ -42,13 +52,13 @@ const events: readonly LifeEvent[] = [
     what: 'an automatic update restarts Corosync',
     happen: (cluster, node) => cluster.run(node, 'systemctl restart corosync; systemctl start pacemaker'),
   },
-  { what: 'it restarts', happen: restart },
+  { what: 'it restarts', happen: rebootNode },
   {
     what: 'its power fails for a moment',
-    awayMs: deathMs,
+    awayMs: maxFailoverMs,
     happen: async (cluster, node) => {
       await cluster.powerOff(node);
-      await pause(5);
+      await sleepSeconds(5);
       await cluster.powerOn(node);
     },
   },
@@ -56,10 +66,10 @@ const events: readonly LifeEvent[] = [
     what: 'cloud-init writes /etc/hosts anew, and it restarts',
     happen: async (cluster, node) => {
       const hosts = await cluster.run(node, 'cat /etc/hosts');
-      await cluster.write(node, '/etc/hosts', `127.0.1.1 ${node}\n127.0.0.1 localhost\n`);
-      await restart(cluster, node);
-      await pause(10);
-      await cluster.write(node, '/etc/hosts', hosts);
+      await cluster.writeFile(node, '/etc/hosts', `127.0.1.1 ${node}\n127.0.0.1 localhost\n`);
+      await rebootNode(cluster, node);
+      await sleepSeconds(10);
+      await cluster.writeFile(node, '/etc/hosts', hosts);
     },
   },
   {
@@ -84,37 +94,37 @@ const events: readonly LifeEvent[] = [
   {
     what: 'its clock is an hour ahead until it restarts',
     happen: async (cluster, node) => {
-      await layClock(cluster, node);
-      await restart(cluster, node);
-      await pause(10);
+      await installFakeClock(cluster, node);
+      await rebootNode(cluster, node);
+      await sleepSeconds(10);
       await cluster.run(node, 'rm -r /etc/systemd/system/{corosync,pacemaker}.service.d');
-      await restart(cluster, node);
+      await rebootNode(cluster, node);
     },
   },
   {
     what: 'a check fails, and recovers',
     happen: async (cluster, node) => {
       await cluster.run(node, 'touch /root/bad');
-      await pause(8);
+      await sleepSeconds(8);
       await cluster.run(node, 'rm /root/bad');
     },
   },
-  { what: 'it is replaced by a new machine', awayMs: deathMs, happen: replaceMachine },
+  { what: 'it is replaced by a new machine', awayMs: maxFailoverMs, happen: replaceMachine },
 ];
 
 /** Replaces a node with a new machine of the same name, as docs/operation.md describes. */
 async function replaceMachine(cluster: LiveCluster, node: string, other: string): Promise<void> {
   await cluster.powerOff(node);
-  await pause(8);
-  await cluster.renew(node);
+  await sleepSeconds(8);
+  await cluster.eraseNodeDisk(node);
   await cluster.powerOn(node);
   // Ignore the exit status of pcs. It authenticates the node, but then fails to copy its known-hosts file there.
-  await cluster.attempt(other, `pcs host auth ${node} -u hacluster`, 'password\n');
+  await cluster.tryRun(other, `pcs host auth ${node} -u hacluster`, 'password\n');
   await cluster.run(other, `pcs cluster node remove ${node} --skip-offline --force`);
-  const own = `/var/lib/kp2pcm/cluster/backup/${node}/etc/keepalived`;
-  const archive = await cluster.run(other, `tar -C ${own} -c . | base64`);
+  const backupDirectory = `/var/lib/kp2pcm/cluster/backup/${node}/etc/keepalived`;
+  const archive = await cluster.run(other, `tar -C ${backupDirectory} -c . | base64`);
   await cluster.run(node, 'mkdir -p /etc/keepalived; base64 -d | tar -C /etc/keepalived -x', archive);
-  await cluster.write(other, '/root/password', 'password\n', '600');
+  await cluster.writeFile(other, '/root/password', 'password\n', '600');
   await cluster.run(
     other,
     'bash /var/lib/kp2pcm/cluster/scripts/migrate.sh --yes --password-file /root/password',
@@ -125,18 +135,18 @@ async function replaceMachine(cluster: LiveCluster, node: string, other: string)
  * Makes Corosync and Pacemaker on one node see a clock that is an hour ahead, from their next start. It uses
  * LD_PRELOAD, because all test nodes share the clock of one kernel.
  */
-async function layClock(cluster: LiveCluster, node: string): Promise<void> {
+async function installFakeClock(cluster: LiveCluster, node: string): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-clock-'));
   try {
     const source = new URL('clock-ahead.c', import.meta.url).pathname;
-    await outputOf(['cc', '-shared', '-fPIC', '-o', `${folder}/clock.so`, source]);
+    await runCommandOrThrow(['cc', '-shared', '-fPIC', '-o', `${folder}/clock.so`, source]);
     const library = readFileSync(`${folder}/clock.so`).toString('base64');
     await cluster.run(node, 'base64 -d >/usr/local/lib/clock.so', library);
   } finally {
     rmSync(folder, { recursive: true });
   }
   for (const unit of ['corosync', 'pacemaker'])
-    await cluster.write(
+    await cluster.writeFile(
       node,
       `/etc/systemd/system/${unit}.service.d/clock.conf`,
       '[Service]\nEnvironment=LD_PRELOAD=/usr/local/lib/clock.so\n',
@@ -146,7 +156,7 @@ async function layClock(cluster: LiveCluster, node: string): Promise<void> {
 /**
  * Returns the Keepalived configuration after the given number of changes. The changes alternately add and remove a VIP.
  */
-function setupAfter(changes: number): Setup {
+function buildSetupAfterChanges(changes: number): Setup {
   const addresses = ['192.0.2.50/24', ...(changes % 2 === 1 ? ['192.0.2.51/24'] : [])];
   const tracking = ['track_script {', '    chk_web', '}'];
   return {
@@ -170,7 +180,7 @@ function setupAfter(changes: number): Setup {
   };
 }
 
-const homes = new Map([
+const preferredNodeByVip = new Map([
   ['192.0.2.50', 'lb1'],
   ['192.0.2.60', 'lb2'],
 ]);
@@ -182,67 +192,70 @@ const homes = new Map([
  *
  * @returns a description of each unexpected result
  */
-export async function proveMonth(cluster: LiveCluster, report?: Report): Promise<readonly string[]> {
+export async function simulateMonthOfOperation(
+  cluster: LiveCluster,
+  report?: RowReporter,
+): Promise<readonly string[]> {
   const seed = Number(process.env['KP2PCM_SEED'] ?? 1);
-  const surprises: string[] = [];
-  const all: Observation[] = [];
-  await startKeepalived(cluster, setupAfter(0));
-  const play = async (what: string, awayMs: number, run: () => Promise<unknown>) => {
-    const found: string[] = [];
-    const seen = await watchEach(cluster, what, [...homes.keys()], async () => {
+  const problems: string[] = [];
+  const observations: Observation[] = [];
+  await startKeepalived(cluster, buildSetupAfterChanges(0));
+  const measureEvent = async (what: string, awayMs: number, run: () => Promise<unknown>) => {
+    const eventProblems: string[] = [];
+    const pingResults = await probeEachVipDuring(cluster, what, [...preferredNodeByVip.keys()], async () => {
       try {
         await run();
-        await waitForHolders(cluster, homes);
+        await waitForVipsOnNodes(cluster, preferredNodeByVip);
       } catch (error) {
-        found.push(String(error));
+        eventProblems.push(String(error));
       }
     });
-    for (const { address, lost, longestGapMs, twoOwnersMs } of seen) {
-      if (lost > 0 && longestGapMs > awayMs) found.push(`${address} was away for ${longestGapMs} ms`);
-      if (twoOwnersMs > 1500) found.push(`${address} was on two nodes for ${twoOwnersMs} ms`);
+    for (const { address, lost, longestGapMs, twoOwnersMs } of pingResults) {
+      if (lost > 0 && longestGapMs > awayMs) eventProblems.push(`${address} was away for ${longestGapMs} ms`);
+      if (twoOwnersMs > 1500) eventProblems.push(`${address} was on two nodes for ${twoOwnersMs} ms`);
     }
-    say(`${what}: ${found.join('; ') || 'as expected'}`);
-    surprises.push(...found.map((text) => `${what}: ${text}`));
-    all.push(observed(seen));
+    printLine(`${what}: ${eventProblems.join('; ') || 'as expected'}`);
+    problems.push(...eventProblems.map((text) => `${what}: ${text}`));
+    observations.push(combineProbeResults(pingResults));
   };
   // Runs a generated script on lb1 with its default work directory, and throws if the script fails.
-  const run = async (script: 'migrate.sh' | 'rollback.sh') => {
-    const { status, stdout } = await runIn(cluster, 'lb1', bundleFolder, script);
+  const runGeneratedScript = async (script: 'migrate.sh' | 'rollback.sh') => {
+    const { status, stdout } = await runScriptInDirectory(cluster, 'lb1', nodeOutputDirectory, script);
     if (status !== 0) throw new Error(`${script} ended with ${status}:\n${stdout}`);
   };
   let changes = 0;
-  const change = () =>
-    play(`migrate.sh, configuration ${changes}`, 0, async () => {
-      const setup = setupAfter(changes);
+  const applyCurrentConfiguration = () =>
+    measureEvent(`migrate.sh, configuration ${changes}`, 0, async () => {
+      const setup = buildSetupAfterChanges(changes);
       for (const node of cluster.nodes)
-        await cluster.write(node, '/etc/keepalived/keepalived.conf', keepalivedConf(setup, node));
-      await deliverBundle(cluster, 'lb1', bundleOf(setup, cluster.nodes));
-      await run('migrate.sh');
+        await cluster.writeFile(node, '/etc/keepalived/keepalived.conf', renderKeepalivedConf(setup, node));
+      await copyOutputToNode(cluster, 'lb1', generateOutputFiles(setup, cluster.nodes));
+      await runGeneratedScript('migrate.sh');
     });
-  await change();
-  const random = randomNumbers(seed);
-  const each = cluster.nodes.flatMap((node) => events.map((event) => ({ ...event, node })));
-  for (const [index, { what, awayMs = 0, happen, node }] of shuffled(each, random).entries()) {
+  await applyCurrentConfiguration();
+  const random = createSeededRandom(seed);
+  const nodeEvents = cluster.nodes.flatMap((node) => events.map((event) => ({ ...event, node })));
+  for (const [index, { what, awayMs = 0, happen, node }] of toShuffled(nodeEvents, random).entries()) {
     const other = cluster.nodes.find((name) => name !== node) ?? '';
-    await play(`${node}: ${what}`, awayMs, () => happen(cluster, node, other));
-    const { status, stdout } = await cluster.attempt(
+    await measureEvent(`${node}: ${what}`, awayMs, () => happen(cluster, node, other));
+    const { status, stdout } = await cluster.tryRun(
       other,
       'bash /var/lib/kp2pcm/cluster/scripts/check.sh 2>&1',
     );
     if (status !== 0) {
-      say(stdout);
-      surprises.push(`${node}: ${what}: check.sh ended with ${status}`);
+      printLine(stdout);
+      problems.push(`${node}: ${what}: check.sh ended with ${status}`);
     }
     if (index % 6 === 5) {
       changes += 1;
-      await change();
+      await applyCurrentConfiguration();
     }
   }
-  await play('rollback.sh', 0, () => run('rollback.sh'));
+  await measureEvent('rollback.sh', 0, () => runGeneratedScript('rollback.sh'));
   const log = new EventLog(cluster, 'a pair', report);
-  await log.add(
-    `the worst of ${all.length} everyday events in less than an hour (seed ${seed})`,
-    observed(all),
+  await log.addPingResults(
+    `the worst of ${observations.length} everyday events in less than an hour (seed ${seed})`,
+    combineProbeResults(observations),
   );
-  return surprises;
+  return problems;
 }

@@ -1,93 +1,107 @@
-import { bundleOf, deliverBundle, mustRun } from '../harness/bundle.ts';
+import { copyOutputToNode, generateOutputFiles, runScriptOrThrow } from '../harness/bundle.ts';
 import { type Instance, type Setup, startKeepalived } from '../harness/keepalived-nodes.ts';
 import { type LiveCluster, pause } from '../harness/live-cluster.ts';
-import { type Amount, EventLog, type Report } from './event-row.ts';
+import { EventLog, type MeasurementOptions, type RowReporter } from './event-row.ts';
 import {
+  buildTimedActionOnLb1,
   checkFails,
   checkLines,
   linkFails,
-  makeTrackedLink,
-  onLb1,
+  measureEventsRepeatedly,
   type PairEvent,
-  repeatEvents,
   standby,
+  trackedLinkScript,
   trackingLines,
 } from './pair-events.ts';
 
-const service = (units: string): PairEvent => ({
+const buildServiceStopEvent = (units: string): PairEvent => ({
   event: 'the service is stopped',
-  leave: onLb1(`systemctl stop ${units}`),
-  comeBack: onLb1(`systemctl start ${units}`),
+  leave: buildTimedActionOnLb1(`systemctl stop ${units}`),
+  comeBack: buildTimedActionOnLb1(`systemctl start ${units}`),
 });
 
-const restart: PairEvent = {
+const rebootEvent: PairEvent = {
   event: 'the node restarts',
   leave: async (cluster) => {
-    await cluster.attempt('lb1', 'systemctl poweroff');
+    await cluster.tryRun('lb1', 'systemctl poweroff');
     await pause(4000);
     await cluster.powerOff('lb1');
   },
   comeBack: (cluster) => cluster.powerOn('lb1'),
 };
 
-const movesByHand = (event: string, then: string): PairEvent => {
+const buildManualMoveEvent = (event: string, commandAfterEachMove: string): PairEvent => {
   // Run crm_resource for all three resource groups. Return no timestamp for measuring the failover time, because the
   // command for the last group starts much later than the command for the first.
-  const each = (words: string) => (cluster: LiveCluster) =>
-    cluster.run('lb1', `for group in VI_1 VI_20 VI_200; do crm_resource ${words} -r $group; ${then} done`);
-  return { event, leave: each('--move --node lb2'), comeBack: each('--clear') };
+  const buildActionForAllGroups = (words: string) => (cluster: LiveCluster) =>
+    cluster.run(
+      'lb1',
+      `for group in VI_1 VI_20 VI_200; do crm_resource ${words} -r $group; ${commandAfterEachMove} done`,
+    );
+  return {
+    event,
+    leave: buildActionForAllGroups('--move --node lb2'),
+    comeBack: buildActionForAllGroups('--clear'),
+  };
 };
 
 /**
  * Builds a VRRP instance with `count` VIPs. If there are several, the last one is an IPv6 address. The extra field
  * `probed` lists the VIPs to ping.
  */
-function instanceWith(count: number, routerId: number): Instance & { readonly probed: readonly string[] } {
+function buildInstanceWithVips(
+  count: number,
+  routerId: number,
+): Instance & { readonly probed: readonly string[] } {
   const first = { 1: 20, 20: 21, 200: 50 }[count] ?? 0;
   // Skip 192.0.2.100 and 192.0.2.101 when choosing VIPs, because the client and monitor machines use them.
-  const free = Array.from({ length: 256 - first }, (_, index) => first + index).filter(
+  const freeHostNumbers = Array.from({ length: 256 - first }, (_, index) => first + index).filter(
     (number) => number !== 100 && number !== 101,
   );
-  const addresses = free.slice(0, Math.max(1, count - 1)).map((number) => `192.0.2.${number}`);
-  const sixth = `2001:db8:77::${count}:1`;
-  const excluded = ['virtual_ipaddress_excluded {', `    ${sixth}/64 dev eth0`, '}'];
+  const addresses = freeHostNumbers.slice(0, Math.max(1, count - 1)).map((number) => `192.0.2.${number}`);
+  const ipv6Vip = `2001:db8:77::${count}:1`;
+  const excluded = ['virtual_ipaddress_excluded {', `    ${ipv6Vip}/64 dev eth0`, '}'];
   return {
     name: `VI_${count}`,
     routerId,
     addresses: addresses.map((address) => `${address}/24`),
     priorities: { lb1: 150, lb2: 100 },
     lines: [...trackingLines, ...(count > 1 ? excluded : [])],
-    probed: count > 1 ? [addresses[0] ?? '', addresses.at(-1) ?? '', sixth] : addresses,
+    probed: count > 1 ? [addresses[0] ?? '', addresses.at(-1) ?? '', ipv6Vip] : addresses,
   };
 }
 
-const instances = [1, 20, 200].map((count, index) => instanceWith(count, 51 + index));
+const instances = [1, 20, 200].map((count, index) => buildInstanceWithVips(count, 51 + index));
 const setup: Setup = { lines: checkLines, instances };
 
 /**
  * Measures the downtime when VIPs move between two nodes, first with Keepalived and then after the migration. Each
  * event moves three instances at once, which have 1, 20 and 200 VIPs.
  */
-export async function proveMoves(cluster: LiveCluster, report: Report, amount: Amount): Promise<void> {
-  const run = (side: string, events: readonly PairEvent[]) =>
-    repeatEvents(
+export async function measureVipMoves(
+  cluster: LiveCluster,
+  report: RowReporter,
+  amount: MeasurementOptions,
+): Promise<void> {
+  const measureEvents = (side: string, events: readonly PairEvent[]) =>
+    measureEventsRepeatedly(
       cluster,
-      [checkFails, linkFails, restart, ...events],
+      [checkFails, linkFails, rebootEvent, ...events],
       amount,
       instances.map(({ name, probed }) => ({
         probed,
         log: new EventLog(cluster, `${side}, ${name.replace('VI_', '')}`, report),
       })),
     );
-  await cluster.runOnAll(makeTrackedLink);
+  await cluster.runOnAll(trackedLinkScript);
   await startKeepalived(cluster, setup);
-  await run('Keepalived', [service('keepalived')]);
-  await deliverBundle(cluster, 'lb1', bundleOf(setup, cluster.nodes));
-  await mustRun(cluster, 'lb1', 'migrate.sh');
-  await run('migrated', [
-    service('pacemaker'),
+  await measureEvents('Keepalived', [buildServiceStopEvent('keepalived')]);
+  await copyOutputToNode(cluster, 'lb1', generateOutputFiles(setup, cluster.nodes));
+  await runScriptOrThrow(cluster, 'lb1', 'migrate.sh');
+  await measureEvents('migrated', [
+    buildServiceStopEvent('pacemaker'),
     standby,
-    movesByHand('`crm_resource --move`', 'sleep 1;'),
-    movesByHand('three moves within a tenth of a second', ''),
+    buildManualMoveEvent('`crm_resource --move`', 'sleep 1;'),
+    buildManualMoveEvent('three moves within a tenth of a second', ''),
   ]);
 }

@@ -1,9 +1,14 @@
-import { bundleOf, deliverBundle, mustRun } from '../harness/bundle.ts';
-import { block, type Setup, startKeepalived, waitForHolders } from '../harness/keepalived-nodes.ts';
+import { copyOutputToNode, generateOutputFiles, runScriptOrThrow } from '../harness/bundle.ts';
+import {
+  buildConfigBlock,
+  type Setup,
+  startKeepalived,
+  waitForVipsOnNodes,
+} from '../harness/keepalived-nodes.ts';
 import { type LiveCluster, pause } from '../harness/live-cluster.ts';
-import { describeProbed } from '../harness/probe.ts';
-import { EventLog, type Report } from './event-row.ts';
-import { observed, say } from './watch.ts';
+import { formatProbeResult } from '../harness/probe.ts';
+import { EventLog, type RowReporter } from './event-row.ts';
+import { combineProbeResults, printLine } from './watch.ts';
 
 const priorities = { lb1: 150, lb2: 100 };
 
@@ -15,8 +20,8 @@ const addresses = [
   { what: 'its client behind a router', address: '10.30.0.50', from: 'far' },
 ];
 
-const setupOf = (node: string): Setup => {
-  const [own, other] = node === 'lb1' ? [1, 2] : [2, 1];
+const buildSetupForNode = (node: string): Setup => {
+  const [nodeNumber, peerNumber] = node === 'lb1' ? [1, 2] : [2, 1];
   return {
     instances: [
       { name: 'VLAN', routerId: 51, interface: 'bond0.10', addresses: ['10.10.0.50/24'], priorities },
@@ -26,7 +31,7 @@ const setupOf = (node: string): Setup => {
         routerId: 53,
         addresses: ['192.0.2.50/24'],
         priorities,
-        lines: [`use_ipvlan ipvl0 192.0.2.3${own}/32`],
+        lines: [`use_ipvlan ipvl0 192.0.2.3${nodeNumber}/32`],
       },
       {
         // The VRRP adverts of this instance go through the router. After the migration, Corosync uses the same path.
@@ -36,17 +41,17 @@ const setupOf = (node: string): Setup => {
         addresses: [],
         priorities,
         lines: [
-          `unicast_src_ip 10.4${own}.0.1`,
-          ...block('unicast_peer', `10.4${other}.0.1`),
-          ...block('virtual_ipaddress', '10.30.0.50/24 dev eth3'),
-          ...block('virtual_routes', '10.31.0.0/24 via 10.30.0.254 dev eth3'),
+          `unicast_src_ip 10.4${nodeNumber}.0.1`,
+          ...buildConfigBlock('unicast_peer', `10.4${peerNumber}.0.1`),
+          ...buildConfigBlock('virtual_ipaddress', '10.30.0.50/24 dev eth3'),
+          ...buildConfigBlock('virtual_routes', '10.31.0.0/24 via 10.30.0.254 dev eth3'),
         ],
       },
     ],
   };
 };
 
-const network = `
+const networkScript = `
 for name in trunk vlan10 blue front far heart1 heart2; do ip link add $name up type bridge; done
 for name in tagged blue router far; do ip netns add $name; done
 ip link add link trunk name trunk.10 type vlan id 10; ip link set trunk.10 master vlan10 up
@@ -77,59 +82,74 @@ done`;
  *
  * @returns a description of each unexpected result
  */
-export async function proveNetworks(cluster: LiveCluster, report?: Report): Promise<readonly string[]> {
-  const surprises: string[] = [];
+export async function measureNetworkTypes(
+  cluster: LiveCluster,
+  report?: RowReporter,
+): Promise<readonly string[]> {
+  const problems: string[] = [];
   /**
    * Runs one event while clients ping the VIPs, and waits until the node `holder` has all VIPs.
    *
    * @param mayLose true if up to half of the pings may be lost. Otherwise any lost ping counts as a problem.
    */
-  const play = async (event: string, holder: string, run: () => Promise<unknown>, mayLose = false) => {
-    const probes = await Promise.all(addresses.map(({ address, from }) => cluster.probeFrom(from, address)));
+  const measureEvent = async (
+    event: string,
+    holder: string,
+    run: () => Promise<unknown>,
+    mayLose = false,
+  ) => {
+    const probes = await Promise.all(
+      addresses.map(({ address, from }) => cluster.startProbeFrom(from, address)),
+    );
     await run();
-    await waitForHolders(cluster, new Map(addresses.map(({ address }) => [address, holder])));
+    await waitForVipsOnNodes(cluster, new Map(addresses.map(({ address }) => [address, holder])));
     await pause(3000);
-    const seen = (await Promise.all(probes.map((probe) => probe.stop()))).flat();
-    for (const [index, probed] of seen.entries()) {
+    const pingResults = (await Promise.all(probes.map((probe) => probe.stop()))).flat();
+    for (const [index, probed] of pingResults.entries()) {
       const what = addresses[index]?.what ?? '';
-      say(`${event}, ${what}: ${describeProbed(probed)}`);
+      printLine(`${event}, ${what}: ${formatProbeResult(probed)}`);
       if (probed.lost > (mayLose ? probed.sent / 2 : 0))
-        surprises.push(`${event}, ${what}: ${probed.lost} lost`);
-      await new EventLog(cluster, what, report).add(event, observed([probed]));
+        problems.push(`${event}, ${what}: ${probed.lost} lost`);
+      await new EventLog(cluster, what, report).addPingResults(event, combineProbeResults([probed]));
     }
   };
-  const run =
+  const buildScriptAction =
     (script: string, words = '') =>
     async () =>
-      say(await mustRun(cluster, 'lb1', script, words));
-  const onLb1 = (script: string) => () => cluster.run('lb1', script);
-  const cables = (state: string, ...links: readonly string[]) =>
-    cluster.network(links.map((link) => `ip link set ${link} ${state}`).join('\n'));
-  await cluster.network(network);
-  await startKeepalived(cluster, setupOf);
-  await deliverBundle(cluster, 'lb1', bundleOf(setupOf, cluster.nodes));
-  await play('migrate.sh', 'lb1', run('migrate.sh', '--accept-new-mac'));
-  await play('the active link of the bond is lost', 'lb1', () => cables('down', 'lb1-one'), true);
-  await play('standby', 'lb2', onLb1('crm_standby --node lb1 --update on'));
-  await play('the node returns', 'lb1', onLb1('crm_standby --node lb1 --delete'));
-  const ring = onLb1('corosync-quorumtool -s | grep "Ring ID"');
-  const before = await ring();
-  await pause(300_000);
-  const isCalm = (await ring()) === before;
-  if (!isCalm) surprises.push('Corosync has formed a new ring, though nothing has failed');
-  const all = ['port-lb1', 'lb1-two', 'lb1-eth2', 'lb1-eth3', 'lb1-eth4'];
-  const cutOff = async () => {
-    await cables('down', ...all);
-    await pause(8000);
-  };
-  await play(
-    `five minutes ${isCalm ? 'without' : 'with'} a false alarm, then all cables are pulled`,
-    'lb2',
-    cutOff,
+      printLine(await runScriptOrThrow(cluster, 'lb1', script, words));
+  const buildLb1Action = (script: string) => () => cluster.run('lb1', script);
+  const setLinkStates = (state: string, ...links: readonly string[]) =>
+    cluster.runNetworkScript(links.map((link) => `ip link set ${link} ${state}`).join('\n'));
+  await cluster.runNetworkScript(networkScript);
+  await startKeepalived(cluster, buildSetupForNode);
+  await copyOutputToNode(cluster, 'lb1', generateOutputFiles(buildSetupForNode, cluster.nodes));
+  await measureEvent('migrate.sh', 'lb1', buildScriptAction('migrate.sh', '--accept-new-mac'));
+  await measureEvent(
+    'the active link of the bond is lost',
+    'lb1',
+    () => setLinkStates('down', 'lb1-one'),
     true,
   );
-  await cables('up', ...all);
+  await measureEvent('standby', 'lb2', buildLb1Action('crm_standby --node lb1 --update on'));
+  await measureEvent('the node returns', 'lb1', buildLb1Action('crm_standby --node lb1 --delete'));
+  const readRingId = buildLb1Action('corosync-quorumtool -s | grep "Ring ID"');
+  const before = await readRingId();
+  await pause(300_000);
+  const isRingUnchanged = (await readRingId()) === before;
+  if (!isRingUnchanged) problems.push('Corosync has formed a new ring, though nothing has failed');
+  const lb1Links = ['port-lb1', 'lb1-two', 'lb1-eth2', 'lb1-eth3', 'lb1-eth4'];
+  const pullAllCables = async () => {
+    await setLinkStates('down', ...lb1Links);
+    await pause(8000);
+  };
+  await measureEvent(
+    `five minutes ${isRingUnchanged ? 'without' : 'with'} a false alarm, then all cables are pulled`,
+    'lb2',
+    pullAllCables,
+    true,
+  );
+  await setLinkStates('up', ...lb1Links);
   await pause(20_000);
-  await play('rollback.sh', 'lb1', run('rollback.sh'));
-  return surprises;
+  await measureEvent('rollback.sh', 'lb1', buildScriptAction('rollback.sh'));
+  return problems;
 }

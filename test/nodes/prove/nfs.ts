@@ -1,15 +1,15 @@
 import { spawn } from 'node:child_process';
 import { readCompanion } from '../../../src/companion/companion.ts';
-import { bundleOf, deliverBundle, mustRun } from '../harness/bundle.ts';
-import { type Setup, startKeepalived, waitForHolder } from '../harness/keepalived-nodes.ts';
-import { harnessFile } from '../harness/keeper-process.ts';
+import { copyOutputToNode, generateOutputFiles, runScriptOrThrow } from '../harness/bundle.ts';
+import { type Setup, startKeepalived, waitForVipOnNode } from '../harness/keepalived-nodes.ts';
+import { getHarnessFilePath } from '../harness/keeper-process.ts';
 import type { LiveCluster } from '../harness/live-cluster.ts';
 import { runCommand } from '../harness/run-command.ts';
-import { EventLog, type EventRow, type Report } from './event-row.ts';
-import { say } from './watch.ts';
+import { EventLog, type EventRow, type RowReporter } from './event-row.ts';
+import { printLine } from './watch.ts';
 
 const address = '192.0.2.50';
-const systemctl = (verb: string) => `"/usr/bin/systemctl ${verb} nfs-ganesha.service"`;
+const buildNotifyCommand = (verb: string) => `"/usr/bin/systemctl ${verb} nfs-ganesha.service"`;
 
 /** A Keepalived configuration whose notify commands run nfs-ganesha only on the node that holds the VIP. */
 const setup: Setup = {
@@ -21,15 +21,15 @@ const setup: Setup = {
       addresses: [`${address}/24`],
       priorities: { lb1: 150, lb2: 100 },
       lines: [
-        `notify_master ${systemctl('start')}`,
-        `notify_backup ${systemctl('stop')}`,
-        `notify_fault ${systemctl('stop')}`,
+        `notify_master ${buildNotifyCommand('start')}`,
+        `notify_backup ${buildNotifyCommand('stop')}`,
+        `notify_fault ${buildNotifyCommand('stop')}`,
       ],
     },
   ],
 };
 
-const companion = `
+const kp2pcmYaml = `
 fencing: none
 services:
   files:
@@ -42,7 +42,7 @@ services:
  * The contents of ganesha.conf. Version 6 of nfs-ganesha needs allow_set_io_flusher_fail to start on a test node,
  * because it may not set PR_SET_IO_FLUSHER there.
  */
-const configuration = `
+const ganeshaConf = `
 NFS_CORE_PARAM {
   allow_set_io_flusher_fail = true; Protocols = 4; Enable_NLM = false; Enable_RQUOTA = false; Enable_UDP = false;
 }
@@ -58,7 +58,7 @@ What=/dev/shared
 Where=/srv/nfs
 Type=ext4
 `;
-const withDisk = '[Unit]\nRequires=srv-nfs.mount\nAfter=srv-nfs.mount\n';
+const mountDependency = '[Unit]\nRequires=srv-nfs.mount\nAfter=srv-nfs.mount\n';
 
 /**
  * Checks that an NFS client loses no file and no lock. The client keeps writing files during a migration, a planned
@@ -66,17 +66,17 @@ const withDisk = '[Unit]\nRequires=srv-nfs.mount\nAfter=srv-nfs.mount\n';
  *
  * @param perSecond the maximum number of files written per second. The limit leaves CPU time for the nodes.
  */
-export async function proveNfs(
+export async function measureNfsFailover(
   cluster: LiveCluster,
   perSecond: number,
-  report?: Report,
+  report?: RowReporter,
 ): Promise<readonly EventRow[]> {
   const disk = await cluster.addDisk('data');
   for (const node of cluster.nodes) {
-    await cluster.write(node, '/etc/tmpfiles.d/disk.conf', `b /dev/shared 600 root root - ${disk}\n`);
-    await cluster.write(node, '/etc/ganesha/ganesha.conf', configuration);
-    await cluster.write(node, '/etc/systemd/system/srv-nfs.mount', mountUnit);
-    await cluster.write(node, '/etc/systemd/system/nfs-ganesha.service.d/disk.conf', withDisk);
+    await cluster.writeFile(node, '/etc/tmpfiles.d/disk.conf', `b /dev/shared 600 root root - ${disk}\n`);
+    await cluster.writeFile(node, '/etc/ganesha/ganesha.conf', ganeshaConf);
+    await cluster.writeFile(node, '/etc/systemd/system/srv-nfs.mount', mountUnit);
+    await cluster.writeFile(node, '/etc/systemd/system/nfs-ganesha.service.d/disk.conf', mountDependency);
     // Mask rpcbind and the NFS lock service, because NFSv4 does not need them.
     await cluster.run(
       node,
@@ -86,64 +86,70 @@ export async function proveNfs(
   // Start Keepalived on lb1 first. If lb2 became MASTER even briefly, it would keep the shared disk mounted.
   await startKeepalived(cluster, setup, ['lb1']);
   await startKeepalived(cluster, setup);
-  const { value } = readCompanion(companion, 'kp2pcm.yaml');
+  const { value } = readCompanion(kp2pcmYaml, 'kp2pcm.yaml');
   if (!value) throw new Error('kp2pcm.yaml is not read.');
-  await deliverBundle(cluster, 'lb1', bundleOf(setup, cluster.nodes, { companion: value }));
-  const client = startWriting(cluster, perSecond);
-  const began = Date.now();
+  await copyOutputToNode(cluster, 'lb1', generateOutputFiles(setup, cluster.nodes, { companion: value }));
+  const client = startNfsWriter(cluster, perSecond);
+  const startMs = Date.now();
   const events: { readonly name: string; readonly from: number; readonly to: number }[] = [];
-  const during = async (name: string, run: () => Promise<unknown>) => {
-    const from = (Date.now() - began) / 1000;
+  const runAndTimeEvent = async (name: string, run: () => Promise<unknown>) => {
+    const from = (Date.now() - startMs) / 1000;
     await run();
     // Wait for the NFS grace period, in which a restarted server only lets its clients reclaim their locks.
     await new Promise((resolve) => setTimeout(resolve, 12_000));
-    events.push({ name, from, to: (Date.now() - began) / 1000 });
-    say(name);
+    events.push({ name, from, to: (Date.now() - startMs) / 1000 });
+    printLine(name);
   };
-  await during('migrate.sh', () => mustRun(cluster, 'lb1', 'migrate.sh'));
+  await runAndTimeEvent('migrate.sh', () => runScriptOrThrow(cluster, 'lb1', 'migrate.sh'));
   // Restart the NFS server, as MIGRATION.md instructs. After that, it keeps its recovery state on the shared disk.
-  await during('a restart', () => cluster.run('lb1', 'pcs resource restart files'));
-  await during('a planned move', async () => {
+  await runAndTimeEvent('a restart', () => cluster.run('lb1', 'pcs resource restart files'));
+  await runAndTimeEvent('a planned move', async () => {
     await cluster.run('lb1', 'pcs node standby lb1');
-    await waitForHolder(cluster, address, 'lb2');
+    await waitForVipOnNode(cluster, address, 'lb2');
   });
-  await during('back', async () => {
+  await runAndTimeEvent('back', async () => {
     await cluster.run('lb1', 'pcs node unstandby lb1');
-    await waitForHolder(cluster, address, 'lb1');
+    await waitForVipOnNode(cluster, address, 'lb1');
   });
-  await during('the node dies', async () => {
+  await runAndTimeEvent('the node dies', async () => {
     await cluster.powerOff('lb1');
-    await waitForHolder(cluster, address, 'lb2');
+    await waitForVipOnNode(cluster, address, 'lb2');
   });
-  await during('the node returns', async () => {
+  await runAndTimeEvent('the node returns', async () => {
     await cluster.powerOn('lb1');
-    await waitForHolder(cluster, address, 'lb1');
+    await waitForVipOnNode(cluster, address, 'lb1');
   });
-  await during('rollback.sh', () => mustRun(cluster, 'lb1', 'rollback.sh', '--destroy-cluster'));
-  const written = await client.stop();
-  say(JSON.stringify(written));
-  const read = await runCommand(client.words('verify', written.files));
-  const { missing = written.files, wrong = 0, journal = false } = JSON.parse(read.stdout || '{}');
+  await runAndTimeEvent('rollback.sh', () =>
+    runScriptOrThrow(cluster, 'lb1', 'rollback.sh', '--destroy-cluster'),
+  );
+  const writerResult = await client.stop();
+  printLine(JSON.stringify(writerResult));
+  const verification = await runCommand(client.words('verify', writerResult.files));
+  const {
+    missing = writerResult.files,
+    wrong = 0,
+    journal = false,
+  } = JSON.parse(verification.stdout || '{}');
   const pauses = events.map(({ name, from, to }) => {
-    const own = written.pauses
+    const eventPauses = writerResult.pauses
       .filter(([at, seconds]) => at + seconds / 2 > from && at + seconds / 2 < to)
       .map(([, seconds]) => seconds);
-    return `${name} ${own.length === 0 ? 'below 0.5' : Math.max(...own).toFixed(1)} s`;
+    return `${name} ${eventPauses.length === 0 ? 'below 0.5' : Math.max(...eventPauses).toFixed(1)} s`;
   });
   const log = new EventLog(cluster, 'a pair with nfs-ganesha, whose client writes files', report);
   // Count the journal file, which the client keeps open and locked, as one more file. It counts as lost if a line is
   // missing or the lock was lost.
-  const keptLock = journal && written.notReclaimed === 0;
-  await log.add(`longest pauses: ${pauses.join(', ')}`, {
-    sent: written.files + 1,
+  const keptLock = journal && writerResult.notReclaimed === 0;
+  await log.addPingResults(`longest pauses: ${pauses.join(', ')}`, {
+    sent: writerResult.files + 1,
     lost: missing + wrong + (keptLock ? 0 : 1),
-    longestGapMs: written.longestPauseMs,
+    longestGapMs: writerResult.longestPauseMs,
     twoOwnersMs: 0,
   });
   return log.rows;
 }
 
-interface Written {
+interface WriterResult {
   readonly files: number;
   readonly longestPauseMs: number;
   /** Each pause in writing of more than 0.5 s, as [seconds since the client started, duration in seconds]. */
@@ -151,27 +157,27 @@ interface Written {
   readonly notReclaimed: number;
 }
 
-function startWriting(cluster: LiveCluster, perSecond: number) {
-  const words = (verb: string, files: number) =>
-    cluster.enter(
+function startNfsWriter(cluster: LiveCluster, perSecond: number) {
+  const buildClientCommand = (verb: string, files: number) =>
+    cluster.buildMachineCommand(
       'client',
       'python3',
-      harnessFile('nfs_files.py'),
+      getHarnessFilePath('nfs_files.py'),
       verb,
       address,
       '/data',
       `${files}`,
       ...(verb === 'write' ? [`${perSecond}`] : []),
     );
-  const [program = '', ...rest] = words('write', 1000);
+  const [program = '', ...rest] = buildClientCommand('write', 1000);
   const child = spawn(program, rest, { stdio: ['pipe', 'pipe', 'inherit'] });
   let output = '';
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
     output += text;
   });
   return {
-    words,
-    async stop(): Promise<Written> {
+    words: buildClientCommand,
+    async stop(): Promise<WriterResult> {
       const ended = new Promise((resolve) => child.once('close', resolve));
       child.stdin.end();
       await ended;

@@ -1,51 +1,51 @@
-import { waitForHolders } from '../harness/keepalived-nodes.ts';
+import { waitForVipsOnNodes } from '../harness/keepalived-nodes.ts';
 import { type LiveCluster, pause } from '../harness/live-cluster.ts';
-import type { Probed } from '../harness/probe.ts';
-import type { Amount, EventLog } from './event-row.ts';
-import { type Observation, observed, watchEach } from './watch.ts';
+import type { ProbeResult } from '../harness/probe.ts';
+import type { EventLog, MeasurementOptions } from './event-row.ts';
+import { combineProbeResults, type Observation, probeEachVipDuring } from './watch.ts';
 
 /**
  * An action on the test cluster, such as taking a link down. It may return the time of the action, in ms since 1970.
  */
-type Act = (cluster: LiveCluster) => Promise<unknown>;
+type ClusterAction = (cluster: LiveCluster) => Promise<unknown>;
 
 /** An event, such as a failing track script, that happens to the active node lb1 of a two-node cluster. */
 export interface PairEvent {
   readonly event: string;
-  readonly leave: Act;
+  readonly leave: ClusterAction;
   /** The action that undoes the event, so that the VIPs return to lb1. Absent if the event does not move the VIPs. */
-  readonly comeBack?: Act;
+  readonly comeBack?: ClusterAction;
   /** True to leave the failback out of the results, because it is the same as the failback after other events. */
-  readonly backUntold?: true;
+  readonly omitsFailbackRow?: true;
 }
 
-export const onLb1 =
-  (command: string): Act =>
+export const buildTimedActionOnLb1 =
+  (command: string): ClusterAction =>
   async (cluster) =>
     Number(await cluster.run('lb1', `date +%s%3N; { ${command}\n} >/dev/null`));
 
 export const checkFails: PairEvent = {
   event: 'a check fails',
-  leave: onLb1('touch /run/bad'),
-  comeBack: onLb1('rm /run/bad'),
+  leave: buildTimedActionOnLb1('touch /run/bad'),
+  comeBack: buildTimedActionOnLb1('rm /run/bad'),
 };
 
 export const linkFails: PairEvent = {
   event: 'a tracked link fails',
-  leave: onLb1('ip link set far0 down'),
-  comeBack: onLb1('ip link set far0 up'),
+  leave: buildTimedActionOnLb1('ip link set far0 down'),
+  comeBack: buildTimedActionOnLb1('ip link set far0 up'),
 };
 
 export const standby: PairEvent = {
   event: 'the node goes on standby',
-  leave: onLb1('crm_standby --node lb1 --update on'),
-  comeBack: onLb1('crm_standby --node lb1 --delete'),
+  leave: buildTimedActionOnLb1('crm_standby --node lb1 --update on'),
+  comeBack: buildTimedActionOnLb1('crm_standby --node lb1 --delete'),
 };
 
 /** Builds an event that freezes all processes on lb1 for a while, as a snapshot or live migration of a VM does. */
-export const standStill = (timeMs: number): PairEvent => ({
+export const buildFreezeEvent = (timeMs: number): PairEvent => ({
   event: `all processes pause for ${timeMs / 1000} s`,
-  leave: onLb1(
+  leave: buildTimedActionOnLb1(
     // Replace the shell with Python by using exec. Otherwise SIGSTOP would stop the shell, its parent nsenter would
     // stop too, and nothing would resume nsenter.
     `exec python3 -c 'import os, signal, time; os.kill(-1, signal.SIGSTOP); time.sleep(${timeMs / 1000}); os.kill(-1, signal.SIGCONT)'`,
@@ -76,7 +76,7 @@ export const trackingLines = [
  * Shell commands that create near0, the tracked interface that the event `linkFails` takes down. They install a systemd
  * unit, so that the interface also exists after a reboot.
  */
-export const makeTrackedLink = `cat >/etc/systemd/system/near0.service <<END
+export const trackedLinkScript = `cat >/etc/systemd/system/near0.service <<END
 [Unit]
 Before=keepalived.service corosync.service
 [Service]
@@ -97,50 +97,65 @@ export interface ProbedInstance {
 /**
  * Measures each event whose name matches `only`, and its failback, `rounds` times. Logs the results for each instance.
  */
-export async function repeatEvents(
+export async function measureEventsRepeatedly(
   cluster: LiveCluster,
   events: readonly PairEvent[],
-  { rounds, only }: Amount,
+  { rounds, only }: MeasurementOptions,
   instances: readonly ProbedInstance[],
 ): Promise<void> {
-  for (const { event, leave, comeBack, backUntold } of events.filter(({ event }) => only.test(event))) {
-    const away: Observation[][] = [];
-    const back: Observation[][] = [];
+  for (const { event, leave, comeBack, omitsFailbackRow } of events.filter(({ event }) => only.test(event))) {
+    const eventRuns: Observation[][] = [];
+    const failbackRuns: Observation[][] = [];
     for (let round = 1; round <= rounds; round += 1) {
-      away.push(await move(cluster, event, leave, comeBack === undefined ? 'lb1' : 'lb2', instances));
-      if (comeBack !== undefined) back.push(await move(cluster, event, comeBack, 'lb1', instances));
+      eventRuns.push(
+        await measureVipMove(cluster, event, leave, comeBack === undefined ? 'lb1' : 'lb2', instances),
+      );
+      if (comeBack !== undefined)
+        failbackRuns.push(await measureVipMove(cluster, event, comeBack, 'lb1', instances));
     }
     for (const [index, { log }] of instances.entries()) {
-      await log.add(event, ...away.flatMap((seen) => seen[index] ?? []));
-      if (comeBack !== undefined && !backUntold)
-        await log.add(`${event}: failback`, ...back.flatMap((seen) => seen[index] ?? []));
+      await log.addPingResults(event, ...eventRuns.flatMap((results) => results[index] ?? []));
+      if (comeBack !== undefined && !omitsFailbackRow)
+        await log.addPingResults(
+          `${event}: failback`,
+          ...failbackRuns.flatMap((results) => results[index] ?? []),
+        );
     }
   }
 }
 
 /** Runs an action and waits until the node `holder` has all VIPs. Returns the ping result of each VRRP instance. */
-async function move(
+async function measureVipMove(
   cluster: LiveCluster,
   event: string,
-  act: Act,
+  act: ClusterAction,
   holder: string,
   instances: readonly ProbedInstance[],
 ): Promise<Observation[]> {
   const addresses = instances.flatMap(({ probed }) => probed);
   let happenedMs: number | undefined;
-  const run = async (beganAtMs: number) => {
+  const actAndWaitForVips = async (beganAtMs: number) => {
     const atMs = await act(cluster);
     if (typeof atMs === 'number') happenedMs = atMs - beganAtMs;
     await pause(500);
-    await waitForHolders(cluster, new Map(addresses.map((address) => [address, holder])));
+    await waitForVipsOnNodes(cluster, new Map(addresses.map((address) => [address, holder])));
   };
-  const seen = await watchEach(cluster, `${event}, ${holder} has the addresses`, addresses, run, 1500);
+  const pingResults = await probeEachVipDuring(
+    cluster,
+    `${event}, ${holder} has the addresses`,
+    addresses,
+    actAndWaitForVips,
+    1500,
+  );
   // Wait before the next event, so that all track scripts can report and the cluster becomes idle.
   await pause(1500);
-  const arrivedMs = ({ changes }: Probed) => changes.find(([, node]) => node === holder)?.[0] ?? 0;
+  const findFirstReplyTime = ({ changes }: ProbeResult) =>
+    changes.find(([, node]) => node === holder)?.[0] ?? 0;
   return instances.map(({ probed }) => {
-    const own = seen.filter(({ address }) => probed.includes(address));
-    const afterMs = Math.round(Math.max(...own.map(arrivedMs)) - (happenedMs ?? Number.NaN));
-    return { ...observed(own), ...(afterMs > 0 ? { afterMs } : {}) };
+    const instanceResults = pingResults.filter(({ address }) => probed.includes(address));
+    const afterMs = Math.round(
+      Math.max(...instanceResults.map(findFirstReplyTime)) - (happenedMs ?? Number.NaN),
+    );
+    return { ...combineProbeResults(instanceResults), ...(afterMs > 0 ? { afterMs } : {}) };
   });
 }

@@ -1,15 +1,18 @@
-import { bundleOf, deliverBundle, mustRun } from '../harness/bundle.ts';
-import { type Setup, startKeepalived, waitForHolder } from '../harness/keepalived-nodes.ts';
+import { copyOutputToNode, generateOutputFiles, runScriptOrThrow } from '../harness/bundle.ts';
+import { type Setup, startKeepalived, waitForVipOnNode } from '../harness/keepalived-nodes.ts';
 import type { LiveCluster } from '../harness/live-cluster.ts';
-import { EventLog, type EventRow, type Report } from './event-row.ts';
-import { withFencing } from './fencing.ts';
-import { watch } from './watch.ts';
+import { EventLog, type EventRow, type RowReporter } from './event-row.ts';
+import { installFenceAgent } from './fencing.ts';
+import { probeVipsDuring } from './watch.ts';
 
 const address = '192.0.2.50';
 const priorities: Readonly<Record<string, number>> = { lb1: 150, lb2: 100, lb3: 50 };
 
 /** Measures a network partition that isolates the active node, first without and then with a fencing device. */
-export async function provePartition(cluster: LiveCluster, report?: Report): Promise<readonly EventRow[]> {
+export async function measureNetworkPartition(
+  cluster: LiveCluster,
+  report?: RowReporter,
+): Promise<readonly EventRow[]> {
   const setup: Setup = {
     instances: [
       {
@@ -22,17 +25,17 @@ export async function provePartition(cluster: LiveCluster, report?: Report): Pro
   };
   const rows: EventRow[] = [];
   for (const isFenced of [false, true]) {
-    const options = isFenced ? await withFencing(cluster) : {};
+    const options = isFenced ? await installFenceAgent(cluster) : {};
     await startKeepalived(cluster, setup);
-    await deliverBundle(cluster, 'lb1', bundleOf(setup, cluster.nodes, options));
-    await mustRun(cluster, 'lb1', 'migrate.sh');
+    await copyOutputToNode(cluster, 'lb1', generateOutputFiles(setup, cluster.nodes, options));
+    await runScriptOrThrow(cluster, 'lb1', 'migrate.sh');
     const name = `${cluster.nodes.length} nodes, ${isFenced ? 'a fencing device' : 'no fencing'}`;
     const log = new EventLog(cluster, name, report);
-    await cutOff(cluster, 'lb1', log);
+    await isolateNodeTemporarily(cluster, 'lb1', log);
     rows.push(...log.rows);
     for (const node of cluster.nodes) await cluster.powerOn(node);
-    await waitForHolder(cluster, address, 'lb1');
-    await mustRun(cluster, 'lb1', 'rollback.sh', '--destroy-cluster');
+    await waitForVipOnNode(cluster, address, 'lb1');
+    await runScriptOrThrow(cluster, 'lb1', 'rollback.sh', '--destroy-cluster');
   }
   return rows;
 }
@@ -41,7 +44,7 @@ export async function provePartition(cluster: LiveCluster, report?: Report): Pro
  * Blocks the traffic between one node and the other nodes for 20 s, and logs the effect on the VIP. Clients can still
  * reach all nodes.
  */
-async function cutOff(cluster: LiveCluster, node: string, log: EventLog): Promise<void> {
+async function isolateNodeTemporarily(cluster: LiveCluster, node: string, log: EventLog): Promise<void> {
   const others = cluster.nodes
     .flatMap((name, index) => (name === node ? [] : `192.0.2.${index + 1}`))
     .join(', ');
@@ -52,16 +55,19 @@ async function cutOff(cluster: LiveCluster, node: string, log: EventLog): Promis
     ([hook, end]) =>
       `chain ${hook} { type filter hook ${hook} priority -300; ip ${end} { ${others} } drop; }`,
   );
-  const apart = await watch(cluster, 'apart', [address], async () => {
+  const pingResult = await probeVipsDuring(cluster, 'apart', [address], async () => {
     await cluster.run(node, 'nft -f -', `table inet cut {\n${chains.join('\n')}\n}`);
     await new Promise((resolve) => setTimeout(resolve, 20_000));
   });
-  const holders = (await cluster.holders(address)).join(' and ');
-  await log.add(`${node} loses contact with the others; 20 s later the VIP is on ${holders}`, apart);
-  await log.during(
+  const holders = (await cluster.findNodesWithAddress(address)).join(' and ');
+  await log.addPingResults(
+    `${node} loses contact with the others; 20 s later the VIP is on ${holders}`,
+    pingResult,
+  );
+  await log.measureEvent(
     'contact is back',
     [address],
-    () => cluster.attempt(node, 'nft delete table inet cut'),
+    () => cluster.tryRun(node, 'nft delete table inet cut'),
     15_000,
   );
 }

@@ -1,25 +1,35 @@
-import { getPlainScriptsStateDirectory } from '../../../src/emit/plain/scripts.ts';
+import { getStateDirectoryPath } from '../../../src/emit/plain/scripts.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../../src/translation.ts';
-import { planNodes, translateAlone } from '../../memory-tree.ts';
-import { bundleFolder, bundleOf, deliverBundle, runIn } from '../harness/bundle.ts';
+import { planNodes, translateSingleFile } from '../../memory-tree.ts';
 import {
-  addressesOf,
-  block,
+  copyOutputToNode,
+  generateOutputFiles,
+  nodeOutputDirectory,
+  runScriptInDirectory,
+} from '../harness/bundle.ts';
+import {
+  buildConfigBlock,
   type Instance,
-  keepalivedConf,
+  listSetupVips,
+  renderKeepalivedConf,
   type Setup,
   startKeepalived,
-  waitForBestNodes,
-  waitForHolder,
+  waitForVipOnNode,
+  waitForVipsOnPreferredNodes,
 } from '../harness/keepalived-nodes.ts';
 import type { LiveCluster } from '../harness/live-cluster.ts';
-import { deliverPlain, requireStatus, runPlainMigration, runPlainScript } from '../harness/plain-scripts.ts';
-import { countRequests, installWebServer } from '../harness/web-servers.ts';
-import { EventLog, type Report } from './event-row.ts';
-import { withFencing } from './fencing.ts';
-import { haproxy } from './shapes.ts';
-import { say } from './watch.ts';
+import {
+  requireExitStatus,
+  runPlainMigration,
+  runPlainScript,
+  uploadPlainScripts,
+} from '../harness/plain-scripts.ts';
+import { countHttpRequestsDuring, installWebServer } from '../harness/web-servers.ts';
+import { EventLog, type RowReporter } from './event-row.ts';
+import { installFenceAgent } from './fencing.ts';
+import { haproxySetupScript } from './shapes.ts';
+import { printLine } from './watch.ts';
 
 const vip = '192.0.2.50';
 const instance: Instance = {
@@ -29,7 +39,7 @@ const instance: Instance = {
   priorities: { lb1: 150, lb2: 100, lb3: 50 },
 };
 const pair: Setup = { instances: [instance] };
-const plain: TranslateOptions = { agents: 'standard', plain: true };
+const plainOptions: TranslateOptions = { agents: 'standard', plain: true };
 
 /** Runs the scripts of `kp2pcm --plain` on one test cluster, while a client pings the VIPs and sends HTTP requests. */
 class PlainTrial {
@@ -38,7 +48,7 @@ class PlainTrial {
   readonly plan: Plan;
   private readonly log: EventLog;
 
-  constructor(cluster: LiveCluster, name: string, setup: Setup, plan: Plan, report: Report) {
+  constructor(cluster: LiveCluster, name: string, setup: Setup, plan: Plan, report: RowReporter) {
     this.cluster = cluster;
     this.setup = setup;
     this.plan = plan;
@@ -49,29 +59,34 @@ class PlainTrial {
    * Runs an action and reports two result rows: one for the pings to all VIPs, and one for HTTP requests to the first
    * VIP.
    */
-  async measure(event: string, run: () => Promise<unknown>): Promise<void> {
-    const [requests] = await countRequests(this.cluster, vip, [80], () =>
-      this.log.during(event, addressesOf(this.setup), run, 2000),
+  async measureEvent(event: string, run: () => Promise<unknown>): Promise<void> {
+    const [requests] = await countHttpRequestsDuring(this.cluster, vip, [80], () =>
+      this.log.measureEvent(event, listSetupVips(this.setup), run, 2000),
     );
-    say(`${event}: ${requests?.failed} of ${requests?.sent} requests failed`);
-    await this.log.addConnections(`${event}: HTTP requests`, requests?.sent ?? 0, requests?.failed ?? 0, 0);
+    printLine(`${event}: ${requests?.failed} of ${requests?.sent} requests failed`);
+    await this.log.addConnectionCounts(
+      `${event}: HTTP requests`,
+      requests?.sent ?? 0,
+      requests?.failed ?? 0,
+      0,
+    );
   }
 
   async migrate(names: readonly string[] = []): Promise<void> {
-    requireStatus(0, await runPlainMigration(this.cluster, { names }));
+    requireExitStatus(0, await runPlainMigration(this.cluster, { names }));
   }
 
   /** Runs a script, such as rollback.sh, that migrate.sh has stored on a node. Throws unless it exits with `status`. */
-  async runCopy(node: string, script: string, status: number): Promise<string> {
-    const path = `${getPlainScriptsStateDirectory(this.plan)}/${script}`;
-    return requireStatus(status, await runPlainScript(this.cluster, node, path));
+  async runStoredScript(node: string, script: string, status: number): Promise<string> {
+    const path = `${getStateDirectoryPath(this.plan)}/${script}`;
+    return requireExitStatus(status, await runPlainScript(this.cluster, node, path));
   }
 
   /**
    * Throws unless Keepalived holds the VIPs again, and the migration has left no resource or temporary setting behind.
    */
-  async requireKeepalived(): Promise<void> {
-    await waitForBestNodes(this.cluster, this.setup);
+  async requireKeepalivedRestored(): Promise<void> {
+    await waitForVipsOnPreferredNodes(this.cluster, this.setup);
     await this.cluster.runOnAll(`systemctl is-active keepalived; systemctl is-enabled keepalived
       test "$(systemctl show -p KillMode -p Restart keepalived)" = "$(cat /root/unit-before)"
       test -z "$(ip -o address show dev lo scope global; ip route show table all proto 242)"
@@ -79,17 +94,17 @@ class PlainTrial {
   }
 
   async rollBack(node: string): Promise<void> {
-    await this.runCopy(node, 'rollback.sh', 0);
-    await this.requireKeepalived();
+    await this.runStoredScript(node, 'rollback.sh', 0);
+    await this.requireKeepalivedRestored();
   }
 }
 
-function planOf(cluster: LiveCluster, setup: Setup, options: TranslateOptions = {}): Plan {
-  const texts = Object.fromEntries(cluster.nodes.map((node) => [node, keepalivedConf(setup, node)]));
-  return planNodes(texts, { ...options, ...plain }).plan;
+function buildPlainPlan(cluster: LiveCluster, setup: Setup, options: TranslateOptions = {}): Plan {
+  const texts = Object.fromEntries(cluster.nodes.map((node) => [node, renderKeepalivedConf(setup, node)]));
+  return planNodes(texts, { ...options, ...plainOptions }).plan;
 }
 
-async function startNodes(cluster: LiveCluster, setup: Setup): Promise<void> {
+async function saveUnitAndStartKeepalived(cluster: LiveCluster, setup: Setup): Promise<void> {
   await cluster.runOnAll('systemctl show -p KillMode -p Restart keepalived >/root/unit-before');
   await startKeepalived(cluster, setup);
 }
@@ -103,32 +118,42 @@ async function startWebServers(cluster: LiveCluster): Promise<void> {
  * Measures the `--plain` scripts on two nodes: the migration, and a rollback after the VIP has moved. Then checks that
  * the full migrate.sh (generated without `--plain`) can take over the cluster.
  */
-async function provePair(cluster: LiveCluster, report: Report): Promise<void> {
+async function measurePlainTwoNodes(cluster: LiveCluster, report: RowReporter): Promise<void> {
   await startWebServers(cluster);
-  await startNodes(cluster, pair);
-  const trial = new PlainTrial(cluster, 'a pair', pair, planOf(cluster, pair), report);
-  await deliverPlain(cluster, trial.plan, 'directory');
-  await trial.measure('migrate.sh', () => trial.migrate());
-  await trial.runCopy('lb2', 'check.sh', 0);
-  const second = requireStatus(1, await runPlainMigration(cluster));
-  if (!second.includes('lb1 is in a cluster')) throw new Error(`The cluster is not noticed:\n${second}`);
+  await saveUnitAndStartKeepalived(cluster, pair);
+  const trial = new PlainTrial(cluster, 'a pair', pair, buildPlainPlan(cluster, pair), report);
+  await uploadPlainScripts(cluster, trial.plan, 'directory');
+  await trial.measureEvent('migrate.sh', () => trial.migrate());
+  await trial.runStoredScript('lb2', 'check.sh', 0);
+  const secondRunOutput = requireExitStatus(1, await runPlainMigration(cluster));
+  if (!secondRunOutput.includes('lb1 is in a cluster'))
+    throw new Error(`The cluster is not noticed:\n${secondRunOutput}`);
   await cluster.run('lb1', 'crm_standby --node lb1 --update on');
-  await waitForHolder(cluster, vip, 'lb2');
-  await trial.runCopy('lb1', 'check.sh', 1);
-  await trial.measure('rollback.sh after the VIP has moved', () => trial.rollBack('lb1'));
+  await waitForVipOnNode(cluster, vip, 'lb2');
+  await trial.runStoredScript('lb1', 'check.sh', 1);
+  await trial.measureEvent('rollback.sh after the VIP has moved', () => trial.rollBack('lb1'));
 
   await trial.migrate();
-  const changed: Setup = { instances: [{ ...instance, addresses: [`${vip}/24`, '192.0.2.51/24'] }] };
-  await deliverBundle(cluster, 'lb2', bundleOf(changed, cluster.nodes, { agents: 'standard' }), '/root/full');
-  await trial.measure('the full migrate.sh takes over and adds a VIP', async () => {
-    requireStatus(0, await runIn(cluster, 'lb2', '/root/full', 'migrate.sh'));
-    await waitForHolder(cluster, '192.0.2.51', 'lb1');
+  const changedSetup: Setup = { instances: [{ ...instance, addresses: [`${vip}/24`, '192.0.2.51/24'] }] };
+  await copyOutputToNode(
+    cluster,
+    'lb2',
+    generateOutputFiles(changedSetup, cluster.nodes, { agents: 'standard' }),
+    '/root/full',
+  );
+  await trial.measureEvent('the full migrate.sh takes over and adds a VIP', async () => {
+    requireExitStatus(0, await runScriptInDirectory(cluster, 'lb2', '/root/full', 'migrate.sh'));
+    await waitForVipOnNode(cluster, '192.0.2.51', 'lb1');
   });
-  await trial.runCopy('lb1', 'rollback.sh', 1);
+  await trial.runStoredScript('lb1', 'rollback.sh', 1);
   for (const node of cluster.nodes)
-    await cluster.write(node, '/etc/keepalived/keepalived.conf', keepalivedConf(changed, node));
-  await trial.measure('the full rollback.sh after that', async () => {
-    requireStatus(0, await runIn(cluster, 'lb2', '/root/full', 'rollback.sh'));
+    await cluster.writeFile(
+      node,
+      '/etc/keepalived/keepalived.conf',
+      renderKeepalivedConf(changedSetup, node),
+    );
+  await trial.measureEvent('the full rollback.sh after that', async () => {
+    requireExitStatus(0, await runScriptInDirectory(cluster, 'lb2', '/root/full', 'rollback.sh'));
     await cluster.runOnAll('systemctl is-active keepalived; systemctl is-enabled keepalived');
   });
 }
@@ -158,26 +183,27 @@ const inCutover: KillPoints = {
  * Builds a measurement that kills the `--plain` migrate.sh at each given point, and then runs rollback.sh. The script
  * is generated from a single keepalived.conf, so it gets the node names as arguments.
  */
-const proveKills = (killPoints: KillPoints) => async (cluster: LiveCluster, report: Report) => {
-  await startWebServers(cluster);
-  await startNodes(cluster, pair);
-  const { plan } = translateAlone(keepalivedConf(pair, 'lb1'), plain);
-  if (!plan) throw new Error('The configuration is not translated.');
-  const trial = new PlainTrial(cluster, 'a pair, from one keepalived.conf', pair, plan, report);
-  await deliverPlain(cluster, plan, 'one file');
-  for (const [place, killBefore] of Object.entries(killPoints))
-    await trial.measure(`migrate.sh is killed ${place}; rollback.sh`, async () => {
-      requireStatus(137, await runPlainMigration(cluster, { names: cluster.nodes, killBefore }));
-      requireStatus(0, await runPlainScript(cluster, 'lb1', `${bundleFolder}/rollback.sh`));
-      await trial.requireKeepalived();
-    });
-};
+const buildKillMeasurement =
+  (killPoints: KillPoints) => async (cluster: LiveCluster, report: RowReporter) => {
+    await startWebServers(cluster);
+    await saveUnitAndStartKeepalived(cluster, pair);
+    const { plan } = translateSingleFile(renderKeepalivedConf(pair, 'lb1'), plainOptions);
+    if (!plan) throw new Error('The configuration is not translated.');
+    const trial = new PlainTrial(cluster, 'a pair, from one keepalived.conf', pair, plan, report);
+    await uploadPlainScripts(cluster, plan, 'one file');
+    for (const [place, killBefore] of Object.entries(killPoints))
+      await trial.measureEvent(`migrate.sh is killed ${place}; rollback.sh`, async () => {
+        requireExitStatus(137, await runPlainMigration(cluster, { names: cluster.nodes, killBefore }));
+        requireExitStatus(0, await runPlainScript(cluster, 'lb1', `${nodeOutputDirectory}/rollback.sh`));
+        await trial.requireKeepalivedRestored();
+      });
+  };
 
 /**
  * Measures the `--plain` scripts on an active/active cluster with fencing. One VIP is an IPv6 address, and another is
  * in a network where the nodes have no other address.
  */
-async function proveActiveActive(cluster: LiveCluster, report: Report): Promise<void> {
+async function measurePlainActiveActive(cluster: LiveCluster, report: RowReporter): Promise<void> {
   const priorities = { lb1: 100, lb2: 150 };
   const setup: Setup = {
     instances: [
@@ -187,47 +213,49 @@ async function proveActiveActive(cluster: LiveCluster, report: Report): Promise<
     ],
   };
   await startWebServers(cluster);
-  await startNodes(cluster, setup);
-  const plan = planOf(cluster, setup, await withFencing(cluster));
-  await goThereAndBack(new PlainTrial(cluster, 'active/active, IPv4 and IPv6, fencing', setup, plan, report));
+  await saveUnitAndStartKeepalived(cluster, setup);
+  const plan = buildPlainPlan(cluster, setup, await installFenceAgent(cluster));
+  await migrateAndRollBack(
+    new PlainTrial(cluster, 'active/active, IPv4 and IPv6, fencing', setup, plan, report),
+  );
 }
 
 /** Measures the `--plain` scripts on three nodes with a track script. Notify scripts start and stop the web server. */
-async function proveThreeNodes(cluster: LiveCluster, report: Report): Promise<void> {
+async function measurePlainThreeNodes(cluster: LiveCluster, report: RowReporter): Promise<void> {
   const { start, stop } = await installWebServer(cluster, 80);
   const notify = [`notify_master "${start}"`, `notify_backup "${stop}"`, `notify_stop "${stop}"`];
   const setup: Setup = {
-    lines: block('vrrp_script chk_ssh', 'script "/usr/bin/test -e /run/sshd"', 'interval 5'),
-    instances: [{ ...instance, lines: [...notify, ...block('track_script', 'chk_ssh')] }],
+    lines: buildConfigBlock('vrrp_script chk_ssh', 'script "/usr/bin/test -e /run/sshd"', 'interval 5'),
+    instances: [{ ...instance, lines: [...notify, ...buildConfigBlock('track_script', 'chk_ssh')] }],
   };
-  await startNodes(cluster, setup);
+  await saveUnitAndStartKeepalived(cluster, setup);
   const name = 'three nodes, a check, a daemon started by notify_master';
-  await goThereAndBack(new PlainTrial(cluster, name, setup, planOf(cluster, setup), report));
+  await migrateAndRollBack(new PlainTrial(cluster, name, setup, buildPlainPlan(cluster, setup), report));
 }
 
 /**
  * Measures the `--plain` scripts with `--manage-services`, which turns a track script for haproxy into a clone
  * resource.
  */
-async function proveService(cluster: LiveCluster, report: Report): Promise<void> {
+async function measurePlainManagedService(cluster: LiveCluster, report: RowReporter): Promise<void> {
   const setup: Setup = {
-    lines: block('vrrp_script chk_haproxy', 'script "/usr/bin/killall -0 haproxy"', 'interval 2'),
-    instances: [{ ...instance, lines: block('track_script', 'chk_haproxy') }],
+    lines: buildConfigBlock('vrrp_script chk_haproxy', 'script "/usr/bin/killall -0 haproxy"', 'interval 2'),
+    instances: [{ ...instance, lines: buildConfigBlock('track_script', 'chk_haproxy') }],
   };
-  await cluster.runOnAll(`${haproxy}\nsystemctl enable haproxy 2>/dev/null`);
-  await startNodes(cluster, setup);
-  const plan = planOf(cluster, setup, { manageServices: true });
-  await goThereAndBack(
+  await cluster.runOnAll(`${haproxySetupScript}\nsystemctl enable haproxy 2>/dev/null`);
+  await saveUnitAndStartKeepalived(cluster, setup);
+  const plan = buildPlainPlan(cluster, setup, { manageServices: true });
+  await migrateAndRollBack(
     new PlainTrial(cluster, 'a pair with haproxy, --manage-services', setup, plan, report),
   );
   await cluster.runOnAll('systemctl is-enabled haproxy');
 }
 
-async function goThereAndBack(trial: PlainTrial): Promise<void> {
-  await deliverPlain(trial.cluster, trial.plan, 'directory');
-  await trial.measure('migrate.sh', () => trial.migrate());
-  await trial.runCopy('lb1', 'check.sh', 0);
-  await trial.measure('rollback.sh', () => trial.rollBack('lb2'));
+async function migrateAndRollBack(trial: PlainTrial): Promise<void> {
+  await uploadPlainScripts(trial.cluster, trial.plan, 'directory');
+  await trial.measureEvent('migrate.sh', () => trial.migrate());
+  await trial.runStoredScript('lb1', 'check.sh', 0);
+  await trial.measureEvent('rollback.sh', () => trial.rollBack('lb2'));
 }
 
 /**
@@ -235,10 +263,10 @@ async function goThereAndBack(trial: PlainTrial): Promise<void> {
  * and the function to run.
  */
 export const plainParts = {
-  'plain-pair': [[2, provePair]],
-  'plain-active-active': [[2, proveActiveActive]],
-  'plain-three-nodes': [[3, proveThreeNodes]],
-  'plain-service': [[2, proveService]],
-  'plain-kills-before-cutover': [[2, proveKills(beforeCutover)]],
-  'plain-kills-in-cutover': [[2, proveKills(inCutover)]],
+  'plain-pair': [[2, measurePlainTwoNodes]],
+  'plain-active-active': [[2, measurePlainActiveActive]],
+  'plain-three-nodes': [[3, measurePlainThreeNodes]],
+  'plain-service': [[2, measurePlainManagedService]],
+  'plain-kills-before-cutover': [[2, buildKillMeasurement(beforeCutover)]],
+  'plain-kills-in-cutover': [[2, buildKillMeasurement(inCutover)]],
 } as const;

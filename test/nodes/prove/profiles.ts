@@ -1,16 +1,23 @@
 import { readCompanion } from '../../../src/companion/companion.ts';
 import { agentProfiles } from '../../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../../src/translation.ts';
-import { bundleOf, deliverBundle, mustRun } from '../harness/bundle.ts';
-import { addressesOf, block, type Setup, startKeepalived } from '../harness/keepalived-nodes.ts';
+import { copyOutputToNode, generateOutputFiles, runScriptOrThrow } from '../harness/bundle.ts';
+import { buildConfigBlock, listSetupVips, type Setup, startKeepalived } from '../harness/keepalived-nodes.ts';
 import { type LiveCluster, pause } from '../harness/live-cluster.ts';
-import { type Amount, EventLog, type Report } from './event-row.ts';
-import { killHolder } from './failover.ts';
-import { idleCost } from './idle.ts';
-import { checkFails, checkLines, onLb1, type PairEvent, repeatEvents, standby } from './pair-events.ts';
+import { EventLog, type MeasurementOptions, type RowReporter } from './event-row.ts';
+import { measureActiveNodePowerCuts } from './failover.ts';
+import { measureIdleCpuTime } from './idle.ts';
+import {
+  buildTimedActionOnLb1,
+  checkFails,
+  checkLines,
+  measureEventsRepeatedly,
+  type PairEvent,
+  standby,
+} from './pair-events.ts';
 
 /** A two-node Keepalived configuration, and the events to measure on it in addition to migration and rollback. */
-interface Pair {
+interface Scenario {
   readonly setup: Setup;
   readonly options?: TranslateOptions;
   readonly prepare?: (cluster: LiveCluster) => Promise<void>;
@@ -19,15 +26,15 @@ interface Pair {
   readonly measuresIdle?: true;
 }
 
-const pairWith = (addresses: readonly string[], lines: readonly string[] = []): Setup => ({
+const buildTwoNodeSetup = (addresses: readonly string[], lines: readonly string[] = []): Setup => ({
   instances: [{ name: 'VI_1', routerId: 51, addresses, priorities: { lb1: 150, lb2: 100 }, lines }],
 });
 
 const plannedMove: PairEvent = { ...standby, event: 'planned move' };
 const plannedMoveOfKeepalived: PairEvent = {
   event: plannedMove.event,
-  leave: onLb1('systemctl stop keepalived'),
-  comeBack: onLb1('systemctl start keepalived'),
+  leave: buildTimedActionOnLb1('systemctl stop keepalived'),
+  comeBack: buildTimedActionOnLb1('systemctl start keepalived'),
 };
 
 /**
@@ -38,11 +45,11 @@ const cablePulled: PairEvent = {
   event: 'cable pulled',
   leave: async (cluster) => {
     await pause(Math.random() * 3000);
-    await cluster.cable('lb1', 'down');
+    await cluster.setLinkState('lb1', 'down');
     await pause(3000);
   },
   comeBack: async (cluster) => {
-    await cluster.cable('lb1', 'up');
+    await cluster.setLinkState('lb1', 'up');
     await pause(6000);
   },
 };
@@ -52,29 +59,32 @@ const corosyncOnEth1 =
 const { value: companion } = readCompanion(corosyncOnEth1, 'kp2pcm.yaml');
 const links = ['near1', 'near2', 'near3', 'near4'];
 
-export const pairs: Readonly<Record<string, Pair>> = {
+export const profileScenarios: Readonly<Record<string, Scenario>> = {
   'one IPv4 VIP': {
-    setup: pairWith(['192.0.2.50/24']),
+    setup: buildTwoNodeSetup(['192.0.2.50/24']),
     events: [plannedMove, cablePulled],
     measuresDeath: true,
     measuresIdle: true,
   },
   'a check; Corosync on another cable': {
-    setup: { ...pairWith(['192.0.2.50/24'], block('track_script', 'chk_service')), lines: checkLines },
+    setup: {
+      ...buildTwoNodeSetup(['192.0.2.50/24'], buildConfigBlock('track_script', 'chk_service')),
+      lines: checkLines,
+    },
     options: { ...(companion && { companion }) },
     prepare: (cluster) =>
-      cluster.network(`ip link add corosync up type bridge
+      cluster.runNetworkScript(`ip link add corosync up type bridge
         plug corosync lb1 eth1 198.51.100.1/24; plug corosync lb2 eth1 198.51.100.2/24`),
     events: [checkFails, cablePulled],
   },
   'ten IPv4 VIPs': {
     // The last of these VIPs must be 192.0.2.50, because the power-cut measurement pings that address.
-    setup: pairWith(Array.from({ length: 10 }, (_, index) => `192.0.2.${41 + index}/24`)),
+    setup: buildTwoNodeSetup(Array.from({ length: 10 }, (_, index) => `192.0.2.${41 + index}/24`)),
     events: [plannedMove],
     measuresDeath: true,
   },
   'one IPv6 VIP, five links': {
-    setup: pairWith(['2001:db8:77::50/64'], block('track_interface', ...links)),
+    setup: buildTwoNodeSetup(['2001:db8:77::50/64'], buildConfigBlock('track_interface', ...links)),
     prepare: (cluster) =>
       cluster.runOnAll(
         links
@@ -90,27 +100,36 @@ export const pairs: Readonly<Record<string, Pair>> = {
  * Measures one two-node scenario three times on the same machines: with Keepalived, with `--agents standard` and with
  * `--agents fast`.
  */
-export async function proveProfiles(cluster: LiveCluster, name: string, report: Report, amount: Amount) {
-  const { setup, options, prepare, events, measuresDeath, measuresIdle } = pairs[name] as Pair;
-  const probed = addressesOf(setup);
-  const logOf = (side: string) =>
+export async function compareAgentProfiles(
+  cluster: LiveCluster,
+  name: string,
+  report: RowReporter,
+  amount: MeasurementOptions,
+) {
+  const { setup, options, prepare, events, measuresDeath, measuresIdle } = profileScenarios[name] as Scenario;
+  const probed = listSetupVips(setup);
+  const createEventLog = (side: string) =>
     new EventLog(cluster, side, (row) => report({ ...row, event: `${name}: ${row.event}` }));
-  const measure = async (log: EventLog, played: readonly PairEvent[], units: string) => {
-    await repeatEvents(cluster, played, { ...amount, only: /./ }, [{ probed, log }]);
-    if (measuresIdle) await log.addIdle('idle', await idleCost(cluster, units));
-    if (measuresDeath) await log.add('the active node dies', ...(await killHolder(cluster, amount.rounds)));
+  const measureScenario = async (log: EventLog, eventsToRun: readonly PairEvent[], units: string) => {
+    await measureEventsRepeatedly(cluster, eventsToRun, { ...amount, only: /./ }, [{ probed, log }]);
+    if (measuresIdle) await log.addIdleCpuTime('idle', await measureIdleCpuTime(cluster, units));
+    if (measuresDeath)
+      await log.addPingResults(
+        'the active node dies',
+        ...(await measureActiveNodePowerCuts(cluster, amount.rounds)),
+      );
   };
   await prepare?.(cluster);
   await startKeepalived(cluster, setup);
-  const withKeepalived = events.map((event) => (event === plannedMove ? plannedMoveOfKeepalived : event));
-  await measure(logOf('Keepalived'), withKeepalived, 'keepalived');
+  const keepalivedEvents = events.map((event) => (event === plannedMove ? plannedMoveOfKeepalived : event));
+  await measureScenario(createEventLog('Keepalived'), keepalivedEvents, 'keepalived');
   for (const agents of agentProfiles) {
-    const log = logOf(agents);
-    await deliverBundle(cluster, 'lb1', bundleOf(setup, cluster.nodes, { ...options, agents }));
-    await log.during('migrate.sh', probed, () => mustRun(cluster, 'lb1', 'migrate.sh'));
-    await measure(log, events, 'pacemaker corosync pcsd');
-    await log.during('rollback.sh', probed, () =>
-      mustRun(cluster, 'lb1', 'rollback.sh', '--destroy-cluster'),
+    const log = createEventLog(agents);
+    await copyOutputToNode(cluster, 'lb1', generateOutputFiles(setup, cluster.nodes, { ...options, agents }));
+    await log.measureEvent('migrate.sh', probed, () => runScriptOrThrow(cluster, 'lb1', 'migrate.sh'));
+    await measureScenario(log, events, 'pacemaker corosync pcsd');
+    await log.measureEvent('rollback.sh', probed, () =>
+      runScriptOrThrow(cluster, 'lb1', 'rollback.sh', '--destroy-cluster'),
     );
   }
 }

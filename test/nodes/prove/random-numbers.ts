@@ -1,5 +1,5 @@
 /** Returns a generator of pseudo-random numbers between 0 and 1. The same seed always gives the same sequence. */
-export function randomNumbers(seed: number): () => number {
+export function createSeededRandom(seed: number): () => number {
   let state = seed;
   return () => {
     state = (state * 48271) % 0x7fffffff;
@@ -7,7 +7,7 @@ export function randomNumbers(seed: number): () => number {
   };
 }
 
-export function shuffled<T>(items: readonly T[], random: () => number): readonly T[] {
+export function toShuffled<T>(items: readonly T[], random: () => number): readonly T[] {
   return items
     .map((item) => ({ item, place: random() }))
     .sort((one, other) => one.place - other.place)

@@ -1,12 +1,12 @@
 import type { TranslateOptions } from '../../../src/translation.ts';
-import { bundleOf, deliverBundle, mustRun } from '../harness/bundle.ts';
-import { type Setup, startKeepalived, waitForHolder } from '../harness/keepalived-nodes.ts';
+import { copyOutputToNode, generateOutputFiles, runScriptOrThrow } from '../harness/bundle.ts';
+import { type Setup, startKeepalived, waitForVipOnNode } from '../harness/keepalived-nodes.ts';
 import type { LiveCluster } from '../harness/live-cluster.ts';
-import { outputOf } from '../harness/run-command.ts';
-import type { Report } from './event-row.ts';
-import { oneInstance } from './setups.ts';
-import { haproxy } from './shapes.ts';
-import { say } from './watch.ts';
+import { runCommandOrThrow } from '../harness/run-command.ts';
+import type { RowReporter } from './event-row.ts';
+import { buildOneInstanceSetup } from './setups.ts';
+import { haproxySetupScript } from './shapes.ts';
+import { printLine } from './watch.ts';
 
 const address = '192.0.2.50';
 const setup: Setup = {
@@ -17,7 +17,7 @@ const setup: Setup = {
     '    user root',
     '}',
   ],
-  instances: oneInstance(`${address}/24`).instances.map((instance) => ({
+  instances: buildOneInstanceSetup(`${address}/24`).instances.map((instance) => ({
     ...instance,
     lines: ['track_script {', '    chk_haproxy', '}'],
   })),
@@ -27,7 +27,7 @@ const setup: Setup = {
  * A Python program that sends an HTTP request on a new connection every 10 ms, for the given number of seconds. It
  * prints the numbers of sent and failed requests.
  */
-const client = `
+const httpClientProgram = `
 import asyncio, sys
 async def ask():
     try:
@@ -51,22 +51,24 @@ asyncio.run(main())`;
  * Counts the failed HTTP requests while a VIP moves `rounds` times between two haproxy nodes. It measures with
  * Keepalived, and after migrations with and without `--manage-services`.
  */
-export async function proveRequests(
+export async function measureHttpLossDuringMoves(
   cluster: LiveCluster,
-  report: Report,
+  report: RowReporter,
   { rounds }: { readonly rounds: number },
 ): Promise<void> {
-  const count = async (name: string, leave: string, comeBack: string) => {
+  const countFailedRequests = async (name: string, leave: string, comeBack: string) => {
     let [sent, failed] = [0, 0];
     for (let move = 0; move < rounds; move += 1) {
-      await waitForHolder(cluster, address, move % 2 === 0 ? 'lb1' : 'lb2');
+      await waitForVipOnNode(cluster, address, move % 2 === 0 ? 'lb1' : 'lb2');
       await new Promise((resolve) => setTimeout(resolve, 2000));
-      const told = outputOf(cluster.enter('client', 'python3', '-c', client, '5'));
+      const clientOutput = runCommandOrThrow(
+        cluster.buildMachineCommand('client', 'python3', '-c', httpClientProgram, '5'),
+      );
       await new Promise((resolve) => setTimeout(resolve, 1000));
       await cluster.run('lb1', move % 2 === 0 ? leave : comeBack);
-      const [asked = 0, lost = 0] = (await told).trim().split(' ').map(Number);
-      say(`${name}: ${asked} requests, ${lost} failed`);
-      sent += asked;
+      const [requestCount = 0, lost = 0] = (await clientOutput).trim().split(' ').map(Number);
+      printLine(`${name}: ${requestCount} requests, ${lost} failed`);
+      sent += requestCount;
       failed += lost;
     }
     const event = `${rounds} moves; requests by HTTP every 10 ms, a new connection each`;
@@ -80,16 +82,16 @@ export async function proveRequests(
       twoOwnersMs: 0,
     });
   };
-  await cluster.runOnAll(haproxy);
+  await cluster.runOnAll(haproxySetupScript);
   await startKeepalived(cluster, setup);
-  await count('Keepalived', 'systemctl stop keepalived', 'systemctl start keepalived');
-  const ways: readonly (readonly [string, TranslateOptions])[] = [
+  await countFailedRequests('Keepalived', 'systemctl stop keepalived', 'systemctl start keepalived');
+  const variants: readonly (readonly [string, TranslateOptions])[] = [
     ['migrated', {}],
     ['migrated with --manage-services', { manageServices: true }],
   ];
-  for (const [name, options] of ways) {
-    await deliverBundle(cluster, 'lb1', bundleOf(setup, cluster.nodes, options));
-    await mustRun(cluster, 'lb1', 'migrate.sh');
-    await count(name, 'crm_standby --node lb1 --update on', 'crm_standby --node lb1 --delete');
+  for (const [name, options] of variants) {
+    await copyOutputToNode(cluster, 'lb1', generateOutputFiles(setup, cluster.nodes, options));
+    await runScriptOrThrow(cluster, 'lb1', 'migrate.sh');
+    await countFailedRequests(name, 'crm_standby --node lb1 --update on', 'crm_standby --node lb1 --delete');
   }
 }

@@ -15,15 +15,15 @@ export function readResults(): Results {
  * Saves the new rows of one measurement in measured.json, and returns all results. An old row is replaced if its event
  * matches `only` and a new row has the same operating system.
  */
-export function keepResults(part: string, rows: readonly EventRow[], only: RegExp): Results {
+export function saveResults(part: string, rows: readonly EventRow[], only: RegExp): Results {
   const results = readResults();
-  const others = (results[part] ?? []).filter(
+  const keptRows = (results[part] ?? []).filter(
     ({ system, event }) => !only.test(event) || rows.every((row) => row.system !== system),
   );
-  const kept = { ...results, [part]: [...others, ...rows] };
-  const parts = Object.entries(kept).map(
-    ([name, held]) => `"${name}": [\n${held.map((row) => JSON.stringify(row)).join(',\n')}\n]`,
+  const mergedResults = { ...results, [part]: [...keptRows, ...rows] };
+  const parts = Object.entries(mergedResults).map(
+    ([name, partRows]) => `"${name}": [\n${partRows.map((row) => JSON.stringify(row)).join(',\n')}\n]`,
   );
   writeFileSync(file, `{\n${parts.join(',\n')}\n}\n`);
-  return kept;
+  return mergedResults;
 }

@@ -1,14 +1,19 @@
-import { bundleOf, deliverBundle, mustRun } from '../harness/bundle.ts';
-import { block, type Setup, startKeepalived, waitForHolder } from '../harness/keepalived-nodes.ts';
-import { type LiveCluster, pause, until } from '../harness/live-cluster.ts';
-import { countRequests, installWebServer } from '../harness/web-servers.ts';
-import { type Amount, EventLog, type Report } from './event-row.ts';
-import { oneInstance } from './setups.ts';
-import { say } from './watch.ts';
+import { copyOutputToNode, generateOutputFiles, runScriptOrThrow } from '../harness/bundle.ts';
+import {
+  buildConfigBlock,
+  type Setup,
+  startKeepalived,
+  waitForVipOnNode,
+} from '../harness/keepalived-nodes.ts';
+import { type LiveCluster, pause, waitUntil } from '../harness/live-cluster.ts';
+import { countHttpRequestsDuring, installWebServer } from '../harness/web-servers.ts';
+import { EventLog, type MeasurementOptions, type RowReporter } from './event-row.ts';
+import { buildOneInstanceSetup } from './setups.ts';
+import { printLine } from './watch.ts';
 
 const address = '192.0.2.50';
 const ports = { everywhere: 8001, unit: 8002, daemon: 8003 };
-const kinds = new Map([
+const serverLabelByPort = new Map([
   [ports.everywhere, 'server on all nodes'],
   [ports.unit, 'server started through systemd'],
   [ports.daemon, 'server started as a daemon'],
@@ -16,12 +21,12 @@ const kinds = new Map([
 
 const setup: Setup = {
   lines: [
-    ...block('global_defs', 'script_user root'),
-    ...block('vrrp_script healthy', 'script "/usr/bin/test ! -e /run/unhealthy"', 'interval 1'),
+    ...buildConfigBlock('global_defs', 'script_user root'),
+    ...buildConfigBlock('vrrp_script healthy', 'script "/usr/bin/test ! -e /run/unhealthy"', 'interval 1'),
   ],
-  instances: oneInstance(`${address}/24`).instances.map((instance) => ({
+  instances: buildOneInstanceSetup(`${address}/24`).instances.map((instance) => ({
     ...instance,
-    lines: [...block('track_script', 'healthy'), 'notify /root/notify.sh'],
+    lines: [...buildConfigBlock('track_script', 'healthy'), 'notify /root/notify.sh'],
   })),
 };
 
@@ -46,8 +51,8 @@ wait
 `;
   const service = `[Unit]\nStartLimitIntervalSec=0\n[Service]\nExecStart=${unit.start} -g 'daemon off;'\n`;
   for (const node of cluster.nodes) {
-    await cluster.write(node, '/root/notify.sh', script, '755');
-    await cluster.write(node, '/etc/systemd/system/web.service', service);
+    await cluster.writeFile(node, '/root/notify.sh', script, '755');
+    await cluster.writeFile(node, '/etc/systemd/system/web.service', service);
   }
   await cluster.runOnAll(`systemctl daemon-reload
     systemd-run --quiet --property=Type=forking ${everywhere.start}
@@ -56,17 +61,17 @@ wait
 
 /** Waits until the node holds the VIP and all three web servers on it are listening. */
 async function waitForServices(cluster: LiveCluster, node: string): Promise<void> {
-  await waitForHolder(cluster, address, node);
-  await until(`all servers listen on ${node}`, 60, async () => {
+  await waitForVipOnNode(cluster, address, node);
+  await waitUntil(`all servers listen on ${node}`, 60, async () => {
     const listening = await cluster.run(node, 'ss -Hltn');
-    return [...kinds.keys()].every((port) => listening.includes(`:${port} `));
+    return [...serverLabelByPort.keys()].every((port) => listening.includes(`:${port} `));
   });
   await pause(2000);
 }
 
 async function readNotifyCalls(cluster: LiveCluster, node: string, sinceMs: number) {
-  const monitored = (await cluster.run(node, 'cat /root/addresses')).split('\n');
-  const arrivals = monitored
+  const monitorLines = (await cluster.run(node, 'cat /root/addresses')).split('\n');
+  const arrivals = monitorLines
     .filter((line) => line.includes(` ${address}/`) && !line.includes('Deleted'))
     .map((line) => Date.parse(`${line.slice(1, 24)}Z`));
   const calls = (await cluster.run(node, 'cat /root/notified')).trim().split('\n');
@@ -88,30 +93,38 @@ async function reportNotifyCalls(cluster: LiveCluster, log: EventLog, sinceMs: n
   const byNode = await Promise.all(cluster.nodes.map((node) => readNotifyCalls(cluster, node, sinceMs)));
   const masters = byNode.flat().filter(({ state }) => state === 'MASTER');
   const longestMs = Math.max(...masters.map(({ delayMs }) => delayMs));
-  const misplaced = masters.filter(({ hasVip }) => !hasVip).length;
+  const callsWithoutVip = masters.filter(({ hasVip }) => !hasVip).length;
   for (const [index, calls] of byNode.entries()) {
     const rounds = calls.map(({ state }) => state).join(', ');
     const repeated = rounds.replace(/^(.+?)(?:, \1)+$/, '$1, in each round');
-    await log.addFinding(`moves: notify calls on ${cluster.nodes[index]}`, repeated);
+    await log.addTextResult(`moves: notify calls on ${cluster.nodes[index]}`, repeated);
   }
-  await log.addFinding('moves: longest time from the VIP to MASTER', `${(longestMs / 1000).toFixed(2)} s`);
-  await log.addFinding('moves: MASTER on a node without the VIP', `${misplaced} of ${masters.length}`);
+  await log.addTextResult('moves: longest time from the VIP to MASTER', `${(longestMs / 1000).toFixed(2)} s`);
+  await log.addTextResult(
+    'moves: MASTER on a node without the VIP',
+    `${callsWithoutVip} of ${masters.length}`,
+  );
   return [
     ...(longestMs > 1000 ? [`MASTER ran ${longestMs} ms after the VIP had arrived`] : []),
-    ...(misplaced > 0 ? ['MASTER ran on a node without the VIP'] : []),
+    ...(callsWithoutVip > 0 ? ['MASTER ran on a node without the VIP'] : []),
   ];
 }
 
-async function measure(cluster: LiveCluster, log: EventLog, event: string, run: () => Promise<unknown>) {
-  const results = await countRequests(cluster, address, [...kinds.keys()], async () => {
+async function measureFailedRequests(
+  cluster: LiveCluster,
+  log: EventLog,
+  event: string,
+  run: () => Promise<unknown>,
+) {
+  const results = await countHttpRequestsDuring(cluster, address, [...serverLabelByPort.keys()], async () => {
     await run();
     await waitForServices(cluster, 'lb1');
   });
   for (const { port, sent, failed, longestGapMs } of results) {
     const gap = `, at most ${(longestGapMs / 1000).toFixed(2)} s in a row`;
     const finding = failed === 0 ? `**0** of ${sent}` : `${failed} of ${sent}${gap}`;
-    say(`${event}: ${kinds.get(port)}: ${finding}`);
-    await log.addFinding(`${event}: ${kinds.get(port)}`, finding);
+    printLine(`${event}: ${serverLabelByPort.get(port)}: ${finding}`);
+    await log.addTextResult(`${event}: ${serverLabelByPort.get(port)}`, finding);
   }
 }
 
@@ -121,7 +134,7 @@ async function measure(cluster: LiveCluster, log: EventLog, event: string, run: 
  */
 async function measureMoves(cluster: LiveCluster, log: EventLog, rounds: number): Promise<string[]> {
   const beganMs = Date.now();
-  await measure(cluster, log, `${2 * rounds} moves`, async () => {
+  await measureFailedRequests(cluster, log, `${2 * rounds} moves`, async () => {
     for (let round = 0; round < rounds; round += 1) {
       await cluster.run('lb1', 'touch /run/unhealthy');
       await waitForServices(cluster, 'lb2');
@@ -136,17 +149,25 @@ async function measureMoves(cluster: LiveCluster, log: EventLog, rounds: number)
  * Counts the failed HTTP requests to three web servers that are started in different ways, while the VIP moves. It
  * measures with Keepalived, with `--agents standard` and with `--agents fast`.
  */
-export async function proveServices(cluster: LiveCluster, report: Report, { rounds }: Amount) {
+export async function measureWebServerDowntime(
+  cluster: LiveCluster,
+  report: RowReporter,
+  { rounds }: MeasurementOptions,
+) {
   await installServices(cluster);
   await startKeepalived(cluster, setup);
   await waitForServices(cluster, 'lb1');
-  const surprises = await measureMoves(cluster, new EventLog(cluster, 'Keepalived', report), rounds);
+  const problems = await measureMoves(cluster, new EventLog(cluster, 'Keepalived', report), rounds);
   for (const agents of ['standard', 'fast'] as const) {
     const log = new EventLog(cluster, agents, report);
-    await deliverBundle(cluster, 'lb1', bundleOf(setup, cluster.nodes, { agents }));
-    await measure(cluster, log, 'migration', () => mustRun(cluster, 'lb1', 'migrate.sh'));
-    surprises.push(...(await measureMoves(cluster, log, rounds)).map((text) => `${agents}: ${text}`));
-    await measure(cluster, log, 'rollback', () => mustRun(cluster, 'lb1', 'rollback.sh'));
+    await copyOutputToNode(cluster, 'lb1', generateOutputFiles(setup, cluster.nodes, { agents }));
+    await measureFailedRequests(cluster, log, 'migration', () =>
+      runScriptOrThrow(cluster, 'lb1', 'migrate.sh'),
+    );
+    problems.push(...(await measureMoves(cluster, log, rounds)).map((text) => `${agents}: ${text}`));
+    await measureFailedRequests(cluster, log, 'rollback', () =>
+      runScriptOrThrow(cluster, 'lb1', 'rollback.sh'),
+    );
   }
-  return surprises;
+  return problems;
 }

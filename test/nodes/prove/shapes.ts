@@ -1,17 +1,17 @@
 import { readCompanion } from '../../../src/companion/companion.ts';
-import { bundleOf, deliverBundle, mustRun } from '../harness/bundle.ts';
+import { copyOutputToNode, generateOutputFiles, runScriptOrThrow } from '../harness/bundle.ts';
 import {
-  addressesOf,
   type Instance,
+  listSetupVips,
   type Setup,
   startKeepalived,
-  waitForBestNodes,
+  waitForVipsOnPreferredNodes,
 } from '../harness/keepalived-nodes.ts';
-import { type LiveCluster, until } from '../harness/live-cluster.ts';
-import { EventLog, type EventRow, type Report } from './event-row.ts';
+import { type LiveCluster, waitUntil } from '../harness/live-cluster.ts';
+import { EventLog, type EventRow, type RowReporter } from './event-row.ts';
 
 /** A cluster topology to test, such as active/passive or N+1, with a web server behind the VIPs. */
-interface Shape {
+interface Topology {
   readonly nodes: readonly string[];
   readonly instances: readonly Instance[];
   /** The contents of kp2pcm.yaml. */
@@ -20,7 +20,7 @@ interface Shape {
   readonly prepare: string;
 }
 
-const instance = (number: number, priorities: Instance['priorities']): Instance => ({
+const buildInstance = (number: number, priorities: Instance['priorities']): Instance => ({
   name: `VI_${number}`,
   routerId: 50 + number,
   addresses: [`192.0.2.${50 + number}/24`],
@@ -28,18 +28,18 @@ const instance = (number: number, priorities: Instance['priorities']): Instance 
 });
 
 /** Shell commands that configure and start haproxy, so that it answers every HTTP request on port 80 with "up". */
-export const haproxy = `printf '%s\\n' 'defaults' ' mode http' ' timeout connect 1s' ' timeout client 5s' ' timeout server 5s' \\
+export const haproxySetupScript = `printf '%s\\n' 'defaults' ' mode http' ' timeout connect 1s' ' timeout client 5s' ' timeout server 5s' \\
   'frontend web' ' bind *:80' ' http-request return status 200 content-type text/plain string up' >/etc/haproxy/haproxy.cfg
 systemctl restart haproxy`;
-const clone = (service: string, instances: string) => `fencing: none
+const buildCloneServiceYaml = (service: string, instances: string) => `fencing: none
 services:
   web: { clone: true, agent: 'systemd:${service}', needed-by: [${instances}] }
 `;
 
-export const shapes: Readonly<Record<string, Shape>> = {
+export const topologies: Readonly<Record<string, Topology>> = {
   'active/passive, nginx follows the VIP': {
     nodes: ['lb1', 'lb2'],
-    instances: [instance(1, { lb1: 150, lb2: 100 })],
+    instances: [buildInstance(1, { lb1: 150, lb2: 100 })],
     companion: `fencing: none
 services:
   web: { follows: VI_1, nginx: { status: 'http://127.0.0.1/nginx_status' } }
@@ -49,26 +49,26 @@ if ip -o addr show to 192.0.2.51 | grep -q .; then systemctl start nginx; fi`,
   },
   'active/active, haproxy on both nodes': {
     nodes: ['lb1', 'lb2'],
-    instances: [instance(1, { lb1: 150, lb2: 100 }), instance(2, { lb1: 100, lb2: 150 })],
-    companion: clone('haproxy', 'VI_1, VI_2'),
-    prepare: haproxy,
+    instances: [buildInstance(1, { lb1: 150, lb2: 100 }), buildInstance(2, { lb1: 100, lb2: 150 })],
+    companion: buildCloneServiceYaml('haproxy', 'VI_1, VI_2'),
+    prepare: haproxySetupScript,
   },
   'N+1: two active nodes, one standby, Apache on all': {
     nodes: ['lb1', 'lb2', 'lb3'],
-    instances: [instance(1, { lb1: 150, lb3: 100 }), instance(2, { lb2: 150, lb3: 100 })],
-    companion: clone('apache2', 'VI_1, VI_2'),
+    instances: [buildInstance(1, { lb1: 150, lb3: 100 }), buildInstance(2, { lb2: 150, lb3: 100 })],
+    companion: buildCloneServiceYaml('apache2', 'VI_1, VI_2'),
     prepare: 'echo up >/var/www/html/index.html; systemctl restart apache2',
   },
   'N-to-N: four active nodes, haproxy on all': {
     nodes: ['lb1', 'lb2', 'lb3', 'lb4'],
     instances: [1, 2, 3, 4].map((number) =>
-      instance(
+      buildInstance(
         number,
         Object.fromEntries([1, 2, 3, 4].map((node) => [`lb${node}`, 150 - ((node - number + 4) % 4) * 25])),
       ),
     ),
-    companion: clone('haproxy', 'VI_1, VI_2, VI_3, VI_4'),
-    prepare: haproxy,
+    companion: buildCloneServiceYaml('haproxy', 'VI_1, VI_2, VI_3, VI_4'),
+    prepare: haproxySetupScript,
   },
 };
 
@@ -76,43 +76,45 @@ if ip -o addr show to 192.0.2.51 | grep -q .; then systemctl start nginx; fi`,
  * Measures one cluster topology through a migration, a node failure, the node's return and a rollback. After each step,
  * the web server must answer on every VIP.
  */
-export async function proveShape(
+export async function measureTopology(
   cluster: LiveCluster,
   name: string,
-  report?: Report,
+  report?: RowReporter,
 ): Promise<readonly EventRow[]> {
-  const shape = shapes[name];
-  if (!shape) throw new Error(`no shape ${name}`);
-  const setup: Setup = { instances: shape.instances };
-  const addresses = addressesOf(setup);
-  const { value: companion } = readCompanion(shape.companion, 'kp2pcm.yaml');
+  const topology = topologies[name];
+  if (!topology) throw new Error(`no shape ${name}`);
+  const setup: Setup = { instances: topology.instances };
+  const addresses = listSetupVips(setup);
+  const { value: companion } = readCompanion(topology.companion, 'kp2pcm.yaml');
   if (!companion) throw new Error('kp2pcm.yaml is not read.');
   await startKeepalived(cluster, setup);
-  await cluster.runOnAll(shape.prepare);
-  await deliverBundle(cluster, 'lb1', bundleOf(setup, cluster.nodes, { companion }));
+  await cluster.runOnAll(topology.prepare);
+  await copyOutputToNode(cluster, 'lb1', generateOutputFiles(setup, cluster.nodes, { companion }));
   const log = new EventLog(cluster, name, report);
-  const during = async (event: string, run: () => Promise<unknown>) => {
-    await log.during(event, addresses, run);
-    for (const address of addresses) await answers(cluster, address);
+  const measureAndCheckWebServer = async (event: string, run: () => Promise<unknown>) => {
+    await log.measureEvent(event, addresses, run);
+    for (const address of addresses) await waitForHttpResponse(cluster, address);
   };
-  await during('migrate.sh', () => mustRun(cluster, 'lb1', 'migrate.sh'));
-  await mustRun(cluster, 'lb1', 'check.sh');
-  await during('a node dies', async () => {
+  await measureAndCheckWebServer('migrate.sh', () => runScriptOrThrow(cluster, 'lb1', 'migrate.sh'));
+  await runScriptOrThrow(cluster, 'lb1', 'check.sh');
+  await measureAndCheckWebServer('a node dies', async () => {
     await cluster.powerOff('lb1');
     await new Promise((resolve) => setTimeout(resolve, 8000));
   });
-  await during('the node returns', async () => {
+  await measureAndCheckWebServer('the node returns', async () => {
     await cluster.powerOn('lb1');
-    await waitForBestNodes(cluster, setup);
+    await waitForVipsOnPreferredNodes(cluster, setup);
   });
-  await during('rollback.sh', () => mustRun(cluster, 'lb1', 'rollback.sh', '--destroy-cluster'));
+  await measureAndCheckWebServer('rollback.sh', () =>
+    runScriptOrThrow(cluster, 'lb1', 'rollback.sh', '--destroy-cluster'),
+  );
   return log.rows;
 }
 
-async function answers(cluster: LiveCluster, address: string): Promise<void> {
-  const ask = `import urllib.request as r; print(r.urlopen("http://${address}/", timeout=2).read())`;
-  await until(`the service answers at ${address}`, 30, async () => {
-    const { stdout } = await cluster.attempt('client', `python3 -c '${ask}'`);
+async function waitForHttpResponse(cluster: LiveCluster, address: string): Promise<void> {
+  const pythonCode = `import urllib.request as r; print(r.urlopen("http://${address}/", timeout=2).read())`;
+  await waitUntil(`the service answers at ${address}`, 30, async () => {
+    const { stdout } = await cluster.tryRun('client', `python3 -c '${pythonCode}'`);
     return stdout.includes('up');
   });
 }

@@ -8,16 +8,16 @@ import {
 import { changesOf } from '../../../src/verify/scenarios.ts';
 import { type SimulatedStep, simulate } from '../../../src/verify/simulate.ts';
 import { translateNodes } from '../../memory-tree.ts';
-import { subjectOf } from '../../verify/play.ts';
-import { bundleOf, deliverBundle, mustRun } from '../harness/bundle.ts';
-import { keepalivedConf, type Setup, startKeepalived } from '../harness/keepalived-nodes.ts';
+import { toVerificationSubject } from '../../verify/play.ts';
+import { copyOutputToNode, generateOutputFiles, runScriptOrThrow } from '../harness/bundle.ts';
+import { renderKeepalivedConf, type Setup, startKeepalived } from '../harness/keepalived-nodes.ts';
 import type { LiveCluster } from '../harness/live-cluster.ts';
-import { EventLog, type Report } from './event-row.ts';
-import { randomNumbers } from './random-numbers.ts';
-import { say, watch } from './watch.ts';
+import { EventLog, type RowReporter } from './event-row.ts';
+import { createSeededRandom } from './random-numbers.ts';
+import { printLine, probeVipsDuring } from './watch.ts';
 
 const priorities = { lb1: 150, lb2: 100, lb3: 50 };
-const check = (name: string) => [
+const renderWeightedScript = (name: string) => [
   `vrrp_script ${name} {`,
   `    script "/usr/bin/test ! -e /root/${name}"`,
   '    interval 1',
@@ -25,17 +25,23 @@ const check = (name: string) => [
   '    user root',
   '}',
 ];
-const tracking = (name: string) => ['track_script {', `    ${name}`, '}'];
+const renderTrackScriptBlock = (name: string) => ['track_script {', `    ${name}`, '}'];
 const setup: Setup = {
-  lines: [...check('one'), ...check('two')],
+  lines: [...renderWeightedScript('one'), ...renderWeightedScript('two')],
   instances: [
-    { name: 'VI_1', routerId: 51, addresses: ['192.0.2.50/24'], priorities, lines: tracking('one') },
+    {
+      name: 'VI_1',
+      routerId: 51,
+      addresses: ['192.0.2.50/24'],
+      priorities,
+      lines: renderTrackScriptBlock('one'),
+    },
     {
       name: 'VI_2',
       routerId: 52,
       addresses: ['192.0.2.60/24'],
       priorities: { lb1: 100, lb2: 150, lb3: 50 },
-      lines: tracking('two'),
+      lines: renderTrackScriptBlock('two'),
     },
   ],
 };
@@ -48,72 +54,84 @@ const addresses = ['192.0.2.50', '192.0.2.60'];
  * @param isOver is called after each event with the number of events so far, and returns true to end the test
  * @returns a message for each event after which a VIP was still on the wrong node a minute later
  */
-export async function proveSoak(
+export async function runSoakTest(
   cluster: LiveCluster,
   isOver: (events: number) => boolean,
-  report?: Report,
+  report?: RowReporter,
 ): Promise<readonly string[]> {
   const seed = Number(process.env['KP2PCM_SEED'] ?? 1);
-  say(`seed ${seed}`);
-  const texts = Object.fromEntries(cluster.nodes.map((node) => [node, keepalivedConf(setup, node)]));
-  const subject = subjectOf(translateNodes(texts));
+  printLine(`seed ${seed}`);
+  const texts = Object.fromEntries(cluster.nodes.map((node) => [node, renderKeepalivedConf(setup, node)]));
+  const subject = toVerificationSubject(translateNodes(texts));
   if (!subject) throw new Error('The configurations are not translated.');
   await startKeepalived(cluster, setup);
-  await deliverBundle(cluster, 'lb1', bundleOf(setup, cluster.nodes));
-  await mustRun(cluster, 'lb1', 'migrate.sh');
-  const random = randomNumbers(seed);
+  await copyOutputToNode(cluster, 'lb1', generateOutputFiles(setup, cluster.nodes));
+  await runScriptOrThrow(cluster, 'lb1', 'migrate.sh');
+  const random = createSeededRandom(seed);
   const changes = changesOf(subject.elections);
-  const all = [
+  const candidateEvents = [
     ...changes.flatMap(({ breaks, heals }) => [breaks, heals]),
     ...cluster.nodes.map((node): ClusterEvent => ({ kind: 'leaves', node })),
   ];
   const events: ClusterEvent[] = [];
-  const surprises: string[] = [];
-  const began = Date.now();
-  const seen = await watch(cluster, 'random events', addresses, async () => {
+  const mismatches: string[] = [];
+  const startTime = Date.now();
+  const observation = await probeVipsDuring(cluster, 'random events', addresses, async () => {
     do {
       const conditions = events.reduce(after, usualConditions);
-      const possible = all.filter((event) => happens(conditions, event) && keepsMajority(conditions, event));
+      const possible = candidateEvents.filter(
+        (event) => happens(conditions, event) && keepsMajority(conditions, event),
+      );
       const event = possible[Math.floor(random() * possible.length)];
       if (!event) throw new Error('Nothing can happen.');
-      const last = events.findLast(({ node, kind }) => node === event.node && /^(?:dies|leaves)$/.test(kind));
+      const lastOutage = events.findLast(
+        ({ node, kind }) => node === event.node && /^(?:dies|leaves)$/.test(kind),
+      );
       events.push(event);
-      const happened = Date.now();
-      await happen(cluster, event, last?.kind === 'leaves');
+      const eventTime = Date.now();
+      await applyEventToCluster(cluster, event, lastOutage?.kind === 'leaves');
       const step = simulate(subject, events).at(-1);
-      const surprise = step && (await surpriseAfter(cluster, step));
-      const at = `${happened - began} to ${Date.now() - began} ms`;
-      say(`${events.length} ${step?.event}, ${at}: ${surprise || 'as expected'}`);
-      if (surprise) surprises.push(`${step?.event}: ${surprise}`);
+      const mismatch = step && (await waitForPredictedPlacement(cluster, step));
+      const at = `${eventTime - startTime} to ${Date.now() - startTime} ms`;
+      printLine(`${events.length} ${step?.event}, ${at}: ${mismatch || 'as expected'}`);
+      if (mismatch) mismatches.push(`${step?.event}: ${mismatch}`);
     } while (!isOver(events.length));
   });
-  const elsewhere = surprises.length === 0 ? '' : `, ${surprises.length} with another result than expected`;
+  const mismatchSuffix =
+    mismatches.length === 0 ? '' : `, ${mismatches.length} with another result than expected`;
   const log = new EventLog(cluster, 'three nodes, two instances with checks', report);
-  await log.add(
-    `${events.length} random events${elsewhere} (seed ${seed}); the last figure is the sum of all moves`,
-    seen,
+  await log.addPingResults(
+    `${events.length} random events${mismatchSuffix} (seed ${seed}); the last figure is the sum of all moves`,
+    observation,
   );
-  return surprises;
+  return mismatches;
 }
 
-const isLink = (key: string) => key.includes(' interface ');
+const isInterfaceKey = (key: string) => key.includes(' interface ');
 
 /**
  * True if the event may be used in the soak test. Two of the three nodes must stay in contact, because loss of quorum
  * has a separate test. A node that is down gets no event except its return.
  */
 function keepsMajority({ away, unusual }: Conditions, event: ClusterEvent): boolean {
-  const apart = new Set([...away, ...[...unusual.keys()].filter(isLink).map((key) => key.split(' ')[0])]);
+  const unreachableNodes = new Set([
+    ...away,
+    ...[...unusual.keys()].filter(isInterfaceKey).map((key) => key.split(' ')[0]),
+  ]);
   if (event.kind === 'returns') return true;
-  if ('object' in event && event.object.kind !== 'interface') return !apart.has(event.node);
-  return event.kind === 'recovers' ? !away.has(event.node) : apart.size === 0;
+  if ('object' in event && event.object.kind !== 'interface') return !unreachableNodes.has(event.node);
+  return event.kind === 'recovers' ? !away.has(event.node) : unreachableNodes.size === 0;
 }
 
-async function happen(cluster: LiveCluster, event: ClusterEvent, wasStandby: boolean): Promise<void> {
+async function applyEventToCluster(
+  cluster: LiveCluster,
+  event: ClusterEvent,
+  wasStandby: boolean,
+): Promise<void> {
   const { node, kind } = event;
   if ('object' in event) {
     const { name } = event.object;
-    if (event.object.kind === 'interface') await cluster.cable(node, kind === 'fails' ? 'down' : 'up');
+    if (event.object.kind === 'interface') await cluster.setLinkState(node, kind === 'fails' ? 'down' : 'up');
     else await cluster.run(node, kind === 'fails' ? `touch /root/${name}` : `rm /root/${name}`);
   } else if (kind === 'dies') await cluster.powerOff(node);
   else if (kind === 'leaves') await cluster.run(node, `pcs node standby ${node}`);
@@ -126,24 +144,24 @@ async function happen(cluster: LiveCluster, event: ClusterEvent, wasStandby: boo
  * description of the misplaced VIPs, or an empty string. The VIPs must stay in place for 4 seconds, because the cluster
  * needs about that long to notice a dead node.
  */
-async function surpriseAfter(cluster: LiveCluster, { groups }: SimulatedStep): Promise<string> {
+async function waitForPredictedPlacement(cluster: LiveCluster, { groups }: SimulatedStep): Promise<string> {
   const end = Date.now() + 60_000;
-  let rightSince = Number.POSITIVE_INFINITY;
+  let correctSince = Number.POSITIVE_INFINITY;
   // Wait before polling the nodes, because polling would take CPU time from the resource agents that move the VIPs.
   await new Promise((resolve) => setTimeout(resolve, 4000));
   for (;;) {
-    const found = await Promise.all(addresses.map((address) => cluster.holders(address)));
-    const wrong = groups.flatMap(({ group, keepalived, pacemaker }, index) => {
-      const [here, expected, before] = [found[index], pacemaker.nodes, keepalived.nodes].map(
+    const activeNodes = await Promise.all(addresses.map((address) => cluster.findNodesWithAddress(address)));
+    const mismatches = groups.flatMap(({ group, keepalived, pacemaker }, index) => {
+      const [actual, expected, keepalivedNodes] = [activeNodes[index], pacemaker.nodes, keepalived.nodes].map(
         (nodes) => nodes?.join(' and ') || 'no node',
       );
-      return here === expected && here === before
+      return actual === expected && actual === keepalivedNodes
         ? []
-        : `${group} is on ${here}; Pacemaker should have it on ${expected}, Keepalived on ${before}`;
+        : `${group} is on ${actual}; Pacemaker should have it on ${expected}, Keepalived on ${keepalivedNodes}`;
     });
-    rightSince = wrong.length === 0 ? Math.min(rightSince, Date.now()) : Number.POSITIVE_INFINITY;
-    if (Date.now() - rightSince > 4000) return '';
-    if (Date.now() > end) return wrong.join('; ');
+    correctSince = mismatches.length === 0 ? Math.min(correctSince, Date.now()) : Number.POSITIVE_INFINITY;
+    if (Date.now() - correctSince > 4000) return '';
+    if (Date.now() > end) return mismatches.join('; ');
     await new Promise((resolve) => setTimeout(resolve, 500));
   }
 }

@@ -1,5 +1,5 @@
 import type { LiveCluster } from '../harness/live-cluster.ts';
-import { describeProbed, type Probed } from '../harness/probe.ts';
+import { formatProbeResult, type ProbeResult } from '../harness/probe.ts';
 
 /**
  * The result of probing VIPs during one test run. Packet counts are totals, and durations are those of the worst VIP.
@@ -17,46 +17,46 @@ export interface Observation {
  * Runs an action while a client probes the VIPs every 10 ms, and returns the combined result for all VIPs. Probing
  * continues for a few seconds after the action, because the action may cause downtime with a delay.
  */
-export async function watch(
+export async function probeVipsDuring(
   cluster: LiveCluster,
-  what: string,
+  label: string,
   addresses: readonly string[],
   run: () => Promise<unknown>,
   afterwardsMs?: number,
 ): Promise<Observation> {
-  return observed(await watchEach(cluster, what, addresses, run, afterwardsMs));
+  return combineProbeResults(await probeEachVipDuring(cluster, label, addresses, run, afterwardsMs));
 }
 
 /** Runs an action while a client probes the VIPs every 10 ms. Prints and returns a separate result for each VIP. */
-export async function watchEach(
+export async function probeEachVipDuring(
   cluster: LiveCluster,
-  what: string,
+  label: string,
   addresses: readonly string[],
   run: (beganAtMs: number) => Promise<unknown>,
   afterwardsMs = 3000,
-): Promise<readonly Probed[]> {
-  const probe = await cluster.probe(...addresses);
+): Promise<readonly ProbeResult[]> {
+  const probe = await cluster.startProbe(...addresses);
   await new Promise((resolve) => setTimeout(resolve, 500));
   await run(probe.beganAtMs);
   await new Promise((resolve) => setTimeout(resolve, afterwardsMs));
-  const seen = await probe.stop();
-  for (const probed of seen) say(`${what}: ${describeProbed(probed)}`);
-  return seen;
+  const results = await probe.stop();
+  for (const probed of results) printLine(`${label}: ${formatProbeResult(probed)}`);
+  return results;
 }
 
 /**
  * Combines several probe results into one. Adds up the packet counts, and keeps the longest downtime and split brain.
  */
-export function observed(seen: readonly Observation[]): Observation {
+export function combineProbeResults(results: readonly Observation[]): Observation {
   return {
-    sent: seen.reduce((sum, { sent }) => sum + sent, 0),
-    lost: seen.reduce((sum, { lost }) => sum + lost, 0),
+    sent: results.reduce((sum, { sent }) => sum + sent, 0),
+    lost: results.reduce((sum, { lost }) => sum + lost, 0),
     // Ignore a gap between replies if no packet was lost. Such a gap only means that the probe had to wait for the CPU.
-    longestGapMs: Math.max(...seen.map(({ lost, longestGapMs }) => (lost > 0 ? longestGapMs : 0))),
-    twoOwnersMs: Math.max(...seen.map(({ twoOwnersMs }) => twoOwnersMs)),
+    longestGapMs: Math.max(...results.map(({ lost, longestGapMs }) => (lost > 0 ? longestGapMs : 0))),
+    twoOwnersMs: Math.max(...results.map(({ twoOwnersMs }) => twoOwnersMs)),
   };
 }
 
-export function say(line: string): void {
+export function printLine(line: string): void {
   process.stdout.write(`${line}\n`);
 }

@@ -3,13 +3,13 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { median, program, weighedRun } from './measured-run.mjs';
+import { measureCpuAndMemory, median, program } from './measured-run.mjs';
 
 /**
  * Generates a keepalived.conf with the given number of VRRP instances, each with one VIP and a track script. Each
  * interface gets at most 250 instances, because virtual_router_id cannot exceed 255.
  */
-function configuration(instances) {
+function generateConfiguration(instances) {
   const blocks = ['vrrp_script chk {\n    script "/usr/bin/killall -0 haproxy"\n    interval 2\n}\n'];
   for (let number = 0; number < instances; number++) {
     blocks.push(`vrrp_instance VI_${number} {
@@ -39,15 +39,15 @@ try {
   let base;
   const above = {};
   for (const instances of sizes) {
-    const text = configuration(instances);
+    const text = generateConfiguration(instances);
     const file = join(folder, `${instances}.conf`);
     writeFileSync(file, text);
-    const runs = [1, 2, 3].map(() => weighedRun([program, '--color=never', file]));
+    const runs = [1, 2, 3].map(() => measureCpuAndMemory([program, '--color=never', file]));
     const time = median(runs.map(({ milliseconds }) => milliseconds));
     const memory = median(runs.map(({ mebibytes }) => mebibytes));
     base ??= { instances, time, memory };
     const more = instances - base.instances;
-    const each = (figure, digits, unit) => {
+    const formatCostPerInstance = (figure, digits, unit) => {
       if (more <= 0) return '-';
       const ratio = above[unit] === undefined ? '' : `  × ${(figure / more / above[unit]).toFixed(2)}`;
       above[unit] = figure / more;
@@ -58,9 +58,9 @@ try {
         String(instances).padStart(9),
         `${Math.round(text.length / 1000)} kB`.padStart(11),
         `${(time / 1000).toFixed(2)} s`.padStart(11),
-        each(time - base.time, 2, 'ms').padStart(20),
+        formatCostPerInstance(time - base.time, 2, 'ms').padStart(20),
         `${Math.round(memory)} MiB`.padStart(11),
-        each((memory - base.memory) * 1024, 0, 'KiB').padStart(20),
+        formatCostPerInstance((memory - base.memory) * 1024, 0, 'KiB').padStart(20),
       ].join(''),
     );
   }

@@ -5,7 +5,7 @@
  * @param {number} bytes
  * @returns {string}
  */
-export function largeConfiguration(bytes) {
+export function generateLargeConfiguration(bytes) {
   const blocks = ['vrrp_script chk {\n    script "/usr/bin/killall -0 haproxy"\n    interval 2\n}\n'];
   let length = blocks[0].length;
   for (let number = 0; length < bytes; number++) {

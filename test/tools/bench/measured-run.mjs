@@ -15,7 +15,7 @@ const { NODE_EXTRA_CA_CERTS: _certificates, NODE_OPTIONS: _options, ...env } = p
  * @param {readonly string[]} words the command-line arguments for `node`
  * @returns {number} the elapsed time in milliseconds
  */
-export function timedRun(words) {
+export function measureElapsedTime(words) {
   const start = process.hrtime.bigint();
   const { status, stderr } = spawnSync(process.execPath, words, {
     env,
@@ -33,7 +33,7 @@ export function timedRun(words) {
  * @param {readonly string[]} words the command-line arguments for `node`
  * @returns {{ milliseconds: number, mebibytes: number }}
  */
-export function weighedRun(words) {
+export function measureCpuAndMemory(words) {
   const { status, stderr, output } = spawnSync(process.execPath, ['--require', usedResources, ...words], {
     env,
     stdio: ['ignore', 'ignore', 'pipe', 'pipe'],

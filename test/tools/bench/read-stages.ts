@@ -12,19 +12,23 @@ const text = readFileSync(process.argv[2] ?? '', 'utf8');
 const files = { read: () => ({ kind: 'text', text, encoding: 'utf-8' }) as const, match: () => [] };
 const lexer = createLexer(true);
 
-function timed<T>(work: () => T): [T, number] {
+function measureCpuTime<T>(work: () => T): [T, number] {
   const before = process.cpuUsage();
-  const made = work();
+  const result = work();
   const { user, system } = process.cpuUsage(before);
-  return [made, (user + system) / 1000];
+  return [result, (user + system) / 1000];
 }
 
-const [node, lines] = timed(() => preprocessNodeConfiguration({ path: 'a.conf', configId: 'a', files }));
-const [ast, parsing] = timed(() => parse(node.value.logical));
+const [node, lines] = measureCpuTime(() =>
+  preprocessNodeConfiguration({ path: 'a.conf', configId: 'a', files }),
+);
+const [ast, parsing] = measureCpuTime(() => parse(node.value.logical));
 // Time the lexer separately. parse() includes lexing, so this time is subtracted from the parsing time below.
-const [, lexing] = timed(() => lexer.tokenize(node.value.logical.text));
-const [, binding] = timed(() => assignDirectivesToBlocks(ast.value, defaultRelease));
-const [configuration, understanding] = timed(() => interpretKeepalivedConf(ast.value, 'a', 'a.conf'));
+const [, lexing] = measureCpuTime(() => lexer.tokenize(node.value.logical.text));
+const [, binding] = measureCpuTime(() => assignDirectivesToBlocks(ast.value, defaultRelease));
+const [configuration, understanding] = measureCpuTime(() =>
+  interpretKeepalivedConf(ast.value, 'a', 'a.conf'),
+);
 const errors = [...node.diagnostics, ...configuration.diagnostics].filter(
   ({ severity }) => severity === 'error',
 );

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import { largeConfiguration } from './large-configuration.mjs';
+import { generateLargeConfiguration } from './large-configuration.mjs';
 import { median } from './measured-run.mjs';
 
 const stages = ['lines', 'lexing', 'parsing', 'binding', 'understanding'];
@@ -18,7 +18,7 @@ const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-reading-'));
 const program = join(folder, 'read-stages.mjs');
 
 /** Parses the file in a new Node process, and returns the CPU time of each parsing stage in milliseconds. */
-function readOnce(file) {
+function measureParsingStages(file) {
   const { status, stdout, stderr } = spawnSync(process.execPath, [program, file], { encoding: 'utf8' });
   if (status !== 0) throw new Error(stderr);
   return JSON.parse(stdout);
@@ -28,11 +28,11 @@ function readOnce(file) {
  * Returns the CPU time in seconds that `keepalived -t` needs for the file. Prints a notice and returns undefined if a
  * required program is missing or the user is not root.
  */
-function askDaemon(file, text) {
-  const isThere = ['keepalived', 'unshare', 'ip'].every(
+function measureKeepalivedConfigTest(file, text) {
+  const hasRequiredPrograms = ['keepalived', 'unshare', 'ip'].every(
     (name) => spawnSync('sh', ['-c', 'command -v "$1"', 'sh', name]).status === 0,
   );
-  if (!isThere || process.getuid?.() !== 0) {
+  if (!hasRequiredPrograms || process.getuid?.() !== 0) {
     console.log('\n*** keepalived -t is SKIPPED: it needs keepalived, unshare, ip, and root ***');
     return undefined;
   }
@@ -45,9 +45,9 @@ function askDaemon(file, text) {
   // The interfaces are created before that shell starts.
   const script = 'keepalived -t -f "$1" >"$2" 2>&1; echo $?; times';
   const setUp = 'ip -batch "$1" && shift && exec sh -c "$@"';
-  const inside = ['sh', '-c', setUp, 'sh', join(folder, 'links'), script, 'sh', file, join(folder, 'log')];
-  const spaces = ['--net', '--pid', '--fork', '--kill-child'];
-  const { stdout } = spawnSync('unshare', [...spaces, ...inside], { encoding: 'utf8' });
+  const command = ['sh', '-c', setUp, 'sh', join(folder, 'links'), script, 'sh', file, join(folder, 'log')];
+  const namespaceOptions = ['--net', '--pid', '--fork', '--kill-child'];
+  const { stdout } = spawnSync('unshare', [...namespaceOptions, ...command], { encoding: 'utf8' });
   // Accept the exit codes 5 and 6 too. They report configuration problems that do not keep Keepalived from running.
   const [status = '', , children = ''] = stdout.split('\n');
   if (!['0', '5', '6'].includes(status)) throw new Error(`keepalived -t ended with ${status}`);
@@ -70,10 +70,10 @@ try {
   console.log(`Node ${process.versions.node}, median of ${runs} runs, seconds of the processor\n`);
   console.log(`      size${stages.map((stage) => stage.padStart(15)).join('')}          total       per MB`);
   for (const megabytes of sizes) {
-    const text = largeConfiguration(megabytes * 1e6);
+    const text = generateLargeConfiguration(megabytes * 1e6);
     const file = join(folder, 'large.conf');
     writeFileSync(file, text);
-    const times = Array.from({ length: runs }, () => readOnce(file));
+    const times = Array.from({ length: runs }, () => measureParsingStages(file));
     const middle = stages.map((stage) => median(times.map((time) => time[stage])) / 1000);
     const total = middle.reduce((sum, seconds) => sum + seconds, 0);
     const cells = middle.map((seconds) => seconds.toFixed(2).padStart(15)).join('');
@@ -81,7 +81,7 @@ try {
       `${`${megabytes} MB`.padStart(10)}${cells}${total.toFixed(2).padStart(15)}${(total / megabytes).toFixed(3).padStart(13)}`,
     );
     if (megabytes !== Math.max(...sizes)) continue;
-    const daemon = askDaemon(file, text);
+    const daemon = measureKeepalivedConfigTest(file, text);
     if (daemon !== undefined)
       console.log(
         `\nkeepalived -t of ${megabytes} MB: ${daemon.toFixed(2)} s; ratio ${(total / daemon).toFixed(2)}`,

@@ -7,8 +7,8 @@ import { spawn } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { createInterface } from 'node:readline';
 import { parseArgs } from 'node:util';
-import { allPlays } from './all-plays.ts';
-import { play, titleOf } from './play.ts';
+import { buildFaultTests } from './all-plays.ts';
+import { formatFaultTestTitle, runFaultTest } from './play.ts';
 
 const { values, positionals } = parseArgs({
   options: {
@@ -21,7 +21,7 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
 });
 /** The fixtures that are tested by default. There is one fixture for each kind of cluster. */
-const kinds = [
+const defaultFixtures = [
   ...['start/haproxy-pair', 'pairs/crossed', 'pairs/sync-group', 'pairs/notify', 'pairs/notify-fifo'],
   ...['pairs/many-addresses', 'pairs/managed-services', 'pairs/notify-service-managed', 'pairs/nopreempt'],
   ...['pairs/no-accept', 'pairs/smtp-alert', 'pairs/static-entries', 'pairs/track-process'],
@@ -30,44 +30,48 @@ const kinds = [
   ...['companion/checked-services', 'companion/web-clones'],
   ...['lvs/kept-checker', 'lvs/ldirectord', 'tracking/weights'],
 ];
-const names = positionals.length > 0 ? positionals : kinds;
+const names = positionals.length > 0 ? positionals : defaultFixtures;
 const jobs = values.only === '' ? Number(values.jobs) : 1;
 
 const counts =
   values.share === undefined && jobs > 1
-    ? await Promise.all(Array.from({ length: jobs }, (_, share) => playElsewhere(share)))
-    : names.map((name) => playAll(name, Number(values.share ?? 0)));
-const [played, found] = [0, 1].map((which) => counts.reduce((sum, count) => sum + (count[which] ?? 0), 0));
-process.stdout.write(`${played} plays, ${found} with something wrong\n`);
-process.exitCode = found ? 1 : 0;
+    ? await Promise.all(Array.from({ length: jobs }, (_, share) => runFaultTestsInWorker(share)))
+    : names.map((name) => runFaultTestsForFixture(name, Number(values.share ?? 0)));
+const [testCount, failureCount] = [0, 1].map((which) =>
+  counts.reduce((sum, count) => sum + (count[which] ?? 0), 0),
+);
+process.stdout.write(`${testCount} plays, ${failureCount} with something wrong\n`);
+process.exitCode = failureCount ? 1 : 0;
 
 /** Runs this process's share of the fault injection tests of a fixture. Returns the numbers of tests run and failed. */
-function playAll(name: string, share: number): [number, number] {
-  let [played, found] = [0, 0];
-  const { plays, worlds } = allPlays(name);
+function runFaultTestsForFixture(name: string, share: number): [number, number] {
+  let [testCount, failureCount] = [0, 0];
+  const { plays, worlds } = buildFaultTests(name);
   try {
     const chosen = plays.filter((_, index) => index % Number(values.every) === 0);
-    for (const [index, chosenPlay] of chosen.entries()) {
-      const title = titleOf(chosenPlay);
+    for (const [index, faultTest] of chosen.entries()) {
+      const title = formatFaultTestTitle(faultTest);
       if (index % jobs !== share || !title.includes(values.only)) continue;
-      played += 1;
-      const wrong = play(chosenPlay);
-      if (wrong === '') continue;
-      found += 1;
-      const again = `npm run faults -- ${name} --only '${title.replaceAll("'", "'\\''")}'`;
-      process.stdout.write(`${name}: ${title}\n  ${wrong.replaceAll('\n', '\n  ')}\n  ${again}\n\n`);
+      testCount += 1;
+      const problem = runFaultTest(faultTest);
+      if (problem === '') continue;
+      failureCount += 1;
+      const reproduceCommand = `npm run faults -- ${name} --only '${title.replaceAll("'", "'\\''")}'`;
+      process.stdout.write(
+        `${name}: ${title}\n  ${problem.replaceAll('\n', '\n  ')}\n  ${reproduceCommand}\n\n`,
+      );
     }
   } finally {
     for (const world of worlds) world.remove();
   }
-  return [played, found];
+  return [testCount, failureCount];
 }
 
 /**
  * Starts a worker process that runs a share of the fault injection tests. Returns the numbers of tests run and failed,
  * which the worker prints in its last line.
  */
-async function playElsewhere(share: number): Promise<[number, number]> {
+async function runFaultTestsInWorker(share: number): Promise<[number, number]> {
   const words = [...process.execArgv, ...process.argv.slice(1), '--share', `${share}`, '--jobs', `${jobs}`];
   const child = spawn(process.execPath, words, { stdio: ['ignore', 'pipe', 'inherit'] });
   let counts: [number, number] = [0, 1];

@@ -17,7 +17,7 @@ export const faults = ['fails', 'killed', 'hangup', 'cut', 'restart', 'moves', '
 export type Fault = (typeof faults)[number];
 
 /** A run of migrate.sh or rollback.sh into which faults are injected. It may cover only some steps of the script. */
-export interface Part {
+export interface ScriptRun {
   readonly name: string;
   readonly script: Script;
   readonly options: readonly string[];
@@ -34,28 +34,28 @@ export interface Part {
  * Identifies the command at which a fault is injected. For example, `turn: 2` means the second time that the script
  * runs the command line in `call`.
  */
-interface Moment {
+interface InjectionPoint {
   readonly call: string;
   readonly turn: number;
 }
 
-export interface Play extends Moment {
-  readonly part: Part;
+export interface FaultTest extends InjectionPoint {
+  readonly part: ScriptRun;
   readonly fault: Fault;
   /** The script that runs after the fault to recover. It is either the interrupted script again, or rollback.sh. */
   readonly next: Script;
 }
 
-const changing =
+const stateChangingCommand =
   /: (?:systemctl (?:start|stop|enable|disable|kill) |ip addr (?:add|del) |pcs (?:cluster|host) |cibadmin --(?:replace|modify|delete|patch)|crm_attribute (?!--on-a-file).*--update |crm_resource --refresh)/;
 
 /** Lists the state-changing commands, such as `systemctl stop`, that a script has run on the simulated cluster. */
-export function momentsOf(world: ReactingWorld): Moment[] {
+export function listInjectionPoints(world: ReactingWorld): InjectionPoint[] {
   const turns = new Map<string, number>();
   return world
-    .calls()
+    .listCalls()
     .map(({ node, program, words }) => `${node}: ${program} ${words.join(' ')}`)
-    .filter((call) => changing.test(call) && !call.includes(' --on-a-file '))
+    .filter((call) => stateChangingCommand.test(call) && !call.includes(' --on-a-file '))
     .map((call) => {
       const turn = (turns.get(call) ?? 0) + 1;
       turns.set(call, turn);
@@ -63,11 +63,11 @@ export function momentsOf(world: ReactingWorld): Moment[] {
     });
 }
 
-export const titleOf = ({ part, fault, call, turn, next }: Play): string =>
+export const formatFaultTestTitle = ({ part, fault, call, turn, next }: FaultTest): string =>
   `${part.name}, ${fault} at ${call} (${turn}), then ${next}`;
 
 /** The shell code that simulates each kind of fault. It runs inside the stub of the chosen command. */
-const effects: Readonly<Record<Fault, string>> = {
+const faultShellCode: Readonly<Record<Fault, string>> = {
   fails: 'exit 1',
   killed: 'kill -9 "$(<"$STUB_WORLD/main")"',
   hangup: 'kill -HUP "$(<"$STUB_WORLD/main")"',
@@ -80,17 +80,17 @@ const effects: Readonly<Record<Fault, string>> = {
   moves: 'in_turn swap_nodes',
   full: 'head -c 9M /dev/zero >"$STUB_WORLD/work/full" 2>/dev/null || true',
 };
-const before: readonly Fault[] = ['fails', 'moves'];
+const faultsBeforeCommand: readonly Fault[] = ['fails', 'moves'];
 
-const quoted = (text: string) => `'${text.replaceAll("'", "'\\''")}'`;
+const quoteForShell = (text: string) => `'${text.replaceAll("'", "'\\''")}'`;
 
-const faultText = ({ call, turn, fault }: Play): string =>
+const renderFaultInjectionScript = ({ call, turn, fault }: FaultTest): string =>
   `call="$STUB_NODE: $name $*"
-if [[ "\${call//"$STUB_WORLD"/\\$STUB_WORLD}" == ${quoted(call)} ]]; then
+if [[ "\${call//"$STUB_WORLD"/\\$STUB_WORLD}" == ${quoteForShell(call)} ]]; then
   echo >>"$STUB_WORLD/turns"
   mapfile -t turns <"$STUB_WORLD/turns"
   if ((\${#turns[@]} == ${turn})); then
-  ${effects[fault]}
+  ${faultShellCode[fault]}
   fi
 fi
 `;
@@ -99,7 +99,7 @@ fi
  * Removes from a script's output the echoed commands and the lines about VIPs that had no downtime. A VIP that is named
  * in the remaining text counts as reported to the user.
  */
-const toldIn = (output: string): string =>
+const extractUserMessages = (output: string): string =>
   output
     .split('\n')
     .filter((line) => !/^\+ |without downtime/.test(line))
@@ -110,22 +110,23 @@ const toldIn = (output: string): string =>
  * be on two nodes. Unless the script was killed, it must tell the user if it leaves a VIP down or the cluster in
  * maintenance mode.
  */
-function wrongIn(world: ReactingWorld, { status, output }: StubRun, wasEnded: boolean): string {
-  const told = toldIn(output);
-  const named = new Set(told.split(/[\s,]+/).map((word) => word.replace(/[.:;]$/, '')));
-  const doubles = world.read('doubles');
-  if (doubles) return doubles.trimEnd();
-  for (const address of world.addresses) {
-    const holders = world.holders(address);
+function findSafetyViolation(world: ReactingWorld, { status, output }: StubRun, wasKilled: boolean): string {
+  const messages = extractUserMessages(output);
+  const mentionedWords = new Set(messages.split(/[\s,]+/).map((word) => word.replace(/[.:;]$/, '')));
+  const splitBrainLog = world.readFile('doubles');
+  if (splitBrainLog) return splitBrainLog.trimEnd();
+  for (const address of world.vips) {
+    const holders = world.listNodesWithVip(address);
     const isUp =
-      holders.length > 0 || new RegExp(`^\\S+ ${address} lo `, 'm').test(world.read('addresses') ?? '');
-    if (!isUp && !wasEnded && !named.has(address)) return `${address} is on no node, without a word`;
+      holders.length > 0 || new RegExp(`^\\S+ ${address} lo `, 'm').test(world.readFile('addresses') ?? '');
+    if (!isUp && !wasKilled && !mentionedWords.has(address))
+      return `${address} is on no node, without a word`;
   }
   if (
     status !== 0 &&
     world.isInMaintenance &&
-    !wasEnded &&
-    !/(?:[Ss]tart|[Rr]un) .*(?:again|rollback\.sh)/.test(told)
+    !wasKilled &&
+    !/(?:[Ss]tart|[Rr]un) .*(?:again|rollback\.sh)/.test(messages)
   )
     return 'maintenance mode is left without a word';
   return '';
@@ -135,18 +136,19 @@ function wrongIn(world: ReactingWorld, { status, output }: StubRun, wasEnded: bo
  * Checks that the migration or rollback is really complete after the script has reported success. Returns the first
  * problem, or an empty string.
  */
-function wrongAtEnd(world: ReactingWorld, script: Script): string {
+function findProblemAfterSuccess(world: ReactingWorld, script: Script): string {
   const [wanted, other] = script === 'migrate.sh' ? ['pacemaker', 'keepalived'] : ['keepalived', 'pacemaker'];
   for (const which of ['on', 'boot'] as const) {
-    const units = world.units(which);
+    const units = world.listSystemdUnits(which);
     if (units.some((unit) => unit.endsWith(other ?? '')))
       return `${script} is done, and ${other} is ${which}`;
     if (!units.every((unit) => unit.endsWith(wanted ?? '')) || units.length === 0)
       return `${script} is done, and ${wanted} is not ${which} everywhere`;
   }
-  for (const address of world.addresses)
-    if (world.holders(address).length !== 1) return `${script} is done, and ${address} is on no node`;
-  if (/ lo /.test(world.read('addresses') ?? '')) return `${script} is done, and a placeholder is left`;
+  for (const address of world.vips)
+    if (world.listNodesWithVip(address).length !== 1)
+      return `${script} is done, and ${address} is on no node`;
+  if (/ lo /.test(world.readFile('addresses') ?? '')) return `${script} is done, and a placeholder is left`;
   return script === 'migrate.sh' && world.isInMaintenance ? 'migrate.sh is done in maintenance mode' : '';
 }
 
@@ -159,53 +161,57 @@ export const scriptOptions: Readonly<Record<Script, readonly string[]>> = {
  * Runs the script that should recover from a fault. If the cluster has a different plan installed, a rollback uses the
  * copy of rollback.sh that was saved with that plan, as a user would have to.
  */
-function runNext(world: ReactingWorld, script: Script): StubRun {
-  const noted = world.read('work/plan')?.trim();
-  const isOther = noted && !world.read(`scripts/${script}`)?.includes(`\nPLAN_ID=${noted}\n`);
-  const path = script === 'rollback.sh' && isOther ? '../work/scripts/rollback.sh' : script;
-  return world.run(path, scriptOptions[script]);
+function runRecoveryScript(world: ReactingWorld, script: Script): StubRun {
+  const installedPlanId = world.readFile('work/plan')?.trim();
+  const isDifferentPlan =
+    installedPlanId && !world.readFile(`scripts/${script}`)?.includes(`\nPLAN_ID=${installedPlanId}\n`);
+  const path = script === 'rollback.sh' && isDifferentPlan ? '../work/scripts/rollback.sh' : script;
+  return world.runScript(path, scriptOptions[script]);
 }
 
 /** The states of the simulated cluster from which recovery has already succeeded. They are not tested again. */
-const good = new Set<string>();
+const recoverableStates = new Set<string>();
 
 /**
  * Runs one fault injection test: first the script with the fault, then the recovery script up to three times. Returns a
  * description of the problem, or an empty string if the test passes.
  */
-export function play(played: Play): string {
-  const { part, fault, next } = played;
+export function runFaultTest(faultTest: FaultTest): string {
+  const { part, fault, next } = faultTest;
   const world = part.begin.copy();
   try {
-    if (fault === 'full') world.limitNotes();
-    world.lay(before.includes(fault) ? 'fault-before' : 'fault', faultText(played));
-    const first = world.run(part.script, part.options);
-    const wasEnded = first.status === null || fault === 'restart' || fault === 'killed';
-    const wrong =
-      wrongIn(world, first, wasEnded) ||
+    if (fault === 'full') world.moveStateFilesToSmallDisk();
+    world.writeFile(
+      faultsBeforeCommand.includes(fault) ? 'fault-before' : 'fault',
+      renderFaultInjectionScript(faultTest),
+    );
+    const first = world.runScript(part.script, part.options);
+    const wasKilled = first.status === null || fault === 'restart' || fault === 'killed';
+    const problem =
+      findSafetyViolation(world, first, wasKilled) ||
       (fault === 'hangup' && first.status !== 0 && world.isInMaintenance && 'stops without its terminal') ||
-      (first.status === 0 && part.isLast && wrongAtEnd(world, part.script));
-    if (wrong) return `${wrong}\n${lastLines(first)}`;
-    world.endFault();
-    return wrongAfter(world, next);
+      (first.status === 0 && part.isLast && findProblemAfterSuccess(world, part.script));
+    if (problem) return `${problem}\n${getLastOutputLines(first)}`;
+    world.removeInjectedFault();
+    return findRecoveryProblem(world, next);
   } finally {
     world.remove();
   }
 }
 
-function wrongAfter(world: ReactingWorld, next: Script): string {
-  const state = `${next} ${world.state}`;
-  if (good.has(state)) return '';
-  for (let left = 2; ; left--) {
-    const run = runNext(world, next);
-    const wrong =
-      wrongIn(world, run, false) ||
-      (run.status === 0 ? wrongAtEnd(world, next) : `${next} does not end well`);
-    if (wrong === '') break;
-    if (left === 0) return `afterwards: ${wrong}\n${lastLines(run)}`;
+function findRecoveryProblem(world: ReactingWorld, next: Script): string {
+  const state = `${next} ${world.stateHash}`;
+  if (recoverableStates.has(state)) return '';
+  for (let retriesLeft = 2; ; retriesLeft--) {
+    const run = runRecoveryScript(world, next);
+    const problem =
+      findSafetyViolation(world, run, false) ||
+      (run.status === 0 ? findProblemAfterSuccess(world, next) : `${next} does not end well`);
+    if (problem === '') break;
+    if (retriesLeft === 0) return `afterwards: ${problem}\n${getLastOutputLines(run)}`;
   }
-  good.add(state);
+  recoverableStates.add(state);
   return '';
 }
 
-const lastLines = ({ output }: StubRun) => output.trimEnd().split('\n').slice(-6).join('\n');
+const getLastOutputLines = ({ output }: StubRun) => output.trimEnd().split('\n').slice(-6).join('\n');

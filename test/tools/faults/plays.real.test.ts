@@ -1,17 +1,17 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { allPlays, type Plays } from './all-plays.ts';
-import { faults, play, titleOf } from './play.ts';
+import { buildFaultTests, type FaultTestSuite } from './all-plays.ts';
+import { faults, formatFaultTestTitle, runFaultTest } from './play.ts';
 
 /** The timeout is long, because the scripts run many times slower on a busy machine. */
 const timeoutMs = 900_000;
 const count = 2 * faults.length;
 
-let all: Plays = { plays: [], worlds: [] };
+let suite: FaultTestSuite = { plays: [], worlds: [] };
 beforeAll(() => {
-  all = allPlays('start/haproxy-pair');
+  suite = buildFaultTests('start/haproxy-pair');
 }, timeoutMs);
 afterAll(() => {
-  for (const world of all.worlds) world.remove();
+  for (const world of suite.worlds) world.remove();
 });
 
 it(
@@ -19,16 +19,18 @@ it(
   () => {
     // Pick tests evenly from the first command to the last, and rotate through the kinds of fault. `npm run faults`
     // runs all of the tests.
-    const moments = all.plays.length / faults.length;
+    const moments = suite.plays.length / faults.length;
     const chosen = Array.from({ length: count }, (_, index) => {
       const moment = Math.floor((index * moments) / count);
-      return all.plays[moment * faults.length + (index % faults.length)];
+      return suite.plays[moment * faults.length + (index % faults.length)];
     });
-    const wrong = chosen.flatMap((chosenPlay) => {
-      const found = chosenPlay ? play(chosenPlay) : 'too few plays';
-      return found && chosenPlay ? [`${titleOf(chosenPlay)}: ${found}`] : [found].filter(Boolean);
+    const problems = chosen.flatMap((faultTest) => {
+      const problem = faultTest ? runFaultTest(faultTest) : 'too few plays';
+      return problem && faultTest
+        ? [`${formatFaultTestTitle(faultTest)}: ${problem}`]
+        : [problem].filter(Boolean);
     });
-    expect(wrong).toEqual([]);
+    expect(problems).toEqual([]);
   },
   timeoutMs,
 );

@@ -1,6 +1,6 @@
 import { type Profiler, Session } from 'node:inspector';
 
-const ownCode = /\/(?:grammar|src)\//;
+const projectSourcePath = /\/(?:grammar|src)\//;
 
 /** Uses V8's block coverage to detect when a fuzz input reaches code of kp2pcm that no earlier input has reached. */
 export class Coverage {
@@ -17,10 +17,10 @@ export class Coverage {
    * True if a code block has run for the first time since the previous call. A known block also counts as new if its
    * execution count falls into a new range (1, 2 to 3, 4 to 7, and so on).
    */
-  isNew(): boolean {
+  hasNewCoverage(): boolean {
     let found = false;
-    for (const { url, functions } of this.taken()) {
-      if (!ownCode.test(url)) continue;
+    for (const { url, functions } of this.takeCoverageSnapshot()) {
+      if (!projectSourcePath.test(url)) continue;
       for (const { ranges } of functions) {
         for (const { startOffset, endOffset, count } of ranges) {
           if (count === 0) continue;
@@ -38,7 +38,7 @@ export class Coverage {
     return this.seen.size;
   }
 
-  private taken(): readonly Profiler.ScriptCoverage[] {
+  private takeCoverageSnapshot(): readonly Profiler.ScriptCoverage[] {
     let result: readonly Profiler.ScriptCoverage[] = [];
     // The inspector session is connected to this same thread, so the callback sets `result` before `post` returns.
     this.session.post('Profiler.takePreciseCoverage', (error, answer) => {

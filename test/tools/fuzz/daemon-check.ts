@@ -1,28 +1,28 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { compareFile } from '../../daemon/compare-file.ts';
-import { ownJudge } from '../../daemon/judge.ts';
-import { Stage } from '../../daemon/stage.ts';
+import { compareFileWithKeepalived } from '../../daemon/compare-file.ts';
+import { findInstalledKeepalived } from '../../daemon/judge.ts';
+import { KeepalivedSandbox } from '../../daemon/stage.ts';
 import type { FuzzInput, Problem } from './check-input.ts';
 
-const judge = ownJudge();
+const judge = findInstalledKeepalived();
 if (!judge) throw new Error('there is no daemon to compare with');
-const stage = new Stage(judge);
+const stage = new KeepalivedSandbox(judge);
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-fuzz-daemon-'));
 
 /**
  * Lets both kp2pcm and the real Keepalived parse the first node's file. Returns their unexplained differences, if any.
  */
-export async function differenceOf(files: FuzzInput): Promise<Problem | undefined> {
+export async function compareWithRealKeepalived(files: FuzzInput): Promise<Problem | undefined> {
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
   const [main = ''] = Object.keys(files).filter((name) => name !== 'extra.conf');
-  const { verdict, unexplained: all } = await compareFile(join(folder, main), 'lb1', stage);
+  const { verdict, unexplained: all } = await compareFileWithKeepalived(join(folder, main), 'lb1', stage);
   // If the input has a path that ends in a slash, ignore notify scripts that Keepalived has dropped. The test cannot
   // create a stub script at such a path, so Keepalived does not find the script.
-  const namesFolder = Object.values(files).some((text) => /\/(?=["'\s]|$)/.test(text));
+  const hasTrailingSlash = Object.values(files).some((text) => /\/(?=["'\s]|$)/.test(text));
   const unexplained = all.filter(
-    ({ key, daemon }) => !namesFolder || daemon !== '(absent)' || !/: notifyScripts /.test(key),
+    ({ key, daemon }) => !hasTrailingSlash || daemon !== '(absent)' || !/: notifyScripts /.test(key),
   );
   if (unexplained.length === 0) return undefined;
   const details = unexplained.map(
@@ -36,7 +36,7 @@ export async function differenceOf(files: FuzzInput): Promise<Problem | undefine
   return { kind, details: details.join('\n') };
 }
 
-export function close(): void {
+export function cleanUpKeepalivedComparison(): void {
   stage.close();
   rmSync(folder, { recursive: true, force: true });
 }

@@ -18,9 +18,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { ownJudge } from '../../daemon/judge.ts';
+import { findInstalledKeepalived } from '../../daemon/judge.ts';
 import { moderateClusters, smallClusters } from '../../laws/random-cluster.ts';
-import { expectAnnounced } from '../../verify/random-clusters.ts';
+import { expectNoUnannouncedDifferences } from '../../verify/random-clusters.ts';
 
 const { values } = parseArgs({
   options: {
@@ -37,32 +37,33 @@ const register = fileURLToPath(new URL('../../../build/register.mjs', import.met
  * The worker process counts as hung if it spends this long on one input. Minimising a failing input does not trigger
  * this timeout, because every attempt counts as a new input.
  */
-const silenceMs = 60_000;
+const hangTimeoutMs = 60_000;
 /** The heap limit of the worker process. No fuzz input should need this much memory. */
 const heapMegabytes = 1500;
 
-if (values.clusters) await playClusters();
-else if (!values.daemon || ownJudge()) process.exitCode = (await fuzz()) > 0 ? 1 : 0;
+if (values.clusters) await verifyRandomClusters();
+else if (!values.daemon || findInstalledKeepalived())
+  process.exitCode = (await fuzzUntilDeadline()) > 0 ? 1 : 0;
 
-async function playClusters(): Promise<void> {
+async function verifyRandomClusters(): Promise<void> {
   const end = performance.now() + Number(values.minutes) * 60_000;
   for (let seed = Number(values.seed); performance.now() < end; seed++) {
     for (const clusters of [moderateClusters, smallClusters])
-      await expectAnnounced(clusters, { numRuns: 5, seed });
+      await expectNoUnannouncedDifferences(clusters, { numRuns: 5, seed });
   }
 }
 
 /**
  * Runs fuzzing workers one after another until the time is up. Returns 0 if nothing was found, else a positive number.
  */
-async function fuzz(): Promise<number> {
+async function fuzzUntilDeadline(): Promise<number> {
   const end = performance.now() + Number(values.minutes) * 60_000;
-  let [seed, total, stopped] = [Number(values.seed), 0, 0];
+  let [seed, total, crashCount] = [Number(values.seed), 0, 0];
   while (performance.now() < end) {
     const state = mkdtempSync(join(tmpdir(), 'kp2pcm-fuzz-'));
-    const fault = await runOnce(seed, Math.ceil((end - performance.now()) / 1000), state);
+    const fault = await runFuzzWorker(seed, Math.ceil((end - performance.now()) / 1000), state);
     if (fault !== undefined) {
-      stopped++;
+      crashCount++;
       const folder = join(values.out, `${seed}-${fault.replaceAll(' ', '-')}`);
       mkdirSync(folder, { recursive: true });
       if (existsSync(join(state, 'current.json')))
@@ -73,18 +74,18 @@ async function fuzz(): Promise<number> {
     rmSync(state, { recursive: true });
     seed++;
   }
-  const kept = existsSync(values.out);
+  const hasFindings = existsSync(values.out);
   process.stdout.write(
-    `${total} inputs in ${values.minutes} minutes; ${kept ? `finds are in ${values.out}` : 'no finds'}\n`,
+    `${total} inputs in ${values.minutes} minutes; ${hasFindings ? `finds are in ${values.out}` : 'no finds'}\n`,
   );
-  return kept ? 1 : stopped;
+  return hasFindings ? 1 : crashCount;
 }
 
 /**
  * Runs one fuzzing worker for the given time. Returns the reason if the worker hangs or crashes, and undefined
  * otherwise.
  */
-function runOnce(seed: number, seconds: number, state: string): Promise<string | undefined> {
+function runFuzzWorker(seed: number, seconds: number, state: string): Promise<string | undefined> {
   const current = join(state, 'current.json');
   writeFileSync(current, '{}');
   const words = [`--max-old-space-size=${heapMegabytes}`, '--import', register, runner];
@@ -96,7 +97,7 @@ function runOnce(seed: number, seconds: number, state: string): Promise<string |
   return new Promise((resolve, reject) => {
     let hangs = false;
     const watch = setInterval(() => {
-      hangs = Date.now() - statSync(current).mtimeMs > silenceMs;
+      hangs = Date.now() - statSync(current).mtimeMs > hangTimeoutMs;
       if (hangs) child.kill('SIGKILL');
     }, 1000);
     child.on('error', reject);

@@ -6,7 +6,7 @@ import type { FuzzInput } from './check-input.ts';
  *
  * @param fails returns true if a candidate input still triggers the bug
  */
-export async function minimise(
+export async function minimiseFailingInput(
   input: FuzzInput,
   fails: (candidate: FuzzInput) => boolean | Promise<boolean>,
 ): Promise<FuzzInput> {
@@ -18,7 +18,9 @@ export async function minimise(
   for (const separator of ['\n', '']) {
     for (const name of Object.keys(smallest)) {
       const parts = (smallest[name] ?? '').split(separator);
-      const kept = await fewest(parts, (some) => fails({ ...smallest, [name]: some.join(separator) }));
+      const kept = await removeUnneededChunks(parts, (some) =>
+        fails({ ...smallest, [name]: some.join(separator) }),
+      );
       smallest = { ...smallest, [name]: kept.join(separator) };
     }
   }
@@ -28,7 +30,7 @@ export async function minimise(
 /**
  * Removes chunks from a list of lines or characters, largest chunks first, as long as the rest still triggers the bug.
  */
-async function fewest(
+async function removeUnneededChunks(
   all: readonly string[],
   fails: (some: readonly string[]) => boolean | Promise<boolean>,
 ): Promise<readonly string[]> {

@@ -3,10 +3,10 @@
 // Usage: run.ts SEED SECONDS OUT STATE MODE
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type FuzzInput, type Problem, problemInTime } from './check-input.ts';
+import { type FuzzInput, findBugOrSlowTranslation, type Problem } from './check-input.ts';
 import { Coverage } from './coverage.ts';
-import { fuzzInputs, seedInputs } from './inputs.ts';
-import { minimise } from './minimise.ts';
+import { generateFuzzInputs, loadSeedInputs } from './inputs.ts';
+import { minimiseFailingInput } from './minimise.ts';
 
 type Check = (input: FuzzInput) => Problem | undefined | Promise<Problem | undefined>;
 
@@ -14,47 +14,47 @@ const [seed = '1', seconds = '60', out = 'fuzz-finds', state = '', mode = ''] = 
 const end = performance.now() + Number(seconds) * 1000;
 const isDaemon = mode === 'daemon';
 const daemon = isDaemon ? await import('./daemon-check.ts') : undefined;
-const check: Check = daemon?.differenceOf ?? problemInTime;
+const check: Check = daemon?.compareWithRealKeepalived ?? findBugOrSlowTranslation;
 // Do not collect coverage when comparing with the real Keepalived. Coverage slows the code down, and Keepalived is too
 // slow to try many inputs anyway.
 const coverage = isDaemon ? undefined : new Coverage();
-const pool = seedInputs();
-const found = new Map<string, number>();
+const pool = loadSeedInputs();
+const countsByProblemKind = new Map<string, number>();
 let inputs = 0;
 
-for (const input of fuzzInputs(Number(seed), pool)) {
+for (const input of generateFuzzInputs(Number(seed), pool)) {
   if (performance.now() > end) break;
-  const problem = await watched(input);
+  const problem = await recordAndCheckInput(input);
   inputs++;
-  if (coverage?.isNew() && inputs > 1) pool.push(input);
-  if (problem) await keep(input, problem);
+  if (coverage?.hasNewCoverage() && inputs > 1) pool.push(input);
+  if (problem) await saveFailingInput(input, problem);
   if (inputs % 50 === 0) writeFileSync(join(state, 'inputs'), String(inputs));
 }
-daemon?.close();
+daemon?.cleanUpKeepalivedComparison();
 writeFileSync(join(state, 'inputs'), String(inputs));
 process.stdout.write(
   `seed ${seed}: ${inputs} inputs, pool of ${pool.length}, ${coverage?.size ?? 0} blocks reached\n`,
 );
-for (const [kind, times] of found) process.stdout.write(`  ${times} × ${kind}\n`);
+for (const [kind, times] of countsByProblemKind) process.stdout.write(`  ${times} × ${kind}\n`);
 
 /**
  * Writes the input to current.json and then tests it. main.ts uses that file to detect a hang and to save the input
  * that caused a hang or crash.
  */
-async function watched(input: FuzzInput): Promise<Problem | undefined> {
+async function recordAndCheckInput(input: FuzzInput): Promise<Problem | undefined> {
   writeFileSync(join(state, 'current.json'), JSON.stringify(input));
   return check(input);
 }
 
-async function keep(input: FuzzInput, problem: Problem): Promise<void> {
-  const times = found.get(problem.kind) ?? 0;
-  found.set(problem.kind, times + 1);
+async function saveFailingInput(input: FuzzInput, problem: Problem): Promise<void> {
+  const times = countsByProblemKind.get(problem.kind) ?? 0;
+  countsByProblemKind.set(problem.kind, times + 1);
   if (times > 0) return;
-  const smallest = await minimise(
+  const smallest = await minimiseFailingInput(
     input,
-    async (candidate) => (await watched(candidate))?.kind === problem.kind,
+    async (candidate) => (await recordAndCheckInput(candidate))?.kind === problem.kind,
   );
-  const folder = join(out, `${seed}-${found.size}`);
+  const folder = join(out, `${seed}-${countsByProblemKind.size}`);
   mkdirSync(folder, { recursive: true });
   for (const [name, text] of Object.entries(smallest)) writeFileSync(join(folder, name), text);
   const { details } = (await check(smallest)) ?? problem;

@@ -8,11 +8,11 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { Machine } from '../../emit/targets/machine.ts';
 import { type Release, releases } from './releases.ts';
-import { replayRelease } from './replay-release.ts';
+import { testFixturesOnRelease } from './replay-release.ts';
 
 const makeRoot = fileURLToPath(new URL('make-root.sh', import.meta.url));
 
-function run(words: readonly string[]): number {
+function testDebianReleases(words: readonly string[]): number {
   const { values, positionals } = parseArgs({
     args: [...words],
     allowPositionals: true,
@@ -24,15 +24,17 @@ function run(words: readonly string[]): number {
     return 2;
   }
   const chosen = releases.filter(({ name }) => names.length === 0 || names.includes(name));
-  const problems = chosen.map((release) => inRoot(resolve(folder, release.name), release, values.only));
+  const problems = chosen.map((release) =>
+    testReleaseInChroot(resolve(folder, release.name), release, values.only),
+  );
   return problems.some((count) => count > 0) ? 1 : 0;
 }
 
-function inRoot(root: string, release: Release, only: string): number {
+function testReleaseInChroot(root: string, release: Release, only: string): number {
   execFileSync('bash', [makeRoot, release.name, root], { stdio: ['ignore', 2, 2] });
   execFileSync('mount', ['-t', 'proc', 'proc', join(root, 'proc')]);
   try {
-    return replayRelease(new Machine('/tmp/kp2pcm', root), release, only, (line) =>
+    return testFixturesOnRelease(new Machine('/tmp/kp2pcm', root), release, only, (line) =>
       process.stdout.write(`${line}\n`),
     );
   } finally {
@@ -40,4 +42,4 @@ function inRoot(root: string, release: Release, only: string): number {
   }
 }
 
-process.exitCode = run(process.argv.slice(2));
+process.exitCode = testDebianReleases(process.argv.slice(2));

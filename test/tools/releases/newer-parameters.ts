@@ -12,7 +12,8 @@ const newerParameters = [
  * Lists the recently added parameters, such as `nodad` of IPaddr2, that this machine's resource agents do not support.
  */
 export function listUnknownParameters(machine: Machine): string[] {
-  const readAgent = (agent: string) => machine.run(['cat', `/usr/lib/ocf/resource.d/heartbeat/${agent}`]);
+  const readAgent = (agent: string) =>
+    machine.runProgram(['cat', `/usr/lib/ocf/resource.d/heartbeat/${agent}`]);
   return newerParameters
     .filter(({ agent, name }) => !readAgent(agent).includes(`name="${name}"`))
     .map(({ name }) => name);

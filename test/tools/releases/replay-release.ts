@@ -3,26 +3,26 @@ import { emitTarget } from '../../../src/emit/target.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { translate } from '../../../src/translate.ts';
 import type { PcsDialect, TargetName } from '../../../src/translation.ts';
-import { contentOfCib, contentOfPlan } from '../../emit/targets/cib-content.ts';
+import { normaliseCib, normalisePlan } from '../../emit/targets/cib-content.ts';
 import type { Machine } from '../../emit/targets/machine.ts';
-import { translatedCases, translationInput } from '../../fixtures.ts';
+import { buildTranslateInputForFixture, translatedCases } from '../../fixtures.ts';
 import { listUnknownParameters, omitParameters } from './newer-parameters.ts';
 import type { Release } from './releases.ts';
 
-interface Subject {
+interface FixturePlans {
   readonly name: string;
   readonly plan: Plan;
   /**
    * The fixture's plan with commands in the syntax of this Debian release's pcs version, instead of the portable
    * syntax.
    */
-  readonly own: Plan;
+  readonly releasePlan: Plan;
 }
 
 /** A method of turning a plan into a CIB, for example by running the pcs commands or by loading the crmsh file. */
-interface Way {
+interface CibBuilder {
   readonly name: string;
-  readonly walk: (subject: Subject) => string | undefined;
+  readonly buildCib: (subject: FixturePlans) => string | undefined;
 }
 
 /**
@@ -31,7 +31,7 @@ interface Way {
  *
  * @param only selects the fixtures whose name contains this text; an empty string selects all fixtures
  */
-export function replayRelease(
+export function testFixturesOnRelease(
   machine: Machine,
   release: Release,
   only: string,
@@ -39,47 +39,58 @@ export function replayRelease(
 ): number {
   const chosen = translatedCases.filter(({ name }) => name.includes(only));
   const unknown = listUnknownParameters(machine);
-  const subjects = chosen.map((fixture): Subject => {
-    const input = translationInput(fixture);
-    const planFor = (pcs: PcsDialect): Plan => {
+  const subjects = chosen.map((fixture): FixturePlans => {
+    const input = buildTranslateInputForFixture(fixture);
+    const translateForPcsVersion = (pcs: PcsDialect): Plan => {
       const { plan } = translate({ ...input, options: { ...input.options, pcs } });
       if (!plan) throw new Error(`${fixture.name} is not translated`);
       return omitParameters(plan, unknown);
     };
-    return { name: fixture.name, plan: planFor('portable'), own: planFor(release.pcs) };
+    return {
+      name: fixture.name,
+      plan: translateForPcsVersion('portable'),
+      releasePlan: translateForPcsVersion(release.pcs),
+    };
   });
-  const remove = machine.install(subjects.flatMap(({ plan }) => plan.files));
+  const remove = machine.installPlanFiles(subjects.flatMap(({ plan }) => plan.files));
   try {
-    const version = (program: string, ...words: string[]) => machine.run([program, ...words]).split('\n')[0];
+    const readProgramVersion = (program: string, ...words: string[]) =>
+      machine.runProgram([program, ...words]).split('\n')[0];
     print(
-      `${release.name}: pcs ${version('pcs', '--version')}, ${version('crm', '--version')}, ${version('crm_verify', '--version')}`,
+      `${release.name}: pcs ${readProgramVersion('pcs', '--version')}, ${readProgramVersion('crm', '--version')}, ${readProgramVersion('crm_verify', '--version')}`,
     );
-    return waysOf(machine).reduce((missed, way) => missed + walkAll(way, subjects, print), 0);
+    return listCibBuilders(machine).reduce(
+      (failures, builder) => failures + buildAndCompareCibs(builder, subjects, print),
+      0,
+    );
   } finally {
     remove();
   }
 }
 
-function waysOf(machine: Machine): Way[] {
-  const target =
-    (name: TargetName, reach: (text: string) => string): Way['walk'] =>
+function listCibBuilders(machine: Machine): CibBuilder[] {
+  const createBuilderForTarget =
+    (name: TargetName, reach: (text: string) => string): CibBuilder['buildCib'] =>
     ({ plan }) => {
       const { value } = emitTarget(plan, name);
       return value === undefined ? undefined : reach(value);
     };
   return [
-    { name: 'pcs, portable', walk: ({ plan }) => machine.buildCibWithPcs(plan).cib },
+    { name: 'pcs, portable', buildCib: ({ plan }) => machine.buildCibWithPcs(plan).cib },
     {
       name: 'pcs, its own spelling, nothing deprecated',
-      walk({ own }) {
-        const { cib, said } = machine.buildCibWithPcs(own);
-        const warnings = said.split('\n').filter(isOfTheCommand);
+      buildCib({ releasePlan: own }) {
+        const { cib, output: said } = machine.buildCibWithPcs(own);
+        const warnings = said.split('\n').filter(isDeprecationWarning);
         if (warnings.length > 0) throw new Error([...new Set(warnings)].join('\n'));
         return cib;
       },
     },
-    { name: 'crmsh', walk: target('configure.crm', (text) => machine.buildCibWithCrmsh(text)) },
-    { name: 'cib.xml', walk: target('cib.xml', (text) => machine.accept(text)) },
+    {
+      name: 'crmsh',
+      buildCib: createBuilderForTarget('configure.crm', (text) => machine.buildCibWithCrmsh(text)),
+    },
+    { name: 'cib.xml', buildCib: createBuilderForTarget('cib.xml', (text) => machine.verifyCibText(text)) },
   ];
 }
 
@@ -87,27 +98,31 @@ function waysOf(machine: Machine): Way[] {
  * True if a line of pcs output is a deprecation warning. Other warnings are expected, because the chroot has no running
  * cluster and lacks the network interfaces of the plan.
  */
-function isOfTheCommand(line: string): boolean {
+function isDeprecationWarning(line: string): boolean {
   return /deprecat/i.test(line);
 }
 
-function walkAll({ name, walk }: Way, subjects: readonly Subject[], print: (line: string) => void): number {
-  const missed: string[] = [];
+function buildAndCompareCibs(
+  { name, buildCib: walk }: CibBuilder,
+  subjects: readonly FixturePlans[],
+  print: (line: string) => void,
+): number {
+  const failures: string[] = [];
   let refused = 0;
   for (const subject of subjects) {
     try {
       const cib = walk(subject);
       if (cib === undefined) refused++;
-      else if (!isDeepStrictEqual(contentOfCib(cib), contentOfPlan(subject.plan)))
-        missed.push(`${subject.name}: another configuration`);
+      else if (!isDeepStrictEqual(normaliseCib(cib), normalisePlan(subject.plan)))
+        failures.push(`${subject.name}: another configuration`);
     } catch (error) {
-      missed.push(`${subject.name}: ${error instanceof Error ? error.message : error}`);
+      failures.push(`${subject.name}: ${error instanceof Error ? error.message : error}`);
     }
   }
-  const reached = subjects.length - missed.length - refused;
+  const successCount = subjects.length - failures.length - refused;
   print(
-    `  ${name}: ${reached} of ${subjects.length} reached${refused > 0 ? `, ${refused} not written` : ''}`,
+    `  ${name}: ${successCount} of ${subjects.length} reached${refused > 0 ? `, ${refused} not written` : ''}`,
   );
-  for (const line of missed) print(`    ${line.replaceAll('\n', '\n      ')}`);
-  return missed.length;
+  for (const line of failures) print(`    ${line.replaceAll('\n', '\n      ')}`);
+  return failures.length;
 }
