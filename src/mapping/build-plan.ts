@@ -150,7 +150,7 @@ function applyTranslationRules<Context extends RuleContext>(
   context: Context,
 ): RuleResult[] {
   return rules.flatMap((rule) =>
-    [rule.contributeToPlan(context)].flat().map((part) => ({ ...part, rule: rule.name })),
+    [rule.translateToPacemaker(context)].flat().map((part) => ({ ...part, rule: rule.name })),
   );
 }
 

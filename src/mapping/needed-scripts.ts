@@ -63,7 +63,7 @@ export function findScriptFilesRequiredOnNodes({
 export const scriptSecurity: Rule = {
   name: 'script-security',
   sentence: 'enable_script_security is not needed if root runs only programs from system packages',
-  contributeToPlan(context) {
+  translateToPacemaker(context) {
     if (findScriptFilesRequiredOnNodes(context).some(isCustomScriptRunAsRoot)) return {};
     return {
       outcomes: assignOutcome(

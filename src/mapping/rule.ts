@@ -35,7 +35,7 @@ export interface Rule<Context extends RuleContext = RuleContext> {
   /** Describes the rule in docs/rules.md, in the form "X becomes Y". */
   readonly sentence: string;
   /** Returns the resources, constraints and messages that this mapping rule adds to the migration plan. */
-  readonly contributeToPlan: (context: Context) => Contribution | readonly Contribution[];
+  readonly translateToPacemaker: (context: Context) => Contribution | readonly Contribution[];
 }
 
 export function isFencingEnabled({ options }: RuleContext): boolean {

@@ -13,5 +13,5 @@ main() {
   find_this_node
   set_reachable_nodes "${nodes[@]}"
   if [[ $dry_run == no ]]; then find_newest_state_files && fetch_newest_state_files; fi
-  step_backup
+  run_backup_step
 }

@@ -174,7 +174,7 @@ add_missing_nodes() {
   die "pcs failed to add ${cluster[missing]% }. See above. Add the node manually on $member, with an address per link."
 }
 
-step_cluster() {
+run_cluster_step() {
   local node marks patience=120
   if ((${#reachable_nodes[@]} > 0)); then find_cluster; fi
   say "${cluster[text]}"

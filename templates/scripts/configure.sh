@@ -178,7 +178,7 @@ build_configuration() {
   if declare -F disable_unsafe_live_migration >/dev/null; then disable_unsafe_live_migration "$NEW_CIB"; fi
 }
 
-step_configure() {
+run_configure_step() {
   local before=$WORK_DIR/before.xml pushed=$NEW_CIB
   if [[ $changing == yes ]]; then
     if [[ $dry_run == yes ]]; then say "+ apply these changes to the cluster"; else update_cluster_to_new_plan; fi

@@ -24,7 +24,7 @@ node_copy_files() { # DIRECTORY PATH...
 }
 
 # Backs up every node's configuration. After the cutover has begun, the old backup of the running Keepalived is kept.
-step_backup() {
+run_backup_step() {
   local directory=$WORK_DIR/backup node left
   if [[ -e $WORK_DIR/cutover-begun && -s $directory/SHA256SUMS ]]; then
     say "The backup from before the cutover is kept."

@@ -1,7 +1,7 @@
 # Step 6, cutover. SIGSTOP and SIGKILL stop all Keepalived processes and leave the VIPs up. Pacemaker then starts each
 # VIP on the node that already holds it, so that no packet is lost.
 
-step_cutover() {
+run_cutover_step() {
   local node running=
   check_rollback_script
   if [[ $dry_run == yes && $changing == yes ]]; then return 0; fi

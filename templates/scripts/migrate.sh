@@ -162,13 +162,13 @@ main() {
       fi
     fi
     say "== $step"
-    "step_$step"
+    "run_${step}_step"
     if [[ $step == cutover ]]; then remove_unused_agents "$AGENTS"; fi
   done
   if [[ $dry_run == yes ]]; then say "This was a dry run: nothing has been changed."; else say "Done."; fi
 }
 
-step_prepare() {
+run_prepare_step() {
   local node lacks
   if [[ ${option[install]:-} == yes ]]; then
     run on_nodes "${nodes[*]}" node_install_packages "${plan[debian]# }" "${plan[fedora]# }"
@@ -210,7 +210,7 @@ install_file() { # PATH MODE [NODE]
   done
 }
 
-step_check() {
+run_check_step() {
   if [[ $dry_run == yes ]]; then
     say "+ check the VIPs and the cluster"
   elif [[ $changing == no ]]; then

@@ -84,7 +84,7 @@ parse_pcs_command_into_plan() { # PROGRAM WORD...
   esac
 }
 
-record_resource_parameter() { parameter_of["$1 $2"]=$3; }                # ID NAME VALUE
+record_resource_parameter() { parameter_of["$1 $2"]=$3; }    # ID NAME VALUE
 register_vip() { resources+=("$1") && plan["group $1"]=$2; } # VIP GROUP
 
 # Finds the VIPs among the plan's resources, and records the group, address and interface of each VIP in `plan`.

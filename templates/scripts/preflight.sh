@@ -160,7 +160,7 @@ find_active_nodes() {
   done
 }
 
-step_preflight() {
+run_preflight_step() {
   local resource group node text
   if [[ ${#reachable_nodes[@]} == 0 && $dry_run == yes ]]; then
     say "+ check the versions, names, packages, scripts, services, clusters and VIPs of ${nodes[*]}"

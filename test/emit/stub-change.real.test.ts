@@ -79,7 +79,7 @@ describe('a change of the plan', () => {
         'migrate.sh',
         `this_node=lb1 reachable_nodes=(lb1 lb2) changing=yes
 check_nodes() { ${more}; }
-step_preflight`,
+run_preflight_step`,
       );
     const { status, output } = runPreflight('facts["lb1 starter"]=haproxy.service');
     expect(output.match(/(?<=^!! ).*/gm)).toEqual([

@@ -16,7 +16,7 @@ export const announcement: Rule = {
   name: 'announcement',
   sentence:
     'the settings for gratuitous ARP become the parameters arp_count and arp_count_refresh of the VIP’s agent',
-  contributeToPlan({ cluster, groups }) {
+  translateToPacemaker({ cluster, groups }) {
     const addresses = groups.flatMap((group) => group.addresses);
     const example = addresses.find(({ address }) => address.first.address.family === 'ipv4') ?? addresses[0];
     const workaround = getDefaultWorkaroundForKeyword(['vrrp_instance', 'garp_master_refresh'], {

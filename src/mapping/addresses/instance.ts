@@ -35,7 +35,7 @@ export const instance: Rule = {
   name,
   sentence:
     'a vrrp_instance becomes a resource group of its VIPs; the instances of a sync group share one resource group',
-  contributeToPlan({ cluster, groups, emptied }) {
+  translateToPacemaker({ cluster, groups, emptied }) {
     const translatedGroups = new Set([...groups, ...emptied].map(({ source }) => source));
     const instancesWithoutVips = cluster.groups
       .filter((group) => !translatedGroups.has(group))
@@ -243,7 +243,7 @@ export const syncGroup: Rule = {
   name: 'sync-group',
   sentence:
     'a vrrp_sync_group becomes one resource group, so its members either all run on the same node or do not run at all',
-  contributeToPlan(context) {
+  translateToPacemaker(context) {
     return {
       outcomes: explainTranslationOfSyncGroups(context),
       diagnostics: [

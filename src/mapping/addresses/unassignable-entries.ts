@@ -9,7 +9,7 @@ export const unassignableEntry: Rule = {
   name: 'unassignable-entry',
   sentence:
     'an entry such as 0.0.0.0, which never appears on an interface, does not become a resource, but its link is still monitored',
-  contributeToPlan({ cluster, groups }) {
+  translateToPacemaker({ cluster, groups }) {
     const translatedGroups = new Set(groups.map(({ source }) => source));
     return cluster.groups.flatMap((group) =>
       group.instances.flatMap((instance) =>

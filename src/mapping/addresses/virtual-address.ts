@@ -310,7 +310,7 @@ export const virtualAddress: Rule = {
   name,
   sentence:
     'a VIP becomes an ocf:heartbeat:IPaddr2 resource, or an ocf:kp2pcm:vip if it has an option that IPaddr2 lacks; in the fast profile the VIPs of an instance share an ocf:kp2pcm:vip resource, which moves without downtime',
-  contributeToPlan: ({ groups, emptied }) => [
+  translateToPacemaker: ({ groups, emptied }) => [
     ...groups.flatMap((group) =>
       [...groupByKey(group.addresses, ({ id }) => id).values()].map((vips) =>
         vips[0].isListed ? translateAddressList(group, vips) : translateSingleVip(group, vips[0]),

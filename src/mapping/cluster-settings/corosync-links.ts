@@ -16,7 +16,7 @@ export const corosyncLinkPerInterface: Rule = {
   name: 'corosync-links',
   sentence:
     'each interface on which VRRP ran becomes a Corosync link if the addresses of all nodes on it are known; otherwise kp2pcm prints a warning',
-  contributeToPlan(context) {
+  translateToPacemaker(context) {
     const links = listCorosyncLinks(context);
     const byNode = groupByKey(
       context.groups.flatMap(({ source }) => listInstanceConfigsWithNodeNames(source)),

@@ -22,7 +22,7 @@ export const failureDetection: Rule = {
   name,
   sentence:
     'advert_int and down_timer_adverts become Corosync’s token timeout, chosen so that failover is not slower than with Keepalived',
-  contributeToPlan(context) {
+  translateToPacemaker(context) {
     const failoverMs = Math.min(...context.groups.map(computeKeepalivedFailoverMs));
     const configuredToken = context.options.companion?.cluster.tokenMs;
     const { tokenMs, reason } = chooseCorosyncTokenTimeout(context, failoverMs);

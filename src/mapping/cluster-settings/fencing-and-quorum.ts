@@ -24,7 +24,7 @@ export const fencing: Rule = {
   name: rule,
   sentence:
     'the fencing devices in kp2pcm.yaml become stonith resources; without a device, fencing is switched off and kp2pcm warns about it',
-  contributeToPlan(context) {
+  translateToPacemaker(context) {
     const { fencing: fencingOption, companion } = context.options;
     const configured = companion?.fencing;
     if (configured?.kind !== 'devices') return disableFencing(context, configured?.at);
@@ -231,7 +231,7 @@ export const quorum: Rule = {
   name,
   sentence:
     'the quorum policy depends on the number of nodes and on fencing: two nodes without fencing behave as with Keepalived, and larger clusters need a majority',
-  contributeToPlan(context) {
+  translateToPacemaker(context) {
     const { policy, why, fidelity } = chooseQuorumPolicy(context);
     const configured = context.options.companion?.cluster.quorum;
     const chosen = context.options.quorum;

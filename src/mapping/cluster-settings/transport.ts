@@ -24,7 +24,7 @@ export const transport: Rule = {
   name,
   sentence:
     'the source addresses and peers of VRRP become Corosync’s node addresses, and Corosync’s encryption replaces VRRP authentication',
-  contributeToPlan({ cluster, options }) {
+  translateToPacemaker({ cluster, options }) {
     const lines = cluster.configurations.flatMap(({ instances }) =>
       instances.map(({ sourceAddress }) => sourceAddress.from),
     );

@@ -28,7 +28,7 @@ export const ldirectord: Rule = {
   name,
   sentence:
     'with --lvs ldirectord, a virtual_server becomes a section of ldirectord.cf, and ldirectord runs as a clone',
-  contributeToPlan({ cluster, options, groups, ids }) {
+  translateToPacemaker({ cluster, options, groups, ids }) {
     const lvsConfigs = cluster.configurations.filter(({ virtualServers }) => virtualServers.length > 0);
     if (options.lvs !== 'ldirectord' || lvsConfigs.length === 0) return {};
     const agent = createPrimitive({

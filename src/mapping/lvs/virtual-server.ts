@@ -37,7 +37,7 @@ export const virtualServer: Rule = {
   name,
   sentence:
     'a virtual_server stays with Keepalived, which keeps running on the same nodes as a health checker without VRRP',
-  contributeToPlan({ cluster, options }) {
+  translateToPacemaker({ cluster, options }) {
     const { configurations } = cluster;
     const lvsConfigs = configurations.filter(({ virtualServers }) => virtualServers.length > 0);
     const unusedPasswords = configurations
@@ -223,7 +223,7 @@ export const syncDaemon: Rule = {
   name: 'sync-daemon',
   sentence:
     "lvs_sync_daemon stays with Keepalived's health checker, without the instance name; without that checker it becomes a manual step, and without virtual servers it is not needed",
-  contributeToPlan({ cluster: { configurations }, options }) {
+  translateToPacemaker({ cluster: { configurations }, options }) {
     const syncDaemons = configurations.flatMap((configuration) => findSyncDaemon(configuration) ?? []);
     if (configurations.every(({ virtualServers }) => virtualServers.length === 0))
       return reportUnusedSyncDaemon(syncDaemons);

@@ -118,7 +118,7 @@ export const noAccept: Rule = {
   name: noAcceptSetting.name,
   sentence:
     'no_accept becomes a clone of ocf:kp2pcm:no-accept, which drops packets to the VIPs with the same nftables rules as Keepalived; so does strict mode, unless the instance has accept or is the address owner',
-  contributeToPlan(context) {
+  translateToPacemaker(context) {
     const { configurations } = context.cluster;
     const clone = buildCloneForFirewallOrSysctl(noAcceptSetting, context);
     const instances = configurations.flatMap((configuration) => configuration.instances);
@@ -227,7 +227,7 @@ export const promoteSecondaries: Rule = {
   name: promoteSecondariesSetting.name,
   sentence:
     'promote_secondaries becomes a clone of a kp2pcm agent, which keeps the sysctl of the interface at 1 while the cluster runs',
-  contributeToPlan(context) {
+  translateToPacemaker(context) {
     const clone = buildCloneForFirewallOrSysctl(promoteSecondariesSetting, context);
     const translatedLines = new Set(clone?.lines);
     const instances = context.cluster.configurations.flatMap((configuration) => configuration.instances);

@@ -197,7 +197,7 @@ export const staticEntries: Rule = {
   name: 'static-entries',
   sentence:
     'static addresses, routes and rules become a script of `ip` commands with a systemd unit that the administrator enables; kp2pcm also writes the equivalent settings for systemd-networkd',
-  contributeToPlan({ cluster }) {
+  translateToPacemaker({ cluster }) {
     const nodeEntries = cluster.configurations.flatMap((configuration) => {
       const { node, directives } = configuration;
       const script = generateStaticNetworkScript(configuration);

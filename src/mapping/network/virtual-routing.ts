@@ -327,7 +327,7 @@ function createTranslatorForRoutesOrRules<Entry extends Route | RoutingRule>(rou
   return {
     name: `virtual-${kind}`,
     sentence,
-    contributeToPlan: (context) => [
+    translateToPacemaker: (context) => [
       ...context.groups.map((group) => buildRouteOrPolicyRuleResources(routing, group, context)),
       reportRoutingWithoutResourceGroup(routing, context),
     ],

@@ -24,7 +24,7 @@ export const vmac: Rule = {
   name,
   sentence:
     'with --vmac macvlan, use_vmac becomes an ocf:kp2pcm:vmac resource, the first member of the group; without the option, the VIPs move to the base interface',
-  contributeToPlan(context) {
+  translateToPacemaker(context) {
     const { groups, options } = context;
     const droppedLines = groups.flatMap(findDroppedVmacAndIpvlanLines);
     const distinct = groupByKey(droppedLines, ({ keyword, group }) => `${keyword} ${group.id}`);

@@ -197,7 +197,7 @@ export const mail: Rule<PlacementContext> = {
   name,
   sentence:
     'smtp_alert becomes an alert that sends the mail; without smtp_alert the mail settings are not needed',
-  contributeToPlan(context) {
+  translateToPacemaker(context) {
     const { cluster, groups } = context;
     // Keepalived sends mail only if smtp_alert is on and notification_email has a recipient.
     const isSendingMail = (configuration: NodeConfiguration) =>

@@ -40,7 +40,7 @@ export const notify: Rule<PlacementContext> = {
   name,
   sentence:
     'a notify script is run by a cloned agent that tracks the state of each node; a member of the resource group notifies that agent when the group moves',
-  contributeToPlan(context) {
+  translateToPacemaker(context) {
     const owners = findInstancesAndSyncGroupsToNotify(
       context.cluster,
       context.groups,
@@ -203,7 +203,7 @@ const fifoRuleName = 'notify-fifo';
 export const notifyFifo: Rule = {
   name: fifoRuleName,
   sentence: 'a FIFO for state changes, and the script that reads it, become a cloned agent',
-  contributeToPlan(context) {
+  translateToPacemaker(context) {
     const { configurations } = context.cluster;
     const fifos = configurations.flatMap(listConfiguredFifos);
     // Nodes that configure a notify FIFO in the same way share one ocf:kp2pcm:fifo resource.

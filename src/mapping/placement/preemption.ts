@@ -27,7 +27,7 @@ export const preemption: Rule = {
   name: 'preemption',
   sentence:
     'nopreempt becomes a high resource-stickiness of the group, and preempt (the default) becomes resource-stickiness 0',
-  contributeToPlan({ groups }) {
+  translateToPacemaker({ groups }) {
     return groups.map((group) => {
       const { sticky, exact } = decideStickiness(group);
       const stickiness = sticky ? computeStickiness(group) : 0;
@@ -177,7 +177,7 @@ export const preemptDelay: Rule<PlacementContext> = {
   name,
   sentence:
     'preempt_delay becomes a cloned agent that sets a node attribute while a node waits, and a location rule that lowers the score of that node',
-  contributeToPlan(context) {
+  translateToPacemaker(context) {
     return context.groups.flatMap((group) => {
       const waits = computePreemptDelays(group);
       const outcomes = reportPreemptDelays(

@@ -24,7 +24,7 @@ export const priority: Rule = {
   name,
   sentence:
     'a priority becomes the location score of the group on that node; nodes without the instance are banned',
-  contributeToPlan({ cluster, groups }) {
+  translateToPacemaker({ cluster, groups }) {
     return groups.map((group) => {
       const scores = computeNodeScores(group);
       const lines = listInstanceConfigsOfAllNodes(group.source).map(({ directive }) => directive);

@@ -74,7 +74,7 @@ export const coveredCheck: Rule = {
   name: 'covered-check',
   sentence:
     'a check that only tests a service that the cluster runs as a clone is replaced by a colocation constraint; the score comes from needed-by or, with --manage-services, from the weight',
-  contributeToPlan({ cluster, services: { asked, gone } }) {
+  translateToPacemaker({ cluster, services: { asked, gone } }) {
     const replaced = asked.filter(({ becomes }) => becomes === 'needed-by');
     return [...groupByKey(replaced, buildTrackedObjectKey).values()].map((groups) => ({
       outcomes: [
@@ -195,7 +195,7 @@ export const memberCheck: Rule = {
   name: 'member-check',
   sentence:
     'a check that only tests a service in the same resource group is not used for that group, because the cluster monitors the service',
-  contributeToPlan({ services: { asked, gone } }) {
+  translateToPacemaker({ services: { asked, gone } }) {
     const singleNodeChecks = asked.filter(({ becomes }) => becomes === 'distant');
     const needed = new Set(asked.filter(({ becomes }) => becomes === 'needed-by').map(buildTrackedObjectKey));
     return [
@@ -338,7 +338,7 @@ export const managedService: Rule = {
   name,
   sentence:
     'with --manage-services, a check that only tests whether a service is running becomes a clone of that service; its weight becomes a colocation constraint',
-  contributeToPlan(context) {
+  translateToPacemaker(context) {
     const { all, staying } = context.services;
     const clonedServices = all.filter(({ found }) => found?.origin.rule === name);
     const needing = groupByKey(

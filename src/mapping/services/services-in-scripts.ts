@@ -30,7 +30,7 @@ export const notifiedService: Rule = {
   name,
   sentence:
     'with --manage-services, notify scripts that only start a service in MASTER and stop it in other states are replaced by that service, which joins the resource group after the VIPs',
-  contributeToPlan(context) {
+  translateToPacemaker(context) {
     const services = context.services.all.filter(({ found }) => found?.origin.rule === name);
     return [
       ...services.flatMap((placed) => translateServiceToResources(placed, context)),
@@ -106,7 +106,7 @@ export const coveredScript: Rule = {
   name: 'covered-script',
   sentence:
     'a notify script that only starts or stops a service, or mounts a disk, is replaced if the cluster runs that service or disk together with the same VIPs',
-  contributeToPlan(context) {
+  translateToPacemaker(context) {
     const {
       services: { called },
       cluster,
@@ -164,7 +164,7 @@ export const serviceInScript: Rule = {
   name: 'service-in-script',
   sentence:
     'a notify script that may manage the same service or disk as a service in kp2pcm.yaml runs unchanged, with a warning',
-  contributeToPlan({ groups, services: { all, replaced } }) {
+  translateToPacemaker({ groups, services: { all, replaced } }) {
     const services = all.flatMap((service) =>
       service.found ? [] : [{ service, words: listServiceUnitsAndPaths(service) }],
     );
@@ -251,7 +251,7 @@ function normaliseUnitOrPath(word: string): string {
 export const keepalivedInScript: Rule = {
   name: 'keepalived-in-script',
   sentence: 'a script that stops or starts Keepalived itself runs unchanged, with a warning',
-  contributeToPlan({ cluster, services: { gone } }) {
+  translateToPacemaker({ cluster, services: { gone } }) {
     const found = cluster.configurations.flatMap((configuration) =>
       (configuration.actingScripts ?? []).flatMap((script) => {
         const isReplaced = script.check !== undefined && gone.has(`script ${script.check}`);

@@ -8,7 +8,7 @@ export const processScripts: Rule = {
   name: 'process-scripts',
   sentence:
     'startup_script, shutdown_script and the startup delays become commands in a systemd drop-in for pacemaker.service',
-  contributeToPlan({ cluster }) {
+  translateToPacemaker({ cluster }) {
     const { configurations, nodes } = cluster;
     const nodeFiles = configurations.flatMap((configuration) =>
       buildPacemakerDropIn(configuration).map((file) => ({ node: configuration.node, ...file })),

@@ -482,7 +482,7 @@ export const firstReport: Rule<PlacementContext> = {
   name: firstReportRuleName,
   sentence:
     'until all its checks have reported, a node that has just started does not take a resource group from another node',
-  contributeToPlan({ checks, services, constraints, groups }) {
+  translateToPacemaker({ checks, services, constraints, groups }) {
     const agents = [...Object.values(checks), services.pings].flat().flatMap(({ variants }) => variants);
     const attributesOnNodes = new Set(
       agents.flatMap(({ attribute, nodes }) => nodes.map((node) => `${node} ${attribute}`)),

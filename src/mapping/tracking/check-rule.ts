@@ -301,12 +301,12 @@ type AttributeState = readonly [LocationRule['operation'], value: string, words:
  */
 export function createTranslationStepForChecks(
   kind: CheckKind,
-  translateExtras: Rule['contributeToPlan'] = () => [],
+  translateExtras: Rule['translateToPacemaker'] = () => [],
 ): Rule {
   return {
     name: kind.rule,
     sentence: kind.sentence,
-    contributeToPlan(context) {
+    translateToPacemaker(context) {
       const checks = kind.checksIn(context);
       const checksByKey = new Map(checks.map((check, position) => [check.key, { check, position }]));
       return [

@@ -60,7 +60,7 @@ export const linkChecks: Readonly<Record<AgentProfile, CheckKind<Definition>>> =
   },
 };
 
-const recordHowDontTrackPrimaryWasTranslated: Rule['contributeToPlan'] = ({ groups }) => ({
+const recordHowDontTrackPrimaryWasTranslated: Rule['translateToPacemaker'] = ({ groups }) => ({
   outcomes: assignOutcome(
     groups
       .flatMap(({ source }) => listInstanceConfigsOfAllNodes(source))
@@ -82,12 +82,12 @@ const watcherFile: PlanFile = {
 export const trackInterface: Rule = {
   name: commonLinkSettings.rule,
   sentence: commonLinkSettings.sentence,
-  contributeToPlan(context) {
+  translateToPacemaker(context) {
     const profile = chooseAgentProfile(context.options);
     const links = createTranslationStepForChecks(
       linkChecks[profile],
       recordHowDontTrackPrimaryWasTranslated,
-    ).contributeToPlan(context);
+    ).translateToPacemaker(context);
     return [...[links].flat(), { files: profile === 'fast' ? [watcherFile] : [] }];
   },
 };
