@@ -16,7 +16,7 @@ export interface ProofSettings {
   readonly scripts: string;
   /** True to save the minutes that `check.sh --drill` takes. */
   readonly skipsDrill: boolean;
-  /** True to let no node die. That rules out a dead node as the reason why the disk stays in use. */
+  /** True to save the minutes that the death and return of a node take. */
   readonly skipsDeath: boolean;
 }
 
@@ -66,7 +66,7 @@ async function runEvents(
       failures.push(...(await client.finishEvent(event, (index + 1) / events.length, active)));
   }
   for (const client of clients) failures.push(...(await client.readBack()));
-  if (!(await canReleaseDisk(cluster))) failures.push('The disk stays in use after the rollback.');
+  failures.push(...(await releaseDisk(cluster)));
   const history = await mounts.stop();
   printLine(`The disk was mounted on: ${history.join(', ')}`);
   return history.some((nodes) => nodes.includes(' '))
@@ -74,13 +74,15 @@ async function runEvents(
     : failures;
 }
 
-/** True if nothing uses the disk after the commands of notify_backup. O_EXCL fails on a device that is mounted anywhere. */
-async function canReleaseDisk(cluster: LiveCluster): Promise<boolean> {
+/** Runs the commands of notify_backup on the active node. Returns a failure if the disk is still in use afterwards. */
+async function releaseDisk(cluster: LiveCluster): Promise<string[]> {
   const [active = ''] = await cluster.findNodesWithAddress(vip);
+  // Opening a device with O_EXCL fails if the device is mounted anywhere.
   const script = `exportfs -ua
     for _ in {1..10}; do umount /data && break; sleep 1; done
     python3 -c 'import os; os.open("/dev/sdb1", os.O_RDONLY | os.O_EXCL)'`;
-  return (await cluster.tryRun(active, script)).status === 0;
+  const { status, stderr } = await cluster.tryRun(active, script);
+  return status === 0 ? [] : [`The disk stays in use after the rollback: ${stderr}`];
 }
 
 /** Creates the shared disk with a directory for each version of NFS, and returns its device number. */

@@ -22,13 +22,15 @@ export type NfsClient = Awaited<ReturnType<typeof startClient>>;
 /** Mounts the export with this version of NFS, locks a file, and starts to write at least this number of files. */
 export async function startClient(cluster: LiveCluster, version: string, files: number) {
   const [program, mountPoint] = ['/root/write_files.py', `/mnt/${version}`];
-  // The export is the root of NFS 4.
-  const source = `${vip}:${version === '3' ? exported : ''}/${version}`;
+  // The export is the root of NFS 4. The client mounts the export itself, and not its own directory in it. After an NFS 3
+  // mount of a subdirectory, the kernel's export cache keeps the disk busy for over two minutes.
+  const source = `${vip}:${version === '3' ? exported : '/'}`;
+  const directory = `${mountPoint}/${version}`;
   const mount = `mount -t nfs -o vers=${version},hard ${source} ${mountPoint}`;
   await cluster.writeFile(clientNode, program, readFileSync(locateProgram('write_files.py'), 'utf8'));
   await cluster.run(clientNode, `systemctl start rpc-statd.service; mkdir ${mountPoint}; ${mount}`);
   const writer = startLineProcess(
-    cluster.buildMachineCommand(clientNode, 'python3', program, 'write', mountPoint, `${files}`),
+    cluster.buildMachineCommand(clientNode, 'python3', program, 'write', directory, `${files}`),
   );
   await writer.readLine();
   let total = 0;
@@ -62,7 +64,7 @@ export async function startClient(cluster: LiveCluster, version: string, files: 
     /** Stops the writer and reads all files through a new mount, which has an empty cache. Returns the failures. */
     async readBack(): Promise<string[]> {
       await writer.stop();
-      const script = `umount ${mountPoint}; ${mount}; python3 ${program} read ${mountPoint} ${total}; umount ${mountPoint}`;
+      const script = `umount ${mountPoint}; ${mount}; python3 ${program} read ${directory} ${total}; umount ${mountPoint}`;
       const damaged = Number(await cluster.run(clientNode, script));
       printLine(`NFS ${version}: ${total} files written, ${total - damaged} read back intact.`);
       return damaged === 0 ? [] : [`NFS ${version}: ${damaged} files are missing or wrong.`];
