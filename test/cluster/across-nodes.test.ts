@@ -297,11 +297,7 @@ describe('nodes that do not agree', () => {
       buildPriority100Settings(`version 3\n${formatAuthentication('one')}`),
       buildPriority90Settings(`version 3\n${formatAuthentication('two')}`),
     ],
-    [
-      'excluded addresses that one node advertises to nobody',
-      buildPriority100Settings(),
-      buildPriority90Settings(),
-    ],
+    ['nodes that differ only in priority', buildPriority100Settings(), buildPriority90Settings()],
   ])('nothing is said of %s', (_, lb1, lb2) => {
     const codes = translateNodes({ lb1: formatInstance(lb1), lb2: formatInstance(lb2) }).diagnostics.map(
       ({ code }) => code,

@@ -177,7 +177,7 @@ it('names in corosync.conf are told with their remedy, and so is a cloud-init th
     expect.stringMatching(`^cloud-init rewrites /etc/hosts on ${node} .* ssh `);
   world.writeFile('etc/lb1/cloud.cfg', 'manage_etc_hosts: false\n# manage_etc_hosts: true\n');
   world.writeFile('etc/lb2/hosts', "# Your system has configured 'manage_etc_hosts' as True.\n");
-  for (const commands of ['check_cluster', 'option[no-rollback]=yes\nstep_preflight'])
+  for (const commands of ['check_cluster', 'option[no-rollback]=yes\nrun_preflight_step'])
     expect(runAndListNotices(commands)).toEqual([
       ...expectHostnameNotices('pcs cluster sync$'),
       expectCloudInitNotice('lb2'),

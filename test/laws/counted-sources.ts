@@ -9,7 +9,7 @@ import { createEsbuildTemplatePlugin } from '../../build/esbuild-plugin.mjs';
 interface CountedSources {
   /** The number of function calls and loop iterations that the instrumented code has executed so far. */
   readonly countedSteps: number;
-  readonly translateAlone: typeof import('../memory-tree.ts').translateSingleFile;
+  readonly translateSingleFile: typeof import('../memory-tree.ts').translateSingleFile;
   readonly emitArtefacts: typeof import('../../src/emit/artefacts.ts').emitArtefacts;
 }
 
@@ -20,7 +20,7 @@ interface CountedSources {
 export async function importKp2pcmWithStepCounter(): Promise<CountedSources> {
   const { outputFiles } = await build({
     stdin: {
-      contents: `export { translateAlone } from './test/memory-tree.ts';
+      contents: `export { translateSingleFile } from './test/memory-tree.ts';
         export { emitArtefacts } from './src/emit/artefacts.ts';`,
       resolveDir: fileURLToPath(new URL('../..', import.meta.url)),
     },

@@ -92,7 +92,7 @@ describe('the work of a translation', async () => {
 
   function countTranslationSteps(text: string): number {
     const before = sources.countedSteps;
-    const { plan } = sources.translateAlone(text);
+    const { plan } = sources.translateSingleFile(text);
     if (plan) sources.emitArtefacts(plan);
     return sources.countedSteps - before;
   }

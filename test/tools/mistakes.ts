@@ -42,6 +42,11 @@ function runTestsAndListFailures(folder: string, test: string, name?: string): s
   );
 }
 
+function reportProblem(mistake: string, problem: string): void {
+  process.stdout.write(`${mistake}: ${problem}\n`);
+  process.exitCode = 1;
+}
+
 const filterWords = process.argv.slice(2);
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-mistake-'));
 try {
@@ -55,16 +60,16 @@ try {
       continue;
     const text = readFileSync(join(folder, file), 'utf8');
     const [before = '', after, ...more] = text.split(from);
-    let said = 'NOT NOTICED';
-    if (after === undefined || more.length > 0) said = `NOT ONCE IN ${file}: ${from}`;
-    else {
-      writeFileSync(join(folder, file), before + to + after);
-      const failures = runTestsAndListFailures(folder, test, name) ?? ['NOTHING HAS RUN'];
-      if (failures.length > 0) said = failures.map((failure) => `\n  ${failure}`).join('');
-      writeFileSync(join(folder, file), text);
+    if (after === undefined || more.length > 0) {
+      reportProblem(what, `NOT ONCE IN ${file}: ${from}`);
+      continue;
     }
-    if (/^[A-Z]{3}/.test(said)) process.exitCode = 1;
-    process.stdout.write(`${what}: ${said}\n`);
+    writeFileSync(join(folder, file), before + to + after);
+    const failures = runTestsAndListFailures(folder, test, name);
+    writeFileSync(join(folder, file), text);
+    if (failures === undefined) reportProblem(what, 'NOTHING HAS RUN');
+    else if (failures.length === 0) reportProblem(what, 'NOT NOTICED');
+    else process.stdout.write(`${what}:${failures.map((failure) => `\n  ${failure}`).join('')}\n`);
   }
 } finally {
   rmSync(folder, { recursive: true, force: true });

@@ -32,8 +32,8 @@ const findSplitBrainRows = (rows: readonly EventRow[], moving: RegExp) =>
 describe.skipIf(!canRunClusterTests())('what happens to a cluster after the migration', () => {
   it.each(Object.entries(topologies))('%s: the service answers after each event', async (name, { nodes }) => {
     const rows = await withNewCluster(nodes.length, (cluster) => measureTopology(cluster, name));
-    expect(getLossCountsOfEvents(rows, /\.sh$|it returns/)).toEqual([0, 0, 0]);
-    expect(findSplitBrainRows(rows, /it returns/)).toEqual([]);
+    expect(getLossCountsOfEvents(rows, /\.sh$|the node returns/)).toEqual([0, 0, 0]);
+    expect(findSplitBrainRows(rows, /the node returns/)).toEqual([]);
   });
 
   it.each([
