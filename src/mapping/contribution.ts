@@ -51,8 +51,8 @@ export const memberPlaces = [
 ] as const;
 
 /**
- * The parts of the migration plan, such as resources and constraints, to which a translation rule can add elements. The
- * files of kp2pcm's resource agents are added automatically, so a rule need not list them.
+ * The lists in the migration plan that a translation rule can add to, such as the resources and the constraints.
+ * A rule need not add the files of kp2pcm's resource agents. They are added automatically for each agent in use.
  */
 type PlanLists = Omit<
   PlanBody,
@@ -305,8 +305,8 @@ export function listFilesForAgent(agent: string): PlanFile[] {
 }
 
 /**
- * Formats a monitor interval. Fractions of a millisecond are rounded up, because Pacemaker treats an interval of 0 as a
- * probe.
+ * Formats milliseconds as the interval of a Pacemaker monitor operation, such as `2s` or `500ms`. Fractions of a
+ * millisecond are rounded up, because with an interval of 0 Pacemaker would run the operation only once, as a probe.
  */
 export function formatInterval(milliseconds: number): string {
   return milliseconds % 1000 === 0 ? `${milliseconds / 1000}s` : `${Math.ceil(milliseconds)}ms`;

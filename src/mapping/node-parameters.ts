@@ -2,9 +2,9 @@ import { compareText } from '../../grammar/source/diagnostic.ts';
 import type { Primitive } from '../plan/plan.ts';
 
 /**
- * Gives a default value to each resource parameter that is set separately for each node. A node that joins the cluster
- * later has no value of its own. Without a default, Pacemaker's probe would fail there and stop the resource
- * everywhere.
+ * Adds a default value for each resource parameter that has a separate value on each node, such as the interface name.
+ * The default is for nodes that join the cluster later. Without a value, Pacemaker's probe would fail on such a node,
+ * and Pacemaker would then stop the resource on all nodes.
  * Only kp2pcm's agents need this. IPaddr2 works without `nic`, because it finds the interface in the routing table.
  */
 export function addDefaultParameters(resource: Primitive): Primitive {

@@ -14,8 +14,8 @@ import type { ExampleNames } from './default-outcomes/entry.ts';
 import { getDefaultTranslationOfKeyword } from './default-outcomes/index.ts';
 
 /**
- * plan.json names the mapping rule that translated each line of keepalived.conf. This name is used if no rule did. It
- * is part of the file format and must not change.
+ * The rule name that plan.json shows for a keepalived.conf line that no translation rule has handled. This name is part
+ * of the file format of plan.json and must not change.
  */
 export const defaultRuleName = 'disposition';
 

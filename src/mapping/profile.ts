@@ -19,9 +19,9 @@ export function chooseAgentProfile({
 }
 
 /**
- * Returns a function that tells how the VIPs of a resource group become resources (see `addressForms`).
+ * Returns a function that tells for each resource group whether its VIPs share one resource (see `addressForms`).
  * With the standard resource agents, each VIP gets its own resource. With `--agents fast`, all VIPs of a group share
- * one resource by default. The command line option, or else the previous plan, can override that default.
+ * one resource, unless the option `--addresses` or a previously generated plan says otherwise.
  */
 export function chooseVipResourceLayouts(options: TranslateOptions): (group: string) => AddressForm {
   if (chooseAgentProfile(options) === 'standard') return () => 'single';

@@ -22,7 +22,8 @@ export interface RuleContext {
 }
 
 /**
- * The input of the mapping rules in `secondStageRules`. It adds the location constraints that earlier rules created.
+ * The input for the translation rules that run in the second stage (`secondStageRules`). It contains everything in
+ * `RuleContext`, plus the location constraints that the first stage created.
  */
 export interface PlacementContext extends RuleContext {
   /** The location constraints created so far. They say on which nodes each resource group may run. */

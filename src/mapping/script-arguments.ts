@@ -12,8 +12,8 @@ export function joinAsShellWords(argv: readonly string[]): string {
 }
 
 /**
- * Encodes a word as `"$(printf '…')"`. The shell strips trailing line feeds from such a substitution, so they are
- * appended as `$NEWLINE`, a variable that the resource agent defines.
+ * Encodes a word with special characters as a shell command substitution, `"$(printf '…')"`, that is plain ASCII. The
+ * shell would strip trailing line feeds, so each is appended as `$NEWLINE`, a variable that the resource agent defines.
  */
 function encodeWithPrintf(word: string): string {
   const text = word.replace(/\n+$/, '');

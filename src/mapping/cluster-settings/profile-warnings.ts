@@ -55,8 +55,8 @@ function warnOfSlowIpv6VipStart({ groups, options }: RuleContext): Diagnostic[] 
   const first = groups
     .flatMap(({ addresses }) => addresses.map(({ address }) => address.first))
     .find(({ address }) => address.family === 'ipv6');
-  // Skip the warning about slow IPv6 VIPs if the nodes have pcs 0.12. Every distribution with that version also has an
-  // IPaddr2 that can skip the slow duplicate address detection.
+  // Do not warn about slow IPv6 VIPs if the nodes have pcs 0.12. Distributions that ship pcs 0.12 also ship a recent
+  // IPaddr2, which starts an IPv6 VIP quickly because it skips duplicate address detection.
   if (!first || options.pcs === '0.12') return [];
   return [
     report(profileFindings.slowIpv6, {

@@ -207,8 +207,8 @@ export function checkNodeAddresses({ nodes }: Companion, cluster: FailoverCluste
 }
 
 /**
- * Checks a node address that is not a valid IP address. Returns why it is not a usable host name either, or undefined
- * if it is one.
+ * Checks a node address from kp2pcm.yaml that is not a valid IP address and must therefore be a host name. Returns the
+ * reason if it cannot be used as a host name either. Returns undefined if the host name is usable.
  */
 function findHostNameProblem(text: string): string | undefined {
   if (text.includes(':')) return 'is not an IPv6 address';

@@ -32,21 +32,24 @@ interface CommonFields {
    */
   readonly reason: string;
   /**
-   * The other ways in which the keywords listed in `keywords` can be translated, depending on the configuration. For
-   * example, `priority` is usually translated as `equivalent`, but can also be `exact` or `approximate`.
+   * Lists the other possible results of translating these keepalived.conf keywords, besides the usual result. For
+   * example, the translation of `priority` is usually `equivalent`, but in some configurations it is `exact` or
+   * `approximate`.
    */
   readonly otherKinds?: readonly FateKind[];
   /**
-   * Replaces the list `otherKinds` for single keywords that can be translated in different ways than the rest. Each key
-   * names a keyword together with its block, such as `vrrp_instance/use_vmac` or `bfd_instance/weight`.
+   * Gives an individual keyword its own list of possible translation results, in addition to its usual result. For
+   * example, `{ 'vrrp_instance/use_vmac': ['equivalent'] }` says that the translation of use_vmac can also be
+   * `equivalent`.
+   * For that keyword, this list is used instead of `otherKinds`.
    */
   readonly otherKindsByPath?: Readonly<Record<string, readonly FateKind[]>>;
 }
 
 /**
- * Describes what normally happens to some keepalived.conf keywords in the migration. The report shows this description
- * for a line if the translation provides no more specific one.
- * Keywords that are translated as `approximate` or `manual` must have a workaround, and the others must not.
+ * The standard text of the migration report for one or more keepalived.conf keywords. The report shows this text for a
+ * line unless a translation rule has written a more specific one.
+ * A workaround is required if the translation is `approximate` or `manual`, and is not allowed otherwise.
  */
 export type OutcomeEntry = CommonFields &
   (

@@ -54,8 +54,8 @@ for (const entry of entries) {
 }
 
 /**
- * All keywords that have their own description of how they are translated, written like `vrrp_instance/priority`. Any
- * other keyword shares the description of the block around it.
+ * The keepalived.conf keywords that have their own standard text in the migration report, each with its block, as in
+ * `vrrp_instance/priority`. A keyword that is not listed gets the text of its enclosing block.
  */
 export const defaultOutcomePaths: readonly string[] = [...entriesByPath.keys()];
 

@@ -86,8 +86,8 @@ function getLdirectordProtocol({ protocol = 'TCP' }: VirtualServer, service: str
 type ServerWithServices = ReturnType<typeof removeDuplicateServices>[number];
 
 /**
- * Pairs each virtual_server with its IPVS services, leaving out services that an earlier virtual_server already has.
- * ldirectord rejects its whole configuration if a service appears twice.
+ * Lists the IPVS services (address and port, or firewall mark) of each virtual_server block. If two blocks define the
+ * same service, only the first block keeps it, because ldirectord rejects a configuration with a duplicate service.
  */
 function removeDuplicateServices(servers: readonly VirtualServer[], losses: Losses) {
   const seenKeys = new Set<string>();
@@ -254,7 +254,7 @@ function chooseHealthCheck(server: VirtualServer, losses: Losses) {
 
 /**
  * Chooses one value for a setting that Keepalived has per real server but ldirectord has only once. The first real
- * server's value wins. `lose` is called for each real server that has a different value.
+ * server's value wins. `reportDifference` is called for each real server that has a different value.
  */
 function chooseValueForAllRealServers<Item, Value>(
   items: readonly Item[],
@@ -296,8 +296,8 @@ function chooseFallbackCheck(server: VirtualServer, losses: Losses) {
   if (realServers.every(({ checkers }) => checkers.length === 0))
     return { settings: { checktype: 'on' }, requests: undefined, kept: [] };
   const [checktype, checkDescription] = protocol === 'UDP' ? ['ping', 'a ping'] : ['connect', 'a connection'];
-  // Find the Keepalived checks that already do the same ping or TCP connect as ldirectord will. They are not reported
-  // as unsupported.
+  // Find the Keepalived health checks that are the same as ldirectord's ping or TCP connect. These checks survive the
+  // migration, so they must not be reported as unsupported.
   const kept = realServers.flatMap(({ checkers, port }) =>
     checkers.filter((checker) =>
       checktype === 'ping'

@@ -48,7 +48,8 @@ export const ldirectord: Rule = {
         lvsConfigs.flatMap(({ virtualServers }) => virtualServers.map(({ directive }) => directive)),
       ),
     });
-    // ldirectord runs as a clone, because Keepalived also balanced on every node, whether active or not.
+    // Run ldirectord as a clone, because Keepalived also ran its LVS load balancer on every node, not only on the
+    // MASTER.
     const clone = createClone(agent);
     const nodes = lvsConfigs.map(({ node }) => node);
     const constraints = banFromOtherNodes(clone.id, nodes, cluster, (node) =>

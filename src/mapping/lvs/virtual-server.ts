@@ -66,8 +66,8 @@ export const virtualServer: Rule = {
 };
 
 /**
- * Plans the configuration file and the manual steps with which Keepalived keeps running on one node after the
- * migration, only as an LVS health checker.
+ * After the migration, Keepalived keeps running without VRRP, only to check the LVS real servers. This function plans
+ * Keepalived's new configuration file for one node, and any manual steps that the file requires.
  */
 function planKeepalivedAsLvsHealthChecker(configuration: NodeConfiguration): Contribution {
   const file = buildLvsOnlyKeepalivedConf(configuration);
@@ -122,8 +122,9 @@ function planKeepalivedAsLvsHealthChecker(configuration: NodeConfiguration): Con
 }
 
 /**
- * Explains for the report which LVS lines are copied to keepalived-checker.conf and which need manual work. Lines that
- * VRRP also uses are skipped, because the report explains them together with the VRRP settings.
+ * Explains for the migration report which LVS lines are copied to keepalived-checker.conf and which need manual work. A
+ * track_file or bfd_instance block is skipped if a VRRP instance also tracks it, because the VRRP translation explains
+ * it.
  */
 function explainTranslationOfLvsLines(configuration: NodeConfiguration, file: CheckerFile): RuleOutcome[] {
   const { directives, instances, syncGroups, trackFiles, bfdInstances } = configuration;

@@ -9,8 +9,8 @@ import { sharedFilesystemTypes } from './placed-service.ts';
 import { getEffectiveTrackEntries } from './tracking.ts';
 
 /**
- * The disks and the NFS server that are mounted, started or checked by the notify scripts and track scripts of one
- * instance or sync group.
+ * The storage that the Keepalived scripts of one instance or sync group manage: the disks that its notify scripts
+ * mount, and the NFS server that its scripts start or check.
  */
 export type FoundStorage = ReturnType<typeof findStorageManagedByScripts>;
 

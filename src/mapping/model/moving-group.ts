@@ -55,14 +55,14 @@ export interface MovingGroup {
 interface DuplicateVip {
   readonly address: FailoverAddress;
   /**
-   * The resource group that gets this VIP, which appears in two vrrp_instance blocks. The field `instance` names the
-   * block that lists the VIP first.
+   * The ID of the resource group that runs the duplicate VIP. If two vrrp_instance blocks list the same VIP, the
+   * resource group of the first block runs it.
    */
   readonly group: string;
   readonly instance: string;
   /**
-   * The interface on which the second of two instances configures the same VIP. Absent if both instances use the same
-   * interface.
+   * If two vrrp_instance blocks put the same VIP on different interfaces, this is the interface in the second block.
+   * Absent if both blocks use the same interface.
    */
   readonly otherInterface?: string;
 }
@@ -74,8 +74,8 @@ export interface MovingAddress {
   /** The name of the VIP's interface on each node of the group. */
   readonly interfaces: Readonly<Record<string, string>>;
   /**
-   * The kind of virtual interface (VMAC or ipvlan) that the VIP leaves in the migration. Absent if Keepalived created
-   * no such interface for the VIP, or if the cluster recreates it.
+   * Set to `vmac` or `ipvlan` if the migration moves the VIP from such a virtual interface to the base interface.
+   * Absent if Keepalived did not put the VIP on a virtual interface, or if Pacemaker creates that interface too.
    */
   readonly leaves?: VirtualInterface['kind'];
   /**
@@ -103,8 +103,8 @@ export interface MovingVmac {
 type KeptVmac = Pick<MovingVmac, 'mac' | 'interfaces' | 'bases'>;
 
 /**
- * Decides which instances and sync groups become resource groups, and gives each group and each VIP a resource id. The
- * groups get their ids first, so a group keeps its name if a VIP would get the same id.
+ * Decides which instances and sync groups become resource groups, and gives each group and each VIP a resource ID. The
+ * groups get their IDs first, so that in a name collision the VIP is renamed and not the group.
  */
 export function mapInstancesToResourceGroups(
   cluster: FailoverCluster,
@@ -143,8 +143,8 @@ export function mapInstancesToResourceGroups(
           return [];
         }
         holders.set(key, [...earlier, holder]);
-        // If the same VIP already exists on another interface, add the interface name to the id. Take the
-        // alphabetically first name if the nodes differ, so that the order of the nodes does not affect the id.
+        // If the same VIP already exists on another interface, append the interface name to the resource ID. If that
+        // name differs between nodes, use the alphabetically first, so that the ID does not depend on the node order.
         const place = earlier.length > 0 ? `-${Object.values(interfaces).sort()[0]}` : '';
         return [{ id: ids.reserveId(`vip-${address.first.address.text}${place}`), address, ...moving }];
       });
@@ -257,8 +257,9 @@ function findDuplicateVipConflict(
   const all = Object.entries(second.interfaces);
   const others = all.filter(([node, name]) => getOwnProperty(first.interfaces, node) !== name);
   const [, otherInterface] = others[0] ?? [];
-  // Two resources for one VIP are possible only if they use different interfaces on every node. Neither VIP may be on
-  // a VMAC or ipvlan interface that disappears in the migration, because the scripts could not tell the two apart.
+  // A duplicate VIP can become two Pacemaker resources only if its two copies are on different interfaces on every
+  // node. The migration scripts tell the copies apart by their interface. Therefore neither copy may be on a VMAC or
+  // ipvlan interface that the migration removes.
   const canCoexist = others.length === all.length && !first.leaves && !second.leaves;
   if (canCoexist) return [];
   const { group, instance } = first;

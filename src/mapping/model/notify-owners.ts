@@ -97,8 +97,8 @@ function listFifoPaths(
 /**
  * Builds the parameters of the agent ocf:kp2pcm:notify for an instance or a sync group. They include the location rules
  * of the resource group, from which the agent computes the FAULT state and the effective priority.
- * @param serviceRules Additional words for the agent's parameter `rules`. They describe the Pacemaker resources that
- * replace track scripts or tracked processes.
+ * @param serviceRules Further conditions for the agent to evaluate, such as "haproxy is stopped". They are for services
+ * that Pacemaker now monitors in place of a track script or a tracked process.
  */
 export function buildNotifyParameters(
   { members, type, name, group }: NotifyOwner,

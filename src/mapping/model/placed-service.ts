@@ -80,8 +80,8 @@ export interface PlacedService extends Service {
 }
 
 /**
- * Finds the resource groups for the VRRP instances that a service in kp2pcm.yaml refers to. If several instances of one
- * sync group need the service, their resource group is listed only once.
+ * Adds the related resource groups to a service of kp2pcm.yaml, such as haproxy. kp2pcm.yaml names VRRP instances under
+ * `follows` and `needed-by`, and this function looks up their resource groups. Each group is listed only once.
  */
 export function linkServiceToResourceGroups(service: Service, groups: readonly MovingGroup[]): PlacedService {
   const { place } = service;
@@ -108,9 +108,9 @@ export function createServiceDefinitionForUnit(
 }
 
 /**
- * Tells where a service runs: in the given resource group, in another group, or as a clone on every node. Returns
- * undefined if kp2pcm.yaml assigns the service to an unknown vrrp_instance.
- * For a clone, the result also has the score of its colocation with the given group.
+ * Tells where a service such as haproxy runs: in the given resource group, in another group, or as a clone on every
+ * node. For a clone, the result includes the score of the colocation constraint between the given group and the clone.
+ * Returns undefined if kp2pcm.yaml assigns the service to an unknown vrrp_instance.
  */
 export function findWhereServiceRuns({ place, home, needing }: PlacedService, group: MovingGroup) {
   if (place.kind === 'clone') {

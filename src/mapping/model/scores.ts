@@ -39,8 +39,8 @@ export function decideStickiness({ source }: MovingGroup): {
  * startup. Pacemaker does not, so the VIPs no longer fail back to those nodes.
  */
 export function findInstancesPreemptingAtStartup(group: MovingGroup): MemberOf<VrrpInstance>[] {
-  // Find the instances that can preempt, and include those with an equal priority by adding 1 to each priority. With
-  // equal priorities, Keepalived lets the node with the higher source address win.
+  // Find the instances whose priority can reach that of another node. The argument 1 makes a tie count as a win,
+  // because in a tie Keepalived may still preempt: the node with the higher source address wins.
   const preemptors = decideStickiness(group).sticky ? findInstancesAbleToPreempt(group.source, 1) : [];
   // Up to Keepalived 1.4, a node with both state MASTER and nopreempt still preempts when it starts.
   return preemptors.filter(
@@ -110,8 +110,9 @@ export type NodeScore = ReturnType<typeof computeNodeScores>[number];
 export function computeNodeScores(group: MovingGroup) {
   const { bases, lowest, waiting, unreported } = computeBaseScores(group);
   const lowestTotal = lowest + waiting + unreported;
-  // Raise all scores by a multiple of 1000 if weights and penalties could make a node's total negative (0 is safe).
-  // Pacemaker bans a node with a negative total, even the last one, whereas Keepalived keeps a priority of at least 1.
+  // Raise all location scores by a multiple of 1000 if a node's total score could fall below 0. Pacemaker never runs
+  // the VIPs on a node with a negative total, even if it is the last node. In Keepalived, such a node could still be
+  // MASTER.
   const offset = lowestTotal < 0 ? Math.ceil(-lowestTotal / 1000) * 1000 : 0;
   const highest = Math.max(...bases.map(({ base }) => base));
   return bases.map(({ node, instance, base }) => ({
@@ -156,8 +157,9 @@ export function computeBaseScores(group: MovingGroup) {
     base: given === ownerPriority ? Math.max(base, most + 1) : base,
   }));
   const lowest = Math.min(...ranges.map((range) => range.lowest));
-  // Compute a score penalty that is larger than any possible difference between two nodes. A node gets this penalty
-  // during preempt_delay or until its checks have results, so that it cannot take the VIPs from another node.
+  // Compute a score penalty that is larger than any possible score difference between two nodes. A node with this
+  // penalty cannot take the VIPs from another node. It applies during preempt_delay, and until the node's checks have
+  // results.
   const penalty = Math.max(most, ...bases.map(({ base }) => base)) - lowest + 1;
   const roundedPenalty = Math.ceil(penalty / 1000) * 1000;
   return {
@@ -169,17 +171,20 @@ export function computeBaseScores(group: MovingGroup) {
      * that the VRRP priority stays recognisable in the score.
      */
     waiting: computePreemptDelays(group).length > 0 ? -roundedPenalty : 0,
-    // The penalty for missing check results would change whenever the user edits a priority. To keep it stable, round
-    // it up to a multiple of 1000 when a node's score is at least 0 without the penalty, but negative with it.
-    /** The score penalty for a node whose checks have no result yet, or 0 if the resource group has no checks. */
+    /**
+     * The score penalty for a node whose track scripts or other checks have no result yet, or 0 if there are no checks.
+     * A penalty that is rounded to a multiple of 1000 is preferred, because it stays the same when the user edits a
+     * priority. The exact penalty is used where the larger, rounded one could force `computeNodeScores` to raise all
+     * scores further to keep them from becoming negative.
+     */
     unreported: watched.length > 0 ? -(lowest >= 0 && lowest < penalty ? roundedPenalty : penalty) : 0,
   };
 }
 
 /**
- * Guesses the priority of a node whose keepalived.conf was not given, from the instance on another node. If that
- * instance has state MASTER and priority 100, the guess is 99. If it has state BACKUP, the guess is 100. The guess is
- * so close that a failed check with a weight can still cause a failover.
+ * Guesses the VRRP priority of a node whose keepalived.conf was not given, from the priority of a known node. For
+ * example, if the known node has priority 100, the guess is 99 if that node has state MASTER, and 100 otherwise.
+ * The two priorities are kept close, so that even a track script with a small weight can cause a failover.
  */
 function guessPeerPriority({ state, priority }: VrrpInstance): number {
   return state.value === 'MASTER' ? Math.max(0, priority.value - 1) : priority.value;

@@ -114,7 +114,7 @@ export type CheckServiceMatch = ReturnType<typeof matchChecksToServices>[number]
 interface TestedService {
   readonly service: PlacedService;
   readonly unit: string;
-  /** True if kp2pcm only guesses that the Keepalived check tests this service, or if the check tests more than that. */
+  /** True if kp2pcm is not sure that the Keepalived check tests this service and nothing else. */
   readonly isGuess: boolean;
 }
 
@@ -142,8 +142,8 @@ function matchChecksToServices(
       }),
     ),
   );
-  // One Keepalived check may match several services, so rank the matches. A service inside the VIPs' resource group is
-  // best, and a cloned service that the group is colocated with comes second.
+  // Rank the services that one Keepalived check tests, so that only the best matches are kept. A service in the VIPs'
+  // resource group ranks highest. A cloned service that is colocated with that group comes second.
   const rankMatch = ({ runs, score }: (typeof matches)[number]) =>
     runs === 'in the group' ? 2 : score === undefined ? 0 : 1;
   const placeKey = (object: (typeof matches)[number]) =>
@@ -168,7 +168,10 @@ function matchChecksToServices(
       const matchesOfSameService = matches.filter(
         ({ group, service }) => group === object.group && service === object.service,
       );
-      /** The colocation score that equals the summed weights of this resource group's checks for the same service. */
+      /**
+       * The colocation score that corresponds to Keepalived's weights. If the resource group tracks several checks of
+       * one service, such as a script and a process check for haproxy, their weights are added up.
+       */
       const weight = object.service.found
         ? object.score
         : sumWeightsToColocationScore(matchesOfSameService.flatMap(({ effects }) => effects));
@@ -231,7 +234,8 @@ function replaceChecksWithClonedServices(
     if (isTaken(check)) return 'taken';
     if (isStopped(check, unit)) return 'stopped';
     // Keep the Keepalived check if its weight differs between nodes or it uses `reverse`, because a colocation
-    // constraint cannot express that. Also keep it if an earlier check has already become a clone of this systemd unit.
+    // constraint cannot express that. Also keep it if it is the second check of one systemd unit. kp2pcm has then
+    // already created a cloned resource for that unit, to replace the first check.
     return clonedUnits.has(unit) || !check.tracked.every(hasSameWeightOnAllNodes) ? 'weights' : undefined;
   };
   const clones = new Map<AnalysedCheck, TestedService>();
@@ -450,8 +454,10 @@ interface ServiceDecisionInput {
 }
 
 /**
- * Removes the track scripts and process checks that a resource replaces. Each remaining check is given the resource
- * groups for which a resource does its job.
+ * Removes the track scripts and process checks that are no longer needed, because Pacemaker monitors the tested
+ * service.
+ * A check stays if at least one resource group still needs it. The result then notes which groups no longer use the
+ * check, and for which groups the tested service runs on only one node.
  */
 function removeReplacedChecks(
   allChecks: Checks,
@@ -552,9 +558,9 @@ export function replaceScriptsWithClusterServices(
 }
 
 /**
- * Returns a lookup function that tells which resource groups translate a Keepalived check in a given way. For example,
- * the arguments `'script chk_nginx', 'member'` give the IDs of the groups that track chk_nginx and have nginx as a
- * member.
+ * Indexes the resource groups by the Keepalived checks that they track, and returns a function that queries the index.
+ * For example, the query `('script chk_nginx', 'member')` returns the IDs of the resource groups that track chk_nginx
+ * and contain the nginx resource as a member.
  */
 function createResourceGroupLookupByCheck(matches: readonly CheckServiceMatch[]) {
   const matchesByCheck = groupByKey(matches, buildTrackedObjectKey);
@@ -567,8 +573,8 @@ function createResourceGroupLookupByCheck(matches: readonly CheckServiceMatch[])
 }
 
 /**
- * True if a notify script may stop the service that a Keepalived check tests. A process name can differ from the name
- * of its systemd unit. Every stop command therefore counts, unless it is clearly for another service.
+ * True if a notify script may stop the service that a Keepalived check tests. The check may name a process rather than
+ * a systemd unit, and the two names can differ. So any stop command counts, unless it is clearly for another service.
  */
 function mayBeStoppedByNotifyScript(
   { tracked, idiom }: AnalysedCheck,
@@ -583,8 +589,8 @@ function mayBeStoppedByNotifyScript(
 }
 
 /**
- * With --manage-services, a service that notify scripts start and stop becomes a Pacemaker resource. This function
- * returns those of these services that the given vrrp_script or vrrp_track_process tests.
+ * Returns the systemd services that the given Keepalived check tests, among those that notify scripts start and stop.
+ * The option --manage-services turns such services into Pacemaker resources.
  */
 function findTestedServicesFromNotifyScripts(
   check: AnalysedCheck,
@@ -634,8 +640,8 @@ function canTrackScriptPreventServiceStart(
 
 /**
  * Merges the nodes' definitions of a vrrp_script that pings a host, so that one ocf:pacemaker:ping resource serves all
- * nodes. This is done even if the intervals differ, because pcs refuses two ping resources with the same node
- * attribute.
+ * nodes. The definitions are merged even if their intervals differ. Separate ping resources would have to write the
+ * same node attribute, which pcs refuses.
  */
 function mergePingCheckAcrossNodes({
   check,

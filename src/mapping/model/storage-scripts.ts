@@ -20,8 +20,8 @@ export function getFilesystemOfService({ what }: PlacedService): MountedFilesyst
 }
 
 /**
- * Finds the notify scripts that only mount disks or control NFS, where an `nfs` or `filesystem` service in kp2pcm.yaml
- * already does the same. Pacemaker resources replace these scripts. A script with any other command is still run.
+ * Finds the notify scripts that only mount disks or control NFS, and that are redundant because kp2pcm.yaml defines an
+ * `nfs` or `filesystem` service for the same job. A script that also has any other command is not redundant.
  */
 export function findRedundantMountAndNfsScripts(
   cluster: FailoverCluster,

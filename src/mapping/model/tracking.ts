@@ -27,7 +27,9 @@ export interface Definition {
 /** A tracked object, such as a script or an interface, and the agents that monitor it. */
 export interface ObjectCheck<One> {
   readonly name: string;
-  /** The key by which an entry of track_script or a similar block finds this check (see `getCheckKeyForTrackEntry`). */
+  /**
+   * Identifies the tracked object, usually by its name. A line in track_script or a similar block refers to this key.
+   */
   readonly key: string;
   /**
    * The resources that monitor the tracked script, interface, file, process or BFD session. Nodes with the same
@@ -37,8 +39,9 @@ export interface ObjectCheck<One> {
   /** The IDs of the resource groups that no longer use this check, because Pacemaker monitors the tested service. */
   readonly groupsWithoutCheck?: ReadonlySet<string>;
   /**
-   * The IDs of the resource groups for which this check tests a service that Pacemaker runs on only one node. The usual
-   * report text is skipped for these groups, because replaced-checks.ts writes a special text with a warning.
+   * The IDs of the resource groups for which this check will fail on most nodes, because Pacemaker runs the tested
+   * service on only one node. For these groups, the migration report shows a warning instead of describing the check's
+   * location rule.
    */
   readonly groupsWithSingleNodeService?: ReadonlySet<string>;
 }
@@ -67,8 +70,8 @@ export type Checks = {
 export type TrackEffect = Omit<ObjectEntry, 'from'> & {
   readonly node: string;
   /**
-   * True if the tracked interface is the one on which the VRRP instance runs. A node can hold the VIPs only while that
-   * interface is up. The interface's weight is therefore always computed for the state "up".
+   * True if the tracked interface is the one on which the VRRP instance runs. Scores are computed as if this interface
+   * were always up, because a node on which it is down cannot hold the VIPs anyway.
    */
   readonly isOwn?: boolean;
   readonly from: readonly BoundDirective[];
@@ -102,8 +105,8 @@ function computeEffectiveTrackEntries(group: FailoverGroup) {
     })),
   );
   const instanceEntries = entries.flatMap(({ effect, why }) => (why ? [] : [effect]));
-  // Add the track entries of the vrrp_sync_group, which apply to all its instances. On a node where an instance has
-  // priority 255, set their weights to 0 as Keepalived does. A failed check then causes FAULT.
+  // Add the track entries of the vrrp_sync_group, which apply to all its instances. Keepalived sets their weights to 0
+  // on a node where an instance has priority 255, so do the same. A failed check then causes FAULT on that node.
   const addressOwnerNodes = new Set(
     members.flatMap((member) => (member.configured.priority.value === ownerPriority ? [member.node] : [])),
   );
@@ -299,8 +302,9 @@ function toKeyOfTrackedObjectOnNode({ kind, node, name }: TrackEffect): string {
 }
 
 /**
- * Returns the key for looking up the check that monitors a tracked object. The key is usually the object's name. For a
- * tracked file it includes the weight, because each weight needs its own resource that multiplies the file's value.
+ * Returns the key under which the monitoring resource for a tracked script, interface, process or file is found. The
+ * key is usually the name from keepalived.conf. For a tracked file, the key also includes the weight. The resource
+ * multiplies the file's value by the weight, so each weight needs its own resource.
  */
 export function getCheckKeyForTrackEntry({ kind, name, weight, reverse }: TrackEffect): string {
   return kind === 'file' ? JSON.stringify([name, weight, reverse]) : name;
@@ -344,8 +348,9 @@ export function convertWeightToScore({ weight, reverse }: Pick<TrackEffect, 'wei
 export function computeWeightRange(effects: readonly TrackEffect[], node: string) {
   const sum = {
     /**
-     * The sum of the tracking weights that apply all the time. This concerns BFD sessions that can never come up. It
-     * also concerns the instance's own interface, because that is always up on a node that can hold the VIPs.
+     * The sum of the weights that change the priority permanently, because the tracked object always has the same
+     * state. There are two such objects: a BFD session that can never come up, and the instance's own interface, which
+     * is always up on a node that can hold the VIPs.
      */
     constant: 0,
     lowest: 0,

@@ -175,8 +175,9 @@ function recordHowStrictModeWasTranslated(
       `${adverts}. No VIP is affected, because each instance in strict mode is the address owner or has accept. The host answered on the VIPs, and it does the same in the cluster.`,
     );
   const instancesWithGroup = new Set(groups.flatMap(({ source }) => listInstanceConfigsOfAllNodes(source)));
-  // Record nothing if an instance in strict mode has no resource group, because no resource drops packets for that
-  // instance. The migration report then shows its general text for vrrp_strict or strict_mode.
+  // Do not report the strict mode line as translated if some instance in strict mode has no resource group. The cluster
+  // creates firewall rules only for VIPs in resource groups. With this empty result, the migration report falls back to
+  // its standard text for the keyword, which explains that limitation.
   if (id === undefined || !instancesDroppingPackets.every((instance) => instancesWithGroup.has(instance)))
     return [];
   return assignOutcome(
@@ -187,8 +188,8 @@ function recordHowStrictModeWasTranslated(
 }
 
 /**
- * Keepalived sets promote_secondaries only on the instance's own interface, not on other interfaces of its
- * VIPs (observed with 2.2.7).
+ * Describes how promote_secondaries is translated. The sysctl is set only on the instance's own interface, even if some
+ * VIPs are on other interfaces, because Keepalived does the same (observed with 2.2.7).
  */
 const promoteSecondariesSetting: HostSetting = {
   name: 'promote-secondaries',
@@ -213,8 +214,8 @@ const promoteSecondariesSetting: HostSetting = {
 
 /**
  * Finds the VIPs of an instance that the migration moves from a macvlan or ipvlan interface to the base interface.
- * These VIPs would lose the sysctl promote_secondaries, because Keepalived 2.2.7 set it automatically on the interfaces
- * that it created (observed for macvlan, not tested for ipvlan).
+ * Keepalived 2.2.7 turns on the sysctl promote_secondaries for the interfaces that it creates (observed for macvlan,
+ * not tested for ipvlan). On the base interface, that sysctl may be off.
  */
 function findVipsMovedOffMacvlanOrIpvlan({ addresses }: VrrpInstance, group: MovingGroup): MovingAddress[] {
   return group.addresses.filter(

@@ -167,8 +167,8 @@ function buildNetworkdSectionForPolicyRule(rule: RoutingRule): NetworkdSection {
     [action.kind]: action.kind !== 'table' && !isRefusal,
     realms: rule.realms,
     tun_id: rule.tunnelId,
-    // The `protocol` option of a policy rule records which program created the rule. systemd-networkd always sets its
-    // own value.
+    // Report a custom `protocol` option of a policy rule as unsupported. The option records which program created the
+    // rule, and systemd-networkd always sets its own value.
     protocol: protocol !== keepalivedRouteProtocol && protocol,
     [`tos ${tos} by its name`]: typeof tos === 'string',
     [`suppress_ifgroup ${suppressGroup} by its name`]: typeof suppressGroup === 'string',

@@ -67,8 +67,8 @@ function buildRouteOptions(route: Route): IpOptions {
     reordering: buildArgumentsForRouteMetric(metrics.reordering),
     cwnd: buildArgumentsForRouteMetric(metrics.cwnd),
     ssthresh: buildArgumentsForRouteMetric(metrics.ssthresh),
-    // Multiply rtt by 8 and rttvar by 4, because `ip` reads a number without a unit in eighths and quarters of a
-    // millisecond. Do not use the suffix `ms` instead, because `ip` would round the value up.
+    // Convert rtt and rttvar from milliseconds to the default units of `ip`: 1/8 ms for rtt and 1/4 ms for rttvar. Do
+    // not pass the values with the suffix `ms` instead, because `ip` would round them up.
     rtt: buildArgumentsForRouteMetric(metrics.rtt, 8),
     rttvar: buildArgumentsForRouteMetric(metrics.rttvar, 4),
     // Pass rto_min only if keepalived.conf gives it with `lock`. Without `lock` the kernel ignored the value, but `ip`
@@ -132,12 +132,12 @@ export function convertRouteToParameters(route: Route): Record<string, string> {
 }
 
 /**
- * Converts a Keepalived route to the parameters of ocf:heartbeat:Route. That agent supports only a destination, device,
- * gateway, source and table. Returns undefined if the route has other options, and also in these cases:
- * - Without a gateway, the route would get a different scope.
- * - Adding a default route fails if the host already has one, whereas Keepalived puts its route in front (measured with
- * resource-agents 4.12 and Keepalived 2.2.7).
- * - Special characters are unsafe, because the agent passes its parameters to the shell unquoted.
+ * Converts a Keepalived route to the parameters of ocf:heartbeat:Route. Returns undefined in these cases:
+ * - The route has an option other than destination, device, gateway, source and table. The agent supports only those.
+ * - The route has no gateway. The agent would give it a different scope than Keepalived does.
+ * - The route is a default route. The agent fails if the host already has one, whereas Keepalived adds its route in
+ *   front (measured with resource-agents 4.12 and Keepalived 2.2.7).
+ * - The device or table has special characters. The agent passes its parameters to the shell unquoted.
  */
 function toHeartbeatRouteParameters(route: Route): Record<string, string> | undefined {
   const { destination = '', options: _, table = '254', family, ...others } = convertRouteToParameters(route);
@@ -246,9 +246,9 @@ function buildArgumentsForRouteMetric(
 }
 
 /**
- * The bit in Keepalived's numeric `flags` option for each tunnel flag of `ip route … encap`. For example, `flags 1024`
- * (0x400) in keepalived.conf means the same as `key` in `ip route` (measured with 2.2.7). Other bits have no effect.
- * The values differ from the kernel's constants (0x04 for `key`), because the kernel reads them in network byte order.
+ * Maps each tunnel flag of `ip route … encap` to its bit in Keepalived's numeric `flags` option. For example, `key` in
+ * `ip route` is `flags 1024` (0x400) in keepalived.conf (measured with 2.2.7). Other bits have no effect.
+ * The kernel's constant for `key` is 0x04. The value here differs, because the kernel reads it in network byte order.
  */
 const tunnelFlags = { csum: 0x100, key: 0x400, seq: 0x800 };
 
@@ -354,7 +354,7 @@ function buildRouteOrPolicyRuleResources<Entry extends Route | RoutingRule>(
     const { id, why, plain, unused = [] } = describeEntry(first);
     const nodes = [...new Set(same.map(({ node }) => node))];
     const isEverywhere = nodes.length === all.size;
-    // Use ocf:heartbeat:Route only if the VIPs do not move by live migration, because that agent does not support it.
+    // Do not use ocf:heartbeat:Route if the VIPs move by live migration, because that agent cannot migrate live.
     const isPlain = isEverywhere && plain !== undefined && form !== 'migrating';
     const from = same.map(({ entry }) => entry.from);
     const tracked = same.some(({ entry }) => entry.tracked);
@@ -403,8 +403,8 @@ function buildRouteOrPolicyRuleResources<Entry extends Route | RoutingRule>(
 }
 
 /**
- * Creates a manual step for the virtual routes or rules of instances that have no VIP. Such an instance gets no
- * resource group, so Pacemaker cannot add its routes or rules.
+ * Creates a manual step for the virtual routes or policy rules of instances that get no resource group. Without a
+ * resource group, Pacemaker cannot add these routes or rules.
  */
 function reportRoutingWithoutResourceGroup<Entry>(
   { kind, pluralName: what }: Routing<Entry>,

@@ -43,7 +43,8 @@ const calls: readonly CloudCall[] = [
     call: /\bec2 (?:create|replace|delete)-route\b/,
     agent: 'aws-vpc-move-ip',
     parameters: { ip: '', routing_table: '--route-table-id', interface: '' },
-    // Without monapi, the monitor operation of aws-vpc-move-ip checks only the local interface and does not query AWS.
+    // Suggest monapi, which makes aws-vpc-move-ip monitor the route in AWS. By default it checks only the local
+    // interface.
     fixed: 'monapi: true',
   },
   {

@@ -95,7 +95,7 @@ function mergeMailSettings(
   senders: readonly NodeConfiguration[],
   owners: readonly NotifyOwner[],
 ) {
-  // Find the nodes whose real host name is known. Only these can have mail settings of their own.
+  // Find the nodes whose real host name is known. The mail alert looks up a node's own settings by its host name.
   const named = new Set(nodes.filter((node) => node.named).map(({ name }) => name));
   const isNamed = ({ node }: NodeConfiguration) => named.has(node);
   const unnamed = senders.filter((sender) => !isNamed(sender));
@@ -106,8 +106,8 @@ function mergeMailSettings(
   const recipients = all.filter(({ problem }) => problem === undefined);
   const mergedSettings = settings.map(({ keyword, option, count }) => {
     const wordsOf = (sender: NodeConfiguration) => readGlobalMailSetting(sender, keyword, count);
-    // Take the default value from a node whose host name is unknown, if there is one. The alert agent looks up other
-    // values by host name, so the default is the only value that such a node can get.
+    // Choose the default value of this mail setting. Prefer the value of a node whose host name is unknown. Such a node
+    // always gets the default, because the mail alert looks up node-specific values by host name.
     const first = unnamed[0] ?? senders[0];
     const defaultValue = first ? wordsOf(first) : [];
     const differing = senders.filter(
@@ -158,7 +158,7 @@ function mergeMailSettings(
       ),
       silent: joinAsShellWords(silent),
     } as Record<string, string>,
-    /** The mail settings that cannot be kept. The alert agent selects them by host name, but that name is unknown. */
+    /** The mail settings that are lost, because they are specific to a node whose host name kp2pcm does not know. */
     lost: [
       ...mergedSettings.flatMap(({ lost }) => lost),
       ...unnamed.flatMap((sender) => findGlobalDefsLines(sender, 'router_id')),

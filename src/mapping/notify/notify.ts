@@ -121,8 +121,8 @@ function recordHowNotifyScriptsWereTranslated(
 }
 
 /**
- * Records for the migration report which `notify_deleted` lines are not needed. Without a command, such a line only
- * changes the state that scripts and FIFOs receive. It has no effect if the instance has no script or FIFO.
+ * Marks a `notify_deleted` line without a script as not needed in the migration report, if its instance has no notify
+ * script or FIFO. Such a line only makes Keepalived announce the state DELETED, and nothing would receive that state.
  */
 function markUnusedNotifyDeletedLines(
   notifyTargets: readonly NotifyOwner[],
@@ -282,8 +282,8 @@ function findFifoLines(configuration: NodeConfiguration) {
 }
 
 /**
- * Records for the migration report how `notify_priority_changes` was translated. Also records that a FIFO script is not
- * needed if no FIFO is configured for it.
+ * Records for the migration report how `notify_priority_changes` was translated. Also marks a `notify_fifo_script` line
+ * as not needed if the matching `notify_fifo` line is missing.
  */
 function recordHowFifoOptionsWereTranslated(configuration: NodeConfiguration): RuleOutcome[] {
   const keywords = ['vrrp_notify_priority_changes', 'notify_priority_changes'];

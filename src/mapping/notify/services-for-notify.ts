@@ -6,10 +6,10 @@ import type { CheckServiceMatch, ServiceDecisions } from '../model/settled-servi
 import { createOptionalOrderConstraint } from '../ordering.ts';
 
 /**
- * Makes the agent that runs notify scripts (ocf:kp2pcm:notify) watch the cloned services that the VIPs depend on.
- * For example, if a clone of haproxy replaces a vrrp_script, notify_fault must still run when haproxy fails.
- * @param notifier The resource ID of the notify agent.
- * @returns Words for the agent's `rules` parameter, and order constraints that start the agent after the services.
+ * Makes sure that notify_fault still runs when a service such as haproxy fails, after a Pacemaker clone of that service
+ * has replaced its track script. To that end, the agent that runs notify scripts is told to watch the clone.
+ * @param notifier The resource ID of that agent (ocf:kp2pcm:notify).
+ * @returns The list of services to watch, and order constraints that start the agent after those services.
  */
 export function makeNotifyAgentWatchServices(
   group: MovingGroup,
@@ -29,8 +29,8 @@ export function makeNotifyAgentWatchServices(
 }
 
 /**
- * Converts a Keepalived tracking weight to the two words with which ocf:kp2pcm:notify computes the priority. For
- * example, weight 20 gives `started 20`: add 20 while the service runs. Weight -20 gives `stopped -20`.
+ * Describes for ocf:kp2pcm:notify how a service changes the VRRP priority. For example, a Keepalived weight of 20 gives
+ * `started 20`: add 20 while the service runs. A weight of -20 gives `stopped -20`: subtract 20 while it is stopped.
  */
 function convertWeightToStateAndScore({ score, effects }: CheckServiceMatch): [state: string, score: string] {
   const raises = score !== 'INFINITY' && effects.every(({ weight }) => weight > 0);

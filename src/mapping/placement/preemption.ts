@@ -238,8 +238,8 @@ function buildPreemptDelayResources(
       cluster,
       (node) => `${node} has a different delay for ${id}, or none`,
     );
-    // Stop the VIPs before the preempt-delay resource when a node leaves the cluster. Otherwise that resource would
-    // still find the VIPs when it stops, and would keep its node attribute set as if the node were active.
+    // Stop the VIPs before the preempt-delay resource when a node leaves the cluster. Otherwise the preempt-delay agent
+    // would see the VIPs during its stop, treat the node as still active, and leave its node attribute set.
     const orderOrigin = { ...agent.origin, why: `${id} stops before ${agent.id} does` };
     return { ...onNodes, orders: [createOptionalOrderConstraint(`${agent.id}-clone`, id, orderOrigin)] };
   });
@@ -264,9 +264,9 @@ function buildPreemptDelayResources(
 }
 
 /**
- * Returns the node attribute, comparison and value with which a location rule bans the given node. The result is empty
- * if the rule cannot ban that node. The preempt-delay agent restarts its timer after such a ban, as Keepalived 2.2.7
- * does after FAULT (measured).
+ * Returns the condition under which a location rule bans the given node, as three words: node attribute, comparison and
+ * value. Returns an empty list if the rule cannot ban that node.
+ * Such a ban corresponds to FAULT, after which preempt_delay starts again (measured with Keepalived 2.2.7).
  */
 function extractBanCondition(rule: Constraint, nodeName: string): string[] {
   if (rule.kind !== 'rule' && rule.kind !== 'score-attribute') return [];

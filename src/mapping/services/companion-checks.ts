@@ -77,14 +77,21 @@ export function checkCorosyncLinkAddresses(
 
 /** A unit, server, disk or directory that only one resource in the cluster may use. */
 interface ExclusiveUse {
-  /** The words that describe this use in an error message, such as "runs the NFS server" in "nfs1 already runs …". */
+  /**
+   * A phrase that says what the service does, such as "runs the NFS server" or "mounts /dev/sdb1". It is shown in the
+   * error message when two services conflict.
+   */
   readonly words: string;
-  /** Two services conflict if they have the same key, such as `unit nginx`. If it is not set, `words` is the key. */
+  /**
+   * Identifies the systemd unit, disk or other thing that the service uses, such as `unit nginx`. Two services that use
+   * the same thing conflict. If this field is absent, the phrase for the error message serves as the identifier.
+   */
   readonly key?: string;
   readonly detail?: string;
   readonly help: string;
   /**
-   * True if the conflict arises only on different nodes. Two services in one resource group may then share the disk.
+   * True if two services may use the same thing, such as a disk, as long as they are in one resource group. They then
+   * always run on the same node.
    */
   readonly isAllowedOnSameNode?: true;
 }
@@ -99,8 +106,8 @@ function reportConflictingServices(
 ): Diagnostic[] {
   const firstServiceByKey = new Map<string, Service>();
   return services.flatMap((service) => {
-    // Clear the service's name, so that its parameters can be compared with those of other services. kp2pcm replaces
-    // each password with a placeholder that contains the service's name, which would make equal parameters differ.
+    // Clear the service's name before its resources are compared with those of other services. Each password is
+    // replaced by a placeholder that contains the service's name, so two otherwise equal services would look different.
     const nameless = { ...service, name: { ...service.name, value: '' } };
     const uses = buildServiceResources(nameless, [], '').primitives.flatMap(listUnshareableUnitsAndStorage);
     const found = uses.flatMap(({ words, key = words, detail, help, isAllowedOnSameNode: onlyApart }) => {
@@ -208,8 +215,8 @@ function identifyMountedDiskAndDirectory({
 }
 
 /**
- * Returns a key for the data that a database, volume group or virtual machine opens, so that two services with the same
- * data can be reported. The key consists of the resource agent and its parameters.
+ * Describes the data that a database, volume group or virtual machine opens, so that two services that open the same
+ * data can be reported. Two services count as opening the same data if their resource agents and parameters are equal.
  */
 function identifyUnshareableDataStore(agent: string, attributes: Primitive['attributes']): ExclusiveUse | [] {
   if (!dataAgents.test(agent) || agent === 'ocf:heartbeat:nfsserver') return [];
@@ -229,8 +236,8 @@ export function validateServiceDefinitions(
   const conflicts = reportConflictingServices(services, groups);
   return [
     ...conflicts,
-    // Skip the check for duplicate NFS fsids if a conflict between services was already reported. Two NFS servers both
-    // number their exports from 1, so that one mistake would cause a second error.
+    // Look for duplicate NFS fsids only if no services conflict. Two conflicting NFS servers would both number their
+    // exports from 1, so the user would get a second error for the same mistake.
     ...(conflicts.length === 0 ? reportDuplicateFsids(services) : []),
     ...reportStartOrderCycles(services),
     ...services.flatMap(reportUnsupportedAgent),
@@ -269,8 +276,8 @@ const promotableAgents =
   /^ocf:(?:linbit:drbd|pacemaker:Stateful|heartbeat:(?:drbd|galera|mariadb|redis|mpathpersist|sg_persist|rabbitmq-server-ha|conntrackd|Stateful|pgsqlms))$/;
 
 /**
- * True if this parameter turns on replication for PostgreSQL or MySQL. Those agents need promotion only with
- * replication.
+ * True if this resource parameter turns on replication for PostgreSQL or MySQL. With replication, their resource agents
+ * must run as a promotable clone.
  */
 function isReplicationParameter(agent: string, { name, value }: Parameter): boolean {
   return (
