@@ -5,8 +5,8 @@ import { generateChecksumModule, generateRawTextModule, generateTemplateModule }
 const generatorsByExtension = { '.hbs': generateTemplateModule, '.checksum': generateChecksumModule };
 
 /**
- * Lets Node import Handlebars templates, .checksum files and the text of a file (`FILE?raw`). Node calls this hook for
- * every import once register.mjs has installed it.
+ * Turns a Handlebars template, a .checksum file or a `FILE?raw` import into an ES module, so that Node can import it.
+ * This function is a module hook of Node. register.mjs installs it, and Node then calls it for every import.
  */
 export async function load(url, context, nextLoad) {
   const { pathname, search } = new URL(url);

@@ -59,10 +59,9 @@ export function computeScriptCodeChecksum(directory) {
 }
 
 /**
- * Returns the source code of an ES module that exports the checksum of all files in templates/. A program gets this
- * module by importing script-code.checksum, and so need not compute the checksum at run time.
- * @param {string} path
- * @returns {string}
+ * Returns the source code of an ES module that exports the checksum of all files in templates/.
+ * The build puts this module in place of the imported file script-code.checksum. So the checksum is computed once at
+ * build time, and not each time kp2pcm runs.
  */
 export function generateChecksumModule(path) {
   return `export default ${JSON.stringify(computeScriptCodeChecksum(join(dirname(path), '../templates')))};\n`;

@@ -1,4 +1,5 @@
-// `node --import ./build/register.mjs FILE.ts`: runs the program from its sources, templates included.
+// This file lets Node run kp2pcm without a build, by loading TypeScript files and Handlebars templates directly.
+// Usage: node --import ./build/register.mjs FILE.ts
 import { register } from 'node:module';
 import 'tsx';
 

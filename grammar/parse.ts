@@ -101,7 +101,7 @@ function buildEmptyWordForUnclosedQuote(open: IToken | undefined, preprocessed: 
 }
 
 function getTokenSourceSpan(token: IToken, preprocessed: LogicalText): Span {
-  // Leave the line feed out of the source range. The lexer makes it part of the token of a `{` or `}`.
+  // The token of a `{` or `}` includes the line feed after it. Leave that out, so that messages mark only the brace.
   const length = token.image.endsWith('\n') ? 1 : token.image.length;
   const line = preprocessed.lines[getFirstTokenLineIndex([token])];
   if (!line) throw new Error('a token outside the logical text');
@@ -136,7 +136,8 @@ const Blank = createToken({
   line_breaks: false,
 });
 
-// Match a brace together with the line feed after it. Preprocessing has put every brace of a block on its own line.
+// The brace tokens match a brace only if it ends its line. That is enough, because preprocessing has put each brace
+// that opens or closes a block on its own line.
 const LeftBrace = createToken({
   name: 'LeftBrace',
   pattern: /\{\n/,
@@ -155,11 +156,13 @@ const RightBrace = createToken({
 const asciiStarts = Array.from({ length: 256 }, (_, code) => code).filter(
   (code) => !' \t\f\v\r\n'.includes(String.fromCharCode(code)),
 );
-// For character codes from 256 up, Chevrotain uses one lookup entry for every 255 codes. List one code for each entry.
+// A word can also start with any Unicode character from code 256 up. The Chevrotain lexer divides those characters into
+// groups of 255, and a hint for one character applies to its whole group. So list one character code from each group.
 const bucketStarts = Array.from({ length: 257 }, (_, bucket) => Math.max(256, 255 * (bucket + 1)));
 /**
- * Matches a plain word, a word in double quotes, or an unclosed quote with the rest of its line. A backslash does not
- * escape the closing quote. All three share one token type, because more token types make kp2pcm start more slowly.
+ * The lexer token for one word of keepalived.conf, with or without double quotes. If the closing quote is missing, the
+ * token extends to the end of the line. A backslash does not escape the closing quote.
+ * These forms share one token type, because each further token type makes kp2pcm start more slowly.
  */
 const WordToken = createToken({
   name: 'Word',
@@ -172,9 +175,9 @@ const WordToken = createToken({
 const allTokens: TokenType[] = [LineEnd, Blank, LeftBrace, RightBrace, WordToken];
 
 /**
- * Parses the preprocessed keepalived.conf. The grammar accepts extra and missing braces and every other sequence of
- * tokens, so that the rest of a broken file is still read. There are only three rules, because every rule adds to the
- * start-up time.
+ * Parses the preprocessed keepalived.conf.
+ * The grammar accepts any input, even with extra or missing braces, so that a broken file is still read to its end.
+ * The grammar has only three rules, because each rule makes kp2pcm start more slowly.
  */
 export class KeepalivedParser extends CstParser {
   configuration = this.RULE('configuration', () => {

@@ -73,7 +73,10 @@ function escapeCommentCharacters(text: string, allowsEscapes: boolean): string {
   });
 }
 
-/** Matches `#` and `!`. Backslash escapes and quoted strings are matched as a whole, to skip any `#` or `!` in them. */
+/**
+ * Finds the comment characters `#` and `!` in a line. The pattern also matches whole quoted strings and backslash
+ * escapes, so that a `#` or `!` inside them is not mistaken for the start of a comment.
+ */
 const commentSigns = /\\.?|"(?:\\.|[^"\\])*"?|[#!]/gs;
 
 /**

@@ -50,7 +50,8 @@ export interface ConfigurationAst {
 
 /**
  * Returns a copy of a syntax tree in which every directive is replaced by the result of the callback `change`.
- * The callback also receives a context value from the enclosing block, and returns the context for nested directives.
+ * The callback can pass information from a block to the directives inside it. For that, it returns a second value,
+ * which it receives as `context` when it is called for those directives.
  */
 export function mapDirectives<Around>(
   statements: readonly Statement[],
@@ -75,7 +76,7 @@ export interface MissingClose {
   readonly before: Directive;
   /** The blocks that are still open because the closing brace is missing. The innermost block comes first. */
   readonly unclosedBlocks: readonly Directive[];
-  /** The block in which the line after the missing brace belongs. Absent if that line belongs at the top level. */
+  /** The block that should contain the line after the missing `}`. Absent if that line belongs at the top level. */
   readonly owner?: Directive;
 }
 
@@ -120,9 +121,10 @@ export function findMissingClosingBraces(statements: readonly Statement[]): read
 }
 
 /**
- * Finds the top-level block that an extra `}` closed too early. The remaining lines of such a block end up at the top
- * level, where their keywords are invalid, and its real `}` closes nothing.
- * @param strayBraceIndex The index of the statement that is the `}` that closes nothing.
+ * Finds the top-level block that an extra `}` closed too early.
+ * The mistake is recognised by its two effects. The remaining lines of the block end up at the top level, where their
+ * keywords are invalid. The last `}` of the block then has no matching `{`.
+ * @param strayBraceIndex The position of that unmatched `}` in `statements`.
  */
 export function findBlockClosedTooEarly(
   statements: readonly Statement[],

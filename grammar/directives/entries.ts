@@ -16,7 +16,7 @@ export interface EntrySyntax {
   /** The syntax of a whole list entry, in the style of a manual page: `<ADDR>[/<PREFIX>] [OPTION]...`. */
   readonly form: string;
   readonly tokens: readonly EntryOption[];
-  /** Describes how Keepalived treats a word in a list entry, such as a route, that is not a valid option. */
+  /** A phrase that says what Keepalived does with an unknown option in a list entry, such as `is ignored`. */
   readonly unknownWord: string;
   readonly notes?: string;
 }
@@ -224,9 +224,10 @@ const scriptWeights = { min: -253, max: 253, taken: 254 };
 const fileWeights = { min: -254, max: 254, taken: 254 };
 
 /**
- * The valid weights in track_script, track_file and the other track_* lists (measured with 2.2.7 and 2.4.3).
- * Keepalived accepts a weight up to plus or minus `taken`, and then clamps it to the range `min` to `max`.
- * If Keepalived rejects a weight, it uses the weight from the definition instead, such as the vrrp_script block.
+ * The limits for `weight` in track_script, track_file and the other track_* lists (measured with 2.2.7 and 2.4.3).
+ * - `min` and `max`: the range of weights that Keepalived uses.
+ * - `taken`: the largest absolute value that Keepalived accepts. For example, track_script accepts 254, but uses 253.
+ * Keepalived ignores a weight beyond that limit. The weight in the vrrp_script or other tracked object then applies.
  */
 export const trackWeights = {
   track_interface: scriptWeights,

@@ -240,7 +240,7 @@ vrrp_rx_bufs_multiplier <UINT> | uint | 2.0.3 | Factor for the size that vrrp_rx
   | minArgs: 0 | default: 3 | limits: 1..
 `;
 
-/** The keywords of global_defs that control reloads, and the files that Keepalived reads and writes. */
+/** The keywords of global_defs that configure reloading, includes, and Keepalived's files and directories. */
 const fileKeywords = parseKeywordTable`
 umask <NUMBER> or bit names joined by a vertical bar | bits | 2.0.9 | File mode creation mask (umask) of
     Keepalived. | default: 0177

@@ -79,8 +79,8 @@ const misprintedKeywords: Readonly<Record<string, string>> = {
 
 /**
  * Pairs of keywords that users confuse, because one feature has different names in different blocks. For example, a
- * top-level vrrp_script is called track_script inside a vrrp_instance.
- * Pairs such as vrrp_version and version are not listed, because `findEquivalentKeyword` tries the prefix vrrp_ itself.
+ * script is defined with vrrp_script at the top level, but is used with track_script inside a vrrp_instance.
+ * Keywords that differ only in the prefix vrrp_, such as vrrp_version and version, need no entry in this list.
  */
 const equivalentKeywordPairs: readonly (readonly [string, string])[] = [
   ['vrrp_script', 'track_script'],

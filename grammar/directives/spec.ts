@@ -64,8 +64,9 @@ export interface DirectiveSpec {
   /** The syntax of the arguments, in the style of a manual page: `<UINT>`, `[BOOL]`. */
   readonly args?: string;
   /**
-   * The minimum number of arguments. Keepalived exits if the keyword has fewer.
-   * The minimum is 0 if Keepalived only logs a missing argument and ignores the line (measured with 2.2.7).
+   * The number of arguments that the keyword must have. With fewer arguments, Keepalived exits.
+   * Some keywords need an argument, but Keepalived only logs the mistake and ignores the line (measured with 2.2.7).
+   * The number is 0 for those keywords.
    */
   readonly minArgs: number;
   readonly default?: string;
@@ -86,9 +87,9 @@ export interface DirectiveSpec {
   readonly aliasOf?: string;
   readonly notes?: string;
   readonly meaning: string;
-  /** The keywords that are valid inside the block, if `body` is `block`. */
+  /** The keywords that are valid between the braces of this keyword. Set only for a block such as vrrp_instance. */
   readonly children?: DirectiveTable;
-  /** What each line in the keyword's braces holds, such as an address or a route. Set only if `body` is `entries`. */
+  /** The kind of entries in a list such as virtual_ipaddress or virtual_routes. Absent for other keywords. */
   readonly entry?: EntryKind;
 }
 
@@ -118,10 +119,11 @@ export function parseKeywordTable(
 ): DirectiveTable {
   return splitTableRows(String.raw({ raw: strings }, ...tables.keys())).flatMap((row) => {
     const [head = '', kind = '', since = '', meaning = '', ...cells] = row.split(' | ');
-    // If a row is only `${otherTable}`, insert all rows of that other table.
+    // A table can include another keyword table, in a row that has only `${otherTable}`. Insert that table's rows.
     if (kind === '') return tables[Number(head)] ?? [];
     const [keyword, args = defaultsByType[kind]?.args] = splitAtFirstSeparator(head, ' ');
-    // For a keyword with braces, the second cell is `block`, `words` or `entries of KIND` instead of an argument type.
+    // Find out from the row's type column whether the keyword has braces. If so, the column says what the braces
+    // contain: `block` (more keywords), `words` (a list of words), or a text such as `entries of route`.
     const [body, entry] = splitAtFirstSeparator(kind, ' of ');
     const hasBraces = body === 'block' || body === 'entries' || body === 'words';
     const { children, ...facts } = parseNameValuePairs(cells);
@@ -129,7 +131,7 @@ export function parseKeywordTable(
       keyword,
       body: hasBraces ? body : 'nothing',
       type: !hasBraces ? kind : args === undefined ? 'none' : 'string',
-      // Require one argument, unless the first argument is in square brackets and therefore optional.
+      // By default, a keyword with the syntax `<NAME>` needs one argument. With `[NAME]`, the argument is optional.
       minArgs: args === undefined || args.startsWith('[') ? 0 : 1,
       repeat: hasBraces ? 'adds-up' : 'last-wins',
       since,

@@ -140,8 +140,9 @@ tls_compliant | bool | 2.2.8 | Require that the server closes TLS as the standar
 const tlsCompliantInUrl = tlsCompliant.map((row) => ({ ...row, default: 'checker' }));
 
 /**
- * Builds the keyword table of the health check HTTP_GET or SSL_GET. The arguments are the keywords that only SSL_GET
- * has, directly in the check and inside its `url` block.
+ * Builds the table of keywords that are valid in an HTTP_GET or SSL_GET health check.
+ * @param extraCheckKeywords Further keywords that are valid directly in the check. Only SSL_GET has any.
+ * @param extraUrlKeywords Further keywords that are valid in the check's `url` block. Only SSL_GET has any.
  */
 const buildHttpCheckKeywords = (
   extraCheckKeywords: DirectiveTable,

@@ -23,9 +23,9 @@ interface DefinitionScope {
 }
 
 interface SubstitutionResult {
-  /** The line after each single-line `$NAME` definition has been replaced by its value. */
+  /** The input line, with each `$NAME` replaced by its value. Of a multi-line value, it has only the first line. */
   readonly line: TextWithPositions;
-  /** If the line ends with a `$NAME` whose value has several lines, this field holds all but the first of them. */
+  /** The remaining lines of a multi-line `$NAME` value that was inserted at the end of the input line. */
   readonly following: readonly TextWithPositions[];
   readonly diagnostics: readonly Diagnostic[];
 }
@@ -250,7 +250,7 @@ function expandNumberSequence(parameters: string, hexadecimal: boolean): LoopIte
   if (hexadecimal && (start < 0 || end < 0)) return '~SEQx accepts no negative numbers';
   const rounds: LoopIteration[] = [];
   for (let value = start; step > 0 ? value <= end : value >= end; value += step) {
-    // Stop generating `~SEQ` values once they exceed the limit for generated lines. kp2pcm rejects such a loop anyway.
+    // Stop early if the `~SEQ` loop has more iterations than kp2pcm allows. The caller reports that as an error.
     if (rounds.length > limits.expandedLines) break;
     rounds.push([{ name, value: hexadecimal ? value.toString(16) : String(value) }]);
   }

@@ -27,7 +27,7 @@ export function stripComment(line: TextWithPositions, release: Release) {
   const keptParts: TextWithPositions[] = [];
   let [from, comment, quoted, continued] = [0, -1, false, false];
   for (const { 0: sign, index } of text.matchAll(escapes ? /\\.?|["#!]/gs : /["#!]/g)) {
-    // Keep a backslash that ends the line. Keepalived 2.0 to 2.3 keep it even if it is part of a comment.
+    // A backslash at the end of a line continues the line. In Keepalived 2.0 to 2.3, it does so even inside a comment.
     if (sign === '\\') continued = comment < 0 || !isReleaseAtLeast(release, '2.4.0');
     else if (comment >= 0) continue;
     else if (sign === '"') quoted = !quoted;
@@ -104,8 +104,8 @@ interface BracedLine {
   /** The text after the first brace of a line. It is processed next, as a new line. */
   readonly rest?: TextWithPositions;
   /**
-   * Set if the selected Keepalived release does not support the way in which the line uses braces, such as a whole
-   * block on one line. The value names that syntax and its position.
+   * Set if the line has a brace in a position that the selected Keepalived release does not support. For example,
+   * releases before 1.4 cannot read a whole block on one line.
    */
   readonly unsupportedSyntax?: { readonly form: SyntaxFeature; readonly at: TextWithPositions };
 }
@@ -154,8 +154,8 @@ export function splitAtBracesLikeOldKeepalived(line: TextWithPositions): BracedL
     const brace = sliceTextKeepingPositions(line, text.length - 1);
     return { lines: [line, brace], unsupportedSyntax: { form: 'gluedBrace', at: line } };
   }
-  // Put quotes around a `}` that ends the line, so that kp2pcm's parser reads it as an ordinary word. Keepalived before
-  // 1.4 does not close a block there either.
+  // Before Keepalived 1.4, a `}` after other words on a line does not close a block. To imitate that, put the `}` in
+  // quotes, so that kp2pcm's parser reads it as an ordinary word.
   if (!/(?:^|[ \t])\}$/.test(text)) return { lines: [line] };
   const at = getSourceSpan(line, text.length - 1);
   const lineWithQuotedBrace = concatTextsKeepingPositions([
@@ -203,10 +203,10 @@ export function createLineCursor(name: string, content: FileContent & { kind: 't
   return { name, text, next };
 }
 
-/** Returns how many characters of a line fit into a buffer of `most` bytes. */
+/** Returns how many characters of a line fit into a buffer of `maxBytes` bytes. */
 export function countCharactersWithinByteLimit(text: string, maxBytes: number): number {
-  // Skip counting the bytes if the line is too short to fill Keepalived's line buffer. Each character of a JavaScript
-  // string takes at most three bytes in UTF-8.
+  // Return early for a short line, to save time. A character needs at most three bytes in UTF-8, so such a line always
+  // fits into Keepalived's line buffer.
   if (text.length * 3 <= limits.lineBytes) return text.length;
   let bytes = 0;
   for (let index = 0; index < text.length; index++) {

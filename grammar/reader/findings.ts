@@ -64,7 +64,10 @@ export const missingIncludes = collectMessageCodes(
   readerFindings.includeMatchesNothing,
 );
 
-/** The codes of the warnings that an included file is missing, or that kp2pcm may have read another node's file. */
+/**
+ * The codes of the warnings that cast doubt on an included file. Either the file is missing, or the file that kp2pcm
+ * read may belong to another node.
+ */
 export const doubtfulIncludes: ReadonlySet<string> = new Set([
   ...missingIncludes,
   readerFindings.includeFromThisMachine.code,

@@ -75,8 +75,9 @@ function globToRegExp(segment: string): RegExp {
   }
   const [first = '', ...others] = parts;
   const last = others.length > 0 ? `.*${others.pop()}` : '';
-  // Translate each `*` of the glob except the last into a lookahead, which cannot backtrack. With a plain `.*` for each
-  // star, a glob with many stars could take a very long time to match.
+  // Convert each `*` of the glob, except the last, into a part of the regular expression that never backtracks. A
+  // lookahead followed by a backreference has that effect. With a simple `.*`, a glob with many stars would be very
+  // slow.
   const between = others.map((part, index) => `(?=(.*?${part}))\\${index + 1}`).join('');
   return new RegExp(`^${first}${between}${last}$`, 'su');
 }

@@ -275,7 +275,10 @@ function reportIncludeLoop(path: string, at: Span): Diagnostic {
   });
 }
 
-/** Returns the paths that the include lines of the given files match, so that those are not mistaken for main files. */
+/**
+ * Returns the paths of all files that the given configuration files include. The caller can then tell included files
+ * from the main keepalived.conf of a node.
+ */
 export function includedFiles(files: FileTree, paths: readonly string[]): ReadonlySet<string> {
   const found = paths.flatMap((path) => {
     const content = files.read(path);
@@ -290,10 +293,10 @@ export function includedFiles(files: FileTree, paths: readonly string[]): Readon
 }
 
 /**
- * True if this Keepalived release reads an included file twice when `include` is not the first word of its line, as in
- * `virtual_ipaddress { include vips.conf`.
- * Since 2.2.0, Keepalived's parent process writes a copy of the configuration for its child processes. The copy has
- * both the content of the file and such an include line, so the child processes include the file again.
+ * True if this Keepalived release reads an included file twice when `include` is not the first word of its line. An
+ * example of such a line is `virtual_ipaddress { include vips.conf`.
+ * The cause: since 2.2.0, Keepalived writes a copy of the configuration for its child processes. It inserts the
+ * included file into the copy, but fails to remove such an include line. So the child processes include the file again.
  * Measured with 2.2.4, 2.2.7 and 2.2.8. Release 2.1.5 makes no copy and reads the file once.
  */
 export function canReadIncludedFileTwice(release: Release): boolean {
@@ -306,8 +309,8 @@ export function reportIncludeReadTwice(
   at: Span,
 ): Diagnostic | undefined {
   if (!isReleaseAtLeast(release, '2.2.0')) return undefined;
-  // Also warn of a crash if a line of the included file starts with `#`. When Keepalived reads the file the second
-  // time, it mistakes such a line for one of its own internal markers, and crashes.
+  // Check for a line that starts with `#` in the included files, so that the warning can mention a crash. When
+  // Keepalived reads a file for the second time, it mistakes such a comment for an internal marker and crashes.
   const crashes = texts.some((text) => /^#/m.test(text));
   return report(readerFindings.includeReadTwice, {
     summary: 'an include that is not first on its line is read twice',
@@ -326,8 +329,8 @@ function describeEffectOfIncludeReadTwice(release: Release): string {
 }
 
 /**
- * True if the Keepalived release first finishes a `~SEQ` loop and only then reads the files that the loop includes.
- * Releases since 2.1 do so, and read those files in reverse order.
+ * True if the Keepalived release postpones an `include` inside a `~SEQ` loop until the loop has ended. Releases since
+ * 2.1 do so, and then read the included files in reverse order.
  */
 export function defersIncludesUntilLoopEnds(release: Release): boolean {
   return isReleaseAtLeast(release, '2.1.0');

@@ -43,7 +43,7 @@ export function sliceTextKeepingPositions(
 ): TextWithPositions {
   if (from === 0 && to === mapped.text.length) return mapped;
   const [only] = mapped.runs;
-  // Skip the loop below if the whole line comes from one place in a file. That is true of nearly every line.
+  // Take a shortcut if the line consists of a single piece with one source position. Nearly every line does.
   if (only && mapped.runs.length === 1) {
     const place = advanceSourceColumn(only, from);
     return { text: mapped.text.slice(from, to), runs: [{ start: 0, place, verbatim: only.verbatim }] };
@@ -84,8 +84,8 @@ export function getSourceSpan(mapped: TextWithPositions, from = 0, to = mapped.t
   }
   const first = getSourceSpanAtOffset(mapped, from, false);
   const last = getSourceSpanAtOffset(mapped, Math.max(from, to - 1), true);
-  // Return only the position of the first character if the last character is in another file or on an earlier line.
-  // That can happen after a `$NAME` has been replaced by its value.
+  // A source range must lie in one file and must not run backwards. If replacing a `$NAME` has produced text that
+  // breaks this rule, return only the position of the first character.
   if (first.file !== last.file || last.endLine < first.line) return first;
   return { ...first, endLine: last.endLine, endColumn: Math.max(last.endColumn, first.column) };
 }
@@ -152,8 +152,8 @@ export const limits = {
   substitutionsPerLine: 512,
   expandedLineCharacters: 16_384,
   /**
-   * The maximum number of lines that loops and multi-line definitions may generate, including lines that never reach
-   * the parser. The limit is enough for 256 × 256 addresses.
+   * The maximum total number of lines that `~SEQ` loops, `~LST` loops and multi-line definitions may generate. It is
+   * high enough for two nested loops that generate 256 × 256 addresses.
    */
   expandedLines: 100_000,
   logicalLines: 800_000,

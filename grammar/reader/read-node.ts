@@ -79,8 +79,8 @@ interface QueuedLine {
 
 /**
  * The top-level keywords that only Keepalived's parent process reads.
- * The escapes `\#` and `\!` work only in these lines and blocks. All other lines also go to a child process, which
- * strips comments a second time, after the backslash is gone.
+ * They matter because the escapes `\#` and `\!` work only in their lines and blocks. The parent process removes the
+ * backslash and passes all other lines to a child process, which then reads the `#` or `!` as a comment.
  */
 export const readByParentOnly = new Set([
   'global_defs',
@@ -142,9 +142,9 @@ class LineReader {
   }
 
   /**
-   * Adds files to the input that remains to be read. Keepalived before 2.1 reads an included file immediately.
-   * If the include line is inside a loop or a multi-line definition, later releases finish that loop or definition
-   * first.
+   * Schedules files to be read next, such as the files of an include line.
+   * There is one exception since Keepalived 2.1. If the include line is inside a loop or a multi-line definition, the
+   * files are read only after that loop or definition has ended.
    */
   private queueFilesForReading(cursors: readonly FileCursor[], isSecondReading: boolean): void {
     const isReadLater = (lineSource: LineSource) =>
@@ -187,8 +187,8 @@ class LineReader {
     if (remark) this.diagnostics.push(remark);
     this.file = file;
     const root = this.depth === 0 ? (/^[^ \t{]*/.exec(line.text)?.[0] ?? '') : this.rootKeyword;
-    // Strip comments a second time where Keepalived does so. Since 2.2, its parent process strips them, and then passes
-    // most lines to child processes, which strip them again.
+    // Remove comments from the line a second time, to imitate Keepalived 2.2 and later. There, the parent process
+    // removes comments and passes most lines on to a child process, which removes comments again.
     const isStrippedOnce = !isReleaseAtLeast(this.release, '2.2.0') || readByParentOnly.has(root);
     const stripped = isStrippedOnce ? line : stripComment(line, this.release).line;
     this.wasIncludeFirstWord = isInclude(stripped.text);
@@ -201,8 +201,8 @@ class LineReader {
       return;
     }
     let current = line;
-    // Repeat until replacing each `$NAME` no longer changes the line. Before Keepalived 2.4, the replaced text may
-    // itself be an `@id` condition, a definition or a loop, so check for those again in each round.
+    // Replace each `$NAME` by its value, and repeat until the line no longer changes. Before Keepalived 2.4, a value
+    // may itself be an `@id` condition, a definition or a loop. So check for these again after each replacement.
     for (let round = 0; round < limits.nestedIncludes; round++) {
       if (round === 0 || !isReleaseAtLeast(this.release, '2.4.0')) {
         const conditional = this.evaluateIdCondition(current);
@@ -353,8 +353,9 @@ class LineReader {
   }
 
   /**
-   * True if Keepalived reads the files of an include line twice. Release 2.2 does so if `include` is not the first word
-   * of the line, except in a few blocks such as global_defs. Also adds a warning about such a line.
+   * True if Keepalived reads the files of the current include line twice. Keepalived 2.2 does so if `include` is not
+   * the first word of the line, except in a few blocks such as global_defs.
+   * As a side effect, this method adds a warning about such an include line.
    */
   private isIncludeReadTwice(cursors: readonly FileCursor[], at: Span): boolean {
     if (this.wasIncludeFirstWord || this.file?.isSecondReading) return false;
@@ -375,8 +376,8 @@ class LineReader {
   }
 
   /**
-   * Passes the text before a line's first brace, and then the brace, to the parser as separate lines. The text after
-   * the brace is queued as a new input line.
+   * Splits a line at its first brace, because the parser expects each brace on its own line. The text before the brace
+   * and the brace itself are added to the preprocessed text. The text after the brace is processed next, as a new line.
    */
   private splitAtBracesAndAppendToOutput(line: TextWithPositions): void {
     const splitLine = isSyntaxSupportedByRelease(this.release, 'oneLineBlock')
@@ -420,13 +421,14 @@ class LineReader {
   }
 
   /**
-   * Counts the lines that a loop or multi-line definition generates, and stops reading if they exceed a limit. The
-   * lines are counted before they are processed, because each may generate further lines.
+   * Adds the lines of a loop or multi-line definition to the total of generated lines. Stops reading with an error if
+   * the total is too high.
+   * Call this method before the lines are processed, because each of them may generate further lines.
    */
   private countExpandedLines(count: number, line: TextWithPositions): void {
     this.expandedLines += count;
-    // Estimate how deeply loops and multi-line definitions are nested. Each level adds one entry to the stack of line
-    // sources, which also holds the files.
+    // Check whether loops and multi-line definitions are nested too deeply. The stack `lineSources` has one entry for
+    // each of them and for each open file. So subtracting the files gives an estimate of the depth.
     const isTooDeep = this.lineSources.length - this.openedFileCount > limits.nestedExpansions;
     if (!isTooDeep && this.expandedLines <= limits.expandedLines) return;
     // A `$NAME` definition that refers to itself generates lines endlessly. Report that cause instead of the size

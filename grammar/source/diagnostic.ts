@@ -51,10 +51,10 @@ export interface Finding {
 }
 
 /**
- * Creates message types from texts. A text starts with a line such as `KP107 warning: title`, and has the explanation
- * on its second line.
- * `warning today` instead of `warning` marks a problem that already affects failover under Keepalived.
- * @throws SyntaxError if a text has another form
+ * Parses the definitions of kp2pcm's errors, warnings and notes. Each definition is a text of two lines. The first line
+ * looks like `KP107 warning: title`, and the second line is the explanation.
+ * A definition says `warning today` if the problem already affects failover under Keepalived, before any migration.
+ * @throws SyntaxError if a definition has another form
  */
 export function defineMessageTypes<Name extends string>(
   texts: Readonly<Record<Name, string>>,
@@ -107,8 +107,9 @@ export interface ReportDetails {
   readonly summary: string;
   readonly detail?: string | undefined;
   /**
-   * A sentence that tells the user whether the migration fixes the problem. It is appended to `detail`.
-   * Setting this field also marks the problem as one that already affects failover under Keepalived.
+   * A sentence that tells the user whether the migration to Pacemaker fixes the problem. It is appended to `detail`.
+   * Set this field only for a problem that already affects failover under Keepalived, because it marks the message as
+   * such a problem.
    */
   readonly after?: string | undefined;
   readonly isMinor?: boolean;
@@ -119,7 +120,9 @@ export interface ReportDetails {
   readonly suggestion?: { readonly at: Span; readonly text: string | undefined } | undefined;
 }
 
-/** The default last sentence of a message about a problem that already exists under Keepalived. */
+/**
+ * The sentence that ends a message about an existing Keepalived problem, if the migration does not fix that problem.
+ */
 export const sameAfterMigration = 'The migration does not change this.';
 
 export function report(finding: Finding, details: ReportDetails): Diagnostic {

@@ -27,8 +27,8 @@ export type FileContent = (
     }
 ) & {
   /**
-   * The target of the symbolic link, if the file is a link that points outside the files copied from the node.
-   * The content of such a file comes from the machine that runs kp2pcm, not from the node.
+   * Set if the file is a symbolic link whose target was not copied from the node. The value is the path of the target.
+   * If that path exists on the machine that runs kp2pcm, the content comes from there and may be wrong for the node.
    */
   readonly link?: string;
 };
@@ -159,7 +159,7 @@ const suggestConversionToUtf8 = (encoding: string) =>
 
 /** The binary formats that users may give by mistake. Each has a name for messages, and advice on how to convert it. */
 const binaryFormats = {
-  // kp2pcm can read UTF-16 that has a byte order mark, so this message is shown only if such a file is damaged.
+  // This entry describes a damaged file, because kp2pcm can read an intact UTF-16 file that has a byte order mark.
   'UTF-16': {
     name: 'damaged UTF-16, or UTF-16 with lines in another encoding',
     remedy: 'copy it again with scp, which does not change the encoding',

@@ -33,8 +33,9 @@ export function releaseNamed(text: string): Release | undefined {
 }
 
 /**
- * Returns the value that a help text suggests for the option --keepalived, given the release that a feature needs.
- * The value is shortened where possible: 2.1.0 gives `2.1`, because `--keepalived 2.1` means the newer release 2.1.5.
+ * Returns the value of --keepalived to recommend to a user who needs at least the given Keepalived release.
+ * The result is the short name of the series, such as `2.1` for 2.1.0, if that name selects a new enough release.
+ * Otherwise the result is the full release number.
  */
 export function shortenReleaseForCommandLine(version: Release): string | undefined {
   const name = series.find((candidate) => version.startsWith(`${candidate}.`));

@@ -57,8 +57,8 @@ export function formatCommandLineArguments(
 }
 
 /**
- * Makes a path relative to the working directory, because the repository may have a different location on another
- * machine.
+ * Converts an absolute path to a path relative to the working directory. Paths are recorded in the output directory,
+ * and must still work when the user's Git repository is checked out in another place.
  */
 function toRelativePath(file: string, cwd: string): string {
   return isAbsolute(file) ? relative(cwd, file).split(sep).join('/') : file;
@@ -137,8 +137,8 @@ function parseRecordedArguments(
   const words = tryReadOrUndefined((): unknown => JSON.parse(text));
   if (!Array.isArray(words) || !words.every((word) => typeof word === 'string'))
     return { problem: 'it has no list of arguments' };
-  // The arguments in kp2pcm.sha256 are only options and input files. Tell the parser that every name is a file, so that
-  // an input file called `survey` is not mistaken for the subcommand `survey`.
+  // Parse the recorded arguments, and tell the parser that every name among them is a file. Otherwise an input file
+  // called `survey` would be mistaken for the subcommand `survey`.
   const parsed = parseArguments(words, () => true);
   if (parsed.kind === 'wrong') return { problem: parsed.problem };
   if (parsed.kind === 'show' || parsed.invocation.command !== 'translate')
@@ -205,8 +205,8 @@ export function reportWhyOutputIsOutdated(
     if (editedFiles === '' || (storedPlan && comparePlans(storedPlan, plan).length > 0)) addReason(changed);
     return messages;
   }
-  // Another build of kp2pcm wrote the directory, so the plans may differ even for the same input. To find out whether
-  // the user changed something, compare only the Keepalived configurations in the two plans.
+  // Another version of kp2pcm wrote the output directory, so the old and new migration plans may differ even for the
+  // same input. To detect a change by the user, compare only the Keepalived configurations stored in the plans.
   const hasChanged = storedPlan !== undefined && haveDifferentKeepalivedConfigs(storedPlan, plan);
   if (hasChanged) addReason(changed);
   const describe = (one: BuildIdentity): string =>

@@ -115,8 +115,10 @@ function resolveDiffArgument(word: string, cwd: string): DiffSide {
 }
 
 /**
- * Maps each node's old file name to its new file name, such as old.conf to new.conf, if both are in one directory.
- * `diff` shows the old file under the new name. Otherwise every generated line that mentions the file would differ.
+ * Maps the name of each node's old configuration file to the name of its new one, such as old.conf to new.conf. Only
+ * files in the same directory are mapped.
+ * `kp2pcm diff` translates the old file under the new name. Otherwise every generated line that mentions the file name
+ * would be reported as changed.
  */
 function mapOldFileNamesToNew(
   before: readonly NodeInput[],
@@ -127,7 +129,7 @@ function mapOldFileNamesToNew(
     const alias = after.find((node) => node.name === name)?.path;
     if (alias !== undefined && posix.dirname(alias) === posix.dirname(path)) aliases.set(path, alias);
   }
-  // Return an empty map if two old files map to the same new file name, because they could no longer be told apart.
+  // Rename nothing if two old files would get the same new name, because they could no longer be told apart.
   return new Set(aliases.values()).size === aliases.size ? aliases : new Map();
 }
 
@@ -149,8 +151,8 @@ async function loadPlanAndFilesToCompare(
     const { plan } = translated;
     return { plan, artefacts: emitArtefacts(plan, undefined, request.options.pcs), build: thisBuild };
   }
-  // The translation has failed. If the OLD files were shown under the names of the NEW files, the errors would point to
-  // the wrong file. So translate again with the real file names.
+  // `kp2pcm diff` translates the old files under the names of the new files, so that file names do not show up as
+  // changes. If that translation fails, its errors name the wrong files. So repeat it with the real file names.
   const { aliases, ...requestWithoutAliases } = request;
   if (aliases) return loadPlanAndFilesToCompare(side, requestWithoutAliases);
   const summary = `'${word}' cannot be translated, so there is nothing to compare`;

@@ -60,8 +60,10 @@ export function createSymlinkResolver(
       const inTree = place && (isInsideDirectory(place, node.top) ? place : join(node.top, target));
       const targetInCopy = inTree === undefined ? undefined : resolveLinks(inTree);
       if (targetInCopy && (inTree === target || existsSync(targetInCopy.path))) return targetInCopy;
-      // If the absolute target lies in an input directory, such as /home/me/configs, it is a path on this machine and
-      // not on the node, so follow it. That is not certain if /etc/keepalived is itself inside an input directory.
+      // Follow a symbolic link whose absolute target is inside an input directory. Such a target, for example
+      // /home/me/configs/a.conf, is a path on this machine and not on the node.
+      // Do not follow the link if an input directory contains this machine's /etc/keepalived. In that case, the target
+      // could just as well be a path on the node.
       if (
         isCopied(target) &&
         !inputDirectories.some((directory) => isInsideDirectory('/etc/keepalived', directory))
@@ -73,7 +75,10 @@ export function createSymlinkResolver(
   };
 }
 
-/** Returns the directory that corresponds to `/` in the copy of a node's files. */
+/**
+ * Returns the local directory that stands for a node's `/`, given the local copy of the node's /etc/keepalived. For
+ * example, /home/me/lb1/etc/keepalived gives /home/me/lb1.
+ */
 export function findRootOfCopiedNodeFiles(configuration: string): string {
   const [, end = ''] = /((?:\/etc)?\/keepalived)$/.exec(configuration.split(sep).join('/')) ?? [];
   return configuration.slice(0, configuration.length - end.length) || '/';
@@ -91,8 +96,9 @@ function isInsideDirectory(path: string, directory: string): boolean {
 export const maxFileBytes = 32 * 1024 * 1024;
 
 /**
- * An input file that is named on the command line. A file on disk has a `path`, and may have a `remedy` to show if it
- * is unreadable. A pipe has already been read, so it has its `content` instead.
+ * An input file that is named on the command line.
+ * For a file on disk, this type holds the path and an optional hint to show if the file cannot be read. For a pipe, it
+ * holds the content, because a pipe can be read only once.
  */
 export type CommandLineFile =
   | { readonly path: string; readonly remedy?: string | undefined }

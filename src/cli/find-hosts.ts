@@ -32,8 +32,8 @@ function findHostsInDirectory(directory: string, cwd: string): HostFile[] {
   // Treat a directory that contains etc/keepalived as one host. Its other files are not further hosts.
   if (statIfExists(join(absolute, 'etc/keepalived'))?.isDirectory())
     return [{ name: basename(absolute), path: join(directory, 'etc/keepalived/keepalived.conf') }];
-  // Search all real subdirectories. Follow a symbolic link only if it leads to a directory with a keepalived.conf. The
-  // search ends at such a directory, so links cannot make it loop forever.
+  // Search the subdirectories for more hosts. Follow a symbolic link only if it points to a directory with a
+  // keepalived.conf. The search never goes below such a directory, so a cycle of links cannot make it endless.
   const realSubdirectories = new Set(listSubdirectories(absolute));
   const subdirectories = (listDirectory(absolute) ?? []).filter(
     (name) =>

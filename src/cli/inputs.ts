@@ -26,8 +26,8 @@ interface Inputs {
   /** The absolute path of the common directory of all files. */
   readonly root: string;
   /**
-   * Maps the short name that messages show for an input directory, such as `lb1`, to its absolute path.
-   * The map is empty unless the only common directory of the input files is `/`.
+   * Maps a short name for each input directory, such as `lb1`, to the absolute path of that directory.
+   * Messages use these names if the input files have no common directory other than `/`. Otherwise the map is empty.
    */
   readonly directories: ReadonlyMap<string, string>;
   /** Maps the display name of each input file to its absolute path. The path is undefined for standard input. */
@@ -148,7 +148,8 @@ function chooseRootForAbsoluteIncludes(
   isOnly: boolean,
 ): AbsoluteIncludes {
   const isTree = isDirectory || /\/etc\/keepalived\/[^/]+$/.test(place);
-  // If a keepalived.conf is one of several input files, assume that its directory is the copy of one node's files.
+  // For arguments such as `lb1/keepalived.conf lb2/keepalived.conf`, assume that each directory is a copy of a node's
+  // /etc/keepalived.
   return isTree || (!isOnly && place.endsWith('/keepalived.conf')) ? 'own-tree' : 'this-machine';
 }
 
@@ -290,12 +291,12 @@ export function reportMisnamedOrMisplacedYaml(
 
 function resemblesKp2pcmYaml(name: string): boolean {
   const [, stem = ''] = /^([a-z\d]+)[^.]*(?:\.(?:ya?ml|json|txt))+(?:\.\w+)?~?$/i.exec(name) ?? [];
-  // Compare without digits, so that kp3pcm.yaml counts as a misspelling. `findSimilarName` would treat two names that
-  // differ only in a digit as unrelated.
+  // Remove the digits from both names before comparing them, so that kp3pcm.yaml counts as a misspelling of
+  // kp2pcm.yaml. `findSimilarName` never matches two names that differ only in their digits.
   return findSimilarName(stem.replace(/\d/g, ''), ['kppcm']) !== undefined;
 }
 
-/** Returns the file name to show in generated files. It is relative, so that they contain no path of this machine. */
+/** Returns a short, relative name for a file, so that the generated files contain no absolute path of this machine. */
 function toDisplayName(path: string, root: string): string {
   const relativePath = posix.relative(root, path.split(sep).join('/'));
   return relativePath.startsWith('../') || root === '/' ? posix.basename(path) : relativePath;

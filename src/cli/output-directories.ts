@@ -60,8 +60,9 @@ export function formatRelativePath(from: string, path: string): string {
 }
 
 /**
- * Reconstructs the command that wrote an output directory: its input files, options and working directory. The working
- * directory is not recorded, so this function searches for a directory in which all recorded files exist.
+ * Reconstructs the kp2pcm command that wrote an output directory.
+ * The input files and options are read from kp2pcm.sha256. The command's working directory is not recorded there, so
+ * this function searches for a directory that has all the input files.
  */
 export async function findCommandThatWroteOutputDirectory(
   directory: string,
@@ -109,9 +110,9 @@ function listDirectoriesUpToGitRoot(directory: string): string[] {
 }
 
 /**
- * Decides which of several directories kp2pcm was run from when it wrote an output directory. This is needed if each of
- * them has input files with the same names, such as lb1.conf. A directory is kept if its input files have a VIP that is
- * also in the plan.json of the output directory.
+ * Narrows down which working directory kp2pcm was run from when it wrote an output directory.
+ * File names alone may not be enough, because several clusters can each have an lb1.conf. So this function compares
+ * VIPs. It returns the candidates whose configuration shares a VIP with the plan.json in the output directory.
  */
 async function keepDirectoriesWithMatchingVips(
   candidates: readonly Session[],
@@ -124,8 +125,8 @@ async function keepDirectoriesWithMatchingVips(
     const request = addPreviousPlanToRequest(candidate, directory);
     const translated = await translateFiles(request);
     const storedVips = new Set(request.earlierPlan ? listVips(request.earlierPlan) : []);
-    // Keep this directory if its configuration files have a VIP from plan.json. Also keep it if the files cannot be
-    // translated, because their VIPs cannot be compared in that case.
+    // The candidate's configuration may be the source of the output directory if it shares a VIP with plan.json, so add
+    // the candidate to the result. Also add it if its configuration cannot be translated, because its VIPs are unknown.
     if ('exitCode' in translated || listVips(translated.plan).some((vip) => storedVips.has(vip)))
       matchingCandidates.push(candidate);
   }
@@ -133,8 +134,9 @@ async function keepDirectoriesWithMatchingVips(
 }
 
 /**
- * Makes the file names in warnings and errors relative to the user's working directory. This is needed when one command
- * processes several output directories. A message that points to no file gets its output directory as a prefix.
+ * Rewrites the file names in warnings and errors, so that they are relative to the user's working directory.
+ * This lets the user tell messages apart when one command processes several output directories. For the same reason, a
+ * message without a file name is prefixed with the name of its output directory.
  * @param restored The working directory and options of the translation that produced the messages.
  */
 export function makeMessagePathsRelativeToCwd(

@@ -56,8 +56,8 @@ export async function runPageCommand(session: Session): Promise<CommandResult> {
 }
 
 /**
- * True if a file has a line that is too long to embed in the HTML page. The page gets a copy of the file with masked
- * passwords, and long lines are cut off in that copy.
+ * True if a file has a line that is too long to embed in the HTML page. kp2pcm cuts off long lines when it masks the
+ * passwords for the page, so the page would get an incomplete configuration.
  */
 function hasLongLine(files: FileTree, name: string): boolean {
   const content = files.read(name);

@@ -299,8 +299,8 @@ function parseNodeNames(list: string, previous: unknown = []): unknown {
 }
 
 /**
- * Parses the value of --keepalived into an exact Keepalived release. The default value `2.2` is an exception: it gives
- * an empty string, so that `--keepalived 2.2` has the same effect as omitting the option.
+ * Parses the value of --keepalived into an exact Keepalived release, such as 2.1.5 for `2.1`.
+ * Returns an empty string for `2.2`. That value is the default, so it is treated as if the option were not given.
  */
 function parseKeepalivedRelease(text: string): Release | '' {
   if (text === '2.2') return '';

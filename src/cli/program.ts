@@ -1,4 +1,4 @@
-// The build bundles this module and its imports into program.cjs. The kp2pcm command calls `start`. The build calls
-// `runCli` for some sample translations, so that V8 compiles the code that goes into the code cache.
+// This module is the entry point of program.cjs, the bundled code of kp2pcm. Besides the function that starts the
+// command, it exports `runCli`. The build calls `runCli` on sample configurations to fill V8's code cache.
 export { runCli } from './run.ts';
 export { start } from './start.ts';

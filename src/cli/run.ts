@@ -90,9 +90,9 @@ export async function runCli(argv: readonly string[], io: CliIo): Promise<number
 }
 
 /**
- * True if a path is a configuration file or a directory with a keepalived.conf. An empty file does not count. For
- * `kp2pcm survey DIR > survey`, the shell first creates an empty file named `survey`, and kp2pcm must still read that
- * word as the subcommand.
+ * True if a command line argument names a configuration file, or a directory with a keepalived.conf.
+ * An empty file does not count, because of commands such as `kp2pcm survey DIR > survey`. The shell creates the empty
+ * file `survey` first, and kp2pcm would then mistake the subcommand for an input file.
  */
 function isConfigurationPath(path: string): boolean {
   const status = statIfExists(path);

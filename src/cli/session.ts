@@ -20,7 +20,7 @@ export interface CliIo {
   /** The absolute path against which relative arguments are resolved. */
   readonly cwd: string;
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** Returns the HTML page that is installed with the program. */
+  /** Returns the text of kp2pcm.html for `kp2pcm page`, or undefined if that file is not installed. */
   readonly page?: () => string | undefined;
 }
 
@@ -70,8 +70,8 @@ export function failWithUsageError(...message: Parameters<typeof report>): Comma
 }
 
 /**
- * Returns the result of a command that succeeds and prints the given text. If there is no text, the command fails with
- * exit code 3, which means that the configuration cannot be translated.
+ * Wraps the text that a command prints in a successful result.
+ * An undefined text means that the configuration could not be translated. The result then has exit code 3.
  */
 export function toCommandResult(output: string | undefined): CommandResult {
   return output === undefined

@@ -58,8 +58,8 @@ async function readKeepalivedConfOfHost(
   const inputFiles = await openInputFiles({ ...session, words: [formatHostArgument(file)] });
   if ('exitCode' in inputFiles)
     return { ...file, reason: inputFiles.diagnostics?.[0]?.summary ?? 'it cannot be read' };
-  // For a file HOST/keepalived.conf, look for included files with absolute paths inside the directory HOST. A normal
-  // translation of that host looks there too.
+  // If the file is HOST/keepalived.conf, treat the directory HOST as a copy of the host's /etc/keepalived. An include
+  // with an absolute path is then read from that copy, as it is when the host's cluster is translated.
   const nodes = inputFiles.input.nodes.map((node) =>
     node.path === 'keepalived.conf' ? { ...node, absoluteIncludes: 'own-tree' as const } : node,
   );
@@ -76,8 +76,8 @@ async function translateConfigsOfOneCluster(
 ): Promise<Pick<Translation, 'plan' | 'diagnostics'>> {
   const words = hosts.map(formatHostArgument);
   const { root } = resolveInputs({ words, cwd: session.io.cwd }).value;
-  // If there is no kp2pcm.yaml, act as if --no-companion were given. This skips the search for a misspelt kp2pcm.yaml,
-  // which would list the same large directory of hosts again for every cluster.
+  // If the cluster has no kp2pcm.yaml, tell the translation not to look for one. This saves time in a large survey.
+  // Otherwise each cluster's translation would scan the directory of all hosts for a misspelt name such as kp2pcm.yml.
   const hasKp2pcmYaml = statIfExists(join(root, kp2pcmYamlName)) !== undefined;
   const options = hasKp2pcmYaml ? session.options : { ...session.options, companion: false as const };
   const translated = await translateFiles({ ...session, words, options });

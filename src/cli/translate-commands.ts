@@ -62,8 +62,8 @@ export async function runTranslateCommand(originalSession: Session): Promise<Com
         ? checkOutputDirectory
         : replaceOutputDirectory;
   const result = await translateAndProduceOutput(request, produceOutput);
-  // Hide messages that need no action from the terminal output, unless --strict or --fail-on is given. With those
-  // options, any message may be the reason for the exit code.
+  // Hide the messages on which the user does not have to act. Show them for --strict and --fail-on, because such a
+  // message may then explain why the command failed. Machine-readable formats always get all messages.
   const { diagnostics: format = 'human', strict, failOn } = originalSession.options;
   if (format !== 'human' || strict || failOn) return result;
   return { ...result, diagnostics: result.diagnostics?.filter(({ isMinor }) => !isMinor) ?? [] };
@@ -125,7 +125,10 @@ async function translateAndProduceOutput(
   };
 }
 
-/** For `--strict`: returns one message that counts everything that is not translated exactly. */
+/**
+ * Returns the message that makes `--strict` fail. It says how many directives were not translated exactly. The list is
+ * empty if the translation is exact.
+ */
 function reportInexactTranslation(plan: Plan, diagnostics: readonly Diagnostic[]): Diagnostic[] {
   const countsByOutcome = countDirectivesByOutcome(plan);
   const counts = [
@@ -216,9 +219,9 @@ function reportBackupOfReplacedFile(copy: string): Diagnostic {
 }
 
 /**
- * Reports a generated file that the user has edited, and lists the changed lines. To find those lines, kp2pcm generates
- * the original text again from the stored plan.json. If that does not reproduce the original, the file is compared with
- * the newly generated text.
+ * Reports a generated file that the user has edited, and lists the changed lines.
+ * To find those lines, the file is compared with its unedited version, which is regenerated from the old plan.json. If
+ * that version cannot be reproduced, the file is compared with the text that kp2pcm would write now.
  */
 function reportFileEditedByUser(
   { name, text, checksum }: EditedFile,
@@ -256,8 +259,9 @@ function checkOutputDirectory(plan: Plan, session: Session): CommandResult {
   const result = renderOutputComparison(storedOutput, { plan, artefacts, build: thisBuild }, session);
   if (result.exitCode === exitCodes.done) return { exitCode: exitCodes.done };
   const directory = resolve(session.io.cwd, output);
-  // Check whether all files have the expected text, so that only an executable bit differs. In that case, leave out the
-  // message that names a new kp2pcm version or a changed configuration as the cause.
+  // The output directory is out of date. Normally, add a message with the likely cause, such as a changed
+  // configuration. Skip that message if the directory has no generated files, or if only the executable bit of a file
+  // differs.
   const differsOnlyInFileMode = artefacts.every(({ name, text }) =>
     storedOutput.artefacts.some((artefact) => artefact.name === name && artefact.text === text),
   );

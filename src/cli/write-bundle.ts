@@ -26,8 +26,8 @@ import { tryReadOrUndefined } from './if-readable.ts';
 /** The result of writing an output directory. Unless the kind is `written`, the directory is unchanged. */
 type WriteResult =
   /**
-   * The files were written. Before a file that the user may have edited is replaced, a backup such as migrate.sh.old is
-   * made. `copies` has the names of these backups.
+   * The output directory was written successfully. `copies` lists the backups, such as migrate.sh.old, that were made
+   * of replaced files because the user may have edited them.
    */
   | { readonly kind: 'written'; readonly copies: readonly string[] }
   | { readonly kind: 'foreign'; readonly name: string }

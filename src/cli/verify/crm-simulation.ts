@@ -80,13 +80,13 @@ export function createExternalProgramRunner(env: Environment): RunProgram {
 interface SimulatedPart {
   readonly plan: Plan;
   readonly watched: readonly WatchedAttribute[];
-  /** A cache of the simulated states, keyed by the input of the scheduler. */
+  /** Caches the results of crm_simulate. The key describes the cluster state and the simulated change. */
   readonly states: Map<string, Promise<PartState>>;
 }
 
 interface PartState extends Pick<PacemakerState, 'placements'> {
   readonly part: SimulatedPart;
-  /** The path of a temporary CIB file with the current state of this part of the simulated cluster. */
+  /** The path of a temporary CIB file that holds the simulated state of these resource groups. */
   readonly file: string;
 }
 
@@ -182,8 +182,9 @@ export class CrmSimulation implements Scheduler {
   }
 
   /**
-   * Returns the simulated state of only those resource groups that are in `plan`. Their CIB and their current nodes are
-   * taken from the state of the whole cluster.
+   * Extracts the simulated state of some resource groups from the state of the whole cluster, so that these groups can
+   * be simulated separately.
+   * @param plan A migration plan that contains only the resource groups to extract.
    */
   private extractStateOfResourceGroups(
     plan: Plan,
@@ -307,8 +308,8 @@ export class CrmSimulation implements Scheduler {
 
   /** Runs crm_simulate on a CIB. Returns the resulting placements, and the file that contains the resulting CIB. */
   private async runCrmSimulate(cib: string, plan: Plan, injected: readonly string[] = [], quorate = true) {
-    // To simulate the loss of quorum, set have-quorum="0" in the CIB. Never set it for a simulation with quorum,
-    // because Pacemaker 2.1.5 would then ignore the option `--quorum=1`.
+    // To simulate the loss of quorum, set have-quorum="0" in the CIB. To simulate a cluster with quorum, leave the
+    // attribute alone. With have-quorum="0", crm_simulate 2.1.5 would ignore the option `--quorum=1`.
     const file = this.writeTemporaryCibFile(
       quorate ? cib : cib.replace(/ have-quorum="[^"]*"/, ' have-quorum="0"'),
     );
