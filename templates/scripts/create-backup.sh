@@ -16,14 +16,14 @@ node_print_backup_archive() { # UNIT
   rm -rf "$directory"
 }
 
-# Copies files and follows symbolic links, except broken ones. The file `links` records which paths were links.
+# Copies files into DIRECTORY, following symbolic links. It lists the links and their targets in DIRECTORY/links.
 node_copy_files() { # DIRECTORY PATH...
   cd /
   { find -L "${@:2}" -type f -print0 2>/dev/null || true; } | xargs -0 -r cp --parents -L -p -t "$1"
   { find "${@:2}" -type l -printf '%p -> %l\n' 2>/dev/null || true; } >"$1/links"
 }
 
-# Backs up every node's configuration. After the cutover has begun, the old backup of the running Keepalived is kept.
+# Backs up every node's configuration. Once the cutover has begun, an existing backup is not overwritten.
 run_backup_step() {
   local directory=$WORK_DIR/backup node left
   if [[ -e $WORK_DIR/cutover-begun && -s $directory/SHA256SUMS ]]; then

@@ -1,5 +1,5 @@
-# Step 6, cutover. SIGSTOP and SIGKILL stop all Keepalived processes and leave the VIPs up. Pacemaker then starts each
-# VIP on the node that already holds it, so that no packet is lost.
+# Step 6, the cutover, kills Keepalived in a way that leaves the VIPs up. Pacemaker then takes over each VIP on the node
+# that already holds it, so no packet is lost.
 
 run_cutover_step() {
   local node running=
@@ -40,16 +40,16 @@ hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
   local group
   say "The VIPs are on $(printf '%s\n' "${active_node[@]}" | sort -u | xargs). Keepalived runs on: ${1:-no node}"
   if [[ -n $1 && $dry_run == no ]]; then
-    run_functions "${hooks[before_stop]}"
+    run_functions "${hooks[before_stop]}" # The preflight step runs these checks too.
     exit_if_problems_found "Keepalived has not been touched."
     check_predicted_moves "Keepalived has not been touched. Move the VIPs to their preferred nodes first" \
       "(is a check failing?), or allow the moves with --accept-moves."
     write_state_file cutover-begun
     copy_state_files_to_nodes
   fi
-  # Pin the groups to their active nodes now. This is slow, and Keepalived can still fail over in the meantime.
+  # Pin the resource groups to their nodes before killing Keepalived, so that failover works during this slow step.
   pin_resource_groups_to_active_node "${moving_groups[@]}"
-  # Clear each group's operation history, so that Pacemaker considers its VIPs stopped and will start them in place.
+  # Clear each group's operation history. Pacemaker then sees the VIPs as stopped, and later starts them where they are.
   for group in "${moving_groups[@]}"; do run crm_resource --refresh --resource "$group"; done
   wait_until_idle
   if [[ -n $1 ]]; then
@@ -71,9 +71,9 @@ hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
   run_functions "${hooks[when_managed]}"
 }
 
-# Adds location constraints that keep each resource group on its active node. They also disable probes, so Pacemaker
-# believes that the VIPs are down and runs their start action. This is harmless for a VIP that is already up. It is
-# needed because Pacemaker records a resource's parameters at the start, and uses them later to stop the resource.
+# Adds location constraints that keep each resource group on its active node. The constraints also disable probes, so
+# that Pacemaker runs the start action even for a VIP that is already up. This start is harmless, and makes Pacemaker
+# record the parameters that it later needs to stop the VIP.
 pin_resource_groups_to_active_node() { # GROUP...
   local group id owner constraints=
   for group in "$@"; do
@@ -123,7 +123,7 @@ check_predicted_moves() { # ERROR-MESSAGE...
   if [[ -z $moves ]]; then return 0; fi
   crm_mon -1 --include=none,failures || true
   say "$moves"
-  # Refuse if a VIP would stay down. crm_simulate prints Stop only for a resource that starts on no other node.
+  # Abort the cutover if the simulation has a Stop action for a VIP, which means that no node would run that VIP.
   if grep -qFf <(printf '* Stop %s (\n' "${resources[@]%%/*}") < <(tr -s ' ' <<<"$moves"); then
     die "Pacemaker would stop a VIP and start it on no other node. No option overrides this. The VIPs are still up." \
       "Fix the cause (pcs status --full, crm_simulate -sL), then run: pcs resource cleanup"
@@ -137,7 +137,7 @@ check_predicted_moves() { # ERROR-MESSAGE...
 # suspended on every node. If that is not confirmed within 3 s, Keepalived is resumed instead.
 node_suspend_and_kill_keepalived() { # UNIT EXPECTED-VIP-LOCATIONS VIP...
   local there state=asleep
-  # Ignore SIGPIPE. If the ssh connection breaks, this function must go on and resume the Keepalived that it suspends.
+  # Ignore SIGPIPE, so that this function survives a broken ssh connection and can still resume Keepalived.
   trap '' PIPE
   echo ready
   read -r _
@@ -172,15 +172,15 @@ mask_keepalived() {
   run on_nodes "${nodes[*]}" systemctl mask "$KEEPALIVED_UNIT" || true
 }
 
-# Removes leftover copies of VIPs, which are on a node or interface where Pacemaker has not started the VIP. The
-# argument `in-place` limits this to the node where Pacemaker runs the VIP.
+# Removes each VIP from the nodes and interfaces where Pacemaker has not started it. With the argument `in-place`, the
+# VIP is removed only from wrong interfaces of its active node.
 remove_leftover_vips() { # [in-place]
   local resource node place left runs
   collect_node_facts
   read_cluster_status "$this_node"
   for resource in "${resources[@]}" "${former_vips[@]}"; do
     runs=${pacemaker["runs ${resource%%/*}"]:-${active_node[${plan["group $resource"]:-none}]:-}}
-    # Keep a VIP of the current plan that Pacemaker runs on no node, because this may be its only copy.
+    # Skip a planned VIP if Pacemaker has not started it anywhere, because removing the address could cause downtime.
     if [[ -z $runs && -n ${plan["group $resource"]:-} ]]; then continue; fi
     for node in ${holders[$resource]:-}; do
       if runs_keepalived "$node"; then continue; fi

@@ -1,17 +1,17 @@
-# These functions are needed only for clusters that were migrated by kp2pcm before 0.3.0, or by its plain scripts. Such
+# These functions support clusters that were migrated by kp2pcm before 0.3.0, or by scripts generated with --plain. Such
 # a cluster has a separate directory of state files for each plan.
 
 # Describes a state directory of an old kp2pcm release. Prints the line `legacy`, then `MTIME DIRECTORY PLAN` lines.
 node_describe_legacy_state() { # DIRECTORY
   echo legacy
-  # Skip a directory whose rollback.sh has been disabled. Its checksum list has an entry that consists of zeros.
+  # Skip the directory if node_disable_old_rollback_script has marked it as obsolete with an all-zero checksum.
   if grep -qs '^0\{64\} ' "$1/backup/SHA256SUMS"; then return 0; fi
   find "$1" -maxdepth 1 \( -name pushed -o -name made-cluster -o -name planned.xml \) -printf "%T@ $1 ${1##*/}\n"
 }
 
-# Makes the rollback.sh of an old kp2pcm release fail with MESSAGE. That script verifies its backup with sha256sum. This
-# function adds MESSAGE to the checksum list as the name of a missing file, which sha256sum then prints.
-# If no MESSAGE is given, the function deletes the old release's state files instead.
+# Makes the rollback.sh of an old kp2pcm release print MESSAGE and fail. The old script verifies its backup with
+# sha256sum, so MESSAGE is added to the checksum file as the name of a missing file.
+# After a rollback, call this without MESSAGE. It then removes the message and the obsolete state files.
 node_disable_old_rollback_script() { # WORK-DIRECTORY [MESSAGE]
   local directory sums
   for directory in $(node_list_plan_directories "$1"); do

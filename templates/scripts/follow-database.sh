@@ -3,13 +3,13 @@ declare -A followed=()
 # pcs 0.10.10 is the first release that accepts the role name Promoted.
 oldest_pcs=0.10.10
 
-record_database_colocation() { # PROGRAM WORD...
+record_database_colocation() { # pcs|cibadmin ARGUMENT...
   if [[ "$3 ${7:-}" == 'colocation Promoted' ]]; then followed[$5]=$8; fi
 }
 
 hooks[preflight]+=' check_vips_are_on_promoted_node'
 
-# Checks that each VIP is already on its database's promoted node. Otherwise the cutover would move one of them.
+# Checks that each VIP is on the node where its database is promoted, so that the cutover does not have to move either.
 check_vips_are_on_promoted_node() {
   local group resource promoted holder member=${cluster[inside]%% *}
   for_each_pcs_or_cibadmin_command plan record_database_colocation

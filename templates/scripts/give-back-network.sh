@@ -22,7 +22,7 @@ return_network_setup_to_keepalived() {
   if ((${#words[@]} > 0)); then run on_nodes "${reachable_nodes[*]}" node_clear_vmac_interface_aliases "${words[@]}"; fi
 }
 
-# Stops the scripts that read the notify FIFOs, which Keepalived starts again. Also deletes the saved VRRP states.
+# Stops the scripts that read the notify FIFOs, as Keepalived will start its own. Also deletes the saved VRRP states.
 node_stop_fifo_readers_and_clear_state() { # FIFO-RESOURCE...
   local id agent=/usr/lib/ocf/resource.d/kp2pcm/fifo
   for id in "$@"; do

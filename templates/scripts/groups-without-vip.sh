@@ -1,4 +1,4 @@
-# This part checks groups without a VIP, such as that of an instance which only runs notify scripts or writes to a FIFO.
+# This part checks resource groups that have no VIP. For example, a VRRP instance may exist only to run notify scripts.
 hooks[place_checks]+=' check_groups_without_vip'
 
 list_groups_without_vip() {
@@ -11,7 +11,7 @@ list_groups_without_vip() {
   done | sort -u
 }
 
-# All resources of a group without a VIP must be running on the same node.
+# Checks that each resource group without a VIP has all its resources running on one node.
 check_groups_without_vip() {
   local group id places
   for group in $(list_groups_without_vip); do

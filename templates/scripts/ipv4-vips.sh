@@ -16,7 +16,8 @@ check_vips_on_unreachable_nodes() {
   done
 }
 
-# Reports a VIP that is a primary address. Without promote_secondaries, removing it deletes the node's own address too.
+# Reports each VIP that is the primary address of its subnet, if the sysctl promote_secondaries is off. Removing such a
+# VIP would make the kernel delete the node's own address too.
 node_report_vips_that_are_primary_address() { # INTERFACE VIP...
   local primary vips
   if grep -qsx 1 /proc/sys/net/ipv4/conf/{all,"$1"}/promote_secondaries; then return 0; fi

@@ -16,8 +16,8 @@ node_check_ipv6_announcement_tool() { # OCF-ROOT
     "half a minute to find the new node. Install that program, or translate again with --agents fast."
 }
 
-# IPaddr2 has the parameter nodad since resource-agents 4.12, and pcs refuses a parameter that the agent does not have.
-queue_ipv6_vip_creation() { # FILE WORD...
+# Queues the pcs command that creates an IPv6 VIP. Drops `nodad` if IPaddr2 lacks it (resource-agents before 4.12).
+queue_ipv6_vip_creation() { # CIB-FILE PCS-ARGUMENT...
   local word words=() agent=${OCF_ROOT:-/usr/lib/ocf}/resource.d/heartbeat/IPaddr2
   for word in "${@:2}"; do
     if [[ $word == nodad=true && -e $agent ]] && ! grep -q 'name="nodad"' "$agent"; then

@@ -29,7 +29,7 @@ node_find_config_file() {
     sed -nE 's/^[A-Z_]+=.*(-f *|--use-file[= ])([^ "]+).*/\2/p' || true
 }
 
-# Prints each of Keepalived's complaints about its configuration once. Releases before 2.0.4 have no --config-test.
+# Prints the messages of keepalived --config-test, without duplicates. That option exists since Keepalived 2.0.4.
 node_test_keepalived_config() {
   local file
   file=$(node_find_config_file)
@@ -79,7 +79,7 @@ run_synchronized_on_nodes() { # NUMBER-OF-SYNC-POINTS "NODE..." FUNCTION ARGUMEN
     on_node_with_input "$directory/to-$node" "$node" "${@:3}" >&7 &
     pids+=("$!")
   done
-  # Send all output of descriptor 8 to every node. With -p, tee keeps writing to the other nodes if one disconnects.
+  # Forward file descriptor 8 to every node. With -p, tee keeps writing to the other nodes if one disconnects.
   exec 8> >(exec tee -p "${fifos[@]}" >/dev/null)
   for ((turn = 0; turn < $1; turn++)); do
     if ! timeout "$patience" head -n "${#pids[@]}" <&7 | { ! grep -qx moved; }; then
@@ -88,7 +88,7 @@ run_synchronized_on_nodes() { # NUMBER-OF-SYNC-POINTS "NODE..." FUNCTION ARGUMEN
       break
     fi
     echo go >&8
-    # From now on, wait only 2 s for the nodes. They have suspended Keepalived, and resume it by themselves after 3 s.
+    # Wait only 2 s at later synchronization points, because a node resumes its suspended Keepalived after 3 s.
     patience=2
   done
   exec 7>&- 8>&-

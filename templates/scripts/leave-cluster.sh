@@ -62,7 +62,7 @@ decide_whether_to_keep_cluster() {
       die "This script does not destroy a cluster that migrate.sh did not create."
     fi
   elif [[ -z ${option["keep-cluster"]:-}$foreign_resources && (-z $left_out || -z $control_node) ]] && is_cluster_created_by_migration; then
-    # Stop the cluster, unless a node is unreachable. That node must find a running cluster to learn of the rollback.
+    # Stop the cluster. But keep it up if a node is unreachable, so that the node gets the VIP-free CIB on rejoining.
     cluster_choice=stop
   fi
 }
@@ -146,7 +146,7 @@ node_set_maintenance_mode_in_cib_file() { # CONTROL-NODE
     crm_resource --wait --timeout=30 || true
     systemctl stop pacemaker.service corosync.service
   fi
-  # Edit the CIB file with crm_attribute, which also raises the CIB's version, so that this CIB wins at the next start.
+  # Edit the CIB file with crm_attribute, which also increments its version. A starting cluster uses the newest CIB.
   export CIB_file=/var/lib/pacemaker/cib/cib.xml
   if ! crm_attribute --type crm_config --name maintenance-mode --update true; then
     systemctl disable pacemaker.service corosync.service
@@ -173,7 +173,8 @@ remove_plan_or_shut_down_cluster() {
           run on_nodes "${reachable_nodes[*]}" systemctl stop pacemaker.service corosync.service
       fi
       run on_nodes "${reachable_nodes[*]}" pcs cluster disable
-      # Delete the marker file which says that kp2pcm set maintenance mode, unless the CIB has only a part of the plan.
+      # Delete the marker file that says "kp2pcm turned maintenance mode on". Keep the file if a removal of the plan's
+      # resources was interrupted, because a later run still has to finish that removal.
       if [[ -n $own_resources && ! -e $WORK_DIR/removing-plan ]]; then remove_state_files holding-still; fi
       say "The cluster is stopped${own_resources:+, in maintenance mode}. To migrate again, run migrate.sh."
       ;;

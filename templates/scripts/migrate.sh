@@ -3,7 +3,7 @@ advice='Nothing has been changed.'
 scratch= # This temporary directory is removed at exit.
 # `yes` while resource agents are installed only to preview an update. They are removed again if the user declines.
 has_unconfirmed_agents=no
-# The rollback command shown in messages. It sets KP_WORK_DIR, because older kp2pcm releases use another directory.
+# The rollback command shown in messages. It names the work directory, because older releases have another default.
 rollback_command="KP_WORK_DIR=$WORK_DIR bash $WORK_DIR/scripts/rollback.sh"
 
 usage() {
@@ -71,7 +71,7 @@ copy_plan_scripts_to_nodes() {
   rm -rf "$coming"
   mkdir "$coming"
   find "$scratch/scripts" -type f -exec install -t "$coming" {} +
-  # Keep the previous plan's scripts, which can undo this update. Skip that if their own run was interrupted.
+  # Keep the previous plan's scripts, so that the user can undo this update, but only if that plan was fully applied.
   if [[ $changing == yes && -e $WORK_DIR/scripts && ! -e $WORK_DIR/planned.xml ]] &&
     ! cmp -s "$coming/migrate.sh" "$WORK_DIR/scripts/migrate.sh"; then
     rm -rf "$WORK_DIR/scripts-before"
@@ -84,7 +84,8 @@ copy_plan_scripts_to_nodes() {
   if declare -F record_node_names >/dev/null; then record_node_names; fi
   sort -u <(print_planned_vips) <(print_vips_of_earlier_plans) >"$WORK_DIR/places.new"
   mv "$WORK_DIR/places.new" "$WORK_DIR/all-places"
-  # Empty the VIP list that check.sh of older releases reads. That script would advise deleting the new plan's VIPs.
+  # Empty the file `places`, where older kp2pcm releases look for VIPs. An old check.sh would otherwise treat the new
+  # VIPs as leftovers, and advise deleting them.
   : >"$WORK_DIR/places"
   copy_state_files_to_nodes
   check_rollback_on_nodes
@@ -188,7 +189,7 @@ run_prepare_step() {
 # Sets the password of hacluster if the account has none, as after the installation of the packages.
 node_set_hacluster_password() {
   local line
-  # read fails on an incomplete line, so a broken connection cannot set a truncated password.
+  # Read the password. `read` fails on an incomplete line, so a broken connection cannot set a truncated password.
   IFS= read -r line
   if [[ $(getent shadow hacluster | cut -d: -f2) == [*!]* ]]; then chpasswd <<<"$line"; fi
 }
@@ -218,16 +219,15 @@ run_check_step() {
     exit_if_problems_found "Pacemaker holds the VIPs."
     if [[ -e $WORK_DIR/scripts/check.sh ]]; then say "To check again, on any node: bash $WORK_DIR/scripts/check.sh"; fi
   else
-    run_functions "${hooks[place_checks]}"
+    run_functions "${hooks[place_checks]}" # These check where resources run, and work even with a node on standby.
     exit_if_problems_found "The cluster has the new plan, but not all of it is running."
     run_functions "report_track_check_results ${hooks[more_checks]}"
     if ((problems > 0)); then warn "The change is in place. The failed checks above are not part of it."; fi
-    # Print how to undo the update, unless the previous migrate.sh is identical to this one and would change nothing.
+    # Tell the user that running the previous migrate.sh undoes this update, unless the two scripts are identical.
     if [[ -e $WORK_DIR/undo-untold && -e $WORK_DIR/scripts-before/migrate.sh ]] &&
       ! cmp -s "$WORK_DIR"/scripts{,-before}/migrate.sh; then
       say "To undo the change: KP_WORK_DIR=$WORK_DIR bash $WORK_DIR/scripts-before/migrate.sh"
     fi
   fi
-  # Delete the marker file that makes this step print the undo command, so that later runs do not print it again.
   if [[ -e $WORK_DIR/undo-untold ]]; then remove_state_files undo-untold && copy_state_files_to_nodes; fi
 }

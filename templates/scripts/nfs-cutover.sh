@@ -9,7 +9,7 @@ nfsserver_lacks_scope_parameter() {
   [[ -e $agent ]] && ! grep -q 'name="nfs_server_scope"' "$agent"
 }
 
-queue_nfs_server_creation() { # FILE WORD...
+queue_nfs_server_creation() { # CIB-FILE PCS-ARGUMENT...
   local word words=()
   for word in "${@:2}"; do
     if [[ $word != nfs_server_scope=* ]] || ! nfsserver_lacks_scope_parameter; then words+=("$word"); fi
@@ -17,8 +17,8 @@ queue_nfs_server_creation() { # FILE WORD...
   queue_cib_command pcs -f "$1" "${words[@]}"
 }
 
-# Prints options that make crm_simulate treat the NFS servers of the standby nodes as stopped. The cutover stops them
-# only after Keepalived, whose health checks may need the server on every node.
+# Prints options that make crm_simulate treat the NFS server as stopped on the standby nodes. It still runs there during
+# the simulation, because Keepalived's health checks may need it. The cutover stops it later.
 assume_standby_servers_stopped() {
   local node
   local -A nfs
@@ -44,14 +44,14 @@ take_over_nfs_server() {
   if [[ -n ${nfs[notifier]} ]]; then run on_node "$active" node_skip_lock_notification "${nfs[notifier]}"; fi
 }
 
-# Disables the start of the NFS server at boot, and stops it on a standby node. RECORD saves the previous state of the
-# unit for rollback.sh.
+# Disables nfs-server.service at boot, and also stops it if this is a standby node. The unit's previous state is saved
+# in the file RECORD, for rollback.sh.
 node_disable_nfs_server() { # ACTIVE-NODE RECORD
   if [[ ! -s $2 ]]; then
     systemctl show --property=ActiveState,UnitFileState nfs-server.service | install -D -m 600 /dev/stdin "$2"
   fi
   systemctl --quiet disable nfs-server.service
-  # rpc.statd is stopped too. The nfsserver agent would reuse it, but it could not write to the shared state directory.
+  # On a standby node, also stop rpc.statd. A daemon left running could not write to the shared state directory later.
   if [[ $this_node != "$1" ]]; then systemctl stop nfs-server.service rpc-statd.service; fi
 }
 
@@ -65,7 +65,7 @@ node_link_statd_directory() { # DIRECTORY
 
 # Keeps the first start of nfsnotify from announcing a server restart, which would cost NFS 3 clients their locks. The
 # agent sends nothing if its PID file already names the running rpc.statd, so that file is written here.
-node_skip_lock_notification() { # RESOURCE
+node_skip_lock_notification() { # NFSNOTIFY-RESOURCE
   local pid
   pid=$(pgrep -x rpc.statd) || return 0
   install -D -m 644 /dev/stdin "${HA_RSCTMP:-/run/resource-agents}/nfsnotify_$1/rpc.statd_$1.pid" <<<"$pid"
@@ -73,7 +73,7 @@ node_skip_lock_notification() { # RESOURCE
 
 # Clients of NFS 4 reclaim their locks only if the server scope stays the same. The kernel uses the host name as the
 # scope, so this drop-in starts the server with the same host name on every node.
-install_nfs_server_scope_drop_in() { # SCOPE
+install_nfs_server_scope_drop_in() { # HOST-NAME
   local start="echo $1 >/proc/sys/kernel/hostname; exec /usr/sbin/rpc.nfsd \$\$RPCNFSDARGS"
   if [[ $1 != +([A-Za-z0-9.-]) ]]; then return 0; fi
   install_file /etc/systemd/system/nfs-server.service.d/kp2pcm.conf 0644 <<END

@@ -14,7 +14,7 @@ check_nfs_server() {
     return 0
   fi
   active=$(find_node_with_nfs_vips)
-  # The NFS checks are skipped unless exactly one node holds the VIPs. find_active_nodes reports that problem.
+  # Skip the NFS checks unless exactly one node holds the VIPs. find_active_nodes reports the other cases as problems.
   if [[ $active != +([! ]) ]] || ! is_reachable "$active"; then return 0; fi
   for id in $(list_nfs_group_resources Filesystem); do
     query_nodes "$(list_nfs_nodes)" node_check_nfs_disk "$active" "${parameter_of["$id device"]:-}" \
@@ -31,7 +31,7 @@ check_nfs_server() {
 
 node_check_nfs_disk() { # ACTIVE-NODE DEVICE DIRECTORY TYPE
   local options places
-  # Several nodes may mount a network or cluster file system.
+  # Skip network and cluster file systems, because several nodes may mount them at the same time.
   if [[ $4 == @(nfs|nfs4|cifs|smb3|glusterfs|ceph|fuse.*|lustre|gfs2|ocfs2|tmpfs) ]]; then return 0; fi
   places=$(findmnt --noheadings --output TARGET --source "$2" | xargs) || true
   if [[ $this_node != "$1" && -n $places ]]; then

@@ -6,7 +6,7 @@ return_nfs_server_to_systemd() {
   local -A nfs
   read_nfs_plan
   if [[ -z ${nfs[server]} ]]; then return 0; fi
-  # The NFS servers start before Keepalived, whose health checks may need the server on every node.
+  # Start the NFS servers before Keepalived starts, because its health checks may need the server on every node.
   run on_nodes "${reachable_nodes[*]}" node_restore_nfs_server "$WORK_DIR/nfs-server-before" ||
     warn "nfs-server.service has not started on every node where it ran before. See: systemctl status nfs-server"
   active=$(find_node_with_nfs_vips)
@@ -43,18 +43,18 @@ warn_if_nfs_state_on_shared_disk() {
   done
 }
 
-# Moves the NFS clients' state to the local disk. Only the helper daemons restart, since only they have files open
-# there. The kernel's server keeps running with all locks: --job-mode keeps systemd from stopping it with nfs-mountd.
+# Moves /var/lib/nfs from the shared disk back to the local disk. The kernel's NFS server keeps running with its locks.
 node_release_shared_nfs_state() { # DIRECTORY
   local unit units=(rpc-statd.service) pipes=/var/lib/nfs/rpc_pipefs has_pipes=no status=0
   if ! node_uses_shared_nfs_state "$1"; then return 0; fi
   for unit in nfs-mountd.service nfsdcld.service; do
     if systemctl is-active --quiet "$unit"; then units+=("$unit"); fi
   done
-  # Signals are ignored, so that an interruption cannot leave the NFS helper daemons stopped.
+  # Stop the daemons that have files open in /var/lib/nfs. --job-mode keeps systemd from stopping the NFS server too.
+  # Ignore signals first, so that an interruption cannot leave these daemons stopped.
   trap '' HUP INT PIPE TERM
   systemctl stop --job-mode=ignore-dependencies "${units[@]}" || status=1
-  # On Debian, the resource agents start rpc.statd and sm-notify outside systemd.
+  # Also kill rpc.statd and sm-notify directly, because on Debian the resource agents start them outside systemd.
   killall --quiet --wait rpc.statd sm-notify || true
   if mountpoint -q "$pipes" && umount --lazy "$pipes"; then has_pipes=yes; fi
   if umount /var/lib/nfs; then node_copy_nfs_state "$1" || status=1; else status=1; fi

@@ -1,4 +1,4 @@
-# Functions for the kernel's NFS server that all scripts need. A plan has at most one NFS server that moves.
+# NFS helper functions that migrate.sh, rollback.sh and check.sh share. They assume at most one NFS server per plan.
 
 # Fills the caller's associative array `nfs` from the plan. The keys `server`, `group`, `notifier` and `exports` hold
 # resource IDs. The key `state` holds the shared directory in which the server records its clients.
@@ -16,8 +16,7 @@ read_nfs_plan() {
   nfs[exports]=$(list_nfs_group_resources exportfs)
 }
 
-# Prints the IDs of the resources in the NFS server's group whose agent is ocf:heartbeat:AGENT.
-list_nfs_group_resources() { # AGENT
+list_nfs_group_resources() { # AGENT-NAME, such as exportfs
   local id
   for id in "${planned_ids[@]}"; do
     if [[ ${plan["group $id"]:-none} != "${nfs[group]}" ]]; then continue; fi

@@ -1,4 +1,4 @@
-# This part reads resource parameters that apply to one node only. The plan sets them in XML, because pcs cannot.
+# This part parses resource parameters whose value differs by node. The plan has them as XML, as pcs cannot set them.
 
 record_node_parameters() { # XML
   local of_node='^<primitive id="([^"]*)".* attribute="#uname".* value="([^"]*)"/></rule>(.*)'

@@ -1,7 +1,7 @@
 # Holds what each node has reported about its VIPs, Keepalived and its cluster. node_print_facts prints these facts. For
 # example, facts[lb1 ActiveState] is the state of Keepalived's systemd unit on lb1.
 declare -A facts=()
-# `holders` maps each VIP to the nodes that hold it. `placeholders` maps it to the nodes that have it on lo for now.
+# holders[VIP] lists the nodes that hold the VIP. placeholders[VIP] lists the nodes that have it temporarily on lo.
 declare -A holders=() placeholders=()
 
 collect_node_facts() {
@@ -39,8 +39,8 @@ node_find_addresses() { # IP[%INTERFACE]...
 node_print_facts() { # KEEPALIVED-UNIT VIP...
   local key=none cib=/var/lib/pacemaker/cib/cib.xml
   node_find_addresses "${@:2}" | sed 's/^/address-of /'
-  # Prints the state of Keepalived's and Pacemaker's units, and `starter UNIT` for each unit that starts Keepalived.
-  # Targets are left out, as they start only enabled units. Corosync is left out, as Pacemaker's unit starts it.
+  # Print the state of Keepalived's and Pacemaker's systemd units. Also print a `starter` line for each unit that would
+  # start Keepalived as a dependency. Skip systemd targets, which do not start a disabled Keepalived.
   {
     systemctl show --property=ActiveState,UnitFileState,WantedBy,RequiredBy,BoundBy,TriggeredBy "$1"
     systemctl show --property=ActiveState,UnitFileState pacemaker.service |
@@ -55,7 +55,7 @@ node_print_facts() { # KEEPALIVED-UNIT VIP...
       /etc/hosts /etc/cloud/cloud.cfg{,.d/*.cfg}; then echo 'cloud-init yes'; fi
   if [[ ! -r /etc/corosync/corosync.conf ]]; then return 0; fi
   if [[ -r /etc/corosync/authkey ]]; then key=$(sha256sum </etc/corosync/authkey); fi
-  # Print the cluster's members and name, and a fingerprint called `marks` that includes the hash of Corosync's authkey.
+  # Print the cluster's members and name from corosync.conf. The line `marks` is a fingerprint of the Corosync setup.
   awk -v key="${key%% *}" '
     BEGIN { cluster = token = coefficient = "-" }
     $1 == "cluster_name:" { cluster = $2 }

@@ -40,13 +40,13 @@ cache_source_of_remote_functions() {
   node_functions=$(declare -f "${names[@]}")
 }
 
-# Runs a command on a node. It is sent on standard input, so that no login shell splits it and ps does not show it.
+# Runs a command on a node. The command is sent on standard input, which avoids login shell quoting and hides it in ps.
 on_node() { # NODE COMMAND...
   on_node_with_input /dev/null "$@"
 }
 
 # The marker line `begin` separates the command's output from anything that the remote .bashrc prints.
-on_node_with_input() { # FILE NODE COMMAND...
+on_node_with_input() { # INPUT-FILE NODE COMMAND...
   if [[ $2 == "$this_node" ]]; then
     print_bash_script_to_run_on_node '{' "$@" | bash --norc -s
   else

@@ -1,6 +1,6 @@
 wait_until_idle() {
   if [[ $dry_run == yes ]]; then return 0; fi
-  # This loop does the job of crm_resource --wait, which polls only every two seconds.
+  # Poll until Pacemaker has no pending actions. crm_resource --wait would be slower, as it polls only every 2 s.
   for _ in {1..400}; do
     if [[ ! $(crm_simulate --simulate --live-check 2>&1) =~ (Resource|Cluster)' action: ' ]]; then return 0; fi
     sleep 0.2
@@ -12,8 +12,8 @@ read_cluster_property() { # NAME
   on_node "${control_node:-$this_node}" crm_attribute --type crm_config --name "$1" --query --quiet 2>/dev/null || true
 }
 
-# True if crm_verify accepts the CIB or only warns. It also exits with an error for warnings, so its last line is
-# searched for `Warnings found` (up to Pacemaker 2), `(with warnings)` (3.0.0) or `may need attention` (since 3.0.2).
+# True if crm_verify finds no errors in the CIB. Warnings make crm_verify fail too, so they are recognised by its last
+# line: `Warnings found` (up to Pacemaker 2), `(with warnings)` (3.0.0) or `may need attention` (since 3.0.2).
 is_cib_valid() { # --live-check, or --xml-file FILE
   complaints=$(crm_verify -V "$@" 2>&1) || [[ ${complaints##*$'\n'} == *@([Ww]arnings|need attention)* ]]
 }

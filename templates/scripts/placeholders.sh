@@ -6,7 +6,8 @@
 node_move_vips_to_lo() { # VIP INTERFACE/LENGTH...
   local address addresses length interface
   mapfile -t addresses < <(printf '%s\n' "$@" | grep -v '[%/]')
-  # Let the interfaces answer ARP for VIPs on lo. Skip this if lo has other addresses, as on a real server of LVS.
+  # Set arp_ignore to 0, so that the VIPs' interfaces still answer ARP requests once the VIPs have moved to lo.
+  # Skip this if lo has other addresses, because an LVS real server must not answer ARP for those.
   if [[ -z $(ip -o -4 addr show dev lo | awk '$4 !~ /^127/') ]]; then
     for interface in all $(node_find_addresses "$@" | awk '$2 != "lo" { print $2 }'); do
       node_set_arp_ignore 0 "$interface"
@@ -25,7 +26,7 @@ node_move_vips_to_lo() { # VIP INTERFACE/LENGTH...
   done
 }
 
-# Sets an interface's arp_ignore and saves the old value. With the value 0, it answers ARP for addresses on lo too.
+# Sets the sysctl arp_ignore of an interface, and records how to restore the old value.
 node_set_arp_ignore() { # VALUE INTERFACE
   local file=/proc/sys/net/ipv4/conf/$2/arp_ignore
   if [[ $(<"$file") == "$1" ]]; then return 0; fi
@@ -33,7 +34,7 @@ node_set_arp_ignore() { # VALUE INTERFACE
   echo "$1" >"$file"
 }
 
-# Adds a low-priority route to a VIP's subnet. The kernel may drop its own route when the rollback moves the VIP to lo.
+# Adds a low-priority route to a VIP's subnet, because the kernel may delete the normal route when the VIP moves to lo.
 node_add_fallback_subnet_route() { # ADDRESS
   local version=-4 interface place network spare
   if [[ $1 == *:* ]]; then version=-6; fi
@@ -41,8 +42,8 @@ node_add_fallback_subnet_route() { # ADDRESS
   ip -o addr show to "$1" | awk '$2 != "lo" && $5 != "peer" { print $2, $4 }' | while read -r interface place; do
     network=$(ip "$version" route show exact "$place" dev "$interface" proto kernel | awk 'NR == 1 { print $1 }')
     if [[ -z $network ]]; then continue; fi
-    # Add a temporary address if the interface has only VIPs, because losing its last IPv4 address deletes its routes.
-    # Other interfaces must not get this address, because Keepalived might send its adverts from it.
+    # If the interface has only VIPs, add a temporary address. Linux deletes the routes of an interface that has no IPv4
+    # address left. Do not add it needlessly, because Keepalived might use it as the source of its adverts.
     if [[ $version == -4 ]] &&
       ! grep -qvwFf <(node_list_temporary_vips_on_lo) <<<"$(ip -o -4 addr show dev "$interface")"; then
       echo "ip addr del $spare dev $interface" >>/run/kp2pcm.undo
@@ -72,8 +73,8 @@ node_remove_temporary_vips_from_lo() { # ADDRESS...
   node_undo_temporary_network_changes
 }
 
-# Removes the temporary copies of VIPs that a rollback has put on lo. With `taken`, a copy is removed only if its VIP is
-# up again on some node. With `elsewhere`, that must be a different node from the one with the copy.
+# Removes the temporary copies of VIPs from lo after a rollback. The argument selects the copies: `all`, `taken` (the
+# VIP is back on a real interface of any node) or `elsewhere` (the VIP is back on another node only).
 remove_temporary_vips_from_lo() { # taken|elsewhere|all
   local resource node held
   local -A released=()

@@ -1,8 +1,7 @@
 # This part reads the plan. It runs plan() with pcs and cibadmin replaced by functions that only record their arguments.
 
-# Holds the facts of the migration plan. A key is a word followed by its arguments, and lists are separated by spaces.
-# For example, plan[agent ID] is the agent of a resource, and plan[members GROUP] lists the VIPs of a resource group.
-# plan[place VIP NODE] is the VIP's interface and prefix length, such as eth0/24. plan[key VIP NODE] is its address.
+# Describes the migration plan. For example, plan[agent ID] is the agent of a resource, and plan[members GROUP] lists
+# the VIPs of a resource group. plan[place VIP NODE] is the VIP's interface and prefix length, such as eth0/24.
 declare -A plan=([watched]='' [properties]='' [other_ids]='' [debian]='' [fedora]='' [checked_units]=''
   [notified_units]='' [balancers]='' [balanced_by]='')
 # parameter_of[ID NAME] is the value of a resource parameter. The key `ID NAME@NODE` holds the value for one node.
@@ -17,20 +16,19 @@ planned_ids=() resources=() moving_groups=() former_vips=() vip_keys=()
 READ_AS=() needed_files=() requirements=() secrets=()
 
 declare_keepalived_release() { READ_AS=("$1" "$3" "${5:-}"); } # RELEASE from RELEASE [before RELEASE]
-# Adds a file that preflight must check. Usage: require_file on NODE to run|read|look FILE [as USER [GROUP]]
-needs_file() { needed_files+=("$2" "${7:-}" "${8:-}" "$4" "$5"); }
-needs_programs() { requirements+=("$@"); }       # PROGRAM|AGENT...
-needs_debian_packages() { plan[debian]+=" $*"; } # PACKAGE...
-needs_fedora_packages() { plan[fedora]+=" $*"; } # PACKAGE...
+needs_file() { needed_files+=("$2" "${7:-}" "${8:-}" "$4" "$5"); } # on NODE to run|read|look FILE [as USER [GROUP]]
+needs_programs() { requirements+=("$@"); }       # PROGRAM-OR-AGENT-REQUIRED-ON-EVERY-NODE...
+needs_debian_packages() { plan[debian]+=" $*"; } # PACKAGE-TO-INSTALL...
+needs_fedora_packages() { plan[fedora]+=" $*"; } # PACKAGE-TO-INSTALL...
 declare_preempt_delay() { plan["delay $1"]=$2; } # GROUP SECONDS
-record_units_that_replace_track_scripts() { plan[checked_units]=$*; }
-record_units_that_replace_notify_scripts() { plan[notified_units]=$*; }
+record_units_that_replace_track_scripts() { plan[checked_units]=$*; } # SYSTEMD-UNIT...
+record_units_that_replace_notify_scripts() { plan[notified_units]=$*; } # SYSTEMD-UNIT...
 mark_vip_for_move_to_base_interface() { leaving[$1]=$2; }                      # VIP vmac|ipvlan
-needs_secret() { secrets+=("$@"); }                                            # PLACEHOLDER file|environment SOURCE
+needs_secret() { secrets+=("$@"); }                                            # PLACEHOLDER file|environment PATH|NAME
 declare_load_balancer_nodes() { plan[balanced_by]=$1 plan[balancers]=${*:2}; } # keepalived|ldirectord NODE...
 
-# Records a health check: its node attribute or service, the resource behind it, and the value that means failure.
-# The remaining arguments are the resource groups that cannot run on a node where the check fails.
+# Declares a health check of the plan. RESOURCE runs the check, and BAD-VALUE is the result that means failure.
+# The given resource groups cannot run on a node where the check fails.
 declare_health_check() { # ATTRIBUTE-OR-SERVICE RESOURCE BAD-VALUE GROUP...
   plan[watched]+=" $1"
   plan["tracker $1"]=$2
@@ -38,7 +36,7 @@ declare_health_check() { # ATTRIBUTE-OR-SERVICE RESOURCE BAD-VALUE GROUP...
   plan["needed $1"]=${4:+ ${*:4} }
 }
 
-for_each_pcs_or_cibadmin_command() { # FUNCTION-OF-THE-PLAN FUNCTION
+for_each_pcs_or_cibadmin_command() { # FUNCTION-WITH-THE-COMMANDS CALLBACK
   eval "pcs() { $2 pcs \"\$@\"; }; cibadmin() { $2 cibadmin \"\$@\"; }"
   "$1"
   unset -f pcs cibadmin
@@ -106,7 +104,7 @@ build_vip_lookup_tables() {
     for node in "${nodes[@]}"; do
       interface=${parameter_of["$resource nic@$node"]:-${parameter_of["$resource nic"]:--}}
       plan["place $resource $node"]=$interface/${parameter_of["$resource cidr_netmask"]}
-      # Identify the VIP as IP%INTERFACE if it is link-local, on lo, or on several interfaces.
+      # Append %INTERFACE to the address if the IP alone is ambiguous: it is link-local, on lo, or used by several VIPs.
       key=$address
       if [[ $interface == lo || $address == fe[89ab]?:* || ${uses[$address]} == xx* ]]; then
         key+=%$interface
@@ -119,7 +117,8 @@ build_vip_lookup_tables() {
   done
 }
 
-# Records each node and interface on which this or an earlier plan has put a VIP. No other address is ever removed.
+# Records the nodes and interfaces on which the current plan and earlier plans put their VIPs. The scripts check this
+# record before they delete an IP address, so that they never delete one that kp2pcm did not add.
 read_vips_of_all_plans() {
   local node address place key
   while read -r node address place; do
@@ -137,7 +136,7 @@ read_vips_of_all_plans() {
   done < <(print_planned_vips && print_vips_of_earlier_plans)
 }
 
-# Prints the VIPs of previous plans. A rollback deletes the state file `places`, after which nothing is printed.
+# Prints the VIPs that earlier runs of migrate.sh saved in the state files. After a rollback, there are none.
 print_vips_of_earlier_plans() {
   { cat "$WORK_DIR/places" && cat "$WORK_DIR/all-places"; } 2>/dev/null || true
 }

@@ -19,7 +19,7 @@ node_run_preflight_checks() { # VARIABLES
   if text=$(firewall-cmd --list-all-zones 2>/dev/null) && [[ ! $text =~ $open ]]; then
     echo "warn firewalld is running, and no zone allows the service high-availability. Run:" \
       "firewall-cmd --add-service=high-availability; firewall-cmd --permanent --add-service=high-availability"
-  # Check the permanent firewalld rules too. The zone `trusted` counts only if it is the default or is assigned.
+  # Warn if firewalld would block the cluster after a reboot. The zone `trusted` allows everything, if it is in use.
   elif [[ -n $text && $(firewall-cmd --get-default-zone 2>/dev/null) != trusted ]] &&
     text=$(firewall-cmd --permanent --list-all-zones 2>/dev/null || true) && [[ ! $text =~ ${open#*|} ]] &&
     [[ ! $(sed -n '/^trusted\b/,/^$/p' <<<"$text") =~ (interfaces|sources):\ [^[:space:]] ]]; then
@@ -86,7 +86,6 @@ node_find_unsupported_setup() { # UNIT " NODES-WITH-EXISTING-COROSYNC-CONF "
       "keep Keepalived. If the file is meant for Pacemaker, start the cluster first: pcs cluster start --all"
   fi
   for process in $(pgrep -x keepalived --ns $$ --nslist net 2>/dev/null || true); do
-    # Read the control group of the process. Skip the process if it has just exited.
     group=$(grep -sE '^0::|:name=systemd:' "/proc/$process/cgroup" | sort -t : -k 3 | tail -n 1) || continue
     if [[ $group/ == */@("$1"|keepalived-checker.service)/* ]]; then continue; fi
     found="problem a Keepalived runs outside of $1, process $process,"
@@ -147,7 +146,7 @@ find_active_nodes() {
     fault=$(describe_vip_problem "$resource" "$node")
     node=${node%% *}
     if [[ -z $node && -e $WORK_DIR/cutover-begun ]]; then
-      # The VIP is down because a node has rebooted during the cutover. Let Pacemaker start it on the preferred node.
+      # A VIP can be down if its node rebooted during the cutover. Let Pacemaker start that VIP on the preferred node.
       node=$(find_preferred_node "$group")
     elif [[ -n ${leaving[$resource]:-} && $fault == *', the plan says '* ]]; then
       check_virtual_interface "$resource" "$node" "$fault"
@@ -188,7 +187,7 @@ run_preflight_step() {
     for node in "${nodes[@]}"; do
       if runs_keepalived "$node"; then
         problem "Pacemaker holds the VIPs, but Keepalived runs on $node. Run: systemctl disable --now $KEEPALIVED_UNIT"
-      # Keepalived must be disabled, except on a node that is about to join. migrate.sh disables it there by itself.
+      # Report a Keepalived that is enabled at boot. Skip nodes that are about to join, where migrate.sh disables it.
       elif [[ ${facts["$node UnitFileState"]:-} == enabled && " ${cluster[missing]}" != *" $node "* ]]; then
         problem "Keepalived would start at the next boot of $node: systemctl disable $KEEPALIVED_UNIT"
       fi

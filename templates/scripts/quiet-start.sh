@@ -1,6 +1,6 @@
-# When Keepalived starts, it runs notify_backup, and notify_master a few seconds later. A service that these scripts
-# control would be down in between. The active nodes therefore start Keepalived with bind-mounted copies of its files
-# that have no notify lines. Once Keepalived holds the VIPs, it reloads the real files, which runs no script.
+# This part keeps Keepalived from running notify scripts when a rollback starts it on an active node. Keepalived would
+# run notify_backup and only seconds later notify_master, so services would be down in between. It therefore starts with
+# a configuration without notify lines, and reloads the real one once it holds the VIPs.
 hooks[before_return]+=' suppress_notify_scripts_at_start'
 hooks[holders_started]+=' restore_notify_scripts'
 
@@ -86,7 +86,8 @@ node_hide_notify_scripts() { # UNIT SECONDS
   files=$(node_list_included_files 0 "${file:-/etc/keepalived/keepalived.conf}" | sort -u) || return 1
   if [[ -z $files ]]; then return 1; fi
   mapfile -t files <<<"$files"
-  # Fail if a notify keyword shares its line with other settings. Hiding only some scripts could stop a service.
+  # Give up if a notify keyword is in the middle of a line, where it cannot be removed. Disabling only some scripts is
+  # unsafe: notify_backup could stop a service that the disabled notify_master never starts again.
   if grep -E "^[^#!]*\b$keyword" < <(grep -hvE "$line" "${files[@]}") >/dev/null; then return 1; fi
   install -d -m 700 "$directory"
   printf '%s\n' "${files[@]}" >"$directory/files"

@@ -1,5 +1,5 @@
 # Deletes resources from the CIB without stopping them. It also clears their history, or Pacemaker would stop them.
-node_remove_plan() { # "ID..." RESOURCE...
+node_remove_plan() { # "CIB-ID..." RESOURCE...
   cibadmin --delete-all --force --xpath "$(node_build_removal_xpath "$1")"
   node_clear_resource_history "${@:2}"
 }
@@ -31,7 +31,6 @@ node_clear_resource_history() { # RESOURCE...
   fi
 }
 
-# Prints which of these resources, or of their group members, Pacemaker still considers running on an online node.
 node_list_running_resources() { # RESOURCE...
   node_print_cluster_status | awk -F '\t' -v ids=" $* " '
     { split($1, key, " ") }
@@ -69,7 +68,7 @@ remove_plan() { # NODE
     "${earlier_resources[@]}"
 }
 
-# Deletes the agents' state files for VIPs and routes. kp2pcm's watcher daemon would add such a VIP again otherwise.
+# Deletes the resource agents' state files for VIPs and routes, so that kp2pcm's watcher daemon does not re-add a VIP.
 node_remove_agent_states() { # RESOURCE-OR-PATTERN...
   local id
   # shellcheck disable=SC2086 # the ID may be a glob pattern

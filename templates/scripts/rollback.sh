@@ -61,7 +61,7 @@ check_keepalived_can_take_vips() {
 node_check_keepalived_unit_and_config() { # UNIT BACKUP-DIRECTORY VIP...
   local state
   state=$(systemctl show --property=LoadState "$1")
-  # Check that Keepalived is installed. systemd does not show that for a masked unit, so look for the program then.
+  # Check that Keepalived is installed. A masked systemd unit does not reveal that, so look for the program instead.
   if [[ $state != *=loaded ]] && ! { [[ $state == *=masked ]] && command -v keepalived >/dev/null; }; then
     echo "problem the unit $1 does not exist, so it cannot take the VIPs. Is the package installed?"
     return 0
@@ -76,12 +76,12 @@ node_check_keepalived_unit_and_config() { # UNIT BACKUP-DIRECTORY VIP...
 node_start_keepalived_when_all_ready() { # UNIT
   echo ready
   read -r _
-  # Start Keepalived through the wrapper node_start_lvs_without_failed_servers if it is defined, which is only the case with LVS.
+  # Start Keepalived. If the plan uses LVS, the wrapper node_start_lvs_without_failed_servers exists and is used.
   $(compgen -A function node_start_lvs_without_failed_servers) systemctl start "$1"
 }
 
-# Starts Keepalived on all active nodes at the same moment. If one node started earlier, it would receive no adverts and
-# take the VIPs of the others. A priority that is 50 higher gives a node a lead of only 0.2 s.
+# Starts Keepalived on all active nodes at the same moment. A node that started earlier would receive no adverts, and
+# would take the VIPs of the others. Priorities do not prevent this: a difference of 50 is worth only 0.2 s.
 start_keepalived_on_active_nodes() {
   local node resource key place room started=
   for node in "${reachable_nodes[@]}"; do
@@ -90,7 +90,8 @@ start_keepalived_on_active_nodes() {
     for resource in "${resources[@]}"; do
       for place in ${facts["$node has $resource"]:-}; do
         key=${plan["key $resource $node"]}
-        # If several nodes hold the VIP, only the first one moves it to lo. The suffix %no makes the others delete it.
+        # On a split brain, keep the VIP on one node only. On the others, append %no to the address, which tells
+        # node_move_vips_to_lo to delete the VIP instead of moving it.
         if [[ ${holders[$resource]%% *} != "$node" ]]; then key=${key%%\%*}%no; fi
         if [[ -n ${plan["noted $node ${parameter_of["$resource ip"]} $place"]:-} ]]; then
           room+=("$key" "$place")
@@ -124,7 +125,7 @@ wait_for_keepalived_vips() { # RESOURCE...
     if [[ -z $missing_vips ]]; then break; fi
     sleep 0.2
   done
-  # The VIPs are also on lo during the handover. Keep them there for a second, while Keepalived sends its first adverts.
+  # Wait a second before removing the temporary VIPs from lo, so that Keepalived can send its first adverts.
   sleep 1
   remove_temporary_vips_from_lo taken
   [[ -z $missing_vips ]]
@@ -138,7 +139,7 @@ return_vips_to_keepalived() {
   start_keepalived_on_active_nodes
   wait_for_keepalived_vips "${up[@]}" ||
     warn "Keepalived runs, but has not taken ${missing_vips% }. Is it in FAULT? Starting it on the other nodes now."
-  run_functions "${hooks[holders_started]}"
+  run_functions "${hooks[holders_started]}" # At this point, Keepalived has been started on the active nodes.
   for node in "${reachable_nodes[@]}"; do
     if has_unit_property_in_backup "$node" ActiveState=active; then run on_node "$node" "${start[@]}" "$KEEPALIVED_UNIT" || true; fi
     if has_unit_property_in_backup "$node" UnitFileState=enabled; then run on_node "$node" systemctl enable "$KEEPALIVED_UNIT" || true; fi

@@ -1,4 +1,4 @@
-# This part lets Keepalived (in a rollback) or the ip-route agent (in an update) adopt routes added by the Route agent.
+# This part hands over routes that ocf:heartbeat:Route has added, either to Keepalived or to kp2pcm's ip-route agent.
 
 set_keepalived_route_protocol() { # RESOURCE
   local pair words=(-4 "${parameter_of["$1 destination"]}")
@@ -11,14 +11,14 @@ set_keepalived_route_protocol() { # RESOURCE
 
 # Gives an existing route Keepalived's protocol number, 18, so that Keepalived adopts it and removes it at a failover.
 # Keepalived 2.2.7 would leave a route of any other protocol behind.
-node_set_route_protocol_to_keepalived() { # FAMILY DESTINATION WORD...
+node_set_route_protocol_to_keepalived() { # -4|-6 DESTINATION IP-ROUTE-ARGUMENT...
   if [[ -n $(ip "$1" route show to exact "${@:2}" proto boot 2>/dev/null) ]]; then
     ip "$1" route change "${@:2}" proto 18
   fi
 }
 
-# Sets Keepalived's route protocol, 18, on routes whose resource changes from the agent Route to ip-route. Otherwise
-# ip-route would leave them behind when the VIPs move.
+# Lets kp2pcm's ip-route agent take over the routes that ocf:heartbeat:Route managed before an update. The routes get
+# Keepalived's protocol number, 18, because ip-route would not remove them at a failover otherwise.
 hand_routes_to_ip_route_agent() {
   local id name value
   for id in "${planned_ids[@]}"; do

@@ -60,7 +60,7 @@ validate_option() { # OPTION "WORD..."
 }
 
 # Prints a line and logs it. A closed terminal or a full disk does not stop the script.
-say() { # MESSAGE
+say() { # MESSAGE-TO-PRINT-AND-LOG
   printf '%s\n' "$*" 2>/dev/null || true
   { printf '%(%F %T)T %s\n' -1 "$*" >>"$log_file"; } 2>/dev/null || true
 }
@@ -78,7 +78,7 @@ if ((BASH_VERSINFO[0] * 100 + BASH_VERSINFO[1] < 404)); then die "This script ne
 
 increment_problem_count() { problems=$((problems + 1)); }
 
-problem() { # MESSAGE-TO-PRINT-AND-COUNT
+problem() { # ERROR-MESSAGE-TO-REPORT
   increment_problem_count
   warn "$*"
 }
@@ -90,7 +90,7 @@ exit_if_problems_found() { # STATE-OF-THE-CLUSTER
   problems=0
 }
 
-quote_words() {
+quote_words() { # SHELL-WORD...
   local word words=()
   for word in "$@"; do
     if [[ ! $word =~ ^[A-Za-z0-9_@%+=:,./-]+$ ]]; then word=${word@Q}; fi
@@ -107,16 +107,12 @@ run() { # COMMAND ARGUMENT...
 log_description_and_run() { # DESCRIPTION COMMAND...
   say "+ $1"
   if [[ $dry_run == yes ]]; then return 0; fi
-  # sed drops lines of XML, because a tool that rejects a configuration prints it together with its passwords.
+  # Run the command, and remove XML lines from its output. A tool that rejects a CIB prints it, including passwords.
   "${@:2}" 2>&1 </dev/null | sed -uE '/^ *([0-9]+ +)?</d' | { tee -a "$log_file" || true; }
 }
 
-# Maps each hook to the functions that run at that point of a script. Other parts of the script add their functions.
-# before_stop and after_stop run before and after Keepalived is stopped. Preflight runs before_stop too.
-# when_managed runs once Pacemaker manages the VIPs. The functions in simulate_options print options for crm_simulate.
-# place_checks verify where resources run, even while a node is on standby. more_checks are all other checks.
-# In a rollback, before_return and after_return run before and after Keepalived gets the VIPs back. holders_started runs
-# between them, when Keepalived has started on the active nodes.
+# Maps each hook name to a list of functions. Optional parts of the script add their functions to these lists.
+# For example, the functions in hooks[after_stop] are called right after Keepalived has been stopped.
 declare -A hooks=([preflight]='' [cluster_ready]='' [before_stop]='' [after_stop]='' [when_managed]=''
   [simulate_options]='' [place_checks]='' [more_checks]='' [before_return]='' [holders_started]='' [after_return]=''
   [at_end]='' [more_usage]='' [after_options]='')
@@ -143,14 +139,14 @@ take_lock_and_open_log() { # SCRIPT
   exec 9>>"$LOCK_FILE"
   # Wait up to 90 s for the lock, because a command that an interrupted script has started may still hold it.
   if ! flock -w 90 9; then die "Another kp2pcm script is running on this node. It holds $LOCK_FILE."; fi
-  # Write a unique token into the lock file. The search for locks on all nodes uses it to skip this script's own lock.
+  # Write a unique token into the lock file, so that this script can tell its own lock from another script's lock.
   lock_token="$(uname -n) $$ $RANDOM$RANDOM"
   printf '%s\n' "$lock_token" >"$LOCK_FILE"
   log_file=$WORK_DIR/$1.log
   say "Running $1.sh of plan $PLAN_ID. The log is in $log_file"
 }
 
-# Each run locks its own node before it checks the others. If two runs start at the same moment, both stop.
+# Exits if another kp2pcm script holds the lock on any node. If two scripts start at the same moment, both exit.
 check_no_concurrent_kp2pcm_script() {
   local busy
   busy=$(on_nodes "${nodes[*]}" node_report_lock_held_by_another_script "$LOCK_FILE" "$lock_token" 2>/dev/null | xargs || true)

@@ -40,7 +40,7 @@ escape_xml() { # TEXT
 }
 
 # Writes the secrets into a copy of a CIB file. They are not passed as arguments, which every user could see with ps.
-insert_secrets() { # FROM TO
+insert_secrets() { # INPUT-FILE OUTPUT-FILE
   local text at word secret
   check_secrets
   exit_if_problems_found "The cluster has not been changed."

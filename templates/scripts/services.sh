@@ -73,7 +73,7 @@ node_list_systemd_unit_problems() { # UNIT...
     elif [[ ${is[Id]:-$unit} != "$unit" ]]; then
       printf 'alias %s %s\n' "$unit" "${is[Id]}"
     elif [[ ${is[Type]:-} == oneshot && ${is[ExecStart]:-} == *'path='*'/true ;'* ]]; then
-      # A unit that only runs /bin/true, like Debian's postgresql, postfix and openvpn, leaves the work to NAME@ units.
+      # Report a unit that only runs /bin/true, like Debian's postgresql. Its NAME@INSTANCE units do the real work.
       real=$(systemctl list-units --plain --no-legend --state=active "${unit%.service}@*" | awk '{ print $1 }' | xargs)
       printf 'empty %s %s\n' "$unit" "$real"
     elif [[ ${is[Type]:-} == oneshot ]] ||
@@ -87,7 +87,7 @@ node_list_systemd_unit_problems() { # UNIT...
   done
 }
 
-# Prints the systemd unit whose file has this name in an Alias= line. systemd knows an alias only for an enabled unit.
+# Prints the systemd unit that has the given alias. It searches the unit files, as a disabled unit has no alias link.
 node_resolve_unit_alias() { # UNIT
   { grep -lsE "^Alias=(.* )?${1//./\\.}( |$)" {/etc,/usr/lib,/lib}/systemd/system/*.service || true; } | sed 's#.*/##;q'
 }

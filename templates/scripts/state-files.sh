@@ -14,7 +14,7 @@ remove_state_files() { # NAME...
   for name in "$@"; do rm -rf "${WORK_DIR:?}/$name" || warn "$WORK_DIR/$name cannot be removed."; done
 }
 
-# Copies the state files to all nodes, so that the next script can run on any node. Each copy gets a serial number.
+# Copies the state files to all nodes, so that the next script can run on any node. A counter marks the newest version.
 copy_state_files_to_nodes() {
   local node
   if [[ $dry_run == yes ]]; then return 0; fi
@@ -55,7 +55,8 @@ find_newest_state_files() {
   if grep -qx '[^ ]* legacy' <<<"$node_output"; then newest[legacy]=yes; fi
 }
 
-# Prints which script to run instead, if the cluster runs a different plan. Call find_newest_state_files first.
+# If the cluster was configured from another plan than this script, prints an error that names the right script to run.
+# Call find_newest_state_files first.
 describe_plan_mismatch() { # SCRIPT
   local command="KP_WORK_DIR=${newest[directory]} bash ${newest[directory]}/scripts/$1"
   if [[ -z ${newest[plan]} || ${newest[plan]} == "$PLAN_ID" ]]; then return 0; fi
@@ -70,7 +71,7 @@ fetch_newest_state_files() {
     node_extract_state_files "$WORK_DIR" "${state_files[@]}"
 }
 
-# Prints a line `SERIAL DIRECTORY PLAN` for each copy of the state files on this node.
+# Prints `VERSION DIRECTORY PLAN-ID` for each directory of kp2pcm state files on this node. Higher versions are newer.
 node_list_state_directories() { # DIRECTORY
   local directory
   if [[ -e $1/serial ]]; then echo "$(grep . "$1/serial" || echo 0) $1 $(cat "$1/plan" 2>/dev/null)"; fi

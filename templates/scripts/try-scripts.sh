@@ -143,7 +143,7 @@ node_check_user_can_access_file() { # USER GROUP run|read|look FILE
   fi
 }
 
-# Reports the lines of a script that start or stop Keepalived, using the patterns of keepalived-calls.ts in kp2pcm.
+# Reports the lines of a script that start or stop Keepalived. The patterns mirror keepalived-calls.ts in kp2pcm.
 node_scan_for_keepalived_calls() { # run|read|look FILE
   local line text of='([^;&|]*[ /])?keepalived(\.service)?($|[ ;&|)`])'
   local start='systemctl ([^;&|]* )?((reload-or-)?(re)?start|enable --now) '$of

@@ -1,8 +1,8 @@
 # This part moves VIPs from the interfaces that Keepalived has created (use_vmac, use_ipvlan) to the base interface.
 declare -A found_on=()
 
-# Reports a problem for a VIP that the cutover moves off a use_vmac or use_ipvlan interface, unless --accept-new-mac is
-# given. The VIP moves to the base interface, so its MAC address may change.
+# Reports that a VIP's MAC address may change, because the cutover moves the VIP from a use_vmac or use_ipvlan interface
+# to the base interface. This counts as a problem unless --accept-new-mac is given.
 check_virtual_interface() { # RESOURCE NODE FAULT
   local consequence interface more='' planned=${plan["place $1 $2"]}
   interface=$(list_wrong_interfaces_of_vip "$1" "$2")
@@ -65,7 +65,7 @@ node_move_vips_to_base_interface() { # RESOURCE ADDRESS INTERFACE...
   for ((at = 0; at < $#; at += 3)); do
     read -r old length < <(ip -o addr show to "${words[at + 1]}" | awk -v new="${words[at + 2]}" '
       $2 != new && $2 != "lo" { split($5 == "peer" ? $6 : $4, place, "/"); print $2, place[2]; exit }') || continue
-    # The interface is passed in the environment, because --force-start does not evaluate per-node rules.
+    # Start the VIP on the base interface. Pass `nic` explicitly, as --force-start ignores node-specific parameters.
     OCF_RESKEY_nic=${words[at + 2]} crm_resource --force-start --resource "${words[at]}"
     if [[ -z $(ip -o addr show dev "${words[at + 2]}" to "${words[at + 1]}") ]]; then return 1; fi
     places+=("${words[at + 1]}" "$old/$length")

@@ -2,13 +2,14 @@
 
 rollback_script= # This file is copied to every node.
 
-# Prints the header of this script, which rollback.sh and check.sh share. The header ends before the line that sets
-# CLUSTER_NAME. Embedded files may contain such lines too, so the argument says which occurrence is the real one.
+# Prints the top of migrate.sh, which rollback.sh and check.sh reuse, up to the Nth line that starts with CLUSTER_NAME=.
+# N is greater than 1 only if text from the user's configuration happens to contain such a line.
 print_shared_script_header() { # N
   awk -v last="$1" '/^CLUSTER_NAME=/ && ++seen == last { exit } /^# Written by kp2pcm /, 0' "$0"
 }
 
-# Prints the named sections of this script. If an embedded file repeats a section's heading, the last match is used.
+# Prints the sections of migrate.sh that have the heading `# === NAME ===`. If a heading occurs twice, the last one
+# counts, because the earlier one is only text inside a here-document.
 print_script_sections() { # NAME...
   local name
   for name in "$@"; do
@@ -31,7 +32,7 @@ copy_scripts_to_temp_directory() {
   if is_script_of_this_plan "$0"; then
     "$fill" <"$0" >"$scratch/scripts/migrate.sh"
     print_check_script | "$fill" >"$scratch/scripts/check.sh"
-    # Generate rollback.sh, unless kp2pcm's output directory has one. The user may have reviewed or edited that file.
+    # Generate rollback.sh, unless kp2pcm already wrote one beside this script, which the user may have edited.
     if [[ -z ${option[rollback]:-} ]] &&
       ! { [[ -e $here/kp2pcm.sha256 ]] && is_script_of_this_plan "$rollback_script"; }; then
       rollback_script=$scratch/rollback.sh
