@@ -40,8 +40,8 @@ export function joinNodeNames(members: readonly Member[], between = ', '): strin
 }
 
 /**
- * Returns the configuration lines that a warning about several nodes points to. The warning itself points to the line
- * of the first node. The line of each other node is attached as a note.
+ * Returns the source positions for a warning that concerns one line in the keepalived.conf of each node. The line of
+ * the first node is the main position of the warning. The lines of the other nodes are shown below it as notes.
  */
 export function locateLineOnEachNode(
   members: readonly Member[],
@@ -188,8 +188,8 @@ function reportIneffectiveNopreempt(
   const hasNopreempt = ({ configured }: Member) => !configured.preempts.value;
   const higherNodesHaveNopreempt = higherPriorityNodes.every(hasNopreempt);
   if (!higherNodesHaveNopreempt && higherPriorityNodes.some(hasNopreempt)) return undefined;
-  // To decide whether nopreempt is missing on a node, look for the line itself. A node with `state MASTER` may have the
-  // line although Keepalived ignores it, and calling it missing would be wrong.
+  // To decide whether a node lacks nopreempt, search for the `nopreempt` line instead of using the effective setting.
+  // Keepalived ignores that line on a node with `state MASTER`, but kp2pcm must not report it as missing there.
   const hasIneffectiveSetting = (member: Member) =>
     higherNodesHaveNopreempt
       ? findLinesByKeyword(member.configured.directive, 'nopreempt').length === 0
@@ -295,9 +295,9 @@ export function removeNodesWithDuplicateConfig(
 }
 
 /**
- * Finds pairs of nodes that were given the same configuration by mistake. One file that is given for both nodes counts
- * as a mistake. Two identical files count only if they set a source address for adverts, such as unicast_src_ip,
- * because two nodes cannot share that address.
+ * Finds pairs of nodes that were given the same configuration by mistake. There are two cases:
+ * - The same file was given for both nodes.
+ * - Two files are identical and set a source address, such as unicast_src_ip. Two nodes cannot share that address.
  */
 function findDuplicateConfigs(configurations: readonly NodeConfiguration[]): DuplicateConfig[] {
   return configurations.flatMap((copy, index) => {
@@ -378,9 +378,9 @@ function findRouterIdDirective(directives: NodeConfiguration['directives']) {
 }
 
 /**
- * Finds configurations that were probably swapped between nodes, such as lb2.conf given for the node lb1. The hint is a
- * file name or router_id that names a different node. If several configurations name the same node, they are probably
- * copies of one file, and are not returned.
+ * Finds configurations that were probably swapped between nodes, such as lb2.conf given for the node lb1. The sign of a
+ * swap is that the file name or router_id is the name of another node. Several files with the same router_id are not
+ * returned, because they were probably copied from one template.
  */
 function findConfigsWithSwappedNodeNames(
   configurations: readonly NodeConfiguration[],
@@ -418,8 +418,8 @@ export function checkConsistencyAcrossNodes(cluster: FailoverCluster): Diagnosti
   const groupDiagnostics = groups.flatMap(({ name, instances, syncGroups }) => {
     const ranking = { priorityOf, hasWeight: (member: Member) => hasWeightedTrackEntry(member, syncGroups) };
     const nodes = new Set(instances.flatMap(({ members }) => members.map(({ node }) => node)));
-    // List the nodes that lack these instances. Leave out hosts that seem to belong to another cluster, because they
-    // are not expected to have the instances.
+    // List the nodes that have none of the VRRP instances of this failover group. Leave out hosts that seem to belong
+    // to another cluster, because they are not expected to have these instances.
     const without = configsWithInstances
       .map(({ node }) => node)
       .filter((node) => !nodes.has(node) && [...nodes].some((memberNode) => !areSeparate(memberNode, node)));
@@ -456,7 +456,7 @@ function reportNodeWithoutVrrpInstance({ node, file, directives: [first] }: Node
   });
 }
 
-/** Reports an instance that is missing on nodes that have other instances of its sync group. */
+/** Reports a node that configures some VRRP instances of a sync group, but lacks the given instance. */
 function reportIncompleteSyncGroup(
   group: string,
   { name, members }: FailoverInstance,
@@ -665,8 +665,8 @@ function reportInstanceMissingOnNodes(
 }
 
 /**
- * Returns the configuration lines that a warning about one setting, such as `priority`, points to. The warning itself
- * points to the line of the first node. Each other node gets a note such as "priority of lb2 is 100".
+ * Returns the source positions for a warning about a setting, such as `priority`, on several nodes. The line of the
+ * first node is the main position of the warning. Each other node gets a note such as "priority of lb2 is 100".
  */
 function locateSettingOnEachNode(
   members: readonly Member[],

@@ -31,9 +31,9 @@ export function buildClusterNodes(
 }
 
 /**
- * Adds a placeholder node for each unicast peer, for the case that only one node's configuration is given. If there are
- * several peers, their addresses are all taken from a single vrrp_instance. Another instance may list the peers in a
- * different order, so it is unknown which of its addresses belongs to which peer.
+ * Adds a placeholder node for each unicast peer. This is needed if the user gave the keepalived.conf of only one node.
+ * If there are several peers, all their addresses are taken from one vrrp_instance. Addresses from two instances cannot
+ * be combined, because the instances may list the peers in a different order.
  */
 function addPlaceholderPeerNodes(
   configuredNodes: readonly ClusterNode[],
@@ -48,8 +48,7 @@ function addPlaceholderPeerNodes(
   const sources = onlyConfiguration.instances.map(({ sourceAddress }) => [sourceAddress.value, undefined]);
   const candidateLinks = count === 1 ? [...rows, ...sources] : rows.slice(0, 1);
   const [localAddresses = [], ...others] = chooseCorosyncLinks(candidateLinks, count + 1);
-  // Name the placeholder nodes node2, node3 and so on. Skip a name if the node whose configuration was given already
-  // has that name.
+  // Name the placeholder nodes node2, node3 and so on. If the real node already has one of these names, skip that name.
   const names = Array.from({ length: count + 1 }, (_, index) => `node${index + 2}`);
   const placeholderNodes = names
     .filter((name) => name !== configuredNodes[0]?.name)
@@ -108,9 +107,10 @@ export const maxCorosyncLinks = 8;
 type Link = readonly (IpAddress | undefined)[];
 
 /**
- * Returns the possible Corosync links, best first. Each VRRP instance provides one possible link, made of the addresses
- * from which its nodes send adverts. Corosync allows only eight links. If there are more, the list starts with one link
- * per network interface, so that no interface is left out.
+ * Returns the candidates for Corosync links, best first. Each VRRP instance gives one candidate: the addresses from
+ * which its nodes send adverts.
+ * Corosync allows only eight links. If there are more candidates, one candidate per network interface is put first, so
+ * that every interface gets a link.
  */
 function listCorosyncLinksBestFirst(
   instances: readonly FailoverInstance[],
@@ -200,9 +200,9 @@ interface UnusableSourceAddress {
 }
 
 /**
- * Finds the source addresses for adverts (such as unicast_src_ip) that cannot work, for each instance. An address
- * cannot work if it is a VIP or if several nodes configure it. In the second case all those nodes are returned, because
- * the configurations do not show which of them really has the address.
+ * Finds the advert source addresses (such as unicast_src_ip) that cannot work, grouped by VRRP instance. An address
+ * cannot work if it is a VIP, or if several nodes configure it. For a shared address, the result lists all those nodes,
+ * because keepalived.conf does not show which node really has the address.
  */
 export function findUnusableSourceAddresses(
   instances: readonly FailoverInstance[],
@@ -266,7 +266,7 @@ export function describeEffectOfSharedSourceAddress(configured: VrrpInstance, re
     : 'Only one node can have this address, and that node drops adverts that come from it. So today several nodes can be master.';
 }
 
-/** Reports all unusable source addresses of an instance in a single message. */
+/** Reports the advert source addresses of a VRRP instance that are VIPs or shared between nodes, in one warning. */
 export function reportUnusableSourceAddresses(
   [{ claims, isVirtual }, ...others]: readonly [UnusableSourceAddress, ...UnusableSourceAddress[]],
   release: Release,

@@ -152,9 +152,9 @@ function buildElectionCandidatesOfNode(
 }
 
 /**
- * Marks each check whose service is stopped by a notify script. For example, chk_haproxy is marked if notify_backup
- * stops haproxy. The notify script is recorded in the check's `stopped` field. If several notify scripts stop the
- * service, a script of the same instance or sync group is preferred.
+ * Records which checks will fail because a notify script stops the service that they test. For example, chk_haproxy
+ * fails if notify_backup stops haproxy. Such a check gets the field `stopped`, which locates the notify script. If
+ * several notify scripts stop the service, the script of the check's own instance or sync group is chosen.
  */
 function markChecksBrokenByNotifyScripts(
   contender: Contender,
@@ -171,8 +171,9 @@ function markChecksBrokenByNotifyScripts(
     const found = stoppedChecks.filter(({ kind, name }) => kind === object.kind && name === object.name);
     const isOwn = ({ owner }: StoppedCheck) => blocks.has(owner.directive.span);
     const check = found.find(isOwn) ?? found[0];
-    // Leave the check unmarked if stopping its service does no harm. For example, a check with `reverse` expects the
-    // service to be down.
+    // Do not record this check as broken by a notify script in these two harmless cases:
+    // - The check has `reverse`, so it expects the tested service to be down.
+    // - The check has weight 0, so its failure leads to FAULT, and in FAULT a notify script starts the service again.
     if (!check || object.reverse || (object.weight === 0 && check.stop.startsInFault)) return object;
     const { unit, state, from, at } = check.stop;
     const isNoticedFirst = !takesAtStart && check.failsAfterMs < masterDownTimeMs;
@@ -198,9 +199,9 @@ function buildInstanceElectionSettings(
   const settings = [priority, preempts, virtualRouterId, advertIntervalMs, vrrp.version];
   const lines = [vrrp.directive, ...[...settings, ...vrrp.addresses].map(({ from }) => from)];
   const { tracked: watched, untracked } = listTrackedAndUntrackedInterfaces(vrrp, release);
-  // Keepalived automatically monitors some interfaces, such as the `dev` of a VIP, and enters FAULT if one fails. A
-  // weight in track_interface cannot change that, so drop the track_interface entries for these interfaces.
-  // Never drop the entry for the instance's `interface`, because Keepalived up to 1.4 does apply that weight.
+  // Drop the track_interface entries for interfaces that Keepalived monitors anyway, such as the `dev` of a VIP. If
+  // such an interface fails, Keepalived enters FAULT, whatever weight the entry has.
+  // Keep the entry for the instance's own `interface`, because Keepalived up to 1.4 does apply that weight.
   const isWatched = ({ kind, name }: TrackedObject) =>
     kind === 'interface' && name !== vrrp.interface.value && watched.some((other) => other.name === name);
   const entries = resolveTrackEntriesToChecks(vrrp, definitions).filter((entry) => !isWatched(entry));
@@ -277,10 +278,10 @@ export function reportChecksThatNeverCauseFailover(
   elections: readonly ElectionGroup[],
   toPacemakerModel: (group: ElectionGroup) => ElectionGroup,
 ): Diagnostic[] {
-  // Skip this analysis if the configuration of a node is missing, because it needs the priorities of all nodes.
+  // Do not look for ineffective weights if a node's keepalived.conf is missing, because its priorities are unknown.
   if (nodes.length < 2 || nodes.some(({ file }) => file === undefined)) return [];
-  // Analyse the weights under the assumption that no notify script stops a checked service. If a notify script does,
-  // the check always fails on the backup nodes, and a different warning reports that.
+  // Judge the weights as if all checked services were running on all nodes. If a notify script stops such a service,
+  // its check always fails on the backup nodes, but a separate warning reports that problem.
   return elections.flatMap((group) =>
     reportChecksWithIneffectiveWeight(copyGroupWithAllServicesRunning(group), () =>
       copyGroupWithAllServicesRunning(toPacemakerModel(group)),
@@ -293,8 +294,8 @@ function reportChecksWithIneffectiveWeight(
   buildPacemakerModel: () => ElectionGroup,
 ): Diagnostic[] {
   const weightedChecks = group.contenders.map(listWeightedChecks);
-  // Skip this analysis if a check is a track_file or has `reverse`, because the effect on the priority is harder to
-  // predict. A tracked file can change the priority by any amount. With `reverse`, a failure can raise the priority.
+  // Do not look for ineffective weights if a check is a track_file or has `reverse`, because the resulting priority is
+  // hard to predict. A tracked file can change it by any amount. With `reverse`, a failure can raise it.
   if (weightedChecks.flat().some(({ kind, reverse }) => kind === 'file' || reverse)) return [];
   if (weightedChecks.every((objects) => objects.length === 0)) return [];
   const mastersPerInstance = settle(group, usualConditions, []).map(({ masters }) => masters);
@@ -313,8 +314,8 @@ const isSameTrackedObject = (one: TrackedObject, other: TrackedObject) =>
   one.kind === other.kind && one.name === other.name;
 
 /**
- * Returns the checks that have a weight in one node's instance or sync group, each check once. This also works for a
- * node with priority 255, although Keepalived ignores weights on such a node.
+ * Returns the checks with a non-zero weight that one node tracks in an instance or sync group, without duplicates. The
+ * checks of a node with priority 255 are returned too, although Keepalived ignores their weights.
  */
 function listWeightedChecks(contender: Contender): TrackedObject[] {
   const members = contender.members.map((member) => ({
@@ -401,8 +402,8 @@ function describeWeightNeededForFailover(group: ElectionGroup, index: number, ob
   const node = group.contenders[index]?.node ?? '';
   const failed = after(usualConditions, { kind: 'fails', node, object });
   const isEnough = (weight: number) => {
-    // Build a copy of the election in which the check has the weight under test on every node. This is the effect of
-    // changing `weight` in the block that defines the check, such as its vrrp_script.
+    // Try this weight in a copy of the VRRP election, in which the check has it on every node. That simulates a user
+    // who changes `weight` in the definition of the check, such as its vrrp_script block.
     const changed = transformTrackLists(group, (tracked) =>
       tracked.map((candidate) =>
         isSameTrackedObject(candidate, object) ? { ...candidate, weight } : candidate,

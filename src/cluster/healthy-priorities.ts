@@ -18,8 +18,8 @@ export function computePrioritiesWhenChecksSucceed(cluster: FailoverCluster): He
       }),
     ),
   );
-  // Store each priority under the object that holds the position of its vrrp_instance line. This works even if two
-  // nodes share one file: each node has its own position objects, and a Map compares objects by identity.
+  // Look up each priority by the source position of its vrrp_instance line. Two nodes that share one file still get
+  // separate entries, because each node has its own position objects and a Map compares its keys by identity.
   const byInstanceLine = new Map(entries);
   return ({ configured }) =>
     byInstanceLine.get(configured.directive.directive.span) ?? configured.priority.value;

@@ -5,8 +5,9 @@ import { type IpAddress, isLinkLocal, toIpAddressKey } from '../keepalived/words
 type Host = Pick<NodeConfiguration, 'instances'>;
 
 /**
- * Guesses which hosts form a cluster. Hosts that share a VIP are one cluster. A host may share no VIP because of a
- * typo. Such a host is added to the cluster with which it would exchange adverts, if there is exactly one.
+ * Guesses which hosts form a cluster. Hosts that share a VIP belong to the same cluster.
+ * A host with a mistyped VIP may share no VIP with any other host. Such a host joins the cluster with which it would
+ * exchange VRRP adverts, if there is exactly one such cluster.
  * @returns one list of hosts per cluster, in input order. Hosts without a vrrp_instance are left out.
  */
 export function groupHostsIntoClusters<T extends Host>(hosts: readonly T[]): T[][] {
@@ -18,8 +19,8 @@ export function groupHostsIntoClusters<T extends Host>(hosts: readonly T[]): T[]
     sets.groupItemsBySet(vrrpHosts).flatMap((group) => (group.length > 1 ? group : [])),
   );
   for (const probablePeers of indexHostsByInstanceKeys(vrrpHosts, listKeysForFindingVrrpPeers).values()) {
-    // Count the clusters that these hosts already belong to because of shared VIPs. If there are several, keep them
-    // separate, because unrelated clusters often use the same virtual_router_id.
+    // These hosts look like VRRP peers, but do not merge them if their VIPs already place them in different clusters.
+    // Unrelated clusters often use the same virtual_router_id.
     const existingClusters = new Set(
       probablePeers.filter((host) => hostsWithPartner.has(host)).map((host) => sets.findRootOfSet(host)),
     );
@@ -31,9 +32,9 @@ export function groupHostsIntoClusters<T extends Host>(hosts: readonly T[]): T[]
 }
 
 /**
- * Returns a function that is true if two nodes certainly belong to different clusters. For example, it is true for lb1
- * and db1 if lb1 shares a VIP with lb2, and db1 shares another VIP with db2. It is false if one of the two nodes has no
- * partner at all, because that node may just have a mistyped VIP.
+ * Returns a function that tests whether two nodes certainly belong to different clusters. For example, lb1 and db1 do
+ * if lb1 shares a VIP with lb2, and db1 shares another VIP with db2. The test is false for a node that has no VRRP peer
+ * at all, because that node may just have a mistyped VIP.
  */
 export function createTestForDifferentClusters(
   configurations: readonly NodeConfiguration[],
@@ -55,8 +56,8 @@ export function listVipsThatIdentifyCluster({ addresses }: VrrpInstance): IpAddr
 }
 
 /**
- * Returns the source address and the unicast peers of an instance as one sorted string, which is equal on all nodes of
- * a cluster. Returns undefined if the instance has no unicast_src_ip or no peers.
+ * Joins the unicast_src_ip and the unicast_peer addresses of an instance into one sorted string. All nodes of a cluster
+ * get the same string, so it identifies the cluster. Returns undefined if either setting is missing.
  */
 export function joinSourceAndPeerAddresses({
   sourceAddress,

@@ -118,11 +118,10 @@ function groupBySyncGroup(
 type Members = MemberOf<VrrpInstance>[];
 
 /**
- * Finds the VRRP instances on different nodes that take part in the same election. Two instances match if they have the
- * same address family and virtual_router_id, and seem to be on the same network. Interface names may differ between
- * hosts, so the instance name and the VIPs also serve as hints for the network.
- * Two instances that share a VIP match even if their virtual_router_ids differ, because Pacemaker cannot run one VIP
- * twice.
+ * Finds the vrrp_instance blocks on different nodes that take part in the same election. Two blocks match if they have
+ * the same address family and virtual_router_id, and seem to be on the same network. The network is guessed from the
+ * interface, the instance name and the VIPs, because interface names alone may differ between hosts.
+ * Two blocks that share a VIP match even if their virtual_router_ids differ, because Pacemaker cannot run a VIP twice.
  */
 function matchInstancesAcrossNodes(configurations: readonly NodeConfiguration[]): FailoverInstance[] {
   const areSeparate = createTestForDifferentClusters(configurations);
@@ -179,9 +178,9 @@ function findSameInstanceOnOtherNodes(
     const found = [...(index.get(key) ?? [])].filter(
       (members) => !members.some((member) => isExcluded(member.node)),
     );
-    // If exactly one instance matches this lookup key, return it. If several match, return the first only if the key
-    // has an instance name or a VIP, which is strong evidence. A virtual_router_id or an interface is too weak for
-    // that, so the loop goes on to the next key.
+    // Return the matching VRRP instance if there is only one. If several match, return the first only if they were
+    // found by instance name or by VIP. A shared virtual_router_id or interface is not enough to choose among them, so
+    // in that case try the next way of matching.
     if (found.length === 1 || (found.length > 1 && /name|address/.test(key))) return found[0];
   }
   return undefined;
@@ -210,7 +209,9 @@ function mergeVipsAcrossNodes(members: Members): FailoverAddress[] {
       const devices = interfaces.get(text) ?? [];
       if (!devices.includes(device)) devices.push(device);
       interfaces.set(text, devices);
-      // Identify the interface by its position among this address's interfaces, because nodes may name it differently.
+      // Match VIPs across nodes by address and by a counter: 0 for the first interface on which a node has this
+      // address, 1 for the second. The interface name is not used, because it may be eth0 on one node and ens3 on
+      // another.
       keys.set({ node, configured: address }, `${text} ${devices.indexOf(device)}`);
     }
   }

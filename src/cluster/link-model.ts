@@ -4,8 +4,8 @@ import type { VrrpInstance } from '../keepalived/node-configuration.ts';
 import type { BoundDirective } from '../keepalived/words/bound-directive.ts';
 
 /**
- * Lists the network interfaces that an instance uses, in two groups: those that Keepalived monitors even without a
- * track_interface entry, and those that it does not monitor automatically.
+ * Lists the network interfaces that a VRRP instance uses. The result separates the interfaces that Keepalived monitors
+ * automatically, even without track_interface, from the others.
  * The logic follows vrrp_complete_instance in Keepalived's vrrp.c. It shares no code with the translation in
  * src/mapping, so that `kp2pcm verify` can detect mistakes in the translation.
  */

@@ -33,8 +33,8 @@ export function reportPeersThatAreLocalAddresses(
     const peers = listUnicastPeersExceptSelf(instance);
     const found = peers.flatMap((peer) => {
       const [own] = localAddresses.get(toIpAddressKey(peer.address)) ?? [];
-      // A link-local peer address is not reported even if this node has the same address, because two nodes may use one
-      // link-local address on different links.
+      // Do not report a link-local peer address, even if this node has that address too. Two nodes may use the same
+      // link-local address on different networks.
       return own && !isLinkLocal(peer.address) ? [{ instance, peer, own }] : [];
     });
     // Some configurations list every node in unicast_peer, including the local node. That is harmless if the list also
@@ -42,8 +42,8 @@ export function reportPeersThatAreLocalAddresses(
     const listsAllNodes = found.length < peers.length && !instance.sourceAddress.value;
     return listsAllNodes ? [] : found.slice(0, 1);
   });
-  // Two instances in one file may each list the other's address as a unicast peer. That is a single mistake, so report
-  // only the instance that comes later in the file.
+  // If two instances in one file each list the other's address in unicast_peer, report only the later instance. Both
+  // conflicts come from the same mistake.
   const byInstance = new Map(conflicts.map((conflict, place) => [conflict.instance, { ...conflict, place }]));
   const isReportedLater = (instance: VrrpInstance, { instance: other }: LocalAddress, place: number) => {
     const counterpart = byInstance.get(other);

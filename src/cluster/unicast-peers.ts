@@ -123,9 +123,10 @@ function reportNodesMissingFromUnicastPeer(name: string, members: readonly Membe
 }
 
 /**
- * Reports an instance whose unicast_peer lists must be incomplete, because there are fewer addresses than nodes. For
- * example, two nodes both list only 10.0.0.2. The count covers the peers and source addresses of all nodes, and also
- * works without unicast_src_ip.
+ * Reports a VRRP instance that mentions fewer different addresses than it has nodes, so that some node must be missing
+ * from unicast_peer. For example, if both of two nodes list only the peer 10.0.0.2, no advert is sent to the node with
+ * the other address.
+ * The addresses in unicast_peer and unicast_src_ip are counted together, so this works even without unicast_src_ip.
  */
 function reportTooFewPeerAddresses(name: string, members: readonly Member[]): Diagnostic | [] {
   const allAddresses = members.flatMap(({ configured: { sourceAddress, unicastPeers } }) => [
@@ -152,8 +153,8 @@ const unlistedNodeDetail =
 const listAllPeersHelp = 'list the addresses of all other nodes in unicast_peer on every node';
 
 /**
- * Reports unicast_peer addresses of nodes whose keepalived.conf was not given. kp2pcm recognises the address of a node
- * by its unicast_src_ip or mcast_src_ip. If any instance lacks that setting, nothing is reported.
+ * Reports each unicast_peer address that belongs to none of the nodes whose keepalived.conf was given. kp2pcm learns a
+ * node's address from unicast_src_ip or mcast_src_ip. If any instance has neither setting, nothing is reported.
  */
 function reportPeersWithoutConfigFile(
   configurations: readonly NodeConfiguration[],

@@ -76,7 +76,7 @@ export function readYaml(text: string, file: string): Reported<YamlValue | undef
   const lines = new LineCounter();
   const document = parseDocument(text, {
     lineCounter: lines,
-    // The failsafe schema keeps every scalar as a string.
+    // Use YAML's "failsafe" schema, which keeps every value as a string. Otherwise `4.10` would become the number 4.1.
     schema: 'failsafe',
     // The parser's own messages quote the source text, which may contain a password, so kp2pcm writes its own.
     prettyErrors: false,
@@ -128,6 +128,7 @@ function reportSyntaxError(
 function findOpeningQuoteOrBracket(document: Document, offset: number): number | undefined {
   let found: number | undefined;
   visit(document, {
+    // The YAML library calls the method named `Node` for every element of the document.
     Node(_key, node) {
       const [start, end] = node.range ?? [0, -1];
       const quoted = isScalar(node) && /^QUOTE/.test(node.type ?? '');

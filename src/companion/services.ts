@@ -54,9 +54,9 @@ export type ServicePlace =
     };
 
 /**
- * A VRRP instance that needs a service which runs as a Pacemaker clone. The instance prefers the nodes where the
- * service is running, and `score` is the strength of that preference. With INFINITY, the instance can run only on those
- * nodes.
+ * An entry under `needed-by` in kp2pcm.yaml: a VRRP instance that needs a cloned service, such as haproxy. The VIPs of
+ * the instance prefer the nodes where the service is running, and `score` is the strength of that preference. With
+ * INFINITY, the VIPs can run only on those nodes.
  */
 export interface NeededBy {
   readonly instance: Located<string>;

@@ -101,7 +101,7 @@ export class ValidationContext {
     return undefined;
   }
 
-  /** Calls `read` and returns its result. Returns undefined if `read` reported a validation error. */
+  /** Runs a validation function and returns its result. Returns undefined if that function reported an error. */
   readUnlessErrorReported<T>(read: () => T): T | undefined {
     const previousErrorCount = this.said.length;
     const value = read();
@@ -319,8 +319,8 @@ export function createListValidator<T>(item: Validator<T>): Validator<readonly T
 }
 
 /**
- * Returns a validator for a YAML mapping whose keys the user chooses, such as agent parameters. The validator returns a
- * list with one item per key, which `buildEntry` creates.
+ * Returns a validator for a YAML mapping whose keys the user chooses, such as agent parameters. The validator converts
+ * the mapping into a list by calling `buildEntry` for each key and its value.
  */
 export function createValidatorForUserChosenKeys<T, Entry>(
   name: StringFormat,
@@ -348,7 +348,7 @@ export function createValidatorForUserChosenKeys<T, Entry>(
             summary: `'${key}' is not ${name.takes}`,
             at,
           });
-        // Keys that match a special pattern, such as `password`, have their own validator.
+        // Choose the validator for this key's value. Some keys need a special one: `password` must not be plain text.
         const valueValidator = special?.pattern.test(key) ? special.shape : shape;
         const read = valueValidator.read(inner, context.descendIntoYamlKey(key));
         return read === undefined ? undefined : buildEntry({ value: key, at }, read);

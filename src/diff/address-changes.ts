@@ -10,9 +10,9 @@ import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { findPreferredNode } from '../verify/placement-model.ts';
 
 /**
- * Returns a copy of the old plan in which each resource group has the name that it has in the new plan. An old and a
- * new group count as the same group if they share VIPs. migrate.sh matches groups in the same way, because the user may
- * have renamed a VRRP instance or swapped two names.
+ * Returns a copy of the old plan in which each resource group has its name from the new plan. The user may have renamed
+ * a VRRP instance, so old and new groups are matched by the VIPs that they share. migrate.sh matches them in that way
+ * too.
  */
 export function applyNewResourceGroupNames(before: Plan, after: Plan): Plan {
   const names = mapOldToNewResourceGroupNames(before, after);
@@ -141,8 +141,8 @@ function matchNewVipsToOldVips(
  * node.
  */
 function findNodeWithMostVips({ group }: PlanInstance, oldVips: readonly VipInPlan[]): string | undefined {
-  // Sort the VIPs that were already in this resource group to the front. If two nodes hold equally many VIPs, the
-  // node that already runs this group is then chosen.
+  // If two nodes hold equally many of the VIPs, start the resource group on the node that already runs it. To achieve
+  // that, put the group's existing VIPs first: in a tie, the node of the first VIP wins.
   const sorted = [...oldVips].sort(
     (a, b) => Number(b.instance.group === group) - Number(a.instance.group === group),
   );
@@ -200,8 +200,8 @@ function explainVipRestart(
   // the VIP while the VIP stays up.
   if (oldVip.address.resource !== resource) return undefined;
   const members = listMemberPrimitives(newVip.plan, newVip.instance.group).map(({ id }) => id);
-  // Ignore changes to the other VIPs of the group. migrate.sh moves a changed VIP to the end of the group, so that
-  // its restart does not affect any other VIP.
+  // Ignore changes to the other VIPs of the resource group, because they cannot restart this VIP. Pacemaker restarts
+  // only the members after a changed one, and migrate.sh moves a changed VIP to the end of the group.
   const otherVipResources = new Set(
     newVip.instance.addresses.map((address) => address.resource).filter((id) => id !== resource),
   );

@@ -131,8 +131,9 @@ function createPlanElementForDiff(
 }
 
 /**
- * Makes the keys of plan elements unique by appending a number to each repeated key. For example, two location rules on
- * the same node attribute have the same key. Without the number, the comparison would see only one of them.
+ * Appends a number to each repeated key, so that the comparison of two plans does not lose an element. The key is the
+ * text by which an old element is matched with a new one. For example, two location rules on the same node attribute
+ * have the same key.
  */
 function makeKeysUnique(items: readonly ComparedElement[]): ComparedElement[] {
   const seen = new Map<string, number>();

@@ -6,21 +6,21 @@ import { type Compared, compareBundles, getClusterNameAndNodes } from './compare
 import type { Comparison } from './render.ts';
 
 /**
- * The same kp2pcm output directory in an old and a new directory tree. `before` or `after` is absent if that tree does
- * not have the directory.
+ * The old and the new version of one kp2pcm output directory, which `kp2pcm diff --recursive` compares. `before` is
+ * absent if the directory was added, and `after` is absent if it was removed.
  */
 export interface DirectoryPair {
-  /** The path of the output directory, relative to the root of the old or new directory tree that is compared. */
+  /** The path of the output directory, relative to the directories that were given to `kp2pcm diff --recursive`. */
   readonly directory: string;
   readonly before?: Compared | undefined;
-  /** The new version of the output directory: the generated files as they are on disk, without regenerating them. */
+  /** The files of the output directory after the user's change, exactly as they were read from disk. */
   readonly after?: Compared | undefined;
   /**
-   * Present if the new version of the output directory is out of date. It holds the files that `kp2pcm regenerate`
-   * would write, and the reasons why they differ from the files on disk.
+   * The files that `kp2pcm regenerate` would write, and the reasons why they differ from the files on disk. Present
+   * only if they do differ, for example because the user edited keepalived.conf and did not run kp2pcm again.
    */
   readonly regenerated?: { readonly files: Compared; readonly reasons: readonly string[] };
-  /** The error that prevents kp2pcm from regenerating the new version of the output directory, if there is one. */
+  /** The error message if `kp2pcm regenerate` would fail for this output directory. Absent otherwise. */
   readonly problem?: string;
 }
 
@@ -28,8 +28,8 @@ export interface ClusterComparison extends Comparison {
   readonly directory: string;
   readonly kind: 'added' | 'removed' | 'changed';
   /**
-   * Whether the new version of the output directory is up to date with its input files, such as keepalived.conf. Absent
-   * if the directory was removed.
+   * Whether the generated files still match their input files, such as keepalived.conf, after the user's change. Absent
+   * if the change removed the output directory.
    */
   readonly state?: 'up-to-date' | 'out-of-date' | 'cannot-regenerate';
 }

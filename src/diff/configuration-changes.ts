@@ -1,9 +1,9 @@
 import type { Plan } from '../plan/plan.ts';
 
 /**
- * True if two plans were made from different Keepalived configurations. The function compares which directives are
- * present, and the name, priorities and states of each VRRP instance. It does not detect changes to other values. The
- * rest of a plan is not compared, because it can also change when kp2pcm is upgraded.
+ * True if two plans were made from different Keepalived configurations. Only two things are compared: which directives
+ * are present, and the name, priorities and states of each VRRP instance. A change to any other value goes unnoticed.
+ * The rest of a plan is no evidence, because an upgrade of kp2pcm can change it too.
  */
 export function haveDifferentKeepalivedConfigs(before: Plan, after: Plan): boolean {
   return serializeDirectivesAndPriorities(before) !== serializeDirectivesAndPriorities(after);

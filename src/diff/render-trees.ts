@@ -37,8 +37,8 @@ export function renderRecursiveDiffAsMarkdown(trees: TreeComparison, options: Re
   const shown = trees.clusters.slice(0, Math.floor(room / minSectionLength));
   for (const [index, cluster] of shown.entries()) {
     const heading = `#### ${escapeForPullRequestComment(escapeToSingleLine(formatClusterHeading(cluster)).slice(0, 300))}\n\n`;
-    // The pull request comment has a size limit. The space that is still free is divided among the clusters not yet
-    // rendered, so that a short section leaves more room for the following ones.
+    // Give each remaining cluster an equal share of the characters that are left in the pull request comment. If one
+    // cluster needs less than its share, the following clusters get more.
     const share = room / (shown.length - index) - heading.length;
     const section = heading + renderMarkdownBody(cluster, options, share);
     parts.push(section);

@@ -118,8 +118,8 @@ export function renderJson(comparison: Comparison): string {
 
 const maxSentenceLength = 1000;
 /**
- * The number of characters in a pull request comment that are reserved for the "and N more" lines and for the markup
- * around the commands.
+ * The number of characters that are kept free in a pull request comment, which has a size limit. They are needed for
+ * lines such as "and 5 more" and for the HTML tags around the list of changed commands.
  */
 const reservedCharacters = 200;
 

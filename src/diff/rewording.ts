@@ -1,6 +1,6 @@
-// A newer kp2pcm may use different words for the same manual step, or for the same problem in keepalived.conf. This
-// file keeps `kp2pcm diff` from reporting that as a change to the cluster. Steps and problems have no IDs in plan.json,
-// so an old and a new text are paired if they refer to the same directives.
+// This file keeps `kp2pcm diff` from reporting a change to the cluster when a newer kp2pcm only uses different words.
+// That concerns the texts of manual steps, and of problems found in keepalived.conf. These texts have no IDs in
+// plan.json, so an old and a new text count as the same if they refer to the same directives.
 import { groupByKey } from '../../grammar/source/grouped.ts';
 import { joinWithAnd } from '../emit/report-instances.ts';
 import { formatFileAndLine, type Place, type Plan } from '../plan/plan.ts';
@@ -52,8 +52,8 @@ export function describeRewordedManualSteps(before: Plan, reworded: Plan): strin
 }
 
 /**
- * Returns a function that identifies lines of keepalived.conf by their file names and directive paths instead of their
- * line numbers. The resulting key stays the same when a directive moves to another line.
+ * Returns a function that converts line numbers of keepalived.conf into a string of file names and directive paths,
+ * such as `vrrp_instance VI_1/priority`. Unlike a line number, that string stays the same when the user inserts lines.
  */
 function createDirectivePathLookup({ fates }: Plan): (places: readonly Place[]) => string {
   const paths = new Map(
@@ -69,9 +69,9 @@ interface KeyedItem<T> {
 }
 
 /**
- * Returns the manual steps or configuration problems of the old plan, each replaced by the item of the new plan that
- * has the same key. If several items share a key, they are paired in order. If the two plans have a different number of
- * items for a key, the old items are kept.
+ * Replaces each manual step or problem description of the old plan with its counterpart in the new plan, so that
+ * different wording does not show up in the diff. Two texts are counterparts if they have the same `key`, which names
+ * the keepalived.conf directives that they are about.
  */
 function replaceOldTextsWithRewordedOnes<T>(
   oldItems: readonly KeyedItem<T>[],
@@ -82,6 +82,8 @@ function replaceOldTextsWithRewordedOnes<T>(
   return oldItems.map((entry) => {
     const siblings: readonly KeyedItem<T>[] = earlierByKey.get(entry.key) ?? [];
     const candidates: readonly KeyedItem<T>[] = laterByKey.get(entry.key) ?? [];
+    // If several texts are about the same directives, pair the old and the new ones in order. Keep the old text if the
+    // two plans have a different number of such texts, because the pairs are then unknown.
     const match = siblings.length === candidates.length ? candidates[siblings.indexOf(entry)] : undefined;
     return (match ?? entry).item;
   });

@@ -312,9 +312,9 @@ function describeChangedChecks(before: Plan, after: Plan): string[] {
 }
 
 /**
- * Returns a sentence that explains why the `-unreported` constraints have a new score, if they have one. These
- * constraints keep the VIPs away from a node whose checks have no result yet. kp2pcm computes their score from the
- * other scores, so it can change in a way that surprises the user.
+ * Returns a sentence that explains a changed score of the constraints whose IDs end in `-unreported`. These constraints
+ * keep the VIPs away from a node whose checks have no result yet. Their score is computed from all other scores, so it
+ * can change although the user did not touch any check. The result is empty if the score is unchanged.
  */
 function explainChangedPenaltyScore(before: Plan, after: Plan): string[] {
   const getUnreportedScores = ({ constraints }: Plan) =>

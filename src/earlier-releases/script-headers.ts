@@ -1,5 +1,5 @@
-// This file tells apart the different kp2pcm builds that all have the version number 0.2.0. Those builds did not record
-// a checksum of their code in kp2pcm.sha256, so the checksum is read from a comment in the scripts that they generated.
+// Several different builds of kp2pcm have the version number 0.2.0, and this file tells them apart. They did not write
+// a checksum of their code to kp2pcm.sha256. The checksum is therefore read from a comment in their generated scripts.
 
 /**
  * True if two scripts come from different builds of kp2pcm 0.2.0: their header comments list the same files of

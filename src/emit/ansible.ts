@@ -15,8 +15,8 @@ const usageInstructions = [
 ];
 
 /**
- * The types of the data from which ha_cluster.yml is written. Empty lists are not written. If a list item has a field
- * named `#`, its value is written as a YAML comment above the item.
+ * An item of a YAML list in ha_cluster.yml, the file with the variables for the Ansible role. If the item has a field
+ * named `#`, its value is written as a comment above the item. An empty list is left out of the file.
  */
 type AnsibleListItem = string | AnsibleMapping | AnsibleMapping[];
 type AnsibleValue = string | AnsibleListItem[] | AnsibleMapping;
@@ -63,7 +63,7 @@ function buildRoleVariables(plan: Plan): AnsibleMapping {
   const timers = toNameValuePairs(computeKnetLinkTimers(cluster.tokenMs, linkCount));
   return {
     cluster_name: cluster.name,
-    // Ask the Ansible role to install the cloud fence agents if the plan uses one. By default, it does not.
+    // Make the Ansible role install the cloud fence agents if the plan uses one. The role omits them by default.
     ...(primitives.some(({ agent }) => cloudAgent.test(agent)) && { install_cloud_agents: 'true' }),
     node_options: buildNodeAddressOptions(plan),
     transport: { type: 'knet', links: Array.from({ length: linkCount }, () => timers) },
@@ -143,8 +143,8 @@ function buildNodeAddressOptions({ nodes }: Plan): AnsibleMapping[] {
 }
 
 /**
- * Converts a primitive resource into an item of ha_cluster_resource_primitives. The Ansible role takes missing
- * operations from the agent's metadata, just as pcs does.
+ * Converts a Pacemaker primitive into an item of the Ansible variable ha_cluster_resource_primitives. Default
+ * operations are not listed, because the Ansible role adds them from the agent's metadata, just as pcs does.
  */
 function convertPrimitiveForAnsible(resource: Primitive): AnsibleMapping {
   const {
@@ -185,8 +185,8 @@ function convertLocationConstraintForAnsible(constraint: Constraint): AnsibleMap
 }
 
 /**
- * Wraps name-value pairs in a list with one attribute set. The Ansible role expects a list, but reads only its first
- * set.
+ * Converts name-value pairs to the form `[{ attrs: [{ name, value }] }]`, which the Ansible role expects for parameters
+ * and properties. The outer list has at most one item, because the role reads only the first.
  */
 function toAttributeSets(values: Values): AnsibleMapping[] {
   return Object.keys(values).length > 0 ? [{ attrs: toNameValuePairs(values) }] : [];

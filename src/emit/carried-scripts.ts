@@ -1,14 +1,14 @@
 import { type PartName, scriptParts } from '../../templates/scripts/index.ts';
 import type { ScriptName } from './script-parts.ts';
 
-/**
- * A generated shell script. `page` is its beginning, which depends on the plan. `fixed` is the rest, which is assembled
- * from the files of templates/scripts that `parts` names.
- */
+/** A generated shell script, such as rollback.sh. It has a header with values from the plan, then fixed code. */
 export interface Script {
   readonly name: ScriptName;
+  /** The header of the script, which is rendered from a template with the values of the migration plan. */
   readonly page: string;
+  /** The names of the files in templates/scripts from which the rest of the script is assembled. */
   readonly parts: readonly PartName[];
+  /** The text of the script after its header. It is assembled from files in templates/scripts. */
   readonly fixed: string;
 }
 
@@ -29,9 +29,9 @@ export function formatShellFileWithHeading(name: PartName): string {
 }
 
 /**
- * Generates a shell function for migrate.sh that prints the complete text of another script, such as rollback.sh. To
- * keep migrate.sh short, the function does not repeat code that migrate.sh already contains. It reads that code from
- * migrate.sh at run time.
+ * Generates a shell function for migrate.sh that prints the complete text of another script, such as rollback.sh. The
+ * two scripts have much code in common. To keep migrate.sh short, the function reads that common code from migrate.sh
+ * at run time instead of containing a second copy.
  * @param sectionsInMigrateScript The names of the files from templates/scripts that are included in migrate.sh.
  */
 export function renderFunctionThatPrintsScript(
@@ -41,9 +41,8 @@ export function renderFunctionThatPrintsScript(
   const sharedFrom = page.indexOf('\n# Written by kp2pcm ') + 1;
   const sharedTo = page.lastIndexOf('\n# Below this line') + 1;
   const lineNumber = page.split('\nCLUSTER_NAME=').length;
-  // Divide the script to be printed (such as rollback.sh) into pieces. A piece is either literal text or a list of
-  // sections that are copied from migrate.sh. Merge neighbouring pieces of the same kind, so that a single shell
-  // command prints them.
+  // Split the text of the other script, such as rollback.sh, into pieces. A piece is either literal text or a list of
+  // sections to copy from migrate.sh. Join neighbouring pieces of the same kind, so that one shell command prints them.
   const pieces: (string | PartName[])[] = [page.slice(sharedTo)];
   const appendPiece = (piece: string | PartName[]) => {
     const last = pieces.at(-1);

@@ -100,9 +100,9 @@ export function listOperationsWithDefaults({ agent, operations }: Primitive): Op
 const schema = 'pacemaker-3.0';
 
 /**
- * The value of the crm_feature_set attribute in cib.xml. Without this attribute, `pcs -f cib.xml resource …` fails. The
- * value is the old feature set of Pacemaker 2.0.0, because Pacemaker refuses to change a CIB that has a newer feature
- * set than Pacemaker itself.
+ * The value of the crm_feature_set attribute in cib.xml. Without this attribute, `pcs -f cib.xml resource …` fails.
+ * Pacemaker refuses to change a CIB whose feature set is newer than its own, so the old value of Pacemaker 2.0.0 is
+ * used.
  * With pcs 0.11.5 and Pacemaker 2.1.5, the values 3.0.14 and 3.1.0 work, and 3.0.0 and 3.16.2 fail.
  */
 const featureSet = '3.1.0';
@@ -212,8 +212,8 @@ export function renderPrimitiveXml(primitive: Primitive): string[] {
 }
 
 /**
- * Returns the instance_attributes element with the parameters of a resource on one node. They override the parameters
- * for all nodes. The result is two strings, between which the caller inserts the node name.
+ * Returns the XML of an instance_attributes element that overrides a resource's parameters on one node. The result is
+ * two strings: the XML before the node name and the XML after it. The caller inserts the node name.
  */
 export function renderPerNodeParametersXml(resource: string, index: number, values: Values): string[] {
   const id = `${resource}-on-node-${index + 1}`;

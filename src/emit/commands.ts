@@ -139,8 +139,8 @@ function addHeadingToFirstCommand(
 /**
  * Decides where each location constraint goes in the list of pcs commands. The result maps a resource ID to the
  * constraints that are created right after that resource.
- * A constraint normally follows the resource that it places. If the constraint reads the result of a health check whose
- * resource is created later, it follows that health check instead.
+ * A constraint is normally created right after the resource that it applies to. If it also needs the resource of a
+ * health check, and that resource is created later, the constraint is created after the health check.
  */
 function groupConstraintsByResource(plan: PlanBody): ReadonlyMap<string, Constraint[]> {
   const { outermost, setting, clones } = getResourceLookupTables(plan);
@@ -232,8 +232,9 @@ function formatOptionalClause(keyword: string, values: Values): string[] {
 
 /**
  * Returns the number of Corosync links. Each link needs an address on every node, so the node with the fewest addresses
- * sets the number. A result of 0 means that Corosync finds all nodes by their host names. Host names are never mixed
- * with addresses, because a name might resolve to IPv6 while the addresses are IPv4, or the reverse.
+ * sets the number.
+ * If one node has no address, the result is 0, and Corosync uses host names for all nodes. Names and addresses are not
+ * mixed, because a name might resolve to IPv6 while the addresses are IPv4, or the reverse.
  */
 export function countCorosyncLinks(nodes: readonly PlanNode[]): number {
   return Math.min(...nodes.map(({ addresses }) => addresses.length));

@@ -32,12 +32,11 @@ interface ServiceUse {
   readonly unit: string;
   readonly group: MovingGroup;
   /**
-   * How a line of keepalived.conf uses the systemd unit.
-   * If the line is a notify script that starts the unit, the value is `started`. It is `started besides` if the script
-   * also does other things.
-   * If the line is a check of the unit, the value is `counted` when the check can be replaced by a colocation score. It
-   * is `asked besides` when the check must be kept, because it also tests other things or has different weights on the
-   * nodes.
+   * How a line of keepalived.conf uses the systemd unit:
+   * - `started`: a notify script starts the unit and does nothing else.
+   * - `started besides`: a notify script starts the unit and also runs other commands.
+   * - `counted`: a check tests only this unit, so a Pacemaker colocation can replace the check.
+   * - `asked besides`: a check tests the unit, but must be kept. It tests more, or its weight differs between nodes.
    */
   readonly role: 'started' | 'started besides' | 'counted' | 'asked besides';
   readonly effects: readonly TrackEffect[];
@@ -240,11 +239,11 @@ function draftServicesSection(
   const usedNames = new Set(cluster.groups.map(({ name }) => name.toLowerCase()));
   const hasAddress = ({ instances }: FailoverGroup) =>
     instances.some(({ addresses }) => addresses.length > 0);
-  // Choose the instance or sync group that the example service in the generated kp2pcm.yaml moves with. Prefer one that
-  // has a VIP over one that has only virtual routes.
+  // Choose a VRRP instance or sync group for the `follows` key of the example service in the generated kp2pcm.yaml.
+  // Prefer one that has a VIP over one that has only virtual routes.
   const exampleGroup = cluster.groups.find(hasAddress) ?? cluster.groups[0];
-  // A node can run only one NFS server. If several instances use it, the draft suggests a clone instead of a server
-  // that moves with the VIPs.
+  // Suggest an NFS server that moves with the VIPs only if exactly one VRRP instance uses NFS. Otherwise suggest a
+  // clone, because two instances may be active on one node, and a node can run only one NFS server.
   const [server, ...otherServers] = storage.filter(({ found }) => found.nfsLine);
   const isMovingServer = server !== undefined && otherServers.length === 0;
   const storageServices = storage.flatMap((groupStorage) =>
@@ -324,8 +323,8 @@ function draftSystemdServiceYaml(
     filterByRole('started', 'started besides').map(({ group }) => group.source.name),
   );
   const [follows] = startingGroups.size === 1 ? startingGroups : [];
-  // If keepalived.conf has no command that starts this service, a notify script file might start it. Find an instance
-  // that checks the service and has such files, so that the generated kp2pcm.yaml can ask the user to review them.
+  // If no notify command in keepalived.conf starts this systemd unit, a separate notify script file might start it.
+  // Find a VRRP instance that checks the unit and has such files. The generated kp2pcm.yaml asks the user to read them.
   const groupWithScriptFiles = mentions.find(
     ({ group }) => startingGroups.size === 0 && listNotifyScriptFiles(group).length > 0,
   )?.group;

@@ -220,8 +220,9 @@ function realServerToJson(server: VirtualServer['realServers'][number]) {
 
 /** Converts an LVS checker, such as TCP_CHECK, to JSON. */
 function checkerToJson(checker: Checker) {
-  // Keep the `{ ...x }` form in every case. If all cases return object literals, TypeScript treats the fields of the
-  // other cases as optional, so callers can read a field such as `urls` without first testing `kind`.
+  // Return an object literal from every branch, even where `{ ...x }` looks redundant. Only then does TypeScript give
+  // the result the fields of all checker kinds, as optional fields. Callers rely on that to read a field such as `urls`
+  // without first testing `kind`.
   switch (checker.kind) {
     case 'TCP_CHECK':
     case 'PING_CHECK':

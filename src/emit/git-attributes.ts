@@ -9,8 +9,8 @@ const head = `# Written by kp2pcm. If you change this file, kp2pcm leaves it alo
  * wildcard, because the user may keep other files in the directory.
  */
 export function renderGitAttributes(isPlain: boolean): string {
-  // Mark these three scripts as generated, so that GitHub and GitLab collapse their long diffs. Reviewers see the same
-  // changes in migrate.sh. With `--plain`, the scripts are short and are therefore not marked.
+  // Mark backup.sh, rollback.sh and check.sh as generated, so that GitHub and GitLab collapse their long diffs.
+  // Reviewers see the same changes in migrate.sh. With `--plain`, these scripts are short and are therefore not marked.
   const otherScripts = ['backup.sh', 'rollback.sh', 'check.sh'];
   const reviewed = ['MIGRATION.md', 'migrate.sh', ...(isPlain ? otherScripts : [])];
   const generated = [...(isPlain ? [] : otherScripts), 'plan.json', 'kp2pcm.sha256'];

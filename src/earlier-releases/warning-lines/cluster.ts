@@ -1,8 +1,9 @@
 import type { Rewording } from './rewording.ts';
 
 /**
- * The current and previous wording of warnings about differences between the nodes, and of warnings from `kp2pcm
- * verify` and `kp2pcm survey`.
+ * The current and the earlier text of warnings about differences between the nodes, and of warnings from the commands
+ * `verify` and `survey`. If a user accepted a warning in kp2pcm.yaml by quoting its earlier text, this table keeps the
+ * warning accepted.
  */
 export const clusterRewordings: readonly Rewording[] = [
   {

@@ -1,8 +1,8 @@
 import type { Rewording } from './rewording.ts';
 
 /**
- * The current and the earlier text of warnings about VIPs, placement, networks and cluster settings. A kp2pcm.yaml that
- * accepts a warning by quoting its earlier text keeps working through this table.
+ * The current and the earlier text of warnings about VIPs, placement, networks and cluster settings. If a user accepted
+ * a warning in kp2pcm.yaml by quoting its earlier text, this table keeps the warning accepted.
  */
 export const mappingRewordings: readonly Rewording[] = [
   { code: 'KP115', now: ' has no VIP', earlier: ' has no address' },

@@ -2,8 +2,8 @@
 export interface Rewording {
   readonly code: string;
   /**
-   * The phrase of the warning as the current release prints it. It may contain placeholders such as `{name}`, which
-   * match any text. A placeholder at the start or the end of the phrase matches up to the start or the end of the line.
+   * A phrase of a warning as the current release prints it, such as `no node holds {vip}, because`. A placeholder in
+   * braces matches any text. A placeholder at the start or end of the phrase extends to the start or end of the line.
    */
   readonly now: string;
   /** The wording in earlier releases. It has the same `{name}` placeholders as the current wording, in any order. */
