@@ -87,8 +87,8 @@ export interface ScriptTouchingKeepalived {
 export interface ServiceStop {
   readonly unit: string;
   /**
-   * The VRRP state in which the notify script stops the service. If several states stop the service, BACKUP is
-   * preferred over FAULT, and FAULT over STOP.
+   * The VRRP state in which the notify script stops the service. If it does so in several states, this is the first of
+   * them in the order BACKUP, FAULT, STOP.
    */
   readonly state: 'backup' | 'fault' | 'stop';
   readonly from: BoundDirective;
@@ -121,7 +121,7 @@ export interface StoppedCheck {
 
 export type ServiceCheckCoverage = 'only' | 'also' | 'perhaps';
 
-/** kp2pcm's guess which systemd unit a vrrp_script checks, such as `nginx` for the script file check_nginx.sh. */
+/** The systemd unit that a vrrp_script probably checks. For example, kp2pcm guesses `nginx` for check_nginx.sh. */
 export interface ScriptService {
   /** The name of the vrrp_script. */
   readonly script: string;
@@ -140,8 +140,8 @@ export interface NodeStorage {
 }
 
 /**
- * A mount, NFS or DRBD command in a notify script. The kind `other` stands for any unrecognised command, and for a
- * script whose file is not available.
+ * A command in a notify script, classified by what it does with mounts, NFS or DRBD. The kind is `other` if kp2pcm does
+ * not recognise the command, or if it has no copy of the script file.
  */
 export type StorageCommand =
   | ({ readonly kind: 'mount' } & Partial<MountEntry>)

@@ -45,9 +45,9 @@ const ignoredOrMisreadCodes = collectMessageCodes(
  * written.
  */
 export function isMessageAboutMisreadLine({ code, suggestion }: Diagnostic): boolean {
-  // Messages with the code prefixNotMeant count only if they are about a netmask, which Keepalived refuses. The same
-  // code also reports a missing prefix length, which Keepalived accepts. Only the netmask message suggests a fix, so
-  // `suggestion` tells the two apart.
+  // The message code prefixNotMeant needs an extra test, because it covers two mistakes in a VIP. Return true for a
+  // netmask such as /255.255.255.0, which Keepalived refuses. Return false for a missing prefix length, which
+  // Keepalived accepts. Only the message about the netmask has a `suggestion`.
   return (
     ignoredOrMisreadCodes.has(code) ||
     (code === mistakeFindings.prefixNotMeant.code && suggestion !== undefined)

@@ -8,8 +8,9 @@ export const maskedSecret = '********';
 const secretKeyword = /^(?:auth[_-]?pass\w*|\w*passw(?:or)?d\w*)$/i;
 
 /**
- * Replaces every word after auth_pass, and after `key` in auth_hmac, with asterisks, and returns the passwords
- * separately. All blocks are searched, because a missing brace can move a password line into any block.
+ * Replaces the passwords in keepalived.conf with asterisks, and returns the real passwords separately. A password is
+ * any word after auth_pass, or after `key` in an auth_hmac block.
+ * All blocks are searched, because a missing brace can move a password line into any block.
  */
 export function maskSecrets(ast: ConfigurationAst) {
   /** Maps the position of each password in keepalived.conf to the password, so that nodes can be compared later. */

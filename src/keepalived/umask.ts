@@ -29,7 +29,10 @@ const bitsByName: Readonly<Record<string, number>> = {
   IXOTH: 0o001,
 };
 
-/** Parses a umask line like umask_handler in global_parser.c. Numbers follow C syntax, so `22` is decimal. */
+/**
+ * Parses a `umask` line as Keepalived does (umask_handler in its global_parser.c). Numbers follow C syntax, so `022` is
+ * octal but `22` is decimal.
+ */
 function readUmaskLine(line: BoundDirective): ValueParseResult<number> {
   const words = getKeywordArguments(line);
   const [first = ''] = words;

@@ -87,7 +87,8 @@ export function interpretKeepalivedConf(
     secrets,
     passwords,
   };
-  // If Keepalived never starts its VRRP process, other errors in the instances do not matter.
+  // First check whether Keepalived starts its VRRP process at all. Look for fatal errors in the instances only if it
+  // does, because otherwise they have no effect.
   const fatal =
     reportVrrpProcessNotStarting(maskedAst, instances, release) ??
     findSettingsThatMakeKeepalivedExit(instances, globals, release, !requestedRelease);

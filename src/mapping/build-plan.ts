@@ -261,8 +261,8 @@ function buildPlanNodes(cluster: FailoverCluster, { companion }: TranslateOption
 }
 
 /**
- * Merges the cluster settings that the translation rules produced. Together, the rules always provide every required
- * setting.
+ * Merges the cluster-wide settings, such as fencing and the token timeout, from all translation rules into one object.
+ * The type cast is safe, because every required setting is provided by some rule.
  */
 function mergeClusterSettings(ruleResults: readonly Contribution[]): ClusterSettings {
   const parts = ruleResults.flatMap(({ cluster }) => (cluster ? [cluster] : []));

@@ -314,7 +314,10 @@ function describePasswordProblem(password: string, quoted: boolean, hasSurplus: 
   };
 }
 
-/** Reports an instance that is defined twice with a different state or priority, as if for two nodes. */
+/**
+ * Reports a file that seems to contain the configurations of two nodes. The sign of this is a vrrp_instance that is
+ * defined twice, with a different state or priority.
+ */
 export function detectTwoNodeConfigsInOneFile(blocks: readonly BoundDirective[]): Diagnostic[] {
   const seen = new Map<string, BoundDirective>();
   for (const block of blocks.filter(({ keywords }) => keywords[0] === 'vrrp_instance')) {

@@ -44,8 +44,9 @@ function checkCommandForShellSyntax({ directive }: BoundDirective, release: Rele
   const isDevice = /^\/dev\/(?:tcp|udp)\//.test(parseInputRedirection(command) ?? '');
   const word = directive.words[1];
   if ((shellSyntax === undefined && !isDevice) || !word) return [];
-  // Report nothing if the shell syntax comes after the closing quote of the command. That mistake already gets a
-  // warning about unquoted arguments. An escaped quote (\") is not the closing quote.
+  // Do not warn about shell syntax outside the quoted command, such as the pipe in `script "ps ax"
+  // grep x`. Such a line already gets a warning about unquoted arguments. An escaped quote (\") does not end the
+  // command.
   if (shellSyntax !== undefined && !word.value.includes(shellSyntax) && !word.value.endsWith('\\')) return [];
   const isPlain = word.quoted && getWordSourceText(word) !== undefined && !/['\\]/.test(word.value);
   const line = isDevice ? `: ${word.value}` : word.value;
@@ -163,8 +164,8 @@ const definitionKeywordsByTrackKeyword: Readonly<Record<string, readonly [string
 };
 
 /**
- * kp2pcm suggests a spelling for at most this many undefined names in track_* blocks. A file with more undefined names
- * is not a real keepalived.conf.
+ * The maximum number of undefined names in track_* blocks for which kp2pcm suggests a correct spelling. The limit saves
+ * time on huge invalid files. A real keepalived.conf never reaches it.
  */
 const maxNamesWithSuggestions = 200;
 
@@ -277,9 +278,9 @@ function reportUndefinedNameInTrackBlock(
 }
 
 /**
- * Returns the vrrp_scripts that are defined but not listed in any track_script block. A script also counts as listed if
- * its name is only misspelt there.
- * If an included file is missing, the result is empty, because the missing file might track any script.
+ * Returns the vrrp_scripts that no track_script block lists. A misspelt name in track_script counts as listing the
+ * script that was probably meant.
+ * Returns an empty list if an included file is missing, because that file might track any script.
  */
 export function findUntrackedScripts(configuration: NodeConfiguration): VrrpScript[] {
   const { directives, scripts, instances, lacksFiles } = configuration;

@@ -52,8 +52,8 @@ export interface EntryContext {
   readonly log: ReadingLog;
   readonly preferences: RulePreferences;
   /**
-   * The names of the track_group blocks that are defined earlier in keepalived.conf. The field is set only while a
-   * static address, route or rule is parsed, because virtual ones have no track_group option.
+   * The names of the track_group blocks that keepalived.conf defines above the current line. The field is absent when a
+   * VIP, virtual route or virtual rule is parsed, because only static ones have the option track_group.
    */
   readonly trackGroups?: readonly string[];
 }
@@ -84,8 +84,9 @@ export function readRealmsOption(words: EntryWords): readonly NamedNumber[] | un
 }
 
 /**
- * Reads a network such as 10.0.0.0/8, which is the destination of a route or the `from` or `to` of a rule. Keepalived
- * refuses the words `default`, `any` and `all` if an earlier word on the line already implies IPv4 or IPv6.
+ * Reads a network such as 10.0.0.0/8, which is the destination of a route or the `from` or `to` of a rule.
+ * The network may also be the word `default`, `any` or `all`. Keepalived refuses these words if an earlier option on
+ * the line has already chosen IPv4 or IPv6.
  * @param messagePrefix - Text such as `from `, which the error message shows before the refused word.
  */
 export function readNetworkPrefixOfRouteOrRule(
@@ -541,8 +542,8 @@ function buildRouteFromParsedOptions(
   { destination = 'default', hasType, ...route }: PartialRoute,
 ): Route {
   const { entry, family, log } = words;
-  // Keepalived 2.3.2 changed two things (its commits a205e87e and 9309a4be). A route without `dev` is now tracked too.
-  // A route type such as blackhole no longer implies the option `add`.
+  // Apply the behaviour of the node's Keepalived release. Since 2.3.2, Keepalived also tracks a route that has no `dev`
+  // option. And a route type such as blackhole no longer implies the option `add` (commits a205e87e, 9309a4be).
   const isNewer = isReleaseAtLeast(log.release, '2.3.2');
   const tracked = route.tracked && (isNewer || route.device !== undefined);
   if (route.tracked && !tracked) {

@@ -36,7 +36,7 @@ type TimeMetricName = 'rtt' | 'rttvar' | 'rtoMin';
 type LockableMetricName = 'mtu' | 'advmss' | 'reordering' | 'cwnd' | 'ssthresh' | TimeMetricName;
 type NumericMetricName = 'hoplimit' | 'window' | 'initcwnd' | 'initrwnd' | 'quickack' | 'fastopenNoCookie';
 
-/** The metrics of a route, such as its MTU and TCP settings. Times are in milliseconds, from 200 to 120000. */
+/** The metrics of a route, such as its MTU and TCP settings. rtt, rttvar and rtoMin are 200 to 120000 milliseconds. */
 export type RouteMetrics = Readonly<
   Partial<
     Record<LockableMetricName, RouteMetric<number>> &

@@ -10,7 +10,7 @@ const logicalAnd = (one: Truth, other: Truth): Truth =>
 const logicalOr = (one: Truth, other: Truth): Truth =>
   logicalNot(logicalAnd(logicalNot(one), logicalNot(other)));
 
-/** An `if`, `case` or `{ … }` block of a shell script that the evaluation has entered and not yet left. */
+/** An `if`, `case` or `{ … }` block of a shell script that encloses the command that kp2pcm is analysing. */
 interface Block {
   /** The word that a `case` statement compares. It is absent for the other kinds of block. */
   readonly subject?: string;
@@ -18,7 +18,7 @@ interface Block {
   runs: Truth;
   /** True if an earlier branch of this `if` or `case` statement has matched, so that the shell skips the later ones. */
   hasEarlierMatch: Truth;
-  /** True if a `case` statement expects its next pattern label. */
+  /** True between two branches of a `case` statement, where a label such as `BACKUP)` must come next. */
   isBetween?: boolean;
 }
 

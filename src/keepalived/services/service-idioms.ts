@@ -33,8 +33,8 @@ const serverAliases: readonly (readonly string[])[] = [
 ];
 
 /**
- * The names of well-known servers such as nginx, including the names of their systemd units and processes. kp2pcm
- * assumes that these servers have no other names.
+ * The names of well-known servers such as nginx, and of their systemd units and processes. If a check names one of
+ * these servers, kp2pcm is sure which server it tests.
  */
 export const knownServers = [...serverAliases.flat(), 'haproxy', 'nginx', 'postfix', 'redis', 'squid'];
 
@@ -282,8 +282,8 @@ function parseServiceUnitName(text: string): string | undefined {
 }
 
 /**
- * Interprets the operands of pidof, pgrep, pkill or killall as a check of one service. Returns undefined for several
- * process names, because they would mean several services.
+ * Takes the process names that are passed to pidof, pgrep, pkill or killall, and guesses which systemd unit the command
+ * checks. Returns undefined if there are several names, because they would belong to several units.
  */
 function recogniseProcessCheck([path = '', ...more]: readonly string[]): SimpleCheck | undefined {
   const name = path.replace(/^\/(?:\S*\/)?/, '');

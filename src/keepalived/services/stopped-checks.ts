@@ -39,7 +39,8 @@ export function findChecksOfServicesStoppedByNotify(
   );
   if (stops.length === 0) return [];
   const allChecks = listScriptAndProcessChecks(configuration, readScript);
-  // Thousands of instances may stop the same service, so the checks are examined only once per service.
+  // Group the stop commands by systemd unit, and search only once for the checks that test each unit. This saves time,
+  // because thousands of instances may stop the same unit.
   return [...groupByKey(stops, ({ stop }) => stop.unit)].flatMap(([unit, stopsOfUnit]) => {
     const checksOfUnit = allChecks.flatMap(({ asksFor, ...check }) => {
       const asks = asksFor(unit);
@@ -162,8 +163,9 @@ function analyseWhichServicesScriptTests(
       return commands.every((command) => checksUnit(command) || controlFlowCommand.test(command))
         ? 'only'
         : 'also';
-    // kp2pcm found no command that tests the service. Answer "perhaps" if the script mentions the service's name or
-    // connects to the local host, unless it is a simple check of something else.
+    // No command in the check script clearly tests this systemd unit. The script may still test it indirectly, so
+    // return 'perhaps' if the script mentions the unit's name or connects to localhost. A plain ping, or a check such
+    // as `pidof other`, has a known target and never gets 'perhaps'.
     return !recogniseServiceOrPingCheck({ argv }) && (queriesUnknownLocalServer || names.some(isNamed))
       ? 'perhaps'
       : undefined;

@@ -22,8 +22,9 @@ export function readMountsAndNfsExports(
 }
 
 /**
- * Matches an ssh command, or an echo or printf that writes into a file or pipe. Such commands can change the system.
- * `listExecutedCommands` omits them, so this pattern is applied to the text of the script instead.
+ * Matches an ssh command, or an echo or printf that writes into a file or pipe. Such commands can change the system, so
+ * kp2pcm must notice them in a notify script. It searches the script's text for them, because `listExecutedCommands`
+ * leaves them out of its result.
  */
 const sshOrRedirectedOutput =
   /\bssh\b|\b(?:echo|printf)\b[^\n;&]*(?:\|(?!\|)|>\s*(?!&|\/dev\/null|\/var\/log\/)[^\s>])/;

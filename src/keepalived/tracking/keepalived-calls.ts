@@ -17,8 +17,9 @@ import type { BoundDirective } from '../words/bound-directive.ts';
 const shellLineReplacements = [
   [/\s+/g, ' '],
   [/(^| )#.*/g, ''],
-  // Remove the double quotes around single words, and the quotes around a command that `sh -c` or ssh runs. Otherwise a
-  // command such as `sh -c "pkill keepalived"` would be discarded as a message.
+  // Remove the double quotes around single words, and the quotes around a command that `sh -c` or ssh runs. A later
+  // replacement deletes all text that is still in quotes, because such text is usually a log message. Without this
+  // step, it would also delete the real command in `sh -c "pkill keepalived"`.
   [/"(\$\([^"]*\)|[^" ]*)"/g, '$1'],
   [/(-c|ssh [^"\x27;&|]*) ?(["\x27])([^"\x27]*)\2/g, ';$3;'],
   // Remove the remaining quoted text and the arguments of echo, printf and logger. They are only messages, so `echo
@@ -36,9 +37,7 @@ const startStopPatterns = {
   stop: /(systemctl ([^;&|]* )?(stop|kill|disable --now)|p?kill(all)?) ([^;&|]*[ /])?keepalived(\.service)?($|[ ;&|)`])|\bkill [^;&|]*(\$\(|`)[^)`]*keepalived|keepalived.*xargs ([^;&]* )?kill/,
 } as const;
 
-/**
- * Matches shell code that reaches a failing exit, such as `exit 1`, before any `fi`, `else` or other end of a branch.
- */
+/** Matches shell code in which a failing exit, such as `exit 1`, comes before the end of the current branch or loop. */
 const failingExitPattern = /^(?:(?!\b(?:fi|else|elif|esac|done|exit 0)\b|;;).)*?\bexit [1-9]/s;
 
 /**
@@ -178,8 +177,8 @@ function listCheckAndNotifyCommands(configuration: NodeConfiguration): Command[]
     ...trackProcesses
       .filter(({ name, quorum }) => trackedProcessNames.has(name) && quorum > 0)
       .map(({ name, argv: [program = ''], directive: from }) => {
-        // Treat a vrrp_track_process as the command `pidof PROCESS`. The search for checks that test Keepalived itself
-        // then also finds `process keepalived`.
+        // Represent a vrrp_track_process as the equivalent command `pidof PROCESS`. One regular expression can then
+        // recognise both a script and a vrrp_track_process that test whether Keepalived itself is running.
         return { what: `vrrp_track_process ${name}`, check: name, argv: ['pidof', program], from };
       }),
     ...instancesAndGroups.flatMap(({ name, notifyScripts }) =>

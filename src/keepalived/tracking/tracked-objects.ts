@@ -335,12 +335,14 @@ export class Definitions {
   readonly trackFiles = new Map<string, TrackedFile>();
   readonly trackProcesses = new Map<string, TrackedProcess>();
   readonly bfdInstances: BfdInstance[] = [];
-  /** The BFD sessions that VRRP instances can track. Sessions that notify only the checker process are left out. */
+  /**
+   * The bfd_instance blocks that a vrrp_instance can track, by name. Blocks that are only for LVS checks are left out.
+   */
   readonly vrrpBfds = new Map<string, BfdInstance>();
   /**
-   * The names of the definitions that Keepalived skips because their keyword is wrong for this release, such as
-   * track_file where vrrp_track_file is needed. kp2pcm already warns about the keyword, so it does not warn again when
-   * an instance tracks one of these names.
+   * The names of blocks that Keepalived skips because this release needs another keyword, such as vrrp_track_file
+   * instead of track_file. kp2pcm warns once about the wrong keyword. It uses this set to avoid a second warning when
+   * an instance tracks such a name.
    */
   readonly misnamed: ReadonlySet<string>;
   private readonly globals: GlobalDefinitions;

@@ -30,7 +30,7 @@ const gluedRedirection = /^[\w./:-]*[\w./]>>?(?:&\d|\/[\w./-]*)?$/;
 export function findShellSyntax(argv: readonly string[]): string | undefined {
   const [command = '', ...others] = argv;
   if (builtins.test(command)) return command;
-  // The argument of `sh -c` really is passed to a shell, so it may contain shell syntax.
+  // Do not search the text after `sh -c` for shell syntax. A shell runs that text, so shell syntax works there.
   const isForShell = (index: number) => shells.test(command) && /^-\w*c$/.test(others[index - 1] ?? '');
   const rest = others.filter((_, index) => !isForShell(index));
   const separator = rest.find((word) => operators.test(word) || gluedRedirection.test(word));
@@ -75,7 +75,7 @@ export function splitScriptWords(text: string): string[] | undefined {
   }
   if (quote !== '') return undefined;
   if (word !== undefined) words.push(word);
-  // An escape can produce a NUL character, which ends the word as it does in C.
+  // Cut each word off at its first NUL character, as Keepalived's C code does. An escape such as \0 produces a NUL.
   return words.map((whole) => whole.split('\0', 1)[0] ?? '');
 }
 
@@ -369,8 +369,9 @@ export function readCheckCommand(
   // a password.
   const dropped = commandContainsPassword(line.directive.text) ? 'the arguments' : `'${rest.join(' ')}'`;
   const detail = `Keepalived drops ${dropped}: only the first word after ${line.directive.words[0].value} is the command line.`;
-  // Add the sentence that the check behaves the same after the migration, unless a typographic quote or an invisible
-  // character disables the check. A disabled check gets a separate warning.
+  // The warning about unquoted arguments normally says that the check behaves the same after the migration. Leave that
+  // statement out if the check never runs, because its program name has an invalid character such as a curly quote. A
+  // separate warning covers that case.
   const after =
     pastedCharacters.test(argv[0] ?? '') && isReleaseAtLeast(log.release, '2.0.0')
       ? undefined
@@ -398,8 +399,8 @@ function readVrrpScriptCommand(
   if (/^\/dev\/(?:tcp|udp)\/[\w.:-]+\/\w+$/.test(openedPath ?? ''))
     return ['/bin/sh', '-c', `<${openedPath}`];
   if (openedPath !== undefined) return ['test', '-r', openedPath];
-  // Return no command if the text is empty, or starts with `<` without an absolute path. Keepalived would look for a
-  // program named `<…`, and would not find one.
+  // Return undefined if the `script` line has no usable command. That is the case if the command is empty, or if it is
+  // `<` with a relative path. For `<file`, Keepalived would look in vain for a program with that name.
   return command === '' || command.startsWith('<') ? undefined : argv;
 }
 

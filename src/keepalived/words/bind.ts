@@ -25,7 +25,7 @@ import { keepalivedFindings } from '../findings.ts';
 import type { BoundDirective } from './bound-directive.ts';
 import { findReasonToSkipLvsServer } from './ip-address.ts';
 
-/** A block that Keepalived has entered and not yet left. */
+/** A block of keepalived.conf, such as a vrrp_instance, that Keepalived's parser has entered and not yet left. */
 interface OpenBlock {
   readonly table: DirectiveTable;
   readonly body: Body;
@@ -45,7 +45,7 @@ interface OpenBlock {
   leftByVrrp?: boolean;
   /** The reason why Keepalived skips the whole block, if it does. */
   readonly skipped?: string;
-  /** True if Keepalived, when it skips this block, also takes its } as the end of the surrounding block. */
+  /** True if Keepalived skips this block and then wrongly treats its } as the end of the surrounding block too. */
   readonly endsParent?: boolean;
   /**
    * The first line in this block that has a { where Keepalived expects none, such as `unknown_keyword {`. Keepalived
@@ -347,9 +347,9 @@ function describeUnknownKeywordEffect(release: Release): string {
 }
 
 /**
- * Describes what Keepalived does with a keyword that needs a different name in this release or block.
- * At the top level, such a keyword always defines a check, as track_file does. In that case the text also says that
- * instances run without that check.
+ * Describes the effect of a keyword that has another name in this Keepalived release or block, such as track_file where
+ * vrrp_track_file is needed. Keepalived ignores the line.
+ * All such top-level keywords define a check, so at the top level the description adds that this check is lost.
  */
 function describeEffectOfWrongKeywordName(keywords: readonly string[], release: Release): string {
   const effect = describeUnknownKeywordEffect(release);
@@ -474,6 +474,8 @@ class Binder {
       });
       return false;
     }
+    // End the current block at a "}" in quotes, as Keepalived does. In a list such as virtual_ipaddress, this happens
+    // only if the "}" is alone on its line (measured with 2.2.7).
     if (keyword === '}' && (frame.body === 'block' || directive.words.length === 1)) {
       this.appendDirectiveToBlock(frame, directive, keyword, {
         verdict: { kind: 'ignored', reason: quotedClosingBraceReason },
@@ -521,9 +523,9 @@ class Binder {
   }
 
   /**
-   * Makes the following lines part of the previous block with the same keyword. Keepalived does this when it wants to
-   * skip an invalid block but finds no opening brace. If there is no previous block, Keepalived writes to invalid
-   * memory (measured with 2.2.7).
+   * Handles an invalid block that also lacks its {, such as a virtual_server with a wrong address. Keepalived tries to
+   * skip an invalid block, but cannot do so without the {. It adds the block's lines to the previous block of the same
+   * kind instead. If there is none, Keepalived writes to invalid memory (measured with 2.2.7).
    */
   private mergeBracelessBlockIntoPrevious(
     directive: Directive,
@@ -599,7 +601,7 @@ class Binder {
       frame.awaitsBrace = false;
       frame.block = block;
     } else if (frame.skipped !== undefined) {
-      // Inside a skipped block Keepalived only counts braces.
+      // Keepalived is skipping the current block, so skip this nested block too, up to its matching }.
       this.stack.push({ ...frame, block, endsParent: false });
     } else if (head) {
       frame.firstLineWithUnexpectedBrace ??= head;
@@ -618,8 +620,8 @@ class Binder {
     this.stack.pop();
     if (frame.endsParent) this.stack.pop();
     if (!isBlockSkippedByVrrpProcess(this.stack[1] ?? frame)) return;
-    // Record where a block such as virtual_server ends for Keepalived's VRRP process. That process only counts braces
-    // there, so the block ends at its matching } even if it contains unknown keywords.
+    // Record that a top-level block such as virtual_server has ended for Keepalived's VRRP process. Only the checker
+    // process parses such a block. The VRRP process just skips to the matching }, whatever the block contains.
     const outermost = this.stack[1];
     if (outermost && block !== undefined && outermost.block === block) outermost.leftByVrrp = true;
     const continues = !outermost && frame.block !== block && !frame.leftByVrrp;
@@ -676,10 +678,7 @@ function getBlockArguments({ words }: Directive): readonly Word[] {
   return words.at(-1)?.value === '{' ? words.slice(1, -1) : words.slice(1);
 }
 
-/**
- * The reason that the user is shown for an ignored line that starts with "}" in quotes. In a list such as
- * virtual_ipaddress, a quoted "}" ends the list only if it is alone on its line (measured with 2.2.7).
- */
+/** Explains to the user why Keepalived ignores a line that starts with "}" in quotes. */
 const quotedClosingBraceReason =
   'Keepalived treats a } as the end of the block even in quotes, and ignores the rest of that line.';
 

@@ -17,7 +17,9 @@ export interface BoundDirective {
   readonly directive: Directive;
   /** Whether the line is a keyword with its arguments, or an entry of a list such as virtual_ipaddress. */
   readonly kind: 'keyword' | 'entry';
-  /** A readable path without any secrets, such as `vrrp_instance VI_1/virtual_ipaddress/10.0.0.5/24`. */
+  /**
+   * The location of the line in the block structure, such as `vrrp_instance VI_1/priority`. It contains no password.
+   */
   readonly path: string;
   /**
    * The keywords of the enclosing blocks, followed by the line's own keyword, such as ['vrrp_instance', 'priority']. A
@@ -99,8 +101,8 @@ function isKeywordLineReadByKeepalived({ kind, verdict }: BoundDirective): boole
 }
 
 /**
- * Returns the entries of all list blocks, such as virtual_ipaddress, that have one of these keywords. Keepalived
- * combines repeated lists.
+ * Returns the entries of the list blocks with the given keywords, such as the VIPs in virtual_ipaddress. If a block is
+ * repeated, the entries of all copies are returned, because Keepalived uses them all.
  */
 export function findListBlockEntries(bound: BlockContent, ...keywords: readonly string[]): BoundDirective[] {
   return findLinesByKeyword(bound, ...keywords).flatMap((block) =>

@@ -134,9 +134,10 @@ export function readNetwork(text: string, word: Word, log: ReadingLog): Network 
 }
 
 /**
- * Parses a prefix length as Keepalived does. Only the leading digits count. A number that is too large, as in
- * /255.255.255.0, becomes 32 for IPv4 and 128 for IPv6.
- * @param isOnInterface - True for an address that is put on an interface. Text that is misread as /0 is then an error.
+ * Parses a prefix length as Keepalived does. Only the leading digits count, so /abc becomes /0. A number that is too
+ * large, as in /255.255.255.0, becomes 32 for IPv4 and 128 for IPv6.
+ * @param isOnInterface - True if the address is assigned to an interface, as a VIP is. A typo such as /abc is then
+ * reported as an error and not as a warning, because /0 on an interface would make every address local.
  */
 export function readPrefixLength(
   text: string,

@@ -33,10 +33,10 @@ interface BraceMistake {
 }
 
 /**
- * Hides follow-up messages, so that the user sees one message for one brace mistake.
- * A misplaced brace, or a block with an unknown keyword, makes Keepalived read lines in the wrong block. That causes
- * more messages, such as "unknown keyword" for each of those lines. A follow-up error about an incomplete block is
- * usually kept, but is changed to point to the brace mistake.
+ * Removes the messages that are only consequences of a misplaced or missing brace, so that the user sees one message
+ * for one mistake. Such a brace makes Keepalived read lines in the wrong block, and each of those lines would get a
+ * message such as "unknown keyword". A block with an unknown keyword has the same effect.
+ * An error about an incomplete block is usually kept, but is changed to point to the wrong brace.
  */
 export function removeFollowUpMessages(
   diagnostics: readonly Diagnostic[],
@@ -52,16 +52,17 @@ export function removeFollowUpMessages(
     ...findLinesAfterPrematureClosingBrace(statements),
     ...findLinesAfterUnknownBlock(statements, unknownBlockPositions),
   ].filter(
-    // Skip a brace mistake that has the same source position as its block. This happens when both come from one
-    // multi-line `$NAME` variable. Line numbers then cannot show which messages the mistake has caused.
+    // Ignore a misplaced brace if it and the block around it both come from one multi-line `$NAME` variable. All text
+    // from a variable has the same source position. kp2pcm finds the messages that a brace has caused by their line
+    // numbers, so it cannot find them here.
     ({ at, owner }) => !owner || formatPositionKey(owner.span) !== formatPositionKey(at),
   );
   if (braceMistakes.length === 0) return diagnostics;
   return diagnostics.flatMap((diagnostic) => {
     const { at, severity, notes } = diagnostic;
     if (!at) return diagnostic;
-    // For the message "this line is overridden", also look at the position of the line that overrides. If a brace
-    // mistake has moved that line into this block, the message is only a follow-up and is hidden.
+    // Collect the lines that the message is about. The warning "this setting is overridden" is about two lines with the
+    // same keyword. Collect both, because a misplaced brace may have put either line into the wrong block.
     const isOverridden = diagnostic.code === keepalivedFindings.overridden.code;
     const places = [at, ...(isOverridden ? notes.flatMap((note) => note.at ?? []) : [])];
     const isInMisplacedLines = ({ lines: [first, last], at: { file } }: BraceMistake) =>
@@ -124,8 +125,8 @@ function findLinesAfterUnknownBlock(
 }
 
 /**
- * The codes of the messages about a wrong character, such as a typographic quote. These messages do not say what
- * Keepalived does with the line.
+ * The codes of the messages about a wrong character, such as a typographic quote. These messages only name the
+ * character. If another message says what Keepalived does with the line, that text is added to them.
  */
 const characterMistakeCodes = collectMessageCodes(
   readerFindings.definitionNotSubstituted,
@@ -160,16 +161,16 @@ const rejectionCodes = collectMessageCodes(
   keepalivedFindings.surplusWords,
 );
 /**
- * The codes of the errors that say that Keepalived or the translation fails, such as KP301, "no instance has a VIP". If
- * another message names the mistake behind such an error, the user sees the two as one message.
+ * The codes of the errors that stop Keepalived or kp2pcm, such as KP301, "no instance has a VIP". If a warning explains
+ * the cause of such an error, kp2pcm merges the warning into the error.
  */
 const fatalCodes = new Set([
   ...collectMessageCodes(keepalivedFindings.fatalValue, keepalivedFindings.vrrpNotStarted),
   'KP301',
 ]);
 /**
- * The codes of the messages about a mistake that can lead to an error, such as an unclosed block. If the two are merged
- * into one message, its first line describes the mistake and not the error.
+ * The codes of the messages about mistakes that cause other errors. For example, an unclosed block can cause the error
+ * "no instance has a VIP". kp2pcm then prints a single error, with the unclosed block as its headline.
  */
 export const rootCauseCodes = collectMessageCodes(
   parserFindings.unclosedBlock,
@@ -178,7 +179,7 @@ export const rootCauseCodes = collectMessageCodes(
 );
 const { code: unknownKeywordCode } = keepalivedFindings.unknownKeyword;
 const { code: otherReleaseCode } = keepalivedFindings.keywordOfOtherRelease;
-/** The note about script security is shown only once for all nodes. */
+/** The code of the message about a missing enable_script_security. It is shown once, not once per node. */
 const { code: scriptSecurityCode } = mistakeFindings.scriptSecurity;
 const { code: templateCode } = mistakeFindings.template;
 const { code: mergeConflictCode } = mistakeFindings.mergeConflict;
@@ -228,7 +229,8 @@ export function mergeRedundantMessages(diagnostics: readonly Diagnostic[]): Diag
 
 function listSourceLinesCoveredBy(at: Span | undefined): string[] {
   if (!at) return [];
-  // Return one key for each line of the span. There are several lines only for a Git merge conflict.
+  // Return each line of the source range as `FILE:LINE`, so that messages about the same line can be looked up in a
+  // map. Only a message about a Git merge conflict covers more than one line.
   return Array.from({ length: at.endLine - at.line + 1 }, (_, index) => `${at.file}:${at.line + index}`);
 }
 
@@ -243,7 +245,7 @@ function findSupersedingMessage(
     (other) => other.at && spansOverlap(at, other.at),
   );
   const errors = overlappingMessages.filter((other) => fatalCodes.has(other.code));
-  // If two errors point to the same word, the more specific one is kept, not the one about the whole vrrp_instance.
+  // If several errors point to the same word, prefer a specific one to a general one about the whole vrrp_instance.
   const error = errors.find(({ summary }) => !summary.startsWith('vrrp_instance ')) ?? errors[0];
   if (fatalCodes.has(code)) return error === diagnostic ? undefined : error;
   // Look for messages that explain why Keepalived rejects this word. If there are several, prefer the message that the
@@ -255,8 +257,8 @@ function findSupersedingMessage(
   if (cause && cause !== diagnostic && (rootCauseCodes.has(code) || code === unknownKeywordCode))
     return cause;
   if (error && (rejectionCodes.has(code) || characterMistakeCodes.has(code))) return error;
-  // Find the error that this mistake has caused. removeFollowUpMessages gave that error the very same position object
-  // as the mistake, so `===` finds it and skips unrelated errors on the same line.
+  // If this message names a root cause, such as an unclosed block, return the error that results from that cause.
+  // removeFollowUpMessages made the two share one `at` object, so `===` cannot match an unrelated error on the line.
   if (rootCauseCodes.has(code)) return errors.find((other) => other.at === at);
   const explanation = overlappingMessages.find(
     (other) => other !== diagnostic && explanatoryCodes.has(other.code),
@@ -291,8 +293,8 @@ function spansOverlap(one: Span, other: Span): boolean {
 function mergeTwoDiagnostics(one: Diagnostic, other: Diagnostic): Diagnostic {
   if (rootCauseCodes.has(one.code)) return copySuggestionIfMissing(one, other);
   if (fatalCodes.has(one.code)) return mergeCauseIntoError(one, other);
-  // Keep the flag `isOfToday` of the dropped message. The flag means that the problem already affects failover under
-  // Keepalived, and MIGRATION.md must list such problems.
+  // Copy the flag `isOfToday` from the dropped message to the merged one. The flag marks a problem that already affects
+  // failover under Keepalived, and MIGRATION.md must list all such problems.
   return { ...appendDetailToDiagnostic(one, other), ...(other.isOfToday && { isOfToday: true }) };
 }
 

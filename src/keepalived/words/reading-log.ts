@@ -85,8 +85,8 @@ export class ReadingLog {
       const keyword = bound.directive.words[0].value;
       const parseResult = read(bound);
       if ('problem' in parseResult) {
-        // Do not warn if a line sets 0, Keepalived rejects the 0, and the fallback value is 0 anyway. The author gets
-        // the intended value, and many sample files contain such lines.
+        // Do not warn about an invalid 0 if Keepalived falls back to 0 anyway. The author gets the intended value, and
+        // many sample files contain such lines.
         if (areArgumentAndFallbackBothZero(bound, parseResult.instead ?? setting.value))
           this.markDirectiveIgnored(
             bound,
@@ -120,7 +120,7 @@ export class ReadingLog {
     return found?.value;
   }
 
-  /** Returns the first line of a keyword that takes no value, and marks repeated lines as ignored. */
+  /** Finds the line that turns on an option without a value, such as `init_fail`. Repeats are marked as ignored. */
   findFlagLine(block: BlockContent, keyword: string): BoundDirective | undefined {
     const [first, ...repeats] = findLinesByKeyword(block, keyword);
     for (const repeat of repeats) this.markDirectiveIgnored(repeat, `${keyword} is already on.`);
@@ -175,8 +175,9 @@ export class ReadingLog {
 }
 
 /**
- * True if a line sets the value 0 and Keepalived's fallback value is also 0. It then does no harm that Keepalived
- * rejects the line. Other values are not compared, because the line may be in seconds and the fallback in milliseconds.
+ * True if an invalid line does no harm, because it asks for 0 and Keepalived uses 0 anyway. This happens if 0 is below
+ * the keyword's allowed range but is also its default.
+ * Only 0 is compared, because other numbers may be in different units, such as seconds and milliseconds.
  */
 function areArgumentAndFallbackBothZero(bound: BoundDirective, fallbackValue: unknown): boolean {
   const [text = '', ...more] = getKeywordArguments(bound);

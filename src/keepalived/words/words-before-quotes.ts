@@ -34,8 +34,8 @@ export function splitQuotesLikeOldKeepalived(
 
 function splitQuotedWords(directive: Directive, diagnostics: Diagnostic[]): Directive {
   const [first, ...rest] = directive.words;
-  // Look for a word that the user has put in quotes. A quoted "}" does not count, because kp2pcm adds those quotes
-  // itself: old releases read a } at the end of a line as an ordinary word, and the quotes imitate that.
+  // Find the first word that the user has put in quotes. Skip "}", because those quotes come from kp2pcm. They mark a }
+  // at the end of a line, which old Keepalived releases read as an ordinary word.
   const quoted = directive.words.find((word) => word.quoted && word.value !== '}');
   if (!quoted || keywordsAcceptingQuotes.test(first.value)) return directive;
   diagnostics.push(

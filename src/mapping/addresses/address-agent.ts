@@ -32,8 +32,8 @@ export function chooseResourceAgentForVip(
   // the VIP while an isolated node still holds that address.
   const detection = isIpv6 && !address.unusual.includes('-nodad') && { nodad: 'true' };
   if (profile === 'standard' && words.length === 0)
-    // Without arp_bg, IPaddr2 would delay the next member of the resource group by a second while it sends neighbour
-    // advertisements.
+    // Use IPaddr2, and set arp_bg for an IPv6 VIP, so that its neighbour advertisements are sent in the background.
+    // Otherwise the next member of the resource group would start a second later.
     return { agent: ipAddr2Agent, attributes: { ...detection, ...(isIpv6 && { arp_bg: 'true' }) } };
   const attributes = { ...parameters, ...detection };
   // Pass `preferred_lft forever` on to the agent if keepalived.conf has it. Without it, ocf:kp2pcm:vip would mark a

@@ -55,8 +55,9 @@ export function buildGratuitousArpParameters(group: MovingGroup, vip: MovingAddr
 
 /**
  * Explains for the report how a garp_master_delay line is translated. Keepalived repeated its gratuitous ARP once after
- * that delay, whereas the resource agents can only repeat it periodically.
- * Returns nothing unless every instance that uses the delay also sets garp_master_refresh.
+ * that delay. The closest match in the resource agents is their periodic repetition.
+ * That repetition is turned on only for instances with garp_master_refresh. If an instance lacks that keyword, the
+ * explanation would be wrong, so the result is empty.
  */
 function explainTranslationOfGarpDelay(
   { delaySeconds: { from } }: Announcement,
@@ -82,8 +83,8 @@ function explainTranslationOfGarpSettings(
 ): RuleOutcome[] {
   const formatTimes = (count: number) => (count === 1 ? 'once' : `${count} times`);
   const repeatReason = `The resource agent announces a VIP ${formatTimes(repeat.value)} when it starts (arp_count). IPaddr2 sends both ARP requests and ARP replies.`;
-  // Skip the refresh settings if they come from the same line as the repeat count, as with vrrp_min_garp. The report
-  // must explain each keepalived.conf line only once.
+  // Collect the lines garp_master_refresh and garp_master_refresh_repeat, which the report explains together. Leave out
+  // a vrrp_min_garp line. It also sets garp_master_repeat, and is already explained under that setting.
   const lines = [refreshSeconds.from, refreshRepeat.from].filter((line) => line !== repeat.from);
   const refreshReason = `Keepalived announced each VIP again every ${refreshSeconds.value} s. The resource agents announce it ${formatTimes(refreshRepeat.value)} at each monitor operation, every 10 s (arp_count_refresh).`;
   const refreshOutcomes =

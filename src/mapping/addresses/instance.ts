@@ -225,7 +225,7 @@ function reportInstanceWithoutVips(
 
 const basicInstanceKeywords =
   'state interface virtual_router_id virtual_ipaddress virtual_ipaddress_excluded'.split(' ');
-/** The keywords that have an effect only if the instance becomes a resource group. */
+/** The vrrp_instance keywords that matter only if kp2pcm translates the instance to a resource group. */
 const groupKeywords = [
   ...basicInstanceKeywords,
   ...['priority', 'preempt', 'nopreempt', 'preempt_delay', 'dont_track_primary'],
@@ -309,8 +309,9 @@ function supportsTrackingInSyncGroups({ keepalived = defaultRelease }: Translate
 }
 
 /**
- * Warns if only some instances of a sync group track an object with a weight. Keepalived moves the sync group only if
- * all its instances would move. In Pacemaker, that one weight may move the whole resource group.
+ * Warns if a weighted check, such as a track script, applies to only some instances of a sync group. Keepalived moves
+ * the sync group only if all its instances would move. In Pacemaker, the failure of that check alone may move the whole
+ * resource group.
  */
 function warnOfUnequalWeightsInSyncGroup({ groups, options }: RuleContext): Diagnostic[] {
   return groups.flatMap(({ id, source }) =>

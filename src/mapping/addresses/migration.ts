@@ -3,9 +3,8 @@ import type { Order, Primitive, Resource } from '../../plan/plan.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 
 /**
- * Sets allow-migrate on resource group members, so that they start on the new node before they stop on the old node.
- * Only the members before the first one that cannot migrate get the attribute, because Pacemaker must stop all later
- * members anyway. Groups that follow a promoted resource, such as a database primary, are skipped.
+ * Sets allow-migrate on the members of each resource group, so that they start on the new node before they stop on the
+ * old node. A group that must run with a promoted resource, such as a database primary, is left unchanged.
  */
 export function enableLiveMigration(
   resources: readonly Resource[],
@@ -20,6 +19,8 @@ export function enableLiveMigration(
     const members = group.members
       .map((member) => byId.get(member))
       .filter((one) => one?.kind === 'primitive');
+    // Find the first member that cannot migrate, such as nginx. Pacemaker must stop that member and all later ones, so
+    // only the members before it get allow-migrate.
     const firstNonMigrating = members.find((member) => !supportsLiveMigration(member));
     const migrating = firstNonMigrating ? members.slice(0, members.indexOf(firstNonMigrating)) : members;
     // The new node sends gratuitous ARP for the VIPs only after the group's last route or policy rule has been added.
@@ -55,8 +56,9 @@ function supportsLiveMigration({ agent, attributes }: Primitive): boolean {
 function delayVipMigrationUntilServiceStops(first: Primitive, firstNonMigrating: Primitive): Order {
   return {
     id: `${first.id}-leaves-after-${firstNonMigrating.id}`,
-    // Without this constraint, Pacemaker would make only the last migrating member of the group wait for the service.
-    // If the service failed to stop, the other VIPs would stay active on both nodes forever.
+    // Make the group's first VIP stay until the group's service, such as nginx, has stopped. By default, only the
+    // member directly before the service waits for that. The other VIPs would already be added on the new node, and
+    // would stay active on both nodes forever if the service failed to stop.
     first: firstNonMigrating.id,
     second: first.id,
     action: 'stop',

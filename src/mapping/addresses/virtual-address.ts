@@ -55,7 +55,7 @@ interface AddressLoss {
 
 /**
  * Lists the features of a VIP that the cluster cannot keep, such as a virtual MAC address. Labels are handled
- * separately, by translateLabel.
+ * separately, by translateVipLabel.
  */
 function listLostVipFeatures({
   address: { first: address },
@@ -116,8 +116,8 @@ function translateLabel({ id, address, interfaces }: MovingAddress) {
     return { label, nic, suffix: label?.startsWith(`${nic}:`) ? label.slice(nic.length + 1) : undefined };
   });
   const [suffix, ...others] = new Set(labels.map((virtualAddress) => virtualAddress.suffix));
-  // Keep the label only if every node already has exactly the label that IPaddr2 would create. With a different
-  // iflabel, IPaddr2 4.16 cannot take over the VIP from Keepalived. Without iflabel, it accepts any label.
+  // Keep the VIP's label only if IPaddr2 would create exactly the same label on every node. If the labels differ,
+  // IPaddr2 4.16 cannot take over the VIP from Keepalived. If the parameter iflabel is not set, it accepts any label.
   if (suffix !== undefined && others.length === 0 && findWhyLabelIsUnusable(suffix, names) === undefined)
     return { suffix, lost: [] as AddressLoss[] };
   const lost = labels.map(({ label, nic, suffix: lineSuffix }, place): AddressLoss | undefined => {
@@ -256,8 +256,8 @@ function createAddressResource(
     id: vip.id,
     agent,
     attributes: { ...attributes, ...arpParameters },
-    // Monitor the VIP only every 30 s if it uses the migrating agent ocf:kp2pcm:vip, whose background process notices a
-    // lost VIP at once. Keep 10 s if the monitor operation also has to repeat gratuitous ARP.
+    // Choose the monitor interval. 30 s is enough for the agent ocf:kp2pcm:vip, because its background process notices
+    // a lost VIP at once. Use 10 s for other agents, or if the monitor operation must also repeat gratuitous ARP.
     operations:
       group.form === 'migrating' && arpParameters['arp_count_refresh'] === undefined ? '30s' : '10s',
     // If the interface name differs between nodes, nic is set per node with a rule.
@@ -433,8 +433,8 @@ const duplicateVipWorkaround =
 
 /**
  * Reports the VIPs of a resource group that also appear in an earlier vrrp_instance.
- * If both instances use the same interface, the VIP needs no second resource. Otherwise the administrator must create
- * the second resource after the migration, because the migration scripts cannot tell the two VIPs apart.
+ * If both instances put the VIP on the same interface, one resource is enough. Otherwise the administrator must create
+ * a second resource after the migration, because migrate.sh cannot tell the two copies of the VIP apart.
  */
 function reportDuplicateAddresses(group: MovingGroup): Contribution[] {
   return group.heldElsewhere.map(({ address, group: holder, instance, otherInterface }): Contribution => {
@@ -465,8 +465,9 @@ function reportDuplicateAddresses(group: MovingGroup): Contribution[] {
       };
     }
     const id = `vip-${text.replaceAll(':', '-')}-${otherInterface}`;
-    // If all VIPs of the instance are duplicates, kp2pcm has nothing to put into a resource group and creates none. The
-    // administrator's `pcs resource group add` then creates the group, so suggest a command for its scores too.
+    // Build the instructions for creating this VIP's resource manually. If all VIPs of the instance also belong to
+    // other instances, kp2pcm creates no resource group for it. The manual commands then create that group, so they
+    // must also set the location constraint that says which nodes the group prefers.
     const scores = computeNodeScores(group).map(({ node, score }) => `${node}=${score}`);
     const location = `, and \`pcs constraint location ${group.id} prefers ${scores.join(' ')}\``;
     const placed = group.addresses.length > 0 ? '' : location;

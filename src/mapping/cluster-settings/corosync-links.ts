@@ -87,8 +87,8 @@ function findInterfacesWithoutCorosyncLink(members: readonly [Member, ...Member[
   const unlinked = byInterface.filter(
     ([, nicInstances]) => !links.some((link) => isLinkOnVrrpNetwork(link, nicInstances)),
   );
-  // Count the Corosync links whose network interface is unknown. To avoid a false warning, assume that each of them
-  // runs on a VRRP interface that Corosync does not otherwise use.
+  // Count the Corosync links that kp2pcm cannot match to any VRRP interface. Each of them might really run on one of
+  // the interfaces that seem to have no link. So report those interfaces only if they outnumber these links.
   const unknownLinkCount =
     links.length === 0 ? 1 : links.filter((link) => !isLinkOnVrrpNetwork(link, instances)).length;
   if (unlinked.length <= unknownLinkCount) return undefined;

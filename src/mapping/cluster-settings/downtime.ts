@@ -8,8 +8,8 @@ import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
 import type { RuleContext } from '../rule.ts';
 
 /**
- * Upper estimates of the time that an agent needs to start or stop one resource. `npm run cluster:prove --
- * profiles` measures the real times.
+ * Upper estimates of the time that IPaddr2 and kp2pcm's agents need to start or stop one VIP resource. To measure the
+ * real times, run `npm run cluster:prove -- profiles`.
  */
 const ipAddr2 = { startMs: 200, stopMs: 150 };
 const kp2pcmAgent = { startMs: 100, stopMs: 100 };

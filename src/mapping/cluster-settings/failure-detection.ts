@@ -69,8 +69,9 @@ export const failureDetection: Rule = {
 };
 
 /**
- * The cluster property transition-delay, which saves a second in about half of all failovers. pcs accepts its value of
- * 100ms only with --force. The default translation avoids --force, so the property is set only with `--agents fast`.
+ * Sets the cluster property transition-delay, so that Pacemaker waits 100 ms for pending CIB updates. Without it,
+ * Pacemaker sleeps a full second for those updates in about half of all failovers.
+ * Only `--agents fast` uses the property, because pcs needs --force for this value.
  */
 const transitionDelay: Property = {
   name: 'transition-delay',
@@ -90,8 +91,8 @@ const transitionDelay: Property = {
 const minTokenWithFencingMs = 3000;
 
 /**
- * The first words of the explanation "as set in kp2pcm.yaml", which plan.json stores for Corosync's token timeout. Do
- * not change them: kp2pcm looks for them in an earlier plan.json to find out whether the user chose the timeout.
+ * The start of the text "as set in kp2pcm.yaml", which plan.json stores as the reason for Corosync's token timeout.
+ * Do not change this text. kp2pcm searches an earlier plan.json for it, to find out whether the user chose the timeout.
  */
 const configuredReasonPrefix = 'as set in ';
 
@@ -171,8 +172,8 @@ function explainTranslationOfVrrpTimers(
 }
 
 /**
- * The longest time that may pass between the start of the first and the last VIP of a resource group in a failover. If
- * the estimate is longer, kp2pcm prints a warning.
+ * In a failover, the VIPs of a resource group may start one after the other. kp2pcm prints a warning if it expects the
+ * last VIP to start more than this many milliseconds after the first.
  */
 const toleratedVipStartSpreadMs = 2000;
 

@@ -67,8 +67,8 @@ function disableFencing({ options }: RuleContext, settingAt: Span | undefined): 
   const deadtimeReason = 'a starting node waits 3 s for the others, about as long as Keepalived did';
   return {
     ...fencingOff,
-    // dc-deadtime is shortened only without fencing. With fencing, a node that merely boots more slowly might
-    // be fenced.
+    // Shorten dc-deadtime, the time that a starting node waits for the other nodes. This is safe only without fencing.
+    // With fencing, a node that merely boots more slowly might be fenced.
     properties: [
       ...(fencingOff.properties ?? []),
       {
