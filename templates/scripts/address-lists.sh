@@ -1,4 +1,4 @@
-# Registers each VIP of a multi-VIP resource under the ID RESOURCE/ADDRESS, so that each VIP is checked separately.
+# Registers the VIPs of a resource that holds several. Each gets the ID RESOURCE/ADDRESS and is checked separately.
 register_vip_list() { # RESOURCE ADDRESS/LENGTH[%INTERFACE[:LABEL]]...
   local entry id node interface
   for entry in "${@:2}"; do

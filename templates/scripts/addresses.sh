@@ -5,7 +5,7 @@ print_planned_vips() {
   done
 }
 
-# Prints INTERFACE/PREFIX wherever the node has the VIP on a wrong interface or with a wrong prefix length.
+# Prints INTERFACE/PREFIX for each copy of the VIP on NODE that has the wrong interface or prefix length.
 list_wrong_interfaces_of_vip() { # RESOURCE NODE
   local place
   for place in ${facts["$2 has $1"]:-}; do

@@ -1,10 +1,10 @@
-# If kp2pcm did not know a node's name, it has guessed one, such as node2. This code puts the real names in at run time.
-# The array ASSUMED has an entry for each guessed name, such as `NODE2` or, with a hint, `NODE2 address 192.0.2.2`.
+# kp2pcm uses a placeholder such as node2 for a node whose name it does not know. This code fills in the real names.
+# The array ASSUMED has an entry for each placeholder, such as `NODE2` or, with a hint, `NODE2 address 192.0.2.2`.
 hooks[more_usage]+=' describe_peer_option'
 hooks[after_options]+=' replace_assumed_node_names'
 
-# Identifies the node list that kp2pcm generated, before any guessed name is replaced. It is saved with the real node
-# names, so that a later run can tell whether the saved names belong to the same node list.
+# The node names as kp2pcm wrote them into this script, including placeholders such as node2. This text is saved
+# together with the real node names. A later run compares it to see whether the saved names are meant for this script.
 names_as_written="${nodes[*]} ${ASSUMED[*]}"
 
 describe_peer_option() {
@@ -16,7 +16,7 @@ replace_assumed_node_names() {
   if ((${#ASSUMED[@]} == 0)); then validate_option peer "${nodes[*]}" && return 0; fi
   { read -ra recorded && read -r recorded_for; } 2>/dev/null <"$WORK_DIR/node-names" || true
   find_this_node
-  # Blank out the names that kp2pcm has only guessed, so that `given` keeps just the names that the user has supplied.
+  # Remove placeholders such as node2 from the array `given`, so that it keeps only the names that the user supplied.
   for entry in "${ASSUMED[@]%% *}"; do given[${entry#NODE} - 1]=; done
   read -ra names <<<"$(list_unique_words "${this_node:-$(uname -n)} ${peers//,/ } ${given[*]}")"
   if ((${#recorded[@]} == ${#nodes[@]})) &&
@@ -24,8 +24,8 @@ replace_assumed_node_names() {
     if [[ $recorded_for == "$names_as_written" ]]; then set_node_names "${recorded[@]}" && return 0; fi
     names=("${recorded[@]}")
   fi
-  # Keep the script's node names if this node is one of them, unless they include a name like node2 that does not
-  # resolve. Such names are probably real: they come from file names, or the user has edited them in.
+  # Keep the node names in this script if they look real, as they do after the user has edited them. They look real if
+  # they include this machine's name. If there is also a name like node2, all names must resolve as well.
   if [[ -z $peers && -n $this_node ]] &&
     { [[ " ${nodes[*]/#"$this_node"/}" != *' node'[0-9]* ]] || getent hosts "${nodes[@]}" >/dev/null; }; then return 0; fi
   if ((${#names[@]} < ${#nodes[@]})) && [[ -z $peers && -t 0 ]]; then
@@ -45,7 +45,7 @@ list_unique_words() { # "WORD..."
 }
 
 # Decides which real node is NODE1, NODE2 and so on. A node is recognised by its IP address or VRRP priority, if known.
-# The other nodes fill the free positions in order, starting with this machine, where keepalived.conf likely came from.
+# The other nodes are assigned in order. This machine comes first, because keepalived.conf probably came from it.
 assign_real_names_to_plan_nodes() { # "REAL-NAME..." KNOWN-NAME-OR-EMPTY...
   local entry variable clue found index free=" $1 " names=("${@:2}")
   # shellcheck disable=SC2086 # one word for each name
@@ -68,7 +68,7 @@ assign_real_names_to_plan_nodes() { # "REAL-NAME..." KNOWN-NAME-OR-EMPTY...
   set_node_names "${names[@]}"
 }
 
-# Tests if this node has the given IP address or VRRP priority. If so, prints a line, which on_nodes tags with the node.
+# Prints an empty line if this node has the given IP address or VRRP priority. `on_nodes` adds the node's name to it.
 node_match_own_address_or_priority() { # "address ADDRESS" or "priority INSTANCE NUMBER"
   if [[ $1 == address* ]]; then
     if [[ -n $(ip -o addr show to "${1#* }") ]]; then echo; fi
@@ -78,7 +78,7 @@ node_match_own_address_or_priority() { # "address ADDRESS" or "priority INSTANCE
   fi
 }
 
-# Validates and sets the real node names. A cluster name that was built from the previous node names is rebuilt.
+# Validates and sets the node names. If the cluster's name was derived from the old node names, it is updated too.
 set_node_names() { # NAME...
   local name entry number
   for name in "$@"; do

@@ -1,6 +1,6 @@
 # This part keeps the IPVS services of the load balancers running after Keepalived has stopped.
 
-# The systemd unit that runs Keepalived without VRRP, only to check the LVS real servers. ldirectord does not need it.
+# The systemd unit that runs Keepalived without VRRP, only to check the LVS real servers. It is unused with ldirectord.
 CHECKER_UNIT=keepalived-checker.service
 
 # Start the LVS health checker only after the cutover: its systemd unit conflicts with keepalived.service and stops it.
@@ -49,7 +49,6 @@ node_start_lvs_without_failed_servers() { # START-COMMAND...
   wait "$pid"
 }
 
-# Sets each given LVS real server back to its original weight, if its weight in IPVS is still 0.
 node_restore_real_server_weights() { # LINES-OF-IPVSADM
   local line
   while read -r line; do
@@ -89,8 +88,8 @@ stop_real_server_checks() {
   done
 }
 
-# Kills keepalived-checker.service and removes its files. Its processes are suspended first. Otherwise a child process
-# could notice its parent's death and remove the IPVS services, which the restored Keepalived must take over.
+# Kills keepalived-checker.service and removes its files. The IPVS services must survive for the rollback. All of the
+# unit's processes are therefore suspended first, so that none of them can clean up IPVS when its parent dies.
 node_remove_real_server_checker() { # CHECKER-UNIT FILE...
   systemctl disable "$1" 2>/dev/null || true
   if systemctl is-active --quiet "$1"; then

@@ -2,8 +2,7 @@
 
 # `yes` if this run updates a cluster that has already been migrated. `no` during the first migration from Keepalived.
 changing=no
-# An update removes `leaving_nodes` from the cluster. `earlier_plan` is the CIB file of the configuration it replaces.
-# `taken_over` lists resources that leave the CIB but keep running, and `left_units` lists their systemd units.
+# These variables describe what changes when migrate.sh updates a cluster that has already been migrated.
 leaving_nodes='' earlier_plan='' taken_over='' left_units=''
 
 find_earlier_plan() {
@@ -40,7 +39,8 @@ preview_plan_update() {
     if [[ " ${nodes[*]} " == *" $node "* ]]; then continue; fi
     if [[ -d $WORK_DIR/backup/$node ]] || grep -qsx "$node" "$WORK_DIR/added-nodes"; then leaving_nodes+="$node "; fi
   done
-  # Build the new configuration on top of the pre-migration CIB, like the previous one, so that the two can be compared.
+  # Build the new configuration on the CIB from before the migration. The configuration that is installed now was built
+  # on that same CIB, so a comparison shows only what has changed in the plan.
   cp "$WORK_DIR/new.xml" "$NEW_CIB"
   CIB_file=$NEW_CIB cibadmin --replace --scope configuration --xml-file "$WORK_DIR/before.xml"
   inspect_existing_cluster "$WORK_DIR/before.xml" "$leaving_nodes"
@@ -77,29 +77,29 @@ extract_pcs_commands_from_script() { # SCRIPT
   sed -n '/^plan() {$/,/^}$/p' "$1"
 }
 
-# Writes two CIB files, first.xml and next.xml, that update the cluster in two stages. first.xml also pins each resource
-# group to its current node, or the group could move to whichever node first reports the result of a new check.
+# Writes the updated cluster configuration as two CIB files, which are applied in turn. first.xml puts new and changed
+# resources last in their group, so that the other members need not restart. next.xml has the final order.
 merge_plan_into_live_cib() {
   local kind text group address id node file
   local -A place=()
   collect_node_facts
   cibadmin --query >"$scratch/live.xml"
-  # The pattern matches new.xml (the CIB of the last completed run) and planned.xml (left by an interrupted run).
+  # Merge the new plan into the live CIB. The earlier plan is in new.xml, or in planned.xml after an interrupted run.
   merge_plans "$scratch"/{live,first,next,planned}.xml "$WORK_DIR"/[np]*.xml >"$scratch/merge-output"
   while read -r kind text; do
     case $kind in
       say) warn "$text" ;;
-      had) earlier_plan=$text ;;
-      release) taken_over=$text ;;
-      units) left_units=$text ;;
+      had) earlier_plan=$text ;;   # The path of the CIB file with the configuration from before this update.
+      release) taken_over=$text ;; # The resources that Pacemaker must forget without stopping them.
+      units) left_units=$text ;;   # The systemd units that Pacemaker no longer manages after this update.
       group)
         read -r group address <<<"$text"
         id=${plan["resource $address $this_node"]:-none}
         node=${holders[$id]:-}
-        # After an interrupted run, the VIP can be on both its old and its new node.
+        # If an interrupted run has left the VIP on two nodes, choose the node on which Pacemaker runs it.
         if [[ $node == *' '* ]]; then node=${pacemaker["runs ${id%%/*}"]:-${node%% *}}; fi
         if [[ -z $node || ${place[$group]:-} == "$node" ]]; then continue; fi
-        # If groups from different nodes are merged into one, prefer the node to which the merged group would fail back.
+        # If the update merges resource groups that run on different nodes, choose the merged group's preferred node.
         if [[ -z ${place[$group]:-} || -z ${plan["stays $group"]:-} && $node == "$(find_preferred_node "$group")" ]]; then
           place[$group]=$node
           set_active_node "$group" "$node"
@@ -111,6 +111,8 @@ merge_plan_into_live_cib() {
     if declare -F insert_secrets >/dev/null; then insert_secrets "$file" "$file"; fi
     die_unless_cib_is_valid "$file" "Pacemaker refuses the changed configuration. The cluster has not been changed."
   done
+  # Pin each resource group to its current node. Otherwise the first node to pass a newly added health check would
+  # briefly have the highest score, and the group would move there.
   dry_run=no CIB_file=$scratch/first.xml pin_resource_groups_to_active_node "${moving_groups[@]}" >/dev/null
 }
 
@@ -192,12 +194,12 @@ update_cluster_to_new_plan() {
   copy_state_files_to_nodes
 }
 
-# Applies first.xml or next.xml to the live CIB as a patch. If the CIB has changed meanwhile, it tries again. The patch
-# gets the current value of the CIB's counter num_updates, because Pacemaker 3.0.2 rejects an outdated value.
+# Applies the first or the second stage of a configuration update to the live CIB as a patch. Tries up to five times.
 apply_cib_patch() { # first|next
   local updates
   for _ in {1..5}; do
     merge_plan_into_live_cib
+    # Read the CIB's current num_updates counter for the patch, because Pacemaker 3.0.2 rejects an outdated counter.
     updates=$(cibadmin --query | sed -nE '/^<cib /s/.* num_updates="([0-9]+)".*/\1/p')
     crm_diff --original "$scratch/live.xml" --new "$scratch/$1.xml" |
       sed -E "/<source /s/ num_updates=\"[^\"]*/ num_updates=\"$updates/
@@ -211,7 +213,6 @@ apply_cib_patch() { # first|next
   die "Pacemaker has refused the change. See above."
 }
 
-# Enables the systemd units that Pacemaker no longer manages, if they were enabled before the migration.
 reenable_units_removed_from_plan() {
   local unit node
   for unit in $left_units; do

@@ -86,8 +86,8 @@ get_health_check_result_on_node() { # ATTRIBUTE-OR-SERVICE NODE
   esac
 }
 
-# Reports each health check's result on each node. It is a failure if a check passes on no node. If the VIPs cannot run
-# without the check, it must pass on at least two nodes, or no failover is possible.
+# Reports the result of each health check on each node. A check that passes on no node is reported as a problem. A check
+# that the VIPs cannot run without must pass on at least two nodes, because otherwise no failover is possible.
 report_track_check_results() {
   local item name node state able places patience=${patience:-10}
   for item in ${plan[watched]}; do
@@ -126,7 +126,7 @@ check_cluster() {
   run_check_and_print_ok_or_failure "all nodes are online: ${nodes[*]}" "not all of ${nodes[*]} are online" are_all_nodes_online
   for node in "${nodes[@]}"; do
     state=${pacemaker["node $node"]:-}
-    # Do not suggest ending a node's maintenance mode, because Pacemaker could then stop a VIP whose checks fail.
+    # Report nodes in standby or maintenance. Do not advise ending maintenance: a failing check could then stop a VIP.
     case $state in
       standby) report_failed_check "$node is on standby, so nothing can move there (pcs node unstandby $node)" ;;
       maintenance) report_failed_check "$node is in maintenance mode, so nothing can move to it or away from it" ;;
@@ -163,7 +163,7 @@ warn_of_hostnames_in_corosync_conf() {
   done
 }
 
-# Reports pins and bans that an administrator has added. Only a manual move that never expires counts as a failure.
+# Reports an administrator's constraints that pin or ban a resource. Only a manual move with no expiry is a failure.
 check_constraints() {
   local id resource node score end seconds text planned
   while IFS='|' read -r id resource node score end; do
@@ -177,7 +177,6 @@ check_constraints() {
       say "note    ${end:+until $end }a manual move $text. To undo it: crm_resource --clear --resource $resource"
     elif [[ $score == *INFINITY && $score != "$planned" && " ${nodes[*]} " == *" $node "* ]]; then
       if [[ -n ${plan["avoids $resource $node"]:-} ]]; then continue; fi
-      # Print how to delete the constraint, and how to restore the planned location score that it may have replaced.
       say "note    a constraint that is not from the plan $text. To undo it: pcs constraint delete" \
         "$id${planned:+; pcs constraint location $resource prefers $node=$planned}"
     fi

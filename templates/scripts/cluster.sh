@@ -9,7 +9,8 @@ declare -A links_of=() # Maps each node to its `addr=` arguments for pcs.
 
 set_cluster_state_to_none() { cluster[state]=none; }
 
-# Fills the array `cluster` for the nodes. An empty cluster left by Debian's packages or an interrupted run is ignored.
+# Finds out whether the nodes already belong to a Pacemaker cluster, and stores the answer in the array `cluster`. A
+# cluster without resources does not count if Debian's packages or an interrupted run of this script created it.
 find_cluster() {
   local node name
   collect_node_facts
@@ -82,7 +83,7 @@ read_password() {
   fi
 }
 
-# Runs `pcs host auth` on a node. It is skipped if no password was needed, because the nodes are already authenticated.
+# Runs `pcs host auth` on a node. Does nothing if no password was read, which means that pcs is already authenticated.
 authenticate_nodes() { # ON-NODE COMMAND...
   if [[ $dry_run == no && -z $password ]]; then return 0; fi
   log_description_and_run "$(quote_words "${@:2}") (the password on standard input)" \
@@ -133,7 +134,7 @@ create_cluster() {
   write_state_file making-cluster "$CLUSTER_NAME $TOKEN 0"
   if ! run "${setup_command[@]::4}" "${words[@]}"; then
     find_cluster
-    # If pcs created nothing, delete the marker file, or a later run would take any cluster for one that we created.
+    # If pcs created no cluster, delete the state file `making-cluster`, which marks a cluster as created by migrate.sh.
     if [[ -z ${cluster[inside]}${cluster[spare]} ]]; then remove_state_files making-cluster; fi
     # On busy machines, pcs can time out although the cluster has been created.
     if [[ ${cluster[state]} != there ]]; then die "pcs failed to create the cluster. See above."; fi
@@ -159,7 +160,7 @@ add_missing_nodes() {
     links=${links_of[$node]:-${address:+addr=$address}}
     first=${links%% *}
     authenticate_nodes "$member" pcs host auth "$node" ${first:+"$first"} -u hacluster
-    # Keepalived is disabled on a joining node, or it would start beside Pacemaker at the next boot.
+    # Disable Keepalived on a node that joins a migrated cluster, so that it does not start beside Pacemaker at boot.
     if [[ $changing == yes ]]; then run on_node "$node" systemctl disable "$KEEPALIVED_UNIT"; fi
     if [[ $dry_run == no ]]; then printf '%s\n' "$node" >>"$WORK_DIR/added-nodes"; fi
     # shellcheck disable=SC2086 # one word for each link
@@ -189,7 +190,7 @@ run_cluster_step() {
     marks=${facts["$this_node marks"]:-}
     write_state_file made-cluster "${marks##* }"
   fi
-  # Delete the marker file, so that a cluster that somebody else creates later is not mistaken for one that we created.
+  # Delete the state file `making-cluster`, so that migrate.sh never mistakes somebody else's cluster for its own.
   remove_state_files making-cluster
   # Start the cluster if an earlier run created it and it is not running, as is the case after a rollback.
   if is_cluster_created_by_migration && ! on_nodes "${nodes[*]}" systemctl is-active --quiet pacemaker.service; then
@@ -212,7 +213,7 @@ run_cluster_step() {
       run pcs cluster enable --all ||
         die "Neither the cluster nor Keepalived would start at boot after the cutover. See above."
     else
-      # Only warn for a cluster that we did not create, because some administrators start it manually on purpose.
+      # Do not enable an existing cluster at boot, because its administrator may prefer to start it by hand. Just warn.
       warn "Neither the cluster nor Keepalived will start when $node boots. Run: pcs cluster enable $node"
     fi
   done
@@ -242,7 +243,7 @@ update_corosync_settings() {
     # The next pcs command copies this node's corosync.conf to all nodes.
     run on_node "$this_node" node_write_corosync_link_settings "${names[*]}" "${link_timers[@]}"
     run pcs cluster config update totem token="$TOKEN" token_coefficient=0
-    # Reload Corosync, because up to version 3.1.10 it would keep link timers that are based on the old token timeout.
+    # Reload Corosync so that it recalculates its link timers from the new token timeout. Versions up to 3.1.10 need it.
     run pcs cluster reload corosync
   elif ((token > TOKEN)); then
     warn "Corosync's token is $token ms in this cluster, so a failover takes about $((token * 22 / 10000)) s. To make" \

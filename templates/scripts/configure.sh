@@ -1,8 +1,8 @@
 # Step 5, configure: runs the generated pcs commands on a copy of the CIB, checks the copy, and loads it in one update.
 NEW_CIB=$WORK_DIR/new.xml
-# The commands that will edit the copy of the CIB, as one flat array: a word count, that many words, and so on.
+# The queue of commands that will edit a copy of the CIB. Each is stored as its number of words, followed by the words.
 queued=()
-# Says which cluster properties stay unchanged: `no` for none, `yes` for those that an administrator has set, or `all`.
+# Which cluster properties this script must not change: `no` (none), `yes` (those set by an administrator) or `all`.
 keeps_properties=no
 # Lists the cluster's nodes that are not in the plan, each followed by a space.
 other_nodes=
@@ -18,7 +18,7 @@ queue_plan_command() { # PROGRAM WORD...
   elif [[ "$2 $3" == 'property set' ]]; then
     set_cluster_properties "${@:4}"
   elif [[ "$dry_run $changing $2 $3 ${5:-}" == 'yes yes resource create ocf:kp2pcm:'* ]]; then
-    # Use --force, because pcs would reject kp2pcm's resource agent, which a dry run does not install.
+    # Use --force, because kp2pcm's resource agents may not be installed in a dry run, and pcs rejects a missing agent.
     queue_cib_command pcs --force -f "$NEW_CIB" "${@:2}"
   elif [[ ${5:-} == ocf:heartbeat:IPaddr2 && " $* " == *' nodad=true '* ]]; then
     queue_ipv6_vip_creation "$NEW_CIB" "${@:2}"
@@ -67,7 +67,7 @@ set_cluster_properties() { # NAME=VALUE...
       if printf '%s\n' 3.0.2 "$version" | sort -VC; then planned=fencing-enabled=${planned#*=}; fi
     fi
     kept=
-    # Keep a value that the administrator has set. The exception is turning fencing on, because data may depend on it.
+    # Keep a property that the administrator has set. But always turn fencing on if planned, because it protects data.
     if [[ $keeps_properties == yes && $planned != *-enabled=true ]]; then
       for name in $names; do
         value=$(read_cluster_property "$name")
@@ -83,7 +83,7 @@ set_cluster_properties() { # NAME=VALUE...
   if ((${#set[@]} > 0)); then queue_cib_command pcs -f "$NEW_CIB" property set "${force[@]}" "${set[@]}"; fi
 }
 
-# Runs a command that edits a CIB file. A dry run skips the command, except when it previews an update of the cluster.
+# Runs a command that edits a CIB file. A dry run of a first migration only prints the command.
 edit_cib_file() { if [[ $changing == yes ]]; then "$@"; else run "$@"; fi; } # COMMAND...
 
 # Sets check_link_status=false on the IPaddr2 resources in a CIB file. Otherwise newer releases of IPaddr2 would fail a
@@ -147,7 +147,7 @@ inspect_existing_cluster() { # FILE ["LEAVING-NODE... "]
     fi
   done
   if [[ $changing == yes ]]; then
-    # In an update, set cluster properties only if the migration set them before. Otherwise they are not ours to change.
+    # When updating a migrated cluster, change its properties only if the first migration also set them.
     keeps_properties=all
     for key in ${plan[properties]}; do
       if grep -q " name=\"$key\"" "$WORK_DIR/new.xml" && ! grep -q " name=\"$key\"" "$1"; then keeps_properties=; fi

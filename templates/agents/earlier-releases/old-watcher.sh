@@ -1,4 +1,4 @@
-# Earlier kp2pcm releases ran all checks in one daemon, watch.py. After an upgrade, this code takes its checks over.
+# Earlier kp2pcm releases ran all checks in the daemon watch.py. After an upgrade, this code stops the checks there.
 #
 # Keep the text "/watch.py" in the agent `track`. The legacy daemon watch.py searches the installed agent for that text.
 # If the text is missing, the daemon exits before its checks have been taken over.

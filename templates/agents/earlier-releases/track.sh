@@ -1,5 +1,5 @@
-# Clusters created by earlier kp2pcm releases monitor a track resource only every 30 seconds, because a separate daemon
-# ran the checks. That is too slow for a check, so this code repeats the check between two monitor operations.
+# In clusters created by earlier kp2pcm releases, Pacemaker monitors a track resource only every 30 seconds. A health
+# check must run more often than that, so this code repeats the check in a background process.
 
 # The seconds between two runs of the check. It is set only in clusters that an earlier kp2pcm release has created.
 repeat_interval=
@@ -27,8 +27,8 @@ run_check_in_loop() {
   while sleep "$repeat_interval" && is_descriptor_of_file 7 "$state_file.repeat" && load_track_state_file; do run_check 0; done
 }
 
-# Runs a non-OCF action and exits: `repeat` runs the check in a loop, and `watch` starts kp2pcm's watcher daemon. For
-# any other action, the function returns. Only the VIP agent of earlier kp2pcm releases calls `watch`.
+# Handles two actions that are not part of OCF, and then exits. `repeat` runs the health check in a loop. `watch` starts
+# kp2pcm's watcher daemon, and only the VIP agent of earlier releases uses it. Other actions are left to `main`.
 run_non_ocf_action_if_requested() { # ACTION
   case $1 in
     repeat) run_check_in_loop ;;

@@ -3,7 +3,7 @@
 arp_interval=${OCF_RESKEY_arp_interval:-200}
 arp_count=${OCF_RESKEY_arp_count:-5}
 arp_count_refresh=${OCF_RESKEY_arp_count_refresh:-0}
-# This file holds the PID of the background process that sends the announcements.
+# The path of the PID file of the background process that sends gratuitous ARP and neighbour advertisements.
 pid_file=$state_folder/$agent-$id.pid
 
 print_announcement_parameters() {
@@ -26,8 +26,8 @@ require_numeric_parameters() { # NUMBER...
 # hosts accept only one of the two.
 announcer=$(cat parts/announce.py)
 
-# Announces each VIP COUNT times with gratuitous ARP or neighbour advertisements. The repeats run in the background. If
-# the variable `awaited` holds the ID of a route or rule resource, the announcements wait until it has started.
+# Sends COUNT gratuitous ARPs or neighbour advertisements for each VIP, and repeats them in the background. If the
+# variable `awaited` names a route or rule resource, sending is delayed until that resource has started.
 announce_addresses() { # COUNT ADDRESS/LENGTH%INTERFACE...
   # Return early if there is nothing to send, so that announcements that are still running are not interrupted.
   if [ "$1" -eq 0 ] || [ "$#" -eq 1 ]; then return 0; fi

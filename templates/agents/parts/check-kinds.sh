@@ -1,5 +1,4 @@
-# This file implements the four kinds of check of the track agent: script, interface, file and process. The functions
-# check_command, check_interface, check_file and check_process each run one check and set its result.
+# This file implements the four kinds of health check of the track agent: script, interface, file and process.
 
 # Runs a track script once, and sets the check's result according to Keepalived's rise and fall counts. The variable
 # `memory` keeps the last valid result (0 or 1), so that it survives while the script file is missing.
@@ -22,8 +21,8 @@ check_command() {
   esac
 }
 
-# Runs the script once and sets `status` and `problem`. At its timeout the script gets SIGTERM, and SIGKILL two seconds
-# later.
+# Runs a track script once. Sets `status` to its exit status, and `problem` to the reason if it could not run or timed
+# out. A script that times out gets SIGTERM, and SIGKILL two seconds later.
 run_command() { # COMMAND ARGUMENT ...
   read_uptime_in_hundredths
   started_at=$now
@@ -54,12 +53,12 @@ apply_rise_and_fall() { # 0|1 REASON
   set_check_result "$memory" "$2"
 }
 
-# Checks the link of a tracked interface. A link that comes back counts as up only after two seconds. Corosync needs
-# that time to find the other nodes, or this node would take the VIPs as if it were alone. The delay also keeps a
-# flapping link from restarting Pacemaker's transition-delay timer again and again.
+# Checks the link of a tracked interface. A link that comes back counts as up only after two seconds, so that Corosync
+# can reconnect first. Otherwise this node would believe that the other nodes are down, and would take the VIPs.
 check_interface() {
   read -r flags <"/sys/class/net/$interface/flags" || flags=0
   read -r operstate <"/sys/class/net/$interface/operstate" || operstate=
+  # Report a recovered link only after a delay, so that a flapping link cannot keep postponing Pacemaker's actions.
   case $((flags & 1)):$operstate in
     1:up | 1:unknown) set_check_result_after_delay 2 0 "$interface has a link" ;;
     *) set_check_result 1 "$interface has no link" ;;
@@ -135,8 +134,8 @@ write_track_file_initial_value() { # FILE
   fi
 }
 
-# True if the file was last written before the boot. Setting the clock shifts the kernel's boot time (btime), so the
-# file must also be older than a directory that systemd creates at boot.
+# True if the file was last written before the system booted. The kernel's boot time (btime) is unreliable if the clock
+# has been set since. The file must therefore also be older than a directory that systemd creates at boot.
 is_older_than_boot() { # FILE
   written_at=$(stat -L -c %Y -- "$1") || return 1
   for booted_at in $(sed -n 's/^btime //p' /proc/stat) $(stat -c %Y /run/systemd/inaccessible 2>/dev/null); do
@@ -144,8 +143,8 @@ is_older_than_boot() { # FILE
   done
 }
 
-# Checks the number of running processes, like vrrp_track_process. `memory` holds the count from the previous check. As
-# in Keepalived, fork_delay does not apply when the first matching process starts.
+# Checks whether the required number of processes is running, like vrrp_track_process. The variable `memory` holds the
+# number from the previous check. As in Keepalived, fork_delay does not apply when the first process starts.
 check_process() {
   count=$(call_with_split_arguments count_processes "$process") || return 0
   quorum=${OCF_RESKEY_quorum:-1} delay=${OCF_RESKEY_fork_delay:-0}

@@ -24,8 +24,8 @@ is_descriptor_of_file() { # DESCRIPTOR FILE
   [ "/proc/self/fd/$1" -ef "$2" ]
 }
 
-# Runs the health check in the background, and waits at most SECONDS-TO-WAIT for it. The wait is short because Pacemaker
-# starts no failover while an action is pending. The check is skipped if its previous run has not finished.
+# Runs the health check in the background, unless its previous run has not finished. Waits at most SECONDS-TO-WAIT for
+# the result, because Pacemaker cannot start a failover while an action of this agent is still running.
 run_check() { # SECONDS-TO-WAIT [resend]
   exec 9>>"$state_file.lock"
   # Take the lock that prevents two runs of this check at once. If the lock is busy, most checks are skipped. An
@@ -42,10 +42,10 @@ run_check_and_save_result() { # [resend]
   value=- memory=- streak=0 deadline=- reported=- attrd=- verified_at=0
   if [ -s "$state_file.result" ]; then read -r value memory streak deadline reported attrd verified_at <"$state_file.result"; fi
   if [ "$1" = resend ] || ! is_attrd_process_unchanged; then reported=-; fi
-  # Resend a lost node attribute before the track script runs, because the script may take a long time.
+  # If Pacemaker has lost the previous result, send it again now, because the track script may run for a long time.
   if [ "$kind" = command ]; then send_result_to_pacemaker; fi
   "check_$kind"
-  # If a stop or restart has removed the lock file during the check, the result is discarded.
+  # Discard the result if the resource was stopped or restarted during the check. Both actions delete the lock file.
   is_descriptor_of_file 9 "$state_file.lock" || return 0
   send_result_to_pacemaker
   resend_attribute_if_lost

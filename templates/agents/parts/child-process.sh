@@ -37,9 +37,9 @@ print_option_to_reset_signals() {
   if env --default-signal true 2>/dev/null; then echo --default-signal; fi
 }
 
-# This shell code starts a track or notify script. It writes its parent's PID to descriptor 3, so that the agent can
-# kill the process group after a timeout. If the script cannot be started, the reason goes there too, or to syslog. A
-# script without `#!` runs only if Keepalived would run it, which needs a build with libmagic (Debian's has none).
+# This shell code starts a track or notify script, and logs or reports the reason if the script cannot be started. On
+# file descriptor 3, it tells the agent which process group to kill after a timeout. Like Keepalived, it runs a script
+# without `#!` only if the installed Keepalived was built with libmagic (Debian's is not).
 # shellcheck disable=SC2016 # the inner shell expands it
 launcher='
 report_unrunnable_script() {

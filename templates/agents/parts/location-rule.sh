@@ -21,9 +21,9 @@ read_service_state() { # RESOURCE
       /<\/resources>/ { print started ? "started" : "stopped" }'
 }
 
-# True if the condition of a location rule, such as `ATTRIBUTE eq 1`, holds on this node. Sets `attribute_value`. With
-# the operation `service`, ATTRIBUTE is a resource ID and VALUE is `started` or `stopped`.
+# True if the condition of a location rule, such as `my_check eq 1`, holds on this node. Sets `attribute_value`.
 is_rule_matching() { # ATTRIBUTE OPERATION VALUE
+  # A condition such as `haproxy service started` tests the state of a resource instead of a node attribute.
   if [ "$2" = service ]; then
     [ "$(read_service_state "$1")" = "$3" ]
     return

@@ -123,8 +123,8 @@ exit_with_validation_error() { # STATUS REASON
   exit "$1"
 }
 
-# Exits with OCF_ERR_CONFIGURED for an invalid parameter, which makes Pacemaker stop the resource on all nodes. A probe
-# exits with "not running" instead, because Pacemaker also probes nodes for which the parameter is not set.
+# Exits with OCF_ERR_CONFIGURED because a parameter is invalid. Pacemaker then stops the resource on all nodes. A probe
+# reports "not running" instead, because Pacemaker also probes nodes on which the parameter has no value.
 reject_configuration() { # REASON
   if [ "$action" = monitor ] && [ "${OCF_RESKEY_CRM_meta_interval:-0}" -eq 0 ]; then exit "$OCF_NOT_RUNNING"; fi
   exit_with_validation_error "$OCF_ERR_CONFIGURED" "$1"
@@ -144,8 +144,8 @@ require_programs() { # PROGRAM ...
   done
 }
 
-# Runs a function in the background. Its output is closed, or Pacemaker would wait for the background process to end.
-# The redirection uses exec, because the shell keeps copies of the descriptors when it redirects a function call.
+# Runs a function in the background. Its output goes to /dev/null, because Pacemaker would otherwise wait for it to end.
+# The redirection uses exec, because a redirected function call would keep copies of the original descriptors open.
 run_in_background() { # FUNCTION ARGUMENT ...
   (
     exec </dev/null >/dev/null 2>&1
@@ -179,7 +179,7 @@ lock_state() {
   mkdir -p "$state_folder"
   exec 9>"$state_file.lock"
   flock -w 10 9 || log_to_pacemaker 'another process has held the lock for 10 seconds; continuing without the lock'
-  # Close the lock descriptors for each call of `ip`, because SELinux would log a denial for each inherited one.
+  # Wrap `ip` so that it does not inherit the open lock files, because SELinux would log a denial for each of them.
   ip() { command ip "$@" 8>&- 9>&-; }
 }
 
@@ -199,7 +199,7 @@ reload() { exit "$OCF_ERR_UNIMPLEMENTED"; }
 migrate_to() { :; }
 migrate_from() { start; }
 
-# An agent overrides this function to clean up when a start or monitor is about to fail because `validate` has failed.
+# This hook runs when `validate` fails during a start or monitor. An agent can override it to clean up before it exits.
 clean_up_after_validation_error() { :; }
 
 main() { # ACTION

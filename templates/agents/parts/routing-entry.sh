@@ -7,9 +7,9 @@
 # When the agent adds a route or rule, it saves the new lines of `ip route show` or `ip rule show` in its state file.
 # Those lines identify the route or rule later, so the agent never removes one that another program has added.
 #
-# The word `absent` in the state file means that the resource runs without its route or rule, and monitors succeed. This
-# happens on a node that the parameter `nodes` does not list, or after the kernel has rejected the route or rule. In the
-# second case the start fails, but `on-fail=ignore` lets the rest of the group run, as in Keepalived.
+# If the state file contains the word `absent`, the resource counts as running although its route or rule is not there.
+# This happens on a node that the parameter `nodes` does not list. It also happens when the kernel rejects the route or
+# rule: the start then fails, but `on-fail=ignore` lets the rest of the group run, as in Keepalived.
 
 family=${OCF_RESKEY_family:-ipv4}
 nodes=${OCF_RESKEY_nodes:-}
@@ -24,20 +24,17 @@ require_valid_family() {
   case $family in ipv4 | ipv6) ;; *) reject_configuration "family must be ipv4 or ipv6: $family" ;; esac
 }
 
-# True if LINE is one of the LINES.
-has_line() { # LINES LINE
+has_line() { # TEXT LINE
   case $NEWLINE$1$NEWLINE in *"$NEWLINE$2$NEWLINE"*) return 0 ;; esac
   return 1
 }
 
-# Prints the lines of the first argument that are not in the second argument.
 print_lines_only_in_first_text() {
   printf '%s\n' "$1" | while IFS= read -r line; do
     if ! has_line "$2" "$line"; then printf '%s\n' "$line"; fi
   done
 }
 
-# True if the kernel still has the route or rule that the agent has added.
 is_route_or_rule_in_kernel() {
   lines=$(list_routes_or_rules)
   while IFS= read -r line; do has_line "$lines" "$line" || return 1; done <"$state_file"
@@ -88,8 +85,8 @@ can_adopt_existing_route_or_rule() { # WORD ...
   case $problem in *'File exists'*) ;; *) return 1 ;; esac
   added=$(list_routes_or_rules "$@")
   case $added in '' | *"$NEWLINE"*) return 1 ;; esac
-  # "File exists" does not always prove that the existing route is identical: for IPv6 and for `ip route add`, a similar
-  # route causes it too. So take over an IPv6 route only if its protocol shows that Keepalived added it.
+  # Decide whether the existing route can be taken over. For IPv6 and for `ip route add`, ip reports "File exists" even
+  # if the route is only similar. An IPv6 route is therefore taken over only if its `proto` field names Keepalived.
   case ${placement:-}:$family:$added in
     add:*) return 1 ;;
     *:ipv6:*' proto 18'* | *:ipv6:*' proto keepalived'*) ;;
@@ -125,8 +122,8 @@ stop() {
 is_started() {
   validate
   if call_with_split_arguments is_route_or_rule_started "$ip_arguments"; then return 0; fi
-  # Add a missing route or rule again, as Keepalived does. The kernel deletes a route when its address or link goes
-  # away. Only a recurring monitor or a call from kp2pcm's watcher daemon does this. A probe changes nothing.
+  # The route or rule is missing, for example because its link went down. Add it again, as Keepalived does, but only in
+  # a recurring monitor or when kp2pcm's watcher daemon calls the agent. A probe must not change anything.
   if [ "${OCF_RESKEY_CRM_meta_interval:-0}" -eq 0 ] && [ -z "${STATE_CHECKSUM:-}" ]; then return 1; fi
   lock_state
   [ -f "$state_file" ] || return 1
