@@ -73,7 +73,8 @@ export {
 export { assumedNodeName, isNodeName, nodeNameOfDirectory, nodeNameOfFile } from './node-name.ts';
 export { type AddressForm, addressFormsOf, profileOf, servicesOf } from './plan/contents.ts';
 export type * from './plan/plan.ts';
-// Export the types of these functions under their old names, so that code written for earlier releases still compiles.
+// These four functions were renamed. Export their types under the old names, so that programs written for earlier
+// releases of kp2pcm still compile.
 export type {
   buildDirectiveOutcome as fateInWords,
   formatFileAndLine as lineOf,

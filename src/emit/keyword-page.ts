@@ -115,7 +115,8 @@ function renderKeywordRangeAndDefaults(spec: DirectiveSpec, siblings: DirectiveT
 }
 
 /**
- * Returns the part of a `kp2pcm explain` page that lists the keywords of a block, or the options that its lines accept.
+ * Returns the part of a `kp2pcm explain` page that says what may be written inside a block. For vrrp_instance, that is
+ * a list of keywords. For a list block such as virtual_ipaddress, it is the syntax of one line.
  */
 function describeBlockContents({ children, entry, body }: DirectiveSpec): string[] {
   if (children) return ['', 'Contains:', ...wrapAndIndent(children.map(({ keyword }) => keyword).join(' '))];
@@ -175,9 +176,9 @@ export function suggestKeywords(word: string): readonly string[] {
   const matchingBlocks = findBlocksWithKeyword(last);
   if (matchingBlocks.length > 0)
     return matchingBlocks.map(({ keyword, block }) => (block === '' ? keyword : `${block}/${keyword}`));
-  // As a last resort, ask for a suggestion in every block. This catches words that Keepalived's manual documents by
-  // mistake, where the parser expects a quite different keyword. suggestKeyword knows these mistakes, but corrects one
-  // only when it is given the block that contains the correct keyword.
+  // Finally, test whether the word is a wrong keyword from Keepalived's manual. For example, the manual says
+  // state_file_location, but the real keyword is state_dump_file. Call `suggestKeyword` once for every block, because
+  // it finds the real keyword only in the block where that keyword is valid.
   return listKeywordsWithPaths().flatMap(({ path, spec }) => {
     const suggestion = spec.children && suggestKeyword(last, spec.children);
     return suggestion === undefined ? [] : [[...path, suggestion].join('/')];
@@ -185,8 +186,8 @@ export function suggestKeywords(word: string): readonly string[] {
 }
 
 /**
- * Returns the keywords that are valid next to the given one. For the path `vrrp_instance/priority`, these are all
- * keywords of vrrp_instance.
+ * Returns all keywords that are valid in the same block as the given keyword. For the path `vrrp_instance/priority`,
+ * these are all keywords of vrrp_instance.
  */
 function findKeywordsOfParentBlock(path: readonly string[]): DirectiveTable {
   return path

@@ -85,8 +85,8 @@ function isStringOrShellVariable(value: unknown): value is CommandWord {
 }
 
 /**
- * The template helper `{{comment text}}` writes the rest of a `#` line. It rejects line breaks, because a second line
- * would run as code.
+ * Returns the text unchanged if it is safe inside a `#` comment of a shell script. Throws if the text has a line break
+ * or a similar control character, because a second line would run as code. Templates call this as `{{comment text}}`.
  */
 function assertSingleLineComment(text: unknown): string {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is refused
@@ -97,9 +97,9 @@ function assertSingleLineComment(text: unknown): string {
 }
 
 /**
- * Escapes a sentence as a single line of Markdown, but keeps its code spans (text between backticks). Templates call
- * this as `{{md text}}`. A code span is escaped too if it is inside a word, or if it contains `|`, which would end a
- * table cell.
+ * Escapes the special Markdown characters in a sentence and joins its lines. Templates call this as `{{md text}}`.
+ * Text between backticks stays formatted as code. There are two exceptions, which are escaped like normal text:
+ * backticks inside a word, and code that contains `|`, which would end a table cell.
  */
 function escapeMarkdownKeepingCodeSpans(text: unknown): string {
   const parts = collapseWhitespace(text).split(/((?<![\p{L}\p{N}\\`])`[^`|]+`(?![\p{L}\p{N}`]))/u);
@@ -132,8 +132,8 @@ function escapeMarkdown(text: string): string {
 }
 
 /**
- * Returns a text for one line of a fenced Markdown code block. Throws if the text has a line break or would end the
- * block. Templates call this as `{{fenced text}}`.
+ * Returns the text unchanged if it is safe as one line of a fenced Markdown code block. Throws if the text has a line
+ * break or would close the code block. Templates call this as `{{fenced text}}`.
  */
 function assertSafeInMarkdownCodeBlock(text: unknown): string {
   if (typeof text !== 'string' || /\n|^\s*(?:```|~~~)/.test(text)) {

@@ -62,8 +62,9 @@ function describeCheckTiming({ agent, operations, attributes }: Primitive): stri
   const formatThreshold = (name: string, times = '1') => (times === '1' ? '' : `, ${name} ${times}`);
   const { interval, command, fall, rise } = attributes;
   const mayUseWatcher = agent === 'ocf:kp2pcm:track' || wasEventDrivenInOlderReleases(agent);
-  // Describe the timing as "on every change" if kp2pcm's background process (the watcher) reports changes for this
-  // check at once. Such a check is recognised by its monitor interval, which kp2pcm sets to 30 s.
+  // Report a link check as running "on every change" if kp2pcm's watcher daemon monitors the link. The daemon notices
+  // each change at once, so kp2pcm gives such a check a long monitor interval of 30 s. The test below uses that
+  // interval to recognise the check.
   if (mayUseWatcher && command === undefined && monitor?.options['interval'] === '30s')
     return 'on every change';
   const every = interval === undefined ? monitor?.options['interval'] : `${interval}s`;

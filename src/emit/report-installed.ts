@@ -56,8 +56,8 @@ const agentUses: Readonly<Record<string, readonly [does: string, without: string
 };
 
 /**
- * Maps a Keepalived feature to a short description of the kp2pcm resource agent that implements it, for MIGRATION.md.
- * This table applies only with `--agents fast`, where kp2pcm's agents replace standard agents such as IPaddr2.
+ * The texts in MIGRATION.md that say what kp2pcm's own resource agents do, by Keepalived feature. These texts are used
+ * only with `--agents fast`, where kp2pcm's agents replace standard agents such as IPaddr2.
  */
 const fastAgentDescriptions: Readonly<Record<string, string>> = {
   'virtual-address': 'manages VIPs',
@@ -89,8 +89,8 @@ function listUsedKp2pcmAgents(plan: Plan) {
   return [...rows.values()].map((sameUses) => {
     const [{ resource, does, without }] = sameUses;
     const sourceLines = sameUses.flatMap((use) => use.resource.origin.from);
-    // Cite the configuration lines that define the notify FIFO if the resource has no source lines of its own. That
-    // happens when an instance has no notify scripts and needs the notify agent only to write to the FIFO.
+    // Find the lines of keepalived.conf that MIGRATION.md cites as the reason for this agent. If an instance needs the
+    // notify agent only to write to a notify FIFO, there are no notify_* lines to cite, so cite the lines of the FIFO.
     const places = (sourceLines.length > 0 ? sourceLines : fifoLines).map(formatFileAndLine);
     // Cite each directive only once in MIGRATION.md, although it usually appears in the keepalived.conf of every node.
     const directives = groupByKey(places, (place) => paths.get(place) ?? place);

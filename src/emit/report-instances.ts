@@ -94,7 +94,10 @@ function describeInterfaces({ interfaces }: PlanAddress): string {
     .join(', ');
 }
 
-/** Explains how the scores in the cluster drawing are calculated, such as `Keepalived's priority + 1000`. */
+/**
+ * Returns a phrase for MIGRATION.md that says how the Pacemaker location scores are calculated from the VRRP
+ * priorities, such as `Keepalived's priority + 1000`.
+ */
 export function describeScoreFormula({ instances }: Pick<Plan, 'instances'>): string {
   const scoreOffsets = instances.flatMap(({ group, nodes }) =>
     nodes.flatMap(({ score, priority }) => (priority === undefined ? [] : { group, by: score - priority })),
@@ -150,8 +153,8 @@ export function describeClusterLayout(plan: Plan): string {
   const failbackSentence = `When a failed node recovers, its resource groups ${failbackPhrase}`;
   if (passiveNodes.length > 1)
     return `The new cluster has several passive nodes (N+M): ${activeNames} ${activeNodes.length === 1 ? 'is' : 'are'} active, and ${passiveNames} are passive. ${failbackSentence}.`;
-  // Call the layout "N-to-1" if all resource groups fail back, and "N+1" if none does. If only some groups fail back,
-  // the layout has no name.
+  // Choose the name for a cluster with several active nodes and one passive node. It is "N-to-1" if all resource groups
+  // fail back, and "N+1" if none does. If only some groups fail back, no name fits.
   const layout = isMixed
     ? 'In the new cluster,'
     : `The new cluster is ${allGroupsFailBack ? 'N-to-1' : 'N+1'}:`;
@@ -224,8 +227,9 @@ export function buildClusterDrawingLegend(drawing: readonly string[]) {
 }
 
 /**
- * Returns the lines that show one resource group in one node's box of the cluster drawing. The box of the active node
- * lists the group's VIPs and services. Other boxes get blank lines instead, so that all boxes line up.
+ * Returns the text lines for one resource group in the ASCII diagram of the cluster, which has one box per node. In the
+ * box of the active node, the lines list the group's VIPs and services. In the other boxes, those lines are blank, so
+ * that all boxes line up.
  */
 function drawResourceGroupOnNode(instance: PlanInstance, node: string, plan: Plan): string[] {
   const memberLines = drawResourceGroupMembers(instance, plan);

@@ -121,8 +121,8 @@ function describeNotifyCommand(event: string, node: string, { attributes }: Prim
 const getNotifyParameterName = (event: string) => (event === 'any' ? 'notify' : `notify_${event}`);
 
 /**
- * Lists the notify commands that one resource of kp2pcm's notify agent runs on a node. The list has one item for each
- * event (master, backup and so on). Its `argv` is empty if the event has no script.
+ * Lists the notify script of each event (master, backup and so on) for one node. The commands are read from the
+ * parameters of an ocf:kp2pcm:notify resource. If an event has no script, its `argv` is empty.
  */
 export function listNotifyCommands(node: string, agent: Primitive) {
   return Object.keys(notifyEventDescriptions).map((event) => ({
@@ -143,17 +143,17 @@ function parseNotifyCommand(node: string, event: string, { attributes }: Primiti
 }
 
 /**
- * Returns the value that a parameter of kp2pcm's notify agent has on one node, as a list of shell words with their
- * quotes. One parameter can hold a different value for each node.
+ * Returns the value of an ocf:kp2pcm:notify parameter for one node, because such a parameter can hold a different value
+ * for each node. The value is split into shell words, which keep their quotes.
  */
 function getParameterValueOnNode(text = '', node = ''): string[] {
   return selectParameterValueForNode(text.match(/(?:'[^']*'|"[^"]*"|\\.|[^\s'"\\])+/g) ?? [], node);
 }
 
 /**
- * Picks the words for one node from a parameter of kp2pcm's notify agent. For example, the parameter `up.sh @lb2
- * other.sh` means `other.sh` on the node lb2, and `up.sh` on all other nodes. A word that really starts with `@` is
- * written with `@@`.
+ * Returns the part of an ocf:kp2pcm:notify parameter that applies to one node.
+ * In such a parameter, `@NODE` starts the value for that node. For example, `up.sh @lb2 other.sh` means `other.sh` on
+ * lb2, and `up.sh` on all other nodes. A leading `@@` is the escape for a literal `@`.
  */
 function selectParameterValueForNode(words: readonly string[], node: string): string[] {
   const remainingWords = words.slice(words.indexOf(`@${node}`) + 1);

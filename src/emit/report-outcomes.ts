@@ -30,9 +30,9 @@ export function formatDirectiveCounts(plan: Pick<Plan, 'fates'>): string {
 const maxListedDirectives = 6;
 
 /**
- * Selects the directives with one translation outcome, such as `approximate`, for a list in MIGRATION.md. Directives
- * that have the same reason and the same workaround form one group. A directive that occurs several times is listed
- * once.
+ * Prepares a list for MIGRATION.md of all keepalived.conf directives with the given translation outcome, such as
+ * `approximate`. Directives are grouped together if they have the same reason for that outcome and the same workaround.
+ * A directive that occurs several times is listed once.
  */
 export function groupDirectivesByReason(fates: readonly Fate[], kind: FateKind) {
   const matchingDirectives = fates.filter(({ fate }) => fate === kind);
@@ -83,9 +83,9 @@ export function formatSourceLines(places: readonly Place[]): string {
 }
 
 /**
- * Returns the resources, constraints and cluster settings that do not behave exactly like Keepalived, grouped by
- * reason. To avoid repetition in MIGRATION.md, an item is left out if all its directives are already listed as
- * approximate.
+ * Returns the Pacemaker resources, constraints and cluster settings that do not behave exactly like Keepalived, grouped
+ * by the reason for the difference.
+ * An item is left out if MIGRATION.md already reports all its keepalived.conf lines as approximately translated.
  */
 export function listApproximatedResourcesAndSettings(plan: Plan) {
   const listedPositions = new Set(

@@ -67,8 +67,8 @@ function describeSecretSources({ secrets }: Plan): string {
 }
 
 /**
- * Lists the packages that templates/scripts/packages.sh installs, by their Debian names, plus the names that differ on
- * RHEL.
+ * Returns a text for MIGRATION.md that lists the packages that the nodes need. It gives the Debian package names, and
+ * mentions the names that differ on Ubuntu and RHEL. templates/scripts/packages.sh installs these packages.
  */
 function describeRequiredPackages(plan: Plan): string {
   const requirements = listAgentRequirements(
@@ -128,10 +128,10 @@ function listServicesThatCouldReplaceNotifyScripts(plan: Plan) {
     nodes: nodesWithConfig.map(({ name }) => listNotifyCommands(name, agent)),
   }));
   const managedUnits = new Set(primitives.flatMap(({ agent }) => listServiceNamesOfResourceAgent(agent)));
-  // Find the resource groups whose notify scripts --manage-services would not replace, to leave them out of the result.
-  // These groups cannot run unless a track_script or track_process check succeeds. Such a check may depend on a service
-  // that a notify script starts. Checks that --manage-services itself replaces do not count.
   const replaceableChecks = new Set(plan.offers?.map(({ check }) => primitive(check)?.attributes['name']));
+  // Find the resource groups that may run only while a track_script or track_process check succeeds. Such a check may
+  // depend on a service that a notify script starts, so --manage-services keeps the notify scripts of these groups.
+  // A check is ignored here if --manage-services would replace the check itself.
   const groupsWithRequiredCheck = plan.constraints.flatMap((rule) =>
     rule.kind === 'rule' &&
     rule.score === '-INFINITY' &&
@@ -284,8 +284,8 @@ function createFunctionToInsertScriptPath({ scripts = [] }: Plan): (text: string
 }
 
 /**
- * Returns a copy of the data for MIGRATION.md in which every string, at any depth, has been passed through
- * `replaceText`. Control characters are escaped as well, because people also read MIGRATION.md in a terminal.
+ * Returns a deep copy of the data for MIGRATION.md, with `replaceText` applied to every string. Also escapes the
+ * control characters in each string, so that MIGRATION.md is safe to print in a terminal.
  */
 function rewriteAllStringsInReportData<T>(replaceText: (text: string) => string, value: T): T {
   if (typeof value === 'string') return escapeToSingleLine(replaceText(value)) as T;

@@ -46,8 +46,8 @@ function lookUpRequirementsOfAgent(agent: string): Requirement {
   const [, packageSuffix = 'all'] = separatelyPackagedFenceAgents.exec(agent) ?? [];
   const fencing = { debian: 'fence-agents', fedora: `fence-agents-${packageSuffix.replaceAll('_', '-')}` };
   const requirement = requirements[agent] ?? (device ? { programs: [device], ...fencing } : { programs: [] });
-  // Add the OCF agent itself to the required programs. kp2pcm's own agents are not added, because migrate.sh installs
-  // them.
+  // Treat an OCF agent as a required program too, because its file must already be installed on each node. Skip
+  // kp2pcm's own agents, because migrate.sh installs them.
   return /^ocf:(?!kp2pcm:)/.test(agent)
     ? { ...requirement, programs: [agent, ...requirement.programs] }
     : requirement;
@@ -106,8 +106,8 @@ export function listChecksThatAffectPlacement(plan: Plan): string[][] {
 }
 
 /**
- * Returns the value that a health check writes to its node attribute when the check fails. The value is derived from
- * the location rule that reads the attribute. It is 0 or 1, or -INFINITY if the rule uses the attribute as its score.
+ * Returns the value that a health check writes to its node attribute when the check fails. This is 0 or 1, depending on
+ * the location rule that reads the attribute. If the rule uses the attribute directly as its score, it is -INFINITY.
  */
 function findAttributeValueOfFailedCheck(rule: Exclude<AttributeRule, { kind: 'unreported' }>): string {
   if (rule.kind === 'score-attribute') return '-INFINITY';
@@ -131,9 +131,9 @@ function listFailbackDelays(plan: Plan): string[][] {
 }
 
 /**
- * Returns the shell commands that describe the plan to a generated script, such as `needs_file …` and `needs_secret …`.
- * They name the required files, packages and secrets, the health checks, and similar facts. These shell functions are
- * defined in templates/scripts/plan.sh.
+ * Returns the shell commands at the top of a generated script that declare what this migration needs, such as
+ * `needs_file …` and `needs_secret …`. They cover files, packages, secrets, health checks and similar facts.
+ * These shell functions are defined in templates/scripts/plan.sh.
  */
 export function listDeclarationsForGeneratedScript(plan: Plan): CommandWord[][] {
   const { release, scripts = [], secrets, balancers = [], nodes } = plan;

@@ -131,9 +131,9 @@ function describeInstalledFiles(files: readonly PlanFile[]): string {
 }
 
 /**
- * Returns a comment for the generated scripts that explains how Keepalived's priorities became Pacemaker location
- * scores, for example "1150 stands for priority 150". Only the scores of the first resource group are examined. The
- * text quotes no real priority, so that it stays the same when the user changes a priority.
+ * Returns a comment for the generated scripts that explains how VRRP priorities became Pacemaker location scores, for
+ * example by adding 1000. Only the first resource group is examined.
+ * The comment always uses priority 150 as its example, so that it does not change when the user edits a priority.
  */
 function explainLocationScores({ instances }: Plan): string {
   const rule = 'The node with the highest total score runs the group.';

@@ -30,8 +30,8 @@ const hasUserScripts = ({ scripts = [], fates }: Plan) =>
   fates.some(({ path }) => /\/(?:\w*script|notify\w*|misc_path|quorum_(?:up|down))$/.test(path));
 
 /**
- * True if the migration takes over a Keepalived notify script. Either Pacemaker runs the script, or Pacemaker itself
- * starts and stops the services that the script used to control.
+ * True if keepalived.conf has a notify script that the migration covers in one of two ways. Either Pacemaker runs the
+ * script, or Pacemaker replaces the script by starting and stopping its services directly.
  */
 const hasNotifyScripts = (plan: Plan) =>
   plan.fates.some(({ rule }) => rule === 'covered-script') ||
@@ -54,9 +54,9 @@ const usesKp2pcmVipAgent = (plan: Plan) =>
 const hasNfsServer = createAgentPredicate(/^ocf:heartbeat:nfsserver$/);
 
 /**
- * The files of templates/scripts, in the order in which they appear in a generated script.
- * The order matters for hooks, which are shell variables that list functions to call. A file that adds a function to a
- * hook must come after the file that first assigns the variable.
+ * The shell library files in templates/scripts, in the order in which they are joined into a generated script.
+ * The order matters, because some files append function names to a shared shell variable (a hook). Such a file must
+ * come after the file that initialises the variable.
  */
 const parts: readonly Part[] = [
   { name: 'run', in: allScripts },

@@ -132,8 +132,8 @@ function renderInstallAgentsFunction(agents: readonly PlanFile[]): string {
 const checksumCache = new Map<string, string>();
 
 /**
- * Returns the SHA-256 checksum of a script's code, and caches the result. The cache needs no size limit, because most
- * migration plans produce identical code.
+ * Returns the SHA-256 checksum of the shell library code in a generated script, and caches the result. The cache stays
+ * small without a size limit, because most migration plans use the same library code.
  */
 function computeCachedChecksum(text: string): string {
   const sum = checksumCache.get(text) ?? computeSha256(text);

@@ -13,10 +13,10 @@ export interface StorageProposal {
 }
 
 /**
- * Drafts entries for the services of kp2pcm.yaml. The entries describe the disks and the NFS server that a VRRP
+ * Proposes entries for the `services` section of kp2pcm.yaml. They describe the disks and the NFS server that a VRRP
  * instance or sync group uses.
- * @param hasServer True to include the NFS server. A node runs only one NFS server, so this may be true for only one
- * instance or sync group.
+ * @param hasServer True to include the NFS server. Pass true for at most one instance or sync group, because a node can
+ * run only one NFS server.
  */
 export function proposeDiskAndNfsServices(
   instance: string,
@@ -73,8 +73,8 @@ function isExportUnderMountPoint(
 }
 
 /**
- * Returns the device, directory and file system type of a mount. A value that is not usable in kp2pcm.yaml becomes
- * undefined. Such values are shell variables, relative directories and the type `auto`.
+ * Returns the device, directory and file system type of a mount. Replaces a value with undefined if kp2pcm.yaml cannot
+ * use it: a shell variable, a relative directory, or the type `auto`.
  */
 function dropUnusableMountParameters({ device, directory, type }: Partial<MountEntry>) {
   const keep = (value: string | undefined) => (value === 'auto' || value?.includes('$') ? undefined : value);

@@ -20,10 +20,10 @@ export function buildConstraintsToFollowPromotedNode(
   return [
     ['constraint', 'colocation', 'add', group, 'with', 'Promoted', resource, 'score=INFINITY', `id=${id}`],
     buildOrderConstraint('order', ['promote', resource], ['start', group]),
-    // If the group mounts a disk, stop it before the demotion, because DRBD cannot be demoted while its disk is
-    // mounted.
-    // Otherwise demote first, so that the VIP stays up during the demotion. A PostgreSQL standby receives the last data
-    // from the old primary through that VIP. Without that data, the agent pgsqlms refuses to promote the standby.
+    // Choose whether the resource group stops before or after the promotable resource is demoted.
+    // If the group mounts a disk, stop it first, because DRBD cannot be demoted while its disk is mounted.
+    // Otherwise demote first, so that the VIP stays up. A PostgreSQL standby needs the VIP to receive the last data
+    // from the old primary. Without that data, the agent pgsqlms refuses to promote the standby.
     hasFilesystemResource(group, plan)
       ? buildOrderConstraint('order-back', stop, demote)
       : buildOrderConstraint('order-back', demote, stop),

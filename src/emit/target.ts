@@ -32,7 +32,8 @@ function renderConfigureScript(plan: Plan, pcs: PcsDialect = 'portable'): string
     .filter(({ step }) => step === 'configure')
     .map((command) => ({ ...command, words: replaceSecretsWithVariables(plan, command.words) }));
   return renderTemplate('configure.sh', {
-    // Pass no secrets, so that the header does not ask the user to fill them in. configure.sh reads them itself.
+    // Render the comment at the top of configure.sh as if the plan had no secrets. Otherwise that comment would ask the
+    // user to paste the secrets into the file, although configure.sh reads them by itself when it runs.
     head: renderHeaderComment(
       { ...plan, secrets: [] },
       [...usageInstructions, explainCorosyncTokenSetup(plan)],
@@ -60,9 +61,10 @@ const writers: Readonly<Record<TargetName, (plan: Plan, pcs?: PcsDialect) => str
  */
 export function emitTarget(plan: Plan, name: TargetName, pcs?: PcsDialect): Reported<string | undefined> {
   const write = writers[name];
-  // Skip the check of parameter values for install-files.sh, because that script contains no resource parameters.
+  // Return install-files.sh at once. It contains no resource parameters, so there are no values to validate.
   if (name === 'install-files.sh') return { value: write(plan), diagnostics: [] };
-  // Check the values for Ansible against the rules of XML too, because the Ansible role writes them into the CIB.
+  // Choose the test for whether the output format can store a parameter value unchanged. Every format except crmsh uses
+  // the rules of XML, because the values end up in the CIB, which is an XML document.
   const canStoreValue = name === 'configure.crm' ? canCrmshStoreValueIntact : isXmlText;
   const { primitives } = getResourceLookupTables(plan);
   const errors = primitives.flatMap(({ id, attributes, attributesOnNodes = [], origin }) =>

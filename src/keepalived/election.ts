@@ -19,11 +19,14 @@ export interface Conditions {
   /** The nodes that are down, or on which Keepalived is not running. */
   readonly away: ReadonlySet<string>;
   /**
-   * Lists the tracked objects that are not in their normal state. A failing check has the value 0. A tracked file is
-   * listed with the number that it contains, unless that number is 0. `buildTrackedObjectMapKey` builds the keys.
+   * A map of the failing checks, and of the tracked files that do not contain 0. A key names the node and the check or
+   * file, as in `lb2 script chk_haproxy`. The value is 0 for a failing check, and the content for a tracked file.
    */
   readonly unusual: ReadonlyMap<string, number>;
-  /** The checks that fail because a notify script has stopped the tested service. Example: `lb2 script chk_haproxy`. */
+  /**
+   * The checks that fail because a notify script has stopped the service that they test, such as haproxy. Each item
+   * names the node and the check, as in `lb2 script chk_haproxy`.
+   */
   readonly stopped?: ReadonlySet<string>;
 }
 
@@ -46,7 +49,10 @@ export function getTrackedObjectState(
   return stopped?.has(key) ? 0 : (unusual.get(key) ?? (object.kind === 'file' ? 0 : 1));
 }
 
-/** Returns the new conditions after an event. For example, after a node dies, that node is listed as down. */
+/**
+ * Applies a simulated event to the state of the nodes and checks, and returns the new state. For example, after the
+ * event "lb1 dies", the result lists lb1 as down.
+ */
 export function after(conditions: Conditions, event: ClusterEvent): Conditions {
   const away = new Set(conditions.away);
   const unusual = new Map(conditions.unusual);
@@ -77,23 +83,23 @@ export interface TrackedObject {
   /** The amount by which this check changes the instance's priority. With 0, a failure puts the instance into FAULT. */
   readonly weight: number;
   readonly reverse: boolean;
-  /**
-   * True if the track_* entry has its own `weight` option.
-   * This matters for track_file in a member of a sync group without sync_group_tracking_weight. Keepalived ignores such
-   * an entry if it has its own non-zero weight. If the entry has no `weight` option, Keepalived uses weight 0.
-   */
+  /** True if the track_* entry has its own `weight` option, as in `chk_haproxy weight 10`. */
   readonly ownWeight?: boolean;
-  /** True for a BFD session that Keepalived never opens, and that is therefore always down. */
+  /** True if this is a BFD session that is always down, because Keepalived never starts it. */
   readonly isNeverUp?: boolean;
   /**
-   * Set only for a track script that stops Keepalived when its test fails. Pacemaker looks only at the exit code of
-   * such a script. This field is the weight that a non-zero exit code has after the migration.
-   * The special value `success` means that the script always exits with 0, so Pacemaker never sees a failure.
+   * Says how Pacemaker treats a track script that forces a failover by stopping Keepalived. Undefined for other checks.
+   * After the migration, only the exit code of such a script has an effect:
+   * - `success` means that the script always exits with 0, so the check never fails.
+   * - A number means that the script can fail. The number is the configured weight of the check.
    */
   readonly inPacemaker?: number | 'success';
   /** The systemd unit that this check tests, such as haproxy. It is set only if the check tests nothing else. */
   readonly asks?: string;
-  /** Set if this check tests a service, such as haproxy, that notify scripts stop on every node without the VIPs. */
+  /**
+   * The service that this check tests, such as haproxy. It is set only if notify scripts stop that service on the nodes
+   * that do not hold the VIPs.
+   */
   readonly stopped?: StoppedService;
   /**
    * The positions in keepalived.conf of the track_* entry and of the block that it refers to, such as a vrrp_script.
@@ -105,19 +111,26 @@ export interface TrackedObject {
 export interface StoppedService {
   readonly unit: string;
   /**
-   * The VRRP state whose notify script stops the service. If several do, the order of choice is backup, fault, stop.
+   * The VRRP state in which a notify script stops the service, such as `backup` for notify_backup. If several scripts
+   * stop it, this is the first match in the order backup, fault, stop.
    */
   readonly state: 'backup' | 'fault' | 'stop';
-  /** True if the notify script that stops the service belongs to the instance or sync group that tracks the service. */
+  /** True if the same instance or sync group both tracks the service and stops it in a notify script. */
   readonly isOwn: boolean;
-  /** True if the check only mentions the name of the service, and may really test something else. */
+  /**
+   * True if kp2pcm is not sure that the check tests this service, because the check only mentions the service's name.
+   */
   readonly isGuess: boolean;
   /**
-   * Tells which happens first after Keepalived starts on a node and a notify script stops this service there. True if
-   * the check that tracks the service fails first. False if the node can become master first.
+   * True if a node that has just started cannot become master before its check fails.
+   * At startup, a notify script stops the tracked service, such as haproxy. The check takes some time to notice that.
+   * If the node's master-down timer expires sooner, this field is false.
    */
   readonly isNoticedFirst: boolean;
-  /** The positions of the notify_* line in keepalived.conf and of the script's command that stops the service. */
+  /**
+   * The source positions that show where the service is stopped: the notify_* line in keepalived.conf, and the stop
+   * command inside the notify script.
+   */
   readonly by: readonly Span[];
 }
 
@@ -142,8 +155,8 @@ export interface ElectionMember {
   readonly downTimerAdverts: number;
   readonly virtualRouterId: number;
   /**
-   * The addresses in the instance's adverts, normalised and sorted. The list is empty if the release does not compare
-   * the addresses in adverts.
+   * The VIPs that the instance lists in its adverts, normalised and sorted. A peer with different VIPs drops these
+   * adverts. The list is empty for Keepalived releases that accept such adverts.
    */
   readonly advertised: readonly string[];
   /** The source address of the adverts, if the configuration specifies it. */
@@ -180,8 +193,8 @@ export interface ElectionGroup {
 }
 
 /**
- * Returns a copy of an election group with modified lists of tracked objects (scripts, files, interfaces and so on).
- * The function `change` receives the list of each VRRP instance and sync group, and returns the new list.
+ * Returns a copy of an election group in which `change` has been applied to every list of checks. Each VRRP instance
+ * and each sync group has one such list, with its tracked scripts, files, interfaces and so on.
  */
 export function transformTrackLists(
   group: ElectionGroup,
@@ -214,11 +227,12 @@ export function listEffectiveTrackedObjects(
     // Keep the weight of an interface or process even in a sync group without sync_group_tracking_weight. Keepalived
     // logs that it ignores the weight of such an interface, but it really uses that weight.
     if (weightsCount || object.kind === 'interface' || object.kind === 'process') return [object];
-    // In a sync group without sync_group_tracking_weight, drop the other weighted checks. The exception is a track_file
-    // entry without a `weight` option, which gets weight 0.
+    // Drop a weighted script, file or BFD check, as Keepalived does in a sync group without sync_group_tracking_weight.
+    // Keep a track_file entry that has no `weight` option of its own, because Keepalived only resets its weight to 0.
     return object.kind === 'file' && !object.ownWeight ? [{ ...object, weight: 0 }] : [];
   });
-  // Add the checks of the sync group. They get weight 0 if any instance in the group has priority 255.
+  // Add the checks that the sync group itself tracks. If any instance in the group has priority 255, give them weight
+  // 0, because weights must not change that priority.
   const hasAddressOwner = members.some(isAddressOwner);
   const groupChecks = (syncGroup?.tracked ?? []).map((object) =>
     hasAddressOwner ? { ...object, weight: 0 } : object,
@@ -311,10 +325,10 @@ export function startsAsMaster(
 }
 
 /**
- * True if this Keepalived release makes a master with priority 255 lower its priority when another node also advertises
+ * True if, in this Keepalived release, a master with priority 255 lowers its priority when another node also advertises
  * 255 (tested with 2.2.7).
- * Releases before 2.0.0 and since 2.3.3 treat this as an ordinary tie, which the higher source address wins (see
- * vrrp_state_master_rx in Keepalived's source).
+ * In releases before 2.0.0 and since 2.3.3, the node with the higher source address wins instead, as in any other tie
+ * (see vrrp_state_master_rx in Keepalived's source).
  */
 export function yieldsWhenBothHavePriority255(release: Release): boolean {
   return isReleaseAtLeast(release, '2.0.0') && !isReleaseAtLeast(release, '2.3.3');
@@ -335,8 +349,9 @@ export function listTrackedObjects({ members, syncGroup }: Contender): readonly 
 }
 
 /**
- * Returns the checks whose own instance or sync group stops the tested service in a notify script. A check is left out
- * if kp2pcm only guesses which service it tests.
+ * Returns the checks that an instance or sync group breaks with its own notify script. For example, an instance tracks
+ * haproxy, and its notify_backup script stops haproxy.
+ * A check is left out if kp2pcm is not sure which service it tests.
  */
 function findChecksBrokenByNotifyScripts(contender: Contender): SelfStoppedCheck[] {
   return listTrackedObjects(contender).filter(
@@ -345,8 +360,8 @@ function findChecksBrokenByNotifyScripts(contender: Contender): SelfStoppedCheck
 }
 
 /**
- * Returns a copy of the election group that simulates every checked service as running on all nodes. The copy ignores
- * that notify scripts stop some of these services.
+ * Returns a copy of the election group for a simulation in which notify scripts never stop a tracked service, such as
+ * haproxy.
  */
 export function copyGroupWithAllServicesRunning(group: ElectionGroup): ElectionGroup {
   return transformTrackLists(group, (tracked) => tracked.map(({ stopped: _, ...object }) => object));
@@ -358,9 +373,9 @@ export function hasCheckBrokenByNotifyScript({ contenders }: ElectionGroup): boo
 }
 
 /**
- * Returns the keys of the checks that fail because a notify script has stopped the tested service, such as haproxy.
- * @param when Pass `at once` to get the state just before an election. A check on a backup node is then added only if
- * it fails faster than that node can become master.
+ * Returns the checks that fail because a notify script has stopped the service that they test, such as haproxy.
+ * @param when Pass `at once` to get the failures at the start of an election. A slow check on a backup node then does
+ * not count as failed yet, because the node can become master before the check notices the stopped service.
  */
 export function findChecksOfStoppedServices(
   group: ElectionGroup,
@@ -374,8 +389,9 @@ export function findChecksOfStoppedServices(
     for (const object of findChecksBrokenByNotifyScripts(contender)) {
       const { state, isNoticedFirst } = object.stopped;
       const key = buildTrackedObjectMapKey(contender.node, object);
-      // Clear the failure only on a master, because the service starts only when the node becomes master. A node that
-      // the failed check has put into FAULT can never become master, so it stays in FAULT.
+      // On a master, mark the check as passing, because a new master starts the tested service. On other nodes, mark
+      // the check as failing if notify_backup or notify_fault has stopped that service.
+      // If this failure puts a node into FAULT, the node can never become master, so it stays in FAULT.
       if (masters.includes(index)) stopped.delete(key);
       else if ((state === 'backup' && (isNoticedFirst || !when)) || (state === 'fault' && isFaulty))
         stopped.add(key);
@@ -392,9 +408,9 @@ export function areSetsEqual(
 }
 
 /**
- * Filters a set of checks that fail because the tested service is stopped. Returns only the checks whose service is
- * still stopped after an event. A service counts as running again if the event made its check recover, or brought its
- * node back up.
+ * Takes the checks that were failing because their service was stopped, and returns those that still fail after a
+ * simulated event. A service counts as running again if the event is the recovery of its check or the return of its
+ * node.
  */
 export function selectChecksOfStillStoppedServices(
   stopped: ReadonlySet<string> = new Set(),
@@ -411,9 +427,10 @@ export function selectChecksOfStillStoppedServices(
 }
 
 /**
- * Prepares the conditions for simulating one VRRP election after an event. The result lists in `stopped` the checks
- * that fail because a notify script has stopped the tested service.
- * @param previouslyStopped The value of `stopped` in the previous result of the same election.
+ * Returns a copy of `now`, the current state of the nodes and checks, for simulating the next VRRP election. In the
+ * copy, the field `stopped` lists the checks that fail because a notify script has stopped their service, such as
+ * haproxy.
+ * @param previouslyStopped The checks that were failing for this reason before the latest event.
  */
 export function addStoppedServicesToConditions(
   { contenders }: ElectionGroup,
@@ -422,7 +439,8 @@ export function addStoppedServicesToConditions(
   before: Conditions = now,
 ): Conditions {
   if (!now.stopped && !previouslyStopped) return now;
-  // Also include the checks whose service was stopped by the notify script of a different instance or sync group.
+  // Find the checks that test a service that a different instance or sync group stops in its notify script. Their state
+  // is decided by that other instance's election, so copy it from `now`.
   const externallyStoppedKeys = contenders.flatMap((contender) =>
     listTrackedObjects(contender).flatMap((object) =>
       object.stopped?.isOwn === false ? buildTrackedObjectMapKey(contender.node, object) : [],
@@ -455,17 +473,17 @@ export function computeMasterDownTimeMs(timers: Timers, priority: number): numbe
   return timers.downTimerAdverts * timers.advertIntervalMs + computeSkewTimeMs(timers, priority);
 }
 
-/** Identifies the current masters by their indexes in `ElectionGroup.contenders`, in ascending order. */
+/** The nodes that are currently master, as indexes into `ElectionGroup.contenders`, in ascending order. */
 export type Masters = readonly number[];
 
 /** A stable result of an election, which lasts until the next event. */
 export interface Settled {
   readonly masters: Masters;
-  /** The longest time that Keepalived needs to reach this result after an event, such as the failure of a node. */
+  /** The maximum time from an event, such as the failure of a node, until Keepalived has elected these masters. */
   readonly withinMs: number;
   /**
-   * The checks that fail in this result because a notify script of the election group has stopped the tested service.
-   * Example: `lb2 script chk_haproxy`.
+   * The checks that still fail after the election, because a notify script has stopped the service that they test. For
+   * example, the list has `lb2 script chk_haproxy` if notify_backup has stopped haproxy on lb2.
    */
   readonly stopped?: ReadonlySet<string>;
 }
@@ -581,8 +599,8 @@ class ElectionRound {
         masters: masters.filter((index) => !losers.includes(index)),
         withinMs,
       });
-      // Remove the masters that lose against another master. If all of them would lose, only the one that first
-      // receives an advert steps down. That could be any of them, so return one result for each.
+      // Let every master that loses against another master step down. If all masters would lose, only the first one to
+      // receive an advert steps down. Any of them could be first, so return one possible next state for each.
       return yielding.length < masters.length
         ? [removeMasters(yielding)]
         : yielding.map((master) => removeMasters([master]));
@@ -596,9 +614,9 @@ class ElectionRound {
     const waits = challengers.map((index) => this.getTakeoverDelayMs(index, masters));
     const shortest = Math.min(...waits);
     const first = challengers.filter((_, place) => waits[place] === shortest);
-    // Return one result for each backup whose timer expires first, because any of them may win the race to become
-    // master. The others then receive an advert with their own priority and stay backup. A higher source address does
-    // not help them, because VRRP compares source addresses only between two masters.
+    // Let the backup with the shortest timer become master. Backups with equal priorities can have equal timers. Any of
+    // them may then win, so return one possible next state for each. The winner's advert keeps the others in BACKUP,
+    // even if they have a higher source address. VRRP uses the address to break a tie only between two masters.
     return first.map((index) => ({
       masters: [...masters, index].sort((a, b) => a - b),
       withinMs: withinMs + shortest,
@@ -619,15 +637,16 @@ class ElectionRound {
   }
 
   /**
-   * True if Keepalived has just started on the node of this contender. Such a node sends its advert before the others.
+   * True if Keepalived has just started on the node at `index`. Such a node sends its advert before the other nodes do.
    */
   private hasJustStarted(index: number): boolean {
     return this.options.started.includes(this.entries[index]?.contender.node ?? '');
   }
 
   /**
-   * True if the backup at `index` would take over from the current masters. Each of its instances must allow preemption
-   * and have a higher priority than every master. A master does not count if the backup drops its adverts.
+   * True if the backup node at `index` would take over from the current masters. For that, each of its VRRP instances
+   * must allow preemption and have a higher priority than every master.
+   * A master is ignored if the backup drops its adverts, for example because the virtual router IDs differ.
    */
   private wantsToTakeOver(index: number, masters: Masters): boolean {
     return masters.every((master) =>
@@ -651,9 +670,9 @@ class ElectionRound {
   }
 
   /**
-   * Returns the pairs of VRRP instances that compete between two nodes. In each pair, the first instance receives
-   * adverts, and the second is the instance of the same name that sends them. A pair is left out if the receiver drops
-   * those adverts.
+   * Matches each VRRP instance on the node at `index` with the instance of the same name on the node at `other`.
+   * Each pair is `[receiver, sender]` of the adverts. A pair is left out if the receiver would drop the sender's
+   * adverts.
    */
   private pairCompetingInstances(index: number, other: number) {
     const [receiver, sender] = [this.entries[index], this.entries[other]];

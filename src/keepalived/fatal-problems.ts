@@ -60,9 +60,9 @@ function findLastLineWithKeyword({ directive }: VrrpInstance, keyword: string): 
 }
 
 /**
- * Returns the position that an error message about a keyword of a vrrp_instance points to. Normally that is the
- * keyword's value. If the keyword is missing, it is a word that looks like a misspelling of the keyword, or else the
- * vrrp_instance line.
+ * Returns the place in keepalived.conf to show in an error about a vrrp_instance keyword, such as `interface`.
+ * Normally this is the keyword's value. If the keyword is missing, it is a likely misspelling of the keyword. If there
+ * is no misspelling either, it is the first line of the vrrp_instance.
  */
 function findPositionOfKeywordValue(instance: VrrpInstance, keyword: string): Span {
   const keywordLine = findLastLineWithKeyword(instance, keyword);
@@ -183,8 +183,9 @@ function checkInstanceHasRequiredVip(instance: VrrpInstance, release: Release): 
 }
 
 /**
- * Reports an instance that has unicast peers, strict mode and an `interface` line, because Keepalived exits on this
- * combination. Releases 2.2.5 to 2.3 do not exit, because they run this test before they have read unicast_peer.
+ * Reports an instance that combines unicast peers, strict mode and an `interface` line, because Keepalived then exits.
+ * Releases 2.2.5 to 2.3 get no error. They look for this combination before they have read unicast_peer, so they miss
+ * it.
  */
 function checkUnicastInStrictMode(instance: VrrpInstance, release: Release): Diagnostic | [] {
   const [peer] = instance.unicastPeers;
@@ -250,8 +251,8 @@ function reportDuplicateRouterId(instance: VrrpInstance, twin: VrrpInstance): Di
 
 /**
  * Reports a missing } that prevents Keepalived from starting its VRRP process (measured with 2.2.7).
- * Keepalived's parent process starts the VRRP process only if it finds a block such as vrrp_instance. The parent skips
- * other blocks by counting braces. After a missing }, it therefore skips the rest of the file.
+ * Keepalived's parent process starts the VRRP process only if it finds a top-level block such as vrrp_instance. After a
+ * missing }, it takes the rest of the file for the inside of the unclosed block, and so finds no vrrp_instance.
  */
 export function reportVrrpProcessNotStarting(
   ast: ConfigurationAst,
@@ -276,9 +277,9 @@ export function reportVrrpProcessNotStarting(
 const keywordsThatStartVrrp = new Set(['vrrp_instance', 'static_ipaddress', 'static_routes', 'static_rules']);
 
 /**
- * True if Keepalived's parent process sees a top-level keyword, such as vrrp_instance, that makes it start VRRP.
- * The function imitates the parent's parser, which skips the contents of every block except global_defs. A keyword that
- * is inside an unclosed block is therefore not seen.
+ * True if Keepalived would start its VRRP child process for this configuration.
+ * Keepalived's parent process starts it only after seeing a top-level keyword such as vrrp_instance. This function
+ * imitates the parent's parser, which skips the contents of blocks and so misses a keyword inside an unclosed block.
  */
 function parentProcessFindsVrrpBlock(statements: readonly Statement[], release: Release): boolean {
   let table = rootTable;

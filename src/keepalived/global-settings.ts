@@ -118,10 +118,7 @@ function readMulticastGroup(
   });
 }
 
-/**
- * Matches the global_defs keywords for scripts and FIFOs that take an optional user name, such as startup_script. When
- * Keepalived first reads such a line without a user name, it chooses the default user for all scripts.
- */
+/** Matches the global_defs keywords for scripts and FIFOs that take an optional user name, such as startup_script. */
 const keywordsWithOptionalUser = /notify_fifo(?:_script)?$|^(?:startup|shutdown)_script$/;
 
 /**
@@ -133,8 +130,9 @@ function findSecureDefaultScriptUser(
   lines: readonly BoundDirective[],
   release: Release,
 ): Setting<ScriptUser> | undefined {
-  // Find the first line that makes Keepalived choose the default script user. If that is a line such as startup_script
-  // without a user name, a later enable_script_security no longer changes the choice.
+  // Find the line that decides the default script user, because Keepalived decides this only once. If
+  // enable_script_security comes first, the default user is keepalived_script. If a script or FIFO line without a user
+  // name comes first, Keepalived needs a default user at that line, and a later enable_script_security is too late.
   const from = lines.find(({ directive }) => {
     const keyword = directive.words[0].value;
     if (keyword === 'enable_script_security') return true;

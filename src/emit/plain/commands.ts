@@ -44,9 +44,7 @@ export function formatCommandsForPlainScript(plan: Plan, pcs: PcsDialect) {
 }
 
 /**
- * Returns the lines of keepalived.conf that a pcs command comes from. If the plan records no lines for the command:
- * - A command that creates a link monitor uses the lines of the next command, which is the monitor's location rule.
- * - A command that creates a location rule uses the lines of the resource group to which the rule applies.
+ * Returns the lines of keepalived.conf that a pcs command comes from, so that a comment in the script can cite them.
  */
 function findConfigLinesOfCommand(
   plan: Plan,
@@ -55,7 +53,9 @@ function findConfigLinesOfCommand(
 ): readonly Place[] {
   if (from.length > 0) return from;
   const [, noun, verb, resource = ''] = expandVariablesToDefaults(words);
+  // A link monitor has no source lines of its own, so use those of the next command, which is its location rule.
   if (noun === 'resource' && verb === 'create') return next?.from ?? [];
+  // For a location rule without source lines, use those of the resource group to which the rule applies.
   return verb === 'location' ? (getResourceLookupTables(plan).byId.get(resource)?.origin.from ?? []) : [];
 }
 
@@ -68,9 +68,9 @@ function formatCommandComment({ words, why }: ScriptCommand, from: readonly Plac
 }
 
 /**
- * Adapts `pcs host auth` or `pcs cluster setup` for the simplified migrate.sh that `--plain` generates. That script
- * defines fewer shell variables, so variables such as TOKEN are replaced by their values. `pcs cluster setup` also gets
- * the option --start.
+ * Adapts the command `pcs host auth` or `pcs cluster setup` for the simplified migrate.sh that `--plain` generates.
+ * That script does not define shell variables such as TOKEN, so their values are written directly into the command.
+ * `pcs cluster setup` also gets the option --start, so that it starts the new cluster.
  */
 function inlineVariablesAndAddStartOption(words: CommandWord[], namesCluster: boolean): CommandWord[] {
   const isKept = (word: CommandWord) =>
@@ -85,8 +85,8 @@ function addCibFileOptionToCommand([program = '', ...rest]: CommandWord[]): Comm
 }
 
 /**
- * Splits arguments into lines that leave room for indentation and a backslash. `taken` is the number of columns already
- * used on the first line.
+ * Splits arguments into lines that leave room for indentation and a backslash. `usedColumns` is the number of columns
+ * already used on the first line.
  */
 export function wrapShellArguments(words: readonly CommandWord[], taken = 0): CommandWord[][] {
   const width = lineWidth - 3;

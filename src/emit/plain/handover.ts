@@ -6,8 +6,8 @@ import { createNodeNameFormatter } from '../command-words.ts';
 import { isAgentFile } from '../script-page.ts';
 
 /**
- * Quotes and joins arguments into a shell command for a node. The templates quote the result again, as one argument of
- * ssh.
+ * Builds a shell command that will run on a cluster node, by quoting each argument and joining them with spaces. The
+ * script templates quote the whole command a second time, because they pass it to ssh as one argument.
  */
 export function formatShellCommand(...words: readonly string[]): string {
   return words.map(quoteText).join(' ');
@@ -73,9 +73,8 @@ function buildSystemctlCommands({ agent, origin }: Primitive) {
 
 /**
  * Returns the commands that tell kp2pcm's notify agent whether a node is already MASTER or BACKUP. Without them, the
- * agent would take the migration for a state change and run a notify script.
- * The commands are grouped by resource group, and each group comes with one of its VIPs. migrate.sh finds the MASTER by
- * looking for that VIP.
+ * agent would mistake the migration for a state change and run a notify script.
+ * The result has the commands and one VIP for each resource group. migrate.sh uses that VIP to find the MASTER.
  */
 export function listCommandsToSetInitialVrrpState(plan: Plan) {
   const { notifiers } = getResourceLookupTables(plan);
@@ -99,8 +98,8 @@ export function hasNotifyScripts(plan: Plan): boolean {
 }
 
 /**
- * Returns the commands that set the protocol of each ocf:heartbeat:Route route to 18, the number by which Keepalived
- * recognises its own routes.
+ * Returns the commands with which rollback.sh hands the routes of ocf:heartbeat:Route resources back to Keepalived.
+ * Each command sets the protocol number of a route to 18, by which Keepalived recognises its own routes.
  */
 export function listCommandsToTagRoutesForKeepalived(plan: Plan): string[] {
   const keywords = { device: 'dev', gateway: 'via', source: 'src', table: 'table' };

@@ -32,9 +32,9 @@ export function reportUnsupportedByPlainScripts(
     find(plan),
   );
   obstacles.push(...findChecksThatTestKeepalived(diagnostics));
-  // Report resource agents that contain Python, which `--plain` does not support, only if there is no other error. Such
-  // an agent usually implements a feature that is already reported above, so the user would get two errors for one
-  // cause.
+  // If there is no other error, look for resource agents that contain Python, which `--plain` does not support. Skip
+  // this search otherwise, because one unsupported feature could cause two errors: one for the feature itself, and one
+  // for its agent.
   const all = obstacles.length > 0 ? obstacles : findPythonAgents(plan);
   return [...groupByKey(all, ({ reason }) => reason).values()].map(([first]) =>
     reportUnsupportedFeature(first),

@@ -24,9 +24,9 @@ import {
 type ScriptName = Extract<ArtefactName, `${string}.sh`>;
 
 /**
- * Returns the directory on the nodes in which the scripts generated with `--plain` keep their state files. The
- * directory has the same name and layout as in kp2pcm 0.2.0. A migrate.sh generated without `--plain` can therefore
- * update such a cluster with the code that it already has for 0.2.0 (templates/scripts/earlier-releases.sh).
+ * Returns the directory on the nodes in which the scripts generated with `--plain` keep their state files.
+ * The directory deliberately looks like the state directory of kp2pcm 0.2.0. The full migrate.sh (without `--plain`)
+ * can already update a 0.2.0 cluster, so it needs no extra code to update a cluster that was created with `--plain`.
  */
 export function getStateDirectoryPath({ planId }: Plan): string {
   return `/var/lib/kp2pcm/${planId}`;
@@ -102,8 +102,9 @@ function buildDataForScriptTemplates(plan: Plan, pcs: PcsDialect) {
       ...file,
       why: escapeToSingleLine(why),
       /**
-       * Selects the node that gets this file: the number N of the shell argument $N that holds the name of that node.
-       * Empty if the file is installed on all nodes.
+       * For a file that belongs on only one node, the position of that node's name among the arguments of the install
+       * step of migrate.sh. The node names start at $2, so the first node has position 2. Empty if all nodes get the
+       * file.
        */
       nodeArgument: node === undefined ? '' : `${nodes.findIndex(({ name }) => name === node) + 2}`,
     })),

@@ -154,8 +154,9 @@ function readVrrpVersion(
 }
 
 /**
- * Reads the source address of the adverts from the last unicast_src_ip or mcast_src_ip. An invalid address clears the
- * setting. Without these keywords, the address after use_ipvlan is the source.
+ * Reads the source IP address of an instance's adverts. The last unicast_src_ip or mcast_src_ip line wins. If that line
+ * has an invalid address, the instance has no source address.
+ * If there is no such line, the address in the use_ipvlan line is used.
  */
 function readSourceAddress(
   block: BoundDirective,
@@ -245,8 +246,8 @@ function dropDuplicateAndExcessVips(addresses: readonly VirtualAddress[], log: R
 
 /**
  * Removes duplicate VIPs of an instance, as Keepalived does since 2.3.3. Older releases keep duplicates.
- * The same IP address may appear twice only on different interfaces, and only if at least one of the two entries is in
- * virtual_ipaddress_excluded (see vip_is_duplicate in the source of 2.3.3 to 2.4.3).
+ * Two entries with the same IP address are both kept only if they are on different interfaces and at least one is in
+ * virtual_ipaddress_excluded (see vip_is_duplicate in Keepalived's source).
  */
 function removeDuplicateAddresses(
   addresses: readonly VirtualAddress[],

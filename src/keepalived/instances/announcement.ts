@@ -71,8 +71,8 @@ export function readGarpSettings(
     const [keyword, standard, least, reader] = basicGarpSettings[field];
     const fallback = inherited?.[field].value ?? standard;
     const setting = log.readLastSetting<number>(block, `${prefix}_${keyword}`, fallback, reader);
-    // If vrrp_min_garp is on, use the minimum value for this setting. As in Keepalived, the configured value wins if it
-    // differs from the default, or if its line comes after vrrp_min_garp.
+    // If vrrp_min_garp is on, replace this gratuitous ARP setting with its minimum. As in Keepalived, keep the
+    // configured value in two cases: it differs from the default, or its line comes after vrrp_min_garp.
     const isLater =
       setting.from &&
       minGarpLine &&

@@ -25,8 +25,8 @@ export interface InstanceFacts extends InstanceContext {
   readonly isOwner: boolean;
   readonly isUnicast: boolean;
   /**
-   * True if the instance has any unicast keyword. If the instance lists no unicast peer, Keepalived uses multicast
-   * despite such a keyword.
+   * True if the instance has a keyword that is meant for unicast, such as unicast_src_ip. Such an instance still uses
+   * multicast if it lists no unicast peer.
    */
   readonly hasUnicastKeyword: boolean;
   readonly hasSource: boolean;

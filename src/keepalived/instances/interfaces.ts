@@ -48,8 +48,8 @@ export function checkInterfaceSettings(
 }
 
 /**
- * True if Keepalived shortens a delay from interface_up_down_delays, because the instance would fail over before the
- * delay ends. With `down_timer_adverts 1`, every delay above 0 is too long.
+ * True if a delay in interface_up_down_delays is so long that the instance would fail over before the delay ends.
+ * Keepalived shortens such a delay. With `down_timer_adverts 1`, every delay above 0 is too long.
  */
 function isLinkDelayTooLong(delayMs: number, { downTimerAdverts, advertIntervalMs }: VrrpInstance): boolean {
   return delayMs > 0 && delayMs >= (downTimerAdverts.value - 1) * advertIntervalMs.value;
@@ -248,8 +248,8 @@ function chooseUnusedInterfaceName(
 }
 
 /**
- * True if Keepalived puts a VIP on the VMAC or ipvlan interface of its instance. Keepalived also does so if the VIP's
- * `dev` option names the parent interface (seen with 2.2.7).
+ * True if Keepalived puts this VIP on the VMAC or ipvlan interface of its instance. That is the case if the VIP has no
+ * `dev` option, or if `dev` names the same interface as the instance's `interface` line (seen with 2.2.7).
  */
 export function isOnVirtualInterface(
   { device }: VirtualAddress,

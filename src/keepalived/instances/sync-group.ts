@@ -10,10 +10,10 @@ import { readNotifyScripts } from './notify-scripts.ts';
 import { ownerPriority, readNotifyPriorityChanges, type VrrpInstance } from './vrrp-instance.ts';
 
 /**
- * True if this Keepalived release has a bug that drops checks without a weight.
- * Where weights are not allowed, as with priority 255, Keepalived should drop only the checks that have a weight. With
- * the bug, it drops all tracked scripts, files or BFD sessions of the instance (see vrrp_complete_instance in
- * Keepalived's source). Tracked interfaces and processes are not affected.
+ * True if this Keepalived release has a bug that drops even the checks with weight 0.
+ * Weights are not allowed in some instances, for example with priority 255. There, Keepalived should drop only the
+ * checks that have a weight. With the bug, it drops all tracked scripts, files or BFD sessions of the instance (see
+ * vrrp_complete_instance in Keepalived's source).
  */
 function hasBugThatDropsUnweightedChecks(list: keyof TrackLists, release: Release): boolean {
   return (
@@ -164,8 +164,8 @@ function doesKeepalivedKeepSyncGroup(group: SyncGroup, names: ReadonlySet<string
 
 /**
  * Returns the instances with the settings that they inherit from their sync groups.
- * Also removes the track_* weights that Keepalived ignores. That affects an instance with priority 255, and the members
- * of a sync group without sync_group_tracking_weight.
+ * Also removes the weights that Keepalived ignores from the track_* entries. Keepalived ignores weights in an instance
+ * with priority 255, and in the members of a sync group without sync_group_tracking_weight.
  */
 export function applySyncGroupSettings(
   instances: readonly VrrpInstance[],
@@ -194,19 +194,21 @@ export function applySyncGroupSettings(
       entries.flatMap((entry) => resetOrDropWeightedTrackEntry(entry, resetMessage, { reason, group, log }));
     const removeFileWeight = (entry: TrackEntry) => {
       if (entry.weight !== 1) return removeWeights([entry]);
-      // Give weight 0 to a tracked file with the default weight 1, and warn about that. Skip the warning for releases
-      // with a bug that drops the entry instead, because the warning would be wrong there.
+      // Keepalived allows no weights in this instance, but it keeps a tracked file that has the default weight 1 and
+      // resets the weight to 0. Do the same, and warn the user. Some releases have a bug that drops the entry
+      // altogether. They get a different warning below, so do not warn here.
       return hasBugThatDropsUnweightedChecks('trackFiles', log.release)
         ? [{ ...entry, weight: 0 }]
         : removeWeights([entry], fileWeightResetMessage);
     };
-    // Drop the files and BFD sessions that have a weight, except for files with weight 1. Leave tracked processes
-    // unchanged. Interfaces keep their weights since 2.0 (measured with 2.2.7), and get weight 0 up to 1.4 (measured
-    // with 1.3.9).
+    // Remove the weights that Keepalived ignores in this instance. A tracked file or BFD session with a weight is
+    // dropped completely, except for a file with weight 1. Tracked processes keep their weights.
     const member = {
       ...updatedInstance,
       trackFiles: trackFiles.flatMap(removeFileWeight),
       trackBfds: removeWeights(trackBfds),
+      // Tracked interfaces keep their weights since Keepalived 2.0 (measured with 2.2.7). Up to 1.4, the weights are
+      // reset to 0 in the members of a sync group (measured with 1.3.9).
       trackInterfaces:
         isOwner || isReleaseAtLeast(log.release, '2.0.0')
           ? trackInterfaces
@@ -228,9 +230,9 @@ const linkWeightResetMessage = {
 };
 
 /**
- * Returns what is left of a track_* entry when Keepalived ignores its weight, and warns the user.
- * With `resetMessage`, the entry is kept with weight 0, and that message is the text of the warning. Without
- * `resetMessage`, the entry is dropped and the result is empty.
+ * Handles a track_* entry whose weight Keepalived ignores, and warns the user. Returns the entry with weight 0, or an
+ * empty list if the entry is dropped.
+ * @param resetMessage To keep the entry with weight 0, pass the text of the warning. To drop it, pass undefined.
  */
 function resetOrDropWeightedTrackEntry(
   entry: TrackEntry,

@@ -69,8 +69,9 @@ interface VirtualInterfaceOptions {
 }
 
 /**
- * Returns the arguments of use_vmac or use_ipvlan that give the name, address or mode of the interface. It skips the
- * options `name`, `group GROUP` and `netlink_notify_msg`, which exist since 2.3.0.
+ * Returns the arguments of a use_vmac or use_ipvlan line, such as the name, address or mode of the interface. For
+ * Keepalived 2.3.0 and later, it leaves out the option words `name` and `netlink_notify_msg`, and `group` with its
+ * value.
  */
 function getVmacOrIpvlanArguments(line: BoundDirective, { log }: InstanceFacts): readonly string[] {
   const words = getKeywordArguments(line);
@@ -122,7 +123,8 @@ function readUseIpvlanOptions(line: BoundDirective, facts: InstanceFacts): Virtu
   const { log, family } = facts;
   const options: VirtualInterfaceOptions = { kind: 'ipvlan' };
   for (const word of getVmacOrIpvlanArguments(line, facts)) {
-    // An argument of use_ipvlan that is neither a mode nor a valid ADDRESS[/PREFIX] is the name of the interface.
+    // Try to parse this argument of use_ipvlan as ADDRESS[/PREFIX]. If it is neither an address nor a mode such as
+    // `bridge`, treat it as the name of the interface.
     const [, text = '', length] = /^([^/]*)(?:\/(\d+))?$/.exec(word) ?? [];
     const address = parseIpAddress(text);
     if (word === 'bridge' || word === 'private' || word === 'vepa') {

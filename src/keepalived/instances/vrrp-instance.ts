@@ -82,8 +82,8 @@ export function readNotifyPriorityChanges(
 
 /**
  * Reads whether the master accepts packets that are addressed to its VIPs (accept or no_accept).
- * The default is accept. In strict mode, the default is no_accept unless the priority is 255. With VRRP version 2,
- * strict mode enforces no_accept for those priorities even if the instance has an `accept` line.
+ * The default is accept, except for an instance in strict mode with a priority below 255. If such an instance uses VRRP
+ * version 2, it gets no_accept even if it has an `accept` line.
  */
 function readAcceptMode({ block, strict, isOwner, version, log }: InstanceFacts): Setting<boolean> {
   const setting = log.readLastSetting<boolean>(
@@ -134,9 +134,8 @@ function readStatePriorityAndPreemption(
 ) {
   const configuredState = readInitialVrrpState(block, log);
   const priority = readPriority(block, configuredState?.value, log);
-  // Derive the initial state from the priority: MASTER for 255, and BACKUP otherwise. Keepalived uses this state if
-  // there is no `state` line, and always in strict mode. With AH authentication, it also uses this state in place of
-  // `state MASTER`.
+  // Derive the initial state from the priority: MASTER for 255, and BACKUP otherwise. Keepalived uses the derived state
+  // in three cases: there is no `state` line, strict mode is on, or `state MASTER` is combined with AH authentication.
   const stateFromPriority: State = priority.value === ownerPriority ? 'MASTER' : 'BACKUP';
   const isOverruled = strict || (mustWaitForAdvert && configuredState?.value === 'MASTER');
   const isKept = configuredState && (!isOverruled || configuredState.value === stateFromPriority);
@@ -190,13 +189,19 @@ function readInitialVrrpState(block: BoundDirective, log: ReadingLog): Setting<S
   return state;
 }
 
-/** Suggests the correct state for `master` or `backup` in the wrong case, and for `slave`. */
+/**
+ * Suggests a correction for an invalid value of `state`. For example, `master` becomes MASTER, and `backup` or `slave`
+ * becomes BACKUP.
+ */
 function suggestVrrpStateSpelling(word: string, at: Span): { at: Span; text: State } | undefined {
   if (/^master$/i.test(word)) return { at, text: 'MASTER' };
   return /^(?:backup|slave)$/i.test(word) ? { at, text: 'BACKUP' } : undefined;
 }
 
-/** Reads the priority. The default is 100, or 255 with state MASTER since 1.2.20. An invalid value gives 100. */
+/**
+ * Reads the VRRP priority of an instance. The default is 100, which also replaces an invalid value. Since Keepalived
+ * 1.2.20, an instance with `state MASTER` and no `priority` line gets 255.
+ */
 function readPriority(block: BoundDirective, state: State | undefined, log: ReadingLog): Setting<number> {
   const hasPriorityLine = findLinesByKeyword(block, 'priority').length > 0;
   const fallback =
@@ -394,7 +399,7 @@ export function readVrrpInstance(block: BoundDirective, context: InstanceContext
     ...readAdvertSendingSettings(facts),
     ...readAcceptAndNotifySettings(facts, virtualInterface !== undefined),
     virtualInterface,
-    /** True if each VIP outside the instance's own interface also gets a virtual MAC interface (use_vmac_addr). */
+    /** The use_vmac_addr setting, which gives virtual MAC interfaces to the VIPs on other interfaces too. */
     usesVmacForAddresses: log.readFlagSetting(block, 'use_vmac_addr'),
     /** True if the instance runs in strict mode. Without a strict_mode line, vrrp_strict in global_defs decides. */
     strict: strictMode.from ? strictMode : { ...globals.strict, value: strict },
@@ -402,8 +407,8 @@ export function readVrrpInstance(block: BoundDirective, context: InstanceContext
     downTimerAdverts: overrideSettingInStrictMode(downTimer, 3, facts),
     tracksOwnInterface: { value: !dontTrackPrimaryLine, from: dontTrackPrimaryLine },
     /**
-     * True for releases before 2.0.20, in which dont_track_primary has no effect if a VIP is on the instance's
-     * interface (a bug in Keepalived's vrrp.c).
+     * True if Keepalived tracks the instance's interface despite dont_track_primary, as soon as a VIP is on that
+     * interface. This is a bug in releases before 2.0.20 (see Keepalived's vrrp.c).
      */
     addressesTrackOwnInterface: !isReleaseAtLeast(log.release, '2.0.20'),
     ...readTrackLists(block, definitions, createTrackInterfaceValidator(block, log), log),
@@ -449,8 +454,8 @@ function readAdvertInterval({ block, version, log }: InstanceFacts): Setting<num
 
 /**
  * Returns a callback that validates one track_interface entry and returns the entry's default weight.
- * The callback returns undefined for an entry that names the instance's own interface, because Keepalived ignores such
- * an entry since 2.0.0. Earlier releases accept it (tested with 1.3.9 and 1.4.5).
+ * If the entry names the instance's own interface, the callback returns undefined, because Keepalived 2.0.0 and later
+ * ignore such an entry. For earlier releases, it accepts the entry (tested with 1.3.9 and 1.4.5).
  */
 function createTrackInterfaceValidator(block: BoundDirective, log: ReadingLog): DefaultWeight {
   const interfaceLine = findLinesByKeyword(block, 'interface').at(-1);

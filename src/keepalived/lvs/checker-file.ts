@@ -65,15 +65,16 @@ export function readSyncDaemon({ directives, instances }: NodeConfiguration): Sy
 }
 
 /**
- * Builds an lvs_sync_daemon line for a Keepalived that runs without VRRP, so the line names no VRRP instance. The node
- * then both sends and receives IPVS connection states, which the kernel allows.
+ * Rewrites the user's lvs_sync_daemon line so that it names no VRRP instance, because Keepalived runs without VRRP
+ * after the migration. The node then both sends and receives IPVS connection states, which the kernel allows.
  * Returns an empty list if the Keepalived release requires an instance name.
  */
 function buildSyncDaemonLineWithoutVrrp(
   daemon: SyncDaemon,
   { instances, release }: NodeConfiguration,
 ): Directive[] {
-  // Build no line for releases before 2.1.5, because their manual pages say that lvs_sync_daemon needs a VRRP instance.
+  // Leave lvs_sync_daemon out for releases before 2.1.5. Their manual pages say that it must name a VRRP instance, and
+  // the generated keepalived.conf has no VRRP instances.
   if (!isReleaseAtLeast(release, '2.1.5')) return [];
   const options = listSyncDaemonOptions(daemon, instances).flat();
   return [buildDirective(daemon.directive.directive, ['lvs_sync_daemon', daemon.interface, ...options])];
@@ -113,8 +114,8 @@ interface CopiedLines {
    */
   password?: BoundDirective;
   /**
-   * The lines that had to be left out of the generated keepalived.conf. Such a line either contains a password (except
-   * the SSL key's, which is handled separately) or cannot be written in valid syntax.
+   * The lines of the user's keepalived.conf that kp2pcm could not copy into the generated file. Such a line contains a
+   * password or cannot be written in valid syntax. The password of the SSL key is not listed here, but in `password`.
    */
   readonly unwritable: BoundDirective[];
 }
@@ -134,8 +135,8 @@ export function buildLvsOnlyKeepalivedConf(configuration: NodeConfiguration) {
     if (root.verdict) return [];
     const keyword = root.directive.words[0].value;
     if (keyword !== 'global_defs') {
-      // Copy the load balancer's blocks, and the top-level keywords that affect all of Keepalived, such as
-      // net_namespace.
+      // Copy a top-level block or line into the generated keepalived.conf if the load balancer needs it, as with
+      // virtual_server, or if it affects all of Keepalived, as with net_namespace.
       const isProcessWide = readByParentOnly.has(keyword) || keyword === 'child_wait_time';
       return roots.has(root) || isProcessWide
         ? copyDirectiveToLvsOnlyConf(root, root, configuration, copied)
@@ -151,8 +152,8 @@ export function buildLvsOnlyKeepalivedConf(configuration: NodeConfiguration) {
     copied.kept.add(root);
     return [attachBlockToDirective(root.directive, inside)];
   });
-  // If the sync daemon was set by lvs_sync_daemon_interface in a vrrp_instance, put an equivalent lvs_sync_daemon line
-  // into a new global_defs block. The generated file has no vrrp_instance to hold the setting.
+  // If the user configured the IPVS sync daemon inside a vrrp_instance (lvs_sync_daemon_interface), move the setting to
+  // a new global_defs block as lvs_sync_daemon. This is needed because the generated file has no vrrp_instance.
   const movedSyncLines = daemon?.directive.keywords[0] === 'global_defs' ? [] : sync;
   const statements = [
     ...movedSyncLines.map((line) => attachBlockToDirective(buildDirective(line, ['global_defs']), [line])),
@@ -160,17 +161,17 @@ export function buildLvsOnlyKeepalivedConf(configuration: NodeConfiguration) {
   ];
   const text = printConfiguration(
     { kind: 'configuration', statements },
-    // Do not indent if any line is long. Keepalived splits lines at 1023 bytes, and indentation could exceed that
-    // limit.
+    // Print the whole file without indentation if any line is long. Indentation could push that line over 1023 bytes,
+    // the length at which Keepalived splits a line.
     { indent: statements.some(hasLongLine) ? '' : '    ' },
   );
   return {
-    // `printConfiguration` cannot write include lines. The include of the SSL password file is therefore printed as a
-    // placeholder word, which is replaced here.
+    // Replace the placeholder word with the include line for the SSL password file. The placeholder was needed because
+    // `printConfiguration` cannot write include lines.
     text: text.replace(new RegExp(`^( *)${secretPlaceholder}$`, 'm'), `$1include ${checkerSecretFile}`),
     /**
-     * The user's original line that configures the IPVS sync daemon. This field is set only if kp2pcm had to rewrite
-     * that line, because it depends on a VRRP instance and the generated keepalived.conf has no VRRP.
+     * The user's original line for the IPVS sync daemon, if kp2pcm had to rewrite it. A line that depends on a VRRP
+     * instance is rewritten, because the generated keepalived.conf has no VRRP.
      */
     rewritten: sync.length > 0 ? daemon?.directive : undefined,
     ...copied,
@@ -178,9 +179,9 @@ export function buildLvsOnlyKeepalivedConf(configuration: NodeConfiguration) {
 }
 
 /**
- * Copies a line and its block into the generated keepalived.conf that runs only the load balancer (LVS). Lines that
- * Keepalived does not read are left out.
- * @param root The top-level block that contains the line.
+ * Copies one directive, including its nested lines, from the user's keepalived.conf into the generated file that runs
+ * only the load balancer (LVS). Lines that Keepalived does not read are left out.
+ * @param root The top-level block that contains the directive.
  */
 function copyDirectiveToLvsOnlyConf(
   bound: BoundDirective,
@@ -189,8 +190,9 @@ function copyDirectiveToLvsOnlyConf(
   copied: CopiedLines,
 ): Directive[] {
   const { directive, kind, spec, children, verdict } = bound;
-  // Skip lines that Keepalived does not read, and whole blocks that it ignores. Do not skip a single setting that is
-  // invalid or overridden by a later line, because such a line can still have an effect.
+  // Do not copy lines that Keepalived does not read, or whole blocks that it ignores. Still copy a single setting that
+  // is invalid or overridden, because it can have an effect. For example, the first of two lb_kind lines applies to the
+  // real servers between them.
   const isBlock = kind === 'keyword' && spec !== undefined && spec.body !== 'nothing';
   if (verdict || (isBlock && configuration.ignored.has(bound))) return [];
   const { block: _, ...line } = directive;
@@ -248,9 +250,9 @@ function buildDirective(
 }
 
 /**
- * True if a line can be written to a keepalived.conf in such a way that Keepalived reads back the same words.
- * @param root The top-level block that contains the line. It is needed because the characters that start a comment are
- * handled differently in some blocks.
+ * True if kp2pcm can print this directive so that Keepalived parses it back into the same words.
+ * @param root The top-level block that contains the directive. It matters because Keepalived treats comment characters
+ * differently in some blocks.
  */
 function canWriteDirectiveAsValidSyntax(directive: Directive, root: Directive): boolean {
   try {
@@ -265,8 +267,8 @@ function canWriteDirectiveAsValidSyntax(directive: Directive, root: Directive): 
 const longLineBytes = 1000;
 
 /**
- * True if a line may come close to Keepalived's maximum line length in bytes. To be safe, the estimate counts three
- * bytes for each UTF-16 code unit.
+ * True if a statement has a line that may be close to Keepalived's maximum line length, which is measured in bytes. To
+ * be safe, every character of the JavaScript string is counted as three bytes.
  */
 function hasLongLine(statement: Statement): boolean {
   if (statement.kind !== 'directive') return false;

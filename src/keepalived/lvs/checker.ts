@@ -133,7 +133,10 @@ function readCheckerConnectionSettings(
   const readings = readConnectAndBindAddresses(block, server.address);
   const readAddress = (bound: BoundDirective) => readings.get(bound) ?? { problem: 'not an address' };
   return {
-    /** The address to check. It is undefined if the last connect_ip is invalid, so that the check can never connect. */
+    /**
+     * The IP address that the health check connects to. It is undefined if the last connect_ip line is invalid. The
+     * check can then never connect.
+     */
     address: log.readLastSetting(block, 'connect_ip', server.address, readAddress).value,
     port: log.readLastSetting(block, 'connect_port', server.port, readIntegerArgumentIgnoringSuffix).value,
     bindAddress: log.readLastSetting(block, 'bindto', undefined, readAddress).value,
@@ -175,8 +178,8 @@ function readInterfaceName(bound: BoundDirective): ValueParseResult<string | und
 }
 
 /**
- * Returns false and warns if Keepalived drops a health check because it connects to a link-local address without
- * bind_if.
+ * True if Keepalived accepts the address that a health check connects to. Keepalived drops a check that has a
+ * link-local address but no bind_if. In that case, the function warns the user and returns false.
  */
 function requireBindIfForLinkLocalAddress(
   connection: Connection,
@@ -264,7 +267,10 @@ function readHttpCheckUrlBlock(block: BoundDirective, log: ReadingLog) {
       return /^[0-9a-f]{32}$/.test(digest) ? { value: digest } : { problem: 'not 32 hexadecimal digits' };
     }),
     statusCodes: readStatusCodes(block, log),
-    /** The Host header for this url. If it is undefined, the header of the health check is used. */
+    /**
+     * The Host header to send for this url. If it is undefined, the virtualhost of the surrounding HTTP_GET or SSL_GET
+     * block applies.
+     */
     virtualHost: readNameAfterKeyword(block, 'virtualhost', log),
     regex: readResponseBodyRegex(block, log),
   };
@@ -462,9 +468,9 @@ function readHealthCheckBlock(directive: BoundDirective, usedBfdNames: Set<strin
 }
 
 /**
- * Reads an SMTP_CHECK, and returns one health check for each of its `host` blocks.
- * The SMTP_CHECK itself also counts as a health check if it has no `host` block, or if it has its own connection
- * settings, such as connect_ip.
+ * Reads an SMTP_CHECK block, and returns one health check for each `host` block inside it.
+ * One more health check is returned for the SMTP_CHECK block itself in two cases: it has no `host` block, or it has
+ * connection settings such as connect_ip outside the `host` blocks.
  */
 function readSmtpChecks(block: BoundDirective, context: CheckerContext) {
   const { defaults, destination, connectTimeoutMs, log } = context;
@@ -492,8 +498,9 @@ function readSmtpChecks(block: BoundDirective, context: CheckerContext) {
   );
   const connections: Connection[] = [];
   if (hosts.length === 0 || hasConnectionSettings) {
-    // Apply the real server's address and port as defaults only now, after bindto has been read. Without connect_ip,
-    // Keepalived accepts both IPv4 and IPv6 for bindto, whatever address the real server has.
+    // If the SMTP_CHECK sets no address or port, use those of the real server. These defaults must not be applied
+    // before bindto is read. A bindto of the other address family would then be rejected, although Keepalived accepts
+    // it.
     const mainConnection = {
       ...configuredConnection,
       address: configuredConnection.address ?? destination.address,
@@ -508,7 +515,8 @@ function readSmtpChecks(block: BoundDirective, context: CheckerContext) {
     connections.push(mainConnection);
   }
   for (const host of hosts) {
-    // In 2.2.7, a `host` block of an SMTP_CHECK does not inherit connect_timeout, so its default is 0.
+    // Read the `host` block with a default connect_timeout of 0. In Keepalived 2.2.7, a `host` block does not inherit
+    // the timeout of its SMTP_CHECK.
     const connection = readCheckerConnectionSettings(host, destination, 0, log);
     if (requireBindIfForLinkLocalAddress(connection, host, log)) connections.push(connection);
   }
@@ -656,8 +664,7 @@ function readHexBytes(bound: BoundDirective, isPattern: boolean): ValueParseResu
   const bytes = (text.match(/[^ \t][^ ]?/g) ?? []).map((digits) => digits.padStart(2, '0')).join('');
   if ((isPattern ? /[^0-9a-fx]/ : /[^0-9a-f]/).test(bytes))
     return { problem: `'${text}' is not hexadecimal`, instead: undefined, shown: 'nothing' };
-  // Reject a value whose last byte is ff, as Keepalived does. Its parser mistakes that byte for its own error code
-  // 0xff.
+  // Reject a value whose last byte is ff. Keepalived rejects it too, because its parser uses 0xff as an error code.
   const problem = bytes === '' ? 'it has no bytes' : bytes.endsWith('ff') ? 'its last byte is ff' : undefined;
   return problem === undefined ? { value: bytes } : { problem, instead: undefined, shown: 'nothing' };
 }

@@ -57,8 +57,8 @@ function parseTunnelOptions(words: readonly string[]): Tunnel | string {
 }
 
 /**
- * Returns the forwarding method (NAT, DR or TUN) that the lb_kind and lvs_method lines of a block set. Without such a
- * line, returns the inherited method `before`.
+ * Reads the LVS forwarding method (NAT, DR or TUN) from the lb_kind and lvs_method lines of a block.
+ * @param inheritedMethod The method that the block inherits. It is returned if the block sets none.
  */
 export function resolveForwardingMethod(
   block: BlockContent,

@@ -21,7 +21,9 @@ export function readLvsConfiguration(
   definitions: Definitions,
   log: ReadingLog,
 ) {
-  /** The virtual server groups in file order, without those that Keepalived removes. */
+  /**
+   * The virtual_server_group blocks in file order. Groups that Keepalived discards, such as empty ones, are left out.
+   */
   const virtualServerGroups = findLinesByKeyword({ children: blocks }, 'virtual_server_group').flatMap(
     (block) => readVirtualServerGroup(block, log) ?? [],
   );

@@ -31,8 +31,8 @@ import type { CheckDefaults, Forwarding, Protocol, ServerContext, Service } from
 interface RealServerContext extends ServerContext {
   readonly inherited: CheckDefaults & { readonly weight: number; readonly inhibitOnFailure: boolean };
   /**
-   * The forwarding method that the virtual_server sets on the lines above the real_server block. Lines below the
-   * real_server block do not count.
+   * The forwarding method (NAT, DR or TUN) of the surrounding virtual_server. Only the lb_kind and lvs_method lines
+   * above the real_server block count.
    */
   readonly methodBefore: Forwarding | undefined;
   readonly forwarding: Forwarding | undefined;
@@ -141,8 +141,8 @@ function readRealServersAndAddressFamily(
   }
   if (!isTunnelled) family ??= sorryServer?.address.family;
   if (!family && service.kind !== 'group') {
-    // No line has decided between IPv4 and IPv6, because servers with the forwarding method TUN may use either. Use the
-    // family that all real and sorry servers share, or IPv4 if they differ.
+    // Choose IPv4 or IPv6 for the virtual server if no line has decided it. That happens if the servers use the
+    // forwarding method TUN, which allows both. Use the family that all real and sorry servers share, or else IPv4.
     const all = [...(sorryServer ? [sorryServer] : []), ...realServers].map(({ address }) => address.family);
     family = all.every((used) => used === all[0]) ? (all[0] ?? 'ipv4') : 'ipv4';
   }
@@ -212,12 +212,13 @@ function reportWrongAddressFamily(line: BoundDirective, log: ReadingLog): void {
 /**
  * Reads persistence_granularity, which is a netmask for IPv4 and a prefix length for IPv6. If the virtual server's
  * address family is not known yet, a value with a dot is treated as IPv4.
- * A prefix length does not work for IPv4. Keepalived parses `24` with getaddrinfo, which gives the netmask 0.0.0.24.
  */
 function readPersistenceGranularity(bound: BoundDirective, currentFamily: Family | undefined) {
   const text = getKeywordArgument(bound);
   const family = currentFamily ?? (text.includes('.') ? 'ipv4' : 'ipv6');
   if (family === 'ipv6') return { family, reading: readIntegerArgument(bound, undefined, [1, 128]) };
+  // Parse an IPv4 value as a netmask even if it looks like a prefix length, as Keepalived does. For example, `24` gives
+  // the netmask 0.0.0.24.
   const mask = parseIpv4LikeInetAton(text);
   const reading = mask === undefined ? { problem: 'not a netmask' } : { value: formatIpv4(BigInt(mask)) };
   return { family, reading };
@@ -248,8 +249,8 @@ const daemonDefaults: CheckDefaults = { delayLoopMs: 60_000, connectTimeoutMs: 5
 type ConfiguredVirtualServer = NonNullable<ReturnType<typeof readVirtualServerLines>>;
 
 /**
- * Reads the lines of a virtual_server block without resolving conflicts between its settings. Returns undefined if the
- * block has no valid address, firewall mark or group.
+ * Reads the settings of a virtual_server block as the user wrote them, even if they contradict each other. Returns
+ * undefined if the block has no valid address, firewall mark or group.
  */
 function readVirtualServerLines(block: BoundDirective, context: ServerContext) {
   const { log, scriptUser, smtpAlert } = context;
@@ -416,7 +417,10 @@ export function readVirtualServer(block: BoundDirective, context: ServerContext)
     protocol,
     scheduler: resolver.resolveScheduler(),
     onePacket: resolver.resolveOnePacketScheduling(protocol),
-    /** The forwarding method for real and sorry servers that set none. It may be undefined if every server sets one. */
+    /**
+     * The default forwarding method (NAT, DR or TUN) for the real servers and the sorry server. It may be undefined if
+     * each of them sets its own method.
+     */
     forwarding,
     persistenceTimeoutS: resolver.resolvePersistenceTimeout(),
     haSuspend: resolver.resolveHaSuspend(),

@@ -88,7 +88,10 @@ export function readVirtualServerGroup(block: BoundDirective, log: ReadingLog) {
     else ranges.push(parsedEntry);
   }
   const all = [...ranges.map(({ first }) => first.family), ...marks.map(({ family }) => family)];
-  /** The address families (IPv4, IPv6) used in the virtual_server_group. A fwmark entry counts only if it names one. */
+  /**
+   * The address families (IPv4, IPv6) used in the virtual_server_group. A fwmark entry contributes a family only if it
+   * has the option `inet` or `inet6`.
+   */
   const families = (['ipv4', 'ipv6'] as const).filter((family) => all.includes(family));
   let problem: string | undefined;
   if (all.length === 0) problem = 'it has no entries';

@@ -60,7 +60,10 @@ function reportMergeConflict([first, ...others]: readonly [ConflictMarker, ...Co
   });
 }
 
-/** Reports quotes, punctuation and characters that do not belong in keepalived.conf, at most one per line. */
+/**
+ * Reports characters that do not belong in keepalived.conf, such as typographic quotes or a trailing semicolon. Each
+ * line gets at most one warning.
+ */
 export function findInvalidCharacters(directives: readonly BoundDirective[]): Diagnostic[] {
   return [...walkDirectiveTree(directives)].flatMap((bound) =>
     parseConflictMarker(bound)
@@ -347,10 +350,10 @@ const shellTemplateLanguage = 'envsubst or a shell';
 const mayBeTemplateOrCopy = /\{[{%]|<%|\$|^[ \t]*[^\s#!@].*vrrp_instance/m;
 
 /**
- * The first part of each regular expression that detects template syntax such as `{{`. It matches the text from the
- * start of the line up to that syntax.
- * It prevents a match inside a comment or inside quotes. It also excludes lines with a command, a password or a
- * router_id, because those values may contain braces even in a rendered file.
+ * The common start of the regular expressions that detect template syntax such as `{{`. It matches the text of a line
+ * before that syntax, and prevents false matches:
+ * - It does not match inside a comment or inside quotes.
+ * - It skips lines with a command, a password or a router_id, because such values may really contain braces.
  */
 const textBeforeTemplateSyntax =
   '^(?!\\s*(?:script|notify\\w*|misc_path|quorum_(?:up|down)|auth_pass|password|router_id)\\b)((?:"[^"]*"|[^"#!])*?)';
@@ -379,8 +382,8 @@ const variable = new RegExp(
 const keepalivedVariableSyntax = /^\s*(?:@\S+\s+)?\$\w+=|~(?:SEQ|LST)/m;
 
 /**
- * Matches a prefix before `vrrp_instance` that shows that the text was pasted from a listing, a diff or a mail. The
- * prefix is a line number, +, >, a vertical bar or a file name.
+ * Matches extra text in front of `vrrp_instance`, such as a line number, `+`, `>`, a vertical bar or a file name. Such
+ * text shows that the configuration was pasted from a listing, a diff or an email.
  */
 const pastedLinePrefix =
   /^(\s*)(\d+[:.)|]?[ \t]+|[+>|][ \t]*|[^\s:#!@"]+:(?:\d+:)?[ \t]*)(?=vrrp_instance\s)/;
