@@ -23,15 +23,18 @@ import {
 import { maskPasswordsInSources } from './shown-source.ts';
 import type { NodeInput, TranslateInput } from './translation.ts';
 
-/** Reads and parses the files of one node. The result has no `configuration` if the files are unreadable or a template. */
+/**
+ * Reads and parses the Keepalived configuration of one node. The result has no `configuration` field if no file could
+ * be read, or if the text is not a real keepalived.conf but, for example, an Ansible template.
+ */
 function readOneNode(node: NodeInput, files: FileTree, options: TranslateInput['options']) {
   const release = options.keepalived ?? defaultRelease;
   const { name, path, named, absoluteIncludes } = node;
   const includes = absoluteIncludes && { absoluteIncludes };
   const reading = preprocessNodeConfiguration({ path, configId: name, files, release, ...includes });
   const { value: text } = reading;
-  // Keep the messages from reading the node's files apart from the later messages. An error among them means that the
-  // configuration was read only in part.
+  // Store the messages about reading the files separately from the messages about parsing them. Callers check this list
+  // for read errors, which mean that part of the configuration is missing.
   const unread = limitWarningsAndNotes(reading.diagnostics);
   // None of the node's files could be read.
   if (text.sources.size === 0) return { name, path, text, unread, diagnostics: [] };
@@ -112,8 +115,8 @@ function createScriptReader({ path, absoluteIncludes }: NodeInput, files: FileTr
 }
 
 /**
- * Reads a file, or returns undefined if that throws an exception. A program that uses kp2pcm as a library supplies its
- * own FileTree, which may throw when asked for a script.
+ * Reads a file, and returns undefined if reading throws an exception. This can happen when another program uses kp2pcm
+ * as a library and supplies its own code for reading files.
  */
 function tryReadFile(files: FileTree, name: string) {
   try {

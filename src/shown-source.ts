@@ -8,8 +8,8 @@ const secretLine =
   /((?:^|[\s{])(?:auth[_-]?pass\w*|\w*passw(?:or)?d\w*|key\s+\d+)[\s=]+)(?:"[^"]*"?|[^\s{}]+)/gi;
 
 /**
- * The maximum number of characters kept of each source line. Searching a line of several megabytes for passwords would
- * take minutes.
+ * The maximum length of a configuration line that is quoted in a message. Longer lines are cut, because searching a
+ * line of several megabytes for passwords to mask would take minutes.
  */
 export const shownCharacters = 2000;
 

@@ -47,7 +47,8 @@ export function translateGiven(
   );
   if (!read) return translation;
   const sources = [...translation.sources, ...read.sources];
-  // If kp2pcm.yaml has errors, report only errors: those in kp2pcm.yaml and those in keepalived.conf.
+  // If kp2pcm.yaml is invalid, return no migration plan. Report the problems in kp2pcm.yaml and the errors in
+  // keepalived.conf, but drop the other warnings.
   if (!read.companion) {
     const errors = translation.diagnostics.filter(({ severity }) => severity === 'error');
     return { diagnostics: sortDiagnostics([...errors, ...read.diagnostics]), sources };
@@ -91,8 +92,8 @@ function rejectNodesWithoutInstance(
   const includeWarnings = translation.diagnostics.filter(
     ({ code, at }) => missingIncludes.has(code) && !citedPositions.has(at),
   );
-  // The translation now fails, so drop the messages about the migration plan. Report only the nodes without a
-  // vrrp_instance, any missing include files, and the warning that the hosts may be several clusters.
+  // A node has no vrrp_instance, so fail the translation and drop the messages about the migration plan. Keep only the
+  // warnings that may explain the error: an included file is missing, or the hosts belong to several clusters.
   const clusterWarnings = translation.diagnostics.filter(isSeveralClustersWarning);
   return {
     ...resultWithoutPlan,
@@ -136,8 +137,8 @@ function isFileIntact(
 }
 
 /**
- * Adds the probable cause to the error that no node has a vrrp_instance (KP201). Only the first node's file is
- * examined.
+ * Extends the error "no node has a vrrp_instance" (KP201) with its probable cause, such as an empty file or a
+ * misspelled keyword. Only the first node's keepalived.conf is searched for a cause.
  */
 function addCauseOfMissingInstance(translation: Translation, [first]: readonly NodeInput[]): Translation {
   if (!first) return translation;

@@ -113,9 +113,9 @@ export function describeNodes(input: TranslateInput): Description {
 }
 
 /**
- * Improves the error that the configuration has no VIPs, if a misplaced brace or block is the cause. The error then
- * points to the line of that mistake.
- * If the cause is an extra closing brace, the error is dropped, because another message already reports that brace.
+ * Makes the error "the configuration has no VIPs" point to its cause, if that cause is a misplaced brace or block.
+ * If the cause is an extra closing brace, the error is dropped instead, because another message already reports that
+ * brace.
  */
 function blameMissingVipsOnMisplacedBrace(
   errors: readonly Diagnostic[],

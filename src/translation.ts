@@ -56,7 +56,10 @@ export interface TranslateOptions {
   readonly companion?: Companion;
   /** If true, Pacemaker starts and monitors services such as haproxy, which Keepalived only checked with a script. */
   readonly manageServices?: boolean;
-  /** The health checker of the virtual servers: Keepalived without VRRP (default), or ldirectord. */
+  /**
+   * The program that checks the real servers of LVS after the migration. This is either Keepalived without VRRP (the
+   * default) or ldirectord.
+   */
   readonly lvs?: LvsKeeper;
   /**
    * How use_vmac is translated: the VIPs either move to the base interface (default), or keep a macvlan with their
@@ -69,8 +72,8 @@ export interface TranslateOptions {
    */
   readonly agents?: AgentProfile;
   /**
-   * If true, kp2pcm generates short, linear scripts. They only support a first migration with the standard resource
-   * agents.
+   * If true, kp2pcm generates short migration scripts that are simple lists of commands (option --plain). These scripts
+   * support only a first migration with the standard resource agents.
    * The default is the setting of `earlierPlan`, or false if there is no earlier plan.
    */
   readonly plain?: boolean;
@@ -89,8 +92,8 @@ export interface TranslateOptions {
    */
   readonly earlierPlan?: Plan;
   /**
-   * Maps each resource group to the value of `addresses` that it had in the previous plan. The group keeps that value,
-   * so that adding one VIP does not recreate the resources of the other VIPs.
+   * For each resource group, the value of the option `--addresses` (`single`, `list` or `migrating`) in the previous
+   * plan. The group keeps using that value. Otherwise, adding one VIP could recreate the resources of all other VIPs.
    */
   readonly former?: ReadonlyMap<string, AddressForm>;
 }

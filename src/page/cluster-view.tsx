@@ -120,7 +120,7 @@ function ResourceGroupBox({ plan, instance, node, step, marked }: SlotProps) {
       </div>
     );
   const simulatedGroup = step.groups.find(({ group }) => group === instance.group);
-  // If the resource group cannot run on this node, an empty cell keeps the grid rows of all nodes aligned.
+  // Draw an empty cell if the resource group cannot run on this node. The cell keeps the rows of all nodes aligned.
   if (!simulatedGroup || !instance.nodes.some((candidate) => candidate.node === node)) return <div />;
   const { keepalived, pacemaker } = simulatedGroup;
   const [before, after] = [keepalived.nodes.includes(node), pacemaker.nodes.includes(node)];
@@ -204,7 +204,8 @@ export function ClusterView({ subject, isOld, missing }: ClusterViewProps) {
   const [chosenEvents, setEvents] = useState<readonly ClusterEvent[]>([]);
   const changes = useMemo(() => keepOneFailurePerTrackedObject(changesOf(subject.elections)), [subject]);
   const steps = useMemo(() => {
-    // After the user edits a file, simulated failures of nodes or checks that no longer exist are dropped.
+    // Drop the simulated failures of nodes and checks that no longer exist. The user may have removed them by editing a
+    // configuration file.
     const validEvents = new Set(
       changes.flatMap(({ breaks, heals }) => [breaks, heals]).map((event) => JSON.stringify(event)),
     );

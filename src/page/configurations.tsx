@@ -78,8 +78,8 @@ function ConfigFileEditor({ file, diagnostics, place, onText }: EditorProps) {
   useEffect(() => {
     if (field.current && place?.file === file.path) selectRangeInTextArea(field.current, lines, place);
   }, [place]);
-  // Mark each line with the severity of its most severe message. The messages are sorted from notes to errors, because
-  // a later entry overwrites an earlier one in the map.
+  // Find the highest severity among the messages about each line, so that the editor can mark the line. Sort errors
+  // last, because the Map keeps only the last entry for each line.
   const severityByLine = new Map(
     diagnostics
       .flatMap(({ at, severity }) => (at?.file === file.path ? [[at.line, severity] as const] : []))

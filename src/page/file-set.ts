@@ -71,8 +71,8 @@ export interface PageFile {
    */
   readonly path: string;
   /**
-   * The full path with which the user added the file, such as `site/lb1.conf` if `path` is `lb1.conf`. If absent, the
-   * full path equals `path`.
+   * The path that the file had when the user added it to the page, such as `site/lb1.conf`. Unlike `path`, it still
+   * includes the directory that all added files share. If absent, it equals `path`.
    */
   readonly place?: string;
   readonly content: FileContent;
@@ -108,8 +108,8 @@ const isKeepalivedConf = (path: string) => /(?:^|\/)keepalived\.conf$/.test(path
 
 /**
  * Adds files to the web page's list of files. A new file normally replaces an existing file with the same path.
- * A second, different `keepalived.conf` without a directory is kept as the file of another node instead. The browser
- * hides the directory of a single file, so the files of two nodes can have the same path.
+ * The exception is a second `keepalived.conf` with different content, which is kept as the file of another node.
+ * Browsers do not reveal the directory of a single file, so the files of two nodes can arrive with the same path.
  */
 export function addFiles(files: readonly PageFile[], added: readonly PageFile[]): readonly PageFile[] {
   const all = files.filter((file) => !isEmptyFile(file));
@@ -175,9 +175,10 @@ export function buildTranslationInput(files: readonly PageFile[], options: PageO
     return [value === true ? flag : `${flag}=${value}`];
   });
   const mains = findMainConfigFiles(files);
-  // Check whether the user added only one configuration file, apart from YAML files. Only then may the node stay
-  // unnamed. With more files, each node must be named, because kp2pcm resolves absolute include paths among the added
-  // files only for named nodes.
+  // Check whether the user added just one file, not counting YAML files. A single keepalived.conf needs no node name,
+  // as in the command `kp2pcm keepalived.conf`.
+  // With more files, the page gives each node a name. The name makes kp2pcm search the added files for includes with an
+  // absolute path, such as /etc/keepalived/extra.conf.
   const isOnlyFile = mains.length === 1 && files.every((file) => file === mains[0] || isYamlFile(file));
   const named = mains.map((file, index) => assignNodesToFile(file, index, isOnlyFile));
   return {

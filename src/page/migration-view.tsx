@@ -40,8 +40,8 @@ export function buildTimelines(plan: Plan, start: SimulatedStep): readonly [ther
     phases: ['Before', 'Prepared', 'Cutover', 'After'],
     rows: [
       ...shown,
-      // This row shows when Keepalived runs, followed by the short time in which failover is not possible. The figure
-      // of 0.1 s comes from docs/measured.md.
+      // This row of the timeline shows that Keepalived runs until the cutover. During the cutover, failover is not
+      // possible for about 0.1 s (see docs/measured.md).
       [
         createKeepalivedTimelineBar(2, nodes),
         createTimelineBar('gap', 1, 'no failover for about 0.1 s'),

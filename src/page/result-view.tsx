@@ -32,7 +32,10 @@ function renderChildTokens(token: Token) {
   return 'tokens' in token && token.tokens ? token.tokens.map(renderMarkdownToken) : decodeTokenText(token);
 }
 
-/** Returns the text of a token with its character references decoded, which the Markdown lexer does not do. */
+/**
+ * Returns the text of a Markdown token, and converts HTML entities such as `&amp;` back to characters. The Markdown
+ * lexer leaves these entities unchanged.
+ */
 function decodeTokenText(token: Token): string {
   const text = 'text' in token ? token.text : token.raw;
   return text.replace(/&(amp|lt|gt|quot|#(\d+));/g, (_: string, name: string, code?: string) =>
@@ -161,8 +164,8 @@ interface Sides {
 
 function ComparisonResult({ before, after }: Sides) {
   const { answer, commands, changes } = useMemo(() => {
-    // Pass no generated files (artefacts) to the comparison. The page does not need a diff of those files, because it
-    // lists the changed commands.
+    // Compare only the old and the new migration plan, and leave out the generated files such as migrate.sh. The page
+    // lists the changed commands, so it needs no diff of those files.
     const comparison = compareBundles({ ...before, artefacts: [] }, { ...after, artefacts: [] });
     return { ...comparison, answer: renderComparison({ ...comparison, commands: [] }).trim() };
   }, [before, after]);

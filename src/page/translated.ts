@@ -12,9 +12,10 @@ import { buildTranslationInput, type PageFile, type PageOptions } from './file-s
 type Contender = ElectionGroup['contenders'][number];
 
 /**
- * Adds the peers whose keepalived.conf was not given to the simulated VRRP elections.
- * Each such peer gets a copy of the first node's settings. Only its priority differs, by the same amount as the
- * location scores of the two nodes.
+ * Adds nodes that have no keepalived.conf on the web page to the simulation of Keepalived. Each such node gets a copy
+ * of the first node's VRRP settings.
+ * Its priority is estimated from the location scores in the migration plan. For example, if its score is 10 lower than
+ * that of the first node, its priority is 10 lower too.
  */
 function addPeersWithoutConfigFile(elections: readonly ElectionGroup[], plan: Plan): ElectionGroup[] {
   const peersWithoutFile = plan.nodes.filter(({ file }) => file === undefined).map(({ name }) => name);

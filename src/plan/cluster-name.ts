@@ -19,8 +19,8 @@ export function buildDefaultClusterName(nodes: readonly { readonly name: string 
 }
 
 /**
- * True if `pcs cluster setup` accepts the name without --force (tested with pcs 0.11.5). pcs would read a leading
- * hyphen as an option.
+ * True if `pcs cluster setup` accepts the cluster name without --force (tested with pcs 0.11.5). The name must not
+ * start with a hyphen, because pcs would mistake it for an option.
  */
 export function isClusterName(name: string): boolean {
   return /^[A-Za-z0-9_][A-Za-z0-9_-]*$/.test(name) && name.length <= longestName;

@@ -115,8 +115,8 @@ export const addressForms = ['migrating', 'single', 'list'] as const;
 export type AddressForm = (typeof addressForms)[number];
 
 /**
- * True if the given value of `--addresses` puts all VIPs of a group into one resource. That requires `--agents fast`,
- * because only kp2pcm's own resource agents can manage several VIPs at once.
+ * True if the given value of `--addresses` (`list` or `migrating`) puts all VIPs of a resource group into one resource.
+ * These values require `--agents fast`, because only kp2pcm's own resource agents can manage several VIPs at once.
  */
 export function putsAllVipsInOneResource(form: AddressForm): boolean {
   return form !== 'single';
@@ -134,8 +134,8 @@ const addressFormByAgent: Readonly<Record<string, AddressForm>> = {
   [listAgent]: 'list',
   'ocf:heartbeat:IPaddr2': 'single',
   'ocf:kp2pcm:address': 'single',
-  // Treat a Route resource like an IPaddr2 resource, because both mean "one resource per VIP or route". This matters
-  // for a resource group that has only routes and no VIP.
+  // Assume `--addresses single` if a resource group contains a Route resource. This matters for a group that has routes
+  // but no VIPs, because the value cannot be inferred from a VIP resource there.
   'ocf:heartbeat:Route': 'single',
 };
 

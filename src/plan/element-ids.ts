@@ -52,7 +52,10 @@ function toValidXmlId(wanted: string): string {
   return /^(?!location-)[A-Za-z_]/i.test(clean) ? clean : `id-${clean}`.replace(/-$/, '');
 }
 
-/** The prefix of the node attribute for each kind of tracked object. */
+/**
+ * The prefixes of the node attributes that store check results. For example, the result of the track script `chk_web`
+ * is stored in `kp_check_chk_web`.
+ */
 export const attributePrefixes = {
   script: 'kp_check',
   interface: 'kp_interface',

@@ -22,8 +22,10 @@ export function mergeDuplicateKeepalivedProblems(diagnostics: readonly Diagnosti
 }
 
 /**
- * Ranks a problem by severity: split brain (0), a node that can never take over (1), then the rest, such as an
- * ineffective check (2).
+ * Returns a number for sorting the problems of the existing Keepalived setup, with the most severe problem first.
+ * - 0: a split brain.
+ * - 1: a node that can never take over.
+ * - 2: any other problem, such as a check that has no effect.
  */
 const getProblemSeverityRank = ({ code }: Diagnostic) =>
   /^KP2(?:03|04|08|13|14|15)$/.test(code) ? 0 : /^KP(?:146|158|222|223|358)$/.test(code) ? 1 : 2;

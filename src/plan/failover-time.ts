@@ -11,16 +11,18 @@ export function computeKnetLinkTimers(tokenMs: number, linkCount: number): Reado
 }
 
 /**
- * Corosync needs this many times its token timeout to detect a dead node. It first waits for the token timeout, and
- * then for the consensus timeout (1.2 × token).
- * This constant and the next two were measured with token_coefficient=0 and with transition-delay set.
+ * The time that Corosync needs to detect a dead node, as a multiple of its token timeout. Corosync first waits for the
+ * token timeout, and then for the consensus timeout, which is 1.2 times as long.
+ * `tokenFactor`, `restMs` and `pauseFactor` were measured with token_coefficient=0 and with transition-delay set.
  */
 export const tokenFactor = 2.2;
 
-/** The failover time that remains after Corosync has detected a dead node: 0.1 to 0.3 s for starting the VIP. */
+/**
+ * The time from when Corosync detects a dead node until the VIP is up on another node. It was measured as 0.1 to 0.3 s.
+ */
 export const restMs = 250;
 
-/** A node keeps its VIP if it freezes for less than this many times Corosync's token timeout. */
+/** The longest time that a node can freeze without losing its VIP, as a multiple of Corosync's token timeout. */
 export const pauseFactor = 2;
 
 /**

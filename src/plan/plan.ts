@@ -158,12 +158,15 @@ export interface Order extends PlanElement {
   readonly first: string;
   readonly second: string;
   /**
-   * The action of the resource `first` that must finish first. It is also the action of the resource `second`, unless
-   * `secondAction` is set.
+   * The action (start or stop) that the resource `first` must complete before the resource `second` may act. `second`
+   * then performs the same action, unless `secondAction` names a different one.
    */
   readonly action: 'start' | 'stop';
   readonly secondAction?: 'start' | 'stop';
-  /** An Optional constraint applies only if both actions happen in the same transition. */
+  /**
+   * The `kind` of the ordering constraint in Pacemaker. An Optional constraint applies only if Pacemaker schedules both
+   * actions at the same time.
+   */
   readonly strength: 'Mandatory' | 'Optional';
   /** True if the ordering constraint also applies in reverse: if A starts before B, then B stops before A. */
   readonly symmetrical: boolean;
@@ -211,7 +214,10 @@ export interface Balancer {
  * script that tests haproxy could become `systemd:haproxy`.
  */
 export interface CheckOffer {
-  /** The ID of the resource that runs the Keepalived check as long as --manage-services is not used. */
+  /**
+   * The ID of the resource that currently runs the track script or process check. With --manage-services, this resource
+   * would be replaced.
+   */
   readonly check: string;
   readonly agent: string;
   /** The host that the check pings. Set only if the check could become an ocf:pacemaker:ping resource. */
@@ -292,8 +298,8 @@ export const fateKinds = [
 export type FateKind = (typeof fateKinds)[number];
 
 /**
- * The translation outcomes that mean that Pacemaker will not behave exactly like Keepalived: a configuration line is
- * only approximated, or the administrator must recreate its behaviour.
+ * The two results of translating a line of keepalived.conf that mean a change in behaviour. `approximate` means that
+ * Pacemaker behaves only similarly. `manual` means that the administrator must recreate the behaviour.
  */
 export const lossKinds = ['approximate', 'manual'] as const satisfies readonly FateKind[];
 export type LossKind = (typeof lossKinds)[number];
@@ -314,7 +320,10 @@ export type Fate = Place &
      * never contains a secret.
      */
     readonly path: string;
-    /** The name of the mapping rule that handled the directive. */
+    /**
+     * The name under which docs/rules.md describes how this line of keepalived.conf is translated, such as
+     * `track-script`.
+     */
     readonly rule: string;
   };
 
@@ -446,7 +455,10 @@ export interface PlanSecret {
   readonly placeholder: string;
   readonly resource: string;
   readonly parameter: string;
-  /** Where the secret is read from: the first line of the file `source`, or the environment variable `source`. */
+  /**
+   * Whether the secret is read from the first line of a file or from an environment variable. The field `source` names
+   * that file or variable.
+   */
   readonly kind: 'file' | 'environment';
   readonly source: string;
 }
@@ -464,8 +476,8 @@ export interface Command {
 }
 
 /**
- * The agent profiles. `standard` uses the distribution's resource agents wherever possible. `fast` uses kp2pcm's own
- * agents for VIPs, routes and links, so that a planned move loses no packets.
+ * The values of the option `--agents`. `standard` uses the distribution's resource agents wherever possible. `fast`
+ * uses kp2pcm's own agents for VIPs, routes and links, so that a planned move loses no packets.
  */
 export const agentProfiles = ['standard', 'fast'] as const;
 export type AgentProfile = (typeof agentProfiles)[number];

@@ -1,10 +1,11 @@
-// Matches a word that the shell takes literally without quotes. `~` is excluded, because it is expanded in some
-// positions. `=` is allowed, because it is special only in the first word of a command, which never comes from the
-// configuration.
+// Matches a word that needs no quotes in the shell.
+// `~` is not allowed, because the shell may expand it to a home directory.
+// `=` is allowed, because it is special only in the first word of a command. That word never comes from user input.
 const plainWord = /^[A-Za-z0-9_@%+=:,./-]+$/;
 
-// Matches text that is literal inside double quotes: printable ASCII except `"`, `$`, backtick, backslash and `!`. `!`
-// is special only in an interactive bash, but users do paste script lines there.
+// Matches text that can be put in double quotes without escaping. This is printable ASCII except `"`, `$`, backtick,
+// backslash and `!`.
+// `!` is excluded because an interactive bash expands it, and users may paste lines of a script into their terminal.
 const plainInDoubleQuotes = /^[ #%-[\]^_a-~]*$/;
 
 /**

@@ -67,8 +67,8 @@ function listEvidenceOfSeparateClusters(hostsWithVip: readonly HostWithVip[]): s
   const priorities = hostsWithVip.map(({ instance }) => instance.priority.value);
   const highest = priorities.reduce((one, other) => Math.max(one, other));
   const leaders = priorities.filter((priority) => priority === highest).length;
-  // Count how many VRRP source addresses are used by more than one host. For a host without a source address, the host
-  // object serves as the key, so that such hosts do not count as sharing an address.
+  // Count the VRRP source addresses (such as unicast_src_ip) that more than one host uses. A host without a source
+  // address gets a unique key, so that two such hosts do not count as sharing an address.
   const repeatedSources = countSharedValues(
     ({ host, instance }) => instance.sourceAddress.value?.value ?? host,
   );
@@ -82,8 +82,8 @@ function listEvidenceOfSeparateClusters(hostsWithVip: readonly HostWithVip[]): s
 }
 
 /**
- * Splits hosts that share a VIP into probable clusters, by comparing their VIPs and VRRP settings.
- * @returns The probable clusters, or undefined if one of them has a single host or may still be several clusters.
+ * Splits hosts that share a VIP into groups with identical VIPs and VRRP settings. Each group is probably one cluster.
+ * @returns The groups. Returns undefined if any group has only one host, or still looks like several clusters.
  */
 export function splitHostsByVrrpSettings<T extends Host>(hosts: readonly T[]): T[][] | undefined {
   const describeHost = (host: T): string =>

@@ -123,7 +123,8 @@ function summarizePlan(plan: Plan): Pick<SurveyedCluster, 'wrongToday' | 'manual
   const used = getResourceLookupTables(plan).primitives.flatMap(
     ({ agent }) => /^ocf:kp2pcm:(.+)/.exec(agent)?.[1] ?? [],
   );
-  // The alert agent that sends mail is not a resource, so its name is collected separately.
+  // Also collect the alert agents that kp2pcm installs, such as the one that sends mail. Alerts are not resources, so
+  // the search through the resources does not find them.
   const alerts = plan.alerts.flatMap(({ path }) =>
     plan.files.some((file) => file.path === path) ? path.replace(/.*\/(?:kp2pcm-)?/, '') : [],
   );

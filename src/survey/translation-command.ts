@@ -7,7 +7,7 @@ export interface HostFile {
   readonly path: string;
 }
 
-/** Returns the argument NAME=PATH that names a host. */
+/** Returns the kp2pcm command line argument for one host, such as `lb1=lb1/keepalived.conf`. */
 export function formatHostArgument({ name, path }: HostFile): string {
   return `${name}=${path}`;
 }

@@ -23,8 +23,8 @@ export interface Placement {
   /** The sorted names of the nodes on which any member of the group runs. */
   readonly nodes: readonly string[];
   /**
-   * False if the resource group runs only in part, or is spread over several nodes. Stopped services, such as haproxy,
-   * are ignored here, because `lacksService` covers them.
+   * True if all members of the resource group run on the same node, or if none of them runs. A stopped service, such as
+   * haproxy, does not make this false. The field `lacksService` reports that case.
    */
   readonly whole: boolean;
   /** True if the VIPs are up while a service in the same group is stopped. */
@@ -34,7 +34,7 @@ export interface Placement {
 /** A stable state of the cluster, in which Pacemaker has no actions pending. */
 export interface PacemakerState {
   readonly conditions: Conditions;
-  /** The placement of each resource group, by group ID. */
+  /** Maps the ID of each resource group to the nodes on which that group runs. */
   readonly placements: ReadonlyMap<string, Placement>;
   /**
    * Where each resource group runs in the short time after a node has started and before its checks have a first
@@ -138,8 +138,9 @@ interface Divergence {
   /** The nodes that held the VIPs before the event that revealed the difference. */
   readonly before: readonly string[];
   /**
-   * The known differences between Keepalived and Pacemaker that explain where Pacemaker put the VIPs. "Known" means
-   * that kp2pcm told the user about the difference when translating. Undefined if there is no such explanation.
+   * The expected differences between Keepalived and Pacemaker that explain why they put the VIPs on different nodes. A
+   * difference is expected if kp2pcm reported it during the translation. Undefined if none of them explains the
+   * mismatch.
    */
   readonly announcedBy: readonly Deviation[] | undefined;
 }
@@ -185,9 +186,10 @@ export class GroupHistory {
 
   /**
    * Checks whether Pacemaker and Keepalived run the VIPs on the same node after a simulated event.
-   * @param early Only if a node has just started: where the VIPs ran before that node's checks had a result.
-   * @returns A description of the mismatch, or undefined if there is no new mismatch. A mismatch is not new if its
-   * cause was already found at an earlier event.
+   * @param early Where Pacemaker ran the VIPs while a newly started node was waiting for its first check results. Omit
+   * this parameter if the event was not the start of a node.
+   * @returns The mismatch, or undefined if there is none. A mismatch whose cause was found earlier is not returned
+   * again.
    */
   comparePlacementAfterEvent(
     conditions: Conditions,
@@ -243,9 +245,9 @@ export class GroupHistory {
   }
 
   /**
-   * Tries to explain why Pacemaker put the VIPs on another node than Keepalived. The candidates are the differences
-   * that kp2pcm told the user about when translating.
-   * Returns the smallest set of them that makes the simulated Keepalived agree with Pacemaker after every event so far.
+   * Tries to explain why Pacemaker put the VIPs on a different node than Keepalived. During the translation, kp2pcm
+   * reported ways in which the two will differ. This method tries combinations of those differences.
+   * Returns the smallest combination that explains every event so far, or undefined if there is none.
    */
   private explainMismatchByKnownDifferences(): readonly Deviation[] | undefined {
     const bySize = listSubsets(this.group.deviations).sort((a, b) => a.length - b.length);
@@ -357,8 +359,8 @@ export interface Verification {
   readonly compared: number;
   readonly differences: readonly Difference[];
   /**
-   * The VRRP instances that were not compared. They have no resource group, because other groups already contain their
-   * VIPs.
+   * The names of the VRRP instances that `verify` did not compare with Pacemaker. Such an instance has no resource
+   * group of its own, because its VIPs are already in the resource group of another instance.
    */
   readonly leftOut: readonly string[];
   /** Groups that Pacemaker cannot start on any node, even if nothing has failed. */

@@ -20,10 +20,10 @@ import {
 } from '../plan/plan.ts';
 
 /**
- * A known way in which Pacemaker will behave differently from Keepalived. kp2pcm tells the user about it when
- * translating.
- * `kp2pcm verify` builds the difference into its simulation of Keepalived, and then expects Pacemaker to match that
- * simulation exactly.
+ * An expected difference between the behaviour of Pacemaker and Keepalived, which kp2pcm reports during the
+ * translation.
+ * `kp2pcm verify` changes its simulation of Keepalived to include this difference. Pacemaker must then match the
+ * changed simulation exactly.
  */
 export interface Deviation {
   /** The code of the message that tells the user about this difference from Keepalived, such as `KP304`. */
@@ -37,8 +37,8 @@ export interface Deviation {
   /** The lines of keepalived.conf that cause this difference between Keepalived and Pacemaker. */
   readonly lines: readonly Place[];
   /**
-   * Explains how the lines of keepalived.conf that cause this difference were translated. Only lines that were
-   * approximated or need manual work are included.
+   * The entries of the migration report for the lines of keepalived.conf that cause this difference in behaviour. Only
+   * lines that were translated approximately, or that need manual work, are included.
    */
   readonly fates: readonly Fate[];
 }
@@ -46,8 +46,8 @@ export interface Deviation {
 type ElectionAdjustment = (group: ElectionGroup, instance: PlanInstance, plan: Plan) => ElectionGroup;
 
 /**
- * Maps the code of each message about a difference between Keepalived and Pacemaker to a function. The function changes
- * the simulated VRRP election so that it behaves as Pacemaker will.
+ * Functions that change the simulation of Keepalived so that it behaves as Pacemaker will. Each key is the code of a
+ * kp2pcm message that reports a difference between the two, such as KP304.
  */
 const adjustmentsByMessageCode: Readonly<Record<string, ElectionAdjustment>> = {
   // Give all nodes the same preemption setting. Pacemaker imitates nopreempt with resource stickiness, which cannot
@@ -60,8 +60,8 @@ const adjustmentsByMessageCode: Readonly<Record<string, ElectionAdjustment>> = {
   KP313: (group) => ({ ...group, clamps: false }),
   KP420: addMissingInstances,
   KP354: replaceChecksWithServices,
-  // Mark each checked service as stopped on backup nodes. Pacemaker runs the service in a resource group, so its check
-  // succeeds only on the node that runs that group.
+  // Make the checks of a service fail on all backup nodes. After the migration, the service is part of a resource
+  // group, so it runs only on the node that runs that group.
   KP356: (group) =>
     transformTrackLists(group, (tracked) =>
       tracked.map((object) =>
@@ -129,8 +129,8 @@ export function listReportedBehaviourDifferences(
 }
 
 /**
- * Returns a copy of a simulated VRRP election that behaves as Pacemaker will. The copy includes every difference from
- * Keepalived that kp2pcm told the user about when translating.
+ * Returns a copy of a simulated VRRP election that behaves as Pacemaker will. To achieve this, it applies each
+ * difference between Keepalived and Pacemaker that kp2pcm reported during the translation.
  */
 export function adaptElectionToPacemakerBehaviour(
   group: ElectionGroup,
@@ -217,8 +217,8 @@ function replaceChecksWithServices(
       counted.add(service.id);
       const loss = typeof service.score === 'number' ? service.score : 0;
       const { stopped, ...check } = object;
-      // With Keepalived, a check fails on backup nodes if a notify script stops the checked service there. Remove that
-      // failure if the service is in the VIPs' resource group, because Pacemaker monitors it only on the active node.
+      // Keepalived's check fails on backup nodes if a notify script stops the tested service there. Do not simulate
+      // that failure if the service moves with the VIPs, because Pacemaker then monitors it only on the active node.
       const adjustedCheck = service.isMember || !stopped ? check : object;
       return [{ ...adjustedCheck, weight: object.weight > 0 ? loss : -loss, reverse: false }];
     });

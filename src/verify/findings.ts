@@ -1,6 +1,6 @@
 import { defineMessageTypes } from '../../grammar/source/diagnostic.ts';
 
-/** The messages that `verify` can report in addition to its result. */
+/** The errors that prevent `kp2pcm verify` from running, such as a missing crm_simulate. */
 export const verifyFindings = defineMessageTypes({
   toolMissing: `KP422 error: a program that verify needs is not installed
     kp2pcm verify checks the cluster configuration with crm_verify, and simulates failures with crm_simulate. It needs neither a running cluster nor root. To install both programs on Debian and Ubuntu, run apt-get install pacemaker-cli-utils. On Fedora and RHEL, run dnf install pacemaker-cli.`,

@@ -9,9 +9,9 @@ import type { Group, Plan } from '../plan/plan.ts';
  */
 export function splitIntoIndependentParts(plan: Plan): Plan[] {
   const { groups } = getResourceLookupTables(plan);
-  // Simulate all resource groups together if two nodes can have equal scores. Pacemaker then picks the node with fewer
-  // resources, so the position of one group affects the others.
-  // A two-node cluster is an exception: on a tie, a running group simply stays where it is.
+  // Do not split the plan if two nodes can have the same score for a resource group. Pacemaker breaks such a tie by
+  // choosing the node with fewer resources, so each group influences where the others run.
+  // This does not apply to two-node clusters, where a running group simply stays on its node in a tie.
   if (plan.nodes.length > 2 && groups.some((group) => canNodesHaveEqualScores(plan, group))) return [plan];
   const neighbours = findInterdependentResources(plan);
   const assigned = new Set<string>();

@@ -40,8 +40,8 @@ export interface WatchedAttribute {
    */
   readonly writes: (state: number) => string;
   /**
-   * True if the node attribute belongs to Pacemaker's fail count for a service. Unlike a check result, a fail count is
-   * available as soon as the node is up.
+   * True if Pacemaker itself sets this node attribute to record the failures of a service (fail-count or last-failure).
+   * Such an attribute is available as soon as the node is up, whereas a check must run first.
    */
   readonly isCounted?: true;
   /**
@@ -94,8 +94,9 @@ export function listNodeAttributesSetByChecks(
     const encode = encodersByAgent[agent];
     if (!encode) return [];
     const object = findTrackedObject(resource, objects);
-    // Simulate the node attribute with a fixed value in two cases. The timer for preempt_delay has always expired,
-    // because only stable states are simulated. And some checks always succeed under Pacemaker.
+    // In two cases, the resource agent always reports success in the simulation:
+    // - The agent for preempt_delay does, because only states after the end of the delay are simulated.
+    // - A track script does if it stops Keepalived on a failure but still exits with 0.
     if (agent === 'ocf:kp2pcm:preempt-delay' || (object && doesCheckAlwaysSucceed(object, objects)))
       return { attribute, nodes, noticedWithinMs, writes: () => encode(1, attributes) };
     return object
@@ -105,8 +106,8 @@ export function listNodeAttributesSetByChecks(
 }
 
 /**
- * A cache of the node attribute values that each plan has while all checks succeed. The migration report needs these
- * values several times per resource group.
+ * Caches, for each migration plan, the values of the node attributes when all checks succeed. Without the cache, the
+ * migration report would recompute these values several times per resource group.
  */
 const healthyAttributesCache = new WeakMap<Plan, ReadonlyMap<string, Attributes>>();
 
@@ -244,8 +245,8 @@ export function computeNodeAttributes(
 type Placements = PacemakerState['placements'];
 
 /**
- * How often the simulation may move the resource groups again after one event. Without a limit, groups that depend on
- * each other's services could swap nodes forever.
+ * The maximum number of times that the simulation recomputes where the resource groups run after one event. Without a
+ * limit, groups that depend on each other's services could swap nodes forever.
  */
 export const maxSettleRounds = 5;
 
@@ -270,9 +271,9 @@ export class RunningServices {
         .flatMap(({ agent }) => listServiceNamesOfResourceAgent(agent).map((unit) => ({ unit, group }))),
     );
     const groupOf = ({ asks, stopped, reverse }: TrackedObject) => {
-      // Ignore checks with `reverse`, which penalise a node while the checked service runs there. The service moves
-      // with its resource group, so each new node would be penalised in turn. The simulated group would never stop
-      // moving.
+      // Ignore checks with `reverse`, because the simulation would never reach a stable state. Such a check penalises
+      // the node on which the service runs. The resource group would move away, take the service with it, and be
+      // penalised again on the next node.
       if (reverse) return undefined;
       const unit = stopped && !stopped.isGuess ? stopped.unit : asks;
       return units.find((groupService) => groupService.unit === unit)?.group;
@@ -293,9 +294,9 @@ export class RunningServices {
   }
 
   /**
-   * Adds more failed checks to the simulated conditions: those that test a service on a node where the service is
-   * stopped.
-   * @param when Pass 'at once' to add only the checks that fail before the next VRRP election.
+   * Marks each check as failed on the nodes where the service that it tests is stopped. Returns the updated simulation
+   * state.
+   * @param when Pass 'at once' to mark only the checks that fail before the next VRRP election.
    */
   addCheckFailuresOfStoppedServices(
     conditions: Conditions,
@@ -345,7 +346,10 @@ export type Scores = readonly number[];
 
 /** A simulated cluster state, together with the scores that decided where each resource group runs. */
 export interface ModelledState extends PacemakerState {
-  /** The scores by group and node. Nodes that are down have no entry. */
+  /**
+   * The scores of each resource group on each node, indexed by group ID and then by node name. Nodes that are down are
+   * left out.
+   */
   readonly scores: ReadonlyMap<string, ReadonlyMap<string, Scores>>;
 }
 
@@ -476,8 +480,8 @@ export class PlacementModel implements Scheduler {
   }
 
   /**
-   * Chooses the node for a resource group, and prefers nodes on which no member of the group has failed. If there is no
-   * such node, the group runs only the members that come before the failed member.
+   * Chooses the node for a resource group, and prefers nodes on which no member of the group has failed. If a member
+   * has failed on every node, the group still starts, but only with the members that come before the failed one.
    */
   private chooseNodeForResourceGroup(
     { members }: Group,
@@ -495,8 +499,8 @@ export class PlacementModel implements Scheduler {
 }
 
 /**
- * Sorts the nodes by their score for a resource group while all checks succeed, best first. `holder` is the node that
- * currently runs the group.
+ * Sorts the nodes by their score for a resource group while all checks succeed, best first. `activeNode` is the node
+ * that currently runs the group.
  */
 export function rankHealthyNodes(plan: Plan, { group: id, nodes }: PlanInstance, activeNode?: string) {
   const healthyAttributes = healthyAttributesCache.get(plan) ?? computeAttributesOfHealthyNodes(plan);
@@ -507,8 +511,9 @@ export function rankHealthyNodes(plan: Plan, { group: id, nodes }: PlanInstance,
       const node = { name: member.node, attributes: healthyAttributes.get(member.node) ?? {} };
       const scores =
         group?.kind === 'group' ? computeGroupScores(plan, group, node, node.name === activeNode) : [];
-      // Ignore infinite scores, because they could ban a healthy node by mistake. The scores assume that every check
-      // succeeds, but a check with `reverse` and weight 0 normally fails, and bans the node when it succeeds.
+      // Leave out infinite scores, so that a healthy node is not banned by mistake. This function assumes that all
+      // checks succeed. That is wrong for a check with `reverse` and weight 0, which fails on a healthy node. Its
+      // assumed success would add the score -INFINITY.
       return { ...member, name: node.name, sum: sumScores(scores.filter(Number.isFinite)) };
     })
     .sort((a, b) => b.sum - a.sum);
@@ -567,8 +572,7 @@ function computeGroupScores(
     });
   // Pacemaker adds the stickiness once for each member of the group.
   const stickiness = isActiveNode ? Number(meta['resource-stickiness'] ?? 0) * members.length : 0;
-  // Sort the scores from high to low, so that they are displayed like a priority followed by weights, such as `150 −
-  // 60`.
+  // Sort the scores from high to low. The user then sees the base score first and the penalties last, as in `150 − 60`.
   return [...ofConstraints, ...ofClones, stickiness].filter((score) => score !== 0).sort((a, b) => b - a);
 }
 

@@ -12,8 +12,8 @@ interface ReportedDifference {
   readonly group: string;
   readonly announced: boolean;
   /**
-   * The codes of the warnings or notes, such as `KP304`, with which kp2pcm told the user about this difference when
-   * translating.
+   * The codes of the messages, such as `KP304`, that reported this difference between Keepalived and Pacemaker during
+   * the translation.
    */
   readonly codes: readonly string[];
   readonly sentence: string;
@@ -57,8 +57,8 @@ interface Run extends Pick<VerificationReport, 'seed' | 'tools' | 'pairsLeftOut'
 }
 
 /**
- * Builds the report of `kp2pcm verify`, which lists how Pacemaker differs from Keepalived. Unexpected differences come
- * first. Those that kp2pcm told the user about when translating come last.
+ * Builds the report of `kp2pcm verify`, which lists how Pacemaker differs from Keepalived. Unexpected differences are
+ * listed before those that kp2pcm already reported during the translation.
  */
 export function buildVerificationReport(
   { scenarios, compared, differences, leftOut, neverStarted }: Verification,
@@ -160,8 +160,8 @@ function describeDifference(difference: Difference): string {
   const when = isEarly ? `${event}, until its checks have reported` : event;
   const keepalived = [...new Set(expected.map((nodes) => describeVipMove(before, nodes)))].join(' or ');
   const partly = !found.whole ? ', but not all of them' : found.lacksService ? ', without their service' : '';
-  // If the VIPs are down after a loss of quorum, describe this as "runs the VIPs on no node". The wording "stops the
-  // VIPs" could be wrong, because the VIPs may have gone down with a failed node.
+  // If the VIPs are down after a loss of quorum, ignore where they ran before. The message then says "Pacemaker runs
+  // the VIPs on no node". "Pacemaker stops the VIPs" would be wrong if they went down together with a failed node.
   const previousNodes = isMinority && found.nodes.length === 0 ? [] : before;
   return `${when}: Keepalived ${keepalived}, Pacemaker ${describeVipMove(previousNodes, found.nodes)}${partly} (${group})`;
 }

@@ -22,14 +22,14 @@ export interface ScenarioOptions {
   /** The minimum number of scenarios. Random scenarios are added until it is reached. */
   readonly count: number;
   /**
-   * The maximum number of scenarios to simulate. All scenarios with a single failure are simulated even if they exceed
-   * this number. If no maximum is set, every pair of failures is simulated too.
+   * The maximum number of scenarios to simulate. The limit does not apply to scenarios with a single failure, which are
+   * always simulated. Without a limit, every pair of failures is simulated too.
    */
   readonly most?: number;
   readonly seed: number;
   /**
-   * If set, only this many of the possible failures are picked at random and used in the scenarios. By default, all
-   * failures are used.
+   * The number of different failures, such as "lb1 dies", from which the scenarios are built. They are chosen at
+   * random. By default, all possible failures are used.
    */
   readonly changes?: number;
 }
@@ -131,7 +131,10 @@ function listDoubleFailureScenarios(changes: readonly Change[]): Scenario[] {
   );
 }
 
-/** Returns a scenario for every set of three or more failures, or no scenarios if there are too many sets. */
+/**
+ * Returns a scenario for every combination of three or more failures. Returns an empty list if there would be too many
+ * combinations to simulate.
+ */
 function listMultipleFailureScenarios(changes: readonly Change[], maxSubsets: number): Scenario[] {
   if (2 ** changes.length > maxSubsets) return [];
   return listSubsets(changes)

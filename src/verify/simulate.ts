@@ -27,8 +27,8 @@ import {
 import { describeEvent, describeVipMove } from './report.ts';
 
 /**
- * If the event is the failure of a check or an interface, returns the mistakes that kp2pcm found in its Keepalived
- * configuration. Such a mistake can explain why the failure causes no failover.
+ * Returns the mistakes in keepalived.conf that concern the check or interface that has just failed in the simulation.
+ * Such a mistake can explain why the failure causes no failover. Returns an empty list for other kinds of events.
  */
 function findConfigMistakesInFailedCheck(
   event: ClusterEvent | undefined,
@@ -63,8 +63,8 @@ export interface SimulatedGroup {
   readonly keepalived: VipPlacement;
   readonly pacemaker: VipPlacement;
   /**
-   * Set only if Keepalived and Pacemaker run the VIPs on different nodes. Lists the explanations for the user, such as
-   * `message KP304` or `the quorum policy`.
+   * The reasons why Keepalived and Pacemaker run the VIPs on different nodes, such as `message KP304` or `the quorum
+   * policy`. Absent if both choose the same node.
    */
   readonly announcedBy?: readonly string[];
 }
@@ -76,8 +76,8 @@ export interface SimulatedStep {
   readonly conditions: Conditions;
   readonly groups: readonly SimulatedGroup[];
   /**
-   * If the event is the failure of a check: the mistakes that kp2pcm found in the Keepalived configuration of that
-   * check.
+   * The mistakes in keepalived.conf that concern the check that failed in this step of the simulation. Empty if the
+   * event was not the failure of a check.
    */
   readonly faults: readonly FailoverFault[];
 }
@@ -86,8 +86,8 @@ export interface SimulatedStep {
 const moveMs = 500;
 
 /**
- * Simulates a sequence of events under both Keepalived and the plan. At the start, all nodes are up and all checks
- * succeed.
+ * Simulates how Keepalived and the planned Pacemaker cluster react to a sequence of events, such as node failures. At
+ * the start, all nodes are up and all checks succeed.
  */
 export function simulate(subject: VerificationSubject, events: readonly ClusterEvent[]): SimulatedStep[] {
   const { plan, elections } = subject;
@@ -287,8 +287,8 @@ function describePacemakerDelay(
   watched: readonly WatchedAttribute[],
 ): string {
   if (event.kind === 'returns') return ' when its checks have reported';
-  // Say "about", because Pacemaker's failover time is a typical value. Keepalived's time, in contrast, is an upper
-  // limit.
+  // Show Pacemaker's failover time as "in about N s", because it is only a typical value. Keepalived's time is an upper
+  // limit, and is therefore shown as "within N s".
   const usualMs =
     event.kind === 'dies' ? plan.cluster.failoverMs : getDetectionTimeMs(event, watched) + moveMs;
   return ` in about ${formatSeconds(usualMs)}`;

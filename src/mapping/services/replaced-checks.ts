@@ -24,13 +24,16 @@ interface ReplacedCheckTexts {
   /** The sentence in the migration report that explains how the check's `weight` line was translated. */
   readonly weight: string;
   readonly where?: string;
-  /** The migration report's text for the `interval` line. Set only if Pacemaker monitors at a different interval. */
+  /**
+   * Tells the user how the `interval` line of the Keepalived check was translated. Set only if Pacemaker will monitor
+   * the service at a different interval.
+   */
   readonly interval?: FateInWords | undefined;
   /** The sentence that explains what happens when the service fails. */
   readonly failureText?: string;
   /** The workaround for users who want systemd to keep managing the service. */
   readonly optOutAdvice: string;
-  /** The advice in the migration report on how to set the number of service failures that cause a failover. */
+  /** Tells the user how to configure the number of times that a service may fail before Pacemaker moves the VIPs. */
   readonly thresholdAdvice: string;
 }
 
@@ -131,7 +134,8 @@ function reportThatSystemdUnitReplacesCheck(
   { name, unit, idiom, definitions, tracked }: CheckServiceMatch,
   nodes: string,
 ): Diagnostic {
-  // If the check names only a process, kp2pcm has guessed the systemd unit from that name, and the message says so.
+  // Tell the user if the name of the systemd unit is only a guess. That is the case if the Keepalived check tests a
+  // process, because kp2pcm then assumes that the unit has the name of that process.
   const isGuess = idiom?.kind === 'service' && idiom.isGuess;
   return report(isGuess ? pacemakerFindings.unitGuessed : pacemakerFindings.serviceManaged, {
     summary: `${name} becomes the service ${unit}, ${isGuess ? 'whose name is taken from the process' : 'which the cluster starts and stops'}`,
@@ -240,10 +244,11 @@ function reportThatGroupMemberReplacesCheck(
   const { name: instance } = group.source;
   const id = service.name.value;
   const failing = `Pacemaker restarts ${id} when it fails, and moves it to another node if it keeps failing. With Keepalived, the check moved the VIPs at once.`;
-  // Advise a pcs command rather than a change in kp2pcm.yaml, because an `nfs` service has no `meta` setting there.
+  // Advise the user to set migration-threshold with pcs. Setting it in kp2pcm.yaml would not work for all services,
+  // because NFS services have no `meta` key in that file.
   const patient = `No action is needed unless the first failure should move the VIPs. In that case, run \`pcs resource meta ${service.what.kind === 'nfs' ? `${id}-server` : id} migration-threshold=1\`.`;
-  // Pacemaker starts the members of a resource group in order. A failed service therefore keeps the VIPs down only if
-  // the service comes before them.
+  // Work out whether the VIPs go down if no node can run the service. Pacemaker starts the members of a resource group
+  // in order, so the VIPs go down only if the service comes before them in the group.
   const { place, what } = service;
   const startsFirst = place.kind === 'follows' && place.start === 'before' && what.kind !== 'ganesha';
   const withoutService = startsFirst ? 'the VIPs are down too' : 'the VIPs stay up without it';

@@ -65,8 +65,9 @@ function describeNotifyScriptReplacedByService({
 }
 
 /**
- * Explains why --manage-services could not replace a notify script that starts a service. A script is skipped if it was
- * replaced, or if it already gets a warning about a conflict with Pacemaker.
+ * Reports the notify scripts that still start a service although the user passed --manage-services. Each message
+ * explains why Pacemaker cannot manage that service instead.
+ * Scripts that conflict with a Pacemaker resource are not reported here, because they get a separate warning.
  */
 function reportServicesStillStartedByScripts({ groups, services }: RuleContext): Diagnostic[] {
   const declaredUnits = new Set(services.all.flatMap(({ units, found }) => (found ? [] : units)));
@@ -227,7 +228,10 @@ function reportServiceNamedInScript(
   });
 }
 
-/** Returns the words that reveal that a script touches this service: its systemd units, devices and directories. */
+/**
+ * Returns the systemd units, devices and directories of a service from kp2pcm.yaml. A notify script that mentions one
+ * of these names probably starts, stops or mounts that service.
+ */
 function listServiceUnitsAndPaths(service: PlacedService): string[] {
   const paths = buildServiceResources(service, [], '')
     .primitives.flatMap(({ attributes }) => [attributes['device'], attributes['directory']])
@@ -255,10 +259,12 @@ export const keepalivedInScript: Rule = {
     const found = cluster.configurations.flatMap((configuration) =>
       (configuration.actingScripts ?? []).flatMap((script) => {
         const isReplaced = script.check !== undefined && gone.has(`script ${script.check}`);
-        // A vrrp_script that a Pacemaker resource replaces no longer runs, so it usually needs no warning. The
-        // exception is a script that stopped Keepalived, because the VIPs then never failed back, and now they may.
-        // Treat such a script as one that exits with an error, because a failure of the resource has the same effect.
+        // Skip a vrrp_script that is replaced by a Pacemaker resource, because the script will no longer run. Do not
+        // skip it if it stops Keepalived, though. A node with a stopped Keepalived never took the VIPs back, but under
+        // Pacemaker it may. The user needs a warning about that.
         if (isReplaced && script.call?.verb !== 'stop') return [];
+        // If a Pacemaker resource replaces the vrrp_script, choose the warning as if the script exited with an error.
+        // A failure of that resource moves the VIPs just as an error exit would.
         const effective = isReplaced ? { ...script, call: { verb: 'stop' as const, fails: true } } : script;
         const said = describeScriptThatControlsKeepalived(effective, configuration, cluster);
         return said ? [{ ...script, said }] : [];
@@ -296,8 +302,8 @@ function reportScriptsThatControlKeepalived(
     ]),
     help,
   });
-  // Collect the paths of the script files for the text of the manual step. They cannot go into the step's `from` list,
-  // because that list may contain only configuration files.
+  // Collect the paths of the user's scripts, so that the instruction in MIGRATION.md can name the files to edit. The
+  // `from` field of a manual step cannot hold these paths, because it is only for configuration files.
   const files = [...new Set(scripts.flatMap(({ at }) => at?.file ?? []))];
   const step: ManualStep = {
     title: `Change what ${what} does`,
@@ -377,7 +383,8 @@ function describeScriptThatControlsKeepalived(
 
 /**
  * Returns the warning for a vrrp_script that stops Keepalived to force a failover. After the migration, stopping
- * Keepalived moves no VIPs. They move only if the script also exits with an error and its weight allows a failover.
+ * Keepalived has no effect on the VIPs. Pacemaker moves them only if the script also exits with an error, and only if
+ * the script's weight is 0 or large enough.
  */
 function describeCheckThatStopsKeepalived(
   { check, call }: ScriptTouchingKeepalived,
@@ -394,8 +401,9 @@ function describeCheckThatStopsKeepalived(
       ...defaultWarning,
       effect: `With Pacemaker, only the failure of the check counts, with weight ${weight}.`,
     };
-  // The script's exit code still causes a failover. The only change is that the VIPs may now fail back, which a stopped
-  // Keepalived prevented. If all instances have nopreempt, they do not fail back, so do not warn.
+  // This vrrp_script stops Keepalived and also exits with an error, so it still causes a failover under Pacemaker. But
+  // the VIPs may now fail back, which was impossible while Keepalived was stopped. Warn about that failback, unless
+  // nopreempt prevents it in all instances.
   if (instances.every(({ preempts }) => !preempts.value)) return undefined;
   return {
     ...defaultWarning,
@@ -405,8 +413,8 @@ function describeCheckThatStopsKeepalived(
 }
 
 /**
- * Suggests a vrrp_script command that replaces the TCP_CHECK of a real server. For other checks it returns general
- * advice.
+ * Suggests a vrrp_script command that tests the same address and port as the TCP_CHECK of an LVS real server. If the
+ * real server has another kind of health check, returns only the words "with the same check".
  */
 function suggestTrackScriptForRealServer({
   checkers,

@@ -64,7 +64,8 @@ function findChecksOfStoppedServices(contender: Contender): StandbyCheck[] {
 }
 
 /**
- * The text of a warning about a check that always fails on standby nodes. It describes the problem before migration.
+ * The text of a warning about a Keepalived check that always fails on standby nodes. The text describes what goes wrong
+ * in the existing Keepalived setup.
  */
 interface StandbyWarning {
   readonly summary: string;
@@ -103,17 +104,17 @@ function describeBlockedTakeover(
 }
 
 /**
- * Returns the warning for a weighted check that cannot cause a failover. The tested service is stopped on the standby
- * nodes, so their priority is already lowered by the same weight. Returns undefined if that is not what prevents the
- * failover.
+ * Returns a warning if a weighted Keepalived check can never cause a failover because it also fails on the standby
+ * nodes. This happens when a notify script stops the tested service there, so that all nodes lose the same priority.
+ * Returns undefined if the check does cause a failover, or if something else prevents the failover.
  */
 function describeIneffectiveWeight(
   originalGroup: ElectionGroup,
   { object, stopped }: StandbyCheck,
 ): StandbyWarning | undefined {
   if (stopped.state !== 'backup') return undefined;
-  // Simulate the VRRP election as if it were certain which service the vrrp_script tests, even if kp2pcm only guessed
-  // that. The warning still tells the user about the guess.
+  // kp2pcm may only have guessed which service the vrrp_script tests. Treat that guess as a fact while simulating the
+  // VRRP election. The warning will still tell the user that it is a guess.
   const group = transformTrackLists(originalGroup, (tracked) =>
     tracked.map((one) =>
       one.stopped && one.name === object.name ? { ...one, stopped: { ...one.stopped, isGuess: false } } : one,

@@ -33,9 +33,10 @@ const dropInPath = '/etc/systemd/system/pacemaker.service.d/kp2pcm.conf';
 const unitTimeoutSeconds = 60;
 
 /**
- * Returns the drop-in for pacemaker.service that replaces a node's startup script, shutdown script and startup delays.
- * Returns an empty list if the node has none of them.
- * A startup delay does not hold back Corosync. The node counts towards the quorum at once, but runs no resources yet.
+ * Returns a systemd drop-in for pacemaker.service that replaces Keepalived's startup_script, shutdown_script and
+ * startup delays. Returns an empty list if the node uses none of these settings.
+ * The drop-in delays only Pacemaker, not Corosync. During the delay, the node therefore counts towards the quorum but
+ * runs no resources.
  */
 function buildPacemakerDropIn({ globals }: NodeConfiguration): PlanFile[] {
   const { startupScript, shutdownScript } = globals;
@@ -75,8 +76,8 @@ function recordHowStartupDelayWasTranslated({ globals }: NodeConfiguration): Rul
 }
 
 /**
- * Formats the command that runs a startup or shutdown script with its user and timeout. The caller prefixes `-`, so
- * that systemd ignores a failure as Keepalived did.
+ * Formats the command with which systemd runs Keepalived's startup_script or shutdown_script, using the configured user
+ * and timeout. The caller must put `-` before the command, so that systemd ignores a failure as Keepalived did.
  */
 function formatScriptCommand(script: NonNullable<NodeConfiguration['globals']['startupScript']>): string {
   const { argv, user, timeoutSeconds } = script;

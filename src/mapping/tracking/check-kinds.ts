@@ -185,8 +185,8 @@ const processes: CheckKind<TrackedProcess> = {
 /**
  * Returns the definition of an ocf:pacemaker:ping resource. The resource sets a node attribute to 1 while a host
  * answers, and to 0 otherwise.
- * By calculation, it detects a failure after 2 to 4 s. The longest time consists of 1 s until the next monitor, 1.5 s
- * of waiting for answers, and 1 s of dampening.
+ * It should detect a failure after 2 to 4 s. In the worst case, the next monitor starts after 1 s and waits 1.5 s for
+ * answers. The `dampen` parameter then delays the update of the attribute by 1 s.
  */
 function createPingResourceDefinition(
   host: string,
@@ -200,7 +200,8 @@ function createPingResourceDefinition(
       host_list: host,
       name: attribute,
       multiplier: '1',
-      // Send three packets within half a second in each monitor. One answer is enough.
+      // Send three ping packets within half a second in each monitor operation. The host counts as reachable if it
+      // answers at least one of them.
       attempts: '3',
       timeout: '1',
       dampen: '1s',
@@ -373,8 +374,8 @@ function planMonitorsForOneKindOfCheck<One extends Definition>(
           id: ids.reserveId(index === 0 ? id : `${id}-${variant.nodes[0]}`),
           attribute:
             index > 0 && kind.needsSeparateAttributes ? ids.reserveAttributeName(prefix, name) : attribute,
-          // Add the peers whose keepalived.conf was not given. Their definition of the check is unknown, so they share
-          // the first definition.
+          // Also run the check on the nodes whose keepalived.conf the user did not provide. kp2pcm cannot know how
+          // those nodes define the check, so it gives them the first definition that it found.
           nodes: index === 0 ? [...variant.nodes, ...nodesWithoutFile] : variant.nodes,
         };
       },
@@ -433,8 +434,9 @@ export const trackRules: readonly Rule[] = [
 ];
 
 /**
- * Translates a track_bfd entry for a BFD session that Keepalived never opens. Such a session is always down. With
- * weight 0, that keeps the VRRP instance in FAULT, so the resource group is banned from the node.
+ * Translates a track_bfd entry for a BFD session that Keepalived never starts, so that the session is always down.
+ * If the entry has weight 0, the VRRP instance stays in FAULT on that node. The resource group is then banned from the
+ * node.
  */
 function translateUnopenedBfdSession(group: MovingGroup, effect: TrackEffect): Contribution {
   const { id } = group;
@@ -474,9 +476,10 @@ function reportPingSlowerThanBfd({ name, session, directive }: Partial<BfdInstan
 const firstReportRuleName = 'first-report';
 
 /**
- * The mapping rule that keeps a newly started node from taking over the VIPs until all its checks have a result.
- * Keepalived behaves similarly. A new node stays in FAULT until each check with weight 0 has succeeded. It also waits
- * three advert intervals before it takes over, which is usually enough for the other checks.
+ * Generates the location rules that keep a newly started node from taking over the VIPs until all its checks have a
+ * result.
+ * This imitates Keepalived, which stays in FAULT until each check with weight 0 has succeeded. Keepalived also waits
+ * three advert intervals before it takes over, which is usually enough time for the other checks.
  */
 export const firstReport: Rule<PlacementContext> = {
   name: firstReportRuleName,

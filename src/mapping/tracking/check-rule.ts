@@ -31,15 +31,18 @@ import {
 import type { Rule, RuleContext } from '../rule.ts';
 
 /**
- * Describes for the migration report how a block such as vrrp_script was translated.
- * `lines` describes the lines inside the block by keyword, such as `interval`. A string in `lines` is an explanation,
- * and marks the translation of that line as "equivalent".
+ * The texts with which the migration report explains how a block of keepalived.conf, such as vrrp_script, was
+ * translated. There is one text for the whole block, and one for each keyword inside it.
  */
 type DefinitionOutcome = FateInWords & {
+  /**
+   * Maps a keyword, such as `interval`, to the text in the migration report that explains its translation. If the value
+   * is just a string, the report rates the translation as "equivalent".
+   */
   readonly lines: Readonly<Record<string, string | FateInWords>>;
   /**
-   * The text for the migration report about any other keyword in the block, that is, a keyword not listed in `lines`.
-   * If this field is absent, the report uses kp2pcm's general text for that keyword.
+   * The default text for the migration report. It is used for each keyword of a vrrp_script or similar block that has
+   * no text of its own in `lines`. If this field is absent, the report uses kp2pcm's general text for that keyword.
    */
   readonly rest?: FateInWords;
 };
@@ -61,8 +64,9 @@ export function recordHowCheckBlockWasTranslated(
 }
 
 /**
- * Records for the report how an entry of a block such as track_script was translated. If only some instances of a sync
- * group have the entry, the translation is "approximate", because Pacemaker applies the weight to the whole group.
+ * Records for the migration report how one line of a track_script or similar block was translated.
+ * The translation counts as "approximate" if only some instances of a sync group have that line. The reason is that
+ * Pacemaker applies the line's weight to the whole resource group.
  */
 export function recordHowTrackLineWasTranslated(
   { from }: TrackEffect,
@@ -168,8 +172,8 @@ function listFilesAndBfdUsedByRealServers({ virtualServers }: NodeConfiguration)
 }
 
 /**
- * Reports each block, such as a vrrp_script, that two nodes define with the same name but different settings. There is
- * one message per name, even if a track_file is used with several weights.
+ * Reports each check, such as a vrrp_script, that has the same name but different settings on two nodes. Each check is
+ * reported only once, even a track_file that is tracked with several weights.
  */
 function reportChecksThatDifferBetweenNodes(
   { keyword }: CheckKind,
@@ -226,7 +230,10 @@ export interface CheckKind<One extends Definition = Definition> {
    * defines an interface.
    */
   definedIn(configuration: NodeConfiguration, tracked: readonly string[]): readonly One[];
-  /** What messages call this kind of check, such as `script` or `BFD session`. Absent for tracked interfaces. */
+  /**
+   * The name that kp2pcm's messages use for this kind of check, such as `script` or `BFD session`. Absent for tracked
+   * interfaces.
+   */
   readonly noun?: string;
   /**
    * The keyword of the block that defines this kind of check, such as `vrrp_script`. The keyword is quoted in the
@@ -234,9 +241,10 @@ export interface CheckKind<One extends Definition = Definition> {
    */
   readonly keyword?: string;
   /**
-   * True for track scripts that only ping a host, which are a subset of all track scripts. The code for ordinary track
-   * scripts already adds the track_script blocks and any unused scripts to the migration report. This flag prevents
-   * adding them twice.
+   * True for the kind of check that covers track scripts which only ping a host.
+   * Such scripts are processed twice: once as pings, and once together with all other track scripts. If this flag is
+   * set, track_script blocks and unused scripts are not added to the migration report, so that they do not appear
+   * twice.
    */
   readonly isSubsetOfScripts?: true;
   /**
@@ -245,8 +253,9 @@ export interface CheckKind<One extends Definition = Definition> {
    */
   readonly runsWhereTracked?: true;
   /**
-   * True if each different definition of a check needs a separate node attribute. BFD sessions need this, because they
-   * become ocf:pacemaker:ping resources. pcs refuses two such resources that set the same attribute.
+   * True if nodes that configure this check differently must store its result in different node attributes.
+   * For example, two nodes may define one BFD session with different neighbours. kp2pcm then creates two
+   * ocf:pacemaker:ping resources, and pcs refuses them if both set the same attribute.
    */
   readonly needsSeparateAttributes?: true;
   /**
@@ -265,8 +274,8 @@ export interface CheckKind<One extends Definition = Definition> {
   /** Describes for the migration report how the block that defines a check, such as vrrp_script, was translated. */
   outcome?(variant: Variant<One>): DefinitionOutcome;
   /**
-   * The text for the migration report about a check that gets no resource agent. An example is a bfd_instance whose
-   * session Keepalived never opens.
+   * The text for the migration report about a check that Pacemaker does not need to monitor. An example is a BFD
+   * session that Keepalived never starts, and that is therefore always down.
    */
   readonly unmonitoredOutcome?: DefinitionOutcome;
   /**
@@ -287,15 +296,14 @@ export type MonitoringAgent = Omit<PrimitiveParts, 'id' | 'origin'> & {
 };
 
 /**
- * The condition with which a location rule tests whether a check is up or down, such as `['eq', '1', 'fails']`. The
- * last element describes the state in messages.
- * The condition is false until the check has set its node attribute for the first time. Meanwhile, a separate location
- * rule (see `firstReport`) keeps the node from taking over.
+ * Describes how a location rule recognises one state of a check from the check's node attribute. For example, `['eq',
+ * '1', 'fails']` means: if the attribute equals 1, the check "fails". The third element is used in messages.
+ * While the attribute is not set yet, the check counts as neither up nor down (see `firstReport` for that case).
  */
 type AttributeState = readonly [LocationRule['operation'], value: string, words: string];
 
 /**
- * Creates the translation step for one kind of check, such as track scripts or tracked interfaces. The step turns each
+ * Returns the object that translates one kind of Keepalived check, such as track scripts, to Pacemaker. It turns each
  * check into a cloned resource, and each weight into a location rule.
  * @param translateExtras Returns additional resources, constraints or messages for the migration plan.
  */
@@ -353,8 +361,8 @@ function buildCloneThatRunsCheck(
 }
 
 /**
- * A lookup table of checks, such as track scripts, which is fast even with thousands of checks. Each entry also has the
- * check's position in the list of all checks, for sorting location rules.
+ * A map for looking up a Keepalived check, such as a track script, quickly among thousands of checks. Each entry also
+ * stores the position of the check in the list of all checks. Location rules are sorted by that position.
  */
 type ChecksByKey = ReadonlyMap<
   string,
