@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { joinAsShellWords } from '../../src/mapping/script-arguments.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
-import { AgentSandbox, getAgentPath, ocfStatuses, sleepSync } from './agent-stage.ts';
+import { AgentSandbox, getAgentPath, ocfStatuses, sleepSync } from './agent-sandbox.ts';
 
 const { notInstalled, notConfigured, notRunning } = ocfStatuses;
 

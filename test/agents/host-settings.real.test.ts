@@ -8,7 +8,7 @@ import {
   destroyTestHosts,
   listHostAddresses,
 } from './address-hosts.ts';
-import { ocfStatuses } from './agent-stage.ts';
+import { ocfStatuses } from './agent-sandbox.ts';
 import type { RoutingHost } from './routing-host.ts';
 
 afterEach(destroyTestHosts, 60_000);

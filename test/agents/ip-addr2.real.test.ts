@@ -13,7 +13,7 @@ import {
   runVipAgent,
   sampleVipParameters,
 } from './address-hosts.ts';
-import { getAgentPath } from './agent-stage.ts';
+import { getAgentPath } from './agent-sandbox.ts';
 
 const success = 0;
 const failed = 1;

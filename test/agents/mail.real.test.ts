@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { joinAsShellWords } from '../../src/mapping/script-arguments.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
-import { getAgentPath } from './agent-stage.ts';
+import { getAgentPath } from './agent-sandbox.ts';
 
 const agent = getAgentPath('mail');
 

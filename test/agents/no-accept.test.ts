@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { AgentSandbox, ocfStatuses } from './agent-stage.ts';
+import { AgentSandbox, ocfStatuses } from './agent-sandbox.ts';
 
 it('ocf:kp2pcm:no-accept drops packets to and from its addresses, but for neighbour discovery', () => {
   const sandbox = new AgentSandbox('no-accept', { addresses: '192.0.2.10 2001:db8::10 fe80::1%eth0' });

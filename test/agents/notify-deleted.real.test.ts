@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { requireTool } from '../require-tool.ts';
-import { AgentSandbox } from './agent-stage.ts';
+import { AgentSandbox } from './agent-sandbox.ts';
 
 /** The CIB XML of the notify clone under test. In a real cluster, this clone runs the notify scripts on every node. */
 const clone = `<clone id="agent-clone"><primitive id="agent" class="ocf" provider="kp2pcm" type="notify"/></clone>`;

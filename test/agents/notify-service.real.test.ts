@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { requireRoot, requireTool } from '../require-tool.ts';
-import { AgentSandbox } from './agent-stage.ts';
+import { AgentSandbox } from './agent-sandbox.ts';
 
 /**
  * A CIB with two nodes and a clone of the resource `web`. A second resource, `web2`, never fails. It checks that the

@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { agentText } from '../../templates/agents/index.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
-import { getAgentPath } from './agent-stage.ts';
+import { getAgentPath } from './agent-sandbox.ts';
 
 const agent = getAgentPath('notify');
 

@@ -1,7 +1,7 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { AgentSandbox } from './agent-stage.ts';
+import { AgentSandbox } from './agent-sandbox.ts';
 import { readFileOrEmpty } from './watching-process.ts';
 
 let sandbox: AgentSandbox;

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { agentText } from '../../templates/agents/index.ts';
-import { ocfStatuses } from './agent-stage.ts';
+import { ocfStatuses } from './agent-sandbox.ts';
 
 it('addresses start on a node without python3, by the Python of its own tools', () => {
   const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-python-'));

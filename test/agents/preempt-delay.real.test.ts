@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { AgentSandbox, ocfStatuses } from './agent-stage.ts';
+import { AgentSandbox, ocfStatuses } from './agent-sandbox.ts';
 
 let sandbox: AgentSandbox;
 

@@ -18,7 +18,7 @@ import {
   createNetworkNamespace,
   runIpInNamespaceSync,
 } from '../daemon/election/namespace.ts';
-import { getAgentPath } from './agent-stage.ts';
+import { getAgentPath } from './agent-sandbox.ts';
 
 /**
  * A simulated host in its own network namespace. It has eth0 with 192.0.2.1 and 2001:db8::1, and eth1 with 203.0.113.1.

@@ -11,7 +11,7 @@ import { hostileTexts } from '../emit/sample-plans.ts';
 import { parseKeepalivedConf } from '../keepalived/understand-text.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
-import { getAgentPath } from './agent-stage.ts';
+import { getAgentPath } from './agent-sandbox.ts';
 import {
   hostRoutes,
   leftoverKeepalivedRoute,

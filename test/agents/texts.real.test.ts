@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { AgentName } from '../../templates/agents/index.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
-import { AgentSandbox, getAgentPath, shellAgents } from './agent-stage.ts';
+import { AgentSandbox, getAgentPath, shellAgents } from './agent-sandbox.ts';
 
 /**
  * The resource parameters with which ocf-tester runs each agent. Agents that are not listed here are skipped, because

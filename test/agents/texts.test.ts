@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { type AgentName, agentText, resolveAgentAlias } from '../../templates/agents/index.ts';
-import { getAgentPath, shellAgents } from './agent-stage.ts';
+import { getAgentPath, shellAgents } from './agent-sandbox.ts';
 
 describe.each(shellAgents)('the agent %s', (name) => {
   const agent = getAgentPath(name);

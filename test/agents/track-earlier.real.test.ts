@@ -2,8 +2,8 @@ import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { requireTool } from '../require-tool.ts';
-import { ocfStatuses } from './agent-stage.ts';
-import { TrackAgentSandbox } from './tracking-stage.ts';
+import { ocfStatuses } from './agent-sandbox.ts';
+import { TrackAgentSandbox } from './track-agent-sandbox.ts';
 import { readFileOrEmpty } from './watching-process.ts';
 
 let sandbox: TrackAgentSandbox;

@@ -16,7 +16,7 @@ import { computePriorityAdjustment } from '../../src/keepalived/election.ts';
 import { joinAsShellWords } from '../../src/mapping/script-arguments.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
 import { requireTool } from '../require-tool.ts';
-import { TrackAgentSandbox } from './tracking-stage.ts';
+import { TrackAgentSandbox } from './track-agent-sandbox.ts';
 
 let sandbox: TrackAgentSandbox;
 let file = '';

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { joinAsShellWords } from '../../src/mapping/script-arguments.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
 import { requireTool } from '../require-tool.ts';
-import { TrackAgentSandbox } from './tracking-stage.ts';
+import { TrackAgentSandbox } from './track-agent-sandbox.ts';
 
 let sandbox: TrackAgentSandbox;
 const started: ChildProcess[] = [];

@@ -5,8 +5,8 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { joinAsShellWords } from '../../src/mapping/script-arguments.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
-import { ocfStatuses } from './agent-stage.ts';
-import { TrackAgentSandbox } from './tracking-stage.ts';
+import { ocfStatuses } from './agent-sandbox.ts';
+import { TrackAgentSandbox } from './track-agent-sandbox.ts';
 import { readFileOrEmpty } from './watching-process.ts';
 
 let sandbox: TrackAgentSandbox;

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { AgentName } from '../../templates/agents/index.ts';
-import { AgentSandbox, ocfStatuses } from './agent-stage.ts';
+import { AgentSandbox, ocfStatuses } from './agent-sandbox.ts';
 
 const { notConfigured, notInstalled, notRunning } = ocfStatuses;
 

@@ -9,7 +9,7 @@ import {
   listTestVips,
   runVipAgent,
 } from './address-hosts.ts';
-import { ocfStatuses } from './agent-stage.ts';
+import { ocfStatuses } from './agent-sandbox.ts';
 import { readFileOrEmpty } from './watching-process.ts';
 
 afterEach(destroyTestHosts);

@@ -13,7 +13,7 @@ import {
 import { parseKeepalivedConf } from '../keepalived/understand-text.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
-import { getAgentPath } from './agent-stage.ts';
+import { getAgentPath } from './agent-sandbox.ts';
 import { RoutingHost } from './routing-host.ts';
 import { extractShellFunction } from './script-function.ts';
 

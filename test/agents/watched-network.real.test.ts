@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { requireTool } from '../require-tool.ts';
 import { canUseNetworkNamespaces, createTestHost, destroyTestHosts, listTestVips } from './address-hosts.ts';
-import { getAgentPath, ocfStatuses } from './agent-stage.ts';
+import { getAgentPath, ocfStatuses } from './agent-sandbox.ts';
 import type { RoutingHost } from './routing-host.ts';
 
 afterEach(destroyTestHosts);

@@ -3,8 +3,8 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { requireTool } from '../require-tool.ts';
-import { ocfStatuses } from './agent-stage.ts';
-import { TrackAgentSandbox } from './tracking-stage.ts';
+import { ocfStatuses } from './agent-sandbox.ts';
+import { TrackAgentSandbox } from './track-agent-sandbox.ts';
 import { isWatcherProcess } from './watching-process.ts';
 
 let sandbox: TrackAgentSandbox;

@@ -1,41 +1,18 @@
 import { describe, expect, it } from 'vitest';
 import type { AddressForm } from '../../src/plan/contents.ts';
-import type { Constraint, Fate, Plan, Primitive } from '../../src/plan/plan.ts';
-import type { TranslateOptions } from '../../src/translation.ts';
+import type { Plan, Primitive } from '../../src/plan/plan.ts';
 import { listDiagnosticCodes, planNodes, translateNodes, translateSingleFile } from '../memory-tree.ts';
-import { type InstanceOptions, renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
-
-const buildPlan = (...planArguments: Parameters<typeof planNodes>): Plan => planNodes(...planArguments).plan;
-const planTwoNodes = (instance: InstanceOptions = {}, options: TranslateOptions = {}): Plan =>
-  buildPlan(renderVrrpPair(instance), options);
-
-/** Formats each location constraint as one line without its ID, for example `VI_1 prefers lb1=150`. */
-function formatConstraints(constraints: readonly Constraint[]): string[] {
-  return constraints.map((constraint) => {
-    const { resource } = constraint;
-    if (constraint.kind === 'prefers') return `${resource} prefers ${constraint.node}=${constraint.score}`;
-    if (constraint.kind === 'avoids') return `${resource} avoids ${constraint.node}`;
-    const where = constraint.node === undefined ? '' : ` on ${constraint.node}`;
-    if (constraint.kind === 'score-attribute') return `${resource} by ${constraint.attribute}${where}`;
-    if (constraint.kind === 'unreported') return `${resource} until ${constraint.attributes.join()}${where}`;
-    return `${resource} ${constraint.score} if ${constraint.attribute} ${constraint.operation} ${constraint.value}${where}`;
-  });
-}
-
-function getPrimitiveById(plan: Plan, id: string): Primitive {
-  const found = plan.resources.find((resource) => resource.id === id);
-  if (found?.kind !== 'primitive') throw new Error(`no primitive ${id}`);
-  return found;
-}
+import { renderVrrpInstance } from '../vrrp-instance.ts';
+import {
+  buildPlan,
+  formatConstraints,
+  getOutcomeByPath,
+  getPrimitiveById,
+  planTwoNodes,
+} from './plan-queries.ts';
 
 function getFirstGroupMeta(plan: Plan): Readonly<Record<string, string>> {
   return plan.resources.find(({ kind }) => kind === 'group')?.meta ?? {};
-}
-
-function getOutcomeByPath(plan: Plan, path: string): Fate {
-  const found = plan.fates.filter((fate) => fate.path === path);
-  if (!found[0]) throw new Error(`no outcome for ${path}`);
-  return found[0];
 }
 
 describe('addresses', () => {
@@ -127,97 +104,6 @@ describe('priorities', () => {
   });
 });
 
-describe('weights', () => {
-  it.each([
-    ['weight -60', 'VI_1 -60 if kp_check_chk eq 1'],
-    ['weight 20', 'VI_1 20 if kp_check_chk eq 0'],
-    ['weight 0', 'VI_1 -INFINITY if kp_check_chk eq 1'],
-    ['weight -60 reverse', 'VI_1 60 if kp_check_chk eq 1'],
-    ['weight 20 reverse', 'VI_1 -20 if kp_check_chk eq 0'],
-    ['weight 0 reverse', 'VI_1 -INFINITY if kp_check_chk eq 0'],
-  ])('%s of a script', (weight, expected) => {
-    const before = `vrrp_script chk {\nscript "/bin/chk -x 'a b'"\ninterval 2\ntimeout 3\nrise 2\nfall 3\nuser nobody\n${weight}\n}\n`;
-    const plan = planTwoNodes({ before, lines: 'track_script {\nchk\n}' });
-    expect(formatConstraints(plan.constraints)).toContain(expected);
-    expect(getPrimitiveById(plan, 'check-chk')).toMatchObject({
-      agent: 'ocf:kp2pcm:track',
-      attributes: {
-        command: "/bin/chk -x 'a b'",
-        name: 'kp_check_chk',
-        rise: '2',
-        fall: '3',
-        timeout: '3',
-        user: 'nobody',
-      },
-      operations: [{ name: 'monitor', options: { interval: '2s', timeout: '20s' } }],
-      meta: { 'failure-timeout': '60s' },
-    });
-    expect(plan.files.map(({ path }) => path.split('/').at(-1))).toEqual(['vip', 'track', 'watcher.py']);
-  });
-
-  it.each([
-    ['eth1', 'VI_1 -INFINITY if kp_interface_eth1 eq 1'],
-    ['eth1 weight -10', 'VI_1 -10 if kp_interface_eth1 eq 1'],
-    ['eth1 weight 10', 'VI_1 10 if kp_interface_eth1 eq 0'],
-  ])('of an interface: %s', (entry, expected) => {
-    const plan = planTwoNodes({ lines: `track_interface {\n${entry}\n}` });
-    expect(formatConstraints(plan.constraints)).toEqual(
-      expect.arrayContaining([expected, 'VI_1 -INFINITY if kp_interface_eth0 eq 1']),
-    );
-  });
-
-  it('on one node only count there only', () => {
-    const before = 'vrrp_script chk {\nscript /bin/chk\nweight -5\n}\n';
-    const plan = buildPlan({
-      lb1: renderVrrpInstance({ priority: 150, before, lines: 'track_script {\nchk\n}' }),
-      lb2: renderVrrpInstance({ priority: 100 }),
-    });
-    expect(formatConstraints(plan.constraints)).toEqual(
-      expect.arrayContaining(['VI_1 -5 if kp_check_chk eq 1 on lb1', 'check-chk-clone avoids lb2']),
-    );
-  });
-
-  it('of a script that differs between nodes share one attribute', () => {
-    const buildScriptBlock = (path: string) => `vrrp_script chk {\nscript ${path}\nweight -5\n}\n`;
-    const tracked = 'track_script {\nchk\n}';
-    const plan = buildPlan({
-      lb1: renderVrrpInstance({ priority: 150, before: buildScriptBlock('/bin/a'), lines: tracked }),
-      lb2: renderVrrpInstance({ priority: 100, before: buildScriptBlock('/bin/b'), lines: tracked }),
-    });
-    expect(getPrimitiveById(plan, 'check-chk').attributes).toMatchObject({
-      command: '/bin/a',
-      name: 'kp_check_chk',
-    });
-    expect(getPrimitiveById(plan, 'check-chk-lb2').attributes).toMatchObject({
-      command: '/bin/b',
-      name: 'kp_check_chk',
-    });
-    expect(formatConstraints(plan.constraints)).toEqual(
-      expect.arrayContaining([
-        'check-chk-clone avoids lb2',
-        'check-chk-lb2-clone avoids lb1',
-        'VI_1 -5 if kp_check_chk eq 1',
-      ]),
-    );
-  });
-
-  it('of an address owner do not count', () => {
-    const before = 'vrrp_script chk {\nscript /bin/chk\nweight -5\n}\n';
-    const plan = buildPlan({
-      lb1: renderVrrpInstance({ priority: 255, before, lines: 'track_script {\nchk\n}' }),
-      lb2: renderVrrpInstance({ priority: 100 }),
-    });
-    expect(formatConstraints(plan.constraints).join()).not.toContain('kp_check_chk');
-    expect(getOutcomeByPath(plan, 'vrrp_instance VI_1/track_script/chk').fate).toBe('ignored');
-  });
-
-  it('dont_track_primary leaves the own interface alone', () => {
-    expect(formatConstraints(planTwoNodes({ lines: 'dont_track_primary' }).constraints).join()).not.toContain(
-      'kp_interface',
-    );
-  });
-});
-
 describe('preemption', () => {
   it.each([
     ['', '', '0', 0],
@@ -289,62 +175,6 @@ describe('sync groups', () => {
     const plan = buildPlan({ lb1: buildNodeConfig(150), lb2: buildNodeConfig(100) });
     expect(formatConstraints(plan.constraints).includes('G -5 if kp_check_chk eq 1')).toBe(counts);
   });
-});
-
-describe('the cluster', () => {
-  it.each<[number, TranslateOptions, string]>([
-    [2, {}, 'ignore'],
-    [3, {}, 'stop'],
-    [2, { quorum: 'stop' }, 'stop'],
-    [3, { quorum: 'freeze' }, 'freeze'],
-    [3, { quorum: 'fence' }, 'suicide'],
-  ])('of %i nodes with %j has the quorum policy %s', (count, options, policy) => {
-    const texts = Object.fromEntries(
-      Array.from({ length: count }, (_, index) => [
-        `lb${index + 1}`,
-        renderVrrpInstance({ priority: 150 - index }),
-      ]),
-    );
-    const plan = buildPlan(texts, options);
-    expect(plan.cluster.quorumPolicy).toBe(policy);
-    expect(plan.properties).toContainEqual(
-      expect.objectContaining({ name: 'no-quorum-policy', value: policy }),
-    );
-  });
-
-  it('has no fencing, and says so', () => {
-    const { plan, diagnostics } = translateNodes({
-      lb1: renderVrrpInstance({}),
-      lb2: renderVrrpInstance({ priority: 90 }),
-    });
-    expect(plan?.properties).toContainEqual(
-      expect.objectContaining({ name: 'stonith-enabled', value: 'false' }),
-    );
-    expect(plan?.properties).toContainEqual(expect.objectContaining({ name: 'dc-deadtime', value: '3s' }));
-    expect(listDiagnosticCodes({ diagnostics })).toContain('KP303');
-  });
-
-  it.each([
-    ['', 1000, 100, 1300],
-    ['advert_int 2', 2000, 100, 2500],
-    ['advert_int 10', 10_000, 100, 12_500],
-    ['', 1000, 254, 1250],
-  ])(
-    'with %j (%i ms) and a backup of priority %i has the token %i: a pause of 2.5 adverts moves nothing, a death takes no longer',
-    (line, advertIntervalMs, priority, tokenMs) => {
-      const buildInstanceWithPriority = (own: number) => renderVrrpInstance({ lines: line, priority: own });
-      const { plan } = planNodes({
-        lb1: buildInstanceWithPriority(priority + 1),
-        lb2: buildInstanceWithPriority(priority),
-      });
-      expect(plan.cluster.tokenMs).toBe(tokenMs);
-      expect(2 * tokenMs).toBeGreaterThanOrEqual(2.5 * advertIntervalMs);
-      expect(plan.cluster.failoverMs).toBeLessThanOrEqual(plan.instances[0]?.failoverMs ?? 0);
-      expect(plan.properties).toContainEqual(
-        expect.objectContaining({ name: 'transition-delay', value: '100ms' }),
-      );
-    },
-  );
 });
 
 describe('a single file', () => {

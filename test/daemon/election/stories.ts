@@ -15,6 +15,7 @@ import {
   startSecondNodeFirst,
   startThreeNodes,
 } from './story-words.ts';
+import { syncGroupScenarios } from './sync-group-stories.ts';
 import { tieScenarios } from './tie-stories.ts';
 import { trackingScenarios } from './tracking-stories.ts';
 
@@ -247,101 +248,6 @@ const interfaces: ElectionScenario = {
   ],
 };
 
-const formatSyncGroup = (lines = '', members = ['VI_1', 'VI_2']) =>
-  `vrrp_sync_group G {\n  group {\n    ${members.join('\n    ')}\n  }\n  ${lines}\n}\n`;
-
-/**
- * Returns a keepalived.conf for each node, with two VRRP instances in one sync group. The two lists give the priorities
- * of the first and the second instance on each node.
- */
-function buildSyncGroupConfigurations(
-  first: readonly number[],
-  second: readonly number[],
-  options: { before?: string; group?: string; one?: string } = {},
-) {
-  const { before = '', group = '', one = '' } = options;
-  return Object.fromEntries(
-    first.map((priority, index) => [
-      `n${index + 1}`,
-      `${globalDefsBlock}${before}${formatSyncGroup(group)}${buildVrrpInstanceBlock(1, `priority ${priority}\n  ${one}`)}${buildVrrpInstanceBlock(2, `priority ${second[index]}`)}`,
-    ]),
-  );
-}
-
-const syncGroupFailover: ElectionScenario = {
-  name: 'the members of a sync group go together',
-  nodes: buildSyncGroupConfigurations([150, 100], [150, 100], {
-    before: buildVrrpScriptBlock('hard'),
-    one: 'track_script {\n    hard\n  }',
-  }),
-  sequences: [
-    [
-      ...startBothNodes,
-      createCheckFailureEvent('n1', 'hard'),
-      createCheckFailureEvent('n2', 'hard'),
-      createCheckRecoveryEvent('n1', 'hard'),
-    ],
-  ],
-};
-
-const syncGroupMemberWeight: ElectionScenario = {
-  name: 'the weight of a member of a sync group does not count',
-  nodes: buildSyncGroupConfigurations([150, 100], [150, 100], {
-    before: buildVrrpScriptBlock('soft', 'weight -60'),
-    one: 'track_script {\n    soft\n  }',
-  }),
-  sequences: [[...startBothNodes, createCheckFailureEvent('n1', 'soft')]],
-};
-
-const syncGroupMemberInterface: ElectionScenario = {
-  name: 'a weighted interface of a member of a sync group counts, whatever Keepalived says of it',
-  nodes: buildSyncGroupConfigurations([150, 100], [150, 100], {
-    one: 'track_interface {\n    eth1 weight -60\n  }',
-  }),
-  sequences: [
-    [
-      ...startBothNodes,
-      createLinkDownEvent('n1', 'eth1'),
-      createLinkDownEvent('n2', 'eth1'),
-      createLinkUpEvent('n1', 'eth1'),
-    ],
-  ],
-};
-
-const groupWeights: ElectionScenario = {
-  name: 'a weight of the sync group itself counts for every member',
-  nodes: buildSyncGroupConfigurations([150, 100], [150, 100], {
-    before: buildVrrpScriptBlock('soft', 'weight -60'),
-    group: 'track_script {\n    soft\n  }',
-  }),
-  sequences: [
-    [
-      ...startBothNodes,
-      createCheckFailureEvent('n1', 'soft'),
-      createCheckFailureEvent('n2', 'soft'),
-      createCheckRecoveryEvent('n1', 'soft'),
-    ],
-  ],
-};
-
-const groupTrackingWeight: ElectionScenario = {
-  name: 'with sync_group_tracking_weight a weight of one member alone moves nothing',
-  nodes: buildSyncGroupConfigurations([150, 100], [150, 100], {
-    before: buildVrrpScriptBlock('soft', 'weight -60'),
-    group: 'sync_group_tracking_weight',
-    one: 'track_script {\n    soft\n  }',
-  }),
-  sequences: [
-    [...startBothNodes, createCheckFailureEvent('n1', 'soft'), createCheckRecoveryEvent('n1', 'soft')],
-  ],
-};
-
-const syncGroupWithConflictingPriorities: ElectionScenario = {
-  name: 'a sync group takes over only where all of its members want to',
-  nodes: buildSyncGroupConfigurations([150, 100], [110, 120]),
-  sequences: [[...startBothNodes, createNodeCrashEvent('n1'), createNodeStartEvent('n1')]],
-};
-
 const activeActivePair: ElectionScenario = {
   name: 'instances of their own go their own ways',
   nodes: {
@@ -417,12 +323,7 @@ export const electionScenarios: readonly ElectionScenario[] = [
   clampedAbove,
   nopreemptWithWeight,
   interfaces,
-  syncGroupFailover,
-  syncGroupMemberWeight,
-  syncGroupMemberInterface,
-  groupWeights,
-  groupTrackingWeight,
-  syncGroupWithConflictingPriorities,
+  ...syncGroupScenarios,
   activeActivePair,
   preemptDelay,
   vrrpVersion2,

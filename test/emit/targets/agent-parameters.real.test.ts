@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import type { Plan, Primitive } from '../../../src/plan/plan.ts';
 import type { AgentName } from '../../../templates/agents/index.ts';
-import { getAgentPath } from '../../agents/agent-stage.ts';
+import { getAgentPath } from '../../agents/agent-sandbox.ts';
 import { parseKp2pcmYaml } from '../../companion/companion-of.ts';
 import { fixtureSubjects, getCachedTranslation } from '../../laws/subjects.ts';
 import { planNodes } from '../../memory-tree.ts';

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { agentText } from '../../templates/agents/index.ts';
-import { AgentSandbox } from './agent-stage.ts';
+import { AgentSandbox } from './agent-sandbox.ts';
 import { findWatcherPid } from './watching-process.ts';
 
 type Parameters = Readonly<Record<string, string>>;

@@ -1,0 +1,57 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach } from 'vitest';
+import { AgentSandbox } from './agent-sandbox.ts';
+
+let sandbox: AgentSandbox;
+export let folder = '';
+export let record = '';
+export const writeExecutable = (name: string, text: string) => sandbox.writeExecutable(name, text);
+
+/** Gives each test of the calling file a new sandbox, with stubs for the programs that the notify agent runs. */
+export function useNotifyAgentSandbox(): void {
+  beforeEach(() => {
+    sandbox = new AgentSandbox('notify', { CRM_meta_on_node: 'lb1' });
+    ({ folder, record } = sandbox);
+    for (const name of ['attributes', 'addresses']) mkdirSync(join(folder, name));
+    // This stub of attrd_updater answers queries in the output format of Pacemaker 2.1.5. It reads the value of each node
+    // attribute from a file.
+    writeExecutable(
+      'bin/attrd_updater',
+      `#!/bin/sh\n[ -f "${folder}/attributes/$3" ] || exit 105\nprintf 'name="%s" host="lb1" value="%s"\\n' "$3" "$(cat "${folder}/attributes/$3")"\n`,
+    );
+    writeExecutable(
+      'bin/crm_attribute',
+      `#!/bin/sh\nif [ -f ${folder}/standby ]; then echo on; else echo off; fi\n`,
+    );
+    writeExecutable(
+      'bin/ip',
+      `#!/bin/sh\n# -o address show to ADDRESS\nif [ -f "${folder}/addresses/$5" ]; then echo 2: eth0; fi\n`,
+    );
+    writeExecutable('bin/logger', `#!/bin/sh\necho "$*" >>${folder}/log\n`);
+  });
+
+  afterEach(() => sandbox.close());
+}
+
+export const setAttribute = (name: string, value: string) =>
+  writeFileSync(join(folder, 'attributes', name), value);
+
+/**
+ * Creates a script that appends its arguments as one line to the test's output file. Returns the path of the script.
+ */
+export function writeLoggerScript(): string {
+  return writeExecutable('recorder', `#!/bin/sh\necho "$*" >>${record}\n`);
+}
+
+export const waitForLines = (lines: number) => sandbox.waitForRecordedLines(lines);
+
+type Parameters = Readonly<Record<string, string>>;
+
+export const runNotifyAgent = (action: string, id: string, parameters: Parameters, shell?: string) =>
+  sandbox.runAction(action, parameters, shell, id);
+
+export const runCloneAction = (action: string, parameters: Parameters, shell?: string) =>
+  runNotifyAgent(action, 'notify-VI_1:0', { CRM_meta_interval: '5000', ...parameters }, shell);
+export const runGroupMemberAction = (action: string) =>
+  runNotifyAgent(action, 'master-VI_1', { tell: 'notify-VI_1' });

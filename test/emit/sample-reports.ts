@@ -1,0 +1,7 @@
+import { renderMigrationReport } from '../../src/emit/report.ts';
+import type { Plan } from '../../src/plan/plan.ts';
+import { samplePlans } from './sample-plans.ts';
+
+export const getSamplePlan = (name: string) => samplePlans[name] as Plan;
+export const renderReportText = (plan: Plan) => renderMigrationReport(plan).text;
+export const pair = getSamplePlan('pair');
