@@ -15,7 +15,7 @@ declare module '*.checksum' {
 }
 
 declare module '*/precompile.mjs' {
-  export function computeScriptCodeChecksum(directory: string): string;
+  export function computeChecksumOfTemplates(directory: string): string;
 }
 
 /** An import of `FILE?raw` gives the unchanged text of the file. */

@@ -48,7 +48,7 @@ const ignoredFilePattern = /(?:^|\/)(?:\.|__pycache__\/)|(?:~|\.orig|\.rej)$/;
  * @param {string} directory
  * @returns {string}
  */
-export function computeScriptCodeChecksum(directory) {
+export function computeChecksumOfTemplates(directory) {
   const names = readdirSync(directory, { recursive: true, encoding: 'utf8' })
     .map((name) => name.split(sep).join('/'))
     .filter((name) => !ignoredFilePattern.test(name) && statSync(join(directory, name)).isFile())
@@ -64,7 +64,7 @@ export function computeScriptCodeChecksum(directory) {
  * build time, and not each time kp2pcm runs.
  */
 export function generateChecksumModule(path) {
-  return `export default ${JSON.stringify(computeScriptCodeChecksum(join(dirname(path), '../templates')))};\n`;
+  return `export default ${JSON.stringify(computeChecksumOfTemplates(join(dirname(path), '../templates')))};\n`;
 }
 
 /** Returns the sorted names of the partials that a template includes, without duplicates. */

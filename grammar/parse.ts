@@ -26,36 +26,36 @@ import {
  * Converts the children of a parse tree node into statements. Chevrotain groups the children by kind, so they are
  * sorted by line number to restore the order of the file.
  */
-function buildStatements(node: CstNode, preprocessed: LogicalText): Statement[] {
+function convertToAstStatements(node: CstNode, preprocessed: LogicalText): Statement[] {
   const found: { line: number; statement: Statement }[] = [];
   for (const child of getChildNodes(node, 'directive')) {
     found.push({
-      line: getFirstTokenLineIndex(getChildTokens(child, 'Word')),
-      statement: buildDirective(child, preprocessed),
+      line: getLineIndexOfFirstToken(getChildTokens(child, 'Word')),
+      statement: convertToAstDirective(child, preprocessed),
     });
   }
   for (const child of getChildNodes(node, 'block')) {
-    const statement: Statement = { kind: 'stray-block', block: buildBlock(child, preprocessed) };
-    found.push({ line: getFirstTokenLineIndex(getChildTokens(child, 'LeftBrace')), statement });
+    const statement: Statement = { kind: 'stray-block', block: convertToAstBlock(child, preprocessed) };
+    found.push({ line: getLineIndexOfFirstToken(getChildTokens(child, 'LeftBrace')), statement });
   }
   // Look for unmatched closing braces only at the top level. Inside a block, any `}` simply closes that block.
   if (node.name === 'configuration') {
     for (const token of getChildTokens(node, 'RightBrace')) {
       found.push({
-        line: getFirstTokenLineIndex([token]),
-        statement: { kind: 'stray-close', span: getTokenSourceSpan(token, preprocessed) },
+        line: getLineIndexOfFirstToken([token]),
+        statement: { kind: 'stray-close', span: getSourceSpanOfToken(token, preprocessed) },
       });
     }
   }
   return found.sort((a, b) => a.line - b.line).map(({ statement }) => statement);
 }
 
-function buildDirective(node: CstNode, preprocessed: LogicalText): Directive {
+function convertToAstDirective(node: CstNode, preprocessed: LogicalText): Directive {
   const wordTokens = getChildTokens(node, 'Word');
   const unclosedQuote = wordTokens.find(({ image }) => image.startsWith('"') && !isQuoted(image));
   const words = wordTokens
     .filter((token) => token !== unclosedQuote)
-    .map((token) => buildWord(token, preprocessed));
+    .map((token) => convertTokenToAstWord(token, preprocessed));
   const block = getChildNodes(node, 'block')[0];
   // If the line starts with an unclosed quote and so has no words, use an empty keyword, as Keepalived does.
   const [first = buildEmptyWordForUnclosedQuote(unclosedQuote, preprocessed), ...rest] = words;
@@ -63,31 +63,31 @@ function buildDirective(node: CstNode, preprocessed: LogicalText): Directive {
   return {
     kind: 'directive',
     words: [first, ...rest],
-    text: preprocessed.lines[getFirstTokenLineIndex(wordTokens)]?.text ?? '',
-    ...(unclosedQuote && { unterminatedQuote: getTokenSourceSpan(unclosedQuote, preprocessed) }),
+    text: preprocessed.lines[getLineIndexOfFirstToken(wordTokens)]?.text ?? '',
+    ...(unclosedQuote && { unterminatedQuote: getSourceSpanOfToken(unclosedQuote, preprocessed) }),
     span:
       first === last || first.span.file !== last.span.file ? first.span : joinSpans(first.span, last.span),
-    ...(block && { block: buildBlock(block, preprocessed) }),
+    ...(block && { block: convertToAstBlock(block, preprocessed) }),
   };
 }
 
-function buildBlock(node: CstNode, preprocessed: LogicalText): Block {
+function convertToAstBlock(node: CstNode, preprocessed: LogicalText): Block {
   const [open] = getChildTokens(node, 'LeftBrace');
   const [close] = getChildTokens(node, 'RightBrace');
   if (!open) throw new Error('a block without a brace');
   return {
-    open: getTokenSourceSpan(open, preprocessed),
-    ...(close && { close: getTokenSourceSpan(close, preprocessed) }),
-    statements: buildStatements(node, preprocessed),
+    open: getSourceSpanOfToken(open, preprocessed),
+    ...(close && { close: getSourceSpanOfToken(close, preprocessed) }),
+    statements: convertToAstStatements(node, preprocessed),
   };
 }
 
-function buildWord(token: IToken, preprocessed: LogicalText): Word {
+function convertTokenToAstWord(token: IToken, preprocessed: LogicalText): Word {
   const quoted = isQuoted(token.image);
   return {
     value: quoted ? token.image.slice(1, -1) : token.image,
     quoted,
-    span: getTokenSourceSpan(token, preprocessed),
+    span: getSourceSpanOfToken(token, preprocessed),
   };
 }
 
@@ -97,20 +97,20 @@ function isQuoted(image: string): boolean {
 
 function buildEmptyWordForUnclosedQuote(open: IToken | undefined, preprocessed: LogicalText): Word {
   if (!open) throw new Error('a line without a word');
-  return { value: '', quoted: true, span: getTokenSourceSpan(open, preprocessed) };
+  return { value: '', quoted: true, span: getSourceSpanOfToken(open, preprocessed) };
 }
 
-function getTokenSourceSpan(token: IToken, preprocessed: LogicalText): Span {
+function getSourceSpanOfToken(token: IToken, preprocessed: LogicalText): Span {
   // The token of a `{` or `}` includes the line feed after it. Leave that out, so that messages mark only the brace.
   const length = token.image.endsWith('\n') ? 1 : token.image.length;
-  const line = preprocessed.lines[getFirstTokenLineIndex([token])];
+  const line = preprocessed.lines[getLineIndexOfFirstToken([token])];
   if (!line) throw new Error('a token outside the logical text');
   const start = (token.startColumn ?? 1) - 1;
   return getSourceSpan(line, start, start + length);
 }
 
 /** Returns the line, counted from 0, on which the first token starts in the preprocessed keepalived.conf. */
-function getFirstTokenLineIndex([token]: readonly IToken[]): number {
+function getLineIndexOfFirstToken([token]: readonly IToken[]): number {
   return (token?.startLine ?? 1) - 1;
 }
 
@@ -241,7 +241,7 @@ export function parse(preprocessed: LogicalText): Reported<ConfigurationAst> {
   // The grammar accepts every text, so an error here is a bug in kp2pcm and not a mistake of the user.
   const problem = errors[0]?.message ?? parser.errors[0]?.message;
   if (problem !== undefined) throw new Error(`the grammar does not cover this text: ${problem}`);
-  const statements = buildStatements(tree, preprocessed);
+  const statements = convertToAstStatements(tree, preprocessed);
   const missing = findMissingClosingBraces(statements);
   const diagnostics = missing.map(reportMissingClosingBrace);
   checkBracesAndQuotes(statements, diagnostics, missing.length > 0);

@@ -21,7 +21,7 @@ export function isNodeName(name: string): boolean {
  */
 export function nodeNameOfFile(path: string): string | undefined {
   const base = path.split('/').at(-1) ?? '';
-  const stem = removeCopySuffixes(base)
+  const stem = stripExtensionsAndBackupSuffixes(base)
     .replace(/^keepalived(?:\.conf)?[-_.]/, '')
     .replace(/[-_.]keepalived(?:\.conf)?$/, '');
   return genericFile.test(stem) ? undefined : stem;
@@ -36,12 +36,12 @@ const numberOrDate = /(\.conf)[-_.](?:\d{1,3}|\d{4}-?\d\d-?\d\d[\d_:T.-]*)$/i;
  * Removes extensions and the suffixes of copied files from a file name. For example, `lb1 (1).conf` and `lb1.conf.txt`
  * both become `lb1`. A name like `keepalived.conf.lb1` keeps its ending, because that is the node name.
  */
-function removeCopySuffixes(name: string): string {
+function stripExtensionsAndBackupSuffixes(name: string): string {
   const shorter = name
     .replace(/^(?!keepalived\.)(.+?)\.conf\b.*$/i, '$1')
     .replace(numberOrDate, '$1')
     .replace(copySuffix, '');
-  return shorter === name ? name : removeCopySuffixes(shorter);
+  return shorter === name ? name : stripExtensionsAndBackupSuffixes(shorter);
 }
 
 /** Derives a node name from the directories in a path: `lb1/etc/keepalived/keepalived.conf` gives `lb1`. */

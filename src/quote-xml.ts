@@ -3,7 +3,7 @@
 const forbiddenInXml = /[\u0000-\u0008\u000b\u000c\u000e-\u001f\ufffe\uffff]|\p{Cs}/u;
 
 /** True if the text contains only characters that XML allows. */
-export function isXmlText(text: string): boolean {
+export function hasOnlyValidXmlCharacters(text: string): boolean {
   return !forbiddenInXml.test(text);
 }
 
@@ -14,7 +14,7 @@ export function isXmlText(text: string): boolean {
  * @throws if the text contains a character that XML forbids
  */
 export function quoteXml(text: string): string {
-  if (!isXmlText(text)) throw new RangeError('a value for XML holds a control character');
+  if (!hasOnlyValidXmlCharacters(text)) throw new RangeError('a value for XML holds a control character');
   return `"${text.replace(/[&<>"\t\n\r]|[\p{Cf}\p{Zl}\p{Zp}]/gu, toCharacterReference)}"`;
 }
 

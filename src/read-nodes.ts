@@ -18,7 +18,7 @@ import {
 import { interpretKeepalivedConf } from './keepalived/understand.ts';
 import {
   mergeRedundantMessages,
-  reportConditionsMatchingNoNode,
+  warnOfConditionsThatMatchNoNode,
 } from './keepalived/words/one-mistake-one-message.ts';
 import { maskPasswordsInSources } from './shown-source.ts';
 import type { NodeInput, TranslateInput } from './translation.ts';
@@ -27,7 +27,7 @@ import type { NodeInput, TranslateInput } from './translation.ts';
  * Reads and parses the Keepalived configuration of one node. The result has no `configuration` field if no file could
  * be read, or if the text is not a real keepalived.conf but, for example, an Ansible template.
  */
-function readOneNode(node: NodeInput, files: FileTree, options: TranslateInput['options']) {
+function readConfigurationOfOneNode(node: NodeInput, files: FileTree, options: TranslateInput['options']) {
   const release = options.keepalived ?? defaultRelease;
   const { name, path, named, absoluteIncludes } = node;
   const includes = absoluteIncludes && { absoluteIncludes };
@@ -71,8 +71,8 @@ function readOneNode(node: NodeInput, files: FileTree, options: TranslateInput['
 
 /** Reads and parses the files of each node, and returns each node's configuration with the messages about it. */
 export function readNodeConfigurations({ nodes, files, options }: TranslateInput) {
-  const nodeResults = nodes.map((node) => readOneNode(node, files, options));
-  const sharedIncludeWarning = reportSharedIncludes(nodeResults);
+  const nodeResults = nodes.map((node) => readConfigurationOfOneNode(node, files, options));
+  const sharedIncludeWarning = warnIfNodesIncludeSameFile(nodeResults);
   const readings = nodeResults.map((reading, index) =>
     index === 0 ? { ...reading, unread: [reading.unread, sharedIncludeWarning].flat() } : reading,
   );
@@ -88,7 +88,7 @@ export function readNodeConfigurations({ nodes, files, options }: TranslateInput
     diagnostics: [
       ...unread,
       ...readings.flatMap(({ diagnostics }) => diagnostics),
-      ...reportConditionsMatchingNoNode(
+      ...warnOfConditionsThatMatchNoNode(
         nodes.map(({ name }) => name),
         readerLines.flat(),
       ),
@@ -133,7 +133,7 @@ type PreprocessedNode = Pick<NodeInput, 'name' | 'path'> & { readonly text: Node
  * copy of that file, and the copies may differ.
  * One warning covers all such files, because they usually come from one directory.
  */
-function reportSharedIncludes(nodes: readonly PreprocessedNode[]): Diagnostic | [] {
+function warnIfNodesIncludeSameFile(nodes: readonly PreprocessedNode[]): Diagnostic | [] {
   const mains = new Set(nodes.map(({ path }) => path));
   const files = new Set(nodes.flatMap(({ text }) => [...text.sources.keys()]));
   const shared = [...files].flatMap((file) => {

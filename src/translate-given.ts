@@ -40,7 +40,7 @@ export function translateGiven(
   const nodeNameErrors = checkNodeNames(input.nodes);
   if (nodeNameErrors.length > 0) return { diagnostics: nodeNameErrors, sources: [] };
   const options = { ...input.options, ...(read?.companion && { companion: read.companion }) };
-  const translation = rejectNodesWithoutInstance(
+  const translation = rejectNodesWithoutVrrpInstance(
     translateNodes({ ...input, options }),
     input.nodes,
     bystander,
@@ -70,13 +70,13 @@ export function translateGiven(
  * - The user has listed the node with --bystander.
  * - The node's file shows no sign of damage, and at least two other nodes have all VRRP instances.
  */
-function rejectNodesWithoutInstance(
+function rejectNodesWithoutVrrpInstance(
   translation: Translation,
   nodes: readonly NodeInput[],
   bystanders: readonly string[] = [],
 ): Translation {
   const { plan, elections = [], ...resultWithoutPlan } = translation;
-  if (!plan) return addCauseOfMissingInstance(translation, nodes);
+  if (!plan) return explainWhyNoVrrpInstanceWasFound(translation, nodes);
   const contenders = elections.flatMap((election) => election.contenders.map(({ node }) => node));
   const acceptedNodes = new Set([...contenders, ...bystanders]);
   const hasFailover =
@@ -84,10 +84,10 @@ function rejectNodesWithoutInstance(
       elections.every((election) => election.contenders.some(({ node }) => node === name)),
     ).length > 1;
   const rejectedNodes = nodes.filter(
-    ({ name, path }) => !acceptedNodes.has(name) && !(hasFailover && isFileIntact(path, nodes, translation)),
+    ({ name, path }) => !acceptedNodes.has(name) && !(hasFailover && isConfigFileCompleteAndWellFormed(path, nodes, translation)),
   );
   if (contenders.length === 0 || rejectedNodes.length === 0) return translation;
-  const problems = rejectedNodes.map((node) => reportNodeWithoutInstance(node, translation));
+  const problems = rejectedNodes.map((node) => reportThatNodeHasNoVrrpInstance(node, translation));
   const citedPositions = new Set(problems.flatMap(({ notes }) => notes.map(({ at }) => at)));
   const includeWarnings = translation.diagnostics.filter(
     ({ code, at }) => missingIncludes.has(code) && !citedPositions.has(at),
@@ -122,7 +122,7 @@ const damagedFileCodes = collectMessageCodes(
  * True if a keepalived.conf shows no sign of damage. Signs of damage are an empty file, a missing include file,
  * unbalanced braces, a merge conflict and unknown keywords. Included files are checked too.
  */
-function isFileIntact(
+function isConfigFileCompleteAndWellFormed(
   path: string,
   nodes: readonly NodeInput[],
   { plan, diagnostics }: Translation,
@@ -140,12 +140,12 @@ function isFileIntact(
  * Extends the error "no node has a vrrp_instance" (KP201) with its probable cause, such as an empty file or a
  * misspelled keyword. Only the first node's keepalived.conf is searched for a cause.
  */
-function addCauseOfMissingInstance(translation: Translation, [first]: readonly NodeInput[]): Translation {
+function explainWhyNoVrrpInstanceWasFound(translation: Translation, [first]: readonly NodeInput[]): Translation {
   if (!first) return translation;
   const mistake = findMalformedVrrpInstanceLine(first.path, translation);
   const detail = describeWhyFileHasNoVrrpInstance(first.path, translation);
   const addCause = (error: Diagnostic) =>
-    mistake ? mergeNoInstanceErrorWithItsCause(error, mistake) : { ...error, ...(detail && { detail }) };
+    mistake ? combineErrorWithItsCause(error, mistake) : { ...error, ...(detail && { detail }) };
   const diagnostics = translation.diagnostics
     .filter((reported) => reported !== mistake)
     .map((reported) =>
@@ -179,7 +179,7 @@ function findMalformedVrrpInstanceLine(
  * Combines the error that a file has no vrrp_instance with the warning about its cause, such as a misspelled
  * `vrrp_instance` line. The combined error names the cause first.
  */
-function mergeNoInstanceErrorWithItsCause(error: Diagnostic, mistake: Diagnostic): Diagnostic {
+function combineErrorWithItsCause(error: Diagnostic, mistake: Diagnostic): Diagnostic {
   const detail = [mistake.detail, `${error.summary}.`].filter((text) => text !== undefined).join(' ');
   return { ...mistake, code: error.code, severity: error.severity, detail };
 }
@@ -203,7 +203,7 @@ function describeWhyFileHasNoVrrpInstance(
     : `The file has no block at all. It begins with: ${first}`;
 }
 
-function reportNodeWithoutInstance({ name, path }: NodeInput, translation: Translation): Diagnostic {
+function reportThatNodeHasNoVrrpInstance({ name, path }: NodeInput, translation: Translation): Diagnostic {
   const includeWarnings = findMissingIncludes(path, translation.diagnostics);
   const remedy = includeWarnings[0]?.help ?? 'fetch the file again';
   const error = report(useFindings.idleNode, {
@@ -213,7 +213,7 @@ function reportNodeWithoutInstance({ name, path }: NodeInput, translation: Trans
     help: `${remedy}; if ${name} is not meant to hold VIPs, add --bystander ${name}`,
   });
   const mistake = findMalformedVrrpInstanceLine(path, translation);
-  return mistake ? mergeNoInstanceErrorWithItsCause(error, mistake) : error;
+  return mistake ? combineErrorWithItsCause(error, mistake) : error;
 }
 
 /** Reports node names that are not valid or that are used twice. */

@@ -6,7 +6,7 @@ import { isAcceptedWarning } from './companion/accepted.ts';
 import { addIdAndCommandsToPlan } from './emit/commands.ts';
 import { draftKp2pcmYaml } from './emit/companion-draft.ts';
 import { buildConfigDocument, type ConfigDocument } from './emit/config-document.ts';
-import { reportUnsupportedByPlainScripts } from './emit/plain/refusals.ts';
+import { reportFeaturesThatNeedFullScripts } from './emit/plain/refusals.ts';
 import type { ElectionGroup } from './keepalived/election.ts';
 import { keepalivedFindings } from './keepalived/findings.ts';
 import { rootCauseCodes } from './keepalived/words/one-mistake-one-message.ts';
@@ -17,7 +17,7 @@ import { reportChecksThatFailOnStandby } from './mapping/services/standby-checks
 import { listExistingKeepalivedProblems, mergeDuplicateKeepalivedProblems } from './plan/failover-faults.ts';
 import { formatFileAndLine } from './plan/plan.ts';
 import { readNodeConfigurations, sortAndDeduplicateDiagnostics } from './read-nodes.ts';
-import { reportSeveralClusters } from './survey/several-clusters.ts';
+import { warnIfHostsFormSeveralClusters } from './survey/several-clusters.ts';
 import type { TranslateInput, Translation } from './translation.ts';
 import { adaptElectionToPacemakerBehaviour } from './verify/deviations.ts';
 
@@ -34,7 +34,7 @@ export function translate(input: TranslateInput): Translation {
   const cluster = mergeNodeConfigurations(nodes, configurations);
   // Check whether the hosts look like several separate clusters. That warning is listed first, because such a mistake
   // causes most other messages.
-  const clusterWarnings = reportSeveralClusters(nodes, configurations);
+  const clusterWarnings = warnIfHostsFormSeveralClusters(nodes, configurations);
   const planned = buildPlan(cluster.value, readerLines, options);
   const body = planned.value;
   const planMessages = [...cluster.diagnostics, ...planned.diagnostics];
@@ -43,7 +43,7 @@ export function translate(input: TranslateInput): Translation {
     const idleNopreemptLines = findIneffectiveNopreemptLines(cluster.value);
     const isPlain = options.plain ?? options.earlierPlan?.plain;
     const plan = addIdAndCommandsToPlan(isPlain ? { ...body, plain: true } : body, options.pcs);
-    const refusals = isPlain ? reportUnsupportedByPlainScripts(plan, planMessages) : [];
+    const refusals = isPlain ? reportFeaturesThatNeedFullScripts(plan, planMessages) : [];
     if (refusals.length > 0) return { diagnostics: sortAndDeduplicateDiagnostics(refusals), sources };
     const translation = { plan, diagnostics: planMessages };
     const toPacemakerElection = (group: ElectionGroup) =>
@@ -151,7 +151,7 @@ export function initCompanion(input: TranslateInput): Draft {
   const { value: plan } = buildPlan(cluster.value, readerLines, input.options);
   return {
     text: draftKp2pcmYaml(cluster.value, plan?.cluster),
-    diagnostics: reportSeveralClusters(input.nodes, configurations),
+    diagnostics: warnIfHostsFormSeveralClusters(input.nodes, configurations),
     sources,
   };
 }

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type CommandLineFile, createDiskFileTree } from '../src/cli/disk-file-tree.ts';
-import { kp2pcmYamlName, resolveInputs } from '../src/cli/inputs.ts';
+import { kp2pcmYamlName, parseFileArgumentsIntoNodes } from '../src/cli/inputs.ts';
 import { parseArguments } from '../src/cli/parse-arguments.ts';
 import { runCli } from '../src/cli/run.ts';
 import { type Companion, readCompanion } from '../src/companion/companion.ts';
@@ -85,7 +85,7 @@ export function buildTranslateInputForFixture({
     throw new Error(`${name}: not a translation`);
   const { words: files, options: cliOptions } = parsed.invocation;
   const { nodes, companion: yamlOption, ...options } = cliOptions;
-  const { value: inputs, diagnostics } = resolveInputs({ words: files, cwd: folder, nodes });
+  const { value: inputs, diagnostics } = parseFileArgumentsIntoNodes({ words: files, cwd: folder, nodes });
   if (diagnostics.length > 0) throw new Error(`${name}: ${diagnostics[0]?.summary}`);
   const inputFiles = new Map<string, CommandLineFile>(
     [...inputs.files].flatMap(([path, absolute]) =>

@@ -9,7 +9,7 @@ import { gzipSync } from 'node:zlib';
 import { version } from '../../src/version.ts';
 import { renderBashCompletion, renderFishCompletion, renderZshCompletion } from './completions.ts';
 import { renderManPage } from './man-page.ts';
-import { type Processor, writeExecutable } from './node-program.ts';
+import { type Processor, writeStandaloneExecutable } from './node-program.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const packages = join(root, 'packages');
@@ -47,7 +47,7 @@ function populateUsrDirectory(usr: string, npmPackage: string, processor: Proces
   write('share/zsh/vendor-completions/_kp2pcm', renderZshCompletion());
   write('share/fish/vendor_completions.d/kp2pcm.fish', renderFishCompletion());
   mkdirSync(join(usr, 'bin'));
-  const nodeLicence = writeExecutable(join(usr, 'bin/kp2pcm'), join(npmPackage, 'dist'), processor, scratch);
+  const nodeLicence = writeStandaloneExecutable(join(usr, 'bin/kp2pcm'), join(npmPackage, 'dist'), processor, scratch);
   write('share/doc/kp2pcm/third-party.txt', [read('dist/LICENSES.txt'), nodeLicence].join('\n'));
   write(
     'share/doc/kp2pcm/copyright',

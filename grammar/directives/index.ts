@@ -144,7 +144,7 @@ let allKeywordsCache: readonly KeywordWithPath[] | undefined;
  * is written as a path such as `virtual_server/real_server`, and the top level as an empty string.
  * If the word is misspelt, the most similar keyword is used. The list is empty if no keyword is similar.
  */
-export function findBlocksWithKeyword(word: string, release?: Release) {
+export function findBlocksThatAcceptKeyword(word: string, release?: Release) {
   allKeywordsCache ??= listKeywordsWithPaths();
   const supportedKeywords = allKeywordsCache.filter(
     ({ spec }) => release === undefined || isSupportedByRelease(release, spec),
@@ -259,7 +259,7 @@ export function describeEffectOfMissingValue({ args, minArgs }: DirectiveSpec): 
 }
 
 /** Describes which releases of Keepalived support a keyword. */
-export function describeSupportingReleases({ since, until }: Pick<DirectiveSpec, 'since' | 'until'>): string {
+export function describeReleasesWithKeyword({ since, until }: Pick<DirectiveSpec, 'since' | 'until'>): string {
   const from = since.startsWith('<=')
     ? `${since.slice(2)} or before`
     : since.startsWith('>')

@@ -36,7 +36,7 @@ log_all_failures | bool | 2.0.11 | Log each failure, not only the last retry.
  * @param keywordsByRelease For example, `{ '1.2.20': 'retry' }` means that this check has had `retry` since 1.2.20.
  * @param since If given, the first release of all other keywords.
  */
-function buildLvsCheckKeywordTable(
+function listCommonHealthCheckKeywords(
   keywordsByRelease: Readonly<Record<string, string>>,
   since?: string,
 ): DirectiveTable {
@@ -63,17 +63,17 @@ user <USER> [GROUP] | user | 1.3.0 | User that runs the command. | minArgs: 0 | 
 const smtpCheckKeywords = parseKeywordTable`
 helo_name <NAME> | string | <=1.2.1 | Name for the HELO greeting.
   | minArgs: 0 | default: smtpchecker.keepalived.org
-${buildLvsCheckKeywordTable({
+${listCommonHealthCheckKeywords({
   '1.2.17': 'connect_ip connect_port bindto bind_port fwmark',
   '<=1.2.1': 'retry delay_before_retry',
 })}
 host | block | <=1.2.1 | One more host to check.
   | deprecated | notes: write further SMTP_CHECK blocks instead; without a connect_timeout it has 0 in 2.2
-  | children: ${buildLvsCheckKeywordTable({ '<=1.2.1': 'connect_ip', '1.2.13': 'connect_timeout', '1.3.7': 'warmup' })}
+  | children: ${listCommonHealthCheckKeywords({ '<=1.2.1': 'connect_ip', '1.2.13': 'connect_timeout', '1.3.7': 'warmup' })}
 `;
 
 const udpCheckKeywords = parseKeywordTable`
-${buildLvsCheckKeywordTable({}, '2.1.0')}
+${listCommonHealthCheckKeywords({}, '2.1.0')}
 payload <HEX...> | hex | 2.2.0 | Bytes to send. | minArgs: 0 | default: empty | range: spaces allowed
 require_reply [HEX...] | hex | 2.1.0 | Require a reply, or one that matches. | default: no
   | range: x matches any hexadecimal digit
@@ -82,7 +82,7 @@ max_reply_length <UINT> | uint | 2.2.0 | Maximum length of the reply. | default:
 `;
 
 const dnsCheckKeywords = parseKeywordTable`
-${buildLvsCheckKeywordTable(
+${listCommonHealthCheckKeywords(
   { '1.3.7': 'bind_if delay_before_retry warmup delay_loop alpha', '2.0.11': 'log_all_failures' },
   '1.3.0',
 )}
@@ -124,7 +124,7 @@ regex_stack <START> <MAX> | uints | 2.0.7 | Stack of the regex JIT compiler. | m
 
 /** The keywords that are valid in both HTTP_GET and SSL_GET health checks. */
 const httpKeywords = parseKeywordTable`
-${buildLvsCheckKeywordTable({ '<=1.2.1': 'delay_before_retry' })}
+${listCommonHealthCheckKeywords({ '<=1.2.1': 'delay_before_retry' })}
 nb_get_retry <UINT> | uint | <=1.2.1 | Old spelling of retry. | deprecated | aliasOf: retry
 virtualhost <NAME> | string | 1.3.6 | Host header of the request. | minArgs: 0 | default: from the real server
 http_protocol 1.0 / 1.1 / 1.0C | enum | 2.0.17 | HTTP version of the request. | minArgs: 0 | default: 1.0
@@ -159,9 +159,9 @@ const checks = parseKeywordTable`
 MISC_CHECK | block | <=1.2.1 | Health check that runs a command. | children: ${miscCheckKeywords}
 SMTP_CHECK | block | <=1.2.1 | Health check that opens an SMTP session. | children: ${smtpCheckKeywords}
 TCP_CHECK | block | <=1.2.1 | Health check that opens a TCP connection.
-  | children: ${buildLvsCheckKeywordTable({ '1.2.20': 'retry delay_before_retry' })}
+  | children: ${listCommonHealthCheckKeywords({ '1.2.20': 'retry delay_before_retry' })}
 PING_CHECK | block | 2.1.0 | Health check that sends an ICMP echo request (ping).
-  | children: ${buildLvsCheckKeywordTable({}, '2.1.0')}
+  | children: ${listCommonHealthCheckKeywords({}, '2.1.0')}
 UDP_CHECK | block | 2.1.0 | Health check that sends a UDP packet. | children: ${udpCheckKeywords}
 HTTP_GET | block | <=1.2.1 | Health check that sends HTTP requests. | notes: needs a url
   | children: ${buildHttpCheckKeywords([], [])}

@@ -37,7 +37,7 @@ const definitionUsePattern =
 const unrecognisedUse = /\$([A-Za-z_][A-Za-z0-9_]*)(?![A-Za-z0-9_ \t,)]|$)/;
 
 /** Parses a `$NAME=value` line. Returns undefined if the line is not a definition. */
-export function parseDefinition(line: string): { name: string; value: string } | undefined {
+export function parseVariableDefinition(line: string): { name: string; value: string } | undefined {
   const match = definitionLine.exec(line);
   return match?.[1] === undefined ? undefined : { name: match[1], value: match[2] ?? '' };
 }
@@ -46,7 +46,7 @@ export function parseDefinition(line: string): { name: string; value: string } |
  * Replaces each `$NAME` and `${NAME}` in a line by its value, including names inside those values, as Keepalived does.
  * Undefined names stay unchanged.
  */
-export function expandDefinitions(line: TextWithPositions, scope: DefinitionScope): SubstitutionResult {
+export function expandConfigVariables(line: TextWithPositions, scope: DefinitionScope): SubstitutionResult {
   const diagnostics: Diagnostic[] = [];
   let current = line;
   let searchFrom = 0;
@@ -70,7 +70,7 @@ export function expandDefinitions(line: TextWithPositions, scope: DefinitionScop
     const replacement = lookUpDefinitionValue(name, match[2] ?? '', scope, at, diagnostics);
     if (replacement === undefined || (replacement.length > 1 && end !== current.text.length)) {
       if (replacement === undefined && match[1] !== undefined)
-        diagnostics.push(reportUndefinedDollarName(match[0], at));
+        diagnostics.push(reportUndefinedVariable(match[0], at));
       searchFrom = end;
       continue;
     }
@@ -92,7 +92,7 @@ export function expandDefinitions(line: TextWithPositions, scope: DefinitionScop
   const unexpandedUse = unrecognisedUse.exec(current.text);
   if (unexpandedUse?.[1] !== undefined && scope.definitions.has(unexpandedUse[1])) {
     diagnostics.push(
-      reportUnexpandedDefinition(
+      reportUnexpandedVariable(
         unexpandedUse[1],
         getSourceSpan(current, unexpandedUse.index, unexpandedUse.index + unexpandedUse[0].length),
       ),
@@ -192,7 +192,7 @@ function reportLineTooLarge(limit: string, at: Span): Diagnostic {
   });
 }
 
-function reportUndefinedDollarName(use: string, at: Span): Diagnostic {
+function reportUndefinedVariable(use: string, at: Span): Diagnostic {
   return report(readerFindings.undefinedDefinition, {
     summary: `${use} is not defined at this point`,
     detail: 'Keepalived does not replace the name. Outside quotes, it reads the braces as a block.',
@@ -201,7 +201,7 @@ function reportUndefinedDollarName(use: string, at: Span): Diagnostic {
   });
 }
 
-function reportUnexpandedDefinition(name: string, at: Span): Diagnostic {
+function reportUnexpandedVariable(name: string, at: Span): Diagnostic {
   return report(readerFindings.definitionNotSubstituted, {
     summary: `$${name} is not substituted here`,
     detail: `Keepalived replaces $${name} only before a space, a comma, a ) or the end of the line. Here the text stays unchanged.`,
@@ -231,7 +231,7 @@ export function parseSeqOrLstLoop(line: string) {
   const parameters = line.slice(head[0].length, close);
   const textStart = close + 1 + (/^[ \t]*/.exec(line.slice(close + 1))?.[0].length ?? 0);
   const rounds =
-    head[1] === 'LST' ? expandLstLoop(parameters) : expandNumberSequence(parameters, head[1] === 'SEQx');
+    head[1] === 'LST' ? expandLoopOverValueList(parameters) : expandNumberSequence(parameters, head[1] === 'SEQx');
   return typeof rounds === 'string' ? rounds : { rounds, textStart };
 }
 
@@ -257,9 +257,9 @@ function expandNumberSequence(parameters: string, hexadecimal: boolean): LoopIte
   return rounds;
 }
 
-function expandLstLoop(parameters: string): LoopIteration[] | string {
-  const items = splitLstParameters(parameters);
-  const [names, ...values] = items?.map(splitLstTupleIntoValues) ?? [];
+function expandLoopOverValueList(parameters: string): LoopIteration[] | string {
+  const items = splitLoopParametersAtCommas(parameters);
+  const [names, ...values] = items?.map(splitTupleIntoValues) ?? [];
   if (!names || values.length === 0) return 'names and values must follow, with commas between them';
   const rounds: LoopIteration[] = [];
   for (const members of values) {
@@ -275,7 +275,7 @@ function expandLstLoop(parameters: string): LoopIteration[] | string {
  * Splits the parameters of a `~LST` loop at their commas, but keeps each group in braces together. For example, `{A,B},
  * {1,2}` gives `{A,B}` and `{1,2}`. Returns undefined if a brace is misplaced.
  */
-function splitLstParameters(parameters: string): string[] | undefined {
+function splitLoopParametersAtCommas(parameters: string): string[] | undefined {
   const items: string[] = [];
   let rest = parameters;
   for (;;) {
@@ -288,7 +288,7 @@ function splitLstParameters(parameters: string): string[] | undefined {
   }
 }
 
-function splitLstTupleIntoValues(item: string): string[] {
+function splitTupleIntoValues(item: string): string[] {
   const inner = /^\{(.*)\}$/s.exec(item)?.[1];
   return inner === undefined ? [item] : inner.split(',').map((member) => member.trim());
 }

@@ -143,14 +143,14 @@ export function openInclude(request: IncludeRequest): Reported<readonly FileCurs
   const diagnostics: Diagnostic[] = [];
   const globFailure = wildcard ? classifyGlobFailure(glob, paths, files) : undefined;
   if (globFailure && (paths.length === 0 || isFatalIncludeProblem(keyword, globFailure)))
-    diagnostics.push(reportIncludeMatchesNoFile(keyword, pattern, globFailure, at));
+    diagnostics.push(reportUnmatchedIncludePattern(keyword, pattern, globFailure, at));
   if (isOnThisMachine && paths.some((found) => files.read(found).kind !== 'missing'))
     diagnostics.push(reportFileReadFromLocalMachine(pattern, at));
   if (glob !== path) diagnostics.push(reportUnsupportedSyntax(release, 'includeBraces', at));
   const cursors: FileCursor[] = [];
   for (const found of paths) {
     if (open.includes(found) || open.length >= limits.nestedIncludes) {
-      diagnostics.push(open.includes(found) ? reportIncludeLoop(found, at) : reportIncludesTooDeep(at));
+      diagnostics.push(open.includes(found) ? reportIncludeLoop(found, at) : reportTooDeeplyNestedIncludes(at));
       continue;
     }
     const content = files.read(found);
@@ -201,7 +201,7 @@ function isFatalIncludeProblem(keyword: string, kind: Unreadable | GlobFailure):
   return (getOwnProperty<RegExp>(letters, kind) ?? /[rmwba]$/).test(keyword);
 }
 
-function reportIncludeMatchesNoFile(
+function reportUnmatchedIncludePattern(
   keyword: string,
   pattern: string,
   globFailure: GlobFailure,
@@ -257,7 +257,7 @@ function reportUnreadableInclude(
   });
 }
 
-function reportIncludesTooDeep(at: Span): Diagnostic {
+function reportTooDeeplyNestedIncludes(at: Span): Diagnostic {
   return report(readerFindings.expansionTooLarge, {
     summary: `includes are nested too deeply here: ${limits.nestedIncludes} files are open already`,
     detail: 'This is a limit of kp2pcm.',

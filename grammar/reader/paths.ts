@@ -23,7 +23,7 @@ export function resolvePath(directory: string, path: string): string {
  * Returns the directory in which a configuration file is stored on the node, for use as the value of `${_PWD}`.
  * kp2pcm reads only a copy of the files, so it assumes that the node's keepalived.conf is in /etc/keepalived.
  */
-export function resolveDirectoryOnHost(mainPath: string, path: string): string {
+export function getDirectoryOfFileOnNode(mainPath: string, path: string): string {
   const directory = getParentDirectory(path);
   if (directory.startsWith('/')) return directory;
   const base = splitPath(getParentDirectory(mainPath));

@@ -8,10 +8,10 @@ import {
 } from '../source/diagnostic.ts';
 import { defaultRelease, isReleaseAtLeast, type Release } from '../source/release.ts';
 import {
-  expandDefinitions,
+  expandConfigVariables,
   isSeqOrLstLoop,
   type LoopIteration,
-  parseDefinition,
+  parseVariableDefinition,
   parseSeqOrLstLoop,
   reportRecursiveDefinition,
 } from './definitions.ts';
@@ -43,7 +43,7 @@ import {
   sliceTextKeepingPositions,
   type TextWithPositions,
 } from './logical-text.ts';
-import { getParentDirectory, resolveDirectoryOnHost } from './paths.ts';
+import { getParentDirectory, getDirectoryOfFileOnNode } from './paths.ts';
 
 /** The configuration of one node after includes, `@id` conditions, definitions and loops have been processed. */
 export interface NodeText {
@@ -220,7 +220,7 @@ class LineReader {
         line: expanded,
         following,
         diagnostics,
-      } = expandDefinitions(current, this.buildDefinitionScope());
+      } = expandConfigVariables(current, this.getValuesForVariableExpansion());
       this.diagnostics.push(...diagnostics);
       if (diagnostics.some((diagnostic) => diagnostic.severity === 'error')) this.stopped = true;
       if (following.length > 0) {
@@ -234,15 +234,15 @@ class LineReader {
       if (!changed || current.text === '') break;
     }
     if (current.text === '' || this.tryProcessIncludeLine(current)) return;
-    this.splitAtBracesAndAppendToOutput(current);
+    this.outputLineUpToFirstBrace(current);
   }
 
-  private buildDefinitionScope() {
+  private getValuesForVariableExpansion() {
     return {
       definitions: this.definitions,
       release: this.release,
       configId: this.request.configId,
-      directory: resolveDirectoryOnHost(this.request.path, this.getCurrentFileName()),
+      directory: getDirectoryOfFileOnNode(this.request.path, this.getCurrentFileName()),
     };
   }
 
@@ -268,7 +268,7 @@ class LineReader {
   }
 
   private tryParseAndStoreDefinition(line: TextWithPositions): boolean {
-    const definition = parseDefinition(line.text);
+    const definition = parseVariableDefinition(line.text);
     if (!definition || !this.checkSyntaxSupport('definition', line)) return false;
     const { name, value } = definition;
     this.recordPreprocessorLine('definition', `$${name}`, true, line);
@@ -299,9 +299,9 @@ class LineReader {
     if (!isSeqOrLstLoop(line.text)) return false;
     if (!this.checkSyntaxSupport(line.text.startsWith('~LST') ? 'list' : 'sequence', line)) return false;
     const close = line.text.indexOf(')') + 1;
-    const substituted = expandDefinitions(
+    const substituted = expandConfigVariables(
       sliceTextKeepingPositions(line, 0, close),
-      this.buildDefinitionScope(),
+      this.getValuesForVariableExpansion(),
     );
     const error = substituted.diagnostics.find(({ severity }) => severity === 'error');
     if (error) {
@@ -379,7 +379,7 @@ class LineReader {
    * Splits a line at its first brace, because the parser expects each brace on its own line. The text before the brace
    * and the brace itself are added to the preprocessed text. The text after the brace is processed next, as a new line.
    */
-  private splitAtBracesAndAppendToOutput(line: TextWithPositions): void {
+  private outputLineUpToFirstBrace(line: TextWithPositions): void {
     const splitLine = isSyntaxSupportedByRelease(this.release, 'oneLineBlock')
       ? splitAtFirstBrace(line)
       : splitAtBracesLikeOldKeepalived(line);

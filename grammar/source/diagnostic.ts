@@ -10,7 +10,7 @@ export interface Span {
   readonly endColumn: number;
 }
 
-export function formatPositionKey({ file, line, column }: Pick<Span, 'file' | 'line' | 'column'>): string {
+export function formatFileLineAndColumn({ file, line, column }: Pick<Span, 'file' | 'line' | 'column'>): string {
   return `${file}:${line}:${column}`;
 }
 

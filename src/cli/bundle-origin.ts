@@ -5,7 +5,7 @@ import { useFindings } from '../diagnostics/catalogue.ts';
 import { comparePlans } from '../diff/compare-plans.ts';
 import { haveDifferentKeepalivedConfigs } from '../diff/configuration-changes.ts';
 import { isSameKp2pcmBuild } from '../diff/script-changes.ts';
-import { type BuildIdentity, describeBuild, thisBuild } from '../emit/build-identity.ts';
+import { type BuildIdentity, formatVersionWithChecksum, thisBuild } from '../emit/build-identity.ts';
 import { checksumsName } from '../emit/scripts.ts';
 import type { Plan } from '../plan/plan.ts';
 import { quoteText } from '../shell/quote-text.ts';
@@ -64,7 +64,7 @@ function toRelativePath(file: string, cwd: string): string {
   return isAbsolute(file) ? relative(cwd, file).split(sep).join('/') : file;
 }
 
-export function readChecksumsText(directory: string): string {
+export function readChecksumFile(directory: string): string {
   return tryReadOrUndefined(() => readNormalizedText(join(directory, checksumsName))) ?? '';
 }
 
@@ -72,16 +72,16 @@ export function readChecksumsText(directory: string): string {
  * Reads the first line of kp2pcm.sha256 in an output directory. That line records the kp2pcm version and the command
  * line arguments that wrote the directory. kp2pcm 0.1.0 recorded neither, so both may be undefined.
  */
-function readChecksumsHeader(directory: string) {
+function readHeaderOfChecksumFile(directory: string) {
   const [, writtenBy, given] =
-    /^# kp2pcm (\d[\w.+-]*)(?: (.+?))?\r?\n/.exec(readChecksumsText(directory)) ?? [];
+    /^# kp2pcm (\d[\w.+-]*)(?: (.+?))?\r?\n/.exec(readChecksumFile(directory)) ?? [];
   return { writtenBy, given };
 }
 
 /** Returns the version and template checksum of the kp2pcm that wrote an output directory, if they are recorded. */
 export function readRecordedKp2pcmVersion(directory: string): BuildIdentity | undefined {
-  const { writtenBy: version } = readChecksumsHeader(directory);
-  const scriptCode = /^# script code ([0-9a-f]+)$/m.exec(readChecksumsText(directory))?.[1];
+  const { writtenBy: version } = readHeaderOfChecksumFile(directory);
+  const scriptCode = /^# script code ([0-9a-f]+)$/m.exec(readChecksumFile(directory))?.[1];
   return version === undefined ? undefined : { version, ...(scriptCode !== undefined && { scriptCode }) };
 }
 
@@ -93,9 +93,9 @@ export function readRecordedArguments(
   directory: string,
   displayName: string,
 ): ReturnType<typeof parseRecordedArguments> {
-  const { given } = readChecksumsHeader(directory);
+  const { given } = readHeaderOfChecksumFile(directory);
   if (given === undefined) {
-    const damage = describeFileDamage(readChecksumsText(directory));
+    const damage = describeFileDamage(readChecksumFile(directory));
     const reason = damage === undefined ? 'does not record the input files' : `cannot be used: ${damage}`;
     return { problem: `${checksumsName} in '${displayName}' ${reason}` };
   }
@@ -159,7 +159,7 @@ export async function reportOptionsDroppedSinceLastRun(
   directory: string,
   session: TranslationRequest,
 ) {
-  const found = parseRecordedArguments(readChecksumsHeader(directory).given ?? '');
+  const found = parseRecordedArguments(readHeaderOfChecksumFile(directory).given ?? '');
   if ('problem' in found) return [];
   const messages: Diagnostic[] = [];
   for (const [name, value] of Object.entries(found.options)) {
@@ -210,7 +210,7 @@ export function reportWhyOutputIsOutdated(
   const hasChanged = storedPlan !== undefined && haveDifferentKeepalivedConfigs(storedPlan, plan);
   if (hasChanged) addReason(changed);
   const describe = (one: BuildIdentity): string =>
-    build?.version === thisBuild.version ? describeBuild(one) : one.version;
+    build?.version === thisBuild.version ? formatVersionWithChecksum(one) : one.version;
   const other = build ? `kp2pcm ${describe(build)}` : 'an earlier release of kp2pcm';
   const current = describe(thisBuild);
   addReason(

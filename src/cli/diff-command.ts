@@ -8,7 +8,7 @@ import { thisBuild } from '../emit/build-identity.ts';
 import { assumedNodeName, nodeNameOfFile } from '../node-name.ts';
 import type { NodeInput } from '../translation.ts';
 import { listDirectory, statIfExists } from './disk-file-tree.ts';
-import { findKeepalivedConf, resolveInputs } from './inputs.ts';
+import { findKeepalivedConf, parseFileArgumentsIntoNodes } from './inputs.ts';
 import { readOutputDirectoryOrReportError } from './read-bundle.ts';
 import { type CommandResult, exitCodes, failWithUsageError, type Session } from './session.ts';
 import { type TranslationRequest, translateFiles } from './translate-files.ts';
@@ -18,11 +18,11 @@ export async function runDiff(session: Session): Promise<CommandResult> {
   const { io, options } = session;
   const { cwd } = io;
   const [old = '', next = ''] = session.words;
-  const [before, after] = [resolveDiffArgument(old, cwd), resolveDiffArgument(next, cwd)];
+  const [before, after] = [findFilesForDiffArgument(old, cwd), findFilesForDiffArgument(next, cwd)];
   const explicitNames = [before, after].map((side) => findExplicitNodeName(side, session));
   const areFiles = before.files[0] === old && after.files[0] === next;
   if (areFiles && !explicitNames.includes(undefined) && explicitNames[0] !== explicitNames[1])
-    return reportFilesOfDifferentNodes(old, next);
+    return refuseToCompareDifferentNodes(old, next);
   // If OLD and NEW are single files, give both the same node name. Otherwise old/keepalived.conf and
   // new/keepalived.conf would be compared as two nodes called `old` and `new`.
   const [onlyName = assumedNodeName] = [
@@ -32,7 +32,7 @@ export async function runDiff(session: Session): Promise<CommandResult> {
     ),
   ].filter((name) => name !== undefined);
   const nodesOf = ({ files }: DiffSide) =>
-    resolveInputs({ words: files, cwd, nodes: options.nodes, onlyName }).value.nodes;
+    parseFileArgumentsIntoNodes({ words: files, cwd, nodes: options.nodes, onlyName }).value.nodes;
   const aliases = mapOldFileNamesToNew(nodesOf(before), nodesOf(after));
   const first = await loadPlanAndFilesToCompare(before, {
     ...session,
@@ -53,11 +53,11 @@ export async function runDiff(session: Session): Promise<CommandResult> {
 
 /** If the OLD or NEW argument of `diff` is a single file with an explicit node name, returns that name. */
 function findExplicitNodeName({ files }: DiffSide, { io, options }: Session): string | undefined {
-  const [node, ...more] = resolveInputs({ words: files, cwd: io.cwd, nodes: options.nodes }).value.nodes;
+  const [node, ...more] = parseFileArgumentsIntoNodes({ words: files, cwd: io.cwd, nodes: options.nodes }).value.nodes;
   return node?.named && more.length === 0 ? node.name : undefined;
 }
 
-function reportFilesOfDifferentNodes(old: string, next: string): CommandResult {
+function refuseToCompareDifferentNodes(old: string, next: string): CommandResult {
   return failWithUsageError(useFindings.notComparable, {
     summary: `${old} and ${next} belong to different nodes, but diff compares an old and a new version of one cluster`,
     help: 'give the files of all nodes on both sides: kp2pcm diff OLD/ NEW/, or kp2pcm diff lb1=OLD1,lb2=OLD2 lb1=NEW1,lb2=NEW2',
@@ -95,7 +95,7 @@ interface DiffSide {
  * Interprets an argument of `diff` as an output directory, a directory of configurations, a list NODE=FILE,NODE=FILE,
  * or a file.
  */
-function resolveDiffArgument(word: string, cwd: string): DiffSide {
+function findFilesForDiffArgument(word: string, cwd: string): DiffSide {
   const path = resolve(cwd, word);
   const status = word === '-' ? undefined : statIfExists(path);
   if (!status?.isDirectory()) return { word, files: status ? [word] : word.split(',') };

@@ -17,9 +17,9 @@ import {
   findOutputDirectories,
   formatRelativePath,
   rejectNonDirectoryArguments,
-  reportNoOutputDirectory,
+  reportNoOutputDirectoryFound,
 } from './output-directories.ts';
-import { addPreviousPlanToRequest, readOutputDirectoryOrReportError } from './read-bundle.ts';
+import { loadPreviousPlanIntoSession, readOutputDirectoryOrReportError } from './read-bundle.ts';
 import { type CommandResult, exitCodes, type Session } from './session.ts';
 import { translateFiles } from './translate-files.ts';
 
@@ -37,7 +37,7 @@ export async function runRecursiveDiff(session: Session): Promise<CommandResult>
     new Set(findOutputDirectories(top, other).map((path) => formatRelativePath(top, path)));
   const [inOld, inNew] = [listDirectories(oldTop, newTop), listDirectories(newTop, oldTop)];
   const directories = [...new Set([...inOld, ...inNew])].sort(compareText);
-  if (directories.length === 0) return reportNoOutputDirectory(words);
+  if (directories.length === 0) return reportNoOutputDirectoryFound(words);
   const createSessionIn = (cwd: string): Session => ({ ...session, io: { ...io, cwd }, options: {} });
   const clusters: ClusterComparison[] = [];
   const unchanged: string[] = [];
@@ -82,7 +82,7 @@ async function regenerateOutputFilesInMemory(
   const path = join(session.io.cwd, directory);
   const restored = await findCommandThatWroteOutputDirectory(path, session);
   const translated =
-    'exitCode' in restored ? restored : await translateFiles(addPreviousPlanToRequest(restored, path));
+    'exitCode' in restored ? restored : await translateFiles(loadPreviousPlanIntoSession(restored, path));
   if ('exitCode' in translated) {
     const error = translated.diagnostics?.find(({ severity }) => severity === 'error');
     return { problem: error ? `${error.summary} (${error.code})` : 'the translation has failed' };

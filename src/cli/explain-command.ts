@@ -6,7 +6,7 @@ import {
   renderHelpPagesForOption,
   renderKeywordPages,
   suggestKeywords,
-  suggestOptionWithDash,
+  suggestAddingMissingLeadingDash,
 } from '../emit/keyword-page.ts';
 import { type CommandResult, failWithUsageError, type Session, toCommandResult } from './session.ts';
 
@@ -15,7 +15,7 @@ const columns = 92;
 /**
  * Runs `kp2pcm explain`, which explains a message code or a keyword. Without an argument, it lists all message codes.
  */
-export function runExplain({ words: [word] }: Session): CommandResult {
+export function runExplainCommand({ words: [word] }: Session): CommandResult {
   if (word === undefined)
     return toCommandResult(
       catalogue.map(({ code, severity, title }) => `${code}  ${severity.padEnd(8)} ${title}\n`).join(''),
@@ -61,7 +61,7 @@ function showHelpForKeepalivedKeyword(word: string): CommandResult {
 }
 
 function suggestSimilarWord(word: string): string {
-  const option = suggestOptionWithDash(word);
+  const option = suggestAddingMissingLeadingDash(word);
   if (option !== undefined) return `did you mean ${option}? kp2pcm explain -- ${option} explains it`;
   const similarKeywords = suggestKeywords(word).slice(0, 3);
   return similarKeywords.length > 0

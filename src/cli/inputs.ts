@@ -62,16 +62,16 @@ export const shellPipe = /^\/(?:dev\/fd\/\d+|dev\/stdin|proc\/(?:self|\d+)\/fd\/
 /**
  * Resolves the file arguments into nodes, node names and the common directory of the files. No file content is read.
  */
-export function resolveInputs(request: InputRequest): Reported<Inputs> {
+export function parseFileArgumentsIntoNodes(request: InputRequest): Reported<Inputs> {
   const { words, cwd } = request;
-  const fileArguments = words.map((word) => resolveFileArgument(word, cwd));
+  const fileArguments = words.map((word) => parseFileArgument(word, cwd));
   const places = fileArguments.flatMap(({ place }) => place ?? []);
   const root = places.length === 0 ? cwd : findCommonDirectory(places);
   const directories =
     root === '/'
       ? assignShortDirectoryNames(places.map((place) => posix.dirname(place)))
       : new Map<string, string>();
-  const getTreePath = (file: FileArgument) => getInputFileDisplayPath(file, root, directories);
+  const getTreePath = (file: FileArgument) => getDisplayPathOfInputFile(file, root, directories);
   const [onlyUnnamedFile] =
     fileArguments.length === 1 && fileArguments[0]?.name === undefined ? fileArguments : [];
   const filesWithoutNodeName = onlyUnnamedFile
@@ -118,7 +118,7 @@ export function splitNodeArgument(word: string): {
   return { name, file };
 }
 
-function resolveFileArgument(word: string, cwd: string): FileArgument {
+function parseFileArgument(word: string, cwd: string): FileArgument {
   const { name, file } = splitNodeArgument(word);
   if (file === '-') return { word, name };
   const inDirectory = findKeepalivedConf(resolve(cwd, file));
@@ -184,7 +184,7 @@ function assignShortDirectoryNames(directories: readonly string[]): Map<string, 
   );
 }
 
-function getInputFileDisplayPath(
+function getDisplayPathOfInputFile(
   { name, path, place }: FileArgument,
   root: string,
   directories: ReadonlyMap<string, string>,

@@ -10,7 +10,7 @@ import { quoteText } from '../shell/quote-text.ts';
 import { readRecordedArguments } from './bundle-origin.ts';
 import { listSubdirectories, statIfExists } from './disk-file-tree.ts';
 import { splitNodeArgument } from './inputs.ts';
-import { addPreviousPlanToRequest } from './read-bundle.ts';
+import { loadPreviousPlanIntoSession } from './read-bundle.ts';
 import { type CommandResult, failWithUsageError, type Session } from './session.ts';
 import { translateFiles } from './translate-files.ts';
 import { hasKp2pcmPlanFile } from './write-bundle.ts';
@@ -47,7 +47,7 @@ export function rejectNonDirectoryArguments(
       });
 }
 
-export function reportNoOutputDirectory(words: readonly string[]): CommandResult {
+export function reportNoOutputDirectoryFound(words: readonly string[]): CommandResult {
   return failWithUsageError(useFindings.noOutputDirectory, {
     summary: `there is no output directory of kp2pcm in ${words.map((word) => `'${word}'`).join(' or ')}`,
     help: 'write one first: kp2pcm -o migration lb1.conf lb2.conf',
@@ -122,7 +122,7 @@ async function keepDirectoriesWithMatchingVips(
     getResourceLookupTables(plan).addresses.map(({ address }) => address);
   const matchingCandidates: Session[] = [];
   for (const candidate of candidates) {
-    const request = addPreviousPlanToRequest(candidate, directory);
+    const request = loadPreviousPlanIntoSession(candidate, directory);
     const translated = await translateFiles(request);
     const storedVips = new Set(request.earlierPlan ? listVips(request.earlierPlan) : []);
     // The candidate's configuration may be the source of the output directory if it shares a VIP with plan.json, so add

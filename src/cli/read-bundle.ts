@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { useFindings } from '../diagnostics/catalogue.ts';
 import type { Compared } from '../diff/compare-bundles.ts';
 import type { ComparedArtefact } from '../diff/compare-plans.ts';
-import { addMissingPlanListFields } from '../earlier-releases/stored-plans.ts';
+import { fillMissingFieldsWithEmptyLists } from '../earlier-releases/stored-plans.ts';
 import { type Plan, planFormat } from '../plan/plan.ts';
 import { artefactNames } from '../translation.ts';
 import { readRecordedKp2pcmVersion } from './bundle-origin.ts';
@@ -17,7 +17,7 @@ import { findFilesFailingChecksum } from './write-bundle.ts';
  * Reads the plan.json of an existing output directory and adds it to the input of a new translation. This lets the new
  * translation keep the previous --agents profile, cluster name and Corosync token timeout.
  */
-export function addPreviousPlanToRequest(session: Session, directory: string): TranslationRequest {
+export function loadPreviousPlanIntoSession(session: Session, directory: string): TranslationRequest {
   return { ...session, earlierPlan: tryReadOrUndefined(() => readOutputDirectory(directory).plan) };
 }
 
@@ -75,6 +75,6 @@ function parsePlan(text: string): Pick<OutputDirectory, 'plan' | 'planProblem'> 
   const isList = (list: unknown) => Array.isArray(list) && list.every((element) => element instanceof Object);
   const hasLists = names.split(' ').every((name) => isList(plan[name as keyof Plan]));
   return hasLists && typeof plan.cluster?.origins?.token?.why === 'string'
-    ? { plan: addMissingPlanListFields(plan) }
+    ? { plan: fillMissingFieldsWithEmptyLists(plan) }
     : { planProblem: 'parts of it are missing' };
 }

@@ -1,13 +1,13 @@
 import { resolve } from 'node:path';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
-import { readChecksumsText } from './bundle-origin.ts';
+import { readChecksumFile } from './bundle-origin.ts';
 import {
   findCommandThatWroteOutputDirectory,
   findOutputDirectories,
   formatRelativePath,
   makeMessagePathsRelativeToCwd,
   rejectNonDirectoryArguments,
-  reportNoOutputDirectory,
+  reportNoOutputDirectoryFound,
 } from './output-directories.ts';
 import { type CommandResult, exitCodes, type Session } from './session.ts';
 import { runTranslateCommand } from './translate-commands.ts';
@@ -29,7 +29,7 @@ export async function runRegenerateCommand(session: Session): Promise<CommandRes
   const usageError = rejectNonDirectoryArguments(words, cwd);
   if (usageError) return usageError;
   const directories = [...new Set(words.flatMap((word) => findOutputDirectories(resolve(cwd, word))))];
-  if (directories.length === 0) return reportNoOutputDirectory(words);
+  if (directories.length === 0) return reportNoOutputDirectoryFound(words);
   const results: DirectoryResult[] = [];
   const lines: string[] = [];
   // An error in one output directory does not stop the others. Each directory is written completely or not at all.
@@ -51,7 +51,7 @@ export async function runRegenerateCommand(session: Session): Promise<CommandRes
 async function regenerateOutputDirectory(directory: string, session: Session): Promise<DirectoryResult> {
   const restoredSession = await findCommandThatWroteOutputDirectory(directory, session);
   if ('exitCode' in restoredSession) return { ...restoredSession, outcome: 'failed' };
-  const readState = (): string => readChecksumsText(directory) + findFilesFailingChecksum(directory).join();
+  const readState = (): string => readChecksumFile(directory) + findFilesFailingChecksum(directory).join();
   const { check } = session.options;
   const previousState = check ? undefined : readState();
   const result = await runTranslateCommand(restoredSession);

@@ -9,7 +9,7 @@ import { version } from '../version.ts';
 import { runDiff } from './diff-command.ts';
 import { runRecursiveDiff } from './diff-trees-command.ts';
 import { readFileContent, readStandardInput, statIfExists } from './disk-file-tree.ts';
-import { runExplain } from './explain-command.ts';
+import { runExplainCommand } from './explain-command.ts';
 import { findKeepalivedConf } from './inputs.ts';
 import { runPageCommand } from './page-command.ts';
 import { examples, type Presentation, parseArguments, severities } from './parse-arguments.ts';
@@ -34,7 +34,7 @@ const commands = {
   survey: runSurveyCommand,
   init: runInitCommand,
   verify: runVerifyCommand,
-  explain: runExplain,
+  explain: runExplainCommand,
   page: runPageCommand,
 };
 

@@ -18,7 +18,7 @@ import type { Translation } from '../translation.ts';
 import { formatCommandLineArguments } from './bundle-origin.ts';
 import { statIfExists } from './disk-file-tree.ts';
 import { findHosts } from './find-hosts.ts';
-import { kp2pcmYamlName, resolveInputs } from './inputs.ts';
+import { kp2pcmYamlName, parseFileArgumentsIntoNodes } from './inputs.ts';
 import { type CommandResult, failWithUsageError, type Session, toCommandResult } from './session.ts';
 import { openInputFiles, translateFiles } from './translate-files.ts';
 
@@ -75,7 +75,7 @@ async function translateConfigsOfOneCluster(
   session: Session,
 ): Promise<Pick<Translation, 'plan' | 'diagnostics'>> {
   const words = hosts.map(formatHostArgument);
-  const { root } = resolveInputs({ words, cwd: session.io.cwd }).value;
+  const { root } = parseFileArgumentsIntoNodes({ words, cwd: session.io.cwd }).value;
   // If the cluster has no kp2pcm.yaml, tell the translation not to look for one. This saves time in a large survey.
   // Otherwise each cluster's translation would scan the directory of all hosts for a misspelt name such as kp2pcm.yml.
   const hasKp2pcmYaml = statIfExists(join(root, kp2pcmYamlName)) !== undefined;

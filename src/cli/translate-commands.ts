@@ -26,7 +26,7 @@ import {
 } from './bundle-origin.ts';
 import { renderOutputComparison } from './diff-command.ts';
 import {
-  addPreviousPlanToRequest,
+  loadPreviousPlanIntoSession,
   readOutputDirectory,
   readOutputDirectoryOrReportError,
 } from './read-bundle.ts';
@@ -54,7 +54,7 @@ export async function runTranslateCommand(originalSession: Session): Promise<Com
       const { document, ...messages } = describeNodes(input);
       return { ...messages, ...(document && { text: emitConfig(document) }) };
     });
-  const request = directory === undefined ? session : addPreviousPlanToRequest(session, directory);
+  const request = directory === undefined ? session : loadPreviousPlanIntoSession(session, directory);
   const produceOutput =
     directory === undefined
       ? printFileChosenByEmitOption

@@ -6,7 +6,7 @@ import { quoteText } from '../shell/quote-text.ts';
 import { translateGiven } from '../translate-given.ts';
 import type { TranslateInput, Translation } from '../translation.ts';
 import { type CommandLineFile, createDiskFileTree, listDirectory, statIfExists } from './disk-file-tree.ts';
-import { readKp2pcmYaml, reportMisnamedOrMisplacedYaml, resolveInputs } from './inputs.ts';
+import { readKp2pcmYaml, reportMisnamedOrMisplacedYaml, parseFileArgumentsIntoNodes } from './inputs.ts';
 import { commandNames } from './parse-arguments.ts';
 import { type CommandResult, exitCodes, type Session } from './session.ts';
 
@@ -43,7 +43,7 @@ interface OpenedInputFiles {
 export async function openInputFiles(request: TranslationRequest): Promise<OpenedInputFiles | CommandResult> {
   const { words, options: givenOptions, onlyName, aliases, earlierPlan, io, readOnce } = request;
   const { cwd } = io;
-  const inputs = resolveInputs({ words, cwd, nodes: givenOptions.nodes, onlyName });
+  const inputs = parseFileArgumentsIntoNodes({ words, cwd, nodes: givenOptions.nodes, onlyName });
   if (hasErrors(inputs.diagnostics)) return { exitCode: exitCodes.wrongUse, diagnostics: inputs.diagnostics };
   const { nodes, root, directories, files } = inputs.value;
   const applyAlias = (path: string) => aliases?.get(path) ?? path;

@@ -1,6 +1,6 @@
 import {
   type Diagnostic,
-  formatPositionKey,
+  formatFileLineAndColumn,
   type Note,
   report,
   type Span,
@@ -26,7 +26,7 @@ import { describeEffectOfSharedSourceAddress } from './cluster-nodes.ts';
 import type { FailoverCluster, FailoverGroup, FailoverInstance, Member } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
 import { computePrioritiesWhenChecksSucceed, type HealthyPriority } from './healthy-priorities.ts';
-import { createTestForDifferentClusters } from './host-groups.ts';
+import { createPredicateForUnrelatedNodes } from './host-groups.ts';
 
 export const splitBrainIsFixed = 'The migration fixes this: Pacemaker runs the VIPs on one node only.';
 
@@ -108,7 +108,7 @@ function readEffectiveAuthentication(member: Member, configurations: readonly No
   if (!pass || !isKnown || configured.strict.value) return { node, type: 'none', password: '', at };
   const passwords = configurations.find((configuration) => configuration.node === node)?.passwords;
   const bytes = new TextEncoder()
-    .encode(passwords?.get(formatPositionKey(getArgumentPosition(pass))) ?? '')
+    .encode(passwords?.get(formatFileLineAndColumn(getArgumentPosition(pass))) ?? '')
     .slice(0, 8);
   return { node, type: kind, password: bytes.join(' '), at };
 }
@@ -252,9 +252,9 @@ function hasWeightedTrackEntry(
 /**
  * Reports configuration files that were probably given for the wrong node: swapped files, or one file for two nodes.
  */
-export function reportConfigsGivenForWrongNode(configurations: readonly NodeConfiguration[]): Diagnostic[] {
+export function reportMixedUpConfigFiles(configurations: readonly NodeConfiguration[]): Diagnostic[] {
   return [
-    reportConfigsSwappedBetweenNodes(configurations),
+    reportSwappedConfigFiles(configurations),
     ...findDuplicateConfigs(configurations).map(reportDuplicateConfig),
   ].flat();
 }
@@ -345,23 +345,23 @@ function reportDuplicateConfig({ of, copy }: DuplicateConfig): Diagnostic {
 }
 
 /** Reports nodes whose file seems to belong to another node, judging by the file name or by router_id. */
-function reportConfigsSwappedBetweenNodes(configurations: readonly NodeConfiguration[]): Diagnostic | [] {
-  const byFile = findConfigsWithSwappedNodeNames(
+function reportSwappedConfigFiles(configurations: readonly NodeConfiguration[]): Diagnostic | [] {
+  const byFile = findSwappedConfigFiles(
     configurations,
     ({ file }) => nodeNameOfFile(file) ?? nodeNameOfDirectory(`/${file}`),
   );
-  const byRouterId = findConfigsWithSwappedNodeNames(configurations, ({ directives }) => {
+  const byRouterId = findSwappedConfigFiles(configurations, ({ directives }) => {
     const line = findRouterIdDirective(directives);
     return line && getKeywordArgument(line);
   });
   const found = byFile.length > 0 ? byFile : byRouterId;
   if (found.length === 0) return [];
-  const notes = byRouterId.flatMap(({ configuration, told }): Note | [] => {
+  const notes = byRouterId.flatMap(({ configuration, suggestedNode }): Note | [] => {
     const at = findRouterIdDirective(configuration.directives)?.directive.span;
-    return at ? { text: `router_id ${told}, in the file of ${configuration.node}`, at } : [];
+    return at ? { text: `router_id ${suggestedNode}, in the file of ${configuration.node}`, at } : [];
   });
-  const pairs = found.map(({ configuration: { node, file }, told }) =>
-    found === byFile ? `${file} is given for ${node}` : `the file of ${node} has router_id ${told}`,
+  const pairs = found.map(({ configuration: { node, file }, suggestedNode }) =>
+    found === byFile ? `${file} is given for ${node}` : `the file of ${node} has router_id ${suggestedNode}`,
   );
   return report(clusterFindings.swappedFiles, {
     summary: pairs.join(', and '),
@@ -382,20 +382,20 @@ function findRouterIdDirective(directives: NodeConfiguration['directives']) {
  * swap is that the file name or router_id is the name of another node. Several files with the same router_id are not
  * returned, because they were probably copied from one template.
  */
-function findConfigsWithSwappedNodeNames(
+function findSwappedConfigFiles(
   configurations: readonly NodeConfiguration[],
-  nameIn: (configuration: NodeConfiguration) => string | undefined,
+  getNodeNameHint: (configuration: NodeConfiguration) => string | undefined,
 ) {
   const all = configurations.map((configuration) => {
-    const name = nameIn(configuration);
+    const name = getNodeNameHint(configuration);
     const matchingNodes = configurations.filter(({ node }) => name !== undefined && isSameHost(node, name));
-    return { configuration, told: matchingNodes.length === 1 ? matchingNodes[0]?.node : undefined };
+    return { configuration, suggestedNode: matchingNodes.length === 1 ? matchingNodes[0]?.node : undefined };
   });
   return all.filter(
-    ({ configuration, told }) =>
-      told !== undefined &&
-      told !== configuration.node &&
-      all.every((other) => other.configuration === configuration || other.told !== told),
+    ({ configuration, suggestedNode }) =>
+      suggestedNode !== undefined &&
+      suggestedNode !== configuration.node &&
+      all.every((other) => other.configuration === configuration || other.suggestedNode !== suggestedNode),
   );
 }
 
@@ -414,7 +414,7 @@ export function checkConsistencyAcrossNodes(cluster: FailoverCluster): Diagnosti
   const { release } = first;
   const configsWithInstances = configurations.filter(({ instances }) => instances.length > 0);
   const priorityOf = computePrioritiesWhenChecksSucceed(cluster);
-  const areSeparate = createTestForDifferentClusters(cluster.configurations);
+  const areSeparate = createPredicateForUnrelatedNodes(cluster.configurations);
   const groupDiagnostics = groups.flatMap(({ name, instances, syncGroups }) => {
     const ranking = { priorityOf, hasWeight: (member: Member) => hasWeightedTrackEntry(member, syncGroups) };
     const nodes = new Set(instances.flatMap(({ members }) => members.map(({ node }) => node)));
@@ -584,14 +584,14 @@ function reportEqualPriorities(
   const isWrittenAlike = top.every(({ configured }) => configured.priority.value === configuredPriority);
   return report(clusterFindings.equalPriorities, {
     summary: `${name} has priority ${isWrittenAlike ? configuredPriority : priorityOf(first)} on ${joinNodeNames(top, ' and ')}`,
-    detail: `${isWrittenAlike ? '' : describePrioritiesWithWeights(top, priorityOf)}${describeTakeoverWhenKeepalivedStarts(top, release, ranking)}. If no node is active yet, Pacemaker chooses one.`,
+    detail: `${isWrittenAlike ? '' : describePrioritiesWithWeights(top, priorityOf)}${describeEffectOfEqualPriorities(top, release, ranking)}. If no node is active yet, Pacemaker chooses one.`,
     ...locateSettingOnEachNode(top, 'priority', ({ priority }) => priority),
     help: 'give the preferred node a higher priority',
   });
 }
 
 /** Describes what happens to the VIPs when Keepalived starts on one of several nodes with equal priority. */
-function describeTakeoverWhenKeepalivedStarts(
+function describeEffectOfEqualPriorities(
   tiedNodes: readonly Member[],
   release: Release,
   { hasWeight }: PriorityLookup,

@@ -219,7 +219,7 @@ export function findUnusableSourceAddresses(
     const [first, ...others] = [...bySource].flatMap(([key, claims]): UnusableSourceAddress | [] => {
       const [claim] = claims;
       const instancesThatBind = claims.filter(
-        ({ configured }) => release && needsSourceAddressOnNode(configured, release),
+        ({ configured }) => release && mustSourceAddressExistLocally(configured, release),
       );
       // A node with priority 255 owns its VIPs permanently, so it may use one as its source address.
       if (
@@ -251,7 +251,7 @@ function listConfiguredSourceAddresses({ name, members }: FailoverInstance): Con
  * True if Keepalived needs the advert source address to exist on the node. Since 2.1.0, Keepalived binds the socket of
  * a unicast instance to that address.
  */
-function needsSourceAddressOnNode({ unicastPeers }: VrrpInstance, release: Release): boolean {
+function mustSourceAddressExistLocally({ unicastPeers }: VrrpInstance, release: Release): boolean {
   return unicastPeers.length > 0 && isReleaseAtLeast(release, '2.1.0');
 }
 
@@ -261,7 +261,7 @@ function needsSourceAddressOnNode({ unicastPeers }: VrrpInstance, release: Relea
  * Linux drops incoming packets whose source is a local address.
  */
 export function describeEffectOfSharedSourceAddress(configured: VrrpInstance, release: Release): string {
-  return needsSourceAddressOnNode(configured, release)
+  return mustSourceAddressExistLocally(configured, release)
     ? 'Only one node can have this address. On the other nodes, Keepalived stays in FAULT today and never takes over.'
     : 'Only one node can have this address, and that node drops adverts that come from it. So today several nodes can be master.';
 }

@@ -130,13 +130,13 @@ function buildElectionCandidatesOfNode(
       .map(({ configured }) => ({ instance: name, configured, syncGroup: syncGroups.get(configured.name) })),
   );
   const buildMembers = (some: typeof instancesOnNode) =>
-    some.map(({ instance, configured }) => buildInstanceElectionSettings(instance, configured, nodeSettings));
+    some.map(({ instance, configured }) => getElectionSettingsOfInstance(instance, configured, nodeSettings));
   const instancesBySyncGroup = groupByKey(instancesOnNode, ({ syncGroup }) => syncGroup);
   const contenders: Contender[] = [
     ...[...instancesBySyncGroup].flatMap(([syncGroup, some]) => {
       if (!syncGroup) return [];
       const { countsMemberWeights, directive } = syncGroup;
-      const tracked = resolveTrackEntriesToChecks(syncGroup, definitions);
+      const tracked = listTrackedChecks(syncGroup, definitions);
       const from = [directive.directive.span];
       const entries = { tracked, countsMemberWeights: countsMemberWeights.value, from };
       return { node, members: buildMembers(some), syncGroup: entries };
@@ -190,7 +190,7 @@ function markChecksBrokenByNotifyScripts(
   };
 }
 
-function buildInstanceElectionSettings(
+function getElectionSettingsOfInstance(
   instance: string,
   vrrp: VrrpInstance,
   { release, definitions }: NodeElectionSettings,
@@ -204,7 +204,7 @@ function buildInstanceElectionSettings(
   // Keep the entry for the instance's own `interface`, because Keepalived up to 1.4 does apply that weight.
   const isWatched = ({ kind, name }: TrackedObject) =>
     kind === 'interface' && name !== vrrp.interface.value && watched.some((other) => other.name === name);
-  const entries = resolveTrackEntriesToChecks(vrrp, definitions).filter((entry) => !isWatched(entry));
+  const entries = listTrackedChecks(vrrp, definitions).filter((entry) => !isWatched(entry));
   return {
     instance,
     priority: priority.value,
@@ -229,7 +229,7 @@ function buildInstanceElectionSettings(
 }
 
 /** Returns the track_* entries of an instance or sync group, each combined with the block that defines the check. */
-function resolveTrackEntriesToChecks(source: TrackLists, definitions: CheckDefinitions): TrackedObject[] {
+function listTrackedChecks(source: TrackLists, definitions: CheckDefinitions): TrackedObject[] {
   const lists: Readonly<Record<TrackedKind, readonly TrackEntry[]>> = {
     script: source.trackScripts,
     interface: source.trackInterfaces,

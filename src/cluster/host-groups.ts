@@ -14,9 +14,9 @@ export function groupHostsIntoClusters<T extends Host>(hosts: readonly T[]): T[]
   const vrrpHosts = hosts.filter(({ instances }) => instances.length > 0);
   const sets = new DisjointSets<T>();
   for (const hostsWithSameVip of indexHostsByInstanceKeys(vrrpHosts, listNormalisedVipAddresses).values())
-    sets.mergeSetsContaining(hostsWithSameVip);
+    sets.putItemsIntoSameSet(hostsWithSameVip);
   const hostsWithPartner = new Set(
-    sets.groupItemsBySet(vrrpHosts).flatMap((group) => (group.length > 1 ? group : [])),
+    sets.splitIntoDisjointSets(vrrpHosts).flatMap((group) => (group.length > 1 ? group : [])),
   );
   for (const probablePeers of indexHostsByInstanceKeys(vrrpHosts, listKeysForFindingVrrpPeers).values()) {
     // These hosts look like VRRP peers, but do not merge them if their VIPs already place them in different clusters.
@@ -25,10 +25,10 @@ export function groupHostsIntoClusters<T extends Host>(hosts: readonly T[]): T[]
       probablePeers.filter((host) => hostsWithPartner.has(host)).map((host) => sets.findRootOfSet(host)),
     );
     if (existingClusters.size > 1) continue;
-    sets.mergeSetsContaining(probablePeers);
+    sets.putItemsIntoSameSet(probablePeers);
     if (existingClusters.size === 1) for (const host of probablePeers) hostsWithPartner.add(host);
   }
-  return sets.groupItemsBySet(vrrpHosts);
+  return sets.splitIntoDisjointSets(vrrpHosts);
 }
 
 /**
@@ -36,7 +36,7 @@ export function groupHostsIntoClusters<T extends Host>(hosts: readonly T[]): T[]
  * if lb1 shares a VIP with lb2, and db1 shares another VIP with db2. The test is false for a node that has no VRRP peer
  * at all, because that node may just have a mistyped VIP.
  */
-export function createTestForDifferentClusters(
+export function createPredicateForUnrelatedNodes(
   configurations: readonly NodeConfiguration[],
 ): (one: string, other: string) => boolean {
   const groups = groupHostsIntoClusters(configurations).filter((group) => group.length > 1);
@@ -114,12 +114,12 @@ class DisjointSets<T> {
     return root;
   }
 
-  mergeSetsContaining(items: readonly T[]): void {
+  putItemsIntoSameSet(items: readonly T[]): void {
     const [first, ...others] = new Set(items.map((item) => this.findRootOfSet(item)));
     if (first !== undefined) for (const root of others) this.parents.set(root, first);
   }
 
-  groupItemsBySet(items: readonly T[]): T[][] {
+  splitIntoDisjointSets(items: readonly T[]): T[][] {
     return [...groupByKey(items, (item) => this.findRootOfSet(item)).values()];
   }
 }

@@ -12,13 +12,13 @@ export function turnAcceptedWarningsIntoNotes(
   accepted: readonly AcceptedMessage[],
 ): Diagnostic[] {
   const updatedDiagnostics = diagnostics.map((diagnostic): Diagnostic => {
-    const entry = accepted.find((candidate) => acceptedEntryMatchesWarning(candidate, diagnostic));
+    const entry = accepted.find((candidate) => doesEntryAcceptWarning(candidate, diagnostic));
     if (!entry) return diagnostic;
     const note = { text: `accepted: ${entry.reason}`, at: entry.message.at };
     return { ...diagnostic, severity: 'note', notes: [...diagnostic.notes, note] };
   });
   const unusedEntries = accepted.filter(
-    (entry) => !diagnostics.some((diagnostic) => acceptedEntryMatchesWarning(entry, diagnostic)),
+    (entry) => !diagnostics.some((diagnostic) => doesEntryAcceptWarning(entry, diagnostic)),
   );
   return [...updatedDiagnostics, ...unusedEntries.map(reportEntryThatMatchesNoWarning)];
 }
@@ -28,10 +28,10 @@ export function isAcceptedWarning(
   diagnostic: Diagnostic,
   accepted: readonly AcceptedMessage[] = [],
 ): boolean {
-  return accepted.some((entry) => acceptedEntryMatchesWarning(entry, diagnostic));
+  return accepted.some((entry) => doesEntryAcceptWarning(entry, diagnostic));
 }
 
-function acceptedEntryMatchesWarning(
+function doesEntryAcceptWarning(
   { message, about = '' }: AcceptedMessage,
   { code, severity, summary }: Diagnostic,
 ): boolean {

@@ -8,7 +8,7 @@ import {
   convertValidatorResult,
   createEnumValidator,
   createListValidator,
-  createNamedObjectsValidator,
+  createValidatorForNamedObjects,
   createStringValidator,
   createValidatorForPredefinedKeys,
   createValidatorForUserChosenKeys,
@@ -117,7 +117,7 @@ const levels = createValidatorForUserChosenKeys(
 
 const settings = createValidatorForPredefinedKeys({
   devices: defineRequiredYamlKey(
-    createNamedObjectsValidator(resourceName, defineNamedJsonSchema('device', 'A fencing device', device)),
+    createValidatorForNamedObjects(resourceName, defineNamedJsonSchema('device', 'A fencing device', device)),
     'The fencing devices. Each key is a name of your choice.',
   ),
   levels: defineOptionalYamlListKey(

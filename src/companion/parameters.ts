@@ -69,8 +69,8 @@ type Value = string | SecretReference;
  */
 const secretParameterValidator: Validator<Value> = {
   ...secretReference,
-  read(value, context) {
-    if (value.kind === 'mapping') return secretReference.read(value, context);
+  validateAndConvert(value, context) {
+    if (value.kind === 'mapping') return secretReference.validateAndConvert(value, context);
     return context.report(companionFindings.secretWritten, {
       summary: `${context.path} is a secret, which must not be in this file`,
       at: value.at,

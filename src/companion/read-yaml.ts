@@ -202,7 +202,7 @@ class YamlNodeConverter {
       return this.reportError(at, 'tags are not supported', 'remove the tag');
     if (isScalar(node)) {
       const { type, value } = node;
-      this.checkTypographicCharacters(node, at);
+      this.reportTypographicQuotesAndSpaces(node, at);
       return { kind: 'scalar', text: `${value ?? ''}`, plain: type === 'PLAIN', at };
     }
     this.enclosingNodes.add(node);
@@ -241,14 +241,14 @@ class YamlNodeConverter {
     const keyAt = this.getSourcePosition(key);
     if (!isScalar(key)) return this.reportError(keyAt, 'a key must be a string', 'write a word and a colon');
     const name = `${key.value ?? ''}`;
-    this.checkTypographicCharacters(key, keyAt);
+    this.reportTypographicQuotesAndSpaces(key, keyAt);
     if (name === '<<' && key.type === 'PLAIN')
       return this.reportError(keyAt, 'merge keys (<<) are not supported', 'write the keys here');
     const convertedValue = this.convertNodeToYamlValue(value, keyAt);
     return convertedValue && { key: name, keyAt, value: convertedValue };
   }
 
-  private checkTypographicCharacters({ type, value }: Scalar, at: Span): void {
+  private reportTypographicQuotesAndSpaces({ type, value }: Scalar, at: Span): void {
     if (type === 'PLAIN' && hasTypographicQuoteOrSpace(`${value ?? ''}`))
       this.diagnostics.push(reportTypographicQuoteOrSpace(at, this.text));
   }

@@ -7,7 +7,7 @@ import {
   createEnumValidator,
   createIntegerValidator,
   createListValidator,
-  createNamedObjectsValidator,
+  createValidatorForNamedObjects,
   createStringValidator,
   createValidatorForPredefinedKeys,
   createValidatorForUserChosenKeys,
@@ -313,7 +313,7 @@ const service = convertValidatorResult(
 );
 
 /** The schema of the `services` key of kp2pcm.yaml, which maps user-chosen names to services. */
-export const services: Validator<readonly Service[]> = createNamedObjectsValidator(
+export const services: Validator<readonly Service[]> = createValidatorForNamedObjects(
   resourceName,
   defineNamedJsonSchema('service', 'A service', service),
 );

@@ -75,7 +75,7 @@ export interface Validator<T> {
   /** A description of the expected value, such as `a list`, for error messages of the form "KEY takes …". */
   readonly takes: string;
   /** Validates a YAML value and converts it to a setting. Reports an error and returns undefined if it is invalid. */
-  read(value: YamlValue, context: ValidationContext): T | undefined;
+  validateAndConvert(value: YamlValue, context: ValidationContext): T | undefined;
 }
 
 /** The TypeScript type that a validator returns for a valid YAML value, such as `string` for `Validator<string>`. */
@@ -85,27 +85,27 @@ export type ValidatorResult<S> = S extends Validator<infer T> ? T : never;
 export class ValidationContext {
   /** The dotted path of the current key, such as `fencing.devices.ipmi-lb1`. It is empty at the top level. */
   readonly path: string;
-  private readonly said: Diagnostic[];
+  private readonly diagnostics: Diagnostic[];
 
   constructor(path: string, diagnostics: Diagnostic[]) {
     this.path = path;
-    this.said = diagnostics;
+    this.diagnostics = diagnostics;
   }
 
-  descendIntoYamlKey(key: string): ValidationContext {
-    return new ValidationContext(this.path === '' ? key : `${this.path}.${key}`, this.said);
+  createContextForNestedKey(key: string): ValidationContext {
+    return new ValidationContext(this.path === '' ? key : `${this.path}.${key}`, this.diagnostics);
   }
 
   report(finding: Finding, details: ReportDetails): undefined {
-    this.said.push(report(finding, details));
+    this.diagnostics.push(report(finding, details));
     return undefined;
   }
 
   /** Runs a validation function and returns its result. Returns undefined if that function reported an error. */
-  readUnlessErrorReported<T>(read: () => T): T | undefined {
-    const previousErrorCount = this.said.length;
+  discardResultIfValidationFails<T>(read: () => T): T | undefined {
+    const previousErrorCount = this.diagnostics.length;
     const value = read();
-    return this.said.length === previousErrorCount ? value : undefined;
+    return this.diagnostics.length === previousErrorCount ? value : undefined;
   }
 
   /** Reports a value of the wrong type. The message does not quote the value, because it may be a misplaced secret. */
@@ -148,8 +148,8 @@ export function convertValidatorResult<T, U>(
 ): Validator<U> {
   return {
     ...shape,
-    read(value, context) {
-      const read = shape.read(value, context);
+    validateAndConvert(value, context) {
+      const read = shape.validateAndConvert(value, context);
       return read === undefined ? undefined : convert(read, value);
     },
   };
@@ -244,7 +244,7 @@ function createScalarValidator<T>(
     takes,
     schema,
     parts: {},
-    read: (value: YamlValue, context) =>
+    validateAndConvert: (value: YamlValue, context) =>
       value.kind === 'scalar' ? read(value, context) : context.reportWrongType(value, takes),
   };
 }
@@ -301,7 +301,7 @@ export function createListValidator<T>(item: Validator<T>): Validator<readonly T
     takes,
     schema: { type: 'array', items: item.schema, minItems: 1 },
     parts: item.parts,
-    read(value, context) {
+    validateAndConvert(value, context) {
       if (value.kind !== 'list') return context.reportWrongType(value, takes);
       if (value.items.length === 0)
         return context.report(companionFindings.wrongValue, {
@@ -309,9 +309,9 @@ export function createListValidator<T>(item: Validator<T>): Validator<readonly T
           at: value.at,
           help: 'remove the key, or add an item',
         });
-      return context.readUnlessErrorReported(() =>
+      return context.discardResultIfValidationFails(() =>
         value.items
-          .map((entry, index) => item.read(entry, context.descendIntoYamlKey(`${index + 1}`)))
+          .map((entry, index) => item.validateAndConvert(entry, context.createContextForNestedKey(`${index + 1}`)))
           .filter((read) => read !== undefined),
       );
     },
@@ -339,7 +339,7 @@ export function createValidatorForUserChosenKeys<T, Entry>(
       minProperties: 1,
     },
     parts: { ...shape.parts, ...special?.shape.parts },
-    read(value, context) {
+    validateAndConvert(value, context) {
       if (value.kind !== 'mapping' || value.entries.length === 0)
         return context.reportWrongType(value, takes);
       const readEntry = ({ key, keyAt: at, value: inner }: YamlEntry) => {
@@ -350,10 +350,10 @@ export function createValidatorForUserChosenKeys<T, Entry>(
           });
         // Choose the validator for this key's value. Some keys need a special one: `password` must not be plain text.
         const valueValidator = special?.pattern.test(key) ? special.shape : shape;
-        const read = valueValidator.read(inner, context.descendIntoYamlKey(key));
+        const read = valueValidator.validateAndConvert(inner, context.createContextForNestedKey(key));
         return read === undefined ? undefined : buildEntry({ value: key, at }, read);
       };
-      return context.readUnlessErrorReported(() =>
+      return context.discardResultIfValidationFails(() =>
         value.entries.map(readEntry).filter((read) => read !== undefined),
       );
     },
@@ -364,7 +364,7 @@ export function createValidatorForUserChosenKeys<T, Entry>(
  * Returns a validator for a YAML mapping from user-chosen names to objects. Each resulting object gets its key as the
  * field `name`.
  */
-export function createNamedObjectsValidator<T>(
+export function createValidatorForNamedObjects<T>(
   name: StringFormat,
   shape: Validator<T>,
 ): Validator<readonly ({ name: Located<string> } & T)[]> {
@@ -372,21 +372,21 @@ export function createNamedObjectsValidator<T>(
 }
 
 /** The definition of one predefined key of a YAML mapping, such as `cluster.name`. */
-interface KeyDefinition<T, Sure extends boolean = boolean> {
+interface KeyDefinition<T, AlwaysHasValue extends boolean = boolean> {
   readonly shape: Validator<T>;
   /** True if the key always has a value after reading, either from the file or from the default. */
-  readonly sure: Sure;
+  readonly alwaysHasValue: AlwaysHasValue;
   readonly otherwise?: T;
   /** The description of the key, for the documentation and the JSON Schema. */
   readonly what: string;
 }
 
 export function defineRequiredYamlKey<T>(shape: Validator<T>, description: string): KeyDefinition<T, true> {
-  return { shape, sure: true, what: description };
+  return { shape, alwaysHasValue: true, what: description };
 }
 
 export function defineOptionalYamlKey<T>(shape: Validator<T>, description: string): KeyDefinition<T, false> {
-  return { shape, sure: false, what: description };
+  return { shape, alwaysHasValue: false, what: description };
 }
 
 /** Defines an optional key whose value defaults to an empty list. */
@@ -394,15 +394,15 @@ export function defineOptionalYamlListKey<T>(
   shape: Validator<readonly T[]>,
   description: string,
 ): KeyDefinition<readonly T[], true> {
-  return { shape, sure: true, otherwise: [], what: description };
+  return { shape, alwaysHasValue: true, otherwise: [], what: description };
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: a field of whatever is read
 type Fields = Readonly<Record<string, KeyDefinition<any>>>;
 
 type ReadFields<F extends Fields> = {
-  readonly [Key in keyof F as F[Key]['sure'] extends true ? Key : never]: ValueOf<F[Key]>;
-} & { readonly [Key in keyof F as F[Key]['sure'] extends true ? never : Key]?: ValueOf<F[Key]> };
+  readonly [Key in keyof F as F[Key]['alwaysHasValue'] extends true ? Key : never]: ValueOf<F[Key]>;
+} & { readonly [Key in keyof F as F[Key]['alwaysHasValue'] extends true ? never : Key]?: ValueOf<F[Key]> };
 
 type ValueOf<F> = F extends KeyDefinition<infer T> ? T : never;
 
@@ -425,14 +425,14 @@ export function createValidatorForPredefinedKeys<const F extends Fields>(
     takes,
     schema: buildJsonSchemaForMapping(keyDefinitions, rules),
     parts: Object.assign({}, ...keyDefinitions.map(([, { shape }]) => shape.parts)),
-    read(value, context) {
+    validateAndConvert(value, context) {
       if (value.kind !== 'mapping') return context.reportWrongType(value, takes);
-      return context.readUnlessErrorReported(() => {
+      return context.discardResultIfValidationFails(() => {
         reportUnknownAndConflictingKeys(value, Object.keys(fields), rules, context);
-        const read = keyDefinitions.map(([key, { shape, sure, otherwise }]) => {
+        const read = keyDefinitions.map(([key, { shape, alwaysHasValue, otherwise }]) => {
           const entry = value.entries.find((candidate) => candidate.key === key);
-          if (entry) return [key, shape.read(entry.value, context.descendIntoYamlKey(key))] as const;
-          if (sure && !otherwise)
+          if (entry) return [key, shape.validateAndConvert(entry.value, context.createContextForNestedKey(key))] as const;
+          if (alwaysHasValue && !otherwise)
             context.report(companionFindings.keysDoNotFit, {
               summary: `${context.path || 'the file'} lacks the required key '${key}'`,
               at: value.at,
@@ -483,7 +483,7 @@ function buildJsonSchemaForMapping(
   keyDefinitions: readonly (readonly [string, Fields[string]])[],
   { oneOf = [], excludes = {} }: KeyRules,
 ): JsonSchema {
-  const required = keyDefinitions.filter(([, { sure, otherwise }]) => sure && !otherwise).map(([key]) => key);
+  const required = keyDefinitions.filter(([, { alwaysHasValue, otherwise }]) => alwaysHasValue && !otherwise).map(([key]) => key);
   const forbidden = Object.entries(excludes).map(([key, others]) => [
     key,
     { properties: Object.fromEntries(others.map((other) => [other, false])) },
@@ -515,9 +515,9 @@ export function chooseValidatorByYamlType<T>(shapes: {
     takes,
     schema: { anyOf: all.map(({ schema }) => schema) },
     parts: Object.assign({}, ...all.map(({ parts }) => parts)),
-    read(value, context) {
+    validateAndConvert(value, context) {
       const shape = shapes[value.kind];
-      return shape ? shape.read(value, context) : context.reportWrongType(value, takes);
+      return shape ? shape.validateAndConvert(value, context) : context.reportWrongType(value, takes);
     },
   };
 }

@@ -74,7 +74,7 @@ export const diagnosticsFormat = 'kp2pcm.diagnostics/1';
 
 /** Renders all diagnostics as one JSON document, in the given order. No diagnostic is merged or left out. */
 export function renderJson(diagnostics: readonly Diagnostic[]): string {
-  const counts = countSeverities(diagnostics);
+  const counts = countMessagesBySeverity(diagnostics);
   return formatTerminalSafeJson({
     format: diagnosticsFormat,
     counts,
@@ -82,7 +82,7 @@ export function renderJson(diagnostics: readonly Diagnostic[]): string {
   });
 }
 
-export function countSeverities(diagnostics: readonly Diagnostic[]): Record<Severity, number> {
+export function countMessagesBySeverity(diagnostics: readonly Diagnostic[]): Record<Severity, number> {
   const counts = { error: 0, warning: 0, note: 0 };
   for (const { severity } of diagnostics) counts[severity]++;
   return counts;

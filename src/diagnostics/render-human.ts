@@ -2,7 +2,7 @@ import type { Diagnostic, Severity, Span } from '../../grammar/source/diagnostic
 import { groupByKey } from '../../grammar/source/grouped.ts';
 import { escapeInvisibleCharacters, escapeToSingleLine } from '../shell/quote-text.ts';
 import type { ShownSource } from '../translation.ts';
-import { countSeverities } from './render-for-programs.ts';
+import { countMessagesBySeverity } from './render-for-programs.ts';
 
 /** Ranges of code points that take two columns in a terminal: East Asian Wide and Fullwidth, and the emoji blocks. */
 const wideCharacterRanges: readonly (readonly [number, number])[] = [
@@ -59,7 +59,7 @@ interface FrameLine {
  * Returns the source lines up to a position, followed by a row that underlines the position. The result is empty if the
  * source has no such line.
  */
-export function renderCodeFrame(
+export function renderExcerptWithUnderline(
   lines: readonly string[],
   at: Span,
   context = linesAbove,
@@ -68,7 +68,7 @@ export function renderCodeFrame(
   if (target === undefined) return [];
   const frame: FrameLine[] = [];
   for (let line = Math.max(1, at.line - context); line < at.line; line++) {
-    const text = truncateToColumns(makeSourceLinePrintable(lines[line - 1] ?? ''), frameColumns);
+    const text = truncateToDisplayWidth(makeSourceLinePrintable(lines[line - 1] ?? ''), frameColumns);
     if (text.trim() !== '' || frame.length > 0) frame.push({ gutter: `${line}`, text });
   }
   const lastColumn =
@@ -110,7 +110,7 @@ function underlineSpan(line: string, column: number, endColumn: number): [text: 
   // In a long line, skip the beginning so that the marked position stays visible. An ellipsis marks the omitted text.
   const skip = end <= frameColumns ? 0 : Math.max(0, start - Math.floor(frameColumns / 3));
   const text =
-    (skip > 0 ? '…' : '') + truncateToColumns(dropLeadingColumns(printableLine, skip), frameColumns);
+    (skip > 0 ? '…' : '') + truncateToDisplayWidth(dropLeadingColumns(printableLine, skip), frameColumns);
   const shift = skip > 0 ? 1 - skip : 0;
   const length = Math.max(1, Math.min(end - start, frameColumns - (start - skip)));
   return [text, ' '.repeat(start + shift) + '~'.repeat(length)];
@@ -127,7 +127,7 @@ function dropLeadingColumns(text: string, columns: number): string {
   return ' '.repeat(Math.max(0, droppedColumns - columns)) + text.slice(offset);
 }
 
-function truncateToColumns(text: string, columns: number): string {
+function truncateToDisplayWidth(text: string, columns: number): string {
   let usedColumns = 0;
   let offset = 0;
   for (const character of text) {
@@ -166,7 +166,7 @@ const maxListedPositions = 10;
 
 /** Merges messages that have the same text at several positions into one message that lists the other positions. */
 function mergeRepeatedMessages(diagnostics: readonly Diagnostic[]): Diagnostic[] {
-  return [...groupByKey(diagnostics, getDuplicateMessageKey).values()].map(([first, ...others]) => {
+  return [...groupByKey(diagnostics, getKeyForMergingMessages).values()].map(([first, ...others]) => {
     if (others.length === 0) return first;
     const places = others.flatMap(({ at }) => (at ? `${at.file}:${at.line}` : []));
     const more = places.length > maxListedPositions ? ` and ${places.length - maxListedPositions} more` : '';
@@ -178,7 +178,7 @@ function mergeRepeatedMessages(diagnostics: readonly Diagnostic[]): Diagnostic[]
 }
 
 /** Returns the key by which equal messages are merged. Errors are never merged, because each one must be fixed. */
-function getDuplicateMessageKey(diagnostic: Diagnostic): unknown {
+function getKeyForMergingMessages(diagnostic: Diagnostic): unknown {
   const { at, severity, suggestion, notes, ...textFields } = diagnostic;
   return severity === 'error' || !at || notes.length > 0
     ? diagnostic
@@ -255,7 +255,7 @@ function formatPosition({ file, line, column }: Span): string {
 }
 
 function renderSourceExcerpt(at: Span, { sources, colours }: RenderContext, context?: number): string[] {
-  const frame = renderCodeFrame(sources.get(at.file) ?? [], at, context);
+  const frame = renderExcerptWithUnderline(sources.get(at.file) ?? [], at, context);
   const width = Math.max(4, ...frame.map(({ gutter }) => gutter.length));
   const excerptLines = frame.map(({ gutter, text }) => {
     const left = colours.faint(`${margin}${gutter.padStart(width)} ${gutter ? '│' : '╵'}`);
@@ -281,7 +281,7 @@ function renderSuggestion(
   // If the suggested correction leaves the source line empty, no corrected line is shown.
   if (correctedLine.trim() === '') return [];
   const end = { line: 1, endLine: 1, column: at.column, endColumn: at.column + text.length };
-  const printableLine = renderCodeFrame([correctedLine], { file: at.file, ...end })[0]?.text ?? correctedLine;
+  const printableLine = renderExcerptWithUnderline([correctedLine], { file: at.file, ...end })[0]?.text ?? correctedLine;
   const gutter = colours.faint(`${margin}${`${at.line}`.padStart(4)} │`);
   return [`${margin}write:`, `${gutter} ${colours.added(printableLine)}`];
 }
@@ -308,7 +308,7 @@ function renderRepeatedMessagesBriefly(rest: readonly Diagnostic[], { colours }:
 /** Renders the last line of the output, which counts the messages and shows how to get an explanation. */
 function renderMessageCounts(diagnostics: readonly Diagnostic[]): string {
   const [code, ...others] = new Set(diagnostics.map((diagnostic) => diagnostic.code));
-  const counts = Object.entries(countSeverities(diagnostics)).filter(([, count]) => count > 0);
+  const counts = Object.entries(countMessagesBySeverity(diagnostics)).filter(([, count]) => count > 0);
   const tally = counts.map(([severity, count]) => `${count} ${severity}${count === 1 ? '' : 's'}`).join(', ');
   return `${tally}. For an explanation, run: kp2pcm explain ${others.length === 0 ? code : 'CODE'}`;
 }

@@ -2,7 +2,7 @@ import { groupByKey } from '../../grammar/source/grouped.ts';
 import {
   getResourceLookupTables,
   listAgent,
-  listMemberPrimitives,
+  listPrimitivesInGroupOrClone,
   migratingAgent,
 } from '../plan/contents.ts';
 import type { Plan, PlanAddress, PlanInstance, Primitive } from '../plan/plan.ts';
@@ -14,7 +14,7 @@ import { findPreferredNode } from '../verify/placement-model.ts';
  * a VRRP instance, so old and new groups are matched by the VIPs that they share. migrate.sh matches them in that way
  * too.
  */
-export function applyNewResourceGroupNames(before: Plan, after: Plan): Plan {
+export function renameResourceGroupsInOldPlan(before: Plan, after: Plan): Plan {
   const names = mapOldToNewResourceGroupNames(before, after);
   if ([...names].every(([oldName, newName]) => oldName === newName)) return before;
   const groupNameFields = ['id', 'group', 'resource'];
@@ -67,7 +67,7 @@ interface VipInPlan {
  * migrate.sh.
  */
 export function describeVipChanges(earlier: Plan, after: Plan): string[] {
-  const before = applyNewResourceGroupNames(earlier, after);
+  const before = renameResourceGroupsInOldPlan(earlier, after);
   const [oldVips, newVips] = [listVips(before), listVips(after)];
   const oldVipByNewVip = matchNewVipsToOldVips(newVips, oldVips);
   const keptVips = new Set([...oldVipByNewVip.values()].map(({ address }) => address));
@@ -199,7 +199,7 @@ function explainVipRestart(
   // Report no restart if the VIP belongs to a different Pacemaker resource in the new plan. The new resource takes over
   // the VIP while the VIP stays up.
   if (oldVip.address.resource !== resource) return undefined;
-  const members = listMemberPrimitives(newVip.plan, newVip.instance.group).map(({ id }) => id);
+  const members = listPrimitivesInGroupOrClone(newVip.plan, newVip.instance.group).map(({ id }) => id);
   // Ignore changes to the other VIPs of the resource group, because they cannot restart this VIP. Pacemaker restarts
   // only the members after a changed one, and migrate.sh moves a changed VIP to the end of the group.
   const otherVipResources = new Set(

@@ -3,7 +3,7 @@ import type { Constraint, Plan, Resource } from '../plan/plan.ts';
 import { escapeToSingleLine, quoteText } from '../shell/quote-text.ts';
 
 /** The categories in which two plans are compared, such as `node`, `resource` and `constraint`. */
-export type PlanArea = keyof ReturnType<typeof flattenPlan>;
+export type PlanArea = keyof ReturnType<typeof listComparableElementsOfPlan>;
 
 export interface FieldChange {
   readonly field: string;
@@ -35,8 +35,8 @@ interface ComparedElement {
  * Lists the differences between two plans that affect the cluster. Source positions, reasons and comments are ignored.
  */
 export function comparePlans(before: Plan, after: Plan): PlanChange[] {
-  const oldItems = flattenPlan(before);
-  const newItems = flattenPlan(after);
+  const oldItems = listComparableElementsOfPlan(before);
+  const newItems = listComparableElementsOfPlan(after);
   return (Object.keys(oldItems) as PlanArea[]).flatMap((area) =>
     comparePlanElements(area, oldItems[area], newItems[area]),
   );
@@ -50,13 +50,13 @@ function comparePlanElements(
   const indexByKey = (items: readonly ComparedElement[]) => new Map(items.map((entry) => [entry.key, entry]));
   const [oldElements, newElements] = [indexByKey(before), indexByKey(after)];
   return [...new Map([...oldElements, ...newElements])].flatMap(([key, { name }]): PlanChange[] => {
-    const fields = compareFields(oldElements.get(key)?.fields ?? {}, newElements.get(key)?.fields ?? {});
+    const fields = listChangedFields(oldElements.get(key)?.fields ?? {}, newElements.get(key)?.fields ?? {});
     const kind = !oldElements.has(key) ? 'added' : newElements.has(key) ? 'changed' : 'removed';
     return kind === 'changed' && fields.length === 0 ? [] : [{ kind, area, name, fields }];
   });
 }
 
-function compareFields(before: ComparedElement['fields'], after: ComparedElement['fields']): FieldChange[] {
+function listChangedFields(before: ComparedElement['fields'], after: ComparedElement['fields']): FieldChange[] {
   return Object.keys({ ...before, ...after }).flatMap((field) => {
     const [oldValue, newValue] = [before[field], after[field]];
     if (oldValue === newValue) return [];
@@ -72,7 +72,7 @@ function compareFields(before: ComparedElement['fields'], after: ComparedElement
  * Converts each element of a plan (node, resource, constraint and so on) to a name and a set of string fields, which
  * are easy to compare. The result is grouped by category, in the order in which `kp2pcm diff` prints the categories.
  */
-function flattenPlan(plan: Plan) {
+function listComparableElementsOfPlan(plan: Plan) {
   const { name, tokenMs, failoverMs, quorumPolicy, fencing } = plan.cluster;
   const times = { 'totem token': `${tokenMs} ms`, 'expected failover': `${failoverMs} ms` };
   return {
@@ -261,7 +261,7 @@ function diffFile(
   // Computing it can take a second if an upgrade of kp2pcm has changed many lines.
   let cachedChanges: LineChanges | undefined;
   const compare = (): LineChanges => {
-    cachedChanges ??= compareLines(header, oldText, newText);
+    cachedChanges ??= diffFileLineByLine(header, oldText, newText);
     return cachedChanges;
   };
   return {
@@ -281,8 +281,8 @@ function diffFile(
 
 type LineChanges = Pick<ArtefactDiff, 'patch' | 'addedLines' | 'removedLines'>;
 
-function compareLines(header: string, oldText: string, newText: string): LineChanges {
-  const hunks = computeHunks(oldText, newText);
+function diffFileLineByLine(header: string, oldText: string, newText: string): LineChanges {
+  const hunks = computeUnifiedDiffHunks(oldText, newText);
   if (hunks === undefined) {
     const [removedLines, addedLines] = [countLines(oldText), countLines(newText)];
     const sizes = `${removedLines} lines before, ${addedLines} after`;
@@ -303,7 +303,7 @@ function describeFileModeChange(
   return isExecutable ? 'old mode 100644\nnew mode 100755\n' : 'old mode 100755\nnew mode 100644\n';
 }
 
-function computeHunks(before: string, after: string): string | undefined {
+function computeUnifiedDiffHunks(before: string, after: string): string | undefined {
   if (before === '' || after === '') return diffAddedOrRemovedFile(before, after);
   const options = {
     context: contextLines,

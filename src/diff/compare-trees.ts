@@ -57,11 +57,11 @@ export function compareOutputDirectoryVersions(pair: DirectoryPair): ClusterComp
     : describeAddedOrRemovedDirectory(after, describeNewCluster(after));
   const { artefacts, changes = [] } = comparison;
   if (before && state === 'up-to-date' && artefacts.length + changes.length === 0) return undefined;
-  const notices = listOutdatedDirectoryWarnings(pair).map(escapeToSingleLine);
+  const notices = warnIfDirectoryIsOutdated(pair).map(escapeToSingleLine);
   return { directory, kind: before ? 'changed' : 'added', state, ...comparison, notices };
 }
 
-function listOutdatedDirectoryWarnings({ regenerated, problem }: DirectoryPair): string[] {
+function warnIfDirectoryIsOutdated({ regenerated, problem }: DirectoryPair): string[] {
   if (problem !== undefined)
     return [
       `The output directory cannot be regenerated, so the effect of its configuration is not known: ${problem}.`,

@@ -32,7 +32,7 @@ export function renderRecursiveDiffAsText(
  */
 export function renderRecursiveDiffAsMarkdown(trees: TreeComparison, options: RenderOptions): string {
   const head = `${commentMarker}\n### What changes in the Pacemaker migration\n\n${describeHowManyClustersChanged(trees)}\n`;
-  const parts = [head, ...(trees.clusters.length > 1 ? [renderChangedClustersTable(trees.clusters)] : [])];
+  const parts = [head, ...(trees.clusters.length > 1 ? [renderTableOfChangedClusters(trees.clusters)] : [])];
   let room = maxCommentLength - parts.join('\n').length;
   const shown = trees.clusters.slice(0, Math.floor(room / minSectionLength));
   for (const [index, cluster] of shown.entries()) {
@@ -66,7 +66,7 @@ function describeHowManyClustersChanged({ clusters, unchanged }: TreeComparison)
   return `${clusters.length} of ${ofAll} ${clusters.length === 1 ? 'has' : 'have'} changes.${warning}`;
 }
 
-function renderChangedClustersTable(clusters: readonly ClusterComparison[]): string {
+function renderTableOfChangedClusters(clusters: readonly ClusterComparison[]): string {
   const rows = clusters.map((comparison) => {
     const cells = [
       comparison.cluster?.name ?? '',

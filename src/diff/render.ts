@@ -75,7 +75,7 @@ function listSummarySentences(
 }
 
 /** Returns the sentences about what happens to each VIP. The list is empty if the two plans do not differ. */
-function listVipChangeSentences({ changes = [], moves = [] }: Comparison): readonly string[] {
+function describeEffectOnVips({ changes = [], moves = [] }: Comparison): readonly string[] {
   return changes.length > 0 ? moves : [];
 }
 
@@ -96,7 +96,7 @@ export function renderText(
   const patches = (options.texts ? artefacts : []).map(({ patch }) =>
     paintLines(escapeInvisibleCharacters(patch).replace(/\n$/, '').split('\n')),
   );
-  const addresses = listVipChangeSentences(comparison).map((line) => `  ${line}`);
+  const addresses = describeEffectOnVips(comparison).map((line) => `  ${line}`);
   const head = addresses.length > 0 ? [vipChangesHeading, ...addresses] : [];
   return [notices, head, listSummarySentences(comparison, options), paintLines(commands), ...patches]
     .filter((lines) => lines.length > 0)
@@ -184,7 +184,7 @@ function renderSummaryBulletList(comparison: Comparison, options: RenderOptions,
       : shown;
   };
   const notices = keepFirstItems((comparison.notices ?? []).map(toItem), characters);
-  const addresses = listVipChangeSentences(comparison).map((line) => `  ${toItem(line)}`);
+  const addresses = describeEffectOnVips(comparison).map((line) => `  ${toItem(line)}`);
   const head = [
     ...notices,
     ...(addresses.length > 0

@@ -12,7 +12,7 @@ import { removeComments } from './script-changes.ts';
  * as in the new plan. This keeps `kp2pcm diff` from reporting a change when a newer kp2pcm only uses different words.
  */
 export function copyNewWordingIntoOldPlan(before: Plan, after: Plan): Plan {
-  const [identifyOld, identifyNew] = [createDirectivePathLookup(before), createDirectivePathLookup(after)];
+  const [identifyOld, identifyNew] = [mapLineNumbersToDirectives(before), mapLineNumbersToDirectives(after)];
   const toOutcomeKey = ({ file, path, fate }: Plan['fates'][number]): string =>
     JSON.stringify([file, path, fate]);
   const earlierOutcomes = new Set(before.fates.map(toOutcomeKey));
@@ -55,7 +55,7 @@ export function describeRewordedManualSteps(before: Plan, reworded: Plan): strin
  * Returns a function that converts line numbers of keepalived.conf into a string of file names and directive paths,
  * such as `vrrp_instance VI_1/priority`. Unlike a line number, that string stays the same when the user inserts lines.
  */
-function createDirectivePathLookup({ fates }: Plan): (places: readonly Place[]) => string {
+function mapLineNumbersToDirectives({ fates }: Plan): (places: readonly Place[]) => string {
   const paths = new Map(
     fates.map((outcome) => [formatFileAndLine(outcome), `${outcome.file} ${outcome.path}`]),
   );

@@ -1,5 +1,5 @@
 import { areFromDifferentBuilds } from '../earlier-releases/script-headers.ts';
-import { type BuildIdentity, describeBuild } from '../emit/build-identity.ts';
+import { type BuildIdentity, formatVersionWithChecksum } from '../emit/build-identity.ts';
 import { joinWithAnd } from '../emit/report-instances.ts';
 import type { ComparedArtefact, PlanChange } from './compare-plans.ts';
 
@@ -65,7 +65,7 @@ function describeKp2pcmVersionChange(
   if (!isSameKp2pcmBuild(oldBuild, newBuild)) {
     if (before.artefacts.length === 0 || after.artefacts.length === 0) return [];
     const [oldVersion, newVersion] = [oldBuild, newBuild].map((build) =>
-      build ? describeBuild(build) : 'an unknown version',
+      build ? formatVersionWithChecksum(build) : 'an unknown version',
     );
     return [`Another version of kp2pcm wrote the new files: ${newVersion} instead of ${oldVersion}.`];
   }

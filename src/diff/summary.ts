@@ -9,7 +9,7 @@ import { formatSeconds } from '../plan/failover-time.ts';
 import type { Fate, FateKind, Plan, PlanInstance, Primitive } from '../plan/plan.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { findPreferredNode, PlacementModel } from '../verify/placement-model.ts';
-import { applyNewResourceGroupNames, mapOldToNewResourceGroupNames } from './address-changes.ts';
+import { renameResourceGroupsInOldPlan, mapOldToNewResourceGroupNames } from './address-changes.ts';
 import type { PlanChange } from './compare-plans.ts';
 
 /** Where a resource group moves when its active node fails, or when a check fails on that node. */
@@ -60,7 +60,7 @@ function simulateFailovers(plan: Plan): Failover[] {
 
 function simulateResourceGroupFailovers(plan: Plan, group: string, checks: readonly Primitive[]): Failover[] {
   const objects = checks.flatMap((check) => {
-    const object = convertCheckResourceToTrackedObject(check);
+    const object = inferWhatResourceMonitors(check);
     return object ? [{ check: check.id, object }] : [];
   });
   const tracked = objects.map(({ object }) => object);
@@ -86,7 +86,7 @@ function simulateResourceGroupFailovers(plan: Plan, group: string, checks: reado
  * Converts a Pacemaker health check resource back to the thing that Keepalived tracks: a script, process, interface or
  * BFD session. The failover simulation needs this form to simulate a failure of the check.
  */
-function convertCheckResourceToTrackedObject({
+function inferWhatResourceMonitors({
   agent,
   attributes,
   origin,
@@ -129,7 +129,7 @@ const maxSummarySentences = 10;
  */
 export function summarizeChanges(before: Plan, after: Plan, changes: readonly PlanChange[]): string[] {
   if (changes.length === 0) return [];
-  const renamedOldPlan = applyNewResourceGroupNames(before, after);
+  const renamedOldPlan = renameResourceGroupsInOldPlan(before, after);
   const checks = describeChangedChecks(renamedOldPlan, after);
   const [oldTime, time] = [before, after].map(({ cluster }) => formatSeconds(cluster.failoverMs));
   const failover = `If a node fails, its VIPs are up on another node after about ${time}`;
@@ -179,7 +179,7 @@ const maxInexactDirectives = 3;
 const inexactOutcomes: readonly FateKind[] = ['approximate', 'manual', 'ignored', 'unknown'];
 
 /** Returns the names in the first list that the second list lacks. */
-function subtractNames(some: readonly string[], others: readonly string[]): string[] {
+function listNamesOnlyInFirstList(some: readonly string[], others: readonly string[]): string[] {
   return some.filter((name) => !others.includes(name));
 }
 
@@ -196,12 +196,12 @@ function describeChangedNodes(before: Plan, after: Plan): string[] {
   const [oldNames, newNames] = [namesOf(before), namesOf(after)];
   return [
     ...formatSentenceAboutNames(
-      subtractNames(newNames, oldNames),
+      listNamesOnlyInFirstList(newNames, oldNames),
       'is a new node of the cluster',
       'are new nodes of the cluster',
     ),
     ...formatSentenceAboutNames(
-      subtractNames(oldNames, newNames),
+      listNamesOnlyInFirstList(oldNames, newNames),
       'is no longer a node of the cluster',
       'are no longer nodes of the cluster',
     ),

@@ -8,7 +8,7 @@
 export const profileOfEarlierPlans = 'fast';
 
 /** Returns a copy of a stored plan with an empty list for each list field that earlier releases did not write. */
-export function addMissingPlanListFields<StoredPlan extends object>(plan: StoredPlan): StoredPlan {
+export function fillMissingFieldsWithEmptyLists<StoredPlan extends object>(plan: StoredPlan): StoredPlan {
   return { secrets: [], colocations: [], orders: [], fencingLevels: [], alerts: [], ...plan };
 }
 

@@ -1,7 +1,7 @@
 import { getResourceLookupTables } from '../plan/contents.ts';
 import { computeKnetLinkTimers } from '../plan/failover-time.ts';
 import type { Constraint, Origin, Plan, Primitive, Property } from '../plan/plan.ts';
-import { formatRuleCondition, getConstraintScoreOption } from './cib.ts';
+import { formatRuleCondition, getScoreOptionOfConstraint } from './cib.ts';
 import { formatReasonWithConfigLines } from './command-words.ts';
 import { countCorosyncLinks } from './commands.ts';
 import { quoteForAnsible } from './escaped-text.ts';
@@ -65,13 +65,13 @@ function buildRoleVariables(plan: Plan): AnsibleMapping {
     cluster_name: cluster.name,
     // Make the Ansible role install the cloud fence agents if the plan uses one. The role omits them by default.
     ...(primitives.some(({ agent }) => cloudAgent.test(agent)) && { install_cloud_agents: 'true' }),
-    node_options: buildNodeAddressOptions(plan),
+    node_options: listCorosyncAddressesPerNode(plan),
     transport: { type: 'knet', links: Array.from({ length: linkCount }, () => timers) },
     totem: { options: toNameValuePairs({ token: `${cluster.tokenMs}`, token_coefficient: '0' }) },
     cluster_properties: toAttributeSets(Object.fromEntries(accepted.map(({ name, value }) => [name, value]))),
     resource_primitives: primitives.map(convertPrimitiveForAnsible),
     resource_groups: groups.map(({ id, members, meta, origin }) =>
-      addSourceLinesComment(origin, {
+      addCommentAboutOrigin(origin, {
         id,
         resource_ids: [...members],
         meta_attrs: toAttributeSets(meta),
@@ -79,11 +79,11 @@ function buildRoleVariables(plan: Plan): AnsibleMapping {
     ),
     // No clone ID is given, because the plan already uses the default ID of pcs, which is RESOURCE-clone.
     resource_clones: clones.map(({ of, meta, origin }) =>
-      addSourceLinesComment(origin, { resource_id: of, meta_attrs: toAttributeSets(meta) }),
+      addCommentAboutOrigin(origin, { resource_id: of, meta_attrs: toAttributeSets(meta) }),
     ),
     constraints_location: constraints.map(convertLocationConstraintForAnsible),
     constraints_colocation: colocations.map(({ id, resource, with: leader, score, origin }) =>
-      addSourceLinesComment(origin, {
+      addCommentAboutOrigin(origin, {
         resource_follower: { id: resource },
         resource_leader: { id: leader },
         id,
@@ -92,7 +92,7 @@ function buildRoleVariables(plan: Plan): AnsibleMapping {
     ),
     constraints_order: orders.map((order) => {
       const { id, first, second, action, secondAction = action, strength, symmetrical, origin } = order;
-      return addSourceLinesComment(origin, {
+      return addCommentAboutOrigin(origin, {
         resource_first: { id: first, action },
         resource_then: { id: second, action: secondAction },
         id,
@@ -100,14 +100,14 @@ function buildRoleVariables(plan: Plan): AnsibleMapping {
       });
     }),
     stonith_levels: fencingLevels.map(({ level, node, devices, origin }) =>
-      addSourceLinesComment(origin, {
+      addCommentAboutOrigin(origin, {
         level: `${level}`,
         target: node,
         resource_ids: [...devices],
       }),
     ),
     alerts: alerts.map(({ id, path, options, recipients, origin }) =>
-      addSourceLinesComment(origin, {
+      addCommentAboutOrigin(origin, {
         id,
         // The Ansible role fails if an alert has no description, although its documentation calls the field optional.
         description: id,
@@ -123,7 +123,7 @@ function buildRoleVariables(plan: Plan): AnsibleMapping {
   };
 }
 
-function addSourceLinesComment(origin: Origin, fields: AnsibleMapping): AnsibleMapping {
+function addCommentAboutOrigin(origin: Origin, fields: AnsibleMapping): AnsibleMapping {
   return { '#': formatReasonWithConfigLines(origin), ...fields };
 }
 
@@ -131,7 +131,7 @@ function addSourceLinesComment(origin: Origin, fields: AnsibleMapping): AnsibleM
  * Returns ha_cluster_node_options, with the Corosync addresses of each node. If any node has no known address, the list
  * is empty and the Ansible role uses the node names.
  */
-function buildNodeAddressOptions({ nodes }: Plan): AnsibleMapping[] {
+function listCorosyncAddressesPerNode({ nodes }: Plan): AnsibleMapping[] {
   const links = countCorosyncLinks(nodes);
   if (links === 0) return [];
   return nodes.map(({ name, addresses, variable }) => ({
@@ -176,11 +176,11 @@ function convertPrimitiveForAnsible(resource: Primitive): AnsibleMapping {
 
 function convertLocationConstraintForAnsible(constraint: Constraint): AnsibleMapping {
   const { id, resource, kind, node, origin } = constraint;
-  return addSourceLinesComment(origin, {
+  return addCommentAboutOrigin(origin, {
     resource: { id: resource },
     ...(kind === 'prefers' || kind === 'avoids' ? { node } : { rule: formatRuleCondition(constraint) }),
     id,
-    options: toNameValuePairs(getConstraintScoreOption(constraint)),
+    options: toNameValuePairs(getScoreOptionOfConstraint(constraint)),
   });
 }
 

@@ -1,6 +1,6 @@
 import type { Plan } from '../plan/plan.ts';
 import type { Artefact, ArtefactName, PcsDialect } from '../translation.ts';
-import { renderScriptsForPlainOption } from './plain/scripts.ts';
+import { renderSimplifiedMigrationScripts } from './plain/scripts.ts';
 import { renderMigrationReport, renderPlanJson } from './report.ts';
 import { scriptNames } from './script-parts.ts';
 import { renderMigrationScripts } from './scripts.ts';
@@ -13,7 +13,7 @@ import { renderMigrationScripts } from './scripts.ts';
 export function emitArtefacts(plan: Plan, names?: readonly ArtefactName[], pcs?: PcsDialect): Artefact[] {
   const wanted = (name: ArtefactName) => names === undefined || names.includes(name);
   const scripts = scriptNames.filter(wanted);
-  const emit = plan.plain ? renderScriptsForPlainOption : renderMigrationScripts;
+  const emit = plan.plain ? renderSimplifiedMigrationScripts : renderMigrationScripts;
   return [
     ...(scripts.length > 0 ? emit(plan, scripts, pcs) : []),
     ...(wanted('MIGRATION.md') ? [renderMigrationReport(plan)] : []),

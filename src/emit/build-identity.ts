@@ -14,7 +14,7 @@ export interface BuildIdentity {
 export const thisBuild: Required<BuildIdentity> = { version, scriptCode: checksum };
 
 /** Returns the version with its checksum, such as `0.3.0 (script code 0123456789ab)`. */
-export function describeBuild(build: BuildIdentity): string {
+export function formatVersionWithChecksum(build: BuildIdentity): string {
   return build.scriptCode === undefined
     ? build.version
     : `${build.version} (script code ${build.scriptCode})`;

@@ -14,7 +14,7 @@ export interface Script {
 
 const lineWidth = 119;
 
-export const lastLines = 'cache_source_of_remote_functions\nmain "$@"\n';
+export const lastLines = 'cache_shell_functions_for_nodes\nmain "$@"\n';
 
 /**
  * Puts a `# === title ===` heading above a section of a generated script. templates/scripts/write-scripts.sh finds the
@@ -59,7 +59,7 @@ export function renderFunctionThatPrintsScript(
     ...pieces.map((piece) =>
       typeof piece === 'string'
         ? renderHereDocumentCommand(piece)
-        : renderCommandToPrintScriptSections(piece),
+        : buildCommandThatCopiesSharedCode(piece),
     ),
   ];
   const body = `print_${name.replace('.sh', '')}_script() {\n${commands.join('')}}\n`;
@@ -70,6 +70,6 @@ function renderHereDocumentCommand(text: string): string {
   return `  cat <<'KP2PCM_END_OF_FILE'\n${text}KP2PCM_END_OF_FILE\n`;
 }
 
-function renderCommandToPrintScriptSections(names: readonly PartName[]): string {
+function buildCommandThatCopiesSharedCode(names: readonly PartName[]): string {
   return `  print_script_sections ${names.join(' ')}\n`;
 }

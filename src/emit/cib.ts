@@ -1,5 +1,5 @@
 import { toCurrentAgentName } from '../earlier-releases/agent-names.ts';
-import { ableToMigrate, getResourceLookupTables, listMemberPrimitives } from '../plan/contents.ts';
+import { ableToMigrate, getResourceLookupTables, listPrimitivesInGroupOrClone } from '../plan/contents.ts';
 import type {
   Alert,
   AttributeRule,
@@ -20,7 +20,7 @@ import { explainCorosyncTokenSetup } from './target-token.ts';
  * Returns the score option of a location constraint: either `score` with a fixed value, or `score-attribute` with an
  * attribute name.
  */
-export function getConstraintScoreOption(constraint: Constraint): Readonly<Record<string, string>> {
+export function getScoreOptionOfConstraint(constraint: Constraint): Readonly<Record<string, string>> {
   if (constraint.kind === 'score-attribute') return { 'score-attribute': constraint.attribute };
   return { score: constraint.kind === 'avoids' ? '-INFINITY' : `${constraint.score}` };
 }
@@ -146,11 +146,11 @@ export function renderConfigurationXml(plan: Plan): string[] {
     renderResourceXml(resource, plan),
   );
   const topology = fencingLevels.flatMap(({ id, node, level, devices, origin }) => [
-    renderSourceLinesComment(origin),
+    renderOriginAsXmlComment(origin),
     ...renderXmlElement('fencing-level', { id, target: node, index: `${level}`, devices: devices.join(',') }),
   ]);
   const alertLines = alerts.flatMap((alert) => [
-    renderSourceLinesComment(alert.origin),
+    renderOriginAsXmlComment(alert.origin),
     ...renderAlertXml(alert),
   ]);
   return renderXmlElement('configuration', {}, [
@@ -164,7 +164,7 @@ export function renderConfigurationXml(plan: Plan): string[] {
     ...renderXmlElement('resources', {}, resources),
     ...renderXmlElement('constraints', {}, [
       ...plan.constraints.flatMap((constraint) => [
-        renderSourceLinesComment(constraint.origin),
+        renderOriginAsXmlComment(constraint.origin),
         ...renderLocationXml(constraint),
       ]),
       ...renderColocationsAndOrdersXml(plan),
@@ -186,11 +186,11 @@ function renderNodesXml({ nodes }: Plan): string[] {
 
 function renderResourceXml(resource: Resource, plan: Plan): string[] {
   if (resource.kind === 'primitive')
-    return [renderSourceLinesComment(resource.origin), ...renderPrimitiveXml(resource)];
+    return [renderOriginAsXmlComment(resource.origin), ...renderPrimitiveXml(resource)];
   const { kind, id, meta, origin } = resource;
-  const members = listMemberPrimitives(plan, id).flatMap((member) => renderResourceXml(member, plan));
+  const members = listPrimitivesInGroupOrClone(plan, id).flatMap((member) => renderResourceXml(member, plan));
   return [
-    renderSourceLinesComment(origin),
+    renderOriginAsXmlComment(origin),
     ...renderXmlElement(kind, { id }, [...members, ...renderAttributeSetXml('meta_attributes', id, meta)]),
   ];
 }
@@ -257,7 +257,7 @@ function renderOperationXml(resource: string, { name, options }: Operation): str
 export function renderLocationXml(constraint: Constraint): string[] {
   const { id, resource: rsc, kind, node } = constraint;
   return kind === 'prefers' || kind === 'avoids'
-    ? renderXmlElement('rsc_location', { id, rsc, node, ...getConstraintScoreOption(constraint) })
+    ? renderXmlElement('rsc_location', { id, rsc, node, ...getScoreOptionOfConstraint(constraint) })
     : renderXmlElement('rsc_location', { id, rsc }, renderRuleXml(constraint));
 }
 
@@ -278,7 +278,7 @@ function renderRuleXml(constraint: AttributeRule): string[] {
   const booleanOperator = node === undefined && comparisons.length > 1 ? 'or' : 'and';
   return renderXmlElement(
     'rule',
-    { id: rule, 'boolean-op': booleanOperator, ...getConstraintScoreOption(constraint) },
+    { id: rule, 'boolean-op': booleanOperator, ...getScoreOptionOfConstraint(constraint) },
     [
       ...(isNested
         ? renderXmlElement('rule', { id: inner, 'boolean-op': 'or', score: '0' }, expressions)
@@ -291,7 +291,7 @@ function renderRuleXml(constraint: AttributeRule): string[] {
 function renderColocationsAndOrdersXml({ colocations, orders }: Plan): string[] {
   return [
     ...colocations.flatMap(({ id, resource, with: other, score, origin }) => [
-      renderSourceLinesComment(origin),
+      renderOriginAsXmlComment(origin),
       ...renderXmlElement('rsc_colocation', { id, rsc: resource, 'with-rsc': other, score: `${score}` }),
     ]),
     ...orders.flatMap((order) => {
@@ -299,7 +299,7 @@ function renderColocationsAndOrdersXml({ colocations, orders }: Plan): string[] 
       // biome-ignore lint/suspicious/noThenProperty: an attribute of the element
       const before = { id, first, 'first-action': action, then: second, 'then-action': secondAction };
       const after = { kind: strength, ...(!symmetrical && { symmetrical: 'false' }) };
-      return [renderSourceLinesComment(origin), ...renderXmlElement('rsc_order', { ...before, ...after })];
+      return [renderOriginAsXmlComment(origin), ...renderXmlElement('rsc_order', { ...before, ...after })];
     }),
   ];
 }
@@ -315,7 +315,7 @@ export function renderAlertXml({ id, path, options, recipients }: Alert): string
 type Values = Readonly<Record<string, string>>;
 
 /** Returns an XML comment that says why a CIB element exists and which lines of keepalived.conf it comes from. */
-function renderSourceLinesComment(origin: Origin): string {
+function renderOriginAsXmlComment(origin: Origin): string {
   return toXmlComment(formatReasonWithConfigLines(origin));
 }
 

@@ -1,6 +1,6 @@
 import type { Command, PlanNode } from '../plan/plan.ts';
 import { escapeToSingleLine, quoteText } from '../shell/quote-text.ts';
-import { formatSourceLines } from './report-outcomes.ts';
+import { formatFileNamesAndLineNumbers } from './report-outcomes.ts';
 
 /**
  * One argument of a generated command. It is either a literal string or a reference to a shell variable that the user
@@ -30,7 +30,7 @@ export interface ScriptCommand extends Omit<Command, 'argv'> {
 }
 
 /** Returns the arguments of a command, with each shell variable replaced by its default value. */
-export function expandVariablesToDefaults(words: readonly CommandWord[]): string[] {
+export function replaceVariablesWithDefaults(words: readonly CommandWord[]): string[] {
   return words.map((word) =>
     typeof word === 'string' ? word : (word.prefix ?? '') + word.value + word.suffix,
   );
@@ -78,7 +78,7 @@ export function hasLiteralShellCharacters(words: readonly CommandWord[]): boolea
  * lines of keepalived.conf it comes from, in the form `REASON (lb1.conf:3, lb2.conf:4)`.
  */
 export function formatReasonWithConfigLines({ why, from }: Pick<ScriptCommand, 'why' | 'from'>): string {
-  return escapeToSingleLine(from.length > 0 ? `${why} (${formatSourceLines(from)})` : why);
+  return escapeToSingleLine(from.length > 0 ? `${why} (${formatFileNamesAndLineNumbers(from)})` : why);
 }
 
 /** The maximum length of one line of a generated command. */

@@ -1,5 +1,5 @@
 import { groupByKey } from '../../grammar/source/grouped.ts';
-import { getResourceLookupTables, listMemberPrimitives } from '../plan/contents.ts';
+import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../plan/contents.ts';
 import { computeKnetLinkTimers } from '../plan/failover-time.ts';
 import {
   type AttributeRule,
@@ -14,11 +14,11 @@ import {
 } from '../plan/plan.ts';
 import { quoteXml } from '../quote-xml.ts';
 import type { PcsDialect } from '../translation.ts';
-import { buildRuleCondition, getConstraintScoreOption, renderPerNodeParametersXml } from './cib.ts';
+import { buildRuleCondition, getScoreOptionOfConstraint, renderPerNodeParametersXml } from './cib.ts';
 import {
   type CommandWord,
   createNodeNameFormatter,
-  expandVariablesToDefaults,
+  replaceVariablesWithDefaults,
   type NodeNameFormatter,
   type ScriptCommand,
 } from './command-words.ts';
@@ -72,18 +72,18 @@ export function buildOrderedPcsCommands(plan: PlanBody, pcs: PcsDialect = 'porta
   const locations = groupConstraintsByResource(plan);
   return [
     ...buildClusterSetupCommands(plan, formatNodeName),
-    ...buildPropertyCommands(plan).flatMap((command) => addHeadingToFirstCommand([command])),
+    ...buildCommandsToSetClusterProperties(plan).flatMap((command) => addHeadingToFirstCommand([command])),
     ...outermost.flatMap((resource) => {
-      const primitives = listMemberPrimitives(plan, resource.id).flatMap((member) => [
+      const primitives = listPrimitivesInGroupOrClone(plan, resource.id).flatMap((member) => [
         buildResourceCreateCommand(member, canCreateAndCloneInOneCommand(resource, member)),
-        ...buildPerNodeParameterCommands(member, formatNodeName),
+        ...buildCommandsForPerNodeParameters(member, formatNodeName),
       ]);
       return addHeadingToFirstCommand(
         [
           ...primitives,
           ...(primitives.some(({ words }) => words.at(-1) === 'clone')
             ? []
-            : buildResourceGroupOrCloneCommands(resource)),
+            : buildCommandsToGroupOrClone(resource)),
           ...buildLocationConstraintCommands(locations.get(resource.id) ?? [], formatNodeName, pcs),
         ],
         resource.kind === 'clone' ? byId.get(resource.of)?.origin.why : resource.origin.why,
@@ -158,7 +158,7 @@ function groupConstraintsByResource(plan: PlanBody): ReadonlyMap<string, Constra
  * Returns the commands that set the cluster properties. Properties share a command if possible, because each pcs call
  * takes half a second.
  */
-function buildPropertyCommands({ properties }: PlanBody): ScriptCommand[] {
+function buildCommandsToSetClusterProperties({ properties }: PlanBody): ScriptCommand[] {
   return [
     properties.filter((one) => !needsPcsForceOption(one)),
     properties.filter(needsPcsForceOption),
@@ -183,7 +183,7 @@ function canCreateAndCloneInOneCommand(
 }
 
 /** Returns the commands that put existing primitives into a group or a clone. */
-function buildResourceGroupOrCloneCommands(resource: Resource): ScriptCommand[] {
+function buildCommandsToGroupOrClone(resource: Resource): ScriptCommand[] {
   if (resource.kind === 'primitive') return [];
   const { id, kind, meta, origin } = resource;
   // Newer versions of pcs warn if the clone's options are not preceded by the keyword `meta`.
@@ -203,7 +203,7 @@ function buildResourceGroupOrCloneCommands(resource: Resource): ScriptCommand[] 
 export function addIdAndCommandsToPlan(body: PlanBody, pcs?: PcsDialect): Plan {
   const commands = buildOrderedPcsCommands(body, pcs).map(({ step, words, why, from }) => ({
     step,
-    argv: expandVariablesToDefaults(words),
+    argv: replaceVariablesWithDefaults(words),
     why,
     from,
   }));
@@ -304,7 +304,7 @@ function buildResourceCreateCommand(
  * Returns cibadmin commands for parameters that differ between nodes, because pcs has no syntax for them. They must run
  * before the primitive is added to a group.
  */
-function buildPerNodeParameterCommands(
+function buildCommandsForPerNodeParameters(
   primitive: Primitive,
   formatNodeName: NodeNameFormatter,
 ): ScriptCommand[] {
@@ -372,7 +372,7 @@ function buildLocationRuleArguments(
     'rule',
     `id=${rule.id}-rule`,
     `constraint-id=${rule.id}`,
-    ...formatNameValueArguments(getConstraintScoreOption(rule)),
+    ...formatNameValueArguments(getScoreOptionOfConstraint(rule)),
   ];
   const condition = buildRuleCondition(rule);
   if (rule.node === undefined) return [...head, ...(pcs === '0.12' ? [condition.join(' ')] : condition)];

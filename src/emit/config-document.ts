@@ -105,17 +105,17 @@ function routeToJson(route: Route) {
         'ecn',
       ),
     },
-    encapsulation: encapsulationToJson(route.encapsulation),
+    encapsulation: routeEncapsulationToJson(route.encapsulation),
     nexthops: route.nexthops.map((nexthop) => ({
       ...copyFieldsAsJson(nexthop, 'gateway', 'device', 'weight', 'onLink'),
       realms: nexthop.realms ?? [],
-      encapsulation: encapsulationToJson(nexthop.encapsulation),
+      encapsulation: routeEncapsulationToJson(nexthop.encapsulation),
     })),
     ...copyFieldsAsJson(route, 'tracked', 'trackGroup'),
   };
 }
 
-function encapsulationToJson(encapsulation: Encapsulation | undefined) {
+function routeEncapsulationToJson(encapsulation: Encapsulation | undefined) {
   if (!encapsulation) return null;
   const { type: kind } = encapsulation;
   if (kind === 'mpls') return { kind, labels: encapsulation.labels };
@@ -163,7 +163,7 @@ export function virtualServerToJson(server: VirtualServer) {
     ...lvsForwardingToJson(server.forwarding),
     persistenceTimeoutMs: server.persistenceTimeoutS * 1000,
     ...copyFieldsAsJson(server, 'persistenceGranularity', 'persistenceEngine'),
-    checkDefaults: defaultCheckerSettingsToJson(server),
+    checkDefaults: lvsCheckerDefaultsToJson(server),
     ...copyFieldsAsJson(server, 'inhibitOnFailure', 'omega', 'haSuspend', 'quorum', 'hysteresis'),
     quorumUp: quorumUp ? commandToJson(quorumUp) : null,
     quorumDown: quorumDown ? commandToJson(quorumDown) : null,
@@ -192,7 +192,7 @@ function lvsForwardingToJson(forwarding: Forwarding | undefined) {
   return { method, tunnel: method === 'TUN' && tunnel ? tunnel : null };
 }
 
-function defaultCheckerSettingsToJson(server: CheckDefaults) {
+function lvsCheckerDefaultsToJson(server: CheckDefaults) {
   return copyFieldsAsJson(
     server,
     'delayLoopMs',
@@ -213,7 +213,7 @@ function realServerToJson(server: VirtualServer['realServers'][number]) {
     notifyUp: notifyUp ? commandToJson(notifyUp) : null,
     notifyDown: notifyDown ? commandToJson(notifyDown) : null,
     ...copyFieldsAsJson(server, 'smtpAlert', 'virtualHost', 'snmpName'),
-    checkDefaults: defaultCheckerSettingsToJson(server),
+    checkDefaults: lvsCheckerDefaultsToJson(server),
     checkers: server.checkers.map(checkerToJson),
   };
 }
@@ -345,7 +345,7 @@ function instanceToJson(
       extraInterfacesAll: all,
     },
     tracksOwnInterface: instance.tracksOwnInterface.value,
-    ...trackListsToJson({ ...instance, ...listTrackEntriesUsedByKeepalived(instance, group) }),
+    ...convertTrackListsToJson({ ...instance, ...listTrackEntriesUsedByKeepalived(instance, group) }),
     syncGroup: group?.name ?? null,
     notifyScripts: instance.notifyScripts.map(notifyScriptToJson),
     ...copySettingValuesAsJson(instance, 'notifiesDeleted', 'notifiesPriorityChanges', 'smtpAlert'),
@@ -356,7 +356,7 @@ function syncGroupToJson(group: SyncGroup) {
   return {
     ...copyFieldsAsJson(group, 'name', 'members'),
     ...copySettingValuesAsJson(group, 'countsMemberWeights'),
-    ...trackListsToJson(group),
+    ...convertTrackListsToJson(group),
     notifyScripts: group.notifyScripts.map(notifyScriptToJson),
     ...copySettingValuesAsJson(group, 'smtpAlert'),
   };
@@ -374,7 +374,7 @@ function addressToJson(address: VirtualAddress, defaultInterface: string | null)
   };
 }
 
-function trackListsToJson(lists: TrackLists) {
+function convertTrackListsToJson(lists: TrackLists) {
   const trackEntriesToJson = (list: keyof TrackLists) =>
     lists[list].map((entry) => copyFieldsAsJson(entry, 'name', 'weight', 'reverse'));
   return {

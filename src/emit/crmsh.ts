@@ -4,7 +4,7 @@ import { escapeHyphensForXmlComment, escapeSpacesInValues } from '../quote-xml.t
 import { quoteText } from '../shell/quote-text.ts';
 import {
   formatRuleCondition,
-  getConstraintScoreOption,
+  getScoreOptionOfConstraint,
   joinIntoOneLine,
   listOperationsWithDefaults,
   renderAlertXml,
@@ -53,7 +53,7 @@ export function renderCrmshConfiguration(plan: Plan): string {
     }),
     ...(fencingLevels.length > 0 ? [renderFencingTopology(fencingLevels)] : []),
     // Alerts are written as XML, because the alert syntax of crmsh cannot set the IDs of recipients.
-    ...alerts.map((alert) => addOriginComment(alert, renderXmlStatement(renderAlertXml(alert)))),
+    ...alerts.map((alert) => addOriginComment(alert, embedXmlInCrmshStatement(renderAlertXml(alert)))),
   ];
   const head = renderHeaderComment(plan, [...usageInstructions, explainCorosyncTokenSetup(plan)]).map(
     formatComment,
@@ -73,7 +73,7 @@ function renderPrimitive(resource: Primitive): string[] {
   const values = [{ attributes }, ...attributesOnNodes].flatMap((parameterSet) =>
     Object.values(parameterSet.attributes),
   );
-  if (!values.every(canWriteInCrmshSyntax)) return [renderXmlStatement(renderPrimitiveXml(resource))];
+  if (!values.every(canWriteInCrmshSyntax)) return [embedXmlInCrmshStatement(renderPrimitiveXml(resource))];
   return formatCrmshStatement([
     `primitive ${id} ${agent}`,
     formatKeywordWithParameters('params', attributes),
@@ -89,16 +89,16 @@ function renderPrimitive(resource: Primitive): string[] {
 
 function renderLocationConstraint(constraint: Constraint): string {
   const { id, resource, kind, node } = constraint;
-  const [score] = Object.values(getConstraintScoreOption(constraint));
+  const [score] = Object.values(getScoreOptionOfConstraint(constraint));
   if (kind === 'prefers' || kind === 'avoids') return `location ${id} ${resource} ${score}: ${node}`;
   // crmsh has no syntax for the condition "(A or B) and #uname eq NODE", so such a location rule is written as XML.
   if (kind === 'unreported' && node !== undefined && constraint.attributes.length > 1)
-    return renderXmlStatement(renderLocationXml(constraint));
+    return embedXmlInCrmshStatement(renderLocationXml(constraint));
   return `location ${id} ${resource} rule $id=${id}-rule ${score}: ${formatRuleCondition(constraint)}`;
 }
 
 /** Returns a crmsh `xml` statement, which embeds raw XML for elements that crmsh has no syntax for. */
-function renderXmlStatement(lines: readonly string[]): string {
+function embedXmlInCrmshStatement(lines: readonly string[]): string {
   return `xml ${escapeSpacesInValues(joinIntoOneLine(lines))}`;
 }
 

@@ -10,9 +10,9 @@ import {
   describeEffectOfRepeatedKeyword,
   describeKeywordSyntax,
   describeListEntryOption,
-  describeSupportingReleases,
+  describeReleasesWithKeyword,
   describeValidRange,
-  findBlocksWithKeyword,
+  findBlocksThatAcceptKeyword,
   type KeywordWithPath,
   listKeywordsWithPaths,
   lookUpKeyword,
@@ -46,7 +46,7 @@ export function renderKeywordPages(keywords: readonly KeywordWithPath[]): string
       block: path.slice(0, -1).join('/'),
     };
   });
-  return mergeIdenticalPages(pages, ([first, ...more]) =>
+  return mergeIdenticalHelpPages(pages, ([first, ...more]) =>
     first === '' ? 'outside all blocks' : `in ${[first, ...more].join(', ')}`,
   );
 }
@@ -67,10 +67,10 @@ export function renderHelpPagesForOption(word: string, lists: readonly KeywordWi
       },
     ];
   });
-  return mergeIdenticalPages(pages, (blocks) => `in a line of ${blocks.join(', ')}`);
+  return mergeIdenticalHelpPages(pages, (blocks) => `in a line of ${blocks.join(', ')}`);
 }
 
-function mergeIdenticalPages(
+function mergeIdenticalHelpPages(
   pages: readonly { readonly head: string; readonly body: string; readonly block: string }[],
   describeBlocks: (blocks: readonly string[]) => string,
 ): string {
@@ -103,7 +103,7 @@ function renderKeywordRangeAndDefaults(spec: DirectiveSpec, siblings: DirectiveT
     ['Default', spec.default],
     ['No value', describeEffectOfMissingValue(spec)],
     ['Repeated', describeEffectOfRepeatedKeyword(spec)],
-    ['Releases', describeSupportingReleases(spec)],
+    ['Releases', describeReleasesWithKeyword(spec)],
     ['Same as', spec.aliasOf],
     ['Aliases', spellings.join(', ') || undefined],
     ['Status', spec.deprecated && 'deprecated'],
@@ -159,7 +159,7 @@ export function findBlocksAcceptingOption(word: string): KeywordWithPath[] {
 }
 
 /** Suggests an option that needs a leading dash, such as `-nodad`, if the user typed it without the dash. */
-export function suggestOptionWithDash(word: string): string | undefined {
+export function suggestAddingMissingLeadingDash(word: string): string | undefined {
   return findBlocksAcceptingOption(`-${word}`).length > 0 ? `-${word}` : undefined;
 }
 
@@ -173,7 +173,7 @@ export function suggestKeywords(word: string): readonly string[] {
   if (last === '') return [];
   const inBlock = suggestKeyword(last, parts.length > 1 ? findKeywordsOfParentBlock(parts) : []);
   if (inBlock !== undefined) return [[...parts.slice(0, -1), inBlock].join('/')];
-  const matchingBlocks = findBlocksWithKeyword(last);
+  const matchingBlocks = findBlocksThatAcceptKeyword(last);
   if (matchingBlocks.length > 0)
     return matchingBlocks.map(({ keyword, block }) => (block === '' ? keyword : `${block}/${keyword}`));
   // Finally, test whether the word is a wrong keyword from Keepalived's manual. For example, the manual says

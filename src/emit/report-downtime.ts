@@ -1,4 +1,4 @@
-import { getResourceLookupTables, listMemberPrimitives, profileOf } from '../plan/contents.ts';
+import { getResourceLookupTables, listPrimitivesInGroupOrClone, profileOf } from '../plan/contents.ts';
 import { formatSeconds, pauseFactor } from '../plan/failover-time.ts';
 import type { Plan } from '../plan/plan.ts';
 import { joinWithAnd } from './report-instances.ts';
@@ -43,7 +43,7 @@ export function buildDowntimeSection(plan: Plan) {
 function listResourcesStartedBeforeVips(plan: Plan): string[] {
   const { services } = getResourceLookupTables(plan);
   const before = plan.instances.flatMap(({ group, addresses }) => {
-    const members = listMemberPrimitives(plan, group);
+    const members = listPrimitivesInGroupOrClone(plan, group);
     const first = members.findIndex(({ id }) => id === addresses[0]?.resource);
     return members.slice(0, Math.max(0, first)).filter((member) => services.includes(member));
   });

@@ -65,7 +65,7 @@ const fastAgentDescriptions: Readonly<Record<string, string>> = {
   'track-interface': 'monitors links',
 };
 
-function describeAgentAndHowToAvoidIt(plan: Plan, { origin }: Primitive, offer: CheckOffer | undefined) {
+function explainWhyCustomAgentIsNeeded(plan: Plan, { origin }: Primitive, offer: CheckOffer | undefined) {
   const fastUse = profileOf(plan) === 'fast' ? getOwnProperty(fastAgentDescriptions, origin.rule) : undefined;
   if (fastUse) return { does: fastUse, without: 'Run kp2pcm with `--agents standard`.' };
   const [does, without] = getOwnProperty(agentUses, origin.rule) ?? [origin.why, 'Remove the directive.'];
@@ -80,7 +80,7 @@ function listUsedKp2pcmAgents(plan: Plan) {
     .primitives.filter(({ agent }) => agent.startsWith('ocf:kp2pcm:'))
     .map((resource) => ({
       resource,
-      ...describeAgentAndHowToAvoidIt(plan, resource, offers.get(resource.id)),
+      ...explainWhyCustomAgentIsNeeded(plan, resource, offers.get(resource.id)),
     }));
   const fifoLines = uses.flatMap(({ resource: { origin } }) =>
     origin.rule === 'notify-fifo' ? origin.from : [],

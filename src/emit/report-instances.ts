@@ -1,6 +1,6 @@
 import { groupByKey } from '../../grammar/source/grouped.ts';
 import { measureDisplayWidth } from '../diagnostics/render-human.ts';
-import { getResourceLookupTables, listMemberPrimitives } from '../plan/contents.ts';
+import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../plan/contents.ts';
 import type { Plan, PlanAddress, PlanInstance, PlanInstanceNode, Primitive } from '../plan/plan.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { findPreferredNode, findPreferredNodes, rankHealthyNodes } from '../verify/placement-model.ts';
@@ -244,7 +244,7 @@ function drawResourceGroupOnNode(instance: PlanInstance, node: string, plan: Pla
 /** Returns one line for each VIP and service of a resource group, in start order. */
 function drawResourceGroupMembers({ group, addresses }: PlanInstance, plan: Plan): string[] {
   const vipsByResource = groupByKey(addresses, ({ resource }) => resource);
-  const lines = listMemberPrimitives(plan, group).flatMap(
+  const lines = listPrimitivesInGroupOrClone(plan, group).flatMap(
     (member) =>
       vipsByResource.get(member.id)?.map(({ address, prefixLength }) => `    ${address}/${prefixLength}`) ??
       `    ${describeService(member)}`,

@@ -1,4 +1,4 @@
-import { formatPositionKey } from '../../grammar/source/diagnostic.ts';
+import { formatFileLineAndColumn } from '../../grammar/source/diagnostic.ts';
 import { groupByKey } from '../../grammar/source/grouped.ts';
 import {
   type Constraint,
@@ -65,7 +65,7 @@ export function isMissingInclude({ rule, fate, path }: Fate): boolean {
  * Returns the directives that the user must migrate by hand, but for which the plan has no step with instructions.
  * MIGRATION.md lists these directives separately.
  */
-export function findDirectivesLackingMigrationStep({
+export function findManualWorkWithoutInstructions({
   fates,
   manualSteps,
 }: Pick<Plan, 'fates' | 'manualSteps'>): Fate[] {
@@ -76,7 +76,7 @@ export function findDirectivesLackingMigrationStep({
 }
 
 /** Formats source locations without duplicates, such as `lb1.conf:3, lb2.conf:4`. */
-export function formatSourceLines(places: readonly Place[]): string {
+export function formatFileNamesAndLineNumbers(places: readonly Place[]): string {
   const locations = [...new Set(places.map(formatFileAndLine))];
   const more = locations.length - maxListedDirectives;
   return locations.slice(0, maxListedDirectives).join(', ') + (more > 0 ? ` and ${more} more` : '');
@@ -90,11 +90,11 @@ export function formatSourceLines(places: readonly Place[]): string {
 export function listApproximatedResourcesAndSettings(plan: Plan) {
   const listedPositions = new Set(
     plan.fates.flatMap((directive) =>
-      directive.fate === 'approximate' ? [formatPositionKey(directive)] : [],
+      directive.fate === 'approximate' ? [formatFileLineAndColumn(directive)] : [],
     ),
   );
   const isAlreadyListed = ({ from }: Origin) =>
-    from.length > 0 && from.every((place) => listedPositions.has(formatPositionKey(place)));
+    from.length > 0 && from.every((place) => listedPositions.has(formatFileLineAndColumn(place)));
   const approximatedElements = listPlanElementsWithSourceLines(plan).filter(
     ([, origin]) => origin.fidelity === 'approximate' && !isAlreadyListed(origin),
   );

@@ -11,7 +11,7 @@ import type { Fate, ManualStep, Plan } from '../plan/plan.ts';
 import { escapeToSingleLine, formatTerminalSafeJson } from '../shell/quote-text.ts';
 import type { Artefact } from '../translation.ts';
 import { findPreferredNode } from '../verify/placement-model.ts';
-import { buildReportDataForPlainOption } from './plain/report.ts';
+import { describeSimplifiedScriptsForReport } from './plain/report.ts';
 import { renderTemplate } from './render.ts';
 import { buildHealthCheckTableRows } from './report-checks.ts';
 import { buildDowntimeSection } from './report-downtime.ts';
@@ -33,7 +33,7 @@ import {
   listNotifyCommands,
 } from './report-notify.ts';
 import {
-  findDirectivesLackingMigrationStep,
+  findManualWorkWithoutInstructions,
   formatDirectiveCounts,
   formatSourceFileNames,
   groupDirectivesByReason,
@@ -150,7 +150,7 @@ function listServicesThatCouldReplaceNotifyScripts(plan: Plan) {
 export function renderMigrationReport(plan: Plan): Artefact {
   const text = renderTemplate(
     'MIGRATION.md',
-    rewriteAllStringsInReportData(createFunctionToInsertScriptPath(plan), buildReportTemplateData(plan)),
+    rewriteAllStringsInReportData(createExamplePathReplacer(plan), buildReportTemplateData(plan)),
   );
   // An omitted section of MIGRATION.md leaves extra blank lines, which are collapsed here. Values quoted from
   // keepalived.conf are not affected, because their line feeds have already been escaped.
@@ -196,7 +196,7 @@ function buildReportTemplateData(plan: Plan) {
     silent: listVipsDownDuringRollback(plan),
     downtime: buildDowntimeSection(plan),
     installed: buildSectionAboutChangesOnNodes(plan),
-    plain: buildReportDataForPlainOption(plan),
+    plain: describeSimplifiedScriptsForReport(plan),
     ...listDecisionsForAdministrator(plan),
     instances: buildVrrpInstancesSection(plan),
     checks: buildHealthCheckTableRows(plan),
@@ -223,7 +223,7 @@ function listDecisionsForAdministrator(plan: Plan) {
     plan.manualSteps
       .filter((step) => step.when === when)
       .map(({ title, instruction, from }) => ({ title, instruction, places: formatSourceFileNames(from) }));
-  const manual = groupDirectivesByReason(findDirectivesLackingMigrationStep(plan), 'manual');
+  const manual = groupDirectivesByReason(findManualWorkWithoutInstructions(plan), 'manual');
   const stepsAfter = listManualSteps('after');
   /** The checks and notify scripts that --manage-services would replace, each with its replacement. */
   const offers = [
@@ -277,7 +277,7 @@ function buildQuorumAndFencingSection(plan: Plan) {
  * Returns a function that replaces the example path /usr/local/bin/check in a text with the path of a real script from
  * this configuration.
  */
-function createFunctionToInsertScriptPath({ scripts = [] }: Plan): (text: string) => string {
+function createExamplePathReplacer({ scripts = [] }: Plan): (text: string) => string {
   const realScriptPath = scripts.find(isCustomScriptRunAsRoot)?.path;
   if (realScriptPath === undefined) return (text) => text;
   return (text) => text.replace(/\/usr\/local\/bin\/check(?![\w./-])/g, () => realScriptPath);

@@ -135,7 +135,7 @@ function listFailbackDelays(plan: Plan): string[][] {
  * `needs_file …` and `needs_secret …`. They cover files, packages, secrets, health checks and similar facts.
  * These shell functions are defined in templates/scripts/plan.sh.
  */
-export function listDeclarationsForGeneratedScript(plan: Plan): CommandWord[][] {
+export function listRequirementsAsShellCommands(plan: Plan): CommandWord[][] {
   const { release, scripts = [], secrets, balancers = [], nodes } = plan;
   const { addresses, primitives } = getResourceLookupTables(plan);
   const formatNodeName = createNodeNameFormatter(nodes);
@@ -156,7 +156,7 @@ export function listDeclarationsForGeneratedScript(plan: Plan): CommandWord[][] 
     ...(release && equivalentReleases
       ? [
           [
-            'declare_keepalived_release',
+            'declare_keepalived_version',
             release,
             'from',
             equivalentReleases.from,

@@ -13,7 +13,7 @@ import {
 import { buildOrderedPcsCommands } from './commands.ts';
 import { wrapText } from './escaped-text.ts';
 import { explainQuorum } from './report-quorum.ts';
-import { listDeclarationsForGeneratedScript } from './script-needs.ts';
+import { listRequirementsAsShellCommands } from './script-needs.ts';
 
 const width = 112;
 
@@ -21,11 +21,11 @@ const width = 112;
  * Builds the template data for the top part of each generated script, such as migrate.sh. That part contains everything
  * that is specific to this cluster, for example the node names and the pcs commands.
  */
-export function buildScriptHeaderTemplateData(plan: Plan, pcs: PcsDialect) {
+export function collectValuesForScriptHeader(plan: Plan, pcs: PcsDialect) {
   const { nodes, cluster, files, instances, planId } = plan;
   const toNodeArgument = createNodeNameFormatter(nodes);
   const commands = buildOrderedPcsCommands(plan, pcs);
-  const needs = listDeclarationsForGeneratedScript(plan);
+  const needs = listRequirementsAsShellCommands(plan);
   const takeoverMs = Math.max(0, ...instances.map(({ failoverMs }) => failoverMs));
   return {
     planId,

@@ -4,7 +4,7 @@ import type { PartName } from '../../templates/scripts/index.ts';
 import type { Plan, PlanFile } from '../plan/plan.ts';
 import { formatTerminalSafeJson } from '../shell/quote-text.ts';
 import type { Artefact, PcsDialect } from '../translation.ts';
-import { describeBuild, thisBuild } from './build-identity.ts';
+import { formatVersionWithChecksum, thisBuild } from './build-identity.ts';
 import {
   formatScriptSection,
   formatShellFileWithHeading,
@@ -14,7 +14,7 @@ import {
 } from './carried-scripts.ts';
 import { wrapText } from './escaped-text.ts';
 import { renderTemplate } from './render.ts';
-import { buildScriptHeaderTemplateData, isAgentFile } from './script-page.ts';
+import { collectValuesForScriptHeader, isAgentFile } from './script-page.ts';
 import { type ScriptName, scriptNames, selectLibraryFilesForScript } from './script-parts.ts';
 
 /**
@@ -52,7 +52,7 @@ export function renderMigrationScripts(
   names: readonly ScriptName[] = scriptNames,
   pcs: PcsDialect = 'portable',
 ): Artefact[] {
-  const headerData = buildScriptHeaderTemplateData(plan, pcs);
+  const headerData = collectValuesForScriptHeader(plan, pcs);
   const embeddedNames = (['rollback.sh', 'check.sh'] as const).filter(
     (name) => names.includes(name) || names.includes('migrate.sh'),
   );
@@ -79,7 +79,7 @@ interface Section {
 
 function assembleShellScript(
   name: ScriptName,
-  page: ReturnType<typeof buildScriptHeaderTemplateData>,
+  page: ReturnType<typeof collectValuesForScriptHeader>,
   parts: readonly PartName[],
   extraSections: readonly Section[] = [],
 ): Script {
@@ -91,9 +91,9 @@ function assembleShellScript(
   const titles = [...parts, ...extraSections.flatMap((section) => section.titles)];
   const view = {
     ...page,
-    version: describeBuild(thisBuild),
+    version: formatVersionWithChecksum(thisBuild),
     parts: wrapText(titles.join(', '), 112),
-    sum: computeCachedChecksum(fixed),
+    sum: computeChecksumWithCache(fixed),
   };
   return { name, page: renderTemplate(name, view), parts, fixed };
 }
@@ -135,7 +135,7 @@ const checksumCache = new Map<string, string>();
  * Returns the SHA-256 checksum of the shell library code in a generated script, and caches the result. The cache stays
  * small without a size limit, because most migration plans use the same library code.
  */
-function computeCachedChecksum(text: string): string {
+function computeChecksumWithCache(text: string): string {
   const sum = checksumCache.get(text) ?? computeSha256(text);
   checksumCache.set(text, sum);
   return sum;

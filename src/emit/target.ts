@@ -3,7 +3,7 @@ import { convertPositionToSpan } from '../mapping/contribution.ts';
 import { pacemakerFindings } from '../mapping/findings.ts';
 import { getResourceLookupTables } from '../plan/contents.ts';
 import type { Plan, Primitive } from '../plan/plan.ts';
-import { isXmlText } from '../quote-xml.ts';
+import { hasOnlyValidXmlCharacters } from '../quote-xml.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
 import type { PcsDialect, TargetName } from '../translation.ts';
 import { renderAnsibleVariables } from './ansible.ts';
@@ -14,7 +14,7 @@ import { canCrmshStoreValueIntact, renderCrmshConfiguration } from './crmsh.ts';
 import { renderInstallFilesScript } from './install-files.ts';
 import { renderTemplate } from './render.ts';
 import { listVariablesForGuessedNodeNames, wrapCommandsAndHeadings } from './script-page.ts';
-import { listSecretVariables, replaceSecretsWithVariables } from './secret-variables.ts';
+import { assignShellVariablesToSecrets, replaceSecretsWithVariables } from './secret-variables.ts';
 import { renderHeaderComment } from './target-head.ts';
 import { explainCorosyncTokenSetup } from './target-token.ts';
 
@@ -40,7 +40,7 @@ function renderConfigureScript(plan: Plan, pcs: PcsDialect = 'portable'): string
       'Set each variable below to the output of uname -n on that node.',
     ),
     variables: listVariablesForGuessedNodeNames(plan),
-    secrets: listSecretVariables(plan),
+    secrets: assignShellVariablesToSecrets(plan),
     literal: hasLiteralShellCharacters(commands.flatMap(({ words }) => words)),
     planCommands: wrapCommandsAndHeadings(commands),
   });
@@ -65,7 +65,7 @@ export function emitTarget(plan: Plan, name: TargetName, pcs?: PcsDialect): Repo
   if (name === 'install-files.sh') return { value: write(plan), diagnostics: [] };
   // Choose the test for whether the output format can store a parameter value unchanged. Every format except crmsh uses
   // the rules of XML, because the values end up in the CIB, which is an XML document.
-  const canStoreValue = name === 'configure.crm' ? canCrmshStoreValueIntact : isXmlText;
+  const canStoreValue = name === 'configure.crm' ? canCrmshStoreValueIntact : hasOnlyValidXmlCharacters;
   const { primitives } = getResourceLookupTables(plan);
   const errors = primitives.flatMap(({ id, attributes, attributesOnNodes = [], origin }) =>
     [{ attributes }, ...attributesOnNodes]

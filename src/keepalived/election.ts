@@ -272,7 +272,7 @@ function listPriorityAdjustments(contender: Contender, member: ElectionMember, c
  * True if an instance or sync group is in FAULT on its node. One instance in FAULT puts its whole sync group into
  * FAULT.
  */
-export function isInFault(contender: Contender, conditions: Conditions): boolean {
+export function isInFaultState(contender: Contender, conditions: Conditions): boolean {
   return contender.members.some((member) =>
     listPriorityAdjustments(contender, member, conditions).includes('fault'),
   );
@@ -385,7 +385,7 @@ export function findChecksOfStoppedServices(
 ): ReadonlySet<string> {
   const stopped = new Set(conditions.stopped);
   for (const [index, contender] of group.contenders.entries()) {
-    const isFaulty = isInFault(contender, conditions);
+    const isFaulty = isInFaultState(contender, conditions);
     for (const object of findChecksBrokenByNotifyScripts(contender)) {
       const { state, isNoticedFirst } = object.stopped;
       const key = buildTrackedObjectMapKey(contender.node, object);
@@ -432,7 +432,7 @@ export function selectChecksOfStillStoppedServices(
  * haproxy.
  * @param previouslyStopped The checks that were failing for this reason before the latest event.
  */
-export function addStoppedServicesToConditions(
+export function markChecksOfStoppedServicesAsFailed(
   { contenders }: ElectionGroup,
   previouslyStopped: ReadonlySet<string> | undefined,
   now: Conditions,
@@ -574,7 +574,7 @@ class ElectionRound {
     this.options = options;
     this.entries = group.contenders.map((contender) => ({
       contender,
-      canBecomeMaster: !conditions.away.has(contender.node) && !isInFault(contender, conditions),
+      canBecomeMaster: !conditions.away.has(contender.node) && !isInFaultState(contender, conditions),
       members: new Map(
         contender.members.map((member) => [
           member.instance,
@@ -593,7 +593,7 @@ class ElectionRound {
    * stable.
    */
   simulateNextElectionStep({ masters, withinMs }: Settled): Settled[] {
-    const yielding = masters.filter((index) => masters.some((other) => this.yieldsToMaster(index, other)));
+    const yielding = masters.filter((index) => masters.some((other) => this.stepsDownForOtherMaster(index, other)));
     if (yielding.length > 0) {
       const removeMasters = (losers: readonly number[]) => ({
         masters: masters.filter((index) => !losers.includes(index)),
@@ -627,10 +627,10 @@ class ElectionRound {
    * True if the master at `index` steps down when it receives the adverts of the master at `other`. A sync group steps
    * down as soon as one of its instances loses.
    */
-  private yieldsToMaster(index: number, other: number): boolean {
+  private stepsDownForOtherMaster(index: number, other: number): boolean {
     return this.pairCompetingInstances(index, other).some(([receiver, sender]) => {
       if (receiver.priority !== sender.priority) return receiver.priority < sender.priority;
-      if (receiver.member.givesWayToOwner) return !this.hasJustStarted(index) || this.hasJustStarted(other);
+      if (receiver.member.givesWayToOwner) return !this.hasKeepalivedJustStartedOnNode(index) || this.hasKeepalivedJustStartedOnNode(other);
       const [mine, theirs] = [receiver.member.sourceAddress, sender.member.sourceAddress];
       return mine === undefined || theirs === undefined || mine < theirs;
     });
@@ -639,7 +639,7 @@ class ElectionRound {
   /**
    * True if Keepalived has just started on the node at `index`. Such a node sends its advert before the other nodes do.
    */
-  private hasJustStarted(index: number): boolean {
+  private hasKeepalivedJustStartedOnNode(index: number): boolean {
     return this.options.started.includes(this.entries[index]?.contender.node ?? '');
   }
 

@@ -106,7 +106,7 @@ function reportInvalidVipDevice({ addresses }: VrrpInstance): Diagnostic | [] {
  * True if this Keepalived release requires an `interface` line even in a unicast instance. That applies to all releases
  * up to 2.0, and to 2.2.5 to 2.2.7 (see chk_min_cfg in Keepalived's source).
  */
-function releaseAlwaysRequiresInterface(release: Release): boolean {
+function doesReleaseAlwaysRequireInterface(release: Release): boolean {
   return (
     !isReleaseAtLeast(release, '2.1.0') ||
     (isReleaseAtLeast(release, '2.2.5') && !isReleaseAtLeast(release, '2.2.8'))
@@ -121,7 +121,7 @@ function checkUnicastWithoutInterface(
 ): Diagnostic | [] {
   const source = instance.sourceAddress.value;
   const isLocal = source !== undefined && isLinkLocal(source);
-  const isSure = releaseAlwaysRequiresInterface(release) || isLocal;
+  const isSure = doesReleaseAlwaysRequireInterface(release) || isLocal;
   if (!isSure && !isReleaseAssumed) return [];
   return report(keepalivedFindings.notRunToday, {
     summary: `keepalived ${isSure ? release : '2.2.5 to 2.2.7 (Debian 12)'} does not run vrrp_instance ${instance.name} without an interface`,
@@ -142,7 +142,7 @@ function checkInstanceInterface(
   if (isUnicast && instance.sourceAddress.value)
     return checkUnicastWithoutInterface(instance, release, isReleaseAssumed);
   const interfaceLine = findLastLineWithKeyword(instance, 'interface');
-  const detail = releaseAlwaysRequiresInterface(release)
+  const detail = doesReleaseAlwaysRequireInterface(release)
     ? `Keepalived exits: in ${release} every instance needs an interface.`
     : isUnicast
       ? 'Keepalived exits: without an interface a unicast instance needs unicast_src_ip.'
@@ -260,7 +260,7 @@ export function reportVrrpProcessNotStarting(
   release: Release,
 ): Diagnostic | undefined {
   const [first] = instances;
-  if (!first || parentProcessFindsVrrpBlock(ast.statements, release)) return undefined;
+  if (!first || wouldKeepalivedStartVrrp(ast.statements, release)) return undefined;
   const open = ast.statements.flatMap((statement) =>
     statement.kind === 'directive' && statement.block && !statement.block.close ? [statement] : [],
   );
@@ -281,7 +281,7 @@ const keywordsThatStartVrrp = new Set(['vrrp_instance', 'static_ipaddress', 'sta
  * Keepalived's parent process starts it only after seeing a top-level keyword such as vrrp_instance. This function
  * imitates the parent's parser, which skips the contents of blocks and so misses a keyword inside an unclosed block.
  */
-function parentProcessFindsVrrpBlock(statements: readonly Statement[], release: Release): boolean {
+function wouldKeepalivedStartVrrp(statements: readonly Statement[], release: Release): boolean {
   let table = rootTable;
   let skipDepth = 0;
   let nextBlockKind: 'skipped' | 'list' | undefined;

@@ -1,5 +1,5 @@
 import { type ConfigurationAst, type Directive, mapDirectives, type Word } from '../../grammar/ast/nodes.ts';
-import { formatPositionKey } from '../../grammar/source/diagnostic.ts';
+import { formatFileLineAndColumn } from '../../grammar/source/diagnostic.ts';
 
 /** The text that replaces every password, so that no later stage can print one. */
 export const maskedSecret = '********';
@@ -40,7 +40,7 @@ function maskPasswordsInDirective(
   const from = secretKeyword.test(block) ? 0 : keyword < 0 ? words.length : keyword + 1;
   if (from >= words.length) return directive;
   const masked = words.map((word, index) => {
-    if (index >= from) secrets.set(formatPositionKey(word.span), word.value);
+    if (index >= from) secrets.set(formatFileLineAndColumn(word.span), word.value);
     return index < from ? word : { ...word, value: maskedSecret };
   });
   const text = masked.map(({ value, quoted }) => (quoted ? `"${value}"` : value)).join(' ');

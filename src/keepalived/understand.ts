@@ -56,7 +56,7 @@ export function interpretKeepalivedConf(
   for (const block of blocks) {
     const keyword = block.directive.words[0].value;
     definitions.readBlockIfTrackable(block);
-    statics.readBlockIfStaticOrTrackGroup(block);
+    statics.readStaticEntriesFromBlock(block);
     if (keyword === 'vrrp_instance') {
       const context = { globals, definitions, preferences, interfacesTaken, log };
       const instance = readVrrpInstance(block, context);

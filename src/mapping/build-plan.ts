@@ -21,7 +21,7 @@ import type {
 } from '../plan/plan.ts';
 import type { TranslateOptions } from '../translation.ts';
 import { enableLiveMigration } from './addresses/migration.ts';
-import { mergeAddressResources } from './addresses/virtual-address.ts';
+import { mergeVipsIntoSharedResources } from './addresses/virtual-address.ts';
 import { reportValuesNotStorableInCib } from './carried-values.ts';
 import { computeKeepalivedFailoverMs } from './cluster-settings/failure-detection.ts';
 import { checkNodeAddresses } from './cluster-settings/transport.ts';
@@ -99,12 +99,12 @@ export function buildPlan(
 ): Reported<PlanBody | undefined> {
   const ids = new ElementIds();
   const allGroups = mapInstancesToResourceGroups(cluster, ids, options).map((group) =>
-    linkGroupToPromotableResource(mergeAddressResources(group, ids), options.companion),
+    linkGroupToPromotableResource(mergeVipsIntoSharedResources(group, ids), options.companion),
   );
   const groups = allGroups.filter(
-    ({ addresses, heldElsewhere }) => addresses.length > 0 || heldElsewhere.length === 0,
+    ({ addresses, duplicateVips }) => addresses.length > 0 || duplicateVips.length === 0,
   );
-  const emptied = allGroups.filter((group) => !groups.includes(group));
+  const groupsWithOnlyDuplicateVips = allGroups.filter((group) => !groups.includes(group));
   if (groups.length === 0)
     return {
       value: undefined,
@@ -119,9 +119,9 @@ export function buildPlan(
     manageServices ? ids : undefined,
   );
   const offers = manageServices ? [] : findChecksReplaceableByAgents(allChecks, surroundings);
-  const context: RuleContext = { cluster, options, groups, emptied, checks, services, ids };
+  const context: RuleContext = { cluster, options, groups, groupsWithOnlyDuplicateVips, checks, services, ids };
   const firstStage = applyTranslationRules(firstStageRules, context);
-  const constraints = collectFromTranslationResults(firstStage, 'constraints');
+  const constraints = collectFieldFromAllRuleResults(firstStage, 'constraints');
   const ruleResults = [
     ...firstStage,
     ...applyTranslationRules(secondStageRules, { ...context, constraints }),
@@ -130,7 +130,7 @@ export function buildPlan(
   return {
     value,
     diagnostics: [
-      ...collectFromTranslationResults(ruleResults, 'diagnostics'),
+      ...collectFieldFromAllRuleResults(ruleResults, 'diagnostics'),
       ...(companion ? validateKp2pcmYaml(companion, context, value) : []),
       ...warnOfPasswordsInCommands(cluster.configurations),
       ...reportValuesNotStorableInCib(value),
@@ -173,8 +173,8 @@ function assemblePlan(
     outcomesByRule,
     names,
   );
-  const balancers = collectFromTranslationResults(ruleResults, 'balancers');
-  const followed = collectFromTranslationResults(ruleResults, 'followed');
+  const balancers = collectFieldFromAllRuleResults(ruleResults, 'balancers');
+  const followed = collectFieldFromAllRuleResults(ruleResults, 'followed');
   const scripts = findScriptFilesRequiredOnNodes(context);
   const files = new Set(cluster.configurations.map(({ file }) => file));
   return {
@@ -184,21 +184,21 @@ function assemblePlan(
     nodes: buildPlanNodes(cluster, options),
     cluster: mergeClusterSettings(ruleResults),
     instances,
-    properties: collectFromTranslationResults(ruleResults, 'properties'),
+    properties: collectFieldFromAllRuleResults(ruleResults, 'properties'),
     resources,
-    constraints: makeRuleIdsUnique(collectFromTranslationResults(ruleResults, 'constraints'), resources),
-    colocations: collectFromTranslationResults(ruleResults, 'colocations'),
-    orders: [...collectFromTranslationResults(ruleResults, 'orders'), ...orders],
+    constraints: makeRuleIdsUnique(collectFieldFromAllRuleResults(ruleResults, 'constraints'), resources),
+    colocations: collectFieldFromAllRuleResults(ruleResults, 'colocations'),
+    orders: [...collectFieldFromAllRuleResults(ruleResults, 'orders'), ...orders],
     ...(followed.length > 0 && { followed }),
-    fencingLevels: collectFromTranslationResults(ruleResults, 'fencingLevels'),
-    alerts: collectFromTranslationResults(ruleResults, 'alerts'),
+    fencingLevels: collectFieldFromAllRuleResults(ruleResults, 'fencingLevels'),
+    alerts: collectFieldFromAllRuleResults(ruleResults, 'alerts'),
     ...(balancers.length > 0 && { balancers }),
     ...(offers.length > 0 && { offers }),
-    secrets: collectFromTranslationResults(ruleResults, 'secrets'),
+    secrets: collectFieldFromAllRuleResults(ruleResults, 'secrets'),
     ...(scripts.length > 0 && { scripts }),
     files: collectFilesToInstall(ruleResults),
     manualSteps: [
-      ...collectFromTranslationResults(ruleResults, 'manualSteps'),
+      ...collectFieldFromAllRuleResults(ruleResults, 'manualSteps'),
       ...createManualStepsForUntranslatedLines(outcomes),
     ],
     fates: outcomes,
@@ -206,11 +206,11 @@ function assemblePlan(
 }
 
 /** Collects one field, such as `resources`, from the results of all translation rules into a single list. */
-function collectFromTranslationResults<Name extends Exclude<keyof Contribution, 'cluster'>>(
+function collectFieldFromAllRuleResults<Name extends Exclude<keyof Contribution, 'cluster'>>(
   ruleResults: readonly Contribution[],
-  name: Name,
+  fieldName: Name,
 ) {
-  return ruleResults.flatMap((part): readonly NonNullable<Contribution[Name]>[number][] => part[name] ?? []);
+  return ruleResults.flatMap((part): readonly NonNullable<Contribution[Name]>[number][] => part[fieldName] ?? []);
 }
 
 function validateKp2pcmYaml(
@@ -275,9 +275,9 @@ function mergeClusterSettings(ruleResults: readonly Contribution[]): ClusterSett
  * members and meta attributes to it, so those parts are merged here.
  */
 function assembleFinalResourceList(ruleResults: readonly Contribution[]): Resource[] {
-  const groupMeta = groupByKey(collectFromTranslationResults(ruleResults, 'groupMeta'), ({ group }) => group);
+  const groupMeta = groupByKey(collectFieldFromAllRuleResults(ruleResults, 'groupMeta'), ({ group }) => group);
   const addedMembers = groupByKey(
-    collectFromTranslationResults(ruleResults, 'groupMembers'),
+    collectFieldFromAllRuleResults(ruleResults, 'groupMembers'),
     ({ group }) => group,
   );
   const constrainedIds = new Set(
@@ -286,7 +286,7 @@ function assembleFinalResourceList(ruleResults: readonly Contribution[]): Resour
       ...orders.flatMap(({ first, second }) => [first, second]),
     ]),
   );
-  return collectFromTranslationResults(ruleResults, 'resources').map((resource) => {
+  return collectFieldFromAllRuleResults(ruleResults, 'resources').map((resource) => {
     // Set interleave on each clone that appears in a colocation or order constraint. Without interleave, restarting
     // the clone on one node would restart its dependent resources on all nodes.
     if (resource.kind === 'clone' && constrainedIds.has(resource.id))

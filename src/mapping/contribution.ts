@@ -3,7 +3,7 @@ import {
   type AgentName,
   agentText,
   getAgentInstallPath,
-  resolveAgentAlias,
+  findTargetOfAgentAlias,
 } from '../../templates/agents/index.ts';
 import type { FailoverCluster } from '../cluster/failover-cluster.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
@@ -111,13 +111,13 @@ export function listSourcePositions(sources: readonly (BoundDirective | Span | u
  * Records for the report how these keepalived.conf lines are translated (for example `exact` or `manual`), and why. For
  * `approximate` and `manual`, the caller must also give a workaround.
  */
-export function assignOutcome<Kind extends FateKind>(
+export function explainLinesInReport<Kind extends FateKind>(
   directives: readonly (BoundDirective | undefined)[],
-  kind: Kind,
+  outcome: Kind,
   reason: string,
   ...[workaround = '']: [Extract<Kind, LossKind>] extends [never] ? [] : [wayOut: string]
 ): RuleOutcome[] {
-  return recordHowLinesAreTranslated(directives, buildDirectiveOutcome(kind, reason, workaround));
+  return recordHowLinesAreTranslated(directives, buildDirectiveOutcome(outcome, reason, workaround));
 }
 
 export function recordHowLinesAreTranslated(
@@ -127,7 +127,7 @@ export function recordHowLinesAreTranslated(
   return directives.flatMap((directive) => (directive ? [{ ...outcome, directive }] : []));
 }
 
-export function describeOriginOfPlanElement(
+export function recordSourceLinesAndReason(
   rule: string,
   fidelity: Origin['fidelity'],
   why: string,
@@ -148,7 +148,7 @@ export function requireManualStep(
 ): Contribution {
   const instruction = `${reason} ${workaround}`;
   return {
-    outcomes: assignOutcome([...walkDirectiveTree(from)], 'manual', reason, workaround),
+    outcomes: explainLinesInReport([...walkDirectiveTree(from)], 'manual', reason, workaround),
     manualSteps: [{ title, instruction, when: 'before', from: listSourcePositions(from) }],
     diagnostics: [reportManualStep(from[0].path, instruction, from[0].directive.span)],
   };
@@ -235,15 +235,15 @@ export function banFromOtherNodes(
 }
 
 /** Clones a primitive and bans the clone from every cluster node that is not in `nodes`. */
-export function cloneOnNodes(
-  agent: Primitive,
+export function createCloneLimitedToNodes(
+  primitive: Primitive,
   nodes: readonly string[],
   cluster: Pick<FailoverCluster, 'nodes'>,
-  whyNotOn: (node: string) => string,
+  explainBan: (node: string) => string,
 ): { readonly resources: readonly Resource[]; readonly constraints: readonly Constraint[] } {
-  const clone = createClone(agent);
-  const originFor = (node: string): Origin => ({ ...agent.origin, fidelity: 'exact', why: whyNotOn(node) });
-  return { resources: [agent, clone], constraints: banFromOtherNodes(clone.id, nodes, cluster, originFor) };
+  const clone = createClone(primitive);
+  const originFor = (node: string): Origin => ({ ...primitive.origin, fidelity: 'exact', why: explainBan(node) });
+  return { resources: [primitive, clone], constraints: banFromOtherNodes(clone.id, nodes, cluster, originFor) };
 }
 
 /** Formats node names for a sentence, such as `n1 and n3`. Returns `every node` if the list has all nodes. */
@@ -279,7 +279,7 @@ const agentDescriptions: Readonly<Record<AgentName, string>> = {
  * itself.
  */
 function collectAgentFiles(name: AgentName): PlanFile[] {
-  const baseAgent = resolveAgentAlias(name);
+  const baseAgent = findTargetOfAgentAlias(name);
   const agentFile: PlanFile = {
     path: getAgentInstallPath(name),
     mode: '0755',

@@ -6,7 +6,7 @@ import {
 } from '../keepalived/tracking/keepalived-calls.ts';
 import { findLinesByKeyword } from '../keepalived/words/bound-directive.ts';
 import { type NeededScript, toSourcePosition } from '../plan/plan.ts';
-import { assignOutcome, findGlobalDefsLines } from './contribution.ts';
+import { explainLinesInReport, findGlobalDefsLines } from './contribution.ts';
 import { findInstancesAndSyncGroupsToNotify, listNotifyFifos } from './model/notify-owners.ts';
 import type { Rule, RuleContext } from './rule.ts';
 
@@ -66,7 +66,7 @@ export const scriptSecurity: Rule = {
   translateToPacemaker(context) {
     if (findScriptFilesRequiredOnNodes(context).some(isCustomScriptRunAsRoot)) return {};
     return {
-      outcomes: assignOutcome(
+      outcomes: explainLinesInReport(
         context.cluster.configurations.flatMap((node) => findGlobalDefsLines(node, 'enable_script_security')),
         'not-needed',
         'Keepalived refused to run a script as root if other users could modify it. In this configuration, root runs no scripts other than programs from system packages.',

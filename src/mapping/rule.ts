@@ -16,7 +16,7 @@ export interface RuleContext {
   /** The instances and sync groups that become resource groups in Pacemaker. */
   readonly groups: readonly MovingGroup[];
   /** The instances and sync groups that get no resource group, because other groups already contain all their VIPs. */
-  readonly emptied: readonly MovingGroup[];
+  readonly groupsWithOnlyDuplicateVips: readonly MovingGroup[];
   readonly checks: Checks;
   readonly services: ServiceDecisions;
 }

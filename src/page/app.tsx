@@ -4,7 +4,7 @@ import { ClusterView } from './cluster-view.tsx';
 import { ConfigurationFilesSection } from './configurations.tsx';
 import { example } from './example.ts';
 import { MigrationView } from './migration-view.tsx';
-import { ConfigComparisonSection, ResultView } from './result-view.tsx';
+import { ConfigComparisonSection, GeneratedFilesView } from './result-view.tsx';
 import { type EmbeddedPageData, translateFiles, useTranslation } from './translated.ts';
 
 export function App({ initialData }: { readonly initialData: EmbeddedPageData }) {
@@ -40,7 +40,7 @@ export function App({ initialData }: { readonly initialData: EmbeddedPageData })
           onFiles={setFiles}
         />
         {subject && (
-          <ResultView
+          <GeneratedFilesView
             subject={subject}
             isOld={isOld}
             words={current.words}

@@ -45,7 +45,7 @@ export function ClusterPicture({ plan, step, changes = [], onEvent, marked }: Cl
         const switches = nodeFailures.length > 0 && (
           <div class="switches">
             {nodeFailures.map((change) => (
-              <FailureButton key={JSON.stringify(change.breaks)} {...{ change, step, onEvent }} />
+              <SimulateFailureButton key={JSON.stringify(change.breaks)} {...{ change, step, onEvent }} />
             ))}
           </div>
         );
@@ -79,7 +79,7 @@ export function ClusterPicture({ plan, step, changes = [], onEvent, marked }: Cl
 
 type SwitchProps = Pick<ClusterPictureProps, 'step' | 'onEvent'> & { readonly change: Change };
 
-function FailureButton({ change: { breaks, heals }, step, onEvent }: SwitchProps) {
+function SimulateFailureButton({ change: { breaks, heals }, step, onEvent }: SwitchProps) {
   const isBroken = !happens(step.conditions, breaks);
   const action = getButtonLabel(isBroken ? heals : breaks);
   return (
@@ -145,9 +145,9 @@ function ResourceGroupBox({ plan, instance, node, step, marked }: SlotProps) {
           'down'
         ) : (
           <>
-            {describeScore('Keepalived', keepalived.scores.get(node))}
+            {formatPriorityOrScoreLabel('Keepalived', keepalived.scores.get(node))}
             <br />
-            {describeScore('Pacemaker', pacemaker.scores.get(node))}
+            {formatPriorityOrScoreLabel('Pacemaker', pacemaker.scores.get(node))}
           </>
         )}
       </small>
@@ -155,7 +155,7 @@ function ResourceGroupBox({ plan, instance, node, step, marked }: SlotProps) {
   );
 }
 
-function describeScore(product: string, score = 'does not use this node'): string {
+function formatPriorityOrScoreLabel(product: string, score = 'does not use this node'): string {
   return `${product}${isScore(score) ? ':' : ''} ${score}`;
 }
 

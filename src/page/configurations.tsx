@@ -186,7 +186,7 @@ export function ConfigurationFilesSection({ title, translated, files, onFiles }:
   const [chosen, setChosen] = useState(0);
   const [place, setPlace] = useState<Span>();
   const [isRefused, setRefused] = useState(false);
-  const [isOpen, setOpen] = useCollapseOnPhone(translated.subject !== undefined);
+  const [isOpen, setOpen] = useCollapsedEditorOnSmallScreens(translated.subject !== undefined);
   const file = files[chosen] ?? files[0] ?? emptyFile;
   const updateSelectedFile = (changed: Partial<PageFile>) =>
     onFiles(
@@ -255,7 +255,7 @@ export function ConfigurationFilesSection({ title, translated, files, onFiles }:
  * On a phone, collapses the file editor once, after the first successful translation. From then on, only the user opens
  * and closes the editor.
  */
-function useCollapseOnPhone(hasCluster: boolean) {
+function useCollapsedEditorOnSmallScreens(hasCluster: boolean) {
   const openState = useState(true);
   const isDone = useRef(false);
   useLayoutEffect(() => {

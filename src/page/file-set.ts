@@ -14,7 +14,7 @@ import {
   type TranslateOptions,
 } from '../index.ts';
 
-const readBrowserFile = async (path: string, file: File): Promise<PageFile> => ({
+const readFileSelectedByUser = async (path: string, file: File): Promise<PageFile> => ({
   path,
   content: decodeText(new Uint8Array(await file.arrayBuffer())),
 });
@@ -22,7 +22,7 @@ const readBrowserFile = async (path: string, file: File): Promise<PageFile> => (
 /** Reads the files from a file input. If the user chose a directory, the files keep their relative paths. */
 export function readChosenFiles(files: FileList | null): Promise<PageFile[]> {
   return Promise.all(
-    [...(files ?? [])].map((file) => readBrowserFile(file.webkitRelativePath || file.name, file)),
+    [...(files ?? [])].map((file) => readFileSelectedByUser(file.webkitRelativePath || file.name, file)),
   );
 }
 
@@ -35,7 +35,7 @@ export async function readDroppedFiles(dropped: DataTransfer | null): Promise<Pa
   );
   const found = items.map(([entry, file]) => {
     if (entry?.isDirectory) return readDirectory(entry as FileSystemDirectoryEntry);
-    return file ? readBrowserFile(file.name, file) : [];
+    return file ? readFileSelectedByUser(file.name, file) : [];
   });
   return (await Promise.all(found)).flat();
 }
@@ -57,7 +57,7 @@ async function readDirectory(directory: FileSystemDirectoryEntry): Promise<PageF
       const file = await new Promise<File>((resolve, reject) =>
         (entry as FileSystemFileEntry).file(resolve, reject),
       );
-      return readBrowserFile(entry.fullPath.slice(1), file);
+      return readFileSelectedByUser(entry.fullPath.slice(1), file);
     }),
   );
   return files.flat();
@@ -180,7 +180,7 @@ export function buildTranslationInput(files: readonly PageFile[], options: PageO
   // With more files, the page gives each node a name. The name makes kp2pcm search the added files for includes with an
   // absolute path, such as /etc/keepalived/extra.conf.
   const isOnlyFile = mains.length === 1 && files.every((file) => file === mains[0] || isYamlFile(file));
-  const named = mains.map((file, index) => assignNodesToFile(file, index, isOnlyFile));
+  const named = mains.map((file, index) => determineNodeNamesForConfigFile(file, index, isOnlyFile));
   return {
     input: { nodes: named.flatMap(({ nodes }) => nodes), files: toFileTree(files), options: others },
     parsedYaml: settings && parseKp2pcmYaml(settings),
@@ -192,7 +192,7 @@ export function buildTranslationInput(files: readonly PageFile[], options: PageO
  * Determines the names of the nodes that use a keepalived.conf. Also returns the kp2pcm arguments for that file, such
  * as `lb1=keepalived.conf`, so that the web page can show an equivalent command.
  */
-function assignNodesToFile(file: PageFile, index: number, isOnlyFile: boolean) {
+function determineNodeNamesForConfigFile(file: PageFile, index: number, isOnlyFile: boolean) {
   const { path } = file;
   const typedNames = (file.nodes ?? '').split(',').flatMap((name) => name.trim() || []);
   const nameFromFile = nodeNameOfFile(path);

@@ -24,7 +24,7 @@ export interface Timeline {
 }
 
 /** Returns the timelines of the migration and the rollback, which show what is running in each phase. */
-export function buildTimelines(plan: Plan, start: SimulatedStep): readonly [there: Timeline, back: Timeline] {
+export function buildMigrationAndRollbackTimelines(plan: Plan, start: SimulatedStep): readonly [there: Timeline, back: Timeline] {
   const vipsByNode = groupVipsByNode(plan, start);
   const createVipLane = (text: string) => [createTimelineBar('address', 4, text)];
   const addresses = [...vipsByNode].map(([node, held]) => createVipLane(`${node}: ${formatNameList(held)}`));
@@ -134,7 +134,7 @@ function formatNameList(names: readonly string[]): string {
 export function MigrationView({ subject }: { readonly subject: VerificationSubject }) {
   const timelines = useMemo(() => {
     const [start] = simulate(subject, []);
-    return start ? buildTimelines(subject.plan, start) : [];
+    return start ? buildMigrationAndRollbackTimelines(subject.plan, start) : [];
   }, [subject]);
   return (
     <section aria-labelledby="migration">

@@ -29,14 +29,14 @@ function MarkdownText({ text }: { readonly text: string }) {
 }
 
 function renderChildTokens(token: Token) {
-  return 'tokens' in token && token.tokens ? token.tokens.map(renderMarkdownToken) : decodeTokenText(token);
+  return 'tokens' in token && token.tokens ? token.tokens.map(renderMarkdownToken) : decodeHtmlEntitiesInToken(token);
 }
 
 /**
  * Returns the text of a Markdown token, and converts HTML entities such as `&amp;` back to characters. The Markdown
  * lexer leaves these entities unchanged.
  */
-function decodeTokenText(token: Token): string {
+function decodeHtmlEntitiesInToken(token: Token): string {
   const text = 'text' in token ? token.text : token.raw;
   return text.replace(/&(amp|lt|gt|quot|#(\d+));/g, (_: string, name: string, code?: string) =>
     code === undefined ? references[name as keyof typeof references] : String.fromCodePoint(Number(code)),
@@ -126,7 +126,7 @@ export function ConfigComparisonSection({ files, options }: ChangesProps) {
   return (
     <section aria-labelledby="changes">
       <h2 id="changes">What changes</h2>
-      {isOpen && <ComparisonEditors files={files} options={options} />}
+      {isOpen && <OldAndNewConfigEditors files={files} options={options} />}
       <div class="row">
         <button type="button" onClick={() => setOpen(!isOpen)}>
           {isOpen ? 'End the comparison' : 'Compare with another configuration'}
@@ -137,7 +137,7 @@ export function ConfigComparisonSection({ files, options }: ChangesProps) {
   );
 }
 
-function ComparisonEditors({ files, options }: ChangesProps) {
+function OldAndNewConfigEditors({ files, options }: ChangesProps) {
   const [old, setOld] = useState(files);
   const [fresh, setFresh] = useState(files);
   const before = useTranslation(old, options);
@@ -145,7 +145,7 @@ function ComparisonEditors({ files, options }: ChangesProps) {
   return (
     <>
       {before.subject && after.subject ? (
-        <ComparisonResult before={before.subject} after={after.subject} />
+        <ConfigDifferencesView before={before.subject} after={after.subject} />
       ) : (
         <p>The configurations cannot be compared because of an error. See the messages below.</p>
       )}
@@ -162,7 +162,7 @@ interface Sides {
   readonly after: VerificationSubject;
 }
 
-function ComparisonResult({ before, after }: Sides) {
+function ConfigDifferencesView({ before, after }: Sides) {
   const { answer, commands, changes } = useMemo(() => {
     // Compare only the old and the new migration plan, and leave out the generated files such as migrate.sh. The page
     // lists the changed commands, so it needs no diff of those files.
@@ -188,8 +188,8 @@ function ComparisonResult({ before, after }: Sides) {
         <p class="hint">Change the old or the new configuration, and see what that means for the cluster.</p>
       ) : (
         <div class="sides">
-          <ComparedClusterPicture title="The old cluster" subject={before} other={after} as="removed" />
-          <ComparedClusterPicture title="The new cluster" subject={after} other={before} as="new" />
+          <ClusterDiagramWithChangedVips title="The old cluster" subject={before} other={after} as="removed" />
+          <ClusterDiagramWithChangedVips title="The new cluster" subject={after} other={before} as="new" />
         </div>
       )}
     </>
@@ -208,7 +208,7 @@ interface SideProps {
   readonly as: 'new' | 'removed';
 }
 
-function ComparedClusterPicture({ title, subject, other, as }: SideProps) {
+function ClusterDiagramWithChangedVips({ title, subject, other, as }: SideProps) {
   const addresses = collectVips(subject);
   for (const address of collectVips(other)) addresses.delete(address);
   const [step] = useMemo(() => simulate(subject, []), [subject]);
@@ -233,7 +233,7 @@ interface ResultViewProps {
 const views = ['Report', 'First page of migrate.sh', 'pcs commands'] as const;
 
 /** Shows the generated files, the options that affect them, and the command that writes them. */
-export function ResultView({ subject, isOld, words, options, onOptions }: ResultViewProps) {
+export function GeneratedFilesView({ subject, isOld, words, options, onOptions }: ResultViewProps) {
   const [view, setView] = useState<(typeof views)[number]>('Report');
   const { plan } = subject;
   const text = useMemo(() => {

@@ -29,7 +29,7 @@ export function servicesOf(plan: PlanBody): readonly Primitive[] {
 /**
  * Returns the primitives of a group or clone in start order. For the ID of a primitive, returns just that primitive.
  */
-export function listMemberPrimitives(plan: PlanBody, id: string): Primitive[] {
+export function listPrimitivesInGroupOrClone(plan: PlanBody, id: string): Primitive[] {
   const { byId, primitive } = getResourceLookupTables(plan);
   const resource = byId.get(id);
   const ids = resource?.kind === 'group' ? resource.members : [resource?.kind === 'clone' ? resource.of : id];

@@ -9,7 +9,7 @@ import { createCommandLineBuilder } from './translation-command.ts';
  * Warns if the given nodes seem to belong to several separate clusters. The warning shows a kp2pcm command for
  * translating each cluster.
  */
-export function reportSeveralClusters(
+export function warnIfHostsFormSeveralClusters(
   nodes: readonly NodeInput[],
   configurations: readonly NodeConfiguration[],
 ): Diagnostic[] {

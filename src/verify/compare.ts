@@ -1,6 +1,6 @@
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
 import {
-  addStoppedServicesToConditions,
+  markChecksOfStoppedServicesAsFailed,
   type ClusterEvent,
   type Conditions,
   type ElectionGroup,
@@ -66,12 +66,12 @@ export function listLiveNodesWithVips({ nodes }: Placement, { away }: Conditions
  * Formats where a resource group runs as a short string that can serve as a map key, such as `lb1`. If the group does
  * not run completely on one node, ` in part` is appended.
  */
-export function formatPlacementKey({ nodes, whole, lacksService }: Placement): string {
+export function formatNodesOfResourceGroup({ nodes, whole, lacksService }: Placement): string {
   return `${nodes.join('+')}${whole && !lacksService ? '' : ' in part'}`;
 }
 
 /** Parses the placement of each group from the final cluster status in the output of crm_simulate. */
-export function parsePlacements(output: string, plan: Plan): Map<string, Placement> {
+export function parseWhereResourceGroupsRun(output: string, plan: Plan): Map<string, Placement> {
   const heading = output.search(/^Revised cluster status:/im);
   if (heading < 0) throw new Error(`crm_simulate did not print the result:\n${output}`);
   const nodesByResource = parseStartedResources(output.slice(heading));
@@ -177,7 +177,7 @@ export class GroupHistory {
 
   /** Returns the nodes on which Keepalived could hold the VIPs, given the current failures and the events so far. */
   predictKeepalivedMasters(conditions: Conditions): readonly (readonly string[])[] {
-    const election = applyKnownDifferencesToElection(this.group, this.explanation);
+    const election = adjustVrrpModelToImitatePacemaker(this.group, this.explanation);
     return listPossibleMasterNodes(
       election,
       simulateNextVrrpElection(this.possibleStates, election, conditions, this.seen.at(-1)?.conditions),
@@ -198,7 +198,7 @@ export class GroupHistory {
   ): Divergence | undefined {
     const { before } = this;
     const index = this.seen.push({ conditions, placement, ...(early && { start: { before, early } }) }) - 1;
-    const election = applyKnownDifferencesToElection(this.group, this.explanation);
+    const election = adjustVrrpModelToImitatePacemaker(this.group, this.explanation);
     const { possible, agreeing, isEarly } = this.compareWithKeepalived(
       index,
       this.possibleStates,
@@ -236,7 +236,7 @@ export class GroupHistory {
       this.seen[index - 1]?.conditions,
     );
     const isEarly =
-      start !== undefined && !isPlacementAllowedBeforeFirstCheck(election, possible, start, explanation);
+      start !== undefined && !areVipsOnRightNodeDuringStartup(election, possible, start, explanation);
     const agreeing = possible.filter(
       ({ masters }) =>
         !isEarly && doMastersMatchPacemakerPlacement(election, masters, placement, explanation),
@@ -252,7 +252,7 @@ export class GroupHistory {
   private explainMismatchByKnownDifferences(): readonly Deviation[] | undefined {
     const bySize = listSubsets(this.group.deviations).sort((a, b) => a.length - b.length);
     for (const chosen of bySize) {
-      const election = applyKnownDifferencesToElection(this.group, chosen);
+      const election = adjustVrrpModelToImitatePacemaker(this.group, chosen);
       let possibleStates: readonly ElectionState[] = [{ masters: [] }];
       for (const index of this.seen.keys())
         possibleStates = this.compareWithKeepalived(index, possibleStates, election, chosen).agreeing;
@@ -265,7 +265,7 @@ export class GroupHistory {
   }
 }
 
-function applyKnownDifferencesToElection(
+function adjustVrrpModelToImitatePacemaker(
   { election }: ComparedGroup,
   deviations: readonly Deviation[],
 ): ElectionGroup {
@@ -280,7 +280,7 @@ function simulateNextVrrpElection(
 ): readonly ElectionState[] {
   const started = [...(last?.away ?? [])].filter((node) => !conditions.away.has(node));
   const next = possibleStates.flatMap(({ masters, stopped }) =>
-    settle(election, addStoppedServicesToConditions(election, stopped, conditions, last), masters, {
+    settle(election, markChecksOfStoppedServicesAsFailed(election, stopped, conditions, last), masters, {
       started,
     }),
   );
@@ -305,7 +305,7 @@ function doMastersMatchPacemakerPlacement(
  * correct because Keepalived does not preempt immediately either.
  * - If the VIPs were down, they must start at once, because a check might never give a result.
  */
-function isPlacementAllowedBeforeFirstCheck(
+function areVipsOnRightNodeDuringStartup(
   election: ElectionGroup,
   possible: readonly ElectionState[],
   { before, early }: NonNullable<Observation['start']>,
@@ -529,7 +529,7 @@ function recordDifference(
     ? 'minority'
     : announcedBy
       ? announcedBy.map(({ code }) => code).join()
-      : `${last?.kind ?? 'start'}${isEarly ? ' early' : ''} ${expected.map((nodes) => nodes.join('+')).join('/')} ${formatPlacementKey(found)}`;
+      : `${last?.kind ?? 'start'}${isEarly ? ' early' : ''} ${expected.map((nodes) => nodes.join('+')).join('/')} ${formatNodesOfResourceGroup(found)}`;
   const key = `${id} ${kind}`;
   if (!differences.has(key)) {
     differences.set(key, { ...divergence, group: id, election, scenario, isQuorumLoss, count: 1 });

@@ -8,7 +8,7 @@ import {
   type TrackedObject,
   transformTrackLists,
 } from '../keepalived/election.ts';
-import { listMemberPrimitives, servicesOf } from '../plan/contents.ts';
+import { listPrimitivesInGroupOrClone, servicesOf } from '../plan/contents.ts';
 import {
   type Fate,
   formatFileAndLine,
@@ -58,8 +58,8 @@ const adjustmentsByMessageCode: Readonly<Record<string, ElectionAdjustment>> = {
   KP314: (group) => overrideInstanceSettings(group, () => ({ takesAtStart: false })),
   KP205: (group) => overrideInstanceSettings(group, () => ({ takesAtStart: false })),
   KP313: (group) => ({ ...group, clamps: false }),
-  KP420: addMissingInstances,
-  KP354: replaceChecksWithServices,
+  KP420: addMissingInstancesToSyncGroup,
+  KP354: simulateServicesMonitoredByPacemaker,
   // Make the checks of a service fail on all backup nodes. After the migration, the service is part of a resource
   // group, so it runs only on the node that runs that group.
   KP356: (group) =>
@@ -115,7 +115,7 @@ export function listReportedBehaviourDifferences(
       .flat();
     if (lines.length === 0) return [];
     const applyToElection = (election: ElectionGroup) => change(election, instance, plan);
-    const withoutService = change === replaceChecksWithServices;
+    const withoutService = change === simulateServicesMonitoredByPacemaker;
     return [
       {
         code,
@@ -189,12 +189,12 @@ function overrideInstanceSettings(
  * - If the service is a clone, its failure lowers the node's priority by the score of its colocation constraint.
  * - If that score is INFINITY, or the service is in the VIPs' resource group, the node cannot hold the VIPs at all.
  */
-function replaceChecksWithServices(
+function simulateServicesMonitoredByPacemaker(
   group: ElectionGroup,
   { group: id }: PlanInstance,
   plan: Plan,
 ): ElectionGroup {
-  const members = listMemberPrimitives(plan, id);
+  const members = listPrimitivesInGroupOrClone(plan, id);
   const services = servicesOf(plan).flatMap((service) => {
     if (service.origin.rule === 'managed-service') return [];
     const cloneColocation = plan.colocations.find(
@@ -230,7 +230,7 @@ function getPriorityAndPreemption(member?: ElectionMember): Partial<ElectionMemb
 }
 
 /** Completes a sync group on nodes that configure only some of its VRRP instances, by adding the missing instances. */
-function addMissingInstances(group: ElectionGroup): ElectionGroup {
+function addMissingInstancesToSyncGroup(group: ElectionGroup): ElectionGroup {
   const allMembers = new Map(
     group.contenders.flatMap(({ members }) => members.map((member) => [member.instance, member] as const)),
   );

@@ -17,7 +17,7 @@ import {
   usualConditions,
 } from '../keepalived/election.ts';
 import { listServiceNamesOfResourceAgent } from '../keepalived/services/service-idioms.ts';
-import { getResourceLookupTables, listMemberPrimitives, servicesOf } from '../plan/contents.ts';
+import { getResourceLookupTables, listPrimitivesInGroupOrClone, servicesOf } from '../plan/contents.ts';
 import { attributePrefixes, toNodeAttributeName } from '../plan/element-ids.ts';
 import type { Constraint, Group, Place, Plan, PlanInstance, Primitive } from '../plan/plan.ts';
 import type { PacemakerState, Placement, Scheduler, VerificationSubject } from './compare.ts';
@@ -90,10 +90,10 @@ export function listNodeAttributesSetByChecks(
     const attribute = attributes['name'];
     if (attribute === undefined) return [];
     const nodes = listNodesAllowedToRunClone(resource, plan);
-    const noticedWithinMs = makeFunctionForDetectionDelay(resource);
+    const noticedWithinMs = estimateTimeToDetectFailureOrRecovery(resource);
     const encode = encodersByAgent[agent];
     if (!encode) return [];
-    const object = findTrackedObject(resource, objects);
+    const object = findKeepalivedCheckForResource(resource, objects);
     // In two cases, the resource agent always reports success in the simulation:
     // - The agent for preempt_delay does, because only states after the end of the delay are simulated.
     // - A track script does if it stops Keepalived on a failure but still exits with 0.
@@ -125,7 +125,7 @@ function computeAttributesOfHealthyNodes(plan: Plan): ReadonlyMap<string, Attrib
   return byNode;
 }
 
-function makeFunctionForDetectionDelay({
+function estimateTimeToDetectFailureOrRecovery({
   agent,
   attributes,
   operations,
@@ -156,7 +156,7 @@ function listFailCountAttributes(
   plan: Plan,
   objects: readonly TrackedObject[],
 ): WatchedAttribute[] {
-  const object = findTrackedObject(service, objects);
+  const object = findKeepalivedCheckForResource(service, objects);
   const interval = service.operations.find(({ name }) => name === 'monitor')?.options['interval'];
   if (!object || interval === undefined) return [];
   const operation = `${service.id}#monitor_${parseDurationMs(interval)}`;
@@ -165,7 +165,7 @@ function listFailCountAttributes(
     object,
     nodes,
     isCounted: true,
-    noticedWithinMs: makeFunctionForDetectionDelay(service),
+    noticedWithinMs: estimateTimeToDetectFailureOrRecovery(service),
   } as const;
   // Set the fail count of a failing service directly to INFINITY. `verify` compares only stable states, and by then the
   // service has reached its migration-threshold.
@@ -186,7 +186,7 @@ function parseDurationMs(time: string): number {
   return Math.floor(Number(number) * (scale[unit] ?? 1000));
 }
 
-function findTrackedObject(
+function findKeepalivedCheckForResource(
   { attributes, origin }: Primitive,
   objects: readonly TrackedObject[],
 ): ObjectName | undefined {
@@ -266,7 +266,7 @@ export class RunningServices {
   constructor({ plan, elections }: Pick<VerificationSubject, 'plan' | 'elections'>) {
     const services = new Set(servicesOf(plan));
     const units = getResourceLookupTables(plan).groups.flatMap(({ id: group }) =>
-      listMemberPrimitives(plan, group)
+      listPrimitivesInGroupOrClone(plan, group)
         .filter((member) => services.has(member))
         .flatMap(({ agent }) => listServiceNamesOfResourceAgent(agent).map((unit) => ({ unit, group }))),
     );

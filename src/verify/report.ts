@@ -1,7 +1,7 @@
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
 import type { ClusterEvent } from '../keepalived/election.ts';
 import { type Fate, formatFileAndLine, type Place } from '../plan/plan.ts';
-import { isXmlText, quoteXml } from '../quote-xml.ts';
+import { hasOnlyValidXmlCharacters, quoteXml } from '../quote-xml.ts';
 import { formatTerminalSafeJson } from '../shell/quote-text.ts';
 import type { Difference, Verification } from './compare.ts';
 import { keepOnePositionPerLine, listConfigLinesAffectingElection } from './deviations.ts';
@@ -182,10 +182,10 @@ export function renderVerification(report: VerificationReport, format?: string):
   // Add a dummy version for pcs, because the JSON format kp2pcm.verify/1 requires that key. `verify` does not run pcs.
   const tools = { pcs: 'not used', ...report.tools };
   if (format === 'json') return formatTerminalSafeJson({ ...report, tools, notCompared: undefined });
-  return format === 'junit' ? renderJunit(report) : renderText(report);
+  return format === 'junit' ? renderJunit(report) : renderReportAsText(report);
 }
 
-function renderText(report: VerificationReport): string {
+function renderReportAsText(report: VerificationReport): string {
   const { scenarios, pairsLeftOut, compared, tools, differences, agrees, leftOut, neverStarted } = report;
   const unannounced = differences.filter(({ announced }) => !announced);
   const announced = differences.filter((difference) => difference.announced);
@@ -274,7 +274,7 @@ function renderJunit({ differences, scenarios, compared, tools }: VerificationRe
 
 /** Escapes a text for an XML attribute or element. Control characters, which XML forbids, become U+FFFD. */
 function escapeXmlText(text: string): string {
-  return quoteXml([...text].map((character) => (isXmlText(character) ? character : '\ufffd')).join('')).slice(
+  return quoteXml([...text].map((character) => (hasOnlyValidXmlCharacters(character) ? character : '\ufffd')).join('')).slice(
     1,
     -1,
   );

@@ -42,10 +42,10 @@ export interface ScenarioOptions {
  * 4. Random sequences of events.
  * @returns The scenarios, and the number of pairs that were left out to stay within `options.most`.
  */
-export function chooseScenarios(groups: readonly ElectionGroup[], options: ScenarioOptions) {
+export function chooseFailureScenarios(groups: readonly ElectionGroup[], options: ScenarioOptions) {
   const { count, most = Number.POSITIVE_INFINITY, seed } = options;
   const random = createRandomGenerator(seed);
-  const all = removeDuplicateFailures([...changesOf(groups), ...listUntrackedLinkFailures(groups)]);
+  const all = removeDuplicateFailures([...changesOf(groups), ...listFailuresOfUntrackedInterfaces(groups)]);
   const changes = options.changes === undefined ? all : shuffleList(all, random).slice(0, options.changes);
   const singleFailures = listSingleFailureScenarios(changes);
   const doubleFailures = listDoubleFailureScenarios(changes);
@@ -79,7 +79,7 @@ export function changesOf(groups: readonly ElectionGroup[]): Change[] {
 /**
  * Lists failures of links that Keepalived does not track, so that `verify` detects a plan that wrongly reacts to them.
  */
-function listUntrackedLinkFailures(groups: readonly ElectionGroup[]): Change[] {
+function listFailuresOfUntrackedInterfaces(groups: readonly ElectionGroup[]): Change[] {
   return groups
     .flatMap((group) => group.contenders)
     .flatMap(({ node, members }) =>

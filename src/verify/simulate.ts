@@ -1,11 +1,11 @@
 import {
-  addStoppedServicesToConditions,
+  markChecksOfStoppedServicesAsFailed,
   after,
   type ClusterEvent,
   type Conditions,
   computeEffectivePriority,
   type ElectionGroup,
-  isInFault,
+  isInFaultState,
   listMasterNodes,
   listPriorityAndAppliedWeights,
   listTrackedObjects,
@@ -30,7 +30,7 @@ import { describeEvent, describeVipMove } from './report.ts';
  * Returns the mistakes in keepalived.conf that concern the check or interface that has just failed in the simulation.
  * Such a mistake can explain why the failure causes no failover. Returns an empty list for other kinds of events.
  */
-function findConfigMistakesInFailedCheck(
+function findConfigProblemsRelatedToFailure(
   event: ClusterEvent | undefined,
   { plan, elections }: VerificationSubject,
 ): readonly FailoverFault[] {
@@ -106,7 +106,7 @@ export function simulate(subject: VerificationSubject, events: readonly ClusterE
       const { election, history } = group;
       const placement = now.placements.get(history.group.id);
       if (!placement) throw new Error(`the model has no group ${history.group.id}`);
-      const known = addStoppedServicesToConditions(
+      const known = markChecksOfStoppedServicesAsFailed(
         election,
         group.settled.stopped,
         conditions,
@@ -125,22 +125,22 @@ export function simulate(subject: VerificationSubject, events: readonly ClusterE
       if (divergence) group.differs = (divergence.announcedBy ?? []).map(({ code }) => `message ${code}`);
       const masterNodes = nodesOf(group.settled.masters);
       const agrees = masterNodes.join() === placement.nodes.join();
-      const settledConditions = addStoppedServicesToConditions(election, group.settled.stopped, conditions);
+      const settledConditions = markChecksOfStoppedServicesAsFailed(election, group.settled.stopped, conditions);
       return {
         group: history.group.id,
-        keepalived: describePlacement(
+        keepalived: describeWhereVipsRun(
           formerNodes,
           masterNodes,
           describePriorities(election, settledConditions),
-          event && describeKeepalivedDelay(event, group.settled.withinMs, watched),
+          event && describeKeepalivedReactionTime(event, group.settled.withinMs, watched),
         ),
-        pacemaker: describePlacement(
+        pacemaker: describeWhereVipsRun(
           before?.placements.get(history.group.id)?.nodes ?? [],
           listLiveNodesWithVips(placement, conditions),
           hasQuorum
             ? describeLocationScores(plan, now.scores.get(history.group.id))
             : describeNodesWithoutQuorum(plan, conditions),
-          event && describePacemakerDelay(event, plan, watched),
+          event && describePacemakerReactionTime(event, plan, watched),
         ),
         ...(!agrees && { announcedBy: hasQuorum ? (group.differs ?? []) : ['the quorum policy'] }),
       };
@@ -149,7 +149,7 @@ export function simulate(subject: VerificationSubject, events: readonly ClusterE
       ...(event && { event: describeEvent(event) }),
       conditions,
       groups: simulated,
-      faults: findConfigMistakesInFailedCheck(event, subject),
+      faults: findConfigProblemsRelatedToFailure(event, subject),
     });
   }
   return steps;
@@ -157,7 +157,7 @@ export function simulate(subject: VerificationSubject, events: readonly ClusterE
 
 function getElectionOptions(event: ClusterEvent | undefined) {
   return {
-    saidGoodbye: event !== undefined && canSendPriorityZero(event),
+    saidGoodbye: event !== undefined && canMasterSendPriorityZeroAdvert(event),
     started: event?.kind === 'returns' ? [event.node] : [],
   };
 }
@@ -177,7 +177,7 @@ function createInitialElectionStates(subject: VerificationSubject) {
 }
 
 /** True if the master can still send an advert with priority 0 when it resigns. Its peers then take over sooner. */
-function canSendPriorityZero(event: ClusterEvent): boolean {
+function canMasterSendPriorityZeroAdvert(event: ClusterEvent): boolean {
   return 'object' in event ? event.object.kind !== 'interface' : event.kind === 'leaves';
 }
 
@@ -190,7 +190,7 @@ function isQuorate({ nodes, cluster }: Plan, { away }: Conditions): boolean {
   );
 }
 
-function describePlacement(
+function describeWhereVipsRun(
   before: readonly string[],
   nodes: readonly string[],
   scores: ReadonlyMap<string, string>,
@@ -238,7 +238,7 @@ function describePriorities(election: ElectionGroup, conditions: Conditions): Ma
       const { node, members } = contender;
       const [member] = members;
       if (conditions.away.has(node) || !member) return [node, 'is down'];
-      if (isInFault(contender, conditions)) return [node, 'is in FAULT'];
+      if (isInFaultState(contender, conditions)) return [node, 'is in FAULT'];
       const total = computeEffectivePriority(election, contender, member, conditions);
       const sum = formatSum(listPriorityAndAppliedWeights(contender, member, conditions), total);
       return [node, member.preempts ? sum : `${sum} (nopreempt)`];
@@ -271,7 +271,7 @@ function getDetectionTimeMs(event: ClusterEvent, watched: readonly WatchedAttrib
  * Describes how long Keepalived needs to react to an event. Only track scripts add a polling delay, because Keepalived
  * is notified of other changes immediately.
  */
-function describeKeepalivedDelay(
+function describeKeepalivedReactionTime(
   event: ClusterEvent,
   settledMs: number,
   watched: readonly WatchedAttribute[],
@@ -281,7 +281,7 @@ function describeKeepalivedDelay(
   return longestMs === 0 ? ' at once' : ` within ${formatSeconds(longestMs)}`;
 }
 
-function describePacemakerDelay(
+function describePacemakerReactionTime(
   event: ClusterEvent,
   plan: Plan,
   watched: readonly WatchedAttribute[],

@@ -71,21 +71,21 @@ function inlineSourcedFiles(text: string): string {
 }
 
 /** Returns the text of an agent that only loads another agent from the same directory. */
-function createAliasAgentScript(name: string): string {
+function createWrapperForAgent(name: string): string {
   return `#!/bin/sh\n#\n# This file is an alias of the agent ocf:kp2pcm:${name}.\n\n. "\${0%/*}/${name}"\n`;
 }
 
 /** `address` and `addresses` are old names of the agent `vip`. Clusters created by earlier releases still use them. */
 const earlierAgentNames = {
-  address: createAliasAgentScript('vip'),
-  addresses: createAliasAgentScript('vip'),
+  address: createWrapperForAgent('vip'),
+  addresses: createWrapperForAgent('vip'),
 } as const;
 
 /**
  * Returns the name of the agent that an alias loads, such as `track` for `track-file`. Both must be installed. Returns
  * undefined if the given agent is not an alias.
  */
-export function resolveAgentAlias(name: AgentName): AgentName | undefined {
+export function findTargetOfAgentAlias(name: AgentName): AgentName | undefined {
   return /^\. "\$\{0%\/\*\}\/([\w-]+)"/m.exec(agentText[name])?.[1] as AgentName | undefined;
 }
 
@@ -102,8 +102,8 @@ export const agentText = {
   'ip-route': inlineSourcedFiles(ipRoute),
   rule: inlineSourcedFiles(rule),
   track: inlineSourcedFiles(track),
-  'track-file': createAliasAgentScript('track'),
-  'track-process': createAliasAgentScript('track'),
+  'track-file': createWrapperForAgent('track'),
+  'track-process': createWrapperForAgent('track'),
   vmac: inlineSourcedFiles(vmac),
   'watcher.py': watcher,
 } as const;

@@ -3,7 +3,7 @@ register_vip_list() { # RESOURCE ADDRESS/LENGTH[%INTERFACE[:LABEL]]...
   local entry id node interface
   for entry in "${@:2}"; do
     id=$1/${entry%%/*}
-    register_vip "$id" "${plan["group $1"]}"
+    add_vip_to_plan "$id" "${plan["group $1"]}"
     record_resource_parameter "$id" ip "${entry%%/*}"
     entry=${entry#*/}
     record_resource_parameter "$id" cidr_netmask "${entry%%\%*}"

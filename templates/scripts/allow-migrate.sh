@@ -5,7 +5,7 @@ disable_unsafe_live_migration() { # FILE
   setting=$(IFS='|' && printf '%s' "${planned_ids[*]//./\\.}")
   setting="<nvpair( name=\"allow-migrate\"| id=\"($setting)-meta_attributes[^\"]*\"| value=\"true\"){3}"
   if ! grep -qsE "$setting" "$1" || ((${#reachable_nodes[@]} == 0)); then return 0; fi
-  node_output=$(on_nodes "${reachable_nodes[*]}" node_print_version_if_migration_unsafe) || true
+  node_output=$(on_nodes "${reachable_nodes[*]}" node_print_pacemaker_version_if_buggy) || true
   if [[ -z $node_output ]]; then return 0; fi
   edit_cib_file sed -i -E "/$setting/d" "$1"
   warn "Pacemaker is too old to migrate VIPs safely (${node_output//$'\n'/, }). Each move stops and then starts them," \
@@ -14,7 +14,7 @@ disable_unsafe_live_migration() { # FILE
 
 # Prints this node's Pacemaker version if that version mishandles an interrupted live migration. The bug affects all
 # versions up to 2.0.4, and 2.1.5 unless the distribution has patched it.
-node_print_version_if_migration_unsafe() {
+node_print_pacemaker_version_if_buggy() {
   local version package
   version=$(crm_resource --version 2>/dev/null | awk 'NR == 1 { sub(/-.*/, "", $2); print $2 }') || true
   if [[ $version == 2.1.5 ]]; then

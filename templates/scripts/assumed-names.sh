@@ -1,13 +1,13 @@
 # kp2pcm uses a placeholder such as node2 for a node whose name it does not know. This code fills in the real names.
 # The array ASSUMED has an entry for each placeholder, such as `NODE2` or, with a hint, `NODE2 address 192.0.2.2`.
-hooks[more_usage]+=' describe_peer_option'
+hooks[more_usage]+=' print_help_for_peer_name_option'
 hooks[after_options]+=' replace_assumed_node_names'
 
 # The node names as kp2pcm wrote them into this script, including placeholders such as node2. This text is saved
 # together with the real node names. A later run compares it to see whether the saved names are meant for this script.
 names_as_written="${nodes[*]} ${ASSUMED[*]}"
 
-describe_peer_option() {
+print_help_for_peer_name_option() {
   printf '\n%s\n' '  --peer NAME   name of another node (uname -n); can be repeated. Without it, the script asks once.'
 }
 
@@ -54,7 +54,7 @@ assign_real_names_to_plan_nodes() { # "REAL-NAME..." KNOWN-NAME-OR-EMPTY...
   for found in "${names[@]}"; do free=${free/ $found / }; done
   for entry in "${ASSUMED[@]}"; do
     read -r variable clue <<<"$entry"
-    found=$(on_nodes "${clue:+$free}" node_match_own_address_or_priority "$clue" 2>/dev/null | xargs || true)
+    found=$(on_nodes "${clue:+$free}" node_report_if_ip_or_priority_matches "$clue" 2>/dev/null | xargs || true)
     if [[ $found != +([! ]) ]]; then continue; fi
     say "$found is $variable of the plan, because it has the $clue."
     names[${variable#NODE} - 1]=$found
@@ -69,7 +69,7 @@ assign_real_names_to_plan_nodes() { # "REAL-NAME..." KNOWN-NAME-OR-EMPTY...
 }
 
 # Prints an empty line if this node has the given IP address or VRRP priority. `on_nodes` adds the node's name to it.
-node_match_own_address_or_priority() { # "address ADDRESS" or "priority INSTANCE NUMBER"
+node_report_if_ip_or_priority_matches() { # "address ADDRESS" or "priority INSTANCE NUMBER"
   if [[ $1 == address* ]]; then
     if [[ -n $(ip -o addr show to "${1#* }") ]]; then echo; fi
   else

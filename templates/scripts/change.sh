@@ -62,7 +62,7 @@ preview_plan_update() {
 
 read_installed_agent_profile() {
   sed -n 's/^AGENTS=\([a-z]*\).*/\1/p; /^cluster() {$/q' "$WORK_DIR/scripts/migrate.sh" 2>/dev/null | grep . ||
-    guess_if_cib_uses_fast_or_standard_agents "$WORK_DIR/new.xml"
+    guess_agents_option_from_cib "$WORK_DIR/new.xml"
 }
 
 warn_if_agents_option_changed() {
@@ -175,7 +175,7 @@ update_cluster_to_new_plan() {
   apply_cib_patch first
   if is_in_maintenance_mode; then
     # shellcheck disable=SC2086 # one word for each ID
-    run on_nodes "${nodes[*]}" node_remove_agent_states $taken_over $remembered
+    run on_nodes "${nodes[*]}" node_remove_agent_state_files $taken_over $remembered
     # shellcheck disable=SC2086 # one word for each ID
     run node_clear_resource_history $taken_over $remembered "${moving_groups[@]}"
     remove_leftover_vips in-place

@@ -11,7 +11,7 @@ END
 
 on_standby=
 
-end_standby() {
+take_node_out_of_standby() {
   if [[ -z $on_standby ]]; then return 0; fi
   run pcs node unstandby "$on_standby" || warn "$on_standby is still on standby. Run: pcs node unstandby $on_standby"
   on_standby=
@@ -25,7 +25,7 @@ test_node_failover() { # NODE
   done
   confirm "Put $1 on standby? These resources will move or stop:$running"
   on_standby=$1
-  trap end_standby EXIT
+  trap take_node_out_of_standby EXIT
   trap 'exit 1' HUP INT TERM
   trap '' PIPE
   run pcs node standby "$1"
@@ -37,7 +37,7 @@ test_node_failover() { # NODE
     went_to[$group]=$place
     run_check_and_print_ok_or_failure "$group has left $1" "$1 is on standby, but $group is on $place" test "$place" != "$1"
   done
-  end_standby
+  take_node_out_of_standby
   wait_until_idle
   read_cluster_status "$this_node"
   for group in "${!went_to[@]}"; do

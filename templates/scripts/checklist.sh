@@ -140,7 +140,7 @@ check_cluster() {
   if cibadmin --query --xpath "//rsc_location[starts-with(@id,'kp-cutover-')]" >/dev/null 2>&1; then
     report_failed_check "the cutover has left temporary constraints. Run migrate.sh --step cutover again"
   fi
-  check_constraints
+  report_manual_constraints
   moves=$(list_pending_moves --live-check)
   run_check_and_print_ok_or_failure "nothing is about to move" "Pacemaker is about to do this:"$'\n'"$moves" test -z "$moves"
   run_check_and_print_ok_or_failure "crm_verify accepts the configuration" "crm_verify -LV complains" is_cib_valid --live-check
@@ -164,7 +164,7 @@ warn_of_hostnames_in_corosync_conf() {
 }
 
 # Reports an administrator's constraints that pin or ban a resource. Only a manual move with no expiry is a failure.
-check_constraints() {
+report_manual_constraints() {
   local id resource node score end seconds text planned
   while IFS='|' read -r id resource node score end; do
     if [[ " ${planned_ids[*]} " != *" $resource "* || $id == kp-cutover-* ]]; then continue; fi

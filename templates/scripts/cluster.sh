@@ -11,7 +11,7 @@ set_cluster_state_to_none() { cluster[state]=none; }
 
 # Finds out whether the nodes already belong to a Pacemaker cluster, and stores the answer in the array `cluster`. A
 # cluster without resources does not count if Debian's packages or an interrupted run of this script created it.
-find_cluster() {
+detect_existing_cluster() {
   local node name
   collect_node_facts
   cluster[inside]='' cluster[missing]='' cluster[spare]=''
@@ -87,7 +87,7 @@ read_password() {
 authenticate_nodes() { # ON-NODE COMMAND...
   if [[ $dry_run == no && -z $password ]]; then return 0; fi
   log_description_and_run "$(quote_words "${@:2}") (the password on standard input)" \
-    on_node_with_input <(printf '%s\n' "$password") "$@"
+    exec_on_node_with_stdin <(printf '%s\n' "$password") "$@"
 }
 
 destroy_unused_clusters() {
@@ -114,7 +114,7 @@ parse_cluster_setup_command() { # PROGRAM WORD...
 
 # Prints a node's IP address for corosync.conf, or nothing. IPv4 is preferred, because all nodes need the same family.
 # An address is safer than a host name there, because cloud-init may rewrite /etc/hosts and so split the cluster.
-resolve_node_address() { # NODE
+look_up_node_ip_address() { # NODE
   { getent ahosts "$1" || true; } | awk '
     $1 !~ /^127\.|^::1$/ && (found == "" || found ~ /:/ && $1 !~ /:/) { found = $1 }
     END { print found }'
@@ -126,14 +126,14 @@ create_cluster() {
   for word in "${setup_command[@]:4}"; do
     words+=("$word")
     if [[ " ${nodes[*]} " != *" $word "* || -n ${links_of[$word]:-} ]]; then continue; fi
-    address=$(resolve_node_address "$word")
+    address=$(look_up_node_ip_address "$word")
     words+=(${address:+"addr=$address"})
   done
   authenticate_nodes "$this_node" "${auth_command[@]}"
   remove_state_files made-cluster
   write_state_file making-cluster "$CLUSTER_NAME $TOKEN 0"
   if ! run "${setup_command[@]::4}" "${words[@]}"; then
-    find_cluster
+    detect_existing_cluster
     # If pcs created no cluster, delete the state file `making-cluster`, which marks a cluster as created by migrate.sh.
     if [[ -z ${cluster[inside]}${cluster[spare]} ]]; then remove_state_files making-cluster; fi
     # On busy machines, pcs can time out although the cluster has been created.
@@ -156,7 +156,7 @@ add_missing_nodes() {
   local node address links first member=${cluster[inside]%% *}
   destroy_unused_clusters
   for node in ${cluster[missing]}; do
-    address=$(resolve_node_address "$node")
+    address=$(look_up_node_ip_address "$node")
     links=${links_of[$node]:-${address:+addr=$address}}
     first=${links%% *}
     authenticate_nodes "$member" pcs host auth "$node" ${first:+"$first"} -u hacluster
@@ -169,7 +169,7 @@ add_missing_nodes() {
   done
   if [[ $dry_run == yes ]]; then return 0; fi
   # Check the membership again, because pcs also reports a failure if it only timed out while the node was starting.
-  find_cluster
+  detect_existing_cluster
   if [[ ${cluster[state]} == there ]]; then return 0; fi
   for node in ${cluster[missing]}; do sed -i "/^$node\$/d" "$WORK_DIR/added-nodes"; done
   die "pcs failed to add ${cluster[missing]% }. See above. Add the node manually on $member, with an address per link."
@@ -177,7 +177,7 @@ add_missing_nodes() {
 
 run_cluster_step() {
   local node marks patience=120
-  if ((${#reachable_nodes[@]} > 0)); then find_cluster; fi
+  if ((${#reachable_nodes[@]} > 0)); then detect_existing_cluster; fi
   say "${cluster[text]}"
   case ${cluster[state]} in
     none) create_cluster ;;
@@ -232,7 +232,7 @@ update_corosync_settings() {
   token=$(corosync-cmapctl -g runtime.config.totem.token 2>/dev/null | awk '{ print $NF }') || true
   for node in ${facts["$this_node address"]:-}; do
     if [[ " ${nodes[*]} " != *" $node "* ]]; then continue; fi
-    address=$(resolve_node_address "$node")
+    address=$(look_up_node_ip_address "$node")
     names+=(${address:+"$node=$address"})
   done
   if [[ ! $token =~ ^[0-9]+$ ]]; then

@@ -123,7 +123,7 @@ check_new_configuration() { # PREVIOUS-CONFIGURATION
 }
 
 # Finishes removing a previous plan's resources from the CIB, for example after an interrupted rollback.sh.
-finish_plan_removal() {
+finish_removing_earlier_plan() {
   if [[ -e $WORK_DIR/pushed && $(<"$WORK_DIR/pushed") != "$(compute_plan_checksum)" ]] && is_in_maintenance_mode; then
     write_state_file removing-plan
   fi
@@ -186,7 +186,7 @@ run_configure_step() {
   fi
   if [[ $dry_run == no ]]; then
     collect_node_facts
-    finish_plan_removal
+    finish_removing_earlier_plan
     cibadmin --query --scope configuration >"$scratch/live.xml"
     if is_plan_already_loaded "$scratch/live.xml"; then return 0; fi
     mv "$scratch/live.xml" "$before"

@@ -57,8 +57,8 @@ node_find_disk_and_link_faults() { # "VIP INTERFACE"...
       echo "there is no interface $interface for the VIPs"
     elif [[ $link == *' state '@(DOWN|LOWERLAYERDOWN)' '* ]]; then
       echo "the link of $interface is down, so a VIP would be unreachable there"
-    elif declare -F node_report_vips_that_are_primary_address >/dev/null; then
-      node_report_vips_that_are_primary_address "$interface" "${@% *}"
+    elif declare -F node_report_if_vip_is_primary_ip >/dev/null; then
+      node_report_if_vip_is_primary_ip "$interface" "${@% *}"
     fi
   done
 }

@@ -76,7 +76,7 @@ run_synchronized_on_nodes() { # NUMBER-OF-SYNC-POINTS "NODE..." FUNCTION ARGUMEN
   for node in $2; do
     mkfifo "$directory/to-$node"
     fifos+=("$directory/to-$node")
-    on_node_with_input "$directory/to-$node" "$node" "${@:3}" >&7 &
+    exec_on_node_with_stdin "$directory/to-$node" "$node" "${@:3}" >&7 &
     pids+=("$!")
   done
   # Forward file descriptor 8 to every node. With -p, tee keeps writing to the other nodes if one disconnects.

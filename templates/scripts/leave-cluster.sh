@@ -26,7 +26,7 @@ read_cluster_resources() {
   local node id listed=''
   find_cib_ids_of_earlier_plans
   if [[ -n $control_node ]]; then
-    listed=$(on_node "$control_node" cibadmin --query --scope resources | node_list_resources)
+    listed=$(on_node "$control_node" cibadmin --query --scope resources | node_extract_resource_ids)
   else
     for node in "${reachable_nodes[@]}"; do listed+=" ${facts["$node resource"]:-}"; done
   fi
@@ -67,7 +67,7 @@ decide_whether_to_keep_cluster() {
   fi
 }
 
-assume_cluster_state_for_dry_run() {
+fake_cluster_state_for_dry_run() {
   local resource node
   say "This dry run assumes that the nodes are in a cluster that migrate.sh created."
   for node in "${nodes[@]}"; do
@@ -80,7 +80,7 @@ assume_cluster_state_for_dry_run() {
   own_resources=${planned_ids[*]}
   is_cluster_created_by_migration() { :; }
   decide_whether_to_keep_cluster
-  for resource in "${resources[@]}"; do assume_vip_is_on_node "$resource" "$(find_preferred_node "${plan["group $resource"]}")"; done
+  for resource in "${resources[@]}"; do record_vip_location "$resource" "$(find_preferred_node "${plan["group $resource"]}")"; done
 }
 
 warn_of_manually_added_cib_elements() {
@@ -99,7 +99,7 @@ warn_of_manually_added_cib_elements() {
 }
 
 # Deletes the constraints that `pcs resource move` has left. They would pin the groups if the cluster is used again.
-clear_manual_moves() {
+delete_manual_move_constraints() {
   run on_node "$control_node" cibadmin --delete-all --force --xpath \
     "//rsc_location[starts-with(@id,\"cli-\")][contains(\" ${planned_ids[*]} $earlier_ids \",concat(\" \",@rsc,\" \"))]"
 }
@@ -118,7 +118,7 @@ enter_maintenance_for_rollback() {
       # If Pacemaker can move VIPs without downtime (allow-migrate), clear the constraints of `pcs resource move`. The
       # VIPs then return to their preferred nodes now. Otherwise Keepalived would move them later, with downtime.
       if on_node "$control_node" cibadmin --query --xpath '//nvpair[@name="allow-migrate"]' >/dev/null 2>&1; then
-        clear_manual_moves
+        delete_manual_move_constraints
       fi
       run on_node "$control_node" crm_resource --wait --timeout=30 || true
     fi
@@ -133,7 +133,7 @@ enter_maintenance_for_rollback() {
       problem "The stored cluster configuration on $node could not be changed. The cluster no longer starts at boot" \
         "there. Run this script again before you start the cluster on that node."
   done
-  run on_nodes "${reachable_nodes[*]}" node_remove_agent_states '*'
+  run on_nodes "${reachable_nodes[*]}" node_remove_agent_state_files '*'
   run on_nodes "${reachable_nodes[*]}" node_kill_keepalived "$KEEPALIVED_UNIT" "$strays"
 }
 
@@ -168,7 +168,7 @@ remove_plan_or_shut_down_cluster() {
     stop)
       # Stop the cluster. pcs fails if a node is unreachable, so fall back to systemctl on the reachable nodes.
       if [[ -n $control_node ]]; then
-        clear_manual_moves
+        delete_manual_move_constraints
         run on_node "$control_node" pcs cluster stop --all ||
           run on_nodes "${reachable_nodes[*]}" systemctl stop pacemaker.service corosync.service
       fi

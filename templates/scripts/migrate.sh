@@ -34,7 +34,7 @@ confirm_before_changes() {
   if [[ $dry_run == no && ${#reachable_nodes[@]} != "${#nodes[@]}" ]]; then
     die "The migration needs all nodes, and those named above cannot be reached."
   fi
-  if [[ -z ${cluster[state]} ]]; then find_cluster; fi
+  if [[ -z ${cluster[state]} ]]; then detect_existing_cluster; fi
   if [[ $changing == yes ]] && { is_step_selected cluster || is_step_selected configure; }; then
     if is_step_selected prepare; then has_unconfirmed_agents=yes; fi
     preview_plan_update
@@ -88,7 +88,7 @@ copy_plan_scripts_to_nodes() {
   # VIPs as leftovers, and advise deleting them.
   : >"$WORK_DIR/places"
   copy_state_files_to_nodes
-  check_rollback_on_nodes
+  check_nodes_have_rollback_script
 }
 
 prepare_dry_run() {
@@ -178,7 +178,7 @@ run_prepare_step() {
       die "The packages are installed, but ${lacks//$'\n'/, }. Install that manually, and run the script again."
     fi
     for node in ${password:+"${nodes[@]}"}; do
-      printf 'hacluster:%s\n' "$password" | on_node_with_input /dev/stdin "$node" node_set_hacluster_password
+      printf 'hacluster:%s\n' "$password" | exec_on_node_with_stdin /dev/stdin "$node" node_set_hacluster_password
     done
   fi
   run on_nodes "${nodes[*]}" systemctl enable --now pcsd.service

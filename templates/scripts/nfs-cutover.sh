@@ -1,5 +1,5 @@
 # Hands the running NFS server to Pacemaker without a restart.
-hooks[simulate_options]+=' assume_standby_servers_stopped'
+hooks[simulate_options]+=' print_options_to_simulate_stopped_nfs'
 hooks[after_stop]+=' take_over_nfs_server'
 hooks[when_managed]+=' configure_nfs_nodes'
 
@@ -19,7 +19,7 @@ queue_nfs_server_creation() { # CIB-FILE PCS-ARGUMENT...
 
 # Prints options that make crm_simulate treat the NFS server as stopped on the standby nodes. It still runs there during
 # the simulation, because Keepalived's health checks may need it. The cutover stops it later.
-assume_standby_servers_stopped() {
+print_options_to_simulate_stopped_nfs() {
   local node
   local -A nfs
   read_nfs_plan
@@ -41,7 +41,7 @@ take_over_nfs_server() {
     run on_node "$active" node_link_statd_directory "${nfs[state]}" ||
       warn "${nfs[state]} cannot be prepared, so clients of NFS 3 may lose their locks at each move."
   fi
-  if [[ -n ${nfs[notifier]} ]]; then run on_node "$active" node_skip_lock_notification "${nfs[notifier]}"; fi
+  if [[ -n ${nfs[notifier]} ]]; then run on_node "$active" node_suppress_nfs_restart_notification "${nfs[notifier]}"; fi
 }
 
 # Disables nfs-server.service at boot, and also stops it if this is a standby node. The unit's previous state is saved
@@ -65,7 +65,7 @@ node_link_statd_directory() { # DIRECTORY
 
 # Keeps the first start of nfsnotify from announcing a server restart, which would cost NFS 3 clients their locks. The
 # agent sends nothing if its PID file already names the running rpc.statd, so that file is written here.
-node_skip_lock_notification() { # NFSNOTIFY-RESOURCE
+node_suppress_nfs_restart_notification() { # NFSNOTIFY-RESOURCE
   local pid
   pid=$(pgrep -x rpc.statd) || return 0
   install -D -m 644 /dev/stdin "${HA_RSCTMP:-/run/resource-agents}/nfsnotify_$1/rpc.statd_$1.pid" <<<"$pid"
@@ -73,7 +73,7 @@ node_skip_lock_notification() { # NFSNOTIFY-RESOURCE
 
 # Clients of NFS 4 reclaim their locks only if the server scope stays the same. The kernel uses the host name as the
 # scope, so this drop-in starts the server with the same host name on every node.
-install_nfs_server_scope_drop_in() { # HOST-NAME
+set_nfs_server_scope_via_systemd() { # HOST-NAME
   local start="echo $1 >/proc/sys/kernel/hostname; exec /usr/sbin/rpc.nfsd \$\$RPCNFSDARGS"
   if [[ $1 != +([A-Za-z0-9.-]) ]]; then return 0; fi
   install_file /etc/systemd/system/nfs-server.service.d/kp2pcm.conf 0644 <<END
@@ -89,7 +89,7 @@ configure_nfs_nodes() {
   local sources
   local -A nfs
   read_nfs_plan
-  if nfsserver_lacks_scope_parameter; then install_nfs_server_scope_drop_in "${parameter_of["${nfs[server]} nfs_server_scope"]:-}"; fi
+  if nfsserver_lacks_scope_parameter; then set_nfs_server_scope_via_systemd "${parameter_of["${nfs[server]} nfs_server_scope"]:-}"; fi
   if [[ -z ${nfs[notifier]} ]]; then return 0; fi
   sources=${parameter_of["${nfs[notifier]} source_host"]:-}
   # shellcheck disable=SC2086 # one word for each VIP

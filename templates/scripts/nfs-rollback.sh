@@ -24,7 +24,7 @@ move_nfs_state_to_local_disk() {
   local -A nfs
   read_nfs_plan
   if [[ -z ${nfs[state]} ]]; then return 0; fi
-  run on_nodes "${reachable_nodes[*]}" node_release_shared_nfs_state "${nfs[state]}" ||
+  run on_nodes "${reachable_nodes[*]}" node_move_nfs_state_to_local_disk "${nfs[state]}" ||
     warn "The state of the NFS clients could not be moved to the local disk: see the messages above."
 }
 
@@ -44,7 +44,7 @@ warn_if_nfs_state_on_shared_disk() {
 }
 
 # Moves /var/lib/nfs from the shared disk back to the local disk. The kernel's NFS server keeps running with its locks.
-node_release_shared_nfs_state() { # DIRECTORY
+node_move_nfs_state_to_local_disk() { # DIRECTORY
   local unit units=(rpc-statd.service) pipes=/var/lib/nfs/rpc_pipefs has_pipes=no status=0
   if ! node_uses_shared_nfs_state "$1"; then return 0; fi
   for unit in nfs-mountd.service nfsdcld.service; do

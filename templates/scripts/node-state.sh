@@ -24,7 +24,7 @@ collect_node_facts() {
   done <<<"$node_output"
 }
 
-assume_vip_is_on_node() { holders[$1]=$2 facts["$2 has $1"]=${plan["place $1 $2"]}; } # VIP NODE
+record_vip_location() { holders[$1]=$2 facts["$2 has $1"]=${plan["place $1 $2"]}; } # VIP NODE
 
 # Prints `ADDRESS INTERFACE PREFIX-LENGTH` for each of the given addresses that is up on this node.
 node_find_addresses() { # IP[%INTERFACE]...
@@ -48,7 +48,7 @@ node_print_facts() { # KEEPALIVED-UNIT VIP...
   } | awk -F '[= ]' '
     $1 ~ /State$|^cluster-/ { print $1, $2; next }
     { for (at = 2; at <= NF; at++) if ($at ~ /\./ && $at !~ /\.target$/) print "starter", $at }'
-  if [[ -e $cib ]]; then node_list_resources <"$cib" | sed 's/^/resource /'; fi
+  if [[ -e $cib ]]; then node_extract_resource_ids <"$cib" | sed 's/^/resource /'; fi
   # Report whether cloud-init rewrites /etc/hosts at boot. On Proxmox, only a comment in /etc/hosts reveals this.
   if [[ ! -e /etc/cloud/cloud-init.disabled ]] &&
     grep -qsiE "^(# Your system .*')?manage_etc_hosts(' as|:) +(true|template)" \
@@ -68,7 +68,7 @@ node_print_facts() { # KEEPALIVED-UNIT VIP...
     END { print "cluster", cluster; print "marks", cluster, token, coefficient, key }' /etc/corosync/corosync.conf
 }
 
-node_list_resources() {
+node_extract_resource_ids() {
   awk -F'"' '/<(primitive|bundle) / { for (i = 1; i < NF; i++) if ($i ~ / id=$/) print $(i + 1) }'
 }
 

@@ -34,7 +34,7 @@ is_reachable() { # NODE
 }
 
 # Saves the source of the node_* functions once, because collecting it for each command would be slow.
-cache_source_of_remote_functions() {
+cache_shell_functions_for_nodes() {
   local names
   mapfile -t names < <(compgen -A function node_)
   node_functions=$(declare -f "${names[@]}")
@@ -42,11 +42,11 @@ cache_source_of_remote_functions() {
 
 # Runs a command on a node. The command is sent on standard input, which avoids login shell quoting and hides it in ps.
 on_node() { # NODE COMMAND...
-  on_node_with_input /dev/null "$@"
+  exec_on_node_with_stdin /dev/null "$@"
 }
 
 # The marker line `begin` separates the command's output from anything that the remote .bashrc prints.
-on_node_with_input() { # INPUT-FILE NODE COMMAND...
+exec_on_node_with_stdin() { # INPUT-FILE NODE COMMAND...
   if [[ $2 == "$this_node" ]]; then
     print_bash_script_to_run_on_node '{' "$@" | bash --norc -s
   else

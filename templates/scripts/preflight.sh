@@ -114,7 +114,7 @@ check_nodes() {
     problem "This machine is not one of the nodes (${nodes[*]}). Run the script on a node."
   fi
   for node in "${nodes[@]}"; do
-    if [[ ${cluster[state]} != there ]]; then links+=" ${links_of[$node]:-$(resolve_node_address "$node")}"; fi
+    if [[ ${cluster[state]} != there ]]; then links+=" ${links_of[$node]:-$(look_up_node_ip_address "$node")}"; fi
     if ! getent hosts "$node" >/dev/null; then
       problem "The name $node does not resolve here. Add it to /etc/hosts${ASSUMED[0]:+, or give the right one with --peer}."
     elif ! is_reachable "$node"; then
@@ -165,7 +165,7 @@ run_preflight_step() {
     say "+ check the versions, names, packages, scripts, services, clusters and VIPs of ${nodes[*]}"
     return 0
   fi
-  find_cluster
+  detect_existing_cluster
   if is_cluster_created_by_migration; then text=; else text=" ${cluster[inside]}"; fi
   query_nodes "${reachable_nodes[*]}" node_find_unsupported_setup "$KEEPALIVED_UNIT" "$text"
   print_messages_from_nodes

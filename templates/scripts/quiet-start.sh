@@ -7,7 +7,7 @@ hooks[holders_started]+=' restore_notify_scripts'
 # Maps each node that starts Keepalived without notify scripts to the VIPs that the node held before that start.
 declare -A held_before=()
 
-list_held_vips() { # NODE
+list_vips_on_node() { # NODE
   local resource
   for resource in "${resources[@]}"; do
     if [[ -n ${plan["group $resource"]:-} && ${holders[$resource]:-} == "$1" ]]; then printf '%s ' "$resource"; fi
@@ -17,7 +17,7 @@ list_held_vips() { # NODE
 suppress_notify_scripts_at_start() {
   local node group active=() displaced=''
   for node in "${reachable_nodes[@]}"; do
-    if [[ -n $(list_held_vips "$node") ]]; then active+=("$node"); fi
+    if [[ -n $(list_vips_on_node "$node") ]]; then active+=("$node"); fi
   done
   for group in "${moving_groups[@]}"; do
     node=${holders[${plan["members $group"]%% *}]:-}
@@ -31,8 +31,8 @@ suppress_notify_scripts_at_start() {
   fi
   for node in "${active[@]}"; do
     if runs_keepalived "$node"; then continue; fi
-    held_before[$node]=$(list_held_vips "$node")
-    run on_node "$node" node_hide_notify_scripts "$KEEPALIVED_UNIT" "$((TAKEOVER + 120))" ||
+    held_before[$node]=$(list_vips_on_node "$node")
+    run on_node "$node" node_disable_notify_scripts "$KEEPALIVED_UNIT" "$((TAKEOVER + 120))" ||
       warn "Keepalived runs its notify scripts when it starts on $node, so their services are down for a few seconds."
   done
 }
@@ -40,7 +40,7 @@ suppress_notify_scripts_at_start() {
 # True if a VIP has moved to or from the node since Keepalived started. It ignores VIPs that Keepalived does not know.
 has_node_gained_or_lost_vip() { # NODE
   local resource now
-  now=$(list_held_vips "$1")
+  now=$(list_vips_on_node "$1")
   for resource in ${held_before[$1]} $now; do
     if [[ " ${held_before[$1]}" == *" $resource "* && " $now" == *" $resource "* ]]; then continue; fi
     if [[ -n ${holders[$resource]:-} ]] || is_vip_in_keepalived_config "$resource"; then return 0; fi
@@ -78,7 +78,7 @@ node_list_included_files() { # DEPTH FILE...
 
 # Turns Keepalived's notify scripts off, by bind-mounting a copy without notify lines over each configuration file. A
 # systemd timer removes the mounts after SECONDS, in case rollback.sh dies.
-node_hide_notify_scripts() { # UNIT SECONDS
+node_disable_notify_scripts() { # UNIT SECONDS
   local files file count=0 directory=/run/kp2pcm-quiet-start keyword='notify(_master|_backup|_fault)?\s'
   local line="^\s*(@\S+\s+)?$keyword"
   node_restore_notify_scripts "$1" reload

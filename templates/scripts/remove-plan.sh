@@ -1,5 +1,5 @@
 # Deletes resources from the CIB without stopping them. It also clears their history, or Pacemaker would stop them.
-node_remove_plan() { # "CIB-ID..." RESOURCE...
+node_delete_resources_from_cib() { # "CIB-ID..." RESOURCE...
   cibadmin --delete-all --force --xpath "$(node_build_removal_xpath "$1")"
   node_clear_resource_history "${@:2}"
 }
@@ -56,7 +56,7 @@ find_cib_ids_of_earlier_plans() {
 }
 
 has_earlier_plan() {
-  cibadmin --query --scope resources 2>/dev/null | node_list_resources |
+  cibadmin --query --scope resources 2>/dev/null | node_extract_resource_ids |
     grep -qxFf <(printf '%s\n' "${earlier_resources[@]:--}")
 }
 
@@ -64,12 +64,12 @@ has_earlier_plan() {
 remove_plan() { # NODE
   write_state_file removing-plan
   copy_state_files_to_nodes
-  run on_node "$1" node_remove_plan "${planned_ids[*]} ${plan[other_ids]} $earlier_ids" "${planned_ids[@]}" \
+  run on_node "$1" node_delete_resources_from_cib "${planned_ids[*]} ${plan[other_ids]} $earlier_ids" "${planned_ids[@]}" \
     "${earlier_resources[@]}"
 }
 
 # Deletes the resource agents' state files for VIPs and routes, so that kp2pcm's watcher daemon does not re-add a VIP.
-node_remove_agent_states() { # RESOURCE-OR-PATTERN...
+node_remove_agent_state_files() { # RESOURCE-OR-PATTERN...
   local id
   # shellcheck disable=SC2086 # the ID may be a glob pattern
   for id in "$@"; do rm -f /run/resource-agents/{vip,IPaddr2,address,addresses,ip-route,route}-$id.state; done

@@ -194,7 +194,7 @@ main() {
   take_lock_and_open_log rollback
   if [[ $dry_run == yes ]]; then
     read_vips_of_all_plans
-    assume_cluster_state_for_dry_run
+    fake_cluster_state_for_dry_run
   else
     find_this_node
     check_no_concurrent_kp2pcm_script

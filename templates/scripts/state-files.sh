@@ -22,7 +22,7 @@ copy_state_files_to_nodes() {
   for node in "${reachable_nodes[@]}"; do
     if [[ $node == "$this_node" ]]; then continue; fi
     node_archive_state_files "$WORK_DIR" "${state_files[@]}" |
-      on_node_with_input /dev/stdin "$node" node_extract_state_files "$WORK_DIR" "${state_files[@]}" ||
+      exec_on_node_with_stdin /dev/stdin "$node" node_extract_state_files "$WORK_DIR" "${state_files[@]}" ||
       warn "$WORK_DIR could not be copied to $node."
   done
 }

@@ -72,7 +72,7 @@ node_run_check_script_once() { # ID COMMAND USER GROUP TIMEOUT
   file=$(type -P -- "${words[0]}") || return 0
   if [[ -n $(node_print_why_file_cannot_execute "$file") ]]; then
     return 0
-  elif node_detect_keepalived_status_check < <(echo "${words[*]}" && grep -I '' "$file"); then
+  elif node_script_checks_if_keepalived_runs < <(echo "${words[*]}" && grep -I '' "$file"); then
     echo "problem the check $1 tests whether Keepalived runs. After the cutover it would fail on every node, and" \
       "Pacemaker would stop the VIPs. Remove that test from the check."
   else
@@ -89,7 +89,7 @@ node_run_check_script_once() { # ID COMMAND USER GROUP TIMEOUT
 
 # True if the shell code on standard input tests whether Keepalived runs. Each pipeline is examined alone, with quotes
 # removed. Pipelines that only print a message, or send Keepalived a signal other than 0, do not count.
-node_detect_keepalived_status_check() {
+node_script_checks_if_keepalived_runs() {
   local name='[ /]keepalived(\.service)?($|[ |)>`])'
   local query='\b(pgrep|pidof|pidwait|ps|is-active|(systemctl|service) .*status|SIGNAL0)\b'
   # shellcheck disable=SC2016 # it removes the $ that ends a pattern of grep

@@ -1,14 +1,14 @@
 # With `--agents fast`, a watcher daemon reacts to lost links and deleted VIPs. This part checks that it runs, because
 # Pacemaker notices a dead watcher only at the next monitor operation.
-hooks[more_checks]+=' check_that_link_watcher_daemons_run'
+hooks[more_checks]+=' check_watcher_daemon_on_each_node'
 
-check_that_link_watcher_daemons_run() {
+check_watcher_daemon_on_each_node() {
   local node
   for node in "${reachable_nodes[@]}"; do
     if [[ ${pacemaker["node $node"]:-} != online ]] || ! should_run_link_watcher_daemon "$node"; then continue; fi
     run_check_and_print_ok_or_failure "the watcher runs on $node" \
       "the watcher is dead or hangs on $node, so a lost link moves no VIP. See systemctl status kp2pcm-watcher" \
-      on_node "$node" node_has_live_watcher
+      on_node "$node" node_is_watcher_daemon_running
   done
 }
 
@@ -25,7 +25,7 @@ should_run_link_watcher_daemon() { # NODE
 }
 
 # True if the watcher daemon is alive. A live daemon writes its process ID and the uptime to a file every second.
-node_has_live_watcher() {
+node_is_watcher_daemon_running() {
   local pid seen uptime
   read -r pid seen 2>/dev/null </run/resource-agents/kp2pcm/heartbeat || return 1
   read -r uptime _ </proc/uptime

@@ -74,7 +74,7 @@ write_rollback_script() {
   fi
 }
 
-check_rollback_on_nodes() {
+check_nodes_have_rollback_script() {
   if [[ ! -e $scratch/scripts/rollback.sh || -n ${option["no-rollback"]:-} ]]; then return 0; fi
   if ! on_nodes "${nodes[*]}" test -s "$WORK_DIR/scripts/rollback.sh"; then
     die "Not every node has $WORK_DIR/scripts/rollback.sh. Is a disk full? Keepalived has not been touched."

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Route, RoutingRule } from '../../src/keepalived/routing/routing-configuration.ts';
 import {
   convertPolicyRuleToParameters,
-  convertRouteToParameters,
+  convertRouteToAgentParameters,
 } from '../../src/mapping/network/virtual-routing.ts';
 import { joinAsShellWords } from '../../src/mapping/script-arguments.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
@@ -58,7 +58,7 @@ const toRouteResource = (route: Route, index: number): Resource => ({
   agent: 'ip-route',
   id: `route-${index}`,
   entry: route.from.directive.words.map(({ value }) => value).join(' '),
-  parameters: convertRouteToParameters(route),
+  parameters: convertRouteToAgentParameters(route),
 });
 
 const toPolicyRuleResource = (rule: RoutingRule, index: number): Resource => ({

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { type AgentName, agentText, resolveAgentAlias } from '../../templates/agents/index.ts';
+import { type AgentName, agentText, findTargetOfAgentAlias } from '../../templates/agents/index.ts';
 import { getAgentPath, shellAgents } from './agent-sandbox.ts';
 
 describe.each(shellAgents)('the agent %s', (name) => {
@@ -11,7 +11,7 @@ describe.each(shellAgents)('the agent %s', (name) => {
     const [other, ...parts] = agentText[name].match(/^(?:\. |undefined$).*/gm) ?? [];
     expect(parts).toEqual([]);
     if (other === undefined) return;
-    const sourcedAgent = resolveAgentAlias(name as AgentName);
+    const sourcedAgent = findTargetOfAgentAlias(name as AgentName);
     expect(other).toBe(`. "\${0%/*}/${sourcedAgent}"`);
     expect(agentText[sourcedAgent ?? name]).not.toMatch(/^\. /m);
   });

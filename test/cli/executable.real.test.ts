@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
-import { writeExecutable } from '../../build/package/node-program.ts';
+import { writeStandaloneExecutable } from '../../build/package/node-program.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
 
 const project = fileURLToPath(new URL('../../', import.meta.url));
@@ -20,7 +20,7 @@ describe.skipIf(!canRunInChroot)('the executable', () => {
     execFileSync(process.execPath, ['build/build.mjs', dist], { cwd: project, stdio: 'pipe' });
     mkdirSync(root);
     const processor = process.arch === 'arm64' ? 'arm64' : 'x64';
-    writeExecutable(join(root, 'kp2pcm'), dist, processor, folder);
+    writeStandaloneExecutable(join(root, 'kp2pcm'), dist, processor, folder);
     const libraries =
       execFileSync('ldd', [join(root, 'kp2pcm')], { encoding: 'utf8' }).match(/\/lib\S+/g) ?? [];
     for (const path of libraries) {

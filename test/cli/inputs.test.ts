@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { type InputRequest, resolveInputs } from '../../src/cli/inputs.ts';
+import { type InputRequest, parseFileArgumentsIntoNodes } from '../../src/cli/inputs.ts';
 
 const resolveArguments = (words: readonly string[], more: Partial<InputRequest> = {}) =>
-  resolveInputs({ words, cwd: '/home/admin/ha', ...more });
+  parseFileArgumentsIntoNodes({ words, cwd: '/home/admin/ha', ...more });
 
 const describeResolvedNodes = (words: readonly string[], more?: Partial<InputRequest>) =>
   resolveArguments(words, more).value.nodes.map(

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { translate } from '../../src/translate.ts';
-import { chooseScenarios } from '../../src/verify/scenarios.ts';
+import { chooseFailureScenarios } from '../../src/verify/scenarios.ts';
 import { requireTool } from '../require-tool.ts';
 import {
   describeUnannouncedDifferences,
@@ -31,7 +31,7 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a service in 
     const input = buildTwoNodeInput((priorities) => buildTwoInstanceConfiguration(priorities));
     const subject = toVerificationSubject(translateWithServices(input, readSuggestedServices(input)));
     if (!subject) throw new Error('no subject');
-    const { scenarios } = chooseScenarios(subject.elections, { count: 20, most: 40, seed: 3 });
+    const { scenarios } = chooseFailureScenarios(subject.elections, { count: 20, most: 40, seed: 3 });
     expect(scenarios.length).toBeGreaterThan(20);
     expect(describeUnannouncedDifferences(await verifyWithCrmSimulate(subject, scenarios))).toBe('');
   });
@@ -42,7 +42,7 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a service in 
       const input = buildTwoNodeInput((priorities) => buildTwoInstanceConfiguration(priorities));
       const subject = toVerificationSubject(translateWithServices(input, buildClonedServiceYaml(neededBy)));
       if (!subject) throw new Error('no subject');
-      const { scenarios } = chooseScenarios(subject.elections, { count: 20, most: 40, seed: 3 });
+      const { scenarios } = chooseFailureScenarios(subject.elections, { count: 20, most: 40, seed: 3 });
       const report = await verifyWithCrmSimulate(subject, scenarios);
       expect(describeUnannouncedDifferences(report)).toBe('');
       expect(new Set(report.differences.flatMap(({ codes }) => codes))).toEqual(new Set(['KP354']));

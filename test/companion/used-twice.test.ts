@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { assignFsids } from '../../src/mapping/services/service-resources.ts';
+import { assignFsidsToNfsExports } from '../../src/mapping/services/service-resources.ts';
 import { translateNodes } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 import { parseKp2pcmYaml } from './companion-of.ts';
@@ -113,15 +113,15 @@ describe('exports', () => {
     );
 
   it('are numbered by their places around the numbers that are given', () => {
-    expect(assignFsids(buildExportsWithFsids(undefined, '7', undefined))).toEqual(['1', '7', '3']);
-    expect(assignFsids(buildExportsWithFsids(undefined, '1'))).toEqual(['10001', '1']);
+    expect(assignFsidsToNfsExports(buildExportsWithFsids(undefined, '7', undefined))).toEqual(['1', '7', '3']);
+    expect(assignFsidsToNfsExports(buildExportsWithFsids(undefined, '1'))).toEqual(['10001', '1']);
   });
 
   it('keep their numbers when another one is added', () => {
     const before = buildExportsWithFsids(undefined, '1', undefined);
     for (const added of [undefined, '5', '2'])
-      expect(assignFsids([...before, ...buildExportsWithFsids(added)]).slice(0, 3)).toEqual(
-        assignFsids(before),
+      expect(assignFsidsToNfsExports([...before, ...buildExportsWithFsids(added)]).slice(0, 3)).toEqual(
+        assignFsidsToNfsExports(before),
       );
   });
 

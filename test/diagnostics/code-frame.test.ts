@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { measureDisplayWidth, renderCodeFrame } from '../../src/diagnostics/render-human.ts';
+import { measureDisplayWidth, renderExcerptWithUnderline } from '../../src/diagnostics/render-human.ts';
 
 const createSourceSpan = (line: number, column: number, endColumn: number, endLine = line) => ({
   file: 'a.conf',
@@ -11,7 +11,7 @@ const createSourceSpan = (line: number, column: number, endColumn: number, endLi
 
 /** Renders the source excerpt of a diagnostic and returns the text that its `~~~` line underlines in a terminal. */
 function getUnderlinedText(lines: readonly string[], span: ReturnType<typeof createSourceSpan>): string {
-  const frame = renderCodeFrame(lines, span);
+  const frame = renderExcerptWithUnderline(lines, span);
   const source = frame.at(-2)?.text ?? '';
   const underline = frame.at(-1)?.text ?? '';
   const start = underline.indexOf('~');
@@ -28,7 +28,7 @@ function getUnderlinedText(lines: readonly string[], span: ReturnType<typeof cre
 test('the underline stands below the place, with the two lines above it', () => {
   const lines = ['vrrp_script chk {', '    script "/bin/x"', '    weight -20', '}'];
   expect(
-    renderCodeFrame(lines, createSourceSpan(3, 5, 15)).map(({ gutter, text }) => `${gutter}|${text}`),
+    renderExcerptWithUnderline(lines, createSourceSpan(3, 5, 15)).map(({ gutter, text }) => `${gutter}|${text}`),
   ).toEqual(['1|vrrp_script chk {', '2|    script "/bin/x"', '3|    weight -20', '|    ~~~~~~~~~~']);
 });
 
@@ -45,7 +45,7 @@ test.each([
 
 test('a place in a very long line is shown with a part of the line', () => {
   const line = `${'x'.repeat(5000)} priority ${'y'.repeat(5000)}`;
-  const frame = renderCodeFrame([line], createSourceSpan(1, 5002, 5010));
+  const frame = renderExcerptWithUnderline([line], createSourceSpan(1, 5002, 5010));
   expect(getUnderlinedText([line], createSourceSpan(1, 5002, 5010))).toBe('priority');
   for (const { text } of frame) expect(measureDisplayWidth(text)).toBeLessThan(110);
 });
@@ -55,7 +55,7 @@ test('a place of several lines is underlined to the end of its first', () => {
 });
 
 test('a place at the very end of a line still gets a mark', () => {
-  const frame = renderCodeFrame(['abc'], createSourceSpan(1, 4, 4));
+  const frame = renderExcerptWithUnderline(['abc'], createSourceSpan(1, 4, 4));
   expect(frame.at(-1)?.text).toBe('   ~');
 });
 
@@ -64,9 +64,9 @@ test('a place without a length marks the word that starts there', () => {
 });
 
 test('a line that the source does not have gives no frame', () => {
-  expect(renderCodeFrame(['one'], createSourceSpan(2, 1, 2))).toEqual([]);
+  expect(renderExcerptWithUnderline(['one'], createSourceSpan(2, 1, 2))).toEqual([]);
 });
 
 test('a carriage return at the end of a line is not shown', () => {
-  expect(renderCodeFrame(['priority 100\r'], createSourceSpan(1, 1, 9))[0]?.text).toBe('priority 100');
+  expect(renderExcerptWithUnderline(['priority 100\r'], createSourceSpan(1, 1, 9))[0]?.text).toBe('priority 100');
 });

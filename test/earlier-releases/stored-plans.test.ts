@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { addMissingPlanListFields } from '../../src/earlier-releases/stored-plans.ts';
+import { fillMissingFieldsWithEmptyLists } from '../../src/earlier-releases/stored-plans.ts';
 import { addressFormsOf, emitTarget, type Plan, profileOf } from '../../src/index.ts';
 import { planNodes } from '../memory-tree.ts';
 import { renderVrrpPair } from '../vrrp-instance.ts';
@@ -23,7 +23,7 @@ it('VIPs with the old agent name keep their address form and their migration ope
 });
 
 it('missing lists become empty, and existing lists are kept', () => {
-  expect(addMissingPlanListFields({ orders: ['kept'] })).toEqual({
+  expect(fillMissingFieldsWithEmptyLists({ orders: ['kept'] })).toEqual({
     secrets: [],
     colocations: [],
     orders: ['kept'],

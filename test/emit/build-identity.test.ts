@@ -1,7 +1,7 @@
 import { cpSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { computeScriptCodeChecksum } from '../../build/precompile.mjs';
+import { computeChecksumOfTemplates } from '../../build/precompile.mjs';
 import { thisBuild } from '../../src/emit/build-identity.ts';
 import { buildSampleKeepalivedConf, useTemporaryDirectory } from '../cli/cli-run.ts';
 
@@ -17,9 +17,9 @@ test.each([
   ['agents/parts/__pycache__/watch.pyc', false],
 ])('a change of templates/%s changes the checksum of the script code: %s', (name, isScriptCode) => {
   cpSync(templates, path('templates'), { recursive: true });
-  expect(computeScriptCodeChecksum(path('templates'))).toBe(thisBuild.scriptCode);
+  expect(computeChecksumOfTemplates(path('templates'))).toBe(thisBuild.scriptCode);
   write({ [`templates/${name}`]: '# changed\n' });
-  expect(computeScriptCodeChecksum(path('templates')) !== thisBuild.scriptCode).toBe(isScriptCode);
+  expect(computeChecksumOfTemplates(path('templates')) !== thisBuild.scriptCode).toBe(isScriptCode);
 });
 
 test('migrate.sh on standard output and the output directory both record the checksum', async () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { expandVariablesToDefaults } from '../../src/emit/command-words.ts';
+import { replaceVariablesWithDefaults } from '../../src/emit/command-words.ts';
 import { addIdAndCommandsToPlan, buildOrderedPcsCommands } from '../../src/emit/commands.ts';
 import type { Plan, PlanBody } from '../../src/plan/plan.ts';
 import { samplePlans } from './sample-plans.ts';
@@ -87,7 +87,7 @@ describe('the commands of a plan', () => {
 
   it('are the same words in the plan as in the scripts while every variable has its default', () => {
     for (const plan of Object.values(samplePlans)) {
-      expect(buildOrderedPcsCommands(plan).map(({ words }) => expandVariablesToDefaults(words))).toEqual(
+      expect(buildOrderedPcsCommands(plan).map(({ words }) => replaceVariablesWithDefaults(words))).toEqual(
         plan.commands.map(({ argv }) => argv),
       );
     }

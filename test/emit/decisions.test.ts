@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { buildScriptHeaderTemplateData } from '../../src/emit/script-page.ts';
+import { collectValuesForScriptHeader } from '../../src/emit/script-page.ts';
 import { translateNodes, translateSingleFile } from '../memory-tree.ts';
 import { renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
 
 /** Returns the decisions that the header comment of migrate.sh asks the administrator to make. */
 function listDecisionsInScriptHeader({ plan }: ReturnType<typeof translateNodes>): string[] {
   if (!plan) throw new Error('no plan');
-  return buildScriptHeaderTemplateData(plan, 'portable').decisions.map((lines) => lines.join(' '));
+  return collectValuesForScriptHeader(plan, 'portable').decisions.map((lines) => lines.join(' '));
 }
 
 it('the first page begins with a group that migrate.sh cannot leave where it is', () => {

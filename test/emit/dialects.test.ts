@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
-import { expandVariablesToDefaults, quoteWord } from '../../src/emit/command-words.ts';
+import { replaceVariablesWithDefaults, quoteWord } from '../../src/emit/command-words.ts';
 import { addIdAndCommandsToPlan, buildOrderedPcsCommands } from '../../src/emit/commands.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { PcsDialect } from '../../src/translation.ts';
@@ -29,7 +29,7 @@ describe('the commands for one version of pcs', () => {
     const rule = buildOrderedPcsCommands(body, '0.12').at(-1)?.words.at(-1);
     if (rule === undefined) throw new Error('no rule');
     expect(quoteWord(rule)).toBe(`'kp_x eq 1 and #uname eq '"$NODE2"`);
-    expect(expandVariablesToDefaults([rule])).toEqual(['kp_x eq 1 and #uname eq node2']);
+    expect(replaceVariablesWithDefaults([rule])).toEqual(['kp_x eq 1 and #uname eq node2']);
   });
 
   it('belong to a plan whose scripts refuse another version', () => {

@@ -105,7 +105,7 @@ describe.skipIf(!['pcs', 'crm_simulate'].every(requireTool))('an NFS server on D
     const world = new StubWorld(plan);
     const { output } = world.callScriptFunctions(
       'migrate.sh',
-      'changing=no; set_active_node VI_1 lb1; assume_standby_servers_stopped',
+      'changing=no; set_active_node VI_1 lb1; print_options_to_simulate_stopped_nfs',
     );
     world.remove();
     const predictResourceActions = (...options: string[]) =>

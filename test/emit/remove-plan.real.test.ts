@@ -40,9 +40,9 @@ it.skipIf(!requireTool('cibadmin'))(
       ids=$(grep -oE '<(primitive|group|clone) id="[^"]*' "$CIB_file" | cut -d '"' -f 2 | grep -vx db | xargs)
       run() { "\${@:3}"; }
       planned_ids=($ids)
-      clear_manual_moves
+      delete_manual_move_constraints
       grep -o 'cli-[^"]*' "$CIB_file"
-      node_remove_plan "$ids"
+      node_delete_resources_from_cib "$ids"
       crm_verify --xml-file "$CIB_file"`;
     const moves = execFileSync('bash', ['-c', program], { env, encoding: 'utf8', stdio: 'pipe' });
     expect(moves).toBe('cli-ban-db-on-lb2\n');

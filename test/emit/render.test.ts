@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { renderTemplate } from '../../src/emit/render.ts';
-import { buildScriptHeaderTemplateData } from '../../src/emit/script-page.ts';
+import { collectValuesForScriptHeader } from '../../src/emit/script-page.ts';
 import { samplePlans } from './sample-plans.ts';
 
 const plan = Object.values(samplePlans)[0];
 if (!plan) throw new Error('there is no sample plan');
-const templateData = { ...buildScriptHeaderTemplateData(plan, 'portable'), version: '1', parts: [], sum: '' };
+const templateData = { ...collectValuesForScriptHeader(plan, 'portable'), version: '1', parts: [], sum: '' };
 const createRenderCallWith = (change: Partial<Record<keyof typeof templateData, unknown>>) => () =>
   renderTemplate('migrate.sh', { ...templateData, ...change });
 

@@ -57,7 +57,7 @@ afterEach(() => world.remove());
 
 /** Runs shell commands that call functions of a generated script, with node1 as the active NFS server. */
 function callScriptOnActiveNode(script: string, commands: string) {
-  const state = `cache_source_of_remote_functions; find_this_node; find_reachable_nodes; collect_node_facts; changing=no
+  const state = `cache_shell_functions_for_nodes; find_this_node; find_reachable_nodes; collect_node_facts; changing=no
     pacemaker+=(['runs nfs-fs']=node1 ['runs nfs-server']=node1)`;
   return world.callScriptFunctions(script, `${nfsStubs}\n${state}\n${commands}`);
 }

@@ -225,7 +225,7 @@ describe('a plan with notify scripts', () => {
     ['does not restart Keepalived for a VIP that its files do not name', '()', 'reload'],
     [
       'restarts Keepalived if it has not taken a VIP that its files name',
-      '($(list_held_vips lb1))',
+      '($(list_vips_on_node lb1))',
       'restart',
     ],
   ])('%s', (_, named, action) => {

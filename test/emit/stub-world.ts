@@ -95,7 +95,7 @@ function adaptScriptToStubs(script: string): string {
       )
       .replaceAll('/run/resource-agents/', '$STUB_WORLD/states/')
       .replace(
-        /^(on_node_with_input\(\) \{).*$/m,
+        /^(exec_on_node_with_stdin\(\) \{).*$/m,
         '$1\n  if [[ $KP_SSH == stand_in* ]]; then reach "$@"; return; fi',
       )
       .replace(

@@ -35,7 +35,7 @@ describe('a node that fails', () => {
     const tried = simulateTwoNodes().callScriptFunctions(
       'rollback.sh',
       `node_try() { if [[ $this_node == lb2 ]]; then return 3; fi; command sleep 0.3; }
-cache_source_of_remote_functions
+cache_shell_functions_for_nodes
 if said=$(on_nodes 'lb1 lb2 lb3 lb4' node_try | sort); then echo lost; else echo noticed; fi`,
     );
     expect(tried.output).toBe('noticed\n');
@@ -245,7 +245,7 @@ echo "\${newest[node]} \${newest[plan]}"`,
       'migrate.sh',
       `this_node=lb1
 node_archive_state_files "$STUB_WORLD/new" backup | head -c 5000 |
-  on_node_with_input /dev/stdin lb2 node_extract_state_files any backup 2>/dev/null || echo refused`,
+  exec_on_node_with_stdin /dev/stdin lb2 node_extract_state_files any backup 2>/dev/null || echo refused`,
     );
     expect(output).toBe('refused\n');
     expect(world.readFile('copies/lb2/backup/unit')).toBe('old\n');
@@ -267,7 +267,7 @@ it('where the connection is of a user with sudo, root runs the command and reads
 printf '#!/bin/sh\nexport STUB_USER=0\nshift\nexec "$@"\n' >"$sudo"
 chmod +x "$sudo"
 this_node=lb1 KP_SSH='eval STUB_USER=1000 bash --norc -s #'
-on_node_with_input <(echo input) lb2 eval 'echo "user $STUB_USER"; cat'`,
+exec_on_node_with_stdin <(echo input) lb2 eval 'echo "user $STUB_USER"; cat'`,
   );
   expect(output).toBe('user 0\ninput\n');
 });

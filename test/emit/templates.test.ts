@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import Handlebars from 'handlebars';
 import { describe, expect, it } from 'vitest';
 import { renderTemplate } from '../../src/emit/render.ts';
-import { buildScriptHeaderTemplateData } from '../../src/emit/script-page.ts';
+import { collectValuesForScriptHeader } from '../../src/emit/script-page.ts';
 import { scriptNames } from '../../src/emit/script-parts.ts';
 import { renderMigrationScripts } from '../../src/emit/scripts.ts';
 import { samplePlans } from './sample-plans.ts';
@@ -49,7 +49,7 @@ describe('the templates of the scripts', () => {
   });
 
   it.each(Object.entries(samplePlans))('ask for no field that the view lacks: %s', (_, plan) => {
-    const view = { ...buildScriptHeaderTemplateData(plan, 'portable'), version: '1', parts: ['a'], sum: 'b' };
+    const view = { ...collectValuesForScriptHeader(plan, 'portable'), version: '1', parts: ['a'], sum: 'b' };
     for (const name of scriptNames)
       expect(renderTemplate(name, wrapToThrowOnMissingField(view))).toBe(renderTemplate(name, view));
   });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import {
-  findBlocksWithKeyword,
+  findBlocksThatAcceptKeyword,
   lookUpKeyword,
   rootTable,
   suggestKeyword,
@@ -60,25 +60,25 @@ describe('suggestKeyword', () => {
 
 describe('suggestElsewhere', () => {
   it('tells the block of a keyword that stands in the wrong one', () => {
-    expect(findBlocksWithKeyword('advert_int')).toEqual([{ keyword: 'advert_int', block: 'vrrp_instance' }]);
-    expect(findBlocksWithKeyword('vrrp_script')).toEqual([{ keyword: 'vrrp_script', block: '' }]);
-    expect(findBlocksWithKeyword('auth_pass')).toEqual([
+    expect(findBlocksThatAcceptKeyword('advert_int')).toEqual([{ keyword: 'advert_int', block: 'vrrp_instance' }]);
+    expect(findBlocksThatAcceptKeyword('vrrp_script')).toEqual([{ keyword: 'vrrp_script', block: '' }]);
+    expect(findBlocksThatAcceptKeyword('auth_pass')).toEqual([
       { keyword: 'auth_pass', block: 'vrrp_instance/authentication' },
     ]);
   });
 
   it('tells all blocks of a keyword that several know', () => {
-    const blocks = findBlocksWithKeyword('user').map(({ block }) => block);
+    const blocks = findBlocksThatAcceptKeyword('user').map(({ block }) => block);
     expect(blocks).toEqual(['vrrp_script', 'virtual_server/real_server/MISC_CHECK']);
   });
 
   it('takes a misspelt word for the nearest keyword of any block', () => {
-    expect(findBlocksWithKeyword('virtual_routerid')).toEqual([
+    expect(findBlocksThatAcceptKeyword('virtual_routerid')).toEqual([
       { keyword: 'virtual_router_id', block: 'vrrp_instance' },
     ]);
   });
 
   it('says nothing of a word that is near to no keyword', () => {
-    expect(findBlocksWithKeyword('completely_different')).toEqual([]);
+    expect(findBlocksThatAcceptKeyword('completely_different')).toEqual([]);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { splitScriptWords } from '../../src/keepalived/tracking/vrrp-script.ts';
+import { splitCommandIntoWords } from '../../src/keepalived/tracking/vrrp-script.ts';
 import { parseKeepalivedConf } from './understand-text.ts';
 
 describe('the words of a script string', () => {
@@ -11,11 +11,11 @@ describe('the words of a script string', () => {
     ['\\1018', ['A8']],
     ['a\u00a0b', ['a\u00a0b']],
   ])('of %j are %j', (text, words) => {
-    expect(splitScriptWords(text)).toEqual(words);
+    expect(splitCommandIntoWords(text)).toEqual(words);
   });
 
   it('there are none when a backslash ends it', () => {
-    expect(splitScriptWords('a\\')).toBeUndefined();
+    expect(splitCommandIntoWords('a\\')).toBeUndefined();
   });
 });
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { simulate } from '../../src/index.ts';
 import { example } from '../../src/page/example.ts';
-import { buildTimelines, type Timeline } from '../../src/page/migration-view.tsx';
+import { buildMigrationAndRollbackTimelines, type Timeline } from '../../src/page/migration-view.tsx';
 import { translateFiles } from '../../src/page/translated.ts';
 
 /**
@@ -21,7 +21,7 @@ it('shows what is up at each moment of the migration and of the way back', () =>
   const [start] = subject ? simulate(subject, []) : [];
   if (!subject || !start) throw new Error('the example has no cluster');
   const addresses = 'lb1: 192.0.2.10 and 10.20.0.10';
-  expect(buildTimelines(subject.plan, start).map(listBarLabelsByPhase)).toEqual([
+  expect(buildMigrationAndRollbackTimelines(subject.plan, start).map(listBarLabelsByPhase)).toEqual([
     [
       ['Before', addresses, 'Keepalived on lb1 and lb2'],
       ['Prepared', addresses, 'Keepalived on lb1 and lb2', 'Pacemaker in maintenance mode'],

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Constraint, Plan, Resource } from '../../src/plan/plan.ts';
 import type { VerificationSubject } from '../../src/verify/compare.ts';
-import { chooseScenarios } from '../../src/verify/scenarios.ts';
+import { chooseFailureScenarios } from '../../src/verify/scenarios.ts';
 import { moderateClusters, smallClusters } from '../laws/random-cluster.ts';
 import { fixtureSubjects, getCachedTranslation } from '../laws/subjects.ts';
 import {
@@ -42,7 +42,7 @@ describe('by the scores of the plan the addresses are where Keepalived has them,
   ])('any small cluster %s', async (_name, clusters) => {
     const property = fc.asyncProperty(clusters, fc.nat(1000), async (small, seed) => {
       const subject = translateRandomCluster(small);
-      const { scenarios } = chooseScenarios(subject.elections, { count: 30, seed, changes: 5 });
+      const { scenarios } = chooseFailureScenarios(subject.elections, { count: 30, seed, changes: 5 });
       expect(describeUnannouncedDifferences(await verifyWithModel(subject, scenarios))).toBe('');
     });
     await fc.assert(property, { numRuns: 12 });

@@ -6,7 +6,7 @@ import {
 } from '../../src/cli/verify/crm-simulation.ts';
 import { renderCibXml } from '../../src/emit/cib.ts';
 import { Comparison } from '../../src/verify/compare.ts';
-import { chooseScenarios } from '../../src/verify/scenarios.ts';
+import { chooseFailureScenarios } from '../../src/verify/scenarios.ts';
 import { useTemporaryDirectory } from '../cli/cli-run.ts';
 import { buildExampleKeepalivedConf } from '../example-clusters.ts';
 import { translateNodes } from '../memory-tree.ts';
@@ -22,7 +22,7 @@ it.skipIf(!requireTool('crm_simulate'))(
     const [a, b] = [150, 100].map((priority) => buildExampleKeepalivedConf({ priority, instances }));
     const subject = toVerificationSubject(translateNodes({ a: a ?? '', b: b ?? '' }));
     if (!subject) throw new Error('the example cannot be translated');
-    const scenarios = chooseScenarios(subject.elections, { count: 0, seed: 1 }).scenarios.filter((events) =>
+    const scenarios = chooseFailureScenarios(subject.elections, { count: 0, seed: 1 }).scenarios.filter((events) =>
       events.every((event) => 'object' in event && event.object.kind === 'script'),
     );
     let runs = 0;

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { ClusterEvent } from '../../src/keepalived/election.ts';
 import type { TranslateOptions } from '../../src/translation.ts';
 import type { VerificationSubject } from '../../src/verify/compare.ts';
-import { chooseScenarios } from '../../src/verify/scenarios.ts';
+import { chooseFailureScenarios } from '../../src/verify/scenarios.ts';
 import { simulate } from '../../src/verify/simulate.ts';
 import { parseKp2pcmYaml } from '../companion/companion-of.ts';
 import { fixtureSubjects, getCachedTranslation } from '../laws/subjects.ts';
@@ -85,7 +85,7 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))(
       if (!found) throw new Error('no subject');
       return verifyWithCrmSimulate(
         found,
-        chooseScenarios(found.elections, { count: 12, most: 12, seed: 3 }).scenarios,
+        chooseFailureScenarios(found.elections, { count: 12, most: 12, seed: 3 }).scenarios,
       );
     };
 
@@ -120,7 +120,7 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('services of t
   });
 
   it('leave the addresses where Keepalived has them, whatever happens', async () => {
-    const { scenarios } = chooseScenarios(subject.elections, { count: 15, most: 15, seed: 3 });
+    const { scenarios } = chooseFailureScenarios(subject.elections, { count: 15, most: 15, seed: 3 });
     const report = await verifyWithCrmSimulate(subject, scenarios);
     expect(report.differences.map(({ sentence }) => sentence)).toEqual([]);
   });

@@ -12,7 +12,7 @@ import type { Plan } from '../../src/plan/plan.ts';
 import type { Translation } from '../../src/translation.ts';
 import {
   Comparison,
-  formatPlacementKey,
+  formatNodesOfResourceGroup,
   type PacemakerState,
   type Scheduler,
   type VerificationSubject,
@@ -23,7 +23,7 @@ import {
   renderVerification,
   type VerificationReport,
 } from '../../src/verify/report.ts';
-import { chooseScenarios, type Scenario } from '../../src/verify/scenarios.ts';
+import { chooseFailureScenarios, type Scenario } from '../../src/verify/scenarios.ts';
 import { renderClusterConfigs, type SmallCluster } from '../laws/random-cluster.ts';
 import { translateNodes } from '../memory-tree.ts';
 
@@ -47,8 +47,8 @@ export function translateRandomCluster(small: SmallCluster): VerificationSubject
 
 /** Returns an evenly spaced sample of the standard scenarios, followed by some random ones. */
 export function sampleScenarios({ elections }: VerificationSubject, count: number, seed = 1): Scenario[] {
-  const simple = chooseScenarios(elections, { count: 0, seed }).scenarios;
-  const all = chooseScenarios(elections, { count: simple.length + Math.ceil(count / 4), seed });
+  const simple = chooseFailureScenarios(elections, { count: 0, seed }).scenarios;
+  const all = chooseFailureScenarios(elections, { count: simple.length + Math.ceil(count / 4), seed });
   const random = all.scenarios.slice(simple.length);
   const step = Math.max(1, simple.length / (count - random.length));
   return [
@@ -83,7 +83,7 @@ class ComparedScheduler implements Scheduler {
   private compareStates(stepLabel: string, real: PacemakerState, modelled: PacemakerState): PacemakerState {
     const [predicted, expected] = [modelled, real].map(({ placements, early = new Map() }) =>
       [...placements, ...early]
-        .map(([id, placement]) => `${id}: ${formatPlacementKey(placement)}`)
+        .map(([id, placement]) => `${id}: ${formatNodesOfResourceGroup(placement)}`)
         .join(', '),
     );
     if (predicted !== expected)

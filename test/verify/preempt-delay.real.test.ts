@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { renderConfigurationXml } from '../../src/emit/cib.ts';
-import { formatPlacementKey, parsePlacements } from '../../src/verify/compare.ts';
+import { formatNodesOfResourceGroup, parseWhereResourceGroupsRun } from '../../src/verify/compare.ts';
 import {
   type Attributes,
   bringNodeBackOnline,
@@ -42,8 +42,8 @@ class Cluster {
     const output = execFileSync('crm_simulate', ['-x', this.file, ...words, '-S', '-O', this.file], {
       encoding: 'utf8',
     });
-    const placement = parsePlacements(output, this.plan).get('VI_1');
-    return placement && formatPlacementKey(placement);
+    const placement = parseWhereResourceGroupsRun(output, this.plan).get('VI_1');
+    return placement && formatNodesOfResourceGroup(placement);
   }
 
   simulateNodeFailure(name: string) {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { chooseScenarios } from '../../src/verify/scenarios.ts';
+import { chooseFailureScenarios } from '../../src/verify/scenarios.ts';
 import { parseKp2pcmYaml } from '../companion/companion-of.ts';
 import { listDiagnosticCodes, translateNodes } from '../memory-tree.ts';
 import { delayOnBothNodes, delayOnPreferredNode, renderPreemptDelayConfig } from './delayed-pair.ts';
@@ -82,7 +82,7 @@ describe('the outcome of preempt_delay', () => {
 it('preempt_delay ends where Keepalived ends, whatever happens', async () => {
   const subject = toVerificationSubject(delayOnBothNodes);
   if (!subject) throw new Error('no elections');
-  const { scenarios } = chooseScenarios(subject.elections, { count: 40, most: 60, seed: 3 });
+  const { scenarios } = chooseFailureScenarios(subject.elections, { count: 40, most: 60, seed: 3 });
   const report = await verifyWithModel(subject, scenarios);
   expect(report.differences.map(({ sentence }) => sentence)).toEqual([]);
 });

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { chooseScenarios } from '../../src/verify/scenarios.ts';
+import { chooseFailureScenarios } from '../../src/verify/scenarios.ts';
 import { renderClusterConfigs, type SmallCluster } from '../laws/random-cluster.ts';
 import { describeUnannouncedDifferences, translateRandomCluster, verifyWithCrmSimulate } from './play.ts';
 
@@ -13,7 +13,7 @@ export async function expectNoUnannouncedDifferences(
 ): Promise<void> {
   const property = fc.asyncProperty(clusters, fc.nat(1000), async (small, seed) => {
     const subject = translateRandomCluster(small);
-    const { scenarios } = chooseScenarios(subject.elections, { count: 30, seed, changes: 4 });
+    const { scenarios } = chooseFailureScenarios(subject.elections, { count: 30, seed, changes: 4 });
     const differences = describeUnannouncedDifferences(await verifyWithCrmSimulate(subject, scenarios));
     const texts = Object.entries(renderClusterConfigs(small)).map(
       ([node, text]) => `# ${node}.conf\n${text}`,

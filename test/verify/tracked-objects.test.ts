@@ -10,7 +10,7 @@ import {
 import type { Constraint } from '../../src/plan/plan.ts';
 import type { VerificationSubject } from '../../src/verify/compare.ts';
 import { describeScenario } from '../../src/verify/report.ts';
-import { chooseScenarios } from '../../src/verify/scenarios.ts';
+import { chooseFailureScenarios } from '../../src/verify/scenarios.ts';
 import { translateNodes } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
 import { toVerificationSubject, verifyWithModel } from './play.ts';
@@ -101,7 +101,7 @@ describe('the scenarios', () => {
   const { elections = [] } = translatePairWithTracking(Object.values(entries).slice(0, 3).join('\n    '));
 
   it('hold events of files, processes and BFD sessions, in words', () => {
-    const told = chooseScenarios(elections, { count: 0, seed: 1 }).scenarios.map(describeScenario);
+    const told = chooseFailureScenarios(elections, { count: 0, seed: 1 }).scenarios.map(describeScenario);
     expect(told).toEqual(
       expect.arrayContaining([
         'file drain on n1 contains 20, then file drain on n1 contains 0',
@@ -112,14 +112,14 @@ describe('the scenarios', () => {
   });
 
   it('are all pairs without a limit; with one, so many, all single events among them', () => {
-    const all = chooseScenarios(elections, { count: 0, seed: 1 });
-    const few = chooseScenarios(elections, { count: 40, most: 40, seed: 1 });
+    const all = chooseFailureScenarios(elections, { count: 0, seed: 1 });
+    const few = chooseFailureScenarios(elections, { count: 40, most: 40, seed: 1 });
     expect(all.pairsLeftOut).toBe(0);
     expect(few.scenarios).toHaveLength(40);
     expect(few.pairsLeftOut).toBeGreaterThan(0);
     const single = all.scenarios.filter((scenario) => scenario.length === 2);
     expect(few.scenarios).toEqual(expect.arrayContaining(single));
-    expect(chooseScenarios(elections, { count: 1, most: 1, seed: 1 }).scenarios).toHaveLength(single.length);
+    expect(chooseFailureScenarios(elections, { count: 1, most: 1, seed: 1 }).scenarios).toHaveLength(single.length);
   });
 });
 
@@ -143,7 +143,7 @@ describe('the scores of the plan agree with the election', () => {
   ])('%s', async (_kind, lines) => {
     const subject = toVerificationSubject(translatePairWithTracking(lines));
     if (!subject) throw new Error('no plan');
-    const { scenarios } = chooseScenarios(subject.elections, { count: 40, most: 60, seed: 1 });
+    const { scenarios } = chooseFailureScenarios(subject.elections, { count: 40, most: 60, seed: 1 });
     const report = await verifyWithModel(subject, scenarios);
     expect(report.compared).toBeGreaterThan(4);
     expect(report.differences.map(({ sentence }) => sentence)).toEqual([]);
@@ -156,7 +156,7 @@ describe('the scores of the plan agree with the election', () => {
       const lines = `${entries.process}\n    ${entries.file}`;
       const subject = toVerificationSubject(translatePairWithTracking(lines, renderSyncGroup(weights)));
       if (!subject) throw new Error('no plan');
-      const { scenarios } = chooseScenarios(subject.elections, { count: 40, most: 60, seed: 1 });
+      const { scenarios } = chooseFailureScenarios(subject.elections, { count: 40, most: 60, seed: 1 });
       expect((await verifyWithModel(subject, scenarios)).differences.map(({ sentence }) => sentence)).toEqual(
         [],
       );
@@ -184,7 +184,7 @@ describe('the scores of the plan agree with the election', () => {
     expect(translation.diagnostics.filter(({ code }) => code === 'KP421')).toEqual([]);
     const subject = toVerificationSubject(translation);
     if (!subject) throw new Error('no plan');
-    const { scenarios } = chooseScenarios(subject.elections, { count: 40, most: 60, seed: 1 });
+    const { scenarios } = chooseFailureScenarios(subject.elections, { count: 40, most: 60, seed: 1 });
     const report = await verifyWithModel(subject, scenarios);
     expect(report.differences.map(({ sentence }) => sentence)).toEqual([]);
   });
@@ -205,7 +205,7 @@ it('objects that one expansion defines on one line are told apart', async () => 
     translateNodes({ n1: renderConfigAsOneMacro(150, all), n2: renderConfigAsOneMacro(100, '') }),
   );
   if (!subject) throw new Error('no plan');
-  const { scenarios } = chooseScenarios(subject.elections, { count: 40, most: 60, seed: 1 });
+  const { scenarios } = chooseFailureScenarios(subject.elections, { count: 40, most: 60, seed: 1 });
   const report = await verifyWithModel(subject, scenarios);
   expect(report.compared).toBeGreaterThan(100);
   expect(report.differences.map(({ sentence }) => sentence)).toEqual([]);
@@ -230,7 +230,7 @@ describe('a node that has just started', () => {
     change: (constraint: Constraint) => Constraint[],
   ) => {
     const plan = { ...subject.plan, constraints: subject.plan.constraints.flatMap(change) };
-    const { scenarios } = chooseScenarios(subject.elections, { count: 0, seed: 1 });
+    const { scenarios } = chooseFailureScenarios(subject.elections, { count: 0, seed: 1 });
     return (await verifyWithModel(subject, scenarios, plan)).differences.map(({ sentence }) => sentence);
   };
 

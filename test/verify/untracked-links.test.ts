@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Translation } from '../../src/translation.ts';
 import { Comparison } from '../../src/verify/compare.ts';
 import { PlacementModel } from '../../src/verify/placement-model.ts';
-import { chooseScenarios } from '../../src/verify/scenarios.ts';
+import { chooseFailureScenarios } from '../../src/verify/scenarios.ts';
 import { planNodes } from '../memory-tree.ts';
 import { untrackedLinkCases } from '../untracked-links.ts';
 import { renderVrrpPair } from '../vrrp-instance.ts';
@@ -53,7 +53,7 @@ it('verify notices a plan that monitors a link which Keepalived does not track',
   const findDifferences = async ({ plan }: typeof right) => {
     const subject = { plan, elections, diagnostics: [] };
     const comparison = new Comparison(subject, new PlacementModel(subject));
-    await comparison.runScenarios(chooseScenarios(elections, { count: 0, seed: 1 }).scenarios, 1);
+    await comparison.runScenarios(chooseFailureScenarios(elections, { count: 0, seed: 1 }).scenarios, 1);
     return comparison.getVerificationResult().differences.map(({ scenario }) => scenario);
   };
   expect(await findDifferences(right)).toEqual([]);

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { type ClusterEvent, type Conditions, usualConditions } from '../../keepalived/election.ts';
 import type { Plan } from '../../plan/plan.ts';
 import {
-  formatPlacementKey,
+  formatNodesOfResourceGroup,
   type PacemakerState,
-  parsePlacements,
+  parseWhereResourceGroupsRun,
   type Scheduler,
   type VerificationSubject,
 } from '../../verify/compare.ts';
@@ -21,7 +21,7 @@ import {
 import {
   bringNodeBackOnline,
   hasRuleUsingNodeAttribute,
-  reduceVipCount,
+  removeMostVipsToSpeedUpSimulation,
   restrictCibToResourcesOfPlan,
   setNodeAttributes,
   setOnlineNodes,
@@ -125,7 +125,7 @@ export function adaptCibToPacemakerVersion(version: string, cib: string): string
  */
 export class CrmSimulation implements Scheduler {
   private readonly workspace: { readonly run: RunProgram; readonly directory: string };
-  private readonly reducedCluster: ReturnType<typeof reduceVipCount>;
+  private readonly reducedCluster: ReturnType<typeof removeMostVipsToSpeedUpSimulation>;
   private readonly watched: readonly WatchedAttribute[];
   private readonly runningServices: RunningServices;
   private started: Promise<SimulatedState> | undefined;
@@ -138,7 +138,7 @@ export class CrmSimulation implements Scheduler {
    */
   constructor(cib: string, { plan, elections }: VerificationSubject, workspace: CrmSimulation['workspace']) {
     this.workspace = workspace;
-    this.reducedCluster = reduceVipCount(cib, plan);
+    this.reducedCluster = removeMostVipsToSpeedUpSimulation(cib, plan);
     this.watched = listNodeAttributesSetByChecks(plan, elections);
     this.runningServices = new RunningServices({ plan, elections });
   }
@@ -287,7 +287,7 @@ export class CrmSimulation implements Scheduler {
     const nodes = part.plan.nodes.map(({ name }) =>
       conditions.away.has(name) ? 'away' : JSON.stringify(getNodeAttributes(name)),
     );
-    const places = [...placements].map(([id, placement]) => `${id} ${formatPlacementKey(placement)}`);
+    const places = [...placements].map(([id, placement]) => `${id} ${formatNodesOfResourceGroup(placement)}`);
     const key = [...nodes, quorate, ...injected, ...places].join('|');
     const simulateChange = async (): Promise<PartState> => {
       let cib = readFileSync(from, 'utf8');
@@ -315,6 +315,6 @@ export class CrmSimulation implements Scheduler {
     );
     const words = ['-x', file, ...injected, `--quorum=${quorate ? 1 : 0}`, '-S', '-O', file];
     const output = await this.workspace.run('crm_simulate', words);
-    return { placements: parsePlacements(output, plan), file };
+    return { placements: parseWhereResourceGroupsRun(output, plan), file };
   }
 }

@@ -5,13 +5,13 @@ import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import type { PcsDialect } from '../../translation.ts';
 import {
   type CommandWord,
-  expandVariablesToDefaults,
+  replaceVariablesWithDefaults,
   quoteWord,
   type ScriptCommand,
 } from '../command-words.ts';
 import { buildOrderedPcsCommands } from '../commands.ts';
 import { wrapText } from '../escaped-text.ts';
-import { formatSourceLines } from '../report-outcomes.ts';
+import { formatFileNamesAndLineNumbers } from '../report-outcomes.ts';
 import { replaceSecretsWithVariables } from '../secret-variables.ts';
 
 const lineWidth = 120;
@@ -20,7 +20,7 @@ const lineWidth = 120;
  * Formats the pcs commands of a plan for the simplified migrate.sh that `--plain` generates. Each command gets a
  * comment that says why it is needed and which lines of keepalived.conf it comes from.
  */
-export function formatCommandsForPlainScript(plan: Plan, pcs: PcsDialect) {
+export function formatPcsCommandsWithComments(plan: Plan, pcs: PcsDialect) {
   const commands = buildOrderedPcsCommands(plan, pcs);
   // The default cluster name is made from the node names. If some of those were guessed, the script must build the
   // cluster name at run time from the real ones.
@@ -37,7 +37,7 @@ export function formatCommandsForPlainScript(plan: Plan, pcs: PcsDialect) {
         lines: wrapShellArguments(adapt(replaceSecretsWithVariables(plan, command.words))),
       }));
   return {
-    clusterCommands: layOutStep('cluster', (words) => inlineVariablesAndAddStartOption(words, namesCluster)),
+    clusterCommands: layOutStep('cluster', (words) => adaptClusterSetupCommand(words, namesCluster)),
     namesCluster,
     planCommands: layOutStep('configure', addCibFileOptionToCommand),
   };
@@ -52,7 +52,7 @@ function findConfigLinesOfCommand(
   next: ScriptCommand | undefined,
 ): readonly Place[] {
   if (from.length > 0) return from;
-  const [, noun, verb, resource = ''] = expandVariablesToDefaults(words);
+  const [, noun, verb, resource = ''] = replaceVariablesWithDefaults(words);
   // A link monitor has no source lines of its own, so use those of the next command, which is its location rule.
   if (noun === 'resource' && verb === 'create') return next?.from ?? [];
   // For a location rule without source lines, use those of the resource group to which the rule applies.
@@ -62,9 +62,9 @@ function findConfigLinesOfCommand(
 function formatCommandComment({ words, why }: ScriptCommand, from: readonly Place[]): string {
   // Use a fixed explanation for the command `pcs resource meta`. The explanation in the plan is the same as for the
   // preceding `pcs resource group add`, so the generated script would show the same comment twice.
-  const isGroupSettings = expandVariablesToDefaults(words).join(' ').startsWith('pcs resource meta ');
+  const isGroupSettings = replaceVariablesWithDefaults(words).join(' ').startsWith('pcs resource meta ');
   const reason = isGroupSettings ? 'these settings control failback, and how failures move the group' : why;
-  return escapeToSingleLine(from.length > 0 ? `${reason} (${formatSourceLines(from)})` : reason);
+  return escapeToSingleLine(from.length > 0 ? `${reason} (${formatFileNamesAndLineNumbers(from)})` : reason);
 }
 
 /**
@@ -72,11 +72,11 @@ function formatCommandComment({ words, why }: ScriptCommand, from: readonly Plac
  * That script does not define shell variables such as TOKEN, so their values are written directly into the command.
  * `pcs cluster setup` also gets the option --start, so that it starts the new cluster.
  */
-function inlineVariablesAndAddStartOption(words: CommandWord[], namesCluster: boolean): CommandWord[] {
+function adaptClusterSetupCommand(words: CommandWord[], namesCluster: boolean): CommandWord[] {
   const isKept = (word: CommandWord) =>
     typeof word !== 'string' &&
     (word.variable === 'CLUSTER_NAME' ? namesCluster : word.variable.startsWith('NODE'));
-  const inlinedWords = words.flatMap((word) => (isKept(word) ? [word] : expandVariablesToDefaults([word])));
+  const inlinedWords = words.flatMap((word) => (isKept(word) ? [word] : replaceVariablesWithDefaults([word])));
   return words[2] === 'setup' ? [...inlinedWords, '--start', '--wait=120'] : inlinedWords;
 }
 
@@ -88,10 +88,10 @@ function addCibFileOptionToCommand([program = '', ...rest]: CommandWord[]): Comm
  * Splits arguments into lines that leave room for indentation and a backslash. `usedColumns` is the number of columns
  * already used on the first line.
  */
-export function wrapShellArguments(words: readonly CommandWord[], taken = 0): CommandWord[][] {
+export function wrapShellArguments(words: readonly CommandWord[], usedColumns = 0): CommandWord[][] {
   const width = lineWidth - 3;
   const lines: CommandWord[][] = [[]];
-  let room = width - taken;
+  let room = width - usedColumns;
   for (const [index, word] of words.entries()) {
     const wordWidth = quoteWord(word).length + 1;
     // An operation such as `op monitor interval=10s` is kept on one line, because that is easier to read.

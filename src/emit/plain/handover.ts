@@ -1,5 +1,5 @@
 import { getAgentInstallPath } from '../../../templates/agents/index.ts';
-import { getResourceLookupTables, listMemberPrimitives } from '../../plan/contents.ts';
+import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../../plan/contents.ts';
 import type { Plan, Primitive } from '../../plan/plan.ts';
 import { escapeToSingleLine, quoteText } from '../../shell/quote-text.ts';
 import { createNodeNameFormatter } from '../command-words.ts';
@@ -27,7 +27,7 @@ const harmlessAgents =
 export function listResourcesToStartAtCutover(plan: Plan): string[] {
   return getResourceLookupTables(plan)
     .outermost.filter(
-      ({ id }) => !listMemberPrimitives(plan, id).every(({ agent }) => harmlessAgents.test(agent)),
+      ({ id }) => !listPrimitivesInGroupOrClone(plan, id).every(({ agent }) => harmlessAgents.test(agent)),
     )
     .map(({ id }) => id);
 }
@@ -46,7 +46,7 @@ export function listManagedSystemdUnits(plan: Plan) {
       bannedNodes.length === 0
         ? [{ node: null }]
         : allowedNodes.map(({ name }) => ({ node: formatNodeName(name) }));
-    return listMemberPrimitives(plan, id)
+    return listPrimitivesInGroupOrClone(plan, id)
       .filter(({ agent }) => agent.startsWith('systemd:'))
       .map((primitive) => ({ places, ...buildSystemctlCommands(primitive) }));
   });
@@ -101,7 +101,7 @@ export function hasNotifyScripts(plan: Plan): boolean {
  * Returns the commands with which rollback.sh hands the routes of ocf:heartbeat:Route resources back to Keepalived.
  * Each command sets the protocol number of a route to 18, by which Keepalived recognises its own routes.
  */
-export function listCommandsToTagRoutesForKeepalived(plan: Plan): string[] {
+export function listCommandsToHandBackRoutes(plan: Plan): string[] {
   const keywords = { device: 'dev', gateway: 'via', source: 'src', table: 'table' };
   return getResourceLookupTables(plan)
     .primitives.filter(({ agent }) => agent === 'ocf:heartbeat:Route')

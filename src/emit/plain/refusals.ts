@@ -15,7 +15,7 @@ interface UnsupportedFeature {
  * Checks whether the simplified scripts that `--plain` generates can migrate this plan safely. Returns one error for
  * each unsupported feature, such as a load balancer.
  */
-export function reportUnsupportedByPlainScripts(
+export function reportFeaturesThatNeedFullScripts(
   plan: Plan,
   diagnostics: readonly Diagnostic[] = [],
 ): Diagnostic[] {
@@ -35,7 +35,7 @@ export function reportUnsupportedByPlainScripts(
   // If there is no other error, look for resource agents that contain Python, which `--plain` does not support. Skip
   // this search otherwise, because one unsupported feature could cause two errors: one for the feature itself, and one
   // for its agent.
-  const all = obstacles.length > 0 ? obstacles : findPythonAgents(plan);
+  const all = obstacles.length > 0 ? obstacles : findAgentsThatNeedPython(plan);
   return [...groupByKey(all, ({ reason }) => reason).values()].map(([first]) =>
     reportUnsupportedFeature(first),
   );
@@ -152,7 +152,7 @@ function findChecksThatTestKeepalived(diagnostics: readonly Diagnostic[]): Unsup
     }));
 }
 
-function findPythonAgents(plan: Plan): UnsupportedFeature[] {
+function findAgentsThatNeedPython(plan: Plan): UnsupportedFeature[] {
   const withPython = plan.files.filter(({ content }) => /^import \w/m.test(content));
   return withPython.map(({ path }) => {
     const agent = `ocf:kp2pcm:${path.split('/').at(-1)}`;

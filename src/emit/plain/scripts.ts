@@ -2,13 +2,13 @@ import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import type { Artefact, ArtefactName, PcsDialect } from '../../translation.ts';
-import { describeBuild, thisBuild } from '../build-identity.ts';
+import { formatVersionWithChecksum, thisBuild } from '../build-identity.ts';
 import { createNodeNameFormatter, hasLiteralShellCharacters } from '../command-words.ts';
 import { countCorosyncLinks } from '../commands.ts';
 import { renderTemplate } from '../render.ts';
 import { listAgentRequirements } from '../script-needs.ts';
-import { listSecretVariables } from '../secret-variables.ts';
-import { formatCommandsForPlainScript, wrapShellArguments } from './commands.ts';
+import { assignShellVariablesToSecrets } from '../secret-variables.ts';
+import { formatPcsCommandsWithComments, wrapShellArguments } from './commands.ts';
 import {
   describeServicesUnmanagedAfterRollback,
   formatShellCommand,
@@ -16,7 +16,7 @@ import {
   hasNotifyScripts,
   listCleanupCommands,
   listCommandsToSetInitialVrrpState,
-  listCommandsToTagRoutesForKeepalived,
+  listCommandsToHandBackRoutes,
   listManagedSystemdUnits,
   listResourcesToStartAtCutover,
 } from './handover.ts';
@@ -36,7 +36,7 @@ export function getStateDirectoryPath({ planId }: Plan): string {
  * Renders the simplified scripts (migrate.sh, rollback.sh and so on) that kp2pcm generates with the `--plain` option.
  * If only migrate.sh is requested, it contains the text of rollback.sh and writes that file when it runs.
  */
-export function renderScriptsForPlainOption(
+export function renderSimplifiedMigrationScripts(
   plan: Plan,
   names: readonly ScriptName[],
   pcs: PcsDialect = 'portable',
@@ -54,14 +54,14 @@ export function renderScriptsForPlainOption(
 function buildDataForScriptTemplates(plan: Plan, pcs: PcsDialect) {
   const { nodes } = plan;
   const formatNodeName = createNodeNameFormatter(nodes);
-  const commands = formatCommandsForPlainScript(plan, pcs);
+  const commands = formatPcsCommandsWithComments(plan, pcs);
   const variables = listHostNameArguments(plan);
   const units = listManagedSystemdUnits(plan);
   const scriptSearch = buildGrepCommandForUserScripts(plan, keepalivedControlPattern);
   const vips = new Set(getResourceLookupTables(plan).addresses.map(({ address }) => address));
   return {
     sources: escapeToSingleLine(plan.sources.join(', ')),
-    version: describeBuild(thisBuild),
+    version: formatVersionWithChecksum(thisBuild),
     state: getStateDirectoryPath(plan),
     // Use the same lock file and keepalived.service drop-in as the scripts that kp2pcm generates without `--plain`.
     lockFile: '/run/kp2pcm.lock',
@@ -83,7 +83,7 @@ function buildDataForScriptTemplates(plan: Plan, pcs: PcsDialect) {
         scriptSearch,
         ...commands.planCommands.flatMap(({ lines }) => lines.flat()),
       ]),
-    secrets: listSecretVariables(plan).map((secret) => ({
+    secrets: assignShellVariablesToSecrets(plan).map((secret) => ({
       ...secret,
       missing: escapeToSingleLine(
         `the ${secret.isFile ? 'file' : 'variable'} ${secret.source} does not contain a secret.`,
@@ -95,7 +95,7 @@ function buildDataForScriptTemplates(plan: Plan, pcs: PcsDialect) {
     waiting: listResourcesToStartAtCutover(plan),
     units,
     notifiers: listCommandsToSetInitialVrrpState(plan),
-    routeMarks: listCommandsToTagRoutesForKeepalived(plan),
+    routeMarks: listCommandsToHandBackRoutes(plan),
     cleanups: listCleanupCommands(plan),
     leftRunning: describeServicesUnmanagedAfterRollback(plan),
     files: plan.files.map(({ node, why, ...file }) => ({

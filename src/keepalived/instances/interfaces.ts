@@ -44,7 +44,7 @@ export function checkInterfaceSettings(
   checkGarpGroups(findLinesByKeyword(root, 'garp_group'), log);
   for (const entry of findListBlockEntries(root, 'linkbeat_interfaces'))
     checkLinkbeatInterfaceLine(entry, log);
-  log.findFlagLine(root, 'linkbeat_use_polling');
+  log.findLineThatEnablesOption(root, 'linkbeat_use_polling');
 }
 
 /**

@@ -27,7 +27,7 @@ function hasBugThatDropsUnweightedChecks(list: keyof TrackLists, release: Releas
  * releases. The bug affects members of a sync group and instances with priority 255.
  * A check that the sync group also tracks still works, so it gets no warning.
  */
-function reportChecksDroppedByReleaseBug(
+function warnIfKeepalivedBugDisablesChecks(
   instance: VrrpInstance,
   group: SyncGroup | undefined,
   log: ReadingLog,
@@ -191,7 +191,7 @@ export function applySyncGroupSettings(
     else if (isOwner) reason = 'an instance with priority 255 ignores weights';
     if (reason === undefined) return updatedInstance;
     const removeWeights = (entries: readonly TrackEntry[], resetMessage?: typeof linkWeightResetMessage) =>
-      entries.flatMap((entry) => resetOrDropWeightedTrackEntry(entry, resetMessage, { reason, group, log }));
+      entries.flatMap((entry) => handleTrackEntryWithIgnoredWeight(entry, resetMessage, { reason, group, log }));
     const removeFileWeight = (entry: TrackEntry) => {
       if (entry.weight !== 1) return removeWeights([entry]);
       // Keepalived allows no weights in this instance, but it keeps a tracked file that has the default weight 1 and
@@ -214,7 +214,7 @@ export function applySyncGroupSettings(
           ? trackInterfaces
           : removeWeights(trackInterfaces, linkWeightResetMessage),
     };
-    reportChecksDroppedByReleaseBug(member, group, log);
+    warnIfKeepalivedBugDisablesChecks(member, group, log);
     return member;
   });
 }
@@ -234,7 +234,7 @@ const linkWeightResetMessage = {
  * empty list if the entry is dropped.
  * @param resetMessage To keep the entry with weight 0, pass the text of the warning. To drop it, pass undefined.
  */
-function resetOrDropWeightedTrackEntry(
+function handleTrackEntryWithIgnoredWeight(
   entry: TrackEntry,
   resetMessage: typeof fileWeightResetMessage | undefined,
   { reason, group, log }: { reason: string; group: SyncGroup | undefined; log: ReadingLog },

@@ -58,7 +58,7 @@ export function readVirtualAddress(
     /** The interface of the address. If it is undefined, the interface of the instance is used. */
     device: getOptionValue('dev'),
     label: getOptionValue('label'),
-    broadcast: peer ? undefined : resolveBroadcastAddress(broadcast?.value, address, prefixLength),
+    broadcast: peer ? undefined : computeBroadcastAddress(broadcast?.value, address, prefixLength),
     peer,
     scope: getOptionValue('scope') === 'global' ? undefined : getOptionValue('scope'),
     preferredLft: getOptionValue('preferred_lft'),
@@ -107,7 +107,7 @@ export function isAddressRejectedByKernel({ address, device, unusual }: VirtualA
  * Resolves the `brd` option of a VIP. `brd +` sets all host bits of the address and `brd -` clears them. With a /31 or
  * /32 prefix, these two give no broadcast address.
  */
-function resolveBroadcastAddress(
+function computeBroadcastAddress(
   text: string | undefined,
   { value }: IpAddress,
   prefixLength: number,
@@ -182,7 +182,7 @@ function storeAddressOptionValue(
     else if (parseIpAddress(text)?.family === 'ipv4') values.set('brd', word);
     else return `${text} is not a broadcast address`;
   } else if (option === 'scope') {
-    const scope = resolveScopeName(text);
+    const scope = parseAddressScope(text);
     if (scope === undefined) reportInvalidOptionValue(option, word, log);
     else if (!isIpv6) values.set('scope', { ...word, value: scope });
   } else if (option === 'peer') {
@@ -204,7 +204,7 @@ function storeAddressOptionValue(
  * Returns the name of an address scope, such as `link`, that is given by name or number. If a scope number has no name,
  * the number is returned.
  */
-function resolveScopeName(text: string): string | undefined {
+function parseAddressScope(text: string): string | undefined {
   const names = Object.entries(routingNames.scope.builtInNames);
   const number = /^\+?(0[xX][0-9a-fA-F]+|\d+)$/.test(text) ? Number(text) : Number.NaN;
   const namedScope = names.find(([name, value]) => name === text || value === number);

@@ -15,7 +15,7 @@ export function readVirtualInterface(facts: InstanceFacts) {
   const vmacs = findLinesByKeyword(block, 'use_vmac');
   const [ipvlan, ...repeats] = findLinesByKeyword(block, 'use_ipvlan');
   const from = ipvlan ?? vmacs[0];
-  const base = log.findFlagLine(block, 'vmac_xmit_base');
+  const base = log.findLineThatEnablesOption(block, 'vmac_xmit_base');
   if (base && vmacs.length === 0) reportSettingWithoutEffect(base, 'vmac_xmit_base needs use_vmac', log);
   if (!from) return undefined;
   if (saysUnicast && !hasInterface)

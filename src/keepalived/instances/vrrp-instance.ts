@@ -43,7 +43,7 @@ function readAcceptAndNotifySettings(facts: InstanceFacts, hasVirtualInterface: 
   const [from] = findLinesByKeyword(block, 'notify_deleted');
   // The migration does not need the following instance settings. They are read only to report repeated lines and
   // invalid values.
-  log.findFlagLine(block, 'linkbeat_use_polling');
+  log.findLineThatEnablesOption(block, 'linkbeat_use_polling');
   log.readLastSetting(block, 'debug', 0, readIntegerArgumentIgnoringSuffix);
   log.readLastSetting(block, 'skip_check_adv_addr', false, readSkipCheckAdvAddr);
   const adverts = { lower_prio_no_advert: true, higher_prio_send_advert: false };
@@ -108,7 +108,7 @@ function readSkipCheckAdvAddr(line: BoundDirective): ValueParseResult<boolean> {
 }
 
 function readPromoteSecondaries({ block, log }: InstanceFacts): Setting<boolean> {
-  const from = log.findFlagLine(block, 'promote_secondaries');
+  const from = log.findLineThatEnablesOption(block, 'promote_secondaries');
   if (!from) return { value: false };
   log.reportProblemOnLine(from, keepalivedFindings.withoutEffect, {
     summary: 'promote_secondaries has no effect in Keepalived: a virtual interface has it anyway',
@@ -278,14 +278,14 @@ function readPreemptionSettings(
 /** Reads the settings that control how adverts are sent, except for the interface, source address and peers. */
 function readAdvertSendingSettings(facts: InstanceFacts) {
   const { block, log, isUnicast, hasSource, hasInterface } = facts;
-  const source = log.findFlagLine(block, 'track_src_ip');
+  const source = log.findLineThatEnablesOption(block, 'track_src_ip');
   if (source && !hasSource) reportSettingWithoutEffect(source, 'no source address is configured', log);
   // Keepalived uses the first vrf line, and only in a unicast instance without an interface.
   const vrf = log.readFirstSetting(block, 'vrf', (line) => ({ value: line }));
   if (vrf && (!isUnicast || hasInterface))
     reportSettingWithoutEffect(vrf, 'it is for unicast instances without an interface', log);
   log.readLastSetting(block, 'old_unicast_checksum', undefined, readOldUnicastChecksumKeyword);
-  const fault = log.findFlagLine(block, 'unicast_fault_no_peer');
+  const fault = log.findLineThatEnablesOption(block, 'unicast_fault_no_peer');
   if (fault && !isUnicast) {
     log.reportProblemOnLine(fault, keepalivedFindings.alwaysInFault, {
       summary: 'unicast_fault_no_peer is set, but there is no peer',
@@ -294,7 +294,7 @@ function readAdvertSendingSettings(facts: InstanceFacts) {
       help: 'add the peers to unicast_peer',
     });
   }
-  log.findFlagLine(block, 'check_unicast_src');
+  log.findLineThatEnablesOption(block, 'check_unicast_src');
   const ttl = log.readLastSetting<number | undefined>(block, 'unicast_ttl', undefined, readIntegerArgument);
   if (ttl.from && !isUnicast) reportSettingWithoutEffect(ttl.from, 'there are no peers', log);
   log.readLastSetting(block, 'kernel_rx_buf_size', 0, readReceiveBufferSize);
@@ -388,7 +388,7 @@ export function readVrrpInstance(block: BoundDirective, context: InstanceContext
     globals.downTimerAdverts.value,
     readIntegerArgumentIgnoringSuffix,
   );
-  const dontTrackPrimaryLine = log.findFlagLine(block, 'dont_track_primary');
+  const dontTrackPrimaryLine = log.findLineThatEnablesOption(block, 'dont_track_primary');
   return {
     name: getKeywordArgument(block),
     directive: block,

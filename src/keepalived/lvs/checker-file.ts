@@ -26,7 +26,7 @@ const optionNames: readonly string[] = ['id', 'maxlen', 'port', 'ttl', 'group'];
  * Without such a line, the first lvs_sync_daemon_interface in a vrrp_instance is used. That keyword means the same as
  * `lvs_sync_daemon INTERFACE inst INSTANCE` (according to the source of 2.2.7).
  */
-export function readSyncDaemon({ directives, instances }: NodeConfiguration): SyncDaemon | undefined {
+export function readLvsSyncDaemonSettings({ directives, instances }: NodeConfiguration): SyncDaemon | undefined {
   const globals = findLinesByKeyword({ children: directives }, 'global_defs').flatMap(
     ({ children }) => children,
   );
@@ -69,7 +69,7 @@ export function readSyncDaemon({ directives, instances }: NodeConfiguration): Sy
  * after the migration. The node then both sends and receives IPVS connection states, which the kernel allows.
  * Returns an empty list if the Keepalived release requires an instance name.
  */
-function buildSyncDaemonLineWithoutVrrp(
+function removeInstanceFromSyncDaemonLine(
   daemon: SyncDaemon,
   { instances, release }: NodeConfiguration,
 ): Directive[] {
@@ -129,8 +129,8 @@ export function buildLvsOnlyKeepalivedConf(configuration: NodeConfiguration) {
   if (configuration.virtualServers.length === 0) return undefined;
   const copied: CopiedLines = { kept: new Set(), unwritable: [] };
   const roots = new Set(listLoadBalancerBlocks(configuration));
-  const daemon = readSyncDaemon(configuration);
-  const sync = daemon?.instance === undefined ? [] : buildSyncDaemonLineWithoutVrrp(daemon, configuration);
+  const daemon = readLvsSyncDaemonSettings(configuration);
+  const sync = daemon?.instance === undefined ? [] : removeInstanceFromSyncDaemonLine(daemon, configuration);
   const lines = configuration.directives.flatMap((root) => {
     if (root.verdict) return [];
     const keyword = root.directive.words[0].value;

@@ -4,7 +4,7 @@ import {
   detectAndReportDisabledCheck,
   readCheckCommand,
   readScriptUserAndGroup,
-  splitScriptWords,
+  splitCommandIntoWords,
 } from '../tracking/vrrp-script.ts';
 import {
   type BlockContent,
@@ -52,7 +52,7 @@ export function readConnectTimeout(block: BlockContent, inheritedMs: number, log
 }
 
 /** Reads the health check defaults of a virtual or real server. Missing settings are taken from `inherited`. */
-export function readCheckDefaults(
+export function readHealthCheckDefaults(
   block: BoundDirective,
   inherited: CheckDefaults,
   log: ReadingLog,
@@ -73,7 +73,7 @@ export function readCheckDefaults(
     // In a real server, alpha takes a boolean argument. In a virtual server, it is a plain flag.
     alpha: isRealServer
       ? log.readLastSetting(block, 'alpha', inherited.alpha, readBoolean).value
-      : log.findFlagLine(block, 'alpha') !== undefined || inherited.alpha,
+      : log.findLineThatEnablesOption(block, 'alpha') !== undefined || inherited.alpha,
   };
 }
 
@@ -94,7 +94,7 @@ const retryDefaultsByCheckType: Readonly<
  * Reads the timing and retry settings of a health check. A missing setting is inherited from the real server, or else
  * gets the default for this type of health check.
  */
-function readCheckTiming(block: BoundDirective, server: CheckDefaults, log: ReadingLog) {
+function readHealthCheckTiming(block: BoundDirective, server: CheckDefaults, log: ReadingLog) {
   const kind = retryDefaultsByCheckType[block.directive.words[0].value] ?? { retry: 1, delayMs: 1000 };
   const delayLoopMs = log.readLastSetting(block, 'delay_loop', server.delayLoopMs, readCheckInterval).value;
   const delayBeforeRetryMs = server.delayBeforeRetryMs ?? kind.delayMs ?? delayLoopMs;
@@ -355,7 +355,7 @@ function readResponseBodyRegex(block: BoundDirective, log: ReadingLog) {
     pattern,
     options: readRegexOptions(block, log),
     /** True if the check succeeds only when the body does not match the regex. */
-    noMatch: log.findFlagLine(block, 'regex_no_match') !== undefined,
+    noMatch: log.findLineThatEnablesOption(block, 'regex_no_match') !== undefined,
     minOffset: inOrder ? minOffset : 0,
     maxOffset: inOrder ? maxOffset : undefined,
   };
@@ -363,7 +363,7 @@ function readResponseBodyRegex(block: BoundDirective, log: ReadingLog) {
 
 /** Reads the pattern of a regex line. Keepalived splits this line like a script command, with quotes and escapes. */
 function readRegexPattern(bound: BoundDirective): ValueParseResult<string | undefined> {
-  const words = splitScriptWords(bound.directive.text);
+  const words = splitCommandIntoWords(bound.directive.text);
   if (words?.length === 2) return { value: words[1] };
   return { problem: 'not one word: quote it, and escape backslashes and quotes in it' };
 }
@@ -440,7 +440,7 @@ function readHealthCheckBlock(directive: BoundDirective, usedBfdNames: Set<strin
     kind,
     directive,
     connection: readCheckerConnectionSettings(directive, destination, defaults.connectTimeoutMs, log),
-    ...readCheckTiming(directive, defaults, log),
+    ...readHealthCheckTiming(directive, defaults, log),
   });
   const keyword = directive.directive.words[0].value;
   switch (keyword) {
@@ -483,7 +483,7 @@ function readSmtpChecks(block: BoundDirective, context: CheckerContext) {
   const check = {
     kind: 'SMTP_CHECK' as const,
     directive: block,
-    ...readCheckTiming({ ...block, children }, defaults, log),
+    ...readHealthCheckTiming({ ...block, children }, defaults, log),
     heloName: readNameAfterKeyword(block, 'helo_name', log) ?? 'smtpchecker.keepalived.org',
   };
   const unsetTimeout = -1;
@@ -561,11 +561,11 @@ function readMiscCheckBlock(
     kind: 'MISC_CHECK' as const,
     directive: block,
     argv,
-    ...readCheckTiming(block, defaults, log),
+    ...readHealthCheckTiming(block, defaults, log),
     /** The timeout of the MISC_CHECK command. With 0, the delay_loop of the virtual server is the timeout. */
     timeoutMs: log.readLastSetting(block, 'misc_timeout', 0, readIntegerArgumentIgnoringSuffix).value * 1000,
     /** True if the exit code of the command sets the weight of the real server. */
-    dynamic: log.findFlagLine(block, 'misc_dynamic') !== undefined,
+    dynamic: log.findLineThatEnablesOption(block, 'misc_dynamic') !== undefined,
     user: log.readLastSetting(block, 'user', scriptUser, readScriptUserAndGroup).value,
   };
 }

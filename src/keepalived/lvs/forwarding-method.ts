@@ -60,13 +60,13 @@ function parseTunnelOptions(words: readonly string[]): Tunnel | string {
  * Reads the LVS forwarding method (NAT, DR or TUN) from the lb_kind and lvs_method lines of a block.
  * @param inheritedMethod The method that the block inherits. It is returned if the block sets none.
  */
-export function resolveForwardingMethod(
+export function readForwardingMethodOfBlock(
   block: BlockContent,
-  before: Forwarding | undefined,
+  inheritedMethod: Forwarding | undefined,
   log: ReadingLog,
 ): Forwarding | undefined {
-  let method = before;
-  log.readLastSetting(block, ['lb_kind', 'lvs_method'], before, (line) => {
+  let method = inheritedMethod;
+  log.readLastSetting(block, ['lb_kind', 'lvs_method'], inheritedMethod, (line) => {
     const reading = readForwardingMethodLine(line, method);
     method = getValueUsedByKeepalived(reading) ?? method;
     return reading;

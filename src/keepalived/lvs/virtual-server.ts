@@ -18,12 +18,12 @@ import {
   type ValueParseResult,
 } from '../words/reading-log.ts';
 import {
-  readCheckDefaults,
+  readHealthCheckDefaults,
   readConnectTimeout,
   readHealthChecksOfRealServer,
   readNameAfterKeyword,
 } from './checker.ts';
-import { forwardingDefault, readForwardingMethodLine, resolveForwardingMethod } from './forwarding-method.ts';
+import { forwardingDefault, readForwardingMethodLine, readForwardingMethodOfBlock } from './forwarding-method.ts';
 import { readScheduler } from './scheduler.ts';
 import type { CheckDefaults, Forwarding, Protocol, ServerContext, Service } from './virtual-service.ts';
 
@@ -44,13 +44,13 @@ export type RealServer = ReturnType<typeof readRealServer>;
 
 function readRealServer(block: BoundDirective, address: ServerAddress, context: RealServerContext) {
   const { inherited, log, scriptUser } = context;
-  const defaults = readCheckDefaults(block, inherited, log);
+  const defaults = readHealthCheckDefaults(block, inherited, log);
   return {
     directive: block,
     ...address,
     weight: log.readLastSetting(block, 'weight', inherited.weight, readIntegerArgumentIgnoringSuffix).value,
     forwarding:
-      resolveForwardingMethod(block, context.methodBefore, log) ?? context.forwarding ?? forwardingDefault,
+      readForwardingMethodOfBlock(block, context.methodBefore, log) ?? context.forwarding ?? forwardingDefault,
     /**
      * The connection limit of the real server (uthreshold), or 0 for no limit. A server that exceeds the limit gets no
      * new connections until their number falls below lthreshold.
@@ -112,7 +112,7 @@ function readRealServersAndAddressFamily(
   for (const line of block.children) {
     if (line.kind !== 'keyword' || line.verdict) continue;
     const keyword = line.directive.words[0].value;
-    methodBefore = resolveForwardingMethod({ children: [line] }, methodBefore, discardedLog);
+    methodBefore = readForwardingMethodOfBlock({ children: [line] }, methodBefore, discardedLog);
     connectTimeoutMs = readConnectTimeout({ children: [line] }, connectTimeoutMs, discardedLog);
     if (keyword === 'ip_family') family = readIpFamily(line, family, log);
     else if (keyword === 'persistence_granularity') {
@@ -124,7 +124,7 @@ function readRealServersAndAddressFamily(
     else if (keyword === 'real_server') {
       const address = readServerAddress(getKeywordArgument(line), line.directive.words[2]?.value);
       if (!address) continue;
-      const method = resolveForwardingMethod(line, methodBefore, discardedLog);
+      const method = readForwardingMethodOfBlock(line, methodBefore, discardedLog);
       if (method?.method !== 'TUN') family ??= address.address.family;
       if (method?.method === 'TUN' || family === address.address.family) {
         const server = readRealServer(line, address, { ...context, methodBefore, connectTimeoutMs });
@@ -256,9 +256,9 @@ function readVirtualServerLines(block: BoundDirective, context: ServerContext) {
   const { log, scriptUser, smtpAlert } = context;
   const service = readVirtualServerAddressOrFwmark(block, context);
   if (!service) return undefined;
-  const forwarding = resolveForwardingMethod(block, undefined, log);
-  const checks = readCheckDefaults(block, daemonDefaults, log);
-  const inhibitOnFailure = log.findFlagLine(block, 'inhibit_on_failure') !== undefined;
+  const forwarding = readForwardingMethodOfBlock(block, undefined, log);
+  const checks = readHealthCheckDefaults(block, daemonDefaults, log);
+  const inhibitOnFailure = log.findLineThatEnablesOption(block, 'inhibit_on_failure') !== undefined;
   const weight = log.readLastSetting(block, 'weight', 1, readIntegerArgumentIgnoringSuffix).value;
   const { granularities, ...servers } = readRealServersAndAddressFamily(block, service, {
     ...context,
@@ -282,7 +282,7 @@ function readVirtualServerLines(block: BoundDirective, context: ServerContext) {
     protocol: log.readLastSetting<Protocol | undefined>(block, 'protocol', undefined, readProtocol),
     ...readScheduler(block, log),
     /** The `ops` line, which turns on one-packet scheduling. */
-    onePacket: log.findFlagLine(block, 'ops'),
+    onePacket: log.findLineThatEnablesOption(block, 'ops'),
     forwarding,
     /** How long a client stays with one real server. With 0, every connection is balanced separately. */
     persistenceTimeoutS: log.readLastSetting(block, 'persistence_timeout', standardS, readPersistenceTimeout)
@@ -299,9 +299,9 @@ function readVirtualServerLines(block: BoundDirective, context: ServerContext) {
     /** True if a failed real server gets weight 0 instead of being removed. */
     inhibitOnFailure,
     /** True if notify_down and quorum_down also run when Keepalived stops. */
-    omega: log.findFlagLine(block, 'omega') !== undefined,
+    omega: log.findLineThatEnablesOption(block, 'omega') !== undefined,
     /** The ha_suspend line, which makes health checks run only while this host holds the VIP. */
-    haSuspend: log.findFlagLine(block, 'ha_suspend'),
+    haSuspend: log.findLineThatEnablesOption(block, 'ha_suspend'),
     quorum: log.readLastSetting(block, 'quorum', 1, (bound) => readIntegerArgumentIgnoringSuffix(bound, 1)),
     hysteresis: log.readLastSetting(block, 'hysteresis', 0, readIntegerArgumentIgnoringSuffix),
     quorumUp: readFirstNotifyScript(block, 'quorum_up', scriptUser, log),
@@ -407,29 +407,29 @@ export function readVirtualServer(block: BoundDirective, context: ServerContext)
   const families: readonly Family[] = family ? [family] : groupFamilies;
   const resolver = new VirtualServerResolver(configuredServer, log);
   const realServers = resolver.removeDuplicateRealServers();
-  const forwarding = configuredServer.forwarding ?? resolver.resolveDefaultForwardingMethod(realServers);
-  const protocol = resolver.resolveProtocol();
-  const quorum = resolver.resolveQuorum(realServers);
+  const forwarding = configuredServer.forwarding ?? resolver.defaultToNatIfNeeded(realServers);
+  const protocol = resolver.getEffectiveProtocol();
+  const quorum = resolver.limitQuorumToSumOfWeights(realServers);
   return {
     ...unchangedSettings,
     families,
     /** The protocol of the service. It is undefined for a firewall mark, which matches every protocol. */
     protocol,
-    scheduler: resolver.resolveScheduler(),
-    onePacket: resolver.resolveOnePacketScheduling(protocol),
+    scheduler: resolver.getSchedulerOrDefault(),
+    onePacket: resolver.isOnePacketSchedulingInEffect(protocol),
     /**
      * The default forwarding method (NAT, DR or TUN) for the real servers and the sorry server. It may be undefined if
      * each of them sets its own method.
      */
     forwarding,
-    persistenceTimeoutS: resolver.resolvePersistenceTimeout(),
-    haSuspend: resolver.resolveHaSuspend(),
+    persistenceTimeoutS: resolver.getEffectivePersistenceTimeout(),
+    haSuspend: resolver.isHaSuspendInEffect(),
     quorum,
-    hysteresis: resolver.resolveHysteresis(quorum),
-    sorryServer: resolver.resolveSorryServer(forwarding ?? forwardingDefault, realServers),
+    hysteresis: resolver.keepHysteresisBelowQuorum(quorum),
+    sorryServer: resolver.getEffectiveSorryServerSettings(forwarding ?? forwardingDefault, realServers),
     realServers: realServers.map((server) => ({
       ...server,
-      port: resolver.resolveRealOrSorryServerPort(server, server.directive),
+      port: resolver.getEffectiveServerPort(server, server.directive),
     })),
   };
 }
@@ -452,7 +452,7 @@ class VirtualServerResolver {
     this.log = log;
   }
 
-  resolveProtocol(): Protocol | undefined {
+  getEffectiveProtocol(): Protocol | undefined {
     const { value, from } = this.configured.protocol;
     if (listVirtualServerPorts(this.configured.service).length > 0)
       return value ?? this.warnAboutMissingSettingAndUseDefault('protocol', 'UDP', 'add: protocol TCP');
@@ -467,7 +467,7 @@ class VirtualServerResolver {
     return undefined;
   }
 
-  resolveScheduler(): string {
+  getSchedulerOrDefault(): string {
     const { value, from } = this.configured.scheduler;
     return from
       ? value
@@ -478,7 +478,7 @@ class VirtualServerResolver {
         );
   }
 
-  resolveOnePacketScheduling(protocol: Protocol | undefined): boolean {
+  isOnePacketSchedulingInEffect(protocol: Protocol | undefined): boolean {
     const { onePacket } = this.configured;
     if (!onePacket || protocol === undefined || protocol === 'UDP') return onePacket !== undefined;
     const ignoredBecause = 'One-packet scheduling is for UDP.';
@@ -491,7 +491,7 @@ class VirtualServerResolver {
     return false;
   }
 
-  resolvePersistenceTimeout(): number {
+  getEffectivePersistenceTimeout(): number {
     const { service, persistenceTimeoutS } = this.configured;
     if (persistenceTimeoutS > 0 || !listVirtualServerPorts(service).includes(0)) return persistenceTimeoutS;
     const why = ', since it has no port';
@@ -503,7 +503,7 @@ class VirtualServerResolver {
     );
   }
 
-  resolveHaSuspend(): boolean {
+  isHaSuspendInEffect(): boolean {
     const { service, haSuspend } = this.configured;
     const hasMark =
       (service.kind === 'fwmark' && service.mark > 0) ||
@@ -543,7 +543,7 @@ class VirtualServerResolver {
    * For a virtual server without lb_kind, warns that Keepalived uses NAT, and returns NAT. Returns undefined without a
    * warning if every real and sorry server has its own forwarding method.
    */
-  resolveDefaultForwardingMethod(realServers: readonly RealServer[]): Forwarding | undefined {
+  defaultToNatIfNeeded(realServers: readonly RealServer[]): Forwarding | undefined {
     const { withoutMethod, sorryServer } = this.configured;
     const isNeeded = realServers.some((server) => withoutMethod.has(server));
     if (!isNeeded && (!sorryServer || sorryServer.forwarding)) return undefined;
@@ -559,7 +559,7 @@ class VirtualServerResolver {
    * Returns the sorry server with its final forwarding method and port. If a real server has the same address and port,
    * the sorry server gets the inhibit_on_failure setting of that real server.
    */
-  resolveSorryServer(forwarding: Forwarding, realServers: readonly RealServer[]) {
+  getEffectiveSorryServerSettings(forwarding: Forwarding, realServers: readonly RealServer[]) {
     const { sorryServer: configured } = this.configured;
     if (!configured) return undefined;
     const { from } = configured;
@@ -572,10 +572,10 @@ class VirtualServerResolver {
         `the sorry server is also a real server, and gets its setting: inhibit_on_failure is ${inhibitOnFailure ? 'on' : 'off'}`,
         'give both the same setting',
       );
-    return { ...sorry, inhibitOnFailure, port: this.resolveRealOrSorryServerPort(sorry, from) };
+    return { ...sorry, inhibitOnFailure, port: this.getEffectiveServerPort(sorry, from) };
   }
 
-  resolveQuorum(realServers: readonly RealServer[]): number {
+  limitQuorumToSumOfWeights(realServers: readonly RealServer[]): number {
     const { value, from = this.configured.directive } = this.configured.quorum;
     const sum = realServers.reduce((total, { weight }) => total + weight, 0) % 2 ** 32;
     if (value <= sum) return value;
@@ -588,7 +588,7 @@ class VirtualServerResolver {
    * Returns the hysteresis of a virtual server. Keepalived limits the hysteresis to quorum - 1. With quorum 0, that
    * limit is 4294967295, because the unsigned subtraction wraps around.
    */
-  resolveHysteresis(quorum: number): number {
+  keepHysteresisBelowQuorum(quorum: number): number {
     const { value: configured, from } = this.configured.hysteresis;
     if (configured < quorum) return configured;
     const value = (quorum - 1) >>> 0;
@@ -603,7 +603,7 @@ class VirtualServerResolver {
    * port with the port of the virtual server, or with 0 if the virtual server matches a firewall mark.
    * If the virtual server uses a virtual_server_group, the configured port is always kept.
    */
-  resolveRealOrSorryServerPort(
+  getEffectiveServerPort(
     { address, port, forwarding }: Pick<RealServer, 'address' | 'port' | 'forwarding'>,
     line: BoundDirective,
   ): number {

@@ -28,7 +28,7 @@ interface ConflictMarker {
   readonly at: Span;
 }
 
-function parseConflictMarker({ directive }: BoundDirective): ConflictMarker | undefined {
+function parseGitConflictMarker({ directive }: BoundDirective): ConflictMarker | undefined {
   const [{ value, quoted }] = directive.words;
   const text = quoted ? undefined : conflictMarkers.get(value);
   return text === undefined ? undefined : { sign: value, text, at: directive.span };
@@ -38,7 +38,7 @@ function parseConflictMarker({ directive }: BoundDirective): ConflictMarker | un
 export function findMergeConflicts(directives: readonly BoundDirective[]): Diagnostic[] {
   const conflicts: [ConflictMarker, ...ConflictMarker[]][] = [];
   for (const mark of [...walkDirectiveTree(directives)].flatMap(
-    (bound) => parseConflictMarker(bound) ?? [],
+    (bound) => parseGitConflictMarker(bound) ?? [],
   )) {
     if (mark.sign === '<<<<<<<' || conflicts.length === 0) conflicts.push([mark]);
     else conflicts.at(-1)?.push(mark);
@@ -66,7 +66,7 @@ function reportMergeConflict([first, ...others]: readonly [ConflictMarker, ...Co
  */
 export function findInvalidCharacters(directives: readonly BoundDirective[]): Diagnostic[] {
   return [...walkDirectiveTree(directives)].flatMap((bound) =>
-    parseConflictMarker(bound)
+    parseGitConflictMarker(bound)
       ? []
       : (checkTypographicQuotes(bound) ??
         checkForInvisibleOrFullWidthChars(bound) ??
@@ -74,7 +74,7 @@ export function findInvalidCharacters(directives: readonly BoundDirective[]): Di
         reportCStyleComment(bound) ??
         checkForEqualsSignAfterKeyword(bound) ??
         checkForStrayCommas(bound) ??
-        checkTrailingSemicolon(bound) ??
+        checkForTrailingSemicolon(bound) ??
         checkForDashBeforeListEntry(bound) ??
         []),
   );
@@ -227,7 +227,7 @@ function checkForStrayCommas({ kind, directive }: BoundDirective): Diagnostic | 
   );
 }
 
-function checkTrailingSemicolon({ kind, spec, directive }: BoundDirective): Diagnostic | undefined {
+function checkForTrailingSemicolon({ kind, spec, directive }: BoundDirective): Diagnostic | undefined {
   const word = directive.words.at(-1);
   if (!word || word.quoted || !word.value.endsWith(';')) return undefined;
   const isAlone = word.value === ';' && directive.words.length > 1;

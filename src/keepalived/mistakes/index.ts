@@ -4,7 +4,7 @@ import type { NodeConfiguration, SyncGroup } from '../node-configuration.ts';
 import { mistakeFindings } from './findings.ts';
 import { findInvalidCharacters, findMergeConflicts } from './foreign-text.ts';
 import {
-  detectTwoNodeConfigsInOneFile,
+  detectConfigsOfTwoNodesInOneFile,
   findAddressMistakes,
   findInstanceMistakes,
   findPasswordMistakes,
@@ -12,7 +12,7 @@ import {
 import { findIgnoredHealthChecks } from './lost-checkers.ts';
 import {
   findScriptMistakes,
-  findTrackingMistakes,
+  findUndefinedNamesInTrackBlocks,
   findUntrackedScripts,
   warnIfScriptsNeedDefaultAccount,
 } from './scripts.ts';
@@ -34,11 +34,11 @@ export function findCommonMistakes(
   const diagnostics = [
     findMergeConflicts(directives),
     findInvalidCharacters(directives),
-    detectTwoNodeConfigsInOneFile(directives),
+    detectConfigsOfTwoNodesInOneFile(directives),
     findPasswordMistakes(unmaskedAst),
     findScriptMistakes(usedDirectives, release),
     warnIfScriptsNeedDefaultAccount(configuration, untrackedScripts),
-    findTrackingMistakes(directives),
+    findUndefinedNamesInTrackBlocks(directives),
     findIgnoredHealthChecks(directives),
     findAddressMistakes(directives),
     ...instances.map(findInstanceMistakes),

@@ -318,7 +318,7 @@ function describePasswordProblem(password: string, quoted: boolean, hasSurplus: 
  * Reports a file that seems to contain the configurations of two nodes. The sign of this is a vrrp_instance that is
  * defined twice, with a different state or priority.
  */
-export function detectTwoNodeConfigsInOneFile(blocks: readonly BoundDirective[]): Diagnostic[] {
+export function detectConfigsOfTwoNodesInOneFile(blocks: readonly BoundDirective[]): Diagnostic[] {
   const seen = new Map<string, BoundDirective>();
   for (const block of blocks.filter(({ keywords }) => keywords[0] === 'vrrp_instance')) {
     const name = getKeywordArgument(block);
@@ -328,7 +328,7 @@ export function detectTwoNodeConfigsInOneFile(blocks: readonly BoundDirective[])
       haveDifferentKeywordValues(first, block, 'state') ||
       haveDifferentKeywordValues(first, block, 'priority')
     ) {
-      return [reportTwoNodeConfigsInOneFile(first, block, blocks)];
+      return [reportConfigsOfTwoNodesInOneFile(first, block, blocks)];
     }
   }
   return [];
@@ -344,7 +344,7 @@ function haveDifferentKeywordValues(one: BoundDirective, other: BoundDirective, 
   return first !== undefined && second !== undefined && first !== second;
 }
 
-function reportTwoNodeConfigsInOneFile(
+function reportConfigsOfTwoNodesInOneFile(
   first: BoundDirective,
   second: BoundDirective,
   blocks: readonly BoundDirective[],

@@ -118,7 +118,7 @@ export function warnIfScriptsNeedDefaultAccount(
   const { user: account } = scriptUser.value;
   const filterByAccount = (scripts: readonly ScriptWithUser[]) =>
     scripts.filter(({ user, from }) => user?.user === account && !untrackedScripts.has(from));
-  const nonLvsScripts = filterByAccount(listNonLvsScripts(configuration));
+  const nonLvsScripts = filterByAccount(listVrrpAndGlobalScripts(configuration));
   const scripts = [...nonLvsScripts, ...filterByAccount(listLvsScripts(configuration))];
   const [first] = scripts;
   if (!first) return [];
@@ -135,7 +135,7 @@ export function warnIfScriptsNeedDefaultAccount(
   });
 }
 
-function listNonLvsScripts({ scripts, globals, instances, syncGroups }: NodeConfiguration): ScriptWithUser[] {
+function listVrrpAndGlobalScripts({ scripts, globals, instances, syncGroups }: NodeConfiguration): ScriptWithUser[] {
   const { startupScript, shutdownScript, notifyFifo, vrrpNotifyFifo } = globals;
   const globalScripts = [startupScript, shutdownScript, notifyFifo.script, vrrpNotifyFifo.script];
   return [
@@ -170,7 +170,7 @@ const definitionKeywordsByTrackKeyword: Readonly<Record<string, readonly [string
 const maxNamesWithSuggestions = 200;
 
 /** Reports names in track_* blocks that are defined only later in the file, or are probably misspelt. */
-export function findTrackingMistakes(blocks: readonly BoundDirective[]): Diagnostic[] {
+export function findUndefinedNamesInTrackBlocks(blocks: readonly BoundDirective[]): Diagnostic[] {
   const unknownBlocks = blocks.filter(({ verdict }) => verdict?.kind === 'unknown');
   const indexByTrackKeyword = new Map(
     Object.entries(definitionKeywordsByTrackKeyword).map(([list, keywords]) => [

@@ -9,7 +9,7 @@ import {
   type IpAddress,
   type Network,
   parseIpAddress,
-  resolveDefaultNetwork,
+  convertDefaultKeywordToNetwork,
 } from '../words/ip-address.ts';
 import {
   isValidInterfaceName,
@@ -27,7 +27,7 @@ import {
   type RouteMetrics,
   type RulePreferences,
   readIproute2NameOrNumber,
-  readRealms,
+  readRoutingRealms,
   routingNames,
 } from './routing-configuration.ts';
 
@@ -77,7 +77,7 @@ export function readAddressFamilyOption(words: EntryWords, family: Family): unde
 }
 
 export function readRealmsOption(words: EntryWords): readonly NamedNumber[] | undefined {
-  const realms = readRealms(words);
+  const realms = readRoutingRealms(words);
   if (!realms) words.markListEntryInvalid(`realms ${words.last.value} cannot be used`);
   words.setOrCheckAddressFamily('ipv4');
   return realms;
@@ -131,7 +131,7 @@ export function reportUndefinedTrackGroup(name: string, words: EntryWords): void
  * Returns the `protocol` and `track_group` that Keepalived really uses for a route or rule. A tracked route or rule
  * always gets Keepalived's own protocol number. A track_group is ignored if the route or rule has no `dev` option.
  */
-export function resolveProtocolAndTrackGroup(
+export function computeEffectiveTrackingOptions(
   words: EntryWords,
   kind: 'route' | 'rule',
   { tracked, protocol, trackGroup }: Pick<Route, 'tracked' | 'protocol' | 'trackGroup'>,
@@ -206,9 +206,9 @@ const nexthopOptions: Readonly<Record<string, NexthopOptionReader>> = {
     return weight === undefined ? `weight ${text} is not from 1 to 256` : { weight };
   },
   onlink: () => ({ onLink: true }),
-  encap: (words, { encapsulation }) => ({ encapsulation: readEncapsulation(words) ?? encapsulation }),
+  encap: (words, { encapsulation }) => ({ encapsulation: readRouteEncapsulation(words) ?? encapsulation }),
   realms(words) {
-    const realms = readRealms(words);
+    const realms = readRoutingRealms(words);
     if (!realms) return `realms ${words.last.value} cannot be used`;
     if (words.family === 'ipv6') return 'realms are for IPv4';
     words.family = 'ipv4';
@@ -220,7 +220,7 @@ const nexthopOptions: Readonly<Record<string, NexthopOptionReader>> = {
 type Tunnel = Extract<Encapsulation, { type: 'ip' | 'ip6' }>;
 
 /** Reads the encapsulation type after `encap`, and all attributes that follow it. */
-function readEncapsulation(words: EntryWords): Encapsulation | undefined {
+function readRouteEncapsulation(words: EntryWords): Encapsulation | undefined {
   const type = words.peekWord();
   words.skipWord();
   if (type === 'ip' || type === 'ip6') return readTunnelAttributes(type, words);
@@ -247,8 +247,8 @@ function readTunnelAttributes(type: Tunnel['type'], words: EntryWords): Tunnel {
     if (pair && typeof pair !== 'string') Object.assign(tunnel, pair);
     else {
       problem = pair;
-      if (read) words.unreadWord();
-      words.unreadWord();
+      if (read) words.moveBackOneWord();
+      words.moveBackOneWord();
       if (problem === undefined) break;
     }
   }
@@ -468,7 +468,7 @@ const routeOptions: Readonly<Record<string, RouteOptionReader>> = {
       );
     return { ttlPropagate: text === 'enabled' };
   },
-  encap: (words, { encapsulation }) => ({ encapsulation: readEncapsulation(words) ?? encapsulation }),
+  encap: (words, { encapsulation }) => ({ encapsulation: readRouteEncapsulation(words) ?? encapsulation }),
   no_track: () => ({ tracked: false }),
   add: () => ({ placement: 'add' }),
   prepend: () => ({ placement: 'prepend' }),
@@ -530,7 +530,7 @@ export function parseRouteType(word: string): string | undefined {
  */
 function readRouteDestination(words: EntryWords, word: string): Partial<PartialRoute> {
   const type = word === 'to' ? undefined : parseRouteType(word);
-  if (type === undefined && word !== 'to') words.unreadWord();
+  if (type === undefined && word !== 'to') words.moveBackOneWord();
   const destination = readNetworkPrefixOfRouteOrRule(words, 'destination');
   // Remember whether the line names a route type such as blackhole. Keepalived up to 2.3.1 treats such a route as if it
   // had the option `add` (measured with 2.2.7).
@@ -558,10 +558,10 @@ function buildRouteFromParsedOptions(
   }
   return {
     ...route,
-    ...resolveProtocolAndTrackGroup(words, 'route', route, route.device),
+    ...computeEffectiveTrackingOptions(words, 'route', route, route.device),
     placement: hasType && !isNewer ? 'add' : route.placement,
     family: family ?? 'ipv4',
-    destination: resolveDefaultNetwork(destination, family),
+    destination: convertDefaultKeywordToNetwork(destination, family),
     tracked,
     from: entry,
   };

@@ -200,7 +200,7 @@ export function parseCStyleUnsignedInteger(text: string): number | undefined {
  * must define it.
  */
 export function readIproute2NameOrNumber(words: EntryWords, space: NameSpace): NamedNumber {
-  const value = resolveIproute2NameOrNumber(words.readWord(), space);
+  const value = parseIproute2NameOrNumber(words.readWord(), space);
   if (value === undefined)
     words.markListEntryInvalid(`${space.label} ${words.last.value} is above ${space.high}`);
   // A name in an iproute2 file cannot contain whitespace or #.
@@ -211,9 +211,9 @@ export function readIproute2NameOrNumber(words: EntryWords, space: NameSpace): N
 }
 
 /** Reads realms in the form FROM/TO or TO. Returns undefined if one of the numbers is too large. */
-export function readRealms(words: EntryWords): readonly NamedNumber[] | undefined {
+export function readRoutingRealms(words: EntryWords): readonly NamedNumber[] | undefined {
   const values = splitAtFirstSeparator(words.readWord(), '/').map((part = '') =>
-    resolveIproute2NameOrNumber(part, routingNames.realm),
+    parseIproute2NameOrNumber(part, routingNames.realm),
   );
   const usable = values.filter((value) => value !== undefined);
   if (usable.length < values.length) return undefined;
@@ -221,7 +221,7 @@ export function readRealms(words: EntryWords): readonly NamedNumber[] | undefine
   return usable;
 }
 
-function resolveIproute2NameOrNumber(text: string, space: NameSpace): NamedNumber | undefined {
+function parseIproute2NameOrNumber(text: string, space: NameSpace): NamedNumber | undefined {
   const number = parseCStyleUnsignedInteger(text);
   if (number !== undefined) return number <= space.high ? number : undefined;
   return getOwnProperty(space.builtInNames, text) ?? text;

@@ -3,7 +3,7 @@ import { isReleaseAtLeast } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { BoundDirective } from '../words/bound-directive.ts';
 import { EntryWords } from '../words/entry-words.ts';
-import { type Network, resolveDefaultNetwork } from '../words/ip-address.ts';
+import { type Network, convertDefaultKeywordToNetwork } from '../words/ip-address.ts';
 import { readStrictInteger } from '../words/reading-log.ts';
 import {
   type EntryContext,
@@ -14,7 +14,7 @@ import {
   readNetworkPrefixOfRouteOrRule,
   readRealmsOption,
   reportUndefinedTrackGroup,
-  resolveProtocolAndTrackGroup,
+  computeEffectiveTrackingOptions,
 } from './route.ts';
 import {
   type NumberRange,
@@ -189,10 +189,10 @@ function buildRuleFromParsedOptions(
   }
   return {
     ...rule,
-    ...resolveProtocolAndTrackGroup(words, 'rule', rule, rule.incomingInterface),
+    ...computeEffectiveTrackingOptions(words, 'rule', rule, rule.incomingInterface),
     family,
-    source: source && resolveDefaultNetwork(source, family),
-    destination: destination && resolveDefaultNetwork(destination, family),
+    source: source && convertDefaultKeywordToNetwork(source, family),
+    destination: destination && convertDefaultKeywordToNetwork(destination, family),
     preference,
     from: entry,
   };

@@ -57,7 +57,7 @@ export class StaticReader {
   }
 
   /** Reads a track_group, static_ipaddress, static_routes or static_rules block, and skips any other block. */
-  readBlockIfStaticOrTrackGroup(block: BoundDirective): void {
+  readStaticEntriesFromBlock(block: BoundDirective): void {
     const { found } = this;
     const keyword = block.directive.words[0].value;
     if (keyword === 'track_group') this.readTrackGroup(block);

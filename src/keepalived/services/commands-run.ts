@@ -30,7 +30,7 @@ const operator = /;;&?|;&|;|&&|\|\|?|&(?![>&\d])|$/;
  * any other condition, all branches are included.
  */
 export function listCommandsRunByShellScript(script: string, args: readonly string[]): readonly Line[] {
-  return new ScriptEvaluation(args).evaluateScript(script);
+  return new ScriptEvaluation(args).listCommandsThatWouldRun(script);
 }
 
 interface Line {
@@ -66,7 +66,7 @@ class ScriptEvaluation {
    * @param lineOffset - The number of lines above a function's body in the script file. It is added to all line
    * numbers.
    */
-  evaluateScript(script: string, lineOffset = 0): readonly Line[] {
+  listCommandsThatWouldRun(script: string, lineOffset = 0): readonly Line[] {
     // Shell lines that end in a backslash are joined with the next line. A blank line is added for each removed line
     // break, so that the following lines keep their numbers.
     const joined = script.replace(/(?:.*\\\n)+.*/g, (lines) => {
@@ -86,7 +86,7 @@ class ScriptEvaluation {
       let rest = line.replace(/(?:^|\s)#.*/, '').trim();
       let precedingOperator = ';';
       while (rest !== '') {
-        rest = this.evaluateAndStripCasePattern(rest);
+        rest = this.parseLabelOfCaseBranch(rest);
         const { index: end, 0: next } = operator.exec(rest) ?? { index: rest.length, 0: '' };
         this.evaluateShellCommandOrKeyword(
           this.expandVariables(rest.slice(0, end)),
@@ -105,7 +105,7 @@ class ScriptEvaluation {
    * If the text starts with a `case` pattern such as `BACKUP|FAULT)`, decides whether that branch runs. Returns the
    * text without the pattern.
    */
-  private evaluateAndStripCasePattern(text: string): string {
+  private parseLabelOfCaseBranch(text: string): string {
     const block = this.blocks.at(-1);
     const [whole, label] = (block?.isBetween && /^\(?([^()]*)\)\s*/.exec(text)) || [];
     if (!block || whole === undefined || label === undefined) return text;
@@ -134,7 +134,7 @@ class ScriptEvaluation {
     else if (first === 'case') {
       const [, subject = '', rest = ''] = /^(.*?) in\b\s*(.*)$/.exec(more) ?? [];
       this.blocks.push({ subject, runs: false, hasEarlierMatch: false, isBetween: true });
-      this.evaluateShellCommandOrKeyword(this.evaluateAndStripCasePattern(rest), ';', line);
+      this.evaluateShellCommandOrKeyword(this.parseLabelOfCaseBranch(rest), ';', line);
     } else if (first === '{') {
       this.blocks.push({ runs: this.wouldNextShellCommandRun(precedingOperator), hasEarlierMatch: false });
       this.evaluateShellCommandOrKeyword(more, ';', line);
@@ -176,7 +176,7 @@ class ScriptEvaluation {
       if (runs && /^(?:exit|return)\b/.test(text)) this.hasEnded = true;
     }
     if (isAllowedByOperator === false) return;
-    const truth = evaluateComparison(text);
+    const truth = evaluateStringComparison(text);
     if (precedingOperator === '&&') this.status = logicalAnd(this.status, truth);
     else if (precedingOperator === '||') this.status = logicalOr(this.status, truth);
     else this.status = truth;
@@ -189,7 +189,7 @@ class ScriptEvaluation {
     // evaluation loop forever.
     functionEvaluation.functions.delete(name);
     if (shellFunction)
-      this.found.push(...functionEvaluation.evaluateScript(shellFunction.text, shellFunction.line));
+      this.found.push(...functionEvaluation.listCommandsThatWouldRun(shellFunction.text, shellFunction.line));
   }
 
   /** Replaces arguments and known variables with their values, and removes quotes. */
@@ -210,7 +210,7 @@ class ScriptEvaluation {
 }
 
 /** Evaluates a single string comparison in `[ ]`, `[[ ]]` or `test`, such as `[ BACKUP = MASTER ]`. */
-function evaluateComparison(text: string): Truth {
+function evaluateStringComparison(text: string): Truth {
   const [, left = '', sign, right = ''] = /^(?:\[\[?|test) (\S+) (==?|!=) (\S+)(?: \]\]?)?$/.exec(text) ?? [];
   const isSame = matchesShellPattern(left, right);
   return sign === undefined ? undefined : sign === '!=' ? logicalNot(isSame) : isSame;

@@ -121,7 +121,7 @@ function listScriptAndProcessChecks({ scripts, trackProcesses }: NodeConfigurati
     ...scripts.map((script) => ({
       kind: 'script' as const,
       name: script.name,
-      asksFor: analyseWhichServicesScriptTests(script, readScript),
+      asksFor: scanScriptForServiceChecks(script, readScript),
       failsAfterMs: script.intervalMs * script.fall,
     })),
     ...trackProcesses.map((tracked) => ({
@@ -134,7 +134,7 @@ function listScriptAndProcessChecks({ scripts, trackProcesses }: NodeConfigurati
   ];
 }
 
-function analyseWhichServicesScriptTests(
+function scanScriptForServiceChecks(
   { name, argv }: VrrpScript,
   readScript: ReadScript,
 ): (unit: string) => ServiceCheckCoverage | undefined {

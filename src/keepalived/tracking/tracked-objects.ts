@@ -26,7 +26,7 @@ import { readVrrpScript, type VrrpScript } from './vrrp-script.ts';
 /** A track_file block, which names a file whose integer content changes the priority. */
 export type TrackedFile = NonNullable<ReturnType<typeof readTrackFile>>;
 /** A vrrp_track_process block. */
-export type TrackedProcess = NonNullable<ReturnType<typeof readTrackProcess>>;
+export type TrackedProcess = NonNullable<ReturnType<typeof readTrackProcessBlock>>;
 
 /** Reads a track_file block. Returns undefined if the block has no `file` line, because Keepalived then discards it. */
 function readTrackFile(block: BoundDirective, log: ReadingLog) {
@@ -77,7 +77,7 @@ function readInitFileSetting(block: BoundDirective, log: ReadingLog) {
  * Reads a vrrp_track_process block. Returns undefined if the block has no `process` line, because Keepalived then
  * discards it.
  */
-function readTrackProcess(block: BoundDirective, log: ReadingLog) {
+function readTrackProcessBlock(block: BoundDirective, log: ReadingLog) {
   const name = getKeywordArgument(block);
   const argv = log.readFirstSetting(block, 'process', (line) => ({ value: getKeywordArguments(line) }));
   if (!argv)
@@ -90,7 +90,7 @@ function readTrackProcess(block: BoundDirective, log: ReadingLog) {
     block,
     'param_match',
     defaultMatch,
-    readParamMatch,
+    readParamMatchSetting,
   ).value;
   // The keyword `delay` sets both terminate_delay and fork_delay.
   const readDelayMs = (keyword: string) =>
@@ -103,7 +103,7 @@ function readTrackProcess(block: BoundDirective, log: ReadingLog) {
     argumentMatch,
     /** True if the full command line is compared, instead of the first 15 characters of the process name. */
     fullCommand:
-      argv.length > 1 || argumentMatch !== undefined || log.findFlagLine(block, 'full_command') !== undefined,
+      argv.length > 1 || argumentMatch !== undefined || log.findLineThatEnablesOption(block, 'full_command') !== undefined,
     ...readTrackProcessQuorum(block, log),
     ...readWeightOfTrackableBlock(block, 'vrrp_track_process', log),
     terminateDelayMs: readDelayMs('terminate_delay'),
@@ -113,7 +113,7 @@ function readTrackProcess(block: BoundDirective, log: ReadingLog) {
 
 type ParamMatchMode = 'exact' | 'initial' | 'partial';
 
-function readParamMatch(line: BoundDirective): ValueParseResult<ParamMatchMode> {
+function readParamMatchSetting(line: BoundDirective): ValueParseResult<ParamMatchMode> {
   const [word] = getKeywordArguments(line);
   if (word === undefined) return { value: 'exact' };
   return word === 'initial' || word === 'partial'
@@ -235,7 +235,7 @@ function readBfdInstance(
   else if (earlier.some((other) => other.name === name)) problem = 'there is one of this name already';
   if (problem !== undefined)
     return reportDisabledBfdInstance(block, problem, log, `Keepalived skips the block: ${problem}.`);
-  const [vrrp, checker] = [log.findFlagLine(block, 'vrrp'), log.findFlagLine(block, 'checker')];
+  const [vrrp, checker] = [log.findLineThatEnablesOption(block, 'vrrp'), log.findLineThatEnablesOption(block, 'checker')];
   return {
     name,
     directive: block,
@@ -295,24 +295,24 @@ function readBfdSession(block: BoundDirective, earlier: readonly BfdEndpoints[],
     block,
     ['ttl', 'hoplimit'],
     neighbor.family === 'ipv4' ? 255 : 64,
-    readBfdNumber,
+    readBfdInteger,
   ).value;
   // If max_hops is -1 or larger than the TTL, Keepalived uses the TTL instead (measured with 2.2.7).
-  const maxHops = log.readLastSetting(block, 'max_hops', 0, readBfdNumber).value;
+  const maxHops = log.readLastSetting(block, 'max_hops', 0, readBfdInteger).value;
   return {
     neighbor,
     source,
     minRxMs: log.readLastSetting(block, 'min_rx', 10, readMilliseconds).value,
     minTxMs: log.readLastSetting(block, 'min_tx', 10, readMilliseconds).value,
     idleTxMs: log.readLastSetting(block, 'idle_tx', 1000, readMilliseconds).value,
-    multiplier: log.readLastSetting(block, 'multiplier', 5, readBfdNumber).value,
+    multiplier: log.readLastSetting(block, 'multiplier', 5, readBfdInteger).value,
     ttl,
     maxHops: maxHops < 0 || maxHops > ttl ? ttl : maxHops,
-    passive: log.findFlagLine(block, 'passive') !== undefined,
+    passive: log.findLineThatEnablesOption(block, 'passive') !== undefined,
   };
 }
 
-function readBfdNumber(line: BoundDirective): ValueParseResult<number> {
+function readBfdInteger(line: BoundDirective): ValueParseResult<number> {
   const [low, high] = getAllowedRange(line);
   const text = getKeywordArgument(line);
   const value = /^\s*-1$/.test(text) && low < 0 ? -1 : readStrictInteger(text, Math.max(0, low), high);
@@ -373,7 +373,7 @@ export class Definitions {
     } else if (keyword === 'track_file' || keyword === 'vrrp_track_file') {
       addDefinitionUnlessDuplicate(this.trackFiles, readTrackFile(block, log), keyword, log);
     } else if (keyword === 'vrrp_track_process') {
-      addDefinitionUnlessDuplicate(this.trackProcesses, readTrackProcess(block, log), keyword, log);
+      addDefinitionUnlessDuplicate(this.trackProcesses, readTrackProcessBlock(block, log), keyword, log);
     } else if (keyword === 'bfd_instance') {
       const bfd = readBfdInstance(block, this.bfdInstances, log);
       if (bfd) this.bfdInstances.push(bfd);

@@ -51,7 +51,7 @@ const blank = /[ \t\n\v\f\r]/;
  * and globs are plain text, because no shell is involved.
  * Up to 2.3.1, Keepalived resolves escapes twice: when it reads the line, and again when it splits the command.
  */
-export function splitScriptWords(text: string): string[] | undefined {
+export function splitCommandIntoWords(text: string): string[] | undefined {
   const words: string[] = [];
   let word: string | undefined;
   let quote = '';
@@ -125,8 +125,8 @@ export function parseScriptLine(line: string, release: Release): ScriptCall {
   if (!isReleaseAtLeast(release, '2.0.6')) return parseScriptLineOfOldRelease(line, release);
   const resolvesEscapesOnce = isReleaseAtLeast(release, '2.3.2');
   const [, command = '', ...rest] =
-    (resolvesEscapesOnce ? splitLineKeepingEscapes(line) : splitScriptWords(line)) ?? [];
-  return { argv: splitScriptWords(command) ?? [], rest };
+    (resolvesEscapesOnce ? splitLineKeepingEscapes(line) : splitCommandIntoWords(line)) ?? [];
+  return { argv: splitCommandIntoWords(command) ?? [], rest };
 }
 
 /**
@@ -255,7 +255,7 @@ export function readVrrpScript(block: BoundDirective, defaultUser: ScriptUser | 
       block,
       'Keepalived finds no program of this name, and disables the script: it has no effect.',
     );
-  const initFail = log.findFlagLine(block, 'init_fail');
+  const initFail = log.findLineThatEnablesOption(block, 'init_fail');
   // Warn about init_fail only for releases before 2.0. In later releases it has no effect, because Keepalived resets
   // the script's initial state when an instance tracks the script (measured with 2.0.20 to 2.4.3).
   if (initFail && !isReleaseAtLeast(log.release, '2.0.0')) {
@@ -301,14 +301,14 @@ export function readVrrpScript(block: BoundDirective, defaultUser: ScriptUser | 
   };
 }
 
-const readRiseOrFallCount = (bound: BoundDirective) => readIntegerArgumentIgnoringSuffix(bound, 1);
+const readRiseOrFallCount = (line: BoundDirective) => readIntegerArgumentIgnoringSuffix(line, 1);
 
 /** Matches the directories that are symbolic links into /usr on nearly all current distributions. */
 const linkedDirectory = /^\/(?:bin|sbin|lib|lib64)\//;
 
 /** Reads `USER [GROUP]`. Releases after 2.4.3 also accept `USER :GROUP`. */
-export function readScriptUserAndGroup(bound: BoundDirective): ValueParseResult<ScriptUser> {
-  const [user, word] = getKeywordArguments(bound);
+export function readScriptUserAndGroup(line: BoundDirective): ValueParseResult<ScriptUser> {
+  const [user, word] = getKeywordArguments(line);
   if (user === undefined) return { problem: 'it names no user' };
   const group = word?.replace(/^:/, '');
   return { value: group === undefined ? { user } : { user, group } };
@@ -411,8 +411,8 @@ const zeroIntervalResult: ValueParseResult<number> = {
 };
 
 /** Reads an interval in whole seconds, as releases up to 2.3.1 do. They ignore decimals, and replace 0 with 1. */
-function readIntervalInWholeSeconds(bound: BoundDirective): ValueParseResult<number> {
-  const parseResult = readIntegerArgumentIgnoringSuffix(bound);
+function readIntervalInWholeSeconds(line: BoundDirective): ValueParseResult<number> {
+  const parseResult = readIntegerArgumentIgnoringSuffix(line);
   const toMilliseconds = (seconds: number) => Math.max(1, seconds) * 1000;
   if ('value' in parseResult)
     return parseResult.value === 0 ? zeroIntervalResult : { value: toMilliseconds(parseResult.value) };
@@ -422,24 +422,24 @@ function readIntervalInWholeSeconds(bound: BoundDirective): ValueParseResult<num
 }
 
 /** Reads an interval in seconds with up to three decimals, as releases since 2.3.2 do. */
-function readIntervalWithDecimals(bound: BoundDirective, release: Release): ValueParseResult<number> {
-  const parseResult = parseSecondsAsMs(getKeywordArgument(bound), 0, 4_294_000, release, 3);
+function readIntervalWithDecimals(line: BoundDirective, release: Release): ValueParseResult<number> {
+  const parseResult = parseSecondsAsMs(getKeywordArgument(line), 0, 4_294_000, release, 3);
   // Keepalived replaces a script interval or timeout of 0 with 1 second.
   if ('value' in parseResult) return parseResult.value === 0 ? zeroIntervalResult : parseResult;
   return parseResult.instead === 0 ? { ...parseResult, instead: 1000, shown: '1 s' } : parseResult;
 }
 
 /** Reads the weight of a vrrp_script. Keepalived logs a weight that is out of range, but still uses it. */
-function readScriptWeight(bound: BoundDirective, log: ReadingLog): ValueParseResult<number> {
-  const text = getKeywordArgument(bound);
+function readScriptWeight(line: BoundDirective, log: ReadingLog): ValueParseResult<number> {
+  const text = getKeywordArgument(line);
   const parseResult = readLeadingInteger(text, -2_147_483_648, 2_147_483_647);
   const weight = getValueUsedByKeepalived(parseResult);
-  const [low, high] = getAllowedRange(bound);
+  const [low, high] = getAllowedRange(line);
   if (weight !== undefined && (weight < low || weight > high)) {
     log.reportFinding(keepalivedFindings.valueNotUsed, {
       summary: `weight ${text} is outside ${low} to ${high}`,
       detail: 'Keepalived logs a message but uses the weight anyway.',
-      at: getArgumentPosition(bound),
+      at: getArgumentPosition(line),
       help: `give a weight from ${low} to ${high}`,
     });
   }

@@ -1,6 +1,6 @@
 import type { Block, ConfigurationAst, Directive, Statement, Word } from '../../../grammar/ast/nodes.ts';
 import {
-  findBlocksWithKeyword,
+  findBlocksThatAcceptKeyword,
   findEquivalentKeyword,
   lookUpKeyword,
   parseFirstSupportedRelease,
@@ -180,7 +180,7 @@ export function reportMissingValue(
 }
 
 /** Builds the error for a { inside track_interface. Keepalived reads it as the name of an interface, and exits. */
-function reportBraceReadAsInterface(block: Block, path: string): Diagnostic {
+function reportStrayBraceInInterfaceList(block: Block, path: string): Diagnostic {
   return report(keepalivedFindings.fatalValue, {
     summary: `Keepalived reads { as an interface in ${path}`,
     detail: 'Keepalived exits: there is no interface of this name.',
@@ -193,7 +193,7 @@ function reportBraceReadAsInterface(block: Block, path: string): Diagnostic {
  * Builds the warning that a block ends too early. This happens if it contains `{ … }` after an unknown keyword or after
  * a list entry. Keepalived ignores that {, and takes the } as the end of the surrounding block.
  */
-function reportBraceEndingOuterBlockEarly(
+function reportBlockThatEndsTooEarly(
   { path, body }: OpenBlock,
   head: Directive,
   block: Block | undefined,
@@ -312,7 +312,7 @@ function suggestKeywordCorrection({
   const similarKeyword = suggestKeyword(value, table, release);
   if (similarKeyword !== undefined)
     return { help: `did you mean '${similarKeyword}'?`, suggestion: { at: span, text: similarKeyword } };
-  const blocks = findBlocksWithKeyword(value, release)
+  const blocks = findBlocksThatAcceptKeyword(value, release)
     .slice(0, 3)
     .map(({ keyword, block }) => `'${keyword}' ${describeBlockPath(block)}`);
   return blocks.length > 0 ? { help: `Keepalived knows ${blocks.join(', ')}` } : {};
@@ -606,7 +606,7 @@ class Binder {
     } else if (head) {
       frame.firstLineWithUnexpectedBrace ??= head;
       if (frame.spec?.keyword === 'track_interface')
-        this.diagnostics.push(reportBraceReadAsInterface(block, frame.path));
+        this.diagnostics.push(reportStrayBraceInInterfaceList(block, frame.path));
     }
   }
 
@@ -615,7 +615,7 @@ class Binder {
     if (this.stack.length === 1) return;
     if (frame.block !== block && frame.firstLineWithUnexpectedBrace)
       this.diagnostics.push(
-        reportBraceEndingOuterBlockEarly(frame, frame.firstLineWithUnexpectedBrace, block),
+        reportBlockThatEndsTooEarly(frame, frame.firstLineWithUnexpectedBrace, block),
       );
     this.stack.pop();
     if (frame.endsParent) this.stack.pop();

@@ -36,24 +36,24 @@ export interface BoundDirective {
 }
 
 /** Returns the words after the keyword. */
-export function getKeywordArguments(bound: BoundDirective): readonly string[] {
-  return bound.directive.words.slice(1).map((word) => word.value);
+export function getKeywordArguments(line: BoundDirective): readonly string[] {
+  return line.directive.words.slice(1).map((word) => word.value);
 }
 
-export function getKeywordArgument(bound: BoundDirective, index = 0): string {
-  return bound.directive.words[index + 1]?.value ?? '';
+export function getKeywordArgument(line: BoundDirective, index = 0): string {
+  return line.directive.words[index + 1]?.value ?? '';
 }
 
 /** Returns the position of an argument, or of the whole directive if the argument is missing. */
-export function getArgumentPosition(bound: BoundDirective, index = 0): Span {
-  return bound.directive.words[index + 1]?.span ?? bound.directive.span;
+export function getArgumentPosition(line: BoundDirective, index = 0): Span {
+  return line.directive.words[index + 1]?.span ?? line.directive.span;
 }
 
 /** Yields the given directives and all directives nested in them, in file order. */
 export function* walkDirectiveTree(directives: readonly BoundDirective[]): Generator<BoundDirective> {
-  for (const bound of directives) {
-    yield bound;
-    yield* walkDirectiveTree(bound.children);
+  for (const line of directives) {
+    yield line;
+    yield* walkDirectiveTree(line.children);
   }
 }
 
@@ -104,8 +104,8 @@ function isKeywordLineReadByKeepalived({ kind, verdict }: BoundDirective): boole
  * Returns the entries of the list blocks with the given keywords, such as the VIPs in virtual_ipaddress. If a block is
  * repeated, the entries of all copies are returned, because Keepalived uses them all.
  */
-export function findListBlockEntries(bound: BlockContent, ...keywords: readonly string[]): BoundDirective[] {
-  return findLinesByKeyword(bound, ...keywords).flatMap((block) =>
+export function findListBlockEntries(parentBlock: BlockContent, ...keywords: readonly string[]): BoundDirective[] {
+  return findLinesByKeyword(parentBlock, ...keywords).flatMap((block) =>
     block.children.filter((child) => child.kind === 'entry' && !child.verdict),
   );
 }

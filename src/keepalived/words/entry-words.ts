@@ -110,7 +110,7 @@ export class EntryWords {
   }
 
   /** Moves back by one word, so that the last word is read again. */
-  unreadWord(): void {
+  moveBackOneWord(): void {
     this.index--;
   }
 

@@ -11,7 +11,7 @@ import type { ReaderLine } from '../../../grammar/reader/logical-text.ts';
 import {
   collectMessageCodes,
   type Diagnostic,
-  formatPositionKey,
+  formatFileLineAndColumn,
   report,
   type Span,
 } from '../../../grammar/source/diagnostic.ts';
@@ -44,7 +44,7 @@ export function removeFollowUpMessages(
 ): readonly Diagnostic[] {
   const unknownBlockPositions = new Set(
     diagnostics.flatMap(({ code, at }) =>
-      code === keepalivedFindings.blockClosesParent.code && at ? [formatPositionKey(at)] : [],
+      code === keepalivedFindings.blockClosesParent.code && at ? [formatFileLineAndColumn(at)] : [],
     ),
   );
   const braceMistakes = [
@@ -55,7 +55,7 @@ export function removeFollowUpMessages(
     // Ignore a misplaced brace if it and the block around it both come from one multi-line `$NAME` variable. All text
     // from a variable has the same source position. kp2pcm finds the messages that a brace has caused by their line
     // numbers, so it cannot find them here.
-    ({ at, owner }) => !owner || formatPositionKey(owner.span) !== formatPositionKey(at),
+    ({ at, owner }) => !owner || formatFileLineAndColumn(owner.span) !== formatFileLineAndColumn(at),
   );
   if (braceMistakes.length === 0) return diagnostics;
   return diagnostics.flatMap((diagnostic) => {
@@ -68,7 +68,7 @@ export function removeFollowUpMessages(
     const isInMisplacedLines = ({ lines: [first, last], at: { file } }: BraceMistake) =>
       places.some((place) => place.file === file && place.line >= first && place.line <= last);
     const isAboutAffectedBlock = ({ owner }: BraceMistake) =>
-      owner !== undefined && formatPositionKey(owner.span) === formatPositionKey(at);
+      owner !== undefined && formatFileLineAndColumn(owner.span) === formatFileLineAndColumn(at);
     const cause = braceMistakes.find(
       (braceMistake) => isInMisplacedLines(braceMistake) || isAboutAffectedBlock(braceMistake),
     );
@@ -116,7 +116,7 @@ function findLinesAfterUnknownBlock(
       if (
         statement.kind !== 'directive' ||
         !statement.block ||
-        !unknownBlockPositions.has(formatPositionKey(statement.span))
+        !unknownBlockPositions.has(formatFileLineAndColumn(statement.span))
       )
         return [];
       return { at: statement.words[0].span, lines: [statement.span.line + 1, close.line], owner };
@@ -325,7 +325,7 @@ function mergeCauseIntoError(diagnostic: Diagnostic, reason: Diagnostic): Diagno
 }
 
 /** Builds one warning for all `@id` conditions that match no node, such as `@lb3` if the nodes are lb1 and lb2. */
-export function reportConditionsMatchingNoNode(
+export function warnOfConditionsThatMatchNoNode(
   nodes: readonly string[],
   readerLines: readonly ReaderLine[],
 ): Diagnostic[] {

@@ -49,8 +49,8 @@ export class ReadingLog {
     this.release = release;
   }
 
-  markDirectiveIgnored(bound: BoundDirective, reason: string): void {
-    if (!this.ignored.has(bound)) this.ignored.set(bound, reason);
+  markDirectiveIgnored(configLine: BoundDirective, reason: string): void {
+    if (!this.ignored.has(configLine)) this.ignored.set(configLine, reason);
   }
 
   reportFinding(...parameters: Parameters<typeof report>): void {
@@ -63,12 +63,12 @@ export class ReadingLog {
 
   /** Reports a message about a line. If `ignoredBecause` is given, the line is also marked as ignored. */
   reportProblemOnLine(
-    bound: BoundDirective,
+    configLine: BoundDirective,
     finding: Finding,
     details: ReportDetails & { readonly ignoredBecause?: string },
   ): void {
-    if (details.ignoredBecause !== undefined) this.markDirectiveIgnored(bound, details.ignoredBecause);
-    this.reportFinding(finding, { at: bound.directive.span, ...details });
+    if (details.ignoredBecause !== undefined) this.markDirectiveIgnored(configLine, details.ignoredBecause);
+    this.reportFinding(finding, { at: configLine.directive.span, ...details });
   }
 
   /**
@@ -78,28 +78,28 @@ export class ReadingLog {
     block: BlockContent,
     keywords: string | readonly string[],
     fallback: T,
-    read: (bound: BoundDirective) => ValueParseResult<T>,
+    read: (configLine: BoundDirective) => ValueParseResult<T>,
   ): Setting<T> {
     let setting: Setting<T> = { value: fallback };
-    for (const bound of findLinesByKeyword(block, ...[keywords].flat())) {
-      const keyword = bound.directive.words[0].value;
-      const parseResult = read(bound);
+    for (const configLine of findLinesByKeyword(block, ...[keywords].flat())) {
+      const keyword = configLine.directive.words[0].value;
+      const parseResult = read(configLine);
       if ('problem' in parseResult) {
         // Do not warn about an invalid 0 if Keepalived falls back to 0 anyway. The author gets the intended value, and
         // many sample files contain such lines.
-        if (areArgumentAndFallbackBothZero(bound, parseResult.instead ?? setting.value))
+        if (isInvalidSettingHarmless(configLine, parseResult.instead ?? setting.value))
           this.markDirectiveIgnored(
-            bound,
+            configLine,
             `The value is invalid (${parseResult.problem}), but Keepalived falls back to 0 anyway.`,
           );
-        else this.reportInvalidValue(bound, parseResult.problem, parseResult.shown ?? parseResult.instead);
+        else this.reportInvalidValue(configLine, parseResult.problem, parseResult.shown ?? parseResult.instead);
         if (!('instead' in parseResult)) continue;
       }
-      if (setting.from) this.reportOverriddenLine(setting.from, bound, keyword);
+      if (setting.from) this.reportOverriddenLine(setting.from, configLine, keyword);
       setting =
         'problem' in parseResult
           ? { value: parseResult.instead as T }
-          : { value: parseResult.value, from: bound };
+          : { value: parseResult.value, from: configLine };
     }
     return setting;
   }
@@ -108,20 +108,20 @@ export class ReadingLog {
   readFirstSetting<T>(
     block: BlockContent,
     keyword: string,
-    read: (bound: BoundDirective) => ValueParseResult<T>,
+    read: (configLine: BoundDirective) => ValueParseResult<T>,
   ): T | undefined {
     let found: { readonly value: T; readonly from: BoundDirective } | undefined;
-    for (const bound of findLinesByKeyword(block, keyword)) {
-      const parseResult = found ?? read(bound);
-      if (found) this.reportRepeatedLine(bound, found.from, keyword);
-      else if ('problem' in parseResult) this.reportInvalidValue(bound, parseResult.problem);
-      else found = { value: parseResult.value, from: bound };
+    for (const configLine of findLinesByKeyword(block, keyword)) {
+      const parseResult = found ?? read(configLine);
+      if (found) this.reportRepeatedLine(configLine, found.from, keyword);
+      else if ('problem' in parseResult) this.reportInvalidValue(configLine, parseResult.problem);
+      else found = { value: parseResult.value, from: configLine };
     }
     return found?.value;
   }
 
   /** Finds the line that turns on an option without a value, such as `init_fail`. Repeats are marked as ignored. */
-  findFlagLine(block: BlockContent, keyword: string): BoundDirective | undefined {
+  findLineThatEnablesOption(block: BlockContent, keyword: string): BoundDirective | undefined {
     const [first, ...repeats] = findLinesByKeyword(block, keyword);
     for (const repeat of repeats) this.markDirectiveIgnored(repeat, `${keyword} is already on.`);
     return first;
@@ -129,14 +129,14 @@ export class ReadingLog {
 
   /** Reads a keyword that takes no value, and returns it as a boolean setting. */
   readFlagSetting(block: BlockContent, keyword: string): Setting<boolean> {
-    const from = this.findFlagLine(block, keyword);
+    const from = this.findLineThatEnablesOption(block, keyword);
     return { value: from !== undefined, from };
   }
 
   /** Reports a repeated line that Keepalived ignores, because only the first line with that keyword or name counts. */
-  reportRepeatedLine(bound: BoundDirective, earlier: BoundDirective, lineLabel: string): void {
+  reportRepeatedLine(configLine: BoundDirective, earlier: BoundDirective, lineLabel: string): void {
     const { line } = earlier.directive.span;
-    this.reportProblemOnLine(bound, keepalivedFindings.overridden, {
+    this.reportProblemOnLine(configLine, keepalivedFindings.overridden, {
       ignoredBecause: `Keepalived uses the first ${lineLabel}, on line ${line}, and logs this one.`,
       summary: `this ${lineLabel} is ignored: the first one is used`,
       detail: 'Keepalived logs a message and ignores it.',
@@ -156,18 +156,18 @@ export class ReadingLog {
 
   /** Reports a line with an invalid value, and marks the line as ignored. */
   reportInvalidValue(
-    bound: BoundDirective,
+    configLine: BoundDirective,
     problem: string,
     instead?: unknown,
     messageOverrides?: Partial<ReportDetails>,
   ): void {
-    const keyword = bound.directive.words[0].value;
+    const keyword = configLine.directive.words[0].value;
     const use = instead === undefined ? 'ignores the line' : `uses ${instead}`;
-    this.reportProblemOnLine(bound, keepalivedFindings.valueNotUsed, {
+    this.reportProblemOnLine(configLine, keepalivedFindings.valueNotUsed, {
       ignoredBecause: `The value is invalid (${problem}). Keepalived ${use}.`,
-      summary: `${keyword} ${getKeywordArguments(bound).join(' ')}: ${problem}`,
+      summary: `${keyword} ${getKeywordArguments(configLine).join(' ')}: ${problem}`,
       detail: `Keepalived logs a message and ${use}.`,
-      at: getArgumentPosition(bound),
+      at: getArgumentPosition(configLine),
       help: `give ${keyword} a value that Keepalived accepts, or delete the line`,
       ...messageOverrides,
     });
@@ -179,8 +179,8 @@ export class ReadingLog {
  * the keyword's allowed range but is also its default.
  * Only 0 is compared, because other numbers may be in different units, such as seconds and milliseconds.
  */
-function areArgumentAndFallbackBothZero(bound: BoundDirective, fallbackValue: unknown): boolean {
-  const [text = '', ...more] = getKeywordArguments(bound);
+function isInvalidSettingHarmless(configLine: BoundDirective, fallbackValue: unknown): boolean {
+  const [text = '', ...more] = getKeywordArguments(configLine);
   return fallbackValue === 0 && more.length === 0 && /^0+(?:\.0*)?$/.test(text);
 }
 
@@ -214,20 +214,20 @@ export function readLeadingInteger(text: string, low: number, high: number): Val
  * number is outside the range that the keyword allows, `instead` is used.
  */
 export function readIntegerArgumentIgnoringSuffix(
-  bound: BoundDirective,
+  configLine: BoundDirective,
   instead?: number,
 ): ValueParseResult<number> {
-  const parseResult = readLeadingInteger(getKeywordArgument(bound), ...getAllowedRange(bound));
+  const parseResult = readLeadingInteger(getKeywordArgument(configLine), ...getAllowedRange(configLine));
   return 'problem' in parseResult && instead !== undefined ? { instead, ...parseResult } : parseResult;
 }
 
 /** Parses the first argument of a line as an integer, and refuses any trailing characters. */
 export function readIntegerArgument(
-  bound: BoundDirective,
+  configLine: BoundDirective,
   instead?: number,
-  [low, high] = getAllowedRange(bound),
+  [low, high] = getAllowedRange(configLine),
 ): ValueParseResult<number> {
-  const value = parseInteger(getKeywordArgument(bound));
+  const value = parseInteger(getKeywordArgument(configLine));
   const fallback = instead === undefined ? {} : { instead };
   if (value === undefined) return { problem: 'not a whole number', ...fallback };
   if (value < low || value > high) return { problem: `outside ${low} to ${high}`, ...fallback };
@@ -236,11 +236,11 @@ export function readIntegerArgument(
 
 /** Parses the first argument of a line as seconds, and returns milliseconds. */
 export function readSecondsAsMs(
-  bound: BoundDirective,
+  configLine: BoundDirective,
   release: Release = defaultRelease,
 ): ValueParseResult<number> {
-  const [low, high] = getAllowedRange(bound);
-  return parseSecondsAsMs(getKeywordArgument(bound), low * 1000, high * 1000, release);
+  const [low, high] = getAllowedRange(configLine);
+  return parseSecondsAsMs(getKeywordArgument(configLine), low * 1000, high * 1000, release);
 }
 
 /**
@@ -284,8 +284,8 @@ function toMicrosecondsLikeOldKeepalived(text: string): string {
 /**
  * Parses a boolean argument. `true`, `on`, `yes` and a missing argument mean true. `false`, `off` and `no` mean false.
  */
-export function readBoolean(bound: BoundDirective): ValueParseResult<boolean> {
-  const [word] = getKeywordArguments(bound);
+export function readBoolean(configLine: BoundDirective): ValueParseResult<boolean> {
+  const [word] = getKeywordArguments(configLine);
   if (word === undefined || ['true', 'on', 'yes'].includes(word)) return { value: true };
   if (['false', 'off', 'no'].includes(word)) return { value: false };
   return { problem: 'neither true, on, yes nor false, off, no' };

@@ -1,7 +1,7 @@
 import { listInstanceConfigsOfAllNodes } from '../../cluster/failover-cluster.ts';
 import type { Announcement } from '../../keepalived/instances/announcement.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
-import { assignOutcome, type RuleOutcome } from '../contribution.ts';
+import { explainLinesInReport, type RuleOutcome } from '../contribution.ts';
 import { genericNames, getDefaultWorkaroundForKeyword } from '../default-outcomes/index.ts';
 import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
 import type { Rule } from '../rule.ts';
@@ -69,7 +69,7 @@ function explainTranslationOfGarpDelay(
   // that line together with the number of gratuitous ARP packets.
   if (!from?.keywords.at(-1)?.endsWith('garp_master_delay') || instances.length === 0 || !isRepeated)
     return [];
-  return assignOutcome(
+  return explainLinesInReport(
     [from],
     'approximate',
     'Keepalived announced its VIPs a second time, this many seconds after it became MASTER. The resource agents repeat the announcement at each monitor operation, every 10 s (arp_count_refresh).',
@@ -89,7 +89,7 @@ function explainTranslationOfGarpSettings(
   const refreshReason = `Keepalived announced each VIP again every ${refreshSeconds.value} s. The resource agents announce it ${formatTimes(refreshRepeat.value)} at each monitor operation, every 10 s (arp_count_refresh).`;
   const refreshOutcomes =
     refreshSeconds.value === 0
-      ? assignOutcome(lines, 'equivalent', 'As with Keepalived, announcements are not repeated.')
-      : assignOutcome(lines, 'approximate', refreshReason, workaround);
-  return [...assignOutcome([repeat.from], 'equivalent', repeatReason), ...refreshOutcomes];
+      ? explainLinesInReport(lines, 'equivalent', 'As with Keepalived, announcements are not repeated.')
+      : explainLinesInReport(lines, 'approximate', refreshReason, workaround);
+  return [...explainLinesInReport([repeat.from], 'equivalent', repeatReason), ...refreshOutcomes];
 }

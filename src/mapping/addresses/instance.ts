@@ -11,9 +11,9 @@ import {
 } from '../../keepalived/words/bound-directive.ts';
 import type { TranslateOptions } from '../../translation.ts';
 import {
-  assignOutcome,
+  explainLinesInReport,
   type Contribution,
-  describeOriginOfPlanElement,
+  recordSourceLinesAndReason,
   findGlobalDefsLines,
   listSourcePositions,
   type RuleOutcome,
@@ -35,15 +35,15 @@ export const instance: Rule = {
   name,
   sentence:
     'a vrrp_instance becomes a resource group of its VIPs; the instances of a sync group share one resource group',
-  translateToPacemaker({ cluster, groups, emptied }) {
-    const translatedGroups = new Set([...groups, ...emptied].map(({ source }) => source));
+  translateToPacemaker({ cluster, groups, groupsWithOnlyDuplicateVips }) {
+    const translatedGroups = new Set([...groups, ...groupsWithOnlyDuplicateVips].map(({ source }) => source));
     const instancesWithoutVips = cluster.groups
       .filter((group) => !translatedGroups.has(group))
       .flatMap(listInstanceConfigsOfAllNodes);
     const listeners = listEnabledSnmpAndDbusNotifications(cluster);
     return [
       ...groups.map(buildPacemakerResourceGroup),
-      { outcomes: emptied.flatMap(explainInstanceWithOnlyDuplicateVips) },
+      { outcomes: groupsWithOnlyDuplicateVips.flatMap(explainInstanceWithOnlyDuplicateVips) },
       ...instancesWithoutVips.map((configured) => reportInstanceWithoutVips(configured, listeners)),
     ];
   },
@@ -59,7 +59,7 @@ function buildPacemakerResourceGroup(group: MovingGroup): Contribution {
       ? `sync group ${source.name}: ${names} move together`
       : `instance ${source.name}: ${hasAddresses ? 'its VIPs move together' : 'the scripts, routes and rules of its active node'}`;
   const lines = instances.map(({ directive }) => directive);
-  const origin = describeOriginOfPlanElement(name, 'equivalent', why, lines);
+  const origin = recordSourceLinesAndReason(name, 'equivalent', why, lines);
   return {
     resources: [
       {
@@ -119,9 +119,9 @@ function explainTranslationOfInstance(
   const routerIdReason =
     'This ID distinguished VRRP elections. Pacemaker uses the name of the group instead.';
   return [
-    ...assignOutcome([configured.directive], 'equivalent', groupReason),
-    ...assignOutcome([configured.virtualRouterId.from], 'not-needed', routerIdReason),
-    ...assignOutcome(
+    ...explainLinesInReport([configured.directive], 'equivalent', groupReason),
+    ...explainLinesInReport([configured.virtualRouterId.from], 'not-needed', routerIdReason),
+    ...explainLinesInReport(
       [configured.state.from],
       'not-needed',
       `${start} starts. As in Keepalived, the priorities decide which node is active.`,
@@ -129,18 +129,18 @@ function explainTranslationOfInstance(
   ];
 }
 
-function explainInstanceWithOnlyDuplicateVips({ source, heldElsewhere }: MovingGroup): RuleOutcome[] {
-  const needsManualWork = heldElsewhere.some(({ otherInterface }) => otherInterface !== undefined);
+function explainInstanceWithOnlyDuplicateVips({ source, duplicateVips }: MovingGroup): RuleOutcome[] {
+  const needsManualWork = duplicateVips.some(({ otherInterface }) => otherInterface !== undefined);
   if (needsManualWork) return listInstanceConfigsOfAllNodes(source).flatMap(markInstanceForManualTranslation);
   return listInstanceConfigsOfAllNodes(source).flatMap(({ directive }) => [
-    ...assignOutcome(
+    ...explainLinesInReport(
       [directive],
       'approximate',
       'All VIPs of this instance are already in other groups.',
       'No action is needed if the VIPs may move with those groups. Otherwise list each VIP only in the instance whose priority, checks and scripts should apply, and translate again.',
     ),
-    ...assignOutcome(
-      findLinesRequiringResourceGroup(directive),
+    ...explainLinesInReport(
+      findLinesThatNeedResourceGroup(directive),
       'not-needed',
       'The VIPs of this instance move with other groups, and this line does not affect those groups.',
     ),
@@ -156,19 +156,19 @@ function markInstanceForManualTranslation({ directive, priority }: VrrpInstance)
   const coveredLines = findLinesByKeyword(directive, ...basicInstanceKeywords);
   const workaround =
     'After you have created the VIP resources, add what the group needs: a location rule for a check or a link, `resource-stickiness` for nopreempt (`pcs resource meta`), or a resource for a route.';
-  const lines = findLinesRequiringResourceGroup(directive).filter(
+  const lines = findLinesThatNeedResourceGroup(directive).filter(
     (line) => line !== priority.from && !coveredLines.includes(line),
   );
   const reasonStart = 'You must create the group manually, with the commands listed for its VIPs';
   return [
-    ...assignOutcome([directive], 'manual', `${reasonStart}.`, workaround),
-    ...assignOutcome(lines, 'manual', `${reasonStart}. Those commands do not cover this line.`, workaround),
-    ...assignOutcome(
+    ...explainLinesInReport([directive], 'manual', `${reasonStart}.`, workaround),
+    ...explainLinesInReport(lines, 'manual', `${reasonStart}. Those commands do not cover this line.`, workaround),
+    ...explainLinesInReport(
       coveredLines,
       'not-needed',
       `${reasonStart}. Those commands cover everything that the cluster needs from this line.`,
     ),
-    ...assignOutcome(
+    ...explainLinesInReport(
       [priority.from],
       'equivalent',
       `${reasonStart}. Those commands set a score for each priority.`,
@@ -207,8 +207,8 @@ function reportInstanceWithoutVips(
   );
   return {
     outcomes: [
-      ...assignOutcome([directive], 'not-needed', instanceReason),
-      ...assignOutcome(findLinesRequiringResourceGroup(directive), 'not-needed', lineReason),
+      ...explainLinesInReport([directive], 'not-needed', instanceReason),
+      ...explainLinesInReport(findLinesThatNeedResourceGroup(directive), 'not-needed', lineReason),
     ],
     diagnostics: isCutShort
       ? []
@@ -231,7 +231,7 @@ const groupKeywords = [
   ...['priority', 'preempt', 'nopreempt', 'preempt_delay', 'dont_track_primary'],
 ];
 
-function findLinesRequiringResourceGroup(directive: BoundDirective): BoundDirective[] {
+function findLinesThatNeedResourceGroup(directive: BoundDirective): BoundDirective[] {
   const tracking = walkDirectiveTree(findLinesByKeyword(directive, 'track_script', 'track_interface'));
   return [
     ...findLinesByKeyword(directive, ...groupKeywords),
@@ -268,14 +268,14 @@ function explainTranslationOfSyncGroups({ cluster, groups }: RuleContext): RuleO
         ...findListBlockEntries(directive, 'group'),
       ];
       if (id === undefined)
-        return assignOutcome(lines, 'not-needed', 'No member of this sync group has a VIP.');
+        return explainLinesInReport(lines, 'not-needed', 'No member of this sync group has a VIP.');
       return [
-        ...assignOutcome(
+        ...explainLinesInReport(
           lines,
           'equivalent',
           `All members of the sync group form one resource group, ${id}, and run on the same node.`,
         ),
-        ...assignOutcome(
+        ...explainLinesInReport(
           [countsMemberWeights.from],
           'equivalent',
           `The weights of the members apply to the group ${id}.`,

@@ -2,7 +2,7 @@ import { report } from '../../../grammar/source/diagnostic.ts';
 import type { FailoverAddress, FailoverInstance } from '../../cluster/failover-cluster.ts';
 import { keepalivedFindings } from '../../keepalived/findings.ts';
 import { listImplicitlyTrackedInterfaces } from '../../keepalived/instances/interfaces.ts';
-import { assignOutcome, type Contribution } from '../contribution.ts';
+import { explainLinesInReport, type Contribution } from '../contribution.ts';
 import type { Rule } from '../rule.ts';
 
 export const unassignableEntry: Rule = {
@@ -41,7 +41,7 @@ function reportUnassignableVip(
   ].join(' ');
   const remedy = `devices on ${link} must learn of a failover, give the instance a real VIP there, or send the announcement from notify_master`;
   return {
-    outcomes: assignOutcome(
+    outcomes: explainLinesInReport(
       entries.map(({ configured }) => configured.from),
       'approximate',
       reason,

@@ -9,10 +9,10 @@ import { listAgent, migratingAgent } from '../../plan/contents.ts';
 import type { ElementIds } from '../../plan/element-ids.ts';
 import type { Primitive } from '../../plan/plan.ts';
 import {
-  assignOutcome,
+  explainLinesInReport,
   type Contribution,
   createPrimitive,
-  describeOriginOfPlanElement,
+  recordSourceLinesAndReason,
   listFilesForAgent,
   listSourcePositions,
   type RuleOutcome,
@@ -109,7 +109,7 @@ const kernelRejectionReasons: Readonly<Record<string, string>> = {
  * Translates the label of a VIP, such as `eth0:web`, to IPaddr2's parameter iflabel (`web`). If the label cannot be
  * kept, returns the reason for each line that configures the VIP.
  */
-function translateLabel({ id, address, interfaces }: MovingAddress) {
+function translateVipLabel({ id, address, interfaces }: MovingAddress) {
   const names = Object.values(interfaces);
   const labels = address.entries.map(({ node, configured: { label } }) => {
     const nic = getOwnProperty(interfaces, node) ?? names[0] ?? '';
@@ -164,7 +164,7 @@ const maxAddressesPerResource = 1000;
  * Combines those VIPs of a resource group that have no special options into one resource. This speeds up a failover,
  * because Pacemaker would start separate resources one after the other.
  */
-export function mergeAddressResources(group: MovingGroup, ids: ElementIds): MovingGroup {
+export function mergeVipsIntoSharedResources(group: MovingGroup, ids: ElementIds): MovingGroup {
   if (group.form === 'single') return group;
   const isMigrating = group.form === 'migrating';
   const mergeableVips = group.addresses.filter(
@@ -211,7 +211,7 @@ function findInterfaceNameSharedByAllNodes({ interfaces }: MovingAddress): strin
  */
 function canLabelledVipShareResource(vip: MovingAddress): boolean {
   return (
-    translateLabel(vip).suffix !== undefined &&
+    translateVipLabel(vip).suffix !== undefined &&
     findInterfaceNameSharedByAllNodes(vip) !== undefined &&
     !needsSeparateVipResource(vip)
   );
@@ -270,7 +270,7 @@ function createAddressResource(
 /**
  * Translates several VIPs to one shared Pacemaker resource, and explains the translation of each VIP for the report.
  */
-function translateAddressList(
+function translateVipsToOneResource(
   group: MovingGroup,
   list: readonly [MovingAddress, ...MovingAddress[]],
 ): Contribution {
@@ -282,7 +282,7 @@ function translateAddressList(
     const { address, prefixLength } = vip.address.first;
     // Each VIP is written in the form that `ip address show` prints.
     const text = `${formatIpAddress(address.family, address.value)}/${prefixLength}`;
-    const { suffix } = translateLabel(vip);
+    const { suffix } = translateVipLabel(vip);
     const label = suffix === undefined ? '' : `:${suffix}`;
     return nics.size > 1 || label !== '' ? `${text}%${findInterfaceNameSharedByAllNodes(vip)}${label}` : text;
   });
@@ -299,9 +299,9 @@ function translateAddressList(
       ...(nics.size === 1 && nic !== undefined && { nic }),
       ...(isMigrating && hasIpv6 && { nodad: 'true' }),
     },
-    origin: describeOriginOfPlanElement(name, fidelity, `VIPs of ${group.source.name}`, from),
+    origin: recordSourceLinesAndReason(name, fidelity, `VIPs of ${group.source.name}`, from),
   });
-  return { resources: [resource], outcomes: assignOutcome(from, fidelity, reason) };
+  return { resources: [resource], outcomes: explainLinesInReport(from, fidelity, reason) };
 }
 
 const name = 'virtual-address';
@@ -310,13 +310,13 @@ export const virtualAddress: Rule = {
   name,
   sentence:
     'a VIP becomes an ocf:heartbeat:IPaddr2 resource, or an ocf:kp2pcm:vip if it has an option that IPaddr2 lacks; in the fast profile the VIPs of an instance share an ocf:kp2pcm:vip resource, which moves without downtime',
-  translateToPacemaker: ({ groups, emptied }) => [
+  translateToPacemaker: ({ groups, groupsWithOnlyDuplicateVips }) => [
     ...groups.flatMap((group) =>
       [...groupByKey(group.addresses, ({ id }) => id).values()].map((vips) =>
-        vips[0].isListed ? translateAddressList(group, vips) : translateSingleVip(group, vips[0]),
+        vips[0].isListed ? translateVipsToOneResource(group, vips) : translateSingleVip(group, vips[0]),
       ),
     ),
-    ...[...groups, ...emptied].flatMap(reportDuplicateAddresses),
+    ...[...groups, ...groupsWithOnlyDuplicateVips].flatMap(reportDuplicateAddresses),
     { outcomes: groups.flatMap(explainTranslationOfVipBlocks) },
   ],
 };
@@ -324,14 +324,14 @@ export const virtualAddress: Rule = {
 function translateSingleVip(group: MovingGroup, vip: MovingAddress): Contribution {
   const { first, entries } = vip.address;
   const nic = findInterfaceNameSharedByAllNodes(vip);
-  const label = translateLabel(vip);
+  const label = translateVipLabel(vip);
   const { agent, attributes, reason: whyAgent } = chooseResourceAgentForVip(first, vip.byInterface, group);
   const losses = listLostVipFeatures(vip);
   const from = entries.map(({ configured }) => configured.from);
   const chooseFidelity = (all: readonly AddressLoss[]) =>
     all.length > 0 ? 'approximate' : whyAgent === undefined ? 'exact' : 'equivalent';
   const labelsLost = label.lost.flatMap((loss) => loss ?? []);
-  const nics = Object.entries(vip.interfaces).map(([node, own]) => `${own} (${node})`);
+  const nics = Object.entries(vip.interfaces).map(([node, name]) => `${name} (${node})`);
   const vipText = `${first.address.text}/${first.prefixLength} on ${nic ?? nics.join(', ')}`;
   const reasons = [
     `Becomes the resource ${vip.id}: ${vipText}.`,
@@ -340,8 +340,8 @@ function translateSingleVip(group: MovingGroup, vip: MovingAddress): Contributio
   ];
   const resource = createAddressResource(group, vip, {
     agent,
-    attributes: { ...buildAddressAttributes(first, nic, label.suffix), ...attributes },
-    origin: describeOriginOfPlanElement(
+    attributes: { ...buildVipResourceParameters(first, nic, label.suffix), ...attributes },
+    origin: recordSourceLinesAndReason(
       name,
       chooseFidelity([...losses, ...labelsLost]),
       `VIP ${vipText}`,
@@ -357,12 +357,12 @@ function translateSingleVip(group: MovingGroup, vip: MovingAddress): Contributio
         configured,
         isRepeatedOnNode ? 'An earlier line' : 'The first node',
       );
-      const own = [...losses, ...[label.lost[place], conflict].flatMap((loss) => loss ?? [])];
-      const workarounds = new Set(own.map((loss) => loss.workaround));
-      return assignOutcome(
+      const lineLosses = [...losses, ...[label.lost[place], conflict].flatMap((loss) => loss ?? [])];
+      const workarounds = new Set(lineLosses.map((loss) => loss.workaround));
+      return explainLinesInReport(
         [configured.from],
-        chooseFidelity(own),
-        (own.length > 0 ? own.map((loss) => loss.reason) : reasons).join(' '),
+        chooseFidelity(lineLosses),
+        (lineLosses.length > 0 ? lineLosses.map((loss) => loss.reason) : reasons).join(' '),
         [...workarounds].join(' '),
       );
     }),
@@ -400,7 +400,7 @@ function describeConflictingVipOptions(
  * Returns the basic parameters of a VIP resource, such as ip, cidr_netmask and nic.
  * @param nic The interface of the VIP, or undefined if its name differs between nodes.
  */
-function buildAddressAttributes(
+function buildVipResourceParameters(
   address: VirtualAddress,
   nic: string | undefined,
   label: string | undefined,
@@ -437,26 +437,26 @@ const duplicateVipWorkaround =
  * a second resource after the migration, because migrate.sh cannot tell the two copies of the VIP apart.
  */
 function reportDuplicateAddresses(group: MovingGroup): Contribution[] {
-  return group.heldElsewhere.map(({ address, group: holder, instance, otherInterface }): Contribution => {
+  return group.duplicateVips.map(({ address, group: otherGroupId, instance, otherInterface }): Contribution => {
     const from = address.entries.map(({ configured }) => configured.from);
     const { text } = address.first.address;
     const at = address.first.from.directive.span;
-    if (otherInterface === undefined && holder === group.id)
+    if (otherInterface === undefined && otherGroupId === group.id)
       return {
-        outcomes: assignOutcome(
+        outcomes: explainLinesInReport(
           from,
           'equivalent',
           `${instance} in the same sync group also has ${text}. As before, the VIP is up only once and moves with both instances.`,
         ),
       };
     if (otherInterface === undefined) {
-      const own = group.source.instances.find(({ addresses }) => addresses.includes(address))?.name;
-      const reason = `The group ${holder} already has ${text} on the same interface. The VIP moves with that group, independently of this instance.`;
+      const instanceName = group.source.instances.find(({ addresses }) => addresses.includes(address))?.name;
+      const reason = `The group ${otherGroupId} already has ${text} on the same interface. The VIP moves with that group, independently of this instance.`;
       return {
-        outcomes: assignOutcome(from, 'approximate', reason, duplicateVipWorkaround),
+        outcomes: explainLinesInReport(from, 'approximate', reason, duplicateVipWorkaround),
         diagnostics: [
           report(pacemakerFindings.addressTwice, {
-            summary: `${text} is in ${own} and in ${instance}`,
+            summary: `${text} is in ${instanceName} and in ${instance}`,
             detail: `An interface can hold a VIP only once, so the VIP moves with ${instance}.`,
             at,
             help: 'list the VIP in only one instance',
@@ -470,17 +470,17 @@ function reportDuplicateAddresses(group: MovingGroup): Contribution[] {
     // must also set the location constraint that says which nodes the group prefers.
     const scores = computeNodeScores(group).map(({ node, score }) => `${node}=${score}`);
     const location = `, and \`pcs constraint location ${group.id} prefers ${scores.join(' ')}\``;
-    const placed = group.addresses.length > 0 ? '' : location;
-    const instruction = `Create the resource after the migration: \`pcs resource create ${id} ${formatAgentArguments(address.first, otherInterface, group)}\`, then \`pcs resource group add ${group.id} ${id}\`${placed}. Until then, no node holds the VIP on ${otherInterface}.`;
-    const because = `The group ${holder} also has this VIP, and the scripts cannot distinguish the two. Either they share an interface on some nodes, or one of them was on an interface that Keepalived created.`;
+    const locationStep = group.addresses.length > 0 ? '' : location;
+    const instruction = `Create the resource after the migration: \`pcs resource create ${id} ${formatAgentArguments(address.first, otherInterface, group)}\`, then \`pcs resource group add ${group.id} ${id}\`${locationStep}. Until then, no node holds the VIP on ${otherInterface}.`;
+    const manualReason = `The group ${otherGroupId} also has this VIP, and the scripts cannot distinguish the two. Either they share an interface on some nodes, or one of them was on an interface that Keepalived created.`;
     const vipText = `${text} on ${otherInterface}`;
     return {
-      outcomes: assignOutcome(from, 'manual', because, instruction),
+      outcomes: explainLinesInReport(from, 'manual', manualReason, instruction),
       files: listFilesForAgent(chooseResourceAgentForVip(address.first, true, group).agent),
       diagnostics: [
         reportManualStep(
           vipText,
-          `${because} ${instruction}`,
+          `${manualReason} ${instruction}`,
           at,
           'create the resource right after the migration',
         ),
@@ -503,12 +503,12 @@ function reportDuplicateAddresses(group: MovingGroup): Contribution[] {
 function explainTranslationOfVipBlocks({ id, source }: MovingGroup): RuleOutcome[] {
   const blocks = ['virtual_ipaddress', 'virtual_ipaddress_excluded'];
   return listInstanceConfigsOfAllNodes(source).flatMap((configured) => [
-    ...assignOutcome(
+    ...explainLinesInReport(
       findLinesByKeyword(configured.directive, ...blocks),
       'exact',
       `The VIPs in this block are members of the group ${id}.`,
     ),
-    ...assignOutcome(
+    ...explainLinesInReport(
       [configured.interface.from],
       'exact',
       `The VIPs are added to this interface (nic)${configured.tracksOwnInterface.value ? ', and its link is monitored' : ''}.`,

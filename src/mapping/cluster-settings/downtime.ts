@@ -3,7 +3,7 @@ import { ElementIds } from '../../plan/element-ids.ts';
 import { restMs, schedulerPauseMs, tokenFactor } from '../../plan/failover-time.ts';
 import type { AgentProfile, Downtime } from '../../plan/plan.ts';
 import { chooseResourceAgentForVip, ipAddr2Agent } from '../addresses/address-agent.ts';
-import { mergeAddressResources } from '../addresses/virtual-address.ts';
+import { mergeVipsIntoSharedResources } from '../addresses/virtual-address.ts';
 import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
 import type { RuleContext } from '../rule.ts';
 
@@ -20,7 +20,7 @@ const duplicateDetectionMs = 2000;
  * `profile`, the value of the option --agents (standard or fast).
  */
 export function estimateDowntime(context: RuleContext, profile: AgentProfile, tokenMs: number): Downtime {
-  const groups = context.groups.map((group) => rebuildGroupWithOtherAgents(group, profile));
+  const groups = context.groups.map((group) => copyGroupWithAgentProfile(group, profile));
   const services = context.options.companion?.services ?? [];
   const waitsForService = services.some(({ place }) => place.kind === 'follows' && place.start === 'before');
   return {
@@ -61,10 +61,10 @@ export function estimatePlannedMoveMs(group: MovingGroup, waitsForService = fals
  * Returns a copy of the resource group as it would be with `--agents standard` or `--agents fast`. The copy is used to
  * estimate the downtime with both options.
  */
-function rebuildGroupWithOtherAgents(group: MovingGroup, profile: AgentProfile): MovingGroup {
+function copyGroupWithAgentProfile(group: MovingGroup, profile: AgentProfile): MovingGroup {
   if (group.profile === profile) return group;
   if (profile === 'fast')
-    return mergeAddressResources({ ...group, profile, form: 'migrating' }, new ElementIds());
+    return mergeVipsIntoSharedResources({ ...group, profile, form: 'migrating' }, new ElementIds());
   const addresses = group.addresses.map((vip, index) => ({ ...vip, id: `${index}`, isListed: false }));
   return { ...group, profile, form: 'single', addresses };
 }

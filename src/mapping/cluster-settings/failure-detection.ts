@@ -6,7 +6,7 @@ import { type BoundDirective, findLinesByKeyword } from '../../keepalived/words/
 import { formatSeconds, pauseFactor, restMs, tokenFactor } from '../../plan/failover-time.ts';
 import type { Downtime, Property } from '../../plan/plan.ts';
 import { isVipWithoutOptionsOrLabel } from '../addresses/virtual-address.ts';
-import { assignOutcome, describeOriginOfPlanElement, type RuleOutcome } from '../contribution.ts';
+import { explainLinesInReport, recordSourceLinesAndReason, type RuleOutcome } from '../contribution.ts';
 import { getDefaultWorkaroundForKeyword } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
@@ -45,7 +45,7 @@ export const failureDetection: Rule = {
           standard: estimateDowntime(context, 'standard', tokenMs),
           fast: estimateDowntime(context, 'fast', tokenMs),
         },
-        origins: { token: describeOriginOfPlanElement(name, fidelity, why, lines) },
+        origins: { token: recordSourceLinesAndReason(name, fidelity, why, lines) },
       },
       properties: isFast ? [transitionDelay] : [],
       outcomes: explainTranslationOfVrrpTimers(context, fidelity, tokenMs),
@@ -76,7 +76,7 @@ export const failureDetection: Rule = {
 const transitionDelay: Property = {
   name: 'transition-delay',
   value: '100ms',
-  origin: describeOriginOfPlanElement(
+  origin: recordSourceLinesAndReason(
     name,
     'equivalent',
     'without this delay, half of all failovers take a second longer',
@@ -157,13 +157,13 @@ function explainTranslationOfVrrpTimers(
   ]);
   const reason = `VRRP's timers no longer decide when a silent node is considered failed. Corosync's token timeout does: ${tokenMs} ms for the whole cluster.`;
   return [
-    ...assignOutcome(
+    ...explainLinesInReport(
       timers,
       fidelity,
       reason,
       getDefaultWorkaroundForKeyword(['vrrp_instance', 'advert_int']),
     ),
-    ...assignOutcome(
+    ...explainLinesInReport(
       versions,
       'not-needed',
       'This line set the version of the VRRP protocol. The cluster does not use VRRP.',

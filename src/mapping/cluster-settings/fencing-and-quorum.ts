@@ -8,7 +8,7 @@ import type { ClusterSettings, ManualStep, Origin, PlanSecret, Primitive } from 
 import {
   type Contribution,
   createPrimitive,
-  describeOriginOfPlanElement,
+  recordSourceLinesAndReason,
   listSourcePositions,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
@@ -46,7 +46,7 @@ function buildStonithEnabledProperty(
   why: string,
   at: Span | undefined,
 ): Contribution {
-  const origin = describeOriginOfPlanElement(rule, 'equivalent', why, [at]);
+  const origin = recordSourceLinesAndReason(rule, 'equivalent', why, [at]);
   return {
     cluster: { fencing: mode, origins: { fencing: origin } },
     properties: [{ name: 'stonith-enabled', value: String(mode === 'devices'), origin }],
@@ -74,7 +74,7 @@ function disableFencing({ options }: RuleContext, settingAt: Span | undefined): 
       {
         name: 'dc-deadtime',
         value: '3s',
-        origin: describeOriginOfPlanElement(rule, 'equivalent', deadtimeReason, []),
+        origin: recordSourceLinesAndReason(rule, 'equivalent', deadtimeReason, []),
       },
     ],
     manualSteps: [
@@ -125,7 +125,7 @@ function buildStonithResources(
         node: node.value,
         level: index + 1,
         devices: level.map(({ value }) => value),
-        origin: describeOriginOfPlanElement(rule, 'equivalent', `level ${index + 1} for ${node.value}`, [
+        origin: recordSourceLinesAndReason(rule, 'equivalent', `level ${index + 1} for ${node.value}`, [
           node.at,
         ]),
       })),
@@ -185,7 +185,7 @@ function buildStonithResource(
       agent: `stonith:${program.replace(/^stonith:/, '')}`,
       attributes: { ...presets, ...attributes, ...buildPcmkHostListOrMap(nodes), ...delayAttributes },
       operations: [{ name: 'monitor', options: { interval: monitor } }],
-      origin: describeOriginOfPlanElement(rule, 'equivalent', `fences ${nodeNames}${reason}`, [name.at]),
+      origin: recordSourceLinesAndReason(rule, 'equivalent', `fences ${nodeNames}${reason}`, [name.at]),
     }),
     secrets,
   };
@@ -236,7 +236,7 @@ export const quorum: Rule = {
     const configured = context.options.companion?.cluster.quorum;
     const chosen = context.options.quorum;
     const at = chosen === undefined ? configured?.at : undefined;
-    const origin = describeOriginOfPlanElement(name, fidelity, why, [at]);
+    const origin = recordSourceLinesAndReason(name, fidelity, why, [at]);
     return {
       cluster: { quorumPolicy: policy, origins: { quorum: origin } },
       properties: [{ name: 'no-quorum-policy', value: policy, origin }],

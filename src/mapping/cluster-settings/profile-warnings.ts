@@ -30,28 +30,28 @@ export function warnOfDrawbacksOfStandardAgents(
 ): Diagnostic[] {
   return [
     ...context.groups.flatMap((group) =>
-      warnOfSlowMoveWithManyVips(group, tokenMs, keepalivedDowntime(group)),
+      warnIfManyVipsMoveSlowly(group, tokenMs, keepalivedDowntime(group)),
     ),
-    ...warnOfSlowIpv6VipStart(context),
+    ...warnThatIpv6VipsStartSlowly(context),
     ...warnOfEthmonitorCpuLoad(context),
   ];
 }
 
-function warnOfSlowMoveWithManyVips(group: MovingGroup, tokenMs: number, before: Downtime): Diagnostic[] {
+function warnIfManyVipsMoveSlowly(group: MovingGroup, tokenMs: number, keepalivedDowntime: Downtime): Diagnostic[] {
   const { id, addresses } = group;
   const moveMs = estimatePlannedMoveMs(group);
-  if (addresses.length < 2 || moveMs <= before.plannedMoveMs + toleratedMs) return [];
+  if (addresses.length < 2 || moveMs <= keepalivedDowntime.plannedMoveMs + toleratedMs) return [];
   return [
     report(profileFindings.manyAddresses, {
       summary: `the last of the ${addresses.length} VIPs of ${id} is down for about ${formatSeconds(moveMs)} at each planned move`,
-      detail: `Keepalived took ${formatSeconds(before.plannedMoveMs)}. Pacemaker stops and starts one IPaddr2 resource after the other. After a node failure, the last VIP is down for up to ${formatSeconds(estimateFailoverTimeMs(tokenMs, [group]))} instead of ${formatSeconds(before.nodeFailureMs)}.`,
+      detail: `Keepalived took ${formatSeconds(keepalivedDowntime.plannedMoveMs)}. Pacemaker stops and starts one IPaddr2 resource after the other. After a node failure, the last VIP is down for up to ${formatSeconds(estimateFailoverTimeMs(tokenMs, [group]))} instead of ${formatSeconds(keepalivedDowntime.nodeFailureMs)}.`,
       at: addresses[0]?.address.first.from.directive.span,
       help: 'use --agents fast, which moves all VIPs at once; or list the most important VIPs first',
     }),
   ];
 }
 
-function warnOfSlowIpv6VipStart({ groups, options }: RuleContext): Diagnostic[] {
+function warnThatIpv6VipsStartSlowly({ groups, options }: RuleContext): Diagnostic[] {
   const first = groups
     .flatMap(({ addresses }) => addresses.map(({ address }) => address.first))
     .find(({ address }) => address.family === 'ipv6');

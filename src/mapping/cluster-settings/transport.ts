@@ -13,7 +13,7 @@ import type { Located } from '../../companion/shape.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import { findLinesByKeyword, walkDirectiveTree } from '../../keepalived/words/bound-directive.ts';
 import { type IpAddress, parseIpAddress, toIpAddressKey } from '../../keepalived/words/ip-address.ts';
-import { assignOutcome, describeOriginOfPlanElement, type RuleOutcome } from '../contribution.ts';
+import { explainLinesInReport, recordSourceLinesAndReason, type RuleOutcome } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { Rule } from '../rule.ts';
 import { chooseClusterName } from './cluster-name.ts';
@@ -30,7 +30,7 @@ export const transport: Rule = {
     );
     const configured = options.companion?.cluster.name;
     const { name: clusterName, why } = chooseClusterName(cluster.nodes, options);
-    const origin = describeOriginOfPlanElement(name, 'equivalent', why, lines);
+    const origin = recordSourceLinesAndReason(name, 'equivalent', why, lines);
     return {
       cluster: { name: clusterName, origins: { name: origin } },
       diagnostics: [
@@ -64,28 +64,28 @@ function explainTranslationOfUnicastAndAuth(
   const authentication = [...walkDirectiveTree(findLinesByKeyword(directive, 'authentication', 'auth_hmac'))];
   return [
     ...(isUsedByCorosync
-      ? assignOutcome([from], 'equivalent', usedReason)
-      : assignOutcome([from], 'not-needed', unusedReason)),
-    ...assignOutcome(others, 'not-needed', 'The instance uses another source address.'),
-    ...assignOutcome(
+      ? explainLinesInReport([from], 'equivalent', usedReason)
+      : explainLinesInReport([from], 'not-needed', unusedReason)),
+    ...explainLinesInReport(others, 'not-needed', 'The instance uses another source address.'),
+    ...explainLinesInReport(
       findLinesByKeyword(directive, 'unicast_peer'),
       'equivalent',
       'The peers are the other nodes of the cluster.',
     ),
     ...unicastPeers.flatMap((peer) =>
       listUnicastPeersExceptSelf(instance).includes(peer)
-        ? assignOutcome(
+        ? explainLinesInReport(
             [peer.from],
             'equivalent',
             'This is the address of another node, with which Corosync communicates.',
           )
-        : assignOutcome(
+        : explainLinesInReport(
             [peer.from],
             'not-needed',
             'This is the node’s own address, and a node is not its own peer.',
           ),
     ),
-    ...assignOutcome(
+    ...explainLinesInReport(
       authentication.filter(({ verdict }) => !verdict),
       'not-needed',
       'Corosync encrypts and authenticates all its traffic with its own key. No password is carried over.',

@@ -133,7 +133,7 @@ function buildMiscCheckWrapperScript(servers: readonly VirtualServer[]): string 
     }),
   );
   const head = '# Calls for each server the command of its MISC_CHECK: SERVICE PORT SERVER PORT.';
-  return buildShellCaseScript(head, '"$1:$2 $3:$4"', cases, 'exit 1');
+  return buildScriptWithCaseStatement(head, '"$1:$2 $3:$4"', cases, 'exit 1');
 }
 
 /**
@@ -155,10 +155,10 @@ function buildScriptForQuorumUpAndDown(served: readonly ServerWithServices[]): s
   );
   const head =
     '# Calls quorum_down (start) or quorum_up (stop) of a service: start|stop SERVICE:PORT PROTOCOL.';
-  return buildShellCaseScript(head, '"$1 $2 $3"', cases, 'exit 0');
+  return buildScriptWithCaseStatement(head, '"$1 $2 $3"', cases, 'exit 0');
 }
 
-function buildShellCaseScript(
+function buildScriptWithCaseStatement(
   head: string,
   subject: string,
   cases: readonly ShellCaseBranch[],
@@ -166,7 +166,7 @@ function buildShellCaseScript(
 ): string | undefined {
   const commands = new Map<string, string>();
   for (const [words, command] of cases)
-    if (command && !commands.has(words)) commands.set(words, formatCommandAsUser(command));
+    if (command && !commands.has(words)) commands.set(words, formatCommandToRunAsUser(command));
   if (commands.size === 0) return undefined;
   const lines = [...commands].flatMap(([words, command]) => [
     `  ${quoteText(words)})`,
@@ -180,7 +180,7 @@ function buildShellCaseScript(
  * Formats a shell command, and wraps it in `runuser` if keepalived.conf names a user other than root for it. ldirectord
  * itself runs as root.
  */
-function formatCommandAsUser({ argv, user }: NonNullable<ShellCaseBranch[1]>): string {
+function formatCommandToRunAsUser({ argv, user }: NonNullable<ShellCaseBranch[1]>): string {
   const words = argv.map(quoteText).join(' ');
   if (!user || user.user === 'root') return words;
   const group = user.group === undefined ? '' : ` -g ${quoteText(user.group)}`;
@@ -243,13 +243,13 @@ function chooseHealthCheck(server: VirtualServer, losses: Losses) {
         // The pattern "." accepts any address in the DNS answer, as Keepalived does.
         ...(name !== undefined && { request: `"${name}"`, receive: '"."' }),
         ...settings,
-        ...chooseCheckPort(pairs, losses),
+        ...choosePortForHealthCheck(pairs, losses),
       },
       requests,
       kept,
     };
   }
-  return chooseFallbackCheck(server, losses);
+  return chooseFallbackHealthCheck(server, losses);
 }
 
 /**
@@ -291,7 +291,7 @@ function recordDiscardedHealthChecks(
 /**
  * Chooses a basic check (ping, connect or none) when the real servers share no kind of check that ldirectord supports.
  */
-function chooseFallbackCheck(server: VirtualServer, losses: Losses) {
+function chooseFallbackHealthCheck(server: VirtualServer, losses: Losses) {
   const { realServers, protocol } = server;
   if (realServers.every(({ checkers }) => checkers.length === 0))
     return { settings: { checktype: 'on' }, requests: undefined, kept: [] };
@@ -313,7 +313,7 @@ function chooseFallbackCheck(server: VirtualServer, losses: Losses) {
   return { settings: { checktype }, requests: undefined, kept };
 }
 
-function chooseCheckPort(pairs: readonly ServerWithCheck[], losses: Losses): Settings {
+function choosePortForHealthCheck(pairs: readonly ServerWithCheck[], losses: Losses): Settings {
   const portOf = ({ real, check }: ServerWithCheck) =>
     'connection' in check ? check.connection.port : real.port;
   if (pairs.every((pair) => portOf(pair) === pair.real.port)) return {};

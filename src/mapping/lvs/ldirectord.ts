@@ -6,12 +6,12 @@ import {
   walkDirectiveTree,
 } from '../../keepalived/words/bound-directive.ts';
 import {
-  assignOutcome,
+  explainLinesInReport,
   banFromOtherNodes,
   type Contribution,
   createClone,
   createPrimitive,
-  describeOriginOfPlanElement,
+  recordSourceLinesAndReason,
   type RuleOutcome,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
@@ -41,7 +41,7 @@ export const ldirectord: Rule = {
         { name: 'stop', options: { timeout: '15s' } },
         { name: 'monitor', options: { interval: '20s', timeout: '10s' } },
       ],
-      origin: describeOriginOfPlanElement(
+      origin: recordSourceLinesAndReason(
         name,
         'approximate',
         `checks and balances the services of ${ldirectordFilePath}`,
@@ -53,12 +53,12 @@ export const ldirectord: Rule = {
     const clone = createClone(agent);
     const nodes = lvsConfigs.map(({ node }) => node);
     const constraints = banFromOtherNodes(clone.id, nodes, cluster, (node) =>
-      describeOriginOfPlanElement(name, 'exact', `the configuration of ${node} has no virtual_server`, []),
+      recordSourceLinesAndReason(name, 'exact', `the configuration of ${node} has no virtual_server`, []),
     );
     // Order each resource group after the ldirectord clone, so that a node that rejoins the cluster starts ldirectord
     // before it takes over the VIPs. If ldirectord fails to start, the node still takes over the VIPs.
     const orders = groups.flatMap((group) => {
-      const origin = describeOriginOfPlanElement(name, 'equivalent', '', []);
+      const origin = recordSourceLinesAndReason(name, 'equivalent', '', []);
       return colocateWithClone({ id: '', resource: group.id, with: clone.id, score: 0, origin }, group)
         .orders;
     });
@@ -93,7 +93,7 @@ function configureLdirectordOnNode(configuration: NodeConfiguration): Contributi
       content === undefined ? [] : [{ node, path, mode, content, why }],
     ),
     balancers: [
-      { node, keeper: 'ldirectord', origin: describeOriginOfPlanElement(name, 'approximate', why, servers) },
+      { node, keeper: 'ldirectord', origin: recordSourceLinesAndReason(name, 'approximate', why, servers) },
     ],
     outcomes: [
       ...explainTranslationOfVirtualServers(configuration, losses),
@@ -151,14 +151,14 @@ function explainTranslationOfVirtualServers(
   return [
     // Start each explanation with a capital letter, but keep the program name ldirectord in lower case.
     ...[...reasonsByLine].flatMap(([line, what]) =>
-      assignOutcome(
+      explainLinesInReport(
         [line],
         'approximate',
         `${what.replace(/^(?!ldirectord)./, (letter) => letter.toUpperCase())}.`,
         chooseWorkaroundForUnsupportedLine(line),
       ),
     ),
-    ...assignOutcome(
+    ...explainLinesInReport(
       [...walkDirectiveTree(blocks)].filter((line) => !reasonsByLine.has(line)),
       'equivalent',
       `ldirectord does the same, with the settings in ${ldirectordFilePath}.`,
@@ -184,8 +184,8 @@ function chooseWorkaroundForUnsupportedLine({ keywords }: BoundDirective): strin
 function explainTranslationOfSslBlock({ directives }: NodeConfiguration, usesTls: boolean): RuleOutcome[] {
   const lines = [...walkDirectiveTree(findLinesByKeyword({ children: directives }, 'SSL'))];
   if (!usesTls)
-    return assignOutcome(lines, 'not-needed', 'This setting is only for SSL_GET checks, and there are none.');
-  return assignOutcome(
+    return explainLinesInReport(lines, 'not-needed', 'This setting is only for SSL_GET checks, and there are none.');
+  return explainLinesInReport(
     lines,
     'manual',
     'ldirectord sends no client certificate in a check, and does not verify the certificate of the server. A server that requires a client certificate fails the check, and is removed from the service.',
@@ -195,13 +195,13 @@ function explainTranslationOfSslBlock({ directives }: NodeConfiguration, usesTls
 
 function explainUnsupportedLvsSetting(line: BoundDirective): RuleOutcome[] {
   if (line.directive.words[0].value !== 'lvs_timeouts')
-    return assignOutcome(
+    return explainLinesInReport(
       [line],
       'approximate',
       "This is a setting of Keepalived's health checker. ldirectord has no such setting, and uses its own default.",
       keepKeepalivedAdvice,
     );
-  return assignOutcome(
+  return explainLinesInReport(
     [line],
     'manual',
     'Keepalived set the connection timeouts of IPVS when it started. ldirectord does not set them.',

@@ -5,7 +5,7 @@ import {
   type CheckerFile,
   checkerSecretFile,
   listSyncDaemonOptions,
-  readSyncDaemon,
+  readLvsSyncDaemonSettings,
   type SyncDaemon,
 } from '../../keepalived/lvs/checker-file.ts';
 import type { NodeConfiguration } from '../../keepalived/node-configuration.ts';
@@ -18,9 +18,9 @@ import { quoteText } from '../../shell/quote-text.ts';
 import type { TranslateOptions } from '../../translation.ts';
 import { checkerFilePath, checkerUnit, checkerUnitPath, checkerUnitText } from '../checker-unit.ts';
 import {
-  assignOutcome,
+  explainLinesInReport,
   type Contribution,
-  describeOriginOfPlanElement,
+  recordSourceLinesAndReason,
   findGlobalDefsLines,
   listSourcePositions,
   type RuleOutcome,
@@ -44,7 +44,7 @@ export const virtualServer: Rule = {
       .filter((configuration) => !lvsConfigs.includes(configuration))
       .flatMap(({ directives }) => findLinesByKeyword({ children: directives }, 'SSL'))
       .flatMap((block) => findLinesByKeyword(block, 'password'));
-    const passwordOutcomes = assignOutcome(
+    const passwordOutcomes = explainLinesInReport(
       unusedPasswords,
       'not-needed',
       'This setting is only for the health checks of a virtual_server, and there is no virtual_server.',
@@ -91,7 +91,7 @@ function planKeepalivedAsLvsHealthChecker(configuration: NodeConfiguration): Con
       },
     ],
     balancers: [
-      { node, keeper: 'keepalived', origin: describeOriginOfPlanElement(name, 'equivalent', why, servers) },
+      { node, keeper: 'keepalived', origin: recordSourceLinesAndReason(name, 'equivalent', why, servers) },
     ],
     manualSteps: password.map((line) => ({
       title: `Add the password for the health checker of ${node}`,
@@ -143,18 +143,18 @@ function explainTranslationOfLvsLines(configuration: NodeConfiguration, file: Ch
   const copiedLines = [...walkDirectiveTree(blocks)].filter((bound) => file.kept.has(bound));
   const isBlock = (bound: BoundDirective) => bound.keywords.join() === 'virtual_server';
   return [
-    ...assignOutcome(
+    ...explainLinesInReport(
       copiedLines.filter(isBlock),
       'equivalent',
       `This line is copied to ${checkerFilePath}, and Keepalived keeps checking and balancing the service. ha_suspend still works, because the kernel notifies the health checker when the VIP is added or removed.`,
     ),
-    ...assignOutcome(
+    ...explainLinesInReport(
       copiedLines.filter((bound) => !isBlock(bound)),
       'exact',
       `This line is copied unchanged to ${checkerFilePath}, and Keepalived keeps running the health checks.`,
     ),
     ...recordHowLinesAreTranslated([file.password], getDefaultTranslationOfKeyword(['SSL', 'password'])),
-    ...assignOutcome(
+    ...explainLinesInReport(
       file.unwritable,
       'manual',
       'This line cannot be written to a configuration file, so it is missing from the configuration of the health checker.',
@@ -230,7 +230,7 @@ export const syncDaemon: Rule = {
       return reportUnusedSyncDaemon(syncDaemons);
     return syncDaemons.flatMap((daemon) => [
       {
-        outcomes: assignOutcome(
+        outcomes: explainLinesInReport(
           daemon.others,
           'not-needed',
           'Keepalived used an earlier line, or one in global_defs, instead of this one.',
@@ -248,7 +248,7 @@ type NodeSyncDaemon = NonNullable<ReturnType<typeof findSyncDaemon>>;
  * Keepalived uses and `others` lists the rest.
  */
 function findSyncDaemon(configuration: NodeConfiguration) {
-  const daemon = readSyncDaemon(configuration);
+  const daemon = readLvsSyncDaemonSettings(configuration);
   const others = [
     ...findGlobalDefsLines(configuration, 'lvs_sync_daemon'),
     ...configuration.instances.flatMap(({ directive }) =>
@@ -268,7 +268,7 @@ function translateSyncDaemon(
   // when it generates that file.
   if (file?.unwritable.includes(directive)) return {};
   const markLineAsCopied = (kind: 'exact' | 'equivalent', how: string) => ({
-    outcomes: assignOutcome([directive], kind, `This line is copied to ${checkerFilePath} ${how}`),
+    outcomes: explainLinesInReport([directive], kind, `This line is copied to ${checkerFilePath} ${how}`),
   });
   if (file?.kept.has(directive))
     return markLineAsCopied(
@@ -284,7 +284,7 @@ function translateSyncDaemon(
     `Synchronise IPVS connections of ${configuration.node}`,
     [directive],
     'Keepalived made the kernel synchronise IPVS connections between the nodes. After the migration they are not synchronised, and open connections through IPVS break at a failover.',
-    `To synchronise them again, ${describeManualIpvsSyncSetup([configuration.node], formatIpvsadmCommands(configuration, daemon))}`,
+    `To synchronise them again, ${describeHowToSetUpIpvsSync([configuration.node], formatIpvsadmCommands(configuration, daemon))}`,
   );
 }
 
@@ -301,7 +301,7 @@ function reportUnusedSyncDaemon(syncDaemons: readonly NodeSyncDaemon[]): Contrib
   );
   const setupText = [...daemonsByCommands]
     .map(([commands, daemons]) =>
-      describeManualIpvsSyncSetup(
+      describeHowToSetUpIpvsSync(
         daemons.map(({ configuration }) => configuration.node),
         commands,
       ),
@@ -309,7 +309,7 @@ function reportUnusedSyncDaemon(syncDaemons: readonly NodeSyncDaemon[]): Contrib
     .join(' ');
   const advice = `If another program configures IPVS, ${setupText}`;
   return {
-    outcomes: assignOutcome(
+    outcomes: explainLinesInReport(
       syncDaemons.flatMap((onNode) => [onNode.daemon.directive, ...onNode.others]),
       'not-needed',
       `No configuration has a virtual_server, so there is no IPVS service to synchronise. ${advice}`,
@@ -347,6 +347,6 @@ function formatIpvsadmCommands({ instances }: NodeConfiguration, daemon: SyncDae
   return `${command('master')} and ${command('backup')}`;
 }
 
-function describeManualIpvsSyncSetup(nodes: readonly string[], commands: string): string {
+function describeHowToSetUpIpvsSync(nodes: readonly string[], commands: string): string {
   return `run both the sender and the receiver on ${nodes.join(' and ')}, from a systemd unit that starts after network-online.target: ${commands}.`;
 }

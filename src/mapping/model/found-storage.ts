@@ -36,7 +36,7 @@ export function findStorageManagedByScripts(group: MovingGroup, { configurations
   );
   const mounts = commands.filter((command) => command.kind === 'mount');
   const nfsLines = [
-    ...findNfsChecks(group, configurations),
+    ...findHealthChecksOfNfsServer(group, configurations),
     ...commands.flatMap(({ kind, from }) => (kind === 'nfs-server' || kind === 'export' ? [from] : [])),
   ];
   return {
@@ -93,7 +93,7 @@ export function isSamePath(one: string | undefined, other: string | undefined): 
   return one !== undefined && one.replace(/\/+$/, '') === other?.replace(/\/+$/, '');
 }
 
-function findNfsChecks(
+function findHealthChecksOfNfsServer(
   { source }: MovingGroup,
   configurations: FailoverCluster['configurations'],
 ): BoundDirective[] {

@@ -38,7 +38,7 @@ export interface MovingGroup {
   readonly form: AddressForm;
   readonly addresses: readonly MovingAddress[];
   /** The VIPs that get no resource in this group, because another vrrp_instance has configured the same VIP first. */
-  readonly heldElsewhere: readonly DuplicateVip[];
+  readonly duplicateVips: readonly DuplicateVip[];
   /**
    * The nodes that may run the resource group. A node is left out only if kp2pcm has read its keepalived.conf and found
    * none of the group's instances there.
@@ -111,7 +111,7 @@ export function mapInstancesToResourceGroups(
   ids: ElementIds,
   options: TranslateOptions,
 ): MovingGroup[] {
-  const nodesWithFifo = new Set(cluster.configurations.filter(hasFifo).map(({ node }) => node));
+  const nodesWithFifo = new Set(cluster.configurations.filter(hasNotifyFifo).map(({ node }) => node));
   const sources = cluster.groups.filter(
     (group) =>
       group.instances.some(({ addresses }) => addresses.length > 0) ||
@@ -124,7 +124,7 @@ export function mapInstancesToResourceGroups(
     cluster.configurations.flatMap((configuration) => [...mapInstancesToVirtualInterfaces(configuration)]),
   );
   const groups = named.map(({ source, id }) => {
-    const heldElsewhere: DuplicateVip[] = [];
+    const duplicateVips: DuplicateVip[] = [];
     const nodes = listNodesThatMayRunGroup(cluster, source);
     const vmacs: MovingVmac[] = [];
     const addresses = source.instances.flatMap((instance) => {
@@ -139,7 +139,7 @@ export function mapInstancesToResourceGroups(
         const elsewhere = earlier.flatMap((other) => findDuplicateVipConflict(other, holder))[0];
         if (elsewhere ? elsewhere.otherInterface : earlier.length > 0) onSeveral.add(key);
         if (elsewhere) {
-          heldElsewhere.push({ address, ...elsewhere });
+          duplicateVips.push({ address, ...elsewhere });
           return [];
         }
         holders.set(key, [...earlier, holder]);
@@ -151,7 +151,7 @@ export function mapInstancesToResourceGroups(
       if (kept) vmacs.push(...planVmacResourceIfItHasVips(vips, instance, kept, ids));
       return vips;
     });
-    return { id, source, addresses, heldElsewhere, nodes, vmacs };
+    return { id, source, addresses, duplicateVips, nodes, vmacs };
   });
   const formOf = chooseVipResourceLayouts(options);
   return groups.map((group) => ({
@@ -197,16 +197,16 @@ function findVmacSharedByAllNodes(
 function planVmacResourceIfItHasVips(
   addresses: readonly Pick<MovingAddress, 'address' | 'interfaces'>[],
   instance: FailoverInstance,
-  kept: KeptVmac,
+  keptVmac: KeptVmac,
   ids: ElementIds,
 ): MovingVmac[] {
   const vipsOnVmac = addresses.filter(({ interfaces }) =>
-    Object.entries(interfaces).some(([node, name]) => kept.interfaces[node] === name),
+    Object.entries(interfaces).some(([node, name]) => keptVmac.interfaces[node] === name),
   );
   if (vipsOnVmac.length === 0) return [];
-  const [name = 'vmac'] = Object.values(kept.interfaces);
+  const [name = 'vmac'] = Object.values(keptVmac.interfaces);
   const families = [...new Set(vipsOnVmac.map(({ address }) => address.first.address.family))].sort();
-  return [{ id: ids.reserveId(`vmac-${name}`), instance, families, ...kept }];
+  return [{ id: ids.reserveId(`vmac-${name}`), instance, families, ...keptVmac }];
 }
 
 /**
@@ -284,7 +284,7 @@ function hasNotifyActionsOrRouting(
   );
 }
 
-export function hasFifo({ globals }: NodeConfiguration): boolean {
+export function hasNotifyFifo({ globals }: NodeConfiguration): boolean {
   return globals.notifyFifo.path !== undefined || globals.vrrpNotifyFifo.path !== undefined;
 }
 
@@ -303,12 +303,12 @@ function findVipInterfaceOnEachNode(
   members: FailoverInstance['members'],
   address: FailoverAddress,
   nodes: readonly string[],
-  kept: KeptVmac | undefined,
+  keptVmac: KeptVmac | undefined,
 ): Record<string, string> {
   const findInterfaceName = (node: string, configured?: VrrpInstance, entry?: VirtualAddress) => {
     const vrrpInterface = configured?.interface.value;
     if (entry?.device !== undefined && entry.device !== vrrpInterface) return entry.device;
-    return kept ? kept.interfaces[node] : vrrpInterface;
+    return keptVmac ? keptVmac.interfaces[node] : vrrpInterface;
   };
   const [firstMember] = members;
   const first = firstMember && findInterfaceName(firstMember.node, firstMember.configured, address.first);

@@ -7,7 +7,7 @@ import type {
   VrrpInstance,
 } from '../../keepalived/node-configuration.ts';
 import type { Constraint } from '../../plan/plan.ts';
-import { joinAsShellWords, joinShellWordsPerNode } from '../script-arguments.ts';
+import { joinAsShellWords, encodeArgumentsOfAllNodes } from '../script-arguments.ts';
 import { formatUmask } from '../script-umask.ts';
 import { isNotifyEventSupported, type MovingGroup } from './moving-group.ts';
 
@@ -110,7 +110,7 @@ export function buildNotifyParameters(
     configured.scripts.map(({ user }) => listScriptUserAndGroup(user)),
   );
   const [firstUser, ...others] = new Set(
-    users.map((user) => joinShellWordsPerNode([{ node: '', configured: user }]) ?? ''),
+    users.map((user) => encodeArgumentsOfAllNodes([{ node: '', configured: user }]) ?? ''),
   );
   const commonUser = others.length === 0 ? firstUser : undefined;
   const words: Record<string, string | undefined> = {
@@ -137,13 +137,13 @@ export function buildNotifyParameters(
   if (members.some(({ configured }) => configured.instance?.notifiesPriorityChanges.value))
     words['priority_changes'] = 'true';
   const rules = constraints.filter(({ resource }) => resource === group.id);
-  words['rules'] = joinShellWordsPerNode(
+  words['rules'] = encodeArgumentsOfAllNodes(
     group.nodes.map((node) => ({
       node,
       configured: [...rules.flatMap((rule) => formatLocationRuleForNotifyAgent(rule, node)), ...serviceRules],
     })),
   );
-  words['umask'] = joinShellWordsPerNode(
+  words['umask'] = encodeArgumentsOfAllNodes(
     cluster.configurations
       .filter(({ node }) => group.nodes.includes(node))
       .map((configuration) => ({
@@ -151,7 +151,7 @@ export function buildNotifyParameters(
         configured: [formatUmask(configuration) ?? []].flat(),
       })),
   );
-  words['fifo'] = joinShellWordsPerNode(listFifoPaths(cluster, group.nodes));
+  words['fifo'] = encodeArgumentsOfAllNodes(listFifoPaths(cluster, group.nodes));
   return Object.fromEntries(
     Object.entries(words).filter((entry): entry is [string, string] => (entry[1] ?? '') !== ''),
   );
@@ -161,7 +161,7 @@ function buildNotifyParameterForEachNode(
   members: readonly MemberOf<NotifyMember>[],
   words: (member: NotifyMember) => readonly string[],
 ): string | undefined {
-  return joinShellWordsPerNode(
+  return encodeArgumentsOfAllNodes(
     members.map(({ node, configured }) => ({ node, configured: words(configured) })),
   );
 }

@@ -21,7 +21,7 @@ import { findCustomScriptPath } from '../../keepalived/tracking/keepalived-calls
 import type { TrackedProcess } from '../../keepalived/tracking/tracked-objects.ts';
 import { ElementIds } from '../../plan/element-ids.ts';
 import type { CheckOffer } from '../../plan/plan.ts';
-import { describeOriginOfPlanElement, formatInterval } from '../contribution.ts';
+import { recordSourceLinesAndReason, formatInterval } from '../contribution.ts';
 import { isNotifyEventSupported, type MovingGroup } from './moving-group.ts';
 import { findInstancesAndSyncGroupsToNotify, listInstancesAndSyncGroup } from './notify-owners.ts';
 import {
@@ -137,7 +137,7 @@ function matchChecksToServices(
         // Pacemaker resource that keeps the service running cannot replace it.
         if (!place || effects.some(({ reverse }) => reverse)) return [];
         return [
-          { ...check, ...testedService, ...place, group, effects, isTold: notifiedGroupIds.has(group.id) },
+          { ...check, ...testedService, ...place, group, effects, groupHasNotifyScripts: notifiedGroupIds.has(group.id) },
         ];
       }),
     ),
@@ -175,7 +175,7 @@ function matchChecksToServices(
       const weight = object.service.found
         ? object.score
         : sumWeightsToColocationScore(matchesOfSameService.flatMap(({ effects }) => effects));
-      return { ...object, weight, becomes: decideCheckRole(object) };
+      return { ...object, weight, role: decideCheckRole(object) };
     });
 }
 
@@ -239,7 +239,7 @@ function replaceChecksWithClonedServices(
     return clonedUnits.has(unit) || !check.tracked.every(hasSameWeightOnAllNodes) ? 'weights' : undefined;
   };
   const clones = new Map<AnalysedCheck, TestedService>();
-  const staying = checks.flatMap((check) => {
+  const keptChecks = checks.flatMap((check) => {
     const at = check.definitions[0]?.directive.span;
     if (!ids || check.idiom?.kind !== 'service' || !at) return [];
     const { unit } = check.idiom;
@@ -253,7 +253,7 @@ function replaceChecksWithClonedServices(
     });
     return [];
   });
-  return { clones, staying };
+  return { clones, keptChecks };
 }
 
 function defineClonedServiceForCheck(
@@ -275,7 +275,7 @@ function defineClonedServiceForCheck(
     ...createServiceDefinitionForUnit(id, at, {
       unit,
       nodes,
-      origin: describeOriginOfPlanElement('managed-service', 'approximate', why, []),
+      origin: recordSourceLinesAndReason('managed-service', 'approximate', why, []),
     }),
     place: { kind: 'clone', after: [], neededBy: needing },
     needing,
@@ -330,15 +330,15 @@ function findServiceCommandsInNotifyScripts(
       const service = call && services.find(({ units }) => units.includes(call.unit));
       if (!service) return [];
       const runs = findWhereServiceRuns(service, group)?.runs;
-      const isLeft = runs === 'in the group' && isStartOrStopCommandRedundant({ ...call, ...script });
+      const isRedundant = runs === 'in the group' && isStartOrStopCommandRedundant({ ...call, ...script });
       const stopsInBackup = scripts.some(
         ({ node: on, script: { event }, call: other }) =>
           on === node && event === 'backup' && other?.verb === 'stop' && other.unit === call.unit,
       );
       // Detect notify scripts that work against Pacemaker, for example by stopping a service that must run on every
       // node. Pacemaker would treat the script's effect as a failure, or undo it.
-      const isAgainst = !isLeft && !(runs === 'on every node' && call.verb === 'start');
-      return [{ script, call, service, group, stopsInBackup, isLeft, isAgainst }];
+      const conflictsWithPacemaker = !isRedundant && !(runs === 'on every node' && call.verb === 'start');
+      return [{ script, call, service, group, stopsInBackup, isRedundant, conflictsWithPacemaker }];
     });
   });
 }
@@ -426,7 +426,7 @@ function convertNotifyScriptsToServices(
     if (!home || !at || findBlockingCheck(unit, group)) return [];
     const why = `runs ${unit} on the node that holds the VIPs of ${group}, as its notify scripts did`;
     const lines = scripts.map(({ from }) => from);
-    const origin = describeOriginOfPlanElement('notified-service', 'equivalent', why, lines);
+    const origin = recordSourceLinesAndReason('notified-service', 'equivalent', why, lines);
     return {
       ...createServiceDefinitionForUnit(ids.reserveId(unit), at, { unit, nodes: home.nodes, origin }),
       place: { kind: 'follows', instance: { value: home.source.name, at }, start: 'after' },
@@ -462,7 +462,7 @@ interface ServiceDecisionInput {
 function removeReplacedChecks(
   allChecks: Checks,
   replacedCheckKeys: ReadonlySet<string>,
-  findGroupsByRole: ReturnType<typeof createResourceGroupLookupByCheck>,
+  findGroupsByRole: ReturnType<typeof indexResourceGroupsByHealthCheck>,
 ) {
   const keepRemaining = <Check extends ObjectCheck<unknown>>(
     kind: AnalysedCheck['kind'],
@@ -503,12 +503,12 @@ export function replaceScriptsWithClusterServices(
   const waitingFor = (unit: string, group: string) =>
     analysedChecks.find((check) => canTrackScriptPreventServiceStart(check, unit, group, stopped));
   const notifyServices = ids ? convertNotifyScriptsToServices(groups, new Set(units), waitingFor, ids) : [];
-  const called = findServiceCommandsInNotifyScripts(groups, [...declaredServices, ...notifyServices]);
+  const notifyCommands = findServiceCommandsInNotifyScripts(groups, [...declaredServices, ...notifyServices]);
   const storageScripts = findRedundantMountAndNfsScripts(cluster, groups, declaredServices).filter(
     ({ script }) => !parseSingleServiceAction(script.argv),
   );
   const replaced = new Set(
-    [...called.filter(({ isLeft }) => isLeft), ...storageScripts].map(({ script }) => script),
+    [...notifyCommands.filter(({ isRedundant }) => isRedundant), ...storageScripts].map(({ script }) => script),
   );
   const notifiedGroupIds = new Set(
     findInstancesAndSyncGroupsToNotify(cluster, groups, replaced).map(({ group }) => group.id),
@@ -516,17 +516,17 @@ export function replaceScriptsWithClusterServices(
 
   const servicesOf = (check: AnalysedCheck) => [
     ...findServicesTestedByCheck(check, declaredServices),
-    ...findTestedServicesFromNotifyScripts(check, notifyServices, stopped),
+    ...selectServicesTestedByCheck(check, notifyServices, stopped),
   ];
   const isTaken = (check: AnalysedCheck) =>
     [...servicesOf(check), ...findServicesTestedByCheck(check, notifyServices)].length > 0;
   const stoppedUnits = new Set(stopped.map(({ stop }) => stop.unit));
   const isStopped = (check: AnalysedCheck, unit: string) =>
     stoppedUnits.has(unit) || mayBeStoppedByNotifyScript(check, replaced);
-  const { clones, staying } = replaceChecksWithClonedServices(analysedChecks, isTaken, isStopped, ids);
+  const { clones, keptChecks } = replaceChecksWithClonedServices(analysedChecks, isTaken, isStopped, ids);
   const findFinalServices = (check: AnalysedCheck) => [clones.get(check) ?? servicesOf(check)].flat();
-  const asked = matchChecksToServices(analysedChecks, findFinalServices, notifiedGroupIds);
-  const findGroupsByRole = createResourceGroupLookupByCheck(asked);
+  const serviceChecks = matchChecksToServices(analysedChecks, findFinalServices, notifiedGroupIds);
+  const findGroupsByRole = indexResourceGroupsByHealthCheck(serviceChecks);
   const replacedChecks = analysedChecks.filter((check) => {
     const groupsWithoutCheck = findGroupsByRole(buildTrackedObjectKey(check), 'member', 'needed-by');
     return (
@@ -536,21 +536,21 @@ export function replaceScriptsWithClusterServices(
   const pings = ids
     ? analysedChecks.filter((check) => check.idiom?.kind === 'ping' && !replacedChecks.includes(check))
     : [];
-  const gone = new Set([...replacedChecks, ...pings].map(buildTrackedObjectKey));
+  const replacedCheckKeys = new Set([...replacedChecks, ...pings].map(buildTrackedObjectKey));
   return {
-    checks: removeReplacedChecks(allChecks, gone, findGroupsByRole),
+    checks: removeReplacedChecks(allChecks, replacedCheckKeys, findGroupsByRole),
     services: {
       /** The services in kp2pcm.yaml, and the services that --manage-services has found. */
       all: [...declaredServices, ...notifyServices, ...[...clones.values()].map(({ service }) => service)],
-      asked,
-      called,
+      serviceChecks,
+      notifyCommands,
       storageScripts,
       /** The Keepalived checks that --manage-services could not replace with a resource, each with the reason. */
-      staying: staying.filter((check) => !gone.has(buildTrackedObjectKey(check))),
+      keptChecks: keptChecks.filter((check) => !replacedCheckKeys.has(buildTrackedObjectKey(check))),
       waitingFor,
       pings: pings.map(mergePingCheckAcrossNodes),
       /** The Keepalived checks that no longer run because a resource replaces them, such as `script chk_nginx`. */
-      gone,
+      replacedCheckKeys,
       /** The notify scripts that no longer run, because a cluster resource replaces them. */
       replaced,
     },
@@ -562,13 +562,13 @@ export function replaceScriptsWithClusterServices(
  * For example, the query `('script chk_nginx', 'member')` returns the IDs of the resource groups that track chk_nginx
  * and contain the nginx resource as a member.
  */
-function createResourceGroupLookupByCheck(matches: readonly CheckServiceMatch[]) {
+function indexResourceGroupsByHealthCheck(matches: readonly CheckServiceMatch[]) {
   const matchesByCheck = groupByKey(matches, buildTrackedObjectKey);
   return (check: string, ...roles: readonly CheckServiceMatch['becomes'][]) =>
     new Set(
       matchesByCheck
         .get(check)
-        ?.flatMap((object) => (roles.includes(object.becomes) ? [object.group.id] : [])),
+        ?.flatMap((object) => (roles.includes(object.role) ? [object.group.id] : [])),
     );
 }
 
@@ -592,14 +592,14 @@ function mayBeStoppedByNotifyScript(
  * Returns the systemd services that the given Keepalived check tests, among those that notify scripts start and stop.
  * The option --manage-services turns such services into Pacemaker resources.
  */
-function findTestedServicesFromNotifyScripts(
+function selectServicesTestedByCheck(
   check: AnalysedCheck,
   notifyServices: readonly PlacedService[],
-  stopped: readonly StoppedCheck[],
+  checksOfStoppedServices: readonly StoppedCheck[],
 ): TestedService[] {
   return notifyServices.flatMap((service) =>
     service.units.flatMap((unit) => {
-      const answers = matchCheckAgainstSystemdUnit(check, unit, stopped);
+      const answers = matchCheckAgainstSystemdUnit(check, unit, checksOfStoppedServices);
       return answers.size > 0 ? [{ service, unit, isGuess: answers.has('also') }] : [];
     }),
   );
@@ -659,11 +659,11 @@ function mergePingCheckAcrossNodes({
  * dry run that reserves no resource IDs.
  */
 export function findChecksReplaceableByAgents(allChecks: Checks, input: ServiceDecisionInput): CheckOffer[] {
-  const { asked, gone } = replaceScriptsWithClusterServices(allChecks, input, new ElementIds()).services;
-  const replaced = new Set(asked.filter(({ service }) => service.found).map(buildTrackedObjectKey));
+  const { serviceChecks, replacedCheckKeys } = replaceScriptsWithClusterServices(allChecks, input, new ElementIds()).services;
+  const replaced = new Set(serviceChecks.filter(({ service }) => service.found).map(buildTrackedObjectKey));
   const replaceableChecks = identifyServicesTestedByChecks(allChecks, input).filter(
     (check) =>
-      gone.has(buildTrackedObjectKey(check)) &&
+      replacedCheckKeys.has(buildTrackedObjectKey(check)) &&
       (replaced.has(buildTrackedObjectKey(check)) || check.idiom?.kind === 'ping'),
   );
   return replaceableChecks.flatMap(({ check, idiom }) =>

@@ -118,9 +118,9 @@ function computeEffectiveTrackEntries(group: FailoverGroup) {
     })),
   );
   const links = listInterfacesTrackedByDefault(group);
-  const isLink = new Set(links.map(toKeyOfTrackedObjectOnNode));
+  const isLink = new Set(links.map(joinKindNodeAndName));
   const effects = mergeDuplicateTrackEntries([...instanceEntries, ...syncGroupEntries]);
-  const counted = new Set(effects.map(toKeyOfTrackedObjectOnNode));
+  const counted = new Set(effects.map(joinKindNodeAndName));
   return {
     /** The entries of track_script and similar blocks that Keepalived uses, each with its node and its weight. */
     effects,
@@ -132,7 +132,7 @@ function computeEffectiveTrackEntries(group: FailoverGroup) {
      */
     watched: [
       ...links,
-      ...effects.filter((effect) => !effect.isNeverUp && !isLink.has(toKeyOfTrackedObjectOnNode(effect))),
+      ...effects.filter((effect) => !effect.isNeverUp && !isLink.has(joinKindNodeAndName(effect))),
     ],
     /**
      * The track entries that Keepalived ignores, each with the reason. `isCounted` is true if the same script or
@@ -143,7 +143,7 @@ function computeEffectiveTrackEntries(group: FailoverGroup) {
         ? effect.from.map((from) => ({
             from,
             ...why,
-            isCounted: counted.has(toKeyOfTrackedObjectOnNode(effect)),
+            isCounted: counted.has(joinKindNodeAndName(effect)),
           }))
         : [],
     ),
@@ -236,19 +236,19 @@ function findUnequalWeightsInSyncGroup(
 ): ReadonlySet<BoundDirective> {
   const members = groupByKey(listInstanceConfigsWithNodeNames(group), ({ node }) => node);
   const effectKey = (effect: TrackEffect) =>
-    `${toKeyOfTrackedObjectOnNode(effect)} ${effect.weight} ${effect.reverse}`;
+    `${joinKindNodeAndName(effect)} ${effect.weight} ${effect.reverse}`;
   const counts = groupByKey([...instanceEntries, ...sharedEntries], effectKey);
   // Leave out the scripts and interfaces that are also tracked with weight 0. Their failure moves the whole sync group
   // anyway, so unequal weights do not matter.
   const keysWithWeightZero = new Set(
     [...instanceEntries, ...sharedEntries]
       .filter(({ weight }) => weight === 0)
-      .map(toKeyOfTrackedObjectOnNode),
+      .map(joinKindNodeAndName),
   );
   const partial = instanceEntries.filter((effect) => {
     const alike = counts.get(effectKey(effect))?.length ?? 0;
     return (
-      !keysWithWeightZero.has(toKeyOfTrackedObjectOnNode(effect)) &&
+      !keysWithWeightZero.has(joinKindNodeAndName(effect)) &&
       alike < (members.get(effect.node)?.length ?? 0)
     );
   });
@@ -290,14 +290,14 @@ function listTrackEntries(source: TrackLists): ObjectEntry[] {
  * on one node. If one of the duplicates has weight 0, the merged entry has weight 0.
  */
 function mergeDuplicateTrackEntries(effects: readonly TrackEffect[]): TrackEffect[] {
-  return [...groupByKey(effects, toKeyOfTrackedObjectOnNode).values()].map((same) => ({
+  return [...groupByKey(effects, joinKindNodeAndName).values()].map((same) => ({
     ...(same.find(({ weight }) => weight === 0) ?? same[0]),
     from: same.flatMap(({ from }) => from),
   }));
 }
 
 /** Returns a key that identifies a tracked script, interface, file, process or BFD session on one node. */
-function toKeyOfTrackedObjectOnNode({ kind, node, name }: TrackEffect): string {
+function joinKindNodeAndName({ kind, node, name }: TrackEffect): string {
   return `${kind} ${node} ${name}`;
 }
 
@@ -306,7 +306,7 @@ function toKeyOfTrackedObjectOnNode({ kind, node, name }: TrackEffect): string {
  * key is usually the name from keepalived.conf. For a tracked file, the key also includes the weight. The resource
  * multiplies the file's value by the weight, so each weight needs its own resource.
  */
-export function getCheckKeyForTrackEntry({ kind, name, weight, reverse }: TrackEffect): string {
+export function getLookupKeyOfTrackEntry({ kind, name, weight, reverse }: TrackEffect): string {
   return kind === 'file' ? JSON.stringify([name, weight, reverse]) : name;
 }
 

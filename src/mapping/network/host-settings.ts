@@ -8,17 +8,17 @@ import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
 import { isLinkLocal } from '../../keepalived/words/ip-address.ts';
 import {
-  assignOutcome,
-  cloneOnNodes,
+  explainLinesInReport,
+  createCloneLimitedToNodes,
   createPrimitive,
-  describeOriginOfPlanElement,
+  recordSourceLinesAndReason,
   findGlobalDefsLines,
   type RuleOutcome,
 } from '../contribution.ts';
 import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
 import { createOptionalOrderConstraint } from '../ordering.ts';
 import type { Rule, RuleContext } from '../rule.ts';
-import { joinShellWordsPerNode } from '../script-arguments.ts';
+import { encodeArgumentsOfAllNodes } from '../script-arguments.ts';
 
 /**
  * Describes how to translate no_accept or promote_secondaries. Each of these settings becomes a cloned resource that
@@ -57,7 +57,7 @@ function buildCloneForFirewallOrSysctl(setting: HostSetting, { cluster, ids, gro
   );
   const listValuesOnNode = (node: string) =>
     usages.flatMap((usage) => (usage.node === node ? usage.words : []));
-  const words = joinShellWordsPerNode(
+  const words = encodeArgumentsOfAllNodes(
     cluster.configurations.map(({ node }) => ({ node, configured: [...new Set(listValuesOnNode(node))] })),
   );
   if (words === undefined) return undefined;
@@ -66,11 +66,11 @@ function buildCloneForFirewallOrSysctl(setting: HostSetting, { cluster, ids, gro
     id: ids.reserveId(name),
     agent: `ocf:kp2pcm:${name}`,
     attributes: { [parameter]: words },
-    origin: describeOriginOfPlanElement(name, 'equivalent', does, lines),
+    origin: recordSourceLinesAndReason(name, 'equivalent', does, lines),
   });
   const affectedGroups = [...new Set(usages.map(({ group }) => group))];
   const orders = affectedGroups.map(({ id }) => {
-    const origin = describeOriginOfPlanElement(
+    const origin = recordSourceLinesAndReason(
       name,
       'equivalent',
       `${id} stops before ${resource.id} does`,
@@ -79,7 +79,7 @@ function buildCloneForFirewallOrSysctl(setting: HostSetting, { cluster, ids, gro
     return createOptionalOrderConstraint(`${resource.id}-clone`, id, origin);
   });
   const nodes = affectedGroups.flatMap((group) => group.nodes);
-  const clone = cloneOnNodes(resource, nodes, cluster, (node) => `${node} runs none of these VIPs`);
+  const clone = createCloneLimitedToNodes(resource, nodes, cluster, (node) => `${node} runs none of these VIPs`);
   return { id: resource.id, lines, contribution: { ...clone, orders } };
 }
 
@@ -131,7 +131,7 @@ export const noAccept: Rule = {
     return {
       ...clone?.contribution,
       outcomes: [
-        ...assignOutcome(
+        ...explainLinesInReport(
           instances.filter(isAddressOwner).map(({ accepts }) => (accepts.value ? undefined : accepts.from)),
           'not-needed',
           'The instance is the address owner (priority 255), so the host answered on the VIPs anyway. It does the same in the cluster.',
@@ -139,7 +139,7 @@ export const noAccept: Rule = {
         ...[...strict].flatMap((line) =>
           recordHowStrictModeWasTranslated(line, instances, context, clone?.id),
         ),
-        ...assignOutcome(
+        ...explainLinesInReport(
           clone?.lines.filter((line) => !strict.has(line)) ?? [],
           'equivalent',
           `${clone?.id} keeps the same nftables rules on every node that can run the VIPs. On a node without the VIPs, the rules match no packets. Keepalived’s own table stays until the next boot and has the same effect.`,
@@ -163,13 +163,13 @@ function recordHowStrictModeWasTranslated(
   const adverts =
     'This line made Keepalived follow the VRRP standard for adverts, which the cluster does not send';
   if (affectedInstances.some(({ strict }) => !strict.value))
-    return assignOutcome(
+    return explainLinesInReport(
       [line],
       'not-needed',
       'This line switched strict mode off for the instance, so there is nothing to carry over.',
     );
   if (instancesDroppingPackets.length === 0)
-    return assignOutcome(
+    return explainLinesInReport(
       [line],
       'not-needed',
       `${adverts}. No VIP is affected, because each instance in strict mode is the address owner or has accept. The host answered on the VIPs, and it does the same in the cluster.`,
@@ -180,7 +180,7 @@ function recordHowStrictModeWasTranslated(
   // its standard text for the keyword, which explains that limitation.
   if (id === undefined || !instancesDroppingPackets.every((instance) => instancesWithGroup.has(instance)))
     return [];
-  return assignOutcome(
+  return explainLinesInReport(
     [line],
     'equivalent',
     `${adverts}. Unless the host was the address owner, it also did not answer on the VIPs, not even to ping. ${id} drops the same packets with nftables rules on every node that can run the VIPs. Keepalived’s own rules stay until the next boot and have the same effect.`,
@@ -238,7 +238,7 @@ export const promoteSecondaries: Rule = {
         if (from === undefined || !translatedLines.has(from))
           return value
             ? []
-            : assignOutcome(
+            : explainLinesInReport(
                 [from],
                 'ignored',
                 'Keepalived ignores this line, because a virtual interface has this setting anyway.',
@@ -246,7 +246,7 @@ export const promoteSecondaries: Rule = {
         const reason = value
           ? `${clone?.id} sets the sysctl of the interface while the cluster runs on the node, as Keepalived did, and resets it when the cluster stops.`
           : `Keepalived ignored this line, because a virtual interface has this setting anyway. The VIPs move to the base interface. ${clone?.id} sets the sysctl there while the cluster runs on the node, and resets it when the cluster stops.`;
-        return assignOutcome([from], 'equivalent', reason);
+        return explainLinesInReport([from], 'equivalent', reason);
       }),
     };
   },

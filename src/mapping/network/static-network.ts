@@ -15,7 +15,7 @@ import { findLinesByKeyword, walkDirectiveTree } from '../../keepalived/words/bo
 import { getAddressBitLength } from '../../keepalived/words/ip-address.ts';
 import type { PlanFile } from '../../plan/plan.ts';
 import { quoteText } from '../../shell/quote-text.ts';
-import { assignOutcome, listSourcePositions } from '../contribution.ts';
+import { explainLinesInReport, listSourcePositions } from '../contribution.ts';
 import type { Rule } from '../rule.ts';
 import {
   buildArgumentsForIpRule,
@@ -250,7 +250,7 @@ export const staticEntries: Rule = {
           from: listSourcePositions(lines),
         },
       ],
-      outcomes: assignOutcome(lines, 'manual', reason, instruction),
+      outcomes: explainLinesInReport(lines, 'manual', reason, instruction),
     };
   },
 };

@@ -22,11 +22,11 @@ import {
   type Network,
 } from '../../keepalived/words/ip-address.ts';
 import {
-  assignOutcome,
+  explainLinesInReport,
   buildOperationsThatIgnoreFailures,
   type Contribution,
   createPrimitive,
-  describeOriginOfPlanElement,
+  recordSourceLinesAndReason,
   requireManualStep,
 } from '../contribution.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
@@ -119,7 +119,7 @@ export function buildRouteCommand(route: Route, verb: Route['placement'] | 'del'
 export const toIpCommandFamilyFlag = (family: Route['family']): string => (family === 'ipv6' ? '-6' : '-4');
 
 /** Converts a route to the parameters of ocf:kp2pcm:ip-route. */
-export function convertRouteToParameters(route: Route): Record<string, string> {
+export function convertRouteToAgentParameters(route: Route): Record<string, string> {
   const { family, type, placement, table, vrf } = route;
   return {
     destination: formatNetwork(route.destination),
@@ -140,7 +140,7 @@ export function convertRouteToParameters(route: Route): Record<string, string> {
  * - The device or table has special characters. The agent passes its parameters to the shell unquoted.
  */
 function toHeartbeatRouteParameters(route: Route): Record<string, string> | undefined {
-  const { destination = '', options: _, table = '254', family, ...others } = convertRouteToParameters(route);
+  const { destination = '', options: _, table = '254', family, ...others } = convertRouteToAgentParameters(route);
   const { via, dev = '', src, ...more } = buildRouteOptions(route);
   const isPlain =
     toIpCommandArguments(more).join(' ') === `proto ${keepalivedRouteProtocol} scope 0` &&
@@ -299,7 +299,7 @@ export const virtualRoute = createTranslatorForRoutesOrRules<Route>({
   pluralName: 'routes',
   after: 'the VIPs',
   entriesOf: ({ virtualRoutes }) => virtualRoutes,
-  parametersOf: convertRouteToParameters,
+  parametersOf: convertRouteToAgentParameters,
   describeEntry: (route) => ({
     id: `route-${formatNetwork(route.destination)}`,
     why: `route to ${formatNetwork(route.destination)}`,
@@ -329,7 +329,7 @@ function createTranslatorForRoutesOrRules<Entry extends Route | RoutingRule>(rou
     sentence,
     translateToPacemaker: (context) => [
       ...context.groups.map((group) => buildRouteOrPolicyRuleResources(routing, group, context)),
-      reportRoutingWithoutResourceGroup(routing, context),
+      reportUntranslatedRoutesOrRules(routing, context),
     ],
   };
 }
@@ -369,7 +369,7 @@ function buildRouteOrPolicyRuleResources<Entry extends Route | RoutingRule>(
       operations: buildOperationsThatIgnoreFailures('10s', tracked),
       // Disable the failure limit, so that deleting the route or rule repeatedly does not cause a failover.
       meta: { 'migration-threshold': '0' },
-      origin: describeOriginOfPlanElement(`virtual-${kind}`, 'equivalent', why, from),
+      origin: recordSourceLinesAndReason(`virtual-${kind}`, 'equivalent', why, from),
     });
     const reasons = [
       `${resource.id} adds the ${kind} on the active node, after ${after}.`,
@@ -383,14 +383,14 @@ function buildRouteOrPolicyRuleResources<Entry extends Route | RoutingRule>(
           ]),
       ...(unused.length > 0 ? [`The kernel does not use ${unused.join(' and ')}, so it is left out.`] : []),
     ];
-    return { resource, outcomes: assignOutcome(from, tracked ? 'equivalent' : 'exact', reasons.join(' ')) };
+    return { resource, outcomes: explainLinesInReport(from, tracked ? 'equivalent' : 'exact', reasons.join(' ')) };
   });
   const resources = translations.map(({ resource }) => resource);
   return {
     resources,
     groupMembers: [{ group, place: 'routing', members: resources.map(({ id }) => id) }],
     outcomes: [
-      ...assignOutcome(
+      ...explainLinesInReport(
         listInstanceConfigsOfAllNodes(source).flatMap(({ directive }) =>
           findLinesByKeyword(directive, `virtual_${kind}s`),
         ),
@@ -406,7 +406,7 @@ function buildRouteOrPolicyRuleResources<Entry extends Route | RoutingRule>(
  * Creates a manual step for the virtual routes or policy rules of instances that get no resource group. Without a
  * resource group, Pacemaker cannot add these routes or rules.
  */
-function reportRoutingWithoutResourceGroup<Entry>(
+function reportUntranslatedRoutesOrRules<Entry>(
   { kind, pluralName: what }: Routing<Entry>,
   { cluster, groups }: RuleContext,
 ): Contribution {

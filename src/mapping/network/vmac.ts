@@ -4,9 +4,9 @@ import { listInstanceConfigsOfAllNodes } from '../../cluster/failover-cluster.ts
 import { type BoundDirective, findLinesByKeyword } from '../../keepalived/words/bound-directive.ts';
 import type { ManualStep, Primitive } from '../../plan/plan.ts';
 import {
-  assignOutcome,
+  explainLinesInReport,
   createPrimitive,
-  describeOriginOfPlanElement,
+  recordSourceLinesAndReason,
   findGlobalDefsLines,
   listSourcePositions,
   type RuleOutcome,
@@ -44,7 +44,7 @@ export const vmac: Rule = {
           getDefaultTranslationOfKeyword(['vrrp_instance', 'use_vmac']),
         ),
       ],
-      manualSteps: createManualStepsForMacChange(
+      manualSteps: createManualStepsForNewMacAddress(
         droppedLines.filter(({ keyword }) => keyword !== 'use_ipvlan'),
       ),
       // Report a dropped use_vmac or use_ipvlan only once per resource group, because all nodes usually have that line.
@@ -92,7 +92,7 @@ function buildVmacResource({ id, instance, mac, interfaces, bases, families }: M
         ),
       })),
     }),
-    origin: describeOriginOfPlanElement(
+    origin: recordSourceLinesAndReason(
       name,
       'equivalent',
       `${Object.values(interfaces)[0] ?? ''} with the virtual MAC address ${mac}, which carries the VIPs`,
@@ -114,7 +114,7 @@ function recordHowVirtualMacsWereTranslated({ cluster, groups }: RuleContext): R
   const assignRefreshOutcome = (lines: readonly BoundDirective[], affectedGroups: readonly MovingGroup[]) => {
     const addresses = affectedGroups.flatMap((group) => group.addresses);
     const example = addresses.find(({ address }) => address.first.address.family === 'ipv4') ?? addresses[0];
-    return assignOutcome(
+    return explainLinesInReport(
       lines,
       'approximate',
       'Keepalived sent regular announcements from the virtual MAC address, so that switches remembered it. Switches now learn it when a VIP starts, and from every packet that the node sends from it.',
@@ -125,7 +125,7 @@ function recordHowVirtualMacsWereTranslated({ cluster, groups }: RuleContext): R
     ...groupsWithVmac.flatMap((group) =>
       group.vmacs.flatMap(({ id, instance, mac }) =>
         instance.members.flatMap(({ configured: { directive } }) => [
-          ...assignOutcome(
+          ...explainLinesInReport(
             findLinesByKeyword(directive, 'use_vmac'),
             'equivalent',
             `${id} creates the interface with the MAC address ${mac} on the active node. The other nodes do not have the interface, whereas Keepalived kept it there for its adverts.`,
@@ -135,7 +135,7 @@ function recordHowVirtualMacsWereTranslated({ cluster, groups }: RuleContext): R
       ),
     ),
     ...cluster.configurations.flatMap((configuration) => [
-      ...assignOutcome(
+      ...explainLinesInReport(
         [configuration.globals.vmacPrefix.from],
         'equivalent',
         'As before, the names of the interfaces start with this prefix.',
@@ -168,7 +168,7 @@ function findDroppedVmacAndIpvlanLines(group: MovingGroup) {
     .map(({ line, prefix }) => ({ line, keyword: `${prefix}${line.directive.words[0].value}`, group }));
 }
 
-function createManualStepsForMacChange(droppedLines: readonly DroppedInterfaceLine[]): ManualStep[] {
+function createManualStepsForNewMacAddress(droppedLines: readonly DroppedInterfaceLine[]): ManualStep[] {
   if (droppedLines.length === 0) return [];
   const baseInterfaces = [...new Set(droppedLines.map(({ group }) => group))].flatMap(({ addresses }) =>
     addresses.flatMap(({ interfaces }) => Object.values(interfaces)),

@@ -12,8 +12,8 @@ import { readBoolean } from '../../keepalived/words/reading-log.ts';
 import type { Alert, FateInWords, PlanFile } from '../../plan/plan.ts';
 import { isStoredUnchangedInCib } from '../carried-values.ts';
 import {
-  assignOutcome,
-  describeOriginOfPlanElement,
+  explainLinesInReport,
+  recordSourceLinesAndReason,
   findGlobalDefsLines,
   type RuleOutcome,
   recordHowLinesAreTranslated,
@@ -50,7 +50,7 @@ function listMailRecipients(sender: NodeConfiguration) {
     from.directive.words.map(({ value }) => ({
       address: value,
       from,
-      problem: findReasonRecipientIsUnusable(value),
+      problem: explainWhyRecipientIsUnusable(value),
     })),
   );
 }
@@ -177,7 +177,7 @@ function mergeMailSettings(
  * - Pacemaker's tools change some other characters when they store the address (see isStoredUnchangedInCib).
  * - A form like `Ops <ops@example.com>` is stored correctly, but the mail server expects a plain address.
  */
-function findReasonRecipientIsUnusable(address: string): string | undefined {
+function explainWhyRecipientIsUnusable(address: string): string | undefined {
   if (/^[\w.!#$%&*+/=?^{|}~@-]+$/.test(address)) return undefined;
   if (address.includes("'")) return 'pcs cannot handle an apostrophe';
   if (!isStoredUnchangedInCib(address)) return 'Pacemaker’s tools would change it';
@@ -248,7 +248,7 @@ function buildMailAlert(
         owner,
       ]),
     ),
-    faults: joinAsShellWords(encodeBanRulesForMailAlert(owners, constraints)),
+    faults: joinAsShellWords(listFaultConditionsForMailAlert(owners, constraints)),
     ...ofNodes,
   };
   return {
@@ -256,7 +256,7 @@ function buildMailAlert(
     path: mailAlertPath,
     options: Object.fromEntries(Object.entries(options).filter(([, value]) => value !== '')),
     recipients: recipients.map(({ address }) => ({ id: ids.reserveId('mail-recipient'), value: address })),
-    origin: describeOriginOfPlanElement(
+    origin: recordSourceLinesAndReason(
       name,
       'approximate',
       'sends mail when a group starts or stops on a node',
@@ -268,7 +268,7 @@ function buildMailAlert(
   };
 }
 
-function encodeBanRulesForMailAlert(
+function listFaultConditionsForMailAlert(
   owners: readonly NotifyOwner[],
   constraints: PlacementContext['constraints'],
 ): string[] {
@@ -362,7 +362,7 @@ function recordHowMailSettingsWereTranslated(
 }
 
 const markDisabledSmtpAlertAsNotNeeded = (line: BoundDirective) =>
-  assignOutcome([line], 'not-needed', 'This line turns mail off, and the cluster sends none either.');
+  explainLinesInReport([line], 'not-needed', 'This line turns mail off, and the cluster sends none either.');
 
 function describeHowMailSettingWasTranslated(
   line: BoundDirective,
@@ -407,10 +407,10 @@ function markMailSettingsNotNeeded(configuration: NodeConfiguration): RuleOutcom
         ? 'Every instance has smtp_alert off, so Keepalived sent no mail about the VIPs.'
         : 'No instance has smtp_alert, so Keepalived sent no mail about the VIPs.';
   return [
-    ...assignOutcome(findGlobalMailSettingLines(configuration), 'not-needed', `${reason}${rest}`),
+    ...explainLinesInReport(findGlobalMailSettingLines(configuration), 'not-needed', `${reason}${rest}`),
     ...smtpAlertLines.flatMap((line) =>
       isBooleanSettingOn(line)
-        ? assignOutcome([line], 'not-needed', reason)
+        ? explainLinesInReport([line], 'not-needed', reason)
         : markDisabledSmtpAlertAsNotNeeded(line),
     ),
   ];

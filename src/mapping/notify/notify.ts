@@ -6,19 +6,19 @@ import type { NodeConfiguration, NotifyScript } from '../../keepalived/node-conf
 import { type BoundDirective, findLinesByKeyword } from '../../keepalived/words/bound-directive.ts';
 import type { ManualStep } from '../../plan/plan.ts';
 import {
-  assignOutcome,
+  explainLinesInReport,
   buildOperationsThatIgnoreFailures,
   type Contribution,
-  cloneOnNodes,
+  createCloneLimitedToNodes,
   createClone,
   createPrimitive,
-  describeOriginOfPlanElement,
+  recordSourceLinesAndReason,
   findGlobalDefsLines,
   listSourcePositions,
   type RuleOutcome,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
-import { hasFifo, isNotifyEventSupported, type MovingGroup } from '../model/moving-group.ts';
+import { hasNotifyFifo, isNotifyEventSupported, type MovingGroup } from '../model/moving-group.ts';
 import {
   buildNotifyParameters,
   findInstancesAndSyncGroupsToNotify,
@@ -50,7 +50,7 @@ export const notify: Rule<PlacementContext> = {
     return [
       ...owners.map((owner) => buildNotifyResources(owner, context)),
       ...owners.flatMap((owner) => reportCloudCliCallsInNotifyScripts(owner, context.options.companion)),
-      { outcomes: markUnusedNotifyDeletedLines(owners, context) },
+      { outcomes: reportDeletedStateAsNotNeeded(owners, context) },
       ...context.cluster.groups
         .filter((group) => !sourcesWithGroup.has(group))
         .map(reportNotifyScriptsWithoutResourceGroup),
@@ -71,7 +71,7 @@ function buildNotifyResources(owner: NotifyOwner, context: PlacementContext): Co
     agent: 'ocf:kp2pcm:notify',
     attributes: buildNotifyParameters(owner, cluster, constraints, watched.ruleWords),
     operations: buildOperationsThatIgnoreFailures('5s'),
-    origin: describeOriginOfPlanElement(
+    origin: recordSourceLinesAndReason(
       name,
       'equivalent',
       `runs the notify scripts of ${kind} ${owner.name}`,
@@ -83,7 +83,7 @@ function buildNotifyResources(owner: NotifyOwner, context: PlacementContext): Co
     agent: 'ocf:kp2pcm:notify',
     attributes: { tell: id },
     operations: buildOperationsThatIgnoreFailures('10s'),
-    origin: describeOriginOfPlanElement(
+    origin: recordSourceLinesAndReason(
       name,
       'equivalent',
       `notifies ${id} when the group starts or stops on a node`,
@@ -91,7 +91,7 @@ function buildNotifyResources(owner: NotifyOwner, context: PlacementContext): Co
     ),
   });
   return {
-    ...cloneOnNodes(scripts, group.nodes, cluster, (node) => `${node} does not configure ${owner.name}`),
+    ...createCloneLimitedToNodes(scripts, group.nodes, cluster, (node) => `${node} does not configure ${owner.name}`),
     resources: [scripts, messenger, createClone(scripts)],
     orders: watched.orders,
     groupMembers: [{ group: group.id, place: 'notify', members: [member] }],
@@ -110,10 +110,10 @@ function recordHowNotifyScriptsWereTranslated(
       const isCloud = findCloudCliCall(script, companion) !== undefined;
       const kind = isCloud || event === 'fault' ? 'approximate' : 'equivalent';
       const reason = `${id} runs this script ${eventDescriptions[event]}.${isCloud ? ` ${cloudScriptRisk}` : ''}`;
-      return assignOutcome([from], kind, reason, isCloud ? cloudWorkaround : vipFailureWorkaround);
+      return explainLinesInReport([from], kind, reason, isCloud ? cloudWorkaround : vipFailureWorkaround);
     }),
-    ...assignOutcome(
-      [findEmptyNotifyDeletedLine(configured)],
+    ...explainLinesInReport(
+      [findLineThatEnablesDeletedState(configured)],
       'equivalent',
       `${id} reports DELETED ${eventDescriptions.deleted}.`,
     ),
@@ -124,7 +124,7 @@ function recordHowNotifyScriptsWereTranslated(
  * Marks a `notify_deleted` line without a script as not needed in the migration report, if its instance has no notify
  * script or FIFO. Such a line only makes Keepalived announce the state DELETED, and nothing would receive that state.
  */
-function markUnusedNotifyDeletedLines(
+function reportDeletedStateAsNotNeeded(
   notifyTargets: readonly NotifyOwner[],
   { groups }: RuleContext,
 ): RuleOutcome[] {
@@ -132,9 +132,9 @@ function markUnusedNotifyDeletedLines(
     notifyTargets.flatMap(({ members }) => members.map(({ configured }) => configured.directive)),
   );
   const members = groups.flatMap(listInstancesAndSyncGroup).flatMap(({ members }) => members);
-  return assignOutcome(
+  return explainLinesInReport(
     members.flatMap(({ configured }) =>
-      used.has(configured.directive) ? [] : findEmptyNotifyDeletedLine(configured),
+      used.has(configured.directive) ? [] : findLineThatEnablesDeletedState(configured),
     ),
     'not-needed',
     'This line made Keepalived report DELETED instead of FAULT when a reload had removed the instance. There is no script or FIFO to notify.',
@@ -145,7 +145,7 @@ function markUnusedNotifyDeletedLines(
  * Returns an instance's `notify_deleted` line if that line names no script. Such a line still has an effect: when a
  * reload removes the instance, Keepalived reports DELETED instead of FAULT.
  */
-function findEmptyNotifyDeletedLine({ instance }: NotifyMember): BoundDirective | undefined {
+function findLineThatEnablesDeletedState({ instance }: NotifyMember): BoundDirective | undefined {
   const hasCommand = instance?.notifyScripts.some(({ event }) => event === 'deleted');
   return hasCommand ? undefined : instance?.notifiesDeleted.from;
 }
@@ -181,7 +181,7 @@ function reportNotifyScriptsWithoutResourceGroup(group: FailoverGroup): Contribu
   if (!first) return {};
   const detail = `The VIPs of ${group.name} are in other resource groups, so ${group.name} has no resource group of its own.`;
   return {
-    outcomes: assignOutcome(
+    outcomes: explainLinesInReport(
       [...lines, ...instances.map(({ notifiesDeleted }) => notifiesDeleted.from)],
       'manual',
       `Nothing runs this command after the migration. ${detail}`,
@@ -211,7 +211,7 @@ export const notifyFifo: Rule = {
     return [
       ...[...variants.values()].map((variant) => buildNotifyFifoResource(variant, context)),
       { outcomes: configurations.flatMap(recordHowFifoOptionsWereTranslated) },
-      ...context.emptied.map((group) => reportStateChangesMissingFromFifo(group, context)),
+      ...context.groupsWithOnlyDuplicateVips.map((group) => reportStateChangesMissingFromFifo(group, context)),
     ];
   },
 };
@@ -249,7 +249,7 @@ function buildNotifyFifoResource(
   const id = ids.reserveId(`fifo-${path.replace(/^.*\//, '')}`);
   const lines = variant.flatMap((fifo) => fifo.lines);
   const why = `creates the FIFO ${path}${hasReader ? ' and starts its reader' : ''}`;
-  const origin = describeOriginOfPlanElement(fifoRuleName, 'equivalent', why, lines);
+  const origin = recordSourceLinesAndReason(fifoRuleName, 'equivalent', why, lines);
   const agent = createPrimitive({ id, agent: 'ocf:kp2pcm:fifo', attributes, origin });
   // A node whose keepalived.conf was not given is assumed to have the same notify FIFO, so the FIFO resource runs there
   // too.
@@ -259,8 +259,8 @@ function buildNotifyFifoResource(
     ? `The agent ${id} creates the FIFO, keeps it open and starts the script. The notify agents of the instances write to the FIFO.`
     : `The agent ${id} creates the FIFO and keeps it open. The notify agents of the instances write to it. The configuration names no reader, so the cluster starts none.`;
   return {
-    ...cloneOnNodes(agent, fifoNodes, cluster, (node) => `${node} does not configure ${path} in this way`),
-    outcomes: assignOutcome(lines, 'equivalent', reason),
+    ...createCloneLimitedToNodes(agent, fifoNodes, cluster, (node) => `${node} does not configure ${path} in this way`),
+    outcomes: explainLinesInReport(lines, 'equivalent', reason),
     manualSteps: hasReader ? [] : [createManualStepForFifoReader(path, lines)],
   };
 }
@@ -295,14 +295,14 @@ function recordHowFifoOptionsWereTranslated(configuration: NodeConfiguration): R
   const used = new Set(listConfiguredFifos(configuration).flatMap(({ lines }) => lines));
   const unused = findFifoLines(configuration).filter((line) => !used.has(line));
   return [
-    ...assignOutcome(unused, 'not-needed', 'Without a FIFO, Keepalived never started the script.'),
-    ...(hasFifo(configuration)
-      ? assignOutcome(
+    ...explainLinesInReport(unused, 'not-needed', 'Without a FIFO, Keepalived never started the script.'),
+    ...(hasNotifyFifo(configuration)
+      ? explainLinesInReport(
           changes,
           'equivalent',
           'The notify agent of the instance writes a line to the FIFO within five seconds of a priority change.',
         )
-      : assignOutcome(changes, 'not-needed', 'There is no FIFO to write priority changes to.')),
+      : explainLinesInReport(changes, 'not-needed', 'There is no FIFO to write priority changes to.')),
   ];
 }
 
@@ -315,7 +315,7 @@ function reportStateChangesMissingFromFifo(
   { cluster }: RuleContext,
 ): Contribution {
   const hasAnyFifo = cluster.configurations.some(
-    (configuration) => nodes.includes(configuration.node) && hasFifo(configuration),
+    (configuration) => nodes.includes(configuration.node) && hasNotifyFifo(configuration),
   );
   if (!hasAnyFifo) return {};
   return {

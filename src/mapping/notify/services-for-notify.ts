@@ -1,6 +1,6 @@
 import { groupByKey } from '../../../grammar/source/grouped.ts';
 import type { Order } from '../../plan/plan.ts';
-import { describeOriginOfPlanElement } from '../contribution.ts';
+import { recordSourceLinesAndReason } from '../contribution.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import type { CheckServiceMatch, ServiceDecisions } from '../model/settled-services.ts';
 import { createOptionalOrderConstraint } from '../ordering.ts';
@@ -14,15 +14,15 @@ import { createOptionalOrderConstraint } from '../ordering.ts';
 export function makeNotifyAgentWatchServices(
   group: MovingGroup,
   notifier: string,
-  { asked }: ServiceDecisions,
+  { serviceChecks }: ServiceDecisions,
 ): { ruleWords: string[]; orders: Order[] } {
-  const replaced = asked.filter((check) => check.group === group && check.becomes === 'needed-by');
+  const replaced = serviceChecks.filter((check) => check.group === group && check.role === 'needed-by');
   const services = [...groupByKey(replaced, ({ service }) => service.name.value)];
   return {
-    ruleWords: services.flatMap(([id, [check]]) => [id, 'service', ...convertWeightToStateAndScore(check)]),
+    ruleWords: services.flatMap(([id, [check]]) => [id, 'service', ...describeHowServiceChangesPriority(check)]),
     orders: services.map(([id, [{ definitions }]]) => {
       const why = `${notifier} starts after ${id}, so that a node does not report FAULT while it is starting`;
-      const origin = describeOriginOfPlanElement('notify', 'equivalent', why, definitions);
+      const origin = recordSourceLinesAndReason('notify', 'equivalent', why, definitions);
       return createOptionalOrderConstraint(`${id}-clone`, `${notifier}-clone`, origin);
     }),
   };
@@ -32,7 +32,7 @@ export function makeNotifyAgentWatchServices(
  * Describes for ocf:kp2pcm:notify how a service changes the VRRP priority. For example, a Keepalived weight of 20 gives
  * `started 20`: add 20 while the service runs. A weight of -20 gives `stopped -20`: subtract 20 while it is stopped.
  */
-function convertWeightToStateAndScore({ score, effects }: CheckServiceMatch): [state: string, score: string] {
+function describeHowServiceChangesPriority({ score, effects }: CheckServiceMatch): [state: string, score: string] {
   const raises = score !== 'INFINITY' && effects.every(({ weight }) => weight > 0);
   return raises ? ['started', `${score}`] : ['stopped', `-${score}`];
 }

@@ -4,11 +4,11 @@ import { listInstanceConfigsOfAllNodes, type MemberOf } from '../../cluster/fail
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import type { Constraint } from '../../plan/plan.ts';
 import {
-  assignOutcome,
+  explainLinesInReport,
   type Contribution,
-  cloneOnNodes,
+  createCloneLimitedToNodes,
   createPrimitive,
-  describeOriginOfPlanElement,
+  recordSourceLinesAndReason,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
@@ -43,7 +43,7 @@ export const preemption: Rule = {
         outcomes: listInstanceConfigsOfAllNodes(group.source).flatMap((configured) => {
           const words = instancesAtStart.has(configured) ? [...reason, startupDifference] : reason;
           const kind = words.length === 1 ? 'equivalent' : 'approximate';
-          return assignOutcome(
+          return explainLinesInReport(
             [configured.preempts.from],
             kind,
             words.join(' '),
@@ -180,7 +180,7 @@ export const preemptDelay: Rule<PlacementContext> = {
   translateToPacemaker(context) {
     return context.groups.flatMap((group) => {
       const waits = computePreemptDelays(group);
-      const outcomes = reportPreemptDelays(
+      const outcomes = explainTranslationOfPreemptDelay(
         group,
         waits.length > 0,
         listDeviationsFromPreemptDelay(group, waits, context),
@@ -229,10 +229,10 @@ function buildPreemptDelayResources(
         ...(watch !== '' && { watch }),
       },
       operations: '2s',
-      origin: describeOriginOfPlanElement(name, 'equivalent', purpose, lines),
+      origin: recordSourceLinesAndReason(name, 'equivalent', purpose, lines),
     });
     const nodes = alike.map(({ node }) => node);
-    const onNodes = cloneOnNodes(
+    const onNodes = createCloneLimitedToNodes(
       agent,
       nodes,
       cluster,
@@ -253,7 +253,7 @@ function buildPreemptDelayResources(
     // cluster then counts as waiting for preempt_delay, even before its agent has started.
     operation: 'ne',
     value: '0',
-    origin: describeOriginOfPlanElement(
+    origin: recordSourceLinesAndReason(
       name,
       'equivalent',
       'a waiting node does not take the group from another node',
@@ -321,7 +321,7 @@ function describeManualFailback(group: MovingGroup): string {
 
 const formatClauseAsSentence = (clause: string) => `${clause[0]?.toUpperCase()}${clause.slice(1)}.`;
 
-function reportPreemptDelays(
+function explainTranslationOfPreemptDelay(
   group: MovingGroup,
   isWaiting: boolean,
   reasons: readonly string[],
@@ -339,8 +339,8 @@ function reportPreemptDelays(
   const delays = listInstanceConfigsOfAllNodes(group.source).map(({ preemptDelayMs }) => preemptDelayMs);
   const outcomes = delays.flatMap(({ from, value }) =>
     value === 0
-      ? assignOutcome([from], 'exact', 'As in Keepalived, there is no delay.')
-      : assignOutcome([from], kind, text.join(' '), workaround),
+      ? explainLinesInReport([from], 'exact', 'As in Keepalived, there is no delay.')
+      : explainLinesInReport([from], kind, text.join(' '), workaround),
   );
   const delay = delays.find(({ from, value }) => from && value > 0);
   if (!delay || reasons.length === 0) return { outcomes };

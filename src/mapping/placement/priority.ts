@@ -7,9 +7,9 @@ import { ownerPriority } from '../../keepalived/instances/vrrp-instance.ts';
 import { deriveLocationConstraintId } from '../../plan/element-ids.ts';
 import type { Constraint } from '../../plan/plan.ts';
 import {
-  assignOutcome,
+  explainLinesInReport,
   banFromOtherNodes,
-  describeOriginOfPlanElement,
+  recordSourceLinesAndReason,
   type RuleOutcome,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
@@ -38,7 +38,7 @@ export const priority: Rule = {
           resource: group.id,
           node,
           score,
-          origin: describeOriginOfPlanElement(
+          origin: recordSourceLinesAndReason(
             name,
             fidelity,
             describeReasonForLocationScore(group, entry),
@@ -49,7 +49,7 @@ export const priority: Rule = {
       const why =
         'does not configure the instance; without this ban it would take over when the other nodes fail';
       const bans = banFromOtherNodes(group.id, group.nodes, cluster, (node) =>
-        describeOriginOfPlanElement(name, 'exact', `${node} ${why}`, lines),
+        recordSourceLinesAndReason(name, 'exact', `${node} ${why}`, lines),
       );
       const differing = reportDifferingPriorities(group);
       const clamps = reportPriorityOutOfRange(group);
@@ -82,29 +82,29 @@ function describeReasonForLocationScore(
 function recordHowPrioritiesWereTranslated(
   { id, source, following }: MovingGroup,
   scores: readonly NodeScore[],
-  differ: boolean,
-  clamps: boolean,
+  prioritiesDiffer: boolean,
+  canLeaveRange: boolean,
 ): RuleOutcome[] {
   return listInstanceConfigsWithNodeNames(source).flatMap(({ node, configured }) => {
     const entry = scores.find((candidate) => candidate.node === node);
     const { from, value } = configured.priority;
     if (following) {
       const reason = `The VIPs of ${id} run where ${following.follows.value} is promoted, regardless of the priority.`;
-      return assignOutcome([from], 'equivalent', reason);
+      return explainLinesInReport([from], 'equivalent', reason);
     }
-    if (differ && entry?.instance !== configured) {
+    if (prioritiesDiffer && entry?.instance !== configured) {
       const reason = `The group moves as a whole and uses the priority of its first instance, ${entry?.instance?.name}.`;
-      return assignOutcome([from], 'approximate', reason, samePriority);
+      return explainLinesInReport([from], 'approximate', reason, samePriority);
     }
     const owner =
       value === ownerPriority
         ? ' Priority 255 means that the node owns the address. In Pacemaker, that node only gets the highest score.'
         : '';
     const reason = `Location score ${entry?.score} of ${id} on ${node}.${owner}`;
-    if (!clamps)
-      return assignOutcome([from], entry?.score === entry?.priority ? 'exact' : 'equivalent', reason);
-    const workaround = `No action is needed if the node with the higher score may win. To get the same behaviour as in Keepalived, ${suggestPriorityRangeFix(getEffectiveTrackEntries(source).effects)}, and translate again.`;
-    return assignOutcome([from], 'approximate', `${reason} ${clampReason}`, workaround);
+    if (!canLeaveRange)
+      return explainLinesInReport([from], entry?.score === entry?.priority ? 'exact' : 'equivalent', reason);
+    const workaround = `No action is needed if the node with the higher score may win. To get the same behaviour as in Keepalived, ${suggestHowToKeepPriorityInRange(getEffectiveTrackEntries(source).effects)}, and translate again.`;
+    return explainLinesInReport([from], 'approximate', `${reason} ${clampReason}`, workaround);
   });
 }
 
@@ -164,12 +164,12 @@ function reportPriorityOutOfRange({ nodes, source }: MovingGroup): Diagnostic[] 
       summary: `weights can take the priority of ${source.name} below 1 or above 254 on more than one node`,
       detail: `Keepalived limits the priority to that range, so the nodes become equal and neither takes over. Pacemaker’s scores have no such limit, so the node with the higher score takes over. ${clampExample}`,
       at: nodesAtLimit[0]?.at,
-      help: suggestPriorityRangeFix(effects),
+      help: suggestHowToKeepPriorityInRange(effects),
     }),
   ];
 }
 
-function suggestPriorityRangeFix(effects: readonly TrackEffect[]): string {
+function suggestHowToKeepPriorityInRange(effects: readonly TrackEffect[]): string {
   return effects.some(({ kind, weight }) => kind === 'file' && weight !== 0)
     ? 'keep the values in tracked files so small that the effective priorities stay between 1 and 254'
     : 'choose priorities and weights whose sums stay between 1 and 254';

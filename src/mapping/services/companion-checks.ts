@@ -109,15 +109,15 @@ function reportConflictingServices(
     // Clear the service's name before its resources are compared with those of other services. Each password is
     // replaced by a placeholder that contains the service's name, so two otherwise equal services would look different.
     const nameless = { ...service, name: { ...service.name, value: '' } };
-    const uses = buildServiceResources(nameless, [], '').primitives.flatMap(listUnshareableUnitsAndStorage);
+    const uses = buildServiceResources(nameless, [], '').primitives.flatMap(listWhatResourceUsesExclusively);
     const found = uses.flatMap(({ words, key = words, detail, help, isAllowedOnSameNode: onlyApart }) => {
       const first = firstServiceByKey.get(key);
       if (!first || (onlyApart && areInSameResourceGroup(first, service, groups))) return [];
       return report(key.startsWith('unit ') ? companionFindings.unitTwice : companionFindings.usedTwice, {
         summary: `${first.name.value} already ${words}`,
         detail,
-        at: findServiceSourceLocation(service),
-        notes: [{ text: 'the first service is here', at: findServiceSourceLocation(first) }],
+        at: findYamlLineOfService(service),
+        notes: [{ text: 'the first service is here', at: findYamlLineOfService(first) }],
         help,
       });
     });
@@ -139,20 +139,20 @@ function areInSameResourceGroup(
   );
 }
 
-function findServiceSourceLocation({ name, what }: Service) {
+function findYamlLineOfService({ name, what }: Service) {
   return what.kind === 'agent' ? what.agent.at : name.at;
 }
 
 const oneClone = 'merge them into one service with clone: true, and list every instance under needed-by';
 
-function listUnshareableUnitsAndStorage({ agent, attributes }: Primitive): ExclusiveUse[] {
+function listWhatResourceUsesExclusively({ agent, attributes }: Primitive): ExclusiveUse[] {
   const unit = getSystemdUnitFromAgentName(agent);
   return [
     unit === undefined ? [] : { key: `unit ${unit}`, words: `runs ${agent}`, help: oneClone },
-    identifyNfsOrWebServerInstance(unit === undefined ? agent : `unit ${unit}`, attributes),
+    detectNfsNginxOrApache(unit === undefined ? agent : `unit ${unit}`, attributes),
     agent === 'ocf:heartbeat:Filesystem'
       ? identifyMountedDiskAndDirectory(attributes)
-      : identifyUnshareableDataStore(agent, attributes),
+      : describeDataThatResourceOpens(agent, attributes),
   ].flat();
 }
 
@@ -164,7 +164,7 @@ const usualApache = /^\/etc\/(?:httpd\/conf\/httpd|apache2\/(?:apache2|httpd))\.
  * node can run only one NFS server. Two web servers conflict if they have the same configuration file, and so one PID
  * file.
  */
-function identifyNfsOrWebServerInstance(
+function detectNfsNginxOrApache(
   program: string,
   { configfile = '' }: Primitive['attributes'],
 ): ExclusiveUse | [] {
@@ -218,7 +218,7 @@ function identifyMountedDiskAndDirectory({
  * Describes the data that a database, volume group or virtual machine opens, so that two services that open the same
  * data can be reported. Two services count as opening the same data if their resource agents and parameters are equal.
  */
-function identifyUnshareableDataStore(agent: string, attributes: Primitive['attributes']): ExclusiveUse | [] {
+function describeDataThatResourceOpens(agent: string, attributes: Primitive['attributes']): ExclusiveUse | [] {
   if (!dataAgents.test(agent) || agent === 'ocf:heartbeat:nfsserver') return [];
   return {
     key: JSON.stringify([agent, Object.entries(attributes).sort()]),

@@ -16,7 +16,7 @@ import {
 import type { Rule } from '../rule.ts';
 import { recordHowCheckBlockWasTranslated, recordHowTrackLineWasTranslated } from '../tracking/check-rule.ts';
 import { findDependencyCycles } from './companion-checks.ts';
-import { buildServiceColocations, translateServiceToResources } from './service.ts';
+import { colocateGroupsWithClonedService, translateServiceToResources } from './service.ts';
 
 interface ReplacedCheckTexts {
   readonly id: string;
@@ -49,17 +49,17 @@ function explainWhyServiceReplacesCheck(
     weight,
     interval,
     where = 'on every node',
-    failureText: failing,
-    optOutAdvice: left,
-    thresholdAdvice: patient,
+    failureText,
+    optOutAdvice,
+    thresholdAdvice,
   }: ReplacedCheckTexts,
 ): RuleOutcome[] {
-  const counts = `A single failed monitor of ${id} counts as a failure. Pacemaker tries the service on that node again after 60 s.`;
+  const defaultFailureText = `A single failed monitor of ${id} counts as a failure. Pacemaker tries the service on that node again after 60 s.`;
   return definitions.flatMap((definition) =>
     recordHowCheckBlockWasTranslated(definition, {
       fate: 'approximate',
       reason: `Pacemaker runs ${unit} ${where}, as the service ${id} of the cluster. It starts, restarts and stops the service, whereas the check only tested whether it was running.`,
-      wayOut: left,
+      wayOut: optOutAdvice,
       lines: {
         script: `The resource ${id} is the service that this line checked.`,
         process: `The resource ${id} is the service that this line checked.`,
@@ -68,7 +68,7 @@ function explainWhyServiceReplacesCheck(
         user: { fate: 'not-needed', reason: 'The systemd unit defines the user of the service.' },
         init_fail: { fate: 'not-needed', reason: 'The cluster starts the service and monitors its state.' },
       },
-      rest: { fate: 'approximate', reason: failing ?? counts, wayOut: patient },
+      rest: { fate: 'approximate', reason: failing ?? defaultFailureText, wayOut: patient },
     }),
   );
 }
@@ -77,11 +77,11 @@ export const coveredCheck: Rule = {
   name: 'covered-check',
   sentence:
     'a check that only tests a service that the cluster runs as a clone is replaced by a colocation constraint; the score comes from needed-by or, with --manage-services, from the weight',
-  translateToPacemaker({ cluster, services: { asked, gone } }) {
-    const replaced = asked.filter(({ becomes }) => becomes === 'needed-by');
+  translateToPacemaker({ cluster, services: { serviceChecks, replacedCheckKeys } }) {
+    const replaced = serviceChecks.filter(({ role }) => role === 'needed-by');
     return [...groupByKey(replaced, buildTrackedObjectKey).values()].map((groups) => ({
       outcomes: [
-        ...(gone.has(buildTrackedObjectKey(groups[0])) ? explainWhyCloneReplacesCheck(groups[0]) : []),
+        ...(replacedCheckKeys.has(buildTrackedObjectKey(groups[0])) ? explainWhyCloneReplacesCheck(groups[0]) : []),
         ...groups.flatMap(recordHowWeightsBecameColocation),
       ],
       diagnostics: [
@@ -181,7 +181,7 @@ function reportThatCloneReplacesCheck(
  * Warns that notify scripts will not be called when a service fails, because Pacemaker now monitors that service in
  * place of the Keepalived check.
  */
-function warnServiceFailureSkipsNotifyScripts({
+function warnThatNotifyScriptsMissFailures({
   service,
   group,
   definitions,
@@ -199,16 +199,16 @@ export const memberCheck: Rule = {
   name: 'member-check',
   sentence:
     'a check that only tests a service in the same resource group is not used for that group, because the cluster monitors the service',
-  translateToPacemaker({ services: { asked, gone } }) {
-    const singleNodeChecks = asked.filter(({ becomes }) => becomes === 'distant');
-    const needed = new Set(asked.filter(({ becomes }) => becomes === 'needed-by').map(buildTrackedObjectKey));
+  translateToPacemaker({ services: { serviceChecks, replacedCheckKeys } }) {
+    const singleNodeChecks = serviceChecks.filter(({ role }) => role === 'distant');
+    const needed = new Set(serviceChecks.filter(({ role }) => role === 'needed-by').map(buildTrackedObjectKey));
     return [
-      ...asked
-        .filter(({ becomes }) => becomes === 'member')
+      ...serviceChecks
+        .filter(({ role }) => role === 'member')
         .map((object) =>
-          reportThatGroupMemberReplacesCheck(
+          reportThatServiceResourceReplacesCheck(
             object,
-            gone.has(buildTrackedObjectKey(object)) && !needed.has(buildTrackedObjectKey(object)),
+            replacedCheckKeys.has(buildTrackedObjectKey(object)) && !needed.has(buildTrackedObjectKey(object)),
           ),
         ),
       ...singleNodeChecks.map(warnThatTestedServiceRunsOnOneNode),
@@ -236,23 +236,23 @@ function describeDefaultNfsMonitorInterval(id: string): FateInWords {
   );
 }
 
-function reportThatGroupMemberReplacesCheck(
+function reportThatServiceResourceReplacesCheck(
   match: CheckServiceMatch,
   reportsDefinition: boolean,
 ): Contribution {
-  const { name, service, unit, group, effects, definitions, isTold } = match;
+  const { name, service, unit, group, effects, definitions, groupHasNotifyScripts } = match;
   const { name: instance } = group.source;
   const id = service.name.value;
-  const failing = `Pacemaker restarts ${id} when it fails, and moves it to another node if it keeps failing. With Keepalived, the check moved the VIPs at once.`;
+  const failureText = `Pacemaker restarts ${id} when it fails, and moves it to another node if it keeps failing. With Keepalived, the check moved the VIPs at once.`;
   // Advise the user to set migration-threshold with pcs. Setting it in kp2pcm.yaml would not work for all services,
   // because NFS services have no `meta` key in that file.
-  const patient = `No action is needed unless the first failure should move the VIPs. In that case, run \`pcs resource meta ${service.what.kind === 'nfs' ? `${id}-server` : id} migration-threshold=1\`.`;
+  const thresholdAdvice = `No action is needed unless the first failure should move the VIPs. In that case, run \`pcs resource meta ${service.what.kind === 'nfs' ? `${id}-server` : id} migration-threshold=1\`.`;
   // Work out whether the VIPs go down if no node can run the service. Pacemaker starts the members of a resource group
   // in order, so the VIPs go down only if the service comes before them in the group.
   const { place, what } = service;
   const startsFirst = place.kind === 'follows' && place.start === 'before' && what.kind !== 'ganesha';
   const withoutService = startsFirst ? 'the VIPs are down too' : 'the VIPs stay up without it';
-  const entry = buildDirectiveOutcome('approximate', `${id} is a member of ${group.id}. ${failing}`, patient);
+  const entry = buildDirectiveOutcome('approximate', `${id} is a member of ${group.id}. ${failureText}`, thresholdAdvice);
   return {
     outcomes: [
       ...explainWhyServiceReplacesCheck(reportsDefinition ? definitions : [], {
@@ -261,19 +261,19 @@ function reportThatGroupMemberReplacesCheck(
         weight: `No weight is needed, because ${id} runs on the node that holds the VIPs.`,
         where: `together with the VIPs of ${instance}`,
         interval: what.kind === 'nfs' ? describeDefaultNfsMonitorInterval(id) : undefined,
-        failureText: failing,
+        failureText: failureText,
         optOutAdvice: `If ${unit} should run on every node, ${describeHowToCloneService(match)}. Add \`needed-by: ${instance}\`, and translate again.`,
-        thresholdAdvice: patient,
+        thresholdAdvice: thresholdAdvice,
       }),
       ...effects.flatMap((effect) => recordHowTrackLineWasTranslated(effect, group, entry)),
     ],
     diagnostics: [
       report(pacemakerFindings.checkCovered, {
         summary: `the service ${formatServiceName(service)} replaces ${name}`,
-        detail: `The check is no longer used for ${instance}, because Pacemaker monitors ${id} itself on the node that holds the VIPs. ${failing} If no node can run ${id}, ${withoutService}.`,
+        detail: `The check is no longer used for ${instance}, because Pacemaker monitors ${id} itself on the node that holds the VIPs. ${failureText} If no node can run ${id}, ${withoutService}.`,
         at: definitions[0]?.directive.span,
       }),
-      ...(isTold ? [warnServiceFailureSkipsNotifyScripts(match)] : []),
+      ...(groupHasNotifyScripts ? [warnThatNotifyScriptsMissFailures(match)] : []),
     ],
   };
 }
@@ -344,16 +344,16 @@ export const managedService: Rule = {
   sentence:
     'with --manage-services, a check that only tests whether a service is running becomes a clone of that service; its weight becomes a colocation constraint',
   translateToPacemaker(context) {
-    const { all, staying } = context.services;
+    const { all, keptChecks } = context.services;
     const clonedServices = all.filter(({ found }) => found?.origin.rule === name);
     const needing = groupByKey(
-      clonedServices.flatMap(buildServiceColocations),
+      clonedServices.flatMap(colocateGroupsWithClonedService),
       ({ colocations }) => colocations[0]?.resource,
     );
     return [
       ...clonedServices.flatMap((placed) => translateServiceToResources(placed, context)),
       ...context.groups.flatMap(({ id }) => needing.get(id) ?? []),
-      { diagnostics: staying.map(reportWhyCheckWasNotReplaced) },
+      { diagnostics: keptChecks.map(reportWhyCheckWasNotReplaced) },
     ];
   },
 };
@@ -363,7 +363,7 @@ function reportWhyCheckWasNotReplaced({
   unit,
   why,
   definitions,
-}: ServiceDecisions['staying'][number]): Diagnostic {
+}: ServiceDecisions['keptChecks'][number]): Diagnostic {
   const { detail, help } = {
     taken: {
       detail: `${unit} is already in the plan, because of a notify script or kp2pcm.yaml, and a service can be only one resource.`,

@@ -9,7 +9,7 @@ import type {
 import { findCustomScriptPath } from '../../keepalived/tracking/keepalived-calls.ts';
 import { formatFileAndLine, type ManualStep } from '../../plan/plan.ts';
 import {
-  assignOutcome,
+  explainLinesInReport,
   type Contribution,
   formatNodeNames,
   listSourcePositions,
@@ -22,7 +22,7 @@ import { listNotifyScripts, type NotifyServiceCommand } from '../model/settled-s
 import type { Rule, RuleContext } from '../rule.ts';
 import { translateServiceToResources } from './service.ts';
 import { buildServiceResources } from './service-resources.ts';
-import { reportStorageInNotifyScripts } from './storage-messages.ts';
+import { reportScriptsThatManageDisksOrNfs } from './storage-messages.ts';
 
 const name = 'notified-service';
 
@@ -51,12 +51,12 @@ function describeNotifyScriptReplacedByService({
   const replacement = `The service ${formatServiceName(service)} replaces this script.`;
   const stopped = `${replacement} The cluster stops the service when the VIPs of ${group.id} leave the node.`;
   const started = `${replacement} The cluster starts the service on the node that holds the VIPs of ${group.id}, and restarts it when it fails.`;
-  if (event !== 'master') return assignOutcome([from], 'equivalent', stopped);
-  if (stopsInBackup) return assignOutcome([from], 'equivalent', started);
+  if (event !== 'master') return explainLinesInReport([from], 'equivalent', stopped);
+  if (stopsInBackup) return explainLinesInReport([from], 'equivalent', started);
   const workaround = service.found
     ? `remove ${call.unit} from the notify script and make it a service with \`clone: true\` in kp2pcm.yaml. Or translate without \`--manage-services\`, so that the script runs as before.`
     : `replace \`follows\` with \`clone: true\` for ${service.name.value} in kp2pcm.yaml, remove ${call.unit} from the notify scripts, and translate again.`;
-  return assignOutcome(
+  return explainLinesInReport(
     [from],
     'approximate',
     `${started} With Keepalived the service kept running in BACKUP, but the cluster stops it there.`,
@@ -77,7 +77,7 @@ function reportServicesStillStartedByScripts({ groups, services }: RuleContext):
     ),
   );
   return [...groupByKey(starting, ({ unit }) => unit)].flatMap(([unit, [{ script, group }]]) => {
-    if (services.called.some((call) => call.script === script && (call.isLeft || call.isAgainst))) return [];
+    if (services.notifyCommands.some((call) => call.script === script && (call.isRedundant || call.conflictsWithPacemaker))) return [];
     const check = services.waitingFor(unit, group.id)?.name;
     const [detail, help] = declaredUnits.has(unit)
       ? [
@@ -109,11 +109,11 @@ export const coveredScript: Rule = {
     'a notify script that only starts or stops a service, or mounts a disk, is replaced if the cluster runs that service or disk together with the same VIPs',
   translateToPacemaker(context) {
     const {
-      services: { called },
+      services: { notifyCommands },
       cluster,
     } = context;
-    const replaced = called.filter(({ isLeft }) => isLeft);
-    const conflictingScripts = called.filter(({ isAgainst }) => isAgainst);
+    const replaced = notifyCommands.filter(({ isRedundant }) => isRedundant);
+    const conflictingScripts = notifyCommands.filter(({ conflictsWithPacemaker }) => conflictsWithPacemaker);
     // Nodes may share one keepalived.conf. Group the notify scripts by source line, so that each line is reported once.
     const lines = groupByKey(conflictingScripts, ({ script }) =>
       formatFileAndLine(script.from.directive.span),
@@ -124,10 +124,10 @@ export const coveredScript: Rule = {
         ...[...groupByKey(replaced, ({ service }) => service).values()].map(([first]) =>
           reportNotifyScriptsReplacedByService(first, formatNodeNames(first.group.nodes, cluster)),
         ),
-        ...[...lines.values()].map(([first]) => reportScriptConflictingWithService(first)),
+        ...[...lines.values()].map(([first]) => warnThatScriptConflictsWithPacemaker(first)),
       ],
     };
-    return [starts, reportStorageInNotifyScripts(context)];
+    return [starts, reportScriptsThatManageDisksOrNfs(context)];
   },
 };
 
@@ -143,7 +143,7 @@ function reportNotifyScriptsReplacedByService(
   });
 }
 
-function reportScriptConflictingWithService({
+function warnThatScriptConflictsWithPacemaker({
   script,
   call,
   service: { name, place },
@@ -167,7 +167,7 @@ export const serviceInScript: Rule = {
     'a notify script that may manage the same service or disk as a service in kp2pcm.yaml runs unchanged, with a warning',
   translateToPacemaker({ groups, services: { all, replaced } }) {
     const services = all.flatMap((service) =>
-      service.found ? [] : [{ service, words: listServiceUnitsAndPaths(service) }],
+      service.found ? [] : [{ service, words: listSystemdUnitsAndPathsOfService(service) }],
     );
     const names = all.map(({ name }) => name.value);
     if (names.length === 0) return [];
@@ -194,7 +194,7 @@ export const serviceInScript: Rule = {
       return {
         manualSteps: inFiles.length > 0 ? [step] : [],
         diagnostics: [...groupByKey(mentions, ({ service }) => service).values()].map((found) =>
-          reportServiceNamedInScript(group, found),
+          warnThatNotifyScriptMentionsService(group, found),
         ),
       };
     });
@@ -207,7 +207,7 @@ interface ServiceMention {
   readonly service: PlacedService;
 }
 
-function reportServiceNamedInScript(
+function warnThatNotifyScriptMentionsService(
   { source }: MovingGroup,
   [first, ...others]: readonly [ServiceMention, ...ServiceMention[]],
 ): Diagnostic {
@@ -232,7 +232,7 @@ function reportServiceNamedInScript(
  * Returns the systemd units, devices and directories of a service from kp2pcm.yaml. A notify script that mentions one
  * of these names probably starts, stops or mounts that service.
  */
-function listServiceUnitsAndPaths(service: PlacedService): string[] {
+function listSystemdUnitsAndPathsOfService(service: PlacedService): string[] {
   const paths = buildServiceResources(service, [], '')
     .primitives.flatMap(({ attributes }) => [attributes['device'], attributes['directory']])
     .flatMap((word) => (word?.startsWith('/') ? normaliseUnitOrPath(word) : []));
@@ -255,10 +255,10 @@ function normaliseUnitOrPath(word: string): string {
 export const keepalivedInScript: Rule = {
   name: 'keepalived-in-script',
   sentence: 'a script that stops or starts Keepalived itself runs unchanged, with a warning',
-  translateToPacemaker({ cluster, services: { gone } }) {
+  translateToPacemaker({ cluster, services: { replacedCheckKeys } }) {
     const found = cluster.configurations.flatMap((configuration) =>
       (configuration.actingScripts ?? []).flatMap((script) => {
-        const isReplaced = script.check !== undefined && gone.has(`script ${script.check}`);
+        const isReplaced = script.check !== undefined && replacedCheckKeys.has(`script ${script.check}`);
         // Skip a vrrp_script that is replaced by a Pacemaker resource, because the script will no longer run. Do not
         // skip it if it stops Keepalived, though. A node with a stopped Keepalived never took the VIPs back, but under
         // Pacemaker it may. The user needs a warning about that.

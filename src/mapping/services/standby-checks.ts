@@ -40,8 +40,8 @@ export function reportChecksThatFailOnStandby(
     return [...groupByKey(found, formatTrackedObjectKey).values()].flatMap((checks) => {
       const effect =
         checks[0].object.weight === 0
-          ? describeBlockedTakeover(group, checks)
-          : describeIneffectiveWeight(group, checks[0]);
+          ? explainWhyStandbyCannotTakeOver(group, checks)
+          : explainWhyWeightCausesNoFailover(group, checks[0]);
       return effect
         ? warnAboutCheckFailingOnStandby(
             group,
@@ -72,7 +72,7 @@ interface StandbyWarning {
   readonly detail: string;
 }
 
-function describeBlockedTakeover(
+function explainWhyStandbyCannotTakeOver(
   group: ElectionGroup,
   checks: readonly [StandbyCheck, ...StandbyCheck[]],
 ): StandbyWarning {
@@ -108,7 +108,7 @@ function describeBlockedTakeover(
  * nodes. This happens when a notify script stops the tested service there, so that all nodes lose the same priority.
  * Returns undefined if the check does cause a failover, or if something else prevents the failover.
  */
-function describeIneffectiveWeight(
+function explainWhyWeightCausesNoFailover(
   originalGroup: ElectionGroup,
   { object, stopped }: StandbyCheck,
 ): StandbyWarning | undefined {

@@ -1,6 +1,6 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { groupByKey } from '../../../grammar/source/grouped.ts';
-import { assignOutcome, type Contribution, listSourcePositions } from '../contribution.ts';
+import { explainLinesInReport, type Contribution, listSourcePositions } from '../contribution.ts';
 import { findStorageManagedByScripts, isSamePath } from '../model/found-storage.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { getFilesystemOfService, type StorageScript } from '../model/storage-scripts.ts';
@@ -12,7 +12,7 @@ import { storageFindings } from './storage-findings.ts';
  * Reports the disks and NFS servers that notify scripts manage. Also records which of these scripts are replaced by
  * Pacemaker resources.
  */
-export function reportStorageInNotifyScripts(context: RuleContext): Contribution {
+export function reportScriptsThatManageDisksOrNfs(context: RuleContext): Contribution {
   const { storageScripts } = context.services;
   const unmanaged = context.groups.flatMap((group) => reportUnmanagedStorage(group, context));
   return {
@@ -29,7 +29,7 @@ export function reportStorageInNotifyScripts(context: RuleContext): Contribution
         : [],
     ),
     outcomes: storageScripts.flatMap(({ script, group, services }) =>
-      assignOutcome(
+      explainLinesInReport(
         [script.from],
         'equivalent',
         `The script only manages the storage of ${services.join(' and ')}. The cluster starts this storage before the VIPs of ${group.id} and stops it after them.`,

@@ -1,7 +1,7 @@
 import type { NodeConfiguration } from '../../keepalived/node-configuration.ts';
 import type { PlanFile } from '../../plan/plan.ts';
 import { quoteForSystemd } from '../../shell/quote-text.ts';
-import { assignOutcome, findGlobalDefsLines, type RuleOutcome } from '../contribution.ts';
+import { explainLinesInReport, findGlobalDefsLines, type RuleOutcome } from '../contribution.ts';
 import type { Rule } from '../rule.ts';
 
 export const processScripts: Rule = {
@@ -44,10 +44,10 @@ function buildPacemakerDropIn({ globals }: NodeConfiguration): PlanFile[] {
   const afterBoot = Math.ceil(globals.delayAfterBootMs.value / 1000);
   const remaining = `read -r up rest </proc/uptime; left=$((${afterBoot} - \${up%%.*})); [ "$left" -le 0 ] || exec /usr/bin/sleep "$left"`;
   const commands = {
-    startup_script: startupScript && `ExecStartPre=-${formatScriptCommand(startupScript)}`,
+    startup_script: startupScript && `ExecStartPre=-${formatScriptAsSystemdCommand(startupScript)}`,
     vrrp_startup_delay: delay > 0 && `ExecStartPre=/usr/bin/sleep ${delay}`,
     vrrp_delay_after_boot: afterBoot > 0 && `ExecStartPre=/bin/sh -c ${quoteForSystemd(remaining)}`,
-    shutdown_script: shutdownScript && `ExecStopPost=-${formatScriptCommand(shutdownScript)}`,
+    shutdown_script: shutdownScript && `ExecStopPost=-${formatScriptAsSystemdCommand(shutdownScript)}`,
   };
   const usedCommands = Object.entries(commands).filter(([, command]) => command);
   if (usedCommands.length === 0) return [];
@@ -70,8 +70,8 @@ function recordHowStartupDelayWasTranslated({ globals }: NodeConfiguration): Rul
   const reason = `A drop-in for pacemaker.service on this node (${dropInPath}) delays the start of Pacemaker by the same time. During the delay, the node is a member of the cluster but takes no VIP.`;
   return [globals.startupDelayMs, globals.delayAfterBootMs].flatMap(({ value, from }) =>
     value > 0
-      ? assignOutcome([from], 'equivalent', reason)
-      : assignOutcome([from], 'not-needed', 'The delay is 0, so there is nothing to wait for.'),
+      ? explainLinesInReport([from], 'equivalent', reason)
+      : explainLinesInReport([from], 'not-needed', 'The delay is 0, so there is nothing to wait for.'),
   );
 }
 
@@ -79,7 +79,7 @@ function recordHowStartupDelayWasTranslated({ globals }: NodeConfiguration): Rul
  * Formats the command with which systemd runs Keepalived's startup_script or shutdown_script, using the configured user
  * and timeout. The caller must put `-` before the command, so that systemd ignores a failure as Keepalived did.
  */
-function formatScriptCommand(script: NonNullable<NodeConfiguration['globals']['startupScript']>): string {
+function formatScriptAsSystemdCommand(script: NonNullable<NodeConfiguration['globals']['startupScript']>): string {
   const { argv, user, timeoutSeconds } = script;
   const account = user && [
     ...['/usr/sbin/runuser', '-u', user.user],
@@ -95,9 +95,9 @@ function describeStartupAndShutdownScripts(configuration: NodeConfiguration): Ru
   return (['startup', 'shutdown'] as const).flatMap((when) => {
     const script = when === 'startup' ? globals.startupScript : globals.shutdownScript;
     const timeouts = findGlobalDefsLines(configuration, `${when}_script_timeout`);
-    if (!script) return assignOutcome(timeouts, 'not-needed', 'There is no script for this timeout.');
+    if (!script) return explainLinesInReport(timeouts, 'not-needed', 'There is no script for this timeout.');
     const moment = when === 'startup' ? 'before Pacemaker starts' : 'after Pacemaker has stopped';
     const reason = `A drop-in for pacemaker.service on this node (${dropInPath}) runs the script ${moment}, with the same timeout.`;
-    return assignOutcome([script.from, ...timeouts], 'equivalent', reason);
+    return explainLinesInReport([script.from, ...timeouts], 'equivalent', reason);
   });
 }

@@ -12,9 +12,9 @@ import type {
 import { attributePrefixes, deriveLocationConstraintId, type ElementIds } from '../../plan/element-ids.ts';
 import type { AgentProfile, Constraint } from '../../plan/plan.ts';
 import {
-  assignOutcome,
+  explainLinesInReport,
   type Contribution,
-  describeOriginOfPlanElement,
+  recordSourceLinesAndReason,
   formatInterval,
   retriedAfterFailure,
 } from '../contribution.ts';
@@ -26,7 +26,7 @@ import {
   type Checks,
   convertWeightToScore,
   type Definition,
-  getCheckKeyForTrackEntry,
+  getLookupKeyOfTrackEntry,
   getEffectiveTrackEntries,
   type ObjectCheck,
   type TrackEffect,
@@ -37,7 +37,7 @@ import { joinAsShellWords } from '../script-arguments.ts';
 import { formatUmask } from '../script-umask.ts';
 import {
   type CheckKind,
-  createTranslationStepForChecks,
+  defineHowChecksAreTranslated,
   type MonitoringAgent,
   recordHowTrackLineWasTranslated,
 } from './check-rule.ts';
@@ -356,7 +356,7 @@ function planMonitorsForOneKindOfCheck<One extends Definition>(
   // files on the command line.
   const sortedEffects =
     kind.kind === 'file' ? [...effects].sort((a, b) => compareText(a.node, b.node)) : effects;
-  return [...groupByKey(sortedEffects, getCheckKeyForTrackEntry)].map(([key, checkEffects]) => {
+  return [...groupByKey(sortedEffects, getLookupKeyOfTrackEntry)].map(([key, checkEffects]) => {
     const [{ name, weight, reverse }] = checkEffects;
     const trackingNodes = new Set(checkEffects.map(({ node }) => node));
     const nodeDefinitions = definitionsByNode.flatMap(({ node, byName }) => {
@@ -411,26 +411,26 @@ function groupNodesByCheckParameters<One extends Definition>(
  * node attributes and location rules.
  */
 export const trackRules: readonly Rule[] = [
-  createTranslationStepForChecks(scripts, ({ groups }) => ({
+  defineHowChecksAreTranslated(scripts, ({ groups }) => ({
     outcomes: groups
       .flatMap(({ source }) => getEffectiveTrackEntries(source).dropped)
-      .flatMap(({ from, reason }) => assignOutcome([from], 'ignored', reason)),
+      .flatMap(({ from, reason }) => explainLinesInReport([from], 'ignored', reason)),
   })),
   trackInterface,
-  createTranslationStepForChecks(files),
-  createTranslationStepForChecks(processes),
-  createTranslationStepForChecks(sessions, ({ groups, checks }) => [
+  defineHowChecksAreTranslated(files),
+  defineHowChecksAreTranslated(processes),
+  defineHowChecksAreTranslated(sessions, ({ groups, checks }) => [
     ...groups.flatMap((group) => {
       const neverUp = getEffectiveTrackEntries(group.source).effects.filter(({ isNeverUp }) => isNeverUp);
-      return neverUp.map((effect) => translateUnopenedBfdSession(group, effect));
+      return neverUp.map((effect) => translateBfdSessionThatIsAlwaysDown(group, effect));
     }),
     {
       diagnostics: checks.sessions.flatMap(({ variants: [first] }) =>
-        reportPingSlowerThanBfd(first?.definition),
+        reportThatPingIsSlowerThanBfd(first?.definition),
       ),
     },
   ]),
-  createTranslationStepForChecks(pings),
+  defineHowChecksAreTranslated(pings),
 ];
 
 /**
@@ -438,7 +438,7 @@ export const trackRules: readonly Rule[] = [
  * If the entry has weight 0, the VRRP instance stays in FAULT on that node. The resource group is then banned from the
  * node.
  */
-function translateUnopenedBfdSession(group: MovingGroup, effect: TrackEffect): Contribution {
+function translateBfdSessionThatIsAlwaysDown(group: MovingGroup, effect: TrackEffect): Contribution {
   const { id } = group;
   const { name, node, from } = effect;
   const { score, when } = convertWeightToScore(effect);
@@ -449,7 +449,7 @@ function translateUnopenedBfdSession(group: MovingGroup, effect: TrackEffect): C
       ? 'so it has no effect'
       : `and the score of ${id} on ${node} takes that into account`;
   const reason = `Keepalived never opens this session. It is always down, ${consequence}.`;
-  const origin = describeOriginOfPlanElement(
+  const origin = recordSourceLinesAndReason(
     'track-bfd',
     'exact',
     `the BFD session ${name} is never up on this node`,
@@ -463,7 +463,7 @@ function translateUnopenedBfdSession(group: MovingGroup, effect: TrackEffect): C
   };
 }
 
-function reportPingSlowerThanBfd({ name, session, directive }: Partial<BfdInstance> = {}): Diagnostic | [] {
+function reportThatPingIsSlowerThanBfd({ name, session, directive }: Partial<BfdInstance> = {}): Diagnostic | [] {
   if (!session) return [];
   return report(pacemakerFindings.bfdByPing, {
     summary: `bfd_instance ${name} becomes a ping of ${session.neighbor.text}`,
@@ -515,7 +515,7 @@ export const firstReport: Rule<PlacementContext> = {
           score: computeBaseScores(group).unreported,
           attributes,
           ...(!isSameOnAllNodes && { node }),
-          origin: describeOriginOfPlanElement(firstReportRuleName, 'equivalent', why, []),
+          origin: recordSourceLinesAndReason(firstReportRuleName, 'equivalent', why, []),
         };
       });
       return { constraints };

@@ -6,10 +6,10 @@ import type { NodeConfiguration } from '../../keepalived/node-configuration.ts';
 import { type BoundDirective, findLinesByKeyword } from '../../keepalived/words/bound-directive.ts';
 import type { Constraint, FateInWords, LocationRule, Origin } from '../../plan/plan.ts';
 import {
-  assignOutcome,
-  cloneOnNodes,
+  explainLinesInReport,
+  createCloneLimitedToNodes,
   createPrimitive,
-  describeOriginOfPlanElement,
+  recordSourceLinesAndReason,
   type PrimitiveParts,
   type RuleOutcome,
   recordHowLinesAreTranslated,
@@ -19,7 +19,7 @@ import type { MovingGroup } from '../model/moving-group.ts';
 import {
   convertWeightToScore,
   type Definition,
-  getCheckKeyForTrackEntry,
+  getLookupKeyOfTrackEntry,
   getEffectiveTrackEntries,
   listConfiguredNodes,
   type ObjectCheck,
@@ -57,7 +57,7 @@ export function recordHowCheckBlockWasTranslated(
       const line = getOwnProperty(lines, child.directive.words[0].value) ?? rest;
       if (line === undefined) return [];
       return typeof line === 'string'
-        ? assignOutcome([child], 'equivalent', line)
+        ? explainLinesInReport([child], 'equivalent', line)
         : recordHowLinesAreTranslated([child], line);
     }),
   ];
@@ -104,14 +104,14 @@ function recordHowTrackBlocksWereTranslated(
     : parentBlocks.flatMap((parentBlock) => findLinesByKeyword(parentBlock.directive, `track_${kind}`));
   const linkSuffix = kind === 'interface' ? ` on the link's state` : '';
   return [
-    ...assignOutcome(
+    ...explainLinesInReport(
       blocks,
       fidelity,
       `The entries of this block become location rules of ${id}${linkSuffix}.`,
     ),
     ...getEffectiveTrackEntries(source).effects.flatMap((effect) => {
       const check =
-        effect.kind === kind && !effect.isNeverUp && checks.get(getCheckKeyForTrackEntry(effect))?.check;
+        effect.kind === kind && !effect.isNeverUp && checks.get(getLookupKeyOfTrackEntry(effect))?.check;
       if (!check || check.groupsWithoutCheck?.has(id) || check.groupsWithSingleNodeService?.has(id))
         return [];
       const rule = `This becomes a ${states ? 'location rule' : 'score'} of ${id}: ${describeWeightAsLocationRule(effect, states)}.`;
@@ -148,9 +148,9 @@ function recordHowChecksWereTranslated(
       if (kind.unmonitoredOutcome && neverUp.has(name) && !kind.agent(definition, ''))
         return recordHowCheckBlockWasTranslated(directive, kind.unmonitoredOutcome);
       const object = `${kind.kind} ${name}`;
-      if (kind.isSubsetOfScripts || services.gone.has(object) || usedByRealServers.has(object)) return [];
+      if (kind.isSubsetOfScripts || services.replacedCheckKeys.has(object) || usedByRealServers.has(object)) return [];
       const reason = 'No instance with VIPs tracks this check, so it has no effect.';
-      return assignOutcome([directive, ...directive.children], 'not-needed', reason);
+      return explainLinesInReport([directive, ...directive.children], 'not-needed', reason);
     });
   });
 }
@@ -307,7 +307,7 @@ type AttributeState = readonly [LocationRule['operation'], value: string, words:
  * check into a cloned resource, and each weight into a location rule.
  * @param translateExtras Returns additional resources, constraints or messages for the migration plan.
  */
-export function createTranslationStepForChecks(
+export function defineHowChecksAreTranslated(
   kind: CheckKind,
   translateExtras: Rule['translateToPacemaker'] = () => [],
 ): Rule {
@@ -348,8 +348,8 @@ function buildCloneThatRunsCheck(
   const agentDefinition = agent(variant.definition, variant.attribute);
   if (!agentDefinition) return {};
   const { description: does, fidelity = 'equivalent', ...parts } = agentDefinition;
-  const origin = describeOriginOfPlanElement(rule, fidelity, does, variant.directives);
-  return cloneOnNodes(
+  const origin = recordSourceLinesAndReason(rule, fidelity, does, variant.directives);
+  return createCloneLimitedToNodes(
     createPrimitive({ ...parts, id: variant.id, origin }),
     variant.nodes,
     cluster,
@@ -381,7 +381,7 @@ function buildLocationRulesFromWeights(
   const rules = [...groupByKey(watched, ({ name }) => name).values()]
     .flatMap((checkEffects) => splitLocationRulesByNode(nodes, checkEffects))
     .flatMap((rule) => {
-      const indexedCheck = checks.get(getCheckKeyForTrackEntry(rule.effect));
+      const indexedCheck = checks.get(getLookupKeyOfTrackEntry(rule.effect));
       return indexedCheck && !indexedCheck.check.groupsWithoutCheck?.has(group.id)
         ? [{ ...indexedCheck, ...rule }]
         : [];
@@ -410,11 +410,11 @@ function buildLocationRule(
   const onNode = node !== undefined && { node };
   const why = describeWeightAsLocationRule(effect, states);
   if (!states) {
-    const origin = describeOriginOfPlanElement(rule, 'exact', why, effect.from);
+    const origin = recordSourceLinesAndReason(rule, 'exact', why, effect.from);
     return { kind: 'score-attribute', id, resource, attribute, ...onNode, origin };
   }
   const { score, when } = convertWeightToScore(effect);
   const [operation, value] = states[when];
-  const origin = describeOriginOfPlanElement(rule, fidelity, why, effect.from);
+  const origin = recordSourceLinesAndReason(rule, fidelity, why, effect.from);
   return { kind: 'rule', id, resource, score, attribute, operation, value, ...onNode, origin };
 }

@@ -1,11 +1,11 @@
 import { agentText, watcherPath } from '../../../templates/agents/index.ts';
 import { listInstanceConfigsOfAllNodes } from '../../cluster/failover-cluster.ts';
 import type { AgentProfile, PlanFile } from '../../plan/plan.ts';
-import { assignOutcome, retriedAfterFailure } from '../contribution.ts';
+import { explainLinesInReport, retriedAfterFailure } from '../contribution.ts';
 import type { Definition } from '../model/tracking.ts';
 import { chooseAgentProfile } from '../profile.ts';
 import type { Rule } from '../rule.ts';
-import { type CheckKind, createTranslationStepForChecks } from './check-rule.ts';
+import { type CheckKind, defineHowChecksAreTranslated } from './check-rule.ts';
 
 /**
  * The monitor interval of ethmonitor, in seconds. Each run costs about 0.1 s of CPU time. At this interval, a VIP still
@@ -61,7 +61,7 @@ export const linkChecks: Readonly<Record<AgentProfile, CheckKind<Definition>>> =
 };
 
 const recordHowDontTrackPrimaryWasTranslated: Rule['translateToPacemaker'] = ({ groups }) => ({
-  outcomes: assignOutcome(
+  outcomes: explainLinesInReport(
     groups
       .flatMap(({ source }) => listInstanceConfigsOfAllNodes(source))
       .map((instance) => instance.tracksOwnInterface.from),
@@ -84,7 +84,7 @@ export const trackInterface: Rule = {
   sentence: commonLinkSettings.sentence,
   translateToPacemaker(context) {
     const profile = chooseAgentProfile(context.options);
-    const links = createTranslationStepForChecks(
+    const links = defineHowChecksAreTranslated(
       linkChecks[profile],
       recordHowDontTrackPrimaryWasTranslated,
     ).translateToPacemaker(context);

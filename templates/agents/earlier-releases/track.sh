@@ -9,14 +9,14 @@ elif [ "$monitor_ms" -eq 30000 ] && { [ "$kind" != interface ] || [ ! -f "$watch
   repeat_interval=0.5
 fi
 
-print_interval_parameter() {
+print_metadata_for_interval() {
   print_parameter interval string '' 'Interval of the script in seconds' \
     'Leave this empty, so that each monitor operation runs the command. Clusters made by earlier releases of kp2pcm have a slow
 monitor and set the seconds between two runs here. A background process then repeats the check.'
 }
 
 # Starts the background process that repeats the check, unless that process is already running or is not needed.
-start_repeating_check() {
+start_check_loop_in_background() {
   if [ -z "$repeat_interval" ]; then return 0; fi
   setsid -f flock -n "$state_file.repeat" /bin/sh "$0" repeat </dev/null >/dev/null 2>&1
 }

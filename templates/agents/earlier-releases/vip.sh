@@ -10,7 +10,7 @@ is_legacy_multi_vip_agent() {
   [ "$agent" = addresses ]
 }
 
-print_addresses_parameter() {
+print_metadata_for_addresses() {
   print_parameter addresses string required 'VIPs' \
     'IPv4 and IPv6 addresses with their prefix lengths, separated by spaces, such as 192.0.2.10/24. Write 192.0.2.10/24%eth1 for
 an address on an interface other than nic.'

@@ -6,7 +6,7 @@ arp_count_refresh=${OCF_RESKEY_arp_count_refresh:-0}
 # The path of the PID file of the background process that sends gratuitous ARP and neighbour advertisements.
 pid_file=$state_folder/$agent-$id.pid
 
-print_announcement_parameters() {
+print_metadata_for_gratuitous_arp() {
   print_parameter arp_interval integer 200 'Interval between announcements' \
     'Milliseconds between two announcements (gratuitous ARP or unsolicited neighbour advertisements).'
   print_parameter arp_count integer 5 'Announcements at start' \

@@ -2,7 +2,7 @@
 
 # Runs a track script once, and sets the check's result according to Keepalived's rise and fall counts. The variable
 # `memory` keeps the last valid result (0 or 1), so that it survives while the script file is missing.
-check_command() {
+run_track_command_check() {
   run_file=$state_file.run
   status=137 problem=
   if ! is_previous_script_run_stuck; then call_with_split_arguments run_command "$command"; fi
@@ -55,7 +55,7 @@ apply_rise_and_fall() { # 0|1 REASON
 
 # Checks the link of a tracked interface. A link that comes back counts as up only after two seconds, so that Corosync
 # can reconnect first. Otherwise this node would believe that the other nodes are down, and would take the VIPs.
-check_interface() {
+run_track_interface_check() {
   read -r flags <"/sys/class/net/$interface/flags" || flags=0
   read -r operstate <"/sys/class/net/$interface/operstate" || operstate=
   # Report a recovered link only after a delay, so that a flapping link cannot keep postponing Pacemaker's actions.
@@ -65,7 +65,7 @@ check_interface() {
   esac
 }
 
-check_file() {
+run_track_file_check() {
   call_with_split_arguments read_tracked_file "$file"
 }
 
@@ -82,7 +82,7 @@ read_tracked_file() { # PATH
     number=$(parse_track_file_number <"$1") || number=0
     # A command such as `check >file` empties the tracked file long before it writes the number. An empty file is
     # therefore ignored while it is being written. Keepalived also reads the file only after the writer has closed it.
-    if [ "$number" = empty ] && [ "${memory#-}" ] && [ "$memory" != 0 ] && { is_being_written "$1" || [ -s "$1" ]; }; then
+    if [ "$number" = empty ] && [ "${memory#-}" ] && [ "$memory" != 0 ] && { is_file_open_for_writing "$1" || [ -s "$1" ]; }; then
       return
     fi
   fi
@@ -91,7 +91,7 @@ read_tracked_file() { # PATH
     unusable) if [ "$memory" = - ]; then memory=0; fi ;;
     *) memory=$number ;;
   esac
-  set_check_result "$(convert_number_to_score "$memory")" "the file contains the number $memory"
+  set_check_result "$(convert_track_file_value_to_score "$memory")" "the file contains the number $memory"
 }
 
 # Reads a track_file from standard input and prints its number. Like Keepalived, it accepts decimal, octal and hex.
@@ -106,11 +106,11 @@ parse_track_file_number() {
     END { print NR == 0 ? "empty" : (number > 2 ^ 31) ? "unusable" : number ? sprintf("%.0f", sign * number) : 0 }'
 }
 
-is_being_written() { # PATH
+is_file_open_for_writing() { # PATH
   find /proc/[0-9]*/fd -lname "$(realpath -- "$1" | sed 's/[][*?\\]/\\&/g')" -perm -u=w | grep -q .
 }
 
-convert_number_to_score() { # NUMBER
+convert_track_file_value_to_score() { # NUMBER
   score=$(($1 * weight))
   if [ "$reverse" = true ]; then score=$((-score)); fi
   case $weight:$reverse:$1 in
@@ -145,7 +145,7 @@ is_older_than_boot() { # FILE
 
 # Checks whether the required number of processes is running, like vrrp_track_process. The variable `memory` holds the
 # number from the previous check. As in Keepalived, fork_delay does not apply when the first process starts.
-check_process() {
+run_track_process_check() {
   count=$(call_with_split_arguments count_processes "$process") || return 0
   quorum=${OCF_RESKEY_quorum:-1} delay=${OCF_RESKEY_fork_delay:-0}
   if [ "$memory" = - ] || { [ "$memory" -eq 0 ] && [ "$quorum" -le 1 ]; }; then

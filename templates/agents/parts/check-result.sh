@@ -44,7 +44,7 @@ run_check_and_save_result() { # [resend]
   if [ "$1" = resend ] || ! is_attrd_process_unchanged; then reported=-; fi
   # If Pacemaker has lost the previous result, send it again now, because the track script may run for a long time.
   if [ "$kind" = command ]; then send_result_to_pacemaker; fi
-  "check_$kind"
+  "run_track_${kind}_check"
   # Discard the result if the resource was stopped or restarted during the check. Both actions delete the lock file.
   is_descriptor_of_file 9 "$state_file.lock" || return 0
   send_result_to_pacemaker
@@ -65,7 +65,7 @@ is_attrd_process_unchanged() {
 send_result_to_pacemaker() {
   if [ "$value" = - ] || [ "$value" = "$reported" ]; then return; fi
   attrd=$(pidof -s pacemaker-attrd) || attrd=-
-  if set_attribute "$value"; then reported=$value; fi
+  if set_node_attribute "$value"; then reported=$value; fi
   read_uptime_in_hundredths
   verified_at=$now
 }

@@ -2,7 +2,7 @@
 
 script_umask=${OCF_RESKEY_umask:-0177}
 
-print_umask_parameter() {
+print_metadata_for_umask() {
   print_parameter umask string 0177 'Umask of scripts' \
     "The umask that the scripts inherit, in octal. The default is the same as in Keepalived."
 }
@@ -16,7 +16,7 @@ require_valid_umask() {
 
 # Sets `run_uid` and `run_gid`. As in Keepalived, the default user is keepalived_script if that account exists and
 # otherwise root. The default group is the user's primary group.
-resolve_user_and_group_ids() { # USER GROUP
+look_up_user_and_group_ids() { # USER GROUP
   user=${1:-}
   group=${2:-}
   if [ -z "$user" ]; then

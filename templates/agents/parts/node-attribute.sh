@@ -11,12 +11,12 @@ require_valid_attribute_name() {
   is_valid_attribute_name "$name" || reject_configuration "name must be made of letters, digits, '_', '.' and '-': $name"
 }
 
-set_attribute() { # VALUE
+set_node_attribute() { # VALUE
   attrd_updater -n "$name" -U "$1" -d 0 >/dev/null && return
   log_to_pacemaker "attrd_updater could not set $name to $1"
   return 1
 }
 
-clear_attribute() {
+delete_node_attribute() {
   attrd_updater -n "$name" -D -d 0 >/dev/null || log_to_pacemaker "attrd_updater could not delete $name"
 }

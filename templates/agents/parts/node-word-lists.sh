@@ -3,10 +3,10 @@
 
 call_with_values_for_this_node() { # FUNCTION WORDS
   node=${node:-$(get_node_name)}
-  call_with_split_arguments call_with_words_for_this_node "$1 $2"
+  call_with_split_arguments call_without_arguments_for_other_nodes "$1 $2"
 }
 
-call_with_words_for_this_node() { # FUNCTION WORD ...
+call_without_arguments_for_other_nodes() { # FUNCTION WORD ...
   callee=$1
   shift
   section=

@@ -175,7 +175,7 @@ save_resource_state() { # WORD ...
 }
 
 # Locks the resource's state file, so that a stop cannot run while the agent is restoring a deleted VIP or route.
-lock_state() {
+lock_resource_state_file() {
   mkdir -p "$state_folder"
   exec 9>"$state_file.lock"
   flock -w 10 9 || log_to_pacemaker 'another process has held the lock for 10 seconds; continuing without the lock'

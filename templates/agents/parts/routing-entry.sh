@@ -14,13 +14,13 @@
 family=${OCF_RESKEY_family:-ipv4}
 nodes=${OCF_RESKEY_nodes:-}
 
-print_nodes_parameter() {
+print_metadata_for_node_list() {
   print_parameter nodes string '' 'Only on these nodes' \
     'Names of the nodes that get the entry, separated by spaces. On other nodes the resource runs but does nothing, so that one
 resource group can have different entries on each node. If empty, all nodes get the entry.'
 }
 
-require_valid_family() {
+require_valid_address_family() {
   case $family in ipv4 | ipv6) ;; *) reject_configuration "family must be ipv4 or ipv6: $family" ;; esac
 }
 
@@ -115,7 +115,7 @@ migrate_from() { (start) || :; }
 
 stop() {
   validate
-  lock_state
+  lock_resource_state_file
   call_with_split_arguments remove_route_or_rule "$ip_arguments"
 }
 
@@ -125,7 +125,7 @@ is_started() {
   # The route or rule is missing, for example because its link went down. Add it again, as Keepalived does, but only in
   # a recurring monitor or when kp2pcm's watcher daemon calls the agent. A probe must not change anything.
   if [ "${OCF_RESKEY_CRM_meta_interval:-0}" -eq 0 ] && [ -z "${STATE_CHECKSUM:-}" ]; then return 1; fi
-  lock_state
+  lock_resource_state_file
   [ -f "$state_file" ] || return 1
   previous_state=$(cat "$state_file")
   if (start); then

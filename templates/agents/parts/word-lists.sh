@@ -15,7 +15,7 @@ call_with_split_arguments() { # FUNCTION WORDS
 
 # True if WORDS is a valid list of shell-quoted words. If TEST-FUNCTION is given, it must also succeed for these words.
 # The body is a subshell, because a quoting error in WORDS would otherwise terminate the agent.
-is_word_list() ( # WORDS [TEST-FUNCTION]
+has_valid_shell_quoting() ( # WORDS [TEST-FUNCTION]
   call_with_split_arguments "${2:-true}" "$1"
 ) 2>/dev/null
 
@@ -23,8 +23,8 @@ is_first_argument_nonempty() {
   [ -n "${1:-}" ]
 }
 
-require_word_list() { # PARAMETER [TEST-FUNCTION]
+validate_shell_quoting() { # PARAMETER [TEST-FUNCTION]
   value=
   eval "value=\${OCF_RESKEY_$1:-}"
-  is_word_list "$value" "${2:-}" || reject_configuration "$1 is not a valid list of shell-quoted words: $value"
+  has_valid_shell_quoting "$value" "${2:-}" || reject_configuration "$1 is not a valid list of shell-quoted words: $value"
 }

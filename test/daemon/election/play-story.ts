@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
-  addStoppedServicesToConditions,
+  markChecksOfStoppedServicesAsFailed,
   after,
   type ClusterEvent,
   type Conditions,
@@ -71,7 +71,7 @@ export async function compareDaemonsWithModel(
     const next = step === 'parts' ? predictSplitBrainElection : settle;
     const settled = groups.map((group, place) =>
       (possibleStates[place] ?? []).flatMap(({ masters, stopped }) =>
-        next(group, addStoppedServicesToConditions(group, stopped, now, last), masters),
+        next(group, markChecksOfStoppedServicesAsFailed(group, stopped, now, last), masters),
       ),
     );
     const timersMs = Math.max(...settled.flat().map((outcome) => outcome.withinMs));

@@ -6,15 +6,15 @@
 export CIB_file=$WORLD/live.xml HA_RSCTMP=$WORLD/states
 
 find_this_node() { this_node=${nodes[0]}; }
-on_node_with_input() { (node_here=$2 && "${@:3}") <"$1"; }
+exec_on_node_with_stdin() { (node_here=$2 && "${@:3}") <"$1"; }
 sleep() { :; }
 
 # Do not copy state files between nodes, because all simulated nodes share one directory.
 node_archive_state_files() { :; }
 node_extract_state_files() { :; }
 
-# Make node_remove_agent_states delete files in the test directory, not in /run/resource-agents of this machine.
-eval "$(declare -f node_remove_agent_states | sed "s,/run/resource-agents,$HA_RSCTMP,")"
+# Make node_remove_agent_state_files delete files in the test directory, not in /run/resource-agents of this machine.
+eval "$(declare -f node_remove_agent_state_files | sed "s,/run/resource-agents,$HA_RSCTMP,")"
 
 node_print_facts() { # KEEPALIVED-UNIT KEY...
   node_find_addresses "${@:2}" | sed 's/^/address-of /'

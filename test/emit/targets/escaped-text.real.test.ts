@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { escapeSpacesInValues, isXmlText, quoteXml, toXmlComment } from '../../../src/quote-xml.ts';
+import { escapeSpacesInValues, hasOnlyValidXmlCharacters, quoteXml, toXmlComment } from '../../../src/quote-xml.ts';
 import { requireTool } from '../../require-tool.ts';
 import { hostileTexts } from '../sample-plans.ts';
 
@@ -13,7 +13,7 @@ const anyText = fc.oneof(
   specialCharacterText,
   fc.constantFrom(...hostileTexts),
 );
-const validXmlText = anyText.filter(isXmlText);
+const validXmlText = anyText.filter(hasOnlyValidXmlCharacters);
 
 /** Evaluates each XPath expression on an XML document with xmllint, and returns the results as strings. */
 function evaluateXpathsWithXmllint(document: string, paths: readonly string[]): string[] {
