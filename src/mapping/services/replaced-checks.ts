@@ -68,7 +68,7 @@ function explainWhyServiceReplacesCheck(
         user: { fate: 'not-needed', reason: 'The systemd unit defines the user of the service.' },
         init_fail: { fate: 'not-needed', reason: 'The cluster starts the service and monitors its state.' },
       },
-      rest: { fate: 'approximate', reason: failing ?? defaultFailureText, wayOut: patient },
+      rest: { fate: 'approximate', reason: failureText ?? defaultFailureText, wayOut: thresholdAdvice },
     }),
   );
 }
