@@ -84,7 +84,9 @@ function rejectNodesWithoutVrrpInstance(
       elections.every((election) => election.contenders.some(({ node }) => node === name)),
     ).length > 1;
   const rejectedNodes = nodes.filter(
-    ({ name, path }) => !acceptedNodes.has(name) && !(hasFailover && isConfigFileCompleteAndWellFormed(path, nodes, translation)),
+    ({ name, path }) =>
+      !acceptedNodes.has(name) &&
+      !(hasFailover && isConfigFileCompleteAndWellFormed(path, nodes, translation)),
   );
   if (contenders.length === 0 || rejectedNodes.length === 0) return translation;
   const problems = rejectedNodes.map((node) => reportThatNodeHasNoVrrpInstance(node, translation));
@@ -140,7 +142,10 @@ function isConfigFileCompleteAndWellFormed(
  * Extends the error "no node has a vrrp_instance" (KP201) with its probable cause, such as an empty file or a
  * misspelled keyword. Only the first node's keepalived.conf is searched for a cause.
  */
-function explainWhyNoVrrpInstanceWasFound(translation: Translation, [first]: readonly NodeInput[]): Translation {
+function explainWhyNoVrrpInstanceWasFound(
+  translation: Translation,
+  [first]: readonly NodeInput[],
+): Translation {
   if (!first) return translation;
   const mistake = findMalformedVrrpInstanceLine(first.path, translation);
   const detail = describeWhyFileHasNoVrrpInstance(first.path, translation);

@@ -47,7 +47,12 @@ function populateUsrDirectory(usr: string, npmPackage: string, processor: Proces
   write('share/zsh/vendor-completions/_kp2pcm', renderZshCompletion());
   write('share/fish/vendor_completions.d/kp2pcm.fish', renderFishCompletion());
   mkdirSync(join(usr, 'bin'));
-  const nodeLicence = writeStandaloneExecutable(join(usr, 'bin/kp2pcm'), join(npmPackage, 'dist'), processor, scratch);
+  const nodeLicence = writeStandaloneExecutable(
+    join(usr, 'bin/kp2pcm'),
+    join(npmPackage, 'dist'),
+    processor,
+    scratch,
+  );
   write('share/doc/kp2pcm/third-party.txt', [read('dist/LICENSES.txt'), nodeLicence].join('\n'));
   write(
     'share/doc/kp2pcm/copyright',

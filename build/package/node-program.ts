@@ -42,7 +42,12 @@ function fetchPackage(folder: string, name: string, version: string, sum: string
  * @param folder the directory for downloaded npm packages
  * @returns the licences of Node and of the libraries built into Node
  */
-export function writeStandaloneExecutable(target: string, dist: string, processor: Processor, folder: string): string {
+export function writeStandaloneExecutable(
+  target: string,
+  dist: string,
+  processor: Processor,
+  folder: string,
+): string {
   const fetchNode = (processorType: Processor) =>
     fetchPackage(folder, `node-linux-${processorType}`, nodeVersion, nodePackageSums[processorType]);
   const hostProcessor = process.arch === 'arm64' ? 'arm64' : 'x64';

@@ -259,7 +259,10 @@ export function describeEffectOfMissingValue({ args, minArgs }: DirectiveSpec): 
 }
 
 /** Describes which releases of Keepalived support a keyword. */
-export function describeReleasesWithKeyword({ since, until }: Pick<DirectiveSpec, 'since' | 'until'>): string {
+export function describeReleasesWithKeyword({
+  since,
+  until,
+}: Pick<DirectiveSpec, 'since' | 'until'>): string {
   const from = since.startsWith('<=')
     ? `${since.slice(2)} or before`
     : since.startsWith('>')

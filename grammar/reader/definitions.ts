@@ -231,7 +231,9 @@ export function parseSeqOrLstLoop(line: string) {
   const parameters = line.slice(head[0].length, close);
   const textStart = close + 1 + (/^[ \t]*/.exec(line.slice(close + 1))?.[0].length ?? 0);
   const rounds =
-    head[1] === 'LST' ? expandLoopOverValueList(parameters) : expandNumberSequence(parameters, head[1] === 'SEQx');
+    head[1] === 'LST'
+      ? expandLoopOverValueList(parameters)
+      : expandNumberSequence(parameters, head[1] === 'SEQx');
   return typeof rounds === 'string' ? rounds : { rounds, textStart };
 }
 

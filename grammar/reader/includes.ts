@@ -150,7 +150,9 @@ export function openInclude(request: IncludeRequest): Reported<readonly FileCurs
   const cursors: FileCursor[] = [];
   for (const found of paths) {
     if (open.includes(found) || open.length >= limits.nestedIncludes) {
-      diagnostics.push(open.includes(found) ? reportIncludeLoop(found, at) : reportTooDeeplyNestedIncludes(at));
+      diagnostics.push(
+        open.includes(found) ? reportIncludeLoop(found, at) : reportTooDeeplyNestedIncludes(at),
+      );
       continue;
     }
     const content = files.read(found);

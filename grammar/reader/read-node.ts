@@ -11,8 +11,8 @@ import {
   expandConfigVariables,
   isSeqOrLstLoop,
   type LoopIteration,
-  parseVariableDefinition,
   parseSeqOrLstLoop,
+  parseVariableDefinition,
   reportRecursiveDefinition,
 } from './definitions.ts';
 import {
@@ -43,7 +43,7 @@ import {
   sliceTextKeepingPositions,
   type TextWithPositions,
 } from './logical-text.ts';
-import { getParentDirectory, getDirectoryOfFileOnNode } from './paths.ts';
+import { getDirectoryOfFileOnNode, getParentDirectory } from './paths.ts';
 
 /** The configuration of one node after includes, `@id` conditions, definitions and loops have been processed. */
 export interface NodeText {

@@ -10,7 +10,11 @@ export interface Span {
   readonly endColumn: number;
 }
 
-export function formatFileLineAndColumn({ file, line, column }: Pick<Span, 'file' | 'line' | 'column'>): string {
+export function formatFileLineAndColumn({
+  file,
+  line,
+  column,
+}: Pick<Span, 'file' | 'line' | 'column'>): string {
   return `${file}:${line}:${column}`;
 }
 

@@ -53,7 +53,8 @@ export async function runDiff(session: Session): Promise<CommandResult> {
 
 /** If the OLD or NEW argument of `diff` is a single file with an explicit node name, returns that name. */
 function findExplicitNodeName({ files }: DiffSide, { io, options }: Session): string | undefined {
-  const [node, ...more] = parseFileArgumentsIntoNodes({ words: files, cwd: io.cwd, nodes: options.nodes }).value.nodes;
+  const [node, ...more] = parseFileArgumentsIntoNodes({ words: files, cwd: io.cwd, nodes: options.nodes })
+    .value.nodes;
   return node?.named && more.length === 0 ? node.name : undefined;
 }
 

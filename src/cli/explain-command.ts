@@ -5,8 +5,8 @@ import {
   findKeywordsByNameOrPath,
   renderHelpPagesForOption,
   renderKeywordPages,
-  suggestKeywords,
   suggestAddingMissingLeadingDash,
+  suggestKeywords,
 } from '../emit/keyword-page.ts';
 import { type CommandResult, failWithUsageError, type Session, toCommandResult } from './session.ts';
 

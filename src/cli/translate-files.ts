@@ -6,7 +6,7 @@ import { quoteText } from '../shell/quote-text.ts';
 import { translateGiven } from '../translate-given.ts';
 import type { TranslateInput, Translation } from '../translation.ts';
 import { type CommandLineFile, createDiskFileTree, listDirectory, statIfExists } from './disk-file-tree.ts';
-import { readKp2pcmYaml, reportMisnamedOrMisplacedYaml, parseFileArgumentsIntoNodes } from './inputs.ts';
+import { parseFileArgumentsIntoNodes, readKp2pcmYaml, reportMisnamedOrMisplacedYaml } from './inputs.ts';
 import { commandNames } from './parse-arguments.ts';
 import { type CommandResult, exitCodes, type Session } from './session.ts';
 

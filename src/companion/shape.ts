@@ -311,7 +311,9 @@ export function createListValidator<T>(item: Validator<T>): Validator<readonly T
         });
       return context.discardResultIfValidationFails(() =>
         value.items
-          .map((entry, index) => item.validateAndConvert(entry, context.createContextForNestedKey(`${index + 1}`)))
+          .map((entry, index) =>
+            item.validateAndConvert(entry, context.createContextForNestedKey(`${index + 1}`)),
+          )
           .filter((read) => read !== undefined),
       );
     },
@@ -431,7 +433,11 @@ export function createValidatorForPredefinedKeys<const F extends Fields>(
         reportUnknownAndConflictingKeys(value, Object.keys(fields), rules, context);
         const read = keyDefinitions.map(([key, { shape, alwaysHasValue, otherwise }]) => {
           const entry = value.entries.find((candidate) => candidate.key === key);
-          if (entry) return [key, shape.validateAndConvert(entry.value, context.createContextForNestedKey(key))] as const;
+          if (entry)
+            return [
+              key,
+              shape.validateAndConvert(entry.value, context.createContextForNestedKey(key)),
+            ] as const;
           if (alwaysHasValue && !otherwise)
             context.report(companionFindings.keysDoNotFit, {
               summary: `${context.path || 'the file'} lacks the required key '${key}'`,
@@ -483,7 +489,9 @@ function buildJsonSchemaForMapping(
   keyDefinitions: readonly (readonly [string, Fields[string]])[],
   { oneOf = [], excludes = {} }: KeyRules,
 ): JsonSchema {
-  const required = keyDefinitions.filter(([, { alwaysHasValue, otherwise }]) => alwaysHasValue && !otherwise).map(([key]) => key);
+  const required = keyDefinitions
+    .filter(([, { alwaysHasValue, otherwise }]) => alwaysHasValue && !otherwise)
+    .map(([key]) => key);
   const forbidden = Object.entries(excludes).map(([key, others]) => [
     key,
     { properties: Object.fromEntries(others.map((other) => [other, false])) },

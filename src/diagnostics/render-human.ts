@@ -281,7 +281,8 @@ function renderSuggestion(
   // If the suggested correction leaves the source line empty, no corrected line is shown.
   if (correctedLine.trim() === '') return [];
   const end = { line: 1, endLine: 1, column: at.column, endColumn: at.column + text.length };
-  const printableLine = renderExcerptWithUnderline([correctedLine], { file: at.file, ...end })[0]?.text ?? correctedLine;
+  const printableLine =
+    renderExcerptWithUnderline([correctedLine], { file: at.file, ...end })[0]?.text ?? correctedLine;
   const gutter = colours.faint(`${margin}${`${at.line}`.padStart(4)} │`);
   return [`${margin}write:`, `${gutter} ${colours.added(printableLine)}`];
 }

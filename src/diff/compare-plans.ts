@@ -56,7 +56,10 @@ function comparePlanElements(
   });
 }
 
-function listChangedFields(before: ComparedElement['fields'], after: ComparedElement['fields']): FieldChange[] {
+function listChangedFields(
+  before: ComparedElement['fields'],
+  after: ComparedElement['fields'],
+): FieldChange[] {
   return Object.keys({ ...before, ...after }).flatMap((field) => {
     const [oldValue, newValue] = [before[field], after[field]];
     if (oldValue === newValue) return [];

@@ -9,7 +9,7 @@ import { formatSeconds } from '../plan/failover-time.ts';
 import type { Fate, FateKind, Plan, PlanInstance, Primitive } from '../plan/plan.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { findPreferredNode, PlacementModel } from '../verify/placement-model.ts';
-import { renameResourceGroupsInOldPlan, mapOldToNewResourceGroupNames } from './address-changes.ts';
+import { mapOldToNewResourceGroupNames, renameResourceGroupsInOldPlan } from './address-changes.ts';
 import type { PlanChange } from './compare-plans.ts';
 
 /** Where a resource group moves when its active node fails, or when a check fails on that node. */
@@ -86,11 +86,7 @@ function simulateResourceGroupFailovers(plan: Plan, group: string, checks: reado
  * Converts a Pacemaker health check resource back to the thing that Keepalived tracks: a script, process, interface or
  * BFD session. The failover simulation needs this form to simulate a failure of the check.
  */
-function inferWhatResourceMonitors({
-  agent,
-  attributes,
-  origin,
-}: Primitive): TrackedObject | undefined {
+function inferWhatResourceMonitors({ agent, attributes, origin }: Primitive): TrackedObject | undefined {
   const kind =
     attributes['interface'] === undefined ? getOwnProperty(trackedKindByAgent, agent) : 'interface';
   if (!kind) return undefined;

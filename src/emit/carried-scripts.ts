@@ -57,9 +57,7 @@ export function renderFunctionThatPrintsScript(
     renderHereDocumentCommand(page.slice(0, sharedFrom)),
     `  print_shared_script_header ${lineNumber}\n`,
     ...pieces.map((piece) =>
-      typeof piece === 'string'
-        ? renderHereDocumentCommand(piece)
-        : buildCommandThatCopiesSharedCode(piece),
+      typeof piece === 'string' ? renderHereDocumentCommand(piece) : buildCommandThatCopiesSharedCode(piece),
     ),
   ];
   const body = `print_${name.replace('.sh', '')}_script() {\n${commands.join('')}}\n`;

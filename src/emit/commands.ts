@@ -18,8 +18,8 @@ import { buildRuleCondition, getScoreOptionOfConstraint, renderPerNodeParameters
 import {
   type CommandWord,
   createNodeNameFormatter,
-  replaceVariablesWithDefaults,
   type NodeNameFormatter,
+  replaceVariablesWithDefaults,
   type ScriptCommand,
 } from './command-words.ts';
 import { needsPcsForceOption } from './forced-property.ts';

@@ -593,7 +593,9 @@ class ElectionRound {
    * stable.
    */
   simulateNextElectionStep({ masters, withinMs }: Settled): Settled[] {
-    const yielding = masters.filter((index) => masters.some((other) => this.stepsDownForOtherMaster(index, other)));
+    const yielding = masters.filter((index) =>
+      masters.some((other) => this.stepsDownForOtherMaster(index, other)),
+    );
     if (yielding.length > 0) {
       const removeMasters = (losers: readonly number[]) => ({
         masters: masters.filter((index) => !losers.includes(index)),
@@ -630,7 +632,8 @@ class ElectionRound {
   private stepsDownForOtherMaster(index: number, other: number): boolean {
     return this.pairCompetingInstances(index, other).some(([receiver, sender]) => {
       if (receiver.priority !== sender.priority) return receiver.priority < sender.priority;
-      if (receiver.member.givesWayToOwner) return !this.hasKeepalivedJustStartedOnNode(index) || this.hasKeepalivedJustStartedOnNode(other);
+      if (receiver.member.givesWayToOwner)
+        return !this.hasKeepalivedJustStartedOnNode(index) || this.hasKeepalivedJustStartedOnNode(other);
       const [mine, theirs] = [receiver.member.sourceAddress, sender.member.sourceAddress];
       return mine === undefined || theirs === undefined || mine < theirs;
     });

@@ -119,7 +119,15 @@ export function buildPlan(
     manageServices ? ids : undefined,
   );
   const offers = manageServices ? [] : findChecksReplaceableByAgents(allChecks, surroundings);
-  const context: RuleContext = { cluster, options, groups, groupsWithOnlyDuplicateVips, checks, services, ids };
+  const context: RuleContext = {
+    cluster,
+    options,
+    groups,
+    groupsWithOnlyDuplicateVips,
+    checks,
+    services,
+    ids,
+  };
   const firstStage = applyTranslationRules(firstStageRules, context);
   const constraints = collectFieldFromAllRuleResults(firstStage, 'constraints');
   const ruleResults = [
@@ -210,7 +218,9 @@ function collectFieldFromAllRuleResults<Name extends Exclude<keyof Contribution,
   ruleResults: readonly Contribution[],
   fieldName: Name,
 ) {
-  return ruleResults.flatMap((part): readonly NonNullable<Contribution[Name]>[number][] => part[fieldName] ?? []);
+  return ruleResults.flatMap(
+    (part): readonly NonNullable<Contribution[Name]>[number][] => part[fieldName] ?? [],
+  );
 }
 
 function validateKp2pcmYaml(
@@ -275,7 +285,10 @@ function mergeClusterSettings(ruleResults: readonly Contribution[]): ClusterSett
  * members and meta attributes to it, so those parts are merged here.
  */
 function assembleFinalResourceList(ruleResults: readonly Contribution[]): Resource[] {
-  const groupMeta = groupByKey(collectFieldFromAllRuleResults(ruleResults, 'groupMeta'), ({ group }) => group);
+  const groupMeta = groupByKey(
+    collectFieldFromAllRuleResults(ruleResults, 'groupMeta'),
+    ({ group }) => group,
+  );
   const addedMembers = groupByKey(
     collectFieldFromAllRuleResults(ruleResults, 'groupMembers'),
     ({ group }) => group,

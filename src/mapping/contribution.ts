@@ -2,8 +2,8 @@ import { type Diagnostic, report, type Span } from '../../grammar/source/diagnos
 import {
   type AgentName,
   agentText,
-  getAgentInstallPath,
   findTargetOfAgentAlias,
+  getAgentInstallPath,
 } from '../../templates/agents/index.ts';
 import type { FailoverCluster } from '../cluster/failover-cluster.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
@@ -242,8 +242,15 @@ export function createCloneLimitedToNodes(
   explainBan: (node: string) => string,
 ): { readonly resources: readonly Resource[]; readonly constraints: readonly Constraint[] } {
   const clone = createClone(primitive);
-  const originFor = (node: string): Origin => ({ ...primitive.origin, fidelity: 'exact', why: explainBan(node) });
-  return { resources: [primitive, clone], constraints: banFromOtherNodes(clone.id, nodes, cluster, originFor) };
+  const originFor = (node: string): Origin => ({
+    ...primitive.origin,
+    fidelity: 'exact',
+    why: explainBan(node),
+  });
+  return {
+    resources: [primitive, clone],
+    constraints: banFromOtherNodes(clone.id, nodes, cluster, originFor),
+  };
 }
 
 /** Formats node names for a sentence, such as `n1 and n3`. Returns `every node` if the list has all nodes. */

@@ -30,7 +30,9 @@ function encodeWithPrintf(word: string): string {
  * and `a b` on all other nodes.
  * The arguments that most nodes use become the default (`a b`). Returns undefined if no node has arguments.
  */
-export function encodeArgumentsOfAllNodes(argumentsByNode: readonly MemberOf<readonly string[]>[]): string | undefined {
+export function encodeArgumentsOfAllNodes(
+  argumentsByNode: readonly MemberOf<readonly string[]>[],
+): string | undefined {
   if (argumentsByNode.every(({ configured }) => configured.length === 0)) return undefined;
   const encodedLists = argumentsByNode
     // A leading @ is doubled, because the agent would otherwise read the word as a node name.

@@ -24,7 +24,10 @@ export interface Timeline {
 }
 
 /** Returns the timelines of the migration and the rollback, which show what is running in each phase. */
-export function buildMigrationAndRollbackTimelines(plan: Plan, start: SimulatedStep): readonly [there: Timeline, back: Timeline] {
+export function buildMigrationAndRollbackTimelines(
+  plan: Plan,
+  start: SimulatedStep,
+): readonly [there: Timeline, back: Timeline] {
   const vipsByNode = groupVipsByNode(plan, start);
   const createVipLane = (text: string) => [createTimelineBar('address', 4, text)];
   const addresses = [...vipsByNode].map(([node, held]) => createVipLane(`${node}: ${formatNameList(held)}`));

@@ -29,7 +29,9 @@ function MarkdownText({ text }: { readonly text: string }) {
 }
 
 function renderChildTokens(token: Token) {
-  return 'tokens' in token && token.tokens ? token.tokens.map(renderMarkdownToken) : decodeHtmlEntitiesInToken(token);
+  return 'tokens' in token && token.tokens
+    ? token.tokens.map(renderMarkdownToken)
+    : decodeHtmlEntitiesInToken(token);
 }
 
 /**
@@ -188,7 +190,12 @@ function ConfigDifferencesView({ before, after }: Sides) {
         <p class="hint">Change the old or the new configuration, and see what that means for the cluster.</p>
       ) : (
         <div class="sides">
-          <ClusterDiagramWithChangedVips title="The old cluster" subject={before} other={after} as="removed" />
+          <ClusterDiagramWithChangedVips
+            title="The old cluster"
+            subject={before}
+            other={after}
+            as="removed"
+          />
           <ClusterDiagramWithChangedVips title="The new cluster" subject={after} other={before} as="new" />
         </div>
       )}

@@ -1,11 +1,11 @@
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
 import {
-  markChecksOfStoppedServicesAsFailed,
   type ClusterEvent,
   type Conditions,
   type ElectionGroup,
   listMasterNodes,
   type Masters,
+  markChecksOfStoppedServicesAsFailed,
   type Settled,
   settle,
 } from '../keepalived/election.ts';

@@ -274,8 +274,7 @@ function renderJunit({ differences, scenarios, compared, tools }: VerificationRe
 
 /** Escapes a text for an XML attribute or element. Control characters, which XML forbids, become U+FFFD. */
 function escapeXmlText(text: string): string {
-  return quoteXml([...text].map((character) => (hasOnlyValidXmlCharacters(character) ? character : '\ufffd')).join('')).slice(
-    1,
-    -1,
-  );
+  return quoteXml(
+    [...text].map((character) => (hasOnlyValidXmlCharacters(character) ? character : '\ufffd')).join(''),
+  ).slice(1, -1);
 }

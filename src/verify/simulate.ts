@@ -1,5 +1,4 @@
 import {
-  markChecksOfStoppedServicesAsFailed,
   after,
   type ClusterEvent,
   type Conditions,
@@ -10,6 +9,7 @@ import {
   listPriorityAndAppliedWeights,
   listTrackedObjects,
   type Masters,
+  markChecksOfStoppedServicesAsFailed,
   type Settled,
   settle,
 } from '../keepalived/election.ts';
@@ -125,7 +125,11 @@ export function simulate(subject: VerificationSubject, events: readonly ClusterE
       if (divergence) group.differs = (divergence.announcedBy ?? []).map(({ code }) => `message ${code}`);
       const masterNodes = nodesOf(group.settled.masters);
       const agrees = masterNodes.join() === placement.nodes.join();
-      const settledConditions = markChecksOfStoppedServicesAsFailed(election, group.settled.stopped, conditions);
+      const settledConditions = markChecksOfStoppedServicesAsFailed(
+        election,
+        group.settled.stopped,
+        conditions,
+      );
       return {
         group: history.group.id,
         keepalived: describeWhereVipsRun(

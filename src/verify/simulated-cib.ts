@@ -72,7 +72,10 @@ const keptVipCount = 2;
  * A VIP is kept if a constraint refers to it. The stickiness of the remaining members is raised, so that the group's
  * total stickiness stays the same.
  */
-export function removeMostVipsToSpeedUpSimulation(cib: string, plan: Plan): { readonly cib: string; readonly plan: Plan } {
+export function removeMostVipsToSpeedUpSimulation(
+  cib: string,
+  plan: Plan,
+): { readonly cib: string; readonly plan: Plan } {
   const { constraints, colocations, orders } = plan;
   const constrainedIds = new Set([
     ...constraints.map(({ resource }) => resource),

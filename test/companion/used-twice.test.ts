@@ -113,7 +113,11 @@ describe('exports', () => {
     );
 
   it('are numbered by their places around the numbers that are given', () => {
-    expect(assignFsidsToNfsExports(buildExportsWithFsids(undefined, '7', undefined))).toEqual(['1', '7', '3']);
+    expect(assignFsidsToNfsExports(buildExportsWithFsids(undefined, '7', undefined))).toEqual([
+      '1',
+      '7',
+      '3',
+    ]);
     expect(assignFsidsToNfsExports(buildExportsWithFsids(undefined, '1'))).toEqual(['10001', '1']);
   });
 

@@ -28,7 +28,9 @@ function getUnderlinedText(lines: readonly string[], span: ReturnType<typeof cre
 test('the underline stands below the place, with the two lines above it', () => {
   const lines = ['vrrp_script chk {', '    script "/bin/x"', '    weight -20', '}'];
   expect(
-    renderExcerptWithUnderline(lines, createSourceSpan(3, 5, 15)).map(({ gutter, text }) => `${gutter}|${text}`),
+    renderExcerptWithUnderline(lines, createSourceSpan(3, 5, 15)).map(
+      ({ gutter, text }) => `${gutter}|${text}`,
+    ),
   ).toEqual(['1|vrrp_script chk {', '2|    script "/bin/x"', '3|    weight -20', '|    ~~~~~~~~~~']);
 });
 
@@ -68,5 +70,7 @@ test('a line that the source does not have gives no frame', () => {
 });
 
 test('a carriage return at the end of a line is not shown', () => {
-  expect(renderExcerptWithUnderline(['priority 100\r'], createSourceSpan(1, 1, 9))[0]?.text).toBe('priority 100');
+  expect(renderExcerptWithUnderline(['priority 100\r'], createSourceSpan(1, 1, 9))[0]?.text).toBe(
+    'priority 100',
+  );
 });

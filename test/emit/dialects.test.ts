@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
-import { replaceVariablesWithDefaults, quoteWord } from '../../src/emit/command-words.ts';
+import { quoteWord, replaceVariablesWithDefaults } from '../../src/emit/command-words.ts';
 import { addIdAndCommandsToPlan, buildOrderedPcsCommands } from '../../src/emit/commands.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { PcsDialect } from '../../src/translation.ts';

@@ -60,7 +60,9 @@ describe('suggestKeyword', () => {
 
 describe('suggestElsewhere', () => {
   it('tells the block of a keyword that stands in the wrong one', () => {
-    expect(findBlocksThatAcceptKeyword('advert_int')).toEqual([{ keyword: 'advert_int', block: 'vrrp_instance' }]);
+    expect(findBlocksThatAcceptKeyword('advert_int')).toEqual([
+      { keyword: 'advert_int', block: 'vrrp_instance' },
+    ]);
     expect(findBlocksThatAcceptKeyword('vrrp_script')).toEqual([{ keyword: 'vrrp_script', block: '' }]);
     expect(findBlocksThatAcceptKeyword('auth_pass')).toEqual([
       { keyword: 'auth_pass', block: 'vrrp_instance/authentication' },

@@ -22,8 +22,8 @@ it.skipIf(!requireTool('crm_simulate'))(
     const [a, b] = [150, 100].map((priority) => buildExampleKeepalivedConf({ priority, instances }));
     const subject = toVerificationSubject(translateNodes({ a: a ?? '', b: b ?? '' }));
     if (!subject) throw new Error('the example cannot be translated');
-    const scenarios = chooseFailureScenarios(subject.elections, { count: 0, seed: 1 }).scenarios.filter((events) =>
-      events.every((event) => 'object' in event && event.object.kind === 'script'),
+    const scenarios = chooseFailureScenarios(subject.elections, { count: 0, seed: 1 }).scenarios.filter(
+      (events) => events.every((event) => 'object' in event && event.object.kind === 'script'),
     );
     let runs = 0;
     const run: RunProgram = (...call) => {

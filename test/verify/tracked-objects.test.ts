@@ -119,7 +119,9 @@ describe('the scenarios', () => {
     expect(few.pairsLeftOut).toBeGreaterThan(0);
     const single = all.scenarios.filter((scenario) => scenario.length === 2);
     expect(few.scenarios).toEqual(expect.arrayContaining(single));
-    expect(chooseFailureScenarios(elections, { count: 1, most: 1, seed: 1 }).scenarios).toHaveLength(single.length);
+    expect(chooseFailureScenarios(elections, { count: 1, most: 1, seed: 1 }).scenarios).toHaveLength(
+      single.length,
+    );
   });
 });
 

@@ -5,8 +5,8 @@ import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import type { PcsDialect } from '../../translation.ts';
 import {
   type CommandWord,
-  replaceVariablesWithDefaults,
   quoteWord,
+  replaceVariablesWithDefaults,
   type ScriptCommand,
 } from '../command-words.ts';
 import { buildOrderedPcsCommands } from '../commands.ts';
@@ -76,7 +76,9 @@ function adaptClusterSetupCommand(words: CommandWord[], namesCluster: boolean): 
   const isKept = (word: CommandWord) =>
     typeof word !== 'string' &&
     (word.variable === 'CLUSTER_NAME' ? namesCluster : word.variable.startsWith('NODE'));
-  const inlinedWords = words.flatMap((word) => (isKept(word) ? [word] : replaceVariablesWithDefaults([word])));
+  const inlinedWords = words.flatMap((word) =>
+    isKept(word) ? [word] : replaceVariablesWithDefaults([word]),
+  );
   return words[2] === 'setup' ? [...inlinedWords, '--start', '--wait=120'] : inlinedWords;
 }
 

@@ -15,8 +15,8 @@ import {
   getCorosyncDropInPath,
   hasNotifyScripts,
   listCleanupCommands,
-  listCommandsToSetInitialVrrpState,
   listCommandsToHandBackRoutes,
+  listCommandsToSetInitialVrrpState,
   listManagedSystemdUnits,
   listResourcesToStartAtCutover,
 } from './handover.ts';

@@ -191,7 +191,9 @@ export function applySyncGroupSettings(
     else if (isOwner) reason = 'an instance with priority 255 ignores weights';
     if (reason === undefined) return updatedInstance;
     const removeWeights = (entries: readonly TrackEntry[], resetMessage?: typeof linkWeightResetMessage) =>
-      entries.flatMap((entry) => handleTrackEntryWithIgnoredWeight(entry, resetMessage, { reason, group, log }));
+      entries.flatMap((entry) =>
+        handleTrackEntryWithIgnoredWeight(entry, resetMessage, { reason, group, log }),
+      );
     const removeFileWeight = (entry: TrackEntry) => {
       if (entry.weight !== 1) return removeWeights([entry]);
       // Keepalived allows no weights in this instance, but it keeps a tracked file that has the default weight 1 and

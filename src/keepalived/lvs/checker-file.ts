@@ -26,7 +26,10 @@ const optionNames: readonly string[] = ['id', 'maxlen', 'port', 'ttl', 'group'];
  * Without such a line, the first lvs_sync_daemon_interface in a vrrp_instance is used. That keyword means the same as
  * `lvs_sync_daemon INTERFACE inst INSTANCE` (according to the source of 2.2.7).
  */
-export function readLvsSyncDaemonSettings({ directives, instances }: NodeConfiguration): SyncDaemon | undefined {
+export function readLvsSyncDaemonSettings({
+  directives,
+  instances,
+}: NodeConfiguration): SyncDaemon | undefined {
   const globals = findLinesByKeyword({ children: directives }, 'global_defs').flatMap(
     ({ children }) => children,
   );

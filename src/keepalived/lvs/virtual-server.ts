@@ -18,12 +18,16 @@ import {
   type ValueParseResult,
 } from '../words/reading-log.ts';
 import {
-  readHealthCheckDefaults,
   readConnectTimeout,
+  readHealthCheckDefaults,
   readHealthChecksOfRealServer,
   readNameAfterKeyword,
 } from './checker.ts';
-import { forwardingDefault, readForwardingMethodLine, readForwardingMethodOfBlock } from './forwarding-method.ts';
+import {
+  forwardingDefault,
+  readForwardingMethodLine,
+  readForwardingMethodOfBlock,
+} from './forwarding-method.ts';
 import { readScheduler } from './scheduler.ts';
 import type { CheckDefaults, Forwarding, Protocol, ServerContext, Service } from './virtual-service.ts';
 
@@ -50,7 +54,9 @@ function readRealServer(block: BoundDirective, address: ServerAddress, context: 
     ...address,
     weight: log.readLastSetting(block, 'weight', inherited.weight, readIntegerArgumentIgnoringSuffix).value,
     forwarding:
-      readForwardingMethodOfBlock(block, context.methodBefore, log) ?? context.forwarding ?? forwardingDefault,
+      readForwardingMethodOfBlock(block, context.methodBefore, log) ??
+      context.forwarding ??
+      forwardingDefault,
     /**
      * The connection limit of the real server (uthreshold), or 0 for no limit. A server that exceeds the limit gets no
      * new connections until their number falls below lthreshold.

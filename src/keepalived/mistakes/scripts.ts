@@ -135,7 +135,12 @@ export function warnIfScriptsNeedDefaultAccount(
   });
 }
 
-function listVrrpAndGlobalScripts({ scripts, globals, instances, syncGroups }: NodeConfiguration): ScriptWithUser[] {
+function listVrrpAndGlobalScripts({
+  scripts,
+  globals,
+  instances,
+  syncGroups,
+}: NodeConfiguration): ScriptWithUser[] {
   const { startupScript, shutdownScript, notifyFifo, vrrpNotifyFifo } = globals;
   const globalScripts = [startupScript, shutdownScript, notifyFifo.script, vrrpNotifyFifo.script];
   return [

@@ -5,11 +5,11 @@ import { keepalivedFindings } from '../findings.ts';
 import type { BoundDirective } from '../words/bound-directive.ts';
 import { EntryWords } from '../words/entry-words.ts';
 import {
+  convertDefaultKeywordToNetwork,
   type Family,
   type IpAddress,
   type Network,
   parseIpAddress,
-  convertDefaultKeywordToNetwork,
 } from '../words/ip-address.ts';
 import {
   isValidInterfaceName,

@@ -3,9 +3,10 @@ import { isReleaseAtLeast } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { BoundDirective } from '../words/bound-directive.ts';
 import { EntryWords } from '../words/entry-words.ts';
-import { type Network, convertDefaultKeywordToNetwork } from '../words/ip-address.ts';
+import { convertDefaultKeywordToNetwork, type Network } from '../words/ip-address.ts';
 import { readStrictInteger } from '../words/reading-log.ts';
 import {
+  computeEffectiveTrackingOptions,
   type EntryContext,
   findRouteOrRuleOptionParser,
   parseRouteType,
@@ -14,7 +15,6 @@ import {
   readNetworkPrefixOfRouteOrRule,
   readRealmsOption,
   reportUndefinedTrackGroup,
-  computeEffectiveTrackingOptions,
 } from './route.ts';
 import {
   type NumberRange,

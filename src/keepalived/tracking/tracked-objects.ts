@@ -103,7 +103,9 @@ function readTrackProcessBlock(block: BoundDirective, log: ReadingLog) {
     argumentMatch,
     /** True if the full command line is compared, instead of the first 15 characters of the process name. */
     fullCommand:
-      argv.length > 1 || argumentMatch !== undefined || log.findLineThatEnablesOption(block, 'full_command') !== undefined,
+      argv.length > 1 ||
+      argumentMatch !== undefined ||
+      log.findLineThatEnablesOption(block, 'full_command') !== undefined,
     ...readTrackProcessQuorum(block, log),
     ...readWeightOfTrackableBlock(block, 'vrrp_track_process', log),
     terminateDelayMs: readDelayMs('terminate_delay'),
@@ -235,7 +237,10 @@ function readBfdInstance(
   else if (earlier.some((other) => other.name === name)) problem = 'there is one of this name already';
   if (problem !== undefined)
     return reportDisabledBfdInstance(block, problem, log, `Keepalived skips the block: ${problem}.`);
-  const [vrrp, checker] = [log.findLineThatEnablesOption(block, 'vrrp'), log.findLineThatEnablesOption(block, 'checker')];
+  const [vrrp, checker] = [
+    log.findLineThatEnablesOption(block, 'vrrp'),
+    log.findLineThatEnablesOption(block, 'checker'),
+  ];
   return {
     name,
     directive: block,

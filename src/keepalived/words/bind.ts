@@ -614,9 +614,7 @@ class Binder {
     const { frame } = this;
     if (this.stack.length === 1) return;
     if (frame.block !== block && frame.firstLineWithUnexpectedBrace)
-      this.diagnostics.push(
-        reportBlockThatEndsTooEarly(frame, frame.firstLineWithUnexpectedBrace, block),
-      );
+      this.diagnostics.push(reportBlockThatEndsTooEarly(frame, frame.firstLineWithUnexpectedBrace, block));
     this.stack.pop();
     if (frame.endsParent) this.stack.pop();
     if (!isBlockSkippedByVrrpProcess(this.stack[1] ?? frame)) return;

@@ -104,7 +104,10 @@ function isKeywordLineReadByKeepalived({ kind, verdict }: BoundDirective): boole
  * Returns the entries of the list blocks with the given keywords, such as the VIPs in virtual_ipaddress. If a block is
  * repeated, the entries of all copies are returned, because Keepalived uses them all.
  */
-export function findListBlockEntries(parentBlock: BlockContent, ...keywords: readonly string[]): BoundDirective[] {
+export function findListBlockEntries(
+  parentBlock: BlockContent,
+  ...keywords: readonly string[]
+): BoundDirective[] {
   return findLinesByKeyword(parentBlock, ...keywords).flatMap((block) =>
     block.children.filter((child) => child.kind === 'entry' && !child.verdict),
   );

@@ -163,7 +163,10 @@ export function readPrefixLength(
 }
 
 /** Turns the network `default` into a /0 network of the given address family, or of IPv4 if no family is given. */
-export function convertDefaultKeywordToNetwork(network: Network | 'default', family: Family | undefined): Network {
+export function convertDefaultKeywordToNetwork(
+  network: Network | 'default',
+  family: Family | undefined,
+): Network {
   return network === 'default' ? { family: family ?? 'ipv4', prefixLength: 0 } : network;
 }
 

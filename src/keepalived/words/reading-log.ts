@@ -92,7 +92,8 @@ export class ReadingLog {
             configLine,
             `The value is invalid (${parseResult.problem}), but Keepalived falls back to 0 anyway.`,
           );
-        else this.reportInvalidValue(configLine, parseResult.problem, parseResult.shown ?? parseResult.instead);
+        else
+          this.reportInvalidValue(configLine, parseResult.problem, parseResult.shown ?? parseResult.instead);
         if (!('instead' in parseResult)) continue;
       }
       if (setting.from) this.reportOverriddenLine(setting.from, configLine, keyword);

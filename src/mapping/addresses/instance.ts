@@ -11,12 +11,12 @@ import {
 } from '../../keepalived/words/bound-directive.ts';
 import type { TranslateOptions } from '../../translation.ts';
 import {
-  explainLinesInReport,
   type Contribution,
-  recordSourceLinesAndReason,
+  explainLinesInReport,
   findGlobalDefsLines,
   listSourcePositions,
   type RuleOutcome,
+  recordSourceLinesAndReason,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
@@ -162,7 +162,12 @@ function markInstanceForManualTranslation({ directive, priority }: VrrpInstance)
   const reasonStart = 'You must create the group manually, with the commands listed for its VIPs';
   return [
     ...explainLinesInReport([directive], 'manual', `${reasonStart}.`, workaround),
-    ...explainLinesInReport(lines, 'manual', `${reasonStart}. Those commands do not cover this line.`, workaround),
+    ...explainLinesInReport(
+      lines,
+      'manual',
+      `${reasonStart}. Those commands do not cover this line.`,
+      workaround,
+    ),
     ...explainLinesInReport(
       coveredLines,
       'not-needed',

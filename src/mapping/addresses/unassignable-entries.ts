@@ -2,7 +2,7 @@ import { report } from '../../../grammar/source/diagnostic.ts';
 import type { FailoverAddress, FailoverInstance } from '../../cluster/failover-cluster.ts';
 import { keepalivedFindings } from '../../keepalived/findings.ts';
 import { listImplicitlyTrackedInterfaces } from '../../keepalived/instances/interfaces.ts';
-import { explainLinesInReport, type Contribution } from '../contribution.ts';
+import { type Contribution, explainLinesInReport } from '../contribution.ts';
 import type { Rule } from '../rule.ts';
 
 export const unassignableEntry: Rule = {

@@ -9,13 +9,13 @@ import { listAgent, migratingAgent } from '../../plan/contents.ts';
 import type { ElementIds } from '../../plan/element-ids.ts';
 import type { Primitive } from '../../plan/plan.ts';
 import {
-  explainLinesInReport,
   type Contribution,
   createPrimitive,
-  recordSourceLinesAndReason,
+  explainLinesInReport,
   listFilesForAgent,
   listSourcePositions,
   type RuleOutcome,
+  recordSourceLinesAndReason,
   reportManualStep,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
@@ -437,64 +437,68 @@ const duplicateVipWorkaround =
  * a second resource after the migration, because migrate.sh cannot tell the two copies of the VIP apart.
  */
 function reportDuplicateAddresses(group: MovingGroup): Contribution[] {
-  return group.duplicateVips.map(({ address, group: otherGroupId, instance, otherInterface }): Contribution => {
-    const from = address.entries.map(({ configured }) => configured.from);
-    const { text } = address.first.address;
-    const at = address.first.from.directive.span;
-    if (otherInterface === undefined && otherGroupId === group.id)
+  return group.duplicateVips.map(
+    ({ address, group: otherGroupId, instance, otherInterface }): Contribution => {
+      const from = address.entries.map(({ configured }) => configured.from);
+      const { text } = address.first.address;
+      const at = address.first.from.directive.span;
+      if (otherInterface === undefined && otherGroupId === group.id)
+        return {
+          outcomes: explainLinesInReport(
+            from,
+            'equivalent',
+            `${instance} in the same sync group also has ${text}. As before, the VIP is up only once and moves with both instances.`,
+          ),
+        };
+      if (otherInterface === undefined) {
+        const instanceName = group.source.instances.find(({ addresses }) =>
+          addresses.includes(address),
+        )?.name;
+        const reason = `The group ${otherGroupId} already has ${text} on the same interface. The VIP moves with that group, independently of this instance.`;
+        return {
+          outcomes: explainLinesInReport(from, 'approximate', reason, duplicateVipWorkaround),
+          diagnostics: [
+            report(pacemakerFindings.addressTwice, {
+              summary: `${text} is in ${instanceName} and in ${instance}`,
+              detail: `An interface can hold a VIP only once, so the VIP moves with ${instance}.`,
+              at,
+              help: 'list the VIP in only one instance',
+            }),
+          ],
+        };
+      }
+      const id = `vip-${text.replaceAll(':', '-')}-${otherInterface}`;
+      // Build the instructions for creating this VIP's resource manually. If all VIPs of the instance also belong to
+      // other instances, kp2pcm creates no resource group for it. The manual commands then create that group, so they
+      // must also set the location constraint that says which nodes the group prefers.
+      const scores = computeNodeScores(group).map(({ node, score }) => `${node}=${score}`);
+      const location = `, and \`pcs constraint location ${group.id} prefers ${scores.join(' ')}\``;
+      const locationStep = group.addresses.length > 0 ? '' : location;
+      const instruction = `Create the resource after the migration: \`pcs resource create ${id} ${formatAgentArguments(address.first, otherInterface, group)}\`, then \`pcs resource group add ${group.id} ${id}\`${locationStep}. Until then, no node holds the VIP on ${otherInterface}.`;
+      const manualReason = `The group ${otherGroupId} also has this VIP, and the scripts cannot distinguish the two. Either they share an interface on some nodes, or one of them was on an interface that Keepalived created.`;
+      const vipText = `${text} on ${otherInterface}`;
       return {
-        outcomes: explainLinesInReport(
-          from,
-          'equivalent',
-          `${instance} in the same sync group also has ${text}. As before, the VIP is up only once and moves with both instances.`,
-        ),
-      };
-    if (otherInterface === undefined) {
-      const instanceName = group.source.instances.find(({ addresses }) => addresses.includes(address))?.name;
-      const reason = `The group ${otherGroupId} already has ${text} on the same interface. The VIP moves with that group, independently of this instance.`;
-      return {
-        outcomes: explainLinesInReport(from, 'approximate', reason, duplicateVipWorkaround),
+        outcomes: explainLinesInReport(from, 'manual', manualReason, instruction),
+        files: listFilesForAgent(chooseResourceAgentForVip(address.first, true, group).agent),
         diagnostics: [
-          report(pacemakerFindings.addressTwice, {
-            summary: `${text} is in ${instanceName} and in ${instance}`,
-            detail: `An interface can hold a VIP only once, so the VIP moves with ${instance}.`,
+          reportManualStep(
+            vipText,
+            `${manualReason} ${instruction}`,
             at,
-            help: 'list the VIP in only one instance',
-          }),
+            'create the resource right after the migration',
+          ),
+        ],
+        manualSteps: [
+          {
+            title: `Create the second resource for ${vipText}`,
+            instruction,
+            when: 'after',
+            from: listSourcePositions(from),
+          },
         ],
       };
-    }
-    const id = `vip-${text.replaceAll(':', '-')}-${otherInterface}`;
-    // Build the instructions for creating this VIP's resource manually. If all VIPs of the instance also belong to
-    // other instances, kp2pcm creates no resource group for it. The manual commands then create that group, so they
-    // must also set the location constraint that says which nodes the group prefers.
-    const scores = computeNodeScores(group).map(({ node, score }) => `${node}=${score}`);
-    const location = `, and \`pcs constraint location ${group.id} prefers ${scores.join(' ')}\``;
-    const locationStep = group.addresses.length > 0 ? '' : location;
-    const instruction = `Create the resource after the migration: \`pcs resource create ${id} ${formatAgentArguments(address.first, otherInterface, group)}\`, then \`pcs resource group add ${group.id} ${id}\`${locationStep}. Until then, no node holds the VIP on ${otherInterface}.`;
-    const manualReason = `The group ${otherGroupId} also has this VIP, and the scripts cannot distinguish the two. Either they share an interface on some nodes, or one of them was on an interface that Keepalived created.`;
-    const vipText = `${text} on ${otherInterface}`;
-    return {
-      outcomes: explainLinesInReport(from, 'manual', manualReason, instruction),
-      files: listFilesForAgent(chooseResourceAgentForVip(address.first, true, group).agent),
-      diagnostics: [
-        reportManualStep(
-          vipText,
-          `${manualReason} ${instruction}`,
-          at,
-          'create the resource right after the migration',
-        ),
-      ],
-      manualSteps: [
-        {
-          title: `Create the second resource for ${vipText}`,
-          instruction,
-          when: 'after',
-          from: listSourcePositions(from),
-        },
-      ],
-    };
-  });
+    },
+  );
 }
 
 /**

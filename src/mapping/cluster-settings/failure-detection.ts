@@ -6,7 +6,7 @@ import { type BoundDirective, findLinesByKeyword } from '../../keepalived/words/
 import { formatSeconds, pauseFactor, restMs, tokenFactor } from '../../plan/failover-time.ts';
 import type { Downtime, Property } from '../../plan/plan.ts';
 import { isVipWithoutOptionsOrLabel } from '../addresses/virtual-address.ts';
-import { explainLinesInReport, recordSourceLinesAndReason, type RuleOutcome } from '../contribution.ts';
+import { explainLinesInReport, type RuleOutcome, recordSourceLinesAndReason } from '../contribution.ts';
 import { getDefaultWorkaroundForKeyword } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';

@@ -8,8 +8,8 @@ import type { ClusterSettings, ManualStep, Origin, PlanSecret, Primitive } from 
 import {
   type Contribution,
   createPrimitive,
-  recordSourceLinesAndReason,
   listSourcePositions,
+  recordSourceLinesAndReason,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import { risksDataLossOnSplitBrain } from '../model/placed-service.ts';

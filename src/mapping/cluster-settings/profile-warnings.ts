@@ -29,15 +29,17 @@ export function warnOfDrawbacksOfStandardAgents(
   keepalivedDowntime: (group: MovingGroup) => Downtime,
 ): Diagnostic[] {
   return [
-    ...context.groups.flatMap((group) =>
-      warnIfManyVipsMoveSlowly(group, tokenMs, keepalivedDowntime(group)),
-    ),
+    ...context.groups.flatMap((group) => warnIfManyVipsMoveSlowly(group, tokenMs, keepalivedDowntime(group))),
     ...warnThatIpv6VipsStartSlowly(context),
     ...warnOfEthmonitorCpuLoad(context),
   ];
 }
 
-function warnIfManyVipsMoveSlowly(group: MovingGroup, tokenMs: number, keepalivedDowntime: Downtime): Diagnostic[] {
+function warnIfManyVipsMoveSlowly(
+  group: MovingGroup,
+  tokenMs: number,
+  keepalivedDowntime: Downtime,
+): Diagnostic[] {
   const { id, addresses } = group;
   const moveMs = estimatePlannedMoveMs(group);
   if (addresses.length < 2 || moveMs <= keepalivedDowntime.plannedMoveMs + toleratedMs) return [];

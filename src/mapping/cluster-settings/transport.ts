@@ -13,7 +13,7 @@ import type { Located } from '../../companion/shape.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import { findLinesByKeyword, walkDirectiveTree } from '../../keepalived/words/bound-directive.ts';
 import { type IpAddress, parseIpAddress, toIpAddressKey } from '../../keepalived/words/ip-address.ts';
-import { explainLinesInReport, recordSourceLinesAndReason, type RuleOutcome } from '../contribution.ts';
+import { explainLinesInReport, type RuleOutcome, recordSourceLinesAndReason } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { Rule } from '../rule.ts';
 import { chooseClusterName } from './cluster-name.ts';

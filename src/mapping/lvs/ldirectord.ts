@@ -6,13 +6,13 @@ import {
   walkDirectiveTree,
 } from '../../keepalived/words/bound-directive.ts';
 import {
-  explainLinesInReport,
   banFromOtherNodes,
   type Contribution,
   createClone,
   createPrimitive,
-  recordSourceLinesAndReason,
+  explainLinesInReport,
   type RuleOutcome,
+  recordSourceLinesAndReason,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import { colocateWithClone } from '../ordering.ts';
@@ -184,7 +184,11 @@ function chooseWorkaroundForUnsupportedLine({ keywords }: BoundDirective): strin
 function explainTranslationOfSslBlock({ directives }: NodeConfiguration, usesTls: boolean): RuleOutcome[] {
   const lines = [...walkDirectiveTree(findLinesByKeyword({ children: directives }, 'SSL'))];
   if (!usesTls)
-    return explainLinesInReport(lines, 'not-needed', 'This setting is only for SSL_GET checks, and there are none.');
+    return explainLinesInReport(
+      lines,
+      'not-needed',
+      'This setting is only for SSL_GET checks, and there are none.',
+    );
   return explainLinesInReport(
     lines,
     'manual',

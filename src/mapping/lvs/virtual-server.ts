@@ -18,13 +18,13 @@ import { quoteText } from '../../shell/quote-text.ts';
 import type { TranslateOptions } from '../../translation.ts';
 import { checkerFilePath, checkerUnit, checkerUnitPath, checkerUnitText } from '../checker-unit.ts';
 import {
-  explainLinesInReport,
   type Contribution,
-  recordSourceLinesAndReason,
+  explainLinesInReport,
   findGlobalDefsLines,
   listSourcePositions,
   type RuleOutcome,
   recordHowLinesAreTranslated,
+  recordSourceLinesAndReason,
   requireManualStep,
 } from '../contribution.ts';
 import { getDefaultTranslationOfKeyword, isLvsHealthCheckerSetting } from '../default-outcomes/index.ts';

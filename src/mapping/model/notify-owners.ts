@@ -7,7 +7,7 @@ import type {
   VrrpInstance,
 } from '../../keepalived/node-configuration.ts';
 import type { Constraint } from '../../plan/plan.ts';
-import { joinAsShellWords, encodeArgumentsOfAllNodes } from '../script-arguments.ts';
+import { encodeArgumentsOfAllNodes, joinAsShellWords } from '../script-arguments.ts';
 import { formatUmask } from '../script-umask.ts';
 import { isNotifyEventSupported, type MovingGroup } from './moving-group.ts';
 

@@ -21,7 +21,7 @@ import { findCustomScriptPath } from '../../keepalived/tracking/keepalived-calls
 import type { TrackedProcess } from '../../keepalived/tracking/tracked-objects.ts';
 import { ElementIds } from '../../plan/element-ids.ts';
 import type { CheckOffer } from '../../plan/plan.ts';
-import { recordSourceLinesAndReason, formatInterval } from '../contribution.ts';
+import { formatInterval, recordSourceLinesAndReason } from '../contribution.ts';
 import { isNotifyEventSupported, type MovingGroup } from './moving-group.ts';
 import { findInstancesAndSyncGroupsToNotify, listInstancesAndSyncGroup } from './notify-owners.ts';
 import {
@@ -137,7 +137,14 @@ function matchChecksToServices(
         // Pacemaker resource that keeps the service running cannot replace it.
         if (!place || effects.some(({ reverse }) => reverse)) return [];
         return [
-          { ...check, ...testedService, ...place, group, effects, groupHasNotifyScripts: notifiedGroupIds.has(group.id) },
+          {
+            ...check,
+            ...testedService,
+            ...place,
+            group,
+            effects,
+            groupHasNotifyScripts: notifiedGroupIds.has(group.id),
+          },
         ];
       }),
     ),
@@ -508,7 +515,9 @@ export function replaceScriptsWithClusterServices(
     ({ script }) => !parseSingleServiceAction(script.argv),
   );
   const replaced = new Set(
-    [...notifyCommands.filter(({ isRedundant }) => isRedundant), ...storageScripts].map(({ script }) => script),
+    [...notifyCommands.filter(({ isRedundant }) => isRedundant), ...storageScripts].map(
+      ({ script }) => script,
+    ),
   );
   const notifiedGroupIds = new Set(
     findInstancesAndSyncGroupsToNotify(cluster, groups, replaced).map(({ group }) => group.id),
@@ -566,9 +575,7 @@ function indexResourceGroupsByHealthCheck(matches: readonly CheckServiceMatch[])
   const matchesByCheck = groupByKey(matches, buildTrackedObjectKey);
   return (check: string, ...roles: readonly CheckServiceMatch['becomes'][]) =>
     new Set(
-      matchesByCheck
-        .get(check)
-        ?.flatMap((object) => (roles.includes(object.role) ? [object.group.id] : [])),
+      matchesByCheck.get(check)?.flatMap((object) => (roles.includes(object.role) ? [object.group.id] : [])),
     );
 }
 
@@ -659,7 +666,11 @@ function mergePingCheckAcrossNodes({
  * dry run that reserves no resource IDs.
  */
 export function findChecksReplaceableByAgents(allChecks: Checks, input: ServiceDecisionInput): CheckOffer[] {
-  const { serviceChecks, replacedCheckKeys } = replaceScriptsWithClusterServices(allChecks, input, new ElementIds()).services;
+  const { serviceChecks, replacedCheckKeys } = replaceScriptsWithClusterServices(
+    allChecks,
+    input,
+    new ElementIds(),
+  ).services;
   const replaced = new Set(serviceChecks.filter(({ service }) => service.found).map(buildTrackedObjectKey));
   const replaceableChecks = identifyServicesTestedByChecks(allChecks, input).filter(
     (check) =>

@@ -241,15 +241,12 @@ function findUnequalWeightsInSyncGroup(
   // Leave out the scripts and interfaces that are also tracked with weight 0. Their failure moves the whole sync group
   // anyway, so unequal weights do not matter.
   const keysWithWeightZero = new Set(
-    [...instanceEntries, ...sharedEntries]
-      .filter(({ weight }) => weight === 0)
-      .map(joinKindNodeAndName),
+    [...instanceEntries, ...sharedEntries].filter(({ weight }) => weight === 0).map(joinKindNodeAndName),
   );
   const partial = instanceEntries.filter((effect) => {
     const alike = counts.get(effectKey(effect))?.length ?? 0;
     return (
-      !keysWithWeightZero.has(joinKindNodeAndName(effect)) &&
-      alike < (members.get(effect.node)?.length ?? 0)
+      !keysWithWeightZero.has(joinKindNodeAndName(effect)) && alike < (members.get(effect.node)?.length ?? 0)
     );
   });
   return new Set(partial.flatMap(({ from }) => from));

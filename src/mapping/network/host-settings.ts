@@ -8,12 +8,12 @@ import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
 import { isLinkLocal } from '../../keepalived/words/ip-address.ts';
 import {
-  explainLinesInReport,
   createCloneLimitedToNodes,
   createPrimitive,
-  recordSourceLinesAndReason,
+  explainLinesInReport,
   findGlobalDefsLines,
   type RuleOutcome,
+  recordSourceLinesAndReason,
 } from '../contribution.ts';
 import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
 import { createOptionalOrderConstraint } from '../ordering.ts';
@@ -79,7 +79,12 @@ function buildCloneForFirewallOrSysctl(setting: HostSetting, { cluster, ids, gro
     return createOptionalOrderConstraint(`${resource.id}-clone`, id, origin);
   });
   const nodes = affectedGroups.flatMap((group) => group.nodes);
-  const clone = createCloneLimitedToNodes(resource, nodes, cluster, (node) => `${node} runs none of these VIPs`);
+  const clone = createCloneLimitedToNodes(
+    resource,
+    nodes,
+    cluster,
+    (node) => `${node} runs none of these VIPs`,
+  );
   return { id: resource.id, lines, contribution: { ...clone, orders } };
 }
 

@@ -22,10 +22,10 @@ import {
   type Network,
 } from '../../keepalived/words/ip-address.ts';
 import {
-  explainLinesInReport,
   buildOperationsThatIgnoreFailures,
   type Contribution,
   createPrimitive,
+  explainLinesInReport,
   recordSourceLinesAndReason,
   requireManualStep,
 } from '../contribution.ts';
@@ -140,7 +140,13 @@ export function convertRouteToAgentParameters(route: Route): Record<string, stri
  * - The device or table has special characters. The agent passes its parameters to the shell unquoted.
  */
 function toHeartbeatRouteParameters(route: Route): Record<string, string> | undefined {
-  const { destination = '', options: _, table = '254', family, ...others } = convertRouteToAgentParameters(route);
+  const {
+    destination = '',
+    options: _,
+    table = '254',
+    family,
+    ...others
+  } = convertRouteToAgentParameters(route);
   const { via, dev = '', src, ...more } = buildRouteOptions(route);
   const isPlain =
     toIpCommandArguments(more).join(' ') === `proto ${keepalivedRouteProtocol} scope 0` &&
@@ -383,7 +389,10 @@ function buildRouteOrPolicyRuleResources<Entry extends Route | RoutingRule>(
           ]),
       ...(unused.length > 0 ? [`The kernel does not use ${unused.join(' and ')}, so it is left out.`] : []),
     ];
-    return { resource, outcomes: explainLinesInReport(from, tracked ? 'equivalent' : 'exact', reasons.join(' ')) };
+    return {
+      resource,
+      outcomes: explainLinesInReport(from, tracked ? 'equivalent' : 'exact', reasons.join(' ')),
+    };
   });
   const resources = translations.map(({ resource }) => resource);
   return {

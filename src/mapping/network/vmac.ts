@@ -4,13 +4,13 @@ import { listInstanceConfigsOfAllNodes } from '../../cluster/failover-cluster.ts
 import { type BoundDirective, findLinesByKeyword } from '../../keepalived/words/bound-directive.ts';
 import type { ManualStep, Primitive } from '../../plan/plan.ts';
 import {
-  explainLinesInReport,
   createPrimitive,
-  recordSourceLinesAndReason,
+  explainLinesInReport,
   findGlobalDefsLines,
   listSourcePositions,
   type RuleOutcome,
   recordHowLinesAreTranslated,
+  recordSourceLinesAndReason,
 } from '../contribution.ts';
 import { getDefaultTranslationOfKeyword } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';

@@ -13,10 +13,10 @@ import type { Alert, FateInWords, PlanFile } from '../../plan/plan.ts';
 import { isStoredUnchangedInCib } from '../carried-values.ts';
 import {
   explainLinesInReport,
-  recordSourceLinesAndReason,
   findGlobalDefsLines,
   type RuleOutcome,
   recordHowLinesAreTranslated,
+  recordSourceLinesAndReason,
 } from '../contribution.ts';
 import { getDefaultWorkaroundForKeyword } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';

@@ -6,16 +6,16 @@ import type { NodeConfiguration, NotifyScript } from '../../keepalived/node-conf
 import { type BoundDirective, findLinesByKeyword } from '../../keepalived/words/bound-directive.ts';
 import type { ManualStep } from '../../plan/plan.ts';
 import {
-  explainLinesInReport,
   buildOperationsThatIgnoreFailures,
   type Contribution,
-  createCloneLimitedToNodes,
   createClone,
+  createCloneLimitedToNodes,
   createPrimitive,
-  recordSourceLinesAndReason,
+  explainLinesInReport,
   findGlobalDefsLines,
   listSourcePositions,
   type RuleOutcome,
+  recordSourceLinesAndReason,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import { hasNotifyFifo, isNotifyEventSupported, type MovingGroup } from '../model/moving-group.ts';
@@ -91,7 +91,12 @@ function buildNotifyResources(owner: NotifyOwner, context: PlacementContext): Co
     ),
   });
   return {
-    ...createCloneLimitedToNodes(scripts, group.nodes, cluster, (node) => `${node} does not configure ${owner.name}`),
+    ...createCloneLimitedToNodes(
+      scripts,
+      group.nodes,
+      cluster,
+      (node) => `${node} does not configure ${owner.name}`,
+    ),
     resources: [scripts, messenger, createClone(scripts)],
     orders: watched.orders,
     groupMembers: [{ group: group.id, place: 'notify', members: [member] }],
@@ -211,7 +216,9 @@ export const notifyFifo: Rule = {
     return [
       ...[...variants.values()].map((variant) => buildNotifyFifoResource(variant, context)),
       { outcomes: configurations.flatMap(recordHowFifoOptionsWereTranslated) },
-      ...context.groupsWithOnlyDuplicateVips.map((group) => reportStateChangesMissingFromFifo(group, context)),
+      ...context.groupsWithOnlyDuplicateVips.map((group) =>
+        reportStateChangesMissingFromFifo(group, context),
+      ),
     ];
   },
 };
@@ -259,7 +266,12 @@ function buildNotifyFifoResource(
     ? `The agent ${id} creates the FIFO, keeps it open and starts the script. The notify agents of the instances write to the FIFO.`
     : `The agent ${id} creates the FIFO and keeps it open. The notify agents of the instances write to it. The configuration names no reader, so the cluster starts none.`;
   return {
-    ...createCloneLimitedToNodes(agent, fifoNodes, cluster, (node) => `${node} does not configure ${path} in this way`),
+    ...createCloneLimitedToNodes(
+      agent,
+      fifoNodes,
+      cluster,
+      (node) => `${node} does not configure ${path} in this way`,
+    ),
     outcomes: explainLinesInReport(lines, 'equivalent', reason),
     manualSteps: hasReader ? [] : [createManualStepForFifoReader(path, lines)],
   };

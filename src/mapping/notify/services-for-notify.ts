@@ -19,7 +19,11 @@ export function makeNotifyAgentWatchServices(
   const replaced = serviceChecks.filter((check) => check.group === group && check.role === 'needed-by');
   const services = [...groupByKey(replaced, ({ service }) => service.name.value)];
   return {
-    ruleWords: services.flatMap(([id, [check]]) => [id, 'service', ...describeHowServiceChangesPriority(check)]),
+    ruleWords: services.flatMap(([id, [check]]) => [
+      id,
+      'service',
+      ...describeHowServiceChangesPriority(check),
+    ]),
     orders: services.map(([id, [{ definitions }]]) => {
       const why = `${notifier} starts after ${id}, so that a node does not report FAULT while it is starting`;
       const origin = recordSourceLinesAndReason('notify', 'equivalent', why, definitions);
@@ -32,7 +36,10 @@ export function makeNotifyAgentWatchServices(
  * Describes for ocf:kp2pcm:notify how a service changes the VRRP priority. For example, a Keepalived weight of 20 gives
  * `started 20`: add 20 while the service runs. A weight of -20 gives `stopped -20`: subtract 20 while it is stopped.
  */
-function describeHowServiceChangesPriority({ score, effects }: CheckServiceMatch): [state: string, score: string] {
+function describeHowServiceChangesPriority({
+  score,
+  effects,
+}: CheckServiceMatch): [state: string, score: string] {
   const raises = score !== 'INFINITY' && effects.every(({ weight }) => weight > 0);
   return raises ? ['started', `${score}`] : ['stopped', `-${score}`];
 }

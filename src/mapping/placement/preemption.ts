@@ -4,10 +4,10 @@ import { listInstanceConfigsOfAllNodes, type MemberOf } from '../../cluster/fail
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import type { Constraint } from '../../plan/plan.ts';
 import {
-  explainLinesInReport,
   type Contribution,
   createCloneLimitedToNodes,
   createPrimitive,
+  explainLinesInReport,
   recordSourceLinesAndReason,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';

@@ -7,10 +7,10 @@ import { ownerPriority } from '../../keepalived/instances/vrrp-instance.ts';
 import { deriveLocationConstraintId } from '../../plan/element-ids.ts';
 import type { Constraint } from '../../plan/plan.ts';
 import {
-  explainLinesInReport,
   banFromOtherNodes,
-  recordSourceLinesAndReason,
+  explainLinesInReport,
   type RuleOutcome,
+  recordSourceLinesAndReason,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';

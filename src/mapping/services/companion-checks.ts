@@ -218,7 +218,10 @@ function identifyMountedDiskAndDirectory({
  * Describes the data that a database, volume group or virtual machine opens, so that two services that open the same
  * data can be reported. Two services count as opening the same data if their resource agents and parameters are equal.
  */
-function describeDataThatResourceOpens(agent: string, attributes: Primitive['attributes']): ExclusiveUse | [] {
+function describeDataThatResourceOpens(
+  agent: string,
+  attributes: Primitive['attributes'],
+): ExclusiveUse | [] {
   if (!dataAgents.test(agent) || agent === 'ocf:heartbeat:nfsserver') return [];
   return {
     key: JSON.stringify([agent, Object.entries(attributes).sort()]),

@@ -81,7 +81,9 @@ export const coveredCheck: Rule = {
     const replaced = serviceChecks.filter(({ role }) => role === 'needed-by');
     return [...groupByKey(replaced, buildTrackedObjectKey).values()].map((groups) => ({
       outcomes: [
-        ...(replacedCheckKeys.has(buildTrackedObjectKey(groups[0])) ? explainWhyCloneReplacesCheck(groups[0]) : []),
+        ...(replacedCheckKeys.has(buildTrackedObjectKey(groups[0]))
+          ? explainWhyCloneReplacesCheck(groups[0])
+          : []),
         ...groups.flatMap(recordHowWeightsBecameColocation),
       ],
       diagnostics: [
@@ -181,11 +183,7 @@ function reportThatCloneReplacesCheck(
  * Warns that notify scripts will not be called when a service fails, because Pacemaker now monitors that service in
  * place of the Keepalived check.
  */
-function warnThatNotifyScriptsMissFailures({
-  service,
-  group,
-  definitions,
-}: CheckServiceMatch): Diagnostic {
+function warnThatNotifyScriptsMissFailures({ service, group, definitions }: CheckServiceMatch): Diagnostic {
   const name = service.name.value;
   return report(pacemakerFindings.coveredNotTold, {
     summary: `the notify scripts and FIFOs of ${group.source.name} are not notified when ${name} fails`,
@@ -201,14 +199,17 @@ export const memberCheck: Rule = {
     'a check that only tests a service in the same resource group is not used for that group, because the cluster monitors the service',
   translateToPacemaker({ services: { serviceChecks, replacedCheckKeys } }) {
     const singleNodeChecks = serviceChecks.filter(({ role }) => role === 'distant');
-    const needed = new Set(serviceChecks.filter(({ role }) => role === 'needed-by').map(buildTrackedObjectKey));
+    const needed = new Set(
+      serviceChecks.filter(({ role }) => role === 'needed-by').map(buildTrackedObjectKey),
+    );
     return [
       ...serviceChecks
         .filter(({ role }) => role === 'member')
         .map((object) =>
           reportThatServiceResourceReplacesCheck(
             object,
-            replacedCheckKeys.has(buildTrackedObjectKey(object)) && !needed.has(buildTrackedObjectKey(object)),
+            replacedCheckKeys.has(buildTrackedObjectKey(object)) &&
+              !needed.has(buildTrackedObjectKey(object)),
           ),
         ),
       ...singleNodeChecks.map(warnThatTestedServiceRunsOnOneNode),
@@ -252,7 +253,11 @@ function reportThatServiceResourceReplacesCheck(
   const { place, what } = service;
   const startsFirst = place.kind === 'follows' && place.start === 'before' && what.kind !== 'ganesha';
   const withoutService = startsFirst ? 'the VIPs are down too' : 'the VIPs stay up without it';
-  const entry = buildDirectiveOutcome('approximate', `${id} is a member of ${group.id}. ${failureText}`, thresholdAdvice);
+  const entry = buildDirectiveOutcome(
+    'approximate',
+    `${id} is a member of ${group.id}. ${failureText}`,
+    thresholdAdvice,
+  );
   return {
     outcomes: [
       ...explainWhyServiceReplacesCheck(reportsDefinition ? definitions : [], {

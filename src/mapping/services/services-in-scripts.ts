@@ -9,8 +9,8 @@ import type {
 import { findCustomScriptPath } from '../../keepalived/tracking/keepalived-calls.ts';
 import { formatFileAndLine, type ManualStep } from '../../plan/plan.ts';
 import {
-  explainLinesInReport,
   type Contribution,
+  explainLinesInReport,
   formatNodeNames,
   listSourcePositions,
   type RuleOutcome,
@@ -77,7 +77,12 @@ function reportServicesStillStartedByScripts({ groups, services }: RuleContext):
     ),
   );
   return [...groupByKey(starting, ({ unit }) => unit)].flatMap(([unit, [{ script, group }]]) => {
-    if (services.notifyCommands.some((call) => call.script === script && (call.isRedundant || call.conflictsWithPacemaker))) return [];
+    if (
+      services.notifyCommands.some(
+        (call) => call.script === script && (call.isRedundant || call.conflictsWithPacemaker),
+      )
+    )
+      return [];
     const check = services.waitingFor(unit, group.id)?.name;
     const [detail, help] = declaredUnits.has(unit)
       ? [

@@ -1,6 +1,6 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { groupByKey } from '../../../grammar/source/grouped.ts';
-import { explainLinesInReport, type Contribution, listSourcePositions } from '../contribution.ts';
+import { type Contribution, explainLinesInReport, listSourcePositions } from '../contribution.ts';
 import { findStorageManagedByScripts, isSamePath } from '../model/found-storage.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { getFilesystemOfService, type StorageScript } from '../model/storage-scripts.ts';

@@ -79,7 +79,9 @@ function recordHowStartupDelayWasTranslated({ globals }: NodeConfiguration): Rul
  * Formats the command with which systemd runs Keepalived's startup_script or shutdown_script, using the configured user
  * and timeout. The caller must put `-` before the command, so that systemd ignores a failure as Keepalived did.
  */
-function formatScriptAsSystemdCommand(script: NonNullable<NodeConfiguration['globals']['startupScript']>): string {
+function formatScriptAsSystemdCommand(
+  script: NonNullable<NodeConfiguration['globals']['startupScript']>,
+): string {
   const { argv, user, timeoutSeconds } = script;
   const account = user && [
     ...['/usr/sbin/runuser', '-u', user.user],

@@ -12,10 +12,10 @@ import type {
 import { attributePrefixes, deriveLocationConstraintId, type ElementIds } from '../../plan/element-ids.ts';
 import type { AgentProfile, Constraint } from '../../plan/plan.ts';
 import {
-  explainLinesInReport,
   type Contribution,
-  recordSourceLinesAndReason,
+  explainLinesInReport,
   formatInterval,
+  recordSourceLinesAndReason,
   retriedAfterFailure,
 } from '../contribution.ts';
 import { getDefaultWorkaroundForKeyword } from '../default-outcomes/index.ts';
@@ -26,8 +26,8 @@ import {
   type Checks,
   convertWeightToScore,
   type Definition,
-  getLookupKeyOfTrackEntry,
   getEffectiveTrackEntries,
+  getLookupKeyOfTrackEntry,
   type ObjectCheck,
   type TrackEffect,
   type Variant,
@@ -463,7 +463,11 @@ function translateBfdSessionThatIsAlwaysDown(group: MovingGroup, effect: TrackEf
   };
 }
 
-function reportThatPingIsSlowerThanBfd({ name, session, directive }: Partial<BfdInstance> = {}): Diagnostic | [] {
+function reportThatPingIsSlowerThanBfd({
+  name,
+  session,
+  directive,
+}: Partial<BfdInstance> = {}): Diagnostic | [] {
   if (!session) return [];
   return report(pacemakerFindings.bfdByPing, {
     summary: `bfd_instance ${name} becomes a ping of ${session.neighbor.text}`,

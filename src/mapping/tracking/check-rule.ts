@@ -6,21 +6,21 @@ import type { NodeConfiguration } from '../../keepalived/node-configuration.ts';
 import { type BoundDirective, findLinesByKeyword } from '../../keepalived/words/bound-directive.ts';
 import type { Constraint, FateInWords, LocationRule, Origin } from '../../plan/plan.ts';
 import {
-  explainLinesInReport,
   createCloneLimitedToNodes,
   createPrimitive,
-  recordSourceLinesAndReason,
+  explainLinesInReport,
   type PrimitiveParts,
   type RuleOutcome,
   recordHowLinesAreTranslated,
+  recordSourceLinesAndReason,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import {
   convertWeightToScore,
   type Definition,
-  getLookupKeyOfTrackEntry,
   getEffectiveTrackEntries,
+  getLookupKeyOfTrackEntry,
   listConfiguredNodes,
   type ObjectCheck,
   partialExample,
@@ -148,7 +148,8 @@ function recordHowChecksWereTranslated(
       if (kind.unmonitoredOutcome && neverUp.has(name) && !kind.agent(definition, ''))
         return recordHowCheckBlockWasTranslated(directive, kind.unmonitoredOutcome);
       const object = `${kind.kind} ${name}`;
-      if (kind.isSubsetOfScripts || services.replacedCheckKeys.has(object) || usedByRealServers.has(object)) return [];
+      if (kind.isSubsetOfScripts || services.replacedCheckKeys.has(object) || usedByRealServers.has(object))
+        return [];
       const reason = 'No instance with VIPs tracks this check, so it has no effect.';
       return explainLinesInReport([directive, ...directive.children], 'not-needed', reason);
     });

@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
-  markChecksOfStoppedServicesAsFailed,
   after,
   type ClusterEvent,
   type Conditions,
   type ElectionGroup,
   listMasterNodes,
   type Masters,
+  markChecksOfStoppedServicesAsFailed,
   type Settled,
   settle,
   type TrackedObject,

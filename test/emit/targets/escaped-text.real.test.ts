@@ -1,7 +1,12 @@
 import { execFileSync } from 'node:child_process';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { escapeSpacesInValues, hasOnlyValidXmlCharacters, quoteXml, toXmlComment } from '../../../src/quote-xml.ts';
+import {
+  escapeSpacesInValues,
+  hasOnlyValidXmlCharacters,
+  quoteXml,
+  toXmlComment,
+} from '../../../src/quote-xml.ts';
 import { requireTool } from '../../require-tool.ts';
 import { hostileTexts } from '../sample-plans.ts';
 
