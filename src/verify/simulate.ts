@@ -106,13 +106,10 @@ export function simulate(subject: VerificationSubject, events: readonly ClusterE
       const { election, history } = group;
       const placement = now.placements.get(history.group.id);
       if (!placement) throw new Error(`the model has no group ${history.group.id}`);
-      const known = markChecksOfStoppedServicesAsFailed(
-        election,
-        group.settled.stopped,
-        conditions,
-        before?.conditions,
-      );
-      const possible = settle(election, known, group.settled.masters, getElectionOptions(event));
+      const applyStoppedServices = (previous?: typeof conditions) =>
+        markChecksOfStoppedServicesAsFailed(election, group.settled.stopped, conditions, previous);
+      const atEvent = applyStoppedServices(before?.conditions);
+      const possible = settle(election, atEvent, group.settled.masters, getElectionOptions(event));
       const nodesOf = (masters: Masters) => listMasterNodes(election, masters);
       const formerNodes = nodesOf(group.settled.masters);
       // If Keepalived's election can end in several ways, choose the result that has the VIPs where Pacemaker has them.
@@ -125,11 +122,7 @@ export function simulate(subject: VerificationSubject, events: readonly ClusterE
       if (divergence) group.differs = (divergence.announcedBy ?? []).map(({ code }) => `message ${code}`);
       const masterNodes = nodesOf(group.settled.masters);
       const agrees = masterNodes.join() === placement.nodes.join();
-      const settledConditions = markChecksOfStoppedServicesAsFailed(
-        election,
-        group.settled.stopped,
-        conditions,
-      );
+      const settledConditions = applyStoppedServices();
       return {
         group: history.group.id,
         keepalived: describeWhereVipsRun(

@@ -573,7 +573,7 @@ export function replaceScriptsWithClusterServices(
  */
 function indexResourceGroupsByHealthCheck(matches: readonly CheckServiceMatch[]) {
   const matchesByCheck = groupByKey(matches, buildTrackedObjectKey);
-  return (check: string, ...roles: readonly CheckServiceMatch['becomes'][]) =>
+  return (check: string, ...roles: readonly CheckServiceMatch['role'][]) =>
     new Set(
       matchesByCheck.get(check)?.flatMap((object) => (roles.includes(object.role) ? [object.group.id] : [])),
     );
