@@ -1,4 +1,4 @@
-# These functions support clusters that were migrated by kp2pcm before 0.3.0, or by scripts generated with --plain. Such
+# These functions support clusters that were migrated by kp2pcm before 0.3.0, or by the scripts of `--plain`. Such
 # a cluster has a separate directory of state files for each plan.
 
 # Describes a state directory of an old kp2pcm release. Prints the line `legacy`, then `MTIME DIRECTORY PLAN` lines.
