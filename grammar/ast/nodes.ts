@@ -49,9 +49,8 @@ export interface ConfigurationAst {
 }
 
 /**
- * Returns a copy of a syntax tree in which every directive is replaced by the result of the callback `change`.
- * The callback can pass information from a block to the directives inside it. For that, it returns a second value,
- * which it receives as `context` when it is called for those directives.
+ * Returns a copy of a syntax tree in which every directive is replaced by calling `change(directive, context)`.
+ * The callback returns a pair: the new directive, and the `context` for the directives nested in its block.
  */
 export function mapDirectives<Around>(
   statements: readonly Statement[],

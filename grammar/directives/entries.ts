@@ -224,10 +224,11 @@ const scriptWeights = { min: -253, max: 253, taken: 254 };
 const fileWeights = { min: -254, max: 254, taken: 254 };
 
 /**
- * The limits for `weight` in track_script, track_file and the other track_* lists (measured with 2.2.7 and 2.4.3).
- * - `min` and `max`: the range of weights that Keepalived uses.
- * - `taken`: the largest absolute value that Keepalived accepts. For example, track_script accepts 254, but uses 253.
- * Keepalived ignores a weight beyond that limit. The weight in the vrrp_script or other tracked object then applies.
+ * The limits for `weight` in track_script and the other track_* lists (measured with Keepalived 2.2.7 and 2.4.3).
+ * Keepalived treats the weight of a list entry in one of three ways:
+ * - From `min` to `max`: the weight is used unchanged.
+ * - Outside that range, but not beyond ±`taken`: the weight is clamped. For example, 254 becomes 253 in track_script.
+ * - Beyond ±`taken`: the weight is ignored, and the weight of the vrrp_script or other tracked object applies.
  */
 export const trackWeights = {
   track_interface: scriptWeights,

@@ -64,9 +64,8 @@ export interface DirectiveSpec {
   /** The syntax of the arguments, in the style of a manual page: `<UINT>`, `[BOOL]`. */
   readonly args?: string;
   /**
-   * The number of arguments that the keyword must have. With fewer arguments, Keepalived exits.
-   * Some keywords need an argument, but Keepalived only logs the mistake and ignores the line (measured with 2.2.7).
-   * The number is 0 for those keywords.
+   * Keepalived exits if the keyword has fewer arguments than this number.
+   * The number is 0 if a missing argument is not fatal, for example if Keepalived only logs it and ignores the line.
    */
   readonly minArgs: number;
   readonly default?: string;

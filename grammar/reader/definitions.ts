@@ -25,7 +25,7 @@ interface DefinitionScope {
 interface SubstitutionResult {
   /** The input line, with each `$NAME` replaced by its value. Of a multi-line value, it has only the first line. */
   readonly line: TextWithPositions;
-  /** The remaining lines of a multi-line `$NAME` value that was inserted at the end of the input line. */
+  /** If the input line ends in a `$NAME` whose value has several lines, these are the second and later lines. */
   readonly following: readonly TextWithPositions[];
   readonly diagnostics: readonly Diagnostic[];
 }

@@ -169,10 +169,11 @@ export function openInclude(request: IncludeRequest): Reported<readonly FileCurs
 type GlobFailure = 'no-match' | 'missing' | 'alternative';
 
 /**
- * Returns the reason why an include pattern fails, or undefined if it does not (measured with Keepalived 2.2.7):
- * - `alternative`: the pattern has braces, as in `{a,b}.conf`, and one of its files or directories does not exist
- * - `missing`: the pattern has no alternatives, and names a file or directory that does not exist
- * - `no-match`: no file matches for any other reason
+ * Returns the reason why an include pattern fails, or undefined on success. The first reason that applies is returned:
+ * - `alternative`: one choice in braces does not exist, such as b.conf in `{a,b}.conf`
+ * - `missing`: a pattern without braces names a file or directory that does not exist, such as conf.d in `conf.d/*`
+ * - `no-match`: the pattern matches no file
+ * These cases were measured with Keepalived 2.2.7.
  */
 function classifyGlobFailure(
   pattern: string,
@@ -295,13 +296,12 @@ export function includedFiles(files: FileTree, paths: readonly string[]): Readon
 }
 
 /**
- * True if this Keepalived release reads an included file twice when `include` is not the first word of its line. An
- * example of such a line is `virtual_ipaddress { include vips.conf`.
- * The cause: since 2.2.0, Keepalived writes a copy of the configuration for its child processes. It inserts the
- * included file into the copy, but fails to remove such an include line. So the child processes include the file again.
- * Measured with 2.2.4, 2.2.7 and 2.2.8. Release 2.1.5 makes no copy and reads the file once.
+ * True for Keepalived 2.2.x, which has a bug: it reads an included file twice if `include` is not the first word of its
+ * line. For example, `virtual_ipaddress { include vips.conf` followed by a `}` line adds every VIP twice.
  */
 export function canReadIncludedFileTwice(release: Release): boolean {
+  // Since 2.2.0, Keepalived writes a copy of the configuration for its child processes. That copy contains both the
+  // included text and the `include` line, so the children include the file again (measured with 2.2.4, 2.2.7, 2.2.8).
   return isReleaseAtLeast(release, '2.2.0') && !isReleaseAtLeast(release, '2.3.0');
 }
 
@@ -311,8 +311,9 @@ export function reportIncludeReadTwice(
   at: Span,
 ): Diagnostic | undefined {
   if (!isReleaseAtLeast(release, '2.2.0')) return undefined;
-  // Check for a line that starts with `#` in the included files, so that the warning can mention a crash. When
-  // Keepalived reads a file for the second time, it mistakes such a comment for an internal marker and crashes.
+  // If an included file has a line that starts with `#`, add to the warning that Keepalived will crash.
+  // Keepalived reads the file twice, because `include` is not the first word of its line. The second time, it mistakes
+  // the `#` line for a control line that it has written itself.
   const crashes = texts.some((text) => /^#/m.test(text));
   return report(readerFindings.includeReadTwice, {
     summary: 'an include that is not first on its line is read twice',

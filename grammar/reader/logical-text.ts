@@ -84,8 +84,8 @@ export function getSourceSpan(mapped: TextWithPositions, from = 0, to = mapped.t
   }
   const first = getSourceSpanAtOffset(mapped, from, false);
   const last = getSourceSpanAtOffset(mapped, Math.max(from, to - 1), true);
-  // A source range must lie in one file and must not run backwards. If replacing a `$NAME` has produced text that
-  // breaks this rule, return only the position of the first character.
+  // Return only the position of the first character if the last character comes from another file or an earlier line.
+  // No single range covers such text. This can happen after a `$NAME` has been replaced by its value.
   if (first.file !== last.file || last.endLine < first.line) return first;
   return { ...first, endLine: last.endLine, endColumn: Math.max(last.endColumn, first.column) };
 }

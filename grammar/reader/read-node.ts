@@ -78,9 +78,10 @@ interface QueuedLine {
 }
 
 /**
- * The top-level keywords that only Keepalived's parent process reads.
- * They matter because the escapes `\#` and `\!` work only in their lines and blocks. The parent process removes the
- * backslash and passes all other lines to a child process, which then reads the `#` or `!` as a comment.
+ * The top-level keywords that only Keepalived's parent process reads. The escapes `\#` and `\!` work only in their
+ * lines and blocks.
+ * All other lines are read twice. The parent process turns `\#` into `#`, and a child process then takes that `#` for
+ * the start of a comment.
  */
 export const readByParentOnly = new Set([
   'global_defs',
@@ -187,8 +188,8 @@ class LineReader {
     if (remark) this.diagnostics.push(remark);
     this.file = file;
     const root = this.depth === 0 ? (/^[^ \t{]*/.exec(line.text)?.[0] ?? '') : this.rootKeyword;
-    // Remove comments from the line a second time, to imitate Keepalived 2.2 and later. There, the parent process
-    // removes comments and passes most lines on to a child process, which removes comments again.
+    // Strip comments a second time if Keepalived does so. Since 2.2, both its parent process and a child process strip
+    // every line, except under the keywords in `readByParentOnly`. So `a\#b` first becomes `a#b`, and then `a`.
     const isStrippedOnce = !isReleaseAtLeast(this.release, '2.2.0') || readByParentOnly.has(root);
     const stripped = isStrippedOnce ? line : stripComment(line, this.release).line;
     this.wasIncludeFirstWord = isInclude(stripped.text);
@@ -427,8 +428,8 @@ class LineReader {
    */
   private countExpandedLines(count: number, line: TextWithPositions): void {
     this.expandedLines += count;
-    // Check whether loops and multi-line definitions are nested too deeply. The stack `lineSources` has one entry for
-    // each of them and for each open file. So subtracting the files gives an estimate of the depth.
+    // Check whether `~SEQ` loops and multi-line definitions are nested too deeply. The stack `lineSources` also holds
+    // files, which must not count as nesting. So subtract the number of files that have been opened so far.
     const isTooDeep = this.lineSources.length - this.openedFileCount > limits.nestedExpansions;
     if (!isTooDeep && this.expandedLines <= limits.expandedLines) return;
     // A `$NAME` definition that refers to itself generates lines endlessly. Report that cause instead of the size

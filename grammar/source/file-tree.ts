@@ -27,8 +27,8 @@ export type FileContent = (
     }
 ) & {
   /**
-   * Set if the file is a symbolic link whose target was not copied from the node. The value is the path of the target.
-   * If that path exists on the machine that runs kp2pcm, the content comes from there and may be wrong for the node.
+   * The target of a symbolic link that points outside the files that the user gave to kp2pcm. Absent for other files.
+   * Such a target is read on the machine that runs kp2pcm, so its content may differ from the file on the cluster node.
    */
   readonly link?: string;
 };
@@ -159,7 +159,7 @@ const suggestConversionToUtf8 = (encoding: string) =>
 
 /** The binary formats that users may give by mistake. Each has a name for messages, and advice on how to convert it. */
 const binaryFormats = {
-  // This entry describes a damaged file, because kp2pcm can read an intact UTF-16 file that has a byte order mark.
+  // kp2pcm can read intact UTF-16 with a byte order mark. So a file of this format is rejected only if it is damaged.
   'UTF-16': {
     name: 'damaged UTF-16, or UTF-16 with lines in another encoding',
     remedy: 'copy it again with scp, which does not change the encoding',

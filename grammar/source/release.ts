@@ -2,11 +2,12 @@
 export type Release = `${number}.${number}.${number}`;
 
 /**
- * Maps each Keepalived release series, such as 2.2, to its last release, such as 2.2.8.
- * As an exception, 1.2 maps to 1.2.19. Distributions shipped releases up to 1.2.19 for years, and later 1.2 releases
- * already behave much like 1.3.
+ * The exact release that kp2pcm assumes if the user names only a series. For example, `--keepalived 2.1` means 2.1.5.
+ * This is normally the last release of the series.
  */
 const lastOfSeries = {
+  // Use 1.2.19 although later 1.2 releases exist, because distributions shipped releases up to 1.2.19 for years.
+  // The later ones already behave much like 1.3.
   '1.2': '1.2.19',
   '1.3': '1.3.9',
   '1.4': '1.4.5',
@@ -33,9 +34,9 @@ export function releaseNamed(text: string): Release | undefined {
 }
 
 /**
- * Returns the value of --keepalived to recommend to a user who needs at least the given Keepalived release.
- * The result is the short name of the series, such as `2.1` for 2.1.0, if that name selects a new enough release.
- * Otherwise the result is the full release number.
+ * Returns the --keepalived value to suggest to a user who needs at least the given release.
+ * For 2.1.0 it returns the short form `2.1`, because `--keepalived 2.1` means 2.1.5, which is new enough.
+ * For 1.2.20 it returns `1.2.20`, because `--keepalived 1.2` means 1.2.19, which is too old.
  */
 export function shortenReleaseForCommandLine(version: Release): string | undefined {
   const name = series.find((candidate) => version.startsWith(`${candidate}.`));

@@ -205,8 +205,8 @@ export function reportWhyOutputIsOutdated(
     if (editedFiles === '' || (storedPlan && comparePlans(storedPlan, plan).length > 0)) addReason(changed);
     return messages;
   }
-  // Another version of kp2pcm wrote the output directory, so the old and new migration plans may differ even for the
-  // same input. To detect a change by the user, compare only the Keepalived configurations stored in the plans.
+  // Check whether the user has changed the Keepalived configuration. Do not compare the whole migration plans here,
+  // because the stored plan comes from another kp2pcm version, which may translate the same input differently.
   const hasChanged = storedPlan !== undefined && haveDifferentKeepalivedConfigs(storedPlan, plan);
   if (hasChanged) addReason(changed);
   const describe = (one: BuildIdentity): string =>

@@ -152,8 +152,8 @@ async function loadPlanAndFilesToCompare(
     const { plan } = translated;
     return { plan, artefacts: emitArtefacts(plan, undefined, request.options.pcs), build: thisBuild };
   }
-  // `kp2pcm diff` translates the old files under the names of the new files, so that file names do not show up as
-  // changes. If that translation fails, its errors name the wrong files. So repeat it with the real file names.
+  // The translation has failed. If it used aliases for the file names, run it again without them, so that the errors
+  // name the real files. (`kp2pcm diff` uses aliases so that a renamed file does not show up as a change.)
   const { aliases, ...requestWithoutAliases } = request;
   if (aliases) return loadPlanAndFilesToCompare(side, requestWithoutAliases);
   const summary = `'${word}' cannot be translated, so there is nothing to compare`;

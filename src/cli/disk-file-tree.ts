@@ -19,7 +19,7 @@ import { tryReadOrUndefined } from './if-readable.ts';
 /** The result of resolving the symbolic links in a path. */
 interface ResolvedPath {
   readonly path: string;
-  /** Set if the path contains a symbolic link whose target was not copied from the node. The value is that target. */
+  /** The target of a symbolic link in the path, if that target is not among the files that the user gave to kp2pcm. */
   readonly link?: string;
 }
 
@@ -27,11 +27,11 @@ interface ResolvedPath {
 const maxSymlinks = 40;
 
 /**
- * Returns a function that resolves symbolic links in files that were copied from a node.
- * `rsync -a` and `tar` keep an absolute link target such as /etc/keepalived/a.conf unchanged. That target is a path on
- * the node, so the function looks for it among the copied files.
- * @param inputDirectories The directories that contain the input files.
- * @param trees The directories that are copies of a node's /etc/keepalived.
+ * Returns a function that resolves symbolic links in a local copy of a cluster node's files.
+ * An absolute link target is a path on the node, so the function maps it into the copy. For example, a link in
+ * lb1/etc/keepalived that points to /etc/keepalived/a.conf resolves to lb1/etc/keepalived/a.conf.
+ * @param inputDirectories The directories of all input files, whether or not they are copies of /etc/keepalived.
+ * @param trees The copies of /etc/keepalived, such as lb1/etc/keepalived, into which absolute targets are mapped.
  */
 export function createSymlinkResolver(
   inputDirectories: readonly string[],
@@ -60,12 +60,11 @@ export function createSymlinkResolver(
       const inTree = place && (isInsideDirectory(place, node.top) ? place : join(node.top, target));
       const targetInCopy = inTree === undefined ? undefined : resolveLinks(inTree);
       if (targetInCopy && (inTree === target || existsSync(targetInCopy.path))) return targetInCopy;
-      // Follow a symbolic link whose absolute target is inside an input directory. Such a target, for example
-      // /home/me/configs/a.conf, is a path on this machine and not on the node.
-      // Do not follow the link if an input directory contains this machine's /etc/keepalived. In that case, the target
-      // could just as well be a path on the node.
+      // Follow a link that points into an input directory, such as /home/me/configs/a.conf. Such a link was made on the
+      // machine that runs kp2pcm, so its target is a local path.
       if (
         isCopied(target) &&
+        // If the input includes the real /etc/keepalived, a local path cannot be told from a path on a cluster node.
         !inputDirectories.some((directory) => isInsideDirectory('/etc/keepalived', directory))
       )
         return resolveLinks(target);

@@ -110,9 +110,9 @@ function listDirectoriesUpToGitRoot(directory: string): string[] {
 }
 
 /**
- * Narrows down which working directory kp2pcm was run from when it wrote an output directory.
- * File names alone may not be enough, because several clusters can each have an lb1.conf. So this function compares
- * VIPs. It returns the candidates whose configuration shares a VIP with the plan.json in the output directory.
+ * Chooses among several working directories from which kp2pcm may have generated an output directory.
+ * Each of them has input files with the right names, such as lb1.conf, but the files may belong to another cluster. So
+ * a working directory is kept if its files define one of the VIPs in the output directory's plan.json.
  */
 async function keepDirectoriesWithMatchingVips(
   candidates: readonly Session[],
@@ -125,8 +125,8 @@ async function keepDirectoriesWithMatchingVips(
     const request = loadPreviousPlanIntoSession(candidate, directory);
     const translated = await translateFiles(request);
     const storedVips = new Set(request.earlierPlan ? listVips(request.earlierPlan) : []);
-    // The candidate's configuration may be the source of the output directory if it shares a VIP with plan.json, so add
-    // the candidate to the result. Also add it if its configuration cannot be translated, because its VIPs are unknown.
+    // Keep this working directory if its keepalived.conf files define a VIP that is also in the stored plan.json.
+    // Also keep it if the files cannot be translated, because then their VIPs cannot be compared.
     if ('exitCode' in translated || listVips(translated.plan).some((vip) => storedVips.has(vip)))
       matchingCandidates.push(candidate);
   }

@@ -56,8 +56,8 @@ export async function runPageCommand(session: Session): Promise<CommandResult> {
 }
 
 /**
- * True if a file has a line that is too long to embed in the HTML page. kp2pcm cuts off long lines when it masks the
- * passwords for the page, so the page would get an incomplete configuration.
+ * True if a file has a line of more than `shownCharacters` characters. Such a file cannot be embedded in the HTML page.
+ * Passwords are masked before embedding, and the masking code truncates long lines to stay fast.
  */
 function hasLongLine(files: FileTree, name: string): boolean {
   const content = files.read(name);

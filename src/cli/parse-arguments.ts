@@ -180,8 +180,8 @@ function pickOptionDefinitionsByName(rows: OptionDefinitions, names: readonly st
 }
 
 /**
- * The subcommands that were added after the first release of kp2pcm. To keep old command lines working, an argument
- * such as `survey` still means a configuration file if a file of that name exists.
+ * The subcommands whose name is read as an input file if a file of that name exists.
+ * Before these subcommands were added, `kp2pcm survey` translated a file named "survey". That must keep working.
  */
 const laterCommands: readonly string[] = ['regenerate', 'survey'];
 
@@ -298,11 +298,9 @@ function parseNodeNames(list: string, previous: unknown = []): unknown {
   return [previous, list.split(',').map((name) => name.trim())].flat();
 }
 
-/**
- * Parses the value of --keepalived into an exact Keepalived release, such as 2.1.5 for `2.1`.
- * Returns an empty string for `2.2`. That value is the default, so it is treated as if the option were not given.
- */
+/** Parses the value of --keepalived into an exact Keepalived release, such as 2.1.5 for `2.1`. */
 function parseKeepalivedRelease(text: string): Release | '' {
+  // Treat `--keepalived 2.2` as if the option were not given, because 2.2 is the default.
   if (text === '2.2') return '';
   const choices = `${series.join(', ')}, or a release such as 2.2.7`;
   return releaseNamed(text) ?? rejectOptionValue(`Allowed choices are ${choices}.`);

@@ -89,14 +89,12 @@ export async function runCli(argv: readonly string[], io: CliIo): Promise<number
   }
 }
 
-/**
- * True if a command line argument names a configuration file, or a directory with a keepalived.conf.
- * An empty file does not count, because of commands such as `kp2pcm survey DIR > survey`. The shell creates the empty
- * file `survey` first, and kp2pcm would then mistake the subcommand for an input file.
- */
+/** True if a command line argument names a non-empty file, a pipe, or a directory with a keepalived.conf. */
 function isConfigurationPath(path: string): boolean {
   const status = statIfExists(path);
   if (status?.isDirectory()) return findKeepalivedConf(path) !== undefined;
+  // Ignore an empty file, because the shell may have just created it for a `>` redirection. If that file is named like
+  // the subcommand, kp2pcm would otherwise mistake the subcommand for an input file.
   return status !== undefined && (status.size > 0 || !status.isFile());
 }
 

@@ -76,8 +76,8 @@ async function translateConfigsOfOneCluster(
 ): Promise<Pick<Translation, 'plan' | 'diagnostics'>> {
   const words = hosts.map(formatHostArgument);
   const { root } = parseFileArgumentsIntoNodes({ words, cwd: session.io.cwd }).value;
-  // If the cluster has no kp2pcm.yaml, tell the translation not to look for one. This saves time in a large survey.
-  // Otherwise each cluster's translation would scan the directory of all hosts for a misspelt name such as kp2pcm.yml.
+  // Turn off the search for kp2pcm.yaml if no file has exactly that name. The search would list the whole directory to
+  // find misspellings such as kp2pcm.yml, which is slow when it is repeated for every cluster of a large survey.
   const hasKp2pcmYaml = statIfExists(join(root, kp2pcmYamlName)) !== undefined;
   const options = hasKp2pcmYaml ? session.options : { ...session.options, companion: false as const };
   const translated = await translateFiles({ ...session, words, options });

@@ -259,13 +259,13 @@ function checkOutputDirectory(plan: Plan, session: Session): CommandResult {
   const result = renderOutputComparison(storedOutput, { plan, artefacts, build: thisBuild }, session);
   if (result.exitCode === exitCodes.done) return { exitCode: exitCodes.done };
   const directory = resolve(session.io.cwd, output);
-  // The output directory is out of date. Normally, add a message with the likely cause, such as a changed
-  // configuration. Skip that message if the directory has no generated files, or if only the executable bit of a file
-  // differs.
+  // Check whether all generated files have the expected content. If so, the output directory can be out of date only
+  // because of a file's executable bit.
   const differsOnlyInFileMode = artefacts.every(({ name, text }) =>
     storedOutput.artefacts.some((artefact) => artefact.name === name && artefact.text === text),
   );
   if (storedOutput.artefacts.length === 0 || differsOnlyInFileMode) return result;
+  // Tell the user the likely reason why the generated files differ, such as a changed keepalived.conf.
   return { ...result, diagnostics: reportWhyOutputIsOutdated(directory, output, storedOutput.plan, plan) };
 }
 

@@ -99,19 +99,17 @@ interface Change {
   readonly quorate: boolean;
   /** The options of crm_simulate that make a node fail or leave the cluster. */
   readonly injected?: readonly string[];
-  /** The name of a node that has just started. Its health checks have not set any node attributes yet. */
+  /** The name of a node that has just booted, so that its health checks have not reported any result yet. */
   readonly silent?: string;
   /** The nodes whose node attributes must be updated in the CIB before the next simulation. */
   readonly updated?: readonly string[];
 }
 
-/**
- * Adapts cib.xml to the installed Pacemaker version. For Pacemaker 3.0.2 and later, stonith-enabled is renamed to
- * fencing-enabled, because crm_verify rejects the old name. migrate.sh does the same.
- * XML comments are removed too. They quote keepalived.conf, and later text searches in the CIB could match them.
- */
+/** Returns cib.xml without XML comments, and with the property names that the installed Pacemaker version expects. */
 export function adaptCibToPacemakerVersion(version: string, cib: string): string {
+  // Remove XML comments, because they quote keepalived.conf and could match when the simulation edits the CIB by regex.
   const cibWithoutComments = cib.replace(/\s*<!--[\s\S]*?-->/g, '');
+  // Rename stonith-enabled to fencing-enabled for Pacemaker 3.0.2 and later, whose crm_verify rejects the old name.
   const isRenamed = version.localeCompare('3.0.2', 'en', { numeric: true }) >= 0;
   return isRenamed
     ? cibWithoutComments.replace(' name="stonith-enabled"', ' name="fencing-enabled"')
@@ -308,8 +306,8 @@ export class CrmSimulation implements Scheduler {
 
   /** Runs crm_simulate on a CIB. Returns the resulting placements, and the file that contains the resulting CIB. */
   private async runCrmSimulate(cib: string, plan: Plan, injected: readonly string[] = [], quorate = true) {
-    // To simulate the loss of quorum, set have-quorum="0" in the CIB. To simulate a cluster with quorum, leave the
-    // attribute alone. With have-quorum="0", crm_simulate 2.1.5 would ignore the option `--quorum=1`.
+    // To simulate the loss of quorum, set have-quorum="0" in the CIB. Do so only in that case, because crm_simulate
+    // 2.1.5 lets this attribute override its command line option `--quorum=1`.
     const file = this.writeTemporaryCibFile(
       quorate ? cib : cib.replace(/ have-quorum="[^"]*"/, ' have-quorum="0"'),
     );
