@@ -38,10 +38,10 @@ run_backup_step() {
     mkdir "$directory.new/$node"
     on_node "$node" node_print_backup_archive "$KEEPALIVED_UNIT" | tar -C "$directory.new/$node" -xf - ||
       die "The backup is not complete. See above."
-    # Append the previous backup's list of enabled systemd units, because some may have been disabled since then.
+    # Merge in the old backup's list of enabled units, so that a rollback re-enables units that an earlier run disabled.
     cat "$directory/$node/services" >>"$directory.new/$node/services" 2>/dev/null || true
   done
-  # Keep the old backup of a node that `rollback.sh --without` has skipped, because the node is not restored yet.
+  # If a rollback left a node out (--without), reuse its old backup. That node still has the migrated configuration.
   left=$(cat "$WORK_DIR/left-out" 2>/dev/null || true)
   for node in $left; do
     if [[ -d $directory/$node ]]; then rm -rf "$directory.new/$node" && mv "$directory/$node" "$directory.new"; fi

@@ -47,9 +47,9 @@ hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
     write_state_file cutover-begun
     copy_state_files_to_nodes
   fi
-  # Pin the resource groups to their nodes before killing Keepalived, so that failover works during this slow step.
+  # Add the location constraints now, because that is slow. Keepalived still runs and can handle a failure meanwhile.
   pin_resource_groups_to_active_node "${moving_groups[@]}"
-  # Clear each group's operation history. Pacemaker then sees the VIPs as stopped, and later starts them where they are.
+  # Make Pacemaker forget that the VIPs are up. It then runs their start action once maintenance mode ends.
   for group in "${moving_groups[@]}"; do run crm_resource --refresh --resource "$group"; done
   wait_until_idle
   if [[ -n $1 ]]; then
@@ -71,9 +71,9 @@ hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
   run_functions "${hooks[when_managed]}"
 }
 
-# Adds location constraints that keep each resource group on its active node. The constraints also disable probes, so
-# that Pacemaker runs the start action even for a VIP that is already up. This start is harmless, and makes Pacemaker
-# record the parameters that it later needs to stop the VIP.
+# Adds location constraints that keep each resource group on its active node. They also disable probes, so Pacemaker
+# does not notice that a VIP is already up, and runs its start action. That is harmless, and it is needed: Pacemaker
+# records a VIP's parameters at the start, and uses them later to stop the VIP.
 pin_resource_groups_to_active_node() { # GROUP...
   local group id owner constraints=
   for group in "$@"; do
@@ -112,7 +112,7 @@ check_predicted_moves() { # ERROR-MESSAGE...
   local copy=$scratch/prediction.xml moves found
   cibadmin --query >"$copy"
   CIB_file=$copy cibadmin --delete-all --force --xpath '//rsc_location[starts-with(@id,"kp-cutover-")]'
-  # Delete the health check results (kp_* node attributes) from the CIB copy. In maintenance mode, they are stale.
+  # Simulate without the health check results (kp_* attributes), because maintenance mode keeps them from updating.
   if is_in_maintenance_mode; then
     CIB_file=$copy cibadmin --delete-all --force --xpath "//transient_attributes//nvpair[starts-with(@name,'kp_')]"
   fi
@@ -172,15 +172,15 @@ mask_keepalived() {
   run on_nodes "${nodes[*]}" systemctl mask "$KEEPALIVED_UNIT" || true
 }
 
-# Removes each VIP from the nodes and interfaces where Pacemaker has not started it. With the argument `in-place`, the
-# VIP is removed only from wrong interfaces of its active node.
+# Removes leftover copies of each VIP, that is, copies on a node or interface where Pacemaker does not run the VIP.
+# With `in-place`, only the node that runs the VIP is cleaned up.
 remove_leftover_vips() { # [in-place]
   local resource node place left runs
   collect_node_facts
   read_cluster_status "$this_node"
   for resource in "${resources[@]}" "${former_vips[@]}"; do
     runs=${pacemaker["runs ${resource%%/*}"]:-${active_node[${plan["group $resource"]:-none}]:-}}
-    # Skip a planned VIP if Pacemaker has not started it anywhere, because removing the address could cause downtime.
+    # If a VIP of the plan has no active node, remove none of its copies. One of them may still be serving clients.
     if [[ -z $runs && -n ${plan["group $resource"]:-} ]]; then continue; fi
     for node in ${holders[$resource]:-}; do
       if runs_keepalived "$node"; then continue; fi

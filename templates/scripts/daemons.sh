@@ -1,5 +1,5 @@
-# Protects the daemons that Keepalived's scripts have started, by moving them out of Keepalived's control group. The
-# cutover kills that whole group. node_signal_unit repeats the move for daemons that start in the meantime.
+# Moves daemons that Keepalived's scripts have started (such as haproxy) out of Keepalived's cgroup. They would
+# otherwise die in the cutover, which kills every process in that cgroup.
 move_daemons_out_of_keepalived_cgroup() {
   run on_nodes "${nodes[*]}" node_move_daemons_out_of_cgroup "$KEEPALIVED_UNIT" ||
     die "The cutover would kill daemons that Keepalived's scripts have started. Keepalived has not been touched."
@@ -18,7 +18,7 @@ node_list_keepalived_descendants() { # UNIT
       if [[ $state == Z* || /proc/$pid/exe -ef /proc/${main#*=}/exe ]]; then continue; fi
       if [[ -p $(tail -z -n 1 "/proc/$pid/cmdline" 2>/dev/null | tr -d '\0') ]]; then continue; fi
       kind=daemon
-      # Recognise a script by how Keepalived starts it: as a direct child, in a new process group, in the same session.
+      # Label the process `script` if it is Keepalived's child and leads a process group, but has no session of its own.
       if [[ /proc/$parent/exe -ef /proc/${main#*=}/exe && $leader == "$pid" && $session != "$pid" ]]; then kind=script; fi
       echo "$kind $pid $seconds $name"
     done
@@ -31,7 +31,7 @@ node_move_daemons_out_of_cgroup() { # UNIT [resume, to also send SIGCONT to the 
   for attempt in {1..30}; do
     mapfile -t pids < <(node_list_keepalived_descendants "$1" | awk '$1 == "daemon" { print $2 }')
     if ((${#pids[@]} == 0)); then return 0; fi
-    # Stop retrying if no process from the previous attempt is left. Such short-lived processes are not daemons.
+    # Stop moving processes if every retry finds only new PIDs. These are short-lived commands, not daemons.
     if ((attempt > 5)) && ! grep -qxF "$previous" < <(printf '%s\n' "${pids[@]}"); then return 0; fi
     previous=$(printf '%s\n' "${pids[@]}")
     busctl call org.freedesktop.systemd1 /org/freedesktop/systemd1 org.freedesktop.systemd1.Manager \

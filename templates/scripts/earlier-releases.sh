@@ -1,17 +1,16 @@
 # These functions support clusters that were migrated by kp2pcm before 0.3.0, or by the scripts of `--plain`. Such
 # a cluster has a separate directory of state files for each plan.
 
-# Describes a state directory of an old kp2pcm release. Prints the line `legacy`, then `MTIME DIRECTORY PLAN` lines.
+# Prints `legacy`, then `MTIME DIRECTORY PLAN` for each main state file that an old kp2pcm release left in DIRECTORY.
 node_describe_legacy_state() { # DIRECTORY
   echo legacy
-  # Skip the directory if node_disable_old_rollback_script has marked it as obsolete with an all-zero checksum.
+  # List no files if this plan is obsolete. node_disable_old_rollback_script marks such a plan with a checksum of zeros.
   if grep -qs '^0\{64\} ' "$1/backup/SHA256SUMS"; then return 0; fi
   find "$1" -maxdepth 1 \( -name pushed -o -name made-cluster -o -name planned.xml \) -printf "%T@ $1 ${1##*/}\n"
 }
 
-# Makes the rollback.sh of an old kp2pcm release print MESSAGE and fail. The old script verifies its backup with
-# sha256sum, so MESSAGE is added to the checksum file as the name of a missing file.
-# After a rollback, call this without MESSAGE. It then removes the message and the obsolete state files.
+# Makes the rollback.sh of an old kp2pcm release fail with MESSAGE. That script runs sha256sum on its backup, and
+# sha256sum prints the name of any missing file. So MESSAGE is added to the checksum list as a file name.
 node_disable_old_rollback_script() { # WORK-DIRECTORY [MESSAGE]
   local directory sums
   for directory in $(node_list_plan_directories "$1"); do
@@ -21,6 +20,7 @@ node_disable_old_rollback_script() { # WORK-DIRECTORY [MESSAGE]
     if [[ -n ${2:-} ]]; then
       printf '%064d  %s\n' 0 "$2" >>"$sums.new"
     else
+      # A call without MESSAGE follows a rollback. It deletes the old state files, which are now obsolete.
       rm -f "$directory"/{pushed,made-cluster,making-cluster,planned.xml,cutover-begun,holding-still,removing-plan}
     fi
     mv "$sums.new" "$sums"

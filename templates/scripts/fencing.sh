@@ -1,7 +1,7 @@
 # Exits with an error if the plan has fencing devices, but fencing is disabled in the given CIB file.
 require_fencing() { # CIB-FILE
   local name
-  # Check both names of the fencing property. It can be false, because an existing cluster may keep its own properties.
+  # An existing cluster may have fencing turned off. Check the property under both its old and its new name.
   for name in stonith-enabled fencing-enabled; do
     if plan_has_fencing && [[ $(CIB_file=$1 read_cluster_property "$name") == false ]]; then
       die "The plan has fencing devices, but fencing is off in this cluster. The cluster has not been changed. Enable" \

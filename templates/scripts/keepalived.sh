@@ -36,8 +36,8 @@ node_test_keepalived_config() {
   { keepalived --config-test ${file:+--use-file="$file"} 2>&1 || true; } | sort -u
 }
 
-# Kills Keepalived with SIGKILL, so that the VIPs stay up. With the argument `asleep`, Keepalived is killed only if it
-# is suspended. An interrupted cutover can leave it suspended, and it would take its peers' VIPs if it were resumed.
+# Kills Keepalived with SIGKILL, so that the VIPs stay up. With `asleep`, it kills only a Keepalived that an interrupted
+# cutover has left frozen by SIGSTOP. If that process ever continued, it would take the other nodes' VIPs.
 node_kill_keepalived() { # UNIT any|asleep
   local process
   process=$(systemctl show --property=MainPID "$1")
@@ -65,9 +65,9 @@ node_wait_until_stopped() { # UNIT
   return 1
 }
 
-# Runs a function on several nodes in lockstep. At each synchronization point, the function prints a line and waits for
-# the reply `go`. The reply is sent when all nodes have printed their line.
-# Returns 2 without replying if a node is too slow, or if it prints `moved` to report that a VIP has moved.
+# Runs FUNCTION on several nodes, so that they all act at the same moment. At each synchronization point, FUNCTION
+# prints a line and waits. When every node has printed its line, all nodes get the reply `go`.
+# Returns 2 if a node is too slow, or if a node prints `moved` (a VIP has moved).
 run_synchronized_on_nodes() { # NUMBER-OF-SYNC-POINTS "NODE..." FUNCTION ARGUMENT...
   local directory node pid turn patience=30 status=0 fifos=() pids=()
   directory=$(mktemp -d)
@@ -88,7 +88,7 @@ run_synchronized_on_nodes() { # NUMBER-OF-SYNC-POINTS "NODE..." FUNCTION ARGUMEN
       break
     fi
     echo go >&8
-    # Wait only 2 s at later synchronization points, because a node resumes its suspended Keepalived after 3 s.
+    # From now on, give the nodes only 2 s to answer. They have frozen Keepalived, and unfreeze it after 3 s.
     patience=2
   done
   exec 7>&- 8>&-

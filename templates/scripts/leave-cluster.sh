@@ -62,7 +62,7 @@ decide_whether_to_keep_cluster() {
       die "This script does not destroy a cluster that migrate.sh did not create."
     fi
   elif [[ -z ${option["keep-cluster"]:-}$foreign_resources && (-z $left_out || -z $control_node) ]] && is_cluster_created_by_migration; then
-    # Stop the cluster. But keep it up if a node is unreachable, so that the node gets the VIP-free CIB on rejoining.
+    # Stop the cluster only if no node was left out. Such a node must rejoin later to learn that the VIPs are removed.
     cluster_choice=stop
   fi
 }
@@ -115,8 +115,8 @@ enter_maintenance_for_rollback() {
   if [[ -n $control_node && -n $own_resources ]]; then
     if [[ $dry_run == no ]] && ! is_in_maintenance_mode; then
       strays=any
-      # If Pacemaker can move VIPs without downtime (allow-migrate), clear the constraints of `pcs resource move`. The
-      # VIPs then return to their preferred nodes now. Otherwise Keepalived would move them later, with downtime.
+      # Before the rollback, undo any `pcs resource move` if the VIPs use Pacemaker's migrate_to/migrate_from. The VIPs
+      # then return to their preferred nodes without downtime. A later move by Keepalived would cause downtime.
       if on_node "$control_node" cibadmin --query --xpath '//nvpair[@name="allow-migrate"]' >/dev/null 2>&1; then
         delete_manual_move_constraints
       fi
@@ -146,7 +146,7 @@ node_set_maintenance_mode_in_cib_file() { # CONTROL-NODE
     crm_resource --wait --timeout=30 || true
     systemctl stop pacemaker.service corosync.service
   fi
-  # Edit the CIB file with crm_attribute, which also increments its version. A starting cluster uses the newest CIB.
+  # Turn maintenance mode on in the CIB file. This also raises the CIB's version, so this copy wins over older ones.
   export CIB_file=/var/lib/pacemaker/cib/cib.xml
   if ! crm_attribute --type crm_config --name maintenance-mode --update true; then
     systemctl disable pacemaker.service corosync.service
@@ -173,8 +173,8 @@ remove_plan_or_shut_down_cluster() {
           run on_nodes "${reachable_nodes[*]}" systemctl stop pacemaker.service corosync.service
       fi
       run on_nodes "${reachable_nodes[*]}" pcs cluster disable
-      # Delete the marker file that says "kp2pcm turned maintenance mode on". Keep the file if a removal of the plan's
-      # resources was interrupted, because a later run still has to finish that removal.
+      # Delete the state file `holding-still`, which tells a later run that the work in maintenance mode is unfinished.
+      # That work really is unfinished if the removal of resources was interrupted, so the file stays in that case.
       if [[ -n $own_resources && ! -e $WORK_DIR/removing-plan ]]; then remove_state_files holding-still; fi
       say "The cluster is stopped${own_resources:+, in maintenance mode}. To migrate again, run migrate.sh."
       ;;

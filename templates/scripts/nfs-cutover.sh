@@ -55,24 +55,24 @@ node_disable_nfs_server() { # ACTIVE-NODE RECORD
   if [[ $this_node != "$1" ]]; then systemctl stop nfs-server.service rpc-statd.service; fi
 }
 
-# nfsnotify reads the list of NFS 3 clients from the subdirectory statd, but Debian's rpc.statd writes it one level
-# higher. A link makes both paths the same.
+# Creates DIRECTORY/statd as a symlink to DIRECTORY, so that the nfsnotify agent finds the list of NFS 3 clients.
+# The agent reads that list from DIRECTORY/statd/sm, but Debian's rpc.statd writes it to DIRECTORY/sm.
 node_link_statd_directory() { # DIRECTORY
   if [[ ! -d /var/lib/nfs/sm || -d /var/lib/nfs/statd/sm || -e $1/statd ]]; then return 0; fi
   mkdir -p "$1"
   ln -s . "$1/statd"
 }
 
-# Keeps the first start of nfsnotify from announcing a server restart, which would cost NFS 3 clients their locks. The
-# agent sends nothing if its PID file already names the running rpc.statd, so that file is written here.
+# Keeps the nfsnotify agent from telling NFS 3 clients at the cutover that the server has restarted. They would lose
+# their locks. The agent stays silent if it has already saved the PID of rpc.statd, so this function saves that PID.
 node_suppress_nfs_restart_notification() { # NFSNOTIFY-RESOURCE
   local pid
   pid=$(pgrep -x rpc.statd) || return 0
   install -D -m 644 /dev/stdin "${HA_RSCTMP:-/run/resource-agents}/nfsnotify_$1/rpc.statd_$1.pid" <<<"$pid"
 }
 
-# Clients of NFS 4 reclaim their locks only if the server scope stays the same. The kernel uses the host name as the
-# scope, so this drop-in starts the server with the same host name on every node.
+# Writes a systemd drop-in that makes the NFS server see HOST-NAME as its host name on every node. NFS 4 clients reclaim
+# their locks after a failover only if the server's identity (its "scope", taken from the host name) is unchanged.
 set_nfs_server_scope_via_systemd() { # HOST-NAME
   local start="echo $1 >/proc/sys/kernel/hostname; exec /usr/sbin/rpc.nfsd \$\$RPCNFSDARGS"
   if [[ $1 != +([A-Za-z0-9.-]) ]]; then return 0; fi

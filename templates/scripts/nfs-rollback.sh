@@ -17,8 +17,8 @@ return_nfs_server_to_systemd() {
   fi
 }
 
-# Removes the nfsserver agent's bind mount at /var/lib/nfs. That mount would keep the shared disk in use after a notify
-# script has unmounted the disk, and the next MASTER would mount the disk a second time.
+# Moves /var/lib/nfs back to the local disk during a rollback, by removing its bind mount from the shared disk. With
+# that mount left in place, Keepalived's next failover would leave the shared disk mounted on two nodes.
 move_nfs_state_to_local_disk() {
   local node
   local -A nfs
@@ -28,7 +28,7 @@ move_nfs_state_to_local_disk() {
     warn "The state of the NFS clients could not be moved to the local disk: see the messages above."
 }
 
-# Warns if /var/lib/nfs is still mounted from the shared disk. Only a restart of the NFS server helps then.
+# Warns if /var/lib/nfs is still mounted from the shared disk. The user must then stop the NFS server to unmount it.
 warn_if_nfs_state_on_shared_disk() {
   local node
   local -A nfs
@@ -43,15 +43,15 @@ warn_if_nfs_state_on_shared_disk() {
   done
 }
 
-# Moves /var/lib/nfs from the shared disk back to the local disk. The kernel's NFS server keeps running with its locks.
+# Moves /var/lib/nfs back to the local disk without stopping the kernel's NFS server, so clients keep their locks.
 node_move_nfs_state_to_local_disk() { # DIRECTORY
   local unit units=(rpc-statd.service) pipes=/var/lib/nfs/rpc_pipefs has_pipes=no status=0
   if ! node_uses_shared_nfs_state "$1"; then return 0; fi
   for unit in nfs-mountd.service nfsdcld.service; do
     if systemctl is-active --quiet "$unit"; then units+=("$unit"); fi
   done
-  # Stop the daemons that have files open in /var/lib/nfs. --job-mode keeps systemd from stopping the NFS server too.
-  # Ignore signals first, so that an interruption cannot leave these daemons stopped.
+  # Stop the daemons that use /var/lib/nfs, but not the NFS server that depends on them. They are restarted below.
+  # Ignore signals, so that Ctrl-C cannot end this function before that restart.
   trap '' HUP INT PIPE TERM
   systemctl stop --job-mode=ignore-dependencies "${units[@]}" || status=1
   # Also kill rpc.statd and sm-notify directly, because on Debian the resource agents start them outside systemd.
@@ -63,8 +63,8 @@ node_move_nfs_state_to_local_disk() { # DIRECTORY
   return "$status"
 }
 
-# Copies the lists of exports and clients to /var/lib/nfs. The files keep their local owners, because rpc.statd runs as
-# the owner of its directory.
+# Copies the lists of NFS exports and clients from DIRECTORY on the shared disk to /var/lib/nfs. Each copy gets the
+# owner of the local file that it replaces, because that owner decides which user rpc.statd runs as.
 node_copy_nfs_state() { # DIRECTORY
   local name owner
   for name in etab rmtab nfsdcld state sm statd; do

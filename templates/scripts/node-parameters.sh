@@ -1,4 +1,4 @@
-# This part parses resource parameters whose value differs by node. The plan has them as XML, as pcs cannot set them.
+# This file reads resource parameters that differ by node. pcs cannot set such parameters, so the plan uses XML.
 
 record_node_parameters() { # XML
   local of_node='^<primitive id="([^"]*)".* attribute="#uname".* value="([^"]*)"/></rule>(.*)'

@@ -55,8 +55,8 @@ exec_on_node_with_stdin() { # INPUT-FILE NODE COMMAND...
   fi
 }
 
-# Prints the bash program that a node is to run. Braces around it ensure that nothing runs if the connection breaks
-# halfway. The node reads the program with head, because bash reads a pipe byte by byte, which is slow.
+# Prints the bash program to pipe to a node. It is wrapped in braces, so that nothing runs if it arrives incomplete.
+# Its first line loads the rest in one go with `head -c`, because bash itself reads a pipe slowly, byte by byte.
 print_bash_script_to_run_on_node() { # FIRST-LINE INPUT-FILE NODE COMMAND...
   local program
   # shellcheck disable=SC2016 # the node expands PATH
@@ -67,11 +67,11 @@ print_bash_script_to_run_on_node() { # FIRST-LINE INPUT-FILE NODE COMMAND...
   cat "$2"
 }
 
-# Runs a command on several nodes in parallel, and prefixes each line of output with the node's name. Fails if it fails
-# on any node. Each pipeline runs in a subshell, because bash loses the status of a background pipeline.
+# Runs a command on several nodes in parallel, and prefixes each output line with the node name. Fails if any node does.
 on_nodes() { # "NODE NODE..." COMMAND...
   local node pid status=0 pids=()
   for node in $1; do
+    # Use a subshell, because bash loses the exit status of a background pipeline.
     (on_node "$node" "${@:2}" | sed -u "s/^/$node /") &
     pids+=("$!")
   done

@@ -24,9 +24,9 @@ is_in_maintenance_mode() {
   [[ $(read_cluster_property maintenance-mode) == true ]]
 }
 
-# The array `pacemaker` holds crm_mon's status under these keys: `runs RESOURCE` (its nodes), `parts GROUP` (its
-# resources), `node NODE` (online, offline, standby or maintenance), `remembered` (deleted resources that Pacemaker
-# still considers running), `attribute NODE NAME`, `quorum`, `failure` and `unmanaged`.
+# Caches the cluster status from crm_mon. For example, pacemaker[runs RESOURCE] lists the nodes that run a resource, and
+# pacemaker[remembered] lists deleted resources that Pacemaker still considers running.
+# See node_print_cluster_status for the other keys.
 declare -A pacemaker=()
 
 read_cluster_status() { # NODE

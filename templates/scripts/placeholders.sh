@@ -1,13 +1,13 @@
 # During a rollback, a temporary copy of each VIP on lo (a "placeholder") serves clients until Keepalived adds the VIP.
-# Link-local VIPs get no copy, because they do not work on lo. Neither do other VIPs that are written as IP%INTERFACE.
+# A VIP that is tied to one interface, such as the link-local fe80::1%eth0, gets no placeholder.
 
-# Moves VIPs to lo, where they keep answering. A starting Keepalived would delete them from their usual interface.
-# An IPv6 VIP on lo serves only the clients that already have it in their neighbour cache.
+# Moves VIPs to lo, so that they stay up while a rollback starts Keepalived. At startup, Keepalived deletes its VIPs
+# from their usual interface. Limitation: an IPv6 VIP on lo serves only clients that have cached its MAC address.
 node_move_vips_to_lo() { # VIP INTERFACE/LENGTH...
   local address addresses length interface
   mapfile -t addresses < <(printf '%s\n' "$@" | grep -v '[%/]')
-  # Set arp_ignore to 0, so that the VIPs' interfaces still answer ARP requests once the VIPs have moved to lo.
-  # Skip this if lo has other addresses, because an LVS real server must not answer ARP for those.
+  # Set arp_ignore to 0, so that an interface such as eth0 also answers ARP requests for the VIPs on lo. Skip this if lo
+  # already has extra addresses. The node may then be an LVS real server, which must not answer ARP for them.
   if [[ -z $(ip -o -4 addr show dev lo | awk '$4 !~ /^127/') ]]; then
     for interface in all $(node_find_addresses "$@" | awk '$2 != "lo" { print $2 }'); do
       node_set_arp_ignore 0 "$interface"
@@ -42,8 +42,8 @@ node_add_fallback_subnet_route() { # ADDRESS
   ip -o addr show to "$1" | awk '$2 != "lo" && $5 != "peer" { print $2, $4 }' | while read -r interface place; do
     network=$(ip "$version" route show exact "$place" dev "$interface" proto kernel | awk 'NR == 1 { print $1 }')
     if [[ -z $network ]]; then continue; fi
-    # If the interface has only VIPs, add a temporary address. Linux deletes the routes of an interface that has no IPv4
-    # address left. Do not add it needlessly, because Keepalived might use it as the source of its adverts.
+    # Add a temporary address only if moving the VIPs to lo would leave the interface without an IPv4 address. Linux
+    # would then delete its routes. In other cases the address is a risk: Keepalived might send adverts from it.
     if [[ $version == -4 ]] &&
       ! grep -qvwFf <(node_list_temporary_vips_on_lo) <<<"$(ip -o -4 addr show dev "$interface")"; then
       echo "ip addr del $spare dev $interface" >>/run/kp2pcm.undo
@@ -58,7 +58,7 @@ node_list_temporary_vips_on_lo() {
   sed -n 's/^# //p' /run/kp2pcm.undo
 }
 
-# Undoes the temporary changes to arp_ignore, routes and addresses. Does nothing while a VIP is still parked on lo.
+# Runs the commands in /run/kp2pcm.undo, which restore arp_ignore, routes and addresses, unless a VIP is still on lo.
 node_undo_temporary_network_changes() {
   if [[ ! -e /run/kp2pcm.undo ]] || grep -qwFf <(node_list_temporary_vips_on_lo) <<<"$(ip -o addr show dev lo)"; then return 0; fi
   tac /run/kp2pcm.undo | bash --norc 2>/dev/null || true # Errors are ignored, because an interface may no longer exist.
@@ -73,8 +73,8 @@ node_remove_temporary_vips_from_lo() { # ADDRESS...
   node_undo_temporary_network_changes
 }
 
-# Removes the temporary copies of VIPs from lo after a rollback. The argument selects the copies: `all`, `taken` (the
-# VIP is back on a real interface of any node) or `elsewhere` (the VIP is back on another node only).
+# Removes the temporary copies of VIPs from lo after a rollback. `all` removes every copy. `taken` removes a copy if any
+# node has the VIP on a real interface again. `elsewhere` is like `taken`, but keeps the copy on that node itself.
 remove_temporary_vips_from_lo() { # taken|elsewhere|all
   local resource node held
   local -A released=()

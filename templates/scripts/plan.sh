@@ -4,15 +4,15 @@
 # the VIPs of a resource group. plan[place VIP NODE] is the VIP's interface and prefix length, such as eth0/24.
 declare -A plan=([watched]='' [properties]='' [other_ids]='' [debian]='' [fedora]='' [checked_units]=''
   [notified_units]='' [balancers]='' [balanced_by]='')
-# parameter_of[ID NAME] is the value of a resource parameter. The key `ID NAME@NODE` holds the value for one node.
-# leaving[VIP] is `vmac` or `ipvlan` if the cutover moves the VIP from such an interface to the base interface.
+# parameter_of[ID NAME] is the value of parameter NAME of resource ID. parameter_of[ID NAME@NODE] is its value on NODE.
+# leaving[VIP] is set if the VIP must move off an interface that Keepalived created. The value is `vmac` or `ipvlan`.
 declare -A parameter_of=() leaving=()
-# planned_ids lists the IDs of all resources in the plan. `resources` lists only the VIPs, and moving_groups lists their
-# resource groups. former_vips lists the VIPs that an earlier plan had and this plan does not have.
-# vip_keys lists the addresses of all these VIPs, each written as IP or IP%INTERFACE.
+# planned_ids: the IDs of all resources in the plan.  resources: the IDs of the plan's VIPs only.
+# moving_groups: the resource groups that contain VIPs.  former_vips: the VIPs that only an earlier plan had.
+# vip_keys: the addresses of both current and former VIPs, each written as IP or IP%INTERFACE.
 planned_ids=() resources=() moving_groups=() former_vips=() vip_keys=()
-# Preflight checks that the nodes have these files, programs and secrets. READ_AS holds the Keepalived version that the
-# plan was made for, followed by the range of versions that interpret keepalived.conf in the same way.
+# READ_AS: the Keepalived version that the plan was made for, then the lower and upper limit of compatible versions.
+# The other arrays list the files, programs and secrets that preflight must find on the nodes.
 READ_AS=() needed_files=() requirements=() secrets=()
 
 declare_keepalived_version() { READ_AS=("$1" "$3" "${5:-}"); }                 # RELEASE from RELEASE [before RELEASE]
@@ -27,8 +27,8 @@ mark_vip_for_move_to_base_interface() { leaving[$1]=$2; }                      #
 needs_secret() { secrets+=("$@"); }                                            # PLACEHOLDER file|environment PATH|NAME
 declare_load_balancer_nodes() { plan[balanced_by]=$1 plan[balancers]=${*:2}; } # keepalived|ldirectord NODE...
 
-# Declares a health check of the plan. RESOURCE runs the check, and BAD-VALUE is the result that means failure.
-# The given resource groups cannot run on a node where the check fails.
+# Records a health check, such as a track script, in the array `plan`. RESOURCE runs the check. When the result on a
+# node is BAD-VALUE, no resource group in the GROUP arguments may run on that node.
 declare_health_check() { # ATTRIBUTE-OR-SERVICE RESOURCE BAD-VALUE GROUP...
   plan[watched]+=" $1"
   plan["tracker $1"]=$2

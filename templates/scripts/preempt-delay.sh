@@ -1,4 +1,4 @@
-# The failover test has to wait, because a node with preempt_delay takes its groups back only after that delay.
+# Waits until GROUP is back on NODE, its preferred node, after a test failover. preempt_delay postpones this failback.
 wait_for_failback() { # GROUP NODE
   local left first=${plan["members $1"]%%[ /]*}
   if [[ $(find_preferred_node "$1") != "$2" ]]; then return 0; fi

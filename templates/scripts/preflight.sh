@@ -19,7 +19,7 @@ node_run_preflight_checks() { # VARIABLES
   if text=$(firewall-cmd --list-all-zones 2>/dev/null) && [[ ! $text =~ $open ]]; then
     echo "warn firewalld is running, and no zone allows the service high-availability. Run:" \
       "firewall-cmd --add-service=high-availability; firewall-cmd --permanent --add-service=high-availability"
-  # Warn if firewalld would block the cluster after a reboot. The zone `trusted` allows everything, if it is in use.
+  # Warn if firewalld allows cluster traffic only until a reboot. A permanent `trusted` zone counts as allowing it.
   elif [[ -n $text && $(firewall-cmd --get-default-zone 2>/dev/null) != trusted ]] &&
     text=$(firewall-cmd --permanent --list-all-zones 2>/dev/null || true) && [[ ! $text =~ ${open#*|} ]] &&
     [[ ! $(sed -n '/^trusted\b/,/^$/p' <<<"$text") =~ (interfaces|sources):\ [^[:space:]] ]]; then
@@ -187,7 +187,7 @@ run_preflight_step() {
     for node in "${nodes[@]}"; do
       if runs_keepalived "$node"; then
         problem "Pacemaker holds the VIPs, but Keepalived runs on $node. Run: systemctl disable --now $KEEPALIVED_UNIT"
-      # Report a Keepalived that is enabled at boot. Skip nodes that are about to join, where migrate.sh disables it.
+      # Keepalived must not start at boot beside Pacemaker. Skip new cluster nodes, as migrate.sh disables it there.
       elif [[ ${facts["$node UnitFileState"]:-} == enabled && " ${cluster[missing]}" != *" $node "* ]]; then
         problem "Keepalived would start at the next boot of $node: systemctl disable $KEEPALIVED_UNIT"
       fi

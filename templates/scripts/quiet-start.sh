@@ -4,7 +4,7 @@
 hooks[before_return]+=' suppress_notify_scripts_at_start'
 hooks[holders_started]+=' restore_notify_scripts'
 
-# Maps each node that starts Keepalived without notify scripts to the VIPs that the node held before that start.
+# held_before[NODE] lists the VIPs that the node held when the rollback turned its notify scripts off.
 declare -A held_before=()
 
 list_vips_on_node() { # NODE
@@ -23,7 +23,7 @@ suppress_notify_scripts_at_start() {
     node=${holders[${plan["members $group"]%% *}]:-}
     if [[ -n $node && $node != "$(find_preferred_node "$group")" ]]; then displaced=$group; fi
   done
-  # Leave the notify scripts on if Keepalived may move a VIP when it starts, because the services must move with it.
+  # Do not suppress the notify scripts if Keepalived may soon move a VIP. They must then move the VIP's services too.
   if ((${#active[@]} > 1)) && [[ -n $displaced ]]; then
     warn "$displaced is not on its preferred node. Keepalived therefore runs its notify scripts when it starts, and" \
       "the services that they control are down for a few seconds."
@@ -37,7 +37,8 @@ suppress_notify_scripts_at_start() {
   done
 }
 
-# True if a VIP has moved to or from the node since Keepalived started. It ignores VIPs that Keepalived does not know.
+# True if the node gained or lost a VIP since Keepalived started.
+# A VIP that is now down on all nodes counts as lost only if Keepalived is configured to manage it.
 has_node_gained_or_lost_vip() { # NODE
   local resource now
   now=$(list_vips_on_node "$1")
@@ -48,8 +49,8 @@ has_node_gained_or_lost_vip() { # NODE
   return 1
 }
 
-# Turns Keepalived's notify scripts back on. This covers all nodes, because an interrupted run may have turned them off.
-# If a VIP has moved in the meantime, Keepalived is restarted so that it runs the scripts for its new state.
+# Turns Keepalived's notify scripts back on for every node, even where an earlier, interrupted run turned them off.
+# If a node gained or lost a VIP while the scripts were off, Keepalived is restarted there so that it runs them.
 restore_notify_scripts() {
   local node action
   if [[ $dry_run == no ]]; then collect_node_facts; fi
@@ -60,7 +61,7 @@ restore_notify_scripts() {
   done
 }
 
-# Prints the given Keepalived files and all files that they include. Fails if an include pattern contains $ or {.
+# Prints the paths of the given Keepalived files and their includes. Fails on includes with variables or braces.
 node_list_included_files() { # DEPTH FILE...
   local file pattern found
   if (($1 > 10)); then return 1; fi
@@ -86,8 +87,8 @@ node_disable_notify_scripts() { # UNIT SECONDS
   files=$(node_list_included_files 0 "${file:-/etc/keepalived/keepalived.conf}" | sort -u) || return 1
   if [[ -z $files ]]; then return 1; fi
   mapfile -t files <<<"$files"
-  # Give up if a notify keyword is in the middle of a line, where it cannot be removed. Disabling only some scripts is
-  # unsafe: notify_backup could stop a service that the disabled notify_master never starts again.
+  # Disable no script if one cannot be disabled, because its notify keyword is in the middle of a line. Otherwise
+  # notify_backup could stop a service, and the disabled notify_master would never start it again.
   if grep -E "^[^#!]*\b$keyword" < <(grep -hvE "$line" "${files[@]}") >/dev/null; then return 1; fi
   install -d -m 700 "$directory"
   printf '%s\n' "${files[@]}" >"$directory/files"

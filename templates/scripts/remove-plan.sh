@@ -1,4 +1,4 @@
-# Deletes resources from the CIB without stopping them. It also clears their history, or Pacemaker would stop them.
+# Deletes resources from the CIB, and erases their operation history so that Pacemaker does not stop them as orphans.
 node_delete_resources_from_cib() { # "CIB-ID..." RESOURCE...
   cibadmin --delete-all --force --xpath "$(node_build_removal_xpath "$1")"
   node_clear_resource_history "${@:2}"
@@ -18,9 +18,9 @@ node_build_removal_xpath() { # "ID..."
 # Each resource is refreshed by name, because a general refresh would also clear the failures of other resources.
 node_clear_resource_history() { # RESOURCE...
   local id left
-  # Ignore errors, because a refresh also fails for groups, clones and resources without history.
+  # Erase each resource's history. Ignore errors: the command fails for a group, a clone, or an empty history.
   for id in "$@"; do crm_resource --refresh --resource "$id" 2>/dev/null || true; done
-  # crm_resource --wait cannot be used, because it also waits for actions that maintenance mode blocks.
+  # Poll until no resource is listed as running. `crm_resource --wait` could hang in maintenance mode.
   for _ in {1..50}; do
     if left=$(node_list_running_resources "$@") && [[ -z $left ]]; then return 0; fi
     sleep 0.2
@@ -68,7 +68,7 @@ remove_plan() { # NODE
     "${earlier_resources[@]}"
 }
 
-# Deletes the resource agents' state files for VIPs and routes, so that kp2pcm's watcher daemon does not re-add a VIP.
+# Deletes the state files of VIP and route agents. kp2pcm's watcher daemon would re-add any VIP that has such a file.
 node_remove_agent_state_files() { # RESOURCE-OR-PATTERN...
   local id
   # shellcheck disable=SC2086 # the ID may be a glob pattern

@@ -69,14 +69,14 @@ node_check_keepalived_unit_and_config() { # UNIT BACKUP-DIRECTORY VIP...
   node_test_keepalived_config | grep -vxFf <(cat "$2/$this_node/complaints" 2>/dev/null || true) | sed -E '
     s/^/warn Keepalived complains about its configuration: /
     /missing|No VIP|must be set|[Nn]on-existent|Unknown interface/s/^warn/problem/' || true
-  # Print the VIPs that appear in /etc/keepalived, or in the `ip addr` output that was saved before the migration.
+  # Print the VIPs that Keepalived should take back: those named in /etc/keepalived, plus those up before the migration.
   grep -RhowsiF -f <(printf '%s\n' "${@:3}") /etc/keepalived "$2"/*/addresses | sort -u | sed 's/^/names /' || true
 }
 
 node_start_keepalived_when_all_ready() { # UNIT
   echo ready
   read -r _
-  # Start Keepalived. If the plan uses LVS, the wrapper node_start_lvs_without_failed_servers exists and is used.
+  # Start Keepalived. In a plan with LVS, the start command is passed to node_start_lvs_without_failed_servers.
   $(compgen -A function node_start_lvs_without_failed_servers) systemctl start "$1"
 }
 
@@ -90,8 +90,8 @@ start_keepalived_on_active_nodes() {
     for resource in "${resources[@]}"; do
       for place in ${facts["$node has $resource"]:-}; do
         key=${plan["key $resource $node"]}
-        # On a split brain, keep the VIP on one node only. On the others, append %no to the address, which tells
-        # node_move_vips_to_lo to delete the VIP instead of moving it.
+        # If several nodes hold the VIP (split brain), only the first keeps it up during the rollback. The others get
+        # the VIP as `IP%no`, because node_move_vips_to_lo deletes any address with a % and makes no copy on lo.
         if [[ ${holders[$resource]%% *} != "$node" ]]; then key=${key%%\%*}%no; fi
         if [[ -n ${plan["noted $node ${parameter_of["$resource ip"]} $place"]:-} ]]; then
           room+=("$key" "$place")

@@ -1,4 +1,4 @@
-# This part hands over routes that ocf:heartbeat:Route has added, either to Keepalived or to kp2pcm's ip-route agent.
+# This file lets a new manager adopt the routes of ocf:heartbeat:Route: Keepalived in a rollback, ip-route in an update.
 
 set_keepalived_route_protocol() { # RESOURCE
   local pair words=(-4 "${parameter_of["$1 destination"]}")
@@ -17,8 +17,8 @@ node_set_route_protocol_to_keepalived() { # -4|-6 DESTINATION IP-ROUTE-ARGUMENT.
   fi
 }
 
-# Lets kp2pcm's ip-route agent take over the routes that ocf:heartbeat:Route managed before an update. The routes get
-# Keepalived's protocol number, 18, because ip-route would not remove them at a failover otherwise.
+# Prepares existing routes when a new plan replaces the agent ocf:heartbeat:Route with kp2pcm's ip-route. ip-route
+# removes only routes that are tagged `proto 18` (Keepalived's number), so this function gives them that tag.
 hand_routes_to_ip_route_agent() {
   local id name value
   for id in "${planned_ids[@]}"; do

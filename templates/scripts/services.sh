@@ -94,8 +94,8 @@ node_resolve_unit_alias() { # UNIT
 
 hooks[at_end]+=' reenable_systemd_units'
 
-# After a rollback, enables and starts the systemd units that Pacemaker ran, if they were enabled before the migration.
-# A unit that Keepalived's notify scripts control is enabled but not started.
+# After a rollback, re-enables the systemd units that were enabled before Pacemaker took them over.
+# Each unit is also started, unless Keepalived's notify scripts are responsible for starting it.
 reenable_systemd_units() {
   local node unit id
   for node in "${reachable_nodes[@]}"; do

@@ -30,8 +30,8 @@ check_virtual_interface() { # RESOURCE NODE FAULT
 hooks[simulate_options]+=' print_options_to_simulate_running_vips'
 hooks[after_stop]+=' move_vips_off_vmac_interfaces'
 
-# Prints options that make crm_simulate treat the VIPs on VMAC interfaces as running. The cutover keeps these VIPs up,
-# but Pacemaker looks for them on the base interface and considers them stopped.
+# Prints options that tell crm_simulate that the VIPs on Keepalived's VMAC interfaces are running. The cutover will move
+# them to the base interface, such as eth0. Until then, Pacemaker does not find them and would predict a fresh start.
 print_options_to_simulate_running_vips() {
   local id
   for id in "${!found_on[@]}"; do
@@ -58,8 +58,8 @@ move_vips_off_vmac_interfaces() {
   if ((${#names[@]} > 0)); then run on_nodes "${nodes[*]}" node_delete_unused_interfaces "${names[@]}"; fi
 }
 
-# Each VIP is first added to the new interface, so that no packet is lost. The old interfaces then stop answering ARP
-# (arp_ignore 8), and are deleted a second later.
+# Moves VIPs from Keepalived's VMAC interfaces to their base interfaces, such as eth0. To lose no packet, it adds each
+# VIP to the base interface first. It then turns ARP off on the VMAC interfaces, and deletes them a second later.
 node_move_vips_to_base_interface() { # RESOURCE ADDRESS INTERFACE...
   local words=("$@") at old length places=()
   for ((at = 0; at < $#; at += 3)); do

@@ -1,5 +1,5 @@
-# With `--agents fast`, a watcher daemon reacts to lost links and deleted VIPs. This part checks that it runs, because
-# Pacemaker notices a dead watcher only at the next monitor operation.
+# This file checks that kp2pcm's watcher daemon is alive. With `--agents fast`, that daemon reacts to lost links and
+# deleted VIPs. Pacemaker's status cannot be trusted here, because it shows a dead daemon only after the next monitor.
 hooks[more_checks]+=' check_watcher_daemon_on_each_node'
 
 check_watcher_daemon_on_each_node() {

@@ -2,8 +2,8 @@
 
 rollback_script= # This file is copied to every node.
 
-# Prints the top of migrate.sh, which rollback.sh and check.sh reuse, up to the Nth line that starts with CLUSTER_NAME=.
-# N is greater than 1 only if text from the user's configuration happens to contain such a line.
+# Prints the header of migrate.sh, for reuse in rollback.sh and check.sh. The header ends before the line CLUSTER_NAME=.
+# If text from the user's configuration has such a line too, the argument N says which occurrence ends the header.
 print_shared_script_header() { # N
   awk -v last="$1" '/^CLUSTER_NAME=/ && ++seen == last { exit } /^# Written by kp2pcm /, 0' "$0"
 }
