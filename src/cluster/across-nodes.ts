@@ -188,8 +188,9 @@ function reportIneffectiveNopreempt(
   const hasNopreempt = ({ configured }: Member) => !configured.preempts.value;
   const higherNodesHaveNopreempt = higherPriorityNodes.every(hasNopreempt);
   if (!higherNodesHaveNopreempt && higherPriorityNodes.some(hasNopreempt)) return undefined;
-  // To decide whether a node lacks nopreempt, search for the `nopreempt` line instead of using the effective setting.
-  // Keepalived ignores that line on a node with `state MASTER`, but kp2pcm must not report it as missing there.
+  // Find the lower-priority nodes for which nopreempt must be reported as missing or as useless.
+  // It counts as missing only if the `nopreempt` line is absent. The effective setting would mislead here, because
+  // Keepalived ignores an existing `nopreempt` line on a node with `state MASTER`.
   const hasIneffectiveSetting = (member: Member) =>
     higherNodesHaveNopreempt
       ? findLinesByKeyword(member.configured.directive, 'nopreempt').length === 0
@@ -418,8 +419,8 @@ export function checkConsistencyAcrossNodes(cluster: FailoverCluster): Diagnosti
   const groupDiagnostics = groups.flatMap(({ name, instances, syncGroups }) => {
     const ranking = { priorityOf, hasWeight: (member: Member) => hasWeightedTrackEntry(member, syncGroups) };
     const nodes = new Set(instances.flatMap(({ members }) => members.map(({ node }) => node)));
-    // List the nodes that have none of the VRRP instances of this failover group. Leave out hosts that seem to belong
-    // to another cluster, because they are not expected to have these instances.
+    // List the nodes whose keepalived.conf has no VRRP instance of this sync group, or lacks this standalone instance.
+    // Skip nodes that belong to a different cluster, because they are not expected to have these instances.
     const without = configsWithInstances
       .map(({ node }) => node)
       .filter((node) => !nodes.has(node) && [...nodes].some((memberNode) => !areSeparate(memberNode, node)));

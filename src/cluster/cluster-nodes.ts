@@ -32,8 +32,6 @@ export function buildClusterNodes(
 
 /**
  * Adds a placeholder node for each unicast peer. This is needed if the user gave the keepalived.conf of only one node.
- * If there are several peers, all their addresses are taken from one vrrp_instance. Addresses from two instances cannot
- * be combined, because the instances may list the peers in a different order.
  */
 function addPlaceholderPeerNodes(
   configuredNodes: readonly ClusterNode[],
@@ -46,6 +44,8 @@ function addPlaceholderPeerNodes(
   const count = Math.max(1, ...all.map((row) => row.length - 1));
   const rows = all.filter((row) => row.length === count + 1);
   const sources = onlyConfiguration.instances.map(({ sourceAddress }) => [sourceAddress.value, undefined]);
+  // With several peers, take their addresses from only one vrrp_instance. Two instances may list the peers in a
+  // different order, so kp2pcm cannot tell which addresses belong to the same peer.
   const candidateLinks = count === 1 ? [...rows, ...sources] : rows.slice(0, 1);
   const [localAddresses = [], ...others] = chooseCorosyncLinks(candidateLinks, count + 1);
   // Name the placeholder nodes node2, node3 and so on. If the real node already has one of these names, skip that name.
@@ -107,10 +107,8 @@ export const maxCorosyncLinks = 8;
 type Link = readonly (IpAddress | undefined)[];
 
 /**
- * Returns the candidates for Corosync links, best first. Each VRRP instance gives one candidate: the addresses from
- * which its nodes send adverts.
- * Corosync allows only eight links. If there are more candidates, one candidate per network interface is put first, so
- * that every interface gets a link.
+ * Returns the candidates for Corosync links, in the order in which kp2pcm tries them. Each VRRP instance gives one
+ * candidate: the addresses from which its nodes send adverts.
  */
 function listCorosyncLinksBestFirst(
   instances: readonly FailoverInstance[],
@@ -125,6 +123,8 @@ function listCorosyncLinksBestFirst(
   const rows = candidates.map(({ row }) => row);
   if (new Set(rows.map(([address]) => address && toIpAddressKey(address))).size <= maxCorosyncLinks)
     return rows;
+  // There are more candidates than the eight links that Corosync allows. Put one candidate per network interface first,
+  // so that the links cover as many interfaces as possible.
   const firstOfEach = [...groupByKey(candidates, ({ nic }) => nic).values()].map(([{ row }]) => row);
   return [...firstOfEach, ...rows];
 }
@@ -200,9 +200,8 @@ interface UnusableSourceAddress {
 }
 
 /**
- * Finds the advert source addresses (such as unicast_src_ip) that cannot work, grouped by VRRP instance. An address
- * cannot work if it is a VIP, or if several nodes configure it. For a shared address, the result lists all those nodes,
- * because keepalived.conf does not show which node really has the address.
+ * Finds the advert source addresses (such as unicast_src_ip) that cannot work, grouped by VRRP instance. A source
+ * address must be a fixed address of exactly one node. So it cannot be a VIP, and two nodes cannot share it.
  */
 export function findUnusableSourceAddresses(
   instances: readonly FailoverInstance[],
@@ -227,6 +226,7 @@ export function findUnusableSourceAddresses(
         instancesThatBind.some(({ configured }) => configured.priority.value !== ownerPriority)
       )
         return { claims, isVirtual: true };
+      // If several nodes use the address, list them all, because keepalived.conf does not show which node has it.
       if (claims.length > 1) return { claims, isVirtual: false };
       const previousUser = usersByAddress.get(key);
       // Two nodes may use the same link-local source address in different instances, because the networks may differ.

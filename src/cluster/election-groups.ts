@@ -152,9 +152,8 @@ function buildElectionCandidatesOfNode(
 }
 
 /**
- * Records which checks will fail because a notify script stops the service that they test. For example, chk_haproxy
- * fails if notify_backup stops haproxy. Such a check gets the field `stopped`, which locates the notify script. If
- * several notify scripts stop the service, the script of the check's own instance or sync group is chosen.
+ * Marks the checks that will fail because a notify script stops the service that they test. For example, chk_haproxy
+ * fails on a backup node if notify_backup stops haproxy.
  */
 function markChecksBrokenByNotifyScripts(
   contender: Contender,
@@ -170,10 +169,12 @@ function markChecksBrokenByNotifyScripts(
   const markIfStopped = (object: TrackedObject): TrackedObject => {
     const found = stoppedChecks.filter(({ kind, name }) => kind === object.kind && name === object.name);
     const isOwn = ({ owner }: StoppedCheck) => blocks.has(owner.directive.span);
+    // If several notify scripts stop the service, prefer the script of the instance or sync group that uses the check.
     const check = found.find(isOwn) ?? found[0];
-    // Do not record this check as broken by a notify script in these two harmless cases:
-    // - The check has `reverse`, so it expects the tested service to be down.
-    // - The check has weight 0, so its failure leads to FAULT, and in FAULT a notify script starts the service again.
+    // Mark the check only if a notify script stops the service that it tests. Stopping the service is harmless, and the
+    // check stays unmarked, in two cases:
+    // - The check has `reverse`, so it expects the service to be down.
+    // - The failed check puts the instance into FAULT (weight 0), where a notify script starts the service again.
     if (!check || object.reverse || (object.weight === 0 && check.stop.startsInFault)) return object;
     const { unit, state, from, at } = check.stop;
     const isNoticedFirst = !takesAtStart && check.failsAfterMs < masterDownTimeMs;
@@ -199,10 +200,10 @@ function getElectionSettingsOfInstance(
   const settings = [priority, preempts, virtualRouterId, advertIntervalMs, vrrp.version];
   const lines = [vrrp.directive, ...[...settings, ...vrrp.addresses].map(({ from }) => from)];
   const { tracked: watched, untracked } = listTrackedAndUntrackedInterfaces(vrrp, release);
-  // Drop the track_interface entries for interfaces that Keepalived monitors anyway, such as the `dev` of a VIP. If
-  // such an interface fails, Keepalived enters FAULT, whatever weight the entry has.
-  // Keep the entry for the instance's own `interface`, because Keepalived up to 1.4 does apply that weight.
+  // Ignore a track_interface entry if Keepalived monitors that interface anyway, for example as the `dev` of a VIP. The
+  // weight of such an entry has no effect, because a failure of the interface always leads to FAULT.
   const isWatched = ({ kind, name }: TrackedObject) =>
+    // Never ignore the entry for the instance's main `interface`, because Keepalived up to 1.4 applies its weight.
     kind === 'interface' && name !== vrrp.interface.value && watched.some((other) => other.name === name);
   const entries = listTrackedChecks(vrrp, definitions).filter((entry) => !isWatched(entry));
   return {
@@ -280,8 +281,8 @@ export function reportChecksThatNeverCauseFailover(
 ): Diagnostic[] {
   // Do not look for ineffective weights if a node's keepalived.conf is missing, because its priorities are unknown.
   if (nodes.length < 2 || nodes.some(({ file }) => file === undefined)) return [];
-  // Judge the weights as if all checked services were running on all nodes. If a notify script stops such a service,
-  // its check always fails on the backup nodes, but a separate warning reports that problem.
+  // Search for weights that are too small to cause a failover, and assume that every checked service is running. This
+  // ignores notify scripts that stop a service on the backup nodes, because they have a separate warning.
   return elections.flatMap((group) =>
     reportChecksWithIneffectiveWeight(copyGroupWithAllServicesRunning(group), () =>
       copyGroupWithAllServicesRunning(toPacemakerModel(group)),
@@ -402,8 +403,8 @@ function describeWeightNeededForFailover(group: ElectionGroup, index: number, ob
   const node = group.contenders[index]?.node ?? '';
   const failed = after(usualConditions, { kind: 'fails', node, object });
   const isEnough = (weight: number) => {
-    // Try this weight in a copy of the VRRP election, in which the check has it on every node. That simulates a user
-    // who changes `weight` in the definition of the check, such as its vrrp_script block.
+    // Test whether a failure of the check would cause a failover if the user changed its weight to `weight`. Apply the
+    // new weight on all nodes, in a copy of the election model.
     const changed = transformTrackLists(group, (tracked) =>
       tracked.map((candidate) =>
         isSameTrackedObject(candidate, object) ? { ...candidate, weight } : candidate,

@@ -18,8 +18,8 @@ export function computePrioritiesWhenChecksSucceed(cluster: FailoverCluster): He
       }),
     ),
   );
-  // Look up each priority by the source position of its vrrp_instance line. Two nodes that share one file still get
-  // separate entries, because each node has its own position objects and a Map compares its keys by identity.
+  // Index the priorities by the object that stores the file and line number of each vrrp_instance block. Every node has
+  // a separate object, so the keys are unique even if two nodes use the same keepalived.conf.
   const byInstanceLine = new Map(entries);
   return ({ configured }) =>
     byInstanceLine.get(configured.directive.directive.span) ?? configured.priority.value;

@@ -19,8 +19,8 @@ export function groupHostsIntoClusters<T extends Host>(hosts: readonly T[]): T[]
     sets.splitIntoDisjointSets(vrrpHosts).flatMap((group) => (group.length > 1 ? group : [])),
   );
   for (const probablePeers of indexHostsByInstanceKeys(vrrpHosts, listKeysForFindingVrrpPeers).values()) {
-    // These hosts look like VRRP peers, but do not merge them if their VIPs already place them in different clusters.
-    // Unrelated clusters often use the same virtual_router_id.
+    // Put probable VRRP peers into one cluster, unless that would merge two clusters that were already found. Hosts of
+    // unrelated clusters can look like peers, because they often use the same virtual_router_id.
     const existingClusters = new Set(
       probablePeers.filter((host) => hostsWithPartner.has(host)).map((host) => sets.findRootOfSet(host)),
     );
@@ -32,13 +32,13 @@ export function groupHostsIntoClusters<T extends Host>(hosts: readonly T[]): T[]
 }
 
 /**
- * Returns a function that tests whether two nodes certainly belong to different clusters. For example, lb1 and db1 do
- * if lb1 shares a VIP with lb2, and db1 shares another VIP with db2. The test is false for a node that has no VRRP peer
- * at all, because that node may just have a mistyped VIP.
+ * Returns a function that tests whether two nodes certainly belong to different clusters. Clusters are recognised
+ * mainly by the VIPs that their nodes share.
  */
 export function createPredicateForUnrelatedNodes(
   configurations: readonly NodeConfiguration[],
 ): (one: string, other: string) => boolean {
+  // Do not treat a node without any VRRP peer as a separate cluster, because it may just have a mistyped VIP.
   const groups = groupHostsIntoClusters(configurations).filter((group) => group.length > 1);
   const groupOf = new Map(groups.flatMap((group) => group.map(({ node }) => [node, group] as const)));
   return (one, other) => groupOf.has(one) && groupOf.has(other) && groupOf.get(one) !== groupOf.get(other);

@@ -118,10 +118,10 @@ function groupBySyncGroup(
 type Members = MemberOf<VrrpInstance>[];
 
 /**
- * Finds the vrrp_instance blocks on different nodes that take part in the same election. Two blocks match if they have
- * the same address family and virtual_router_id, and seem to be on the same network. The network is guessed from the
- * interface, the instance name and the VIPs, because interface names alone may differ between hosts.
- * Two blocks that share a VIP match even if their virtual_router_ids differ, because Pacemaker cannot run a VIP twice.
+ * Finds the vrrp_instance blocks on different nodes that take part in the same VRRP election. Two blocks can match in
+ * two ways:
+ * - They have the same address family and virtual_router_id. The interface, name and VIPs decide between candidates.
+ * - They share a VIP. Such blocks must be combined, because Pacemaker cannot run a VIP twice.
  */
 function matchInstancesAcrossNodes(configurations: readonly NodeConfiguration[]): FailoverInstance[] {
   const areSeparate = createPredicateForUnrelatedNodes(configurations);
@@ -178,9 +178,9 @@ function findSameInstanceOnOtherNodes(
     const found = [...(index.get(key) ?? [])].filter(
       (members) => !members.some((member) => isExcluded(member.node)),
     );
-    // Return the matching VRRP instance if there is only one. If several match, return the first only if they were
-    // found by instance name or by VIP. A shared virtual_router_id or interface is not enough to choose among them, so
-    // in that case try the next way of matching.
+    // Accept a VRRP instance of another node if no other instance has this lookup key. If several instances have the
+    // key, accept the first only if the key contains an instance name or a VIP. Other keys, such as a virtual_router_id
+    // alone, are too weak to choose an instance.
     if (found.length === 1 || (found.length > 1 && /name|address/.test(key))) return found[0];
   }
   return undefined;
@@ -209,9 +209,9 @@ function mergeVipsAcrossNodes(members: Members): FailoverAddress[] {
       const devices = interfaces.get(text) ?? [];
       if (!devices.includes(device)) devices.push(device);
       interfaces.set(text, devices);
-      // Match VIPs across nodes by address and by a counter: 0 for the first interface on which a node has this
-      // address, 1 for the second. The interface name is not used, because it may be eth0 on one node and ens3 on
-      // another.
+      // Build a key that identifies this VIP on all nodes. A node may have the same address on several interfaces, so
+      // the key is the address plus a number: 0 for its first interface, 1 for its second. Interface names would not
+      // work, because eth0 on one node may be ens3 on another.
       keys.set({ node, configured: address }, `${text} ${devices.indexOf(device)}`);
     }
   }

@@ -15,8 +15,9 @@ export function listTrackedAndUntrackedInterfaces(
 ): { readonly tracked: TrackedObject[]; readonly untracked: string[] } {
   const trackingLines = new Map<string, BoundDirective | undefined>();
   const addInterface = (name: string | undefined, isTracked: boolean, line: BoundDirective) => {
-    // Skip the loopback interface, because it is always up. Also skip an interface that an earlier line already tracks,
-    // because no_track on a later line does not turn the tracking off.
+    // Do not record the loopback interface, because it is always up.
+    // Do not overwrite an interface that is already recorded as tracked. For example, if two VIPs use eth1 and only the
+    // second has the option no_track, Keepalived still tracks eth1.
     if (name === undefined || name === 'lo' || trackingLines.get(name)) return;
     trackingLines.set(name, isTracked ? line : undefined);
   };

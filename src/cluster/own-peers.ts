@@ -15,9 +15,10 @@ interface LocalAddress {
 }
 
 /**
- * Reports each unicast_peer address that the same keepalived.conf also uses as a source address or as a VIP.
+ * Reports each unicast_peer address that is not the fixed address of another node, because the same keepalived.conf
+ * uses it as a source address or as a VIP.
  * @param skippedInstances Instances that already have a warning about their source address.
- * @param permanentVips The VIPs of instances with priority 255. A node owns these permanently, so they are valid peers.
+ * @param permanentVips VIPs that are not reported, because they are the fixed addresses of a node with priority 255.
  */
 export function reportPeersThatAreLocalAddresses(
   { instances }: NodeConfiguration,
@@ -37,13 +38,13 @@ export function reportPeersThatAreLocalAddresses(
       // link-local address on different networks.
       return own && !isLinkLocal(peer.address) ? [{ instance, peer, own }] : [];
     });
-    // Some configurations list every node in unicast_peer, including the local node. That is harmless if the list also
-    // has another node and the instance sets no unicast_src_ip.
+    // Report nothing if unicast_peer seems to list all nodes on purpose, including the local node. kp2pcm assumes this
+    // if the list also contains another node and the instance sets no unicast_src_ip.
     const listsAllNodes = found.length < peers.length && !instance.sourceAddress.value;
     return listsAllNodes ? [] : found.slice(0, 1);
   });
-  // If two instances in one file each list the other's address in unicast_peer, report only the later instance. Both
-  // conflicts come from the same mistake.
+  // Avoid two warnings for one pair of swapped addresses. For example, VI_1 sends adverts from 10.0.0.1 to 10.0.0.2,
+  // and VI_2 in the same file sends from 10.0.0.2 to 10.0.0.1. Only the later instance, VI_2, is reported.
   const byInstance = new Map(conflicts.map((conflict, place) => [conflict.instance, { ...conflict, place }]));
   const isReportedLater = (instance: VrrpInstance, { instance: other }: LocalAddress, place: number) => {
     const counterpart = byInstance.get(other);

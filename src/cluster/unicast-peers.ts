@@ -123,10 +123,8 @@ function reportNodesMissingFromUnicastPeer(name: string, members: readonly Membe
 }
 
 /**
- * Reports a VRRP instance that mentions fewer different addresses than it has nodes, so that some node must be missing
- * from unicast_peer. For example, if both of two nodes list only the peer 10.0.0.2, no advert is sent to the node with
- * the other address.
- * The addresses in unicast_peer and unicast_src_ip are counted together, so this works even without unicast_src_ip.
+ * Reports a VRRP instance whose unicast_peer lists must be missing a node. For example, lb1 and lb2 both list only the
+ * peer 10.0.0.2, so one of them receives no adverts.
  */
 function reportTooFewPeerAddresses(name: string, members: readonly Member[]): Diagnostic | [] {
   const allAddresses = members.flatMap(({ configured: { sourceAddress, unicastPeers } }) => [
@@ -134,6 +132,7 @@ function reportTooFewPeerAddresses(name: string, members: readonly Member[]): Di
     ...(sourceAddress.value ? [sourceAddress.value] : []),
   ]);
   const texts = new Map(allAddresses.map((address) => [toIpAddressKey(address), address.text]));
+  // Each node needs an address, so unicast_peer and unicast_src_ip must together name at least one address per node.
   if (texts.size >= members.length) return [];
   return report(clusterFindings.transportDiffers, {
     summary: `unicast_peer of ${name} has only ${[...texts.values()].join(', ')} on ${joinNodeNames(members, ' and ')}: one node lists itself, and another node is in no list`,

@@ -350,7 +350,8 @@ export function createValidatorForUserChosenKeys<T, Entry>(
             summary: `'${key}' is not ${name.takes}`,
             at,
           });
-        // Choose the validator for this key's value. Some keys need a special one: `password` must not be plain text.
+        // Validate the value with the special validator if the key matches its pattern. For example, the key `password`
+        // needs a validator that accepts only a reference to a file or an environment variable.
         const valueValidator = special?.pattern.test(key) ? special.shape : shape;
         const read = valueValidator.validateAndConvert(inner, context.createContextForNestedKey(key));
         return read === undefined ? undefined : buildEntry({ value: key, at }, read);

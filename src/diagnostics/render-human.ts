@@ -78,10 +78,11 @@ export function renderExcerptWithUnderline(
 }
 
 /**
- * Returns the column where the word that starts at a source position ends. This is needed to underline a position from
- * plan.json, which records only where a directive starts. Returns 0 if the position already has an end column.
+ * Returns the end column of the word that starts at the given column, so that a message can underline the whole word.
+ * Returns 0 if the caller already knows the end column.
  */
 function findEndOfWord(line: string, { column, endColumn }: Span): number {
+  // The end column is missing in positions that come from plan.json, which records only where a directive starts.
   if (endColumn > column) return 0;
   return column + (/^\S*/.exec(line.slice(column - 1))?.[0].length ?? 0);
 }

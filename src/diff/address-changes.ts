@@ -141,8 +141,8 @@ function matchNewVipsToOldVips(
  * node.
  */
 function findNodeWithMostVips({ group }: PlanInstance, oldVips: readonly VipInPlan[]): string | undefined {
-  // If two nodes hold equally many of the VIPs, start the resource group on the node that already runs it. To achieve
-  // that, put the group's existing VIPs first: in a tie, the node of the first VIP wins.
+  // Break ties in favour of the node that already runs the resource group. The first VIP in the list decides a tie, so
+  // sort the VIPs that were already in this group before those that come from other groups.
   const sorted = [...oldVips].sort(
     (a, b) => Number(b.instance.group === group) - Number(a.instance.group === group),
   );
@@ -196,12 +196,13 @@ function explainVipRestart(
   node: string | undefined,
 ): string | undefined {
   const { resource } = newVip.address;
-  // Report no restart if the VIP belongs to a different Pacemaker resource in the new plan. The new resource takes over
-  // the VIP while the VIP stays up.
+  // A VIP does not restart when the new plan assigns it to a different Pacemaker resource. The address stays on the
+  // network interface, and the new resource takes it over.
   if (oldVip.address.resource !== resource) return undefined;
   const members = listPrimitivesInGroupOrClone(newVip.plan, newVip.instance.group).map(({ id }) => id);
-  // Ignore changes to the other VIPs of the resource group, because they cannot restart this VIP. Pacemaker restarts
-  // only the members after a changed one, and migrate.sh moves a changed VIP to the end of the group.
+  // Leave out the other VIPs of the resource group when searching for the cause of a restart. A changed resource
+  // restarts only the group members after it. migrate.sh moves a changed VIP to the end of the group, so no unchanged
+  // VIP comes after it.
   const otherVipResources = new Set(
     newVip.instance.addresses.map((address) => address.resource).filter((id) => id !== resource),
   );

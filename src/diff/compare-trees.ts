@@ -28,8 +28,8 @@ export interface ClusterComparison extends Comparison {
   readonly directory: string;
   readonly kind: 'added' | 'removed' | 'changed';
   /**
-   * Whether the generated files still match their input files, such as keepalived.conf, after the user's change. Absent
-   * if the change removed the output directory.
+   * The state of the new version of the output directory. It is `up-to-date` if the generated files match their input
+   * files, such as keepalived.conf. Absent if the directory was removed.
    */
   readonly state?: 'up-to-date' | 'out-of-date' | 'cannot-regenerate';
 }

@@ -1,9 +1,9 @@
 import type { Plan } from '../plan/plan.ts';
 
 /**
- * True if two plans were made from different Keepalived configurations. Only two things are compared: which directives
- * are present, and the name, priorities and states of each VRRP instance. A change to any other value goes unnoticed.
- * The rest of a plan is no evidence, because an upgrade of kp2pcm can change it too.
+ * True if two plans show that keepalived.conf was changed. The test detects added or removed directives, and changes to
+ * the name, priority or state of a VRRP instance. Other parts of the plans are not compared, because an upgrade of
+ * kp2pcm can change them even if keepalived.conf is the same.
  */
 export function haveDifferentKeepalivedConfigs(before: Plan, after: Plan): boolean {
   return serializeDirectivesAndPriorities(before) !== serializeDirectivesAndPriorities(after);

@@ -34,8 +34,8 @@ export interface Comparison {
   /** Sentences about problems in the Keepalived configuration that the change introduces or fixes. */
   readonly faults?: readonly string[];
   /**
-   * Sentences that tell the user about changes outside the cluster configuration. For example, the code of a generated
-   * script or resource agent has changed, or a different kp2pcm version wrote the new files.
+   * Messages about changed program code. They say that a generated script or resource agent has different code, or that
+   * a different kp2pcm version wrote the new files.
    */
   readonly code?: readonly string[];
 }

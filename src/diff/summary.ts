@@ -308,9 +308,9 @@ function describeChangedChecks(before: Plan, after: Plan): string[] {
 }
 
 /**
- * Returns a sentence that explains a changed score of the constraints whose IDs end in `-unreported`. These constraints
- * keep the VIPs away from a node whose checks have no result yet. Their score is computed from all other scores, so it
- * can change although the user did not touch any check. The result is empty if the score is unchanged.
+ * Returns an explanation for the user if the penalty score has changed, or an empty list otherwise. The penalty keeps
+ * the VIPs away from a node whose checks have no result yet. kp2pcm computes it from the other scores, so it can change
+ * although the user did not edit any check.
  */
 function explainChangedPenaltyScore(before: Plan, after: Plan): string[] {
   const getUnreportedScores = ({ constraints }: Plan) =>

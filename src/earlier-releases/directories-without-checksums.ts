@@ -1,10 +1,8 @@
-// This file handles output directories that kp2pcm 0.1.0 wrote. They lack the checksum file kp2pcm.sha256.
-
 /**
- * True if a directory that lacks kp2pcm.sha256 was written by kp2pcm 0.1.0. Commands that search a tree for output
- * directories report such a directory instead of silently skipping it.
- * @param hasFile This function tests whether the directory contains a file of the given name.
- * @param hasOwnPlan This function tests whether the directory contains a plan.json that kp2pcm wrote.
+ * Recognises an output directory of kp2pcm 0.1.0, which did not write the checksum file kp2pcm.sha256. Without this
+ * test, commands that search for output directories would silently skip those of 0.1.0.
+ * @param hasFile A callback that tests whether the directory contains a file of the given name.
+ * @param hasOwnPlan A callback that tests whether the directory contains a plan.json that kp2pcm wrote.
  */
 export function isOutputDirectoryWithoutChecksums(
   hasFile: (name: string) => boolean,
@@ -14,8 +12,8 @@ export function isOutputDirectoryWithoutChecksums(
 }
 
 /**
- * Decides how to treat a generated file that has no recorded checksum. Returns true if kp2pcm must assume that the user
- * has edited the file. Only plan.json is assumed to be unedited, because nobody edits it by hand.
+ * True if the user may have edited a generated file that has no recorded checksum. This applies to every file except
+ * plan.json, which nobody edits by hand.
  */
 export function mayHaveBeenEditedByHand(name: string): boolean {
   return name !== 'plan.json';

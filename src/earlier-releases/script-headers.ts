@@ -1,9 +1,6 @@
-// Several different builds of kp2pcm have the version number 0.2.0, and this file tells them apart. They did not write
-// a checksum of their code to kp2pcm.sha256. The checksum is therefore read from a comment in their generated scripts.
-
 /**
- * True if two scripts come from different builds of kp2pcm 0.2.0: their header comments list the same files of
- * templates/scripts, but with different checksums.
+ * True if two generated scripts come from different builds of kp2pcm 0.2.0. Several builds have that version number, so
+ * the function compares the checksum of the script templates, which each script states in a comment.
  */
 export function areFromDifferentBuilds(oneScript: string, otherScript: string): boolean {
   const [one, other] = [oneScript, otherScript].map(parseChecksumComment);

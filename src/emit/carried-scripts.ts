@@ -8,7 +8,10 @@ export interface Script {
   readonly page: string;
   /** The names of the files in templates/scripts from which the rest of the script is assembled. */
   readonly parts: readonly PartName[];
-  /** The text of the script after its header. It is assembled from files in templates/scripts. */
+  /**
+   * The shell code that follows the script's header. It is copied from files in templates/scripts, and is called fixed
+   * because it contains no values from the migration plan.
+   */
   readonly fixed: string;
 }
 
@@ -29,9 +32,8 @@ export function formatShellFileWithHeading(name: PartName): string {
 }
 
 /**
- * Generates a shell function for migrate.sh that prints the complete text of another script, such as rollback.sh. The
- * two scripts have much code in common. To keep migrate.sh short, the function reads that common code from migrate.sh
- * at run time instead of containing a second copy.
+ * Returns the shell code with which migrate.sh prints a helper script, such as rollback.sh. Code that both scripts use
+ * is stored only once, to keep migrate.sh short. At run time, migrate.sh copies that code from its own file.
  * @param sectionsInMigrateScript The names of the files from templates/scripts that are included in migrate.sh.
  */
 export function renderFunctionThatPrintsScript(
@@ -41,8 +43,9 @@ export function renderFunctionThatPrintsScript(
   const sharedFrom = page.indexOf('\n# Written by kp2pcm ') + 1;
   const sharedTo = page.lastIndexOf('\n# Below this line') + 1;
   const lineNumber = page.split('\nCLUSTER_NAME=').length;
-  // Split the text of the other script, such as rollback.sh, into pieces. A piece is either literal text or a list of
-  // sections to copy from migrate.sh. Join neighbouring pieces of the same kind, so that one shell command prints them.
+  // Collect the pieces of the script that migrate.sh will print, such as rollback.sh. Code that migrate.sh also
+  // contains is stored as a list of section names, and all other code as literal text. Adjacent pieces of the same kind
+  // are merged, because each piece needs a shell command to print it.
   const pieces: (string | PartName[])[] = [page.slice(sharedTo)];
   const appendPiece = (piece: string | PartName[]) => {
     const last = pieces.at(-1);

@@ -137,10 +137,9 @@ function addHeadingToFirstCommand(
 }
 
 /**
- * Decides where each location constraint goes in the list of pcs commands. The result maps a resource ID to the
- * constraints that are created right after that resource.
- * A constraint is normally created right after the resource that it applies to. If it also needs the resource of a
- * health check, and that resource is created later, the constraint is created after the health check.
+ * Maps each resource ID to the location constraints that are created right after that resource. A constraint must wait
+ * until both the resource that it places and the health check that it uses exist. It is therefore listed under
+ * whichever of the two is created last.
  */
 function groupConstraintsByResource(plan: PlanBody): ReadonlyMap<string, Constraint[]> {
   const { outermost, setting, clones } = getResourceLookupTables(plan);
@@ -310,8 +309,8 @@ function buildCommandsForPerNodeParameters(
 ): ScriptCommand[] {
   const { id, attributesOnNodes: perNodeParameters = [], origin } = primitive;
   return perNodeParameters.map(({ node, attributes }, index) => {
-    // Get the XML before and after the node name separately. The name is inserted between the two parts, either
-    // literally or as a shell variable.
+    // Render the XML that sets the resource's parameters for one node, in two halves. The node name goes between the
+    // halves, either as literal text or as a shell variable.
     const [before = '', after = ''] = renderPerNodeParametersXml(id, index, attributes);
     const xml = formatNodeName(node, `${after}</primitive>`, `<primitive id=${quoteXml(id)}>${before}`);
     const why = `${Object.keys(attributes).join(', ')} of ${id} for one node; this needs cibadmin, because pcs cannot set a parameter per node`;
@@ -336,8 +335,8 @@ function buildLocationConstraintCommands(
     const { resource, origin } = constraint;
     if (constraint.kind === 'avoids')
       return [buildLocationCommand(resource, ['avoids', formatNodeName(constraint.node)], origin)];
-    // Put an explanatory comment above the location rule for nodes whose checks have no result yet. A reader of the
-    // generated script could not tell the purpose of this rule from its pcs command.
+    // An `unreported` constraint keeps the VIPs away from a node whose checks have no result yet. Its pcs command does
+    // not show that purpose, so put a comment above the command in the generated script.
     const heading = constraint.kind === 'unreported' && { heading: origin.why };
     if (constraint.kind !== 'prefers')
       return [

@@ -32,11 +32,12 @@ interface ServiceUse {
   readonly unit: string;
   readonly group: MovingGroup;
   /**
-   * How a line of keepalived.conf uses the systemd unit:
-   * - `started`: a notify script starts the unit and does nothing else.
+   * How a line of keepalived.conf uses the systemd unit. In these values, "besides" means "among other things".
+   * - `started`: a notify script only starts the unit.
    * - `started besides`: a notify script starts the unit and also runs other commands.
-   * - `counted`: a check tests only this unit, so a Pacemaker colocation can replace the check.
-   * - `asked besides`: a check tests the unit, but must be kept. It tests more, or its weight differs between nodes.
+   * - `counted`: a check tests only the unit, so its weight counts towards a colocation score that replaces the check.
+   * - `asked besides`: a check asks for the status of the unit, but a colocation cannot replace the check. Either the
+   * check also tests something else, or its weight differs between nodes.
    */
   readonly role: 'started' | 'started besides' | 'counted' | 'asked besides';
   readonly effects: readonly TrackEffect[];
@@ -242,8 +243,9 @@ function draftServicesSection(
   // Choose a VRRP instance or sync group for the `follows` key of the example service in the generated kp2pcm.yaml.
   // Prefer one that has a VIP over one that has only virtual routes.
   const exampleGroup = cluster.groups.find(hasAddress) ?? cluster.groups[0];
-  // Suggest an NFS server that moves with the VIPs only if exactly one VRRP instance uses NFS. Otherwise suggest a
-  // clone, because two instances may be active on one node, and a node can run only one NFS server.
+  // If exactly one VRRP instance uses NFS, suggest an NFS server that moves with its VIPs. If several do, suggest a
+  // clone, which runs one shared NFS server on every node. A separate server per instance would fail when two instances
+  // are active on the same node, because a node can run only one NFS server.
   const [server, ...otherServers] = storage.filter(({ found }) => found.nfsLine);
   const isMovingServer = server !== undefined && otherServers.length === 0;
   const storageServices = storage.flatMap((groupStorage) =>
@@ -323,8 +325,9 @@ function draftSystemdServiceYaml(
     filterByRole('started', 'started besides').map(({ group }) => group.source.name),
   );
   const [follows] = startingGroups.size === 1 ? startingGroups : [];
-  // If no notify command in keepalived.conf starts this systemd unit, a separate notify script file might start it.
-  // Find a VRRP instance that checks the unit and has such files. The generated kp2pcm.yaml asks the user to read them.
+  // If keepalived.conf shows no command that starts the systemd unit, the command may be inside a notify script file.
+  // Find a VRRP instance that checks the unit and calls notify script files, so that the generated kp2pcm.yaml can ask
+  // the user to read those files.
   const groupWithScriptFiles = mentions.find(
     ({ group }) => startingGroups.size === 0 && listNotifyScriptFiles(group).length > 0,
   )?.group;

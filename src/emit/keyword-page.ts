@@ -176,9 +176,8 @@ export function suggestKeywords(word: string): readonly string[] {
   const matchingBlocks = findBlocksThatAcceptKeyword(last);
   if (matchingBlocks.length > 0)
     return matchingBlocks.map(({ keyword, block }) => (block === '' ? keyword : `${block}/${keyword}`));
-  // Finally, test whether the word is a wrong keyword from Keepalived's manual. For example, the manual says
-  // state_file_location, but the real keyword is state_dump_file. Call `suggestKeyword` once for every block, because
-  // it finds the real keyword only in the block where that keyword is valid.
+  // Suggest the real keyword for a name that Keepalived's manual gets wrong. For example, the manual says
+  // state_file_location instead of state_dump_file. The block of the real keyword is not known, so search all blocks.
   return listKeywordsWithPaths().flatMap(({ path, spec }) => {
     const suggestion = spec.children && suggestKeyword(last, spec.children);
     return suggestion === undefined ? [] : [[...path, suggestion].join('/')];

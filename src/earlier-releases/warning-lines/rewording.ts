@@ -2,8 +2,9 @@
 export interface Rewording {
   readonly code: string;
   /**
-   * A phrase of a warning as the current release prints it, such as `no node holds {vip}, because`. A placeholder in
-   * braces matches any text. A placeholder at the start or end of the phrase extends to the start or end of the line.
+   * The current wording, written as a search pattern such as `no node holds {vip}`. A placeholder in braces matches any
+   * text. If the pattern ends with a placeholder, that placeholder matches the rest of the line. Likewise, a leading
+   * placeholder matches from the start of the line.
    */
   readonly now: string;
   /** The wording in earlier releases. It has the same `{name}` placeholders as the current wording, in any order. */
@@ -20,8 +21,8 @@ export function restoreOldPhraseInWarning(line: string, { now, earlier }: Reword
   const [opening = '', ...rest] = now.split(placeholder);
   if (rest.length === 0) return line.replaceAll(now, () => earlier);
 
-  // Match a pattern such as `no node holds {vip}, because` by searching for its literal parts one after another. A
-  // regular expression is not used, because it could be very slow on a long line.
+  // Find the current wording in the warning line by searching for the text between its placeholders, piece by piece. A
+  // regular expression could be very slow on a long line.
   const start = line.indexOf(opening);
   if (start < 0) return line;
   const values = new Map<string, string>();
