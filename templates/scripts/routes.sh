@@ -17,8 +17,8 @@ node_set_route_protocol_to_keepalived() { # -4|-6 DESTINATION IP-ROUTE-ARGUMENT.
   fi
 }
 
-# Prepares existing routes when a new plan replaces the agent ocf:heartbeat:Route with kp2pcm's ip-route. ip-route
-# removes only routes that are tagged `proto 18` (Keepalived's number), so this function gives them that tag.
+# Tags existing routes with `proto 18` (Keepalived's number) when a new plan replaces the agent ocf:heartbeat:Route with
+# kp2pcm's ip-route. Without that tag, ip-route would leave these routes behind at a failover.
 hand_routes_to_ip_route_agent() {
   local id name value
   for id in "${planned_ids[@]}"; do
