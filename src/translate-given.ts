@@ -26,8 +26,9 @@ export interface ReadSettings {
 }
 
 /**
- * Translates the Keepalived configurations of a cluster together with its kp2pcm.yaml. Unlike `translate`, this
- * function also validates the node names, and rejects a node whose file unexpectedly has no vrrp_instance.
+ * Translates the keepalived.conf files and the kp2pcm.yaml that the user has given. In addition to what `translate`
+ * does, this function validates the node names. It also rejects a file that seems to be the wrong one because it has no
+ * vrrp_instance.
  */
 export function translateGiven(
   input: TranslateInput,
@@ -65,10 +66,8 @@ export function translateGiven(
 }
 
 /**
- * Makes the translation fail if a node has no vrrp_instance although other nodes have one. The user has probably given
- * the wrong file, and that node could never hold a VIP. Such a node is accepted in two cases:
- * - The user has listed the node with --bystander.
- * - The node's file shows no sign of damage, and at least two other nodes have all VRRP instances.
+ * Makes the translation fail if the user has probably given the wrong file for a node. The sign of this is that the
+ * file has no vrrp_instance, although the files of other nodes have one.
  */
 function rejectNodesWithoutVrrpInstance(
   translation: Translation,
@@ -78,7 +77,9 @@ function rejectNodesWithoutVrrpInstance(
   const { plan, elections = [], ...resultWithoutPlan } = translation;
   if (!plan) return explainWhyNoVrrpInstanceWasFound(translation, nodes);
   const contenders = elections.flatMap((election) => election.contenders.map(({ node }) => node));
+  // Accept the nodes listed with --bystander. That option says that a node is meant to have no vrrp_instance.
   const acceptedNodes = new Set([...contenders, ...bystanders]);
+  // Also accept a complete, well-formed file if two other nodes have all VRRP instances, since failover still works.
   const hasFailover =
     nodes.filter(({ name }) =>
       elections.every((election) => election.contenders.some(({ node }) => node === name)),

@@ -113,9 +113,9 @@ export function describeNodes(input: TranslateInput): Description {
 }
 
 /**
- * Makes the error "the configuration has no VIPs" point to its cause, if that cause is a misplaced brace or block.
- * If the cause is an extra closing brace, the error is dropped instead, because another message already reports that
- * brace.
+ * Improves the error "the configuration has no VIPs" when a syntax mistake has caused it.
+ * - For an extra closing brace, removes the error, because another message already reports that brace.
+ * - For any other misplaced brace or block, moves the error to the line of that mistake.
  */
 function blameMissingVipsOnMisplacedBrace(
   errors: readonly Diagnostic[],

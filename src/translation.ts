@@ -87,13 +87,14 @@ export interface TranslateOptions {
    */
   readonly addresses?: AddressForm;
   /**
-   * A previously generated plan, which may already be running on the cluster. The new plan keeps its set of resource
-   * agents, its kinds of VIP resources, its cluster name and its Corosync token timeout.
+   * A previously generated plan, which may already be running on the cluster. Four settings are copied from it to the
+   * new plan: the values of `--agents` and `--addresses`, the cluster name, and the Corosync token timeout.
    */
   readonly earlierPlan?: Plan;
   /**
-   * For each resource group, the value of the option `--addresses` (`single`, `list` or `migrating`) in the previous
-   * plan. The group keeps using that value. Otherwise, adding one VIP could recreate the resources of all other VIPs.
+   * Maps each resource group to its value of `--addresses` in the previous plan. That option decides whether the VIPs
+   * share one resource or get one each. The new plan reuses the value, because a different value would make Pacemaker
+   * recreate the resources of running VIPs.
    */
   readonly former?: ReadonlyMap<string, AddressForm>;
 }

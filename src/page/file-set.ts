@@ -71,8 +71,8 @@ export interface PageFile {
    */
   readonly path: string;
   /**
-   * The path that the file had when the user added it to the page, such as `site/lb1.conf`. Unlike `path`, it still
-   * includes the directory that all added files share. If absent, it equals `path`.
+   * The full path with which the user added the file, such as `site/lb1.conf`. The field `path` holds a shortened form,
+   * such as `lb1.conf`. If this field is absent, `path` is the full path.
    */
   readonly place?: string;
   readonly content: FileContent;
@@ -175,10 +175,10 @@ export function buildTranslationInput(files: readonly PageFile[], options: PageO
     return [value === true ? flag : `${flag}=${value}`];
   });
   const mains = findMainConfigFiles(files);
-  // Check whether the user added just one file, not counting YAML files. A single keepalived.conf needs no node name,
-  // as in the command `kp2pcm keepalived.conf`.
-  // With more files, the page gives each node a name. The name makes kp2pcm search the added files for includes with an
-  // absolute path, such as /etc/keepalived/extra.conf.
+  // Check whether the user added only one file, apart from YAML files. A single keepalived.conf needs no node name,
+  // just as in the command `kp2pcm keepalived.conf`.
+  // With several files, the page always names the node. kp2pcm looks up an absolute include, such as
+  // /etc/keepalived/extra.conf, next to keepalived.conf only if the node has a name.
   const isOnlyFile = mains.length === 1 && files.every((file) => file === mains[0] || isYamlFile(file));
   const named = mains.map((file, index) => determineNodeNamesForConfigFile(file, index, isOnlyFile));
   return {

@@ -43,8 +43,8 @@ export function buildMigrationAndRollbackTimelines(
     phases: ['Before', 'Prepared', 'Cutover', 'After'],
     rows: [
       ...shown,
-      // This row of the timeline shows that Keepalived runs until the cutover. During the cutover, failover is not
-      // possible for about 0.1 s (see docs/measured.md).
+      // Draw Keepalived's row of the timeline: Keepalived runs until the cutover, and then a short gap follows. The gap
+      // stands for the 0.1 s in which no failover is possible (see docs/measured.md).
       [
         createKeepalivedTimelineBar(2, nodes),
         createTimelineBar('gap', 1, 'no failover for about 0.1 s'),

@@ -123,8 +123,8 @@ export function putsAllVipsInOneResource(form: AddressForm): boolean {
 }
 
 /**
- * The resource agent that moves VIPs without downtime, by starting them on the new node before stopping them on the old
- * node. The helper resources that start together with such VIPs use this agent too.
+ * The resource agent that moves VIPs without downtime. It starts them on the new node before it stops them on the old
+ * node.
  */
 export const migratingAgent = 'ocf:kp2pcm:vip';
 export const listAgent = 'ocf:kp2pcm:addresses';
@@ -134,8 +134,8 @@ const addressFormByAgent: Readonly<Record<string, AddressForm>> = {
   [listAgent]: 'list',
   'ocf:heartbeat:IPaddr2': 'single',
   'ocf:kp2pcm:address': 'single',
-  // Assume `--addresses single` if a resource group contains a Route resource. This matters for a group that has routes
-  // but no VIPs, because the value cannot be inferred from a VIP resource there.
+  // Route resources are generated with `--addresses single`. This entry lets kp2pcm recognise that setting in a
+  // resource group that has only routes and no VIPs.
   'ocf:heartbeat:Route': 'single',
 };
 

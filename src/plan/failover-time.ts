@@ -11,14 +11,15 @@ export function computeKnetLinkTimers(tokenMs: number, linkCount: number): Reado
 }
 
 /**
- * The time that Corosync needs to detect a dead node, as a multiple of its token timeout. Corosync first waits for the
- * token timeout, and then for the consensus timeout, which is 1.2 times as long.
- * `tokenFactor`, `restMs` and `pauseFactor` were measured with token_coefficient=0 and with transition-delay set.
+ * The time that Corosync needs to detect a dead node, as a multiple of its token timeout. Corosync waits for one token
+ * timeout, and then for the consensus timeout, which is 1.2 token timeouts.
  */
 export const tokenFactor = 2.2;
 
 /**
  * The time from when Corosync detects a dead node until the VIP is up on another node. It was measured as 0.1 to 0.3 s.
+ * Like `tokenFactor` and `pauseFactor`, it assumes that Corosync has token_coefficient=0 and that Pacemaker has a
+ * transition-delay.
  */
 export const restMs = 250;
 

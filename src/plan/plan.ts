@@ -116,8 +116,8 @@ export interface LocationScore extends RuleElement {
 }
 
 /**
- * A location rule that changes the score of a node until all its checks have a first result. The rule applies while any
- * of the listed node attributes is not set.
+ * A location rule that lowers a node's score while one of its checks has not reported a result yet. This keeps a newly
+ * started node from taking the VIPs too early. A check has not reported if its node attribute is not set.
  */
 export interface LocationWithoutReport extends RuleElement {
   readonly kind: 'unreported';
@@ -215,8 +215,8 @@ export interface Balancer {
  */
 export interface CheckOffer {
   /**
-   * The ID of the resource that currently runs the track script or process check. With --manage-services, this resource
-   * would be replaced.
+   * The ID of the resource that runs the Keepalived check in this plan. With --manage-services, a resource of the type
+   * `agent`, such as `systemd:haproxy`, would take its place.
    */
   readonly check: string;
   readonly agent: string;
@@ -386,15 +386,15 @@ export interface PlanAddress {
   /** Maps each node that may hold the VIP to the interface that it uses there. */
   readonly interfaces: Readonly<Record<string, string>>;
   /**
-   * Set if Keepalived holds the VIP on a virtual interface (use_vmac or use_ipvlan) that the cluster will not use.
-   * During the cutover, migrate.sh moves the VIP to the interface listed in `interfaces`.
+   * The type of virtual interface (use_vmac or use_ipvlan) that the VIP leaves during the cutover. migrate.sh moves the
+   * VIP from there to the interface listed in `interfaces`. Absent if the VIP does not leave such an interface.
    */
   readonly leaves?: 'vmac' | 'ipvlan';
   /**
-   * True if the IP address alone does not identify the VIP, because it is link-local, on lo, or configured on several
-   * interfaces.
-   * The generated scripts then look for the VIP only on its configured interface. They also add no temporary address to
-   * keep the VIP up while it passes between Keepalived and Pacemaker.
+   * True if the generated scripts must look for the VIP only on its configured interface, because the same address may
+   * exist elsewhere. This applies to a VIP that is link-local, on lo, or configured on several interfaces.
+   * The scripts normally add a temporary address to keep a VIP up during cutover and rollback. They skip that step for
+   * such a VIP.
    */
   readonly byInterface?: boolean;
 }

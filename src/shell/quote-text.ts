@@ -1,6 +1,6 @@
 // Matches a word that needs no quotes in the shell.
 // `~` is not allowed, because the shell may expand it to a home directory.
-// `=` is allowed, because it is special only in the first word of a command. That word never comes from user input.
+// `=` is allowed, because `a=b` is an assignment only at the start of a command. kp2pcm never puts user input there.
 const plainWord = /^[A-Za-z0-9_@%+=:,./-]+$/;
 
 // Matches text that can be put in double quotes without escaping. This is printable ASCII except `"`, `$`, backtick,

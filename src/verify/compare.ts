@@ -23,8 +23,8 @@ export interface Placement {
   /** The sorted names of the nodes on which any member of the group runs. */
   readonly nodes: readonly string[];
   /**
-   * True if all members of the resource group run on the same node, or if none of them runs. A stopped service, such as
-   * haproxy, does not make this false. The field `lacksService` reports that case.
+   * True if the VIPs and helper resources of the group all run on the same node, or are all stopped. Stopped services,
+   * such as haproxy, are ignored here and reported in `lacksService`.
    */
   readonly whole: boolean;
   /** True if the VIPs are up while a service in the same group is stopped. */
@@ -121,9 +121,9 @@ interface Observation {
   readonly conditions: Conditions;
   readonly placement: Placement;
   /**
-   * Set if the simulated event was the start of a node.
-   * - `before`: the nodes that ran the resource group before the event.
-   * - `early`: where the group ran while the started node's checks had no result yet.
+   * Present only if the simulated event was the start of a node.
+   * - `before`: where the resource group ran before the node started.
+   * - `early`: where the resource group ran just after the node started, before the first check results.
    */
   readonly start?: { readonly before: readonly string[]; readonly early: Placement };
 }
@@ -138,9 +138,8 @@ interface Divergence {
   /** The nodes that held the VIPs before the event that revealed the difference. */
   readonly before: readonly string[];
   /**
-   * The expected differences between Keepalived and Pacemaker that explain why they put the VIPs on different nodes. A
-   * difference is expected if kp2pcm reported it during the translation. Undefined if none of them explains the
-   * mismatch.
+   * The differences from Keepalived that explain this mismatch, and that kp2pcm announced to the user during the
+   * translation. Undefined if the mismatch is unexpected.
    */
   readonly announcedBy: readonly Deviation[] | undefined;
 }
@@ -186,10 +185,8 @@ export class GroupHistory {
 
   /**
    * Checks whether Pacemaker and Keepalived run the VIPs on the same node after a simulated event.
-   * @param early Where Pacemaker ran the VIPs while a newly started node was waiting for its first check results. Omit
-   * this parameter if the event was not the start of a node.
-   * @returns The mismatch, or undefined if there is none. A mismatch whose cause was found earlier is not returned
-   * again.
+   * @param early Only for the start of a node: where Pacemaker ran the VIPs before the node's first check results.
+   * @returns A new mismatch, or undefined. A mismatch is not new if its cause was already found at a previous event.
    */
   comparePlacementAfterEvent(
     conditions: Conditions,
@@ -217,8 +214,10 @@ export class GroupHistory {
   }
 
   /**
-   * Simulates Keepalived's election after one event. An election can have several possible results. Returns all of
-   * them, and separately those in which the master is the node that Pacemaker chose.
+   * Compares the node that Pacemaker chose after one event with the result of Keepalived's election. The election can
+   * have several valid results, so two lists are returned:
+   * - `possible`: all valid results.
+   * - `agreeing`: the results in which Keepalived chooses the same node as Pacemaker.
    */
   private compareWithKeepalived(
     index: number,
@@ -245,9 +244,10 @@ export class GroupHistory {
   }
 
   /**
-   * Tries to explain why Pacemaker put the VIPs on a different node than Keepalived. During the translation, kp2pcm
-   * reported ways in which the two will differ. This method tries combinations of those differences.
-   * Returns the smallest combination that explains every event so far, or undefined if there is none.
+   * Finds out why Pacemaker chose a different node than Keepalived. The candidate causes are the differences that
+   * kp2pcm reported during the translation, such as KP304.
+   * Each combination of these differences is applied to the model of Keepalived, and the scenario is replayed. Returns
+   * the smallest combination that makes the model match Pacemaker, or undefined if there is none.
    */
   private explainMismatchByKnownDifferences(): readonly Deviation[] | undefined {
     const bySize = listSubsets(this.group.deviations).sort((a, b) => a.length - b.length);
@@ -300,10 +300,10 @@ function doMastersMatchPacemakerPlacement(
 }
 
 /**
- * Checks that Pacemaker handles the VIPs correctly between the start of a node and the first results of its checks.
- * - If the VIPs were running, they must stay where they are or move to the node that Keepalived elects. Staying is
- * correct because Keepalived does not preempt immediately either.
- * - If the VIPs were down, they must start at once, because a check might never give a result.
+ * True if Pacemaker places the VIPs acceptably while a newly started node waits for its first check results.
+ * - Running VIPs may move to the node that Keepalived elects. They may also stay, since Keepalived preempts only after
+ * a delay.
+ * - Stopped VIPs must start without waiting. Otherwise a check that hangs would keep them down forever.
  */
 function areVipsOnRightNodeDuringStartup(
   election: ElectionGroup,

@@ -30,8 +30,8 @@ export interface Deviation {
   readonly code: string;
   readonly applyToElection: (group: ElectionGroup) => ElectionGroup;
   /**
-   * True if Pacemaker may keep the VIPs up even though their service, such as haproxy, has failed on every node.
-   * Keepalived would remove the VIPs in that case.
+   * True if this difference concerns a service, such as haproxy, that fails on every node. Keepalived then removes the
+   * VIPs, but `verify` accepts that Pacemaker keeps them up.
    */
   readonly withoutService: boolean;
   /** The lines of keepalived.conf that cause this difference between Keepalived and Pacemaker. */
@@ -50,18 +50,18 @@ type ElectionAdjustment = (group: ElectionGroup, instance: PlanInstance, plan: P
  * kp2pcm message that reports a difference between the two, such as KP304.
  */
 const adjustmentsByMessageCode: Readonly<Record<string, ElectionAdjustment>> = {
-  // Give all nodes the same preemption setting. Pacemaker imitates nopreempt with resource stickiness, which cannot
-  // differ between nodes.
+  // In the model of Keepalived, give all nodes the preemption setting that the migration plan uses. Pacemaker imitates
+  // nopreempt with resource stickiness, which cannot differ between nodes.
   KP304: (group, { preempts }) => overrideInstanceSettings(group, () => ({ preempts })),
-  // Turn off the takeover at startup, because Pacemaker does not move the VIPs to a node just because that node has
-  // started.
+  // In the model of Keepalived, do not let a starting node become master while another node is master. Pacemaker does
+  // not move the VIPs to a node just because that node has started.
   KP314: (group) => overrideInstanceSettings(group, () => ({ takesAtStart: false })),
   KP205: (group) => overrideInstanceSettings(group, () => ({ takesAtStart: false })),
   KP313: (group) => ({ ...group, clamps: false }),
   KP420: addMissingInstancesToSyncGroup,
   KP354: simulateServicesMonitoredByPacemaker,
-  // Make the checks of a service fail on all backup nodes. After the migration, the service is part of a resource
-  // group, so it runs only on the node that runs that group.
+  // In the model of Keepalived, treat a checked service, such as haproxy, as stopped on the backup nodes. After the
+  // migration, that service runs only on the node that holds the VIPs.
   KP356: (group) =>
     transformTrackLists(group, (tracked) =>
       tracked.map((object) =>
@@ -70,8 +70,8 @@ const adjustmentsByMessageCode: Readonly<Record<string, ElectionAdjustment>> = {
           : { ...object, stopped: createStoppedServiceRecord(object.asks) },
       ),
     ),
-  // Give all instances of a sync group the priority and preemption setting of the first instance, because they become a
-  // single resource group.
+  // In the model of Keepalived, copy the priority and preemption setting of a sync group's first instance to its other
+  // instances. Pacemaker runs them as one resource group, which has only one set of these settings.
   KP306: (group) =>
     overrideInstanceSettings(group, ({ members: [first] }) => getPriorityAndPreemption(first)),
   KP421: (group) =>
@@ -184,10 +184,10 @@ function overrideInstanceSettings(
 }
 
 /**
- * Adjusts a simulated VRRP election for services from kp2pcm.yaml, such as haproxy. Pacemaker monitors these services
- * itself, instead of running Keepalived's checks for them.
- * - If the service is a clone, its failure lowers the node's priority by the score of its colocation constraint.
- * - If that score is INFINITY, or the service is in the VIPs' resource group, the node cannot hold the VIPs at all.
+ * Changes the model of a VRRP election to match how Pacemaker reacts when a service from kp2pcm.yaml, such as haproxy,
+ * fails. The Keepalived check of that service gets a new weight:
+ * - For a clone with a finite colocation score, the weight is as large as that score.
+ * - For any other service, the weight is 0, so a failure makes the node give up the VIPs.
  */
 function simulateServicesMonitoredByPacemaker(
   group: ElectionGroup,
@@ -217,8 +217,8 @@ function simulateServicesMonitoredByPacemaker(
       counted.add(service.id);
       const loss = typeof service.score === 'number' ? service.score : 0;
       const { stopped, ...check } = object;
-      // Keepalived's check fails on backup nodes if a notify script stops the tested service there. Do not simulate
-      // that failure if the service moves with the VIPs, because Pacemaker then monitors it only on the active node.
+      // If the service is in the VIPs' resource group, ignore that a notify script stops it on the backup nodes.
+      // Pacemaker does not count a stopped service on a backup node as a failure.
       const adjustedCheck = service.isMember || !stopped ? check : object;
       return [{ ...adjustedCheck, weight: object.weight > 0 ? loss : -loss, reverse: false }];
     });
@@ -260,8 +260,8 @@ function mergeTrackedObjects(contender: Contender): TrackedObject[] {
 }
 
 /**
- * Changes a simulated VRRP election so that every node has the sync group, even if only some nodes configure it. On
- * each node, the separate VRRP instances are merged into one sync group.
+ * Changes the model of a VRRP election for the case that only some nodes put their instances into a sync group. Every
+ * node then gets such a group, because Pacemaker moves these instances together on all nodes.
  */
 function mergeInstancesIntoSyncGroup(group: ElectionGroup): ElectionGroup {
   const contenders = [...groupByKey(group.contenders, ({ node }) => node)].map(

@@ -9,9 +9,9 @@ import type { Group, Plan } from '../plan/plan.ts';
  */
 export function splitIntoIndependentParts(plan: Plan): Plan[] {
   const { groups } = getResourceLookupTables(plan);
-  // Do not split the plan if two nodes can have the same score for a resource group. Pacemaker breaks such a tie by
-  // choosing the node with fewer resources, so each group influences where the others run.
-  // This does not apply to two-node clusters, where a running group simply stays on its node in a tie.
+  // Simulate all resource groups together if there are more than two nodes and their scores can tie. Pacemaker breaks a
+  // tie by choosing the node with fewer resources, so each group influences where the others run.
+  // With only two nodes, a tie is harmless, because a running group stays on its node.
   if (plan.nodes.length > 2 && groups.some((group) => canNodesHaveEqualScores(plan, group))) return [plan];
   const neighbours = findInterdependentResources(plan);
   const assigned = new Set<string>();
@@ -38,8 +38,9 @@ function findInterdependentResources(plan: Plan): ReadonlyMap<string, readonly s
     ...plan.orders.map(({ first, second }) => ({ dependent: second, needed: first })),
   ];
   const dependents = new Set(dependencies.map(({ dependent }) => dependent));
-  // Find the clones that depend on no other resource. Such a clone runs in the same way wherever the resource groups
-  // are. Two groups that need the same clone can therefore still be simulated separately.
+  // Find the clones that depend on no other resource. Two groups that need the same resource must normally be simulated
+  // together. These clones are an exception: no group can affect them, so the groups cannot influence each other
+  // through them.
   const shared = new Set(
     getResourceLookupTables(plan).clones.flatMap(({ id }) => (dependents.has(id) ? [] : id)),
   );

@@ -32,7 +32,7 @@ export interface WatchedAttribute {
    * attribute's value never changes.
    */
   readonly object?: ObjectName;
-  /** The nodes on which the resource agent runs. */
+  /** The nodes on which this node attribute is set. */
   readonly nodes: readonly string[];
   /**
    * Converts the state of the check (1 for success, 0 for failure, or the number in a tracked file) to the value of the
@@ -94,9 +94,9 @@ export function listNodeAttributesSetByChecks(
     const encode = encodersByAgent[agent];
     if (!encode) return [];
     const object = findKeepalivedCheckForResource(resource, objects);
-    // In two cases, the resource agent always reports success in the simulation:
-    // - The agent for preempt_delay does, because only states after the end of the delay are simulated.
-    // - A track script does if it stops Keepalived on a failure but still exits with 0.
+    // Simulate two kinds of resources as always successful:
+    // - The timer for preempt_delay, because the simulation looks only at the time after the delay.
+    // - A track script that always exits with 0, and signals a failure only by stopping Keepalived.
     if (agent === 'ocf:kp2pcm:preempt-delay' || (object && doesCheckAlwaysSucceed(object, objects)))
       return { attribute, nodes, noticedWithinMs, writes: () => encode(1, attributes) };
     return object
@@ -192,8 +192,8 @@ function findKeepalivedCheckForResource(
 ): ObjectName | undefined {
   const link = attributes['interface'];
   if (link !== undefined) return { kind: 'interface', name: link };
-  // Find the check by the line of keepalived.conf that defines it. One line with `~SEQ` can define several checks,
-  // which are then told apart by the name of their node attribute.
+  // Find the Keepalived checks that are defined on the line of keepalived.conf from which this resource was generated.
+  // There can be several, because `~SEQ` repeats a line.
   const defined = objects.filter(
     ({ kind, from }) =>
       kind !== 'interface' &&
@@ -202,8 +202,8 @@ function findKeepalivedCheckForResource(
   const findByAttribute = (attribute = '') =>
     defined.find(({ kind, name }) => toNodeAttributeName(attributePrefixes[kind], name) === attribute);
   const attribute = attributes['name'];
-  // Try the exact attribute name first, and then the name without a trailing number. kp2pcm appends `_2`, `_3` and so
-  // on if an attribute name is already taken.
+  // Pick the Keepalived check whose name matches the resource's node attribute. If none matches, retry without a suffix
+  // such as `_2`, which kp2pcm appends when an attribute name is already taken.
   return findByAttribute(attribute) ?? findByAttribute(attribute?.replace(/_\d+$/, '')) ?? defined[0];
 }
 
@@ -235,8 +235,8 @@ export function computeNodeAttributes(
       .filter(({ nodes }) => nodes.includes(node))
       .map(({ attribute, object, writes, isCounted }) => [
         attribute,
-        // When computing a fail count, leave out the services that Pacemaker itself has stopped, because a deliberate
-        // stop is not a failure.
+        // For a fail-count attribute, ignore whether the service is stopped on this node. Pacemaker does not count a
+        // deliberate stop as a failure.
         writes(object ? getTrackedObjectState(isCounted ? { away, unusual } : conditions, node, object) : 1),
       ]),
   );
@@ -256,7 +256,10 @@ export const maxSettleRounds = 5;
  */
 export class RunningServices {
   private readonly elections: readonly { readonly election: ElectionGroup; readonly group: string }[];
-  /** The checks that test a service which runs inside a resource group, each with its node and the ID of that group. */
+  /**
+   * The Keepalived checks of services, such as haproxy, that are members of a resource group. Each entry names a check,
+   * the node that runs the check, and the resource group.
+   */
   private readonly members: readonly {
     readonly node: string;
     readonly key: string;
@@ -271,9 +274,9 @@ export class RunningServices {
         .flatMap(({ agent }) => listServiceNamesOfResourceAgent(agent).map((unit) => ({ unit, group }))),
     );
     const groupOf = ({ asks, stopped, reverse }: TrackedObject) => {
-      // Ignore checks with `reverse`, because the simulation would never reach a stable state. Such a check penalises
-      // the node on which the service runs. The resource group would move away, take the service with it, and be
-      // penalised again on the next node.
+      // Ignore checks with `reverse`, because the simulation would never become stable. For example, a reversed check
+      // of haproxy penalises the node that runs haproxy. The resource group then moves away together with haproxy, and
+      // the same happens on the next node.
       if (reverse) return undefined;
       const unit = stopped && !stopped.isGuess ? stopped.unit : asks;
       return units.find((groupService) => groupService.unit === unit)?.group;
@@ -294,9 +297,10 @@ export class RunningServices {
   }
 
   /**
-   * Marks each check as failed on the nodes where the service that it tests is stopped. Returns the updated simulation
-   * state.
-   * @param when Pass 'at once' to mark only the checks that fail before the next VRRP election.
+   * Returns a new simulation state in which the check of a service, such as haproxy, fails on each node where that
+   * service is stopped.
+   * @param when Pass 'at once' to leave out slow checks, which notice the stop only after the next VRRP election. By
+   * default, slow checks are included.
    */
   addCheckFailuresOfStoppedServices(
     conditions: Conditions,
@@ -413,9 +417,11 @@ export class PlacementModel implements Scheduler {
   }
 
   /**
-   * Returns where the resource groups run after the cluster has lost quorum. Pacemaker starts nothing without quorum.
-   * If fencing is enabled, the resources of a dead node still count as active, because fencing that node needs quorum
-   * too.
+   * Returns where each resource group runs after the cluster has lost quorum. Pacemaker then starts nothing, so a group
+   * either keeps its node or runs nowhere:
+   * - A group on a surviving node stays there only if the quorum policy is `freeze`.
+   * - A group on the dead node stays listed there only if fencing is enabled. Pacemaker waits for that node to be
+   * fenced, which needs quorum.
    */
   private placeGroupsWithoutQuorum(
     { placements }: PacemakerState,
@@ -480,8 +486,8 @@ export class PlacementModel implements Scheduler {
   }
 
   /**
-   * Chooses the node for a resource group, and prefers nodes on which no member of the group has failed. If a member
-   * has failed on every node, the group still starts, but only with the members that come before the failed one.
+   * Chooses the node for a resource group. Nodes on which a member of the group has failed are used only if no other
+   * node is left. The group then runs in part: only the members before the failed member start.
    */
   private chooseNodeForResourceGroup(
     { members }: Group,
@@ -511,9 +517,8 @@ export function rankHealthyNodes(plan: Plan, { group: id, nodes }: PlanInstance,
       const node = { name: member.node, attributes: healthyAttributes.get(member.node) ?? {} };
       const scores =
         group?.kind === 'group' ? computeGroupScores(plan, group, node, node.name === activeNode) : [];
-      // Leave out infinite scores, so that a healthy node is not banned by mistake. This function assumes that all
-      // checks succeed. That is wrong for a check with `reverse` and weight 0, which fails on a healthy node. Its
-      // assumed success would add the score -INFINITY.
+      // Leave out infinite scores, so that a healthy node is not banned by mistake. For example, a check with `reverse`
+      // and weight 0 bans a node when it succeeds, and this function assumes that all checks succeed.
       return { ...member, name: node.name, sum: sumScores(scores.filter(Number.isFinite)) };
     })
     .sort((a, b) => b.sum - a.sum);

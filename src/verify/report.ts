@@ -114,8 +114,9 @@ function convertDifferenceToReportEntry(difference: Difference): ReportedDiffere
 }
 
 /**
- * Lists the known differences between Keepalived and Pacemaker that the simulation cannot reproduce. They have two
- * causes: a script stops Keepalived to release the VIPs, or the VIPs follow a promotable clone.
+ * Lists the differences between Keepalived and Pacemaker that `verify` must report without simulating them:
+ * - A script stops Keepalived to force a failover. Under Pacemaker, the VIPs stay on the active node.
+ * - The VIPs follow a promotable clone, such as a database. The user creates that clone, so it is not in the plan.
  */
 function listUnsimulatedDifferences(
   diagnostics: readonly Diagnostic[],
@@ -160,8 +161,8 @@ function describeDifference(difference: Difference): string {
   const when = isEarly ? `${event}, until its checks have reported` : event;
   const keepalived = [...new Set(expected.map((nodes) => describeVipMove(before, nodes)))].join(' or ');
   const partly = !found.whole ? ', but not all of them' : found.lacksService ? ', without their service' : '';
-  // If the VIPs are down after a loss of quorum, ignore where they ran before. The message then says "Pacemaker runs
-  // the VIPs on no node". "Pacemaker stops the VIPs" would be wrong if they went down together with a failed node.
+  // After a loss of quorum, describe VIPs that are down as running "on no node". Do not say that Pacemaker "stops"
+  // them, because they may have been on the node that died.
   const previousNodes = isMinority && found.nodes.length === 0 ? [] : before;
   return `${when}: Keepalived ${keepalived}, Pacemaker ${describeVipMove(previousNodes, found.nodes)}${partly} (${group})`;
 }

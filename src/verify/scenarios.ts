@@ -22,14 +22,14 @@ export interface ScenarioOptions {
   /** The minimum number of scenarios. Random scenarios are added until it is reached. */
   readonly count: number;
   /**
-   * The maximum number of scenarios to simulate. The limit does not apply to scenarios with a single failure, which are
-   * always simulated. Without a limit, every pair of failures is simulated too.
+   * The limit on the number of scenarios. Scenarios with two failures are left out at random to meet it. Scenarios with
+   * one failure are always simulated, even if they exceed the limit. By default, there is no limit.
    */
   readonly most?: number;
   readonly seed: number;
   /**
-   * The number of different failures, such as "lb1 dies", from which the scenarios are built. They are chosen at
-   * random. By default, all possible failures are used.
+   * If set, the scenarios use only this many randomly chosen failures, such as "lb1 dies". If absent, they use all
+   * possible failures.
    */
   readonly changes?: number;
 }

@@ -63,8 +63,8 @@ export interface SimulatedGroup {
   readonly keepalived: VipPlacement;
   readonly pacemaker: VipPlacement;
   /**
-   * The reasons why Keepalived and Pacemaker run the VIPs on different nodes, such as `message KP304` or `the quorum
-   * policy`. Absent if both choose the same node.
+   * The announced causes of a disagreement between Keepalived and Pacemaker about the active node, such as `message
+   * KP304` or `the quorum policy`. Absent if both choose the same node.
    */
   readonly announcedBy?: readonly string[];
 }
@@ -76,8 +76,7 @@ export interface SimulatedStep {
   readonly conditions: Conditions;
   readonly groups: readonly SimulatedGroup[];
   /**
-   * The mistakes in keepalived.conf that concern the check that failed in this step of the simulation. Empty if the
-   * event was not the failure of a check.
+   * If a check failed in this step, the mistakes that kp2pcm found in the configuration of that check. Otherwise empty.
    */
   readonly faults: readonly FailoverFault[];
 }

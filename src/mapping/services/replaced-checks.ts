@@ -180,8 +180,8 @@ function reportThatCloneReplacesCheck(
 }
 
 /**
- * Warns that notify scripts will not be called when a service fails, because Pacemaker now monitors that service in
- * place of the Keepalived check.
+ * Warns that the notify scripts will no longer run when a service, such as haproxy, fails. Under Keepalived, the failed
+ * check triggered them. The migration removes that check, because Pacemaker monitors the service itself.
  */
 function warnThatNotifyScriptsMissFailures({ service, group, definitions }: CheckServiceMatch): Diagnostic {
   const name = service.name.value;

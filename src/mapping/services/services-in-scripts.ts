@@ -264,12 +264,12 @@ export const keepalivedInScript: Rule = {
     const found = cluster.configurations.flatMap((configuration) =>
       (configuration.actingScripts ?? []).flatMap((script) => {
         const isReplaced = script.check !== undefined && replacedCheckKeys.has(`script ${script.check}`);
-        // Skip a vrrp_script that is replaced by a Pacemaker resource, because the script will no longer run. Do not
-        // skip it if it stops Keepalived, though. A node with a stopped Keepalived never took the VIPs back, but under
-        // Pacemaker it may. The user needs a warning about that.
+        // Do not warn about a vrrp_script that a Pacemaker resource replaces, because the script will no longer run.
+        // A script that stops Keepalived still needs a warning. Stopping Keepalived prevented a failback, and Pacemaker
+        // will allow a failback.
         if (isReplaced && script.call?.verb !== 'stop') return [];
-        // If a Pacemaker resource replaces the vrrp_script, choose the warning as if the script exited with an error.
-        // A failure of that resource moves the VIPs just as an error exit would.
+        // Treat a replaced vrrp_script like a script that exits with an error, so that the user is not told that the
+        // failover is lost. The Pacemaker resource that replaces the script still causes a failover when it fails.
         const effective = isReplaced ? { ...script, call: { verb: 'stop' as const, fails: true } } : script;
         const said = describeScriptThatControlsKeepalived(effective, configuration, cluster);
         return said ? [{ ...script, said }] : [];
@@ -307,8 +307,8 @@ function reportScriptsThatControlKeepalived(
     ]),
     help,
   });
-  // Collect the paths of the user's scripts, so that the instruction in MIGRATION.md can name the files to edit. The
-  // `from` field of a manual step cannot hold these paths, because it is only for configuration files.
+  // Collect the paths of the scripts that stop or start Keepalived, so that MIGRATION.md can tell the user which files
+  // to edit.
   const files = [...new Set(scripts.flatMap(({ at }) => at?.file ?? []))];
   const step: ManualStep = {
     title: `Change what ${what} does`,
@@ -320,8 +320,8 @@ function reportScriptsThatControlKeepalived(
 }
 
 /**
- * Returns advice for a script that stops Keepalived to force a failover: use a vrrp_script that fails instead. Unless
- * all instances have nopreempt, the advice also warns that the VIPs will then fail back automatically.
+ * Returns advice for a user whose script forces a failover by stopping Keepalived. The advice is to use a vrrp_script
+ * that exits with an error. If any instance uses preemption, the advice adds that the VIPs will then fail back.
  */
 function suggestCheckInsteadOfStoppingKeepalived(
   change: string,
@@ -362,7 +362,8 @@ function describeScriptThatControlsKeepalived(
   const { check, server, call } = script;
   if (call?.verb === 'start') return startWarning;
   if (call?.verb === 'ask') return statusQueryWarning;
-  // Name all instances of the node in the warning, because stopping Keepalived made all of them fail over.
+  // List all VRRP instances of the node. A script that stops Keepalived makes all of them fail over, so the warning
+  // about that script must name them all.
   const names = configuration.instances.map(({ name }) => name);
   if (names.length === 0) return undefined;
   const change = server
@@ -406,9 +407,8 @@ function describeCheckThatStopsKeepalived(
       ...defaultWarning,
       effect: `With Pacemaker, only the failure of the check counts, with weight ${weight}.`,
     };
-  // This vrrp_script stops Keepalived and also exits with an error, so it still causes a failover under Pacemaker. But
-  // the VIPs may now fail back, which was impossible while Keepalived was stopped. Warn about that failback, unless
-  // nopreempt prevents it in all instances.
+  // Warn that the VIPs will fail back under Pacemaker when this vrrp_script succeeds again. Today they cannot, because
+  // the script has stopped Keepalived. No warning is needed if all instances have nopreempt.
   if (instances.every(({ preempts }) => !preempts.value)) return undefined;
   return {
     ...defaultWarning,
@@ -431,9 +431,10 @@ function suggestTrackScriptForRealServer({
 }
 
 /**
- * True if the node seems to use LVS only to reach its own local server. kp2pcm assumes this if the virtual server has
- * just one real server, and no other node lists that real server. In such a setup, the real server's notify_down script
- * often stops Keepalived to force a failover.
+ * True if a node seems to forward LVS traffic only to itself. This is assumed if the virtual server has a single real
+ * server, and the other nodes do not list that real server. For example, db1 lists only 192.0.2.1, and db2 lists only
+ * 192.0.2.2.
+ * kp2pcm looks for this setup because its notify_down scripts often stop Keepalived to force a failover.
  */
 function doesNodeForwardOnlyToItself(
   { server }: ScriptTouchingKeepalived,

@@ -25,7 +25,7 @@ interface StandbyCheck {
 
 /**
  * Warns about Keepalived checks that always fail on standby nodes, because a notify script stops the tested service.
- * @param inPacemaker Converts a simulated Keepalived group to one that behaves as it will after the migration.
+ * @param inPacemaker Takes the model of a VRRP election, and returns a model that behaves like the migrated cluster.
  */
 export function reportChecksThatFailOnStandby(
   elections: readonly ElectionGroup[],
@@ -104,17 +104,17 @@ function explainWhyStandbyCannotTakeOver(
 }
 
 /**
- * Returns a warning if a weighted Keepalived check can never cause a failover because it also fails on the standby
- * nodes. This happens when a notify script stops the tested service there, so that all nodes lose the same priority.
- * Returns undefined if the check does cause a failover, or if something else prevents the failover.
+ * Returns a warning if a check with a weight can never cause a failover, and undefined otherwise.
+ * For example, notify_backup stops haproxy, so the haproxy check always fails on the standby nodes. When haproxy fails
+ * on the master too, the weight applies to every node, and the master still has the highest priority.
  */
 function explainWhyWeightCausesNoFailover(
   originalGroup: ElectionGroup,
   { object, stopped }: StandbyCheck,
 ): StandbyWarning | undefined {
   if (stopped.state !== 'backup') return undefined;
-  // kp2pcm may only have guessed which service the vrrp_script tests. Treat that guess as a fact while simulating the
-  // VRRP election. The warning will still tell the user that it is a guess.
+  // Simulate the VRRP election to see whether a failure of this check moves the VIPs. For this simulation, assume that
+  // the check really tests the stopped service, even if kp2pcm has only guessed that.
   const group = transformTrackLists(originalGroup, (tracked) =>
     tracked.map((one) =>
       one.stopped && one.name === object.name ? { ...one, stopped: { ...one.stopped, isGuess: false } } : one,

@@ -185,8 +185,8 @@ const processes: CheckKind<TrackedProcess> = {
 /**
  * Returns the definition of an ocf:pacemaker:ping resource. The resource sets a node attribute to 1 while a host
  * answers, and to 0 otherwise.
- * It should detect a failure after 2 to 4 s. In the worst case, the next monitor starts after 1 s and waits 1.5 s for
- * answers. The `dampen` parameter then delays the update of the attribute by 1 s.
+ * A failure takes up to about 3.5 s to detect: 1 s until the next monitor, 1.5 s of waiting for answers, and 1 s for
+ * the `dampen` delay.
  */
 function createPingResourceDefinition(
   host: string,
@@ -481,9 +481,9 @@ const firstReportRuleName = 'first-report';
 
 /**
  * Generates the location rules that keep a newly started node from taking over the VIPs until all its checks have a
- * result.
- * This imitates Keepalived, which stays in FAULT until each check with weight 0 has succeeded. Keepalived also waits
- * three advert intervals before it takes over, which is usually enough time for the other checks.
+ * result. Keepalived also waits after it starts:
+ * - For a check with weight 0, it stays in FAULT until the check succeeds.
+ * - For any other check, the normal wait of three advert intervals is usually long enough to get a result.
  */
 export const firstReport: Rule<PlacementContext> = {
   name: firstReportRuleName,

@@ -40,10 +40,7 @@ type DefinitionOutcome = FateInWords & {
    * is just a string, the report rates the translation as "equivalent".
    */
   readonly lines: Readonly<Record<string, string | FateInWords>>;
-  /**
-   * The default text for the migration report. It is used for each keyword of a vrrp_script or similar block that has
-   * no text of its own in `lines`. If this field is absent, the report uses kp2pcm's general text for that keyword.
-   */
+  /** The text in the migration report for all keywords that are not listed in `lines`. */
   readonly rest?: FateInWords;
 };
 
@@ -65,8 +62,8 @@ export function recordHowCheckBlockWasTranslated(
 
 /**
  * Records for the migration report how one line of a track_script or similar block was translated.
- * The translation counts as "approximate" if only some instances of a sync group have that line. The reason is that
- * Pacemaker applies the line's weight to the whole resource group.
+ * The line is rated "approximate" if only some instances of a sync group have it. Keepalived applies its weight only to
+ * those instances, but Pacemaker applies the weight to the whole resource group.
  */
 export function recordHowTrackLineWasTranslated(
   { from }: TrackEffect,
@@ -242,10 +239,9 @@ export interface CheckKind<One extends Definition = Definition> {
    */
   readonly keyword?: string;
   /**
-   * True for the kind of check that covers track scripts which only ping a host.
-   * Such scripts are processed twice: once as pings, and once together with all other track scripts. If this flag is
-   * set, track_script blocks and unused scripts are not added to the migration report, so that they do not appear
-   * twice.
+   * True for ping checks, which are track scripts that only ping a host. The code for ordinary track scripts already
+   * adds the track_script blocks and unused scripts to the migration report. This flag stops the code for ping checks
+   * from adding them again.
    */
   readonly isSubsetOfScripts?: true;
   /**
@@ -297,9 +293,10 @@ export type MonitoringAgent = Omit<PrimitiveParts, 'id' | 'origin'> & {
 };
 
 /**
- * Describes how a location rule recognises one state of a check from the check's node attribute. For example, `['eq',
- * '1', 'fails']` means: if the attribute equals 1, the check "fails". The third element is used in messages.
- * While the attribute is not set yet, the check counts as neither up nor down (see `firstReport` for that case).
+ * The condition that a location rule uses to test whether a check has succeeded or failed. It consists of a comparison
+ * operator, a value of the check's node attribute, and a wording for messages. For example, `['eq', '1', 'fails']`
+ * means that the check fails if the attribute equals 1. An attribute that is not set yet means neither success nor
+ * failure.
  */
 type AttributeState = readonly [LocationRule['operation'], value: string, words: string];
 

@@ -26,10 +26,11 @@ const commonLinkSettings: Omit<CheckKind<Definition>, 'agent'> = {
 };
 
 /**
- * Defines how a tracked interface is monitored: by ocf:heartbeat:ethmonitor with `--agents standard`, and by
- * ocf:kp2pcm:track with `--agents fast`.
- * The two agents give 0 and 1 opposite meanings, so they must set different node attributes. Otherwise, after a switch
- * to the other agent, Pacemaker would read "link up" as "link down" and stop the VIPs.
+ * Defines which resource agent monitors a tracked interface:
+ * - `--agents standard` uses ocf:heartbeat:ethmonitor, which writes 1 for "link up".
+ * - `--agents fast` uses ocf:kp2pcm:track, which writes 0 for "link up".
+ * The agents must write to different node attributes, because the old value remains when the user switches agents.
+ * Pacemaker would misread that value as "link down" and stop the VIPs.
  */
 export const linkChecks: Readonly<Record<AgentProfile, CheckKind<Definition>>> = {
   standard: {
