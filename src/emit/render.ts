@@ -97,11 +97,12 @@ function assertSingleLineComment(text: unknown): string {
 }
 
 /**
- * Escapes the special Markdown characters in a sentence and joins its lines. Templates call this as `{{md text}}`.
- * Text between backticks stays formatted as code. There are two exceptions, which are escaped like normal text:
- * backticks inside a word, and code that contains `|`, which would end a table cell.
+ * Escapes the special Markdown characters in a sentence and joins its lines. Code between backticks stays formatted as
+ * code. Templates call this function as `{{md text}}`.
  */
 function escapeMarkdownKeepingCodeSpans(text: unknown): string {
+  // Split the text into prose and code spans. Backticks inside a word count as prose. Code that contains `|` also
+  // counts as prose, because an unescaped `|` would end a table cell.
   const parts = collapseWhitespace(text).split(/((?<![\p{L}\p{N}\\`])`[^`|]+`(?![\p{L}\p{N}`]))/u);
   return parts.map((part, index) => (index % 2 === 1 ? part : escapeMarkdown(part))).join('');
 }

@@ -62,9 +62,8 @@ function describeCheckTiming({ agent, operations, attributes }: Primitive): stri
   const formatThreshold = (name: string, times = '1') => (times === '1' ? '' : `, ${name} ${times}`);
   const { interval, command, fall, rise } = attributes;
   const mayUseWatcher = agent === 'ocf:kp2pcm:track' || wasEventDrivenInOlderReleases(agent);
-  // Report a link check as running "on every change" if kp2pcm's watcher daemon monitors the link. The daemon notices
-  // each change at once, so kp2pcm gives such a check a long monitor interval of 30 s. The test below uses that
-  // interval to recognise the check.
+  // Describe a link check as running "on every change" if kp2pcm's watcher daemon reports link changes to Pacemaker at
+  // once. Such a check can be recognised by its long monitor interval of 30 s.
   if (mayUseWatcher && command === undefined && monitor?.options['interval'] === '30s')
     return 'on every change';
   const every = interval === undefined ? monitor?.options['interval'] : `${interval}s`;

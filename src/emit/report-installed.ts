@@ -89,8 +89,8 @@ function listUsedKp2pcmAgents(plan: Plan) {
   return [...rows.values()].map((sameUses) => {
     const [{ resource, does, without }] = sameUses;
     const sourceLines = sameUses.flatMap((use) => use.resource.origin.from);
-    // Find the lines of keepalived.conf that MIGRATION.md cites as the reason for this agent. If an instance needs the
-    // notify agent only to write to a notify FIFO, there are no notify_* lines to cite, so cite the lines of the FIFO.
+    // Find the lines of keepalived.conf that MIGRATION.md cites to explain why a resource agent is installed. If the
+    // agent has no such lines, it is needed only for a notify FIFO, so cite the lines that configure the FIFO.
     const places = (sourceLines.length > 0 ? sourceLines : fifoLines).map(formatFileAndLine);
     // Cite each directive only once in MIGRATION.md, although it usually appears in the keepalived.conf of every node.
     const directives = groupByKey(places, (place) => paths.get(place) ?? place);

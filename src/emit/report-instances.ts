@@ -36,7 +36,8 @@ function describeActiveAndStandbyNodes(plan: Plan, instance: PlanInstance): stri
   const standbyNodes = others.filter(({ node }) => !preferredNodes.includes(node));
   const excludedNodes = names.filter((name) => instance.nodes.every(({ node }) => node !== name));
   const either = names.length === 2 ? 'either node' : `one of ${joinWithAnd(preferredNodes)}`;
-  // True if the weights of checks rank the nodes differently than the priorities alone would.
+  // True if the weights of successful checks change the order of the nodes. For example, priority 100 plus weight 60
+  // beats priority 150.
   const isByWeights = others.some(
     ({ score, sum }) => first && Math.sign(first.score - score) !== Math.sign(first.sum - sum),
   );

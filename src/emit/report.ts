@@ -129,13 +129,13 @@ function listServicesThatCouldReplaceNotifyScripts(plan: Plan) {
   }));
   const managedUnits = new Set(primitives.flatMap(({ agent }) => listServiceNamesOfResourceAgent(agent)));
   const replaceableChecks = new Set(plan.offers?.map(({ check }) => primitive(check)?.attributes['name']));
-  // Find the resource groups that may run only while a track_script or track_process check succeeds. Such a check may
-  // depend on a service that a notify script starts, so --manage-services keeps the notify scripts of these groups.
-  // A check is ignored here if --manage-services would replace the check itself.
+  // Find the resource groups that must stop when a track_script or track_process check fails. --manage-services does
+  // not replace their notify scripts, because the check may need a service that those scripts start.
   const groupsWithRequiredCheck = plan.constraints.flatMap((rule) =>
     rule.kind === 'rule' &&
     rule.score === '-INFINITY' &&
     /^track-(?:script|process)$/.test(rule.origin.rule) &&
+    // Ignore a check that --manage-services would replace with a Pacemaker resource.
     !replaceableChecks.has(rule.attribute)
       ? rule.resource
       : [],

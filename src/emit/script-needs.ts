@@ -106,12 +106,14 @@ export function listChecksThatAffectPlacement(plan: Plan): string[][] {
 }
 
 /**
- * Returns the value that a health check writes to its node attribute when the check fails. This is 0 or 1, depending on
- * the location rule that reads the attribute. If the rule uses the attribute directly as its score, it is -INFINITY.
+ * Takes a location rule that reads the node attribute of a health check. Returns the attribute value that means "the
+ * check has failed": '0', '1' or '-INFINITY'.
  */
 function findAttributeValueOfFailedCheck(rule: Exclude<AttributeRule, { kind: 'unreported' }>): string {
+  // If the rule uses the attribute itself as its score, a failed check bans the node by writing -INFINITY.
   if (rule.kind === 'score-attribute') return '-INFINITY';
   const comparedValue = rule.operation === 'lt' ? '0' : rule.value;
+  // A rule with a negative score matches when the check fails. A rule with a positive score matches when it succeeds.
   if (rule.score === '-INFINITY' || rule.score < 0) return comparedValue;
   return comparedValue === '0' ? '1' : '0';
 }

@@ -131,13 +131,13 @@ function describeInstalledFiles(files: readonly PlanFile[]): string {
 }
 
 /**
- * Returns a comment for the generated scripts that explains how VRRP priorities became Pacemaker location scores, for
- * example by adding 1000. Only the first resource group is examined.
- * The comment always uses priority 150 as its example, so that it does not change when the user edits a priority.
+ * Returns a paragraph for the generated scripts that explains how Pacemaker's location scores relate to the VRRP
+ * priorities, as in "1150 stands for priority 150".
  */
 function explainLocationScores({ instances }: Plan): string {
   const rule = 'The node with the highest total score runs the group.';
   const start = 'A score in "prefers NODE=SCORE" is the priority of that node in keepalived.conf';
+  // Compute how much was added to each priority to get the score. Only the first resource group is examined.
   const scoreOffsets = (instances[0]?.nodes ?? []).flatMap(({ score, priority }) =>
     priority === undefined ? [] : [score - priority],
   );
@@ -146,6 +146,7 @@ function explainLocationScores({ instances }: Plan): string {
   if (offset % 1000 !== 0 || scoreOffsets.some((other) => other !== offset))
     return `${start}, adjusted for what the group tracks or follows. An added thousand ${reason}. ${rule}`;
   if (offset === 0) return `${start}. ${rule}`;
+  // Always use priority 150 as the example, so that this text does not change when the user edits a priority.
   return `${start} plus ${offset}: ${offset + 150} stands for priority 150. The ${offset} ${reason}. ${rule}`;
 }
 

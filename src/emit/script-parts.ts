@@ -30,8 +30,8 @@ const hasUserScripts = ({ scripts = [], fates }: Plan) =>
   fates.some(({ path }) => /\/(?:\w*script|notify\w*|misc_path|quorum_(?:up|down))$/.test(path));
 
 /**
- * True if keepalived.conf has a notify script that the migration covers in one of two ways. Either Pacemaker runs the
- * script, or Pacemaker replaces the script by starting and stopping its services directly.
+ * True if Pacemaker runs a notify script from keepalived.conf, or replaces such a script with a resource. Notify
+ * scripts that the migration simply drops do not count.
  */
 const hasNotifyScripts = (plan: Plan) =>
   plan.fates.some(({ rule }) => rule === 'covered-script') ||

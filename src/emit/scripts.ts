@@ -29,10 +29,8 @@ export function computeSha256(text: string): string {
 }
 
 /**
- * Returns the text of kp2pcm.sha256, which lists the checksums of the generated files.
- * The file starts with two comment lines. The first has the kp2pcm version and the command line arguments. The second
- * has a checksum of the shell code that is built into kp2pcm. That checksum has its own line so that kp2pcm 0.2.0 can
- * still parse the first line.
+ * Returns the text of kp2pcm.sha256. That file lists the checksums of the generated files, and records the kp2pcm
+ * version and command line that generated them.
  * @param commandLine The arguments with which kp2pcm was run. Omit them if the run cannot be repeated, for example
  * because the configuration came from standard input.
  */
@@ -40,6 +38,8 @@ export function checksumsFile(artefacts: readonly Artefact[], commandLine?: read
   const words =
     commandLine === undefined ? '' : ` ${formatTerminalSafeJson(commandLine).replace(/\n */g, '')}`;
   const sums = artefacts.map(({ name, text }) => `${computeSha256(text)}  ${name}\n`);
+  // Start the file with two comment lines. The line "# script code" identifies the shell code that this build of kp2pcm
+  // puts into its scripts. It is a separate line, because kp2pcm 0.2.0 must still be able to parse "# kp2pcm".
   return `# kp2pcm ${thisBuild.version}${words}\n# script code ${thisBuild.scriptCode}\n${sums.join('')}`;
 }
 

@@ -20,12 +20,12 @@ export function buildConstraintsToFollowPromotedNode(
   return [
     ['constraint', 'colocation', 'add', group, 'with', 'Promoted', resource, 'score=INFINITY', `id=${id}`],
     buildOrderConstraint('order', ['promote', resource], ['start', group]),
-    // Choose whether the resource group stops before or after the promotable resource is demoted.
-    // If the group mounts a disk, stop it first, because DRBD cannot be demoted while its disk is mounted.
-    // Otherwise demote first, so that the VIP stays up. A PostgreSQL standby needs the VIP to receive the last data
-    // from the old primary. Without that data, the agent pgsqlms refuses to promote the standby.
+    // If the resource group mounts a disk, stop the group before demoting, because DRBD cannot be demoted while its
+    // disk is mounted.
     hasFilesystemResource(group, plan)
       ? buildOrderConstraint('order-back', stop, demote)
+      // Without a disk, demote first, while the old primary still has the VIP. A PostgreSQL standby replicates through
+      // that VIP, and the agent pgsqlms promotes the standby only if it has received all data.
       : buildOrderConstraint('order-back', demote, stop),
   ];
 }

@@ -32,8 +32,8 @@ function renderConfigureScript(plan: Plan, pcs: PcsDialect = 'portable'): string
     .filter(({ step }) => step === 'configure')
     .map((command) => ({ ...command, words: replaceSecretsWithVariables(plan, command.words) }));
   return renderTemplate('configure.sh', {
-    // Render the comment at the top of configure.sh as if the plan had no secrets. Otherwise that comment would ask the
-    // user to paste the secrets into the file, although configure.sh reads them by itself when it runs.
+    // Leave the secrets out of the header comment of configure.sh. For other output formats, the header asks the user
+    // to fill in each secret by hand. configure.sh does not need that, because it reads the secrets when it runs.
     head: renderHeaderComment(
       { ...plan, secrets: [] },
       [...usageInstructions, explainCorosyncTokenSetup(plan)],

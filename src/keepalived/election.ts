@@ -19,8 +19,8 @@ export interface Conditions {
   /** The nodes that are down, or on which Keepalived is not running. */
   readonly away: ReadonlySet<string>;
   /**
-   * A map of the failing checks, and of the tracked files that do not contain 0. A key names the node and the check or
-   * file, as in `lb2 script chk_haproxy`. The value is 0 for a failing check, and the content for a tracked file.
+   * The failing checks and the non-zero tracked files, with keys such as `lb2 script chk_haproxy`. For a file, the
+   * value is the number in the file. For a check, only the presence of the key matters.
    */
   readonly unusual: ReadonlyMap<string, number>;
   /**
@@ -88,10 +88,10 @@ export interface TrackedObject {
   /** True if this is a BFD session that is always down, because Keepalived never starts it. */
   readonly isNeverUp?: boolean;
   /**
-   * Says how Pacemaker treats a track script that forces a failover by stopping Keepalived. Undefined for other checks.
-   * After the migration, only the exit code of such a script has an effect:
-   * - `success` means that the script always exits with 0, so the check never fails.
-   * - A number means that the script can fail. The number is the configured weight of the check.
+   * The effect after the migration of a track script that forces a failover by stopping Keepalived:
+   * - `success`: no effect, because the script always exits with 0.
+   * - A number: the script acts as a normal check with this weight.
+   * Undefined for all other checks.
    */
   readonly inPacemaker?: number | 'success';
   /** The systemd unit that this check tests, such as haproxy. It is set only if the check tests nothing else. */
@@ -115,16 +115,15 @@ export interface StoppedService {
    * stop it, this is the first match in the order backup, fault, stop.
    */
   readonly state: 'backup' | 'fault' | 'stop';
-  /** True if the same instance or sync group both tracks the service and stops it in a notify script. */
+  /** True if the notify script that stops the service belongs to the instance or sync group that has the check. */
   readonly isOwn: boolean;
   /**
    * True if kp2pcm is not sure that the check tests this service, because the check only mentions the service's name.
    */
   readonly isGuess: boolean;
   /**
-   * True if a node that has just started cannot become master before its check fails.
-   * At startup, a notify script stops the tracked service, such as haproxy. The check takes some time to notice that.
-   * If the node's master-down timer expires sooner, this field is false.
+   * True if a backup node's check fails before the node can become master. This is a race when Keepalived starts:
+   * notify_backup stops a service such as haproxy, and the check needs some time to detect that.
    */
   readonly isNoticedFirst: boolean;
   /**
@@ -155,8 +154,8 @@ export interface ElectionMember {
   readonly downTimerAdverts: number;
   readonly virtualRouterId: number;
   /**
-   * The VIPs that the instance lists in its adverts, normalised and sorted. A peer with different VIPs drops these
-   * adverts. The list is empty for Keepalived releases that accept such adverts.
+   * The VIPs in the instance's adverts, normalised and sorted. Two nodes ignore each other if their lists differ.
+   * Keepalived 2.3.3 and later tolerate different VIPs, so the list is left empty for those releases.
    */
   readonly advertised: readonly string[];
   /** The source address of the adverts, if the configuration specifies it. */
@@ -224,15 +223,15 @@ export function listEffectiveTrackedObjects(
     if (object.weight === 0) return [object];
     // Drop a weighted check if the instance has priority 255, because Keepalived never changes that priority.
     if (isAddressOwner(member)) return [];
-    // Keep the weight of an interface or process even in a sync group without sync_group_tracking_weight. Keepalived
-    // logs that it ignores the weight of such an interface, but it really uses that weight.
+    // Weighted checks count unless the instance is in a sync group without sync_group_tracking_weight. Tracked
+    // interfaces and processes count even then, although Keepalived logs that it ignores an interface's weight.
     if (weightsCount || object.kind === 'interface' || object.kind === 'process') return [object];
-    // Drop a weighted script, file or BFD check, as Keepalived does in a sync group without sync_group_tracking_weight.
-    // Keep a track_file entry that has no `weight` option of its own, because Keepalived only resets its weight to 0.
+    // This sync group ignores the weights of its instances. Like Keepalived, drop the weighted check. The exception is
+    // a track_file entry with the default weight, which is kept with weight 0.
     return object.kind === 'file' && !object.ownWeight ? [{ ...object, weight: 0 }] : [];
   });
-  // Add the checks that the sync group itself tracks. If any instance in the group has priority 255, give them weight
-  // 0, because weights must not change that priority.
+  // Collect the checks that the sync group itself tracks. If an instance in the group has priority 255, that priority
+  // must not change. The checks then get weight 0, so a failure causes FAULT instead.
   const hasAddressOwner = members.some(isAddressOwner);
   const groupChecks = (syncGroup?.tracked ?? []).map((object) =>
     hasAddressOwner ? { ...object, weight: 0 } : object,
@@ -325,10 +324,9 @@ export function startsAsMaster(
 }
 
 /**
- * True if, in this Keepalived release, a master with priority 255 lowers its priority when another node also advertises
- * 255 (tested with 2.2.7).
- * In releases before 2.0.0 and since 2.3.3, the node with the higher source address wins instead, as in any other tie
- * (see vrrp_state_master_rx in Keepalived's source).
+ * True if this Keepalived release makes a master with priority 255 lower its priority when another node also advertises
+ * 255. Releases 2.0.0 to 2.3.2 do so (tested with 2.2.7, see vrrp_state_master_rx in Keepalived's source).
+ * In all other releases, the node with the higher source address wins.
  */
 export function yieldsWhenBothHavePriority255(release: Release): boolean {
   return isReleaseAtLeast(release, '2.0.0') && !isReleaseAtLeast(release, '2.3.3');
@@ -374,8 +372,8 @@ export function hasCheckBrokenByNotifyScript({ contenders }: ElectionGroup): boo
 
 /**
  * Returns the checks that fail because a notify script has stopped the service that they test, such as haproxy.
- * @param when Pass `at once` to get the failures at the start of an election. A slow check on a backup node then does
- * not count as failed yet, because the node can become master before the check notices the stopped service.
+ * @param when By default, all checks have had time to detect the stopped service. With `at once`, the election is just
+ * starting, so slow checks on backup nodes still pass.
  */
 export function findChecksOfStoppedServices(
   group: ElectionGroup,
@@ -389,9 +387,9 @@ export function findChecksOfStoppedServices(
     for (const object of findChecksBrokenByNotifyScripts(contender)) {
       const { state, isNoticedFirst } = object.stopped;
       const key = buildTrackedObjectMapKey(contender.node, object);
-      // On a master, mark the check as passing, because a new master starts the tested service. On other nodes, mark
-      // the check as failing if notify_backup or notify_fault has stopped that service.
-      // If this failure puts a node into FAULT, the node can never become master, so it stays in FAULT.
+      // Simulate the effect of notify scripts on a check of a service such as haproxy:
+      // - On a master, the check passes, because a new master starts the service.
+      // - On any other node, the check fails if notify_backup or notify_fault has stopped the service.
       if (masters.includes(index)) stopped.delete(key);
       else if ((state === 'backup' && (isNoticedFirst || !when)) || (state === 'fault' && isFaulty))
         stopped.add(key);
@@ -408,9 +406,8 @@ export function areSetsEqual(
 }
 
 /**
- * Takes the checks that were failing because their service was stopped, and returns those that still fail after a
- * simulated event. A service counts as running again if the event is the recovery of its check or the return of its
- * node.
+ * Returns the checks in `stopped` whose service is still stopped after a simulated event. Two events are assumed to
+ * start a service again: "the check recovers" and "the node comes back".
  */
 export function selectChecksOfStillStoppedServices(
   stopped: ReadonlySet<string> = new Set(),
@@ -427,10 +424,9 @@ export function selectChecksOfStillStoppedServices(
 }
 
 /**
- * Returns a copy of `now`, the current state of the nodes and checks, for simulating the next VRRP election. In the
- * copy, the field `stopped` lists the checks that fail because a notify script has stopped their service, such as
- * haproxy.
- * @param previouslyStopped The checks that were failing for this reason before the latest event.
+ * Returns a copy of the conditions `now` in which each check of a stopped service, such as haproxy, counts as failed.
+ * @param previouslyStopped The checks whose service a notify script stopped before the latest event. They keep failing
+ * unless that event started the service again.
  */
 export function markChecksOfStoppedServicesAsFailed(
   { contenders }: ElectionGroup,
@@ -439,8 +435,8 @@ export function markChecksOfStoppedServicesAsFailed(
   before: Conditions = now,
 ): Conditions {
   if (!now.stopped && !previouslyStopped) return now;
-  // Find the checks that test a service that a different instance or sync group stops in its notify script. Their state
-  // is decided by that other instance's election, so copy it from `now`.
+  // Find the checks whose service is stopped by another instance or sync group. For example, VI_1 tracks haproxy, and
+  // VI_2 stops haproxy in notify_backup. VI_1's election cannot change such a check, so it keeps its current result.
   const externallyStoppedKeys = contenders.flatMap((contender) =>
     listTrackedObjects(contender).flatMap((object) =>
       object.stopped?.isOwn === false ? buildTrackedObjectMapKey(contender.node, object) : [],
@@ -601,8 +597,8 @@ class ElectionRound {
         masters: masters.filter((index) => !losers.includes(index)),
         withinMs,
       });
-      // Let every master that loses against another master step down. If all masters would lose, only the first one to
-      // receive an advert steps down. Any of them could be first, so return one possible next state for each.
+      // Demote each master that loses the comparison of adverts. All masters can lose at once, for example in a tie.
+      // Only one steps down then, and timing decides which, so return one possible next state for each master.
       return yielding.length < masters.length
         ? [removeMasters(yielding)]
         : yielding.map((master) => removeMasters([master]));
@@ -647,9 +643,8 @@ class ElectionRound {
   }
 
   /**
-   * True if the backup node at `index` would take over from the current masters. For that, each of its VRRP instances
-   * must allow preemption and have a higher priority than every master.
-   * A master is ignored if the backup drops its adverts, for example because the virtual router IDs differ.
+   * True if the backup node at `index` would preempt the current masters. The backup must allow preemption and have the
+   * higher priority in every VRRP instance. Only masters whose adverts the backup accepts are compared.
    */
   private wantsToTakeOver(index: number, masters: Masters): boolean {
     return masters.every((master) =>

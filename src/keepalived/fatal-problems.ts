@@ -60,9 +60,11 @@ function findLastLineWithKeyword({ directive }: VrrpInstance, keyword: string): 
 }
 
 /**
- * Returns the place in keepalived.conf to show in an error about a vrrp_instance keyword, such as `interface`.
- * Normally this is the keyword's value. If the keyword is missing, it is a likely misspelling of the keyword. If there
- * is no misspelling either, it is the first line of the vrrp_instance.
+ * Returns the position to highlight in an error about a vrrp_instance keyword, such as `interface`.
+ * The first of these that exists is used:
+ * 1. The value of the keyword.
+ * 2. A word that looks like a misspelling of the keyword.
+ * 3. The first line of the vrrp_instance.
  */
 function findPositionOfKeywordValue(instance: VrrpInstance, keyword: string): Span {
   const keywordLine = findLastLineWithKeyword(instance, keyword);
@@ -182,13 +184,11 @@ function checkInstanceHasRequiredVip(instance: VrrpInstance, release: Release): 
   });
 }
 
-/**
- * Reports an instance that combines unicast peers, strict mode and an `interface` line, because Keepalived then exits.
- * Releases 2.2.5 to 2.3 get no error. They look for this combination before they have read unicast_peer, so they miss
- * it.
- */
+/** Reports an error if Keepalived would exit because an instance has unicast peers, which strict mode forbids. */
 function checkUnicastInStrictMode(instance: VrrpInstance, release: Release): Diagnostic | [] {
   const [peer] = instance.unicastPeers;
+  // Report nothing for Keepalived 2.2.5 to 2.3. These releases do not exit, because they test for unicast peers before
+  // they have read unicast_peer.
   const checksTooEarly = isReleaseAtLeast(release, '2.2.5') && !isReleaseAtLeast(release, '2.4.0');
   if (!peer || !instance.strict.value || checksTooEarly || instance.interface.value === undefined) return [];
   return report(keepalivedFindings.fatalValue, {
@@ -277,11 +277,11 @@ export function reportVrrpProcessNotStarting(
 const keywordsThatStartVrrp = new Set(['vrrp_instance', 'static_ipaddress', 'static_routes', 'static_rules']);
 
 /**
- * True if Keepalived would start its VRRP child process for this configuration.
- * Keepalived's parent process starts it only after seeing a top-level keyword such as vrrp_instance. This function
- * imitates the parent's parser, which skips the contents of blocks and so misses a keyword inside an unclosed block.
+ * True if Keepalived would start VRRP for this configuration. It does so only if it finds a keyword such as
+ * vrrp_instance at the top level. For example, a missing `}` in an earlier block can hide that keyword.
  */
 function wouldKeepalivedStartVrrp(statements: readonly Statement[], release: Release): boolean {
+  // Imitate the parser of Keepalived's parent process, which skips the contents of blocks by counting braces.
   let table = rootTable;
   let skipDepth = 0;
   let nextBlockKind: 'skipped' | 'list' | undefined;

@@ -130,9 +130,9 @@ function findSecureDefaultScriptUser(
   lines: readonly BoundDirective[],
   release: Release,
 ): Setting<ScriptUser> | undefined {
-  // Find the line that decides the default script user, because Keepalived decides this only once. If
-  // enable_script_security comes first, the default user is keepalived_script. If a script or FIFO line without a user
-  // name comes first, Keepalived needs a default user at that line, and a later enable_script_security is too late.
+  // Find the line at which Keepalived chooses the default script user. It chooses only once, at the first of these:
+  // - enable_script_security, which selects the user keepalived_script.
+  // - A script or FIFO line without a user name, which keeps the normal default user.
   const from = lines.find(({ directive }) => {
     const keyword = directive.words[0].value;
     if (keyword === 'enable_script_security') return true;

@@ -53,15 +53,17 @@ function findConfigLinesOfCommand(
 ): readonly Place[] {
   if (from.length > 0) return from;
   const [, noun, verb, resource = ''] = replaceVariablesWithDefaults(words);
-  // A link monitor has no source lines of its own, so use those of the next command, which is its location rule.
+  // This command creates a resource that monitors a network link. Cite the same lines of keepalived.conf as for the
+  // next pcs command, which adds the location rule for that link.
   if (noun === 'resource' && verb === 'create') return next?.from ?? [];
-  // For a location rule without source lines, use those of the resource group to which the rule applies.
+  // If this command adds a location rule for a resource group, cite the lines of keepalived.conf that the group was
+  // translated from.
   return verb === 'location' ? (getResourceLookupTables(plan).byId.get(resource)?.origin.from ?? []) : [];
 }
 
 function formatCommandComment({ words, why }: ScriptCommand, from: readonly Place[]): string {
-  // Use a fixed explanation for the command `pcs resource meta`. The explanation in the plan is the same as for the
-  // preceding `pcs resource group add`, so the generated script would show the same comment twice.
+  // Give the command `pcs resource meta` a comment of its own. Otherwise the generated script would repeat the comment
+  // of the preceding command, `pcs resource group add`.
   const isGroupSettings = replaceVariablesWithDefaults(words).join(' ').startsWith('pcs resource meta ');
   const reason = isGroupSettings ? 'these settings control failback, and how failures move the group' : why;
   return escapeToSingleLine(from.length > 0 ? `${reason} (${formatFileNamesAndLineNumbers(from)})` : reason);

@@ -73,8 +73,7 @@ function buildSystemctlCommands({ agent, origin }: Primitive) {
 
 /**
  * Returns the commands that tell kp2pcm's notify agent whether a node is already MASTER or BACKUP. Without them, the
- * agent would mistake the migration for a state change and run a notify script.
- * The result has the commands and one VIP for each resource group. migrate.sh uses that VIP to find the MASTER.
+ * agent would run notify_master again when Pacemaker starts the agent on the current MASTER.
  */
 export function listCommandsToSetInitialVrrpState(plan: Plan) {
   const { notifiers } = getResourceLookupTables(plan);
@@ -84,6 +83,7 @@ export function listCommandsToSetInitialVrrpState(plan: Plan) {
       .map(({ agent }) =>
         formatShellCommand(`OCF_RESKEY_tell=${agent.id}`, getAgentInstallPath('notify'), 'adopt'),
       );
+    // Return one VIP of the resource group with the commands. migrate.sh treats the node with that VIP as the MASTER.
     return first && adoptions.length > 0 ? [{ vip: first.address, adoptions }] : [];
   });
 }

@@ -32,9 +32,8 @@ export function reportFeaturesThatNeedFullScripts(
     find(plan),
   );
   obstacles.push(...findChecksThatTestKeepalived(diagnostics));
-  // If there is no other error, look for resource agents that contain Python, which `--plain` does not support. Skip
-  // this search otherwise, because one unsupported feature could cause two errors: one for the feature itself, and one
-  // for its agent.
+  // If no unsupported feature was found, reject the resource agents that contain Python, because `--plain` allows only
+  // shell code. An unsupported feature often needs such an agent, so reporting both would show one problem twice.
   const all = obstacles.length > 0 ? obstacles : findAgentsThatNeedPython(plan);
   return [...groupByKey(all, ({ reason }) => reason).values()].map(([first]) =>
     reportUnsupportedFeature(first),

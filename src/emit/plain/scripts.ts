@@ -25,8 +25,8 @@ type ScriptName = Extract<ArtefactName, `${string}.sh`>;
 
 /**
  * Returns the directory on the nodes in which the scripts generated with `--plain` keep their state files.
- * The directory deliberately looks like the state directory of kp2pcm 0.2.0. The full migrate.sh (without `--plain`)
- * can already update a 0.2.0 cluster, so it needs no extra code to update a cluster that was created with `--plain`.
+ * Keep its path and layout compatible with kp2pcm 0.2.0. The regular migrate.sh can then update such a cluster with the
+ * code that it already has for 0.2.0 clusters.
  */
 export function getStateDirectoryPath({ planId }: Plan): string {
   return `/var/lib/kp2pcm/${planId}`;
@@ -102,9 +102,8 @@ function buildDataForScriptTemplates(plan: Plan, pcs: PcsDialect) {
       ...file,
       why: escapeToSingleLine(why),
       /**
-       * For a file that belongs on only one node, the position of that node's name among the arguments of the install
-       * step of migrate.sh. The node names start at $2, so the first node has position 2. Empty if all nodes get the
-       * file.
+       * Tells migrate.sh on which node to install this file. Its install step receives the node names as $2, $3 and so
+       * on, so '2' means the first node. An empty string means all nodes.
        */
       nodeArgument: node === undefined ? '' : `${nodes.findIndex(({ name }) => name === node) + 2}`,
     })),

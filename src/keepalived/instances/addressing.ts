@@ -244,11 +244,7 @@ function dropDuplicateAndExcessVips(addresses: readonly VirtualAddress[], log: R
   return [...announced, ...uniqueVips.filter(({ excluded }) => excluded)];
 }
 
-/**
- * Removes duplicate VIPs of an instance, as Keepalived does since 2.3.3. Older releases keep duplicates.
- * Two entries with the same IP address are both kept only if they are on different interfaces and at least one is in
- * virtual_ipaddress_excluded (see vip_is_duplicate in Keepalived's source).
- */
+/** Removes duplicate VIPs of an instance, as Keepalived does since 2.3.3. Older releases keep duplicates. */
 function removeDuplicateAddresses(
   addresses: readonly VirtualAddress[],
   log: ReadingLog,
@@ -259,6 +255,8 @@ function removeDuplicateAddresses(
     const { address, device, excluded, from } = candidate;
     const key = toIpAddressKey(address);
     const same = vipsByAddress.get(key) ?? [];
+    // Look for an earlier entry that makes this VIP a duplicate. The same address on another interface is allowed if
+    // either entry is in virtual_ipaddress_excluded (see vip_is_duplicate in Keepalived's source).
     const earlier = same.find((other) => other.device === device || !(other.excluded || excluded));
     if (!earlier) return vipsByAddress.set(key, [...same, candidate]);
     log.reportProblemOnLine(from, keepalivedFindings.repeatedAddress, {

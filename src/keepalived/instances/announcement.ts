@@ -71,8 +71,8 @@ export function readGarpSettings(
     const [keyword, standard, least, reader] = basicGarpSettings[field];
     const fallback = inherited?.[field].value ?? standard;
     const setting = log.readLastSetting<number>(block, `${prefix}_${keyword}`, fallback, reader);
-    // If vrrp_min_garp is on, replace this gratuitous ARP setting with its minimum. As in Keepalived, keep the
-    // configured value in two cases: it differs from the default, or its line comes after vrrp_min_garp.
+    // Apply vrrp_min_garp, which lowers gratuitous ARP settings from their default to their minimum. As in Keepalived,
+    // it affects only a setting that has its default value and is not set again below the vrrp_min_garp line.
     const isLater =
       setting.from &&
       minGarpLine &&

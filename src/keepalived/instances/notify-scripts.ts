@@ -69,8 +69,8 @@ function readNotifyLine(
   // Releases before 1.3.0 do not accept a user name after the command of a notify script.
   const [user, group] = isReleaseAtLeast(log.release, '1.3.0') ? rest : [];
   if (user === undefined) return { argv, user: inherited, from: line };
-  // If the command of a notify script has arguments but no quotes, Keepalived reads the first argument as the name of
-  // the user who runs the script.
+  // Warn if the word after the command looks like an argument rather than a user name. For example, in `notify_master
+  // /bin/notify.sh master`, the quotes are missing, so Keepalived reads `master` as a user name.
   const isState = /^(?:master|backup|fault|stop)$/i.test(user);
   if (!/^[a-z_][a-z0-9_-]*\$?$/.test(user) || rest.length > 2 || isState) {
     const summary = `'${user}' after ${line.directive.words[0].value} is treated as a user`;

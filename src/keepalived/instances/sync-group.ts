@@ -10,10 +10,9 @@ import { readNotifyScripts } from './notify-scripts.ts';
 import { ownerPriority, readNotifyPriorityChanges, type VrrpInstance } from './vrrp-instance.ts';
 
 /**
- * True if this Keepalived release has a bug that drops even the checks with weight 0.
- * Weights are not allowed in some instances, for example with priority 255. There, Keepalived should drop only the
- * checks that have a weight. With the bug, it drops all tracked scripts, files or BFD sessions of the instance (see
- * vrrp_complete_instance in Keepalived's source).
+ * True if this Keepalived release wrongly drops checks with weight 0.
+ * An instance that allows no weights, such as one with priority 255, should lose only its weighted checks. Some 2.1 and
+ * 2.2 releases drop its checks with weight 0 as well (see vrrp_complete_instance in Keepalived's source).
  */
 function hasBugThatDropsUnweightedChecks(list: keyof TrackLists, release: Release): boolean {
   return (
@@ -164,8 +163,9 @@ function doesKeepalivedKeepSyncGroup(group: SyncGroup, names: ReadonlySet<string
 
 /**
  * Returns the instances with the settings that they inherit from their sync groups.
- * Also removes the weights that Keepalived ignores from the track_* entries. Keepalived ignores weights in an instance
- * with priority 255, and in the members of a sync group without sync_group_tracking_weight.
+ * Also removes the weights of checks where Keepalived ignores them:
+ * - In an instance with priority 255.
+ * - In the members of a sync group, unless the group has sync_group_tracking_weight.
  */
 export function applySyncGroupSettings(
   instances: readonly VrrpInstance[],
@@ -196,15 +196,13 @@ export function applySyncGroupSettings(
       );
     const removeFileWeight = (entry: TrackEntry) => {
       if (entry.weight !== 1) return removeWeights([entry]);
-      // Keepalived allows no weights in this instance, but it keeps a tracked file that has the default weight 1 and
-      // resets the weight to 0. Do the same, and warn the user. Some releases have a bug that drops the entry
-      // altogether. They get a different warning below, so do not warn here.
+      // Change the weight of a tracked file from the default 1 to 0, as Keepalived does, and warn the user. Skip the
+      // warning if a Keepalived bug drops the file anyway, because warnIfKeepalivedBugDisablesChecks reports that.
       return hasBugThatDropsUnweightedChecks('trackFiles', log.release)
         ? [{ ...entry, weight: 0 }]
         : removeWeights([entry], fileWeightResetMessage);
     };
-    // Remove the weights that Keepalived ignores in this instance. A tracked file or BFD session with a weight is
-    // dropped completely, except for a file with weight 1. Tracked processes keep their weights.
+    // Remove the weights from the instance's checks, as Keepalived does. Tracked processes are not affected.
     const member = {
       ...updatedInstance,
       trackFiles: trackFiles.flatMap(removeFileWeight),
@@ -232,9 +230,10 @@ const linkWeightResetMessage = {
 };
 
 /**
- * Handles a track_* entry whose weight Keepalived ignores, and warns the user. Returns the entry with weight 0, or an
- * empty list if the entry is dropped.
- * @param resetMessage To keep the entry with weight 0, pass the text of the warning. To drop it, pass undefined.
+ * Drops a track_* entry or resets its weight to 0, because Keepalived allows no weight there. Tells the user about the
+ * change, and returns a list with zero or one entries.
+ * @param resetMessage The warning to show for a reset. If it is undefined, the entry is dropped with a standard
+ * warning.
  */
 function handleTrackEntryWithIgnoredWeight(
   entry: TrackEntry,

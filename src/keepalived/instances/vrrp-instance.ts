@@ -80,20 +80,18 @@ export function readNotifyPriorityChanges(
   return log.readLastSetting<boolean | undefined>(block, 'notify_priority_changes', undefined, readBoolean);
 }
 
-/**
- * Reads whether the master accepts packets that are addressed to its VIPs (accept or no_accept).
- * The default is accept, except for an instance in strict mode with a priority below 255. If such an instance uses VRRP
- * version 2, it gets no_accept even if it has an `accept` line.
- */
+/** Reads whether the master accepts packets that are addressed to its VIPs (accept or no_accept). */
 function readAcceptMode({ block, strict, isOwner, version, log }: InstanceFacts): Setting<boolean> {
   const setting = log.readLastSetting<boolean>(
     block,
     ['accept', 'no_accept'],
+    // The default is accept. In strict mode, it is no_accept unless the priority is 255.
     isOwner || !strict,
     (line) => ({
       value: line.directive.words[0].value === 'accept',
     }),
   );
+  // In strict mode with VRRP version 2, Keepalived allows `accept` only for priority 255. Otherwise force no_accept.
   if (!setting.value || isOwner || !strict || version !== 2) return setting;
   if (setting.from)
     reportSettingWithoutEffect(setting.from, 'strict mode excludes it in VRRP version 2', log);
@@ -123,8 +121,8 @@ type State = 'MASTER' | 'BACKUP';
 
 /**
  * Reads the state, priority and preemption settings of an instance, which depend on each other.
- * @param mustWaitForAdvert True if the instance uses AH authentication with Keepalived 2.0.0 or later. Such an instance
- * starts as BACKUP despite `state MASTER`, unless it has priority 255.
+ * @param mustWaitForAdvert True if the instance must start as BACKUP and wait for adverts, even with `state MASTER`.
+ * Keepalived 2.0.0 and later require this for AH authentication, unless the priority is 255.
  */
 function readStatePriorityAndPreemption(
   block: BoundDirective,
@@ -134,9 +132,9 @@ function readStatePriorityAndPreemption(
 ) {
   const configuredState = readInitialVrrpState(block, log);
   const priority = readPriority(block, configuredState?.value, log);
-  // Derive the initial state from the priority: MASTER for 255, and BACKUP otherwise. Keepalived uses the derived state
-  // in three cases: there is no `state` line, strict mode is on, or `state MASTER` is combined with AH authentication.
+  // Derive the default initial state from the priority: MASTER for 255, and BACKUP otherwise.
   const stateFromPriority: State = priority.value === ownerPriority ? 'MASTER' : 'BACKUP';
+  // Keepalived overrides the `state` line in strict mode. It also overrides `state MASTER` with AH authentication.
   const isOverruled = strict || (mustWaitForAdvert && configuredState?.value === 'MASTER');
   const isKept = configuredState && (!isOverruled || configuredState.value === stateFromPriority);
   if (configuredState?.from && !isKept) {
@@ -219,9 +217,8 @@ function readPriority(block: BoundDirective, state: State | undefined, log: Read
 }
 
 /**
- * Reads nopreempt and preempt_delay. An instance with priority 255 always preempts.
- * Since 2.0.0, Keepalived ignores both keywords in an instance with `state MASTER`. Older releases ignore them only at
- * startup, when such an instance takes the VIPs at once (tested with 1.3.9 and 1.4.5).
+ * Reads nopreempt and preempt_delay, and returns the values that Keepalived really uses. For example, an instance with
+ * priority 255 preempts even if it has nopreempt.
  */
 function readPreemptionSettings(
   block: BoundDirective,
@@ -236,6 +233,8 @@ function readPreemptionSettings(
     log.markDirectiveIgnored(earlier, 'A later line of nopreempt or preempt wins.');
   }
   const lastKeyword = last?.directive.words[0].value;
+  // Since 2.0.0, `state MASTER` disables nopreempt and preempt_delay. In older releases, such an instance takes the
+  // VIPs at startup, but obeys both keywords afterwards (tested with 1.3.9 and 1.4.5).
   const master = state === 'MASTER' && isReleaseAtLeast(log.release, '2.0.0') ? 'state MASTER' : undefined;
   const nopreemptOverriddenBy = master ?? (priority === ownerPriority ? 'priority 255' : undefined);
   if (last && lastKeyword === 'nopreempt' && nopreemptOverriddenBy !== undefined) {
@@ -399,7 +398,7 @@ export function readVrrpInstance(block: BoundDirective, context: InstanceContext
     ...readAdvertSendingSettings(facts),
     ...readAcceptAndNotifySettings(facts, virtualInterface !== undefined),
     virtualInterface,
-    /** The use_vmac_addr setting, which gives virtual MAC interfaces to the VIPs on other interfaces too. */
+    /** True if a VIP whose `dev` is not the instance's interface gets a virtual MAC interface (use_vmac_addr). */
     usesVmacForAddresses: log.readFlagSetting(block, 'use_vmac_addr'),
     /** True if the instance runs in strict mode. Without a strict_mode line, vrrp_strict in global_defs decides. */
     strict: strictMode.from ? strictMode : { ...globals.strict, value: strict },
@@ -453,9 +452,8 @@ function readAdvertInterval({ block, version, log }: InstanceFacts): Setting<num
 }
 
 /**
- * Returns a callback that validates one track_interface entry and returns the entry's default weight.
- * If the entry names the instance's own interface, the callback returns undefined, because Keepalived 2.0.0 and later
- * ignore such an entry. For earlier releases, it accepts the entry (tested with 1.3.9 and 1.4.5).
+ * Returns a callback for reading track_interface entries. The callback reports an invalid interface name. It returns
+ * the default weight of the entry, or undefined if Keepalived ignores the entry.
  */
 function createTrackInterfaceValidator(block: BoundDirective, log: ReadingLog): DefaultWeight {
   const interfaceLine = findLinesByKeyword(block, 'interface').at(-1);
@@ -468,6 +466,8 @@ function createTrackInterfaceValidator(block: BoundDirective, log: ReadingLog): 
       !isReleaseAtLeast(log.release, '2.0.0')
     )
       return { weight: 0, reverse: false };
+    // Ignore a track_interface entry for the instance's own interface, as Keepalived does since 2.0.0. Earlier releases
+    // accept such an entry (tested with 1.3.9 and 1.4.5).
     const hasDontTrackPrimary = findLinesByKeyword(block, 'dont_track_primary').length > 0;
     log.markDirectiveIgnored(
       entry,

@@ -22,9 +22,8 @@ export interface SyncDaemon {
 const optionNames: readonly string[] = ['id', 'maxlen', 'port', 'ttl', 'group'];
 
 /**
- * Reads the settings of the IPVS sync daemon from the first lvs_sync_daemon line in global_defs.
- * Without such a line, the first lvs_sync_daemon_interface in a vrrp_instance is used. That keyword means the same as
- * `lvs_sync_daemon INTERFACE inst INSTANCE` (according to the source of 2.2.7).
+ * Reads the settings of the IPVS sync daemon, which copies LVS connections to other nodes. They come from the first
+ * lvs_sync_daemon line in global_defs, or else from a vrrp_instance.
  */
 export function readLvsSyncDaemonSettings({
   directives,
@@ -39,6 +38,8 @@ export function readLvsSyncDaemonSettings({
   const [line] = findLinesByKeyword({ children: globals }, 'lvs_sync_daemon');
   const [device, ...words] = line ? getKeywordArguments(line) : [];
   if (!line || device === undefined) {
+    // Use the first lvs_sync_daemon_interface line instead. It configures the daemon for the vrrp_instance that
+    // contains the line (according to the source of 2.2.7).
     const instanceDaemon = instanceDaemons.find((daemon) => getKeywordArguments(daemon.line).length > 0);
     const [name = ''] = instanceDaemon ? getKeywordArguments(instanceDaemon.line) : [];
     return (
@@ -117,8 +118,8 @@ interface CopiedLines {
    */
   password?: BoundDirective;
   /**
-   * The lines of the user's keepalived.conf that kp2pcm could not copy into the generated file. Such a line contains a
-   * password or cannot be written in valid syntax. The password of the SSL key is not listed here, but in `password`.
+   * The lines that kp2pcm had to leave out when it generated a keepalived.conf for the load balancer alone. Each either
+   * contains a secret or cannot be written in valid syntax.
    */
   readonly unwritable: BoundDirective[];
 }
@@ -138,8 +139,9 @@ export function buildLvsOnlyKeepalivedConf(configuration: NodeConfiguration) {
     if (root.verdict) return [];
     const keyword = root.directive.words[0].value;
     if (keyword !== 'global_defs') {
-      // Copy a top-level block or line into the generated keepalived.conf if the load balancer needs it, as with
-      // virtual_server, or if it affects all of Keepalived, as with net_namespace.
+      // Keepalived still runs the load balancer after the migration, so copy the top-level directives that it needs:
+      // - Load balancer blocks, such as virtual_server.
+      // - Settings for the whole Keepalived process, such as net_namespace.
       const isProcessWide = readByParentOnly.has(keyword) || keyword === 'child_wait_time';
       return roots.has(root) || isProcessWide
         ? copyDirectiveToLvsOnlyConf(root, root, configuration, copied)
@@ -193,9 +195,9 @@ function copyDirectiveToLvsOnlyConf(
   copied: CopiedLines,
 ): Directive[] {
   const { directive, kind, spec, children, verdict } = bound;
-  // Do not copy lines that Keepalived does not read, or whole blocks that it ignores. Still copy a single setting that
-  // is invalid or overridden, because it can have an effect. For example, the first of two lb_kind lines applies to the
-  // real servers between them.
+  // Leave unread lines and ignored blocks out of the load balancer's new keepalived.conf, because they have no effect.
+  // Keep invalid or repeated settings, because they can still matter. For example, with two lb_kind lines, the first
+  // one still applies to the real servers between them.
   const isBlock = kind === 'keyword' && spec !== undefined && spec.body !== 'nothing';
   if (verdict || (isBlock && configuration.ignored.has(bound))) return [];
   const { block: _, ...line } = directive;

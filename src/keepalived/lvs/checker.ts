@@ -498,9 +498,8 @@ function readSmtpChecks(block: BoundDirective, context: CheckerContext) {
   );
   const connections: Connection[] = [];
   if (hosts.length === 0 || hasConnectionSettings) {
-    // If the SMTP_CHECK sets no address or port, use those of the real server. These defaults must not be applied
-    // before bindto is read. A bindto of the other address family would then be rejected, although Keepalived accepts
-    // it.
+    // If the SMTP_CHECK sets no address or port, use those of the real server. Do this only after reading bindto.
+    // Otherwise kp2pcm would reject an IPv6 bindto for an IPv4 real server, which Keepalived accepts.
     const mainConnection = {
       ...configuredConnection,
       address: configuredConnection.address ?? destination.address,
@@ -515,8 +514,8 @@ function readSmtpChecks(block: BoundDirective, context: CheckerContext) {
     connections.push(mainConnection);
   }
   for (const host of hosts) {
-    // Read the `host` block with a default connect_timeout of 0. In Keepalived 2.2.7, a `host` block does not inherit
-    // the timeout of its SMTP_CHECK.
+    // Read the connection settings of the `host` block. If it has no connect_timeout, use 0 rather than the timeout of
+    // the surrounding SMTP_CHECK, because Keepalived 2.2.7 does the same.
     const connection = readCheckerConnectionSettings(host, destination, 0, log);
     if (requireBindIfForLinkLocalAddress(connection, host, log)) connections.push(connection);
   }
@@ -664,7 +663,8 @@ function readHexBytes(bound: BoundDirective, isPattern: boolean): ValueParseResu
   const bytes = (text.match(/[^ \t][^ ]?/g) ?? []).map((digits) => digits.padStart(2, '0')).join('');
   if ((isPattern ? /[^0-9a-fx]/ : /[^0-9a-f]/).test(bytes))
     return { problem: `'${text}' is not hexadecimal`, instead: undefined, shown: 'nothing' };
-  // Reject a value whose last byte is ff. Keepalived rejects it too, because its parser uses 0xff as an error code.
+  // Reject a UDP_CHECK payload or require_reply that ends with the byte ff. Keepalived rejects it too, because its
+  // hexadecimal parser uses 0xff as an error code.
   const problem = bytes === '' ? 'it has no bytes' : bytes.endsWith('ff') ? 'its last byte is ff' : undefined;
   return problem === undefined ? { value: bytes } : { problem, instead: undefined, shown: 'nothing' };
 }

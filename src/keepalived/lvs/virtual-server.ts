@@ -96,10 +96,9 @@ interface ConfiguredSorryServer extends ServerAddress {
 type Granularity = string | number;
 
 /**
- * Reads the lines of a virtual_server whose order matters:
- * - A real server inherits the forwarding method and the connect_timeout from the lines above it.
- * - The first line that implies IPv4 or IPv6 decides the address family. Later lines must have the same family, except
- * for servers with the forwarding method TUN.
+ * Returns the real servers, the sorry server and the address family (IPv4 or IPv6) of a virtual_server.
+ * The order of the lines matters. For example, a real server inherits the forwarding method and the connect_timeout
+ * only from the lines above it.
  */
 function readRealServersAndAddressFamily(
   block: BoundDirective,
@@ -131,6 +130,8 @@ function readRealServersAndAddressFamily(
       const address = readServerAddress(getKeywordArgument(line), line.directive.words[2]?.value);
       if (!address) continue;
       const method = readForwardingMethodOfBlock(line, methodBefore, discardedLog);
+      // If the address family is still unknown, take it from this real server. A server with TUN forwarding does not
+      // count, because a tunnel can connect IPv4 and IPv6.
       if (method?.method !== 'TUN') family ??= address.address.family;
       if (method?.method === 'TUN' || family === address.address.family) {
         const server = readRealServer(line, address, { ...context, methodBefore, connectTimeoutMs });
@@ -147,8 +148,8 @@ function readRealServersAndAddressFamily(
   }
   if (!isTunnelled) family ??= sorryServer?.address.family;
   if (!family && service.kind !== 'group') {
-    // Choose IPv4 or IPv6 for the virtual server if no line has decided it. That happens if the servers use the
-    // forwarding method TUN, which allows both. Use the family that all real and sorry servers share, or else IPv4.
+    // The virtual server still has no address family, for example because all its servers use TUN forwarding. Choose
+    // IPv6 if all real and sorry servers have IPv6 addresses, and IPv4 otherwise.
     const all = [...(sorryServer ? [sorryServer] : []), ...realServers].map(({ address }) => address.family);
     family = all.every((used) => used === all[0]) ? (all[0] ?? 'ipv4') : 'ipv4';
   }
@@ -604,17 +605,17 @@ class VirtualServerResolver {
   }
 
   /**
-   * Returns the port that Keepalived uses for a real or sorry server.
-   * The forwarding methods DR and TUN cannot change the port of a packet. With them, Keepalived replaces the configured
-   * port with the port of the virtual server, or with 0 if the virtual server matches a firewall mark.
-   * If the virtual server uses a virtual_server_group, the configured port is always kept.
+   * Returns the port that Keepalived really uses for a real or sorry server. With DR or TUN forwarding, this is
+   * normally the port of the virtual server, because these methods cannot change the port of a packet.
    */
   getEffectiveServerPort(
     { address, port, forwarding }: Pick<RealServer, 'address' | 'port' | 'forwarding'>,
     line: BoundDirective,
   ): number {
     const { service } = this.configured;
+    // Keep the configured port if the virtual server uses a virtual_server_group, as Keepalived does.
     if (service.kind === 'group') return port;
+    // Use port 0 for a virtual server that matches a firewall mark, because it has no port.
     const virtualServerPort = service.kind === 'address' ? service.port : 0;
     const isReal = line.directive.words[0].value === 'real_server';
     if (forwarding.method === 'NAT') return isReal && port === 0 ? virtualServerPort : port;
