@@ -30,8 +30,8 @@ export interface NodeConfiguration extends StaticEntries, LvsConfiguration {
   readonly instances: readonly VrrpInstance[];
   readonly syncGroups: readonly SyncGroup[];
   /**
-   * The check and notify scripts that start, stop or test Keepalived. This field and the next three are filled in
-   * later, when kp2pcm analyses the node's script files.
+   * The scripts that start or stop Keepalived, or test whether it is running. The field is absent until kp2pcm has
+   * analysed the node's script files.
    */
   readonly actingScripts?: readonly ScriptTouchingKeepalived[];
   readonly stoppedChecks?: readonly StoppedCheck[];
@@ -69,15 +69,15 @@ export interface KeepalivedCall {
 export interface ScriptTouchingKeepalived {
   /** A label for messages, such as `vrrp_script chk_db` or `notify_fault of VI_1`. */
   readonly what: string;
-  /**
-   * The name of the vrrp_script or vrrp_track_process that this record describes. It is absent if the record describes
-   * a notify script.
-   */
+  /** The name of the vrrp_script or vrrp_track_process block, such as `chk_db`. A notify script has no such name. */
   readonly check?: string;
   /** The real server whose notify_down line runs this script. It is absent for all other scripts. */
   readonly server?: RealServer | undefined;
   readonly from: BoundDirective;
-  /** Whether the script starts, stops or tests Keepalived. It is undefined if kp2pcm has no copy of the script file. */
+  /**
+   * What the script does with Keepalived: `verb` is 'start', 'stop' or 'ask' (it tests whether Keepalived is running).
+   * The field is undefined if kp2pcm has no copy of the script file.
+   */
   readonly call?: Pick<KeepalivedCall, 'fails'> & { readonly verb: KeepalivedCall['verb'] | 'ask' };
   /** The position in the script file of the command that starts or stops Keepalived. */
   readonly at?: Span;

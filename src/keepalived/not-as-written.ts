@@ -45,9 +45,9 @@ const ignoredOrMisreadCodes = collectMessageCodes(
  * written.
  */
 export function isMessageAboutMisreadLine({ code, suggestion }: Diagnostic): boolean {
-  // The message code prefixNotMeant needs an extra test, because it covers two mistakes in a VIP. Return true for a
-  // netmask such as /255.255.255.0, which Keepalived refuses. Return false for a missing prefix length, which
-  // Keepalived accepts. Only the message about the netmask has a `suggestion`.
+  // A VIP with a netmask such as /255.255.255.0 also counts as misread, because Keepalived refuses it. Its message
+  // shares the code prefixNotMeant with the message about a missing prefix length, which Keepalived accepts. Tell the
+  // two apart by `suggestion`, which only the netmask message has.
   return (
     ignoredOrMisreadCodes.has(code) ||
     (code === mistakeFindings.prefixNotMeant.code && suggestion !== undefined)

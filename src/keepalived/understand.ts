@@ -87,8 +87,8 @@ export function interpretKeepalivedConf(
     secrets,
     passwords,
   };
-  // First check whether Keepalived starts its VRRP process at all. Look for fatal errors in the instances only if it
-  // does, because otherwise they have no effect.
+  // Find the errors that keep Keepalived from running VRRP. If a missing } prevents the VRRP process from starting,
+  // report only that. Otherwise, look for settings that make the VRRP process exit.
   const fatal =
     reportVrrpProcessNotStarting(maskedAst, instances, release) ??
     findSettingsThatMakeKeepalivedExit(instances, globals, release, !requestedRelease);

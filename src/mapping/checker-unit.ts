@@ -5,7 +5,8 @@ export const checkerFilePath = '/etc/keepalived/keepalived-checker.conf';
 
 /**
  * The text of keepalived-checker.service, the systemd unit that runs Keepalived only as an LVS health checker.
- * - It is a separate unit, because a drop-in would take effect too early if Keepalived restarted before the cutover.
+ * - It is a separate unit and not a drop-in for keepalived.service. With a drop-in, a restart of Keepalived before the
+ * cutover would turn off VRRP while Keepalived is still responsible for the VIPs.
  * - It conflicts with keepalived.service, which stays stopped and disabled after the cutover.
  * - It uses Type=simple, which works with every release and build of Keepalived.
  */

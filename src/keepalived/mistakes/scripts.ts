@@ -44,9 +44,8 @@ function checkCommandForShellSyntax({ directive }: BoundDirective, release: Rele
   const isDevice = /^\/dev\/(?:tcp|udp)\//.test(parseInputRedirection(command) ?? '');
   const word = directive.words[1];
   if ((shellSyntax === undefined && !isDevice) || !word) return [];
-  // Do not warn about shell syntax outside the quoted command, such as the pipe in `script "ps ax"
-  // grep x`. Such a line already gets a warning about unquoted arguments. An escaped quote (\") does not end the
-  // command.
+  // Do not warn about shell syntax that comes after the quoted command, such as the && in `script "true" && false`.
+  // Such a line already gets a warning about unquoted arguments. An escaped quote (\") does not end the command.
   if (shellSyntax !== undefined && !word.value.includes(shellSyntax) && !word.value.endsWith('\\')) return [];
   const isPlain = word.quoted && getWordSourceText(word) !== undefined && !/['\\]/.test(word.value);
   const line = isDevice ? `: ${word.value}` : word.value;

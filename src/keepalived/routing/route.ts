@@ -52,8 +52,8 @@ export interface EntryContext {
   readonly log: ReadingLog;
   readonly preferences: RulePreferences;
   /**
-   * The names of the track_group blocks that keepalived.conf defines above the current line. The field is absent when a
-   * VIP, virtual route or virtual rule is parsed, because only static ones have the option track_group.
+   * The names of the track_group blocks that keepalived.conf defines above the current line. The field is set only
+   * while a static address, static route or static rule is parsed, because only those can name a track_group.
    */
   readonly trackGroups?: readonly string[];
 }
@@ -128,8 +128,9 @@ export function reportUndefinedTrackGroup(name: string, words: EntryWords): void
 }
 
 /**
- * Returns the `protocol` and `track_group` that Keepalived really uses for a route or rule. A tracked route or rule
- * always gets Keepalived's own protocol number. A track_group is ignored if the route or rule has no `dev` option.
+ * Returns the values that Keepalived really uses for the options `protocol` and `track_group` of a route or rule.
+ * - Keepalived replaces `protocol` with its own number, 18, if it watches the route or rule for deletion (`tracked`).
+ * - Keepalived ignores `track_group` if the route or rule names no interface.
  */
 export function computeEffectiveTrackingOptions(
   words: EntryWords,
@@ -532,8 +533,8 @@ function readRouteDestination(words: EntryWords, word: string): Partial<PartialR
   const type = word === 'to' ? undefined : parseRouteType(word);
   if (type === undefined && word !== 'to') words.moveBackOneWord();
   const destination = readNetworkPrefixOfRouteOrRule(words, 'destination');
-  // Remember whether the line names a route type such as blackhole. Keepalived up to 2.3.1 treats such a route as if it
-  // had the option `add` (measured with 2.2.7).
+  // Set `hasType` if the line names a route type such as blackhole. It is needed later, because Keepalived up to 2.3.1
+  // installs such a route with `ip route add` semantics, even if the line says `append` (measured with 2.2.7).
   return { destination, ...(type !== undefined && { type, hasType: true }) };
 }
 
@@ -542,8 +543,9 @@ function buildRouteFromParsedOptions(
   { destination = 'default', hasType, ...route }: PartialRoute,
 ): Route {
   const { entry, family, log } = words;
-  // Apply the behaviour of the node's Keepalived release. Since 2.3.2, Keepalived also tracks a route that has no `dev`
-  // option. And a route type such as blackhole no longer implies the option `add` (commits a205e87e, 9309a4be).
+  // Keepalived 2.3.2 changed two things about routes (commits a205e87e, 9309a4be):
+  // - Older releases notice the deletion of a route only if it has a `dev` option. Newer ones do not need `dev`.
+  // - Older releases force the option `add` on a route with a type such as blackhole. Newer ones do not.
   const isNewer = isReleaseAtLeast(log.release, '2.3.2');
   const tracked = route.tracked && (isNewer || route.device !== undefined);
   if (route.tracked && !tracked) {

@@ -163,9 +163,9 @@ function scanScriptForServiceChecks(
       return commands.every((command) => checksUnit(command) || controlFlowCommand.test(command))
         ? 'only'
         : 'also';
-    // No command in the check script clearly tests this systemd unit. The script may still test it indirectly, so
-    // return 'perhaps' if the script mentions the unit's name or connects to localhost. A plain ping, or a check such
-    // as `pidof other`, has a known target and never gets 'perhaps'.
+    // Return 'perhaps' if the check script might test the systemd unit indirectly. That is so if the script mentions
+    // the unit's name, or sends a request to localhost, which the unit might answer. Simple checks such as `pidof
+    // other` or a ping are excluded, because they clearly test something else.
     return !recogniseServiceOrPingCheck({ argv }) && (queriesUnknownLocalServer || names.some(isNamed))
       ? 'perhaps'
       : undefined;

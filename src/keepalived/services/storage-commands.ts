@@ -22,9 +22,8 @@ export function readMountsAndNfsExports(
 }
 
 /**
- * Matches an ssh command, or an echo or printf that writes into a file or pipe. Such commands can change the system, so
- * kp2pcm must notice them in a notify script. It searches the script's text for them, because `listExecutedCommands`
- * leaves them out of its result.
+ * Matches an ssh command, or an echo or printf that writes into a file or pipe. Such commands in a notify script can
+ * change the system. A separate pattern is needed because `listExecutedCommands` skips every ssh, echo and printf.
  */
 const sshOrRedirectedOutput =
   /\bssh\b|\b(?:echo|printf)\b[^\n;&]*(?:\|(?!\|)|>\s*(?!&|\/dev\/null|\/var\/log\/)[^\s>])/;

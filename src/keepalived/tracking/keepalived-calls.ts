@@ -37,7 +37,10 @@ const startStopPatterns = {
   stop: /(systemctl ([^;&|]* )?(stop|kill|disable --now)|p?kill(all)?) ([^;&|]*[ /])?keepalived(\.service)?($|[ ;&|)`])|\bkill [^;&|]*(\$\(|`)[^)`]*keepalived|keepalived.*xargs ([^;&]* )?kill/,
 } as const;
 
-/** Matches shell code in which a failing exit, such as `exit 1`, comes before the end of the current branch or loop. */
+/**
+ * Tests whether a script exits with an error after it has started or stopped Keepalived. The pattern is applied to the
+ * text after that command. It matches if a line such as `exit 1` comes before the next `fi`, `else`, `done` or similar.
+ */
 const failingExitPattern = /^(?:(?!\b(?:fi|else|elif|esac|done|exit 0)\b|;;).)*?\bexit [1-9]/s;
 
 /**
@@ -124,10 +127,7 @@ const keepalivedStatusCheck =
 
 type Command = Omit<ScriptTouchingKeepalived, 'call' | 'at'> & Pick<NotifyScript, 'argv'>;
 
-/**
- * Finds the scripts of a node that start, stop or test Keepalived. The result also includes each notify_down script of
- * a real server whose file kp2pcm cannot read, because such a script might stop Keepalived.
- */
+/** Finds the scripts of a node that start or stop Keepalived, or test whether it is running. */
 export function findScriptsThatStartStopOrTestKeepalived(
   configuration: NodeConfiguration,
   readScript: ReadScript,
@@ -144,6 +144,7 @@ export function findScriptsThatStartStopOrTestKeepalived(
       const first = found.find(({ call }) => call.verb === 'start') ?? found[0];
       if (!first && command.check !== undefined && keepalivedStatusCheck.test(argv.join(' ')))
         return [{ ...command, call: { verb: 'ask', fails: false } }];
+      // Include a real server's notify_down script if kp2pcm has no copy of it, because it might stop Keepalived.
       if (!first) return command.server && files.length === 0 ? [command] : [];
       const { name, call } = first;
       const at = { file: name ?? '', line: call.line, column: 1, endLine: call.line, endColumn: 1 };

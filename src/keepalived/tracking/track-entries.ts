@@ -210,8 +210,8 @@ function parseAndClampTrackWeight(
   }
   if ('problem' in parseResult)
     reportInvalidWeight('not a number from', `Keepalived logs a message and uses ${parsedWeight}.`);
-  // Limit the weight to the valid range, as Keepalived does since 2.0. For earlier releases, keep a weight that is
-  // slightly outside the range, because those releases use it as it is.
+  // Clamp the weight to the documented range, as Keepalived does since 2.0. Earlier releases use any weight that they
+  // can parse, so for them clamp only to the parser's wider range.
   const [least, most] = isReleaseAtLeast(log.release, '2.0.0') ? [min, max] : [-parseLimit, parseLimit];
   const clampedWeight = Math.max(least, Math.min(most, parsedWeight));
   if (clampedWeight !== parsedWeight)

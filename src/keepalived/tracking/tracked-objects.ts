@@ -58,7 +58,7 @@ function readInitFileSetting(block: BoundDirective, log: ReadingLog) {
   if (!line) return undefined;
   for (const earlier of lines) log.markDirectiveIgnored(earlier, 'A later init_file is used.');
   let value = 0;
-  /** Without `overwrite`, Keepalived writes the init_file value only if the tracked file does not exist. */
+  /** True if Keepalived writes the init_file value even when the tracked file already exists. */
   let overwrite = false;
   for (const text of getKeywordArguments(line)) {
     if (/^\s*[-\d]/.test(text)) {
@@ -168,11 +168,11 @@ function reportRemovedTrackFileOrProcess(
 }
 
 /**
- * How Keepalived reads the `weight` lines in each kind of block. The four values are:
- * - the largest allowed weight
- * - the default weight
- * - which of several weight lines is used: true for the first that differs from the default, false for the last
- * - whether the word `reverse` still applies if the number before it is invalid
+ * How Keepalived reads the `weight` lines in each kind of block. Each row has four columns:
+ * 1. The largest allowed weight.
+ * 2. The default weight.
+ * 3. True if later `weight` lines are ignored once a non-default weight is set. False if the last line wins.
+ * 4. True if the word `reverse` still applies when the number before it is invalid.
  */
 const weightRules = {
   track_file: [254, 1, true, true],
@@ -345,9 +345,9 @@ export class Definitions {
    */
   readonly vrrpBfds = new Map<string, BfdInstance>();
   /**
-   * The names of blocks that Keepalived skips because this release needs another keyword, such as vrrp_track_file
-   * instead of track_file. kp2pcm warns once about the wrong keyword. It uses this set to avoid a second warning when
-   * an instance tracks such a name.
+   * The names of blocks that Keepalived skips because their keyword is wrong for this release. An example is
+   * `track_file f` in an old release that knows only `vrrp_track_file f`. The keyword already gets a warning, so an
+   * instance that tracks one of these names gets no second warning.
    */
   readonly misnamed: ReadonlySet<string>;
   private readonly globals: GlobalDefinitions;

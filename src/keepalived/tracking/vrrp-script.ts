@@ -188,10 +188,9 @@ export function startsWithUnsupportedShellSyntax(command: string, release: Relea
 const pastedCharacters = /^[“”„‟«‘’‚‛]|[\u00a0\u00ad\u2000-\u200f\u202f\u2060\u3000\ufeff]/;
 
 /**
- * Returns true if Keepalived disables a check because the first word of its command is clearly not a program.
- * If that word contains a typographic quote or an invisible character, this function also adds a warning. If the word
- * is shell syntax, the warning comes from `findScriptMistakes`.
- * @param summary - The first line of the warning, such as "vrrp_script chk never runs".
+ * Returns true if Keepalived disables a check because its command does not start with a program name. This happens if
+ * the first word is shell syntax, or has a character pasted from a web page, such as a typographic quote.
+ * @param summary - The first line of the warning about a pasted character, such as "vrrp_script chk never runs".
  */
 export function detectAndReportDisabledCheck(
   line: BoundDirective,
@@ -199,6 +198,7 @@ export function detectAndReportDisabledCheck(
   summary: string,
   log: ReadingLog,
 ): boolean {
+  // Add no warning for shell syntax, because `findScriptMistakes` already reports it.
   if (startsWithUnsupportedShellSyntax(command, log.release)) return true;
   if (!isReleaseAtLeast(log.release, '2.0.0') || !pastedCharacters.test(command)) return false;
   log.reportProblemOnLine(line, keepalivedFindings.checkDisabled, {
@@ -256,8 +256,9 @@ export function readVrrpScript(block: BoundDirective, defaultUser: ScriptUser | 
       'Keepalived finds no program of this name, and disables the script: it has no effect.',
     );
   const initFail = log.findLineThatEnablesOption(block, 'init_fail');
-  // Warn about init_fail only for releases before 2.0. In later releases it has no effect, because Keepalived resets
-  // the script's initial state when an instance tracks the script (measured with 2.0.20 to 2.4.3).
+  // Warn that init_fail is not translated exactly: after the migration, one success is enough for the check to pass.
+  // Only releases before 2.0 need this warning, because init_fail has no effect in later ones (measured with 2.0.20 to
+  // 2.4.3).
   if (initFail && !isReleaseAtLeast(log.release, '2.0.0')) {
     log.reportProblemOnLine(initFail, keepalivedFindings.initFail, {
       summary: `vrrp_script ${name} counts as failed until it has succeeded`,
@@ -369,9 +370,9 @@ export function readCheckCommand(
   // a password.
   const dropped = commandContainsPassword(line.directive.text) ? 'the arguments' : `'${rest.join(' ')}'`;
   const detail = `Keepalived drops ${dropped}: only the first word after ${line.directive.words[0].value} is the command line.`;
-  // The warning about unquoted arguments normally says that the check behaves the same after the migration. Leave that
-  // statement out if the check never runs, because its program name has an invalid character such as a curly quote. A
-  // separate warning covers that case.
+  // Choose the last sentence of the warning about unquoted arguments: "The migration does not change this." Pass no
+  // sentence if the program name has a pasted character, such as a typographic quote, because Keepalived then never
+  // runs the check.
   const after =
     pastedCharacters.test(argv[0] ?? '') && isReleaseAtLeast(log.release, '2.0.0')
       ? undefined
@@ -399,8 +400,9 @@ function readVrrpScriptCommand(
   if (/^\/dev\/(?:tcp|udp)\/[\w.:-]+\/\w+$/.test(openedPath ?? ''))
     return ['/bin/sh', '-c', `<${openedPath}`];
   if (openedPath !== undefined) return ['test', '-r', openedPath];
-  // Return undefined if the `script` line has no usable command. That is the case if the command is empty, or if it is
-  // `<` with a relative path. For `<file`, Keepalived would look in vain for a program with that name.
+  // Return undefined if the `script` line names nothing that Keepalived can run. The command is either empty, or a
+  // redirection such as `<file`, which Keepalived mistakes for a program name. (A redirection from an absolute path
+  // works, and is handled above.)
   return command === '' || command.startsWith('<') ? undefined : argv;
 }
 

@@ -38,9 +38,9 @@ interface OpenBlock {
   /** True if the block's keyword has been read, but its `{` has not. */
   awaitsBrace: boolean;
   /**
-   * True if this block has already ended for Keepalived's VRRP process, but not yet for its checker process. The two
-   * can disagree about a malformed virtual_server, because the VRRP process only counts its braces, while the checker
-   * process parses its content.
+   * True if Keepalived's VRRP process has passed this block's closing brace, while the checker process is still inside
+   * the block. Both processes parse keepalived.conf separately, and can disagree about where a malformed virtual_server
+   * ends.
    */
   leftByVrrp?: boolean;
   /** The reason why Keepalived skips the whole block, if it does. */
@@ -347,12 +347,12 @@ function describeUnknownKeywordEffect(release: Release): string {
 }
 
 /**
- * Describes the effect of a keyword that has another name in this Keepalived release or block, such as track_file where
- * vrrp_track_file is needed. Keepalived ignores the line.
- * All such top-level keywords define a check, so at the top level the description adds that this check is lost.
+ * Returns the text that tells the user what happens when a keyword is the wrong variant for this release or block. An
+ * example is track_file in a release that knows only vrrp_track_file. The text says that Keepalived ignores the line.
  */
 function describeEffectOfWrongKeywordName(keywords: readonly string[], release: Release): string {
   const effect = describeUnknownKeywordEffect(release);
+  // At the top level, the ignored line would have defined a check such as a track_file, so mention that loss too.
   return keywords.length > 0 ? effect : `${effect} Instances that track it run without this check.`;
 }
 
@@ -474,8 +474,8 @@ class Binder {
       });
       return false;
     }
-    // End the current block at a "}" in quotes, as Keepalived does. In a list such as virtual_ipaddress, this happens
-    // only if the "}" is alone on its line (measured with 2.2.7).
+    // Keepalived treats a quoted closing brace like an unquoted one, so end the current block here. In a list such as
+    // virtual_ipaddress, the quoted brace must be the only word on its line (measured with 2.2.7).
     if (keyword === '}' && (frame.body === 'block' || directive.words.length === 1)) {
       this.appendDirectiveToBlock(frame, directive, keyword, {
         verdict: { kind: 'ignored', reason: quotedClosingBraceReason },
@@ -523,9 +523,9 @@ class Binder {
   }
 
   /**
-   * Handles an invalid block that also lacks its {, such as a virtual_server with a wrong address. Keepalived tries to
-   * skip an invalid block, but cannot do so without the {. It adds the block's lines to the previous block of the same
-   * kind instead. If there is none, Keepalived writes to invalid memory (measured with 2.2.7).
+   * Adds the lines of an invalid block to the previous block with the same keyword, as Keepalived does if the invalid
+   * block lacks its opening brace. An example is a virtual_server with a wrong address and no {. Keepalived would
+   * normally skip the block, but it needs the brace for that (measured with 2.2.7).
    */
   private mergeBracelessBlockIntoPrevious(
     directive: Directive,
@@ -533,6 +533,8 @@ class Binder {
     previousBlock: BoundDirective | undefined,
   ): void {
     const { skipped: _, ...frame } = skipped;
+    // Without a previous block to add the lines to, an invalid virtual_server or real_server makes Keepalived write to
+    // invalid memory. Report that as a crash.
     if (previousBlock)
       this.stack.splice(-1, 1, {
         ...frame,
@@ -618,8 +620,9 @@ class Binder {
     this.stack.pop();
     if (frame.endsParent) this.stack.pop();
     if (!isBlockSkippedByVrrpProcess(this.stack[1] ?? frame)) return;
-    // Record that a top-level block such as virtual_server has ended for Keepalived's VRRP process. Only the checker
-    // process parses such a block. The VRRP process just skips to the matching }, whatever the block contains.
+    // Keepalived's VRRP process and checker process can disagree about where a malformed virtual_server ends, because
+    // the VRRP process only counts braces there. Set `leftByVrrp` when the braces are balanced, so that kp2pcm knows
+    // that the VRRP process reads the following lines again.
     const outermost = this.stack[1];
     if (outermost && block !== undefined && outermost.block === block) outermost.leftByVrrp = true;
     const continues = !outermost && frame.block !== block && !frame.leftByVrrp;

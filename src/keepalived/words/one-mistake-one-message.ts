@@ -26,8 +26,8 @@ interface BraceMistake {
   /** The block whose content is wrong because of the brace mistake, such as a vrrp_instance that ends too early. */
   readonly owner?: Directive | undefined;
   /**
-   * True if the brace mistake itself is reported as an error. Its follow-up errors can then be hidden too, because the
-   * user still sees one error.
+   * True if kp2pcm reports this misplaced or missing brace as an error. In that case, the errors that the brace causes
+   * on other lines are hidden. Otherwise only the warnings and notes that it causes are hidden.
    */
   readonly isError?: true;
 }
@@ -35,8 +35,7 @@ interface BraceMistake {
 /**
  * Removes the messages that are only consequences of a misplaced or missing brace, so that the user sees one message
  * for one mistake. Such a brace makes Keepalived read lines in the wrong block, and each of those lines would get a
- * message such as "unknown keyword". A block with an unknown keyword has the same effect.
- * An error about an incomplete block is usually kept, but is changed to point to the wrong brace.
+ * message such as "unknown keyword".
  */
 export function removeFollowUpMessages(
   diagnostics: readonly Diagnostic[],
@@ -52,9 +51,8 @@ export function removeFollowUpMessages(
     ...findLinesAfterPrematureClosingBrace(statements),
     ...findLinesAfterUnknownBlock(statements, unknownBlockPositions),
   ].filter(
-    // Ignore a misplaced brace if it and the block around it both come from one multi-line `$NAME` variable. All text
-    // from a variable has the same source position. kp2pcm finds the messages that a brace has caused by their line
-    // numbers, so it cannot find them here.
+    // Hide no messages for a brace mistake in a block that comes from a multi-line `$NAME` variable. The messages to
+    // hide are chosen by line number, which does not work there: all text from the variable has the same line number.
     ({ at, owner }) => !owner || formatFileLineAndColumn(owner.span) !== formatFileLineAndColumn(at),
   );
   if (braceMistakes.length === 0) return diagnostics;
@@ -74,6 +72,7 @@ export function removeFollowUpMessages(
     );
     if (!cause) return diagnostic;
     if (severity !== 'error' || cause.isError) return [];
+    // Keep an error such as "no instance has a VIP", but show it at the position of the brace that caused it.
     return isAboutAffectedBlock(cause) ? { ...diagnostic, at: cause.at } : diagnostic;
   });
 }
@@ -125,8 +124,8 @@ function findLinesAfterUnknownBlock(
 }
 
 /**
- * The codes of the messages about a wrong character, such as a typographic quote. These messages only name the
- * character. If another message says what Keepalived does with the line, that text is added to them.
+ * The codes of the messages about a wrong character, such as a typographic quote. Such a message does not say how
+ * Keepalived reacts, so kp2pcm appends that explanation from another message about the same line.
  */
 const characterMistakeCodes = collectMessageCodes(
   readerFindings.definitionNotSubstituted,
@@ -148,8 +147,8 @@ const explanatoryCodes = new Set([
   ),
 ]);
 /**
- * The codes of the messages that say that Keepalived rejects a keyword, value or list entry, without explaining the
- * author's mistake.
+ * The codes of the generic messages, such as "unknown keyword". They say that Keepalived rejects some text, but not
+ * which mistake led to that.
  */
 const rejectionCodes = collectMessageCodes(
   keepalivedFindings.unknownKeyword,
@@ -161,8 +160,8 @@ const rejectionCodes = collectMessageCodes(
   keepalivedFindings.surplusWords,
 );
 /**
- * The codes of the errors that stop Keepalived or kp2pcm, such as KP301, "no instance has a VIP". If a warning explains
- * the cause of such an error, kp2pcm merges the warning into the error.
+ * The codes of the errors that make a configuration unusable, such as KP301, "no instance has a VIP". When several
+ * messages describe the same mistake, the message with one of these codes is kept and the others are merged into it.
  */
 const fatalCodes = new Set([
   ...collectMessageCodes(keepalivedFindings.fatalValue, keepalivedFindings.vrrpNotStarted),
@@ -189,10 +188,9 @@ const { code: mergeConflictCode } = mistakeFindings.mergeConflict;
 const { code: overriddenLineCode } = keepalivedFindings.overridden;
 
 /**
- * Merges several messages about the same mistake into one.
- * - An explanation, such as "typographic quotes", replaces a plain rejection, such as "unknown keyword".
- * - If the mistake makes Keepalived exit, the error is kept. The reason and the suggested fix are added to it.
- * - A warning never replaces an error.
+ * Merges several messages about the same mistake into one. The most useful message is kept:
+ * - A specific message, such as "typographic quotes", wins over a generic one, such as "unknown keyword".
+ * - A fatal error wins over a warning, and takes over the warning's explanation and suggested fix.
  */
 export function mergeRedundantMessages(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   const lines = new Map<string, Diagnostic[]>();
@@ -248,8 +246,8 @@ function findSupersedingMessage(
   // If several errors point to the same word, prefer a specific one to a general one about the whole vrrp_instance.
   const error = errors.find(({ summary }) => !summary.startsWith('vrrp_instance ')) ?? errors[0];
   if (fatalCodes.has(code)) return error === diagnostic ? undefined : error;
-  // Look for messages that explain why Keepalived rejects this word. If there are several, prefer the message that the
-  // keyword belongs to another Keepalived release.
+  // Find the messages that explain why Keepalived rejects this keyword. If there are several, prefer the one that says
+  // "this keyword is from another Keepalived release".
   const reasons = overlappingMessages.filter(
     (other) => rootCauseCodes.has(other.code) && mentionsSameWord(other, diagnostic),
   );
@@ -257,8 +255,8 @@ function findSupersedingMessage(
   if (cause && cause !== diagnostic && (rootCauseCodes.has(code) || code === unknownKeywordCode))
     return cause;
   if (error && (rejectionCodes.has(code) || characterMistakeCodes.has(code))) return error;
-  // If this message names a root cause, such as an unclosed block, return the error that results from that cause.
-  // removeFollowUpMessages made the two share one `at` object, so `===` cannot match an unrelated error on the line.
+  // Merge a message such as "unclosed block" into the error that it causes, such as "no instance has a VIP". Find that
+  // error by its `at` object, because removeFollowUpMessages gave both messages the same object.
   if (rootCauseCodes.has(code)) return errors.find((other) => other.at === at);
   const explanation = overlappingMessages.find(
     (other) => other !== diagnostic && explanatoryCodes.has(other.code),
@@ -273,8 +271,9 @@ function findSupersedingMessage(
 }
 
 /**
- * True if the summary of the first message contains the word that the second message quotes. Equal positions do not
- * prove that two messages are about the same word, because all text from one `$NAME` variable has the same position.
+ * True if both messages are about the same word of keepalived.conf, such as 'track_file'. The function compares the
+ * quoted word in their summaries. Comparing positions is not enough, because all words from one `$NAME` variable have
+ * the same position.
  */
 function mentionsSameWord({ summary }: Diagnostic, other: Diagnostic): boolean {
   const quoted = /'[^']+'/.exec(other.summary)?.[0];
@@ -293,8 +292,8 @@ function spansOverlap(one: Span, other: Span): boolean {
 function mergeTwoDiagnostics(one: Diagnostic, other: Diagnostic): Diagnostic {
   if (rootCauseCodes.has(one.code)) return copySuggestionIfMissing(one, other);
   if (fatalCodes.has(one.code)) return mergeCauseIntoError(one, other);
-  // Copy the flag `isOfToday` from the dropped message to the merged one. The flag marks a problem that already affects
-  // failover under Keepalived, and MIGRATION.md must list all such problems.
+  // If `other` describes a problem that already affects failover under Keepalived (`isOfToday`), mark the merged
+  // message in the same way. Otherwise the problem would be missing from the list in MIGRATION.md.
   return { ...appendDetailToDiagnostic(one, other), ...(other.isOfToday && { isOfToday: true }) };
 }
 

@@ -176,12 +176,12 @@ export class ReadingLog {
 }
 
 /**
- * True if an invalid line does no harm, because it asks for 0 and Keepalived uses 0 anyway. This happens if 0 is below
- * the keyword's allowed range but is also its default.
- * Only 0 is compared, because other numbers may be in different units, such as seconds and milliseconds.
+ * True if a line sets the value 0, which Keepalived rejects, but the value that Keepalived uses instead is also 0. The
+ * user then gets the intended result, so the invalid line does no harm.
  */
 function isInvalidSettingHarmless(configLine: BoundDirective, fallbackValue: unknown): boolean {
   const [text = '', ...more] = getKeywordArguments(configLine);
+  // Accept only 0, which is the same in every unit. The line may be in seconds and `fallbackValue` in milliseconds.
   return fallbackValue === 0 && more.length === 0 && /^0+(?:\.0*)?$/.test(text);
 }
 
@@ -245,9 +245,7 @@ export function readSecondsAsMs(
 }
 
 /**
- * Converts a number of seconds, such as `2` or `.5`, to milliseconds.
- * Keepalived 2.2 and later misread a value with a unit. They append six zeros to get microseconds, and then read digits
- * up to the first letter. So `5m` becomes `5m000000`, which is read as 5 microseconds.
+ * Converts a number of seconds, such as `2` or `.5`, to milliseconds, in the same way as Keepalived.
  * @param decimalPlaces - The number of decimal places that Keepalived keeps.
  */
 export function parseSecondsAsMs(
@@ -260,6 +258,8 @@ export function parseSecondsAsMs(
   const range = `outside ${lowMs / 1000} to ${highMs / 1000} seconds`;
   if (text.startsWith('-')) return { problem: range };
   const [whole, places = ''] = splitAtFirstSeparator(text, '.');
+  // Convert to microseconds by padding the text with zeros, as Keepalived does since 2.2. This reproduces a bug for
+  // values with a unit: `5m` becomes `5m000000`, which is read as 5 microseconds.
   const shifted = isReleaseAtLeast(release, '2.2.0')
     ? `${whole}${places.slice(0, decimalPlaces).padEnd(decimalPlaces, '0')}`
     : toMicrosecondsLikeOldKeepalived(text);

@@ -34,8 +34,8 @@ export function splitQuotesLikeOldKeepalived(
 
 function splitQuotedWords(directive: Directive, diagnostics: Diagnostic[]): Directive {
   const [first, ...rest] = directive.words;
-  // Find the first word that the user has put in quotes. Skip "}", because those quotes come from kp2pcm. They mark a }
-  // at the end of a line, which old Keepalived releases read as an ordinary word.
+  // Find the first word that the user has put in quotes. A closing brace does not count, because kp2pcm itself marks a
+  // brace as quoted when an old Keepalived release would read it as an ordinary word.
   const quoted = directive.words.find((word) => word.quoted && word.value !== '}');
   if (!quoted || keywordsAcceptingQuotes.test(first.value)) return directive;
   diagnostics.push(

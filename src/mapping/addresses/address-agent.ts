@@ -36,16 +36,17 @@ export function chooseResourceAgentForVip(
     // Otherwise the next member of the resource group would start a second later.
     return { agent: ipAddr2Agent, attributes: { ...detection, ...(isIpv6 && { arp_bg: 'true' }) } };
   const attributes = { ...parameters, ...detection };
-  // Pass `preferred_lft forever` on to the agent if keepalived.conf has it. Without it, ocf:kp2pcm:vip would mark a
-  // /128 VIP as deprecated, and the kernel would not use the VIP as a source address.
+  // Copy the option `preferred_lft forever` from keepalived.conf to the resource. Like Keepalived, ocf:kp2pcm:vip uses
+  // a lifetime of 0 for a /128 VIP by default, which stops the kernel from using the VIP as a source address.
   const lifetime = isIpv6 && address.preferredLft === 'forever' && { preferred_lft: 'forever' };
   const kp2pcmAgentChoice = { agent: migratingAgent, attributes: { ...attributes, ...lifetime } };
   if (form === 'migrating') return kp2pcmAgentChoice;
   const unsupportedOptionsReason = `adds it with ${words.join(', ')}, which IPaddr2 does not support.`;
   if (profile === 'standard')
     return { ...kp2pcmAgentChoice, reason: `${migratingAgent} ${unsupportedOptionsReason}` };
-  // The remaining case is `--agents fast` with `--addresses single` or `list`. Use IPaddr2 for a plain IPv4 VIP, and
-  // ocf:kp2pcm:address for any other VIP, as kp2pcm 0.2.0 did.
+  // Choose the agent for `--agents fast` combined with `--addresses single` or `--addresses list`. An IPv4 VIP gets
+  // IPaddr2 if it is on one interface and IPaddr2 supports all its options. Any other VIP gets ocf:kp2pcm:address. This
+  // keeps the output the same as in kp2pcm 0.2.0.
   if (words.length === 0 && !isIpv6 && !isOnSeveralInterfaces) return { agent: ipAddr2Agent, attributes: {} };
   const fallbackReason = isIpv6
     ? 'manages it, like all IPv6 VIPs.'

@@ -54,16 +54,16 @@ export function buildGratuitousArpParameters(group: MovingGroup, vip: MovingAddr
 }
 
 /**
- * Explains for the report how a garp_master_delay line is translated. Keepalived repeated its gratuitous ARP once after
- * that delay. The closest match in the resource agents is their periodic repetition.
- * That repetition is turned on only for instances with garp_master_refresh. If an instance lacks that keyword, the
- * explanation would be wrong, so the result is empty.
+ * Returns the report's explanation of a garp_master_delay line. Keepalived sent gratuitous ARP a second time after this
+ * delay, whereas the resource agents repeat it at every monitor operation.
  */
 function explainTranslationOfGarpDelay(
   { delaySeconds: { from } }: Announcement,
   instances: readonly Pick<VrrpInstance, 'announcement'>[],
   workaround: string,
 ): RuleOutcome[] {
+  // The resource agents repeat gratuitous ARP only for an instance that has garp_master_refresh. Return no explanation
+  // unless all the instances have that keyword.
   const isRepeated = instances.every(({ announcement: { refreshSeconds } }) => refreshSeconds.value > 0);
   // Handle only garp_master_delay lines here. A vrrp_min_garp line also sets the delay, but the report already explains
   // that line together with the number of gratuitous ARP packets.
@@ -83,8 +83,8 @@ function explainTranslationOfGarpSettings(
 ): RuleOutcome[] {
   const formatTimes = (count: number) => (count === 1 ? 'once' : `${count} times`);
   const repeatReason = `The resource agent announces a VIP ${formatTimes(repeat.value)} when it starts (arp_count). IPaddr2 sends both ARP requests and ARP replies.`;
-  // Collect the lines garp_master_refresh and garp_master_refresh_repeat, which the report explains together. Leave out
-  // a vrrp_min_garp line. It also sets garp_master_repeat, and is already explained under that setting.
+  // Collect the lines that configure periodic gratuitous ARP, so that the report explains them together. Skip a line
+  // that also sets the initial packet count (vrrp_min_garp sets both), so that the report does not explain it twice.
   const lines = [refreshSeconds.from, refreshRepeat.from].filter((line) => line !== repeat.from);
   const refreshReason = `Keepalived announced each VIP again every ${refreshSeconds.value} s. The resource agents announce it ${formatTimes(refreshRepeat.value)} at each monitor operation, every 10 s (arp_count_refresh).`;
   const refreshOutcomes =

@@ -205,8 +205,8 @@ function reportInstanceWithoutVips(
       : 'There is nothing for Pacemaker to run, and nothing happens when the state of the instance changes.';
   const instanceReason = 'The instance has no VIP, so there is nothing for Pacemaker to run.';
   const lineReason = 'The instance has no VIP, so this line has no effect.';
-  // Omit the warning about missing VIPs if the vrrp_instance contains an unknown block. The closing brace of that block
-  // can end the instance before Keepalived reads the VIPs, and a separate message reports that mistake.
+  // Do not warn that the vrrp_instance has no VIP if it contains a block with an unknown keyword. Keepalived takes that
+  // block's } for the end of the instance, and so misses the VIPs below it. Another message already reports this.
   const isCutShort = directive.children.some(
     ({ verdict, directive: line }) => verdict?.kind === 'unknown' && line.block !== undefined,
   );

@@ -19,8 +19,8 @@ export function enableLiveMigration(
     const members = group.members
       .map((member) => byId.get(member))
       .filter((one) => one?.kind === 'primitive');
-    // Find the first member that cannot migrate, such as nginx. Pacemaker must stop that member and all later ones, so
-    // only the members before it get allow-migrate.
+    // Find the first resource in the group that does not support Pacemaker's migrate_to/migrate_from, such as nginx.
+    // Only the resources before it get allow-migrate. The later ones depend on it, so they must stop when it stops.
     const firstNonMigrating = members.find((member) => !supportsLiveMigration(member));
     const migrating = firstNonMigrating ? members.slice(0, members.indexOf(firstNonMigrating)) : members;
     // The new node sends gratuitous ARP for the VIPs only after the group's last route or policy rule has been added.
@@ -43,26 +43,27 @@ export function enableLiveMigration(
 }
 
 function supportsLiveMigration({ agent, attributes }: Primitive): boolean {
-  // An IPv6 VIP with duplicate address detection cannot migrate live. The new node would see that the old node still
-  // has the address, and would refuse to use it.
+  // Exclude an IPv6 VIP that uses duplicate address detection. With Pacemaker's migrate_to/migrate_from, the new node
+  // adds the VIP before the old node removes it, so the detection would reject the VIP as a duplicate.
   const usesDad = /(?:^| )[^ /]*:/.test(attributes['ip'] ?? '') && attributes['nodad'] === undefined;
   return ableToMigrate.test(agent) && !usesDad;
 }
 
 /**
- * Creates an order constraint that keeps the VIPs on the old node until the service in their resource group has
- * stopped. Otherwise some VIPs would be active on both nodes while the service is stopping.
+ * Creates an order constraint: first stop the group's service, such as nginx, and only then move the VIPs. Pacemaker's
+ * migrate_to/migrate_from adds a VIP on the new node before it removes the VIP from the old node. Without the
+ * constraint, some VIPs would be on both nodes for as long as the service takes to stop, or forever if the stop fails.
  */
 function delayVipMigrationUntilServiceStops(first: Primitive, firstNonMigrating: Primitive): Order {
   return {
     id: `${first.id}-leaves-after-${firstNonMigrating.id}`,
-    // Make the group's first VIP stay until the group's service, such as nginx, has stopped. By default, only the
-    // member directly before the service waits for that. The other VIPs would already be added on the new node, and
-    // would stay active on both nodes forever if the service failed to stop.
+    // Make the group's first VIP wait until the service, such as nginx, has stopped. This delays all VIPs of the group,
+    // because Pacemaker moves them in order.
     first: firstNonMigrating.id,
     second: first.id,
     action: 'stop',
-    // The constraint is optional, because a mandatory one would stop the VIPs whenever the service restarts.
+    // Use kind=Optional, so that the order applies only when the VIPs are moving anyway. With kind=Mandatory, every
+    // restart of a service such as nginx would also stop the VIPs in its group.
     strength: 'Optional',
     symmetrical: false,
     origin: { ...first.origin, why: `${first.id} migrates only after ${firstNonMigrating.id} has stopped` },

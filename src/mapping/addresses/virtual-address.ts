@@ -116,8 +116,9 @@ function translateVipLabel({ id, address, interfaces }: MovingAddress) {
     return { label, nic, suffix: label?.startsWith(`${nic}:`) ? label.slice(nic.length + 1) : undefined };
   });
   const [suffix, ...others] = new Set(labels.map((virtualAddress) => virtualAddress.suffix));
-  // Keep the VIP's label only if IPaddr2 would create exactly the same label on every node. If the labels differ,
-  // IPaddr2 4.16 cannot take over the VIP from Keepalived. If the parameter iflabel is not set, it accepts any label.
+  // Keep the VIP's label, such as eth0:web, only if IPaddr2's parameter iflabel can reproduce it on every node. IPaddr2
+  // 4.16 cannot take over a VIP from Keepalived if the VIP's label does not match iflabel. Without iflabel, IPaddr2
+  // accepts any label.
   if (suffix !== undefined && others.length === 0 && findWhyLabelIsUnusable(suffix, names) === undefined)
     return { suffix, lost: [] as AddressLoss[] };
   const lost = labels.map(({ label, nic, suffix: lineSuffix }, place): AddressLoss | undefined => {
@@ -432,9 +433,9 @@ const duplicateVipWorkaround =
   'No action is needed if the VIP may move with that group. Otherwise list the VIP only in the instance with which it should move, and translate again.';
 
 /**
- * Reports the VIPs of a resource group that also appear in an earlier vrrp_instance.
- * If both instances put the VIP on the same interface, one resource is enough. Otherwise the administrator must create
- * a second resource after the migration, because migrate.sh cannot tell the two copies of the VIP apart.
+ * Reports each VIP of a resource group that an earlier vrrp_instance also has. kp2pcm creates a resource only for the
+ * earlier instance. If the two instances use different interfaces, the report tells the administrator to create the
+ * second resource after the migration.
  */
 function reportDuplicateAddresses(group: MovingGroup): Contribution[] {
   return group.duplicateVips.map(
@@ -468,11 +469,11 @@ function reportDuplicateAddresses(group: MovingGroup): Contribution[] {
         };
       }
       const id = `vip-${text.replaceAll(':', '-')}-${otherInterface}`;
-      // Build the instructions for creating this VIP's resource manually. If all VIPs of the instance also belong to
-      // other instances, kp2pcm creates no resource group for it. The manual commands then create that group, so they
-      // must also set the location constraint that says which nodes the group prefers.
+      // Build the pcs commands with which the administrator creates this VIP's resource manually.
       const scores = computeNodeScores(group).map(({ node, score }) => `${node}=${score}`);
       const location = `, and \`pcs constraint location ${group.id} prefers ${scores.join(' ')}\``;
+      // If the resource group has no other VIP, kp2pcm does not create it. The administrator then creates the group,
+      // and must also add its location constraint.
       const locationStep = group.addresses.length > 0 ? '' : location;
       const instruction = `Create the resource after the migration: \`pcs resource create ${id} ${formatAgentArguments(address.first, otherInterface, group)}\`, then \`pcs resource group add ${group.id} ${id}\`${locationStep}. Until then, no node holds the VIP on ${otherInterface}.`;
       const manualReason = `The group ${otherGroupId} also has this VIP, and the scripts cannot distinguish the two. Either they share an interface on some nodes, or one of them was on an interface that Keepalived created.`;

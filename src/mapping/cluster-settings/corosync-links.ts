@@ -87,8 +87,9 @@ function findInterfacesWithoutCorosyncLink(members: readonly [Member, ...Member[
   const unlinked = byInterface.filter(
     ([, nicInstances]) => !links.some((link) => isLinkOnVrrpNetwork(link, nicInstances)),
   );
-  // Count the Corosync links that kp2pcm cannot match to any VRRP interface. Each of them might really run on one of
-  // the interfaces that seem to have no link. So report those interfaces only if they outnumber these links.
+  // Warn only if at least one VRRP interface certainly carries no Corosync traffic. kp2pcm cannot always tell which
+  // interface a Corosync link uses. For example, one link on an unknown network might use one of the unmatched
+  // interfaces, so the warning then needs at least two such interfaces.
   const unknownLinkCount =
     links.length === 0 ? 1 : links.filter((link) => !isLinkOnVrrpNetwork(link, instances)).length;
   if (unlinked.length <= unknownLinkCount) return undefined;

@@ -35,8 +35,8 @@ export function estimateFailoverTimeMs(tokenMs: number, groups: readonly MovingG
     sum(estimateVipStartAndStopTimes(group).map(({ startMs }) => startMs)),
   );
   const pauseMs = groups.some(({ profile }) => profile === 'standard') ? schedulerPauseMs : 0;
-  // Add up the parts of a failover. The measured constant `restMs` already includes the start of one VIP resource, so
-  // subtract that start time to avoid counting it twice.
+  // Add up the time to detect the failure, Pacemaker's reaction time (`restMs` and `pauseMs`) and the time to start the
+  // VIPs. `restMs` was measured up to the moment when one VIP was up, so subtract the start time of one VIP.
   return Math.round(
     tokenMs * tokenFactor + restMs + pauseMs + Math.max(kp2pcmAgent.startMs, ...starts) - kp2pcmAgent.startMs,
   );

@@ -69,9 +69,9 @@ export const failureDetection: Rule = {
 };
 
 /**
- * Sets the cluster property transition-delay, so that Pacemaker waits 100 ms for pending CIB updates. Without it,
- * Pacemaker sleeps a full second for those updates in about half of all failovers.
- * Only `--agents fast` uses the property, because pcs needs --force for this value.
+ * The cluster property transition-delay=100ms, which makes failovers faster. In about half of all failovers, Pacemaker
+ * finds CIB updates still pending and sleeps a full second. A short delay lets those updates finish first.
+ * pcs accepts this value only with --force, so kp2pcm sets it only if the user asks for speed with `--agents fast`.
  */
 const transitionDelay: Property = {
   name: 'transition-delay',
@@ -91,8 +91,8 @@ const transitionDelay: Property = {
 const minTokenWithFencingMs = 3000;
 
 /**
- * The start of the text "as set in kp2pcm.yaml", which plan.json stores as the reason for Corosync's token timeout.
- * Do not change this text. kp2pcm searches an earlier plan.json for it, to find out whether the user chose the timeout.
+ * The prefix that marks a Corosync token timeout as chosen by the user, as in the reason "as set in kp2pcm.yaml". Do
+ * not change the prefix, because kp2pcm looks for it in the plan.json of an earlier translation.
  */
 const configuredReasonPrefix = 'as set in ';
 
@@ -130,8 +130,9 @@ function findTokenTimeoutOfPreviousPlan(context: RuleContext, failoverMs: number
   if (!earlierPlan) return undefined;
   const { tokenMs, fencing, origins } = earlierPlan.cluster;
   const earlierMs = Math.min(...earlierPlan.instances.map((instance) => instance.failoverMs));
-  // Detect a change of advert_int by comparing Keepalived's old and new failover time. That time also depends on the
-  // priority, by less than a second (VRRP's skew time), so ignore small differences.
+  // Test whether advert_int has changed since the previous plan.json was written. Compare Keepalived's failover time in
+  // that plan with the time that the current keepalived.conf gives. Ignore small differences, because a changed
+  // priority also shifts the failover time, by less than a second.
   const hasSameTimers = Math.abs(earlierMs - failoverMs) < Math.min(1000, earlierMs / 4, failoverMs / 4);
   const hasSameFencing = (fencing === 'devices') === isFencingEnabled(context);
   const wasConfigured = origins.token.why.startsWith(configuredReasonPrefix);
@@ -278,8 +279,9 @@ function deriveTokenTimeoutFromVrrpTimers(groups: readonly MovingGroup[]): numbe
     ),
   );
   const worstCaseSteps = Math.floor(countTokenSteps(findShortestMs(computeMasterDownIntervalMs)));
-  // Raise the token timeout if needed, so that a node may pause for 2.5 advert intervals without causing a failover.
-  // Do not raise it so far that a failover takes longer than Keepalived's worst case.
+  // Start with the token timeout that matches Keepalived's average failover time. Then raise it, so that a node that
+  // freezes for 2.5 advert intervals causes no failover. Limit that increase, so that a failover takes no longer than
+  // Keepalived's master down interval.
   return Math.max(
     shortestTokenMs,
     tokenStepMs * Math.max(averageSteps, Math.min(pauseSteps, worstCaseSteps)),

@@ -67,8 +67,9 @@ function disableFencing({ options }: RuleContext, settingAt: Span | undefined): 
   const deadtimeReason = 'a starting node waits 3 s for the others, about as long as Keepalived did';
   return {
     ...fencingOff,
-    // Shorten dc-deadtime, the time that a starting node waits for the other nodes. This is safe only without fencing.
-    // With fencing, a node that merely boots more slowly might be fenced.
+    // Since fencing is off here, shorten dc-deadtime, the time that a starting node waits for the other nodes. A node
+    // that boots alone then starts the VIPs about as soon as Keepalived did. With fencing, such a short wait could get
+    // a slowly booting node fenced.
     properties: [
       ...(fencingOff.properties ?? []),
       {
