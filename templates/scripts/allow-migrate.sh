@@ -1,5 +1,5 @@
-# Removes allow-migrate from the planned resources in a CIB file if any node runs a Pacemaker with live migration bugs.
-# One such node is enough, because any node can become the Designated Controller (DC).
+# Removes allow-migrate from kp2pcm's resources in a CIB file if any node's Pacemaker has bugs in migrate_to and
+# migrate_from. One such node is enough, because any node can be elected to schedule the moves for the whole cluster.
 disable_unsafe_live_migration() { # FILE
   local node_output setting
   setting=$(IFS='|' && printf '%s' "${planned_ids[*]//./\\.}")
@@ -12,8 +12,8 @@ disable_unsafe_live_migration() { # FILE
     "with a few tenths of a second of downtime. Run migrate.sh again after you have updated Pacemaker."
 }
 
-# Prints this node's Pacemaker version if that version mishandles an interrupted live migration. The bug affects all
-# versions up to 2.0.4, and 2.1.5 unless the distribution has patched it.
+# Prints this node's Pacemaker version if that version mishandles an interrupted migrate_to/migrate_from. The bug
+# affects all versions up to 2.0.4, and 2.1.5 unless the distribution has patched it.
 node_print_pacemaker_version_if_buggy() {
   local version package
   version=$(crm_resource --version 2>/dev/null | awk 'NR == 1 { sub(/-.*/, "", $2); print $2 }') || true

@@ -3,8 +3,8 @@
 hooks[more_usage]+=' print_help_for_peer_name_option'
 hooks[after_options]+=' replace_assumed_node_names'
 
-# The node names as kp2pcm wrote them into this script, including placeholders such as node2. This text is saved
-# together with the real node names. A later run compares it to see whether the saved names are meant for this script.
+# The node names as written in this script, including placeholders such as node2. This string is saved next to the real
+# names, so that a later run can tell whether the saved names belong to a script with the same placeholders.
 names_as_written="${nodes[*]} ${ASSUMED[*]}"
 
 print_help_for_peer_name_option() {
@@ -24,8 +24,8 @@ replace_assumed_node_names() {
     if [[ $recorded_for == "$names_as_written" ]]; then set_node_names "${recorded[@]}" && return 0; fi
     names=("${recorded[@]}")
   fi
-  # Keep the node names in this script if they look real, as they do after the user has edited them. They look real if
-  # they include this machine's name. If there is also a name like node2, all names must resolve as well.
+  # Keep the node names that are written in this script if one of them is this machine's name: the user has probably
+  # edited them. If another name still looks like a placeholder (node2), keep the names only if all of them resolve.
   if [[ -z $peers && -n $this_node ]] &&
     { [[ " ${nodes[*]/#"$this_node"/}" != *' node'[0-9]* ]] || getent hosts "${nodes[@]}" >/dev/null; }; then return 0; fi
   if ((${#names[@]} < ${#nodes[@]})) && [[ -z $peers && -t 0 ]]; then
@@ -68,7 +68,8 @@ assign_real_names_to_plan_nodes() { # "REAL-NAME..." KNOWN-NAME-OR-EMPTY...
   set_node_names "${names[@]}"
 }
 
-# Prints an empty line if this node has the given IP address or VRRP priority. `on_nodes` adds the node's name to it.
+# Prints a newline if this node has the given IP address or VRRP priority. The caller sees which node matched, because
+# `on_nodes` puts the node's name in front of each output line.
 node_report_if_ip_or_priority_matches() { # "address ADDRESS" or "priority INSTANCE NUMBER"
   if [[ $1 == address* ]]; then
     if [[ -n $(ip -o addr show to "${1#* }") ]]; then echo; fi

@@ -18,9 +18,9 @@ node_start_real_server_checker() { # CHECKER-UNIT
   node_start_lvs_without_failed_servers systemctl start "$1"
 }
 
-# Runs the command that starts Keepalived, and keeps traffic away from failed LVS real servers meanwhile. A starting
-# Keepalived adds all real servers to IPVS before it checks them. A server that was not in IPVS before has probably
-# failed, so it gets the weight 0. A timer restores the weight after five minutes, in case the server is healthy.
+# Runs the command that starts Keepalived, and keeps traffic away from failed LVS real servers meanwhile. The previous
+# health checker has removed failed servers from IPVS, but a starting Keepalived adds them all back unchecked. This
+# function therefore gives the weight 0 to each server that reappears.
 node_start_lvs_without_failed_servers() { # START-COMMAND...
   local known new spared='' pid file patience=100
   if [[ ! -e /proc/net/ip_vs ]] || ! known=$(ipvsadm --save -n 2>/dev/null); then patience=0; fi
@@ -40,6 +40,7 @@ node_start_lvs_without_failed_servers() { # START-COMMAND...
     sed -E 's/^-a/-e/; s/ -w [0-9]+/ -w 0/' <<<"$new" | ipvsadm --restore || true
     spared+=$'\n'$new
   done
+  # After five minutes, restore the weights that were set to 0, in case those real servers are healthy after all.
   if [[ -n $spared ]]; then
     file=$(mktemp /run/kp2pcm.weights.XXXXXX) &&
       { declare -f node_restore_real_server_weights && echo "node_restore_real_server_weights ${spared@Q}"; } >"$file" &&
@@ -88,8 +89,8 @@ stop_real_server_checks() {
   done
 }
 
-# Kills keepalived-checker.service and removes its files. The IPVS services must survive for the rollback. All of the
-# unit's processes are therefore suspended first, so that none of them can clean up IPVS when its parent dies.
+# Kills keepalived-checker.service and removes its files, but keeps the LVS virtual servers for the rollback. A
+# Keepalived process clears IPVS when its parent process dies, so all processes get SIGSTOP before they get SIGKILL.
 node_remove_real_server_checker() { # CHECKER-UNIT FILE...
   systemctl disable "$1" 2>/dev/null || true
   if systemctl is-active --quiet "$1"; then

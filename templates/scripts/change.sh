@@ -39,8 +39,8 @@ preview_plan_update() {
     if [[ " ${nodes[*]} " == *" $node "* ]]; then continue; fi
     if [[ -d $WORK_DIR/backup/$node ]] || grep -qsx "$node" "$WORK_DIR/added-nodes"; then leaving_nodes+="$node "; fi
   done
-  # Build the new configuration on the CIB from before the migration. The configuration that is installed now was built
-  # on that same CIB, so a comparison shows only what has changed in the plan.
+  # Apply the new plan to a copy of the pre-migration CIB (before.xml). The installed plan started from the same CIB, so
+  # the two results differ only where the plans differ.
   cp "$WORK_DIR/new.xml" "$NEW_CIB"
   CIB_file=$NEW_CIB cibadmin --replace --scope configuration --xml-file "$WORK_DIR/before.xml"
   inspect_existing_cluster "$WORK_DIR/before.xml" "$leaving_nodes"
@@ -77,14 +77,14 @@ extract_pcs_commands_from_script() { # SCRIPT
   sed -n '/^plan() {$/,/^}$/p' "$1"
 }
 
-# Writes the updated cluster configuration as two CIB files, which are applied in turn. first.xml puts new and changed
-# resources last in their group, so that the other members need not restart. next.xml has the final order.
+# Writes the updated configuration as two CIB files. first.xml puts new and changed resources last in their group, so
+# that starting them restarts no other member. Once they are running, next.xml moves them to their final position.
 merge_plan_into_live_cib() {
   local kind text group address id node file
   local -A place=()
   collect_node_facts
   cibadmin --query >"$scratch/live.xml"
-  # Merge the new plan into the live CIB. The earlier plan is in new.xml, or in planned.xml after an interrupted run.
+  # Merge the new plan into the live CIB. The last argument matches the CIB files that earlier runs have saved.
   merge_plans "$scratch"/{live,first,next,planned}.xml "$WORK_DIR"/[np]*.xml >"$scratch/merge-output"
   while read -r kind text; do
     case $kind in
@@ -121,7 +121,7 @@ report_vip_changes() {
   local resource id now later why cost stay='' actions node value joining=()
   for node in ${cluster[missing]}; do joining+=(--node-up "$node"); done
   actions=$(crm_simulate --simulate --xml-file "$scratch/first.xml" "${joining[@]}" --save-output "$scratch/after.xml")
-  # For the simulation, mark all health checks as successful on each node that joins the cluster.
+  # Make crm_simulate assume that all health checks pass on joining nodes, which have not reported any results yet.
   for node in ${cluster[missing]}; do
     for id in ${plan[watched]}; do
       case $id in kp_*) value=0 ;; ethmonitor_*) value=1 ;; *) continue ;; esac

@@ -53,7 +53,8 @@ test_node_failover() { # NODE
   run_functions "${hooks[place_checks]}"
 }
 
-# Exits like a Nagios plugin. A misplaced VIP is CRITICAL (2), and any other failed check is a WARNING (1).
+# Prints a one-line status and exits like a Nagios plugin: CRITICAL (2) if a VIP is down or not where it should be,
+# WARNING (1) for any other problem, and otherwise OK (0).
 print_brief_status() {
   local check problems=0
   # The first failure ends the loop, because the later checks need Pacemaker, which may be down.

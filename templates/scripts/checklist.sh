@@ -126,7 +126,8 @@ check_cluster() {
   run_check_and_print_ok_or_failure "all nodes are online: ${nodes[*]}" "not all of ${nodes[*]} are online" are_all_nodes_online
   for node in "${nodes[@]}"; do
     state=${pacemaker["node $node"]:-}
-    # Report nodes in standby or maintenance. Do not advise ending maintenance: a failing check could then stop a VIP.
+    # Report nodes in standby or maintenance. Suggest no command to end maintenance, because Pacemaker would then act on
+    # any failing health check and could stop a VIP.
     case $state in
       standby) report_failed_check "$node is on standby, so nothing can move there (pcs node unstandby $node)" ;;
       maintenance) report_failed_check "$node is in maintenance mode, so nothing can move to it or away from it" ;;
@@ -163,7 +164,8 @@ warn_of_hostnames_in_corosync_conf() {
   done
 }
 
-# Reports an administrator's constraints that pin or ban a resource. Only a manual move with no expiry is a failure.
+# Reports location constraints that an administrator has added. Most are printed only as a note. A permanent constraint
+# left by `pcs resource move` or `ban` makes check.sh fail.
 report_manual_constraints() {
   local id resource node score end seconds text planned
   while IFS='|' read -r id resource node score end; do
@@ -187,7 +189,7 @@ report_manual_constraints() {
     /<rsc_location .*\/>|<\/rsc_location>/ { print found, end }')
 }
 
-# Checks that Keepalived is stopped and disabled. A cluster that migrate.sh has created must also start at boot.
+# Checks on each node that Keepalived is stopped and will not start at boot, and that the cluster will start at boot.
 check_services_enabled_at_boot() {
   local node text
   for node in "${reachable_nodes[@]}"; do

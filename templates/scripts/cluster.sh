@@ -1,6 +1,7 @@
 # Describes the Pacemaker cluster that the nodes already have. `text` is an explanation for the user.
-# `state` is `none`, `there` (all nodes are members), `partial` (some are) or `foreign` (nodes in different clusters).
-# `inside` lists the members, `missing` the other nodes, and `spare` the nodes whose empty cluster may be destroyed.
+# - `state`: `none`, `there` (all nodes are members), `partial` (some are) or `foreign` (they are in several clusters).
+# - `inside`: the nodes that are members. `missing`: the nodes that are not.
+# - `spare`: the nodes with a leftover cluster that has no resources and may be destroyed.
 declare -A cluster=([state]='' [text]='' [inside]='' [missing]='' [spare]='')
 password=
 auth_command=() setup_command=()
@@ -9,8 +10,8 @@ declare -A links_of=() # Maps each node to its `addr=` arguments for pcs.
 
 set_cluster_state_to_none() { cluster[state]=none; }
 
-# Finds out whether the nodes already belong to a Pacemaker cluster, and stores the answer in the array `cluster`. A
-# cluster without resources does not count if Debian's packages or an interrupted run of this script created it.
+# Detects which nodes already belong to a Pacemaker cluster, and fills in the array `cluster`. It ignores an unused
+# cluster that was left by the installation of Debian's packages or by an interrupted run of this script.
 detect_existing_cluster() {
   local node name
   collect_node_facts
@@ -93,7 +94,7 @@ authenticate_nodes() { # ON-NODE COMMAND...
 destroy_unused_clusters() {
   if [[ -z ${cluster[spare]} ]]; then return 0; fi
   say "${cluster[spare]% }: removing a cluster without resources, left by Debian's packages or by an interrupted run."
-  # Kill the cluster, because a clean stop can take 20 s. Delete corosync.conf first, so that systemd cannot restart it.
+  # Kill Corosync and Pacemaker, because a clean stop can take 20 s. Without corosync.conf, they cannot restart.
   run on_nodes "${cluster[spare]}" bash -c 'rm -f /etc/corosync/corosync.conf; pcs cluster kill; pcs cluster destroy'
 }
 
@@ -225,8 +226,8 @@ corosync_conf_lacks_link_timers() {
   [[ -n $timer && -e $file ]] && ! grep -q "knet_${timer/=/: }" "$file"
 }
 
-# Updates Corosync's token timeout, link timers and node addresses, but only if migrate.sh has created the cluster. For
-# other clusters, it warns if the token timeout is longer than planned, because that makes a failover slower.
+# Updates Corosync's token timeout, link timers and node addresses if migrate.sh has created the cluster. If an
+# administrator has created the cluster, it only warns when a long token timeout makes failovers slower than planned.
 update_corosync_settings() {
   local token node address names=()
   token=$(corosync-cmapctl -g runtime.config.totem.token 2>/dev/null | awk '{ print $NF }') || true

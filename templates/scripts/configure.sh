@@ -2,7 +2,7 @@
 NEW_CIB=$WORK_DIR/new.xml
 # The queue of commands that will edit a copy of the CIB. Each is stored as its number of words, followed by the words.
 queued=()
-# Which cluster properties this script must not change: `no` (none), `yes` (those set by an administrator) or `all`.
+# Protects existing cluster properties. `no`: set all planned properties. `yes`: set only unset ones. `all`: set none.
 keeps_properties=no
 # Lists the cluster's nodes that are not in the plan, each followed by a space.
 other_nodes=
@@ -45,7 +45,7 @@ run_commands_sequentially() { # NUMBER-OF-WORDS PROGRAM WORD...
 # Runs the queued pcs commands. Harmless warnings, such as those about deprecated rule syntax, are hidden.
 run_queued_commands() {
   if [[ $dry_run == yes && $changing == no ]]; then return 0; fi
-  # Use the faster run_commands if it is defined. kp2pcm includes it only in scripts with many pcs commands.
+  # Use run_commands if this script has it, to avoid starting pcs once per command. kp2pcm adds it only for long plans.
   if declare -F run_commands >/dev/null; then
     printf '%s\0' "${queued[@]}" | run_commands "$(type -P pcs)"
   else
@@ -54,7 +54,7 @@ run_queued_commands() {
     { grep -vE 'node existence|^Warning: Agent|multiple arguments' || true; } | { tee -a "$log_file" || true; }
 }
 
-# Queues a command that sets the cluster properties, except for those that `keeps_properties` protects.
+# Adds `pcs property set` to the commands that will edit the CIB copy. Omits properties that must keep their value.
 set_cluster_properties() { # NAME=VALUE...
   local planned names name value version kept force=() set=()
   if [[ $1 == --force ]]; then force=("$1") && shift; fi
@@ -147,7 +147,7 @@ inspect_existing_cluster() { # FILE ["LEAVING-NODE... "]
     fi
   done
   if [[ $changing == yes ]]; then
-    # When updating a migrated cluster, change its properties only if the first migration also set them.
+    # Leave the cluster properties alone in this update, unless the migration from Keepalived has added one of them.
     keeps_properties=all
     for key in ${plan[properties]}; do
       if grep -q " name=\"$key\"" "$WORK_DIR/new.xml" && ! grep -q " name=\"$key\"" "$1"; then keeps_properties=; fi

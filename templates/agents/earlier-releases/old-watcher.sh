@@ -1,7 +1,7 @@
-# Earlier kp2pcm releases ran all checks in the daemon watch.py. After an upgrade, this code stops the checks there.
+# Earlier kp2pcm releases ran health checks in the daemon watch.py. This code hands them over to the agent `track`.
 #
-# Keep the text "/watch.py" in the agent `track`. The legacy daemon watch.py searches the installed agent for that text.
-# If the text is missing, the daemon exits before its checks have been taken over.
+# Do not remove the text "/watch.py" from this file. After a kp2pcm upgrade, the old daemon watch.py keeps running its
+# health checks only while it finds that text in the installed `track` agent, which includes this file.
 
 is_checked_by_legacy_daemon() { # RESOURCE
   [ -s "$watcher_folder/track/$1" ]

@@ -27,8 +27,8 @@ run_check_in_loop() {
   while sleep "$repeat_interval" && is_descriptor_of_file 7 "$state_file.repeat" && load_track_state_file; do run_check 0; done
 }
 
-# Handles two actions that are not part of OCF, and then exits. `repeat` runs the health check in a loop. `watch` starts
-# kp2pcm's watcher daemon, and only the VIP agent of earlier releases uses it. Other actions are left to `main`.
+# If ACTION is `repeat` or `watch`, runs it and exits. For any other action, returns without doing anything.
+# `repeat` runs the health check in a loop. `watch` starts kp2pcm's watcher daemon, for older VIP agents that call it.
 run_non_ocf_action_if_requested() { # ACTION
   case $1 in
     repeat) run_check_in_loop ;;

@@ -26,8 +26,8 @@ require_numeric_parameters() { # NUMBER...
 # hosts accept only one of the two.
 announcer=$(cat parts/announce.py)
 
-# Sends COUNT gratuitous ARPs or neighbour advertisements for each VIP, and repeats them in the background. If the
-# variable `awaited` names a route or rule resource, sending is delayed until that resource has started.
+# Announces each VIP COUNT times in the background, by gratuitous ARP or neighbour advertisement. If `$awaited` names a
+# route or rule resource, the announcements wait for it to start, so that replies to clients can be routed.
 announce_addresses() { # COUNT ADDRESS/LENGTH%INTERFACE...
   # Return early if there is nothing to send, so that announcements that are still running are not interrupted.
   if [ "$1" -eq 0 ] || [ "$#" -eq 1 ]; then return 0; fi

@@ -1,7 +1,7 @@
 # This file implements the four kinds of health check of the track agent: script, interface, file and process.
 
 # Runs a track script once, and sets the check's result according to Keepalived's rise and fall counts. The variable
-# `memory` keeps the last valid result (0 or 1), so that it survives while the script file is missing.
+# `memory` holds the result (0 or 1) from the last time that the script file was present.
 run_track_command_check() {
   run_file=$state_file.run
   status=137 problem=
@@ -53,12 +53,12 @@ apply_rise_and_fall() { # 0|1 REASON
   set_check_result "$memory" "$2"
 }
 
-# Checks the link of a tracked interface. A link that comes back counts as up only after two seconds, so that Corosync
-# can reconnect first. Otherwise this node would believe that the other nodes are down, and would take the VIPs.
+# Checks whether a tracked interface is up. After an outage, the check passes only when the interface has been up for
+# two seconds. Corosync needs that time to find the other nodes again. A node that sees no peers would take the VIPs.
 run_track_interface_check() {
   read -r flags <"/sys/class/net/$interface/flags" || flags=0
   read -r operstate <"/sys/class/net/$interface/operstate" || operstate=
-  # Report a recovered link only after a delay, so that a flapping link cannot keep postponing Pacemaker's actions.
+  # Report "up" only after two stable seconds. Each reported change makes Pacemaker recalculate and delays its actions.
   case $((flags & 1)):$operstate in
     1:up | 1:unknown) set_check_result_after_delay 2 0 "$interface has a link" ;;
     *) set_check_result 1 "$interface has no link" ;;
@@ -124,8 +124,8 @@ convert_track_file_value_to_score() { # NUMBER
 write_track_file_initial_value() { # FILE
   cd / || return
   if [ -z "$init" ] || { [ -e "$1" ] && [ "$overwrite" = false ]; }; then return; fi
-  # Overwrite the tracked file only if it was last written before the boot. A newer file holds the application's current
-  # value, which must survive when this resource starts at the cutover or after a configuration change.
+  # Do not write the init_file value into a track_file that was written since the boot. Such a file holds a current
+  # value, which must not be reset when this resource starts at the cutover or after a configuration change.
   if [ -f "$1" ] && ! is_older_than_boot "$1"; then return; fi
   if [ -e "$1" ] && [ ! -f "$1" ]; then
     log_to_pacemaker "the initial value is not written, because this is not a regular file: $1"
@@ -134,8 +134,8 @@ write_track_file_initial_value() { # FILE
   fi
 }
 
-# True if the file was last written before the system booted. The kernel's boot time (btime) is unreliable if the clock
-# has been set since. The file must therefore also be older than a directory that systemd creates at boot.
+# True if FILE was last written before the system booted. The kernel's boot time (btime) shifts when the clock is set.
+# So FILE must also be older than /run/systemd/inaccessible, which is created at boot and keeps its timestamp.
 is_older_than_boot() { # FILE
   written_at=$(stat -L -c %Y -- "$1") || return 1
   for booted_at in $(sed -n 's/^btime //p' /proc/stat) $(stat -c %Y /run/systemd/inaccessible 2>/dev/null); do
@@ -144,10 +144,11 @@ is_older_than_boot() { # FILE
 }
 
 # Checks whether the required number of processes is running, like vrrp_track_process. The variable `memory` holds the
-# number from the previous check. As in Keepalived, fork_delay does not apply when the first process starts.
+# number of processes that the previous check found.
 run_track_process_check() {
   count=$(call_with_split_arguments count_processes "$process") || return 0
   quorum=${OCF_RESKEY_quorum:-1} delay=${OCF_RESKEY_fork_delay:-0}
+  # Skip fork_delay in the first check. Like Keepalived, also skip it if no process was running and one is enough.
   if [ "$memory" = - ] || { [ "$memory" -eq 0 ] && [ "$quorum" -le 1 ]; }; then
     delay=0
   elif [ "$count" -lt "$memory" ]; then

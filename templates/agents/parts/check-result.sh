@@ -1,13 +1,13 @@
 # This file runs a health check of the track agent, saves the result in a file, and sends it to Pacemaker.
 #
-# The check's result is saved between monitors as one line with these fields. An empty field is written as -.
-#   value        the value of the node attribute
+# Between two runs, a health check keeps its state in a one-line file with these fields (- means empty):
+#   value        the check's current result, which is published as a node attribute
 #   memory       data from the previous run; its meaning depends on the kind of check
-#   streak       how many results in a row have contradicted the value
-#   deadline     the time at which a delayed change takes effect
-#   reported     the value that Pacemaker has received
-#   attrd        the PID of the attribute daemon that has received the value
-#   verified_at  when the value was last compared with the CIB
+#   streak       how many runs in a row gave the opposite result; it is compared with rise or fall
+#   deadline     when a new result takes effect, if a setting such as fork_delay postpones it
+#   reported     the result that was last sent to Pacemaker
+#   attrd        the PID of pacemaker-attrd at that time, used to detect a restart
+#   verified_at  when the result was last compared with the node attribute in the CIB
 
 # Sets `now` to the time since boot, in hundredths of a second.
 read_uptime_in_hundredths() {
@@ -26,10 +26,10 @@ is_descriptor_of_file() { # DESCRIPTOR FILE
 
 # Runs the health check in the background, unless its previous run has not finished. Waits at most SECONDS-TO-WAIT for
 # the result, because Pacemaker cannot start a failover while an action of this agent is still running.
-run_check() { # SECONDS-TO-WAIT [resend]
+run_check() { # SECONDS-TO-WAIT [resend, to send even an unchanged result to Pacemaker]
   exec 9>>"$state_file.lock"
-  # Take the lock that prevents two runs of this check at once. If the lock is busy, most checks are skipped. An
-  # interface check waits for the lock instead, because skipping it could miss a link change.
+  # Lock this health check, so that it never runs twice at once. If the previous run still holds the lock, skip this
+  # run. Only a check of an interface waits for the lock, because a skipped run could miss a link change.
   if [ "$kind" = interface ]; then flock -w 10 9; else flock -n 9; fi || return 0
   run_in_background run_check_and_save_result "${2:-}"
   # Wait for the background check to finish by taking its lock, which is released when the check exits.

@@ -37,9 +37,9 @@ print_option_to_reset_signals() {
   if env --default-signal true 2>/dev/null; then echo --default-signal; fi
 }
 
-# This shell code starts a track or notify script, and logs or reports the reason if the script cannot be started. On
-# file descriptor 3, it tells the agent which process group to kill after a timeout. Like Keepalived, it runs a script
-# without `#!` only if the installed Keepalived was built with libmagic (Debian's is not).
+# This shell code starts a track or notify script, or reports why the script cannot be started. It writes its process
+# group ID to file descriptor 3, so that the agent can kill the script after a timeout.
+# A script without a `#!` line is refused, as in Keepalived, unless the installed Keepalived was built with libmagic.
 # shellcheck disable=SC2016 # the inner shell expands it
 launcher='
 report_unrunnable_script() {

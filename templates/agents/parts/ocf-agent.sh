@@ -123,9 +123,9 @@ exit_with_validation_error() { # STATUS REASON
   exit "$1"
 }
 
-# Exits with OCF_ERR_CONFIGURED because a parameter is invalid. Pacemaker then stops the resource on all nodes. A probe
-# reports "not running" instead, because Pacemaker also probes nodes on which the parameter has no value.
+# Exits with OCF_ERR_CONFIGURED because a parameter is invalid. Pacemaker then stops the resource on all nodes.
 reject_configuration() { # REASON
+  # In a probe, report "not running". Pacemaker probes every node, even one for which a per-node parameter is not set.
   if [ "$action" = monitor ] && [ "${OCF_RESKEY_CRM_meta_interval:-0}" -eq 0 ]; then exit "$OCF_NOT_RUNNING"; fi
   exit_with_validation_error "$OCF_ERR_CONFIGURED" "$1"
 }
@@ -144,8 +144,8 @@ require_programs() { # PROGRAM ...
   done
 }
 
-# Runs a function in the background. Its output goes to /dev/null, because Pacemaker would otherwise wait for it to end.
-# The redirection uses exec, because a redirected function call would keep copies of the original descriptors open.
+# Runs a function in the background, with its output sent to /dev/null. Pacemaker would otherwise wait until the
+# function closes the agent's output. `exec` is needed because `func >/dev/null` keeps a copy of that output open.
 run_in_background() { # FUNCTION ARGUMENT ...
   (
     exec </dev/null >/dev/null 2>&1

@@ -4,12 +4,12 @@
 # - `add_or_delete_route_or_rule add|del WORD ...`, which calls ip;
 # - `list_routes_or_rules [WORD ...]`, which prints the matching ones, one per line, without fields that change.
 #
-# When the agent adds a route or rule, it saves the new lines of `ip route show` or `ip rule show` in its state file.
-# Those lines identify the route or rule later, so the agent never removes one that another program has added.
+# The agent lists the routes or rules before and after it adds one, and saves the difference in its state file. That
+# text identifies the route or rule later, so the agent never removes one that another program has added.
 #
-# If the state file contains the word `absent`, the resource counts as running although its route or rule is not there.
-# This happens on a node that the parameter `nodes` does not list. It also happens when the kernel rejects the route or
-# rule: the start then fails, but `on-fail=ignore` lets the rest of the group run, as in Keepalived.
+# The state file contains the word `absent` if the route or rule was not added. Monitors then report no failure.
+# This happens if the parameter `nodes` does not list this node, or if the kernel has rejected the route or rule.
+# A rejection fails only the start action, and `on-fail=ignore` lets the rest of the group run, as in Keepalived.
 
 family=${OCF_RESKEY_family:-ipv4}
 nodes=${OCF_RESKEY_nodes:-}
@@ -85,8 +85,8 @@ can_adopt_existing_route_or_rule() { # WORD ...
   case $problem in *'File exists'*) ;; *) return 1 ;; esac
   added=$(list_routes_or_rules "$@")
   case $added in '' | *"$NEWLINE"*) return 1 ;; esac
-  # Decide whether the existing route can be taken over. For IPv6 and for `ip route add`, ip reports "File exists" even
-  # if the route is only similar. An IPv6 route is therefore taken over only if its `proto` field names Keepalived.
+  # The error "File exists" can also come from a different route to the same destination. So do not reuse the existing
+  # route after `ip route add`. In other cases, reuse an IPv6 route only if its `proto` field names Keepalived.
   case ${placement:-}:$family:$added in
     add:*) return 1 ;;
     *:ipv6:*' proto 18'* | *:ipv6:*' proto keepalived'*) ;;
@@ -110,7 +110,7 @@ remove_route_or_rule() { # WORD ...
 
 start() { call_with_split_arguments add_route_or_rule "$ip_arguments"; }
 
-# Adds the route or rule in a live migration. A failure is ignored, because it would abort the whole group's migration.
+# Adds the route or rule on the new node. Errors are ignored, because Pacemaker would otherwise abort the group's move.
 migrate_from() { (start) || :; }
 
 stop() {
