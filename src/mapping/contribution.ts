@@ -190,8 +190,10 @@ export function createPrimitive(parts: PrimitiveParts): Primitive {
 }
 
 /**
- * Returns start, stop and monitor operations with on-fail=ignore, so that a failure of the resource cannot affect the
- * VIPs. If `restartsAfterFailure` is true, a failed monitor operation restarts the resource instead.
+ * Returns start, stop and monitor operations for a resource whose failure must not move or block the VIPs.
+ * Pacemaker ignores a failed start or stop (on-fail=ignore).
+ * @param restartsAfterFailure If true, Pacemaker restarts the resource after a failed monitor. If false, it ignores
+ * that failure too.
  */
 export function buildOperationsThatIgnoreFailures(
   interval: string,

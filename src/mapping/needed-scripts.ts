@@ -46,8 +46,8 @@ export function findScriptFilesRequiredOnNodes({
   for (const configuration of cluster.configurations)
     for (const { script } of listNotifyFifos(configuration))
       if (script) recordScript(configuration.node, script);
-  // Also list the scripts of LVS virtual servers, such as notify_down, although Pacemaker does not run them. The
-  // preflight check of migrate.sh only reads these scripts, to find commands that start or stop Keepalived.
+  // Add the scripts of LVS virtual servers, such as notify_down, to the result. Pacemaker does not run them, but the
+  // preflight check of migrate.sh searches them for commands that start or stop Keepalived.
   for (const { node, virtualServers } of cluster.configurations)
     for (const script of virtualServers.flatMap(listVirtualServerScripts))
       recordScript(

@@ -41,9 +41,9 @@ export function colocateWithClone(
     symmetrical: false,
     origin: { ...origin, why },
   };
-  // If the VIPs move by live migration, make the group's first member wait for the cloned service too. A constraint on
-  // the whole group does not delay a live migration.
-  // Skip this if the cloned service starts after the group, because Pacemaker rejects a cycle of constraints.
+  // Make the first VIP wait until the cloned service has started, if the VIPs move by Pacemaker's
+  // migrate_to/migrate_from. These actions ignore an order constraint on the whole resource group.
+  // The VIP cannot wait for a clone that starts after the group, because Pacemaker rejects a cycle of constraints.
   const waitsForClone = form === 'migrating' && !cloneStartsAfterGroup;
   const migration =
     waitsForClone && first ? [createOptionalOrderConstraint(clone, first.id, { ...origin, why })] : [];

@@ -19,14 +19,15 @@ export function chooseAgentProfile({
 }
 
 /**
- * Returns a function that tells for each resource group whether its VIPs share one resource (see `addressForms`).
- * With the standard resource agents, each VIP gets its own resource. With `--agents fast`, all VIPs of a group share
- * one resource, unless the option `--addresses` or a previously generated plan says otherwise.
+ * Decides whether each VIP gets its own Pacemaker resource, or all VIPs of a resource group share one. Returns a
+ * function that gives the decision for a group ID.
  */
 export function chooseVipResourceLayouts(options: TranslateOptions): (group: string) => AddressForm {
   if (chooseAgentProfile(options) === 'standard') return () => 'single';
   const { addresses, earlierPlan, former } = options;
   const isEarlierFast = earlierPlan !== undefined && profileOf(earlierPlan) === 'fast';
   const earlierForms = isEarlierFast ? addressFormsOf(earlierPlan) : former;
+  // With `--agents fast`, obey `--addresses` if given. Otherwise keep the choice of an earlier translation. By default,
+  // the VIPs share one resource.
   return (group) => addresses ?? earlierForms?.get(group) ?? 'migrating';
 }

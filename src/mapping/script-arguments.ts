@@ -12,8 +12,8 @@ export function joinAsShellWords(argv: readonly string[]): string {
 }
 
 /**
- * Encodes a word with special characters as a shell command substitution, `"$(printf '…')"`, that is plain ASCII. The
- * shell would strip trailing line feeds, so each is appended as `$NEWLINE`, a variable that the resource agent defines.
+ * Rewrites a shell word in plain ASCII, because Pacemaker's tools damage other characters. For example, `ü` becomes
+ * `"$(printf '\303\274')"`, which the shell expands to `ü` again.
  */
 function encodeWithPrintf(word: string): string {
   const text = word.replace(/\n+$/, '');
@@ -22,13 +22,14 @@ function encodeWithPrintf(word: string): string {
     // Dashes are escaped too, because printf would read a leading dash as an option.
     return /[A-Za-z0-9_./:@+=,]/.test(character) ? character : `\\${byte.toString(8).padStart(3, '0')}`;
   });
+  // The shell strips trailing line feeds from `$(…)`. Put them back with `$NEWLINE`, which the resource agent defines.
   return `"$(printf ${quoteText(format.join(''))})${'$NEWLINE'.repeat(word.length - text.length)}"`;
 }
 
 /**
- * Encodes the script arguments of all nodes as one resource parameter. For example, `a b @lb2 a c` means `a c` on lb2
- * and `a b` on all other nodes.
- * The arguments that most nodes use become the default (`a b`). Returns undefined if no node has arguments.
+ * Encodes the script arguments of all nodes as one resource parameter. The most common arguments come first. Each node
+ * that differs follows as `@NODE` with its own arguments, as in `--port 80 @lb2 --port 8080`.
+ * Returns undefined if no node has arguments.
  */
 export function encodeArgumentsOfAllNodes(
   argumentsByNode: readonly MemberOf<readonly string[]>[],

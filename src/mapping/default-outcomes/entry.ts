@@ -38,18 +38,16 @@ interface CommonFields {
    */
   readonly otherKinds?: readonly FateKind[];
   /**
-   * Gives an individual keyword its own list of possible translation results, in addition to its usual result. For
-   * example, `{ 'vrrp_instance/use_vmac': ['equivalent'] }` says that the translation of use_vmac can also be
-   * `equivalent`.
-   * For that keyword, this list is used instead of `otherKinds`.
+   * Overrides the field `otherKinds` for single keywords. For example, `{ 'vrrp_instance/use_vmac': ['equivalent'] }`
+   * says that the migration report may rate use_vmac as `equivalent` in some configurations.
    */
   readonly otherKindsByPath?: Readonly<Record<string, readonly FateKind[]>>;
 }
 
 /**
- * The standard text of the migration report for one or more keepalived.conf keywords. The report shows this text for a
- * line unless a translation rule has written a more specific one.
- * A workaround is required if the translation is `approximate` or `manual`, and is not allowed otherwise.
+ * The default explanation that the migration report shows for one or more keepalived.conf keywords.
+ * If the keywords are translated only approximately or need manual work, the field `workaround` must tell the
+ * administrator what to do. In all other cases, that field must be absent.
  */
 export type OutcomeEntry = CommonFields &
   (

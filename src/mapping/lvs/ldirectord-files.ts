@@ -296,8 +296,8 @@ function chooseFallbackHealthCheck(server: VirtualServer, losses: Losses) {
   if (realServers.every(({ checkers }) => checkers.length === 0))
     return { settings: { checktype: 'on' }, requests: undefined, kept: [] };
   const [checktype, checkDescription] = protocol === 'UDP' ? ['ping', 'a ping'] : ['connect', 'a connection'];
-  // Find the Keepalived health checks that are the same as ldirectord's ping or TCP connect. These checks survive the
-  // migration, so they must not be reported as unsupported.
+  // ldirectord will fall back to a basic health check: a ping for UDP, and otherwise a TCP connection. Find the
+  // PING_CHECK or TCP_CHECK blocks that already do the same test, so that they are not reported as lost.
   const kept = realServers.flatMap(({ checkers, port }) =>
     checkers.filter((checker) =>
       checktype === 'ping'

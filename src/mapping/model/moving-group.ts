@@ -55,8 +55,8 @@ export interface MovingGroup {
 interface DuplicateVip {
   readonly address: FailoverAddress;
   /**
-   * The ID of the resource group that runs the duplicate VIP. If two vrrp_instance blocks list the same VIP, the
-   * resource group of the first block runs it.
+   * When two vrrp_instance blocks list the same VIP, only the first block keeps it. This is the ID of that block's
+   * resource group.
    */
   readonly group: string;
   readonly instance: string;
@@ -74,8 +74,8 @@ export interface MovingAddress {
   /** The name of the VIP's interface on each node of the group. */
   readonly interfaces: Readonly<Record<string, string>>;
   /**
-   * Set to `vmac` or `ipvlan` if the migration moves the VIP from such a virtual interface to the base interface.
-   * Absent if Keepalived did not put the VIP on a virtual interface, or if Pacemaker creates that interface too.
+   * The kind of virtual interface (`vmac` or `ipvlan`) that held this VIP under Keepalived. Set only if the migration
+   * removes that interface and puts the VIP on the base interface, such as eth0.
    */
   readonly leaves?: VirtualInterface['kind'];
   /**
@@ -143,8 +143,9 @@ export function mapInstancesToResourceGroups(
           return [];
         }
         holders.set(key, [...earlier, holder]);
-        // If the same VIP already exists on another interface, append the interface name to the resource ID. If that
-        // name differs between nodes, use the alphabetically first, so that the ID does not depend on the node order.
+        // One IP address can be a VIP on two interfaces. Make the second resource ID unique by appending the interface
+        // name, as in `vip-10.0.0.1-eth1`. If the nodes name the interface differently, take the alphabetically first
+        // name, so that the order of the nodes does not matter.
         const place = earlier.length > 0 ? `-${Object.values(interfaces).sort()[0]}` : '';
         return [{ id: ids.reserveId(`vip-${address.first.address.text}${place}`), address, ...moving }];
       });
@@ -232,9 +233,11 @@ function findVmacOrIpvlanLostInMigration(
 }
 
 /**
- * True if the address alone does not identify the VIP, so the migration scripts must also compare the interface.
- * - A link-local address, or an address that is configured twice, can exist on several interfaces.
- * - A VIP on lo could be confused with the temporary addresses that the cutover adds to lo.
+ * True if the migration scripts must look for this VIP on its own interface only, because the same IP address may also
+ * be on another interface. This applies to:
+ * - a link-local VIP;
+ * - a VIP that keepalived.conf puts on several interfaces;
+ * - a VIP on lo, because the cutover also adds temporary copies of VIPs to lo.
  */
 function needsInterfaceToIdentifyVip(
   { address, interfaces, leaves }: Omit<MovingAddress, 'byInterface'>,
@@ -247,8 +250,8 @@ function needsInterfaceToIdentifyVip(
 type VipPlacement = Pick<MovingAddress, 'interfaces' | 'leaves'> & Pick<DuplicateVip, 'group' | 'instance'>;
 
 /**
- * Checks whether a VIP that appears in two instances can become two Pacemaker resources. Returns an empty list if it
- * can. Otherwise the list has one element, which names the instance that keeps the VIP.
+ * Finds the conflict that arises when two instances put the same VIP on the same interface. Only the first instance can
+ * then keep the VIP. Returns a list with that instance, or an empty list if there is no conflict.
  */
 function findDuplicateVipConflict(
   first: VipPlacement,
@@ -257,9 +260,9 @@ function findDuplicateVipConflict(
   const all = Object.entries(second.interfaces);
   const others = all.filter(([node, name]) => getOwnProperty(first.interfaces, node) !== name);
   const [, otherInterface] = others[0] ?? [];
-  // A duplicate VIP can become two Pacemaker resources only if its two copies are on different interfaces on every
-  // node. The migration scripts tell the copies apart by their interface. Therefore neither copy may be on a VMAC or
-  // ipvlan interface that the migration removes.
+  // Allow two instances to have the same VIP only if they use different interfaces on every node, because the migration
+  // scripts tell the two VIPs apart by interface. A VMAC or ipvlan interface that the migration removes does not count
+  // as different, because its VIP moves to the base interface, where the other VIP may be.
   const canCoexist = others.length === all.length && !first.leaves && !second.leaves;
   if (canCoexist) return [];
   const { group, instance } = first;

@@ -95,10 +95,10 @@ function listFifoPaths(
 }
 
 /**
- * Builds the parameters of the agent ocf:kp2pcm:notify for an instance or a sync group. They include the location rules
- * of the resource group, from which the agent computes the FAULT state and the effective priority.
- * @param serviceRules Further conditions for the agent to evaluate, such as "haproxy is stopped". They are for services
- * that Pacemaker now monitors in place of a track script or a tracked process.
+ * Builds the parameters of ocf:kp2pcm:notify, the agent that runs the notify scripts of an instance or sync group.
+ * The scripts expect a VRRP state and priority, which Pacemaker does not have. So the agent gets a copy of the group's
+ * location rules: a ban means FAULT, and any other score changes the priority.
+ * @param serviceRules Additional rules for cloned services, such as "subtract 20 while haproxy is stopped".
  */
 export function buildNotifyParameters(
   { members, type, name, group }: NotifyOwner,

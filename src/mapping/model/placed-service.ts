@@ -108,16 +108,17 @@ export function createServiceDefinitionForUnit(
 }
 
 /**
- * Tells where a service such as haproxy runs: in the given resource group, in another group, or as a clone on every
- * node. For a clone, the result includes the score of the colocation constraint between the given group and the clone.
- * Returns undefined if kp2pcm.yaml assigns the service to an unknown vrrp_instance.
+ * Tells whether a service such as haproxy runs together with the VIPs of `group`. The answer is "in the group", "in
+ * another group" or "on every node" (a clone).
  */
 export function findWhereServiceRuns({ place, home, needing }: PlacedService, group: MovingGroup) {
   if (place.kind === 'clone') {
+    // The score is that of the group's colocation with the clone. It is undefined if they are not colocated.
     const score = needing.find((needed) => needed.group === group)?.score;
     return { runs: 'on every node', home: group, score } as const;
   }
   const runs = home === group ? 'in the group' : 'in another group';
+  // Return undefined if kp2pcm.yaml assigns the service to a vrrp_instance that does not exist.
   return home && ({ runs, home, score: undefined } as const);
 }
 

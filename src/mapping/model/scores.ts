@@ -39,8 +39,8 @@ export function decideStickiness({ source }: MovingGroup): {
  * startup. Pacemaker does not, so the VIPs no longer fail back to those nodes.
  */
 export function findInstancesPreemptingAtStartup(group: MovingGroup): MemberOf<VrrpInstance>[] {
-  // Find the instances whose priority can reach that of another node. The argument 1 makes a tie count as a win,
-  // because in a tie Keepalived may still preempt: the node with the higher source address wins.
+  // Find the instances that can preempt another node. Add 1 to their priority, so that a tie counts too: with equal
+  // priorities, Keepalived may let the node with the higher IP address preempt.
   const preemptors = decideStickiness(group).sticky ? findInstancesAbleToPreempt(group.source, 1) : [];
   // Up to Keepalived 1.4, a node with both state MASTER and nopreempt still preempts when it starts.
   return preemptors.filter(
@@ -49,9 +49,9 @@ export function findInstancesPreemptingAtStartup(group: MovingGroup): MemberOf<V
 }
 
 /**
- * Finds the instances that can ever preempt, because their priority can exceed that of another node. Tracking weights
- * are taken into account.
- * @param bonus This number is added to each instance's priority before the comparison.
+ * Finds the instances whose priority can ever be higher than on another node, tracking weights included. Only these
+ * instances can preempt.
+ * @param bonus Added to the priority of the preempting side only. Pass 1 to let an equal priority count as higher.
  */
 function findInstancesAbleToPreempt(source: FailoverGroup, bonus = 0): MemberOf<VrrpInstance>[] {
   const { effects } = getEffectiveTrackEntries(source);
@@ -131,8 +131,9 @@ export function computeNodeScores(group: MovingGroup) {
 }
 
 /**
- * Computes the numbers from which the location scores of a resource group are built. `bases` has each node's score
- * while no check changes its priority. `lowest` is the lowest score that tracking weights can cause on any node.
+ * Converts the VRRP priorities of a resource group into location scores. In the result, `bases` has the score of each
+ * node before track scripts and other checks add or subtract their weights. `lowest` is the lowest score to which those
+ * weights can bring any node.
  */
 export function computeBaseScores(group: MovingGroup) {
   const { effects, watched } = getEffectiveTrackEntries(group.source);
@@ -173,18 +174,17 @@ export function computeBaseScores(group: MovingGroup) {
     waiting: computePreemptDelays(group).length > 0 ? -roundedPenalty : 0,
     /**
      * The score penalty for a node whose track scripts or other checks have no result yet, or 0 if there are no checks.
-     * A penalty that is rounded to a multiple of 1000 is preferred, because it stays the same when the user edits a
-     * priority. The exact penalty is used where the larger, rounded one could force `computeNodeScores` to raise all
-     * scores further to keep them from becoming negative.
+     * Where possible, it is rounded up to a multiple of 1000, so that editing a priority does not change it. It is not
+     * rounded if a larger penalty could force `computeNodeScores` to raise the scores of all nodes further.
      */
     unreported: watched.length > 0 ? -(lowest >= 0 && lowest < penalty ? roundedPenalty : penalty) : 0,
   };
 }
 
 /**
- * Guesses the VRRP priority of a node whose keepalived.conf was not given, from the priority of a known node. For
- * example, if the known node has priority 100, the guess is 99 if that node has state MASTER, and 100 otherwise.
- * The two priorities are kept close, so that even a track script with a small weight can cause a failover.
+ * Guesses the VRRP priority of a peer whose keepalived.conf was not given. The peer gets the same priority as the given
+ * instance, or one less if the given instance has state MASTER. The priorities are kept this close so that even a track
+ * script with a small weight can cause a failover.
  */
 function guessPeerPriority({ state, priority }: VrrpInstance): number {
   return state.value === 'MASTER' ? Math.max(0, priority.value - 1) : priority.value;

@@ -119,10 +119,10 @@ interface TestedService {
 }
 
 /**
- * Finds the Pacemaker-managed service that each vrrp_script or vrrp_track_process tests. Then decides for each resource
- * group whether that check is still needed.
- * @param findTestedServices Returns the services that a check tests.
- * @param notifiedGroupIds The IDs of the resource groups that have notify scripts or FIFOs.
+ * Decides for each resource group which Keepalived checks are still needed. For example, a vrrp_script that tests nginx
+ * is redundant if nginx is a member of the group, because Pacemaker then monitors nginx itself.
+ * @param findTestedServices Returns the Pacemaker-managed services that a check tests.
+ * @param notifiedGroupIds The groups that have notify scripts or FIFOs. Used only to set `groupHasNotifyScripts`.
  */
 function matchChecksToServices(
   checks: readonly AnalysedCheck[],
@@ -149,8 +149,8 @@ function matchChecksToServices(
       }),
     ),
   );
-  // Rank the services that one Keepalived check tests, so that only the best matches are kept. A service in the VIPs'
-  // resource group ranks highest. A cloned service that is colocated with that group comes second.
+  // One Keepalived check may match several services. Rank them, to keep only those tied most closely to the VIPs: first
+  // a member of the VIPs' resource group, then a clone colocated with that group, then any other service.
   const rankMatch = ({ runs, score }: (typeof matches)[number]) =>
     runs === 'in the group' ? 2 : score === undefined ? 0 : 1;
   const placeKey = (object: (typeof matches)[number]) =>
@@ -163,8 +163,8 @@ function matchChecksToServices(
     // Keep the Keepalived check, but warn about it. Pacemaker runs the tested service on only one node, so the check
     // will fail on all other nodes.
     if (runs !== 'on every node') return 'distant';
-    // The service that the Keepalived check tests runs on every node. If a colocation constraint already keeps the VIPs
-    // on a node where that service runs (`needed-by`), the check is redundant. Otherwise the check is kept.
+    // The tested service is a clone. Drop the Keepalived check if a colocation constraint already ties the VIPs to that
+    // clone (role `needed-by`). Otherwise keep the check (role `counted`).
     return score === undefined ? 'counted' : 'needed-by';
   };
   return matches
@@ -176,8 +176,8 @@ function matchChecksToServices(
         ({ group, service }) => group === object.group && service === object.service,
       );
       /**
-       * The colocation score that corresponds to Keepalived's weights. If the resource group tracks several checks of
-       * one service, such as a script and a process check for haproxy, their weights are added up.
+       * The score for colocating the VIPs with the tested service. A score of 20 makes the VIPs prefer nodes where the
+       * service runs, just as a track script with weight 20 did. The weights of several checks are added up.
        */
       const weight = object.service.found
         ? object.score
@@ -187,8 +187,8 @@ function matchChecksToServices(
 }
 
 /**
- * Returns the colocation score that replaces the weights of all Keepalived checks of one service. For example, the
- * weights -20 and 10 give 30. Weight 0 gives INFINITY, because the VIPs then cannot run without the service.
+ * Converts the weights of all Keepalived checks of one service into a score for colocating the VIPs with that service.
+ * The score is the sum of the absolute weights: -20 and 10 give 30. Weight 0 (FAULT on failure) gives INFINITY.
  */
 export function sumWeightsToColocationScore(
   effects: readonly Pick<TrackEffect, 'weight' | 'name'>[],
@@ -201,8 +201,8 @@ export function sumWeightsToColocationScore(
 
 /**
  * Returns the Pacemaker-managed services, such as nginx, that a vrrp_script or vrrp_track_process tests.
- * If kp2pcm does not recognise the script's command, it guesses the service from names such as `check_nginx.sh`. It
- * guesses only services that run on a single node, because only their checks would fail on the other nodes.
+ * For an unknown script, the service is guessed from a name such as `check_nginx.sh`. The guess serves to warn that the
+ * script will fail on nodes without the service. Clones run on every node, so they are never guessed.
  */
 function findServicesTestedByCheck(
   { kind, name, idiom, check: { variants } }: AnalysedCheck,
@@ -225,8 +225,8 @@ function findServicesTestedByCheck(
 /**
  * Implements --manage-services for Keepalived checks. For example, a vrrp_script that tests haproxy becomes a clone of
  * systemd:haproxy. Returns the new clones, and the checks that could not be replaced, each with the reason.
- * @param isTaken This function returns true if a check tests a service that the cluster already runs.
- * @param isStopped This function returns true if a notify script may stop the service that a check tests.
+ * @param isTaken Tells whether the tested service is already a Pacemaker resource.
+ * @param isStopped Tells whether a notify script may stop the tested service.
  */
 function replaceChecksWithClonedServices(
   checks: readonly AnalysedCheck[],
@@ -240,9 +240,9 @@ function replaceChecksWithClonedServices(
     // resource. The existing resource comes from kp2pcm.yaml or replaces a notify script.
     if (isTaken(check)) return 'taken';
     if (isStopped(check, unit)) return 'stopped';
-    // Keep the Keepalived check if its weight differs between nodes or it uses `reverse`, because a colocation
-    // constraint cannot express that. Also keep it if it is the second check of one systemd unit. kp2pcm has then
-    // already created a cloned resource for that unit, to replace the first check.
+    // Do not replace the Keepalived check with a clone and a colocation constraint in these cases:
+    // - An earlier check has already created a clone of this systemd unit, and a unit can have only one clone.
+    // - The check uses `reverse` or different weights on different nodes, which a colocation cannot express.
     return clonedUnits.has(unit) || !check.tracked.every(hasSameWeightOnAllNodes) ? 'weights' : undefined;
   };
   const clones = new Map<AnalysedCheck, TestedService>();
@@ -390,8 +390,8 @@ export function findServicesControlledByNotifyScripts<
   return [...groupByKey(callsByUnit, ({ unit }) => unit)].flatMap(([unit, callers]) => {
     const [{ group }] = callers;
     const nodes = callers.flatMap((caller) => caller.nodes);
-    // Accept a service only if all notify scripts that start or stop it belong to one resource group. The service can
-    // be a member of only one group, and Pacemaker would see a failure whenever another group's script stopped it.
+    // Replace the notify scripts of a systemd unit with a resource only if a single resource group controls the unit.
+    // If the notify script of a second group stopped the unit, Pacemaker would treat that as a failure.
     const canReplaceScripts =
       callers.every((caller) => caller.group === group) &&
       nodes.every(
@@ -439,9 +439,9 @@ function convertNotifyScriptsToServices(
       place: { kind: 'follows', instance: { value: home.source.name, at }, start: 'after' },
       home,
       needing: [],
-      // Ignore a failure to stop the service, because Keepalived also released the VIPs when a notify script failed.
-      // Otherwise Pacemaker would block the VIPs or fence the node.
-      // The timeouts must exceed the 90 s that systemd allows by default (see systemd-system.conf(5)).
+      // Give the systemd unit 100 s to start or stop, which is longer than systemd's own default timeout of 90 s.
+      // Ignore a failed stop, so that Pacemaker does not block the VIPs or fence the node. Under Keepalived, a failed
+      // notify script did not prevent a failover either.
       operations: [
         { name: 'start', timeout: '100s' },
         { name: 'stop', timeout: '100s', onFail: 'ignore' },
@@ -461,10 +461,10 @@ interface ServiceDecisionInput {
 }
 
 /**
- * Removes the track scripts and process checks that are no longer needed, because Pacemaker monitors the tested
- * service.
- * A check stays if at least one resource group still needs it. The result then notes which groups no longer use the
- * check, and for which groups the tested service runs on only one node.
+ * Removes the track scripts and process checks that Pacemaker resources have replaced in all resource groups. Each
+ * remaining check gets two sets of group IDs:
+ * - `groupsWithoutCheck`: the groups that no longer need the check.
+ * - `groupsWithSingleNodeService`: the groups that need a warning, because the check will fail on standby nodes.
  */
 function removeReplacedChecks(
   allChecks: Checks,
@@ -491,9 +491,9 @@ function removeReplacedChecks(
 }
 
 /**
- * Decides which services, such as haproxy, Pacemaker will manage, and which Keepalived checks and notify scripts are
- * then no longer needed. Returns these decisions and the remaining checks.
- * @param ids Provides the IDs for new resources. It is undefined unless --manage-services was given.
+ * Replaces Keepalived checks and notify scripts with Pacemaker resources for services such as haproxy. Returns the
+ * services that Pacemaker will manage, and the checks that must still run.
+ * @param ids Generates resource IDs for --manage-services. If undefined, only the services in kp2pcm.yaml are used.
  */
 export function replaceScriptsWithClusterServices(
   allChecks: Checks,
@@ -567,9 +567,8 @@ export function replaceScriptsWithClusterServices(
 }
 
 /**
- * Indexes the resource groups by the Keepalived checks that they track, and returns a function that queries the index.
- * For example, the query `('script chk_nginx', 'member')` returns the IDs of the resource groups that track chk_nginx
- * and contain the nginx resource as a member.
+ * Returns a function that finds the resource groups in which a Keepalived check has one of the given roles.
+ * `decideCheckRole` defines the roles. For example, `member` means that the tested service is a member of the group.
  */
 function indexResourceGroupsByHealthCheck(matches: readonly CheckServiceMatch[]) {
   const matchesByCheck = groupByKey(matches, buildTrackedObjectKey);
@@ -580,8 +579,8 @@ function indexResourceGroupsByHealthCheck(matches: readonly CheckServiceMatch[])
 }
 
 /**
- * True if a notify script may stop the service that a Keepalived check tests. The check may name a process rather than
- * a systemd unit, and the two names can differ. So any stop command counts, unless it is clearly for another service.
+ * True if a notify script might stop the service that a Keepalived check tests. When in doubt, the answer is true,
+ * because names do not always match: a check for the process `smbd` may depend on `systemctl stop samba`.
  */
 function mayBeStoppedByNotifyScript(
   { tracked, idiom }: AnalysedCheck,
@@ -596,8 +595,8 @@ function mayBeStoppedByNotifyScript(
 }
 
 /**
- * Returns the systemd services that the given Keepalived check tests, among those that notify scripts start and stop.
- * The option --manage-services turns such services into Pacemaker resources.
+ * Filters `notifyServices` down to the services that are tested by the given vrrp_script or vrrp_track_process.
+ * @param notifyServices The Pacemaker resources that replace notify scripts such as `systemctl start nginx`.
  */
 function selectServicesTestedByCheck(
   check: AnalysedCheck,
@@ -613,11 +612,9 @@ function selectServicesTestedByCheck(
 }
 
 /**
- * Finds out whether a Keepalived check tests a systemd unit that notify scripts stop. The nodes may define the check
- * differently, so the result is a set:
- * - It contains `only` if the check on some node tests this unit and nothing else.
- * - It contains `also` if the check on some node tests this unit and other things.
- * - It is empty if kp2pcm cannot confirm that the check tests this unit.
+ * Tells whether a vrrp_script or vrrp_track_process tests the given systemd unit. The answer `only` means that it tests
+ * just this unit, and `also` means that it tests other things too. The result is a set, because each node can give a
+ * different answer. An empty set means "no" or "not sure".
  */
 function matchCheckAgainstSystemdUnit(check: AnalysedCheck, unit: string, stopped: readonly StoppedCheck[]) {
   if (check.isDeclared && !isCheckUnrelatedToService(check.idiom, unit))
@@ -629,8 +626,8 @@ function matchCheckAgainstSystemdUnit(check: AnalysedCheck, unit: string, stoppe
 }
 
 /**
- * True if adding a systemd unit to the VIPs' resource group could cause a deadlock. A Keepalived check with weight 0
- * would keep the VIPs down until the unit runs, but the unit would start only after the VIPs.
+ * True if adding a systemd unit to the VIPs' resource group could cause a deadlock. For example, a track script with
+ * weight 0 may test nginx. The VIPs then wait for nginx to run, while nginx waits for the VIPs to start.
  */
 function canTrackScriptPreventServiceStart(
   check: AnalysedCheck,

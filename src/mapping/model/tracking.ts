@@ -39,9 +39,8 @@ export interface ObjectCheck<One> {
   /** The IDs of the resource groups that no longer use this check, because Pacemaker monitors the tested service. */
   readonly groupsWithoutCheck?: ReadonlySet<string>;
   /**
-   * The IDs of the resource groups for which this check will fail on most nodes, because Pacemaker runs the tested
-   * service on only one node. For these groups, the migration report shows a warning instead of describing the check's
-   * location rule.
+   * The IDs of the resource groups that get a warning about this check in the migration report. The check tests a
+   * service that Pacemaker runs on one node only, so the check will fail on all other nodes.
    */
   readonly groupsWithSingleNodeService?: ReadonlySet<string>;
 }
@@ -105,8 +104,8 @@ function computeEffectiveTrackEntries(group: FailoverGroup) {
     })),
   );
   const instanceEntries = entries.flatMap(({ effect, why }) => (why ? [] : [effect]));
-  // Add the track entries of the vrrp_sync_group, which apply to all its instances. Keepalived sets their weights to 0
-  // on a node where an instance has priority 255, so do the same. A failed check then causes FAULT on that node.
+  // Add the track entries of the vrrp_sync_group, which apply to all its instances. On a node with priority 255
+  // (address owner), give these entries weight 0, as Keepalived does. Weight 0 means that a failure causes FAULT.
   const addressOwnerNodes = new Set(
     members.flatMap((member) => (member.configured.priority.value === ownerPriority ? [member.node] : [])),
   );
@@ -135,8 +134,8 @@ function computeEffectiveTrackEntries(group: FailoverGroup) {
       ...effects.filter((effect) => !effect.isNeverUp && !isLink.has(joinKindNodeAndName(effect))),
     ],
     /**
-     * The track entries that Keepalived ignores, each with the reason. `isCounted` is true if the same script or
-     * interface is still tracked through another entry, such as one of the sync group.
+     * The track entries that Keepalived ignores, each with the reason. One script or interface can be listed in several
+     * entries. `isCounted` is true if Keepalived uses one of those other entries.
      */
     dropped: entries.flatMap(({ effect, why }) =>
       why
@@ -148,19 +147,14 @@ function computeEffectiveTrackEntries(group: FailoverGroup) {
         : [],
     ),
     /**
-     * The track entries that have a weight but are missing from some instances of the sync group. In Keepalived, such
-     * an entry alone cannot cause a failover, because the other instances keep their priority.
+     * The weighted track entries that only some instances of the sync group have. In Keepalived, such an entry cannot
+     * cause a failover by itself, because a sync group moves only if all its instances lose on priority.
      */
     partial: findUnequalWeightsInSyncGroup(group, instanceEntries, [...links, ...syncGroupEntries]),
   };
 }
 
-/**
- * Returns why Keepalived ignores an entry of track_script or a similar block, or undefined if Keepalived uses it.
- * - An instance with priority 255 ignores all weighted entries.
- * - An instance in a sync group without sync_group_tracking_weight ignores weighted scripts. Weighted interfaces and
- * processes still count (measured), although Keepalived 2.2.7 logs that it ignores the interfaces.
- */
+/** Returns why Keepalived ignores an entry of track_script or a similar block, or undefined if Keepalived uses it. */
 function findReasonTrackEntryIsIgnored(
   { kind, weight }: ObjectEntry,
   { priority }: VrrpInstance,
@@ -169,6 +163,8 @@ function findReasonTrackEntryIsIgnored(
   if (weight === 0) return undefined;
   if (priority.value === ownerPriority)
     return { reason: 'With priority 255 (address owner), weights have no effect.', isSyncWeight: false };
+  // In a sync group without sync_group_tracking_weight, Keepalived ignores only weighted scripts (measured).
+  // Do not trust the log of Keepalived 2.2.7, which wrongly says that weighted interfaces are ignored too.
   if (kind !== 'script' || !sync || sync.countsMemberWeights.value) return undefined;
   const reason = `In sync group ${sync.name}, the weights of the members have no effect, so Keepalived ignores this entry.`;
   return { reason, isSyncWeight: true };
@@ -225,9 +221,9 @@ export const partialExample =
   'For example, if the check fails on the active node only, Keepalived keeps the VIPs there because the priorities of the other members have not changed, but Pacemaker moves them.';
 
 /**
- * Finds the weighted track entries that the instances of a sync group do not all share. An example is an interface that
- * one instance tracks with weight -20, and another instance does not track.
- * @param sharedEntries The track entries that apply to the whole sync group.
+ * Finds the weighted track entries that differ between the instances of a sync group. For example, one instance tracks
+ * eth1 with weight -20, and another instance does not track eth1.
+ * @param sharedEntries The entries of the vrrp_sync_group block, and the interfaces that Keepalived tracks by default.
  */
 function findUnequalWeightsInSyncGroup(
   group: FailoverGroup,
@@ -238,8 +234,8 @@ function findUnequalWeightsInSyncGroup(
   const effectKey = (effect: TrackEffect) =>
     `${joinKindNodeAndName(effect)} ${effect.weight} ${effect.reverse}`;
   const counts = groupByKey([...instanceEntries, ...sharedEntries], effectKey);
-  // Leave out the scripts and interfaces that are also tracked with weight 0. Their failure moves the whole sync group
-  // anyway, so unequal weights do not matter.
+  // Collect the scripts and interfaces that any entry of the sync group tracks with weight 0. Their failure puts the
+  // whole group into FAULT, so there is no need to report that other entries give them different weights.
   const keysWithWeightZero = new Set(
     [...instanceEntries, ...sharedEntries].filter(({ weight }) => weight === 0).map(joinKindNodeAndName),
   );
@@ -264,8 +260,8 @@ type ObjectEntry = Omit<TrackEntry, 'from'> & {
 function listTrackEntries(source: TrackLists): ObjectEntry[] {
   const mergeEntriesByName = (kind: TrackedKind, entries: readonly TrackEntry[]) =>
     [...groupByKey(entries, ({ name }) => name).values()].map((same): ObjectEntry => {
-      // Add up the weights of all lines that track the same script or interface. Use absolute values, because only the
-      // difference in priority between success and failure matters.
+      // Merge all lines that track the same script or interface into one weight. Weights -20 and 10 both make a failing
+      // node rank lower, by 30 in total, so the absolute values are added.
       const [first, ...others] = same;
       const isHard = same.some(({ weight }) => weight === 0);
       const more = others.reduce((sum, { weight }) => sum + Math.abs(weight), 0);
@@ -345,9 +341,9 @@ export function convertWeightToScore({ weight, reverse }: Pick<TrackEffect, 'wei
 export function computeWeightRange(effects: readonly TrackEffect[], node: string) {
   const sum = {
     /**
-     * The sum of the weights that change the priority permanently, because the tracked object always has the same
-     * state. There are two such objects: a BFD session that can never come up, and the instance's own interface, which
-     * is always up on a node that can hold the VIPs.
+     * The sum of the weights that always apply, so that they act as a fixed offset to the priority:
+     * - A BFD session that can never come up always counts as down.
+     * - The instance's own interface always counts as up, because the node is in FAULT whenever it is down.
      */
     constant: 0,
     lowest: 0,

@@ -37,15 +37,16 @@ interface HostSetting {
    */
   findLine(instance: VrrpInstance, group: MovingGroup): BoundDirective | undefined;
   /**
-   * Returns the VIPs (for no_accept) or interfaces (for promote_secondaries) of this instance that the agent must
-   * handle.
+   * Returns the values that this instance adds to the resource's parameter. The no-accept resource takes the VIPs whose
+   * packets it must drop. The promote-secondaries resource takes the interfaces on which it must set the sysctl.
    */
   listValues(instance: VrrpInstance, group: MovingGroup, node: string): readonly string[];
 }
 
 /**
- * Creates the cloned resource that applies no_accept or promote_secondaries on the nodes that need it. An order
- * constraint stops the clone only after the VIPs. Returns undefined if no instance has the setting.
+ * Creates a cloned resource that applies a host setting, such as the firewall rules for no_accept. The setting must
+ * last as long as the node holds the VIPs, so an order constraint stops the VIPs before it stops the clone.
+ * Returns undefined if no instance needs the given setting.
  */
 function buildCloneForFirewallOrSysctl(setting: HostSetting, { cluster, ids, groups }: RuleContext) {
   const { name, parameter, purpose: does } = setting;
@@ -180,9 +181,9 @@ function recordHowStrictModeWasTranslated(
       `${adverts}. No VIP is affected, because each instance in strict mode is the address owner or has accept. The host answered on the VIPs, and it does the same in the cluster.`,
     );
   const instancesWithGroup = new Set(groups.flatMap(({ source }) => listInstanceConfigsOfAllNodes(source)));
-  // Do not report the strict mode line as translated if some instance in strict mode has no resource group. The cluster
-  // creates firewall rules only for VIPs in resource groups. With this empty result, the migration report falls back to
-  // its standard text for the keyword, which explains that limitation.
+  // Strict mode drops packets sent to the VIPs, and the cluster can do that only for instances with a resource group.
+  // If an instance has none, return no explanation. The migration report then shows its default text for strict mode,
+  // which mentions this limitation.
   if (id === undefined || !instancesDroppingPackets.every((instance) => instancesWithGroup.has(instance)))
     return [];
   return explainLinesInReport(
@@ -193,8 +194,8 @@ function recordHowStrictModeWasTranslated(
 }
 
 /**
- * Describes how promote_secondaries is translated. The sysctl is set only on the instance's own interface, even if some
- * VIPs are on other interfaces, because Keepalived does the same (observed with 2.2.7).
+ * Translates Keepalived's keyword promote_secondaries into a resource that sets the sysctl of the same name. Like
+ * Keepalived 2.2.7, the resource sets it on the instance's interface, not on the interfaces of individual VIPs.
  */
 const promoteSecondariesSetting: HostSetting = {
   name: 'promote-secondaries',
@@ -218,9 +219,9 @@ const promoteSecondariesSetting: HostSetting = {
 };
 
 /**
- * Finds the VIPs of an instance that the migration moves from a macvlan or ipvlan interface to the base interface.
- * Keepalived 2.2.7 turns on the sysctl promote_secondaries for the interfaces that it creates (observed for macvlan,
- * not tested for ipvlan). On the base interface, that sysctl may be off.
+ * Finds the VIPs that the migration moves from a macvlan or ipvlan interface to the base interface. These VIPs would
+ * lose the sysctl promote_secondaries, so the caller must set it on the base interface. Keepalived 2.2.7 sets it
+ * automatically on the interfaces that it creates (observed for macvlan, not tested for ipvlan).
  */
 function findVipsMovedOffMacvlanOrIpvlan({ addresses }: VrrpInstance, group: MovingGroup): MovingAddress[] {
   return group.addresses.filter(

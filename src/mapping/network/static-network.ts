@@ -35,11 +35,10 @@ import {
 type NetworkdSection = ReturnType<typeof buildNetworkdSection>;
 
 /**
- * Builds one section of a systemd.network file, such as [Route], with a `NAME=VALUE` line for each setting. Also lists
- * the options that systemd-networkd cannot express, including values with special characters that it might misread.
- *
- * @param device The section goes into the file of this interface. If it is undefined, any file will do.
- * @param unsupported The Keepalived options that have no equivalent in networkd. Only those that are set are listed.
+ * Builds one section of a systemd.network file, such as [Route], with a `NAME=VALUE` line for each setting.
+ * The result's field `unsupported` warns of options that systemd-networkd lacks and of values that it might misread.
+ * @param device The interface that the section belongs to, or undefined if it does not depend on an interface.
+ * @param unsupported The values of the Keepalived options that networkd lacks. Unset options are ignored.
  */
 function buildNetworkdSection(
   title: string,
@@ -382,10 +381,8 @@ export function generateNetworkdFiles(entries: StaticEntries) {
 }
 
 /**
- * Returns the comment at the top of a systemd-networkd drop-in. The comment tells the administrator how to move the
- * static addresses, routes and rules from kp2pcm-static-network.service to networkd.
- * That service must be stopped first, because networkd 252 fails on an address that already exists. Afterwards the
- * service is needed only for the entries that networkd cannot manage.
+ * Returns the header comment of a generated systemd-networkd drop-in file. The header gives step-by-step instructions
+ * for letting networkd manage the static addresses, routes and rules instead of kp2pcm-static-network.service.
  */
 function formatNetworkdHeader(link: string, hasAllEntries: boolean): string {
   const unit = staticUnitPath.split('/').at(-1);

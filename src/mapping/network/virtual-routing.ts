@@ -71,8 +71,8 @@ function buildRouteOptions(route: Route): IpOptions {
     // not pass the values with the suffix `ms` instead, because `ip` would round them up.
     rtt: buildArgumentsForRouteMetric(metrics.rtt, 8),
     rttvar: buildArgumentsForRouteMetric(metrics.rttvar, 4),
-    // Pass rto_min only if keepalived.conf gives it with `lock`. Without `lock` the kernel ignored the value, but `ip`
-    // always adds `lock`, which would change how the route behaves.
+    // Pass rto_min to `ip` only if keepalived.conf marks it with `lock`. An unlocked rto_min had no effect under
+    // Keepalived. Passing it to `ip` would activate it, because `ip` always locks this metric.
     rto_min: metrics.rtoMin?.locked && `${metrics.rtoMin.value}ms`,
     congctl: buildArgumentsForRouteMetric(metrics.congctl),
     hoplimit: metrics.hoplimit,
@@ -252,9 +252,9 @@ function buildArgumentsForRouteMetric(
 }
 
 /**
- * Maps each tunnel flag of `ip route … encap` to its bit in Keepalived's numeric `flags` option. For example, `key` in
- * `ip route` is `flags 1024` (0x400) in keepalived.conf (measured with 2.2.7). Other bits have no effect.
- * The kernel's constant for `key` is 0x04. The value here differs, because the kernel reads it in network byte order.
+ * Maps each tunnel flag of `ip route … encap` to its bit in Keepalived's numeric `flags` option (measured with 2.2.7).
+ * For example, `flags 1024` (0x400) in keepalived.conf becomes the flag `key`.
+ * The values are the kernel's constants in network byte order. Bits that are not listed here have no effect.
  */
 const tunnelFlags = { csum: 0x100, key: 0x400, seq: 0x800 };
 
@@ -370,8 +370,8 @@ function buildRouteOrPolicyRuleResources<Entry extends Route | RoutingRule>(
       attributes: isPlain
         ? plain
         : { ...parametersOf(first), ...(!isEverywhere && { nodes: nodes.join(' ') }) },
-      // Ignore failures to add or remove the route or rule, so that they never move or block the VIPs. If somebody
-      // deletes the route or rule, Pacemaker restores it only if Keepalived did so too (that is, without no_track).
+      // Ignore failures to add or remove the route or rule, so that they never move or block the VIPs.
+      // Like Keepalived, restore a deleted route or rule unless it has the option no_track.
       operations: buildOperationsThatIgnoreFailures('10s', tracked),
       // Disable the failure limit, so that deleting the route or rule repeatedly does not cause a failover.
       meta: { 'migration-threshold': '0' },

@@ -37,8 +37,8 @@ export const vmac: Rule = {
       })),
       outcomes: [
         ...recordHowVirtualMacsWereTranslated(context),
-        // Record for the migration report that the use_vmac and use_vmac_addr lines of these instances are dropped.
-        // Skip use_ipvlan and the use_vmac option of a single VIP, because other code writes their report texts.
+        // Explain in the migration report each use_vmac or use_vmac_addr line whose virtual MAC address is lost in the
+        // migration. Only these two keywords of vrrp_instance share this explanation.
         ...recordHowLinesAreTranslated(
           droppedLines.flatMap(({ line, keyword }) => (/^use_vmac(?:_addr)?$/.test(keyword) ? line : [])),
           getDefaultTranslationOfKeyword(['vrrp_instance', 'use_vmac']),

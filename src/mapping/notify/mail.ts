@@ -79,8 +79,8 @@ function readGlobalMailSetting(sender: NodeConfiguration, keyword: string, count
 type MailAcrossNodes = ReturnType<typeof mergeMailSettings>;
 
 /**
- * Lists the instances and sync groups that have smtp_alert off on this node, so that the node sends no mail about them.
- * Each gets three words in the list: the node, INSTANCE or GROUP, and the name.
+ * Lists the instances and sync groups about which this node must send no mail, because smtp_alert is off.
+ * The result is a flat list of node, type and name, such as `['lb1', 'INSTANCE', 'VI_1', 'lb1', 'GROUP', 'VG_1']`.
  */
 function listBlocksWithoutSmtpAlert(node: string, owners: readonly NotifyOwner[]): string[] {
   return owners.flatMap(({ type, name, members }) =>
@@ -106,8 +106,8 @@ function mergeMailSettings(
   const recipients = all.filter(({ problem }) => problem === undefined);
   const mergedSettings = settings.map(({ keyword, option, count }) => {
     const wordsOf = (sender: NodeConfiguration) => readGlobalMailSetting(sender, keyword, count);
-    // Choose the default value of this mail setting. Prefer the value of a node whose host name is unknown. Such a node
-    // always gets the default, because the mail alert looks up node-specific values by host name.
+    // Choose which node's value of this mail setting becomes the default. Other nodes override the default by host
+    // name. That is impossible for a node whose host name was not given to kp2pcm, so prefer the value of such a node.
     const first = unnamed[0] ?? senders[0];
     const defaultValue = first ? wordsOf(first) : [];
     const differing = senders.filter(
@@ -238,8 +238,8 @@ function buildMailAlert(
   { recipients, options: ofNodes }: MailAcrossNodes,
 ): Alert {
   const options = {
-    // Tell the mail alert agent which resources indicate a failover. Each instance or sync group gets four words: the
-    // VIP resource that stops last, the VIP resource that starts last, INSTANCE or GROUP, and the name.
+    // Tell the mail alert agent which VIP resources to watch, as in `vip-a vip-z INSTANCE VI_1`. A resource group stops
+    // in reverse order. So it is fully down when its first VIP (vip-a) stops, and fully up when its last VIP starts.
     watch: joinAsShellWords(
       owners.flatMap(({ group: { addresses }, type, name: owner }) => [
         addresses[0]?.id ?? '',

@@ -126,8 +126,8 @@ function recordHowNotifyScriptsWereTranslated(
 }
 
 /**
- * Marks a `notify_deleted` line without a script as not needed in the migration report, if its instance has no notify
- * script or FIFO. Such a line only makes Keepalived announce the state DELETED, and nothing would receive that state.
+ * Marks useless `notify_deleted` lines as not needed in the migration report. Without an argument, this keyword only
+ * makes Keepalived send the state DELETED to the instance's notify scripts and FIFOs. It is useless if there are none.
  */
 function reportDeletedStateAsNotNeeded(
   notifyTargets: readonly NotifyOwner[],
@@ -173,8 +173,8 @@ const eventDescriptions: Record<NotifyScript['event'], string> = {
 };
 
 /**
- * Warns that the notify scripts of an instance will no longer run. This happens if other instances have the same VIPs,
- * so that this instance gets no resource group of its own.
+ * Warns that the notify scripts of an instance will no longer run. The cluster runs notify scripts only for instances
+ * that have a resource group. An instance has no resource group if all its VIPs already belong to other instances.
  */
 function reportNotifyScriptsWithoutResourceGroup(group: FailoverGroup): Contribution {
   const instances = listInstanceConfigsOfAllNodes(group);
@@ -294,8 +294,9 @@ function findFifoLines(configuration: NodeConfiguration) {
 }
 
 /**
- * Records for the migration report how `notify_priority_changes` was translated. Also marks a `notify_fifo_script` line
- * as not needed if the matching `notify_fifo` line is missing.
+ * Explains two FIFO options in the migration report:
+ * - `notify_priority_changes` is translated if the node has a notify FIFO, and is not needed otherwise.
+ * - `notify_fifo_script` is not needed if no FIFO is configured for the script to read.
  */
 function recordHowFifoOptionsWereTranslated(configuration: NodeConfiguration): RuleOutcome[] {
   const keywords = ['vrrp_notify_priority_changes', 'notify_priority_changes'];
@@ -319,8 +320,8 @@ function recordHowFifoOptionsWereTranslated(configuration: NodeConfiguration): R
 }
 
 /**
- * Warns that the notify FIFO no longer receives the state changes of an instance. This happens if other instances have
- * the same VIPs, so that this instance gets no resource group of its own.
+ * Warns that an instance's state changes will no longer be written to the notify FIFO. The cluster derives these
+ * changes from the instance's resource group. There is no such group if all its VIPs already belong to other instances.
  */
 function reportStateChangesMissingFromFifo(
   { source, nodes }: MovingGroup,

@@ -6,10 +6,10 @@ import type { CheckServiceMatch, ServiceDecisions } from '../model/settled-servi
 import { createOptionalOrderConstraint } from '../ordering.ts';
 
 /**
- * Makes sure that notify_fault still runs when a service such as haproxy fails, after a Pacemaker clone of that service
- * has replaced its track script. To that end, the agent that runs notify scripts is told to watch the clone.
- * @param notifier The resource ID of that agent (ocf:kp2pcm:notify).
- * @returns The list of services to watch, and order constraints that start the agent after those services.
+ * Configures ocf:kp2pcm:notify to check the cloned services, such as haproxy, that have replaced track scripts.
+ * Without this, a failure of haproxy would no longer run notify_fault or change the priority that scripts are given.
+ * @param notifier The ID of the ocf:kp2pcm:notify resource.
+ * @returns One rule per service for that resource, and order constraints that start the services before it.
  */
 export function makeNotifyAgentWatchServices(
   group: MovingGroup,

@@ -75,10 +75,8 @@ function reportNopreemptIgnoredAtStartup({ configured, node }: MemberOf<VrrpInst
 }
 
 /**
- * Computes the resource-stickiness that replaces nopreempt. It must exceed any score difference that priorities and
- * tracking weights can cause between two nodes.
- * The value has an upper limit, because Pacemaker adds up the stickiness of all members of a resource group. A sum of
- * INFINITY (1000000) would block `pcs resource move` (measured).
+ * Computes the resource-stickiness that replaces nopreempt. To prevent failback, it should exceed any score difference
+ * that priorities and tracking weights can cause between two nodes.
  */
 function computeStickiness(group: MovingGroup): number {
   const { effects } = getEffectiveTrackEntries(group.source);
@@ -87,6 +85,8 @@ function computeStickiness(group: MovingGroup): number {
   const needed = 255 + reach + Math.max(0, ...weights.map(({ constant }) => Math.abs(constant)));
   const members = Math.max(1, new Set(group.addresses.map(({ id }) => id)).size);
   const usual = Math.max(10_000, Math.ceil(needed / 1000) * 1000);
+  // Lower the stickiness if its sum over all group members would come close to INFINITY (1000000). Pacemaker uses that
+  // sum, and INFINITY would block `pcs resource move` (measured).
   return usual * members < 990_000 ? usual : Math.max(1, Math.floor(990_000 / members));
 }
 
@@ -238,8 +238,8 @@ function buildPreemptDelayResources(
       cluster,
       (node) => `${node} has a different delay for ${id}, or none`,
     );
-    // Stop the VIPs before the preempt-delay resource when a node leaves the cluster. Otherwise the preempt-delay agent
-    // would see the VIPs during its stop, treat the node as still active, and leave its node attribute set.
+    // Stop the VIPs before the preempt-delay resource when a node leaves the cluster. The resource's stop action must
+    // delete the node attribute that says "the delay is over", but it does so only if the node holds no VIPs.
     const orderOrigin = { ...agent.origin, why: `${id} stops before ${agent.id} does` };
     return { ...onNodes, orders: [createOptionalOrderConstraint(`${agent.id}-clone`, id, orderOrigin)] };
   });
@@ -249,8 +249,8 @@ function buildPreemptDelayResources(
     resource: id,
     score: computeBaseScores(group).waiting,
     attribute,
-    // Compare with `ne 0`, which is also true if the node attribute is not set yet. A node that has just joined the
-    // cluster then counts as waiting for preempt_delay, even before its agent has started.
+    // Apply the penalty unless the preempt-delay attribute is 0, which means that the node's delay is over.
+    // `ne 0` also matches a missing attribute, so a node that has just joined the cluster is penalised at once.
     operation: 'ne',
     value: '0',
     origin: recordSourceLinesAndReason(
@@ -264,9 +264,9 @@ function buildPreemptDelayResources(
 }
 
 /**
- * Returns the condition under which a location rule bans the given node, as three words: node attribute, comparison and
- * value. Returns an empty list if the rule cannot ban that node.
- * Such a ban corresponds to FAULT, after which preempt_delay starts again (measured with Keepalived 2.2.7).
+ * Extracts the condition under which a location rule bans a node, such as `['chk_nginx', 'eq', '0']`. Returns an empty
+ * list if the rule cannot ban that node. The preempt-delay agent uses these conditions to restart its delay after a
+ * ban, just as Keepalived 2.2.7 restarts preempt_delay after FAULT (measured).
  */
 function extractBanCondition(rule: Constraint, nodeName: string): string[] {
   if (rule.kind !== 'rule' && rule.kind !== 'score-attribute') return [];

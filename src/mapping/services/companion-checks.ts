@@ -83,15 +83,15 @@ interface ExclusiveUse {
    */
   readonly words: string;
   /**
-   * Identifies the systemd unit, disk or other thing that the service uses, such as `unit nginx`. Two services that use
-   * the same thing conflict. If this field is absent, the phrase for the error message serves as the identifier.
+   * The key that is compared to find conflicts, such as `unit nginx`. Two services with the same key conflict. Defaults
+   * to the field `words`.
    */
   readonly key?: string;
   readonly detail?: string;
   readonly help: string;
   /**
-   * True if two services may use the same thing, such as a disk, as long as they are in one resource group. They then
-   * always run on the same node.
+   * Set to true if two services in the same resource group may share this disk. That is safe, because members of one
+   * group always run on the same node.
    */
   readonly isAllowedOnSameNode?: true;
 }
@@ -106,8 +106,8 @@ function reportConflictingServices(
 ): Diagnostic[] {
   const firstServiceByKey = new Map<string, Service>();
   return services.flatMap((service) => {
-    // Clear the service's name before its resources are compared with those of other services. Each password is
-    // replaced by a placeholder that contains the service's name, so two otherwise equal services would look different.
+    // Build the service's resources with an empty service name, so that two services that differ only in name are
+    // detected as duplicates. The name would otherwise appear in the resources, as part of password placeholders.
     const nameless = { ...service, name: { ...service.name, value: '' } };
     const uses = buildServiceResources(nameless, [], '').primitives.flatMap(listWhatResourceUsesExclusively);
     const found = uses.flatMap(({ words, key = words, detail, help, isAllowedOnSameNode: onlyApart }) => {
@@ -160,9 +160,9 @@ function listWhatResourceUsesExclusively({ agent, attributes }: Primitive): Excl
 const usualApache = /^\/etc\/(?:httpd\/conf\/httpd|apache2\/(?:apache2|httpd))\.conf$/;
 
 /**
- * Detects whether a resource runs the NFS server, nginx or Apache, so that a second such resource can be reported. A
- * node can run only one NFS server. Two web servers conflict if they have the same configuration file, and so one PID
- * file.
+ * Identifies the NFS or web server that a resource runs, to detect conflicts between services in kp2pcm.yaml.
+ * - Two NFS servers always conflict, because a node can run only one.
+ * - Two nginx or two Apache servers conflict if they use the same configuration file, because they share a PID file.
  */
 function detectNfsNginxOrApache(
   program: string,
@@ -215,8 +215,8 @@ function identifyMountedDiskAndDirectory({
 }
 
 /**
- * Describes the data that a database, volume group or virtual machine opens, so that two services that open the same
- * data can be reported. Two services count as opening the same data if their resource agents and parameters are equal.
+ * Builds a comparison key for a resource that stores data, such as a database, volume group or virtual machine. The key
+ * consists of the agent and its parameters. Two services with equal keys would write to the same data.
  */
 function describeDataThatResourceOpens(
   agent: string,
@@ -239,8 +239,8 @@ export function validateServiceDefinitions(
   const conflicts = reportConflictingServices(services, groups);
   return [
     ...conflicts,
-    // Look for duplicate NFS fsids only if no services conflict. Two conflicting NFS servers would both number their
-    // exports from 1, so the user would get a second error for the same mistake.
+    // Check for duplicate NFS fsids only if there are no other conflicts, to avoid two errors for one mistake. For
+    // example, two NFS servers are already an error, and each of them would also give its first export fsid 1.
     ...(conflicts.length === 0 ? reportDuplicateFsids(services) : []),
     ...reportStartOrderCycles(services),
     ...services.flatMap(reportUnsupportedAgent),
