@@ -58,7 +58,7 @@ function convertToAstDirective(node: CstNode, preprocessed: LogicalText): Direct
     .map((token) => convertTokenToAstWord(token, preprocessed));
   const block = getChildNodes(node, 'block')[0];
   // If the line starts with an unclosed quote and so has no words, use an empty keyword, as Keepalived does.
-  const [first = buildEmptyWordForUnclosedQuote(unclosedQuote, preprocessed), ...rest] = words;
+  const [first = createEmptyKeywordAtQuote(unclosedQuote, preprocessed), ...rest] = words;
   const last = rest.at(-1) ?? first;
   return {
     kind: 'directive',
@@ -95,9 +95,9 @@ function isQuoted(image: string): boolean {
   return image.length > 1 && image.startsWith('"') && image.endsWith('"');
 }
 
-function buildEmptyWordForUnclosedQuote(open: IToken | undefined, preprocessed: LogicalText): Word {
-  if (!open) throw new Error('a line without a word');
-  return { value: '', quoted: true, span: getSourceSpanOfToken(open, preprocessed) };
+function createEmptyKeywordAtQuote(unclosedQuote: IToken | undefined, preprocessed: LogicalText): Word {
+  if (!unclosedQuote) throw new Error('a line without a word');
+  return { value: '', quoted: true, span: getSourceSpanOfToken(unclosedQuote, preprocessed) };
 }
 
 function getSourceSpanOfToken(token: IToken, preprocessed: LogicalText): Span {

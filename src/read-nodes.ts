@@ -9,7 +9,7 @@ import { detectTemplateOrPastedText } from './keepalived/mistakes/foreign-text.t
 import type { NodeConfiguration } from './keepalived/node-configuration.ts';
 import { commandContainsPassword } from './keepalived/secrets.ts';
 import { guessServicesCheckedByScripts } from './keepalived/services/script-services.ts';
-import { findChecksOfServicesStoppedByNotify } from './keepalived/services/stopped-checks.ts';
+import { findChecksThatNotifyScriptsBreak } from './keepalived/services/stopped-checks.ts';
 import { readMountsAndNfsExports } from './keepalived/services/storage-commands.ts';
 import {
   findScriptsThatStartStopOrTestKeepalived,
@@ -58,7 +58,7 @@ function readConfigurationOfOneNode(node: NodeInput, files: FileTree, options: T
   const configuration: NodeConfiguration = {
     ...value,
     actingScripts: findScriptsThatStartStopOrTestKeepalived(value, read),
-    stoppedChecks: findChecksOfServicesStoppedByNotify(value, read),
+    stoppedChecks: findChecksThatNotifyScriptsBreak(value, read),
     scriptServices: guessServicesCheckedByScripts(value, read),
     storage: readMountsAndNfsExports(value, read),
   };

@@ -13,7 +13,10 @@ import { keepalivedFindings } from './keepalived/findings.ts';
 import { mistakeFindings } from './keepalived/mistakes/findings.ts';
 import { isNodeName } from './node-name.ts';
 import { quoteText } from './shell/quote-text.ts';
-import { isSeveralClustersWarning, moveSeveralClustersWarningToFront } from './survey/several-clusters.ts';
+import {
+  isWarningAboutMixedClusters,
+  prioritiseWarningAboutMixedClusters,
+} from './survey/several-clusters.ts';
 import { translate } from './translate.ts';
 import type { NodeInput, ShownSource, TranslateInput, Translation } from './translation.ts';
 
@@ -60,7 +63,7 @@ export function translateGiven(
   );
   return {
     ...translation,
-    diagnostics: moveSeveralClustersWarningToFront(sortDiagnostics([...reported, ...read.diagnostics])),
+    diagnostics: prioritiseWarningAboutMixedClusters(sortDiagnostics([...reported, ...read.diagnostics])),
     sources,
   };
 }
@@ -97,7 +100,7 @@ function rejectNodesWithoutVrrpInstance(
   );
   // A node has no vrrp_instance, so fail the translation and drop the messages about the migration plan. Keep only the
   // warnings that may explain the error: an included file is missing, or the hosts belong to several clusters.
-  const clusterWarnings = translation.diagnostics.filter(isSeveralClustersWarning);
+  const clusterWarnings = translation.diagnostics.filter(isWarningAboutMixedClusters);
   return {
     ...resultWithoutPlan,
     diagnostics: [...clusterWarnings, ...sortDiagnostics([...problems, ...includeWarnings])],
@@ -151,7 +154,7 @@ function explainWhyNoVrrpInstanceWasFound(
   const mistake = findMalformedVrrpInstanceLine(first.path, translation);
   const detail = describeWhyFileHasNoVrrpInstance(first.path, translation);
   const addCause = (error: Diagnostic) =>
-    mistake ? combineErrorWithItsCause(error, mistake) : { ...error, ...(detail && { detail }) };
+    mistake ? addCauseToErrorMessage(error, mistake) : { ...error, ...(detail && { detail }) };
   const diagnostics = translation.diagnostics
     .filter((reported) => reported !== mistake)
     .map((reported) =>
@@ -185,9 +188,9 @@ function findMalformedVrrpInstanceLine(
  * Combines the error that a file has no vrrp_instance with the warning about its cause, such as a misspelled
  * `vrrp_instance` line. The combined error names the cause first.
  */
-function combineErrorWithItsCause(error: Diagnostic, mistake: Diagnostic): Diagnostic {
-  const detail = [mistake.detail, `${error.summary}.`].filter((text) => text !== undefined).join(' ');
-  return { ...mistake, code: error.code, severity: error.severity, detail };
+function addCauseToErrorMessage(error: Diagnostic, cause: Diagnostic): Diagnostic {
+  const detail = [cause.detail, `${error.summary}.`].filter((text) => text !== undefined).join(' ');
+  return { ...cause, code: error.code, severity: error.severity, detail };
 }
 
 /**
@@ -219,7 +222,7 @@ function reportThatNodeHasNoVrrpInstance({ name, path }: NodeInput, translation:
     help: `${remedy}; if ${name} is not meant to hold VIPs, add --bystander ${name}`,
   });
   const mistake = findMalformedVrrpInstanceLine(path, translation);
-  return mistake ? combineErrorWithItsCause(error, mistake) : error;
+  return mistake ? addCauseToErrorMessage(error, mistake) : error;
 }
 
 /** Reports node names that are not valid or that are used twice. */

@@ -3,10 +3,10 @@ import { type Diagnostic, hasErrors } from '../grammar/source/diagnostic.ts';
 import { buildVrrpElectionModels, reportChecksThatNeverCauseFailover } from './cluster/election-groups.ts';
 import { mergeNodeConfigurations } from './cluster/join.ts';
 import { isAcceptedWarning } from './companion/accepted.ts';
-import { addIdAndCommandsToPlan } from './emit/commands.ts';
+import { buildCompletePlanFromBody } from './emit/commands.ts';
 import { draftKp2pcmYaml } from './emit/companion-draft.ts';
 import { buildConfigDocument, type ConfigDocument } from './emit/config-document.ts';
-import { reportFeaturesThatNeedFullScripts } from './emit/plain/refusals.ts';
+import { reportFeaturesUnsupportedInPlainMode } from './emit/plain/refusals.ts';
 import type { ElectionGroup } from './keepalived/election.ts';
 import { keepalivedFindings } from './keepalived/findings.ts';
 import { rootCauseCodes } from './keepalived/words/one-mistake-one-message.ts';
@@ -19,7 +19,7 @@ import { formatFileAndLine } from './plan/plan.ts';
 import { readNodeConfigurations, sortAndDeduplicateDiagnostics } from './read-nodes.ts';
 import { warnIfHostsFormSeveralClusters } from './survey/several-clusters.ts';
 import type { TranslateInput, Translation } from './translation.ts';
-import { adaptElectionToPacemakerBehaviour } from './verify/deviations.ts';
+import { modelFailoverAfterMigration } from './verify/deviations.ts';
 
 /**
  * Runs the whole translation: it reads and parses the files of each node, joins them into a cluster, and builds the
@@ -42,12 +42,11 @@ export function translate(input: TranslateInput): Translation {
     const elections = buildVrrpElectionModels(cluster.value);
     const idleNopreemptLines = findIneffectiveNopreemptLines(cluster.value);
     const isPlain = options.plain ?? options.earlierPlan?.plain;
-    const plan = addIdAndCommandsToPlan(isPlain ? { ...body, plain: true } : body, options.pcs);
-    const refusals = isPlain ? reportFeaturesThatNeedFullScripts(plan, planMessages) : [];
+    const plan = buildCompletePlanFromBody(isPlain ? { ...body, plain: true } : body, options.pcs);
+    const refusals = isPlain ? reportFeaturesUnsupportedInPlainMode(plan, planMessages) : [];
     if (refusals.length > 0) return { diagnostics: sortAndDeduplicateDiagnostics(refusals), sources };
     const translation = { plan, diagnostics: planMessages };
-    const toPacemakerElection = (group: ElectionGroup) =>
-      adaptElectionToPacemakerBehaviour(group, translation);
+    const toPacemakerElection = (group: ElectionGroup) => modelFailoverAfterMigration(group, translation);
     const all = [
       ...diagnostics.filter(
         ({ code, at }) =>
@@ -77,10 +76,7 @@ export function translate(input: TranslateInput): Translation {
   return {
     diagnostics: [
       ...clusterWarnings,
-      ...sortAndDeduplicateDiagnostics([
-        ...diagnostics,
-        ...blameMissingVipsOnMisplacedBrace(errors, diagnostics),
-      ]),
+      ...sortAndDeduplicateDiagnostics([...diagnostics, ...refineErrorAboutMissingVips(errors, diagnostics)]),
     ],
     sources,
   };
@@ -117,7 +113,7 @@ export function describeNodes(input: TranslateInput): Description {
  * - For an extra closing brace, removes the error, because another message already reports that brace.
  * - For any other misplaced brace or block, moves the error to the line of that mistake.
  */
-function blameMissingVipsOnMisplacedBrace(
+function refineErrorAboutMissingVips(
   errors: readonly Diagnostic[],
   diagnostics: readonly Diagnostic[],
 ): Diagnostic[] {

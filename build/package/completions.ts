@@ -36,8 +36,8 @@ function parseOptionForCompletion({ flags, meaning, takes }: ReturnType<typeof l
 /**
  * Returns shell code that finds the subcommand, such as `diff`, in the words typed so far. The default is `translate`.
  */
-const renderShellCodeToFindSubcommand = (line: string) => `local word command=translate
-  for word in ${line}; do
+const renderSubcommandDetection = (typedWords: string) => `local word command=translate
+  for word in ${typedWords}; do
     case $word in ${names.join(' | ')}) command=$word ;; esac
   done`;
 
@@ -55,7 +55,7 @@ export function renderBashCompletion(): string {
       `    ${name}:*:-*) words='${options.flatMap((option) => option.names).join(' ')}' ;;`,
   );
   return `_kp2pcm() {
-  ${renderShellCodeToFindSubcommand('"${COMP_WORDS[@]:1:COMP_CWORD-1}"')}
+  ${renderSubcommandDetection('"${COMP_WORDS[@]:1:COMP_CWORD-1}"')}
   local words=
   case $command:$3:$2 in
 ${[...values, ...flags].join('\n')}
@@ -87,7 +87,7 @@ _kp2pcm_words() {
   _files
 }
 _kp2pcm() {
-  ${renderShellCodeToFindSubcommand('"${(@)words[2,CURRENT-1]}"')}
+  ${renderSubcommandDetection('"${(@)words[2,CURRENT-1]}"')}
   local options
   case $command in
 ${cases.join('\n')}

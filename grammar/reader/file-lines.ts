@@ -1,11 +1,11 @@
 import { type Diagnostic, report, type Span } from '../source/diagnostic.ts';
 import type { FileContent } from '../source/file-tree.ts';
-import { isReleaseAtLeast, type Release, shortenReleaseForCommandLine } from '../source/release.ts';
+import { isReleaseAtLeast, type Release, suggestValueForKeepalivedOption } from '../source/release.ts';
 import { readerFindings } from './findings.ts';
 import {
-  attachPositionToFileText,
   attachPositionToGeneratedText,
   concatTextsKeepingPositions,
+  createTextWithSourcePosition,
   getSourceSpan,
   limits,
   sliceTextKeepingPositions,
@@ -195,8 +195,8 @@ export function createLineCursor(name: string, content: FileContent & { kind: 't
           : undefined;
       const [piece = '', afterNul] = unread.slice(0, characterCount).split('\0', 2);
       const isDropped =
-        (rest !== undefined || afterNul !== undefined) && dropsLongLinesAndLinesWithNul(release);
-      if (!isDropped) return attachPositionToFileText(piece.replace(/\r+$/, ''), name, line, column);
+        (rest !== undefined || afterNul !== undefined) && doesKeepalivedDropMalformedLines(release);
+      if (!isDropped) return createTextWithSourcePosition(piece.replace(/\r+$/, ''), name, line, column);
     }
     return undefined;
   };
@@ -218,13 +218,13 @@ export function countCharactersWithinByteLimit(text: string, maxBytes: number): 
 }
 
 /** True if the Keepalived release drops lines that are too long or contain a NUL byte. Releases since 2.4 do so. */
-export function dropsLongLinesAndLinesWithNul(release: Release): boolean {
+export function doesKeepalivedDropMalformedLines(release: Release): boolean {
   return isReleaseAtLeast(release, '2.4.0');
 }
 
 /** Returns how many bytes of a line Keepalived reads at a time. */
 export function getLineBufferSize(release: Release): number {
-  return dropsLongLinesAndLinesWithNul(release) ? limits.lineBytes : limits.lineBytes + 1;
+  return doesKeepalivedDropMalformedLines(release) ? limits.lineBytes : limits.lineBytes + 1;
 }
 
 const unknownWord = 'This release treats the line as an unknown keyword and ignores it.';
@@ -281,6 +281,6 @@ export function reportUnsupportedSyntax(release: Release, form: SyntaxFeature, a
     summary: `keepalived ${release} does not know ${name}: it was added in ${since}`,
     detail: before,
     at,
-    help: `use --keepalived ${shortenReleaseForCommandLine(since)} if the host runs such a release`,
+    help: `use --keepalived ${suggestValueForKeepalivedOption(since)} if the host runs such a release`,
   });
 }

@@ -3,7 +3,7 @@ import type { FileContent } from '../source/file-tree.ts';
 import type { Release } from '../source/release.ts';
 import {
   countCharactersWithinByteLimit,
-  dropsLongLinesAndLinesWithNul,
+  doesKeepalivedDropMalformedLines,
   getLineBufferSize,
 } from './file-lines.ts';
 import { readerFindings } from './findings.ts';
@@ -30,7 +30,7 @@ export function checkEncodingAndLineLengths(
       }),
     );
   }
-  const dropsBadLines = dropsLongLinesAndLinesWithNul(release);
+  const dropsBadLines = doesKeepalivedDropMalformedLines(release);
   const longLineOffset = findFirstLongLine(text, getLineBufferSize(release));
   if (longLineOffset !== undefined) {
     const at = convertOffsetToSpan(name, text, longLineOffset);

@@ -84,7 +84,7 @@ export function openMainFile(
       'give the keepalived.conf of the node',
     );
   const linkWarnings =
-    content.link === undefined ? [] : [reportFileReadFromLocalMachine(content.link, undefined, name)];
+    content.link === undefined ? [] : [reportIncludeOutsideInputFiles(content.link, undefined, name)];
   const diagnostics = [...linkWarnings, ...checkEncodingAndLineLengths(name, content, release)];
   return { value: createLineCursor(name, content, release), diagnostics };
 }
@@ -145,7 +145,7 @@ export function openInclude(request: IncludeRequest): Reported<readonly FileCurs
   if (globFailure && (paths.length === 0 || isFatalIncludeProblem(keyword, globFailure)))
     diagnostics.push(reportUnmatchedIncludePattern(keyword, pattern, globFailure, at));
   if (isOnThisMachine && paths.some((found) => files.read(found).kind !== 'missing'))
-    diagnostics.push(reportFileReadFromLocalMachine(pattern, at));
+    diagnostics.push(reportIncludeOutsideInputFiles(pattern, at));
   if (glob !== path) diagnostics.push(reportUnsupportedSyntax(release, 'includeBraces', at));
   const cursors: FileCursor[] = [];
   for (const found of paths) {
@@ -159,7 +159,7 @@ export function openInclude(request: IncludeRequest): Reported<readonly FileCurs
     if (content.kind === 'text') {
       cursors.push(createLineCursor(found, content, release));
       if (content.link !== undefined)
-        diagnostics.push(reportFileReadFromLocalMachine(content.link, at, found));
+        diagnostics.push(reportIncludeOutsideInputFiles(content.link, at, found));
       diagnostics.push(...checkEncodingAndLineLengths(found, content, release));
     } else diagnostics.push(reportUnreadableInclude(keyword, found, content, at));
   }
@@ -231,7 +231,7 @@ function reportFatalIncludeProblem(keyword: string, summary: string, at: Span): 
 const copyAllFilesAdvice =
   "copy the node's whole /etc/keepalived to NODE/etc/keepalived, copy other included files to their paths below NODE, and give the directories: kp2pcm lb1/ lb2/";
 
-function reportFileReadFromLocalMachine(pattern: string, at: Span | undefined, link?: string): Diagnostic {
+function reportIncludeOutsideInputFiles(pattern: string, at: Span | undefined, link?: string): Diagnostic {
   return report(readerFindings.includeFromThisMachine, {
     summary: `${pattern} is read on the machine where kp2pcm runs`,
     detail: 'Another node may have other files there.',
@@ -335,7 +335,7 @@ function describeEffectOfIncludeReadTwice(release: Release): string {
  * True if the Keepalived release postpones an `include` inside a `~SEQ` loop until the loop has ended. Releases since
  * 2.1 do so, and then read the included files in reverse order.
  */
-export function defersIncludesUntilLoopEnds(release: Release): boolean {
+export function doesKeepalivedDeferIncludesInSeqLoop(release: Release): boolean {
   return isReleaseAtLeast(release, '2.1.0');
 }
 

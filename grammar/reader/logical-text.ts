@@ -18,7 +18,7 @@ export interface TextWithPositions {
 }
 
 /** Attaches a source position to text that was copied unchanged from a file. The text starts at `line` and `column`. */
-export function attachPositionToFileText(
+export function createTextWithSourcePosition(
   text: string,
   file: string,
   line: number,
@@ -45,7 +45,7 @@ export function sliceTextKeepingPositions(
   const [only] = mapped.runs;
   // Take a shortcut if the line consists of a single piece with one source position. Nearly every line does.
   if (only && mapped.runs.length === 1) {
-    const place = advanceSourceColumn(only, from);
+    const place = getSourceSpanAfterSkipping(only, from);
     return { text: mapped.text.slice(from, to), runs: [{ start: 0, place, verbatim: only.verbatim }] };
   }
   const runs: TextPiece[] = [];
@@ -55,7 +55,7 @@ export function sliceTextKeepingPositions(
     const skipped = Math.max(0, from - run.start);
     runs.push({
       start: Math.max(0, run.start - from),
-      place: advanceSourceColumn(run, skipped),
+      place: getSourceSpanAfterSkipping(run, skipped),
       verbatim: run.verbatim,
     });
   });
@@ -102,10 +102,10 @@ function getSourceSpanAtOffset(mapped: TextWithPositions, offset: number, atEnd:
   return { ...found.place, column, endColumn: column + (atEnd ? 1 : 0) };
 }
 
-function advanceSourceColumn(run: TextPiece, characters: number): Span {
-  if (!run.verbatim || characters === 0) return run.place;
-  const { file, line, column, endLine, endColumn } = run.place;
-  return { file, line, column: column + characters, endLine, endColumn };
+function getSourceSpanAfterSkipping(piece: TextPiece, skippedCharacters: number): Span {
+  if (!piece.verbatim || skippedCharacters === 0) return piece.place;
+  const { file, line, column, endLine, endColumn } = piece.place;
+  return { file, line, column: column + skippedCharacters, endLine, endColumn };
 }
 
 /**

@@ -27,7 +27,7 @@ import {
 import { readerFindings } from './findings.ts';
 import {
   canReadIncludedFileTwice,
-  defersIncludesUntilLoopEnds,
+  doesKeepalivedDeferIncludesInSeqLoop,
   isInclude,
   openInclude,
   openMainFile,
@@ -153,7 +153,7 @@ class LineReader {
     for (const cursor of [...cursors].reverse()) {
       this.sources.set(cursor.name, cursor.text);
       const open = [...(this.file?.includeChain ?? []), cursor.name];
-      const defersIncludes = defersIncludesUntilLoopEnds(this.release);
+      const defersIncludes = doesKeepalivedDeferIncludesInSeqLoop(this.release);
       const place = defersIncludes
         ? this.lineSources.findLastIndex(isReadLater) + 1
         : this.lineSources.length;
@@ -168,14 +168,16 @@ class LineReader {
       const lineSource = this.lineSources.at(-1);
       if (!lineSource) return undefined;
       const line =
-        'cursor' in lineSource ? this.readFileLine(lineSource) : this.readQueuedLine(lineSource.queue.pop());
+        'cursor' in lineSource
+          ? this.readFileLine(lineSource)
+          : this.setLoopVariablesAndGetLine(lineSource.queue.pop());
       if (line) return line;
       this.lineSources.pop();
     }
     return undefined;
   }
 
-  private readQueuedLine(next: QueuedLine | undefined): TextWithPositions | undefined {
+  private setLoopVariablesAndGetLine(next: QueuedLine | undefined): TextWithPositions | undefined {
     if (next?.ofDefinition) this.wasIncludeFirstWord = isInclude(next.line.text);
     for (const { name, value } of next?.round ?? []) this.definitions.set(name, [value]);
     return next?.line;
@@ -212,7 +214,7 @@ class LineReader {
         if (
           current.text === '' ||
           this.tryParseAndStoreDefinition(current) ||
-          this.tryExpandLoopLine(current)
+          this.tryExpandSeqOrLstLoop(current)
         )
           return;
       }
@@ -235,7 +237,7 @@ class LineReader {
       if (!changed || current.text === '') break;
     }
     if (current.text === '' || this.tryProcessIncludeLine(current)) return;
-    this.outputLineUpToFirstBrace(current);
+    this.splitAndStoreLineAtFirstBrace(current);
   }
 
   private getValuesForVariableExpansion() {
@@ -296,7 +298,7 @@ class LineReader {
     this.unfinishedDefinition = undefined;
   }
 
-  private tryExpandLoopLine(line: TextWithPositions): boolean {
+  private tryExpandSeqOrLstLoop(line: TextWithPositions): boolean {
     if (!isSeqOrLstLoop(line.text)) return false;
     if (!this.checkSyntaxSupport(line.text.startsWith('~LST') ? 'list' : 'sequence', line)) return false;
     const close = line.text.indexOf(')') + 1;
@@ -338,7 +340,7 @@ class LineReader {
     const isQueued = this.lineSources.some(
       (lineSource) => 'queue' in lineSource && lineSource.queue.length > 0,
     );
-    if (included.value.length > 0 && defersIncludesUntilLoopEnds(this.release) && isQueued)
+    if (included.value.length > 0 && doesKeepalivedDeferIncludesInSeqLoop(this.release) && isQueued)
       this.addDiagnosticUnlessDuplicate(reportIncludesReadInReverseOrder(at));
     if (this.openedFileCount + included.value.length + secondCursors.length > limits.includedFiles)
       this.stopAtSizeLimit(
@@ -380,7 +382,7 @@ class LineReader {
    * Splits a line at its first brace, because the parser expects each brace on its own line. The text before the brace
    * and the brace itself are added to the preprocessed text. The text after the brace is processed next, as a new line.
    */
-  private outputLineUpToFirstBrace(line: TextWithPositions): void {
+  private splitAndStoreLineAtFirstBrace(line: TextWithPositions): void {
     const splitLine = isSyntaxSupportedByRelease(this.release, 'oneLineBlock')
       ? splitAtFirstBrace(line)
       : splitAtBracesLikeOldKeepalived(line);

@@ -34,7 +34,7 @@ export const unrecordedOptions: ReadonlySet<string> = new Set<keyof Options>([
  * Returns the command line arguments to record in an output directory, so that `kp2pcm regenerate` can write it again.
  * Returns undefined if an input file came through a pipe.
  */
-export function listArgumentsToRecord({ words, options, io }: Session): string[] | undefined {
+export function getCliArgumentsForRegeneration({ words, options, io }: Session): string[] | undefined {
   const hasPipedInput = words.map(splitNodeArgument).some(({ file }) => file === '-' || shellPipe.test(file));
   return hasPipedInput ? undefined : formatCommandLineArguments(words, options, io.cwd);
 }
@@ -109,7 +109,10 @@ export function readRecordedArguments(
  * Fills in the input files and options when the user runs `kp2pcm --check -o DIR` without files. They are taken from
  * kp2pcm.sha256, which records the command that wrote DIR.
  */
-export function restoreRecordedArguments(session: Session, directory: string): Session | CommandResult {
+export function loadCliArgumentsFromOutputDirectory(
+  session: Session,
+  directory: string,
+): Session | CommandResult {
   const { output = '' } = session.options;
   const defaultHelp = `name the files: kp2pcm --check -o ${quoteText(output)} lb1.conf lb2.conf`;
   const refuse = (summary: string, help = defaultHelp) =>

@@ -4,7 +4,7 @@ import type { Compared } from '../diff/compare-bundles.ts';
 import { diffArtefacts } from '../diff/compare-plans.ts';
 import {
   type ClusterComparison,
-  compareOutputDirectoryVersions,
+  compareOldAndNewOutputDirectory,
   type DirectoryPair,
 } from '../diff/compare-trees.ts';
 import { renderRecursiveDiffAsMarkdown, renderRecursiveDiffAsText } from '../diff/render-trees.ts';
@@ -52,7 +52,7 @@ export async function runRecursiveDiff(session: Session): Promise<CommandResult>
     if (after && 'exitCode' in after) return after;
     const state = after && (await regenerateOutputFilesInMemory(directory, after, createSessionIn(newTop)));
     // Ignore manual edits of generated files in the OLD tree, because they are not part of the change under review.
-    const comparison = compareOutputDirectoryVersions({
+    const comparison = compareOldAndNewOutputDirectory({
       directory,
       before: before && { ...before, edited: [] },
       after,

@@ -27,7 +27,7 @@ export async function runPageCommand(session: Session): Promise<CommandResult> {
   const translated = await translateFiles(session);
   if ('exitCode' in translated) return translated;
   const { input, sources, diagnostics, pathOf } = translated;
-  const sourceWithLongLine = sources.find(({ name }) => hasLongLine(input.files, name));
+  const sourceWithLongLine = sources.find(({ name }) => hasLineTooLongForHtmlPage(input.files, name));
   if (sourceWithLongLine)
     return failWithUsageError(useFindings.noPage, {
       summary: `${sourceWithLongLine.name} has a line of more than ${shownCharacters} characters`,
@@ -59,7 +59,7 @@ export async function runPageCommand(session: Session): Promise<CommandResult> {
  * True if a file has a line of more than `shownCharacters` characters. Such a file cannot be embedded in the HTML page.
  * Passwords are masked before embedding, and the masking code truncates long lines to stay fast.
  */
-function hasLongLine(files: FileTree, name: string): boolean {
-  const content = files.read(name);
+function hasLineTooLongForHtmlPage(files: FileTree, fileName: string): boolean {
+  const content = files.read(fileName);
   return content.kind === 'text' && content.text.split('\n').some(({ length }) => length > shownCharacters);
 }

@@ -2,7 +2,7 @@ import { Command, CommanderError, InvalidArgumentError, Option } from 'commander
 import { type Release, releaseNamed, series } from '../../grammar/source/release.ts';
 import { quorumPolicies } from '../companion/choices.ts';
 import { isClusterName } from '../plan/cluster-name.ts';
-import { addressForms, putsAllVipsInOneResource } from '../plan/contents.ts';
+import { addressForms, doVipsShareOneResource } from '../plan/contents.ts';
 import { agentProfiles } from '../plan/plan.ts';
 import {
   lvsKeepers,
@@ -450,7 +450,7 @@ function findOptionConflict({ command, words, options }: Invocation): string | u
     return "'-o' writes all files and '--emit' prints one: use only one of them";
   if (pcs !== undefined && emit !== targets.pcs && targetNames.some((target) => target === emit))
     return `'--pcs' sets the syntax of pcs commands, but ${emit} contains no pcs commands`;
-  if (options.agents === 'standard' && options.addresses && putsAllVipsInOneResource(options.addresses))
+  if (options.agents === 'standard' && options.addresses && doVipsShareOneResource(options.addresses))
     return `'--addresses ${options.addresses}' needs the fast profile: leave it out, or use '--agents fast'`;
   if (options.plain && options.agents === 'fast')
     return "'--plain' uses the standard profile, and cannot be used with '--agents fast'";

@@ -19,10 +19,10 @@ import type { Plan } from '../plan/plan.ts';
 import { describeNodes, initCompanion } from '../translate.ts';
 import { type Artefact, artefactNames, targetNames } from '../translation.ts';
 import {
-  listArgumentsToRecord,
+  getCliArgumentsForRegeneration,
+  loadCliArgumentsFromOutputDirectory,
   reportOptionsDroppedSinceLastRun,
   reportWhyOutputIsOutdated,
-  restoreRecordedArguments,
 } from './bundle-origin.ts';
 import { renderOutputComparison } from './diff-command.ts';
 import {
@@ -46,7 +46,7 @@ export async function runTranslateCommand(originalSession: Session): Promise<Com
   const directory = output === undefined ? undefined : resolve(originalSession.io.cwd, output);
   const usesRecordedArguments = check && directory !== undefined && originalSession.words.length === 0;
   const session = usesRecordedArguments
-    ? restoreRecordedArguments(originalSession, directory)
+    ? loadCliArgumentsFromOutputDirectory(originalSession, directory)
     : originalSession;
   if ('exitCode' in session) return session;
   if (emit === 'config')
@@ -56,11 +56,7 @@ export async function runTranslateCommand(originalSession: Session): Promise<Com
     });
   const request = directory === undefined ? session : loadPreviousPlanIntoSession(session, directory);
   const produceOutput =
-    directory === undefined
-      ? printFileChosenByEmitOption
-      : check
-        ? checkOutputDirectory
-        : replaceOutputDirectory;
+    directory === undefined ? printOneGeneratedFile : check ? checkOutputDirectory : replaceOutputDirectory;
   const result = await translateAndProduceOutput(request, produceOutput);
   // Hide the messages on which the user does not have to act. Show them for --strict and --fail-on, because such a
   // message may then explain why the command failed. Machine-readable formats always get all messages.
@@ -153,7 +149,7 @@ function reportInexactTranslation(plan: Plan, diagnostics: readonly Diagnostic[]
 }
 
 /** Prints the file that --emit selects. */
-function printFileChosenByEmitOption(
+function printOneGeneratedFile(
   plan: Plan,
   { options: { emit = 'migrate.sh', pcs } }: Session,
 ): CommandResult {
@@ -175,7 +171,7 @@ async function replaceOutputDirectory(plan: Plan, session: TranslationRequest): 
   const droppedOptionWarnings = await reportOptionsDroppedSinceLastRun(plan, directory, session);
   const result = writeOutputDirectory(directory, artefacts, {
     overwrite,
-    given: listArgumentsToRecord(session),
+    given: getCliArgumentsForRegeneration(session),
     gitAttributes: renderGitAttributes(plan.plain ?? false),
   });
   switch (result.kind) {

@@ -8,8 +8,8 @@ import {
 import type { Release } from '../../grammar/source/release.ts';
 import {
   doesReleaseDropAdvertsOnVipMismatch,
+  doesReleaseLowerPriority255OnTie,
   startsAsMaster,
-  yieldsWhenBothHavePriority255,
 } from '../keepalived/election.ts';
 import { ownerPriority } from '../keepalived/instances/vrrp-instance.ts';
 import type { NodeConfiguration, TrackLists, VrrpInstance } from '../keepalived/node-configuration.ts';
@@ -26,7 +26,7 @@ import { describeEffectOfSharedSourceAddress } from './cluster-nodes.ts';
 import type { FailoverCluster, FailoverGroup, FailoverInstance, Member } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
 import { computePrioritiesWhenChecksSucceed, type HealthyPriority } from './healthy-priorities.ts';
-import { createPredicateForUnrelatedNodes } from './host-groups.ts';
+import { createTestForNodesInDifferentClusters } from './host-groups.ts';
 
 export const splitBrainIsFixed = 'The migration fixes this: Pacemaker runs the VIPs on one node only.';
 
@@ -43,7 +43,7 @@ export function joinNodeNames(members: readonly Member[], between = ', '): strin
  * Returns the source positions for a warning that concerns one line in the keepalived.conf of each node. The line of
  * the first node is the main position of the warning. The lines of the other nodes are shown below it as notes.
  */
-export function locateLineOnEachNode(
+export function getSourcePositionsForWarning(
   members: readonly Member[],
   describe: (member: Member) => string,
   line: (instance: VrrpInstance) => BoundDirective | undefined,
@@ -82,7 +82,7 @@ function reportDifferentVrrpVersions({ name, members }: FailoverInstance): Diagn
     summary: `${name} has VRRP version 2 on one node and 3 on another`,
     detail: 'Each node drops the adverts of the other, so both become master (split brain).',
     after: splitBrainIsFixed,
-    ...locateLineOnEachNode(
+    ...getSourcePositionsForWarning(
       members,
       ({ node, configured }) => `${node}: version ${configured.version.value}`,
       ({ version }) => version.from,
@@ -253,9 +253,11 @@ function hasWeightedTrackEntry(
 /**
  * Reports configuration files that were probably given for the wrong node: swapped files, or one file for two nodes.
  */
-export function reportMixedUpConfigFiles(configurations: readonly NodeConfiguration[]): Diagnostic[] {
+export function reportSwappedOrDuplicateConfigFiles(
+  configurations: readonly NodeConfiguration[],
+): Diagnostic[] {
   return [
-    reportSwappedConfigFiles(configurations),
+    reportFilesSwappedBetweenNodes(configurations),
     ...findDuplicateConfigs(configurations).map(reportDuplicateConfig),
   ].flat();
 }
@@ -346,7 +348,7 @@ function reportDuplicateConfig({ of, copy }: DuplicateConfig): Diagnostic {
 }
 
 /** Reports nodes whose file seems to belong to another node, judging by the file name or by router_id. */
-function reportSwappedConfigFiles(configurations: readonly NodeConfiguration[]): Diagnostic | [] {
+function reportFilesSwappedBetweenNodes(configurations: readonly NodeConfiguration[]): Diagnostic | [] {
   const byFile = findSwappedConfigFiles(
     configurations,
     ({ file }) => nodeNameOfFile(file) ?? nodeNameOfDirectory(`/${file}`),
@@ -415,7 +417,7 @@ export function checkConsistencyAcrossNodes(cluster: FailoverCluster): Diagnosti
   const { release } = first;
   const configsWithInstances = configurations.filter(({ instances }) => instances.length > 0);
   const priorityOf = computePrioritiesWhenChecksSucceed(cluster);
-  const areSeparate = createPredicateForUnrelatedNodes(cluster.configurations);
+  const areSeparate = createTestForNodesInDifferentClusters(cluster.configurations);
   const groupDiagnostics = groups.flatMap(({ name, instances, syncGroups }) => {
     const ranking = { priorityOf, hasWeight: (member: Member) => hasWeightedTrackEntry(member, syncGroups) };
     const nodes = new Set(instances.flatMap(({ members }) => members.map(({ node }) => node)));
@@ -434,7 +436,7 @@ export function checkConsistencyAcrossNodes(cluster: FailoverCluster): Diagnosti
         reportEqualPriorities(instance, release, ranking),
         reportMisleadingMasterState(instance, ranking),
         reportDifferentAdvertIntervals(instance),
-        reportInstanceMissingOnNodes(instance, without),
+        reportNodesThatLackVrrpInstance(instance, without),
         reportDifferentInstanceNames(instance),
         reportDifferentVrrpVersions(instance),
         reportDifferentAuthentication(instance, configurations),
@@ -599,7 +601,7 @@ function describeEffectOfEqualPriorities(
 ): string {
   const isOwner = tiedNodes.some(({ configured }) => configured.priority.value === ownerPriority);
   if (tiedNodes.some(({ configured }) => startsAsMaster(configured, release))) {
-    const from = yieldsWhenBothHavePriority255(release)
+    const from = doesReleaseLowerPriority255OnTie(release)
       ? 'the other node'
       : 'a node with a lower source address';
     return `With ${isOwner ? 'priority 255 and ' : ''}state MASTER, a node on which Keepalived starts takes over the VIPs from ${from}. Pacemaker leaves them on the active node`;
@@ -651,7 +653,7 @@ function reportDifferentAdvertIntervals({ name, members }: FailoverInstance): Di
   });
 }
 
-function reportInstanceMissingOnNodes(
+function reportNodesThatLackVrrpInstance(
   { name, members }: FailoverInstance,
   without: readonly string[],
 ): Diagnostic | undefined {
@@ -674,7 +676,7 @@ function locateSettingOnEachNode(
   keyword: string,
   pick: (instance: VrrpInstance) => Setting<unknown>,
 ) {
-  return locateLineOnEachNode(
+  return getSourcePositionsForWarning(
     members,
     ({ node, configured }) => `${keyword} of ${node} is ${String(pick(configured).value)}`,
     (instance) => pick(instance).from,

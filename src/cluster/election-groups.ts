@@ -7,7 +7,9 @@ import {
   type Contender,
   computeMasterDownTimeMs,
   copyGroupWithAllServicesRunning,
+  copyGroupWithModifiedChecks,
   doesReleaseDropAdvertsOnVipMismatch,
+  doesReleaseLowerPriority255OnTie,
   type ElectionGroup,
   type ElectionMember,
   listEffectiveTrackedObjects,
@@ -15,9 +17,7 @@ import {
   startsAsMaster,
   type TrackedKind,
   type TrackedObject,
-  transformTrackLists,
   usualConditions,
-  yieldsWhenBothHavePriority255,
 } from '../keepalived/election.ts';
 import { ownerPriority } from '../keepalived/instances/vrrp-instance.ts';
 import type {
@@ -130,7 +130,9 @@ function buildElectionCandidatesOfNode(
       .map(({ configured }) => ({ instance: name, configured, syncGroup: syncGroups.get(configured.name) })),
   );
   const buildMembers = (some: typeof instancesOnNode) =>
-    some.map(({ instance, configured }) => getElectionSettingsOfInstance(instance, configured, nodeSettings));
+    some.map(({ instance, configured }) =>
+      convertVrrpInstanceToElectionModel(instance, configured, nodeSettings),
+    );
   const instancesBySyncGroup = groupByKey(instancesOnNode, ({ syncGroup }) => syncGroup);
   const contenders: Contender[] = [
     ...[...instancesBySyncGroup].flatMap(([syncGroup, some]) => {
@@ -191,8 +193,8 @@ function markChecksBrokenByNotifyScripts(
   };
 }
 
-function getElectionSettingsOfInstance(
-  instance: string,
+function convertVrrpInstanceToElectionModel(
+  instanceName: string,
   vrrp: VrrpInstance,
   { release, definitions }: NodeElectionSettings,
 ): ElectionMember {
@@ -207,12 +209,12 @@ function getElectionSettingsOfInstance(
     kind === 'interface' && name !== vrrp.interface.value && watched.some((other) => other.name === name);
   const entries = listTrackedChecks(vrrp, definitions).filter((entry) => !isWatched(entry));
   return {
-    instance,
+    instance: instanceName,
     priority: priority.value,
     preempts: preempts.value,
     ...(startsAsMaster(vrrp, release) && { takesAtStart: true }),
     ...(priority.value === ownerPriority &&
-      yieldsWhenBothHavePriority255(release) && { givesWayToOwner: true }),
+      doesReleaseLowerPriority255OnTie(release) && { givesWayToOwner: true }),
     preemptDelayMs: vrrp.preemptDelayMs.value,
     version: vrrp.version.value,
     advertIntervalMs: advertIntervalMs.value,
@@ -405,7 +407,7 @@ function describeWeightNeededForFailover(group: ElectionGroup, index: number, ob
   const isEnough = (weight: number) => {
     // Test whether a failure of the check would cause a failover if the user changed its weight to `weight`. Apply the
     // new weight on all nodes, in a copy of the election model.
-    const changed = transformTrackLists(group, (tracked) =>
+    const changed = copyGroupWithModifiedChecks(group, (tracked) =>
       tracked.map((candidate) =>
         isSameTrackedObject(candidate, object) ? { ...candidate, weight } : candidate,
       ),

@@ -13,19 +13,19 @@ type Host = Pick<NodeConfiguration, 'instances'>;
 export function groupHostsIntoClusters<T extends Host>(hosts: readonly T[]): T[][] {
   const vrrpHosts = hosts.filter(({ instances }) => instances.length > 0);
   const sets = new DisjointSets<T>();
-  for (const hostsWithSameVip of indexHostsByInstanceKeys(vrrpHosts, listNormalisedVipAddresses).values())
-    sets.putItemsIntoSameSet(hostsWithSameVip);
+  for (const hostsWithSameVip of groupHostsByVrrpSetting(vrrpHosts, listNormalisedVipAddresses).values())
+    sets.mergeSetsThatContain(hostsWithSameVip);
   const hostsWithPartner = new Set(
     sets.splitIntoDisjointSets(vrrpHosts).flatMap((group) => (group.length > 1 ? group : [])),
   );
-  for (const probablePeers of indexHostsByInstanceKeys(vrrpHosts, listKeysForFindingVrrpPeers).values()) {
+  for (const probablePeers of groupHostsByVrrpSetting(vrrpHosts, listKeysForFindingVrrpPeers).values()) {
     // Put probable VRRP peers into one cluster, unless that would merge two clusters that were already found. Hosts of
     // unrelated clusters can look like peers, because they often use the same virtual_router_id.
     const existingClusters = new Set(
       probablePeers.filter((host) => hostsWithPartner.has(host)).map((host) => sets.findRootOfSet(host)),
     );
     if (existingClusters.size > 1) continue;
-    sets.putItemsIntoSameSet(probablePeers);
+    sets.mergeSetsThatContain(probablePeers);
     if (existingClusters.size === 1) for (const host of probablePeers) hostsWithPartner.add(host);
   }
   return sets.splitIntoDisjointSets(vrrpHosts);
@@ -35,7 +35,7 @@ export function groupHostsIntoClusters<T extends Host>(hosts: readonly T[]): T[]
  * Returns a function that tests whether two nodes certainly belong to different clusters. Clusters are recognised
  * mainly by the VIPs that their nodes share.
  */
-export function createPredicateForUnrelatedNodes(
+export function createTestForNodesInDifferentClusters(
   configurations: readonly NodeConfiguration[],
 ): (one: string, other: string) => boolean {
   // Do not treat a node without any VRRP peer as a separate cluster, because it may just have a mistyped VIP.
@@ -59,7 +59,7 @@ export function listVipsThatIdentifyCluster({ addresses }: VrrpInstance): IpAddr
  * Joins the unicast_src_ip and the unicast_peer addresses of an instance into one sorted string. All nodes of a cluster
  * get the same string, so it identifies the cluster. Returns undefined if either setting is missing.
  */
-export function joinSourceAndPeerAddresses({
+export function formatUnicastAddressesAsSortedString({
   sourceAddress,
   unicastPeers,
 }: VrrpInstance): string | undefined {
@@ -78,7 +78,7 @@ function listNormalisedVipAddresses(instance: VrrpInstance): string[] {
  */
 function listKeysForFindingVrrpPeers(instance: VrrpInstance): string[] {
   const election = `${instance.family} ${instance.virtualRouterId.value}`;
-  const members = joinSourceAndPeerAddresses(instance);
+  const members = formatUnicastAddressesAsSortedString(instance);
   // Many VIPs have no prefix length, so the network is assumed to be a /24 for IPv4 and a /64 for IPv6.
   const networks = listVipsThatIdentifyCluster(instance).map(
     ({ family, value }) => value >> (family === 'ipv4' ? 8n : 64n),
@@ -90,7 +90,7 @@ function listKeysForFindingVrrpPeers(instance: VrrpInstance): string[] {
   ];
 }
 
-function indexHostsByInstanceKeys<T extends Host>(
+function groupHostsByVrrpSetting<T extends Host>(
   hosts: readonly T[],
   listKeys: (instance: VrrpInstance) => readonly string[],
 ): Map<string, T[]> {
@@ -114,7 +114,7 @@ class DisjointSets<T> {
     return root;
   }
 
-  putItemsIntoSameSet(items: readonly T[]): void {
+  mergeSetsThatContain(items: readonly T[]): void {
     const [first, ...others] = new Set(items.map((item) => this.findRootOfSet(item)));
     if (first !== undefined) for (const root of others) this.parents.set(root, first);
   }

@@ -5,7 +5,7 @@ import { reportScriptsTrackedNowhere } from '../keepalived/mistakes/scripts.ts';
 import type { NodeConfiguration, VirtualAddress, VrrpInstance } from '../keepalived/node-configuration.ts';
 import { toIpAddressKey } from '../keepalived/words/ip-address.ts';
 import type { NodeInput } from '../translation.ts';
-import { checkConsistencyAcrossNodes, reportMixedUpConfigFiles } from './across-nodes.ts';
+import { checkConsistencyAcrossNodes, reportSwappedOrDuplicateConfigFiles } from './across-nodes.ts';
 import { buildClusterNodes } from './cluster-nodes.ts';
 import type {
   FailoverAddress,
@@ -15,7 +15,7 @@ import type {
   MemberOf,
 } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
-import { createPredicateForUnrelatedNodes } from './host-groups.ts';
+import { createTestForNodesInDifferentClusters } from './host-groups.ts';
 import { checkAdvertsReachAllNodes } from './unicast-peers.ts';
 
 /** Merges the configurations of all nodes into one model of the cluster, and reports where the nodes disagree. */
@@ -30,7 +30,7 @@ export function mergeNodeConfigurations(
   const diagnostics = [
     ...nodes.diagnostics,
     ...grouped.diagnostics,
-    ...reportMixedUpConfigFiles(configurations),
+    ...reportSwappedOrDuplicateConfigFiles(configurations),
     ...checkConsistencyAcrossNodes(value),
     ...checkAdvertsReachAllNodes(value),
     ...reportScriptsTrackedNowhere(configurations),
@@ -124,7 +124,7 @@ type Members = MemberOf<VrrpInstance>[];
  * - They share a VIP. Such blocks must be combined, because Pacemaker cannot run a VIP twice.
  */
 function matchInstancesAcrossNodes(configurations: readonly NodeConfiguration[]): FailoverInstance[] {
-  const areSeparate = createPredicateForUnrelatedNodes(configurations);
+  const areSeparate = createTestForNodesInDifferentClusters(configurations);
   const allMatches = new Set<Members>();
   const index = new Map<string, Set<Members>>();
   for (const [nodeIndex, { node, instances }] of configurations.entries()) {
@@ -132,7 +132,7 @@ function matchInstancesAcrossNodes(configurations: readonly NodeConfiguration[])
     // the same virtual_router_id.
     const isExcluded = (other: string): boolean => other === node || areSeparate(node, other);
     for (const instance of instances) {
-      const keys = listKeysForMatchingInstances(instance);
+      const keys = listLookupKeysOfVrrpInstance(instance);
       // Look for the same VRRP instance on the nodes that were processed earlier. Skip the search for the first node,
       // because there are no earlier nodes.
       const matchingInstances =
@@ -154,7 +154,7 @@ function matchInstancesAcrossNodes(configurations: readonly NodeConfiguration[])
 }
 
 /** Returns the keys under which the same instance may be found on another node, the most reliable key first. */
-function listKeysForMatchingInstances(instance: VrrpInstance): string[] {
+function listLookupKeysOfVrrpInstance(instance: VrrpInstance): string[] {
   const election = `${instance.family} ${instance.virtualRouterId.value}`;
   const addresses = instance.addresses
     .filter((entry) => !isAddressRejectedByKernel(entry))

@@ -3,15 +3,13 @@ import { type FenceKind, fenceKinds } from './choices.ts';
 import { parameters } from './parameters.ts';
 import {
   acceptSingleItemOrList,
-  addSourcePositionToValidator,
   chooseValidatorByYamlType,
-  convertValidatorResult,
   createEnumValidator,
   createListValidator,
   createStringValidator,
+  createValidatorForFreeFormYamlMapping,
+  createValidatorForMappingWithFixedKeys,
   createValidatorForNamedObjects,
-  createValidatorForPredefinedKeys,
-  createValidatorForUserChosenKeys,
   defineNamedJsonSchema,
   defineOptionalYamlKey,
   defineOptionalYamlListKey,
@@ -22,6 +20,8 @@ import {
   time,
   type Validator,
   type ValidatorResult,
+  wrapValidatorToRecordSourcePosition,
+  wrapValidatorWithConversion,
 } from './shape.ts';
 
 export type CompanionFencing =
@@ -62,22 +62,22 @@ const plug = createStringValidator({
 
 const fencedNodes = chooseValidatorByYamlType<readonly FencedNode[]>({
   ...acceptSingleItemOrList(
-    convertValidatorResult(
-      addSourcePositionToValidator(createStringValidator(nodeName)),
+    wrapValidatorWithConversion(
+      wrapValidatorToRecordSourcePosition(createStringValidator(nodeName)),
       (node): FencedNode => ({ node }),
     ),
   ),
-  mapping: createValidatorForUserChosenKeys(nodeName, plug, (node, name) => ({ node, plug: name })),
+  mapping: createValidatorForFreeFormYamlMapping(nodeName, plug, (node, name) => ({ node, plug: name })),
 });
 
-const device = createValidatorForPredefinedKeys(
+const device = createValidatorForMappingWithFixedKeys(
   {
     kind: defineOptionalYamlKey(
       createEnumValidator(Object.keys(fenceKinds) as FenceKind[]),
       'A common kind of device.',
     ),
     agent: defineOptionalYamlKey(
-      addSourcePositionToValidator(
+      wrapValidatorToRecordSourcePosition(
         createStringValidator({
           takes: 'the name of a fence agent',
           pattern: /^[A-Za-z0-9_][A-Za-z0-9_/:-]*$/,
@@ -94,7 +94,7 @@ const device = createValidatorForPredefinedKeys(
       "The agent's parameters. Give a password as a reference to a secret.",
     ),
     delay: defineOptionalYamlKey(
-      addSourcePositionToValidator(time),
+      wrapValidatorToRecordSourcePosition(time),
       'How long this device waits before it fences. If two nodes lose contact, the node whose device has the delay keeps running.',
     ),
     monitor: defineOptionalYamlKey(
@@ -106,16 +106,16 @@ const device = createValidatorForPredefinedKeys(
 );
 
 const level = chooseValidatorByYamlType(
-  acceptSingleItemOrList(addSourcePositionToValidator(createStringValidator(resourceName))),
+  acceptSingleItemOrList(wrapValidatorToRecordSourcePosition(createStringValidator(resourceName))),
 );
 
-const levels = createValidatorForUserChosenKeys(
+const levels = createValidatorForFreeFormYamlMapping(
   nodeName,
   createListValidator(level),
   (node, all): FenceLevels => ({ node, levels: all }),
 );
 
-const settings = createValidatorForPredefinedKeys({
+const settings = createValidatorForMappingWithFixedKeys({
   devices: defineRequiredYamlKey(
     createValidatorForNamedObjects(resourceName, defineNamedJsonSchema('device', 'A fencing device', device)),
     'The fencing devices. Each key is a name of your choice.',
@@ -128,10 +128,13 @@ const settings = createValidatorForPredefinedKeys({
 
 /** The schema of the `fencing` key of kp2pcm.yaml, which is either `none` or a mapping with the fencing devices. */
 export const fencing: Validator<CompanionFencing> = chooseValidatorByYamlType<CompanionFencing>({
-  scalar: convertValidatorResult(createEnumValidator(['none']), (_, { at }) => ({ kind: 'none', at })),
-  mapping: convertValidatorResult(defineNamedJsonSchema('fencing', 'Fencing', settings), (read, { at }) => ({
-    kind: 'devices',
-    at,
-    ...read,
-  })),
+  scalar: wrapValidatorWithConversion(createEnumValidator(['none']), (_, { at }) => ({ kind: 'none', at })),
+  mapping: wrapValidatorWithConversion(
+    defineNamedJsonSchema('fencing', 'Fencing', settings),
+    (read, { at }) => ({
+      kind: 'devices',
+      at,
+      ...read,
+    }),
+  ),
 });

@@ -3,16 +3,16 @@ import { companionFindings } from './findings.ts';
 import {
   anyText,
   chooseValidatorByYamlType,
-  convertValidatorResult,
   createStringValidator,
-  createValidatorForPredefinedKeys,
-  createValidatorForUserChosenKeys,
+  createValidatorForFreeFormYamlMapping,
+  createValidatorForMappingWithFixedKeys,
   defineNamedJsonSchema,
   defineOptionalYamlKey,
   type Located,
   parameterName,
   path,
   type Validator,
+  wrapValidatorWithConversion,
 } from './shape.ts';
 
 export interface Parameter {
@@ -40,8 +40,8 @@ export const secretName =
 const secretReference: Validator<SecretReference> = defineNamedJsonSchema(
   'secretReference',
   'A reference to a secret',
-  convertValidatorResult(
-    createValidatorForPredefinedKeys(
+  wrapValidatorWithConversion(
+    createValidatorForMappingWithFixedKeys(
       {
         file: defineOptionalYamlKey(
           path,
@@ -90,7 +90,7 @@ const secrets = { pattern: secretName, shape: secretParameterValidator };
  * The validator for the `parameters` of a resource agent or fence agent in kp2pcm.yaml. For a secret such as a
  * password, the user must name a file or an environment variable that contains it.
  */
-export const parameters = createValidatorForUserChosenKeys(
+export const parameters = createValidatorForFreeFormYamlMapping(
   parameterName,
   textOrReference,
   toAgentParameter,
@@ -98,4 +98,4 @@ export const parameters = createValidatorForUserChosenKeys(
 );
 
 /** The schema of a resource's meta attributes, which never hold secrets. */
-export const metaAttributes = createValidatorForUserChosenKeys(parameterName, anyText, toAgentParameter);
+export const metaAttributes = createValidatorForFreeFormYamlMapping(parameterName, anyText, toAgentParameter);

@@ -1,16 +1,14 @@
 import { metaAttributes, type Parameter, parameters } from './parameters.ts';
 import {
   acceptSingleItemOrList,
-  addSourcePositionToValidator,
   chooseValidatorByYamlType,
-  convertValidatorResult,
   createEnumValidator,
   createIntegerValidator,
   createListValidator,
   createStringValidator,
+  createValidatorForFreeFormYamlMapping,
+  createValidatorForMappingWithFixedKeys,
   createValidatorForNamedObjects,
-  createValidatorForPredefinedKeys,
-  createValidatorForUserChosenKeys,
   defineNamedJsonSchema,
   defineOptionalYamlKey,
   defineOptionalYamlListKey,
@@ -23,6 +21,8 @@ import {
   time,
   type Validator,
   type ValidatorResult,
+  wrapValidatorToRecordSourcePosition,
+  wrapValidatorWithConversion,
   yes,
 } from './shape.ts';
 
@@ -88,7 +88,7 @@ export interface ServiceOperation {
 const filesystem = defineNamedJsonSchema(
   'filesystem',
   'A file system',
-  createValidatorForPredefinedKeys({
+  createValidatorForMappingWithFixedKeys({
     device: defineRequiredYamlKey(line, 'The block device, or another source that mount(8) accepts.'),
     directory: defineRequiredYamlKey(path, 'The mount point.'),
     type: defineRequiredYamlKey(line, 'The type of the file system.'),
@@ -99,7 +99,7 @@ const filesystem = defineNamedJsonSchema(
 const nfsExport = defineNamedJsonSchema(
   'export',
   'An export',
-  createValidatorForPredefinedKeys({
+  createValidatorForMappingWithFixedKeys({
     directory: defineRequiredYamlKey(path, 'The exported directory.'),
     clients: defineRequiredYamlKey(
       line,
@@ -107,7 +107,7 @@ const nfsExport = defineNamedJsonSchema(
     ),
     options: defineOptionalYamlKey(line, 'Options of exports(5).'),
     fsid: defineOptionalYamlKey(
-      addSourcePositionToValidator(
+      wrapValidatorToRecordSourcePosition(
         createStringValidator({ takes: 'a number or a UUID', pattern: /^[0-9A-Fa-f-]+$/, numbers: true }),
       ),
       'The ID by which clients recognise the export. It is the same on all nodes. The default is a unique number, usually the position in the list.',
@@ -118,7 +118,7 @@ const nfsExport = defineNamedJsonSchema(
 const nfs = defineNamedJsonSchema(
   'nfs',
   'An NFS server',
-  createValidatorForPredefinedKeys({
+  createValidatorForMappingWithFixedKeys({
     filesystem: defineOptionalYamlKey(
       filesystem,
       'The file system to mount before the server starts. Omit this key if the data is on every node.',
@@ -134,7 +134,7 @@ const nfs = defineNamedJsonSchema(
 const ganesha = defineNamedJsonSchema(
   'ganesha',
   'An NFS-Ganesha server',
-  createValidatorForPredefinedKeys({
+  createValidatorForMappingWithFixedKeys({
     filesystem: defineOptionalYamlKey(
       filesystem,
       'The file system to mount before the VIPs start. Omit this key if the data is on every node.',
@@ -149,7 +149,7 @@ const ganesha = defineNamedJsonSchema(
 const nginx = defineNamedJsonSchema(
   'nginx',
   'An nginx server',
-  createValidatorForPredefinedKeys({
+  createValidatorForMappingWithFixedKeys({
     configuration: defineOptionalYamlKey(
       path,
       'The configuration file. The default is /etc/nginx/nginx.conf.',
@@ -162,7 +162,7 @@ const nginx = defineNamedJsonSchema(
 const operation = defineNamedJsonSchema(
   'operation',
   'An operation',
-  createValidatorForPredefinedKeys({
+  createValidatorForMappingWithFixedKeys({
     interval: defineOptionalYamlKey(time, 'How often a monitor operation runs.'),
     timeout: defineOptionalYamlKey(time, 'How long the operation may take.'),
     'on-fail': defineOptionalYamlKey(
@@ -177,7 +177,7 @@ const operation = defineNamedJsonSchema(
 );
 
 const createOperationValidator = (name: ServiceOperation['name']): Validator<ServiceOperation> =>
-  convertValidatorResult(operation, ({ 'on-fail': onFail, 'check-level': checkLevel, ...times }) => ({
+  wrapValidatorWithConversion(operation, ({ 'on-fail': onFail, 'check-level': checkLevel, ...times }) => ({
     name,
     ...times,
     ...(onFail && { onFail }),
@@ -190,8 +190,8 @@ const { scalar: oneMonitor, list: monitors } = acceptSingleItemOrList(createOper
 const operations: Validator<readonly ServiceOperation[]> = defineNamedJsonSchema(
   'operations',
   'The operations',
-  convertValidatorResult(
-    createValidatorForPredefinedKeys({
+  wrapValidatorWithConversion(
+    createValidatorForMappingWithFixedKeys({
       monitor: defineOptionalYamlListKey(
         chooseValidatorByYamlType({ mapping: oneMonitor, list: monitors }),
         'One monitor operation, or a list of several with different intervals.',
@@ -203,14 +203,14 @@ const operations: Validator<readonly ServiceOperation[]> = defineNamedJsonSchema
   ),
 );
 
-const instance = addSourcePositionToValidator(createStringValidator(instanceName));
+const instance = wrapValidatorToRecordSourcePosition(createStringValidator(instanceName));
 const weight = createIntegerValidator(1, 253, 'INFINITY');
-const neededAlways = convertValidatorResult(
+const neededAlways = wrapValidatorWithConversion(
   instance,
   (name): NeededBy => ({ instance: name, score: 'INFINITY' }),
 );
 
-const serviceKeysValidator = createValidatorForPredefinedKeys(
+const serviceKeysValidator = createValidatorForMappingWithFixedKeys(
   {
     follows: defineOptionalYamlKey(
       instance,
@@ -218,7 +218,7 @@ const serviceKeysValidator = createValidatorForPredefinedKeys(
     ),
     clone: defineOptionalYamlKey(yes, 'The service runs on every node.'),
     agent: defineOptionalYamlKey(
-      addSourcePositionToValidator(
+      wrapValidatorToRecordSourcePosition(
         createStringValidator({
           takes: 'an agent such as ocf:heartbeat:apache or systemd:httpd',
           pattern: /^[A-Za-z0-9_]+:[A-Za-z0-9_.@:-]+$/,
@@ -250,7 +250,7 @@ const serviceKeysValidator = createValidatorForPredefinedKeys(
     'needed-by': defineOptionalYamlListKey(
       chooseValidatorByYamlType({
         ...acceptSingleItemOrList(neededAlways),
-        mapping: createValidatorForUserChosenKeys(
+        mapping: createValidatorForFreeFormYamlMapping(
           instanceName,
           weight,
           (name, score): NeededBy => ({ instance: name, score }),
@@ -282,7 +282,7 @@ const serviceKeysValidator = createValidatorForPredefinedKeys(
   },
 );
 
-const service = convertValidatorResult(
+const service = wrapValidatorWithConversion(
   serviceKeysValidator,
   (settings): Omit<Service, 'name'> | undefined => {
     const { agent, nginx: web, filesystem: disk, nfs: server, ganesha: ganeshaServer } = settings;

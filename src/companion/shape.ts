@@ -125,8 +125,8 @@ export class ValidationContext {
 }
 
 /** Wraps a validator so that its result includes the position of the value in kp2pcm.yaml. */
-export function addSourcePositionToValidator<T>(shape: Validator<T>): Validator<Located<T>> {
-  return convertValidatorResult(shape, (value, { at }) => ({ value, at }));
+export function wrapValidatorToRecordSourcePosition<T>(shape: Validator<T>): Validator<Located<T>> {
+  return wrapValidatorWithConversion(shape, (value, { at }) => ({ value, at }));
 }
 
 /**
@@ -142,7 +142,7 @@ export function defineNamedJsonSchema<T>(name: string, title: string, shape: Val
 }
 
 /** Wraps a validator so that each valid result is passed through the function `convert`. */
-export function convertValidatorResult<T, U>(
+export function wrapValidatorWithConversion<T, U>(
   shape: Validator<T>,
   convert: (read: T, value: YamlValue) => U | undefined,
 ): Validator<U> {
@@ -324,7 +324,7 @@ export function createListValidator<T>(item: Validator<T>): Validator<readonly T
  * Returns a validator for a YAML mapping whose keys the user chooses, such as agent parameters. The validator converts
  * the mapping into a list by calling `buildEntry` for each key and its value.
  */
-export function createValidatorForUserChosenKeys<T, Entry>(
+export function createValidatorForFreeFormYamlMapping<T, Entry>(
   name: StringFormat,
   shape: Validator<T>,
   buildEntry: (name: Located<string>, value: T) => Entry,
@@ -371,7 +371,7 @@ export function createValidatorForNamedObjects<T>(
   name: StringFormat,
   shape: Validator<T>,
 ): Validator<readonly ({ name: Located<string> } & T)[]> {
-  return createValidatorForUserChosenKeys(name, shape, (key, value) => ({ name: key, ...value }));
+  return createValidatorForFreeFormYamlMapping(name, shape, (key, value) => ({ name: key, ...value }));
 }
 
 /** The definition of one predefined key of a YAML mapping, such as `cluster.name`. */
@@ -418,7 +418,7 @@ interface KeyRules {
 }
 
 /** Returns a validator for a YAML mapping with predefined keys, each of which has its own validator. */
-export function createValidatorForPredefinedKeys<const F extends Fields>(
+export function createValidatorForMappingWithFixedKeys<const F extends Fields>(
   fields: F,
   rules: KeyRules = {},
 ): Validator<ReadFields<F>> {
@@ -537,7 +537,7 @@ export function chooseValidatorByYamlType<T>(shapes: {
  */
 export function acceptSingleItemOrList<T>(item: Validator<T>) {
   return {
-    scalar: convertValidatorResult(item, (single): readonly T[] => [single]),
+    scalar: wrapValidatorWithConversion(item, (single): readonly T[] => [single]),
     list: createListValidator(item),
   };
 }

@@ -107,7 +107,7 @@ export interface SarifOptions {
   readonly version: string;
   /** The catalogue of all kp2pcm messages. Each message code that was actually reported becomes a SARIF rule. */
   readonly findings: readonly Finding[];
-  /** Converts the name of a source file to its path in the repository. */
+  /** Converts the file name that a message shows, such as lb1.conf, to the path in the user's git repository. */
   readonly pathOf?: (file: string) => string;
   /**
    * The file to which messages without a source position are attached, because GitHub rejects results without a

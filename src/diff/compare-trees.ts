@@ -44,7 +44,7 @@ export interface TreeComparison {
  * Compares the old and the new version of one kp2pcm output directory. Returns undefined if there is nothing to report:
  * the two versions are equal, and the new version does not need to be regenerated.
  */
-export function compareOutputDirectoryVersions(pair: DirectoryPair): ClusterComparison | undefined {
+export function compareOldAndNewOutputDirectory(pair: DirectoryPair): ClusterComparison | undefined {
   const { directory, before, after: stored, regenerated, problem } = pair;
   if (!stored) {
     const summary = ['The output directory was removed. This changes nothing on a running cluster.'];

@@ -1,6 +1,6 @@
-// This file keeps `kp2pcm diff` from reporting a change to the cluster when a newer kp2pcm only uses different words.
-// That concerns the texts of manual steps, and of problems found in keepalived.conf. These texts have no IDs in
-// plan.json, so an old and a new text count as the same if they refer to the same directives.
+// A newer kp2pcm may reword a manual step, or a problem that it has found in keepalived.conf. This file keeps `kp2pcm
+// diff` from reporting the new wording as a change to the cluster. Such texts have no IDs in plan.json, so an old and a
+// new text count as the same if they refer to the same directives.
 import { groupByKey } from '../../grammar/source/grouped.ts';
 import { joinWithAnd } from '../emit/report-instances.ts';
 import { formatFileAndLine, type Place, type Plan } from '../plan/plan.ts';
@@ -19,11 +19,11 @@ export function copyNewWordingIntoOldPlan(before: Plan, after: Plan): Plan {
   return {
     ...before,
     fates: [...before.fates, ...after.fates.filter((outcome) => earlierOutcomes.has(toOutcomeKey(outcome)))],
-    manualSteps: replaceOldTextsWithRewordedOnes(
+    manualSteps: applyNewWordingToOldPlanMessages(
       before.manualSteps.map((item) => ({ item, key: `${item.when} ${identifyOld(item.from)}` })),
       after.manualSteps.map((item) => ({ item, key: `${item.when} ${identifyNew(item.from)}` })),
     ),
-    faults: replaceOldTextsWithRewordedOnes(
+    faults: applyNewWordingToOldPlanMessages(
       (before.faults ?? []).map((item) => ({ item, key: identifyOld(item.from) })),
       (after.faults ?? []).map((item) => ({ item, key: identifyNew(item.from) })),
     ),
@@ -73,7 +73,7 @@ interface KeyedItem<T> {
  * different wording does not show up in the diff. Two texts are counterparts if they have the same `key`, which names
  * the keepalived.conf directives that they are about.
  */
-function replaceOldTextsWithRewordedOnes<T>(
+function applyNewWordingToOldPlanMessages<T>(
   oldItems: readonly KeyedItem<T>[],
   newItems: readonly KeyedItem<T>[],
 ): T[] {

@@ -30,7 +30,7 @@ export function describeCodeChanges(
   const scripts = findChangedScripts(before, after);
   // If the plan has changed, compare only the part of each script that does not depend on the plan. The plan's changes
   // are reported separately.
-  const selectComparedCode = changes.length > 0 ? extractPlanIndependentCode : (text: string) => text;
+  const selectComparedCode = changes.length > 0 ? extractCodeSharedByAllPlans : (text: string) => text;
   const changed = scripts
     .filter(
       (script) =>
@@ -90,7 +90,7 @@ function findChangedScripts(before: WrittenFiles, after: WrittenFiles): ScriptPa
  * Returns the code of a generated script from the comment "Below this line nothing depends on the plan" to the end.
  * Returns an empty string if the script has no such comment.
  */
-function extractPlanIndependentCode(script: string): string {
+function extractCodeSharedByAllPlans(script: string): string {
   const start = script.search(/^# Below this line nothing depends on the plan/m);
   return start < 0 ? '' : script.slice(start);
 }

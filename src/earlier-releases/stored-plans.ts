@@ -16,6 +16,6 @@ export function fillMissingFieldsWithEmptyLists<StoredPlan extends object>(plan:
  * True for the resource agents that, in older kp2pcm releases, learned of changes from a background process (the
  * watcher). In the current release these agents poll instead.
  */
-export function wasEventDrivenInOlderReleases(agent: string): boolean {
+export function didAgentUseWatcherDaemonInOldReleases(agent: string): boolean {
   return agent === 'ocf:kp2pcm:track-file' || agent === 'ocf:kp2pcm:track-process';
 }

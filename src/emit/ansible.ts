@@ -71,7 +71,7 @@ function buildRoleVariables(plan: Plan): AnsibleMapping {
     cluster_properties: toAttributeSets(Object.fromEntries(accepted.map(({ name, value }) => [name, value]))),
     resource_primitives: primitives.map(convertPrimitiveForAnsible),
     resource_groups: groups.map(({ id, members, meta, origin }) =>
-      addCommentAboutOrigin(origin, {
+      addYamlCommentCitingKeepalivedConf(origin, {
         id,
         resource_ids: [...members],
         meta_attrs: toAttributeSets(meta),
@@ -79,11 +79,11 @@ function buildRoleVariables(plan: Plan): AnsibleMapping {
     ),
     // No clone ID is given, because the plan already uses the default ID of pcs, which is RESOURCE-clone.
     resource_clones: clones.map(({ of, meta, origin }) =>
-      addCommentAboutOrigin(origin, { resource_id: of, meta_attrs: toAttributeSets(meta) }),
+      addYamlCommentCitingKeepalivedConf(origin, { resource_id: of, meta_attrs: toAttributeSets(meta) }),
     ),
     constraints_location: constraints.map(convertLocationConstraintForAnsible),
     constraints_colocation: colocations.map(({ id, resource, with: leader, score, origin }) =>
-      addCommentAboutOrigin(origin, {
+      addYamlCommentCitingKeepalivedConf(origin, {
         resource_follower: { id: resource },
         resource_leader: { id: leader },
         id,
@@ -92,7 +92,7 @@ function buildRoleVariables(plan: Plan): AnsibleMapping {
     ),
     constraints_order: orders.map((order) => {
       const { id, first, second, action, secondAction = action, strength, symmetrical, origin } = order;
-      return addCommentAboutOrigin(origin, {
+      return addYamlCommentCitingKeepalivedConf(origin, {
         resource_first: { id: first, action },
         resource_then: { id: second, action: secondAction },
         id,
@@ -100,14 +100,14 @@ function buildRoleVariables(plan: Plan): AnsibleMapping {
       });
     }),
     stonith_levels: fencingLevels.map(({ level, node, devices, origin }) =>
-      addCommentAboutOrigin(origin, {
+      addYamlCommentCitingKeepalivedConf(origin, {
         level: `${level}`,
         target: node,
         resource_ids: [...devices],
       }),
     ),
     alerts: alerts.map(({ id, path, options, recipients, origin }) =>
-      addCommentAboutOrigin(origin, {
+      addYamlCommentCitingKeepalivedConf(origin, {
         id,
         // The Ansible role fails if an alert has no description, although its documentation calls the field optional.
         description: id,
@@ -123,7 +123,7 @@ function buildRoleVariables(plan: Plan): AnsibleMapping {
   };
 }
 
-function addCommentAboutOrigin(origin: Origin, fields: AnsibleMapping): AnsibleMapping {
+function addYamlCommentCitingKeepalivedConf(origin: Origin, fields: AnsibleMapping): AnsibleMapping {
   return { '#': formatReasonWithConfigLines(origin), ...fields };
 }
 
@@ -176,7 +176,7 @@ function convertPrimitiveForAnsible(resource: Primitive): AnsibleMapping {
 
 function convertLocationConstraintForAnsible(constraint: Constraint): AnsibleMapping {
   const { id, resource, kind, node, origin } = constraint;
-  return addCommentAboutOrigin(origin, {
+  return addYamlCommentCitingKeepalivedConf(origin, {
     resource: { id: resource },
     ...(kind === 'prefers' || kind === 'avoids' ? { node } : { rule: formatRuleCondition(constraint) }),
     id,

@@ -27,7 +27,7 @@ export function formatScriptSection(title: string, text: string): string {
   return `${`# === ${title} `.padEnd(lineWidth, '=')}\n${text}`;
 }
 
-export function formatShellFileWithHeading(name: PartName): string {
+export function renderTemplateAsScriptSection(name: PartName): string {
   return formatScriptSection(name, scriptParts[name]);
 }
 
@@ -36,7 +36,7 @@ export function formatShellFileWithHeading(name: PartName): string {
  * is stored only once, to keep migrate.sh short. At run time, migrate.sh copies that code from its own file.
  * @param sectionsInMigrateScript The names of the files from templates/scripts that are included in migrate.sh.
  */
-export function renderFunctionThatPrintsScript(
+export function renderHelperScriptForEmbedding(
   { name, page, parts }: Script,
   sectionsInMigrateScript: readonly PartName[],
 ): string {
@@ -54,7 +54,7 @@ export function renderFunctionThatPrintsScript(
     else pieces.push(piece);
   };
   for (const part of parts)
-    appendPiece(sectionsInMigrateScript.includes(part) ? [part] : formatShellFileWithHeading(part));
+    appendPiece(sectionsInMigrateScript.includes(part) ? [part] : renderTemplateAsScriptSection(part));
   appendPiece(lastLines);
   const commands = [
     renderHereDocumentCommand(page.slice(0, sharedFrom)),

@@ -14,7 +14,7 @@ import { quoteXml, toXmlComment } from '../quote-xml.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { formatReasonWithConfigLines } from './command-words.ts';
 import { renderHeaderComment } from './target-head.ts';
-import { explainCorosyncTokenSetup } from './target-token.ts';
+import { explainHowToSetCorosyncTimers } from './target-token.ts';
 
 /**
  * Returns the score option of a location constraint: either `score` with a fixed value, or `score-attribute` with an
@@ -117,7 +117,7 @@ const usageInstructions = [
 
 /** Renders cib.xml, which contains the same configuration that the plan's pcs commands create. */
 export function renderCibXml(plan: Plan): string {
-  const head = renderHeaderComment(plan, [...usageInstructions, explainCorosyncTokenSetup(plan)]).map(
+  const head = renderHeaderComment(plan, [...usageInstructions, explainHowToSetCorosyncTimers(plan)]).map(
     (line) => `     ${line}`,
   );
   // Each node gets a status entry. Otherwise crm_verify assumes that the node must be fenced, and prints a warning.

@@ -83,7 +83,7 @@ export function buildOrderedPcsCommands(plan: PlanBody, pcs: PcsDialect = 'porta
           ...primitives,
           ...(primitives.some(({ words }) => words.at(-1) === 'clone')
             ? []
-            : buildCommandsToGroupOrClone(resource)),
+            : buildCommandsToCreateGroupOrClone(resource)),
           ...buildLocationConstraintCommands(locations.get(resource.id) ?? [], formatNodeName, pcs),
         ],
         resource.kind === 'clone' ? byId.get(resource.of)?.origin.why : resource.origin.why,
@@ -182,7 +182,7 @@ function canCreateAndCloneInOneCommand(
 }
 
 /** Returns the commands that put existing primitives into a group or a clone. */
-function buildCommandsToGroupOrClone(resource: Resource): ScriptCommand[] {
+function buildCommandsToCreateGroupOrClone(resource: Resource): ScriptCommand[] {
   if (resource.kind === 'primitive') return [];
   const { id, kind, meta, origin } = resource;
   // Newer versions of pcs warn if the clone's options are not preceded by the keyword `meta`.
@@ -199,7 +199,7 @@ function buildCommandsToGroupOrClone(resource: Resource): ScriptCommand[] {
 }
 
 /** Completes a plan by adding its format version, its ID and its commands. */
-export function addIdAndCommandsToPlan(body: PlanBody, pcs?: PcsDialect): Plan {
+export function buildCompletePlanFromBody(body: PlanBody, pcs?: PcsDialect): Plan {
   const commands = buildOrderedPcsCommands(body, pcs).map(({ step, words, why, from }) => ({
     step,
     argv: replaceVariablesWithDefaults(words),

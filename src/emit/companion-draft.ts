@@ -15,10 +15,10 @@ import { type FoundStorage, findStorageManagedByScripts } from '../mapping/model
 import { type MovingGroup, mapInstancesToResourceGroups } from '../mapping/model/moving-group.ts';
 import {
   buildTrackedObjectKey,
+  convertWeightsToColocationScore,
   hasSameWeightOnAllNodes,
   listNotifyScriptFiles,
   listNotifyScripts,
-  sumWeightsToColocationScore,
 } from '../mapping/model/settled-services.ts';
 import { getEffectiveTrackEntries, type TrackEffect } from '../mapping/model/tracking.ts';
 import { ElementIds } from '../plan/element-ids.ts';
@@ -333,7 +333,7 @@ function draftSystemdServiceYaml(
   )?.group;
   const neededByLines = [...groupByKey(filterByRole('counted'), ({ group }) => group)].map(
     ([{ source }, groupChecks]) =>
-      `      ${quoteYaml(source.name)}: ${sumWeightsToColocationScore(groupChecks.flatMap(({ effects }) => effects))}`,
+      `      ${quoteYaml(source.name)}: ${convertWeightsToColocationScore(groupChecks.flatMap(({ effects }) => effects))}`,
   );
   const commands = [...groupByKey(mentions, ({ text }) => text).values()];
   // The name of the systemd unit is converted into a valid Pacemaker resource ID.

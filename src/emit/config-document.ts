@@ -2,7 +2,7 @@ import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
 import { toJsonDiagnostic } from '../diagnostics/render-for-programs.ts';
 import {
   formatMacAddress,
-  mapInstancesToVirtualInterfaces,
+  getVirtualInterfaceOfEachInstance,
   type VirtualInterface,
 } from '../keepalived/instances/interfaces.ts';
 import type { Checker } from '../keepalived/lvs/checker.ts';
@@ -423,7 +423,7 @@ export function emitConfig(document: ConfigDocument): string {
 
 function nodeToJson({ configuration, diagnostics }: DescribedNode) {
   const { instances, syncGroups, globals } = configuration;
-  const virtualInterfaces = mapInstancesToVirtualInterfaces(configuration);
+  const virtualInterfaces = getVirtualInterfaceOfEachInstance(configuration);
   return {
     name: configuration.node,
     file: configuration.file,

@@ -13,7 +13,7 @@ import {
 } from './cib.ts';
 import { formatReasonWithConfigLines } from './command-words.ts';
 import { renderHeaderComment } from './target-head.ts';
-import { explainCorosyncTokenSetup } from './target-token.ts';
+import { explainHowToSetCorosyncTimers } from './target-token.ts';
 
 // The usage instructions that are written into a comment at the top of configure.crm. They must not contain `--`,
 // because crmsh stores comments as XML comments, where `--` is not allowed.
@@ -55,7 +55,7 @@ export function renderCrmshConfiguration(plan: Plan): string {
     // Alerts are written as XML, because the alert syntax of crmsh cannot set the IDs of recipients.
     ...alerts.map((alert) => addOriginComment(alert, embedXmlInCrmshStatement(renderAlertXml(alert)))),
   ];
-  const head = renderHeaderComment(plan, [...usageInstructions, explainCorosyncTokenSetup(plan)]).map(
+  const head = renderHeaderComment(plan, [...usageInstructions, explainHowToSetCorosyncTimers(plan)]).map(
     formatComment,
   );
   return `${[head, ...blocks].map((lines) => lines.join('\n')).join('\n\n')}\n`;

@@ -1,5 +1,5 @@
 import { getOwnProperty, groupByKey } from '../../grammar/source/grouped.ts';
-import { wasEventDrivenInOlderReleases } from '../earlier-releases/stored-plans.ts';
+import { didAgentUseWatcherDaemonInOldReleases } from '../earlier-releases/stored-plans.ts';
 import type { Plan, Primitive } from '../plan/plan.ts';
 
 /**
@@ -61,7 +61,7 @@ function describeCheckTiming({ agent, operations, attributes }: Primitive): stri
   const monitor = operations.find(({ name }) => name === 'monitor');
   const formatThreshold = (name: string, times = '1') => (times === '1' ? '' : `, ${name} ${times}`);
   const { interval, command, fall, rise } = attributes;
-  const mayUseWatcher = agent === 'ocf:kp2pcm:track' || wasEventDrivenInOlderReleases(agent);
+  const mayUseWatcher = agent === 'ocf:kp2pcm:track' || didAgentUseWatcherDaemonInOldReleases(agent);
   // Describe a link check as running "on every change" if kp2pcm's watcher daemon reports link changes to Pacemaker at
   // once. Such a check can be recognised by its long monitor interval of 30 s.
   if (mayUseWatcher && command === undefined && monitor?.options['interval'] === '30s')

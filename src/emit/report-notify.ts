@@ -23,7 +23,7 @@ export function buildNotifyScriptTableRows(plan: Plan) {
     Object.entries(notifyEventDescriptions).flatMap(([event, when]) =>
       [...groupByKey(nodes, (node) => describeNotifyCommand(event, node, agent))].flatMap(
         ([command, commandNodes]) => {
-          const [name = group] = getParameterValueOnNode(agent.attributes['name'], commandNodes[0]);
+          const [name = group] = parseNotifyParameterForNode(agent.attributes['name'], commandNodes[0]);
           const of = commandNodes.length === nodes.length ? name : `${name} on ${commandNodes.join(', ')}`;
           return command === '' ? [] : [{ of, when, command }];
         },
@@ -39,7 +39,7 @@ export function buildNotifyScriptTableRows(plan: Plan) {
 export function buildExampleNotifyCommand(plan: Plan): string {
   for (const { agent } of getResourceLookupTables(plan).notifiers) {
     const readParameter = (parameter: string) =>
-      getParameterValueOnNode(agent.attributes[parameter], plan.nodes[0]?.name);
+      parseNotifyParameterForNode(agent.attributes[parameter], plan.nodes[0]?.name);
     if (readParameter('notify').length === 0) continue;
     const { type = 'INSTANCE' } = agent.attributes;
     // A sync group has no priority, so its scripts get 0 as the priority argument.
@@ -83,7 +83,7 @@ export function findNodesMissingNotifyScripts(plan: Plan) {
       }))
       .filter(({ lacks }) => lacks !== '');
     return [...groupByKey(incomplete, ({ lacks }) => lacks)].map(([lacks, affectedNodes]) => {
-      const [name = group] = getParameterValueOnNode(agent.attributes['name'], affectedNodes[0].node);
+      const [name = group] = parseNotifyParameterForNode(agent.attributes['name'], affectedNodes[0].node);
       const on =
         affectedNodes.length === members.length
           ? ''
@@ -104,14 +104,14 @@ export function isNotifyScriptDirective({ path }: Pick<Fate, 'path'>): boolean {
  */
 function describeNotifyCommand(event: string, node: string, { attributes }: Primitive): string {
   const parameter = getNotifyParameterName(event);
-  const command = getParameterValueOnNode(attributes[parameter], node);
+  const command = parseNotifyParameterForNode(attributes[parameter], node);
   if (command.length === 0) return '';
-  const [user] = getParameterValueOnNode(attributes[`${parameter}_user`] ?? attributes['user'], node);
+  const [user] = parseNotifyParameterForNode(attributes[`${parameter}_user`] ?? attributes['user'], node);
   const appendedArguments =
     event === 'any'
       ? [
           attributes['type'] ?? 'INSTANCE',
-          ...getParameterValueOnNode(attributes['name'], node),
+          ...parseNotifyParameterForNode(attributes['name'], node),
           'STATE PRIORITY',
         ]
       : [];
@@ -146,7 +146,7 @@ function parseNotifyCommand(node: string, event: string, { attributes }: Primiti
  * Returns the value of an ocf:kp2pcm:notify parameter for one node, because such a parameter can hold a different value
  * for each node. The value is split into shell words, which keep their quotes.
  */
-function getParameterValueOnNode(text = '', node = ''): string[] {
+function parseNotifyParameterForNode(text = '', node = ''): string[] {
   return selectParameterValueForNode(text.match(/(?:'[^']*'|"[^"]*"|\\.|[^\s'"\\])+/g) ?? [], node);
 }
 

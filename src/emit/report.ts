@@ -11,7 +11,7 @@ import type { Fate, ManualStep, Plan } from '../plan/plan.ts';
 import { escapeToSingleLine, formatTerminalSafeJson } from '../shell/quote-text.ts';
 import type { Artefact } from '../translation.ts';
 import { findPreferredNode } from '../verify/placement-model.ts';
-import { describeSimplifiedScriptsForReport } from './plain/report.ts';
+import { buildReportDataForPlainMode } from './plain/report.ts';
 import { renderTemplate } from './render.ts';
 import { buildHealthCheckTableRows } from './report-checks.ts';
 import { buildDowntimeSection } from './report-downtime.ts';
@@ -150,7 +150,7 @@ function listServicesThatCouldReplaceNotifyScripts(plan: Plan) {
 export function renderMigrationReport(plan: Plan): Artefact {
   const text = renderTemplate(
     'MIGRATION.md',
-    rewriteAllStringsInReportData(createExamplePathReplacer(plan), buildReportTemplateData(plan)),
+    rewriteAllStringsInReportData(createReplacerForExampleScriptPath(plan), buildReportTemplateData(plan)),
   );
   // An omitted section of MIGRATION.md leaves extra blank lines, which are collapsed here. Values quoted from
   // keepalived.conf are not affected, because their line feeds have already been escaped.
@@ -196,7 +196,7 @@ function buildReportTemplateData(plan: Plan) {
     silent: listVipsDownDuringRollback(plan),
     downtime: buildDowntimeSection(plan),
     installed: buildSectionAboutChangesOnNodes(plan),
-    plain: describeSimplifiedScriptsForReport(plan),
+    plain: buildReportDataForPlainMode(plan),
     ...listDecisionsForAdministrator(plan),
     instances: buildVrrpInstancesSection(plan),
     checks: buildHealthCheckTableRows(plan),
@@ -277,7 +277,7 @@ function buildQuorumAndFencingSection(plan: Plan) {
  * Returns a function that replaces the example path /usr/local/bin/check in a text with the path of a real script from
  * this configuration.
  */
-function createExamplePathReplacer({ scripts = [] }: Plan): (text: string) => string {
+function createReplacerForExampleScriptPath({ scripts = [] }: Plan): (text: string) => string {
   const realScriptPath = scripts.find(isCustomScriptRunAsRoot)?.path;
   if (realScriptPath === undefined) return (text) => text;
   return (text) => text.replace(/\/usr\/local\/bin\/check(?![\w./-])/g, () => realScriptPath);

@@ -85,7 +85,7 @@ export function listChecksThatAffectPlacement(plan: Plan): string[][] {
       {
         name: rule.attribute,
         agent: agent.id,
-        bad: findAttributeValueOfFailedCheck(rule),
+        bad: getValueThatMeansCheckFailed(rule),
         by: rule.resource,
         isNeeded,
       },
@@ -109,7 +109,7 @@ export function listChecksThatAffectPlacement(plan: Plan): string[][] {
  * Takes a location rule that reads the node attribute of a health check. Returns the attribute value that means "the
  * check has failed": '0', '1' or '-INFINITY'.
  */
-function findAttributeValueOfFailedCheck(rule: Exclude<AttributeRule, { kind: 'unreported' }>): string {
+function getValueThatMeansCheckFailed(rule: Exclude<AttributeRule, { kind: 'unreported' }>): string {
   // If the rule uses the attribute itself as its score, a failed check bans the node by writing -INFINITY.
   if (rule.kind === 'score-attribute') return '-INFINITY';
   const comparedValue = rule.operation === 'lt' ? '0' : rule.value;

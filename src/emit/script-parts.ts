@@ -21,7 +21,7 @@ const scriptsThatInspectCluster: readonly ScriptName[] = ['migrate.sh', 'rollbac
 const scriptsThatChangeCluster: readonly ScriptName[] = ['migrate.sh', 'rollback.sh'];
 const scriptsThatRunChecks: readonly ScriptName[] = ['migrate.sh', 'check.sh'];
 
-const createAgentPredicate = (pattern: RegExp) => (plan: Plan) =>
+const createTestForPlanUsingAgent = (pattern: RegExp) => (plan: Plan) =>
   getResourceLookupTables(plan).primitives.some(({ agent }) => pattern.test(agent));
 
 /** True if Keepalived runs any user script, even one that the migration replaces or drops. */
@@ -51,7 +51,7 @@ const usesKp2pcmVipAgent = (plan: Plan) =>
     /^ocf:kp2pcm:(?:vip|address|addresses)$/.test(toCurrentAgentName(agent)),
   );
 
-const hasNfsServer = createAgentPredicate(/^ocf:heartbeat:nfsserver$/);
+const hasNfsServer = createTestForPlanUsingAgent(/^ocf:heartbeat:nfsserver$/);
 
 /**
  * The shell library files in templates/scripts, in the order in which they are joined into a generated script.
@@ -127,9 +127,13 @@ const parts: readonly Part[] = [
   {
     name: 'routes',
     in: scriptsThatChangeCluster,
-    when: createAgentPredicate(/^ocf:(?:heartbeat:Route|kp2pcm:ip-route)$/),
+    when: createTestForPlanUsingAgent(/^ocf:(?:heartbeat:Route|kp2pcm:ip-route)$/),
   },
-  { name: 'preempt-delay', in: ['check.sh'], when: createAgentPredicate(/^ocf:kp2pcm:preempt-delay$/) },
+  {
+    name: 'preempt-delay',
+    in: ['check.sh'],
+    when: createTestForPlanUsingAgent(/^ocf:kp2pcm:preempt-delay$/),
+  },
   { name: 'fencing', in: ['migrate.sh'], when: ({ cluster }) => cluster.fencing !== 'none' },
   {
     name: 'banned-nodes',
@@ -140,7 +144,7 @@ const parts: readonly Part[] = [
   {
     name: 'services',
     in: scriptsThatChangeCluster,
-    when: createAgentPredicate(/^systemd:|:(?:Filesystem|nginx|nfsserver)$/),
+    when: createTestForPlanUsingAgent(/^systemd:|:(?:Filesystem|nginx|nfsserver)$/),
   },
   { name: 'nfs', in: scriptsThatInspectCluster, when: hasNfsServer },
   { name: 'nfs-preflight', in: ['migrate.sh'], when: hasNfsServer },
@@ -148,19 +152,19 @@ const parts: readonly Part[] = [
   { name: 'nfs-rollback', in: ['rollback.sh'], when: hasNfsServer },
   { name: 'follow-database', in: scriptsThatChangeCluster, when: ({ followed = [] }) => followed.length > 0 },
   { name: 'mounts', in: scriptsThatRunChecks, when: (plan) => getResourceLookupTables(plan).hasMounts },
-  { name: 'adopt-states', in: ['migrate.sh'], when: createAgentPredicate(/^ocf:kp2pcm:notify$/) },
+  { name: 'adopt-states', in: ['migrate.sh'], when: createTestForPlanUsingAgent(/^ocf:kp2pcm:notify$/) },
   {
     name: 'virtual-interfaces',
     in: ['migrate.sh'],
     when: (plan) =>
       getResourceLookupTables(plan).addresses.some(({ leaves }) => leaves) ||
-      createAgentPredicate(/^ocf:kp2pcm:vmac$/)(plan),
+      createTestForPlanUsingAgent(/^ocf:kp2pcm:vmac$/)(plan),
   },
   { name: 'balancers', in: scriptsThatInspectCluster, when: ({ balancers: some = [] }) => some.length > 0 },
   {
     name: 'give-back-network',
     in: ['rollback.sh'],
-    when: createAgentPredicate(/^ocf:kp2pcm:(?:notify|fifo|vmac|no-accept)$|^ocf:heartbeat:Route$/),
+    when: createTestForPlanUsingAgent(/^ocf:kp2pcm:(?:notify|fifo|vmac|no-accept)$|^ocf:heartbeat:Route$/),
   },
 ];
 

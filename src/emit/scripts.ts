@@ -7,9 +7,9 @@ import type { Artefact, PcsDialect } from '../translation.ts';
 import { formatVersionWithChecksum, thisBuild } from './build-identity.ts';
 import {
   formatScriptSection,
-  formatShellFileWithHeading,
   lastLines,
-  renderFunctionThatPrintsScript,
+  renderHelperScriptForEmbedding,
+  renderTemplateAsScriptSection,
   type Script,
 } from './carried-scripts.ts';
 import { wrapText } from './escaped-text.ts';
@@ -84,7 +84,7 @@ function assembleShellScript(
   extraSections: readonly Section[] = [],
 ): Script {
   const fixed = [
-    ...parts.map(formatShellFileWithHeading),
+    ...parts.map(renderTemplateAsScriptSection),
     ...extraSections.map(({ text }) => text),
     lastLines,
   ].join('');
@@ -115,7 +115,7 @@ function renderEmbeddedAgentsAndScripts(
       : []),
     ...embeddedScripts.map((script) => ({
       titles: [`text of ${script.name}`],
-      text: renderFunctionThatPrintsScript(script, parts),
+      text: renderHelperScriptForEmbedding(script, parts),
     })),
   ];
 }

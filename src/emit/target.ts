@@ -16,7 +16,7 @@ import { renderTemplate } from './render.ts';
 import { listVariablesForGuessedNodeNames, wrapCommandsAndHeadings } from './script-page.ts';
 import { assignShellVariablesToSecrets, replaceSecretsWithVariables } from './secret-variables.ts';
 import { renderHeaderComment } from './target-head.ts';
-import { explainCorosyncTokenSetup } from './target-token.ts';
+import { explainHowToSetCorosyncTimers } from './target-token.ts';
 
 const usageInstructions = [
   'Paste these commands into a root shell on one node of an existing cluster, or run this file there with bash -e. To configure the cluster while Keepalived still holds the VIPs, run pcs property set maintenance-mode=true first.',
@@ -36,7 +36,7 @@ function renderConfigureScript(plan: Plan, pcs: PcsDialect = 'portable'): string
     // to fill in each secret by hand. configure.sh does not need that, because it reads the secrets when it runs.
     head: renderHeaderComment(
       { ...plan, secrets: [] },
-      [...usageInstructions, explainCorosyncTokenSetup(plan)],
+      [...usageInstructions, explainHowToSetCorosyncTimers(plan)],
       'Set each variable below to the output of uname -n on that node.',
     ),
     variables: listVariablesForGuessedNodeNames(plan),

@@ -195,7 +195,7 @@ export interface ElectionGroup {
  * Returns a copy of an election group in which `change` has been applied to every list of checks. Each VRRP instance
  * and each sync group has one such list, with its tracked scripts, files, interfaces and so on.
  */
-export function transformTrackLists(
+export function copyGroupWithModifiedChecks(
   group: ElectionGroup,
   change: (tracked: readonly TrackedObject[]) => readonly TrackedObject[],
 ): ElectionGroup {
@@ -278,7 +278,7 @@ export function isInFaultState(contender: Contender, conditions: Conditions): bo
 }
 
 /** Returns the configured priority of an instance, followed by the current adjustments from its tracked objects. */
-export function listPriorityAndAppliedWeights(
+export function listTermsOfEffectivePriority(
   contender: Contender,
   member: ElectionMember,
   conditions: Conditions,
@@ -295,7 +295,7 @@ export function computeEffectivePriority(
   conditions: Conditions,
 ): number {
   if (isAddressOwner(member)) return ownerPriority;
-  const total = listPriorityAndAppliedWeights(contender, member, conditions).reduce(
+  const total = listTermsOfEffectivePriority(contender, member, conditions).reduce(
     (sum, term) => sum + term,
     0,
   );
@@ -328,7 +328,7 @@ export function startsAsMaster(
  * 255. Releases 2.0.0 to 2.3.2 do so (tested with 2.2.7, see vrrp_state_master_rx in Keepalived's source).
  * In all other releases, the node with the higher source address wins.
  */
-export function yieldsWhenBothHavePriority255(release: Release): boolean {
+export function doesReleaseLowerPriority255OnTie(release: Release): boolean {
   return isReleaseAtLeast(release, '2.0.0') && !isReleaseAtLeast(release, '2.3.3');
 }
 
@@ -362,11 +362,11 @@ function findChecksBrokenByNotifyScripts(contender: Contender): SelfStoppedCheck
  * haproxy.
  */
 export function copyGroupWithAllServicesRunning(group: ElectionGroup): ElectionGroup {
-  return transformTrackLists(group, (tracked) => tracked.map(({ stopped: _, ...object }) => object));
+  return copyGroupWithModifiedChecks(group, (tracked) => tracked.map(({ stopped: _, ...object }) => object));
 }
 
 /** True if, on any node, an instance or sync group tracks a service and also stops that service in a notify script. */
-export function hasCheckBrokenByNotifyScript({ contenders }: ElectionGroup): boolean {
+export function doesNotifyScriptStopTrackedService({ contenders }: ElectionGroup): boolean {
   return contenders.some((contender) => findChecksBrokenByNotifyScripts(contender).length > 0);
 }
 
@@ -409,7 +409,7 @@ export function areSetsEqual(
  * Returns the checks in `stopped` whose service is still stopped after a simulated event. Two events are assumed to
  * start a service again: "the check recovers" and "the node comes back".
  */
-export function selectChecksOfStillStoppedServices(
+export function keepChecksIfServiceStaysStopped(
   stopped: ReadonlySet<string> = new Set(),
   before: Conditions,
   now: Conditions,
@@ -428,7 +428,7 @@ export function selectChecksOfStillStoppedServices(
  * @param previouslyStopped The checks whose service a notify script stopped before the latest event. They keep failing
  * unless that event started the service again.
  */
-export function markChecksOfStoppedServicesAsFailed(
+export function markChecksFailedIfServiceIsStopped(
   { contenders }: ElectionGroup,
   previouslyStopped: ReadonlySet<string> | undefined,
   now: Conditions,
@@ -445,7 +445,7 @@ export function markChecksOfStoppedServicesAsFailed(
   const failingKeys = externallyStoppedKeys.filter((key) => now.stopped?.has(key));
   return {
     ...now,
-    stopped: new Set([...selectChecksOfStillStoppedServices(previouslyStopped, before, now), ...failingKeys]),
+    stopped: new Set([...keepChecksIfServiceStaysStopped(previouslyStopped, before, now), ...failingKeys]),
   };
 }
 
@@ -502,7 +502,7 @@ export function settle(
   before: Masters,
   options: SettleOptions = {},
 ): readonly Settled[] {
-  if (!hasCheckBrokenByNotifyScript(group)) return runElection(group, conditions, before, options);
+  if (!doesNotifyScriptStopTrackedService(group)) return runElection(group, conditions, before, options);
   const initialConditions = {
     ...conditions,
     stopped: findChecksOfStoppedServices(group, conditions, before, 'at once'),
@@ -590,7 +590,7 @@ class ElectionRound {
    */
   simulateNextElectionStep({ masters, withinMs }: Settled): Settled[] {
     const yielding = masters.filter((index) =>
-      masters.some((other) => this.stepsDownForOtherMaster(index, other)),
+      masters.some((other) => this.doesMasterLoseToOtherMaster(index, other)),
     );
     if (yielding.length > 0) {
       const removeMasters = (losers: readonly number[]) => ({
@@ -625,8 +625,8 @@ class ElectionRound {
    * True if the master at `index` steps down when it receives the adverts of the master at `other`. A sync group steps
    * down as soon as one of its instances loses.
    */
-  private stepsDownForOtherMaster(index: number, other: number): boolean {
-    return this.pairCompetingInstances(index, other).some(([receiver, sender]) => {
+  private doesMasterLoseToOtherMaster(index: number, other: number): boolean {
+    return this.listPairsOfCompetingInstances(index, other).some(([receiver, sender]) => {
       if (receiver.priority !== sender.priority) return receiver.priority < sender.priority;
       if (receiver.member.givesWayToOwner)
         return !this.hasKeepalivedJustStartedOnNode(index) || this.hasKeepalivedJustStartedOnNode(other);
@@ -648,14 +648,14 @@ class ElectionRound {
    */
   private wantsToTakeOver(index: number, masters: Masters): boolean {
     return masters.every((master) =>
-      this.pairCompetingInstances(index, master).every(
+      this.listPairsOfCompetingInstances(index, master).every(
         ([receiver, sender]) => receiver.member.preempts && receiver.priority > sender.priority,
       ),
     );
   }
 
   private getTakeoverDelayMs(index: number, masters: Masters): number {
-    const preempts = masters.some((master) => this.pairCompetingInstances(index, master).length > 0);
+    const preempts = masters.some((master) => this.listPairsOfCompetingInstances(index, master).length > 0);
     const members = [...(this.entries[index]?.members.values() ?? [])];
     return Math.max(
       ...members.map(({ member, priority }) => {
@@ -672,7 +672,7 @@ class ElectionRound {
    * Each pair is `[receiver, sender]` of the adverts. A pair is left out if the receiver would drop the sender's
    * adverts.
    */
-  private pairCompetingInstances(index: number, other: number) {
+  private listPairsOfCompetingInstances(index: number, other: number) {
     const [receiver, sender] = [this.entries[index], this.entries[other]];
     if (!receiver || !sender || receiver.contender.node === sender.contender.node) return [];
     return [...receiver.members].flatMap(([instance, mine]) => {

@@ -89,7 +89,7 @@ export function readGlobalDefs(blocks: readonly BoundDirective[], log: ReadingLo
     scriptUser:
       scriptUser.from || !isReleaseAtLeast(log.release, '1.3.0')
         ? scriptUser
-        : findSecureDefaultScriptUser(globals.children, log.release),
+        : findUserImpliedByScriptSecurity(globals.children, log.release),
   };
 }
 
@@ -100,7 +100,7 @@ function findFirstLineWithValue(
   log: ReadingLog,
 ): BoundDirective | undefined {
   const lines = findLinesByKeyword(globals, keyword).filter(({ directive }) => directive.words.length > 1);
-  return log.readFirstSetting({ children: lines }, keyword, (line) => ({ value: line }));
+  return log.readFirstValidValueOfKeyword({ children: lines }, keyword, (line) => ({ value: line }));
 }
 
 function readMulticastGroup(
@@ -126,7 +126,7 @@ const keywordsWithOptionalUser = /notify_fifo(?:_script)?$|^(?:startup|shutdown)
  * otherwise. The keyword has this effect since Keepalived 1.3.6.
  * If that account does not exist, Keepalived drops the scripts instead of running them as root (tested with 2.2.7).
  */
-function findSecureDefaultScriptUser(
+function findUserImpliedByScriptSecurity(
   lines: readonly BoundDirective[],
   release: Release,
 ): Setting<ScriptUser> | undefined {
@@ -168,7 +168,7 @@ function readGlobalDefsScript(globals: BlockContent, keyword: string, log: Readi
   if (!from) return undefined;
   const { argv, rest } = parseScriptLine(from.directive.text, log.release);
   const before = globals.children.slice(0, globals.children.indexOf(from));
-  const user = findSecureDefaultScriptUser(before, log.release)?.value;
+  const user = findUserImpliedByScriptSecurity(before, log.release)?.value;
   if (argv.length > 0)
     return { argv, from, ...(user && { user }), ...resolveScriptUser(rest, from, globals) };
   log.markDirectiveIgnored(from, 'Keepalived cannot split the command into words, and ignores the script.');

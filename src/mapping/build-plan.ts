@@ -20,7 +20,7 @@ import type {
   Resource,
 } from '../plan/plan.ts';
 import type { TranslateOptions } from '../translation.ts';
-import { enableLiveMigration } from './addresses/migration.ts';
+import { setAllowMigrateOnGroupMembers } from './addresses/migration.ts';
 import { mergeVipsIntoSharedResources } from './addresses/virtual-address.ts';
 import { reportValuesNotStorableInCib } from './carried-values.ts';
 import { computeKeepalivedFailoverMs } from './cluster-settings/failure-detection.ts';
@@ -36,7 +36,7 @@ import { pickNamesForExampleCommands } from './default-outcomes/index.ts';
 import { pacemakerFindings } from './findings.ts';
 import { type MovingGroup, mapInstancesToResourceGroups } from './model/moving-group.ts';
 import { warnOfSystemdUnitsThatNeverFail } from './model/placed-service.ts';
-import { computeNodeScores, decideStickiness } from './model/scores.ts';
+import { computeNodeScores, translateNopreemptToStickiness } from './model/scores.ts';
 import {
   findChecksReplaceableByAgents,
   replaceScriptsWithClusterServices,
@@ -48,7 +48,7 @@ import type { Rule, RuleContext } from './rule.ts';
 import { firstStageRules, secondStageRules } from './rules.ts';
 import { checkCorosyncLinkAddresses, validateServiceDefinitions } from './services/companion-checks.ts';
 import { reportUnknownAndDuplicateNames } from './services/companion-names.ts';
-import { linkGroupToPromotableResource } from './services/service.ts';
+import { copyFollowsSettingIntoGroup } from './services/service.ts';
 import { collectChecksForTrackedObjects } from './tracking/check-kinds.ts';
 
 /**
@@ -99,7 +99,7 @@ export function buildPlan(
 ): Reported<PlanBody | undefined> {
   const ids = new ElementIds();
   const allGroups = mapInstancesToResourceGroups(cluster, ids, options).map((group) =>
-    linkGroupToPromotableResource(mergeVipsIntoSharedResources(group, ids), options.companion),
+    copyFollowsSettingIntoGroup(mergeVipsIntoSharedResources(group, ids), options.companion),
   );
   const groups = allGroups.filter(
     ({ addresses, duplicateVips }) => addresses.length > 0 || duplicateVips.length === 0,
@@ -169,7 +169,7 @@ function assemblePlan(
   offers: readonly CheckOffer[],
 ): PlanBody {
   const { cluster, options, groups } = context;
-  const { resources, orders } = enableLiveMigration(assembleFinalResourceList(ruleResults), groups);
+  const { resources, orders } = setAllowMigrateOnGroupMembers(assembleFinalResourceList(ruleResults), groups);
   const instances = groups.map(summariseResourceGroupForPlan);
   const outcomesByRule = ruleResults.flatMap(({ outcomes = [], rule }) =>
     outcomes.map((outcome) => ({ ...outcome, rule })),
@@ -338,7 +338,7 @@ function summariseResourceGroupForPlan(group: MovingGroup): PlanInstance {
       ...(priority !== undefined && { priority }),
       ...(instance && { state: instance.state.value, nopreempt: !instance.preempts.value }),
     })),
-    preempts: !decideStickiness(group).sticky,
+    preempts: !translateNopreemptToStickiness(group).sticky,
     failoverMs: computeKeepalivedFailoverMs(group),
   };
 }

@@ -127,7 +127,7 @@ export function recordHowLinesAreTranslated(
   return directives.flatMap((directive) => (directive ? [{ ...outcome, directive }] : []));
 }
 
-export function recordSourceLinesAndReason(
+export function describeOriginOfClusterElement(
   rule: string,
   fidelity: Origin['fidelity'],
   why: string,
@@ -195,7 +195,7 @@ export function createPrimitive(parts: PrimitiveParts): Primitive {
  * @param restartsAfterFailure If true, Pacemaker restarts the resource after a failed monitor. If false, it ignores
  * that failure too.
  */
-export function buildOperationsThatIgnoreFailures(
+export function buildNonCriticalResourceOperations(
   interval: string,
   restartsAfterFailure = false,
 ): Operation[] {
@@ -287,7 +287,7 @@ const agentDescriptions: Readonly<Record<AgentName, string>> = {
  * Returns the files to install for one of kp2pcm's resource agents: first any agents that it builds on, then the agent
  * itself.
  */
-function collectAgentFiles(name: AgentName): PlanFile[] {
+function listFilesToInstallForAgent(name: AgentName): PlanFile[] {
   const baseAgent = findTargetOfAgentAlias(name);
   const agentFile: PlanFile = {
     path: getAgentInstallPath(name),
@@ -295,7 +295,7 @@ function collectAgentFiles(name: AgentName): PlanFile[] {
     content: agentText[name],
     why: agentDescriptions[name],
   };
-  return [...(baseAgent ? collectAgentFiles(baseAgent) : []), agentFile];
+  return [...(baseAgent ? listFilesToInstallForAgent(baseAgent) : []), agentFile];
 }
 
 /** Returns the files of all kp2pcm agents that these resources use. */
@@ -310,7 +310,7 @@ export function listAgentFilesForResources(resources: readonly Resource[]): Plan
  */
 export function listFilesForAgent(agent: string): PlanFile[] {
   const name = /^ocf:kp2pcm:(.+)$/.exec(agent)?.[1];
-  return name ? collectAgentFiles(name as AgentName) : [];
+  return name ? listFilesToInstallForAgent(name as AgentName) : [];
 }
 
 /**

@@ -1,4 +1,4 @@
-import { type AddressForm, addressFormsOf, profileOf, putsAllVipsInOneResource } from '../plan/contents.ts';
+import { type AddressForm, addressFormsOf, doVipsShareOneResource, profileOf } from '../plan/contents.ts';
 import type { AgentProfile } from '../plan/plan.ts';
 import type { TranslateOptions } from '../translation.ts';
 
@@ -13,16 +13,16 @@ export function chooseAgentProfile({
   former,
 }: TranslateOptions): AgentProfile {
   if (agents) return agents;
-  if (addresses && putsAllVipsInOneResource(addresses)) return 'fast';
+  if (addresses && doVipsShareOneResource(addresses)) return 'fast';
   if (earlierPlan) return profileOf(earlierPlan);
-  return [...(former?.values() ?? [])].some(putsAllVipsInOneResource) ? 'fast' : 'standard';
+  return [...(former?.values() ?? [])].some(doVipsShareOneResource) ? 'fast' : 'standard';
 }
 
 /**
  * Decides whether each VIP gets its own Pacemaker resource, or all VIPs of a resource group share one. Returns a
  * function that gives the decision for a group ID.
  */
-export function chooseVipResourceLayouts(options: TranslateOptions): (group: string) => AddressForm {
+export function decideWhetherVipsShareOneResource(options: TranslateOptions): (group: string) => AddressForm {
   if (chooseAgentProfile(options) === 'standard') return () => 'single';
   const { addresses, earlierPlan, former } = options;
   const isEarlierFast = earlierPlan !== undefined && profileOf(earlierPlan) === 'fast';

@@ -8,14 +8,16 @@ import { quoteText } from '../shell/quote-text.ts';
  * damage such text. For example, Pacemaker 2.1.5 turns `ü&x` into `ü`, and a tab into four spaces.
  */
 export function joinAsShellWords(argv: readonly string[]): string {
-  return argv.map((word) => (/^[ -~]*$/.test(word) ? quoteText(word) : encodeWithPrintf(word))).join(' ');
+  return argv
+    .map((word) => (/^[ -~]*$/.test(word) ? quoteText(word) : escapeShellWordAsAscii(word)))
+    .join(' ');
 }
 
 /**
  * Rewrites a shell word in plain ASCII, because Pacemaker's tools damage other characters. For example, `ü` becomes
  * `"$(printf '\303\274')"`, which the shell expands to `ü` again.
  */
-function encodeWithPrintf(word: string): string {
+function escapeShellWordAsAscii(word: string): string {
   const text = word.replace(/\n+$/, '');
   const format = [...new TextEncoder().encode(text)].map((byte) => {
     const character = String.fromCharCode(byte);

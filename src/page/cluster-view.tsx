@@ -202,7 +202,7 @@ interface ClusterViewProps {
  */
 export function ClusterView({ subject, isOld, missing }: ClusterViewProps) {
   const [chosenEvents, setEvents] = useState<readonly ClusterEvent[]>([]);
-  const changes = useMemo(() => keepOneFailurePerTrackedObject(changesOf(subject.elections)), [subject]);
+  const changes = useMemo(() => deduplicateSimulatedFailures(changesOf(subject.elections)), [subject]);
   const steps = useMemo(() => {
     // Drop the simulated failures of nodes and checks that no longer exist. The user may have removed them by editing a
     // configuration file.
@@ -260,7 +260,7 @@ export function ClusterView({ subject, isOld, missing }: ClusterViewProps) {
  * Reduces the list of simulated failures to one for each check on each node, because every failure becomes a button.
  * Without this, a track_file would get several buttons, one for each value that can be written to the file.
  */
-function keepOneFailurePerTrackedObject(changes: readonly Change[]): Change[] {
+function deduplicateSimulatedFailures(changes: readonly Change[]): Change[] {
   const failuresByTarget = new Map<string, Change>();
   for (const change of changes) {
     const { breaks } = change;

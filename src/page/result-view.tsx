@@ -190,13 +190,8 @@ function ConfigDifferencesView({ before, after }: Sides) {
         <p class="hint">Change the old or the new configuration, and see what that means for the cluster.</p>
       ) : (
         <div class="sides">
-          <ClusterDiagramWithChangedVips
-            title="The old cluster"
-            subject={before}
-            other={after}
-            as="removed"
-          />
-          <ClusterDiagramWithChangedVips title="The new cluster" subject={after} other={before} as="new" />
+          <DiagramOfAddedOrRemovedVips title="The old cluster" subject={before} other={after} as="removed" />
+          <DiagramOfAddedOrRemovedVips title="The new cluster" subject={after} other={before} as="new" />
         </div>
       )}
     </>
@@ -215,7 +210,7 @@ interface SideProps {
   readonly as: 'new' | 'removed';
 }
 
-function ClusterDiagramWithChangedVips({ title, subject, other, as }: SideProps) {
+function DiagramOfAddedOrRemovedVips({ title, subject, other, as }: SideProps) {
   const addresses = collectVips(subject);
   for (const address of collectVips(other)) addresses.delete(address);
   const [step] = useMemo(() => simulate(subject, []), [subject]);

@@ -27,14 +27,14 @@ function addPeersWithoutConfigFile(elections: readonly ElectionGroup[], plan: Pl
       contenders: [
         ...election.contenders,
         ...peersWithoutFile.flatMap((node) =>
-          firstNodeContenders.map((contender) => copyVrrpSettingsToPeer(contender, node, plan)),
+          firstNodeContenders.map((contender) => guessVrrpSettingsOfPeer(contender, node, plan)),
         ),
       ],
     };
   });
 }
 
-function copyVrrpSettingsToPeer(original: Contender, node: string, { instances }: Plan): Contender {
+function guessVrrpSettingsOfPeer(original: Contender, node: string, { instances }: Plan): Contender {
   return {
     ...original,
     node,

@@ -118,8 +118,8 @@ export type AddressForm = (typeof addressForms)[number];
  * True if the given value of `--addresses` (`list` or `migrating`) puts all VIPs of a resource group into one resource.
  * These values require `--agents fast`, because only kp2pcm's own resource agents can manage several VIPs at once.
  */
-export function putsAllVipsInOneResource(form: AddressForm): boolean {
-  return form !== 'single';
+export function doVipsShareOneResource(addressesOption: AddressForm): boolean {
+  return addressesOption !== 'single';
 }
 
 /**

@@ -27,7 +27,7 @@ export function mergeDuplicateKeepalivedProblems(diagnostics: readonly Diagnosti
  * - 1: a node that can never take over.
  * - 2: any other problem, such as a check that has no effect.
  */
-const getProblemSeverityRank = ({ code }: Diagnostic) =>
+const rankDiagnosticBySeverity = ({ code }: Diagnostic) =>
   /^KP2(?:03|04|08|13|14|15)$/.test(code) ? 0 : /^KP(?:146|158|222|223|358)$/.test(code) ? 1 : 2;
 
 /** Extracts the problems of the existing Keepalived setup from the messages, with the most severe problem first. */
@@ -36,7 +36,7 @@ export function listExistingKeepalivedProblems(diagnostics: readonly Diagnostic[
     diagnostic.isOfToday ? diagnostic : [],
   );
   return mergeDuplicateKeepalivedProblems(found)
-    .sort((one, other) => getProblemSeverityRank(one) - getProblemSeverityRank(other))
+    .sort((one, other) => rankDiagnosticBySeverity(one) - rankDiagnosticBySeverity(other))
     .map(({ summary, detail = '', help, at, notes }) => ({
       // MIGRATION.md lists problems as statements, so "did you mean X?" becomes "probably X is meant".
       summary: summary.replace(/; did you mean (.*)\?$/, '; probably $1 is meant'),

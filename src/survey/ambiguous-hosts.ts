@@ -1,5 +1,5 @@
 import { groupByKey } from '../../grammar/source/grouped.ts';
-import { joinSourceAndPeerAddresses, listVipsThatIdentifyCluster } from '../cluster/host-groups.ts';
+import { formatUnicastAddressesAsSortedString, listVipsThatIdentifyCluster } from '../cluster/host-groups.ts';
 import type { NodeConfiguration, VrrpInstance } from '../keepalived/node-configuration.ts';
 import { toIpAddressKey } from '../keepalived/words/ip-address.ts';
 
@@ -21,7 +21,7 @@ const maxClusterNodes = 32;
 const sharedSettings: Readonly<Record<string, (hostWithVip: HostWithVip) => string>> = {
   virtual_router_id: ({ instance }) => `${instance.virtualRouterId.value}`,
   'unicast peers': ({ instance }) =>
-    joinSourceAndPeerAddresses(instance) ?? `${instance.unicastPeers.length}`,
+    formatUnicastAddressesAsSortedString(instance) ?? `${instance.unicastPeers.length}`,
   passwords: ({ host }) => [...new Set(host.secrets.map((secret) => secret.slice(0, 8)))].sort().join('\n'),
 };
 

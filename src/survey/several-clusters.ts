@@ -35,13 +35,13 @@ export function warnIfHostsFormSeveralClusters(
  * Moves the warning that the hosts look like several clusters to the front of the messages. That mistake is the cause
  * of most other messages.
  */
-export function moveSeveralClustersWarningToFront(diagnostics: readonly Diagnostic[]): Diagnostic[] {
+export function prioritiseWarningAboutMixedClusters(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   return [
-    ...diagnostics.filter(isSeveralClustersWarning),
-    ...diagnostics.filter((diagnostic) => !isSeveralClustersWarning(diagnostic)),
+    ...diagnostics.filter(isWarningAboutMixedClusters),
+    ...diagnostics.filter((diagnostic) => !isWarningAboutMixedClusters(diagnostic)),
   ];
 }
 
-export function isSeveralClustersWarning({ code }: Diagnostic): boolean {
+export function isWarningAboutMixedClusters({ code }: Diagnostic): boolean {
   return code === useFindings.severalClusters.code;
 }

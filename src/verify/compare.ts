@@ -5,7 +5,7 @@ import {
   type ElectionGroup,
   listMasterNodes,
   type Masters,
-  markChecksOfStoppedServicesAsFailed,
+  markChecksFailedIfServiceIsStopped,
   type Settled,
   settle,
 } from '../keepalived/election.ts';
@@ -58,7 +58,7 @@ export interface Scheduler {
  * Returns the nodes on which Pacemaker runs the VIPs, leaving out nodes that are down. Pacemaker still lists a dead
  * node's resources as active if it has no quorum and therefore cannot fence that node.
  */
-export function listLiveNodesWithVips({ nodes }: Placement, { away }: Conditions): string[] {
+export function listOnlineNodesThatHoldVips({ nodes }: Placement, { away }: Conditions): string[] {
   return nodes.filter((node) => !away.has(node));
 }
 
@@ -176,7 +176,7 @@ export class GroupHistory {
 
   /** Returns the nodes on which Keepalived could hold the VIPs, given the current failures and the events so far. */
   predictKeepalivedMasters(conditions: Conditions): readonly (readonly string[])[] {
-    const election = adjustVrrpModelToImitatePacemaker(this.group, this.explanation);
+    const election = applyKnownDifferencesToElection(this.group, this.explanation);
     return listPossibleMasterNodes(
       election,
       simulateNextVrrpElection(this.possibleStates, election, conditions, this.seen.at(-1)?.conditions),
@@ -195,8 +195,8 @@ export class GroupHistory {
   ): Divergence | undefined {
     const { before } = this;
     const index = this.seen.push({ conditions, placement, ...(early && { start: { before, early } }) }) - 1;
-    const election = adjustVrrpModelToImitatePacemaker(this.group, this.explanation);
-    const { possible, agreeing, isEarly } = this.compareWithKeepalived(
+    const election = applyKnownDifferencesToElection(this.group, this.explanation);
+    const { possible, agreeing, isEarly } = this.comparePlacementWithVrrpElection(
       index,
       this.possibleStates,
       election,
@@ -219,7 +219,7 @@ export class GroupHistory {
    * - `possible`: all valid results.
    * - `agreeing`: the results in which Keepalived chooses the same node as Pacemaker.
    */
-  private compareWithKeepalived(
+  private comparePlacementWithVrrpElection(
     index: number,
     possibleStates: readonly ElectionState[],
     election: ElectionGroup,
@@ -235,10 +235,9 @@ export class GroupHistory {
       this.seen[index - 1]?.conditions,
     );
     const isEarly =
-      start !== undefined && !areVipsOnRightNodeDuringStartup(election, possible, start, explanation);
+      start !== undefined && !isPlacementValidWhileNodeStarts(election, possible, start, explanation);
     const agreeing = possible.filter(
-      ({ masters }) =>
-        !isEarly && doMastersMatchPacemakerPlacement(election, masters, placement, explanation),
+      ({ masters }) => !isEarly && isPlacementSameAsInKeepalived(election, masters, placement, explanation),
     );
     return { possible, agreeing, isEarly };
   }
@@ -252,10 +251,15 @@ export class GroupHistory {
   private explainMismatchByKnownDifferences(): readonly Deviation[] | undefined {
     const bySize = listSubsets(this.group.deviations).sort((a, b) => a.length - b.length);
     for (const chosen of bySize) {
-      const election = adjustVrrpModelToImitatePacemaker(this.group, chosen);
+      const election = applyKnownDifferencesToElection(this.group, chosen);
       let possibleStates: readonly ElectionState[] = [{ masters: [] }];
       for (const index of this.seen.keys())
-        possibleStates = this.compareWithKeepalived(index, possibleStates, election, chosen).agreeing;
+        possibleStates = this.comparePlacementWithVrrpElection(
+          index,
+          possibleStates,
+          election,
+          chosen,
+        ).agreeing;
       if (possibleStates.length === 0) continue;
       this.possibleStates = possibleStates;
       this.explanation = chosen;
@@ -265,7 +269,7 @@ export class GroupHistory {
   }
 }
 
-function adjustVrrpModelToImitatePacemaker(
+function applyKnownDifferencesToElection(
   { election }: ComparedGroup,
   deviations: readonly Deviation[],
 ): ElectionGroup {
@@ -280,14 +284,14 @@ function simulateNextVrrpElection(
 ): readonly ElectionState[] {
   const started = [...(last?.away ?? [])].filter((node) => !conditions.away.has(node));
   const next = possibleStates.flatMap(({ masters, stopped }) =>
-    settle(election, markChecksOfStoppedServicesAsFailed(election, stopped, conditions, last), masters, {
+    settle(election, markChecksFailedIfServiceIsStopped(election, stopped, conditions, last), masters, {
       started,
     }),
   );
   return [...new Map(next.map((end) => [`${end.masters} ${[...(end.stopped ?? [])]}`, end])).values()];
 }
 
-function doMastersMatchPacemakerPlacement(
+function isPlacementSameAsInKeepalived(
   election: ElectionGroup,
   masters: Masters,
   { nodes, whole, lacksService }: Placement,
@@ -305,16 +309,14 @@ function doMastersMatchPacemakerPlacement(
  * a delay.
  * - Stopped VIPs must start without waiting. Otherwise a check that hangs would keep them down forever.
  */
-function areVipsOnRightNodeDuringStartup(
+function isPlacementValidWhileNodeStarts(
   election: ElectionGroup,
   possible: readonly ElectionState[],
   { before, early }: NonNullable<Observation['start']>,
   explanation: readonly Deviation[],
 ): boolean {
   if (before.length === 0 ? early.nodes.length > 0 : early.nodes.join() === before.join()) return true;
-  return possible.some(({ masters }) =>
-    doMastersMatchPacemakerPlacement(election, masters, early, explanation),
-  );
+  return possible.some(({ masters }) => isPlacementSameAsInKeepalived(election, masters, early, explanation));
 }
 
 /** Returns one list of master nodes for each possible result of a VRRP election. Duplicate lists are removed. */
@@ -479,7 +481,7 @@ export class Comparison {
       const placement = state.placements.get(history.group.id);
       const expected = history.predictKeepalivedMasters(state.conditions);
       if (!placement) continue;
-      const found = { ...placement, nodes: listLiveNodesWithVips(placement, state.conditions) };
+      const found = { ...placement, nodes: listOnlineNodesThatHoldVips(placement, state.conditions) };
       if (expected.some((masterNodes) => masterNodes.join() === found.nodes.join())) continue;
       const divergence = { expected, found, isEarly: false, announcedBy: [] };
       recordDifference(this.found, history.group, { ...divergence, before: history.before }, scenario, true);

@@ -2,11 +2,11 @@ import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
 import { groupByKey } from '../../grammar/source/grouped.ts';
 import {
   type Contender,
+  copyGroupWithModifiedChecks,
   type ElectionGroup,
   type ElectionMember,
   listEffectiveTrackedObjects,
   type TrackedObject,
-  transformTrackLists,
 } from '../keepalived/election.ts';
 import { listPrimitivesInGroupOrClone, servicesOf } from '../plan/contents.ts';
 import {
@@ -58,16 +58,16 @@ const adjustmentsByMessageCode: Readonly<Record<string, ElectionAdjustment>> = {
   KP314: (group) => overrideInstanceSettings(group, () => ({ takesAtStart: false })),
   KP205: (group) => overrideInstanceSettings(group, () => ({ takesAtStart: false })),
   KP313: (group) => ({ ...group, clamps: false }),
-  KP420: addMissingInstancesToSyncGroup,
-  KP354: simulateServicesMonitoredByPacemaker,
+  KP420: simulateSameInstancesOnAllNodes,
+  KP354: replaceWeightsWithColocationScores,
   // In the model of Keepalived, treat a checked service, such as haproxy, as stopped on the backup nodes. After the
   // migration, that service runs only on the node that holds the VIPs.
   KP356: (group) =>
-    transformTrackLists(group, (tracked) =>
+    copyGroupWithModifiedChecks(group, (tracked) =>
       tracked.map((object) =>
         object.asks === undefined || object.stopped
           ? object
-          : { ...object, stopped: createStoppedServiceRecord(object.asks) },
+          : { ...object, stopped: describeUnitAsStoppedOnBackups(object.asks) },
       ),
     ),
   // In the model of Keepalived, copy the priority and preemption setting of a sync group's first instance to its other
@@ -75,13 +75,13 @@ const adjustmentsByMessageCode: Readonly<Record<string, ElectionAdjustment>> = {
   KP306: (group) =>
     overrideInstanceSettings(group, ({ members: [first] }) => getPriorityAndPreemption(first)),
   KP421: (group) =>
-    overrideInstanceSettings(group, (contender) => ({ tracked: mergeTrackedObjects(contender) })),
-  KP211: mergeInstancesIntoSyncGroup,
+    overrideInstanceSettings(group, (contender) => ({ tracked: listDistinctChecksOfSyncGroup(contender) })),
+  KP211: simulateSyncGroupOnAllNodes,
   KP203: (group) => overrideInstanceSettings(group, () => ({ virtualRouterId: 0 })),
   KP204: (group) => overrideInstanceSettings(group, () => ({ advertised: [] })),
   KP214: (group) => overrideInstanceSettings(group, () => ({ version: 3 })),
   KP382: (group) =>
-    transformTrackLists(group, (tracked) =>
+    copyGroupWithModifiedChecks(group, (tracked) =>
       tracked.flatMap(({ inPacemaker, ...object }) =>
         inPacemaker === 'success' ? [] : { ...object, weight: inPacemaker ?? object.weight },
       ),
@@ -89,7 +89,7 @@ const adjustmentsByMessageCode: Readonly<Record<string, ElectionAdjustment>> = {
   KP208: (group) => overrideInstanceSettings(group, () => ({ advertIntervalMs: 1000 })),
 };
 
-const createStoppedServiceRecord = (unit: string) =>
+const describeUnitAsStoppedOnBackups = (unit: string) =>
   ({ unit, state: 'backup', isOwn: false, isGuess: false, isNoticedFirst: false, by: [] }) as const;
 
 interface PlanWithMessages {
@@ -115,7 +115,7 @@ export function listReportedBehaviourDifferences(
       .flat();
     if (lines.length === 0) return [];
     const applyToElection = (election: ElectionGroup) => change(election, instance, plan);
-    const withoutService = change === simulateServicesMonitoredByPacemaker;
+    const withoutService = change === replaceWeightsWithColocationScores;
     return [
       {
         code,
@@ -132,7 +132,7 @@ export function listReportedBehaviourDifferences(
  * Returns a copy of a simulated VRRP election that behaves as Pacemaker will. To achieve this, it applies each
  * difference between Keepalived and Pacemaker that kp2pcm reported during the translation.
  */
-export function adaptElectionToPacemakerBehaviour(
+export function modelFailoverAfterMigration(
   group: ElectionGroup,
   translation: PlanWithMessages,
 ): ElectionGroup {
@@ -189,7 +189,7 @@ function overrideInstanceSettings(
  * - For a clone with a finite colocation score, the weight is as large as that score.
  * - For any other service, the weight is 0, so a failure makes the node give up the VIPs.
  */
-function simulateServicesMonitoredByPacemaker(
+function replaceWeightsWithColocationScores(
   group: ElectionGroup,
   { group: id }: PlanInstance,
   plan: Plan,
@@ -205,7 +205,7 @@ function simulateServicesMonitoredByPacemaker(
     const score = isMember ? 'INFINITY' : cloneColocation?.score;
     return score === undefined ? [] : [{ id: service.id, score, places, isMember }];
   });
-  return transformTrackLists(group, (tracked) => {
+  return copyGroupWithModifiedChecks(group, (tracked) => {
     const counted = new Set<string>();
     return tracked.flatMap((object): TrackedObject[] => {
       const service = services.find(({ places }) =>
@@ -230,7 +230,7 @@ function getPriorityAndPreemption(member?: ElectionMember): Partial<ElectionMemb
 }
 
 /** Completes a sync group on nodes that configure only some of its VRRP instances, by adding the missing instances. */
-function addMissingInstancesToSyncGroup(group: ElectionGroup): ElectionGroup {
+function simulateSameInstancesOnAllNodes(group: ElectionGroup): ElectionGroup {
   const allMembers = new Map(
     group.contenders.flatMap(({ members }) => members.map((member) => [member.instance, member] as const)),
   );
@@ -253,7 +253,7 @@ function addMissingInstancesToSyncGroup(group: ElectionGroup): ElectionGroup {
  * Returns all scripts, interfaces and other checks that the instances of a sync group track, each only once. If the
  * instances give a check different weights, weight 0 takes precedence.
  */
-function mergeTrackedObjects(contender: Contender): TrackedObject[] {
+function listDistinctChecksOfSyncGroup(contender: Contender): TrackedObject[] {
   const objects = contender.members.flatMap((member) => listEffectiveTrackedObjects(contender, member));
   const same = groupByKey(objects, ({ kind, name }) => `${kind} ${name}`);
   return [...same.values()].map((some) => some.find(({ weight }) => weight === 0) ?? some[0]);
@@ -263,7 +263,7 @@ function mergeTrackedObjects(contender: Contender): TrackedObject[] {
  * Changes the model of a VRRP election for the case that only some nodes put their instances into a sync group. Every
  * node then gets such a group, because Pacemaker moves these instances together on all nodes.
  */
-function mergeInstancesIntoSyncGroup(group: ElectionGroup): ElectionGroup {
+function simulateSyncGroupOnAllNodes(group: ElectionGroup): ElectionGroup {
   const contenders = [...groupByKey(group.contenders, ({ node }) => node)].map(
     ([node, nodeContenders]): Contender => {
       if (nodeContenders.length === 1) return nodeContenders[0];

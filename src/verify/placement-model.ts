@@ -6,13 +6,13 @@ import {
   type ClusterEvent,
   type Conditions,
   computePriorityAdjustment,
+  doesNotifyScriptStopTrackedService,
   type ElectionGroup,
   findChecksOfStoppedServices,
   getTrackedObjectState,
-  hasCheckBrokenByNotifyScript,
+  keepChecksIfServiceStaysStopped,
   listTrackedObjects,
   type ObjectName,
-  selectChecksOfStillStoppedServices,
   type TrackedObject,
   usualConditions,
 } from '../keepalived/election.ts';
@@ -57,14 +57,14 @@ export interface WatchedAttribute {
  */
 type AttributeEncoder = (state: number, parameters: Primitive['attributes']) => string;
 
-const returnOneIfCheckFails: AttributeEncoder = (state) => (state === 0 ? '1' : '0');
-const returnOneIfCheckSucceeds: AttributeEncoder = (state) => (state === 0 ? '0' : '1');
+const encodeFailureAsOne: AttributeEncoder = (state) => (state === 0 ? '1' : '0');
+const encodeSuccessAsOne: AttributeEncoder = (state) => (state === 0 ? '0' : '1');
 
 const encodersByAgent: Readonly<Record<string, AttributeEncoder>> = {
-  'ocf:kp2pcm:track': returnOneIfCheckFails,
-  'ocf:kp2pcm:track-process': returnOneIfCheckFails,
-  'ocf:heartbeat:ethmonitor': returnOneIfCheckSucceeds,
-  'ocf:pacemaker:ping': returnOneIfCheckSucceeds,
+  'ocf:kp2pcm:track': encodeFailureAsOne,
+  'ocf:kp2pcm:track-process': encodeFailureAsOne,
+  'ocf:heartbeat:ethmonitor': encodeSuccessAsOne,
+  'ocf:pacemaker:ping': encodeSuccessAsOne,
   // `verify` compares only stable states, in which every preempt_delay has expired.
   'ocf:kp2pcm:preempt-delay': () => '0',
   'ocf:kp2pcm:track-file': (value, { weight = '1', reverse = 'false' }) => {
@@ -86,7 +86,7 @@ export function listNodeAttributesSetByChecks(
   const { primitives, services } = getResourceLookupTables(plan);
   return primitives.flatMap((resource): WatchedAttribute | WatchedAttribute[] => {
     const { agent, attributes } = resource;
-    if (services.includes(resource)) return listFailCountAttributes(resource, plan, objects);
+    if (services.includes(resource)) return getFailureAttributesOfService(resource, plan, objects);
     const attribute = attributes['name'];
     if (attribute === undefined) return [];
     const nodes = listNodesAllowedToRunClone(resource, plan);
@@ -151,12 +151,12 @@ const neverExpires = '4102444800';
  * Returns the two node attributes in which Pacemaker records a failed monitor of a service: fail-count and
  * last-failure.
  */
-function listFailCountAttributes(
+function getFailureAttributesOfService(
   service: Primitive,
   plan: Plan,
-  objects: readonly TrackedObject[],
+  trackedObjects: readonly TrackedObject[],
 ): WatchedAttribute[] {
-  const object = findKeepalivedCheckForResource(service, objects);
+  const object = findKeepalivedCheckForResource(service, trackedObjects);
   const interval = service.operations.find(({ name }) => name === 'monitor')?.options['interval'];
   if (!object || interval === undefined) return [];
   const operation = `${service.id}#monitor_${parseDurationMs(interval)}`;
@@ -197,7 +197,7 @@ function findKeepalivedCheckForResource(
   const defined = objects.filter(
     ({ kind, from }) =>
       kind !== 'interface' &&
-      from.some((span) => origin.from.some((place) => haveSameFileLineAndColumn(span, place))),
+      from.some((span) => origin.from.some((place) => isSameSourcePosition(span, place))),
   );
   const findByAttribute = (attribute = '') =>
     defined.find(({ kind, name }) => toNodeAttributeName(attributePrefixes[kind], name) === attribute);
@@ -213,7 +213,7 @@ function doesCheckAlwaysSucceed({ kind, name }: ObjectName, objects: readonly Tr
   );
 }
 
-function haveSameFileLineAndColumn(span: Span, place: Place): boolean {
+function isSameSourcePosition(span: Span, place: Place): boolean {
   return span.file === place.file && span.line === place.line && span.column === place.column;
 }
 
@@ -290,7 +290,7 @@ export class RunningServices {
         }),
       ),
     );
-    this.elections = elections.filter(hasCheckBrokenByNotifyScript).flatMap((election) => {
+    this.elections = elections.filter(doesNotifyScriptStopTrackedService).flatMap((election) => {
       const instance = findResourceGroupForElection(election, plan);
       return instance ? [{ election, group: instance.group }] : [];
     });
@@ -327,7 +327,7 @@ export class RunningServices {
   applyEvent({ conditions: before, placements }: PacemakerState, event: ClusterEvent): Conditions {
     const now = after(before, event);
     return this.addCheckFailuresOfStoppedServices(
-      { ...now, stopped: selectChecksOfStillStoppedServices(before.stopped, before, now) },
+      { ...now, stopped: keepChecksIfServiceStaysStopped(before.stopped, before, now) },
       placements,
       'at once',
     );

@@ -6,16 +6,16 @@ import {
   type ElectionGroup,
   isInFaultState,
   listMasterNodes,
-  listPriorityAndAppliedWeights,
+  listTermsOfEffectivePriority,
   listTrackedObjects,
   type Masters,
-  markChecksOfStoppedServicesAsFailed,
+  markChecksFailedIfServiceIsStopped,
   type Settled,
   settle,
 } from '../keepalived/election.ts';
 import { formatSeconds } from '../plan/failover-time.ts';
 import { type FailoverFault, formatFileAndLine, type Plan } from '../plan/plan.ts';
-import { GroupHistory, listLiveNodesWithVips, type VerificationSubject } from './compare.ts';
+import { GroupHistory, listOnlineNodesThatHoldVips, type VerificationSubject } from './compare.ts';
 import { findResourceGroupForElection, listReportedBehaviourDifferences } from './deviations.ts';
 import {
   listNodeAttributesSetByChecks,
@@ -30,7 +30,7 @@ import { describeEvent, describeVipMove } from './report.ts';
  * Returns the mistakes in keepalived.conf that concern the check or interface that has just failed in the simulation.
  * Such a mistake can explain why the failure causes no failover. Returns an empty list for other kinds of events.
  */
-function findConfigProblemsRelatedToFailure(
+function findConfigMistakesInFailedCheck(
   event: ClusterEvent | undefined,
   { plan, elections }: VerificationSubject,
 ): readonly FailoverFault[] {
@@ -106,7 +106,7 @@ export function simulate(subject: VerificationSubject, events: readonly ClusterE
       const placement = now.placements.get(history.group.id);
       if (!placement) throw new Error(`the model has no group ${history.group.id}`);
       const applyStoppedServices = (previous?: typeof conditions) =>
-        markChecksOfStoppedServicesAsFailed(election, group.settled.stopped, conditions, previous);
+        markChecksFailedIfServiceIsStopped(election, group.settled.stopped, conditions, previous);
       const atEvent = applyStoppedServices(before?.conditions);
       const possible = settle(election, atEvent, group.settled.masters, getElectionOptions(event));
       const nodesOf = (masters: Masters) => listMasterNodes(election, masters);
@@ -132,7 +132,7 @@ export function simulate(subject: VerificationSubject, events: readonly ClusterE
         ),
         pacemaker: describeWhereVipsRun(
           before?.placements.get(history.group.id)?.nodes ?? [],
-          listLiveNodesWithVips(placement, conditions),
+          listOnlineNodesThatHoldVips(placement, conditions),
           hasQuorum
             ? describeLocationScores(plan, now.scores.get(history.group.id))
             : describeNodesWithoutQuorum(plan, conditions),
@@ -145,7 +145,7 @@ export function simulate(subject: VerificationSubject, events: readonly ClusterE
       ...(event && { event: describeEvent(event) }),
       conditions,
       groups: simulated,
-      faults: findConfigProblemsRelatedToFailure(event, subject),
+      faults: findConfigMistakesInFailedCheck(event, subject),
     });
   }
   return steps;
@@ -236,7 +236,7 @@ function describePriorities(election: ElectionGroup, conditions: Conditions): Ma
       if (conditions.away.has(node) || !member) return [node, 'is down'];
       if (isInFaultState(contender, conditions)) return [node, 'is in FAULT'];
       const total = computeEffectivePriority(election, contender, member, conditions);
-      const sum = formatSum(listPriorityAndAppliedWeights(contender, member, conditions), total);
+      const sum = formatSum(listTermsOfEffectivePriority(contender, member, conditions), total);
       return [node, member.preempts ? sum : `${sum} (nopreempt)`];
     }),
   );

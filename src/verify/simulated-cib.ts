@@ -72,7 +72,7 @@ const keptVipCount = 2;
  * A VIP is kept if a constraint refers to it. The stickiness of the remaining members is raised, so that the group's
  * total stickiness stays the same.
  */
-export function removeMostVipsToSpeedUpSimulation(
+export function limitVipsPerGroupForSimulation(
   cib: string,
   plan: Plan,
 ): { readonly cib: string; readonly plan: Plan } {
@@ -116,7 +116,7 @@ export function removeMostVipsToSpeedUpSimulation(
  * Returns a CIB that contains only the resources of the given plan. All other resources are removed, together with
  * their constraints and their operation history.
  */
-export function restrictCibToResourcesOfPlan(cib: string, part: Plan): string {
+export function removeUnsimulatedResourcesFromCib(cib: string, part: Plan): string {
   const kept = new Set(part.resources.map(({ id }) => id));
   const removeElements = (text: string, element: string, references: string): string =>
     text.replace(
@@ -137,6 +137,6 @@ export function restrictCibToResourcesOfPlan(cib: string, part: Plan): string {
 }
 
 /** True if any location rule in the CIB uses the node attribute, either in a condition or as its score. */
-export function hasRuleUsingNodeAttribute(cib: string, attribute: string): boolean {
+export function isNodeAttributeUsedInCib(cib: string, attribute: string): boolean {
   return cib.includes(`attribute=${quoteXml(attribute)}`);
 }

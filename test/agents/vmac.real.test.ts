@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { mapInstancesToVirtualInterfaces } from '../../src/keepalived/instances/interfaces.ts';
+import { getVirtualInterfaceOfEachInstance } from '../../src/keepalived/instances/interfaces.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { translate } from '../../src/translate.ts';
 import {
@@ -75,7 +75,9 @@ const oneAddress = 'virtual_ipaddress {\n192.0.2.10/24\n}';
 
 /** Returns the parameters of the vmac agent for the first VMAC interface in a keepalived.conf. */
 function getVmacAgentParameters(configuration: string, families = 'ipv4'): Record<string, string> {
-  const [vmacInterface] = mapInstancesToVirtualInterfaces(parseKeepalivedConf(configuration).value).values();
+  const [vmacInterface] = getVirtualInterfaceOfEachInstance(
+    parseKeepalivedConf(configuration).value,
+  ).values();
   if (vmacInterface?.mac === undefined) throw new Error('no virtual MAC address is read');
   return { interface: vmacInterface.name, base: vmacInterface.base, mac: vmacInterface.mac, families };
 }

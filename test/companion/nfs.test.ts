@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { reportFeaturesThatNeedFullScripts } from '../../src/emit/plain/refusals.ts';
+import { reportFeaturesUnsupportedInPlainMode } from '../../src/emit/plain/refusals.ts';
 import { parseExports } from '../../src/keepalived/services/storage-files.ts';
 import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import { initCompanion, translate } from '../../src/translate.ts';
@@ -110,7 +110,7 @@ describe('the translation', () => {
       'IPaddr2 10s',
       'nfsnotify 30s',
     ]);
-    expect(reportFeaturesThatNeedFullScripts(plan)).toMatchObject([
+    expect(reportFeaturesUnsupportedInPlainMode(plan)).toMatchObject([
       { summary: '--plain cannot migrate an NFS server' },
     ]);
     expect(primitives.filter(({ agent }) => agent.includes('kp2pcm'))).toEqual([]);

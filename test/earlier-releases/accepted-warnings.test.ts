@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { groupByKey } from '../../grammar/source/grouped.ts';
 import { isAcceptedWarning } from '../../src/companion/accepted.ts';
-import { restoreOldPhraseInWarning } from '../../src/earlier-releases/warning-lines/rewording.ts';
+import { convertWarningToEarlierWording } from '../../src/earlier-releases/warning-lines/rewording.ts';
 import { translate } from '../../src/index.ts';
 import { buildTranslateInputForFixture, translatedCases } from '../fixtures.ts';
 
@@ -40,6 +40,6 @@ describe('undoRewording', () => {
     ['VI_1: the VIP $& is down', 'the VIP {vip} is down', '{vip} is away', 'VI_1: $& is away'],
     ['the VIP x is up', 'the VIP {vip} is down', '{vip} is away', 'the VIP x is up'],
   ])('restores "%s"', (line, now, earlier, expected) => {
-    expect(restoreOldPhraseInWarning(line, { code: 'KP000', now, earlier })).toBe(expected);
+    expect(convertWarningToEarlierWording(line, { code: 'KP000', now, earlier })).toBe(expected);
   });
 });

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { renderConfigurationXml } from '../../src/emit/cib.ts';
-import { removeMostVipsToSpeedUpSimulation } from '../../src/verify/simulated-cib.ts';
+import { limitVipsPerGroupForSimulation } from '../../src/verify/simulated-cib.ts';
 import { planNodes } from '../memory-tree.ts';
 import { renderVrrpPair } from '../vrrp-instance.ts';
 
@@ -8,7 +8,7 @@ it('two addresses of a group stand for all, and want to stay as much', () => {
   const addresses = Array.from({ length: 10 }, (_, index) => `192.0.2.${index + 10}/24`);
   const { plan } = planNodes(renderVrrpPair({ lines: 'nopreempt', addresses }), { addresses: 'single' });
   const whole = renderConfigurationXml(plan).join('\n');
-  const smaller = removeMostVipsToSpeedUpSimulation(whole, plan);
+  const smaller = limitVipsPerGroupForSimulation(whole, plan);
   const countOccurrences = (text: string, word: string) => text.split(word).length - 1;
   expect([whole, smaller.cib].map((text) => countOccurrences(text, 'type="IPaddr2"'))).toEqual([10, 2]);
   expect(countOccurrences(smaller.cib, '<primitive ')).toBe(countOccurrences(whole, '<primitive ') - 8);

@@ -20,9 +20,9 @@ import {
 } from '../../verify/placement-model.ts';
 import {
   bringNodeBackOnline,
-  hasRuleUsingNodeAttribute,
-  removeMostVipsToSpeedUpSimulation,
-  restrictCibToResourcesOfPlan,
+  isNodeAttributeUsedInCib,
+  limitVipsPerGroupForSimulation,
+  removeUnsimulatedResourcesFromCib,
   setNodeAttributes,
   setOnlineNodes,
 } from '../../verify/simulated-cib.ts';
@@ -123,7 +123,7 @@ export function adaptCibToPacemakerVersion(version: string, cib: string): string
  */
 export class CrmSimulation implements Scheduler {
   private readonly workspace: { readonly run: RunProgram; readonly directory: string };
-  private readonly reducedCluster: ReturnType<typeof removeMostVipsToSpeedUpSimulation>;
+  private readonly reducedCluster: ReturnType<typeof limitVipsPerGroupForSimulation>;
   private readonly watched: readonly WatchedAttribute[];
   private readonly runningServices: RunningServices;
   private started: Promise<SimulatedState> | undefined;
@@ -136,7 +136,7 @@ export class CrmSimulation implements Scheduler {
    */
   constructor(cib: string, { plan, elections }: VerificationSubject, workspace: CrmSimulation['workspace']) {
     this.workspace = workspace;
-    this.reducedCluster = removeMostVipsToSpeedUpSimulation(cib, plan);
+    this.reducedCluster = limitVipsPerGroupForSimulation(cib, plan);
     this.watched = listNodeAttributesSetByChecks(plan, elections);
     this.runningServices = new RunningServices({ plan, elections });
   }
@@ -189,12 +189,12 @@ export class CrmSimulation implements Scheduler {
     wholeCib: string,
     placements: PacemakerState['placements'],
   ): PartState {
-    const cib = restrictCibToResourcesOfPlan(wholeCib, plan);
+    const cib = removeUnsimulatedResourcesFromCib(wholeCib, plan);
     const ids = new Set(plan.resources.map(({ id }) => id));
     const watched = this.watched.filter(({ attribute, isCounted }) =>
       isCounted
         ? ids.has(attribute.replace(/^(?:fail-count|last-failure)-|#.*$/g, ''))
-        : hasRuleUsingNodeAttribute(cib, attribute),
+        : isNodeAttributeUsedInCib(cib, attribute),
     );
     return {
       part: { plan, watched, states: new Map() },
@@ -216,11 +216,11 @@ export class CrmSimulation implements Scheduler {
     }
     const from = before as SimulatedState;
     if (event.kind === 'returns') {
-      const early = await this.simulateChangeForWholeCluster(from, conditions, {
+      const early = await this.simulateEventForWholeCluster(from, conditions, {
         quorate,
         silent: event.node,
       });
-      const state = await this.simulateChangeForWholeCluster(early, conditions, {
+      const state = await this.simulateEventForWholeCluster(early, conditions, {
         quorate,
         updated: [event.node],
       });
@@ -229,7 +229,7 @@ export class CrmSimulation implements Scheduler {
     const flag = event.kind === 'dies' ? '--node-fail' : event.kind === 'leaves' ? '--node-down' : undefined;
     const change = flag === undefined ? { updated: [event.node] } : { injected: [flag, event.node] };
     return this.simulateUntilNoResourceMoves(
-      await this.simulateChangeForWholeCluster(from, conditions, { quorate, ...change }),
+      await this.simulateEventForWholeCluster(from, conditions, { quorate, ...change }),
       quorate,
     );
   }
@@ -249,13 +249,13 @@ export class CrmSimulation implements Scheduler {
       .map(({ name }) => name)
       .filter((name) => !changedConditions.away.has(name));
     return this.simulateUntilNoResourceMoves(
-      await this.simulateChangeForWholeCluster(state, changedConditions, { quorate, updated }),
+      await this.simulateEventForWholeCluster(state, changedConditions, { quorate, updated }),
       quorate,
       roundsLeft - 1,
     );
   }
 
-  private async simulateChangeForWholeCluster(
+  private async simulateEventForWholeCluster(
     before: SimulatedState,
     conditions: Conditions,
     change: Change,
@@ -264,7 +264,7 @@ export class CrmSimulation implements Scheduler {
     // Simulate the independent resource groups one after another. Running them in parallel would gain nothing, because
     // `verify` already runs one failure scenario per processor.
     for (const state of before.parts)
-      parts.push(await this.simulateChangeForResourceGroups(state, conditions, change));
+      parts.push(await this.simulateEventForResourceGroups(state, conditions, change));
     return { conditions, parts, placements: new Map(parts.flatMap(({ placements }) => [...placements])) };
   }
 
@@ -272,7 +272,7 @@ export class CrmSimulation implements Scheduler {
    * Simulates how some resource groups react to one change, such as a node failure. The result is cached, so
    * crm_simulate does not run again when the same change happens in the same cluster state.
    */
-  private simulateChangeForResourceGroups(
+  private simulateEventForResourceGroups(
     { part, file: from, placements }: PartState,
     conditions: Conditions,
     { quorate, injected = [], silent, updated = [] }: Change,
@@ -306,8 +306,8 @@ export class CrmSimulation implements Scheduler {
 
   /** Runs crm_simulate on a CIB. Returns the resulting placements, and the file that contains the resulting CIB. */
   private async runCrmSimulate(cib: string, plan: Plan, injected: readonly string[] = [], quorate = true) {
-    // To simulate the loss of quorum, set have-quorum="0" in the CIB. Do so only in that case, because crm_simulate
-    // 2.1.5 lets this attribute override its command line option `--quorum=1`.
+    // Set have-quorum="0" in the CIB to simulate the loss of quorum. Scenarios with quorum must not have that value,
+    // because crm_simulate 2.1.5 lets it override the option `--quorum=1`.
     const file = this.writeTemporaryCibFile(
       quorate ? cib : cib.replace(/ have-quorum="[^"]*"/, ' have-quorum="0"'),
     );

@@ -5,7 +5,7 @@ import { clusterRewordings } from './cluster.ts';
 import { mappingRewordings } from './mapping.ts';
 import { outputRewordings } from './output.ts';
 import { readingRewordings } from './reading.ts';
-import { restoreOldPhraseInWarning } from './rewording.ts';
+import { convertWarningToEarlierWording } from './rewording.ts';
 import { serviceRewordings } from './service.ts';
 import { storageRewordings } from './storage.ts';
 
@@ -21,5 +21,5 @@ export function restoreEarlierWarningText(code: string, summary: string): string
   ]
     .flat()
     .filter((rewording) => rewording.code === code)
-    .reduce(restoreOldPhraseInWarning, summary);
+    .reduce(convertWarningToEarlierWording, summary);
 }

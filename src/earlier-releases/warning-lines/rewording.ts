@@ -17,7 +17,7 @@ const placeholder = /\{(\w+)\}/g;
  * Replaces one phrase in the first line of a warning with the phrase that earlier kp2pcm releases printed, for example
  * "has no VIP" with "has no address". If the line does not contain the phrase, it is returned unchanged.
  */
-export function restoreOldPhraseInWarning(line: string, { now, earlier }: Rewording): string {
+export function convertWarningToEarlierWording(line: string, { now, earlier }: Rewording): string {
   const [opening = '', ...rest] = now.split(placeholder);
   if (rest.length === 0) return line.replaceAll(now, () => earlier);
 

@@ -31,7 +31,7 @@ export function formatPcsCommandsWithComments(plan: Plan, pcs: PcsDialect) {
       .filter((command) => command.step === step)
       .map((command, index, all) => ({
         comments: wrapText(
-          formatCommandComment(command, findConfigLinesOfCommand(plan, command, all[index + 1])),
+          formatCommandComment(command, findKeepalivedLinesToCite(plan, command, all[index + 1])),
           lineWidth - '# '.length,
         ),
         lines: wrapShellArguments(adapt(replaceSecretsWithVariables(plan, command.words))),
@@ -39,14 +39,14 @@ export function formatPcsCommandsWithComments(plan: Plan, pcs: PcsDialect) {
   return {
     clusterCommands: layOutStep('cluster', (words) => adaptClusterSetupCommand(words, namesCluster)),
     namesCluster,
-    planCommands: layOutStep('configure', addCibFileOptionToCommand),
+    planCommands: layOutStep('configure', makeCommandEditCibFile),
   };
 }
 
 /**
  * Returns the lines of keepalived.conf that a pcs command comes from, so that a comment in the script can cite them.
  */
-function findConfigLinesOfCommand(
+function findKeepalivedLinesToCite(
   plan: Plan,
   { words, from }: ScriptCommand,
   next: ScriptCommand | undefined,
@@ -84,7 +84,7 @@ function adaptClusterSetupCommand(words: CommandWord[], namesCluster: boolean): 
   return words[2] === 'setup' ? [...inlinedWords, '--start', '--wait=120'] : inlinedWords;
 }
 
-function addCibFileOptionToCommand([program = '', ...rest]: CommandWord[]): CommandWord[] {
+function makeCommandEditCibFile([program = '', ...rest]: CommandWord[]): CommandWord[] {
   return program === 'pcs' ? [program, '-f', 'new.xml', ...rest] : ['CIB_file=new.xml', program, ...rest];
 }
 

@@ -101,7 +101,7 @@ export function hasNotifyScripts(plan: Plan): boolean {
  * Returns the commands with which rollback.sh hands the routes of ocf:heartbeat:Route resources back to Keepalived.
  * Each command sets the protocol number of a route to 18, by which Keepalived recognises its own routes.
  */
-export function listCommandsToHandBackRoutes(plan: Plan): string[] {
+export function listCommandsToGiveRoutesToKeepalived(plan: Plan): string[] {
   const keywords = { device: 'dev', gateway: 'via', source: 'src', table: 'table' };
   return getResourceLookupTables(plan)
     .primitives.filter(({ agent }) => agent === 'ocf:heartbeat:Route')

@@ -15,7 +15,7 @@ interface UnsupportedFeature {
  * Checks whether the simplified scripts that `--plain` generates can migrate this plan safely. Returns one error for
  * each unsupported feature, such as a load balancer.
  */
-export function reportFeaturesThatNeedFullScripts(
+export function reportFeaturesUnsupportedInPlainMode(
   plan: Plan,
   diagnostics: readonly Diagnostic[] = [],
 ): Diagnostic[] {
@@ -31,7 +31,7 @@ export function reportFeaturesThatNeedFullScripts(
   const obstacles = [findUnsupportedVips, findUnsupportedServices, findUnsupportedSettings].flatMap((find) =>
     find(plan),
   );
-  obstacles.push(...findChecksThatTestKeepalived(diagnostics));
+  obstacles.push(...findChecksThatNeedKeepalivedRunning(diagnostics));
   // If no unsupported feature was found, reject the resource agents that contain Python, because `--plain` allows only
   // shell code. An unsupported feature often needs such an agent, so reporting both would show one problem twice.
   const all = obstacles.length > 0 ? obstacles : findAgentsThatNeedPython(plan);
@@ -140,7 +140,7 @@ function findUnsupportedSettings(plan: Plan): UnsupportedFeature[] {
   return [...settings, ...overwrittenFiles];
 }
 
-function findChecksThatTestKeepalived(diagnostics: readonly Diagnostic[]): UnsupportedFeature[] {
+function findChecksThatNeedKeepalivedRunning(diagnostics: readonly Diagnostic[]): UnsupportedFeature[] {
   return diagnostics
     .filter(({ code }) => code === pacemakerFindings.scriptAsksForKeepalived.code)
     .map(({ at }) => ({

@@ -7,7 +7,7 @@ import { estimateElectionSeconds, getStateDirectoryPath, listHostNameArguments }
  * Returns the values for the sections of MIGRATION.md that describe the simplified scripts of the `--plain` option.
  * Returns null if that option was not used.
  */
-export function describeSimplifiedScriptsForReport(plan: Plan) {
+export function buildReportDataForPlainMode(plan: Plan) {
   if (!plan.plain) return null;
   const nameArguments = listHostNameArguments(plan);
   const linkLocal = getResourceLookupTables(plan).addresses.filter(({ byInterface }) => byInterface);

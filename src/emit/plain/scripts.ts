@@ -15,7 +15,7 @@ import {
   getCorosyncDropInPath,
   hasNotifyScripts,
   listCleanupCommands,
-  listCommandsToHandBackRoutes,
+  listCommandsToGiveRoutesToKeepalived,
   listCommandsToSetInitialVrrpState,
   listManagedSystemdUnits,
   listResourcesToStartAtCutover,
@@ -95,7 +95,7 @@ function buildDataForScriptTemplates(plan: Plan, pcs: PcsDialect) {
     waiting: listResourcesToStartAtCutover(plan),
     units,
     notifiers: listCommandsToSetInitialVrrpState(plan),
-    routeMarks: listCommandsToHandBackRoutes(plan),
+    routeMarks: listCommandsToGiveRoutesToKeepalived(plan),
     cleanups: listCleanupCommands(plan),
     leftRunning: describeServicesUnmanagedAfterRollback(plan),
     files: plan.files.map(({ node, why, ...file }) => ({

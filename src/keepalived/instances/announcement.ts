@@ -14,7 +14,7 @@ import {
   type Setting,
   type ValueParseResult,
 } from '../words/reading-log.ts';
-import { overrideSettingInStrictMode } from './strict-mode.ts';
+import { forceValueRequiredByStrictMode } from './strict-mode.ts';
 
 /**
  * The settings for the gratuitous ARPs and unsolicited neighbour advertisements with which a master announces its VIPs.
@@ -83,7 +83,7 @@ export function readGarpSettings(
   };
   const readLowerPrioritySetting = (keyword: string, fallback: Setting<number>) => {
     const standard = strict ? 0 : fallback.value;
-    return overrideSettingInStrictMode(
+    return forceValueRequiredByStrictMode(
       log.readLastSetting(block, `${prefix}_${keyword}`, standard, readIntegerArgumentIgnoringSuffix),
       0,
       { strict, log },
@@ -98,7 +98,7 @@ export function readGarpSettings(
     refreshRepeat: readGarpSetting('refreshRepeat'),
     lowerPriorityDelaySeconds: readLowerPrioritySetting('lower_prio_delay', lowerPriorityDelaySeconds),
     lowerPriorityRepeat: readLowerPrioritySetting('lower_prio_repeat', lowerPriorityRepeat),
-    extraInterfaces: readGarpExtraIfSetting(block, log, inherited?.extraInterfaces),
+    extraInterfaces: readGarpSettingForExtraInterfaces(block, log, inherited?.extraInterfaces),
   };
 }
 
@@ -122,7 +122,7 @@ function findVrrpMinGarpLine(globals: BlockContent, log: ReadingLog): BoundDirec
  * Reads garp_extra_if, whose arguments are the word `all` and an interval, in any order. Once a garp_extra_if line has
  * `all`, that option stays on even if later lines omit it.
  */
-function readGarpExtraIfSetting(
+function readGarpSettingForExtraInterfaces(
   block: BlockContent,
   log: ReadingLog,
   inherited?: Announcement['extraInterfaces'],

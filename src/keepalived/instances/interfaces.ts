@@ -200,7 +200,7 @@ export interface VirtualInterface {
  * router ID 51, the candidates are `vrrp.51`, `vrrp6.51` (only for IPv6), `vrrp1.51`, `vrrp2.51` and so on.
  * The result can be wrong if the host already has an unrelated interface with such a name.
  */
-export function mapInstancesToVirtualInterfaces({
+export function getVirtualInterfaceOfEachInstance({
   instances,
   globals,
 }: NodeConfiguration): ReadonlyMap<VrrpInstance, VirtualInterface> {

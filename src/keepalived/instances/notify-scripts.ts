@@ -35,7 +35,7 @@ export function readNotifyScripts(block: BoundDirective, inherited: ScriptUser |
  * Reads a script keyword such as notify_up or quorum_down. The first line with a valid command is used, and later lines
  * are reported as repeated.
  */
-export function readFirstNotifyScript(
+export function readNotifyScriptForKeyword(
   block: BoundDirective,
   keyword: string,
   inherited: ScriptUser | undefined,

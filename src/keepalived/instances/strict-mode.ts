@@ -5,7 +5,7 @@ import type { ReadingLog, Setting } from '../words/reading-log.ts';
  * Overrides a configured setting with `value` if the instance is in strict mode. The user gets a warning about the
  * override only if Keepalived also logs it.
  */
-export function overrideSettingInStrictMode<T>(
+export function forceValueRequiredByStrictMode<T>(
   setting: Setting<T>,
   value: T,
   { strict, log }: { readonly strict: boolean; readonly log: ReadingLog },

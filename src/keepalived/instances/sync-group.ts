@@ -14,7 +14,7 @@ import { ownerPriority, readNotifyPriorityChanges, type VrrpInstance } from './v
  * An instance that allows no weights, such as one with priority 255, should lose only its weighted checks. Some 2.1 and
  * 2.2 releases drop its checks with weight 0 as well (see vrrp_complete_instance in Keepalived's source).
  */
-function hasBugThatDropsUnweightedChecks(list: keyof TrackLists, release: Release): boolean {
+function doesReleaseDropUnweightedChecks(list: keyof TrackLists, release: Release): boolean {
   return (
     isReleaseAtLeast(release, '2.1.0') &&
     !isReleaseAtLeast(release, list === 'trackScripts' ? '2.2.0' : '2.2.2')
@@ -32,7 +32,7 @@ function warnIfKeepalivedBugDisablesChecks(
   log: ReadingLog,
 ): void {
   for (const list of ['trackScripts', 'trackFiles', 'trackBfds'] as const) {
-    if (!hasBugThatDropsUnweightedChecks(list, log.release)) continue;
+    if (!doesReleaseDropUnweightedChecks(list, log.release)) continue;
     const namesTrackedByGroup = new Set(group?.[list].map(({ name }) => name));
     for (const { name, weight, from } of instance[list]) {
       if (weight !== 0 || namesTrackedByGroup.has(name)) continue;
@@ -131,7 +131,7 @@ function reportUndefinedSyncGroupMembers(
   for (const { value: name, span } of group.memberLines.flatMap(({ directive }) => directive.words)) {
     if (names.has(name)) continue;
     const near = findSimilarName(name, [...names]);
-    log.reportFinding(keepalivedFindings.unknownMember, {
+    log.reportConfigProblem(keepalivedFindings.unknownMember, {
       summary: `vrrp_sync_group ${group.name} names ${name}, which is not a vrrp_instance here`,
       detail: 'Keepalived warns and runs the group without it.',
       at: span,
@@ -191,14 +191,12 @@ export function applySyncGroupSettings(
     else if (isOwner) reason = 'an instance with priority 255 ignores weights';
     if (reason === undefined) return updatedInstance;
     const removeWeights = (entries: readonly TrackEntry[], resetMessage?: typeof linkWeightResetMessage) =>
-      entries.flatMap((entry) =>
-        handleTrackEntryWithIgnoredWeight(entry, resetMessage, { reason, group, log }),
-      );
+      entries.flatMap((entry) => dropTrackEntryOrResetItsWeight(entry, resetMessage, { reason, group, log }));
     const removeFileWeight = (entry: TrackEntry) => {
       if (entry.weight !== 1) return removeWeights([entry]);
       // Change the weight of a tracked file from the default 1 to 0, as Keepalived does, and warn the user. Skip the
       // warning if a Keepalived bug drops the file anyway, because warnIfKeepalivedBugDisablesChecks reports that.
-      return hasBugThatDropsUnweightedChecks('trackFiles', log.release)
+      return doesReleaseDropUnweightedChecks('trackFiles', log.release)
         ? [{ ...entry, weight: 0 }]
         : removeWeights([entry], fileWeightResetMessage);
     };
@@ -235,7 +233,7 @@ const linkWeightResetMessage = {
  * @param resetMessage The warning to show for a reset. If it is undefined, the entry is dropped with a standard
  * warning.
  */
-function handleTrackEntryWithIgnoredWeight(
+function dropTrackEntryOrResetItsWeight(
   entry: TrackEntry,
   resetMessage: typeof fileWeightResetMessage | undefined,
   { reason, group, log }: { reason: string; group: SyncGroup | undefined; log: ReadingLog },

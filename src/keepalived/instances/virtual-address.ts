@@ -212,7 +212,7 @@ function parseAddressScope(text: string): string | undefined {
 }
 
 function reportInvalidOptionValue(option: string, word: Word, log: ReadingLog, instead?: number): void {
-  log.reportFinding(keepalivedFindings.valueNotUsed, {
+  log.reportConfigProblem(keepalivedFindings.valueNotUsed, {
     summary: `${option} ${word.value} cannot be used`,
     detail: `Keepalived logs a message and ${instead === undefined ? 'ignores it' : `uses ${instead}`}. It still uses the address.`,
     at: word.span,
@@ -230,7 +230,7 @@ function reportSettingIgnoredWithPeerOption(
   log: ReadingLog,
 ): void {
   const isLength = settingName === 'prefix length';
-  log.reportFinding(keepalivedFindings.besidePeer, {
+  log.reportConfigProblem(keepalivedFindings.besidePeer, {
     summary: `the ${settingName} ${isLength ? 'of ' : ''}${word.value} is not used next to a peer`,
     detail: isLength
       ? 'Keepalived logs a message and uses /32 (IPv6: /128), with the peer.'
@@ -242,12 +242,15 @@ function reportSettingIgnoredWithPeerOption(
 
 function reportUnknownAddressOption(word: Word, log: ReadingLog): void {
   const isSecondAddress = parseIpAddress(splitAtFirstSeparator(word.value, '/')[0]) !== undefined;
-  log.reportFinding(isSecondAddress ? keepalivedFindings.surplusWords : keepalivedFindings.entryDropped, {
-    summary: `'${word.value}' is not an option of an address`,
-    detail: isSecondAddress
-      ? 'Keepalived reads one address per line and ignores this one as an unknown option.'
-      : 'Keepalived logs the word and ignores it. It still uses the address.',
-    at: word.span,
-    help: isSecondAddress ? 'put each address on a line of its own' : 'remove the word',
-  });
+  log.reportConfigProblem(
+    isSecondAddress ? keepalivedFindings.surplusWords : keepalivedFindings.entryDropped,
+    {
+      summary: `'${word.value}' is not an option of an address`,
+      detail: isSecondAddress
+        ? 'Keepalived reads one address per line and ignores this one as an unknown option.'
+        : 'Keepalived logs the word and ignores it. It still uses the address.',
+      at: word.span,
+      help: isSecondAddress ? 'put each address on a line of its own' : 'remove the word',
+    },
+  );
 }

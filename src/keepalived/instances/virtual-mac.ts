@@ -96,7 +96,7 @@ function readUseVmacOptions(lines: readonly BoundDirective[], facts: InstanceFac
         const octets = options.mac === undefined ? parseMacAddress(word) : 'there is one already';
         if (typeof octets === 'string') reportIgnoredOption(log, line, `MAC address ${word}`, octets);
         else options.mac = octets;
-      } else storeVirtualInterfaceName(options, word, line, isValidInterfaceName(word), facts);
+      } else setVirtualInterfaceNameIfValid(options, word, line, isValidInterfaceName(word), facts);
     }
     const surplus = words.slice(maxArguments);
     if (surplus.length > 0)
@@ -131,7 +131,7 @@ function readUseIpvlanOptions(line: BoundDirective, facts: InstanceFacts): Virtu
       if (options.mode) reportIgnoredOption(log, line, word, `the mode is ${options.mode} already`);
       else options.mode = word;
     } else if (!address || Number(length ?? 0) > getAddressBitLength(address.family))
-      storeVirtualInterfaceName(options, word, line, word.length <= 15, facts);
+      setVirtualInterfaceNameIfValid(options, word, line, word.length <= 15, facts);
     else if (options.address) reportIgnoredOption(log, line, word, 'there is an address already');
     else if (address.family !== family)
       reportIgnoredOption(log, line, word, 'of another family than the instance');
@@ -151,7 +151,7 @@ function readUseIpvlanOptions(line: BoundDirective, facts: InstanceFacts): Virtu
   return options;
 }
 
-function storeVirtualInterfaceName(
+function setVirtualInterfaceNameIfValid(
   options: VirtualInterfaceOptions,
   word: string,
   line: BoundDirective,

@@ -29,7 +29,7 @@ import { readInstanceAddressSettings } from './addressing.ts';
 import { readGarpSettings } from './announcement.ts';
 import type { InstanceContext, InstanceFacts } from './instance-facts.ts';
 import { readNotifyScripts } from './notify-scripts.ts';
-import { overrideSettingInStrictMode } from './strict-mode.ts';
+import { forceValueRequiredByStrictMode } from './strict-mode.ts';
 import { readVirtualInterface } from './virtual-mac.ts';
 
 /**
@@ -38,7 +38,7 @@ import { readVirtualInterface } from './virtual-mac.ts';
 export const ownerPriority = 255;
 
 /** Reads the instance settings that do not affect the election, such as accept mode and notifications. */
-function readAcceptAndNotifySettings(facts: InstanceFacts, hasVirtualInterface: boolean) {
+function readSettingsUnrelatedToElection(facts: InstanceFacts, hasVirtualInterface: boolean) {
   const { block, log, globals } = facts;
   const [from] = findLinesByKeyword(block, 'notify_deleted');
   // The migration does not need the following instance settings. They are read only to report repeated lines and
@@ -48,7 +48,7 @@ function readAcceptAndNotifySettings(facts: InstanceFacts, hasVirtualInterface: 
   log.readLastSetting(block, 'skip_check_adv_addr', false, readSkipCheckAdvAddr);
   const adverts = { lower_prio_no_advert: true, higher_prio_send_advert: false };
   for (const [keyword, inStrict] of Object.entries(adverts))
-    overrideSettingInStrictMode(
+    forceValueRequiredByStrictMode(
       log.readLastSetting(block, keyword, inStrict, readBoolean),
       inStrict,
       facts,
@@ -60,7 +60,7 @@ function readAcceptAndNotifySettings(facts: InstanceFacts, hasVirtualInterface: 
     accepts: readAcceptMode(facts),
     /** The promote_secondaries setting. It is false on a virtual interface, where Keepalived ignores the keyword. */
     promotesSecondaries: hasVirtualInterface
-      ? readPromoteSecondaries(facts)
+      ? warnIfPromoteSecondariesIsSet(facts)
       : log.readFlagSetting(block, 'promote_secondaries'),
     smtpAlert: log.readLastSetting(block, 'smtp_alert', globals.smtpAlert.value, readBoolean),
     /**
@@ -105,7 +105,7 @@ function readSkipCheckAdvAddr(line: BoundDirective): ValueParseResult<boolean> {
   return { problem: `Keepalived treats ${getKeywordArgument(line)} as on`, instead: true, shown: 'on' };
 }
 
-function readPromoteSecondaries({ block, log }: InstanceFacts): Setting<boolean> {
+function warnIfPromoteSecondariesIsSet({ block, log }: InstanceFacts): Setting<boolean> {
   const from = log.findLineThatEnablesOption(block, 'promote_secondaries');
   if (!from) return { value: false };
   log.reportProblemOnLine(from, keepalivedFindings.withoutEffect, {
@@ -205,7 +205,7 @@ function readPriority(block: BoundDirective, state: State | undefined, log: Read
   const fallback =
     !hasPriorityLine && state === 'MASTER' && isReleaseAtLeast(log.release, '1.2.20') ? ownerPriority : 100;
   if (fallback === ownerPriority) {
-    log.reportFinding(keepalivedFindings.masterWithoutPriority, {
+    log.reportConfigProblem(keepalivedFindings.masterWithoutPriority, {
       summary: `vrrp_instance ${getKeywordArgument(block)} has state MASTER and no priority: Keepalived uses 255`,
       detail:
         'That makes the node the address owner. Weights have no effect on it, and it always takes the VIPs back.',
@@ -275,12 +275,12 @@ function readPreemptionSettings(
 }
 
 /** Reads the settings that control how adverts are sent, except for the interface, source address and peers. */
-function readAdvertSendingSettings(facts: InstanceFacts) {
+function readSettingsForSendingAdverts(facts: InstanceFacts) {
   const { block, log, isUnicast, hasSource, hasInterface } = facts;
   const source = log.findLineThatEnablesOption(block, 'track_src_ip');
   if (source && !hasSource) reportSettingWithoutEffect(source, 'no source address is configured', log);
   // Keepalived uses the first vrf line, and only in a unicast instance without an interface.
-  const vrf = log.readFirstSetting(block, 'vrf', (line) => ({ value: line }));
+  const vrf = log.readFirstValidValueOfKeyword(block, 'vrf', (line) => ({ value: line }));
   if (vrf && (!isUnicast || hasInterface))
     reportSettingWithoutEffect(vrf, 'it is for unicast instances without an interface', log);
   log.readLastSetting(block, 'old_unicast_checksum', undefined, readOldUnicastChecksumKeyword);
@@ -395,15 +395,15 @@ export function readVrrpInstance(block: BoundDirective, context: InstanceContext
     virtualRouterId: log.readLastSetting(block, 'virtual_router_id', 0, readIntegerArgument),
     ...role,
     ...addressing,
-    ...readAdvertSendingSettings(facts),
-    ...readAcceptAndNotifySettings(facts, virtualInterface !== undefined),
+    ...readSettingsForSendingAdverts(facts),
+    ...readSettingsUnrelatedToElection(facts, virtualInterface !== undefined),
     virtualInterface,
     /** True if a VIP whose `dev` is not the instance's interface gets a virtual MAC interface (use_vmac_addr). */
     usesVmacForAddresses: log.readFlagSetting(block, 'use_vmac_addr'),
     /** True if the instance runs in strict mode. Without a strict_mode line, vrrp_strict in global_defs decides. */
     strict: strictMode.from ? strictMode : { ...globals.strict, value: strict },
     advertIntervalMs: readAdvertInterval(facts),
-    downTimerAdverts: overrideSettingInStrictMode(downTimer, 3, facts),
+    downTimerAdverts: forceValueRequiredByStrictMode(downTimer, 3, facts),
     tracksOwnInterface: { value: !dontTrackPrimaryLine, from: dontTrackPrimaryLine },
     /**
      * True if Keepalived tracks the instance's interface despite dont_track_primary, as soon as a VIP is on that

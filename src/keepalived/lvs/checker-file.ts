@@ -144,14 +144,14 @@ export function buildLvsOnlyKeepalivedConf(configuration: NodeConfiguration) {
       // - Settings for the whole Keepalived process, such as net_namespace.
       const isProcessWide = readByParentOnly.has(keyword) || keyword === 'child_wait_time';
       return roots.has(root) || isProcessWide
-        ? copyDirectiveToLvsOnlyConf(root, root, configuration, copied)
+        ? copyDirectiveToLoadBalancerConfig(root, root, configuration, copied)
         : [];
     }
     const inside = root.children.flatMap((line) => {
       const isDaemon = line === daemon?.directive;
       if (isDaemon && daemon.instance !== undefined) return sync;
       const isRead = isDaemon || checkerGlobals.has(line.directive.words[0].value);
-      return isRead ? copyDirectiveToLvsOnlyConf(line, root, configuration, copied) : [];
+      return isRead ? copyDirectiveToLoadBalancerConfig(line, root, configuration, copied) : [];
     });
     if (inside.length === 0) return [];
     copied.kept.add(root);
@@ -188,7 +188,7 @@ export function buildLvsOnlyKeepalivedConf(configuration: NodeConfiguration) {
  * only the load balancer (LVS). Lines that Keepalived does not read are left out.
  * @param root The top-level block that contains the directive.
  */
-function copyDirectiveToLvsOnlyConf(
+function copyDirectiveToLoadBalancerConfig(
   bound: BoundDirective,
   root: BoundDirective,
   configuration: NodeConfiguration,
@@ -211,7 +211,9 @@ function copyDirectiveToLvsOnlyConf(
     return [];
   }
   copied.kept.add(bound);
-  const inside = children.flatMap((child) => copyDirectiveToLvsOnlyConf(child, root, configuration, copied));
+  const inside = children.flatMap((child) =>
+    copyDirectiveToLoadBalancerConfig(child, root, configuration, copied),
+  );
   return [isBlock ? attachBlockToDirective(line, inside) : line];
 }
 

@@ -1,7 +1,7 @@
 import { keepalivedFindings } from '../findings.ts';
 import type { TrackedFile } from '../tracking/tracked-objects.ts';
 import {
-  detectAndReportDisabledCheck,
+  detectUnrunnableCheckCommand,
   readCheckCommand,
   readScriptUserAndGroup,
   splitCommandIntoWords,
@@ -181,7 +181,7 @@ function readInterfaceName(bound: BoundDirective): ValueParseResult<string | und
  * True if Keepalived accepts the address that a health check connects to. Keepalived drops a check that has a
  * link-local address but no bind_if. In that case, the function warns the user and returns false.
  */
-function requireBindIfForLinkLocalAddress(
+function validateLinkLocalAddressHasInterface(
   connection: Connection,
   checker: BoundDirective,
   log: ReadingLog,
@@ -262,7 +262,7 @@ function readHttpCheckUrlBlock(block: BoundDirective, log: ReadingLog) {
     directive: block,
     path,
     /** The expected MD5 digest of the response body. */
-    digest: log.readFirstSetting(block, 'digest', (line) => {
+    digest: log.readFirstValidValueOfKeyword(block, 'digest', (line) => {
       const digest = getKeywordArgument(line).toLowerCase();
       return /^[0-9a-f]{32}$/.test(digest) ? { value: digest } : { problem: 'not 32 hexadecimal digits' };
     }),
@@ -425,7 +425,7 @@ export function readHealthChecksOfRealServer(block: BoundDirective, context: Che
     const isKept =
       checker &&
       (!('connection' in checker) ||
-        requireBindIfForLinkLocalAddress(checker.connection, child, context.log));
+        validateLinkLocalAddressHasInterface(checker.connection, child, context.log));
     return isKept ? [checker] : [];
   });
 }
@@ -510,14 +510,14 @@ function readSmtpChecks(block: BoundDirective, context: CheckerContext) {
           : configuredConnection.connectTimeoutMs,
     };
     // If the connection settings outside the `host` blocks are invalid, Keepalived drops the whole SMTP_CHECK.
-    if (!requireBindIfForLinkLocalAddress(mainConnection, block, log)) return [];
+    if (!validateLinkLocalAddressHasInterface(mainConnection, block, log)) return [];
     connections.push(mainConnection);
   }
   for (const host of hosts) {
     // Read the connection settings of the `host` block. If it has no connect_timeout, use 0 rather than the timeout of
     // the surrounding SMTP_CHECK, because Keepalived 2.2.7 does the same.
     const connection = readCheckerConnectionSettings(host, destination, 0, log);
-    if (requireBindIfForLinkLocalAddress(connection, host, log)) connections.push(connection);
+    if (validateLinkLocalAddressHasInterface(connection, host, log)) connections.push(connection);
   }
   return connections.map((connection) => ({ ...check, connection }));
 }
@@ -529,7 +529,7 @@ function readDnsQuery(block: BoundDirective, log: ReadingLog) {
     const type = getKeywordArgument(bound).toUpperCase();
     return recordTypes.includes(type) ? { value: type } : { problem: 'an unknown record type' };
   }).value;
-  const name = log.readFirstSetting(block, 'name', (line) => {
+  const name = log.readFirstValidValueOfKeyword(block, 'name', (line) => {
     const text = getKeywordArgument(line);
     return text.includes('..') || /^\../.test(text) ? { problem: 'it has an empty label' } : { value: text };
   });
@@ -552,7 +552,7 @@ function readMiscCheckBlock(
   );
   if (argv.length === 0) return reportDroppedHealthCheck(block, 'it has no misc_path with a command', log);
   const consequence = `the real server ${destination.address?.text} is not checked by this MISC_CHECK`;
-  if (detectAndReportDisabledCheck(line, argv[0] ?? '', consequence, log)) {
+  if (detectUnrunnableCheckCommand(line, argv[0] ?? '', consequence, log)) {
     log.markDirectiveIgnored(block, 'Keepalived finds no program of this name, and removes the checker.');
     return undefined;
   }

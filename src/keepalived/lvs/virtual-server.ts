@@ -1,5 +1,5 @@
 import { keepalivedFindings } from '../findings.ts';
-import { readFirstNotifyScript } from '../instances/notify-scripts.ts';
+import { readNotifyScriptForKeyword } from '../instances/notify-scripts.ts';
 import { type BoundDirective, getKeywordArgument, getKeywordArguments } from '../words/bound-directive.ts';
 import {
   type Family,
@@ -69,8 +69,8 @@ function readRealServer(block: BoundDirective, address: ServerAddress, context: 
       inherited.inhibitOnFailure,
       readBoolean,
     ).value,
-    notifyUp: readFirstNotifyScript(block, 'notify_up', scriptUser, log),
-    notifyDown: readFirstNotifyScript(block, 'notify_down', scriptUser, log),
+    notifyUp: readNotifyScriptForKeyword(block, 'notify_up', scriptUser, log),
+    notifyDown: readNotifyScriptForKeyword(block, 'notify_down', scriptUser, log),
     ...defaults,
     smtpAlert: log.readLastSetting(block, 'smtp_alert', context.smtpAlert ?? true, readBoolean).value,
     virtualHost: readNameAfterKeyword(block, 'virtualhost', log),
@@ -311,8 +311,8 @@ function readVirtualServerLines(block: BoundDirective, context: ServerContext) {
     haSuspend: log.findLineThatEnablesOption(block, 'ha_suspend'),
     quorum: log.readLastSetting(block, 'quorum', 1, (bound) => readIntegerArgumentIgnoringSuffix(bound, 1)),
     hysteresis: log.readLastSetting(block, 'hysteresis', 0, readIntegerArgumentIgnoringSuffix),
-    quorumUp: readFirstNotifyScript(block, 'quorum_up', scriptUser, log),
-    quorumDown: readFirstNotifyScript(block, 'quorum_down', scriptUser, log),
+    quorumUp: readNotifyScriptForKeyword(block, 'quorum_up', scriptUser, log),
+    quorumDown: readNotifyScriptForKeyword(block, 'quorum_down', scriptUser, log),
     smtpAlert: log.readLastSetting(block, 'smtp_alert', smtpAlert ?? false, readBoolean).value,
     /** The Host header for HTTP checks that do not set their own. */
     virtualHost: readNameAfterKeyword(block, 'virtualhost', log),
@@ -365,7 +365,7 @@ function readVirtualServerAddressOrFwmark(
   // traffic.
   const mark = readFirewallMark(second) ?? 0;
   if (mark === 0) {
-    log.reportFinding(keepalivedFindings.serverChanged, {
+    log.reportConfigProblem(keepalivedFindings.serverChanged, {
       summary: `virtual_server fwmark ${second}: not a firewall mark`,
       detail: 'Keepalived continues with a virtual server that has neither a mark nor an address.',
       at: block.directive.words[2]?.span,
@@ -414,9 +414,9 @@ export function readVirtualServer(block: BoundDirective, context: ServerContext)
   const families: readonly Family[] = family ? [family] : groupFamilies;
   const resolver = new VirtualServerResolver(configuredServer, log);
   const realServers = resolver.removeDuplicateRealServers();
-  const forwarding = configuredServer.forwarding ?? resolver.defaultToNatIfNeeded(realServers);
+  const forwarding = configuredServer.forwarding ?? resolver.useNatIfForwardingMethodIsMissing(realServers);
   const protocol = resolver.getEffectiveProtocol();
-  const quorum = resolver.limitQuorumToSumOfWeights(realServers);
+  const quorum = resolver.capLvsQuorumAtTotalServerWeight(realServers);
   return {
     ...unchangedSettings,
     families,
@@ -550,7 +550,7 @@ class VirtualServerResolver {
    * For a virtual server without lb_kind, warns that Keepalived uses NAT, and returns NAT. Returns undefined without a
    * warning if every real and sorry server has its own forwarding method.
    */
-  defaultToNatIfNeeded(realServers: readonly RealServer[]): Forwarding | undefined {
+  useNatIfForwardingMethodIsMissing(realServers: readonly RealServer[]): Forwarding | undefined {
     const { withoutMethod, sorryServer } = this.configured;
     const isNeeded = realServers.some((server) => withoutMethod.has(server));
     if (!isNeeded && (!sorryServer || sorryServer.forwarding)) return undefined;
@@ -582,7 +582,7 @@ class VirtualServerResolver {
     return { ...sorry, inhibitOnFailure, port: this.getEffectiveServerPort(sorry, from) };
   }
 
-  limitQuorumToSumOfWeights(realServers: readonly RealServer[]): number {
+  capLvsQuorumAtTotalServerWeight(realServers: readonly RealServer[]): number {
     const { value, from = this.configured.directive } = this.configured.quorum;
     const sum = realServers.reduce((total, { weight }) => total + weight, 0) % 2 ** 32;
     if (value <= sum) return value;

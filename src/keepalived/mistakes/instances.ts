@@ -5,7 +5,7 @@ import { unicastKeywords } from '../instances/vrrp-instance.ts';
 import type { VrrpInstance } from '../node-configuration.ts';
 import {
   type BoundDirective,
-  createIndentForPosition,
+  createSpacesUpToColumn,
   findLinesByKeyword,
   getArgumentPosition,
   getKeywordArgument,
@@ -275,7 +275,7 @@ function warnIfLineHasSeveralAddresses({ directive }: BoundDirective): Diagnosti
     help: 'put each address on a line of its own',
     suggestion: found && {
       at: found.at,
-      text: words.map(({ value }) => value).join(`\n${createIndentForPosition(found.at)}`),
+      text: words.map(({ value }) => value).join(`\n${createSpacesUpToColumn(found.at)}`),
     },
   });
 }

@@ -5,7 +5,7 @@ import { keepalivedFindings } from '../findings.ts';
 import type { BoundDirective } from '../words/bound-directive.ts';
 import { EntryWords } from '../words/entry-words.ts';
 import {
-  convertDefaultKeywordToNetwork,
+  expandDefaultRouteToZeroPrefix,
   type Family,
   type IpAddress,
   type Network,
@@ -64,11 +64,11 @@ export interface EntryContext {
  */
 export function readAddressFamilyOption(words: EntryWords, family: Family): undefined {
   const { last } = words;
-  words.setOrCheckAddressFamily(family);
+  words.requireSameAddressFamily(family);
   const skippedWord = words.peekWord();
   words.skipWord();
   if (skippedWord === undefined) return;
-  words.log.reportFinding(keepalivedFindings.lostWord, {
+  words.log.reportConfigProblem(keepalivedFindings.lostWord, {
     summary: `'${skippedWord}' after ${last.value} is lost`,
     detail: 'Keepalived skips the word after an address family, and continues with the next one.',
     at: last.span,
@@ -79,7 +79,7 @@ export function readAddressFamilyOption(words: EntryWords, family: Family): unde
 export function readRealmsOption(words: EntryWords): readonly NamedNumber[] | undefined {
   const realms = readRoutingRealms(words);
   if (!realms) words.markListEntryInvalid(`realms ${words.last.value} cannot be used`);
-  words.setOrCheckAddressFamily('ipv4');
+  words.requireSameAddressFamily('ipv4');
   return realms;
 }
 
@@ -95,7 +95,7 @@ export function readNetworkPrefixOfRouteOrRule(
   messagePrefix = '',
 ): Network | 'default' | undefined {
   const network = words.readNetwork(option);
-  if (network !== 'default') words.setOrCheckAddressFamily(network?.family);
+  if (network !== 'default') words.requireSameAddressFamily(network?.family);
   else if (words.family !== undefined)
     words.markListEntryInvalid(
       `${messagePrefix}${words.last.value} is after an address or a family: it must come first`,
@@ -105,7 +105,7 @@ export function readNetworkPrefixOfRouteOrRule(
 
 function readIpAddressOfRouteOption(words: EntryWords, option: string): IpAddress | undefined {
   const address = words.readAddress(option);
-  words.setOrCheckAddressFamily(address?.family);
+  words.requireSameAddressFamily(address?.family);
   return address;
 }
 
@@ -118,7 +118,7 @@ export function readInterfaceOption(words: EntryWords): string {
 
 export function reportUndefinedTrackGroup(name: string, words: EntryWords): void {
   if (words.hasFailed) return;
-  words.log.reportFinding(keepalivedFindings.notTracked, {
+  words.log.reportConfigProblem(keepalivedFindings.notTracked, {
     summary: `track_group ${name}: no such group at this point`,
     detail:
       'Keepalived finds only groups that are defined above the entry. It keeps the entry without the group.',
@@ -132,7 +132,7 @@ export function reportUndefinedTrackGroup(name: string, words: EntryWords): void
  * - Keepalived replaces `protocol` with its own number, 18, if it watches the route or rule for deletion (`tracked`).
  * - Keepalived ignores `track_group` if the route or rule names no interface.
  */
-export function computeEffectiveTrackingOptions(
+export function getEffectiveProtocolAndTrackGroup(
   words: EntryWords,
   kind: 'route' | 'rule',
   { tracked, protocol, trackGroup }: Pick<Route, 'tracked' | 'protocol' | 'trackGroup'>,
@@ -264,20 +264,20 @@ function readTunnelAttributes(type: Tunnel['type'], words: EntryWords): Tunnel {
  */
 type AttributeReader = (words: EntryWords) => Partial<Tunnel> | string;
 
-const createEncapAttributeParsers = (family: 'ipv4' | 'ipv6', tos: string, ttl: string) => ({
-  id: createEncapNumberParser('id', 2 ** 64),
-  dst: createEncapAddressParser('destination', family),
-  src: createEncapAddressParser('source', family),
+const createParsersForTunnelOptions = (family: 'ipv4' | 'ipv6', tos: string, ttl: string) => ({
+  id: createParserForNumericTunnelOption('id', 2 ** 64),
+  dst: createParserForTunnelAddress('destination', family),
+  src: createParserForTunnelAddress('source', family),
   [tos]: (words: EntryWords) => ({ tos: readIproute2NameOrNumber(words, routingNames.tos) }),
-  [ttl]: createEncapNumberParser('ttl', 255, ttl),
-  flags: createEncapNumberParser('flags', 65_535),
+  [ttl]: createParserForNumericTunnelOption('ttl', 255, ttl),
+  flags: createParserForNumericTunnelOption('flags', 65_535),
 });
 const attributeReaders: Readonly<Record<Tunnel['type'], Readonly<Record<string, AttributeReader>>>> = {
-  ip: createEncapAttributeParsers('ipv4', 'tos', 'ttl'),
-  ip6: createEncapAttributeParsers('ipv6', 'tc', 'hoplimit'),
+  ip: createParsersForTunnelOptions('ipv4', 'tos', 'ttl'),
+  ip6: createParsersForTunnelOptions('ipv6', 'tc', 'hoplimit'),
 };
 
-function createEncapNumberParser(
+function createParserForNumericTunnelOption(
   field: 'id' | 'ttl' | 'flags',
   high: number,
   name: string = field,
@@ -291,7 +291,10 @@ function createEncapNumberParser(
   };
 }
 
-function createEncapAddressParser(field: 'destination' | 'source', family: 'ipv4' | 'ipv6'): AttributeReader {
+function createParserForTunnelAddress(
+  field: 'destination' | 'source',
+  family: 'ipv4' | 'ipv6',
+): AttributeReader {
   return (words) => {
     const text = words.readWord();
     const value = parseIpAddress(text);
@@ -425,15 +428,15 @@ const routeOptions: Readonly<Record<string, RouteOptionReader>> = {
   inet6: (words) => readAddressFamilyOption(words, 'ipv6'),
   src: (words) => ({ preferredSource: readIpAddressOfRouteOption(words, 'src') }),
   via(words) {
-    if (words.consumeWordIfEquals('inet')) words.setOrCheckAddressFamily('ipv4');
-    else if (words.consumeWordIfEquals('inet6')) words.setOrCheckAddressFamily('ipv6');
+    if (words.consumeWordIfEquals('inet')) words.requireSameAddressFamily('ipv4');
+    else if (words.consumeWordIfEquals('inet6')) words.requireSameAddressFamily('ipv6');
     return { gateway: readIpAddressOfRouteOption(words, 'via') };
   },
   from(words) {
     const network = words.readNetwork('from');
     if (network === 'default' || network?.family === 'ipv4')
       return words.markListEntryInvalid('from is for IPv6 only');
-    words.setOrCheckAddressFamily(network?.family);
+    words.requireSameAddressFamily(network?.family);
     return { sourceSelector: network };
   },
   as(words) {
@@ -450,11 +453,11 @@ const routeOptions: Readonly<Record<string, RouteOptionReader>> = {
   realms: (words) => ({ realms: readRealmsOption(words) }),
   onlink: () => ({ onLink: true }),
   expires(words) {
-    words.setOrCheckAddressFamily('ipv6');
+    words.requireSameAddressFamily('ipv6');
     return { expiresSeconds: words.readInteger('expires') };
   },
   pref(words) {
-    words.setOrCheckAddressFamily('ipv6');
+    words.requireSameAddressFamily('ipv6');
     const text = words.readWord();
     const preference = getOwnProperty(routerPreferenceByName, text) ?? readStrictInteger(text, 0, 255);
     if (preference !== undefined) return { preference };
@@ -560,10 +563,10 @@ function buildRouteFromParsedOptions(
   }
   return {
     ...route,
-    ...computeEffectiveTrackingOptions(words, 'route', route, route.device),
+    ...getEffectiveProtocolAndTrackGroup(words, 'route', route, route.device),
     placement: hasType && !isNewer ? 'add' : route.placement,
     family: family ?? 'ipv4',
-    destination: convertDefaultKeywordToNetwork(destination, family),
+    destination: expandDefaultRouteToZeroPrefix(destination, family),
     tracked,
     from: entry,
   };

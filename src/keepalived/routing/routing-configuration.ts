@@ -206,7 +206,7 @@ export function readIproute2NameOrNumber(words: EntryWords, space: NameSpace): N
   // A name in an iproute2 file cannot contain whitespace or #.
   else if (typeof value === 'string' && /[\s#]/.test(value))
     words.markListEntryInvalid(`${space.label} ${value} is not a valid name for ${space.file}`);
-  else reportNamesThatHostMustDefine([value], words, space);
+  else reportNamesNeededInEtcIproute2([value], words, space);
   return value ?? 0;
 }
 
@@ -217,7 +217,7 @@ export function readRoutingRealms(words: EntryWords): readonly NamedNumber[] | u
   );
   const usable = values.filter((value) => value !== undefined);
   if (usable.length < values.length) return undefined;
-  reportNamesThatHostMustDefine(usable, words, routingNames.realm);
+  reportNamesNeededInEtcIproute2(usable, words, routingNames.realm);
   return usable;
 }
 
@@ -227,14 +227,14 @@ function parseIproute2NameOrNumber(text: string, space: NameSpace): NamedNumber 
   return getOwnProperty(space.builtInNames, text) ?? text;
 }
 
-function reportNamesThatHostMustDefine(
+function reportNamesNeededInEtcIproute2(
   values: readonly NamedNumber[],
   words: EntryWords,
   space: NameSpace,
 ): void {
   for (const value of values) {
     if (typeof value === 'number' || words.hasFailed) continue;
-    words.log.reportFinding(keepalivedFindings.hostName, {
+    words.log.reportConfigProblem(keepalivedFindings.hostName, {
       summary: `${space.label} ${value} must be a name that the host knows`,
       detail: `Keepalived looks it up in ${space.file}. If it is not there, Keepalived ${space === routingNames.transport ? 'ignores the option' : 'drops the entry'}.`,
       at: words.last.span,

@@ -3,12 +3,12 @@ import { isReleaseAtLeast } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { BoundDirective } from '../words/bound-directive.ts';
 import { EntryWords } from '../words/entry-words.ts';
-import { convertDefaultKeywordToNetwork, type Network } from '../words/ip-address.ts';
+import { expandDefaultRouteToZeroPrefix, type Network } from '../words/ip-address.ts';
 import { readStrictInteger } from '../words/reading-log.ts';
 import {
-  computeEffectiveTrackingOptions,
   type EntryContext,
   findRouteOrRuleOptionParser,
+  getEffectiveProtocolAndTrackGroup,
   parseRouteType,
   readAddressFamilyOption,
   readInterfaceOption,
@@ -189,10 +189,10 @@ function buildRuleFromParsedOptions(
   }
   return {
     ...rule,
-    ...computeEffectiveTrackingOptions(words, 'rule', rule, rule.incomingInterface),
+    ...getEffectiveProtocolAndTrackGroup(words, 'rule', rule, rule.incomingInterface),
     family,
-    source: source && convertDefaultKeywordToNetwork(source, family),
-    destination: destination && convertDefaultKeywordToNetwork(destination, family),
+    source: source && expandDefaultRouteToZeroPrefix(source, family),
+    destination: destination && expandDefaultRouteToZeroPrefix(destination, family),
     preference,
     from: entry,
   };

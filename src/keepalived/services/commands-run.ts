@@ -88,7 +88,7 @@ class ScriptEvaluation {
       while (rest !== '') {
         rest = this.parseLabelOfCaseBranch(rest);
         const { index: end, 0: next } = operator.exec(rest) ?? { index: rest.length, 0: '' };
-        this.evaluateShellCommandOrKeyword(
+        this.simulateShellStatement(
           this.expandVariables(rest.slice(0, end)),
           precedingOperator,
           lineOffset + index + 1,
@@ -112,12 +112,12 @@ class ScriptEvaluation {
     const matches = label
       .split('|')
       .map((pattern) => matchesShellPattern(block.subject ?? '', this.expandVariables(pattern)));
-    this.enterIfOrCaseBranch(block, matches.reduce(logicalOr));
+    this.enterConditionalBranch(block, matches.reduce(logicalOr));
     block.isBetween = false;
     return text.slice(whole.length);
   }
 
-  private enterIfOrCaseBranch(block: Block, condition: Truth): void {
+  private enterConditionalBranch(block: Block, condition: Truth): void {
     block.runs = logicalAnd(logicalNot(block.hasEarlierMatch), condition);
     block.hasEarlierMatch = logicalOr(block.hasEarlierMatch, condition);
   }
@@ -127,28 +127,28 @@ class ScriptEvaluation {
     if (block?.subject !== undefined) Object.assign(block, { runs: false, isBetween: true });
   }
 
-  private evaluateShellCommandOrKeyword(text: string, precedingOperator: string, line: number): void {
+  private simulateShellStatement(text: string, precedingOperator: string, line: number): void {
     const [, first = '', more = ''] = /^(\S*)\s*(.*)$/.exec(text) ?? [];
     const top = this.blocks.at(-1);
     if (/^(?:fi|esac|\})$/.test(first)) this.blocks.pop();
     else if (first === 'case') {
       const [, subject = '', rest = ''] = /^(.*?) in\b\s*(.*)$/.exec(more) ?? [];
       this.blocks.push({ subject, runs: false, hasEarlierMatch: false, isBetween: true });
-      this.evaluateShellCommandOrKeyword(this.parseLabelOfCaseBranch(rest), ';', line);
+      this.simulateShellStatement(this.parseLabelOfCaseBranch(rest), ';', line);
     } else if (first === '{') {
       this.blocks.push({ runs: this.wouldNextShellCommandRun(precedingOperator), hasEarlierMatch: false });
-      this.evaluateShellCommandOrKeyword(more, ';', line);
+      this.simulateShellStatement(more, ';', line);
     } else if (first === 'if') {
       this.blocks.push({ runs: true, hasEarlierMatch: false });
-      this.evaluateShellCommandOrKeyword(more, ';', line);
+      this.simulateShellStatement(more, ';', line);
     } else if (first === 'elif' && top) {
       top.runs = logicalNot(top.hasEarlierMatch);
-      this.evaluateShellCommandOrKeyword(more, ';', line);
+      this.simulateShellStatement(more, ';', line);
     } else if (/^(?:then|else)$/.test(first) && top) {
-      this.enterIfOrCaseBranch(top, first === 'then' ? this.status : true);
-      this.evaluateShellCommandOrKeyword(more, ';', line);
+      this.enterConditionalBranch(top, first === 'then' ? this.status : true);
+      this.simulateShellStatement(more, ';', line);
     } else if (/^(?:do|!)$/.test(first)) {
-      this.evaluateShellCommandOrKeyword(more, precedingOperator, line);
+      this.simulateShellStatement(more, precedingOperator, line);
       if (first === '!') this.status = logicalNot(this.status);
     } else if (text !== '') this.evaluateSimpleCommand(text, precedingOperator, line);
   }

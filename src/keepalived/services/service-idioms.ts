@@ -89,7 +89,7 @@ interface CheckCommandSyntax {
    */
   readonly allows: RegExp;
   readonly valued?: RegExp;
-  identifyCheckedServiceOrHost(
+  identifyTargetOfHealthCheck(
     operands: readonly string[],
     options: readonly string[],
   ): SimpleCheck | undefined;
@@ -99,14 +99,14 @@ const signalZero: CheckCommandSyntax = {
   needs: /^(?:-0|-s 0|--signal 0)$/,
   allows: /^(?:-0|-s 0|--signal 0|-q|--quiet|-e|-x|--exact)$/,
   valued: /^(?:-s|--signal)$/,
-  identifyCheckedServiceOrHost: recogniseProcessCheck,
+  identifyTargetOfHealthCheck: recogniseProcessCheck,
 };
 
 const ping: CheckCommandSyntax = {
   needs: /^-c ?\d+$/,
   allows: /^-[cWwiIst] ?\S+$|^-n$|^-[46q][46qn]*$/,
   valued: /^-[cWwiIst]$/,
-  identifyCheckedServiceOrHost([host = '', ...more], options) {
+  identifyTargetOfHealthCheck([host = '', ...more], options) {
     if (more.length > 0 || !/^[\w.:%-]+$/.test(host)) return undefined;
     const [source] = options.flatMap((option) => /^-I ?(.+)/.exec(option)?.[1] ?? []);
     return { kind: 'ping', host, ...(source !== undefined && { source }) };
@@ -117,12 +117,12 @@ const ping: CheckCommandSyntax = {
 const checkSyntaxByProgram: Readonly<Record<string, CheckCommandSyntax>> = {
   killall: signalZero,
   pkill: signalZero,
-  pidof: { allows: /^-[sxq]+$/, identifyCheckedServiceOrHost: recogniseProcessCheck },
+  pidof: { allows: /^-[sxq]+$/, identifyTargetOfHealthCheck: recogniseProcessCheck },
   // Without -x, pgrep also matches part of a process name. kp2pcm still assumes that the argument is the whole name.
-  pgrep: { allows: /^-[xcl]+$|^--exact$/, identifyCheckedServiceOrHost: recogniseProcessCheck },
+  pgrep: { allows: /^-[xcl]+$|^--exact$/, identifyTargetOfHealthCheck: recogniseProcessCheck },
   systemctl: {
     allows: /^(?:-q|--quiet|--no-pager)$/,
-    identifyCheckedServiceOrHost([verb = '', name = '', ...more]) {
+    identifyTargetOfHealthCheck([verb = '', name = '', ...more]) {
       const unit =
         more.length === 0 && /^(?:is-active|status)$/.test(verb) ? parseServiceUnitName(name) : undefined;
       return unit === undefined ? undefined : { kind: 'service', unit, isGuess: false };
@@ -148,7 +148,7 @@ export function recogniseServiceOrPingCheck(
   const [program = '', ...rest] = normaliseCommand(check.argv);
   const form = getOwnProperty(checkSyntaxByProgram, program);
   if (!form) return undefined;
-  const { needs, allows, valued, identifyCheckedServiceOrHost: recognise } = form;
+  const { needs, allows, valued, identifyTargetOfHealthCheck: recognise } = form;
   const { options, operands } = splitOptionsAndOperands(rest, valued);
   const isKnown = options.every((option) => allows.test(option));
   return isKnown && (!needs || options.some((option) => needs.test(option)))

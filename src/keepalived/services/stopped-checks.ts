@@ -29,7 +29,7 @@ const statesWithoutVips = ['backup', 'fault', 'stop'] as const;
  * Finds the checks (vrrp_script or vrrp_track_process) that fail because a notify script stops the checked service. For
  * example, notify_backup stops nginx while a vrrp_script runs `pidof nginx`.
  */
-export function findChecksOfServicesStoppedByNotify(
+export function findChecksThatNotifyScriptsBreak(
   configuration: NodeConfiguration,
   readScript: ReadScript,
 ): StoppedCheck[] {

@@ -6,7 +6,7 @@ import { keepalivedFindings } from '../findings.ts';
 import {
   type BlockContent,
   type BoundDirective,
-  createIndentForPosition,
+  createSpacesUpToColumn,
   findListBlockEntries,
   getPositionAndTextOfWords,
 } from '../words/bound-directive.ts';
@@ -56,13 +56,13 @@ export function readTrackLists(
   const { scripts, trackFiles, trackProcesses, vrrpBfds, misnamed } = definitions;
   const readListOfDefinedObjects = (
     keyword: TrackKeyword,
-    definitionsByName: Parameters<typeof createLookupForTrackedNames>[0],
+    definitionsByName: Parameters<typeof createLookupOfDefinitionsByName>[0],
     definition: string,
   ) =>
     readTrackEntries(
       block,
       keyword,
-      createLookupForTrackedNames(definitionsByName, keyword, definition, misnamed, log),
+      createLookupOfDefinitionsByName(definitionsByName, keyword, definition, misnamed, log),
       log,
     );
   const fileDefinition = isReleaseAtLeast(log.release, '2.1.0') ? 'track_file' : 'vrrp_track_file';
@@ -120,14 +120,14 @@ function suggestTrackEntryFix({ directive }: BoundDirective): { at: Span; text: 
   const areNames = names.every(
     (name) => /^[A-Za-z_][\w.-]*$/.test(name) && !/^(?:weight|(?:no)?reverse)$/.test(name),
   );
-  return areNames ? { at, text: names.join(`\n${createIndentForPosition(at)}`) } : undefined;
+  return areNames ? { at, text: names.join(`\n${createSpacesUpToColumn(at)}`) } : undefined;
 }
 
 /**
  * Returns a function that finds the definition, such as a vrrp_script, for a name in a track_* block. As in Keepalived,
  * only definitions earlier in the file are found.
  */
-function createLookupForTrackedNames(
+function createLookupOfDefinitionsByName(
   definitions: ReadonlyMap<string, Weight & { readonly isDisabled?: boolean }>,
   keyword: TrackKeyword,
   definition: string,
@@ -195,7 +195,7 @@ function parseAndClampTrackWeight(
   const parseResult = readLeadingInteger(text, -parseLimit, parseLimit);
   const parsedWeight = getValueUsedByKeepalived(parseResult);
   const reportInvalidWeight = (problem: string, detail: string) =>
-    log.reportFinding(keepalivedFindings.valueNotUsed, {
+    log.reportConfigProblem(keepalivedFindings.valueNotUsed, {
       summary: `weight ${text} is ${problem} ${min} to ${max}`,
       detail,
       at: span,

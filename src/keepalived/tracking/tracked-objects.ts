@@ -32,7 +32,7 @@ export type TrackedProcess = NonNullable<ReturnType<typeof readTrackProcessBlock
 function readTrackFile(block: BoundDirective, log: ReadingLog) {
   const name = getKeywordArgument(block);
   const lines = findLinesByKeyword(block, 'file').filter(({ directive }) => directive.words.length > 1);
-  const path = log.readFirstSetting({ children: lines }, 'file', (line) => ({
+  const path = log.readFirstValidValueOfKeyword({ children: lines }, 'file', (line) => ({
     value: getKeywordArgument(line),
   }));
   if (path === undefined)
@@ -79,7 +79,9 @@ function readInitFileSetting(block: BoundDirective, log: ReadingLog) {
  */
 function readTrackProcessBlock(block: BoundDirective, log: ReadingLog) {
   const name = getKeywordArgument(block);
-  const argv = log.readFirstSetting(block, 'process', (line) => ({ value: getKeywordArguments(line) }));
+  const argv = log.readFirstValidValueOfKeyword(block, 'process', (line) => ({
+    value: getKeywordArguments(line),
+  }));
   if (!argv)
     return reportRemovedTrackFileOrProcess(block, `vrrp_track_process ${name}`, 'it names no process', log);
   const defaultMatch = argv.length > 1 ? 'exact' : undefined;
@@ -90,7 +92,7 @@ function readTrackProcessBlock(block: BoundDirective, log: ReadingLog) {
     block,
     'param_match',
     defaultMatch,
-    readParamMatchSetting,
+    readModeForMatchingProcessArguments,
   ).value;
   // The keyword `delay` sets both terminate_delay and fork_delay.
   const readDelayMs = (keyword: string) =>
@@ -115,7 +117,7 @@ function readTrackProcessBlock(block: BoundDirective, log: ReadingLog) {
 
 type ParamMatchMode = 'exact' | 'initial' | 'partial';
 
-function readParamMatchSetting(line: BoundDirective): ValueParseResult<ParamMatchMode> {
+function readModeForMatchingProcessArguments(line: BoundDirective): ValueParseResult<ParamMatchMode> {
   const [word] = getKeywordArguments(line);
   if (word === undefined) return { value: 'exact' };
   return word === 'initial' || word === 'partial'

@@ -192,7 +192,7 @@ const pastedCharacters = /^[“”„‟«‘’‚‛]|[\u00a0\u00ad\u2000-\u20
  * the first word is shell syntax, or has a character pasted from a web page, such as a typographic quote.
  * @param summary - The first line of the warning about a pasted character, such as "vrrp_script chk never runs".
  */
-export function detectAndReportDisabledCheck(
+export function detectUnrunnableCheckCommand(
   line: BoundDirective,
   command: string,
   summary: string,
@@ -249,7 +249,7 @@ export function readVrrpScript(block: BoundDirective, defaultUser: ScriptUser | 
   const intervalMs = log.readLastSetting(block, 'interval', 1000, readInterval).value;
   const timeoutMs = log.readLastSetting(block, 'timeout', 0, readInterval).value;
   const [command = ''] = argv;
-  const isDisabled = detectAndReportDisabledCheck(scriptLine, command, `vrrp_script ${name} never runs`, log);
+  const isDisabled = detectUnrunnableCheckCommand(scriptLine, command, `vrrp_script ${name} never runs`, log);
   if (isDisabled)
     log.markDirectiveIgnored(
       block,
@@ -438,7 +438,7 @@ function readScriptWeight(line: BoundDirective, log: ReadingLog): ValueParseResu
   const weight = getValueUsedByKeepalived(parseResult);
   const [low, high] = getAllowedRange(line);
   if (weight !== undefined && (weight < low || weight > high)) {
-    log.reportFinding(keepalivedFindings.valueNotUsed, {
+    log.reportConfigProblem(keepalivedFindings.valueNotUsed, {
       summary: `weight ${text} is outside ${low} to ${high}`,
       detail: 'Keepalived logs a message but uses the weight anyway.',
       at: getArgumentPosition(line),

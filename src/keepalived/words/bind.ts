@@ -19,7 +19,7 @@ import {
 import {
   isReleaseAtLeast,
   type Release,
-  shortenReleaseForCommandLine,
+  suggestValueForKeepalivedOption,
 } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { BoundDirective } from './bound-directive.ts';
@@ -272,7 +272,7 @@ function reportUnknownKeyword(unknown: UnknownWord): Diagnostic {
   if (specInOtherRelease) return reportKeywordOfOtherRelease(unknown, specInOtherRelease);
   const where = describeBlockPath(keywords.join('/'));
   const correction = suggests ? suggestKeywordCorrection(unknown) : {};
-  const after = explainThatCheckStaysIgnored(correction.suggestion?.text ?? word.value);
+  const after = explainThatMigrationOmitsHealthCheck(correction.suggestion?.text ?? word.value);
   return report(keepalivedFindings.unknownKeyword, {
     summary: `${after ? 'a check has no effect: ' : ''}unknown keyword '${word.value}' ${where}`,
     detail: describeUnknownKeywordEffect(release),
@@ -290,7 +290,7 @@ function describeBlockPath(block: string): string {
  * Returns an extra sentence for the warning about a keyword that Keepalived ignores: "After the migration the check is
  * missing too." Only vrrp_script and the track_* keywords get this sentence, because only they affect failover.
  */
-function explainThatCheckStaysIgnored(keyword: string): string | undefined {
+function explainThatMigrationOmitsHealthCheck(keyword: string): string | undefined {
   const isCheck = /^(?:(?:vrrp_)?track_(?:script|file|process|interface|bfd)|vrrp_script)$/.test(keyword);
   return isCheck ? 'After the migration the check is missing too.' : undefined;
 }
@@ -306,7 +306,7 @@ function suggestKeywordCorrection({
   if (split) return { at: split.at, help: `write ${split.text} as one word`, suggestion: split };
   const name = findEquivalentValidKeyword(directive, table, release);
   if (name !== undefined) {
-    const detail = describeEffectOfWrongKeywordName(keywords, release);
+    const detail = explainThatKeepalivedIgnoresKeyword(keywords, release);
     return { detail, help: `write '${name}' here`, suggestion: { at: span, text: name } };
   }
   const similarKeyword = suggestKeyword(value, table, release);
@@ -350,7 +350,7 @@ function describeUnknownKeywordEffect(release: Release): string {
  * Returns the text that tells the user what happens when a keyword is the wrong variant for this release or block. An
  * example is track_file in a release that knows only vrrp_track_file. The text says that Keepalived ignores the line.
  */
-function describeEffectOfWrongKeywordName(keywords: readonly string[], release: Release): string {
+function explainThatKeepalivedIgnoresKeyword(keywords: readonly string[], release: Release): string {
   const effect = describeUnknownKeywordEffect(release);
   // At the top level, the ignored line would have defined a check such as a track_file, so mention that loss too.
   return keywords.length > 0 ? effect : `${effect} Instances that track it run without this check.`;
@@ -370,8 +370,8 @@ function reportKeywordOfOtherRelease(
     ? `was known up to ${until}`
     : `is known since ${first ?? `after ${spec.since.slice(1)}`}`;
   const option = wasRemoved
-    ? shortenReleaseForCommandLine(until)
-    : first && shortenReleaseForCommandLine(first);
+    ? suggestValueForKeepalivedOption(until)
+    : first && suggestValueForKeepalivedOption(first);
   const releaseHint = option && `use --keepalived ${option} if the host runs such a release`;
   const name = findEquivalentValidKeyword(directive, table, release);
   const isOnlyNew = releaseHint !== undefined && !wasRemoved;
@@ -381,8 +381,8 @@ function reportKeywordOfOtherRelease(
     detail:
       name === undefined
         ? describeUnknownKeywordEffect(release)
-        : describeEffectOfWrongKeywordName(keywords, release),
-    after: explainThatCheckStaysIgnored(word.value),
+        : explainThatKeepalivedIgnoresKeyword(keywords, release),
+    after: explainThatMigrationOmitsHealthCheck(word.value),
     isMinor: wasRemoved && name === undefined && !directive.block,
     at: word.span,
     help: [...remedy, ...(releaseHint ? [releaseHint] : [])].join(', or '),
@@ -511,12 +511,12 @@ class Binder {
     frame.awaitsBrace = false;
     if (this.stack.length === 2 && isBlockSkippedByVrrpProcess(frame)) frame.leftByVrrp = true;
     const isSkipped = frame.skipped !== undefined && frame.spec?.keyword !== 'group';
-    const previousBlock = isSkipped ? this.findPreviousBlockOfSameKind(frame) : undefined;
+    const previousBlock = isSkipped ? this.findPreviousBlockWithSameKeyword(frame) : undefined;
     this.diagnostics.push(reportMissingOpeningBrace(directive, frame, previousBlock?.path));
-    if (isSkipped) this.mergeBracelessBlockIntoPrevious(directive, frame, previousBlock);
+    if (isSkipped) this.mergeInvalidBlockIntoPreviousBlock(directive, frame, previousBlock);
   }
 
-  private findPreviousBlockOfSameKind({ spec }: OpenBlock): BoundDirective | undefined {
+  private findPreviousBlockWithSameKeyword({ spec }: OpenBlock): BoundDirective | undefined {
     return this.stack
       .at(-2)
       ?.children.findLast((bound) => bound.directive.words[0].value === spec?.keyword && !bound.verdict);
@@ -527,7 +527,7 @@ class Binder {
    * block lacks its opening brace. An example is a virtual_server with a wrong address and no {. Keepalived would
    * normally skip the block, but it needs the brace for that (measured with 2.2.7).
    */
-  private mergeBracelessBlockIntoPrevious(
+  private mergeInvalidBlockIntoPreviousBlock(
     directive: Directive,
     skipped: OpenBlock,
     previousBlock: BoundDirective | undefined,

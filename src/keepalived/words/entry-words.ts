@@ -30,7 +30,7 @@ export function reportIgnoredOption(
   optionText: string,
   reason: string,
 ): void {
-  log.reportFinding(keepalivedFindings.optionDropped, {
+  log.reportConfigProblem(keepalivedFindings.optionDropped, {
     summary: `${optionText} is not used: ${reason}`,
     detail: 'Keepalived logs a message and uses the rest of the entry.',
     at: entry.directive.span,
@@ -157,7 +157,7 @@ export class EntryWords {
   }
 
   /** Sets the address family of the VIP, route or rule. Mixing IPv4 and IPv6 makes the whole list entry invalid. */
-  setOrCheckAddressFamily(family: Family | undefined): void {
+  requireSameAddressFamily(family: Family | undefined): void {
     if (family === undefined || this.family === family) return;
     if (this.family === undefined) this.family = family;
     else this.markListEntryInvalid('it mixes IPv4 and IPv6');

@@ -150,7 +150,7 @@ export function readPrefixLength(
   const prefixLength = getValueUsedByKeepalived(parseResult) ?? getAddressBitLength(family);
   const isFatal = isOnInterface && prefixLength === 0 && !/^\+?0+$/.test(text);
   if (isFatal || 'problem' in parseResult) {
-    log.reportFinding(isFatal ? keepalivedFindings.fatalValue : keepalivedFindings.valueNotUsed, {
+    log.reportConfigProblem(isFatal ? keepalivedFindings.fatalValue : keepalivedFindings.valueNotUsed, {
       summary: `/${text} is not a prefix length`,
       detail: isFatal
         ? 'Keepalived would use /0, which makes every address local.'
@@ -163,7 +163,7 @@ export function readPrefixLength(
 }
 
 /** Turns the network `default` into a /0 network of the given address family, or of IPv4 if no family is given. */
-export function convertDefaultKeywordToNetwork(
+export function expandDefaultRouteToZeroPrefix(
   network: Network | 'default',
   family: Family | undefined,
 ): Network {

@@ -210,7 +210,7 @@ export function mergeRedundantMessages(diagnostics: readonly Diagnostic[]): Diag
   ]);
   const absorbedMessages = new Map<Diagnostic, Diagnostic[]>();
   for (const diagnostic of diagnostics) {
-    const supersedingMessage = findSupersedingMessage(diagnostic, lines);
+    const supersedingMessage = findBetterMessageForSameMistake(diagnostic, lines);
     if (!supersedingMessage) continue;
     dropped.add(diagnostic);
     absorbedMessages.set(supersedingMessage, [
@@ -233,7 +233,7 @@ function listSourceLinesCoveredBy(at: Span | undefined): string[] {
 }
 
 /** Returns another message about the same source position that makes the given message redundant, if there is one. */
-function findSupersedingMessage(
+function findBetterMessageForSameMistake(
   diagnostic: Diagnostic,
   lines: ReadonlyMap<string, readonly Diagnostic[]>,
 ): Diagnostic | undefined {
@@ -249,7 +249,7 @@ function findSupersedingMessage(
   // Find the messages that explain why Keepalived rejects this keyword. If there are several, prefer the one that says
   // "this keyword is from another Keepalived release".
   const reasons = overlappingMessages.filter(
-    (other) => rootCauseCodes.has(other.code) && mentionsSameWord(other, diagnostic),
+    (other) => rootCauseCodes.has(other.code) && areMessagesAboutSameConfigWord(other, diagnostic),
   );
   const cause = reasons.find((other) => other.code === otherReleaseCode) ?? reasons[0];
   if (cause && cause !== diagnostic && (rootCauseCodes.has(code) || code === unknownKeywordCode))
@@ -275,7 +275,7 @@ function findSupersedingMessage(
  * quoted word in their summaries. Comparing positions is not enough, because all words from one `$NAME` variable have
  * the same position.
  */
-function mentionsSameWord({ summary }: Diagnostic, other: Diagnostic): boolean {
+function areMessagesAboutSameConfigWord({ summary }: Diagnostic, other: Diagnostic): boolean {
   const quoted = /'[^']+'/.exec(other.summary)?.[0];
   return quoted !== undefined && summary.includes(quoted);
 }
@@ -291,7 +291,7 @@ function spansOverlap(one: Span, other: Span): boolean {
 
 function mergeTwoDiagnostics(one: Diagnostic, other: Diagnostic): Diagnostic {
   if (rootCauseCodes.has(one.code)) return copySuggestionIfMissing(one, other);
-  if (fatalCodes.has(one.code)) return mergeCauseIntoError(one, other);
+  if (fatalCodes.has(one.code)) return addExplanationToErrorMessage(one, other);
   // If `other` describes a problem that already affects failover under Keepalived (`isOfToday`), mark the merged
   // message in the same way. Otherwise the problem would be missing from the list in MIGRATION.md.
   return { ...appendDetailToDiagnostic(one, other), ...(other.isOfToday && { isOfToday: true }) };
@@ -309,18 +309,18 @@ function appendDetailToDiagnostic(diagnostic: Diagnostic, { detail }: Diagnostic
   return { ...diagnostic, detail: [existingDetail, detail].filter((text) => text !== '').join(' ') };
 }
 
-function mergeCauseIntoError(diagnostic: Diagnostic, reason: Diagnostic): Diagnostic {
-  const { summary, help, code } = reason;
-  if (fatalCodes.has(code) || mentionsSameWord(diagnostic, reason))
-    return copySuggestionIfMissing(diagnostic, reason);
+function addExplanationToErrorMessage(error: Diagnostic, explanation: Diagnostic): Diagnostic {
+  const { summary, help, code } = explanation;
+  if (fatalCodes.has(code) || areMessagesAboutSameConfigWord(error, explanation))
+    return copySuggestionIfMissing(error, explanation);
   if (rootCauseCodes.has(code)) {
-    const detail = [`${diagnostic.summary}.`, diagnostic.detail ?? ''].join(' ').trimEnd();
+    const detail = [`${error.summary}.`, error.detail ?? ''].join(' ').trimEnd();
     return copySuggestionIfMissing(
-      { ...diagnostic, summary, detail, notes: reason.notes, ...(help && { help }) },
-      reason,
+      { ...error, summary, detail, notes: explanation.notes, ...(help && { help }) },
+      explanation,
     );
   }
-  return copySuggestionIfMissing({ ...diagnostic, notes: [...diagnostic.notes, { text: summary }] }, reason);
+  return copySuggestionIfMissing({ ...error, notes: [...error.notes, { text: summary }] }, explanation);
 }
 
 /** Builds one warning for all `@id` conditions that match no node, such as `@lb3` if the nodes are lb1 and lb2. */

@@ -53,7 +53,7 @@ export class ReadingLog {
     if (!this.ignored.has(configLine)) this.ignored.set(configLine, reason);
   }
 
-  reportFinding(...parameters: Parameters<typeof report>): void {
+  reportConfigProblem(...parameters: Parameters<typeof report>): void {
     this.addDiagnostic(report(...parameters));
   }
 
@@ -68,7 +68,7 @@ export class ReadingLog {
     details: ReportDetails & { readonly ignoredBecause?: string },
   ): void {
     if (details.ignoredBecause !== undefined) this.markDirectiveIgnored(configLine, details.ignoredBecause);
-    this.reportFinding(finding, { at: configLine.directive.span, ...details });
+    this.reportConfigProblem(finding, { at: configLine.directive.span, ...details });
   }
 
   /**
@@ -106,7 +106,7 @@ export class ReadingLog {
   }
 
   /** Reads a setting for which the first valid line wins. */
-  readFirstSetting<T>(
+  readFirstValidValueOfKeyword<T>(
     block: BlockContent,
     keyword: string,
     read: (configLine: BoundDirective) => ValueParseResult<T>,
@@ -321,7 +321,7 @@ export function isValidInterfaceName(name: string): boolean {
 }
 
 export function reportInvalidInterfaceName(option: string, name: string, at: Span, log: ReadingLog): void {
-  log.reportFinding(keepalivedFindings.fatalValue, {
+  log.reportConfigProblem(keepalivedFindings.fatalValue, {
     summary: `${option} ${name} cannot be the name of an interface`,
     detail: 'Keepalived exits: every interface that an instance names must exist.',
     at,

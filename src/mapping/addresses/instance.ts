@@ -12,11 +12,11 @@ import {
 import type { TranslateOptions } from '../../translation.ts';
 import {
   type Contribution,
+  describeOriginOfClusterElement,
   explainLinesInReport,
   findGlobalDefsLines,
   listSourcePositions,
   type RuleOutcome,
-  recordSourceLinesAndReason,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
@@ -59,7 +59,7 @@ function buildPacemakerResourceGroup(group: MovingGroup): Contribution {
       ? `sync group ${source.name}: ${names} move together`
       : `instance ${source.name}: ${hasAddresses ? 'its VIPs move together' : 'the scripts, routes and rules of its active node'}`;
   const lines = instances.map(({ directive }) => directive);
-  const origin = recordSourceLinesAndReason(name, 'equivalent', why, lines);
+  const origin = describeOriginOfClusterElement(name, 'equivalent', why, lines);
   return {
     resources: [
       {
@@ -140,7 +140,7 @@ function explainInstanceWithOnlyDuplicateVips({ source, duplicateVips }: MovingG
       'No action is needed if the VIPs may move with those groups. Otherwise list each VIP only in the instance whose priority, checks and scripts should apply, and translate again.',
     ),
     ...explainLinesInReport(
-      findLinesThatNeedResourceGroup(directive),
+      findLinesIrrelevantWithoutVips(directive),
       'not-needed',
       'The VIPs of this instance move with other groups, and this line does not affect those groups.',
     ),
@@ -156,7 +156,7 @@ function markInstanceForManualTranslation({ directive, priority }: VrrpInstance)
   const coveredLines = findLinesByKeyword(directive, ...basicInstanceKeywords);
   const workaround =
     'After you have created the VIP resources, add what the group needs: a location rule for a check or a link, `resource-stickiness` for nopreempt (`pcs resource meta`), or a resource for a route.';
-  const lines = findLinesThatNeedResourceGroup(directive).filter(
+  const lines = findLinesIrrelevantWithoutVips(directive).filter(
     (line) => line !== priority.from && !coveredLines.includes(line),
   );
   const reasonStart = 'You must create the group manually, with the commands listed for its VIPs';
@@ -213,7 +213,7 @@ function reportInstanceWithoutVips(
   return {
     outcomes: [
       ...explainLinesInReport([directive], 'not-needed', instanceReason),
-      ...explainLinesInReport(findLinesThatNeedResourceGroup(directive), 'not-needed', lineReason),
+      ...explainLinesInReport(findLinesIrrelevantWithoutVips(directive), 'not-needed', lineReason),
     ],
     diagnostics: isCutShort
       ? []
@@ -236,7 +236,7 @@ const groupKeywords = [
   ...['priority', 'preempt', 'nopreempt', 'preempt_delay', 'dont_track_primary'],
 ];
 
-function findLinesThatNeedResourceGroup(directive: BoundDirective): BoundDirective[] {
+function findLinesIrrelevantWithoutVips(directive: BoundDirective): BoundDirective[] {
   const tracking = walkDirectiveTree(findLinesByKeyword(directive, 'track_script', 'track_interface'));
   return [
     ...findLinesByKeyword(directive, ...groupKeywords),

@@ -6,7 +6,7 @@ import type { MovingGroup } from '../model/moving-group.ts';
  * Sets allow-migrate on the members of each resource group, so that they start on the new node before they stop on the
  * old node. A group that must run with a promoted resource, such as a database primary, is left unchanged.
  */
-export function enableLiveMigration(
+export function setAllowMigrateOnGroupMembers(
   resources: readonly Resource[],
   groups: readonly MovingGroup[],
 ): { readonly resources: Resource[]; readonly orders: Order[] } {
@@ -21,7 +21,7 @@ export function enableLiveMigration(
       .filter((one) => one?.kind === 'primitive');
     // Find the first resource in the group that does not support Pacemaker's migrate_to/migrate_from, such as nginx.
     // Only the resources before it get allow-migrate. The later ones depend on it, so they must stop when it stops.
-    const firstNonMigrating = members.find((member) => !supportsLiveMigration(member));
+    const firstNonMigrating = members.find((member) => !canResourceUseAllowMigrate(member));
     const migrating = firstNonMigrating ? members.slice(0, members.indexOf(firstNonMigrating)) : members;
     // The new node sends gratuitous ARP for the VIPs only after the group's last route or policy rule has been added.
     // Otherwise clients would reach the node before it has the routes to answer them.
@@ -37,12 +37,12 @@ export function enableLiveMigration(
     }
     const [first, second] = migrating;
     if (first && second && firstNonMigrating && firstNonMigrating.agent !== 'ocf:kp2pcm:notify')
-      orders.push(delayVipMigrationUntilServiceStops(first, firstNonMigrating));
+      orders.push(orderVipMoveAfterServiceStop(first, firstNonMigrating));
   }
   return { resources: resources.map((resource) => updatedMembers.get(resource) ?? resource), orders };
 }
 
-function supportsLiveMigration({ agent, attributes }: Primitive): boolean {
+function canResourceUseAllowMigrate({ agent, attributes }: Primitive): boolean {
   // Exclude an IPv6 VIP that uses duplicate address detection. With Pacemaker's migrate_to/migrate_from, the new node
   // adds the VIP before the old node removes it, so the detection would reject the VIP as a duplicate.
   const usesDad = /(?:^| )[^ /]*:/.test(attributes['ip'] ?? '') && attributes['nodad'] === undefined;
@@ -54,18 +54,18 @@ function supportsLiveMigration({ agent, attributes }: Primitive): boolean {
  * migrate_to/migrate_from adds a VIP on the new node before it removes the VIP from the old node. Without the
  * constraint, some VIPs would be on both nodes for as long as the service takes to stop, or forever if the stop fails.
  */
-function delayVipMigrationUntilServiceStops(first: Primitive, firstNonMigrating: Primitive): Order {
+function orderVipMoveAfterServiceStop(firstVip: Primitive, service: Primitive): Order {
   return {
-    id: `${first.id}-leaves-after-${firstNonMigrating.id}`,
+    id: `${firstVip.id}-leaves-after-${service.id}`,
     // Make the group's first VIP wait until the service, such as nginx, has stopped. This delays all VIPs of the group,
     // because Pacemaker moves them in order.
-    first: firstNonMigrating.id,
-    second: first.id,
+    first: service.id,
+    second: firstVip.id,
     action: 'stop',
     // Use kind=Optional, so that the order applies only when the VIPs are moving anyway. With kind=Mandatory, every
     // restart of a service such as nginx would also stop the VIPs in its group.
     strength: 'Optional',
     symmetrical: false,
-    origin: { ...first.origin, why: `${first.id} migrates only after ${firstNonMigrating.id} has stopped` },
+    origin: { ...firstVip.origin, why: `${firstVip.id} migrates only after ${service.id} has stopped` },
   };
 }

@@ -11,11 +11,11 @@ import type { Primitive } from '../../plan/plan.ts';
 import {
   type Contribution,
   createPrimitive,
+  describeOriginOfClusterElement,
   explainLinesInReport,
   listFilesForAgent,
   listSourcePositions,
   type RuleOutcome,
-  recordSourceLinesAndReason,
   reportManualStep,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
@@ -29,7 +29,7 @@ import { buildGratuitousArpParameters } from './announcement.ts';
 /**
  * Returns sentences for the report about VIP options, such as -nodad, that have the same effect after the migration.
  */
-function describeFullyTranslatedVipOptions({ address, unusual, preferredLft }: VirtualAddress): string[] {
+function describeExactlyTranslatedVipOptions({ address, unusual, preferredLft }: VirtualAddress): string[] {
   if (address.family === 'ipv6')
     return [
       unusual.includes('-nodad')
@@ -169,7 +169,7 @@ export function mergeVipsIntoSharedResources(group: MovingGroup, ids: ElementIds
   if (group.form === 'single') return group;
   const isMigrating = group.form === 'migrating';
   const mergeableVips = group.addresses.filter(
-    (vip) => isVipWithoutOptionsOrLabel(vip) || (isMigrating && canLabelledVipShareResource(vip)),
+    (vip) => hasOnlyAddressAndPrefixLength(vip) || (isMigrating && canCombineLabelledVipWithOtherVips(vip)),
   );
   // Sort the VIPs into lists that can share one resource. All VIPs in a list need the same gratuitous ARP settings. An
   // interface whose name differs between nodes (eth0 on one, ens3 on another) gets a separate list, because the
@@ -210,18 +210,18 @@ function findInterfaceNameSharedByAllNodes({ interfaces }: MovingAddress): strin
  * True if a VIP with a label can still share a resource with other VIPs. The VIP must have no other option, its label
  * must be translatable, and its interface must have the same name on all nodes.
  */
-function canLabelledVipShareResource(vip: MovingAddress): boolean {
+function canCombineLabelledVipWithOtherVips(vip: MovingAddress): boolean {
   return (
     translateVipLabel(vip).suffix !== undefined &&
     findInterfaceNameSharedByAllNodes(vip) !== undefined &&
-    !needsSeparateVipResource(vip)
+    !doesVipNeedItsOwnResource(vip)
   );
 }
 
 /** True if no node gives the VIP a label or any option besides its prefix length. */
-export function isVipWithoutOptionsOrLabel(vip: MovingAddress): boolean {
+export function hasOnlyAddressAndPrefixLength(vip: MovingAddress): boolean {
   return (
-    !needsSeparateVipResource(vip) &&
+    !doesVipNeedItsOwnResource(vip) &&
     vip.address.entries.every(({ configured }) => configured.label === undefined)
   );
 }
@@ -230,7 +230,7 @@ export function isVipWithoutOptionsOrLabel(vip: MovingAddress): boolean {
  * True if the VIP cannot share a resource with other VIPs, for example because it has a `peer` or `scope` option. The
  * VIP's label is not considered here.
  */
-function needsSeparateVipResource({
+function doesVipNeedItsOwnResource({
   address: { first, entries },
   leaves,
   byInterface,
@@ -300,7 +300,7 @@ function translateVipsToOneResource(
       ...(nics.size === 1 && nic !== undefined && { nic }),
       ...(isMigrating && hasIpv6 && { nodad: 'true' }),
     },
-    origin: recordSourceLinesAndReason(name, fidelity, `VIPs of ${group.source.name}`, from),
+    origin: describeOriginOfClusterElement(name, fidelity, `VIPs of ${group.source.name}`, from),
   });
   return { resources: [resource], outcomes: explainLinesInReport(from, fidelity, reason) };
 }
@@ -337,12 +337,12 @@ function translateSingleVip(group: MovingGroup, vip: MovingAddress): Contributio
   const reasons = [
     `Becomes the resource ${vip.id}: ${vipText}.`,
     ...(whyAgent === undefined ? [] : [whyAgent]),
-    ...describeFullyTranslatedVipOptions(first),
+    ...describeExactlyTranslatedVipOptions(first),
   ];
   const resource = createAddressResource(group, vip, {
     agent,
     attributes: { ...buildVipResourceParameters(first, nic, label.suffix), ...attributes },
-    origin: recordSourceLinesAndReason(
+    origin: describeOriginOfClusterElement(
       name,
       chooseFidelity([...losses, ...labelsLost]),
       `VIP ${vipText}`,

@@ -5,8 +5,8 @@ import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import { type BoundDirective, findLinesByKeyword } from '../../keepalived/words/bound-directive.ts';
 import { formatSeconds, pauseFactor, restMs, tokenFactor } from '../../plan/failover-time.ts';
 import type { Downtime, Property } from '../../plan/plan.ts';
-import { isVipWithoutOptionsOrLabel } from '../addresses/virtual-address.ts';
-import { explainLinesInReport, type RuleOutcome, recordSourceLinesAndReason } from '../contribution.ts';
+import { hasOnlyAddressAndPrefixLength } from '../addresses/virtual-address.ts';
+import { describeOriginOfClusterElement, explainLinesInReport, type RuleOutcome } from '../contribution.ts';
 import { getDefaultWorkaroundForKeyword } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
@@ -45,7 +45,7 @@ export const failureDetection: Rule = {
           standard: estimateDowntime(context, 'standard', tokenMs),
           fast: estimateDowntime(context, 'fast', tokenMs),
         },
-        origins: { token: recordSourceLinesAndReason(name, fidelity, why, lines) },
+        origins: { token: describeOriginOfClusterElement(name, fidelity, why, lines) },
       },
       properties: isFast ? [transitionDelay] : [],
       outcomes: explainTranslationOfVrrpTimers(context, fidelity, tokenMs),
@@ -76,7 +76,7 @@ export const failureDetection: Rule = {
 const transitionDelay: Property = {
   name: 'transition-delay',
   value: '100ms',
-  origin: recordSourceLinesAndReason(
+  origin: describeOriginOfClusterElement(
     name,
     'equivalent',
     'without this delay, half of all failovers take a second longer',
@@ -187,7 +187,7 @@ function warnOfSlowSequentialVipStart(group: MovingGroup, tokenMs: number): Diag
     summary: `after a node failure the last of the ${group.addresses.length} VIPs of ${group.id} is up about ${formatSeconds(lastMs - firstMs)} after the first`,
     detail: `With Keepalived, all of them were up after ${formatSeconds(computeKeepalivedFailoverMs(group))}. Pacemaker starts them one after the other, in the order of keepalived.conf.`,
     at: first?.address.first.from.directive.span,
-    help: group.addresses.every(isVipWithoutOptionsOrLabel)
+    help: group.addresses.every(hasOnlyAddressAndPrefixLength)
       ? 'use --addresses migrating, so that the VIPs share one resource and start together'
       : `list the most important VIPs first, or move some to another vrrp_instance${group.source.syncGroups.length > 0 ? ', outside the sync group' : ''}, because different groups start in parallel`,
   });

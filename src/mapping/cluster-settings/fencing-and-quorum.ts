@@ -8,11 +8,11 @@ import type { ClusterSettings, ManualStep, Origin, PlanSecret, Primitive } from 
 import {
   type Contribution,
   createPrimitive,
+  describeOriginOfClusterElement,
   listSourcePositions,
-  recordSourceLinesAndReason,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
-import { risksDataLossOnSplitBrain } from '../model/placed-service.ts';
+import { canSplitBrainCorruptData } from '../model/placed-service.ts';
 import { computeNodeScores } from '../model/scores.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 import { isFencingEnabled } from '../rule.ts';
@@ -46,7 +46,7 @@ function buildStonithEnabledProperty(
   why: string,
   at: Span | undefined,
 ): Contribution {
-  const origin = recordSourceLinesAndReason(rule, 'equivalent', why, [at]);
+  const origin = describeOriginOfClusterElement(rule, 'equivalent', why, [at]);
   return {
     cluster: { fencing: mode, origins: { fencing: origin } },
     properties: [{ name: 'stonith-enabled', value: String(mode === 'devices'), origin }],
@@ -56,7 +56,7 @@ function buildStonithEnabledProperty(
 function disableFencing({ options }: RuleContext, settingAt: Span | undefined): Contribution {
   const why = 'no fencing device is configured';
   const isExplicit = settingAt !== undefined || options.fencing === 'none';
-  const servicesAtRisk = (options.companion?.services ?? []).filter(risksDataLossOnSplitBrain);
+  const servicesAtRisk = (options.companion?.services ?? []).filter(canSplitBrainCorruptData);
   const warning = report(pacemakerFindings.fencingOff, {
     summary: 'the cluster is set up without fencing',
     detail:
@@ -75,7 +75,7 @@ function disableFencing({ options }: RuleContext, settingAt: Span | undefined): 
       {
         name: 'dc-deadtime',
         value: '3s',
-        origin: recordSourceLinesAndReason(rule, 'equivalent', deadtimeReason, []),
+        origin: describeOriginOfClusterElement(rule, 'equivalent', deadtimeReason, []),
       },
     ],
     manualSteps: [
@@ -126,7 +126,7 @@ function buildStonithResources(
         node: node.value,
         level: index + 1,
         devices: level.map(({ value }) => value),
-        origin: recordSourceLinesAndReason(rule, 'equivalent', `level ${index + 1} for ${node.value}`, [
+        origin: describeOriginOfClusterElement(rule, 'equivalent', `level ${index + 1} for ${node.value}`, [
           node.at,
         ]),
       })),
@@ -186,7 +186,7 @@ function buildStonithResource(
       agent: `stonith:${program.replace(/^stonith:/, '')}`,
       attributes: { ...presets, ...attributes, ...buildPcmkHostListOrMap(nodes), ...delayAttributes },
       operations: [{ name: 'monitor', options: { interval: monitor } }],
-      origin: recordSourceLinesAndReason(rule, 'equivalent', `fences ${nodeNames}${reason}`, [name.at]),
+      origin: describeOriginOfClusterElement(rule, 'equivalent', `fences ${nodeNames}${reason}`, [name.at]),
     }),
     secrets,
   };
@@ -237,7 +237,7 @@ export const quorum: Rule = {
     const configured = context.options.companion?.cluster.quorum;
     const chosen = context.options.quorum;
     const at = chosen === undefined ? configured?.at : undefined;
-    const origin = recordSourceLinesAndReason(name, fidelity, why, [at]);
+    const origin = describeOriginOfClusterElement(name, fidelity, why, [at]);
     return {
       cluster: { quorumPolicy: policy, origins: { quorum: origin } },
       properties: [{ name: 'no-quorum-policy', value: policy, origin }],

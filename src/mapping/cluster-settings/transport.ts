@@ -13,7 +13,7 @@ import type { Located } from '../../companion/shape.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import { findLinesByKeyword, walkDirectiveTree } from '../../keepalived/words/bound-directive.ts';
 import { type IpAddress, parseIpAddress, toIpAddressKey } from '../../keepalived/words/ip-address.ts';
-import { explainLinesInReport, type RuleOutcome, recordSourceLinesAndReason } from '../contribution.ts';
+import { describeOriginOfClusterElement, explainLinesInReport, type RuleOutcome } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { Rule } from '../rule.ts';
 import { chooseClusterName } from './cluster-name.ts';
@@ -30,7 +30,7 @@ export const transport: Rule = {
     );
     const configured = options.companion?.cluster.name;
     const { name: clusterName, why } = chooseClusterName(cluster.nodes, options);
-    const origin = recordSourceLinesAndReason(name, 'equivalent', why, lines);
+    const origin = describeOriginOfClusterElement(name, 'equivalent', why, lines);
     return {
       cluster: { name: clusterName, origins: { name: origin } },
       diagnostics: [

@@ -133,7 +133,7 @@ function buildMiscCheckWrapperScript(servers: readonly VirtualServer[]): string 
     }),
   );
   const head = '# Calls for each server the command of its MISC_CHECK: SERVICE PORT SERVER PORT.';
-  return buildScriptWithCaseStatement(head, '"$1:$2 $3:$4"', cases, 'exit 1');
+  return buildCommandDispatchScript(head, '"$1:$2 $3:$4"', cases, 'exit 1');
 }
 
 /**
@@ -155,10 +155,10 @@ function buildScriptForQuorumUpAndDown(served: readonly ServerWithServices[]): s
   );
   const head =
     '# Calls quorum_down (start) or quorum_up (stop) of a service: start|stop SERVICE:PORT PROTOCOL.';
-  return buildScriptWithCaseStatement(head, '"$1 $2 $3"', cases, 'exit 0');
+  return buildCommandDispatchScript(head, '"$1 $2 $3"', cases, 'exit 0');
 }
 
-function buildScriptWithCaseStatement(
+function buildCommandDispatchScript(
   head: string,
   subject: string,
   cases: readonly ShellCaseBranch[],
@@ -229,7 +229,7 @@ function chooseHealthCheck(server: VirtualServer, losses: Losses) {
     recordDiscardedHealthChecks(server, kept, `it runs only one check per server, here ${kind}`, losses);
     const pages = pairs.flatMap(({ real, check }) => ('urls' in check ? [{ real, check }] : []));
     const { requests, settings } = translateHttpChecks(pages, server, losses);
-    const name = chooseValueForAllRealServers(
+    const name = takeSettingFromFirstRealServer(
       kept.filter((check) => check.kind === 'DNS_CHECK'),
       (check) => check.name,
       ({ directive }) =>
@@ -256,7 +256,7 @@ function chooseHealthCheck(server: VirtualServer, losses: Losses) {
  * Chooses one value for a setting that Keepalived has per real server but ldirectord has only once. The first real
  * server's value wins. `reportDifference` is called for each real server that has a different value.
  */
-function chooseValueForAllRealServers<Item, Value>(
+function takeSettingFromFirstRealServer<Item, Value>(
   items: readonly Item[],
   read: (item: Item) => Value,
   reportDifference: (item: Item, value: Value) => void,
@@ -317,7 +317,7 @@ function choosePortForHealthCheck(pairs: readonly ServerWithCheck[], losses: Los
   const portOf = ({ real, check }: ServerWithCheck) =>
     'connection' in check ? check.connection.port : real.port;
   if (pairs.every((pair) => portOf(pair) === pair.real.port)) return {};
-  const checkport = chooseValueForAllRealServers(pairs, portOf, ({ check }, port) =>
+  const checkport = takeSettingFromFirstRealServer(pairs, portOf, ({ check }, port) =>
     losses.recordUnsupportedKeywords(check.directive, {
       connect_port: `ldirectord checks all servers on port ${port}`,
     }),
@@ -337,7 +337,7 @@ function translateHttpChecks(
   );
   // Keepalived uses the innermost `virtualhost` line: that of the url, the check, the real_server or the
   // virtual_server.
-  const host = chooseValueForAllRealServers(
+  const host = takeSettingFromFirstRealServer(
     pairs,
     ({ real, check }) => check.urls[0]?.virtualHost ?? check.virtualHost ?? real.virtualHost ?? defaultHost,
     ({ real, check }, value) => {

@@ -10,9 +10,9 @@ import {
   type Contribution,
   createClone,
   createPrimitive,
+  describeOriginOfClusterElement,
   explainLinesInReport,
   type RuleOutcome,
-  recordSourceLinesAndReason,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import { colocateWithClone } from '../ordering.ts';
@@ -41,7 +41,7 @@ export const ldirectord: Rule = {
         { name: 'stop', options: { timeout: '15s' } },
         { name: 'monitor', options: { interval: '20s', timeout: '10s' } },
       ],
-      origin: recordSourceLinesAndReason(
+      origin: describeOriginOfClusterElement(
         name,
         'approximate',
         `checks and balances the services of ${ldirectordFilePath}`,
@@ -53,18 +53,27 @@ export const ldirectord: Rule = {
     const clone = createClone(agent);
     const nodes = lvsConfigs.map(({ node }) => node);
     const constraints = banFromOtherNodes(clone.id, nodes, cluster, (node) =>
-      recordSourceLinesAndReason(name, 'exact', `the configuration of ${node} has no virtual_server`, []),
+      describeOriginOfClusterElement(name, 'exact', `the configuration of ${node} has no virtual_server`, []),
     );
     // Order each resource group after the ldirectord clone, so that a node that rejoins the cluster starts ldirectord
     // before it takes over the VIPs. If ldirectord fails to start, the node still takes over the VIPs.
     const orders = groups.flatMap((group) => {
-      const origin = recordSourceLinesAndReason(name, 'equivalent', '', []);
+      const origin = describeOriginOfClusterElement(name, 'equivalent', '', []);
       return colocateWithClone({ id: '', resource: group.id, with: clone.id, score: 0, origin }, group)
         .orders;
     });
     return [{ resources: [agent, clone], constraints, orders }, ...lvsConfigs.map(configureLdirectordOnNode)];
   },
 };
+
+function reportLostClientCertificate({ directive }: NonNullable<NodeConfiguration['sslClient']>) {
+  return report(pacemakerFindings.lostOnLdirectord, {
+    summary: 'ldirectord sends no client certificate in a check',
+    detail: 'A server that requires a client certificate fails the check, and is removed from the service.',
+    at: directive.directive.span,
+    help: 'check such servers with a command (MISC_CHECK), or translate without --lvs ldirectord',
+  });
+}
 
 function configureLdirectordOnNode(configuration: NodeConfiguration): Contribution {
   const { node, virtualServers, directives, sslClient } = configuration;
@@ -93,7 +102,11 @@ function configureLdirectordOnNode(configuration: NodeConfiguration): Contributi
       content === undefined ? [] : [{ node, path, mode, content, why }],
     ),
     balancers: [
-      { node, keeper: 'ldirectord', origin: recordSourceLinesAndReason(name, 'approximate', why, servers) },
+      {
+        node,
+        keeper: 'ldirectord',
+        origin: describeOriginOfClusterElement(name, 'approximate', why, servers),
+      },
     ],
     outcomes: [
       ...explainTranslationOfVirtualServers(configuration, losses),
@@ -109,17 +122,7 @@ function configureLdirectordOnNode(configuration: NodeConfiguration): Contributi
           help: 'translate without --lvs ldirectord, so that Keepalived keeps balancing it',
         }),
       ),
-      ...(sslClient && usesTls
-        ? [
-            report(pacemakerFindings.lostOnLdirectord, {
-              summary: 'ldirectord sends no client certificate in a check',
-              detail:
-                'A server that requires a client certificate fails the check, and is removed from the service.',
-              at: sslClient.directive.directive.span,
-              help: 'check such servers with a command (MISC_CHECK), or translate without --lvs ldirectord',
-            }),
-          ]
-        : []),
+      ...(sslClient && usesTls ? [reportLostClientCertificate(sslClient)] : []),
       ...losses.map(({ directive, what }) =>
         report(pacemakerFindings.lostOnLdirectord, {
           summary: what,

@@ -19,12 +19,12 @@ import type { TranslateOptions } from '../../translation.ts';
 import { checkerFilePath, checkerUnit, checkerUnitPath, checkerUnitText } from '../checker-unit.ts';
 import {
   type Contribution,
+  describeOriginOfClusterElement,
   explainLinesInReport,
   findGlobalDefsLines,
   listSourcePositions,
   type RuleOutcome,
   recordHowLinesAreTranslated,
-  recordSourceLinesAndReason,
   requireManualStep,
 } from '../contribution.ts';
 import { getDefaultTranslationOfKeyword, isLvsHealthCheckerSetting } from '../default-outcomes/index.ts';
@@ -51,7 +51,7 @@ export const virtualServer: Rule = {
     );
     if (options.lvs === 'ldirectord' || lvsConfigs.length === 0) return { outcomes: passwordOutcomes };
     return [
-      ...lvsConfigs.map(planKeepalivedAsLvsHealthChecker),
+      ...lvsConfigs.map(generateLvsHealthCheckerConfig),
       {
         // If every node needs keepalived-checker.service, the plan lists that unit file once instead of once per node.
         files:
@@ -60,7 +60,7 @@ export const virtualServer: Rule = {
             : lvsConfigs.map(({ node }) => ({ node, ...unitFile })),
         outcomes: passwordOutcomes,
       },
-      reportNodesWithoutConfiguration(lvsConfigs, cluster),
+      warnAboutNodesWithoutKeepalivedConf(lvsConfigs, cluster),
     ];
   },
 };
@@ -69,7 +69,7 @@ export const virtualServer: Rule = {
  * After the migration, Keepalived keeps running without VRRP, only to check the LVS real servers. This function plans
  * Keepalived's new configuration file for one node, and any manual steps that the file requires.
  */
-function planKeepalivedAsLvsHealthChecker(configuration: NodeConfiguration): Contribution {
+function generateLvsHealthCheckerConfig(configuration: NodeConfiguration): Contribution {
   const file = buildLvsOnlyKeepalivedConf(configuration);
   if (!file) return {};
   const { node, virtualServers } = configuration;
@@ -91,7 +91,11 @@ function planKeepalivedAsLvsHealthChecker(configuration: NodeConfiguration): Con
       },
     ],
     balancers: [
-      { node, keeper: 'keepalived', origin: recordSourceLinesAndReason(name, 'equivalent', why, servers) },
+      {
+        node,
+        keeper: 'keepalived',
+        origin: describeOriginOfClusterElement(name, 'equivalent', why, servers),
+      },
     ],
     manualSteps: password.map((line) => ({
       title: `Add the password for the health checker of ${node}`,
@@ -188,7 +192,7 @@ const unitFile = {
  * Warns about nodes whose keepalived.conf was not given. Those nodes may have virtual servers too, but kp2pcm cannot
  * generate a keepalived-checker.conf for them.
  */
-function reportNodesWithoutConfiguration(
+function warnAboutNodesWithoutKeepalivedConf(
   [first]: readonly NodeConfiguration[],
   { nodes }: RuleContext['cluster'],
 ): Contribution {

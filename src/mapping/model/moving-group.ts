@@ -9,8 +9,8 @@ import {
 } from '../../cluster/failover-cluster.ts';
 import type { FollowingInstance } from '../../companion/companion.ts';
 import {
+  getVirtualInterfaceOfEachInstance,
   isOnVirtualInterface,
-  mapInstancesToVirtualInterfaces,
   type VirtualInterface,
 } from '../../keepalived/instances/interfaces.ts';
 import type {
@@ -24,7 +24,7 @@ import type { AddressForm } from '../../plan/contents.ts';
 import type { ElementIds } from '../../plan/element-ids.ts';
 import type { AgentProfile } from '../../plan/plan.ts';
 import type { TranslateOptions } from '../../translation.ts';
-import { chooseAgentProfile, chooseVipResourceLayouts } from '../profile.ts';
+import { chooseAgentProfile, decideWhetherVipsShareOneResource } from '../profile.ts';
 
 /**
  * A vrrp_instance or vrrp_sync_group that becomes a Pacemaker resource group. It usually has VIPs, but may have only
@@ -115,13 +115,13 @@ export function mapInstancesToResourceGroups(
   const sources = cluster.groups.filter(
     (group) =>
       group.instances.some(({ addresses }) => addresses.length > 0) ||
-      hasNotifyActionsOrRouting(group, nodesWithFifo),
+      needsResourceGroupEvenWithoutVips(group, nodesWithFifo),
   );
   const named = sources.map((source) => ({ source, id: ids.reserveId(source.name) }));
   const holders = new Map<string, VipPlacement[]>();
   const onSeveral = new Set<string>();
   const made = new Map(
-    cluster.configurations.flatMap((configuration) => [...mapInstancesToVirtualInterfaces(configuration)]),
+    cluster.configurations.flatMap((configuration) => [...getVirtualInterfaceOfEachInstance(configuration)]),
   );
   const groups = named.map(({ source, id }) => {
     const duplicateVips: DuplicateVip[] = [];
@@ -131,7 +131,7 @@ export function mapInstancesToResourceGroups(
       const kept = options.vmac === 'macvlan' ? findVmacSharedByAllNodes(instance, made, nodes) : undefined;
       const vips = instance.addresses.flatMap((address): Omit<MovingAddress, 'byInterface'>[] => {
         const interfaces = findVipInterfaceOnEachNode(instance.members, address, nodes, kept);
-        const leaves = findVmacOrIpvlanLostInMigration(instance, address, made, kept);
+        const leaves = getKindOfDroppedVirtualInterface(instance, address, made, kept);
         const moving = { interfaces, ...(leaves && { leaves }) };
         const holder: VipPlacement = { group: id, instance: instance.name, ...moving };
         const key = toIpAddressKey(address.first.address);
@@ -149,19 +149,19 @@ export function mapInstancesToResourceGroups(
         const place = earlier.length > 0 ? `-${Object.values(interfaces).sort()[0]}` : '';
         return [{ id: ids.reserveId(`vip-${address.first.address.text}${place}`), address, ...moving }];
       });
-      if (kept) vmacs.push(...planVmacResourceIfItHasVips(vips, instance, kept, ids));
+      if (kept) vmacs.push(...createResourceForVmacInterface(vips, instance, kept, ids));
       return vips;
     });
     return { id, source, addresses, duplicateVips, nodes, vmacs };
   });
-  const formOf = chooseVipResourceLayouts(options);
+  const formOf = decideWhetherVipsShareOneResource(options);
   return groups.map((group) => ({
     ...group,
     profile: chooseAgentProfile(options),
     form: formOf(group.id),
     addresses: group.addresses.map((moving) => ({
       ...moving,
-      byInterface: needsInterfaceToIdentifyVip(
+      byInterface: isVipAmbiguousWithoutInterface(
         moving,
         onSeveral.has(toIpAddressKey(moving.address.first.address)),
       ),
@@ -195,7 +195,7 @@ function findVmacSharedByAllNodes(
  * Plans the Pacemaker resource that creates an instance's virtual MAC interface. Returns an empty list if no VIP is on
  * that interface.
  */
-function planVmacResourceIfItHasVips(
+function createResourceForVmacInterface(
   addresses: readonly Pick<MovingAddress, 'address' | 'interfaces'>[],
   instance: FailoverInstance,
   keptVmac: KeptVmac,
@@ -214,7 +214,7 @@ function planVmacResourceIfItHasVips(
  * Returns `vmac` or `ipvlan` if Keepalived put the VIP on such a virtual interface and the cluster will not recreate
  * that interface. Otherwise returns undefined.
  */
-function findVmacOrIpvlanLostInMigration(
+function getKindOfDroppedVirtualInterface(
   { members }: FailoverInstance,
   { entries }: FailoverAddress,
   virtualInterfaces: ReadonlyMap<VrrpInstance, VirtualInterface>,
@@ -239,7 +239,7 @@ function findVmacOrIpvlanLostInMigration(
  * - a VIP that keepalived.conf puts on several interfaces;
  * - a VIP on lo, because the cutover also adds temporary copies of VIPs to lo.
  */
-function needsInterfaceToIdentifyVip(
+function isVipAmbiguousWithoutInterface(
   { address, interfaces, leaves }: Omit<MovingAddress, 'byInterface'>,
   isOnSeveral: boolean,
 ): boolean {
@@ -273,7 +273,7 @@ function findDuplicateVipConflict(
  * True if an instance or sync group has notify scripts, routes, policy rules or a notify FIFO. All of these depend on
  * which node is MASTER, so the instance needs a resource group even if it has no VIP.
  */
-function hasNotifyActionsOrRouting(
+function needsResourceGroupEvenWithoutVips(
   { instances, syncGroups }: FailoverGroup,
   nodesWithFifo: ReadonlySet<string>,
 ): boolean {

@@ -141,7 +141,7 @@ export const dataAgents =
 export const sharedFilesystemTypes = /^(?:nfs4?|cifs|smb3|glusterfs|ceph|fuse\..*|lustre|gfs2|ocfs2|tmpfs)$/;
 
 /** True if running the service on two nodes at once may destroy data. */
-export function risksDataLossOnSplitBrain({ what, parameters, place }: Service): boolean {
+export function canSplitBrainCorruptData({ what, parameters, place }: Service): boolean {
   switch (what.kind) {
     case 'nginx':
       return false;

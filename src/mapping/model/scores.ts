@@ -16,7 +16,7 @@ import { computeWeightRange, getEffectiveTrackEntries } from './tracking.ts';
  * Translates nopreempt for a resource group. `sticky` is true if the group must not fail back to its preferred node.
  * `exact` is false if the nodes disagree about nopreempt, because one resource-stickiness applies to all nodes.
  */
-export function decideStickiness({ source }: MovingGroup): {
+export function translateNopreemptToStickiness({ source }: MovingGroup): {
   readonly sticky: boolean;
   readonly exact: boolean;
 } {
@@ -41,7 +41,9 @@ export function decideStickiness({ source }: MovingGroup): {
 export function findInstancesPreemptingAtStartup(group: MovingGroup): MemberOf<VrrpInstance>[] {
   // Find the instances that can preempt another node. Add 1 to their priority, so that a tie counts too: with equal
   // priorities, Keepalived may let the node with the higher IP address preempt.
-  const preemptors = decideStickiness(group).sticky ? findInstancesAbleToPreempt(group.source, 1) : [];
+  const preemptors = translateNopreemptToStickiness(group).sticky
+    ? findInstancesAbleToPreempt(group.source, 1)
+    : [];
   // Up to Keepalived 1.4, a node with both state MASTER and nopreempt still preempts when it starts.
   return preemptors.filter(
     ({ configured: { state, preempts } }) => state.value === 'MASTER' && !preempts.value,
@@ -91,7 +93,7 @@ export function findIneffectiveNopreemptLines({ groups, nodes }: FailoverCluster
  * the group never fails back. In a sync group, the longest delay of all members applies.
  */
 export function computePreemptDelays(group: MovingGroup) {
-  if (decideStickiness(group).sticky) return [];
+  if (translateNopreemptToStickiness(group).sticky) return [];
   const members = listInstanceConfigsWithNodeNames(group.source);
   const waits = group.nodes.map((node) => {
     const nodeMembers = members.filter((member) => member.node === node);

@@ -21,7 +21,7 @@ import { findCustomScriptPath } from '../../keepalived/tracking/keepalived-calls
 import type { TrackedProcess } from '../../keepalived/tracking/tracked-objects.ts';
 import { ElementIds } from '../../plan/element-ids.ts';
 import type { CheckOffer } from '../../plan/plan.ts';
-import { formatInterval, recordSourceLinesAndReason } from '../contribution.ts';
+import { describeOriginOfClusterElement, formatInterval } from '../contribution.ts';
 import { isNotifyEventSupported, type MovingGroup } from './moving-group.ts';
 import { findInstancesAndSyncGroupsToNotify, listInstancesAndSyncGroup } from './notify-owners.ts';
 import {
@@ -181,7 +181,7 @@ function matchChecksToServices(
        */
       const weight = object.service.found
         ? object.score
-        : sumWeightsToColocationScore(matchesOfSameService.flatMap(({ effects }) => effects));
+        : convertWeightsToColocationScore(matchesOfSameService.flatMap(({ effects }) => effects));
       return { ...object, weight, role: decideCheckRole(object) };
     });
 }
@@ -190,7 +190,7 @@ function matchChecksToServices(
  * Converts the weights of all Keepalived checks of one service into a score for colocating the VIPs with that service.
  * The score is the sum of the absolute weights: -20 and 10 give 30. Weight 0 (FAULT on failure) gives INFINITY.
  */
-export function sumWeightsToColocationScore(
+export function convertWeightsToColocationScore(
   effects: readonly Pick<TrackEffect, 'weight' | 'name'>[],
 ): NeededBy['score'] {
   const weights = [...new Map(effects.map(({ name, weight }) => [name, Math.abs(weight)])).values()];
@@ -254,7 +254,7 @@ function replaceChecksWithClonedServices(
     if (why) return [{ ...check, unit, why } as const];
     clonedUnits.add(unit);
     clones.set(check, {
-      service: defineClonedServiceForCheck(check, unit, ids.reserveId(unit), at),
+      service: convertTrackScriptToClone(check, unit, ids.reserveId(unit), at),
       unit,
       isGuess: false,
     });
@@ -263,12 +263,7 @@ function replaceChecksWithClonedServices(
   return { clones, keptChecks };
 }
 
-function defineClonedServiceForCheck(
-  check: AnalysedCheck,
-  unit: string,
-  id: string,
-  at: Span,
-): PlacedService {
+function convertTrackScriptToClone(check: AnalysedCheck, unit: string, id: string, at: Span): PlacedService {
   const { kind, name, nodes, tracked, intervalMs } = check;
   const why = `runs ${unit} as a clone, and replaces ${kind === 'script' ? 'vrrp_script' : 'vrrp_track_process'} ${name}`;
   // Use the absolute value of the Keepalived weight as the colocation score. Subtracting 20 on nodes where the service
@@ -282,7 +277,7 @@ function defineClonedServiceForCheck(
     ...createServiceDefinitionForUnit(id, at, {
       unit,
       nodes,
-      origin: recordSourceLinesAndReason('managed-service', 'approximate', why, []),
+      origin: describeOriginOfClusterElement('managed-service', 'approximate', why, []),
     }),
     place: { kind: 'clone', after: [], neededBy: needing },
     needing,
@@ -410,7 +405,7 @@ export function findServicesControlledByNotifyScripts<
  * Pacemaker resource in the same resource group as the VIPs.
  * @param taken These systemd units are skipped, because the cluster already runs them.
  */
-function convertNotifyScriptsToServices(
+function replaceNotifyScriptsWithResources(
   groups: readonly MovingGroup[],
   taken: ReadonlySet<string>,
   findBlockingCheck: (unit: string, group: string) => AnalysedCheck | undefined,
@@ -433,7 +428,7 @@ function convertNotifyScriptsToServices(
     if (!home || !at || findBlockingCheck(unit, group)) return [];
     const why = `runs ${unit} on the node that holds the VIPs of ${group}, as its notify scripts did`;
     const lines = scripts.map(({ from }) => from);
-    const origin = recordSourceLinesAndReason('notified-service', 'equivalent', why, lines);
+    const origin = describeOriginOfClusterElement('notified-service', 'equivalent', why, lines);
     return {
       ...createServiceDefinitionForUnit(ids.reserveId(unit), at, { unit, nodes: home.nodes, origin }),
       place: { kind: 'follows', instance: { value: home.source.name, at }, start: 'after' },
@@ -469,7 +464,7 @@ interface ServiceDecisionInput {
 function removeReplacedChecks(
   allChecks: Checks,
   replacedCheckKeys: ReadonlySet<string>,
-  findGroupsByRole: ReturnType<typeof indexResourceGroupsByHealthCheck>,
+  findGroupsByRole: ReturnType<typeof indexGroupsByKeepalivedCheck>,
 ) {
   const keepRemaining = <Check extends ObjectCheck<unknown>>(
     kind: AnalysedCheck['kind'],
@@ -508,8 +503,10 @@ export function replaceScriptsWithClusterServices(
   const analysedChecks = identifyServicesTestedByChecks(allChecks, input);
   const stopped = cluster.configurations.flatMap(({ stoppedChecks = [] }) => stoppedChecks);
   const waitingFor = (unit: string, group: string) =>
-    analysedChecks.find((check) => canTrackScriptPreventServiceStart(check, unit, group, stopped));
-  const notifyServices = ids ? convertNotifyScriptsToServices(groups, new Set(units), waitingFor, ids) : [];
+    analysedChecks.find((check) => couldCheckBlockServiceStartup(check, unit, group, stopped));
+  const notifyServices = ids
+    ? replaceNotifyScriptsWithResources(groups, new Set(units), waitingFor, ids)
+    : [];
   const notifyCommands = findServiceCommandsInNotifyScripts(groups, [...declaredServices, ...notifyServices]);
   const storageScripts = findRedundantMountAndNfsScripts(cluster, groups, declaredServices).filter(
     ({ script }) => !parseSingleServiceAction(script.argv),
@@ -531,11 +528,11 @@ export function replaceScriptsWithClusterServices(
     [...servicesOf(check), ...findServicesTestedByCheck(check, notifyServices)].length > 0;
   const stoppedUnits = new Set(stopped.map(({ stop }) => stop.unit));
   const isStopped = (check: AnalysedCheck, unit: string) =>
-    stoppedUnits.has(unit) || mayBeStoppedByNotifyScript(check, replaced);
+    stoppedUnits.has(unit) || mightNotifyScriptStopTrackedService(check, replaced);
   const { clones, keptChecks } = replaceChecksWithClonedServices(analysedChecks, isTaken, isStopped, ids);
   const findFinalServices = (check: AnalysedCheck) => [clones.get(check) ?? servicesOf(check)].flat();
   const serviceChecks = matchChecksToServices(analysedChecks, findFinalServices, notifiedGroupIds);
-  const findGroupsByRole = indexResourceGroupsByHealthCheck(serviceChecks);
+  const findGroupsByRole = indexGroupsByKeepalivedCheck(serviceChecks);
   const replacedChecks = analysedChecks.filter((check) => {
     const groupsWithoutCheck = findGroupsByRole(buildTrackedObjectKey(check), 'member', 'needed-by');
     return (
@@ -570,7 +567,7 @@ export function replaceScriptsWithClusterServices(
  * Returns a function that finds the resource groups in which a Keepalived check has one of the given roles.
  * `decideCheckRole` defines the roles. For example, `member` means that the tested service is a member of the group.
  */
-function indexResourceGroupsByHealthCheck(matches: readonly CheckServiceMatch[]) {
+function indexGroupsByKeepalivedCheck(matches: readonly CheckServiceMatch[]) {
   const matchesByCheck = groupByKey(matches, buildTrackedObjectKey);
   return (check: string, ...roles: readonly CheckServiceMatch['role'][]) =>
     new Set(
@@ -582,7 +579,7 @@ function indexResourceGroupsByHealthCheck(matches: readonly CheckServiceMatch[])
  * True if a notify script might stop the service that a Keepalived check tests. When in doubt, the answer is true,
  * because names do not always match: a check for the process `smbd` may depend on `systemctl stop samba`.
  */
-function mayBeStoppedByNotifyScript(
+function mightNotifyScriptStopTrackedService(
   { tracked, idiom }: AnalysedCheck,
   replaced: ReadonlySet<NotifyScript>,
 ): boolean {
@@ -629,7 +626,7 @@ function matchCheckAgainstSystemdUnit(check: AnalysedCheck, unit: string, stoppe
  * True if adding a systemd unit to the VIPs' resource group could cause a deadlock. For example, a track script with
  * weight 0 may test nginx. The VIPs then wait for nginx to run, while nginx waits for the VIPs to start.
  */
-function canTrackScriptPreventServiceStart(
+function couldCheckBlockServiceStartup(
   check: AnalysedCheck,
   unit: string,
   id: string,

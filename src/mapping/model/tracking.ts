@@ -117,9 +117,9 @@ function computeEffectiveTrackEntries(group: FailoverGroup) {
     })),
   );
   const links = listInterfacesTrackedByDefault(group);
-  const isLink = new Set(links.map(joinKindNodeAndName));
+  const isLink = new Set(links.map(buildKeyForTrackEntry));
   const effects = mergeDuplicateTrackEntries([...instanceEntries, ...syncGroupEntries]);
-  const counted = new Set(effects.map(joinKindNodeAndName));
+  const counted = new Set(effects.map(buildKeyForTrackEntry));
   return {
     /** The entries of track_script and similar blocks that Keepalived uses, each with its node and its weight. */
     effects,
@@ -131,7 +131,7 @@ function computeEffectiveTrackEntries(group: FailoverGroup) {
      */
     watched: [
       ...links,
-      ...effects.filter((effect) => !effect.isNeverUp && !isLink.has(joinKindNodeAndName(effect))),
+      ...effects.filter((effect) => !effect.isNeverUp && !isLink.has(buildKeyForTrackEntry(effect))),
     ],
     /**
      * The track entries that Keepalived ignores, each with the reason. One script or interface can be listed in several
@@ -142,7 +142,7 @@ function computeEffectiveTrackEntries(group: FailoverGroup) {
         ? effect.from.map((from) => ({
             from,
             ...why,
-            isCounted: counted.has(joinKindNodeAndName(effect)),
+            isCounted: counted.has(buildKeyForTrackEntry(effect)),
           }))
         : [],
     ),
@@ -232,17 +232,18 @@ function findUnequalWeightsInSyncGroup(
 ): ReadonlySet<BoundDirective> {
   const members = groupByKey(listInstanceConfigsWithNodeNames(group), ({ node }) => node);
   const effectKey = (effect: TrackEffect) =>
-    `${joinKindNodeAndName(effect)} ${effect.weight} ${effect.reverse}`;
+    `${buildKeyForTrackEntry(effect)} ${effect.weight} ${effect.reverse}`;
   const counts = groupByKey([...instanceEntries, ...sharedEntries], effectKey);
   // Collect the scripts and interfaces that any entry of the sync group tracks with weight 0. Their failure puts the
   // whole group into FAULT, so there is no need to report that other entries give them different weights.
   const keysWithWeightZero = new Set(
-    [...instanceEntries, ...sharedEntries].filter(({ weight }) => weight === 0).map(joinKindNodeAndName),
+    [...instanceEntries, ...sharedEntries].filter(({ weight }) => weight === 0).map(buildKeyForTrackEntry),
   );
   const partial = instanceEntries.filter((effect) => {
     const alike = counts.get(effectKey(effect))?.length ?? 0;
     return (
-      !keysWithWeightZero.has(joinKindNodeAndName(effect)) && alike < (members.get(effect.node)?.length ?? 0)
+      !keysWithWeightZero.has(buildKeyForTrackEntry(effect)) &&
+      alike < (members.get(effect.node)?.length ?? 0)
     );
   });
   return new Set(partial.flatMap(({ from }) => from));
@@ -283,14 +284,14 @@ function listTrackEntries(source: TrackLists): ObjectEntry[] {
  * on one node. If one of the duplicates has weight 0, the merged entry has weight 0.
  */
 function mergeDuplicateTrackEntries(effects: readonly TrackEffect[]): TrackEffect[] {
-  return [...groupByKey(effects, joinKindNodeAndName).values()].map((same) => ({
+  return [...groupByKey(effects, buildKeyForTrackEntry).values()].map((same) => ({
     ...(same.find(({ weight }) => weight === 0) ?? same[0]),
     from: same.flatMap(({ from }) => from),
   }));
 }
 
 /** Returns a key that identifies a tracked script, interface, file, process or BFD session on one node. */
-function joinKindNodeAndName({ kind, node, name }: TrackEffect): string {
+function buildKeyForTrackEntry({ kind, node, name }: TrackEffect): string {
   return `${kind} ${node} ${name}`;
 }
 

@@ -10,10 +10,10 @@ import { isLinkLocal } from '../../keepalived/words/ip-address.ts';
 import {
   createCloneLimitedToNodes,
   createPrimitive,
+  describeOriginOfClusterElement,
   explainLinesInReport,
   findGlobalDefsLines,
   type RuleOutcome,
-  recordSourceLinesAndReason,
 } from '../contribution.ts';
 import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
 import { createOptionalOrderConstraint } from '../ordering.ts';
@@ -48,7 +48,7 @@ interface HostSetting {
  * last as long as the node holds the VIPs, so an order constraint stops the VIPs before it stops the clone.
  * Returns undefined if no instance needs the given setting.
  */
-function buildCloneForFirewallOrSysctl(setting: HostSetting, { cluster, ids, groups }: RuleContext) {
+function buildCloneResourceForHostSetting(setting: HostSetting, { cluster, ids, groups }: RuleContext) {
   const { name, parameter, purpose: does } = setting;
   const usages = groups.flatMap((group) =>
     listInstanceConfigsWithNodeNames(group.source).flatMap(({ node, configured }) => {
@@ -67,11 +67,11 @@ function buildCloneForFirewallOrSysctl(setting: HostSetting, { cluster, ids, gro
     id: ids.reserveId(name),
     agent: `ocf:kp2pcm:${name}`,
     attributes: { [parameter]: words },
-    origin: recordSourceLinesAndReason(name, 'equivalent', does, lines),
+    origin: describeOriginOfClusterElement(name, 'equivalent', does, lines),
   });
   const affectedGroups = [...new Set(usages.map(({ group }) => group))];
   const orders = affectedGroups.map(({ id }) => {
-    const origin = recordSourceLinesAndReason(
+    const origin = describeOriginOfClusterElement(
       name,
       'equivalent',
       `${id} stops before ${resource.id} does`,
@@ -126,7 +126,7 @@ export const noAccept: Rule = {
     'no_accept becomes a clone of ocf:kp2pcm:no-accept, which drops packets to the VIPs with the same nftables rules as Keepalived; so does strict mode, unless the instance has accept or is the address owner',
   translateToPacemaker(context) {
     const { configurations } = context.cluster;
-    const clone = buildCloneForFirewallOrSysctl(noAcceptSetting, context);
+    const clone = buildCloneResourceForHostSetting(noAcceptSetting, context);
     const instances = configurations.flatMap((configuration) => configuration.instances);
     const strict = new Set(
       configurations.flatMap((configuration) => [
@@ -206,13 +206,13 @@ const promoteSecondariesSetting: HostSetting = {
     // This early return saves time, because most instances have no promote_secondaries line and a sync group can have a
     // thousand instances.
     if (from === undefined) return undefined;
-    return value || findVipsMovedOffMacvlanOrIpvlan(instance, group).length > 0 ? from : undefined;
+    return value || findVipsThatLoseVirtualInterface(instance, group).length > 0 ? from : undefined;
   },
   listValues: (instance, group, node) => {
     const { interface: primaryInterface, promotesSecondaries } = instance;
     if (promotesSecondaries.value)
       return primaryInterface.value === undefined ? [] : [primaryInterface.value];
-    return findVipsMovedOffMacvlanOrIpvlan(instance, group).flatMap(
+    return findVipsThatLoseVirtualInterface(instance, group).flatMap(
       ({ interfaces }) => getOwnProperty(interfaces, node) ?? [],
     );
   },
@@ -223,7 +223,7 @@ const promoteSecondariesSetting: HostSetting = {
  * lose the sysctl promote_secondaries, so the caller must set it on the base interface. Keepalived 2.2.7 sets it
  * automatically on the interfaces that it creates (observed for macvlan, not tested for ipvlan).
  */
-function findVipsMovedOffMacvlanOrIpvlan({ addresses }: VrrpInstance, group: MovingGroup): MovingAddress[] {
+function findVipsThatLoseVirtualInterface({ addresses }: VrrpInstance, group: MovingGroup): MovingAddress[] {
   return group.addresses.filter(
     ({ leaves, address }) =>
       leaves !== undefined && address.entries.some(({ configured }) => addresses.includes(configured)),
@@ -235,7 +235,7 @@ export const promoteSecondaries: Rule = {
   sentence:
     'promote_secondaries becomes a clone of a kp2pcm agent, which keeps the sysctl of the interface at 1 while the cluster runs',
   translateToPacemaker(context) {
-    const clone = buildCloneForFirewallOrSysctl(promoteSecondariesSetting, context);
+    const clone = buildCloneResourceForHostSetting(promoteSecondariesSetting, context);
     const translatedLines = new Set(clone?.lines);
     const instances = context.cluster.configurations.flatMap((configuration) => configuration.instances);
     return {

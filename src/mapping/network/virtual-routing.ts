@@ -22,11 +22,11 @@ import {
   type Network,
 } from '../../keepalived/words/ip-address.ts';
 import {
-  buildOperationsThatIgnoreFailures,
+  buildNonCriticalResourceOperations,
   type Contribution,
   createPrimitive,
+  describeOriginOfClusterElement,
   explainLinesInReport,
-  recordSourceLinesAndReason,
   requireManualStep,
 } from '../contribution.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
@@ -372,10 +372,10 @@ function buildRouteOrPolicyRuleResources<Entry extends Route | RoutingRule>(
         : { ...parametersOf(first), ...(!isEverywhere && { nodes: nodes.join(' ') }) },
       // Ignore failures to add or remove the route or rule, so that they never move or block the VIPs.
       // Like Keepalived, restore a deleted route or rule unless it has the option no_track.
-      operations: buildOperationsThatIgnoreFailures('10s', tracked),
+      operations: buildNonCriticalResourceOperations('10s', tracked),
       // Disable the failure limit, so that deleting the route or rule repeatedly does not cause a failover.
       meta: { 'migration-threshold': '0' },
-      origin: recordSourceLinesAndReason(`virtual-${kind}`, 'equivalent', why, from),
+      origin: describeOriginOfClusterElement(`virtual-${kind}`, 'equivalent', why, from),
     });
     const reasons = [
       `${resource.id} adds the ${kind} on the active node, after ${after}.`,

@@ -5,12 +5,12 @@ import { type BoundDirective, findLinesByKeyword } from '../../keepalived/words/
 import type { ManualStep, Primitive } from '../../plan/plan.ts';
 import {
   createPrimitive,
+  describeOriginOfClusterElement,
   explainLinesInReport,
   findGlobalDefsLines,
   listSourcePositions,
   type RuleOutcome,
   recordHowLinesAreTranslated,
-  recordSourceLinesAndReason,
 } from '../contribution.ts';
 import { getDefaultTranslationOfKeyword } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
@@ -92,7 +92,7 @@ function buildVmacResource({ id, instance, mac, interfaces, bases, families }: M
         ),
       })),
     }),
-    origin: recordSourceLinesAndReason(
+    origin: describeOriginOfClusterElement(
       name,
       'equivalent',
       `${Object.values(interfaces)[0] ?? ''} with the virtual MAC address ${mac}, which carries the VIPs`,

@@ -12,11 +12,11 @@ import { readBoolean } from '../../keepalived/words/reading-log.ts';
 import type { Alert, FateInWords, PlanFile } from '../../plan/plan.ts';
 import { isStoredUnchangedInCib } from '../carried-values.ts';
 import {
+  describeOriginOfClusterElement,
   explainLinesInReport,
   findGlobalDefsLines,
   type RuleOutcome,
   recordHowLinesAreTranslated,
-  recordSourceLinesAndReason,
 } from '../contribution.ts';
 import { getDefaultWorkaroundForKeyword } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
@@ -256,7 +256,7 @@ function buildMailAlert(
     path: mailAlertPath,
     options: Object.fromEntries(Object.entries(options).filter(([, value]) => value !== '')),
     recipients: recipients.map(({ address }) => ({ id: ids.reserveId('mail-recipient'), value: address })),
-    origin: recordSourceLinesAndReason(
+    origin: describeOriginOfClusterElement(
       name,
       'approximate',
       'sends mail when a group starts or stops on a node',

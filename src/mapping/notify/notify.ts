@@ -6,16 +6,16 @@ import type { NodeConfiguration, NotifyScript } from '../../keepalived/node-conf
 import { type BoundDirective, findLinesByKeyword } from '../../keepalived/words/bound-directive.ts';
 import type { ManualStep } from '../../plan/plan.ts';
 import {
-  buildOperationsThatIgnoreFailures,
+  buildNonCriticalResourceOperations,
   type Contribution,
   createClone,
   createCloneLimitedToNodes,
   createPrimitive,
+  describeOriginOfClusterElement,
   explainLinesInReport,
   findGlobalDefsLines,
   listSourcePositions,
   type RuleOutcome,
-  recordSourceLinesAndReason,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import { hasNotifyFifo, isNotifyEventSupported, type MovingGroup } from '../model/moving-group.ts';
@@ -32,7 +32,7 @@ import type { PlacementContext, Rule, RuleContext } from '../rule.ts';
 import { joinAsShellWords } from '../script-arguments.ts';
 import { formatUmask } from '../script-umask.ts';
 import { cloudScriptRisk, findCloudCliCall, reportCloudCliCallsInNotifyScripts } from './cloud-addresses.ts';
-import { makeNotifyAgentWatchServices } from './services-for-notify.ts';
+import { buildServiceRulesForNotifyAgent } from './services-for-notify.ts';
 
 const name = 'notify';
 
@@ -50,7 +50,7 @@ export const notify: Rule<PlacementContext> = {
     return [
       ...owners.map((owner) => buildNotifyResources(owner, context)),
       ...owners.flatMap((owner) => reportCloudCliCallsInNotifyScripts(owner, context.options.companion)),
-      { outcomes: reportDeletedStateAsNotNeeded(owners, context) },
+      { outcomes: reportUselessNotifyDeletedLines(owners, context) },
       ...context.cluster.groups
         .filter((group) => !sourcesWithGroup.has(group))
         .map(reportNotifyScriptsWithoutResourceGroup),
@@ -64,14 +64,14 @@ function buildNotifyResources(owner: NotifyOwner, context: PlacementContext): Co
   const member = ids.reserveId(`master-${owner.name}`);
   const { group } = owner;
   const lines = owner.members.flatMap(({ configured }) => configured.scripts.map(({ from }) => from));
-  const watched = makeNotifyAgentWatchServices(owner.group, id, context.services);
+  const watched = buildServiceRulesForNotifyAgent(owner.group, id, context.services);
   const kind = owner.type === 'GROUP' ? 'sync group' : 'instance';
   const scripts = createPrimitive({
     id,
     agent: 'ocf:kp2pcm:notify',
     attributes: buildNotifyParameters(owner, cluster, constraints, watched.ruleWords),
-    operations: buildOperationsThatIgnoreFailures('5s'),
-    origin: recordSourceLinesAndReason(
+    operations: buildNonCriticalResourceOperations('5s'),
+    origin: describeOriginOfClusterElement(
       name,
       'equivalent',
       `runs the notify scripts of ${kind} ${owner.name}`,
@@ -82,8 +82,8 @@ function buildNotifyResources(owner: NotifyOwner, context: PlacementContext): Co
     id: member,
     agent: 'ocf:kp2pcm:notify',
     attributes: { tell: id },
-    operations: buildOperationsThatIgnoreFailures('10s'),
-    origin: recordSourceLinesAndReason(
+    operations: buildNonCriticalResourceOperations('10s'),
+    origin: describeOriginOfClusterElement(
       name,
       'equivalent',
       `notifies ${id} when the group starts or stops on a node`,
@@ -118,7 +118,7 @@ function recordHowNotifyScriptsWereTranslated(
       return explainLinesInReport([from], kind, reason, isCloud ? cloudWorkaround : vipFailureWorkaround);
     }),
     ...explainLinesInReport(
-      [findLineThatEnablesDeletedState(configured)],
+      [findNotifyDeletedLineWithoutScript(configured)],
       'equivalent',
       `${id} reports DELETED ${eventDescriptions.deleted}.`,
     ),
@@ -129,7 +129,7 @@ function recordHowNotifyScriptsWereTranslated(
  * Marks useless `notify_deleted` lines as not needed in the migration report. Without an argument, this keyword only
  * makes Keepalived send the state DELETED to the instance's notify scripts and FIFOs. It is useless if there are none.
  */
-function reportDeletedStateAsNotNeeded(
+function reportUselessNotifyDeletedLines(
   notifyTargets: readonly NotifyOwner[],
   { groups }: RuleContext,
 ): RuleOutcome[] {
@@ -139,7 +139,7 @@ function reportDeletedStateAsNotNeeded(
   const members = groups.flatMap(listInstancesAndSyncGroup).flatMap(({ members }) => members);
   return explainLinesInReport(
     members.flatMap(({ configured }) =>
-      used.has(configured.directive) ? [] : findLineThatEnablesDeletedState(configured),
+      used.has(configured.directive) ? [] : findNotifyDeletedLineWithoutScript(configured),
     ),
     'not-needed',
     'This line made Keepalived report DELETED instead of FAULT when a reload had removed the instance. There is no script or FIFO to notify.',
@@ -150,7 +150,7 @@ function reportDeletedStateAsNotNeeded(
  * Returns an instance's `notify_deleted` line if that line names no script. Such a line still has an effect: when a
  * reload removes the instance, Keepalived reports DELETED instead of FAULT.
  */
-function findLineThatEnablesDeletedState({ instance }: NotifyMember): BoundDirective | undefined {
+function findNotifyDeletedLineWithoutScript({ instance }: NotifyMember): BoundDirective | undefined {
   const hasCommand = instance?.notifyScripts.some(({ event }) => event === 'deleted');
   return hasCommand ? undefined : instance?.notifiesDeleted.from;
 }
@@ -216,9 +216,7 @@ export const notifyFifo: Rule = {
     return [
       ...[...variants.values()].map((variant) => buildNotifyFifoResource(variant, context)),
       { outcomes: configurations.flatMap(recordHowFifoOptionsWereTranslated) },
-      ...context.groupsWithOnlyDuplicateVips.map((group) =>
-        reportStateChangesMissingFromFifo(group, context),
-      ),
+      ...context.groupsWithOnlyDuplicateVips.map((group) => warnAboutLostFifoNotifications(group, context)),
     ];
   },
 };
@@ -256,7 +254,7 @@ function buildNotifyFifoResource(
   const id = ids.reserveId(`fifo-${path.replace(/^.*\//, '')}`);
   const lines = variant.flatMap((fifo) => fifo.lines);
   const why = `creates the FIFO ${path}${hasReader ? ' and starts its reader' : ''}`;
-  const origin = recordSourceLinesAndReason(fifoRuleName, 'equivalent', why, lines);
+  const origin = describeOriginOfClusterElement(fifoRuleName, 'equivalent', why, lines);
   const agent = createPrimitive({ id, agent: 'ocf:kp2pcm:fifo', attributes, origin });
   // A node whose keepalived.conf was not given is assumed to have the same notify FIFO, so the FIFO resource runs there
   // too.
@@ -323,7 +321,7 @@ function recordHowFifoOptionsWereTranslated(configuration: NodeConfiguration): R
  * Warns that an instance's state changes will no longer be written to the notify FIFO. The cluster derives these
  * changes from the instance's resource group. There is no such group if all its VIPs already belong to other instances.
  */
-function reportStateChangesMissingFromFifo(
+function warnAboutLostFifoNotifications(
   { source, nodes }: MovingGroup,
   { cluster }: RuleContext,
 ): Contribution {

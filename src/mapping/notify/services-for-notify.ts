@@ -1,6 +1,6 @@
 import { groupByKey } from '../../../grammar/source/grouped.ts';
 import type { Order } from '../../plan/plan.ts';
-import { recordSourceLinesAndReason } from '../contribution.ts';
+import { describeOriginOfClusterElement } from '../contribution.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import type { CheckServiceMatch, ServiceDecisions } from '../model/settled-services.ts';
 import { createOptionalOrderConstraint } from '../ordering.ts';
@@ -11,7 +11,7 @@ import { createOptionalOrderConstraint } from '../ordering.ts';
  * @param notifier The ID of the ocf:kp2pcm:notify resource.
  * @returns One rule per service for that resource, and order constraints that start the services before it.
  */
-export function makeNotifyAgentWatchServices(
+export function buildServiceRulesForNotifyAgent(
   group: MovingGroup,
   notifier: string,
   { serviceChecks }: ServiceDecisions,
@@ -26,7 +26,7 @@ export function makeNotifyAgentWatchServices(
     ]),
     orders: services.map(([id, [{ definitions }]]) => {
       const why = `${notifier} starts after ${id}, so that a node does not report FAULT while it is starting`;
-      const origin = recordSourceLinesAndReason('notify', 'equivalent', why, definitions);
+      const origin = describeOriginOfClusterElement('notify', 'equivalent', why, definitions);
       return createOptionalOrderConstraint(`${id}-clone`, `${notifier}-clone`, origin);
     }),
   };

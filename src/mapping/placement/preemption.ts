@@ -7,8 +7,8 @@ import {
   type Contribution,
   createCloneLimitedToNodes,
   createPrimitive,
+  describeOriginOfClusterElement,
   explainLinesInReport,
-  recordSourceLinesAndReason,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
@@ -16,8 +16,8 @@ import {
   computeBaseScores,
   computeNodeScores,
   computePreemptDelays,
-  decideStickiness,
   findInstancesPreemptingAtStartup,
+  translateNopreemptToStickiness,
 } from '../model/scores.ts';
 import { computeWeightRange, getEffectiveTrackEntries } from '../model/tracking.ts';
 import { createOptionalOrderConstraint } from '../ordering.ts';
@@ -29,7 +29,7 @@ export const preemption: Rule = {
     'nopreempt becomes a high resource-stickiness of the group, and preempt (the default) becomes resource-stickiness 0',
   translateToPacemaker({ groups }) {
     return groups.map((group) => {
-      const { sticky, exact } = decideStickiness(group);
+      const { sticky, exact } = translateNopreemptToStickiness(group);
       const stickiness = sticky ? computeStickiness(group) : 0;
       const mismatch = exact ? undefined : describeInconsistentNopreempt(group, sticky);
       const atStart = findInstancesPreemptingAtStartup(group);
@@ -229,7 +229,7 @@ function buildPreemptDelayResources(
         ...(watch !== '' && { watch }),
       },
       operations: '2s',
-      origin: recordSourceLinesAndReason(name, 'equivalent', purpose, lines),
+      origin: describeOriginOfClusterElement(name, 'equivalent', purpose, lines),
     });
     const nodes = alike.map(({ node }) => node);
     const onNodes = createCloneLimitedToNodes(
@@ -253,7 +253,7 @@ function buildPreemptDelayResources(
     // `ne 0` also matches a missing attribute, so a node that has just joined the cluster is penalised at once.
     operation: 'ne',
     value: '0',
-    origin: recordSourceLinesAndReason(
+    origin: describeOriginOfClusterElement(
       name,
       'equivalent',
       'a waiting node does not take the group from another node',

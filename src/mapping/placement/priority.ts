@@ -8,9 +8,9 @@ import { deriveLocationConstraintId } from '../../plan/element-ids.ts';
 import type { Constraint } from '../../plan/plan.ts';
 import {
   banFromOtherNodes,
+  describeOriginOfClusterElement,
   explainLinesInReport,
   type RuleOutcome,
-  recordSourceLinesAndReason,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
@@ -38,7 +38,7 @@ export const priority: Rule = {
           resource: group.id,
           node,
           score,
-          origin: recordSourceLinesAndReason(
+          origin: describeOriginOfClusterElement(
             name,
             fidelity,
             describeReasonForLocationScore(group, entry),
@@ -49,7 +49,7 @@ export const priority: Rule = {
       const why =
         'does not configure the instance; without this ban it would take over when the other nodes fail';
       const bans = banFromOtherNodes(group.id, group.nodes, cluster, (node) =>
-        recordSourceLinesAndReason(name, 'exact', `${node} ${why}`, lines),
+        describeOriginOfClusterElement(name, 'exact', `${node} ${why}`, lines),
       );
       const differing = reportDifferingPriorities(group);
       const clamps = reportPriorityOutOfRange(group);

@@ -109,7 +109,7 @@ function reportConflictingServices(
     // Build the service's resources with an empty service name, so that two services that differ only in name are
     // detected as duplicates. The name would otherwise appear in the resources, as part of password placeholders.
     const nameless = { ...service, name: { ...service.name, value: '' } };
-    const uses = buildServiceResources(nameless, [], '').primitives.flatMap(listWhatResourceUsesExclusively);
+    const uses = buildServiceResources(nameless, [], '').primitives.flatMap(listExclusiveClaimsOfResource);
     const found = uses.flatMap(({ words, key = words, detail, help, isAllowedOnSameNode: onlyApart }) => {
       const first = firstServiceByKey.get(key);
       if (!first || (onlyApart && areInSameResourceGroup(first, service, groups))) return [];
@@ -145,14 +145,14 @@ function findYamlLineOfService({ name, what }: Service) {
 
 const oneClone = 'merge them into one service with clone: true, and list every instance under needed-by';
 
-function listWhatResourceUsesExclusively({ agent, attributes }: Primitive): ExclusiveUse[] {
+function listExclusiveClaimsOfResource({ agent, attributes }: Primitive): ExclusiveUse[] {
   const unit = getSystemdUnitFromAgentName(agent);
   return [
     unit === undefined ? [] : { key: `unit ${unit}`, words: `runs ${agent}`, help: oneClone },
     detectNfsNginxOrApache(unit === undefined ? agent : `unit ${unit}`, attributes),
     agent === 'ocf:heartbeat:Filesystem'
       ? identifyMountedDiskAndDirectory(attributes)
-      : describeDataThatResourceOpens(agent, attributes),
+      : identifyDataStoreOfResource(agent, attributes),
   ].flat();
 }
 
@@ -218,10 +218,7 @@ function identifyMountedDiskAndDirectory({
  * Builds a comparison key for a resource that stores data, such as a database, volume group or virtual machine. The key
  * consists of the agent and its parameters. Two services with equal keys would write to the same data.
  */
-function describeDataThatResourceOpens(
-  agent: string,
-  attributes: Primitive['attributes'],
-): ExclusiveUse | [] {
+function identifyDataStoreOfResource(agent: string, attributes: Primitive['attributes']): ExclusiveUse | [] {
   if (!dataAgents.test(agent) || agent === 'ocf:heartbeat:nfsserver') return [];
   return {
     key: JSON.stringify([agent, Object.entries(attributes).sort()]),

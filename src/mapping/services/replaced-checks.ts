@@ -84,7 +84,7 @@ export const coveredCheck: Rule = {
         ...(replacedCheckKeys.has(buildTrackedObjectKey(groups[0]))
           ? explainWhyCloneReplacesCheck(groups[0])
           : []),
-        ...groups.flatMap(recordHowWeightsBecameColocation),
+        ...groups.flatMap(describeColocationScoreInReport),
       ],
       diagnostics: [
         groups[0].service.found
@@ -117,7 +117,7 @@ function explainWhyCloneReplacesCheck({ service, unit, definitions }: CheckServi
   });
 }
 
-function recordHowWeightsBecameColocation({
+function describeColocationScoreInReport({
   group,
   effects,
   service: { name, found },
@@ -141,7 +141,7 @@ function reportThatSystemdUnitReplacesCheck(
   const isGuess = idiom?.kind === 'service' && idiom.isGuess;
   return report(isGuess ? pacemakerFindings.unitGuessed : pacemakerFindings.serviceManaged, {
     summary: `${name} becomes the service ${unit}, ${isGuess ? 'whose name is taken from the process' : 'which the cluster starts and stops'}`,
-    detail: `Pacemaker runs systemd:${unit} on ${nodes}, so systemd must no longer start it.${tracked.map(({ group }) => suggestEditingNotifyScripts(group, unit)).join('')}`,
+    detail: `Pacemaker runs systemd:${unit} on ${nodes}, so systemd must no longer start it.${tracked.map(({ group }) => adviseAgainstStoppingUnitInScripts(group, unit)).join('')}`,
     at: definitions[0]?.directive.span,
     help: isGuess
       ? `verify the name of the unit with systemctl status ${unit} on ${nodes}, and disable it there. If the name is wrong, make the check test the right unit with systemctl is-active`
@@ -153,7 +153,7 @@ function reportThatSystemdUnitReplacesCheck(
  * Returns a sentence that asks the user to edit the notify scripts, so that they no longer stop or restart a systemd
  * unit. Pacemaker now manages that unit, and would treat such a stop as a failure.
  */
-function suggestEditingNotifyScripts(group: MovingGroup, unit: string): string {
+function adviseAgainstStoppingUnitInScripts(group: MovingGroup, unit: string): string {
   const files = listNotifyScriptFiles(group);
   if (files.length === 0) return '';
   return ` Remove any command in ${files.join(' and ')} that stops or restarts ${unit}. If ${unit} should run on the active node only, make it a service in kp2pcm.yaml with follows: ${group.source.name} instead of a clone.`;
@@ -183,7 +183,7 @@ function reportThatCloneReplacesCheck(
  * Warns that the notify scripts will no longer run when a service, such as haproxy, fails. Under Keepalived, the failed
  * check triggered them. The migration removes that check, because Pacemaker monitors the service itself.
  */
-function warnThatNotifyScriptsMissFailures({ service, group, definitions }: CheckServiceMatch): Diagnostic {
+function warnThatServiceFailureIsNotNotified({ service, group, definitions }: CheckServiceMatch): Diagnostic {
   const name = service.name.value;
   return report(pacemakerFindings.coveredNotTold, {
     summary: `the notify scripts and FIFOs of ${group.source.name} are not notified when ${name} fails`,
@@ -278,7 +278,7 @@ function reportThatServiceResourceReplacesCheck(
         detail: `The check is no longer used for ${instance}, because Pacemaker monitors ${id} itself on the node that holds the VIPs. ${failureText} If no node can run ${id}, ${withoutService}.`,
         at: definitions[0]?.directive.span,
       }),
-      ...(groupHasNotifyScripts ? [warnThatNotifyScriptsMissFailures(match)] : []),
+      ...(groupHasNotifyScripts ? [warnThatServiceFailureIsNotNotified(match)] : []),
     ],
   };
 }

@@ -172,7 +172,7 @@ export const serviceInScript: Rule = {
     'a notify script that may manage the same service or disk as a service in kp2pcm.yaml runs unchanged, with a warning',
   translateToPacemaker({ groups, services: { all, replaced } }) {
     const services = all.flatMap((service) =>
-      service.found ? [] : [{ service, words: listSystemdUnitsAndPathsOfService(service) }],
+      service.found ? [] : [{ service, words: listNamesThatReferToService(service) }],
     );
     const names = all.map(({ name }) => name.value);
     if (names.length === 0) return [];
@@ -237,7 +237,7 @@ function warnThatNotifyScriptMentionsService(
  * Returns the systemd units, devices and directories of a service from kp2pcm.yaml. A notify script that mentions one
  * of these names probably starts, stops or mounts that service.
  */
-function listSystemdUnitsAndPathsOfService(service: PlacedService): string[] {
+function listNamesThatReferToService(service: PlacedService): string[] {
   const paths = buildServiceResources(service, [], '')
     .primitives.flatMap(({ attributes }) => [attributes['device'], attributes['directory']])
     .flatMap((word) => (word?.startsWith('/') ? normaliseUnitOrPath(word) : []));
@@ -323,10 +323,7 @@ function reportScriptsThatControlKeepalived(
  * Returns advice for a user whose script forces a failover by stopping Keepalived. The advice is to use a vrrp_script
  * that exits with an error. If any instance uses preemption, the advice adds that the VIPs will then fail back.
  */
-function suggestCheckInsteadOfStoppingKeepalived(
-  change: string,
-  { configurations }: FailoverCluster,
-): string {
+function suggestFailoverByTrackScript(change: string, { configurations }: FailoverCluster): string {
   const preempts = configurations.some(({ instances }) =>
     instances.some((instance) => instance.preempts.value),
   );
@@ -375,10 +372,10 @@ function describeScriptThatControlsKeepalived(
     finding: pacemakerFindings.scriptStopsKeepalived,
     does: 'stops Keepalived to give up the VIPs',
     effect: `With Pacemaker, stopping Keepalived moves nothing, so this failover of ${names.length > 3 ? 'all instances' : names.join(', ')} would no longer happen.`,
-    help: suggestCheckInsteadOfStoppingKeepalived(change, cluster),
+    help: suggestFailoverByTrackScript(change, cluster),
   };
   if (call) return check === undefined ? stop : describeCheckThatStopsKeepalived(script, configuration, stop);
-  if (!doesNodeForwardOnlyToItself(script, configuration, cluster)) return undefined;
+  if (!isNodeItsOnlyLvsRealServer(script, configuration, cluster)) return undefined;
   return {
     ...stop,
     finding: pacemakerFindings.serverMayStopKeepalived,
@@ -436,7 +433,7 @@ function suggestTrackScriptForRealServer({
  * 192.0.2.2.
  * kp2pcm looks for this setup because its notify_down scripts often stop Keepalived to force a failover.
  */
-function doesNodeForwardOnlyToItself(
+function isNodeItsOnlyLvsRealServer(
   { server }: ScriptTouchingKeepalived,
   configuration: NodeConfiguration,
   { configurations }: FailoverCluster,

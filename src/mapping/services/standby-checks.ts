@@ -6,12 +6,12 @@ import {
   type Contender,
   computeEffectivePriority,
   copyGroupWithAllServicesRunning,
+  copyGroupWithModifiedChecks,
   type ElectionGroup,
   listEffectiveTrackedObjects,
   type StoppedService,
   settle,
   type TrackedObject,
-  transformTrackLists,
   usualConditions,
 } from '../../keepalived/election.ts';
 import { pacemakerFindings } from '../findings.ts';
@@ -115,7 +115,7 @@ function explainWhyWeightCausesNoFailover(
   if (stopped.state !== 'backup') return undefined;
   // Simulate the VRRP election to see whether a failure of this check moves the VIPs. For this simulation, assume that
   // the check really tests the stopped service, even if kp2pcm has only guessed that.
-  const group = transformTrackLists(originalGroup, (tracked) =>
+  const group = copyGroupWithModifiedChecks(originalGroup, (tracked) =>
     tracked.map((one) =>
       one.stopped && one.name === object.name ? { ...one, stopped: { ...one.stopped, isGuess: false } } : one,
     ),

@@ -13,9 +13,9 @@ import { attributePrefixes, deriveLocationConstraintId, type ElementIds } from '
 import type { AgentProfile, Constraint } from '../../plan/plan.ts';
 import {
   type Contribution,
+  describeOriginOfClusterElement,
   explainLinesInReport,
   formatInterval,
-  recordSourceLinesAndReason,
   retriedAfterFailure,
 } from '../contribution.ts';
 import { getDefaultWorkaroundForKeyword } from '../default-outcomes/index.ts';
@@ -37,7 +37,7 @@ import { joinAsShellWords } from '../script-arguments.ts';
 import { formatUmask } from '../script-umask.ts';
 import {
   type CheckKind,
-  defineHowChecksAreTranslated,
+  createTranslationRuleForChecks,
   type MonitoringAgent,
   recordHowTrackLineWasTranslated,
 } from './check-rule.ts';
@@ -328,7 +328,7 @@ export function collectChecksForTrackedObjects(
   ];
   const byKind = groupByKey(trackEffects, ({ kind }) => kind);
   const checksOf = <One extends Definition>(kind: CheckKind<One>) =>
-    planMonitorsForOneKindOfCheck(kind, byKind.get(kind.kind) ?? [], cluster, ids);
+    collectTrackedChecksOfOneKind(kind, byKind.get(kind.kind) ?? [], cluster, ids);
   return {
     scripts: checksOf(scripts),
     links: checksOf(linkChecks[profile]),
@@ -338,7 +338,7 @@ export function collectChecksForTrackedObjects(
   };
 }
 
-function planMonitorsForOneKindOfCheck<One extends Definition>(
+function collectTrackedChecksOfOneKind<One extends Definition>(
   kind: CheckKind<One>,
   effects: readonly TrackEffect[],
   { configurations, nodes }: FailoverCluster,
@@ -411,15 +411,15 @@ function groupNodesByCheckParameters<One extends Definition>(
  * node attributes and location rules.
  */
 export const trackRules: readonly Rule[] = [
-  defineHowChecksAreTranslated(scripts, ({ groups }) => ({
+  createTranslationRuleForChecks(scripts, ({ groups }) => ({
     outcomes: groups
       .flatMap(({ source }) => getEffectiveTrackEntries(source).dropped)
       .flatMap(({ from, reason }) => explainLinesInReport([from], 'ignored', reason)),
   })),
   trackInterface,
-  defineHowChecksAreTranslated(files),
-  defineHowChecksAreTranslated(processes),
-  defineHowChecksAreTranslated(sessions, ({ groups, checks }) => [
+  createTranslationRuleForChecks(files),
+  createTranslationRuleForChecks(processes),
+  createTranslationRuleForChecks(sessions, ({ groups, checks }) => [
     ...groups.flatMap((group) => {
       const neverUp = getEffectiveTrackEntries(group.source).effects.filter(({ isNeverUp }) => isNeverUp);
       return neverUp.map((effect) => translateBfdSessionThatIsAlwaysDown(group, effect));
@@ -430,7 +430,7 @@ export const trackRules: readonly Rule[] = [
       ),
     },
   ]),
-  defineHowChecksAreTranslated(pings),
+  createTranslationRuleForChecks(pings),
 ];
 
 /**
@@ -449,7 +449,7 @@ function translateBfdSessionThatIsAlwaysDown(group: MovingGroup, effect: TrackEf
       ? 'so it has no effect'
       : `and the score of ${id} on ${node} takes that into account`;
   const reason = `Keepalived never opens this session. It is always down, ${consequence}.`;
-  const origin = recordSourceLinesAndReason(
+  const origin = describeOriginOfClusterElement(
     'track-bfd',
     'exact',
     `the BFD session ${name} is never up on this node`,
@@ -519,7 +519,7 @@ export const firstReport: Rule<PlacementContext> = {
           score: computeBaseScores(group).unreported,
           attributes,
           ...(!isSameOnAllNodes && { node }),
-          origin: recordSourceLinesAndReason(firstReportRuleName, 'equivalent', why, []),
+          origin: describeOriginOfClusterElement(firstReportRuleName, 'equivalent', why, []),
         };
       });
       return { constraints };

@@ -8,11 +8,11 @@ import type { Constraint, FateInWords, LocationRule, Origin } from '../../plan/p
 import {
   createCloneLimitedToNodes,
   createPrimitive,
+  describeOriginOfClusterElement,
   explainLinesInReport,
   type PrimitiveParts,
   type RuleOutcome,
   recordHowLinesAreTranslated,
-  recordSourceLinesAndReason,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
@@ -134,7 +134,7 @@ function recordHowChecksWereTranslated(
   const effects = groups.flatMap(({ source }) => getEffectiveTrackEntries(source).effects);
   const neverUp = new Set(effects.flatMap(({ isNeverUp, name }) => (isNeverUp ? [name] : [])));
   return cluster.configurations.flatMap((configuration) => {
-    const usedByRealServers = listFilesAndBfdUsedByRealServers(configuration);
+    const usedByRealServers = listObjectsTrackedByLvsCheckers(configuration);
     return kind.definedIn(configuration, []).flatMap((definition) => {
       const { name, directive } = definition;
       if (!directive) return [];
@@ -157,7 +157,7 @@ function recordHowChecksWereTranslated(
  * Returns the tracked files and BFD sessions that LVS health checks (FILE_CHECK and BFD_CHECK) use. Each is returned as
  * `file NAME` or `bfd NAME`.
  */
-function listFilesAndBfdUsedByRealServers({ virtualServers }: NodeConfiguration): ReadonlySet<string> {
+function listObjectsTrackedByLvsCheckers({ virtualServers }: NodeConfiguration): ReadonlySet<string> {
   const checkers = virtualServers.flatMap(({ realServers }) =>
     realServers.flatMap((realServer) => realServer.checkers),
   );
@@ -305,7 +305,7 @@ type AttributeState = readonly [LocationRule['operation'], value: string, words:
  * check into a cloned resource, and each weight into a location rule.
  * @param translateExtras Returns additional resources, constraints or messages for the migration plan.
  */
-export function defineHowChecksAreTranslated(
+export function createTranslationRuleForChecks(
   kind: CheckKind,
   translateExtras: Rule['translateToPacemaker'] = () => [],
 ): Rule {
@@ -317,7 +317,7 @@ export function defineHowChecksAreTranslated(
       const checksByKey = new Map(checks.map((check, position) => [check.key, { check, position }]));
       return [
         ...checks.flatMap(({ variants }) =>
-          variants.map((variant) => buildCloneThatRunsCheck(kind, variant, context.cluster)),
+          variants.map((variant) => translateKeepalivedCheckToClone(kind, variant, context.cluster)),
         ),
         ...context.groups.map((group) => ({
           constraints: buildLocationRulesFromWeights(kind, group, checksByKey),
@@ -337,7 +337,7 @@ export function defineHowChecksAreTranslated(
  * Builds the Pacemaker clone that runs a check, such as a vrrp_script. The clone is banned from nodes that do not need
  * the check. It is also banned from nodes that define the check differently, because those nodes get another clone.
  */
-function buildCloneThatRunsCheck(
+function translateKeepalivedCheckToClone(
   { rule, noun, agent }: CheckKind,
   variant: Variant<Definition>,
   cluster: FailoverCluster,
@@ -346,7 +346,7 @@ function buildCloneThatRunsCheck(
   const agentDefinition = agent(variant.definition, variant.attribute);
   if (!agentDefinition) return {};
   const { description: does, fidelity = 'equivalent', ...parts } = agentDefinition;
-  const origin = recordSourceLinesAndReason(rule, fidelity, does, variant.directives);
+  const origin = describeOriginOfClusterElement(rule, fidelity, does, variant.directives);
   return createCloneLimitedToNodes(
     createPrimitive({ ...parts, id: variant.id, origin }),
     variant.nodes,
@@ -408,11 +408,11 @@ function buildLocationRule(
   const onNode = node !== undefined && { node };
   const why = describeWeightAsLocationRule(effect, states);
   if (!states) {
-    const origin = recordSourceLinesAndReason(rule, 'exact', why, effect.from);
+    const origin = describeOriginOfClusterElement(rule, 'exact', why, effect.from);
     return { kind: 'score-attribute', id, resource, attribute, ...onNode, origin };
   }
   const { score, when } = convertWeightToScore(effect);
   const [operation, value] = states[when];
-  const origin = recordSourceLinesAndReason(rule, fidelity, why, effect.from);
+  const origin = describeOriginOfClusterElement(rule, fidelity, why, effect.from);
   return { kind: 'rule', id, resource, score, attribute, operation, value, ...onNode, origin };
 }

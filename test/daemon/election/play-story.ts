@@ -6,7 +6,7 @@ import {
   type ElectionGroup,
   listMasterNodes,
   type Masters,
-  markChecksOfStoppedServicesAsFailed,
+  markChecksFailedIfServiceIsStopped,
   type Settled,
   settle,
   type TrackedObject,
@@ -71,7 +71,7 @@ export async function compareDaemonsWithModel(
     const next = step === 'parts' ? predictSplitBrainElection : settle;
     const settled = groups.map((group, place) =>
       (possibleStates[place] ?? []).flatMap(({ masters, stopped }) =>
-        next(group, markChecksOfStoppedServicesAsFailed(group, stopped, now, last), masters),
+        next(group, markChecksFailedIfServiceIsStopped(group, stopped, now, last), masters),
       ),
     );
     const timersMs = Math.max(...settled.flat().map((outcome) => outcome.withinMs));

@@ -1,4 +1,4 @@
-import { addIdAndCommandsToPlan } from '../../../src/emit/commands.ts';
+import { buildCompletePlanFromBody } from '../../../src/emit/commands.ts';
 import type { Plan, Primitive } from '../../../src/plan/plan.ts';
 import { samplePlans } from '../sample-plans.ts';
 
@@ -17,5 +17,5 @@ export function buildPlanContainingTexts(texts: readonly string[]): Plan {
       origin: { ...origin, why: text },
     }),
   );
-  return addIdAndCommandsToPlan({ ...body, resources, constraints: [] });
+  return buildCompletePlanFromBody({ ...body, resources, constraints: [] });
 }
