@@ -16,8 +16,10 @@ beforeEach(() => {
   sandbox = new TrackAgentSandbox();
 });
 
-afterEach(() => {
-  for (const child of started.splice(0)) child.kill('SIGKILL');
+afterEach(async () => {
+  // Wait until the processes are gone. The next test tracks the same name, and would count a process that is still dying.
+  const running = started.splice(0).filter((child) => child.exitCode === null && child.signalCode === null);
+  await Promise.all(running.map(killProcessAndWait));
   sandbox.close();
 });
 

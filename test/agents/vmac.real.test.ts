@@ -339,7 +339,7 @@ function buildScriptToMoveVipOffVmac(folder: string): string {
   const names = [
     'move_vips_to_base_interface',
     'set_arp_ignore',
-    'restore_arp_ignore',
+    'undo_temporary_network_changes',
     'list_temporary_vips_on_lo',
     'remove_address',
     'delete_unused_interfaces',
