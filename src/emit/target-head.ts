@@ -24,9 +24,9 @@ export function buildConstraintsToFollowPromotedNode(
     // disk is mounted.
     hasFilesystemResource(group, plan)
       ? buildOrderConstraint('order-back', stop, demote)
-      // Without a disk, demote first, while the old primary still has the VIP. A PostgreSQL standby replicates through
-      // that VIP, and the agent pgsqlms promotes the standby only if it has received all data.
-      : buildOrderConstraint('order-back', demote, stop),
+      : // Without a disk, demote first, while the old primary still has the VIP. A PostgreSQL standby replicates through
+        // that VIP, and the agent pgsqlms promotes the standby only if it has received all data.
+        buildOrderConstraint('order-back', demote, stop),
   ];
 }
 
