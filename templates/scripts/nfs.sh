@@ -42,18 +42,30 @@ node_uses_shared_nfs_state() { # DIRECTORY
   [[ /var/lib/nfs -ef $1 ]]
 }
 
+# True if nfsdcld runs, but the kernel does not send it the NFS 4 clients. While the kernel uses nfsdcld, that daemon
+# has the pipe nfsd/cld open.
+node_is_nfsdcld_unused() {
+  local pid
+  pid=$(systemctl show --property=MainPID nfsdcld.service | cut -d= -f2)
+  [[ $pid == [1-9]* && -z $(find "/proc/$pid/fd" -lname '*/nfsd/cld') ]]
+}
+
 hooks[more_checks]+=' check_nfs_state'
 
 check_nfs_state() {
-  local active
+  local active cause
   local -A nfs
   read_nfs_plan
   active=${pacemaker["runs ${nfs[server]}"]:-}
   if [[ -z ${nfs[state]} ]] || ! is_reachable "${active:-no node}"; then return 0; fi
-  if on_node "$active" node_uses_shared_nfs_state "${nfs[state]}"; then
-    report_passed_check "the NFS server keeps the state of its clients on the shared disk"
+  if ! on_node "$active" node_uses_shared_nfs_state "${nfs[state]}"; then
+    cause='still has its local state'
+  elif on_node "$active" node_is_nfsdcld_unused; then
+    cause='has started without nfsdcld, which records its NFS 4 clients'
   else
-    say "note    the NFS server on $active still has its local state, so clients lose their locks at its next move or" \
-      "restart. To choose that time (MIGRATION.md states the pause): pcs resource restart ${nfs[server]}"
+    report_passed_check "the NFS server keeps the state of its clients on the shared disk"
+    return 0
   fi
+  say "note    the NFS server on $active $cause, so clients lose their locks at its next move or" \
+    "restart. To choose that time (MIGRATION.md states the pause): pcs resource restart ${nfs[server]}"
 }

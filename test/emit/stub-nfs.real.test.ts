@@ -153,6 +153,19 @@ describe('the cutover of an NFS server', () => {
     expect(callScriptOnActiveNode('check.sh', 'check_nfs_state').output).toMatch(/^ok /);
   });
 
+  it.each([
+    ['nfsd/cld', /^ok /],
+    ['main.sqlite', /^note .* has started without nfsdcld.* pcs resource restart nfs-server/],
+  ])('is checked while nfsdcld has %s open', (file, expected) => {
+    mountSharedNfsState();
+    world.writeFile(file, '');
+    // The shell of the script stands in for nfsdcld.
+    const commands = `exec 7<"$STUB_WORLD/${file}"
+      echo "MainPID=$$" >"$STUB_WORLD/nfsdcld.service"
+      check_nfs_state`;
+    expect(callScriptOnActiveNode('check.sh', commands).output).toMatch(expected);
+  });
+
   it('is undone without a restart of the server after the state has moved to the shared disk', () => {
     mountSharedNfsState();
     expect(runNfsRollback()).toMatchObject({ status: 0, output: expect.not.stringContaining('!!') });
@@ -204,6 +217,25 @@ describe('the cutover of an NFS server', () => {
       statd.kill();
     }
   });
+});
+
+describe('the drop-in for nfsdcld', () => {
+  const dropIn = plan.files.find(({ path }) => path.includes('nfsdcld'))?.content ?? '';
+  const [, quotedCommand = ''] = /^ExecStartPost=.* \/bin\/sh -c "(.*)"$/m.exec(dropIn) ?? [];
+
+  /** Starts a mock of nfsdcld, runs the drop-in's command, and returns the steps that the mock has logged by then. */
+  function waitForMockDaemon(lastStep: string) {
+    const script = `{ sleep 0.5; echo database >log; ${lastStep}; } &
+      MAINPID=$! timeout 20 sh -c "$1" && cat log; kill $! 2>/dev/null`;
+    const command = quotedCommand.replaceAll('$$', '$');
+    return spawnSync('bash', ['-c', script, 'bash', command], { cwd: world.folder, encoding: 'utf8' }).stdout;
+  }
+
+  // Like nfsdcld, `tail -f` opens an inotify descriptor.
+  it('waits until the daemon is ready', () =>
+    expect(waitForMockDaemon('exec tail -f log >/dev/null')).toBe('database\n'));
+
+  it('stops waiting if the daemon exits', () => expect(waitForMockDaemon('exit 1')).toBe('database\n'));
 });
 
 it('check.sh finds the disk at another directory of another node', () => {
