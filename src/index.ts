@@ -73,8 +73,8 @@ export {
 export { assumedNodeName, isNodeName, nodeNameOfDirectory, nodeNameOfFile } from './node-name.ts';
 export { type AddressForm, addressFormsOf, profileOf, servicesOf } from './plan/contents.ts';
 export type * from './plan/plan.ts';
-// These four functions were renamed. Export their types under the old names, so that programs written for earlier
-// releases of kp2pcm still compile.
+// Keep the old names of four renamed functions, so that existing code such as `typeof lineOf` still compiles. Only
+// their types are exported, so they cannot be called.
 export type {
   buildDirectiveOutcome as fateInWords,
   formatFileAndLine as lineOf,

@@ -101,8 +101,8 @@ function assertSingleLineComment(text: unknown): string {
  * code. Templates call this function as `{{md text}}`.
  */
 function escapeMarkdownKeepingCodeSpans(text: unknown): string {
-  // Split the text into prose and code spans. Backticks inside a word count as prose. Code that contains `|` also
-  // counts as prose, because an unescaped `|` would end a table cell.
+  // Split the text so that the code spans can be left unescaped. Two things are not treated as a code span, and so get
+  // escaped: backticks inside a word, and code with a `|`, which would end a Markdown table cell.
   const parts = collapseWhitespace(text).split(/((?<![\p{L}\p{N}\\`])`[^`|]+`(?![\p{L}\p{N}`]))/u);
   return parts.map((part, index) => (index % 2 === 1 ? part : escapeMarkdown(part))).join('');
 }

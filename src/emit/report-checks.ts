@@ -62,8 +62,8 @@ function describeCheckTiming({ agent, operations, attributes }: Primitive): stri
   const formatThreshold = (name: string, times = '1') => (times === '1' ? '' : `, ${name} ${times}`);
   const { interval, command, fall, rise } = attributes;
   const mayUseWatcher = agent === 'ocf:kp2pcm:track' || didAgentUseWatcherDaemonInOldReleases(agent);
-  // Describe a link check as running "on every change" if kp2pcm's watcher daemon reports link changes to Pacemaker at
-  // once. Such a check can be recognised by its long monitor interval of 30 s.
+  // Detect a link check that is driven by events from kp2pcm's watcher daemon. Pacemaker's monitor operation is then
+  // only a safety net, which is why it runs as rarely as every 30 s.
   if (mayUseWatcher && command === undefined && monitor?.options['interval'] === '30s')
     return 'on every change';
   const every = interval === undefined ? monitor?.options['interval'] : `${interval}s`;

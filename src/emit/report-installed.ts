@@ -89,8 +89,8 @@ function listUsedKp2pcmAgents(plan: Plan) {
   return [...rows.values()].map((sameUses) => {
     const [{ resource, does, without }] = sameUses;
     const sourceLines = sameUses.flatMap((use) => use.resource.origin.from);
-    // Find the lines of keepalived.conf that MIGRATION.md cites to explain why a resource agent is installed. If the
-    // agent has no such lines, it is needed only for a notify FIFO, so cite the lines that configure the FIFO.
+    // Collect the keepalived.conf lines that make this resource agent necessary. Only the helper resources of a notify
+    // FIFO have no lines of their own, so use the FIFO's lines for them.
     const places = (sourceLines.length > 0 ? sourceLines : fifoLines).map(formatFileAndLine);
     // Cite each directive only once in MIGRATION.md, although it usually appears in the keepalived.conf of every node.
     const directives = groupByKey(places, (place) => paths.get(place) ?? place);

@@ -154,8 +154,8 @@ export function describeClusterLayout(plan: Plan): string {
   const failbackSentence = `When a failed node recovers, its resource groups ${failbackPhrase}`;
   if (passiveNodes.length > 1)
     return `The new cluster has several passive nodes (N+M): ${activeNames} ${activeNodes.length === 1 ? 'is' : 'are'} active, and ${passiveNames} are passive. ${failbackSentence}.`;
-  // Choose the name for a cluster with several active nodes and one passive node. It is "N-to-1" if all resource groups
-  // fail back, and "N+1" if none does. If only some groups fail back, no name fits.
+  // Choose the standard term for this topology of several active nodes and one passive node: "N-to-1" with failback,
+  // "N+1" without. Use neither term if only some resource groups fail back.
   const layout = isMixed
     ? 'In the new cluster,'
     : `The new cluster is ${allGroupsFailBack ? 'N-to-1' : 'N+1'}:`;

@@ -49,10 +49,7 @@ export function buildExampleNotifyCommand(plan: Plan): string {
   return '';
 }
 
-/**
- * The VRRP states in which a node does not hold the VIPs. Keepalived runs a different notify script for each of them,
- * so a service must be stopped in all three scripts.
- */
+/** The notify events on which a node gives up its VIPs. They run notify_backup, notify_fault and notify_stop. */
 const releasingEvents = ['backup', 'fault', 'stop'];
 
 /**
@@ -143,8 +140,8 @@ function parseNotifyCommand(node: string, event: string, { attributes }: Primiti
 }
 
 /**
- * Returns the value of an ocf:kp2pcm:notify parameter for one node, because such a parameter can hold a different value
- * for each node. The value is split into shell words, which keep their quotes.
+ * Splits a parameter of the ocf:kp2pcm:notify agent into shell words, and returns the words that apply to the given
+ * node. Quotes are not removed, so the words can be joined into a shell command again.
  */
 function parseNotifyParameterForNode(text = '', node = ''): string[] {
   return selectParameterValueForNode(text.match(/(?:'[^']*'|"[^"]*"|\\.|[^\s'"\\])+/g) ?? [], node);

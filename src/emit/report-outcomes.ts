@@ -85,9 +85,10 @@ export function formatFileNamesAndLineNumbers(places: readonly Place[]): string 
 /**
  * Returns the Pacemaker resources, constraints and cluster settings that do not behave exactly like Keepalived, grouped
  * by the reason for the difference.
- * An item is left out if MIGRATION.md already reports all its keepalived.conf lines as approximately translated.
  */
 export function listApproximatedResourcesAndSettings(plan: Plan) {
+  // Avoid showing a difference twice. MIGRATION.md has a separate list of the keepalived.conf lines that are translated
+  // only approximately. Skip a resource or setting if all the lines that it comes from are in that list.
   const listedPositions = new Set(
     plan.fates.flatMap((directive) =>
       directive.fate === 'approximate' ? [formatFileLineAndColumn(directive)] : [],

@@ -22,8 +22,6 @@ export function explainQuorum(
 /**
  * Returns two explanations of the quorum policy for MIGRATION.md: what happens when the nodes lose contact, and what
  * happens when a node starts alone.
- * @param comparison Either ", as with Keepalived" or an empty string. It is appended to the sentences about split
- * brain.
  */
 function explainNoQuorumPolicy(
   { quorumPolicy, fencing }: Pick<ClusterSettings, 'quorumPolicy' | 'fencing'>,

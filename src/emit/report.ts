@@ -129,13 +129,14 @@ function listServicesThatCouldReplaceNotifyScripts(plan: Plan) {
   }));
   const managedUnits = new Set(primitives.flatMap(({ agent }) => listServiceNamesOfResourceAgent(agent)));
   const replaceableChecks = new Set(plan.offers?.map(({ check }) => primitive(check)?.attributes['name']));
-  // Find the resource groups that must stop when a track_script or track_process check fails. --manage-services does
-  // not replace their notify scripts, because the check may need a service that those scripts start.
+  // Find the resource groups that can run only while a track_script or track_process check succeeds. Do not offer
+  // --manage-services for them. Their check may depend on a service that a notify script starts, so that script must
+  // stay.
   const groupsWithRequiredCheck = plan.constraints.flatMap((rule) =>
     rule.kind === 'rule' &&
     rule.score === '-INFINITY' &&
     /^track-(?:script|process)$/.test(rule.origin.rule) &&
-    // Ignore a check that --manage-services would replace with a Pacemaker resource.
+    // A check is no obstacle if --manage-services turns the check itself into a Pacemaker resource.
     !replaceableChecks.has(rule.attribute)
       ? rule.resource
       : [],
@@ -152,8 +153,8 @@ export function renderMigrationReport(plan: Plan): Artefact {
     'MIGRATION.md',
     rewriteAllStringsInReportData(createReplacerForExampleScriptPath(plan), buildReportTemplateData(plan)),
   );
-  // An omitted section of MIGRATION.md leaves extra blank lines, which are collapsed here. Values quoted from
-  // keepalived.conf are not affected, because their line feeds have already been escaped.
+  // Collapse the extra blank lines that empty sections of MIGRATION.md leave behind. This cannot damage text quoted
+  // from keepalived.conf, because the line feeds in such text are already escaped.
   return { name: 'MIGRATION.md', text: `${text.replace(/\n{3,}/g, '\n\n').trimEnd()}\n`, executable: false };
 }
 
@@ -225,7 +226,10 @@ function listDecisionsForAdministrator(plan: Plan) {
       .map(({ title, instruction, from }) => ({ title, instruction, places: formatSourceFileNames(from) }));
   const manual = groupDirectivesByReason(findManualWorkWithoutInstructions(plan), 'manual');
   const stepsAfter = listManualSteps('after');
-  /** The checks and notify scripts that --manage-services would replace, each with its replacement. */
+  /**
+   * Suggestions to use --manage-services. Each one pairs a check or notify script with the Pacemaker resource that
+   * could replace it, such as systemd:haproxy.
+   */
   const offers = [
     ...(plan.offers ?? []).map(({ check, agent, host }) => ({
       id: check,

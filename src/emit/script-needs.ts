@@ -110,10 +110,12 @@ export function listChecksThatAffectPlacement(plan: Plan): string[][] {
  * check has failed": '0', '1' or '-INFINITY'.
  */
 function getValueThatMeansCheckFailed(rule: Exclude<AttributeRule, { kind: 'unreported' }>): string {
-  // If the rule uses the attribute itself as its score, a failed check bans the node by writing -INFINITY.
+  // A location rule with `score-attribute` takes its score from the node attribute. A failed check sets that attribute
+  // to -INFINITY, which bans the node.
   if (rule.kind === 'score-attribute') return '-INFINITY';
   const comparedValue = rule.operation === 'lt' ? '0' : rule.value;
-  // A rule with a negative score matches when the check fails. A rule with a positive score matches when it succeeds.
+  // A location rule with a negative score punishes a failed check, so the value that it tests for means failure. With a
+  // positive score, that value means success, so return the opposite value.
   if (rule.score === '-INFINITY' || rule.score < 0) return comparedValue;
   return comparedValue === '0' ? '1' : '0';
 }

@@ -69,8 +69,8 @@ export function isAgentFile({ content }: Pick<PlanFile, 'content'>): boolean {
 }
 
 /**
- * Prepares commands for a script template. Each long command is split into several lines. If a command has a heading,
- * the heading becomes a shell comment above the command.
+ * Formats shell commands for a generated script. Long commands are split into several lines. The title of a block of
+ * commands (`heading`) becomes a comment above the block.
  */
 export function wrapCommandsAndHeadings(commands: readonly ScriptCommand[]) {
   return commands.map(({ heading, words }, index) => ({
@@ -85,7 +85,8 @@ export function wrapCommandsAndHeadings(commands: readonly ScriptCommand[]) {
  * generated script.
  */
 export function listVariablesForGuessedNodeNames({ nodes }: Plan) {
-  // The variable assignments are padded to equal length, because shfmt aligns the trailing comments of adjacent lines.
+  // Pad the assignments to equal length, so that their trailing comments line up. The generated script must already
+  // look the way shfmt would format it.
   const lengthOf = (name: string, variable?: string) =>
     variable ? `${variable}${quoteText(name)}`.length : 0;
   const longest = Math.max(...nodes.map(({ name, variable }) => lengthOf(name, variable)));
@@ -137,7 +138,8 @@ function describeInstalledFiles(files: readonly PlanFile[]): string {
 function explainLocationScores({ instances }: Plan): string {
   const rule = 'The node with the highest total score runs the group.';
   const start = 'A score in "prefers NODE=SCORE" is the priority of that node in keepalived.conf';
-  // Compute how much was added to each priority to get the score. Only the first resource group is examined.
+  // A node's location score is its VRRP priority plus an offset, such as 1150 = 150 + 1000. Compute each node's offset.
+  // The first resource group serves as the example for the whole script.
   const scoreOffsets = (instances[0]?.nodes ?? []).flatMap(({ score, priority }) =>
     priority === undefined ? [] : [score - priority],
   );
@@ -146,7 +148,8 @@ function explainLocationScores({ instances }: Plan): string {
   if (offset % 1000 !== 0 || scoreOffsets.some((other) => other !== offset))
     return `${start}, adjusted for what the group tracks or follows. An added thousand ${reason}. ${rule}`;
   if (offset === 0) return `${start}. ${rule}`;
-  // Always use priority 150 as the example, so that this text does not change when the user edits a priority.
+  // Explain the offset with a made-up priority of 150. With a real priority, this paragraph of the script would change
+  // whenever the user edits that priority.
   return `${start} plus ${offset}: ${offset + 150} stands for priority 150. The ${offset} ${reason}. ${rule}`;
 }
 

@@ -6,13 +6,12 @@ import type { Plan } from '../plan/plan.ts';
 export const scriptNames = ['migrate.sh', 'backup.sh', 'rollback.sh', 'check.sh'] as const;
 export type ScriptName = (typeof scriptNames)[number];
 
-/**
- * Says which generated scripts, such as migrate.sh, include a file from templates/scripts. If `when` is set, the file
- * is included only if that function returns true for the migration plan.
- */
+/** A file of shell code from templates/scripts that kp2pcm copies into generated scripts such as migrate.sh. */
 interface Part {
   readonly name: PartName;
+  /** The generated scripts that contain this file. */
   readonly in: readonly ScriptName[];
+  /** If this is set, the file is included only if the function returns true for the migration plan. */
   readonly when?: (plan: Plan) => boolean;
 }
 
@@ -21,6 +20,7 @@ const scriptsThatInspectCluster: readonly ScriptName[] = ['migrate.sh', 'rollbac
 const scriptsThatChangeCluster: readonly ScriptName[] = ['migrate.sh', 'rollback.sh'];
 const scriptsThatRunChecks: readonly ScriptName[] = ['migrate.sh', 'check.sh'];
 
+/** Returns a function that tells whether a plan uses a resource agent whose name matches the pattern. */
 const createTestForPlanUsingAgent = (pattern: RegExp) => (plan: Plan) =>
   getResourceLookupTables(plan).primitives.some(({ agent }) => pattern.test(agent));
 

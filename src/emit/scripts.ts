@@ -38,8 +38,8 @@ export function checksumsFile(artefacts: readonly Artefact[], commandLine?: read
   const words =
     commandLine === undefined ? '' : ` ${formatTerminalSafeJson(commandLine).replace(/\n */g, '')}`;
   const sums = artefacts.map(({ name, text }) => `${computeSha256(text)}  ${name}\n`);
-  // Start the file with two comment lines. The line "# script code" identifies the shell code that this build of kp2pcm
-  // puts into its scripts. It is a separate line, because kp2pcm 0.2.0 must still be able to parse "# kp2pcm".
+  // Put two header lines above the checksums: the kp2pcm version with its command line, and a hash of kp2pcm's built-in
+  // shell code. The hash needs a line of its own, because kp2pcm 0.2.0 must still be able to parse the first line.
   return `# kp2pcm ${thisBuild.version}${words}\n# script code ${thisBuild.scriptCode}\n${sums.join('')}`;
 }
 

@@ -73,8 +73,8 @@ function isExportUnderMountPoint(
 }
 
 /**
- * Returns the device, directory and file system type of a mount. Replaces a value with undefined if kp2pcm.yaml cannot
- * use it: a shell variable, a relative directory, or the type `auto`.
+ * Returns the settings of a mount that can be copied into kp2pcm.yaml. An unusable setting is returned as undefined.
+ * Shell variables, relative directories and the file system type `auto` are unusable.
  */
 function dropUnusableMountParameters({ device, directory, type }: Partial<MountEntry>) {
   const keep = (value: string | undefined) => (value === 'auto' || value?.includes('$') ? undefined : value);
@@ -124,8 +124,8 @@ function warnAboutExportsWithoutFsid(exports: readonly ExportEntry[]): string[] 
 }
 
 /**
- * Returns the NFS exports as lines for kp2pcm.yaml. A directory keeps its fsid, or gets an unused number if it has
- * none.
+ * Returns the NFS exports as lines for kp2pcm.yaml. Each directory needs an fsid. It is taken from the existing export
+ * options if they have one, and otherwise a free number is chosen.
  */
 function draftNfsExportsYaml(exports: readonly ExportEntry[]): string[] {
   const fsids = new Map<string, string>();

@@ -20,13 +20,13 @@ export function buildConstraintsToFollowPromotedNode(
   return [
     ['constraint', 'colocation', 'add', group, 'with', 'Promoted', resource, 'score=INFINITY', `id=${id}`],
     buildOrderConstraint('order', ['promote', resource], ['start', group]),
-    // If the resource group mounts a disk, stop the group before demoting, because DRBD cannot be demoted while its
-    // disk is mounted.
+    // If the resource group mounts a disk, the promoted resource is typically DRBD. Stop the group first, because DRBD
+    // cannot be demoted while its disk is mounted.
+    // Otherwise, demote first, while the old primary still has the VIP. A PostgreSQL standby replicates through that
+    // VIP, and the agent pgsqlms promotes the standby only if it has received all data.
     hasFilesystemResource(group, plan)
       ? buildOrderConstraint('order-back', stop, demote)
-      : // Without a disk, demote first, while the old primary still has the VIP. A PostgreSQL standby replicates through
-        // that VIP, and the agent pgsqlms promotes the standby only if it has received all data.
-        buildOrderConstraint('order-back', demote, stop),
+      : buildOrderConstraint('order-back', demote, stop),
   ];
 }
 

@@ -32,8 +32,8 @@ function renderConfigureScript(plan: Plan, pcs: PcsDialect = 'portable'): string
     .filter(({ step }) => step === 'configure')
     .map((command) => ({ ...command, words: replaceSecretsWithVariables(plan, command.words) }));
   return renderTemplate('configure.sh', {
-    // Leave the secrets out of the header comment of configure.sh. For other output formats, the header asks the user
-    // to fill in each secret by hand. configure.sh does not need that, because it reads the secrets when it runs.
+    // Pass an empty list of secrets, so that the header comment does not ask the user to fill in passwords by hand.
+    // configure.sh reads the passwords itself when it runs.
     head: renderHeaderComment(
       { ...plan, secrets: [] },
       [...usageInstructions, explainHowToSetCorosyncTimers(plan)],
@@ -61,10 +61,10 @@ const writers: Readonly<Record<TargetName, (plan: Plan, pcs?: PcsDialect) => str
  */
 export function emitTarget(plan: Plan, name: TargetName, pcs?: PcsDialect): Reported<string | undefined> {
   const write = writers[name];
-  // Return install-files.sh at once. It contains no resource parameters, so there are no values to validate.
+  // Skip the validation of resource parameters for install-files.sh, because that script contains none.
   if (name === 'install-files.sh') return { value: write(plan), diagnostics: [] };
-  // Choose the test for whether the output format can store a parameter value unchanged. Every format except crmsh uses
-  // the rules of XML, because the values end up in the CIB, which is an XML document.
+  // Some characters cannot be stored in a resource parameter. crmsh has its own limits. The other formats are limited
+  // only by the CIB, which must be valid XML.
   const canStoreValue = name === 'configure.crm' ? canCrmshStoreValueIntact : hasOnlyValidXmlCharacters;
   const { primitives } = getResourceLookupTables(plan);
   const errors = primitives.flatMap(({ id, attributes, attributesOnNodes = [], origin }) =>

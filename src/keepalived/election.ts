@@ -19,8 +19,8 @@ export interface Conditions {
   /** The nodes that are down, or on which Keepalived is not running. */
   readonly away: ReadonlySet<string>;
   /**
-   * The failing checks and the non-zero tracked files, with keys such as `lb2 script chk_haproxy`. For a file, the
-   * value is the number in the file. For a check, only the presence of the key matters.
+   * The tracked objects that are not in their normal state. A key has the form `NODE KIND NAME`, as in `lb2 script
+   * chk_haproxy`. A failing check has the value 0. A tracked file has the number that it contains.
    */
   readonly unusual: ReadonlyMap<string, number>;
   /**
@@ -66,7 +66,7 @@ export function after(conditions: Conditions, event: ClusterEvent): Conditions {
   return { away, unusual };
 }
 
-/** True if the event would change the state of a node or check. For example, a node that is down cannot fail again. */
+/** True if a simulated event can happen now. For example, "lb1 dies" cannot happen if lb1 is already down. */
 export function happens({ away, unusual }: Conditions, event: ClusterEvent): boolean {
   if (!('object' in event)) return (event.kind === 'returns') === away.has(event.node);
   const key = buildTrackedObjectMapKey(event.node, event.object);
@@ -88,18 +88,13 @@ export interface TrackedObject {
   /** True if this is a BFD session that is always down, because Keepalived never starts it. */
   readonly isNeverUp?: boolean;
   /**
-   * The effect after the migration of a track script that forces a failover by stopping Keepalived:
-   * - `success`: no effect, because the script always exits with 0.
-   * - A number: the script acts as a normal check with this weight.
-   * Undefined for all other checks.
+   * Set only for a track script that forces a failover by stopping Keepalived. It says how the script acts under
+   * Pacemaker: as a normal check with this weight, or as a check that always succeeds (`success`).
    */
   readonly inPacemaker?: number | 'success';
   /** The systemd unit that this check tests, such as haproxy. It is set only if the check tests nothing else. */
   readonly asks?: string;
-  /**
-   * The service that this check tests, such as haproxy. It is set only if notify scripts stop that service on the nodes
-   * that do not hold the VIPs.
-   */
+  /** Set if this check tests a service, such as haproxy, that a notify script stops. It describes that service. */
   readonly stopped?: StoppedService;
   /**
    * The positions in keepalived.conf of the track_* entry and of the block that it refers to, such as a vrrp_script.
@@ -111,8 +106,8 @@ export interface TrackedObject {
 export interface StoppedService {
   readonly unit: string;
   /**
-   * The VRRP state in which a notify script stops the service, such as `backup` for notify_backup. If several scripts
-   * stop it, this is the first match in the order backup, fault, stop.
+   * Which script stops the service: notify_backup, notify_fault or notify_stop. If several do, the first one in this
+   * list is recorded.
    */
   readonly state: 'backup' | 'fault' | 'stop';
   /** True if the notify script that stops the service belongs to the instance or sync group that has the check. */
@@ -122,8 +117,8 @@ export interface StoppedService {
    */
   readonly isGuess: boolean;
   /**
-   * True if a backup node's check fails before the node can become master. This is a race when Keepalived starts:
-   * notify_backup stops a service such as haproxy, and the check needs some time to detect that.
+   * True if the check notices the stopped service before the backup's master-down timer expires. The check then fails
+   * before a newly started node has had a chance to become master.
    */
   readonly isNoticedFirst: boolean;
   /**
@@ -154,14 +149,17 @@ export interface ElectionMember {
   readonly downTimerAdverts: number;
   readonly virtualRouterId: number;
   /**
-   * The VIPs in the instance's adverts, normalised and sorted. Two nodes ignore each other if their lists differ.
-   * Keepalived 2.3.3 and later tolerate different VIPs, so the list is left empty for those releases.
+   * The sorted, normalised VIPs that must be the same on two nodes for them to accept each other's adverts. The list is
+   * empty for Keepalived 2.3.3 and later, which do not require the same VIPs.
    */
   readonly advertised: readonly string[];
   /** The source address of the adverts, if the configuration specifies it. */
   readonly sourceAddress?: bigint;
   readonly tracked: readonly TrackedObject[];
-  /** The network interfaces that the instance uses, but that Keepalived monitors only if track_interface lists them. */
+  /**
+   * The interfaces of the instance whose link Keepalived does not monitor by default, such as the interface of a VIP
+   * with the option no_track.
+   */
   readonly untrackedLinks?: readonly string[];
   /** The positions in keepalived.conf of the vrrp_instance line and of the settings that affect the election. */
   readonly from: readonly Span[];
@@ -187,7 +185,7 @@ export interface Contender {
 export interface ElectionGroup {
   readonly name: string;
   readonly contenders: readonly Contender[];
-  /** Keepalived limits effective priorities to the range 1 to 254. Set this to false to simulate without that limit. */
+  /** Set this to false to simulate an election without Keepalived's limit of 1 to 254 on effective priorities. */
   readonly clamps?: false;
 }
 
@@ -223,11 +221,11 @@ export function listEffectiveTrackedObjects(
     if (object.weight === 0) return [object];
     // Drop a weighted check if the instance has priority 255, because Keepalived never changes that priority.
     if (isAddressOwner(member)) return [];
-    // Weighted checks count unless the instance is in a sync group without sync_group_tracking_weight. Tracked
-    // interfaces and processes count even then, although Keepalived logs that it ignores an interface's weight.
+    // Keep the weighted check if weights are allowed. Interfaces and processes keep their weight in any sync group,
+    // although Keepalived logs that it ignores an interface's weight.
     if (weightsCount || object.kind === 'interface' || object.kind === 'process') return [object];
-    // This sync group ignores the weights of its instances. Like Keepalived, drop the weighted check. The exception is
-    // a track_file entry with the default weight, which is kept with weight 0.
+    // The sync group allows no weights, so Keepalived drops the whole check. Only a track_file entry without a `weight`
+    // option survives: its weight changes from the default 1 to 0.
     return object.kind === 'file' && !object.ownWeight ? [{ ...object, weight: 0 }] : [];
   });
   // Collect the checks that the sync group itself tracks. If an instance in the group has priority 255, that priority
@@ -333,8 +331,8 @@ export function doesReleaseLowerPriority255OnTie(release: Release): boolean {
 }
 
 /**
- * A check whose own instance or sync group stops the tested service. For example, an instance tracks haproxy, and its
- * notify_backup script stops haproxy.
+ * A check of a service that the same instance or sync group stops in a notify script. For example, VI_1 tracks haproxy,
+ * and VI_1's notify_backup stops haproxy.
  */
 type SelfStoppedCheck = TrackedObject & Required<Pick<TrackedObject, 'stopped'>>;
 
@@ -372,8 +370,7 @@ export function doesNotifyScriptStopTrackedService({ contenders }: ElectionGroup
 
 /**
  * Returns the checks that fail because a notify script has stopped the service that they test, such as haproxy.
- * @param when By default, all checks have had time to detect the stopped service. With `at once`, the election is just
- * starting, so slow checks on backup nodes still pass.
+ * @param timing Pass 'at once' to leave out the checks that are too slow to notice the stop before the next election.
  */
 export function findChecksOfStoppedServices(
   group: ElectionGroup,
@@ -406,8 +403,8 @@ export function areSetsEqual(
 }
 
 /**
- * Returns the checks in `stopped` whose service is still stopped after a simulated event. Two events are assumed to
- * start a service again: "the check recovers" and "the node comes back".
+ * Takes the checks that failed because their service was stopped, and returns those that still fail after an event. If
+ * the event is a recovery of the check or of its node, the simulation assumes that the service runs again.
  */
 export function keepChecksIfServiceStaysStopped(
   stopped: ReadonlySet<string> = new Set(),
@@ -424,9 +421,9 @@ export function keepChecksIfServiceStaysStopped(
 }
 
 /**
- * Returns a copy of the conditions `now` in which each check of a stopped service, such as haproxy, counts as failed.
- * @param previouslyStopped The checks whose service a notify script stopped before the latest event. They keep failing
- * unless that event started the service again.
+ * Returns a copy of the current conditions with an updated list of the checks that fail because a notify script has
+ * stopped their service, such as haproxy.
+ * @param previousFailures The same list, as it was before the simulated event.
  */
 export function markChecksFailedIfServiceIsStopped(
   { contenders }: ElectionGroup,
@@ -435,8 +432,8 @@ export function markChecksFailedIfServiceIsStopped(
   before: Conditions = now,
 ): Conditions {
   if (!now.stopped && !previouslyStopped) return now;
-  // Find the checks whose service is stopped by another instance or sync group. For example, VI_1 tracks haproxy, and
-  // VI_2 stops haproxy in notify_backup. VI_1's election cannot change such a check, so it keeps its current result.
+  // Keep the failures that another instance or sync group causes. For example, VI_1 tracks haproxy, and VI_2 stops
+  // haproxy in notify_backup. That check keeps failing, no matter which node becomes master of VI_1.
   const externallyStoppedKeys = contenders.flatMap((contender) =>
     listTrackedObjects(contender).flatMap((object) =>
       object.stopped?.isOwn === false ? buildTrackedObjectMapKey(contender.node, object) : [],
@@ -597,8 +594,8 @@ class ElectionRound {
         masters: masters.filter((index) => !losers.includes(index)),
         withinMs,
       });
-      // Demote each master that loses the comparison of adverts. All masters can lose at once, for example in a tie.
-      // Only one steps down then, and timing decides which, so return one possible next state for each master.
+      // Normally, all losing masters step down. In a tie, however, every master looks like a loser. Timing then decides
+      // which one steps down, so return one possible outcome for each.
       return yielding.length < masters.length
         ? [removeMasters(yielding)]
         : yielding.map((master) => removeMasters([master]));
@@ -612,9 +609,8 @@ class ElectionRound {
     const waits = challengers.map((index) => this.getTakeoverDelayMs(index, masters));
     const shortest = Math.min(...waits);
     const first = challengers.filter((_, place) => waits[place] === shortest);
-    // Let the backup with the shortest timer become master. Backups with equal priorities can have equal timers. Any of
-    // them may then win, so return one possible next state for each. The winner's advert keeps the others in BACKUP,
-    // even if they have a higher source address. VRRP uses the address to break a tie only between two masters.
+    // The backup whose timer expires first becomes master. If several timers are equal, return one outcome for each of
+    // those backups. Their source addresses do not matter, because VRRP compares addresses only between masters.
     return first.map((index) => ({
       masters: [...masters, index].sort((a, b) => a - b),
       withinMs: withinMs + shortest,
@@ -622,8 +618,8 @@ class ElectionRound {
   }
 
   /**
-   * True if the master at `index` steps down when it receives the adverts of the master at `other`. A sync group steps
-   * down as soon as one of its instances loses.
+   * True if the first of two masters steps down when it receives the adverts of the second. A sync group steps down as
+   * soon as one of its instances loses.
    */
   private doesMasterLoseToOtherMaster(index: number, other: number): boolean {
     return this.listPairsOfCompetingInstances(index, other).some(([receiver, sender]) => {
@@ -635,15 +631,13 @@ class ElectionRound {
     });
   }
 
-  /**
-   * True if Keepalived has just started on the node at `index`. Such a node sends its advert before the other nodes do.
-   */
+  /** True if Keepalived has just started on the node. The simulation assumes that such a node advertises first. */
   private hasKeepalivedJustStartedOnNode(index: number): boolean {
     return this.options.started.includes(this.entries[index]?.contender.node ?? '');
   }
 
   /**
-   * True if the backup node at `index` would preempt the current masters. The backup must allow preemption and have the
+   * True if the given backup node would preempt the current masters. The backup must allow preemption and have the
    * higher priority in every VRRP instance. Only masters whose adverts the backup accepts are compared.
    */
   private wantsToTakeOver(index: number, masters: Masters): boolean {
@@ -668,9 +662,8 @@ class ElectionRound {
   }
 
   /**
-   * Matches each VRRP instance on the node at `index` with the instance of the same name on the node at `other`.
-   * Each pair is `[receiver, sender]` of the adverts. A pair is left out if the receiver would drop the sender's
-   * adverts.
+   * Pairs each VRRP instance of a receiving node with the instance of the same name on a sending node, as `[receiver,
+   * sender]`. A pair is left out if the receiver would drop the sender's adverts.
    */
   private listPairsOfCompetingInstances(index: number, other: number) {
     const [receiver, sender] = [this.entries[index], this.entries[other]];

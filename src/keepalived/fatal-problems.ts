@@ -187,8 +187,8 @@ function checkInstanceHasRequiredVip(instance: VrrpInstance, release: Release): 
 /** Reports an error if Keepalived would exit because an instance has unicast peers, which strict mode forbids. */
 function checkUnicastInStrictMode(instance: VrrpInstance, release: Release): Diagnostic | [] {
   const [peer] = instance.unicastPeers;
-  // Report nothing for Keepalived 2.2.5 to 2.3. These releases do not exit, because they test for unicast peers before
-  // they have read unicast_peer.
+  // Keepalived 2.2.5 to 2.3 accepts unicast peers in strict mode by accident, so report no error for those releases.
+  // They test for peers too early, before they have read unicast_peer.
   const checksTooEarly = isReleaseAtLeast(release, '2.2.5') && !isReleaseAtLeast(release, '2.4.0');
   if (!peer || !instance.strict.value || checksTooEarly || instance.interface.value === undefined) return [];
   return report(keepalivedFindings.fatalValue, {

@@ -35,8 +35,8 @@ export function readGlobalDefs(blocks: readonly BoundDirective[], log: ReadingLo
   };
   const readFlag = (keyword: string) => log.readFlagSetting(globals, keyword);
   const readBooleanSetting = (keyword: string) => log.readLastSetting(globals, keyword, false, readBoolean);
-  // Up to 2.2, Keepalived ignores the boolean after vrrp_strict and vrrp_skip_check_adv_addr. For example, `vrrp_strict
-  // off` turns strict mode on.
+  // Before Keepalived 2.3.0, vrrp_strict and vrrp_skip_check_adv_addr take no value. For example, `vrrp_strict off`
+  // turns strict mode on in those releases.
   const boolFrom23 = isReleaseAtLeast(log.release, '2.3.0') ? readBooleanSetting : readFlag;
   const [alertOfAll, alertOfVrrp] = [readBooleanSetting('smtp_alert'), readBooleanSetting('smtp_alert_vrrp')];
   const readInterval = (keyword: string) => log.readLastSetting(globals, keyword, 0, readSecondsAsMs);
@@ -130,9 +130,8 @@ function findUserImpliedByScriptSecurity(
   lines: readonly BoundDirective[],
   release: Release,
 ): Setting<ScriptUser> | undefined {
-  // Find the line at which Keepalived chooses the default script user. It chooses only once, at the first of these:
-  // - enable_script_security, which selects the user keepalived_script.
-  // - A script or FIFO line without a user name, which keeps the normal default user.
+  // Find the line that fixes the default user for scripts. Keepalived decides only once. If a script or FIFO line
+  // without a user name comes before enable_script_security, it is too late to switch to the user keepalived_script.
   const from = lines.find(({ directive }) => {
     const keyword = directive.words[0].value;
     if (keyword === 'enable_script_security') return true;

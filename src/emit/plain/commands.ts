@@ -53,8 +53,8 @@ function findKeepalivedLinesToCite(
 ): readonly Place[] {
   if (from.length > 0) return from;
   const [, noun, verb, resource = ''] = replaceVariablesWithDefaults(words);
-  // This command creates a resource that monitors a network link. Cite the same lines of keepalived.conf as for the
-  // next pcs command, which adds the location rule for that link.
+  // A `pcs resource create` without source lines creates a link monitor. Return the source lines of the command after
+  // it, which adds the location rule for the same link.
   if (noun === 'resource' && verb === 'create') return next?.from ?? [];
   // If this command adds a location rule for a resource group, cite the lines of keepalived.conf that the group was
   // translated from.
@@ -62,8 +62,8 @@ function findKeepalivedLinesToCite(
 }
 
 function formatCommandComment({ words, why }: ScriptCommand, from: readonly Place[]): string {
-  // Give the command `pcs resource meta` a comment of its own. Otherwise the generated script would repeat the comment
-  // of the preceding command, `pcs resource group add`.
+  // Write a separate explanation for `pcs resource meta`. Its `why` text is the same as that of the preceding `pcs
+  // resource group add`, and the script should not show that text twice.
   const isGroupSettings = replaceVariablesWithDefaults(words).join(' ').startsWith('pcs resource meta ');
   const reason = isGroupSettings ? 'these settings control failback, and how failures move the group' : why;
   return escapeToSingleLine(from.length > 0 ? `${reason} (${formatFileNamesAndLineNumbers(from)})` : reason);

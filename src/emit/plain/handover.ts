@@ -41,10 +41,9 @@ export function listManagedSystemdUnits(plan: Plan) {
       rule.kind === 'avoids' ? [rule.node] : [],
     );
     const allowedNodes = plan.nodes.filter(({ name }) => !bannedNodes.includes(name));
-    /** The nodes on which the systemd unit may run. `[{ node: null }]` means all nodes. */
     const places =
       bannedNodes.length === 0
-        ? [{ node: null }]
+        ? [{ node: null }] // The unit may run on all nodes, so the script needs no node name.
         : allowedNodes.map(({ name }) => ({ node: formatNodeName(name) }));
     return listPrimitivesInGroupOrClone(plan, id)
       .filter(({ agent }) => agent.startsWith('systemd:'))
@@ -83,7 +82,8 @@ export function listCommandsToSetInitialVrrpState(plan: Plan) {
       .map(({ agent }) =>
         formatShellCommand(`OCF_RESKEY_tell=${agent.id}`, getAgentInstallPath('notify'), 'adopt'),
       );
-    // Return one VIP of the resource group with the commands. migrate.sh treats the node with that VIP as the MASTER.
+    // Also return the group's first VIP. migrate.sh looks for this VIP on each node to find out which node is the
+    // MASTER.
     return first && adoptions.length > 0 ? [{ vip: first.address, adoptions }] : [];
   });
 }
@@ -125,9 +125,9 @@ export function getCorosyncDropInPath({ cluster }: Plan): string {
 }
 
 /**
- * Returns the commands with which rollback.sh removes kp2pcm's packet filters, resource agents and systemd drop-ins
- * from a node. They are needed because the rollback stops Pacemaker in maintenance mode, where Pacemaker cleans up
- * nothing.
+ * Returns the commands with which rollback.sh cleans up a node. They remove kp2pcm's resource agents, its systemd
+ * drop-ins and the firewall rules for no_accept.
+ * Pacemaker does not clean up by itself, because it is in maintenance mode during the rollback.
  */
 export function listCleanupCommands(plan: Plan): string[] {
   const filter = getAgentInstallPath('no-accept');

@@ -32,8 +32,8 @@ export function reportFeaturesUnsupportedInPlainMode(
     find(plan),
   );
   obstacles.push(...findChecksThatNeedKeepalivedRunning(diagnostics));
-  // If no unsupported feature was found, reject the resource agents that contain Python, because `--plain` allows only
-  // shell code. An unsupported feature often needs such an agent, so reporting both would show one problem twice.
+  // `--plain` also rejects resource agents that contain Python. Report those agents only if there is no other problem.
+  // They are often needed by an unsupported feature that has already been reported.
   const all = obstacles.length > 0 ? obstacles : findAgentsThatNeedPython(plan);
   return [...groupByKey(all, ({ reason }) => reason).values()].map(([first]) =>
     reportUnsupportedFeature(first),

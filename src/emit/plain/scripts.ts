@@ -24,9 +24,9 @@ import {
 type ScriptName = Extract<ArtefactName, `${string}.sh`>;
 
 /**
- * Returns the directory on the nodes in which the scripts generated with `--plain` keep their state files.
- * Keep its path and layout compatible with kp2pcm 0.2.0. The regular migrate.sh can then update such a cluster with the
- * code that it already has for 0.2.0 clusters.
+ * Returns the directory on the nodes in which the `--plain` scripts keep their state files.
+ * Do not change its path or layout. They match kp2pcm 0.2.0, so that migrate.sh can use the same code to update
+ * clusters created by 0.2.0 and clusters created with `--plain`.
  */
 export function getStateDirectoryPath({ planId }: Plan): string {
   return `/var/lib/kp2pcm/${planId}`;
@@ -102,8 +102,8 @@ function buildDataForScriptTemplates(plan: Plan, pcs: PcsDialect) {
       ...file,
       why: escapeToSingleLine(why),
       /**
-       * Tells migrate.sh on which node to install this file. Its install step receives the node names as $2, $3 and so
-       * on, so '2' means the first node. An empty string means all nodes.
+       * The number of the shell argument that holds the name of the node that gets this file. For example, '2' stands
+       * for $2, which is the first node. It is empty if all nodes get the file.
        */
       nodeArgument: node === undefined ? '' : `${nodes.findIndex(({ name }) => name === node) + 2}`,
     })),

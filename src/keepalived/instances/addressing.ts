@@ -48,7 +48,7 @@ export function readInstanceAddressSettings(
   const family = (familyLine && findImpliedAddressFamily(familyLine, families)) ?? 'ipv4';
   reportUnmonitoredInterfaces(block, [...addresses, ...excluded], log);
   const configuredVersion = readVrrpVersion(block, familyLine, family, log);
-  // Use VRRP version 3 for an IPv6 instance, unless it sets `version 2` and is not in strict mode.
+  // An IPv6 instance uses VRRP version 3 by default. In strict mode, it uses version 3 even if it sets `version 2`.
   const mustUseVersion3 =
     family === 'ipv6' && (!configuredVersion || (strict && configuredVersion.value === 2));
   const version: Setting<2 | 3> = mustUseVersion3

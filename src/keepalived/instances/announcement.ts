@@ -71,8 +71,8 @@ export function readGarpSettings(
     const [keyword, standard, least, reader] = basicGarpSettings[field];
     const fallback = inherited?.[field].value ?? standard;
     const setting = log.readLastSetting<number>(block, `${prefix}_${keyword}`, fallback, reader);
-    // Apply vrrp_min_garp, which lowers gratuitous ARP settings from their default to their minimum. As in Keepalived,
-    // it affects only a setting that has its default value and is not set again below the vrrp_min_garp line.
+    // vrrp_min_garp replaces a default value with the minimum, for example 5 gratuitous ARPs with 1. As in Keepalived,
+    // a setting that comes later in the file than vrrp_min_garp is left unchanged.
     const isLater =
       setting.from &&
       minGarpLine &&

@@ -16,7 +16,10 @@ export interface InstanceContext {
   readonly log: ReadingLog;
 }
 
-/** The basic properties of an instance, which are needed to read its remaining settings. */
+/**
+ * The properties of a vrrp_instance that are read first, such as its VRRP version and address family. The meaning of
+ * its other keywords depends on them.
+ */
 export interface InstanceFacts extends InstanceContext {
   readonly block: BoundDirective;
   readonly strict: boolean;

@@ -10,9 +10,9 @@ import { readNotifyScripts } from './notify-scripts.ts';
 import { ownerPriority, readNotifyPriorityChanges, type VrrpInstance } from './vrrp-instance.ts';
 
 /**
- * True if this Keepalived release wrongly drops checks with weight 0.
- * An instance that allows no weights, such as one with priority 255, should lose only its weighted checks. Some 2.1 and
- * 2.2 releases drop its checks with weight 0 as well (see vrrp_complete_instance in Keepalived's source).
+ * True if this Keepalived release has a bug that drops checks with weight 0.
+ * The bug is in some 2.1 and 2.2 releases (see vrrp_complete_instance in Keepalived's source). It affects only
+ * instances that ignore weights, such as an instance with priority 255.
  */
 function doesReleaseDropUnweightedChecks(list: keyof TrackLists, release: Release): boolean {
   return (
@@ -194,19 +194,21 @@ export function applySyncGroupSettings(
       entries.flatMap((entry) => dropTrackEntryOrResetItsWeight(entry, resetMessage, { reason, group, log }));
     const removeFileWeight = (entry: TrackEntry) => {
       if (entry.weight !== 1) return removeWeights([entry]);
-      // Change the weight of a tracked file from the default 1 to 0, as Keepalived does, and warn the user. Skip the
-      // warning if a Keepalived bug drops the file anyway, because warnIfKeepalivedBugDisablesChecks reports that.
+      // This instance ignores weights, so Keepalived resets a track_file entry with the default weight 1 to weight 0.
+      // Warn about that, except in releases whose bug disables the entry: warnIfKeepalivedBugDisablesChecks covers
+      // those.
       return doesReleaseDropUnweightedChecks('trackFiles', log.release)
         ? [{ ...entry, weight: 0 }]
         : removeWeights([entry], fileWeightResetMessage);
     };
-    // Remove the weights from the instance's checks, as Keepalived does. Tracked processes are not affected.
+    // This instance ignores weights, because of its sync group or its priority of 255. Remove the weights from its
+    // checks as Keepalived does. Tracked processes keep theirs.
     const member = {
       ...updatedInstance,
       trackFiles: trackFiles.flatMap(removeFileWeight),
       trackBfds: removeWeights(trackBfds),
-      // Tracked interfaces keep their weights since Keepalived 2.0 (measured with 2.2.7). Up to 1.4, the weights are
-      // reset to 0 in the members of a sync group (measured with 1.3.9).
+      // In a sync group, Keepalived before 2.0 resets the weight of a tracked interface to 0. Later releases keep the
+      // weight. (Measured with 1.3.9 and 2.2.7.)
       trackInterfaces:
         isOwner || isReleaseAtLeast(log.release, '2.0.0')
           ? trackInterfaces
@@ -228,10 +230,9 @@ const linkWeightResetMessage = {
 };
 
 /**
- * Drops a track_* entry or resets its weight to 0, because Keepalived allows no weight there. Tells the user about the
- * change, and returns a list with zero or one entries.
- * @param resetMessage The warning to show for a reset. If it is undefined, the entry is dropped with a standard
- * warning.
+ * Handles a weighted track_* entry of an instance that ignores weights, and tells the user what Keepalived does with
+ * it. By default, the entry is dropped and the result is empty.
+ * @param resetMessage Pass a warning text to keep the entry with weight 0 instead.
  */
 function dropTrackEntryOrResetItsWeight(
   entry: TrackEntry,

@@ -68,14 +68,11 @@ interface VirtualInterfaceOptions {
   mode?: 'bridge' | 'private' | 'vepa' | undefined;
 }
 
-/**
- * Returns the arguments of a use_vmac or use_ipvlan line, such as the name, address or mode of the interface. For
- * Keepalived 2.3.0 and later, it leaves out the option words `name` and `netlink_notify_msg`, and `group` with its
- * value.
- */
+/** Returns the arguments of a use_vmac or use_ipvlan line, such as the name, address or mode of the interface. */
 function getVmacOrIpvlanArguments(line: BoundDirective, { log }: InstanceFacts): readonly string[] {
   const words = getKeywordArguments(line);
   if (!isReleaseAtLeast(log.release, '2.3.0')) return words;
+  // Skip the option keywords of Keepalived 2.3.0 and later. For example, `name vmac0 group 5` becomes just `vmac0`.
   return words.filter(
     (word, index) => !['name', 'group', 'netlink_notify_msg'].includes(word) && words[index - 1] !== 'group',
   );

@@ -32,9 +32,7 @@ import { readNotifyScripts } from './notify-scripts.ts';
 import { forceValueRequiredByStrictMode } from './strict-mode.ts';
 import { readVirtualInterface } from './virtual-mac.ts';
 
-/**
- * The priority that marks a node as the VRRP address owner. The weights of tracked checks never change this priority.
- */
+/** Priority 255 marks a node as the VRRP address owner. The weights of checks never change this priority. */
 export const ownerPriority = 255;
 
 /** Reads the instance settings that do not affect the election, such as accept mode and notifications. */
@@ -406,8 +404,8 @@ export function readVrrpInstance(block: BoundDirective, context: InstanceContext
     downTimerAdverts: forceValueRequiredByStrictMode(downTimer, 3, facts),
     tracksOwnInterface: { value: !dontTrackPrimaryLine, from: dontTrackPrimaryLine },
     /**
-     * True if Keepalived tracks the instance's interface despite dont_track_primary, as soon as a VIP is on that
-     * interface. This is a bug in releases before 2.0.20 (see Keepalived's vrrp.c).
+     * True if this release has a bug in dont_track_primary: Keepalived still monitors the instance's interface if a VIP
+     * is on it. The bug was fixed in 2.0.20 (see Keepalived's vrrp.c).
      */
     addressesTrackOwnInterface: !isReleaseAtLeast(log.release, '2.0.20'),
     ...readTrackLists(block, definitions, createTrackInterfaceValidator(block, log), log),
@@ -452,8 +450,8 @@ function readAdvertInterval({ block, version, log }: InstanceFacts): Setting<num
 }
 
 /**
- * Returns a callback for reading track_interface entries. The callback reports an invalid interface name. It returns
- * the default weight of the entry, or undefined if Keepalived ignores the entry.
+ * Returns a callback that gives the default weight of a track_interface entry, or undefined if Keepalived ignores the
+ * entry. The callback also reports invalid interface names.
  */
 function createTrackInterfaceValidator(block: BoundDirective, log: ReadingLog): DefaultWeight {
   const interfaceLine = findLinesByKeyword(block, 'interface').at(-1);

@@ -38,8 +38,8 @@ export function readLvsSyncDaemonSettings({
   const [line] = findLinesByKeyword({ children: globals }, 'lvs_sync_daemon');
   const [device, ...words] = line ? getKeywordArguments(line) : [];
   if (!line || device === undefined) {
-    // Use the first lvs_sync_daemon_interface line instead. It configures the daemon for the vrrp_instance that
-    // contains the line (according to the source of 2.2.7).
+    // global_defs has no usable lvs_sync_daemon line, so fall back to the first lvs_sync_daemon_interface line. That
+    // keyword ties the IPVS sync daemon to the vrrp_instance that contains it (see the source of Keepalived 2.2.7).
     const instanceDaemon = instanceDaemons.find((daemon) => getKeywordArguments(daemon.line).length > 0);
     const [name = ''] = instanceDaemon ? getKeywordArguments(instanceDaemon.line) : [];
     return (
@@ -118,8 +118,8 @@ interface CopiedLines {
    */
   password?: BoundDirective;
   /**
-   * The lines that kp2pcm had to leave out when it generated a keepalived.conf for the load balancer alone. Each either
-   * contains a secret or cannot be written in valid syntax.
+   * The lines that could not be copied into the generated keepalived.conf, because they contain a secret or cannot be
+   * written in valid syntax.
    */
   readonly unwritable: BoundDirective[];
 }
@@ -171,8 +171,8 @@ export function buildLvsOnlyKeepalivedConf(configuration: NodeConfiguration) {
     { indent: statements.some(hasLongLine) ? '' : '    ' },
   );
   return {
-    // Replace the placeholder word with the include line for the SSL password file. The placeholder was needed because
-    // `printConfiguration` cannot write include lines.
+    // The SSL password is kept in a separate file, which the generated keepalived.conf includes. `printConfiguration`
+    // cannot write an include line, so it wrote a placeholder. Replace that placeholder now.
     text: text.replace(new RegExp(`^( *)${secretPlaceholder}$`, 'm'), `$1include ${checkerSecretFile}`),
     /**
      * The user's original line for the IPVS sync daemon, if kp2pcm had to rewrite it. A line that depends on a VRRP
@@ -195,9 +195,9 @@ function copyDirectiveToLoadBalancerConfig(
   copied: CopiedLines,
 ): Directive[] {
   const { directive, kind, spec, children, verdict } = bound;
-  // Leave unread lines and ignored blocks out of the load balancer's new keepalived.conf, because they have no effect.
-  // Keep invalid or repeated settings, because they can still matter. For example, with two lb_kind lines, the first
-  // one still applies to the real servers between them.
+  // Do not copy lines that Keepalived skips when parsing, or blocks that it ignores. Do copy invalid or repeated
+  // settings, because they can still have an effect. For example, the first of two lb_kind lines applies to the real
+  // servers between them.
   const isBlock = kind === 'keyword' && spec !== undefined && spec.body !== 'nothing';
   if (verdict || (isBlock && configuration.ignored.has(bound))) return [];
   const { block: _, ...line } = directive;
@@ -258,7 +258,7 @@ function buildDirective(
 
 /**
  * True if kp2pcm can print this directive so that Keepalived parses it back into the same words.
- * @param root The top-level block that contains the directive. It matters because Keepalived treats comment characters
+ * @param topLevelBlock The block that contains the directive. It matters because Keepalived treats comment characters
  * differently in some blocks.
  */
 function canWriteDirectiveAsValidSyntax(directive: Directive, root: Directive): boolean {
@@ -274,8 +274,8 @@ function canWriteDirectiveAsValidSyntax(directive: Directive, root: Directive): 
 const longLineBytes = 1000;
 
 /**
- * True if a statement has a line that may be close to Keepalived's maximum line length, which is measured in bytes. To
- * be safe, every character of the JavaScript string is counted as three bytes.
+ * True if a directive, or any line in its block, may be so long that indenting it would exceed Keepalived's line limit.
+ * That limit is in bytes, so each character is counted as three bytes to be safe.
  */
 function hasLongLine(statement: Statement): boolean {
   if (statement.kind !== 'directive') return false;

@@ -498,8 +498,9 @@ function readSmtpChecks(block: BoundDirective, context: CheckerContext) {
   );
   const connections: Connection[] = [];
   if (hosts.length === 0 || hasConnectionSettings) {
-    // If the SMTP_CHECK sets no address or port, use those of the real server. Do this only after reading bindto.
-    // Otherwise kp2pcm would reject an IPv6 bindto for an IPv4 real server, which Keepalived accepts.
+    // If the SMTP_CHECK sets no address or port, use those of the real server. They are filled in this late so that
+    // bindto is not compared with the real server's address family. Keepalived accepts an IPv6 bindto with an IPv4 real
+    // server.
     const mainConnection = {
       ...configuredConnection,
       address: configuredConnection.address ?? destination.address,

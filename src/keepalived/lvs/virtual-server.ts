@@ -294,7 +294,7 @@ function readVirtualServerLines(block: BoundDirective, context: ServerContext) {
     /** How long a client stays with one real server. With 0, every connection is balanced separately. */
     persistenceTimeoutS: log.readLastSetting(block, 'persistence_timeout', standardS, readPersistenceTimeout)
       .value,
-    /** The netmask (IPv4) or prefix length (IPv6) that groups clients. If it is undefined, clients are not grouped. */
+    /** With persistence, clients in one subnet share a real server. This is the subnet's mask or prefix length. */
     persistenceGranularity: granularity === '255.255.255.255' ? undefined : granularity,
     persistenceEngine: log.readLastSetting<string | undefined>(
       block,
@@ -563,14 +563,15 @@ class VirtualServerResolver {
   }
 
   /**
-   * Returns the sorry server with its final forwarding method and port. If a real server has the same address and port,
-   * the sorry server gets the inhibit_on_failure setting of that real server.
+   * Returns the settings that Keepalived really uses for the sorry server. They can differ from the configured ones in
+   * the forwarding method, the port and inhibit_on_failure.
    */
   getEffectiveSorryServerSettings(forwarding: Forwarding, realServers: readonly RealServer[]) {
     const { sorryServer: configured } = this.configured;
     if (!configured) return undefined;
     const { from } = configured;
     const sorry = { ...configured, forwarding: configured.forwarding ?? forwarding };
+    // If a real server has the same address and port, the sorry server gets that server's inhibit_on_failure setting.
     const { inhibitOnFailure } =
       realServers.find((real) => buildAddressAndPortKey(real) === buildAddressAndPortKey(sorry)) ?? sorry;
     if (inhibitOnFailure !== sorry.inhibitOnFailure)
@@ -591,13 +592,11 @@ class VirtualServerResolver {
     return sum;
   }
 
-  /**
-   * Returns the hysteresis of a virtual server. Keepalived limits the hysteresis to quorum - 1. With quorum 0, that
-   * limit is 4294967295, because the unsigned subtraction wraps around.
-   */
+  /** Returns the configured hysteresis, or quorum - 1 if the configured value is not below the quorum. */
   keepHysteresisBelowQuorum(quorum: number): number {
     const { value: configured, from } = this.configured.hysteresis;
     if (configured < quorum) return configured;
+    // Subtract without a sign, as Keepalived does. With quorum 0, the result wraps around to 4294967295.
     const value = (quorum - 1) >>> 0;
     const summary = `hysteresis ${configured} is not below the quorum of ${quorum}: Keepalived uses ${value}`;
     if (from) this.reportSettingChangedByKeepalived(from, summary, 'give a hysteresis below the quorum');
@@ -613,7 +612,8 @@ class VirtualServerResolver {
     line: BoundDirective,
   ): number {
     const { service } = this.configured;
-    // Keep the configured port if the virtual server uses a virtual_server_group, as Keepalived does.
+    // With a virtual_server_group, Keepalived never replaces the port of the real or sorry server with the port of the
+    // virtual server.
     if (service.kind === 'group') return port;
     // Use port 0 for a virtual server that matches a firewall mark, because it has no port.
     const virtualServerPort = service.kind === 'address' ? service.port : 0;

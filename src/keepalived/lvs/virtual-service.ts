@@ -40,7 +40,10 @@ export interface Tunnel {
 export interface CheckDefaults {
   readonly delayLoopMs: number;
   readonly connectTimeoutMs: number;
-  /** If `retry`, `delayBeforeRetryMs` or `warmupMs` is undefined, each type of health check uses its own default. */
+  /**
+   * How often a failed check is retried. If it is undefined, each type of health check uses its own default. The same
+   * is true for the next two fields.
+   */
   readonly retry?: number | undefined;
   readonly delayBeforeRetryMs?: number | undefined;
   readonly warmupMs?: number | undefined;

@@ -127,8 +127,8 @@ function checkForInvisibleOrFullWidthChars(bound: BoundDirective): Diagnostic | 
 }
 
 /**
- * Returns the position and text of a run of consecutive words that all contain invisible or lookalike characters. The
- * run starts at the word with index `first`. Such runs occur when indentation was copied from a web page.
+ * Returns the position and text of the word at index `first`, together with the words directly after it that also
+ * contain invisible or lookalike characters. Text copied from a web page often has several such words in a row.
  */
 function findWordsWithHiddenCharacters(directive: Directive, first: number) {
   const isPlain = ({ value, quoted }: Word) => quoted || detectHiddenCharacters(value) === undefined;
@@ -182,8 +182,8 @@ function checkForEqualsSignAfterKeyword({
   const keywordWithSign = /^([A-Za-z_][\w-]*)[=:](.*)$/.exec(head.value);
   if (verdict?.kind === 'unknown' && keywordWithSign) {
     const rest = keywordWithSign[2] ?? '';
-    // Suggest a space in place of the `=` or `:`. If a space already follows, as in `priority= 100`, only remove the
-    // sign.
+    // Suggest `priority 100` for a mistake such as `priority=100`, `priority:100` or `priority= 100`. Add a space only
+    // if there is none yet.
     const isValueAdjacent = second?.span.column === head.span.endColumn;
     const text = rest === '' && !isValueAdjacent ? keywordWithSign[1] : `${keywordWithSign[1]} ${rest}`;
     const sign = head.value[keywordWithSign[1]?.length ?? 0] ?? '=';
